@@ -4,7 +4,7 @@ import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test, vi} from 'vitest';
-import type {SeenStep} from '../cluster/operator/operator.ts';
+import type {SeenStep} from '../cluster/operator/operator-options.ts';
 import {findRealBinaries} from '../cluster/testing/real-binaries.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {compareWorlds, differencesOf} from './compare-worlds.ts';

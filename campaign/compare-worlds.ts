@@ -2,7 +2,7 @@
 // step. Faults are left to each world's own run: their moments would never be the same.
 import {InputError} from '../base/input-error.ts';
 import {LOOK_FIELDS} from '../cluster/operator/look.ts';
-import type {SeenStep} from '../cluster/operator/operator.ts';
+import type {SeenStep} from '../cluster/operator/operator-options.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';

@@ -1,11 +1,13 @@
 // cluster/members.ts: the members of a cluster while a plan runs. A supervisor (systemd, kubelet) restarts a member if nothing keeps it
 // down. An exit that no fault and no step explains is a finding. An operator (cluster/operator) replaces binaries and stops members; each
 // member has its own release over time.
+
 import {assert, must} from '../base/assert.ts';
 import {Signal} from '../env/fiber.ts';
 import type {Finding} from '../history/verdict.ts';
 import {isOf0} from '../server-core/release/release.ts';
 import type {EtcdServer} from '../server-core/server/server.ts';
+import {REMOVED_DURING_STATUS} from './evidence/process-failure.ts';
 import type {FaultedMembers, Release} from './faults/fault-effects.ts';
 import type {ClusterPort, MemberEnd, StartSpec} from './port.ts';
 
@@ -262,7 +264,13 @@ export class Members implements FaultedMembers {
     const {cause, message = ''} = end;
     const isTooEarly = cause !== undefined && isJoinTooEarly(member, end);
     const isPlanned = cause === 'refusal' && isExpected(member, message);
-    ended(member, end, isPlanned || isTooEarly || cause === 'disk' || cause === 'tester');
+    const isRemoved = !member.isWanted && message.includes(REMOVED_DURING_STATUS);
+    ended(member, end, isPlanned || isRemoved || isTooEarly || cause === 'disk' || cause === 'tester');
+    if (isRemoved) {
+      const text = 'known bug, etcd #21966: the removed member exited with a panic instead of stopping';
+      port.recorder.event({kind: 'note', atUs: port.nowUs(), member: member.name, text});
+      return;
+    }
     if (isPlanned) {
       port.trace.mark('member exited with the expected error of its release');
       member.endedWith = message;

@@ -1,6 +1,7 @@
 // cluster/real.ts: a cluster of real etcd processes on loopback, as cluster/port.ts describes it. Nothing else starts a real etcd.
 // Guarantees: processes bind to 127.0.0.1 only, are ended by process id, and never outlive this one (cluster/real/watchdog.ts).
 // The folder lies in memory where the system has /dev/shm: this is about answers, not about a disk.
+
 import {type ChildProcess, spawn} from 'node:child_process';
 import {closeSync, mkdtempSync, openSync, readFileSync} from 'node:fs';
 import {join, resolve} from 'node:path';
@@ -19,6 +20,7 @@ import {isV2Only} from '../server-core/release/released.ts';
 import type {MemberState} from './api/member.ts';
 import {splitEnvironment} from './environment.ts';
 import {type PendingWatches, pendingWatches} from './evidence/late-watches.ts';
+import {REMOVED_DURING_STATUS} from './evidence/process-failure.ts';
 import {recordEnd} from './evidence/record-end.ts';
 import type {WatchRecording} from './evidence/record-watch.ts';
 import {Recorder} from './evidence/recorder.ts';
@@ -56,7 +58,6 @@ import {startWatchdog} from './real/watchdog.ts';
 const MACHINES_MAX = 16;
 const LOOK_AGAIN_MS = 10;
 const ANSWER_MS_MAX = 1_000;
-const REMOVED_DURING_STATUS = 'failed to find local ID in cluster members';
 /** Port 4001 is that of 0.4, which 2.x has, too. */
 const CLIENT_ADDRESS = /^(\w[\w-]*):(2379|4001)$/;
 /** Nothing listens there. */

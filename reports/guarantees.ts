@@ -69,6 +69,26 @@ const GUARANTEES: Readonly<Record<string, Guarantee>> = {
     'a follower removes entries only if they differ from those of its leader',
     'raft thesis, figure 3.1',
   ),
+  'follows-leader': ofMembers(
+    'A member ignored its leader',
+    'a follower takes the term, the entries and the commit index of its leader',
+    'raft thesis, figure 3.1',
+  ),
+  'vote-granted': ofMembers(
+    'A member rejected a candidate without a reason',
+    'the first candidate whose log is new enough gets the vote',
+    'raft thesis, figure 3.1',
+  ),
+  'commit-at-majority': ofMembers(
+    'A leader did not commit an entry',
+    'an entry of the current term is committed when a majority has stored it',
+    'raft thesis, figure 3.1',
+  ),
+  'leader-stays': ofMembers(
+    'A leader stepped down without a reason',
+    'a leader stays while a majority responds',
+    'raft thesis, section 6.2',
+  ),
   'commit-of-received': ofMembers(
     'A follower committed more than its leader had confirmed',
     'a follower commits at most up to the last entry that it has just received',
@@ -235,6 +255,11 @@ const GUARANTEES: Readonly<Record<string, Guarantee>> = {
     'A list of users or roles was wrong, or a change of them was answered in a wrong way',
     'the Auth service answers by the users and roles of that moment',
     'etcd documentation, "Role-based access control"',
+  ),
+  audit: ofClients(
+    'A healthy cluster gave a wrong response, or none',
+    'a request to a healthy cluster has the result that the API describes',
+    'etcd documentation, "API reference"',
   ),
   rejections: ofClients(
     'A wrong request succeeded, or a correct one was rejected',

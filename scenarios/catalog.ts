@@ -1,6 +1,7 @@
 // scenarios/catalog.ts: all scenarios, in the order in which they are listed and run.
 // Correct releases pass those in SCENARIOS, which `run all` runs. KNOWN_PROBLEMS show problems of etcd that are not fixed yet, each with
 // its workaround; they run only by name.
+import {audits} from './catalog/audits.ts';
 import {crashRestart} from './catalog/crash-restart.ts';
 import {damagedDatabase} from './catalog/damaged-database.ts';
 import {disasterRecovery} from './catalog/disaster-recovery.ts';
@@ -56,6 +57,7 @@ export const SCENARIOS: readonly Scenario[] = [
   leaderChurn,
   failpoints,
   faultsInSteps,
+  ...audits,
   upgradeFrom2,
   upgradeFrom04,
   v2Clients,

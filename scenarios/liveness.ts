@@ -198,7 +198,9 @@ export class Liveness {
     if (finding.kind !== 'violation') return finding;
     const {message} = finding;
     const hasWaited = WAITED.test(message);
+    // The results of an audit depend on time.
     const excuse =
+      (finding.check === 'audit' ? this.options.port.slowness : undefined) ??
       this.spaceReason(message) ??
       (hasWaited
         ? (this.stoppedByPlan() ?? slowSettings(this.options.plan).elections ?? this.options.port.slowness)

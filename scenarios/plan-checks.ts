@@ -1,5 +1,6 @@
 // scenarios/plan-checks.ts: what a schema cannot see: settings that do not go together. Each check reads some sections of a plan and runs if
 // those are correct, so that all mistakes of a plan are reported at once.
+
 import {InputError} from '../base/input-error.ts';
 import {faultProblems} from '../cluster/faults/fault-problems.ts';
 import type {StepKind} from '../cluster/operator/steps.ts';
@@ -7,6 +8,7 @@ import type {Problem} from '../cluster/problems.ts';
 import {isV2Only} from '../server-core/release/released.ts';
 import type {FlagOutcome, Flags} from '../server-core/server/qualify-flags.ts';
 import {isInScope, qualifyFlags, scopesOf} from '../server-core/server/qualify-flags.ts';
+import {auditProblems} from './audits.ts';
 import {impossibleSettings} from './feasibility.ts';
 import {checkHistory} from './operations/histories.ts';
 import {stepProblems} from './operations/step-problems.ts';
@@ -77,7 +79,7 @@ export function newPlanProblems(plan: Partial<Plan>): Problem[] {
   if (!isComplete(plan)) return problems;
   problems.push(...sizeProblems(plan));
   // Whether a cluster can make progress is a question about settings that are right otherwise.
-  if (problems.length === 0) problems.push(...impossibleSettings(plan, releasesOf(plan)));
+  if (problems.length === 0) problems.push(...impossibleSettings(plan, releasesOf(plan)), ...auditProblems(plan));
   return problems;
 }
 

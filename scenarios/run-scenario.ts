@@ -1,9 +1,11 @@
 // scenarios/run-scenario.ts: from a scenario and a seed to a run record: draws the plan, changes it as the user wants, runs it.
+
 import type * as fc from 'fast-check';
 import {hashText} from '../base/digest.ts';
 import {InputError} from '../base/input-error.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {normalizeRelease} from '../server-core/release/released.ts';
+import {hasAudit} from './audits.ts';
 import {ALL_SCENARIOS} from './catalog.ts';
 import {drawPlan, withinMemory} from './draw.ts';
 import {withFlags} from './draw-flags.ts';
@@ -49,6 +51,8 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
     const drawn = drawPlan(arbitraryOf(scenario, from), seedOfPlan);
     const used = scenario.hasPlainTraffic === true ? drawn : withWorkloads(drawn, seedOfPlan);
     const changed = applyOverrides(used, rest, isRateFixed ? undefined : withinMemory);
+    // Audits draw their own flags, and have no faults.
+    if (hasAudit(changed)) return changed;
     const fixed = new Set(rest.map(({path}) => path));
     const given = new Set(overrides.map(({path}) => path));
     const isFixed = (path: string) => given.has(path) || given.has(path.split('.')[0] ?? path);

@@ -1,12 +1,13 @@
 // scenarios/run.ts: what happens in the run of a plan: a phase with faults, a phase without faults in which clients must make progress, then
 // a wait until the cluster is idle. Both worlds run it; how time passes is the matter of scenarios/run-plan.ts.
+
 import {findLostWrites} from '../cluster/evidence/lost-writes.ts';
 import {TesterPrograms} from '../cluster/evidence/process-failure.ts';
 import {Nemesis} from '../cluster/faults/nemesis.ts';
 import type {Member} from '../cluster/members.ts';
 import {Members} from '../cluster/members.ts';
-import type {StepComparison} from '../cluster/operator/operator.ts';
 import {Operator} from '../cluster/operator/operator.ts';
+import type {StepComparison} from '../cluster/operator/operator-options.ts';
 import {clientAddress} from '../cluster/operator/operator-tools.ts';
 import {joiningNames} from '../cluster/operator/steps.ts';
 import type {ClusterPort, ProgramHandle, StartSpec} from '../cluster/port.ts';
@@ -20,6 +21,7 @@ import {knownFieldsOf} from '../server-core/mvcc/known-fields.ts';
 import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {isV2Only} from '../server-core/release/released.ts';
 import {toleratedCount} from '../sim/fault-atlas.ts';
+import {auditSettingsOf} from './audits.ts';
 import {discoveryOf} from './discovery-cluster.ts';
 import {IDLE_US_MAX, Liveness} from './liveness.ts';
 import type {Plan} from './plan.ts';
@@ -100,6 +102,7 @@ export class Run {
       onStep: (step) => this.nemesis.stepChanged(step),
       onHealthy: () => this.lookAtCluster(),
       onDowngradeCancel: () => port.machines?.recording.onDowngradeCancel(),
+      auditSettings: (release) => auditSettingsOf(plan, release, port.world === 'real'),
       comparison,
     });
   }

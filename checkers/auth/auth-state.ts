@@ -48,7 +48,7 @@ export function afterEntry(
     case 'Auth/AuthDisable':
       return {...state, isEnabled: false};
     case 'Auth/UserAdd':
-      return state.users.has(text('name')) ? state : withUser(state, text('name'), []);
+      return text('name') === '' || state.users.has(text('name')) ? state : withUser(state, text('name'), []);
     case 'Auth/UserDelete':
       return isProtected(state, text('name')) ? state : {...state, users: without(state.users, text('name'))};
     case 'Auth/UserGrantRole':
@@ -56,7 +56,7 @@ export function afterEntry(
     case 'Auth/UserRevokeRole':
       return revokeRole(state, text('name'), text('role'));
     case 'Auth/RoleAdd':
-      return state.roles.has(text('name')) ? state : withRole(state, text('name'), []);
+      return text('name') === '' || state.roles.has(text('name')) ? state : withRole(state, text('name'), []);
     case 'Auth/RoleDelete':
       return deleteRole(state, text('role'));
     case 'Auth/RoleGrantPermission':

@@ -14,8 +14,10 @@ const IS_ROOT = 'invalid auth management';
 /** What the call may get in a state: an error that must come, or a response; undefined: any response; 'any': also an error. */
 type Answer = 'any' | {readonly error: string} | {readonly fits: (response: LoggedFields) => boolean} | undefined;
 
+type Asked = Pick<LoggedCall, 'method' | 'request'>;
+
 const failed = (error: string): Answer => ({error});
-const text = ({request}: LoggedCall, field: string): string => String(request[field] ?? '');
+const text = ({request}: Asked, field: string): string => String(request[field] ?? '');
 
 /** `names` without order. Up to 3.5, some releases list no names from \xff on; no client uses such names. */
 const lists = (field: string, names: Iterable<string>): Answer => {
@@ -41,7 +43,7 @@ function listsGrants({roles}: AuthState, role: string): Answer {
   };
 }
 
-const RULES: Readonly<Record<string, (state: AuthState, call: LoggedCall) => Answer>> = {
+const RULES: Readonly<Record<string, (state: AuthState, call: Asked) => Answer>> = {
   'Auth/UserAdd': ({users}, call) => (users.has(text(call, 'name')) ? failed('user name already exists') : undefined),
   'Auth/UserDelete': ({users, isEnabled}, call) => {
     const name = text(call, 'name');
@@ -91,6 +93,12 @@ const RULES: Readonly<Record<string, (state: AuthState, call: LoggedCall) => Ans
   'Auth/UserList': ({users}) => lists('users', users.keys()),
   'Auth/RoleList': ({roles}) => lists('roles', roles.keys()),
 };
+
+/** The error that a permitted call gets because of the users and roles that exist; undefined: none. */
+export function authErrorOf(state: AuthState, call: Asked): string | undefined {
+  const answer = RULES[call.method]?.(state, call);
+  return typeof answer === 'object' && 'error' in answer ? answer.error : undefined;
+}
 
 /** Errors that say something about users and roles. Others, such as a lost connection, are possible at any time. */
 const ERRORS: readonly string[] = [

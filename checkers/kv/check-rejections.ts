@@ -16,7 +16,8 @@ interface Mistake {
   readonly mayBeIn?: (step: KvStep) => boolean;
 }
 
-const partsOf = (step: KvStep): readonly KvStep[] =>
+/** The request, and all operations in it. */
+export const partsOf = (step: KvStep): readonly KvStep[] =>
   step.kind === 'txn' ? [step, ...[...step.success, ...step.failure].flatMap(partsOf)] : [step];
 
 const putsIn = (steps: readonly KvStep[]): string[] =>
@@ -58,6 +59,10 @@ const MISTAKES: readonly Mistake[] = [
       ),
   },
 ];
+
+/** The errors for fields that are missing or contradict each other. */
+export const fieldMistakesIn = (request: KvStep): string[] =>
+  MISTAKES.filter(({isIn, mayBeIn}) => mayBeIn === undefined && isIn(request)).map(({error}) => error);
 
 /** At most one finding. */
 export function checkRejections(operations: readonly Operation[]): Finding[] {

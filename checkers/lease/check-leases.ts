@@ -23,6 +23,8 @@ export interface LeaseCallEvidence {
 
 /** A keep-alive reaches the leader within this time, in a cluster without faults. */
 const RENEWAL_US_MAX = 1_000_000;
+/** The leader applies an entry at most this much later than a follower, in a cluster without faults. */
+const APPLY_US_MAX = 1_000_000;
 
 type Problem = Pick<Finding, 'message' | 'atUs' | 'operations'>;
 
@@ -80,12 +82,15 @@ class Facts {
     return revoked?.returnUs === undefined ? undefined : {id: revoked.id, returnUs: revoked.returnUs};
   }
 
-  /** Is its TTL over, whatever clients sent before? */
-  hasExpired(log: LeaseLog, atUs: number): boolean {
+  /** Is its TTL over at the leader, whatever clients sent before? */
+  hasExpired(log: LeaseLog, leader: string, atUs: number): boolean {
     const {lease, grantedUs, renewals: all, ttl} = log;
     if (this.times.logsOf(lease).length !== 1 || this.keptByMembers.has(lease) || grantedUs === undefined) return false;
     const earlier = all.filter(({sentUs}) => sentUs < atUs).map(({returnUs}) => returnUs);
     if (atUs <= Math.max(grantedUs, ...earlier) + ttl * SECOND_US) return false;
+    // The TTL begins when the leader applies the grant, and a follower can answer before that.
+    const beganUs = atUs - ttl * SECOND_US;
+    if (beganUs < grantedUs + APPLY_US_MAX && !this.hasApplied(leader, grantedUs, beganUs, atUs)) return false;
     return this.times.leadership.disturbedUntil(log.calledUs, atUs) === undefined;
   }
 
@@ -162,7 +167,7 @@ function* renewals(facts: Facts): Generator<Problem> {
       if (ttl === 0 && facts.isAlive(log, sentUs, returnUs)) {
         yield {message: `a keep-alive did not find lease ${log.lease}, which had not expired`, atUs: returnUs};
       }
-      if (ttl > 0 && facts.hasExpired(log, sentUs)) {
+      if (ttl > 0 && facts.hasExpired(log, leader, sentUs)) {
         yield {message: `a keep-alive renewed lease ${log.lease}, which had expired`, atUs: returnUs};
       }
       if (ttl > 0 && revoked !== undefined && facts.hasApplied(leader, revoked.returnUs, sentUs, returnUs)) {

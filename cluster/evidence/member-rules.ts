@@ -1,8 +1,10 @@
 // cluster/evidence/member-rules.ts: passes what one process of a member receives, does and sends to the rules of raft in checkers/.
+
 import {fromBytes} from '../../base/byte-string.ts';
 import {PromiseWatch} from '../../checkers/durable-promises.ts';
 import type {ElectionReader, ElectionWatch} from '../../checkers/election-rules.ts';
 import {type MessageReader, MessageWatch} from '../../checkers/message-rules.ts';
+import {type DutyReader, DutyWatch} from '../../checkers/raft-duties.ts';
 import type {RaftInvariants, RaftMemberWatch, RaftReader} from '../../checkers/raft-invariants.ts';
 import {type LeaderReader, ReadWatch} from '../../checkers/read-rules.ts';
 import type {MemberRole} from '../../history/timeline.ts';
@@ -22,7 +24,7 @@ export interface MemberRulesParts {
   readonly durableLog: DurableLog | undefined;
 }
 
-type Reader = RaftReader & ElectionReader & MessageReader & LeaderReader;
+type Reader = RaftReader & ElectionReader & MessageReader & LeaderReader & DutyReader;
 
 export class MemberRules {
   private readonly parts: MemberRulesParts;
@@ -30,18 +32,20 @@ export class MemberRules {
   private readonly log: RaftMemberWatch;
   private readonly elections: ElectionWatch;
   private readonly messages: MessageWatch;
+  private readonly duties: DutyWatch;
   private readonly promises: PromiseWatch | undefined;
   /** The term in which the member leads, with the reads of its followers. */
   private leadership: {readonly term: number; readonly reads: ReadWatch} | undefined;
 
   constructor(parts: MemberRulesParts) {
     const {identity, raft, invariants, hashes, hasLyingDisk, durableLog} = parts;
-    const reader = raftReader(raft, hashes);
+    const reader = new NodeReader(raft, hashes);
     this.parts = parts;
     this.reader = reader;
     this.log = invariants.start(identity, reader, hasLyingDisk());
     this.elections = invariants.elections.start(identity, reader, raft.term);
     this.messages = new MessageWatch(identity, reader, invariants.report);
+    this.duties = new DutyWatch(identity, reader, invariants.report);
     if (durableLog === undefined) return;
     const durable = () => (hasLyingDisk() ? undefined : durableLog.read());
     this.promises = new PromiseWatch(identity, durable, invariants.report);
@@ -51,6 +55,7 @@ export class MemberRules {
   received(message: Message): void {
     const {type, term, from} = message;
     this.messages.received(term, type === 'MsgApp' ? message : undefined);
+    this.duties.received(message);
     const {leadership} = this;
     if (leadership === undefined) return;
     if (type === 'MsgReadIndex') {
@@ -68,6 +73,7 @@ export class MemberRules {
     // A learner that campaigns keeps its other role here.
     this.elections.observe(term, raft.role, vote, committed, lastIndex);
     this.messages.observe();
+    this.duties.observe();
     if (role !== 'leader') this.leadership = undefined;
     else if (this.leadership?.term !== term)
       this.leadership = {term, reads: new ReadWatch(identity, this.reader, invariants.report)};
@@ -120,40 +126,59 @@ export class MemberRules {
 const hasContext = (message: Message): message is Message & {readonly context: Uint8Array} =>
   message.context !== undefined && message.context.length > 0;
 
-function raftReader(raft: RawNode, hashes: EntryHashes): Reader {
-  return {
-    id: raft.id,
-    leaseTicks: raft.leaseTicks,
-    campaignsEarly: raft.campaignsEarly,
-    get term() {
-      return raft.term;
-    },
-    get leader() {
-      return raft.leader;
-    },
-    get electionElapsed() {
-      return raft.electionElapsed;
-    },
-    get voteCount() {
-      return raft.voteCount;
-    },
-    get applied() {
-      return raft.applied;
-    },
-    get committed() {
-      return raft.committed;
-    },
-    get lastIndex() {
-      return raft.lastIndex;
-    },
-    get voters() {
-      return raft.config.voters;
-    },
-    get votersOutgoing() {
-      return raft.config.votersOutgoing;
-    },
-    termAt: (index) => raft.termAt(index),
-    contentHashAt: (index) => hashes.of(raft.entryAt(index)),
-    isChangeAt: (index) => (raft.entryAt(index)?.type ?? 'EntryNormal') !== 'EntryNormal',
-  };
+/** A class, because an object literal with getters is slow to read, and the rules read it at every step. */
+class NodeReader implements Reader {
+  readonly id: string;
+  readonly leaseTicks: number;
+  readonly campaignsEarly: boolean;
+  private readonly raft: RawNode;
+  private readonly hashes: EntryHashes;
+
+  constructor(raft: RawNode, hashes: EntryHashes) {
+    this.id = raft.id;
+    this.leaseTicks = raft.leaseTicks;
+    this.campaignsEarly = raft.campaignsEarly;
+    this.raft = raft;
+    this.hashes = hashes;
+  }
+
+  get term() {
+    return this.raft.term;
+  }
+  get vote() {
+    return this.raft.vote;
+  }
+  get leader() {
+    return this.raft.leader;
+  }
+  get electionElapsed() {
+    return this.raft.electionElapsed;
+  }
+  get voteCount() {
+    return this.raft.voteCount;
+  }
+  get applied() {
+    return this.raft.applied;
+  }
+  get committed() {
+    return this.raft.committed;
+  }
+  get lastIndex() {
+    return this.raft.lastIndex;
+  }
+  get voters() {
+    return this.raft.config.voters;
+  }
+  get votersOutgoing() {
+    return this.raft.config.votersOutgoing;
+  }
+  termAt(index: number): number {
+    return this.raft.termAt(index);
+  }
+  contentHashAt(index: number): number {
+    return this.hashes.of(this.raft.entryAt(index));
+  }
+  isChangeAt(index: number): boolean {
+    return (this.raft.entryAt(index)?.type ?? 'EntryNormal') !== 'EntryNormal';
+  }
 }

@@ -4,6 +4,9 @@ import type {Finding, FindingPlace} from '../../history/verdict.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import type {ClusterPort} from '../port.ts';
 
+/** The panic of a member of 3.4 or 3.5 that gets a request for its status in the second between its removal and its exit. etcd #21966. */
+export const REMOVED_DURING_STATUS = 'failed to find local ID';
+
 type Panic = Extract<ProcessEnd, {how: 'panic'}>;
 
 /** The finding for a member that exited although no fault and no step of the plan explains it. */

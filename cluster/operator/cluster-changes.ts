@@ -31,7 +31,12 @@ import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {MEMBERSHIP_CHANGES} from '../../server-core/release/ledger/membership.ts';
 import {minorOf, parseRelease} from '../../server-core/release/release.ts';
-import {ERR_COMPACTED, ERR_DOWNGRADE_IN_PROCESS, ERR_NO_INFLIGHT_DOWNGRADE} from '../../server-core/rpctypes/errors.ts';
+import {
+  ERR_COMPACTED,
+  ERR_DOWNGRADE_IN_PROCESS,
+  ERR_NO_INFLIGHT_DOWNGRADE,
+  ERR_UNHEALTHY,
+} from '../../server-core/rpctypes/errors.ts';
 import type {Member, Members} from '../members.ts';
 import {versionsOf} from './expectations.ts';
 import {command, listMembers} from './operator-tools.ts';
@@ -319,7 +324,9 @@ export class ClusterChanges {
     for (;;) {
       const endpoints = this.options.endpoints();
       const failure = endpoints.length === 0 ? 'no member runs' : yield* act(endpoints);
-      if (failure === undefined || isOnce || env.clock.monotonicUs() >= endUs) return failure;
+      // For 5 s after any connection between members was lost, etcd rejects changes before it looks at them.
+      const isFinal = isOnce && !failure?.startsWith(`was rejected with '${ERR_UNHEALTHY.message}'`);
+      if (failure === undefined || isFinal || env.clock.monotonicUs() >= endUs) return failure;
       yield* sleepUs(env.clock, AGAIN_US);
     }
   }

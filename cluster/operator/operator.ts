@@ -2,14 +2,16 @@
 // every machine. A fiber on a separate machine. Calls go over the network; processes and binaries are handled on the
 // members' machines. A step that does not succeed in time, or that succeeds although an error is expected, is a finding
 // and ends the run.
+
 import {InputError} from '../../base/input-error.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {after, condition, select, sleepUs} from '../../env/fiber.ts';
 import type {Finding} from '../../history/verdict.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
-import type {Member, Members} from '../members.ts';
-import type {ClusterPort, ListedMember} from '../port.ts';
+import type {Member} from '../members.ts';
+import type {ListedMember} from '../port.ts';
+import {runAudit} from './audit/run-audit.ts';
 import {ClusterChanges} from './cluster-changes.ts';
 import {damageValue, disarmAlarms, waitForCorruptAlarm} from './damaged-data.ts';
 import {
@@ -23,49 +25,15 @@ import {
   missingStorageVersion,
   untilMet,
 } from './expectations.ts';
-import type {MemberLook} from './look.ts';
 import {settledLook} from './look.ts';
 import type {Backup, Machines} from './offline-steps.ts';
 import {migrate, restoreOnMachine, saveBackup} from './offline-steps.ts';
+import type {OperatorOptions, SeenStep} from './operator-options.ts';
 import {saveSnapshot} from './operator-tools.ts';
 import type {WriteOptions} from './operator-writes.ts';
 import {spendRevisions} from './operator-writes.ts';
-import type {CurrentStep, Step, StepOf} from './steps.ts';
+import type {Step, StepOf} from './steps.ts';
 import {describeStep, joinersOf, nameInStep} from './steps.ts';
-
-export interface OperatorOptions {
-  readonly port: ClusterPort;
-  readonly members: Members;
-  readonly steps: readonly Step[];
-  /** There are faults in the meantime: everything may take longer, and limits for the cluster version do not hold. */
-  readonly hasFaults: boolean;
-  /** Who serves clients now, by name. */
-  readonly setClientEndpoints: (members: readonly string[]) => void;
-  readonly traffic: {readonly pause: () => void; readonly resume: () => void; readonly isQuiet: () => boolean};
-  /** A step begins, for faults that wait for it; undefined: it has ended. */
-  readonly onStep: (step: CurrentStep | undefined) => void;
-  /** The cluster is well: a good moment to look at what members hold. */
-  readonly onHealthy: () => void;
-  /** The end of the downgrade job is about to be requested. */
-  readonly onDowngradeCancel: () => void;
-  /** Notes after each step what the members report, to compare it with another run. */
-  readonly comparison?: StepComparison | undefined;
-}
-
-/** For a run that is compared with another one. */
-export interface StepComparison {
-  /** Members that the other run found for `leader` and `follower`: this one takes the same. Undefined: it is the first. */
-  readonly targets?: readonly string[] | undefined;
-}
-
-/** The result of one step. */
-export interface SeenStep {
-  readonly text: string;
-  /** `done`, or what went wrong. */
-  readonly outcome: string;
-  /** Empty in the middle of a change, when the moment decides what is seen. */
-  readonly members: readonly MemberLook[];
-}
 
 /** How long a step may take, without and with faults around it. */
 const STEP_US_MAX = 20_000_000;
@@ -74,6 +42,8 @@ const STEP_US_MAX_WITH_FAULTS = 90_000_000;
 const STOP_US_MAX = 15_000_000;
 /** The leader checks every 4 s (monitorVersionInterval); contacting all members and agreeing takes additional time. */
 const VERSION_RISE_US_MAX = 6_500_000;
+
+const NOT_AUDITABLE = 'not executed: all members must run, vote, and have the same release';
 
 /** What went wrong with a step; undefined: nothing. */
 type StepFailure = string | undefined;
@@ -124,7 +94,8 @@ export class Operator {
       yield* this.note(env, step, trouble);
       if (trouble === undefined) continue;
       const message = `step ${index} (${text}): ${trouble}`;
-      this.findings.push({check: 'cluster-life', kind: 'violation', message, ...port.place()});
+      const check = step.kind === 'audit' ? 'audit' : 'cluster-life';
+      this.findings.push({check, kind: trouble === NOT_AUDITABLE ? 'unknown' : 'violation', message, ...port.place()});
       return;
     }
   }
@@ -188,6 +159,8 @@ export class Operator {
         return yield* waitForCorruptAlarm(env, this.writing);
       case 'disarm-alarms':
         return yield* disarmAlarms(env, this.writing);
+      case 'audit':
+        return yield* this.audit(env, step);
       default:
         if (member === undefined) return 'the cluster has no leader';
         return yield* this.withMember(env, step, member);
@@ -256,6 +229,24 @@ export class Operator {
       case 'defragment':
         return yield* this.changes.defragment(env, member);
     }
+  }
+
+  private *audit(env: Env, step: StepOf<'audit'>): Fiber<StepFailure> {
+    const {port, members, auditSettings} = this.options;
+    const {release = ''} = this.running[0] ?? {};
+    if (!members.all.every((one) => one.isWanted && one.isForClients && one.release === release)) return NOT_AUDITABLE;
+    return yield* runAudit(env, step, {
+      recorder: port.recorder,
+      release,
+      settings: auditSettings(release),
+      running: () => this.endpoints,
+      perform: (inner) => this.perform(env, inner),
+    });
+  }
+
+  /** A step that is part of another one. */
+  private *perform(env: Env, step: Step): Fiber<StepFailure> {
+    return yield* this.carryOut(env, step, yield* this.resolve(env, step));
   }
 
   private *takeDown(env: Env, how: 'stop' | 'kill', member: Member): Fiber<StepFailure> {

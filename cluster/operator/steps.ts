@@ -1,9 +1,11 @@
 // cluster/operator/steps.ts: what an operator does to a cluster, as data: one step after the other, each when the one before is done.
 // Members are named m1, m2, …; the initial members come first. `leader` and `follower` are resolved when the step starts, `same` is the
 // member of the step before. step-problems.ts finds steps that cannot work.
+
 import {z} from 'zod';
 import {normalizeRelease, releaseProblem} from '../../server-core/release/released.ts';
 import {TIME_US_MAX} from '../limits.ts';
+import {AUDIT_PARTS} from './audit/settings.ts';
 
 /** A cluster has members m1 to m99, including those that join later. */
 const MEMBER_COUNT_MAX = 99;
@@ -126,6 +128,11 @@ export const stepSchema = z.discriminatedUnion('kind', [
   ),
   step('wait-corrupt-alarm', {}, 'waits until the members have found that their data differs'),
   step('disarm-alarms', {}, '`etcdctl alarm disarm`'),
+  step(
+    'audit',
+    {part: z.enum(AUDIT_PARTS), rounds: z.int().min(1).max(100)},
+    'tests a part of the API while other clients pause: each request has one right result. Members restart after each round',
+  ),
   step('wait', {us: z.int().min(1).max(TIME_US_MAX)}, 'waits for a time'),
 ]);
 
@@ -189,6 +196,8 @@ export function describeStep(step: Step): string {
       return `backup-restore into ${step.member} (${step.release})`;
     case 'spend-revisions':
       return `spend ${step.count} revisions`;
+    case 'audit':
+      return `audit of ${step.part}`;
     case 'wait':
       return `wait ${step.us / 1000} ms`;
     default:

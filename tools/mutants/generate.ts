@@ -19,12 +19,19 @@ export interface GeneratedMutant extends Defect {
 
 /** The parts that are changed, and the scenarios whose faults and traffic need them most. */
 const SCENARIOS_OF = {
-  raft: ['swarm', 'leader-churn', 'crash-restart', 'replace-all-members'],
-  mvcc: ['swarm', 'crash-restart', 'rolling-upgrade'],
-  lease: ['swarm', 'long-leases', 'leader-churn'],
-  auth: ['swarm', 'rolling-upgrade', 'pause-leader'],
-  watch: ['swarm', 'rolling-upgrade', 'pause-leader'],
-  membership: ['replace-all-members', 'grow-with-learners', 'rolling-upgrade', 'disaster-recovery'],
+  raft: ['audit-members', 'swarm', 'leader-churn', 'partition-leader', 'grow-with-learners'],
+  mvcc: ['audit-keys', 'failpoints', 'audit-watches', 'rolling-upgrade'],
+  lease: ['audit-leases', 'audit-users', 'swarm'],
+  auth: ['audit-users', 'swarm'],
+  watch: ['audit-watches', 'partition-leader'],
+  membership: [
+    'audit-members',
+    'grow-with-learners',
+    'rolling-downgrade',
+    'skip-minor',
+    'rolling-upgrade',
+    'disaster-recovery',
+  ],
 } as const satisfies Record<string, readonly string[]>;
 export type Part = keyof typeof SCENARIOS_OF;
 const PARTS = Object.keys(SCENARIOS_OF) as Part[];

@@ -5,7 +5,7 @@ import type {GeneratedMutant, Part} from './generate.ts';
 import {continuesLine, costOf, searchCells, widestSearch} from './hand-written.ts';
 import {type Bench, type MeasureOptions, measure} from './measure.ts';
 import {countAt, measureReach, type Reach} from './reach.ts';
-import {type Progress, TURN} from './search.ts';
+import {CRASH, type Progress} from './search.ts';
 import {keyOf, StateFile} from './state.ts';
 import {runUnitTests, type TestOutcome} from './unit-tests.ts';
 
@@ -15,6 +15,8 @@ const GOAL = 80;
 /** CPU time of the tests with a mutant, as a multiple of what they need without it. */
 const SLOWER_MAX = 3;
 const TEST_SECONDS_MIN = 60;
+/** Runs of each scenario that show whether a place is executed. */
+const REACH_SEEDS = 8;
 const NEVER_EXECUTED = 'NOT FOUND, not executed';
 
 interface Row {
@@ -69,6 +71,7 @@ export async function measureGenerated(
   const total = {
     noticedCount: noticed.length,
     foundCount,
+    crashCount: noticed.filter(({progress}) => progress?.check === CRASH).length,
     notExecutedCount: noticed.filter(({executedCount}) => executedCount === 0).length,
     endlessCount: noticed.filter(({progress}) => progress?.problem !== undefined).length,
     ...costOf(rows.flatMap(({progress}) => progress ?? [])),
@@ -92,17 +95,21 @@ function totalLines(
   total: {
     noticedCount: number;
     foundCount: number;
+    crashCount: number;
     notExecutedCount: number;
     endlessCount: number;
     runCount: number;
     cpuSeconds: number;
   },
 ): string[] {
-  const {noticedCount, foundCount, notExecutedCount, endlessCount, runCount, cpuSeconds} = total;
+  const {noticedCount, foundCount, crashCount, notExecutedCount, endlessCount, runCount, cpuSeconds} = total;
   const percent = noticedCount === 0 ? 100 : Math.floor((foundCount * 100) / noticedCount);
   return [
     '',
     `Unit tests notice ${noticedCount} of ${count} mutants. Campaigns find ${foundCount} of these ${noticedCount} (${percent} %; the goal is ${GOAL} %).`,
+    ...(crashCount === 0
+      ? []
+      : [`${crashCount} of those found are crashes in the code of a member, not findings of a check.`]),
     ...(notExecutedCount === 0
       ? []
       : [
@@ -152,7 +159,7 @@ class Executions {
   async of({part, file, position, scenarios}: GeneratedMutant, {copy, isStopped}: Bench): Promise<number | undefined> {
     const key = `${part}: ${scenarios.join(' ')}`;
     const known = this.state.get(key);
-    const reach = known ?? (await measureReach(copy, {part, scenarios, seedCount: TURN}, isStopped));
+    const reach = known ?? (await measureReach(copy, {part, scenarios, seedCount: REACH_SEEDS}, isStopped));
     if (reach === undefined) return undefined;
     if (known === undefined) this.state.set(key, reach);
     return countAt(reach, file, position);

@@ -31,18 +31,20 @@ const COPIED = [
   'vitest.config.ts',
 ];
 /** Runs in one process: what an interruption without a signal loses. */
-const BLOCK = 50;
-/** Runs of a scenario before the next one has its turn. */
-export const TURN = 8;
+const BLOCK = 250;
 /** A run needs a few seconds. One that needs this much CPU time will never end. */
-const RUN_SECONDS_MAX = 90;
+const RUN_SECONDS_MAX = 30;
+
+/** The code of a member threw an exception. Campaigns report it as an error of etcdsim; in etcd it would be a panic. */
+export const CRASH = 'crash of a member';
+const OF_MEMBER = /^the program on m\d+ failed/;
 
 /** How far the search for a mutant is. */
 export interface Progress {
   /** Finished runs: seeds 1 to that number; with several scenarios, of all of them. */
   readonly runCount: number;
   readonly cpuSeconds: number;
-  /** Runs that ended with an error of the simulator, which proves nothing. */
+  /** Runs that ended with an error. Only the crash of a member counts as found. */
   readonly errorCount: number;
   /** The check that found it. */
   readonly check?: string;
@@ -77,21 +79,17 @@ interface Campaign {
 }
 
 interface Seeds {
-  readonly scenario: string;
+  readonly scenarios: readonly string[];
   readonly first: number;
   readonly last: number;
 }
 
-/** The runs after the first `runCount`: the scenarios take turns, each with its own seeds from 1 on. */
+/** The runs after the first `runCount`: each seed in all scenarios, in one process, because a new one is slow for its first runs. */
 export function nextSeeds(scenarios: readonly string[], runCount: number, runsMax: number): Seeds {
-  const size = scenarios.length === 1 ? BLOCK : TURN;
-  const turn = Math.floor(runCount / size);
-  const done = runCount % size;
-  const start = Math.floor(turn / scenarios.length) * size;
-  const count = Math.min(size - done, runsMax - runCount);
-  const first = start + done + 1;
+  const first = Math.floor(runCount / scenarios.length) + 1;
+  const count = Math.ceil(Math.min(BLOCK, runsMax - runCount) / scenarios.length);
   // One seed alone prints its record instead of a summary.
-  return {scenario: scenarios[turn % scenarios.length] ?? '', first, last: first + Math.max(count, 2) - 1};
+  return {scenarios, first, last: first + Math.max(count, 2) - 1};
 }
 
 /** A copy of the checkout with one mutant at a time. */
@@ -152,7 +150,7 @@ export class MutantCopy {
 
   /** Undefined: interrupted before there was a result. */
   private async campaign(
-    {scenario, first, last}: Seeds,
+    {scenarios, first, last}: Seeds,
     {cpuSecondsMax, runSecondsMax = RUN_SECONDS_MAX}: SearchLimits,
     isStopped: () => boolean,
   ): Promise<Outcome | undefined> {
@@ -170,9 +168,12 @@ export class MutantCopy {
       isEndless = cpuSeconds - sinceSeconds >= runSecondsMax;
       return isEndless || cpuSeconds >= cpuSecondsMax;
     };
-    const {output, errors, cpuSeconds, isCut} = await this.run(['run', scenario, ...seeds, '--json', '--no-explain'], {
-      isOver,
-    });
+    const {output, errors, cpuSeconds, isCut} = await this.run(
+      ['run', ...scenarios, ...seeds, '--json', '--no-explain'],
+      {
+        isOver,
+      },
+    );
     const printed = output.startsWith('{') ? (JSON.parse(output) as Campaign) : undefined;
     if (printed === undefined && isStopped()) return undefined;
     const campaign = {
@@ -197,10 +198,11 @@ interface Outcome extends Campaign {
 }
 
 function after(progress: Progress, {cpuSeconds, scenarios, failures, problem}: Outcome): Progress {
-  const violation = failures.find(({verdict}) => verdict === 'violation');
+  const crash = failures.find(({verdict, message}) => verdict === 'error' && OF_MEMBER.test(message));
+  const violation = failures.find(({verdict}) => verdict === 'violation') ?? (crash && {...crash, check: CRASH});
   const message = (violation ?? failures[0])?.message ?? progress.message;
   return {
-    runCount: progress.runCount + (scenarios[0]?.runCount ?? 0),
+    runCount: scenarios.reduce((total, {runCount}) => total + runCount, progress.runCount),
     cpuSeconds: progress.cpuSeconds + cpuSeconds,
     errorCount: progress.errorCount + failures.filter(({verdict}) => verdict === 'error').length,
     ...(violation === undefined ? {} : {check: violation.check}),

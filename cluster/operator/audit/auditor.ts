@@ -1,0 +1,253 @@
+// cluster/operator/audit/auditor.ts: what all audits work with. An audit is the only client of a healthy cluster, and sends one request after the
+// other. So each request has one right result, and an error, a late response or a missing one is a violation. During faults, all of these are legal.
+// Members restart between the rounds of an audit, or miss one: what they read from disk or get from the leader must give the same results.
+import type {Random} from '../../../base/random.ts';
+import {describeRequest} from '../../../checkers/models/describe-operation.ts';
+import type {Env} from '../../../env/env.ts';
+import type {Fiber} from '../../../env/fiber.ts';
+import {Deadline, select, sleepUs} from '../../../env/fiber.ts';
+import type {KvRequest, KvResponse} from '../../../history/operation.ts';
+import type {Call, CallResult} from '../../../server-core/client/client.ts';
+import {Client} from '../../../server-core/client/client.ts';
+import {ClientStream} from '../../../server-core/client/client-stream.ts';
+import type {Method} from '../../../server-core/etcdserverpb/rpc.ts';
+import {RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
+import {loggedFields} from '../../evidence/auth-calls.ts';
+import {RecordedClient} from '../../evidence/recorded-client.ts';
+import type {Recorder} from '../../evidence/recorder.ts';
+import {callOf, outcomeOf} from '../../evidence/translate.ts';
+import {untilMet} from '../expectations.ts';
+import {clientAddress} from '../operator-tools.ts';
+import type {Step} from '../steps.ts';
+import type {AuditSettings} from './settings.ts';
+
+export const SECOND_US = 1_000_000;
+/** The expected result of a request that must succeed. All others are parts of error messages. */
+export const OK = 'ok';
+
+/** One result, or several of which each is right: a request with two mistakes can get either error. */
+export type Expected = string | readonly string[];
+
+/** Service and method: `Lease/LeaseGrant`. */
+export type Rpc = {[M in Method]: M extends `/etcdserverpb.${infer Name}` ? Name : never}[Method];
+
+/** etcd gave a wrong result. It ends the audit. */
+export class WrongResult extends Error {}
+
+/** The cluster of an audit. */
+export interface AuditedCluster {
+  readonly recorder: Recorder;
+  /** Of all members. */
+  readonly release: string;
+  readonly settings: AuditSettings;
+  /** Names of the voters that run. */
+  readonly running: () => readonly string[];
+  /** Executes a step of the operator; returns what went wrong. */
+  readonly perform: (step: Step) => Fiber<string | undefined>;
+}
+
+/** An audit of one part of the API. Each function throws WrongResult. */
+export interface Audit {
+  /** Sends drawn requests. Streams end with the round. */
+  round(): Fiber<void>;
+  /** Reads everything that the audit has written, after members have restarted. `sinceUs`: a new leader was elected after that time. */
+  review(sinceUs: number): Fiber<void>;
+  /** Removes what would disturb later steps and clients. */
+  finish(): Fiber<void>;
+}
+
+/** Clients of this release return errors about tokens. Newer ones repeat the call. */
+const CLIENT_RELEASE = '3.4.18';
+const TIMEOUT_US = 10 * SECOND_US;
+const ELECTIONS_MAX = 20;
+const TEXT_LENGTH_MAX = 300;
+
+/** A value for a message. */
+function show(value: unknown): string {
+  const text = JSON.stringify(value) ?? 'nothing';
+  return text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX)}…` : text;
+}
+
+/** Throws WrongResult unless both values have the same JSON. */
+export function expectEqual(what: string, got: unknown, expected: unknown): void {
+  if (JSON.stringify(got) === JSON.stringify(expected)) return;
+  throw new WrongResult(`${what}: got ${show(got)}, expected ${show(expected)}`);
+}
+
+/** Throws WrongResult unless the number is within the bounds, which are included. */
+export function expectBetween(what: string, got: number, min: number, max: number): void {
+  if (!(got >= min && got <= max)) throw new WrongResult(`${what}: got ${got}, expected ${min} to ${max}`);
+}
+
+/** Throws WrongResult unless the result is expected. `error`: undefined if the request succeeded. */
+export function expectResult(what: string, error: string | undefined, expected: Expected): void {
+  const results = typeof expected === 'string' ? [expected] : expected;
+  if (results.some((one) => (one === OK ? error === undefined : error?.includes(one)))) return;
+  const right = results.map((one) => (one === OK ? 'success' : `"${one}"`)).join(' or ');
+  throw new WrongResult(`${what} ${error === undefined ? 'succeeded' : `failed with "${error}"`}; expected ${right}`);
+}
+
+/** Who sends a request, and to whom. */
+export interface Route {
+  readonly token?: string | undefined;
+  /** Absent: drawn. */
+  readonly member?: string;
+}
+
+/** Sends the requests of an audit. They are part of the history, so the checks of all runs judge the keys and values in the responses. */
+export class Auditor {
+  readonly env: Env;
+  readonly random: Random;
+  readonly cluster: AuditedCluster;
+  /** By member and token. */
+  private readonly clients = new Map<string, Client>();
+  private readonly number: number;
+  /** Since the last step of the operator; 0: no response has shown it. */
+  private term = 0;
+
+  constructor(env: Env, random: Random, cluster: AuditedCluster) {
+    this.env = env;
+    this.random = random;
+    this.cluster = cluster;
+    this.number = 1 + cluster.recorder.operations.reduce((max, {client}) => Math.max(max, client), -1);
+  }
+
+  get nowUs(): number {
+    return this.env.clock.monotonicUs();
+  }
+
+  sleep(us: number): Fiber<void> {
+    return sleepUs(this.env.clock, Math.max(0, Math.ceil(us)));
+  }
+
+  oneIn(count: number): boolean {
+    return this.random.below(count) === 0;
+  }
+
+  /** Executes `count` actions, drawn by their weights. */
+  *draw(count: number, actions: readonly (readonly [weight: number, () => Fiber<unknown>])[]): Fiber<void> {
+    const items = actions.map(([weight, item]) => ({weight, item}));
+    for (let done = 0; done < count; done++) yield* this.random.pickWeighted(items)();
+  }
+
+  /** Makes a call that must have the expected result. Returns the response; undefined: an expected error. */
+  *call<T>(rpc: Rpc, fields: object, expected: Expected, route: Route = {}): Fiber<T | undefined> {
+    const method: Method = `/etcdserverpb.${rpc}`;
+    const what = `${rpc} ${show(loggedFields(fields))}`;
+    const result = yield* this.send(what, {method, request: RPCS[method].request.make(fields)}, expected, route);
+    return result.kind === 'ok' ? (result.response as T) : undefined;
+  }
+
+  /** Makes a call that must succeed. */
+  *ask<T>(rpc: Rpc, fields: object, route: Route = {}): Fiber<T> {
+    return (yield* this.call<T>(rpc, fields, OK, route)) as T;
+  }
+
+  /** As call(), for an operation on keys. */
+  *operate(request: KvRequest, expected: Expected = OK, route: Route = {}): Fiber<KvResponse | undefined> {
+    const outcome = outcomeOf(request, yield* this.send(describeRequest(request), callOf(request), expected, route));
+    return outcome.kind === 'ok' ? outcome.response : undefined;
+  }
+
+  /** The keys in a range, and the revision of the store. */
+  *list(key: string, end: string, route: Route = {}): Fiber<{keys: string[]; revision: number}> {
+    const response = yield* this.operate({kind: 'range', key, end}, OK, route);
+    const kvs = response?.kind === 'range' ? response.kvs : [];
+    return {keys: kvs.map((kv) => kv.key), revision: response?.revision ?? 0};
+  }
+
+  /** Opens a stream; it lasts until the round ends. */
+  *open(rpc: Rpc, route: Route = {}): Fiber<ClientStream> {
+    const client = this.clientOf(route);
+    const stream = yield* client.openStream(`/etcdserverpb.${rpc}`, false, client.contextOf({}));
+    if (stream instanceof ClientStream) return stream;
+    throw new WrongResult(`${rpc} failed with "${stream.message}"`);
+  }
+
+  /** The next message of a stream, or the error that ended it. It must arrive within `us` and the delays of the cluster, counted from `sinceUs`. */
+  *receive<T>(stream: ClientStream, what: string, us = 0, sinceUs = this.nowUs): Fiber<T | string> {
+    const limitUs = Math.ceil(us + this.cluster.settings.delayUsMax);
+    const next = yield* select(this.env, {
+      event: stream.receive,
+      late: new Deadline(this.env.clock, sinceUs + limitUs),
+    });
+    if (next.kind === 'late') throw new WrongResult(`after ${limitUs / SECOND_US} s: ${what} has not arrived`);
+    const event = next.value;
+    if (event.kind === 'message') return event.message as T;
+    return (event.kind === 'end' ? event.failure?.message : undefined) ?? 'the stream has ended';
+  }
+
+  /** Waits until each member has applied all that was acknowledged. Members answer some calls by what they have applied. */
+  *sync(): Fiber<void> {
+    const {running, settings} = this.cluster;
+    for (const member of running()) {
+      const failure = yield* untilMet(this.env, () => this.missingRead(member), ELECTIONS_MAX * settings.electionUs);
+      if (failure !== undefined) throw new WrongResult(failure);
+    }
+  }
+
+  /** Executes steps of the operator, and waits until the members that run serve clients. */
+  *perform(...steps: readonly Step[]): Fiber<void> {
+    this.close();
+    this.term = 0;
+    for (const step of steps) {
+      const failure = yield* this.cluster.perform(step);
+      if (failure !== undefined) throw new WrongResult(failure);
+    }
+    yield* this.sync();
+    // Without pre-votes, a member that has started can still cause an election.
+    yield* this.sleep(2 * this.cluster.settings.electionUs);
+    yield* this.sync();
+  }
+
+  /** Ends all connections and streams. */
+  close(): void {
+    for (const client of this.clients.values()) client.close();
+    this.clients.clear();
+  }
+
+  /** A client whose calls are not recorded, for those that concern no key. */
+  unrecorded(member: string): Client {
+    return this.connect(member, () => new Client(this.env, this.optionsOf(member)));
+  }
+
+  private *missingRead(member: string): Fiber<string | undefined> {
+    const timeoutUs = this.cluster.settings.electionUs;
+    const result = yield* this.unrecorded(member).call({...callOf({kind: 'range', key: 'audit'}), timeoutUs});
+    // A member checks permissions after it has caught up. etcd: EtcdServer.Range.
+    if (result.kind === 'ok' || result.message.includes('user name is empty')) return undefined;
+    return `${member} answers reads with "${result.message}"`;
+  }
+
+  private *send(what: string, call: Call, expected: Expected, route: Route): Fiber<CallResult> {
+    const result = yield* this.clientOf(route).call({...call, isRepeatable: false});
+    if (result.kind === 'ok') this.checkTerm(result.response);
+    expectResult(what, result.kind === 'ok' ? undefined : result.message, expected);
+    return result;
+  }
+
+  /** A healthy cluster keeps its leader. */
+  private checkTerm({header}: {readonly header?: {readonly raftTerm: number}}): void {
+    this.term ||= header?.raftTerm ?? 0;
+    expectEqual('the term in a cluster without faults', header?.raftTerm || this.term, this.term);
+  }
+
+  private clientOf({token, member = this.random.pick(this.cluster.running())}: Route): Client {
+    const options = {...this.optionsOf(member), ...(token === undefined ? {} : {token})};
+    const make = () => new RecordedClient(this.env, options, this.cluster.recorder, this.number);
+    return this.connect(`${member} ${token}`, make);
+  }
+
+  private optionsOf(member: string) {
+    return {endpoints: [clientAddress(member)], requestTimeoutUs: TIMEOUT_US, release: CLIENT_RELEASE};
+  }
+
+  private connect(name: string, make: () => Client): Client {
+    const known = this.clients.get(name);
+    if (known !== undefined) return known;
+    const client = make();
+    client.start();
+    this.clients.set(name, client);
+    return client;
+  }
+}

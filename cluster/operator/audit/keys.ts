@@ -1,0 +1,251 @@
+// cluster/operator/audit/keys.ts: the audit of the KV service: which requests are rejected and why, long sorted ranges, the edges of compactions, and
+// hashes. etcd documentation: "etcd API" and "Maintenance".
+import {mistakesIn} from '../../../checkers/kv/request-mistakes.ts';
+import type {Fiber} from '../../../env/fiber.ts';
+import type {Compare, KvStep, RangeRequest, TxnRequest} from '../../../history/operation.ts';
+import {isReadOnly} from '../../../history/operation.ts';
+import type {LeaseGrantResponse} from '../../../server-core/etcdserverpb/lease-messages.ts';
+import {checksReadsOfAllTxns} from '../../traffic/workloads/known-defects.ts';
+import type {Audit, Auditor} from './auditor.ts';
+import {expectEqual, OK, WrongResult} from './auditor.ts';
+
+const KEYS = ['ak0', 'ak1', 'ak2', 'ak3', 'ak4', 'ak5'];
+const ALL = {key: 'ak', end: 'al'};
+const SORTED = {key: 'as', end: 'at'};
+const UNKNOWN_LEASE = '00000000000000aa';
+const NO_LEASE = '0000000000000000';
+const FUTURE = 'required revision is a future revision';
+const COMPACTED = 'required revision has been compacted';
+const TARGETS = ['key', 'version', 'create', 'mod', 'value'] as const;
+const REQUESTS = 80;
+const DEPTH_MAX = 2;
+
+export class KeyAudit implements Audit {
+  private readonly auditor: Auditor;
+  private keys: readonly string[] = [];
+  private revision = 0;
+  /** 0: the audit has not begun. */
+  private compacted = 0;
+  private leases: string[] = [];
+  /** By revision, since the last compaction. */
+  private readonly hashes = new Map<number, number>();
+
+  constructor(auditor: Auditor) {
+    this.auditor = auditor;
+  }
+
+  *round(): Fiber<void> {
+    const {auditor} = this;
+    if (this.compacted === 0) yield* this.begin();
+    yield* this.sort();
+    yield* auditor.draw(REQUESTS, [
+      [12, () => this.send(this.step(DEPTH_MAX))],
+      [16, () => this.send(this.txn(0))],
+      [1, () => this.send(this.longTxn())],
+      [2, () => this.compact(this.drawRevision())],
+      [2, () => this.hash()],
+    ]);
+  }
+
+  *review(): Fiber<void> {
+    const {auditor, compacted} = this;
+    for (const member of auditor.cluster.running()) {
+      for (const revision of [compacted - 1, compacted, this.drawRevision(), this.revision, this.revision + 1]) {
+        yield* auditor.operate({kind: 'range', ...ALL, revision}, this.revisionError(revision) ?? OK, {member});
+      }
+    }
+    yield* this.hash();
+  }
+
+  *finish(): Fiber<void> {
+    for (const lease of this.leases) yield* this.auditor.operate({kind: 'lease-revoke', lease});
+    for (const range of [ALL, SORTED]) yield* this.auditor.operate({kind: 'delete-range', ...range});
+  }
+
+  /** Earlier steps may have compacted the store; from here on the compacted revision is known. */
+  private *begin(): Fiber<void> {
+    for (const key of KEYS.slice(0, 2)) {
+      const {id} = yield* this.auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 3_600});
+      this.leases.push(id);
+      yield* this.send({kind: 'put', key, value: '0', lease: id});
+    }
+    yield* this.compact(this.revision);
+  }
+
+  private *send(request: KvStep): Fiber<void> {
+    const {auditor} = this;
+    const {release, settings} = auditor.cluster;
+    const mistakes = mistakesIn(request, settings.maxTxnOps);
+    if (mistakes === undefined) return;
+    const errors = mistakes.length > 0 ? mistakes : yield* this.errorsOf(request);
+    const readsNowhere = errors.includes(FUTURE) || errors.includes(COMPACTED);
+    if (readsNowhere && !isReadOnly(request) && !checksReadsOfAllTxns([release])) return;
+    yield* auditor.operate(request, errors.length > 0 ? errors : OK);
+    if (!isReadOnly(request) && mistakes.length === 0) yield* this.look();
+  }
+
+  private *look(): Fiber<void> {
+    ({keys: this.keys, revision: this.revision} = yield* this.auditor.list(ALL.key, ALL.end));
+  }
+
+  /** Errors that depend on the store. Only the chosen branches count, and all see the store before the transaction. etcd: txn.checkTxn. */
+  private *errorsOf(step: KvStep): Fiber<string[]> {
+    const errors: string[] = [];
+    if (step.kind === 'txn') {
+      const tried = yield* this.auditor.operate({...step, success: [], failure: []});
+      const branch = tried?.kind === 'txn' && tried.succeeded ? step.success : step.failure;
+      for (const one of branch) errors.push(...(yield* this.errorsOf(one)));
+    } else if (step.kind === 'put') {
+      if ((step.ignoreValue || step.ignoreLease) && !this.keys.includes(step.key)) errors.push('key not found');
+      if (step.lease === UNKNOWN_LEASE) errors.push('requested lease not found');
+    } else if (step.kind === 'range' && step.revision !== undefined) {
+      const error = this.revisionError(step.revision);
+      if (error !== undefined) errors.push(error);
+    }
+    return errors;
+  }
+
+  private revisionError(revision: number): string | undefined {
+    if (revision > this.revision) return FUTURE;
+    return revision < this.compacted ? COMPACTED : undefined;
+  }
+
+  private *compact(revision: number): Fiber<void> {
+    const {auditor} = this;
+    const expected = revision === this.compacted ? COMPACTED : (this.revisionError(revision) ?? OK);
+    yield* auditor.call('KV/Compact', {revision, physical: auditor.oneIn(2)}, expected);
+    if (expected !== OK) return;
+    this.compacted = revision;
+    this.hashes.clear();
+    // Members remove old revisions in the background. Crashes in that time are for the scenario failpoints.
+    yield* auditor.sleep(auditor.cluster.settings.delayUsMax);
+    yield* this.send({kind: 'range', ...ALL, revision});
+  }
+
+  /** The hash of a revision is the same on all members and at all times between two compactions, and each change gives another one. */
+  private *hash(): Fiber<void> {
+    const {auditor, hashes} = this;
+    yield* auditor.sync();
+    yield* auditor.call('Maintenance/HashKV', {revision: this.revision + 1}, FUTURE);
+    // Members keep the hashes of earlier compactions, and none was at the first revision.
+    yield* auditor.call('Maintenance/HashKV', {revision: 1}, COMPACTED);
+    for (const asked of [...hashes.keys(), this.revision - 1, this.revision, 0].slice(-4)) {
+      const revision = asked || this.revision;
+      if (revision <= this.compacted) continue;
+      const {hash} = yield* auditor.ask<{hash: number}>('Maintenance/HashKV', {revision: asked});
+      expectEqual(`the hash of revision ${revision}`, hash, hashes.get(revision) ?? hash);
+      if (hashes.get(revision - 1) === hash) throw new WrongResult(`revision ${revision} has not changed the hash`);
+      hashes.set(revision, hash);
+    }
+  }
+
+  /** Go sorts in other ways from 13, 41 and 50 elements on, and has shortcuts for sorted, reversed and equal ones. */
+  private *sort(): Fiber<void> {
+    const {auditor} = this;
+    const {random} = auditor;
+    const count = random.between(13, 120);
+    const valueOf = random.pick<(place: number) => number>([
+      () => random.below(900),
+      () => random.below(4),
+      (place) => (auditor.oneIn(20) ? random.below(count) : place),
+      (place) => Math.min(place, count - place),
+      (place) => place % 9,
+    ]);
+    const keyAt = (place: number) => `${SORTED.key}${100 + place}`;
+    const puts = Array.from({length: count}, (_, place): KvStep => {
+      return {kind: 'put', key: keyAt(place), value: `${100 + valueOf(place)}`};
+    });
+    const size = Math.min(10, auditor.cluster.settings.maxTxnOps);
+    for (const left = random.shuffle(puts); left.length > 0; ) {
+      yield* auditor.operate({kind: 'txn', compare: [], success: left.splice(0, size), failure: []});
+    }
+    for (const sortBy of [...TARGETS, 'value', 'value'] as const) {
+      for (const order of ['ascend', 'descend'] as const) {
+        yield* auditor.operate({kind: 'range', key: keyAt(random.below(count >> 1)), end: keyAt(count), sortBy, order});
+      }
+    }
+    yield* this.look();
+  }
+
+  private maybe<T extends object>(oneIn: number, fields: T): Partial<T> {
+    return this.auditor.oneIn(oneIn) ? fields : {};
+  }
+
+  /** Often at the edges of what the store has. */
+  private drawRevision(): number {
+    const {revision, compacted, auditor} = this;
+    const edge = auditor.random.pick([compacted - 1, compacted, revision, revision + 1]);
+    return auditor.oneIn(2) ? edge : auditor.random.between(compacted, revision);
+  }
+
+  private place(): {key: string; end?: string} {
+    const {auditor} = this;
+    const key = auditor.oneIn(80) ? '' : auditor.random.pick(KEYS);
+    return {key, ...this.maybe(2, {end: auditor.random.pick([...KEYS.filter((other) => other > key), ALL.end])})};
+  }
+
+  private range(): RangeRequest {
+    const {random} = this.auditor;
+    const bound = random.pick(['minModRevision', 'maxModRevision', 'minCreateRevision', 'maxCreateRevision']);
+    return {
+      kind: 'range',
+      ...(this.auditor.oneIn(2) ? ALL : this.place()),
+      ...this.maybe(3, {revision: this.drawRevision()}),
+      ...this.maybe(2, {limit: random.between(1, 4)}),
+      ...this.maybe(5, {keysOnly: true}),
+      ...this.maybe(8, {countOnly: true}),
+      ...this.maybe(2, {sortBy: random.pick(TARGETS), order: random.pick(['ascend', 'descend'] as const)}),
+      ...this.maybe(3, {[bound]: Math.max(1, this.revision - random.below(8))}),
+    };
+  }
+
+  private step(depth: number): KvStep {
+    const {auditor} = this;
+    const {random} = auditor;
+    const lot = random.below(depth < DEPTH_MAX ? 11 : 8);
+    if (lot >= 8) return this.txn(depth + 1);
+    if (lot >= 5) return this.range();
+    const prevKv = this.maybe(2, {prevKv: true});
+    if (lot === 4) return {kind: 'delete-range', ...this.place(), ...prevKv};
+    return {
+      kind: 'put',
+      key: this.place().key,
+      value: `${random.below(3)}`,
+      ...prevKv,
+      ...this.maybe(3, {lease: auditor.oneIn(5) ? UNKNOWN_LEASE : random.pick(this.leases)}),
+      ...this.maybe(8, {ignoreValue: true, value: auditor.oneIn(6) ? 'new' : ''}),
+      ...this.maybe(8, {ignoreLease: true}),
+    };
+  }
+
+  private compare(): Compare {
+    const {random} = this.auditor;
+    const revision = this.auditor.oneIn(4) ? 0 : Math.max(1, this.revision - random.below(5));
+    const operands = {
+      version: random.below(4),
+      create: revision,
+      mod: revision,
+      value: `${random.below(3)}`,
+      lease: random.pick([...this.leases, NO_LEASE]),
+    };
+    const target = random.pick(['version', 'create', 'mod', 'value', 'lease'] as const);
+    const result = random.pick(['equal', 'not-equal', 'greater', 'less'] as const);
+    return {...this.place(), target, result, operand: operands[target]};
+  }
+
+  private txn(depth: number): TxnRequest {
+    const some = <T>(max: number, draw: () => T) => Array.from({length: this.auditor.random.between(0, max)}, draw);
+    const steps = () => some(depth === 0 ? 3 : 2, () => this.step(depth));
+    return {kind: 'txn', compare: some(2, () => this.compare()), success: steps(), failure: steps()};
+  }
+
+  /** About as many operations as --max-txn-ops allows. */
+  private longTxn(): TxnRequest {
+    const {random, cluster} = this.auditor;
+    const length = cluster.settings.maxTxnOps + random.between(-1, 1);
+    const reads = Array.from({length}, (): KvStep => ({kind: 'range', key: ALL.key}));
+    const empty: TxnRequest = {kind: 'txn', compare: [], success: [], failure: []};
+    const long = {...empty, [random.pick(['success', 'failure'])]: reads};
+    return this.auditor.oneIn(2) ? long : {...empty, success: [long]};
+  }
+}

@@ -1,0 +1,175 @@
+// cluster/operator/audit/members.ts: the audit of the Cluster service. It adds, changes and removes members that never start. All members must list
+// the result, and must reject changes that endanger the quorum. etcd documentation: "Runtime reconfiguration" and "Learner".
+import type {Fiber} from '../../../env/fiber.ts';
+import type {MemberAddResponse, MembersResponse} from '../../../server-core/etcdserverpb/cluster-messages.ts';
+import {switchesOf} from '../../../server-core/release/ledger/change.ts';
+import {MEMBERSHIP_CHANGES} from '../../../server-core/release/ledger/membership.ts';
+import type {Audit, Auditor, Expected, Rpc} from './auditor.ts';
+import {expectEqual, OK, SECOND_US} from './auditor.ts';
+
+type Listed = MembersResponse['members'][number];
+
+const NOT_FOUND = 'member not found';
+const URL_EXISTS = 'Peer URLs already exists';
+const NOT_STARTED = 'not enough started members';
+const UNHEALTHY = 'unhealthy cluster';
+const BAD_URLS = [[], ['127.0.0.1:1'], ['ftp://127.0.0.1:1'], ['http://127.0.0.1'], ['http://127.0.0.1:1/path']];
+/** A peer counts as connected after 5 s. etcd: HealthInterval. */
+const CONNECTED_US = 6 * SECOND_US;
+const ACTIONS = 16;
+
+const quorumOf = (count: number): number => Math.floor(count / 2) + 1;
+const hasStarted = ({name}: Listed): boolean => name !== '';
+const textsOf = (members: readonly Listed[]): string[] =>
+  members.map((one) => [one.id, one.name, one.peerUrls, one.clientUrls, one.isLearner ? 'learner' : 'voter'].join(' '));
+
+export class MemberAudit implements Audit {
+  private readonly auditor: Auditor;
+  private readonly switches;
+  private members: readonly Listed[] = [];
+  /** Removed, or never added. */
+  private readonly unknownIds = ['00000000000000aa'];
+  private urlCount = 0;
+
+  constructor(auditor: Auditor) {
+    this.auditor = auditor;
+    this.switches = switchesOf(MEMBERSHIP_CHANGES, auditor.cluster.release);
+  }
+
+  *round(): Fiber<void> {
+    const {auditor} = this;
+    if (this.members.length === 0)
+      this.members = (yield* auditor.ask<MembersResponse>('Cluster/MemberList', {})).members;
+    yield* auditor.sleep(CONNECTED_US);
+    yield* auditor.draw(ACTIONS, [
+      [5, () => this.add()],
+      [4, () => this.update()],
+      [3, () => this.remove(this.pickId())],
+      [this.switches.knowsLearners ? 2 : 0, () => this.promote()],
+      [1, () => auditor.call('Cluster/MemberAdd', {peerUrls: auditor.random.pick(BAD_URLS)}, 'URLs are invalid')],
+    ]);
+    // The next round may lack a member, and needs a quorum without it.
+    for (const {id} of this.voters.filter((voter) => !hasStarted(voter))) yield* this.remove(id);
+  }
+
+  *review(): Fiber<void> {
+    const {auditor} = this;
+    yield* auditor.sync();
+    for (const member of auditor.cluster.running()) {
+      const {members} = yield* auditor.ask<MembersResponse>('Cluster/MemberList', {}, {member});
+      this.compare(`the member list of ${member}`, members);
+    }
+  }
+
+  *finish(): Fiber<void> {
+    for (const {id} of this.members.filter((member) => !hasStarted(member))) yield* this.remove(id);
+  }
+
+  private get voters(): readonly Listed[] {
+    return this.members.filter(({isLearner}) => !isLearner);
+  }
+
+  private compare(what: string, members: readonly Listed[]): void {
+    const [got, expected] = [textsOf(members), textsOf(this.members).sort()];
+    const only = (these: string[], others: string[]) => these.filter((text) => !others.includes(text));
+    expectEqual(`what differs in ${what}`, only(got, expected), only(expected, got));
+    expectEqual(what, got, expected);
+  }
+
+  private pickId(): string {
+    const {auditor, members} = this;
+    const added = members.filter((member) => !hasStarted(member));
+    if (auditor.oneIn(5)) return auditor.random.pick(this.unknownIds);
+    return auditor.random.pick(added.length === 0 || auditor.oneIn(3) ? members : added).id;
+  }
+
+  /** Nothing listens at these addresses of the local machine. */
+  private drawUrls(): string[] {
+    const {auditor} = this;
+    const fresh = () => `http://127.0.0.${100 + (this.urlCount % 100)}:${1 + Math.floor(this.urlCount++ / 100)}`;
+    const first = auditor.oneIn(4) ? auditor.random.pick(this.members.flatMap(({peerUrls}) => peerUrls)) : fresh();
+    return (auditor.oneIn(3) ? [first, fresh()] : [first]).sort();
+  }
+
+  private isTaken(urls: readonly string[], exceptId?: string): boolean {
+    return this.members.some(({id, peerUrls}) => id !== exceptId && peerUrls.some((url) => urls.includes(url)));
+  }
+
+  /** `changed`: the members after a success. */
+  private *change<T extends MembersResponse>(
+    [rpc, fields]: readonly [Rpc, object],
+    expected: Expected,
+    changed: (response: T) => readonly Listed[],
+  ): Fiber<void> {
+    const response = yield* this.auditor.call<T>(rpc, fields, expected);
+    if (response !== undefined) {
+      this.members = changed(response);
+      this.compare(`the response to ${rpc}`, response.members);
+    }
+    // The id of a new member depends on its URLs and the second. And a leader drops a change until it has finished the last one.
+    yield* this.auditor.sleep(SECOND_US);
+    yield* this.review();
+  }
+
+  private *add(): Fiber<void> {
+    const isLearner = this.switches.knowsLearners && this.auditor.oneIn(2);
+    // A single member accepts a second voter, and has no quorum until that one starts.
+    if (!isLearner && this.voters.length === 1) return;
+    const request = {peerUrls: this.drawUrls(), isLearner};
+    yield* this.change<MemberAddResponse>(['Cluster/MemberAdd', request], this.resultOfAdding(request), ({member}) => {
+      const added = member === undefined ? [] : [{id: member.id, name: '', clientUrls: [], ...request}];
+      return [...this.members, ...added];
+    });
+  }
+
+  /** etcd: mayAddMember, ValidateConfigurationChange. */
+  private resultOfAdding({peerUrls, isLearner}: Pick<Listed, 'peerUrls' | 'isLearner'>): string {
+    const {voters, members} = this;
+    const {running, settings} = this.auditor.cluster;
+    const quorum = quorumOf(voters.length + 1);
+    if (!isLearner && voters.filter(hasStarted).length < quorum) return NOT_STARTED;
+    if (running().length < (this.switches.addNeedsQuorum ? Math.min(quorum, voters.length) : voters.length))
+      return UNHEALTHY;
+    if (this.isTaken(peerUrls)) return URL_EXISTS;
+    return isLearner && members.length - voters.length >= settings.maxLearners ? 'too many learner members' : OK;
+  }
+
+  private *update(): Fiber<void> {
+    const id = this.pickId();
+    const member = this.members.find((one) => one.id === id);
+    if (member?.isLearner === true && !this.switches.updateKeepsLearner) return;
+    const drawn = this.drawUrls();
+    const expected = member === undefined ? NOT_FOUND : this.isTaken(drawn, id) ? URL_EXISTS : OK;
+    // Members that run must stay reachable.
+    const peerUrls = expected === OK && member !== undefined && hasStarted(member) ? member.peerUrls : drawn;
+    const changed = () => this.members.map((one) => (one === member ? {...one, peerUrls} : one));
+    yield* this.change(['Cluster/MemberUpdate', {id, peerUrls}], expected, changed);
+  }
+
+  /** Members that have started stay: their removal is requested only if it must be rejected. */
+  private *remove(id: string): Fiber<void> {
+    const member = this.members.find((one) => one.id === id);
+    const expected = member === undefined ? NOT_FOUND : this.resultOfRemoving(member);
+    if (expected === OK && member !== undefined && hasStarted(member)) return;
+    yield* this.change(['Cluster/MemberRemove', {id}], expected, () => this.members.filter((one) => one !== member));
+    if (expected === OK) this.unknownIds.push(id);
+  }
+
+  /** etcd: mayRemoveMember. */
+  private resultOfRemoving(member: Listed): string {
+    const running = this.auditor.cluster.running();
+    const others = this.voters.filter((voter) => voter !== member);
+    if (member.isLearner) return OK;
+    if (others.filter(hasStarted).length < quorumOf(others.length)) return NOT_STARTED;
+    return running.includes(member.name) && running.length - 1 < quorumOf(others.length) ? UNHEALTHY : OK;
+  }
+
+  private *promote(): Fiber<void> {
+    const id = this.pickId();
+    const member = this.members.find((one) => one.id === id);
+    // A follower repeats a promotion that would endanger the quorum until its timeout.
+    if (this.voters.some((voter) => !hasStarted(voter)) || (member?.isLearner === true && hasStarted(member))) return;
+    const ofKnown = member?.isLearner === true ? 'in sync with leader' : 'can only promote a learner member';
+    yield* this.change(['Cluster/MemberPromote', {id}], member === undefined ? NOT_FOUND : ofKnown, () => this.members);
+  }
+}

@@ -1,0 +1,69 @@
+// cluster/operator/audit/run-audit.ts: the step `audit`: rounds of requests, and what happens to the members between them.
+import type {Env} from '../../../env/env.ts';
+import type {Fiber} from '../../../env/fiber.ts';
+import type {Step, StepOf} from '../steps.ts';
+import type {Audit, AuditedCluster} from './auditor.ts';
+import {Auditor, WrongResult} from './auditor.ts';
+import {KeyAudit} from './keys.ts';
+import {LeaseAudit} from './leases.ts';
+import {MemberAudit} from './members.ts';
+import type {AuditPart} from './settings.ts';
+import {UserAudit} from './users.ts';
+import {WatchAudit} from './watches.ts';
+
+const AUDITS: Readonly<Record<AuditPart, new (auditor: Auditor) => Audit>> = {
+  keys: KeyAudit,
+  watches: WatchAudit,
+  leases: LeaseAudit,
+  users: UserAudit,
+  members: MemberAudit,
+};
+
+/** Audits one part of the API while all other clients pause. Returns the first wrong result; undefined: there was none. */
+export function* runAudit(
+  env: Env,
+  {part, rounds}: StepOf<'audit'>,
+  cluster: AuditedCluster,
+): Fiber<string | undefined> {
+  const auditor = new Auditor(env, env.random.stream(`audit of ${part} in ${cluster.release}`), cluster);
+  const audit = new AUDITS[part](auditor);
+  try {
+    yield* auditor.perform({kind: 'traffic', flow: 'pause'});
+    for (let round = 0; round < rounds; round++) {
+      const canMissOne = cluster.running().length >= 3;
+      yield* canMissOne && auditor.oneIn(3) ? withoutFollower(auditor, audit) : beforeRestart(auditor, audit);
+    }
+    yield* audit.finish();
+    yield* auditor.sync();
+    return yield* cluster.perform({kind: 'traffic', flow: 'resume'});
+  } catch (error) {
+    if (error instanceof WrongResult) return error.message;
+    throw error;
+  } finally {
+    auditor.close();
+  }
+}
+
+/** A follower gets the changes of the round later, as entries or as a snapshot. Then it becomes the leader. */
+function* withoutFollower(auditor: Auditor, audit: Audit): Fiber<void> {
+  const all = auditor.cluster.running();
+  yield* auditor.perform({kind: 'stop', member: 'follower'});
+  const [member = ''] = all.filter((name) => !auditor.cluster.running().includes(name));
+  yield* audit.round();
+  const sinceUs = auditor.nowUs;
+  yield* auditor.perform({kind: 'start', member});
+  yield* auditor.perform({kind: 'move-leader', to: member});
+  yield* audit.review(sinceUs);
+}
+
+/** All members read the changes of the round from their disks. */
+function* beforeRestart(auditor: Auditor, audit: Audit): Fiber<void> {
+  yield* audit.round();
+  // A single member of some releases answers before it has written the entry (#14370).
+  yield* auditor.sync();
+  const all = auditor.cluster.running();
+  const sinceUs = auditor.nowUs;
+  const steps = (kind: 'kill' | 'start') => all.map((member): Step => ({kind, member}));
+  yield* auditor.perform(...steps('kill'), ...steps('start'));
+  yield* audit.review(sinceUs);
+}

@@ -1,0 +1,21 @@
+// cluster/operator/audit/settings.ts: the parts of the API that have an audit, and the settings of a cluster that decide what is right.
+
+export const AUDIT_PARTS = ['keys', 'watches', 'leases', 'users', 'members'] as const;
+export type AuditPart = (typeof AUDIT_PARTS)[number];
+
+/** Flags of the members, with etcd's defaults. Times are in microseconds. */
+export interface AuditSettings {
+  readonly electionUs: number;
+  readonly maxTxnOps: number;
+  readonly maxRequestBytes: number;
+  readonly maxLearners: number;
+  readonly progressIntervalUs: number;
+  readonly signsTokens: boolean;
+  readonly tokenTtlUs: number;
+  /** Members store the remaining time of leases. */
+  readonly hasCheckpoints: boolean;
+  /** What links, disks and processors of a healthy cluster add at most to a time that etcd promises. */
+  readonly delayUsMax: number;
+  /** Rules that need a longer wait are not tested: on real members, it takes real time. */
+  readonly waitUsMax: number;
+}

@@ -1,0 +1,273 @@
+// cluster/operator/audit/users.ts: the audit of the Auth service: each change of users and roles takes effect at once, on every member and for every
+// kind of request. etcd documentation: "Role-based access control". The model of users and roles is that of checkers/auth/.
+import type {AuthState} from '../../../checkers/auth/auth-state.ts';
+import {afterEntry, isRoot, ROOT, WITHOUT_AUTH} from '../../../checkers/auth/auth-state.ts';
+import {authErrorOf} from '../../../checkers/auth/check-answers.ts';
+import {missing, needsOf} from '../../../checkers/auth/needs.ts';
+import type {Fiber} from '../../../env/fiber.ts';
+import type {LoggedFields} from '../../../history/call-log.ts';
+import type {KvStep} from '../../../history/operation.ts';
+import type {Permission} from '../../../server-core/etcdserverpb/auth-messages.ts';
+import type {LeaseGrantResponse} from '../../../server-core/etcdserverpb/lease-messages.ts';
+import type {WatchResponse} from '../../../server-core/etcdserverpb/watch-messages.ts';
+import {watchCreateRequest, watchRequest} from '../../../server-core/etcdserverpb/watch-messages.ts';
+import {AUTH_CHANGES} from '../../../server-core/release/ledger/auth.ts';
+import {switchesOf} from '../../../server-core/release/ledger/change.ts';
+import {LEASE_CHANGES} from '../../../server-core/release/ledger/lease.ts';
+import type {Audit, Auditor, Rpc} from './auditor.ts';
+import {expectEqual, expectResult, OK, SECOND_US} from './auditor.ts';
+import {Logins, NO_USER} from './logins.ts';
+
+const KEYS = Array.from({length: 14}, (_, place) => `au${place.toString(16)}`);
+const END = 'av';
+const USERS = ['ann', 'ben', 'cy'];
+/** Before and after `root`: a user's roles are sorted. */
+const ROLES = ['dev', 'ops', 'test'];
+const DENIED = 'permission denied';
+const CHANGES = 14;
+const REQUESTS_PER_CHANGE = 8;
+
+type AuthCall = readonly [Rpc, LoggedFields];
+
+export class UserAudit implements Audit {
+  private readonly auditor: Auditor;
+  private readonly logins: Logins;
+  private readonly switches;
+  private state: AuthState = WITHOUT_AUTH;
+
+  constructor(auditor: Auditor) {
+    this.auditor = auditor;
+    this.logins = new Logins(auditor);
+    this.switches = switchesOf(AUTH_CHANGES, auditor.cluster.release);
+  }
+
+  *round(): Fiber<void> {
+    const {auditor, logins} = this;
+    if (!this.state.isEnabled) yield* this.begin();
+    for (let count = 0; count < CHANGES; count++) {
+      yield* this.change(this.drawChange());
+      const user = auditor.random.pick([...this.state.users.keys()]);
+      yield* auditor.draw(REQUESTS_PER_CHANGE, [
+        [12, () => this.operate(user, this.drawRequest())],
+        [2, () => this.watch(user)],
+        [3, () => this.manage(user)],
+        [1, () => this.useLease(user)],
+        [1, () => this.withoutUser()],
+      ]);
+    }
+    yield* logins.tryWrongOnes();
+    if (auditor.oneIn(3)) {
+      yield* this.change(['Auth/AuthDisable', {}]);
+      yield* auditor.operate(this.drawRequest());
+      yield* this.change(['Auth/AuthEnable', {}]);
+    }
+  }
+
+  *review(): Fiber<void> {
+    const {auditor, logins, state} = this;
+    logins.forget();
+    for (const member of auditor.cluster.running()) {
+      yield* auditor.operate({kind: 'range', key: END}, NO_USER, {member});
+    }
+    for (const user of state.users.keys()) {
+      yield* auditor.draw(REQUESTS_PER_CHANGE, [[1, () => this.operate(user, this.drawRequest())]]);
+      yield* auditor.ask('Auth/UserGet', {name: user}, yield* logins.of(ROOT));
+    }
+    for (const role of ROLES) yield* this.comparePermissions(role);
+  }
+
+  *finish(): Fiber<void> {
+    const {auditor, logins} = this;
+    // The leader revokes a lease although no user has asked for it.
+    const {id, ttl} = yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 1}, yield* logins.of(ROOT));
+    yield* this.operate(ROOT, {kind: 'put', key: END, value: '', lease: id});
+    yield* auditor.sleep((ttl + 1) * SECOND_US + auditor.cluster.settings.delayUsMax);
+    const {keys} = yield* auditor.list(END, `${END}0`, yield* logins.of(ROOT));
+    expectEqual('the keys of an expired lease', keys, []);
+    yield* logins.awaitExpiry();
+    yield* this.change(['Auth/AuthDisable', {}]);
+    for (const name of this.state.users.keys()) yield* this.change(['Auth/UserDelete', {name}]);
+    for (const role of this.state.roles.keys()) yield* this.change(['Auth/RoleDelete', {role}]);
+    yield* auditor.operate({kind: 'delete-range', key: 'au', end: END});
+  }
+
+  private *begin(): Fiber<void> {
+    const {auditor} = this;
+    yield* auditor.call('Auth/AuthEnable', {}, 'root user does not exist');
+    for (const name of [ROOT, ...USERS]) yield* this.change(this.addUser(name));
+    yield* auditor.call('Auth/AuthEnable', {}, 'root user does not have root role');
+    yield* auditor.call('Auth/Authenticate', {name: ROOT, password: 'any'}, 'authentication is not enabled');
+    yield* auditor.call('Auth/UserAdd', this.addUser('')[1], NO_USER);
+    if (this.switches.refusesEmptyRole) yield* auditor.call('Auth/RoleAdd', {name: ''}, 'role name is empty');
+    yield* this.change(['Auth/UserGrantRole', {user: ROOT, role: ROOT}]);
+    for (const role of ROLES) {
+      yield* this.change(['Auth/RoleAdd', {name: role}]);
+      for (let count = auditor.random.between(2, 7); count > 0; count--) yield* this.change(this.grant(role));
+      for (const user of USERS) if (!auditor.oneIn(3)) yield* this.change(['Auth/UserGrantRole', {user, role}]);
+    }
+    yield* this.change(['Auth/AuthEnable', {}]);
+  }
+
+  /** Root changes users or roles, or tries to. */
+  private *change([method, request]: AuthCall): Fiber<void> {
+    const {auditor, logins, state} = this;
+    const expected = authErrorOf(state, {method, request}) ?? OK;
+    yield* auditor.call(method, request, expected, state.isEnabled ? yield* logins.of(ROOT) : {});
+    if (expected !== OK) return;
+    this.state = afterEntry(state, {user: ROOT, method, request, revision: 0});
+    if (state.isEnabled || this.state.isEnabled) yield* auditor.sync();
+    const hasNoEffect = method === 'Auth/UserGrantRole' && this.state === state;
+    if (!hasNoEffect) yield* logins.changed(method, request);
+  }
+
+  private addUser(name: string): AuthCall {
+    return ['Auth/UserAdd', {name, password: this.logins.drawPassword(), options: {noPassword: false}}];
+  }
+
+  /** A role has one permission for each first key; granting it again changes its type. */
+  private grant(role: string): AuthCall {
+    const {key, end = ''} = this.drawRange(true);
+    const rangeEnd = this.state.roles.get(role)?.find((grant) => grant.key === key)?.end ?? end;
+    const type = this.auditor.random.pick(['read', 'write', 'readwrite', 'readwrite']);
+    return ['Auth/RoleGrantPermission', {name: role, perm: {type, key, rangeEnd}}];
+  }
+
+  private drawChange(): AuthCall {
+    const {auditor, state} = this;
+    const {random} = auditor;
+    const [name, role] = [auditor.oneIn(6) ? ROOT : random.pick(USERS), random.pick(ROLES)];
+    const anyRole = auditor.oneIn(name === ROOT ? 2 : 8) ? ROOT : role;
+    const {key, end: rangeEnd = ''} = random.pick([...(state.roles.get(role) ?? []), this.drawRange(true)]);
+    return random.pickWeighted<AuthCall>([
+      {weight: 6, item: this.grant(role)},
+      {weight: 3, item: ['Auth/RoleRevokePermission', {role, key, rangeEnd}]},
+      {weight: 5, item: ['Auth/UserGrantRole', {user: name, role: anyRole}]},
+      {weight: 3, item: ['Auth/UserRevokeRole', {name, role: anyRole}]},
+      {weight: 2, item: ['Auth/UserChangePassword', {name, password: this.logins.drawPassword()}]},
+      {weight: 1, item: ['Auth/UserDelete', {name}]},
+      {weight: state.users.has(name) ? 1 : 20, item: this.addUser(name)},
+      {weight: 1, item: ['Auth/RoleDelete', {role: anyRole}]},
+      {weight: state.roles.has(role) ? 1 : 20, item: ['Auth/RoleAdd', {name: role}]},
+    ]);
+  }
+
+  /** Mostly short, so that a request often needs several permissions that touch or overlap. */
+  private drawRange(mayBeOpen: boolean): {key: string; end?: string} {
+    const {auditor} = this;
+    const from = auditor.random.below(KEYS.length);
+    const key = KEYS[from] ?? '';
+    if (auditor.oneIn(4)) return {key};
+    return {key, end: KEYS[from + auditor.random.between(1, 4)] ?? (mayBeOpen && auditor.oneIn(2) ? '\0' : END)};
+  }
+
+  private drawRequest(): KvStep {
+    const {auditor, switches} = this;
+    const {random} = auditor;
+    const read = (): KvStep => ({kind: 'range', ...this.drawRange(true)});
+    const write = (returnsPrevious: boolean): KvStep =>
+      auditor.oneIn(2)
+        ? {kind: 'put', key: random.pick(KEYS), value: `${auditor.nowUs}`, prevKv: returnsPrevious && auditor.oneIn(2)}
+        : {kind: 'delete-range', ...this.drawRange(false), prevKv: auditor.oneIn(2)};
+    if (!auditor.oneIn(3)) return auditor.oneIn(2) ? read() : write(true);
+    const around = (step: KvStep): KvStep => ({
+      kind: 'txn',
+      compare: auditor.oneIn(3) ? [{...this.drawRange(false), target: 'version', result: 'equal', operand: 0}] : [],
+      ...(auditor.oneIn(2) ? {success: [step], failure: []} : {success: [], failure: [step]}),
+    });
+    const txn = around(auditor.oneIn(3) ? read() : write(switches.checksTxnPutFully));
+    return switches.checksNestedTxn && auditor.oneIn(3) ? around(txn) : txn;
+  }
+
+  /** `attached`: the keys of the lease that the request names. */
+  private resultOf(user: string, request: KvStep, attached: readonly string[] = []): string {
+    const needs = needsOf(request, () => attached);
+    return missing(this.state, user, needs, true) === undefined ? OK : DENIED;
+  }
+
+  private *operate(user: string, request: KvStep, attached: readonly string[] = []): Fiber<void> {
+    yield* this.auditor.operate(request, this.resultOf(user, request, attached), yield* this.logins.of(user));
+  }
+
+  private *watch(user: string): Fiber<void> {
+    const {auditor} = this;
+    const {key, end = ''} = this.drawRange(this.switches.checksWatchAsSent);
+    const stream = yield* auditor.open('Watch/Watch', yield* this.logins.of(user));
+    stream.send(watchRequest.make({create: watchCreateRequest.make({key, rangeEnd: end})}));
+    const what = `a watch of ${JSON.stringify({key, end})} by user ${user}`;
+    const got = yield* auditor.receive<WatchResponse>(stream, `the response to ${what}`);
+    stream.cancel();
+    const error = typeof got === 'string' ? got : got.canceled ? got.cancelReason : undefined;
+    expectResult(what, error, this.resultOf(user, {kind: 'range', key, end}));
+  }
+
+  /** Only root manages the cluster. Users can read their own entry and roles. */
+  private *manage(user: string): Fiber<void> {
+    const {auditor, state} = this;
+    const [name, role] = [auditor.random.pick(USERS), auditor.random.pick(ROLES)];
+    const isAdmin = isRoot(state, user);
+    const [[method, request], isOwn] = auditor.random.pick<readonly [AuthCall, boolean]>([
+      [['Auth/UserGet', {name}], name === user],
+      [['Auth/RoleGet', {role}], state.users.get(user)?.includes(role) === true],
+      [[auditor.random.pick(['Auth/UserList', 'Auth/RoleList'] as const), {}], false],
+      [['Maintenance/HashKV', {}], false],
+      ...(isAdmin ? [] : [[this.drawChange(), false] as const]),
+    ]);
+    const expected = isAdmin || isOwn ? (authErrorOf(state, {method, request}) ?? OK) : DENIED;
+    yield* auditor.call(method, request, expected, yield* this.logins.of(user));
+  }
+
+  /** Who sees, extends or ends a lease does so with its keys. CVE-2023-32082, CVE-2026-33413. */
+  private *useLease(user: string): Fiber<void> {
+    const {auditor, logins} = this;
+    const [key = '', other = ''] = auditor.random.shuffle(KEYS);
+    const {id} = yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 600}, yield* logins.of(user));
+    const put: KvStep = {kind: 'put', key, value: id, lease: id};
+    yield* this.operate(ROOT, put);
+    yield* auditor.sync();
+    const [reads, writes] = [this.resultOf(user, {kind: 'range', key}), this.resultOf(user, put)];
+    const {checksTtlKeys} = switchesOf(LEASE_CHANGES, auditor.cluster.release);
+    const {guardsOtherCalls} = this.switches;
+    const as = yield* logins.of(user);
+    yield* auditor.call('Lease/LeaseTimeToLive', {id}, OK, as);
+    if (checksTtlKeys) yield* auditor.call('Lease/LeaseTimeToLive', {id, keys: true}, reads, as);
+    yield* auditor.call('Lease/LeaseLeases', {}, guardsOtherCalls ? reads : OK, as);
+    const stream = yield* auditor.open('Lease/LeaseKeepAlive', as);
+    stream.send({id});
+    const got = yield* auditor.receive<object>(stream, 'the response to a keep-alive');
+    stream.cancel();
+    expectResult(
+      `a keep-alive by user ${user}`,
+      typeof got === 'string' ? got : undefined,
+      guardsOtherCalls ? writes : OK,
+    );
+    const revocation: KvStep = {kind: 'lease-revoke', lease: id};
+    const request = auditor.oneIn(2) ? revocation : {...put, key: other};
+    yield* this.operate(user, request, [key]);
+    if (request !== revocation || writes !== OK) yield* this.operate(ROOT, revocation);
+  }
+
+  private *withoutUser(): Fiber<void> {
+    const {auditor} = this;
+    yield* auditor.operate(this.drawRequest(), NO_USER);
+    yield* auditor.call('Maintenance/HashKV', {}, NO_USER);
+    if (!this.switches.guardsOtherCalls) return;
+    const rpc = auditor.random.pick([
+      'Lease/LeaseGrant',
+      'Lease/LeaseTimeToLive',
+      'Lease/LeaseLeases',
+      'Cluster/MemberList',
+    ] as const);
+    yield* auditor.call(rpc, {}, NO_USER);
+  }
+
+  private *comparePermissions(role: string): Fiber<void> {
+    const grants = this.state.roles.get(role)?.filter(({isReplaced}) => isReplaced !== true);
+    if (grants === undefined) return;
+    const {perm} = yield* this.auditor.ask<{perm: Permission[]}>('Auth/RoleGet', {role}, yield* this.logins.of(ROOT));
+    expectEqual(
+      `the permissions of role ${role}`,
+      perm.map(({key, rangeEnd, type}) => `${key} ${rangeEnd} ${type}`),
+      grants.map(({key, end, access}) => `${key} ${end} ${access.join('')}`).sort(),
+    );
+  }
+}

@@ -1,0 +1,81 @@
+// scenarios/audits.ts: what the step `audit` needs of its plan: a healthy cluster without other clients, and the settings that decide what is right.
+import type {AuditSettings} from '../cluster/operator/audit/settings.ts';
+import type {Problem} from '../cluster/problems.ts';
+import {parseGoDuration} from '../server-core/auth/go-duration.ts';
+import {isSince} from '../server-core/release/release.ts';
+import {qualifyFlags} from '../server-core/server/qualify-flags.ts';
+import {checkpointsOf} from './lease-checkpoints.ts';
+import type {Plan} from './plan-schema.ts';
+import {releasesOf} from './plan-schema.ts';
+
+const SECOND_US = 1_000_000;
+/** Older releases lack calls that audits use. */
+export const FIRST_AUDITED = '3.3.0';
+/** A simulated disk has a slow fsync now and then. */
+const SLOW_SYNCS_US = 150_000;
+/** Messages and fsyncs from a request to its last effect, with a margin. */
+const HOPS = 20;
+const REAL_DELAY_US = 2 * SECOND_US;
+const TOKEN_TTL_US_MIN = 10 * SECOND_US;
+
+export const hasAudit = ({steps}: Pick<Plan, 'steps'>): boolean => steps.some(({kind}) => kind === 'audit');
+
+function flagsOf({cluster}: Plan, release: string) {
+  const outcome = qualifyFlags(release, cluster.flags);
+  return outcome.kind === 'ok' ? outcome.settings : {};
+}
+
+/** The settings of members of this release. Defaults: etcd documentation, "Configuration options". */
+export function auditSettingsOf(plan: Plan, release: string, isReal: boolean): AuditSettings {
+  const {cluster, world} = plan;
+  const flags = flagsOf(plan, release);
+  const {authToken = 'simple'} = flags;
+  const signsTokens = authToken.startsWith('jwt');
+  const ofJwt = parseGoDuration(/,ttl=([^,]*)/.exec(authToken)?.[1] ?? '');
+  const hopUs = world.linkLatencyUsMin + world.linkLatencyUsSpread + world.fsyncUsMin + world.fsyncUsSpread;
+  const wakeUpUs = world.schedulingDelayUsMax + (world.starvedOneIn === 0 ? 0 : world.starvedUsMax);
+  return {
+    electionUs: Number(cluster.flags['election-timeout'] ?? cluster.tickMs * cluster.electionTicks) * 1_000,
+    maxTxnOps: flags.maxTxnOps ?? 128,
+    maxRequestBytes: flags.maxRequestBytes ?? 1.5 * 2 ** 20,
+    maxLearners: flags.maxLearners ?? 1,
+    progressIntervalUs: Math.max(100_000, flags.watchProgressNotifyUs || 600 * SECOND_US),
+    signsTokens,
+    tokenTtlUs: (signsTokens ? ofJwt : (flags.authTokenTtl ?? 0) * SECOND_US) || 300 * SECOND_US,
+    hasCheckpoints: checkpointsOf(plan) !== undefined,
+    delayUsMax: isReal ? REAL_DELAY_US : SLOW_SYNCS_US + HOPS * (hopUs + wakeUpUs),
+    waitUsMax: isReal ? 60 * SECOND_US : Number.POSITIVE_INFINITY,
+  };
+}
+
+/** Settings with which a request of an audit has more than one right result. */
+export function auditProblems(plan: Plan): Problem[] {
+  if (!hasAudit(plan)) return [];
+  const {faults, traffic, world} = plan;
+  const releases = releasesOf(plan);
+  const flags = releases.map((release) => flagsOf(plan, release));
+  const settings = releases.map((release) => auditSettingsOf(plan, release, false));
+  const others = [traffic.watcherCount, traffic.leaseHolderCount, ...Object.values(traffic.workloads)];
+  const needs: readonly (readonly [isMet: boolean, at: string, what: string])[] = [
+    [releases.every((release) => isSince(release, FIRST_AUDITED)), 'steps', 'etcd 3.3 or newer'],
+    [faults.length === 0, 'faults', 'a cluster without faults; remove them'],
+    [world.linkLossOneIn === 0, 'world.linkLossOneIn', 'links without loss; set it to 0'],
+    [
+      settings.every((one) => one.delayUsMax < one.electionUs),
+      'world',
+      'faster links and disks, or a longer election timeout',
+    ],
+    [others.every((count) => count === 0), 'traffic', 'watcherCount and leaseHolderCount 0, and no workloads'],
+    [flags.every((one) => one.autoCompaction === undefined), 'cluster.flags', 'members without automatic compaction'],
+    [
+      flags.every((one) => one.quotaBackendBytes === undefined),
+      'cluster.flags',
+      'the default of --quota-backend-bytes',
+    ],
+    [flags.every((one) => one.strictReconfigCheck !== false), 'cluster.flags', '--strict-reconfig-check=true'],
+    [settings.every((one) => one.maxTxnOps >= 4), 'cluster.flags', '--max-txn-ops of 4 or more'],
+    [settings.every((one) => one.maxRequestBytes >= 50_000), 'cluster.flags', '--max-request-bytes of 50000 or more'],
+    [settings.every((one) => one.tokenTtlUs >= TOKEN_TTL_US_MIN), 'cluster.flags', 'tokens that last 10 s or more'],
+  ];
+  return needs.flatMap(([isMet, at, what]) => (isMet ? [] : [{at, message: `an audit needs ${what}`}]));
+}

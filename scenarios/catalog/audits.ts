@@ -1,0 +1,115 @@
+// One client tests one part of the API on a healthy cluster, where each request has one right result. With --path, it does so after each upgrade.
+import fc from 'fast-check';
+import {DEFAULTS} from '../../base/defaults.ts';
+import {InputError} from '../../base/input-error.ts';
+import type {AuditPart} from '../../cluster/operator/audit/settings.ts';
+import {AUDIT_PARTS} from '../../cluster/operator/audit/settings.ts';
+import type {Step} from '../../cluster/operator/steps.ts';
+import {JWT_FLAG, JWT_FLAGS} from '../../cluster/token-key.ts';
+import {switchesOf} from '../../server-core/release/ledger/change.ts';
+import {TOKEN_CHANGES} from '../../server-core/release/ledger/tokens.ts';
+import {isSince} from '../../server-core/release/release.ts';
+import type {Flags} from '../../server-core/server/qualify-flags.ts';
+import {FIRST_AUDITED} from '../audits.ts';
+import {forReleases} from '../draw-flags.ts';
+import {checkpointFlags} from '../lease-checkpoints.ts';
+import {lifeArbitrary} from '../operations/draw-life.ts';
+import {checkUpgradePath, rollingSteps} from '../operations/paths.ts';
+import type {Plan} from '../plan-schema.ts';
+import {releasesOf} from '../plan-schema.ts';
+import type {Scenario} from '../scenario.ts';
+import {scenario} from '../scenario.ts';
+
+const RELEASES = ['3.3.27', '3.4.45', '3.5.33', '3.6.14', '3.7.1'];
+const ROUNDS = 3;
+
+interface Audited {
+  /** What the client does, and what must hold. */
+  readonly summary: string;
+  readonly promise: string;
+  /** Command lines of which a plan has one, as far as its releases accept it. */
+  readonly flags: (releases: readonly string[]) => readonly Flags[];
+}
+
+function tokenFlags(releases: readonly string[]): Flags[] {
+  const canSign = releases.every((release) => switchesOf(TOKEN_CHANGES, release).hasJwtTtl);
+  const signed = [JWT_FLAG, ...JWT_FLAGS].map((flag) => ({'auth-token': flag.replace('ttl=5m', 'ttl=0.25m')}));
+  return [...(canSign ? signed : []), ...signed.map(() => ({'auth-token-ttl': '15'}))];
+}
+
+const AUDITED: Readonly<Record<AuditPart, Audited>> = {
+  keys: {
+    summary: 'sends right and wrong transactions, sorts, compacts and hashes',
+    promise: 'a request is rejected if it is wrong, and only then',
+    flags: () => [{}, {'max-txn-ops': '6'}],
+  },
+  watches: {
+    summary: 'creates and cancels watches with all options, hundreds on one stream',
+    promise: 'each event, fragment and progress notification arrives soon, and nothing else',
+    flags: () => [{'watch-progress-notify-interval': '300ms', 'max-request-bytes': '100000'}],
+  },
+  leases: {
+    summary: 'grants, renews and revokes leases, or lets them expire',
+    promise: 'a lease has its keys and its remaining time, and is revoked within half a second of its end',
+    flags: ([release = '']) => [{}, {}, checkpointFlags(release)],
+  },
+  users: {
+    summary: 'changes users and roles, and tries right, old and forged tokens',
+    promise: 'a request succeeds if its token is valid and its user has permission, and only then',
+    flags: tokenFlags,
+  },
+  members: {
+    summary: 'adds, changes and removes members that never start',
+    promise: 'all members list the result, and reject changes that endanger the quorum',
+    flags: () => [{}, {'max-learners': '2'}],
+  },
+};
+
+function checkPath(name: string, path: readonly string[]): void {
+  if (path.length > 1) checkUpgradePath(name, path);
+  if (!path.every((release) => isSince(release, FIRST_AUDITED)))
+    throw new InputError(`${name} takes releases from 3.3 on`);
+}
+
+/** Good links and disks, and one more client, which pauses during the audit. */
+function healthy(plan: Plan, part: AuditPart): fc.Arbitrary<Plan> {
+  const releases = releasesOf(plan);
+  // Most runs of these releases would end with #13172, which has a case of its own.
+  const losesTokens = part === 'users' && releases.some((one) => switchesOf(TOKEN_CHANGES, one).snapshotStopsTokens);
+  const drawn = {
+    line: fc.constantFrom(...AUDITED[part].flags(releases)),
+    snapshotCount: fc.constantFrom(10_000, ...(losesTokens ? [] : [10, 60])),
+  };
+  return fc.noBias(fc.record(drawn)).map(({line, snapshotCount}) => {
+    const single = Object.entries(line).map(([name, value]) => ({[name]: value}));
+    return {
+      ...plan,
+      cluster: {...plan.cluster, snapshotCount, flags: forReleases(releases, single, {})},
+      world: {...DEFAULTS.world, starvedOneIn: 0},
+      traffic: {...DEFAULTS.traffic, clientCount: 1, operationsPerSecond: 5},
+    };
+  });
+}
+
+function auditOf(part: AuditPart): Scenario {
+  const name = `audit-${part}`;
+  const audit: Step[] = [{kind: 'audit', part, rounds: ROUNDS}, {kind: 'wait-healthy'}];
+  const parts: Parameters<typeof lifeArbitrary>[0] = {
+    scenario: name,
+    paths: fc.noBias(fc.constantFrom(...RELEASES.map((release) => [release]))),
+    takesOneRelease: true,
+    checkPath,
+    memberCounts: part === 'members' ? [3, 3, 3, 1, 2, 4, 5] : [3, 3, 1],
+    isCalm: () => true,
+    steps: ({path, rolling}) => [...audit, ...path.slice(1).flatMap((to) => [...rollingSteps(to, rolling), ...audit])],
+  };
+  return scenario({
+    name,
+    summary: `the only client of a healthy cluster ${AUDITED[part].summary}; members restart in between`,
+    promise: AUDITED[part].promise,
+    hasPlainTraffic: true,
+    plansFor: (choice) => lifeArbitrary(parts, choice).chain((plan) => healthy(plan, part)),
+  });
+}
+
+export const audits: readonly Scenario[] = AUDIT_PARTS.map(auditOf);
