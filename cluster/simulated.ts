@@ -422,9 +422,7 @@ export class SimulatedCluster implements ClusterPort {
   startLineage(isSame = false): void {
     const {current} = this.lineages;
     if (isSame) for (const {name, lineage} of this.members.values()) if (lineage === current) this.renew(name);
-    this.lineages.start();
-    // Each member begins at its own last snapshot.
-    if (isSame) this.lineages.current.invariants.continueOther();
+    this.lineages.start(isSame);
     this.recording.recovered();
   }
 

@@ -119,8 +119,14 @@ describe('keep-alives', () => {
 
   test('do not renew an expired lease', () => {
     expect(judge({leases: [leaseOf([9, 5])]})).toEqual([]);
-    expect(judge({leases: [leaseOf([9.3, 5])]})).toEqual([expect.stringContaining('had expired')]);
-    expect(judge({leases: [leaseOf([9.3, 5])], timeline: elected(9.2)})).toEqual([]);
+    const late = {leases: [leaseOf([9.3, 5])], lines: [read(4.1)]};
+    expect(judge(late)).toEqual([expect.stringContaining('had expired')]);
+    expect(judge({...late, timeline: elected(9.2)})).toEqual([]);
+  });
+
+  test('may renew a lease a moment longer if the leader can have applied its grant late', () => {
+    expect(judge({leases: [leaseOf([9.3, 5])], lines: [read(4.1, [], 'm2')]})).toEqual([]);
+    expect(judge({leases: [leaseOf([10.2, 5])]})).toEqual([expect.stringContaining('had expired')]);
   });
 
   test('do not renew a revoked lease, once the leader has applied the revocation', () => {

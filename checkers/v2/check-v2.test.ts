@@ -57,6 +57,7 @@ test.each<[string, LoggedCall]>([
   ['an old state of a local read', get(6, node(5, 'x'), [60, 70], false)],
   ['no key after its removal', missing(8, [60, 70])],
   ['the next event', watch(6, node(7, 'y'), [60, 70])],
+  ['events from before the first change, as after the conversion of data of 0.4', cleared(2, 8)],
   ['events that are no longer kept', cleared(5, 1_200)],
   ['a request without a response', {...set(6, 'z', [0, 1]), outcome: {kind: 'open'}}],
 ])('%s is allowed', (_name, call) => {

@@ -105,7 +105,9 @@ function watchProblem(changes: Changes, answer: AnsweredCall, missedSnapshot: bo
   const {request, index, errorCode, node} = answer;
   const since = Number(request.waitIndex ?? index + 1);
   if (errorCode === 401) {
-    const isKept = index - since < KEPT_EVENTS;
+    // A cluster that began with converted data has no events from before its first change. etcd 2.0: migrate/snapshot.go.
+    const hasBegun = [...changes.values()].some(([first]) => first !== undefined && first.index <= since);
+    const isKept = hasBegun && index - since < KEPT_EVENTS;
     return isKept ? `the events since index ${since} were not kept, at index ${index}` : undefined;
   }
   if (node === undefined) return undefined;

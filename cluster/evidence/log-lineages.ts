@@ -36,8 +36,8 @@ export class LogLineages {
     return this.all.at(-1) as LogLineage;
   }
 
-  /** Another cluster begins with data of this one. */
-  start(): void {
+  /** Another cluster begins with data of this one. `keepsLog`: the same members continue the log, each from its own last snapshot. */
+  start(keepsLog = false): void {
     const {place} = this;
     this.all.push({
       cluster: {},
@@ -47,6 +47,7 @@ export class LogLineages {
       hashes: new EntryHashes(),
       sinceUs: place().atUs,
     });
+    if (keepsLog) this.current.invariants.continueOther();
   }
 
   get hasFinding(): boolean {

@@ -23,6 +23,7 @@ const LISTED_NAMES_END = '\xff';
 export class ReplicatedParts {
   private parts: StateParts = {};
   private changeCount = -1;
+  private knewCluster = false;
   private readonly leases = new Kept();
   private readonly auth = new Kept();
   private readonly alarms = new Kept();
@@ -35,13 +36,9 @@ export class ReplicatedParts {
   read({parts: {lessor, auth}, applier: {alarms}, cluster}: EtcdServer, knowsCluster: boolean): StateParts {
     const {records} = auth.state;
     // Each count only grows, so the sum changes with each of them.
-    const changeCount =
-      lessor.digest.changeCount +
-      records.changeCount +
-      alarms.changeCount +
-      cluster.changeCount +
-      (knowsCluster ? 1 : 0);
-    if (changeCount === this.changeCount) return this.parts;
+    const changeCount = lessor.digest.changeCount + records.changeCount + alarms.changeCount + cluster.changeCount;
+    if (changeCount === this.changeCount && knowsCluster === this.knewCluster) return this.parts;
+    this.knewCluster = knowsCluster;
     this.changeCount = changeCount;
     this.parts = {
       ...this.leases.at(lessor.digest.changeCount, () => leasePart(lessor)),
