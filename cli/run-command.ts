@@ -1,4 +1,5 @@
 // cli/run-command.ts: `etcdsim run`: checks the options, then runs one seed (run-seed.ts) or many (run-seeds.ts).
+
 import {randomInt} from 'node:crypto';
 import {dirname} from 'node:path';
 import {InputError} from '../base/input-error.ts';
@@ -10,12 +11,10 @@ import {releaseNamed} from '../cluster/case/release-range.ts';
 import {caseNames, isCasePath, namedCase} from '../cluster/case/run-file.ts';
 import {MEMBERS_MAX} from '../cluster/limits.ts';
 import {findPlant} from '../cluster/plants.ts';
-import {ALL_SCENARIOS, KNOWN_PROBLEMS, SCENARIOS} from '../scenarios/catalog.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {binariesIn, ETCD_BINARY, parseOverride, planFileIn} from '../scenarios/overrides.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
-import {findScenario} from '../scenarios/scenario.ts';
 import {checkRelease} from '../server-core/release/released.ts';
 import {compareCases} from './compare-case.ts';
 import {compareRunCommand} from './compare-run.ts';
@@ -28,6 +27,7 @@ import {replayCommand} from './replay-command.ts';
 import {reportableOverrides} from './robustness-write.ts';
 import {runSeed} from './run-seed.ts';
 import {runSeeds} from './run-seeds.ts';
+import {scenarioNames} from './scenario-names.ts';
 import type {SeedRange} from './values.ts';
 import {parseBinary, parseCount, parseDurationUs, parseSeed, parseSeeds, parseTimeLimitMs} from './values.ts';
 
@@ -94,11 +94,11 @@ async function runNamed(names: readonly string[], given: RunArguments): Promise<
     throw new InputError('--path and --history draw steps; the steps of --plan are those of its file');
   if (own === undefined && names.length === 0)
     throw new InputError('no scenario given: pass a name (see `etcdsim scenarios`), `all`, or `--plan FILE`');
-  const scenarios = own === undefined ? scenarioNames(names) : [own.scenario];
   const binaries = (given.etcd ?? []).map(binaryOverride);
   const chosen = [...(own === undefined ? [] : [own.override]), ...overridesOf(given), ...binaries];
   if (given.plant !== undefined) findPlant(given.plant);
   const range = rangeOf(given);
+  const scenarios = own === undefined ? scenarioNames(names, {seed: range.first, overrides: chosen}) : [own.scenario];
   // A plan of the user stays as it is.
   const isForReport = given.robustnessReport !== undefined && own === undefined && scenarios.length === 1;
   const overrides = isForReport ? reportableOverrides(scenarios[0] ?? '', range.first, chosen) : chosen;
@@ -227,18 +227,6 @@ function rangeOf(given: RunArguments): SeedRange {
     throw new InputError('--max-failures needs a number of seeds or a time limit: add --seeds 1..500 or --time 20m');
   const seed = given.seed === undefined ? randomInt(2 ** 31) : parseSeed(given.seed);
   return {first: seed, last: seed};
-}
-
-function scenarioNames(names: readonly string[]): string[] {
-  const given = names.flatMap((name) => name.split(','));
-  if (given.includes('all')) {
-    const leftOut = KNOWN_PROBLEMS.map(({name}) => name).filter((name) => !given.includes(name));
-    if (leftOut.length > 0)
-      console.error(`not part of 'all', because they show known problems of etcd: ${leftOut.join(', ')}`);
-  }
-  const namesOf = (name: string) =>
-    name === 'all' ? SCENARIOS.map((scenario) => scenario.name) : [findScenario(ALL_SCENARIOS, name).name];
-  return [...new Set(given.flatMap(namesOf))];
 }
 
 function overridesOf(given: RunArguments): PlanOverride[] {
