@@ -44,6 +44,7 @@ export function auditSettingsOf(plan: Plan, release: string, isReal: boolean): A
     tokenTtlUs: (signsTokens ? ofJwt : (flags.authTokenTtl ?? 0) * SECOND_US) || 300 * SECOND_US,
     hasCheckpoints: checkpointsOf(plan) !== undefined,
     delayUsMax: isReal ? REAL_DELAY_US : SLOW_SYNCS_US + HOPS * (hopUs + wakeUpUs),
+    usualUsMax: isReal ? REAL_DELAY_US : HOPS * (hopUs + wakeUpUs),
     waitUsMax: isReal ? 60 * SECOND_US : Number.POSITIVE_INFINITY,
   };
 }

@@ -26,7 +26,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   'failpoint beforeApplyOneConfChange delay': 'faults-in-steps draws crashes there',
   'failpoint compactBeforeCommitBatch': 'a short run compacts in one batch; idle-faults.test.ts has several',
   'failpoint compactAfterCommitBatch': 'as compactBeforeCommitBatch',
-  'failpoint beforeRangeStreamChunk': 'only RangeStream, which no workload calls',
+  'failpoint beforeRangeStreamChunk': 'only audits call RangeStream, and they have no faults',
 };
 
 /** etcd sorts ranges with Go's sort.Sort: server-core/mvcc/pdq-sort.ts. */
@@ -171,13 +171,8 @@ describe('flags of etcd', () => {
 const callsByVerb = (method: string, text: string): boolean =>
   method.startsWith('/etcdserverpb.Auth/') && text.includes(`'${method.slice('/etcdserverpb.Auth/'.length)}',`);
 
-/** RPCs that neither clients nor operators of a campaign call. */
-const NOT_CALLED: Readonly<Record<string, string>> = {
-  '/etcdserverpb.Auth/AuthStatus': 'etcdsim upgrade does, with --use auth-status; it changes nothing',
-  '/etcdserverpb.KV/RangeStream': 'only 3.7 has it; etcdsim compare sends it',
-  '/grpc.health.v1.Health/Check': 'it changes nothing; etcdsim compare sends it',
-  '/v3electionpb.Election/Observe': 'it is a watch on the keys of an election; etcdsim compare sends it',
-};
+/** Audits name service and method only. */
+const isAudited = (method: string, text: string): boolean => text.includes(`('${method.split('.').at(-1)}', `);
 
 test('clients or operators call every RPC', () => {
   const folders = ['cluster/traffic', 'cluster/operator', 'server-core/client'];
@@ -188,6 +183,8 @@ test('clients or operators call every RPC', () => {
     .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts'))
     .map((path) => readFileSync(path, 'utf8'))
     .join('\n');
-  const missing = Object.keys(RPCS).filter((method) => !text.includes(`'${method}'`) && !callsByVerb(method, text));
-  expect(missing.sort()).toEqual(Object.keys(NOT_CALLED).sort());
+  const missing = Object.keys(RPCS).filter(
+    (method) => !text.includes(`'${method}'`) && !callsByVerb(method, text) && !isAudited(method, text),
+  );
+  expect(missing).toEqual([]);
 });

@@ -1,4 +1,5 @@
 // What a run does at its end: it waits for its watches, names lost writes, and its record is judged by `check` as the run was.
+
 import {describe, expect, test} from 'vitest';
 import {checkHistory} from '../checkers/check-history.ts';
 import {persistedFromSteps} from '../checkers/watch/persisted-writes.ts';
@@ -7,6 +8,7 @@ import type {KvStep} from '../history/operation.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {WatchLog, WatchLogEntry} from '../history/watch-log.ts';
+import {audits} from './catalog/audits.ts';
 import {SCENARIOS} from './catalog.ts';
 import {planOf, runScenario} from './run-scenario.ts';
 
@@ -15,7 +17,8 @@ const checksOf = (record: RunRecord) => checkHistory(encodeRunRecord(record), {p
 test('every scenario has between 0 and 3 watchers, drawn from the seed, and more only if a member is cut off from its peers', () => {
   // Leases need a long run without other clients; failpoints need the same clients each time; clients of the v2 API replace them.
   const fixed = ['long-leases', 'failpoints', 'upgrade-from-0.4', 'upgrade-from-2', 'v2-clients', 'v2-data'];
-  for (const {name} of SCENARIOS.filter((scenario) => !fixed.includes(scenario.name))) {
+  // An audit is the only client of its cluster.
+  for (const {name} of SCENARIOS.filter((scenario) => !fixed.includes(scenario.name) && !audits.includes(scenario))) {
     const plans = Array.from({length: 40}, (_, seed) => planOf(name, {seed}));
     const usual = plans.filter(({traffic, cluster}) => traffic.watcherCount !== 2 * cluster.memberCount);
     const counts = new Set(usual.map(({traffic}) => traffic.watcherCount));

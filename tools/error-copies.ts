@@ -16,7 +16,8 @@ const CODES_MAX = 10;
  * Tools, and the stories of known bugs: what users of etcd see. And checks of errors, which must not depend on the server: their tests compare the texts
  * with it.
  */
-const QUOTING = /^(?:tools\/|scenarios\/known-bugs\/|checkers\/auth\/check-answers|checkers\/kv\/check-rejections)/;
+const QUOTING =
+  /^(?:tools\/|scenarios\/known-bugs\/|checkers\/auth\/check-answers|checkers\/kv\/(?:check-rejections|request-mistakes))/;
 
 const TEXTS: readonly string[] = [...Object.values(errors), ...Object.values(grpcErrors)]
   .filter((value) => typeof value === 'object' && isRpcError(value))

@@ -86,7 +86,7 @@ function healthy(plan: Plan, part: AuditPart): fc.Arbitrary<Plan> {
       ...plan,
       cluster: {...plan.cluster, snapshotCount, flags: forReleases(releases, single, {})},
       world: {...DEFAULTS.world, starvedOneIn: 0},
-      traffic: {...DEFAULTS.traffic, clientCount: 1, operationsPerSecond: 5},
+      traffic: {...DEFAULTS.traffic, clientCount: 1, operationsPerSecond: 20},
     };
   });
 }

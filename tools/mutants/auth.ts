@@ -9,7 +9,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: 'return tree.intersects(key,',
     rule: 'a range is readable if every key in it is',
     source: 'etcd documentation: Role-based access control',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'readers-write',
@@ -18,7 +18,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: 'insert(write, granted);',
     rule: 'a role with the permission READ cannot write',
     source: 'etcd API: Permission.Type',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'txn-compare-not-checked',
@@ -27,7 +27,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: 'for (const {key, rangeEnd} of compare.slice(1)) {',
     rule: 'a comparison needs the permission to read the key',
     source: 'etcd: txn.CheckTxnAuth',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'txn-else-not-checked',
@@ -36,7 +36,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: 'return checkOps(store, info, success, leases);',
     rule: 'both branches of a transaction need permissions',
     source: 'etcd: txn.CheckTxnAuth',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'previous-not-checked',
@@ -45,7 +45,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: 'return undefined;',
     rule: 'a put that returns the previous pair needs the permission to read the key',
     source: 'etcd: authApplierV3.Put',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'revoke-not-checked',
@@ -54,7 +54,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: "case 'lease-revoke':\n      return undefined;",
     rule: 'a user can revoke a lease if it can write all its keys',
     source: 'etcd: authApplierV3.LeaseRevoke',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'watch-range-not-checked',
@@ -63,7 +63,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: "key, '');",
     rule: 'a watch needs the permission to read its whole range',
     source: 'etcd documentation: Role-based access control',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'users-add-users',
@@ -72,7 +72,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'only users with the role root can change users',
     source: 'etcd documentation: Role-based access control, root role',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'role-change-ignored',
@@ -81,7 +81,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: 'state.records.putUser(rest);',
     rule: 'a user loses the permissions of a revoked role at once',
     source: 'etcd API: Auth.UserRevokeRole',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'any-password',
@@ -90,7 +90,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: "return {kind: 'ok', revision};",
     rule: 'a wrong password is rejected',
     source: 'etcd API: Auth.Authenticate',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'password-keeps-tokens',
@@ -99,7 +99,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'a changed password ends the tokens of the user',
     source: 'etcd: authStore.UserChangePassword',
-    scenario: 'pause-leader',
+    scenario: 'audit-users',
   },
   {
     name: 'put-lease-not-checked',
@@ -108,7 +108,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: ';',
     rule: 'a user can attach a key to a lease if it can write all its keys',
     source: 'etcd: authApplierV3.Put',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'open-end-as-one-key',
@@ -117,7 +117,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: "if (rangeEnd === '' || rangeEnd === OPEN_END) return tree.intersects(key,",
     rule: 'a request for all keys after one needs the permission for all of them',
     source: 'etcd documentation: Role-based access control',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'deleted-role-works',
@@ -126,7 +126,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'users lose the permissions of a deleted role at once',
     source: 'etcd API: Auth.RoleDelete',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'token-never-ends',
@@ -135,7 +135,7 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: 'return lastTickUs < 0;',
     rule: 'a token that is not used expires',
     source: 'etcd documentation: --auth-token-ttl',
-    scenario: 'pause-leader',
+    scenario: 'audit-users',
   },
   {
     name: 'snapshot-forgets-auth',
@@ -144,6 +144,6 @@ export const AUTH_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'a member that receives a snapshot checks permissions as the others do',
     source: 'Raft thesis 3.6.3, state machine safety; etcd: authStore.Recover',
-    scenario: 'partition-leader',
+    scenario: 'audit-users',
   },
 ];

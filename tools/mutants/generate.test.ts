@@ -61,12 +61,11 @@ test('the innermost block counts, and threads are added', () => {
   expect(countAt(reach, 'raft/other.ts', 5)).toBe(0);
 });
 
-test('scenarios take turns, each with its own seeds', () => {
-  expect(nextSeeds(['a'], 50, 500)).toEqual({scenario: 'a', first: 51, last: 100});
-  expect(nextSeeds(['a', 'b'], 0, 500)).toEqual({scenario: 'a', first: 1, last: 8});
-  expect(nextSeeds(['a', 'b'], 8, 500)).toEqual({scenario: 'b', first: 1, last: 8});
-  expect(nextSeeds(['a', 'b'], 19, 500)).toEqual({scenario: 'a', first: 12, last: 16});
-  expect(nextSeeds(['a', 'b'], 8, 11)).toEqual({scenario: 'b', first: 1, last: 3});
+test('each seed runs in all scenarios, and a search continues after its last whole seed', () => {
+  expect(nextSeeds(['a'], 50, 500)).toEqual({scenarios: ['a'], first: 51, last: 300});
+  expect(nextSeeds(['a', 'b'], 0, 500)).toEqual({scenarios: ['a', 'b'], first: 1, last: 125});
+  expect(nextSeeds(['a', 'b'], 19, 40)).toMatchObject({first: 10, last: 20});
+  expect(nextSeeds(['a', 'b'], 8, 9)).toMatchObject({first: 5, last: 6});
 });
 
 test('the unit tests and a campaign notice a mutant, and the unit tests pass without it', {

@@ -9,7 +9,7 @@ const TXN_MUTANTS: readonly Mutant[] = [
     after: 'return (kv.version > 2 ? kv.version - 1 : kv.version) - (operand',
     rule: 'a comparison uses the version of the key',
     source: 'etcd API: Compare.version',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'compare-create',
@@ -18,7 +18,7 @@ const TXN_MUTANTS: readonly Mutant[] = [
     after: 'return kv.modRevision - (operand',
     rule: 'a comparison uses the revision that created the key',
     source: 'etcd API: Compare.create_revision',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'compare-less',
@@ -27,7 +27,7 @@ const TXN_MUTANTS: readonly Mutant[] = [
     after: 'return order <= 0;',
     rule: 'LESS is false for equal values',
     source: 'etcd API: Compare.CompareResult',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'compare-one-of-range',
@@ -36,7 +36,7 @@ const TXN_MUTANTS: readonly Mutant[] = [
     after: 'for (const kv of kvs.slice(0, 1)) if (!holds(compare, kv)) return false;',
     rule: 'a comparison with a range is true if it is true for all keys in it',
     source: 'etcd API: Compare.range_end',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'compare-missing-value',
@@ -45,7 +45,7 @@ const TXN_MUTANTS: readonly Mutant[] = [
     after: "if (kvs.length === 0 && compare.target === 'value') return compare.result === 'not-equal';",
     rule: 'a comparison with the value of a missing key is false',
     source: 'etcd: applyCompare',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'txn-reads-old',
@@ -54,7 +54,7 @@ const TXN_MUTANTS: readonly Mutant[] = [
     after: 'return rangeKeys(this.state, key, rangeEnd, this.revision, options);',
     rule: 'an operation of a transaction sees the effects of the operations before it',
     source: 'etcd API: TxnRequest, operations are applied in order',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'nested-txn-branch',
@@ -63,7 +63,7 @@ const TXN_MUTANTS: readonly Mutant[] = [
     after: "if (op.kind === 'txn') {\n      const nested = branch.nested[nestedIndex] as Branch;",
     rule: 'each nested transaction is executed',
     source: 'etcd API: RequestOp.request_txn',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'duplicate-key',
@@ -72,7 +72,7 @@ const TXN_MUTANTS: readonly Mutant[] = [
     after: 'if (changes.puts.has(op.request.key)) return undefined;',
     rule: 'a transaction changes a key only once',
     source: 'etcd API: KV.Txn',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
 ];
 
@@ -84,7 +84,7 @@ const RANGE_MUTANTS: readonly Mutant[] = [
     after: 'kvs.length >= limit;\n  if (more) kvs',
     rule: '`more` is true only if there are more keys',
     source: 'etcd API: RangeResponse.more',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'count-of-limit',
@@ -93,7 +93,7 @@ const RANGE_MUTANTS: readonly Mutant[] = [
     after: 'Math.min(result.count, limitFound) : limit > 0 && !countOnly ? kvs.length : result.count;',
     rule: '`count` is the number of all keys in the range',
     source: 'etcd API: RangeResponse.count',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'limit-before-sort',
@@ -102,7 +102,7 @@ const RANGE_MUTANTS: readonly Mutant[] = [
     after: 'if (hasBounds(request)) return 0;',
     rule: 'the limit applies to the sorted keys',
     source: 'etcd API: RangeRequest.sort_order and limit',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'min-mod-revision',
@@ -111,7 +111,7 @@ const RANGE_MUTANTS: readonly Mutant[] = [
     after: 'kv.modRevision > minModRevision',
     rule: 'only keys with a lower revision are filtered out',
     source: 'etcd API: RangeRequest.min_mod_revision',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'keys-only-value',
@@ -120,7 +120,7 @@ const RANGE_MUTANTS: readonly Mutant[] = [
     after: 'version, value: kv.value, lease: dropsLease',
     rule: 'a response with keys only has no values',
     source: 'etcd API: RangeRequest.keys_only',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'deleted-at-revision',
@@ -129,7 +129,7 @@ const RANGE_MUTANTS: readonly Mutant[] = [
     after: 'if (generation.newest.main < atRevision) return undefined;',
     rule: 'a read at the revision of a deletion does not return the key',
     source: 'etcd API: RangeRequest.revision',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
 ];
 
@@ -141,7 +141,7 @@ const WRITE_MUTANTS: readonly Mutant[] = [
     after: "const deleted = txn.deleteRange(key, rangeEnd.length > 1 ? rangeEnd + '\\0' : rangeEnd);",
     rule: 'the end of a range is not in the range',
     source: 'etcd API: DeleteRangeRequest.range_end',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'deleted-count',
@@ -168,7 +168,7 @@ const WRITE_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'the key keeps its lease',
     source: 'etcd API: PutRequest.ignore_lease',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'ignore-value',
@@ -177,7 +177,7 @@ const WRITE_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'the key keeps its value',
     source: 'etcd API: PutRequest.ignore_value',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'put-without-previous',
@@ -198,7 +198,7 @@ const COMPACTION_MUTANTS: readonly Mutant[] = [
     after: 'revision = Math.min(revision + 1, state.currentRevision);\n    const job = new Job(revision,',
     rule: 'revisions from the requested one on stay readable',
     source: 'etcd API: CompactionRequest.revision',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'reads-compacted',
@@ -207,7 +207,7 @@ const COMPACTION_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'a read at a compacted revision fails',
     source: 'etcd API: RangeRequest.revision',
-    scenario: 'swarm',
+    scenario: 'audit-keys',
   },
   {
     name: 'compaction-loses-value',
@@ -216,7 +216,7 @@ const COMPACTION_MUTANTS: readonly Mutant[] = [
     after: 'if (kept.sub === 0) available.add(kept.main, kept.sub);\n      kept.previous',
     rule: 'compaction keeps the newest value of each key, also on disk',
     source: 'etcd API: KV.Compact',
-    scenario: 'mixed-forever',
+    scenario: 'audit-keys',
   },
   {
     name: 'compaction-not-continued',

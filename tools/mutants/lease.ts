@@ -10,7 +10,7 @@ const TTL_MUTANTS: readonly Mutant[] = [
     after: '    return ok(current.ttl);',
     rule: 'a lease that is kept alive does not expire',
     source: 'etcd API: Lease.LeaseKeepAlive',
-    scenario: 'swarm',
+    scenario: 'audit-leases',
   },
   {
     name: 'lease-early',
@@ -19,7 +19,7 @@ const TTL_MUTANTS: readonly Mutant[] = [
     after: 'lease.refresh(nowUs, extendUs - 1_000_000);',
     rule: 'a lease does not expire before its TTL has passed',
     source: 'etcd API: LeaseGrantResponse.TTL',
-    scenario: 'swarm',
+    scenario: 'audit-leases',
   },
   {
     name: 'lease-late',
@@ -28,7 +28,7 @@ const TTL_MUTANTS: readonly Mutant[] = [
     after: 'this.expiryUs = nowUs + extendUs + 3 * this.termTtl * SECOND_US;',
     rule: 'a lease expires if it is not kept alive within its TTL',
     source: 'etcd API: Lease.LeaseGrant',
-    scenario: 'swarm',
+    scenario: 'audit-leases',
   },
   {
     name: 'new-leader-halves',
@@ -37,7 +37,7 @@ const TTL_MUTANTS: readonly Mutant[] = [
     after: 'this.beginTerm(lease, -lease.termTtl * 500_000);',
     rule: 'a change of the leader does not shorten leases',
     source: 'etcd: lessor.Promote',
-    scenario: 'crash-restart',
+    scenario: 'audit-leases',
   },
   {
     name: 'old-leader-revokes',
@@ -55,7 +55,7 @@ const TTL_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'an expired lease cannot be kept alive',
     source: 'etcd API: LeaseKeepAliveResponse.TTL',
-    scenario: 'mixed-forever',
+    scenario: 'audit-leases',
   },
   {
     name: 'checkpoint-ignored',
@@ -82,7 +82,7 @@ const TTL_MUTANTS: readonly Mutant[] = [
     after: 'const clears = false;',
     rule: 'a renewed lease has its whole time again, also after a change of the leader',
     source: 'etcd: lessor.Renew',
-    scenario: 'long-leases',
+    scenario: 'audit-leases',
   },
   {
     name: 'time-to-live',
@@ -91,7 +91,7 @@ const TTL_MUTANTS: readonly Mutant[] = [
     after: 'return this.ttl;',
     rule: 'the response has the remaining seconds of the lease',
     source: 'etcd API: LeaseTimeToLiveResponse.TTL',
-    scenario: 'swarm',
+    scenario: 'audit-leases',
   },
 ];
 
@@ -103,7 +103,7 @@ const KEY_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'all keys of a revoked lease are deleted',
     source: 'etcd API: Lease.LeaseRevoke',
-    scenario: 'swarm',
+    scenario: 'audit-leases',
   },
   {
     name: 'old-lease-keeps-key',
@@ -112,7 +112,7 @@ const KEY_MUTANTS: readonly Mutant[] = [
     after: 'if (from !== NO_LEASE && to !== NO_LEASE) lessor.detach(from, key);',
     rule: 'a put without a lease detaches the key from its lease',
     source: 'etcd API: PutRequest.lease',
-    scenario: 'swarm',
+    scenario: 'audit-leases',
   },
   {
     name: 'lease-id-twice',
@@ -121,7 +121,7 @@ const KEY_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'a lease cannot be granted with the ID of another one',
     source: 'etcd API: LeaseGrantRequest.ID',
-    scenario: 'swarm',
+    scenario: 'audit-leases',
   },
   {
     name: 'lease-not-stored',
@@ -130,7 +130,7 @@ const KEY_MUTANTS: readonly Mutant[] = [
     after: 'this.leases.set(id, lease);',
     rule: 'a lease survives the restart of a member',
     source: 'etcd: lessor.Grant, persistTo',
-    scenario: 'crash-restart',
+    scenario: 'audit-leases',
   },
   {
     name: 'followers-keep-revoked',
@@ -157,7 +157,7 @@ const KEY_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'a revoked lease does not exist after a restart',
     source: 'etcd API: Lease.LeaseRevoke',
-    scenario: 'crash-restart',
+    scenario: 'audit-leases',
   },
   {
     name: 'restart-detaches',
@@ -166,7 +166,7 @@ const KEY_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'keys are attached to their leases after a restart',
     source: 'etcd: store.restore; etcd issue 12535',
-    scenario: 'crash-restart',
+    scenario: 'audit-leases',
   },
 ];
 

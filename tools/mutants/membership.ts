@@ -55,7 +55,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     after: '',
     rule: 'two members never have the same peer URL',
     source: 'etcd API: Cluster.MemberAdd',
-    scenario: 'replace-all-members',
+    scenario: 'audit-members',
   },
   {
     name: 'learner-too-early',
@@ -64,7 +64,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     after: 'return learnerMatch >= 0 && leaderMatch >= 0;',
     rule: 'a learner is promoted when its log is in sync with that of the leader',
     source: 'etcd documentation: Learner',
-    scenario: 'grow-with-learners',
+    scenario: 'audit-members',
   },
   {
     name: 'adds-without-quorum',
@@ -73,7 +73,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     after: 'return undefined;',
     rule: 'an addition that would cost the cluster its quorum is rejected',
     source: 'etcd documentation: --strict-reconfig-check',
-    scenario: 'replace-all-members',
+    scenario: 'audit-members',
   },
   {
     name: 'removes-quorum',
@@ -82,7 +82,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     after: 'return remaining < 0 ? ERR_UNHEALTHY : undefined;',
     rule: 'a removal that would cost the cluster its quorum is rejected',
     source: 'etcd documentation: --strict-reconfig-check',
-    scenario: 'replace-all-members',
+    scenario: 'audit-members',
   },
   {
     name: 'promotion-not-listed',
@@ -100,7 +100,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     after: 'const updated = {...member, isLearner};',
     rule: 'a member has the peer URLs of the last update',
     source: 'etcd API: Cluster.MemberUpdate',
-    scenario: 'replace-all-members',
+    scenario: 'audit-members',
   },
   {
     name: 'member-list-not-confirmed',

@@ -44,7 +44,7 @@ export interface Progress {
   /** Finished runs: seeds 1 to that number; with several scenarios, of all of them. */
   readonly runCount: number;
   readonly cpuSeconds: number;
-  /** Runs that ended with an error. Only the crash of a member counts as found. */
+  /** Runs that ended with an error. Only the crash of a member is treated as found. */
   readonly errorCount: number;
   /** The check that found it. */
   readonly check?: string;

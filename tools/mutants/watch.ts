@@ -20,7 +20,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
       'if (!watcher.sendEvents(batch.events.length > 1 ? batch.events.slice(1) : batch.events, currentRevision)) {',
     rule: 'a watch from a past revision gets every event since then',
     source: 'etcd API guarantees: watch, reliable',
-    scenario: 'rolling-upgrade',
+    scenario: 'audit-watches',
   },
   {
     name: 'prevkv-version',
@@ -38,7 +38,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     after: 'return isRpcError(before) || before.kvs.length > 0 ? event :',
     rule: 'events have the previous pair if it was requested',
     source: 'etcd API: WatchCreateRequest.prev_kv',
-    scenario: 'rolling-upgrade',
+    scenario: 'audit-watches',
   },
   {
     name: 'snapshot-watchers',
@@ -65,7 +65,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     after: 'if (startRevision >= currentRevision || startRevision === 0) {',
     rule: 'the start revision is included',
     source: 'etcd API: WatchCreateRequest.start_revision',
-    scenario: 'swarm',
+    scenario: 'audit-watches',
   },
   {
     name: 'slow-watcher-skips',
@@ -74,7 +74,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     after: 'if (watcher.minRevision < 0) this.addUnsynced(watcher);',
     rule: 'a watch gets all events, also if its client reads slowly',
     source: 'etcd API guarantees: watch, reliable',
-    scenario: 'partition-leader',
+    scenario: 'audit-watches',
   },
   {
     name: 'txn-events-cut',
@@ -83,7 +83,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     after: 'if (revision >= watcher.minRevision && changes.indexOf(change) < 2) this.batchOf(watcher).add(event);',
     rule: 'a response has all events of a revision',
     source: 'etcd API guarantees: watch, atomic',
-    scenario: 'swarm',
+    scenario: 'audit-watches',
   },
   {
     name: 'filter-no-delete',
@@ -92,7 +92,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     after: "return event.type === 'put' ? !this.noPut : true;",
     rule: 'a watch with the filter NODELETE gets no deletions',
     source: 'etcd API: WatchCreateRequest.filters',
-    scenario: 'swarm',
+    scenario: 'audit-watches',
   },
   {
     name: 'watch-end',
@@ -101,7 +101,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     after: 'end === NO_END || key <= end;',
     rule: 'the end of a range is not in the range',
     source: 'etcd API: WatchCreateRequest.range_end',
-    scenario: 'swarm',
+    scenario: 'audit-watches',
   },
   {
     name: 'progress-too-early',
@@ -119,7 +119,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     after: 'if (!this.isAtProgress(watcher)) continue;',
     rule: 'a requested progress notification is true for all watches of the stream',
     source: 'etcd API: WatchProgressRequest; etcd issue 15220',
-    scenario: 'rolling-upgrade',
+    scenario: 'audit-watches',
   },
   {
     name: 'compacted-watch-waits',
@@ -128,6 +128,6 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     after: 'if (watcher.minRevision >= 0) least = Math.min(least, watcher.minRevision);',
     rule: 'a watch from a compacted revision is cancelled',
     source: 'etcd API: WatchResponse.compact_revision',
-    scenario: 'mixed-forever',
+    scenario: 'audit-watches',
   },
 ];

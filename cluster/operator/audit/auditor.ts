@@ -1,17 +1,20 @@
 // cluster/operator/audit/auditor.ts: what all audits work with. An audit is the only client of a healthy cluster, and sends one request after the
 // other. So each request has one right result, and an error, a late response or a missing one is a violation. During faults, all of these are legal.
 // Members restart between the rounds of an audit, or miss one: what they read from disk or get from the leader must give the same results.
+
 import type {Random} from '../../../base/random.ts';
 import {describeRequest} from '../../../checkers/models/describe-operation.ts';
 import type {Env} from '../../../env/env.ts';
 import type {Fiber} from '../../../env/fiber.ts';
 import {Deadline, select, sleepUs} from '../../../env/fiber.ts';
 import type {KvRequest, KvResponse} from '../../../history/operation.ts';
+import {isServed} from '../../../server-core/api/methods.ts';
 import type {Call, CallResult} from '../../../server-core/client/client.ts';
 import {Client} from '../../../server-core/client/client.ts';
 import {ClientStream} from '../../../server-core/client/client-stream.ts';
 import type {Method} from '../../../server-core/etcdserverpb/rpc.ts';
 import {RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
+import {ERR_AUTH_FAILED, ERR_USER_EMPTY} from '../../../server-core/rpctypes/errors.ts';
 import {loggedFields} from '../../evidence/auth-calls.ts';
 import {RecordedClient} from '../../evidence/recorded-client.ts';
 import type {Recorder} from '../../evidence/recorder.ts';
@@ -24,12 +27,20 @@ import type {AuditSettings} from './settings.ts';
 export const SECOND_US = 1_000_000;
 /** The expected result of a request that must succeed. All others are parts of error messages. */
 export const OK = 'ok';
+/** What receive() returns when a stream ends without an error. */
+export const ENDED = 'the stream has ended';
 
 /** One result, or several of which each is right: a request with two mistakes can get either error. */
 export type Expected = string | readonly string[];
 
 /** Service and method: `Lease/LeaseGrant`. */
-export type Rpc = {[M in Method]: M extends `/etcdserverpb.${infer Name}` ? Name : never}[Method];
+export type Rpc = AfterLastDot<Method>;
+type AfterLastDot<Text> = Text extends `${string}.${infer Rest}` ? AfterLastDot<Rest> : Text;
+
+const METHODS = Object.fromEntries(Object.keys(RPCS).map((method) => [method.split('.').at(-1), method])) as Record<
+  Rpc,
+  Method
+>;
 
 /** etcd gave a wrong result. It ends the audit. */
 export class WrongResult extends Error {}
@@ -83,7 +94,7 @@ export function expectBetween(what: string, got: number, min: number, max: numbe
 export function expectResult(what: string, error: string | undefined, expected: Expected): void {
   const results = typeof expected === 'string' ? [expected] : expected;
   if (results.some((one) => (one === OK ? error === undefined : error?.includes(one)))) return;
-  const right = results.map((one) => (one === OK ? 'success' : `"${one}"`)).join(' or ');
+  const right = results.map((one) => (one === OK ? 'success' : `"${one}"`)).join(ERR_AUTH_FAILED.message);
   throw new WrongResult(`${what} ${error === undefined ? 'succeeded' : `failed with "${error}"`}; expected ${right}`);
 }
 
@@ -104,6 +115,7 @@ export class Auditor {
   private readonly number: number;
   /** Since the last step of the operator; 0: no response has shown it. */
   private term = 0;
+  private readonly durationsUs: number[] = [];
 
   constructor(env: Env, random: Random, cluster: AuditedCluster) {
     this.env = env;
@@ -132,7 +144,7 @@ export class Auditor {
 
   /** Makes a call that must have the expected result. Returns the response; undefined: an expected error. */
   *call<T>(rpc: Rpc, fields: object, expected: Expected, route: Route = {}): Fiber<T | undefined> {
-    const method: Method = `/etcdserverpb.${rpc}`;
+    const method = METHODS[rpc];
     const what = `${rpc} ${show(loggedFields(fields))}`;
     const result = yield* this.send(what, {method, request: RPCS[method].request.make(fields)}, expected, route);
     return result.kind === 'ok' ? (result.response as T) : undefined;
@@ -159,9 +171,22 @@ export class Auditor {
   /** Opens a stream; it lasts until the round ends. */
   *open(rpc: Rpc, route: Route = {}): Fiber<ClientStream> {
     const client = this.clientOf(route);
-    const stream = yield* client.openStream(`/etcdserverpb.${rpc}`, false, client.contextOf({}));
+    const stream = yield* client.openStream(METHODS[rpc], false, client.contextOf({}));
     if (stream instanceof ClientStream) return stream;
     throw new WrongResult(`${rpc} failed with "${stream.message}"`);
+  }
+
+  /** Makes a call that has one request and several responses. */
+  *subscribe(rpc: Rpc, fields: object): Fiber<ClientStream> {
+    const stream = yield* this.open(rpc);
+    stream.send(RPCS[METHODS[rpc]].request.make(fields));
+    stream.halfClose();
+    return stream;
+  }
+
+  /** Do the members have this call? */
+  serves(rpc: Rpc): boolean {
+    return isServed(this.cluster.release, METHODS[rpc]);
   }
 
   /** The next message of a stream, or the error that ended it. It must arrive within `us` and the delays of the cluster, counted from `sinceUs`. */
@@ -174,7 +199,7 @@ export class Auditor {
     if (next.kind === 'late') throw new WrongResult(`after ${limitUs / SECOND_US} s: ${what} has not arrived`);
     const event = next.value;
     if (event.kind === 'message') return event.message as T;
-    return (event.kind === 'end' ? event.failure?.message : undefined) ?? 'the stream has ended';
+    return (event.kind === 'end' ? event.failure?.message : undefined) ?? ENDED;
   }
 
   /** Waits until each member has applied all that was acknowledged. Members answer some calls by what they have applied. */
@@ -200,6 +225,14 @@ export class Auditor {
     yield* this.sync();
   }
 
+  /** A member that forgets a message sends it with the next heartbeat, so only the time shows it. etcd documentation: "Performance". */
+  checkSpeed(): void {
+    const {usualUsMax} = this.cluster.settings;
+    const slowCount = this.durationsUs.filter((us) => us > usualUsMax).length;
+    const what = `requests, of ${this.durationsUs.length}, that took more than ${usualUsMax / 1_000} ms`;
+    expectBetween(what, slowCount, 0, Math.ceil(this.durationsUs.length / 5));
+  }
+
   /** Ends all connections and streams. */
   close(): void {
     for (const client of this.clients.values()) client.close();
@@ -215,12 +248,14 @@ export class Auditor {
     const timeoutUs = this.cluster.settings.electionUs;
     const result = yield* this.unrecorded(member).call({...callOf({kind: 'range', key: 'audit'}), timeoutUs});
     // A member checks permissions after it has caught up. etcd: EtcdServer.Range.
-    if (result.kind === 'ok' || result.message.includes('user name is empty')) return undefined;
+    if (result.kind === 'ok' || result.message.includes(ERR_USER_EMPTY.message)) return undefined;
     return `${member} answers reads with "${result.message}"`;
   }
 
   private *send(what: string, call: Call, expected: Expected, route: Route): Fiber<CallResult> {
+    const sentUs = this.nowUs;
     const result = yield* this.clientOf(route).call({...call, isRepeatable: false});
+    this.durationsUs.push(this.nowUs - sentUs);
     if (result.kind === 'ok') this.checkTerm(result.response);
     expectResult(what, result.kind === 'ok' ? undefined : result.message, expected);
     return result;

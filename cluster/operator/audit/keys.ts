@@ -1,21 +1,29 @@
 // cluster/operator/audit/keys.ts: the audit of the KV service: which requests are rejected and why, long sorted ranges, the edges of compactions, and
 // hashes. etcd documentation: "etcd API" and "Maintenance".
+
 import {mistakesIn} from '../../../checkers/kv/request-mistakes.ts';
 import type {Fiber} from '../../../env/fiber.ts';
 import type {Compare, KvStep, RangeRequest, TxnRequest} from '../../../history/operation.ts';
 import {isReadOnly} from '../../../history/operation.ts';
 import type {LeaseGrantResponse} from '../../../server-core/etcdserverpb/lease-messages.ts';
+import type {RangeResponse} from '../../../server-core/etcdserverpb/types.ts';
+import {
+  ERR_COMPACTED,
+  ERR_FUTURE_REVISION,
+  ERR_KEY_NOT_FOUND,
+  ERR_LEASE_NOT_FOUND,
+} from '../../../server-core/rpctypes/errors.ts';
 import {checksReadsOfAllTxns} from '../../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor} from './auditor.ts';
-import {expectEqual, OK, WrongResult} from './auditor.ts';
+import {ENDED, expectEqual, OK, WrongResult} from './auditor.ts';
 
 const KEYS = ['ak0', 'ak1', 'ak2', 'ak3', 'ak4', 'ak5'];
 const ALL = {key: 'ak', end: 'al'};
 const SORTED = {key: 'as', end: 'at'};
 const UNKNOWN_LEASE = '00000000000000aa';
 const NO_LEASE = '0000000000000000';
-const FUTURE = 'required revision is a future revision';
-const COMPACTED = 'required revision has been compacted';
+const FUTURE = ERR_FUTURE_REVISION.message;
+const COMPACTED = ERR_COMPACTED.message;
 const TARGETS = ['key', 'version', 'create', 'mod', 'value'] as const;
 const REQUESTS = 80;
 const DEPTH_MAX = 2;
@@ -24,7 +32,7 @@ export class KeyAudit implements Audit {
   private readonly auditor: Auditor;
   private keys: readonly string[] = [];
   private revision = 0;
-  /** 0: the audit has not begun. */
+  /** 0: the audit has not started. */
   private compacted = 0;
   private leases: string[] = [];
   /** By revision, since the last compaction. */
@@ -38,6 +46,7 @@ export class KeyAudit implements Audit {
     const {auditor} = this;
     if (this.compacted === 0) yield* this.begin();
     yield* this.sort();
+    if (auditor.serves('KV/RangeStream')) yield* this.streamRange();
     yield* auditor.draw(REQUESTS, [
       [12, () => this.send(this.step(DEPTH_MAX))],
       [16, () => this.send(this.txn(0))],
@@ -96,8 +105,9 @@ export class KeyAudit implements Audit {
       const branch = tried?.kind === 'txn' && tried.succeeded ? step.success : step.failure;
       for (const one of branch) errors.push(...(yield* this.errorsOf(one)));
     } else if (step.kind === 'put') {
-      if ((step.ignoreValue || step.ignoreLease) && !this.keys.includes(step.key)) errors.push('key not found');
-      if (step.lease === UNKNOWN_LEASE) errors.push('requested lease not found');
+      if ((step.ignoreValue || step.ignoreLease) && !this.keys.includes(step.key))
+        errors.push(ERR_KEY_NOT_FOUND.message);
+      if (step.lease === UNKNOWN_LEASE) errors.push(ERR_LEASE_NOT_FOUND.message);
     } else if (step.kind === 'range' && step.revision !== undefined) {
       const error = this.revisionError(step.revision);
       if (error !== undefined) errors.push(error);
@@ -144,7 +154,7 @@ export class KeyAudit implements Audit {
     const {auditor} = this;
     const {random} = auditor;
     const count = random.between(13, 120);
-    const valueOf = random.pick<(place: number) => number>([
+    const valueAt = random.pick<(place: number) => number>([
       () => random.below(900),
       () => random.below(4),
       (place) => (auditor.oneIn(20) ? random.below(count) : place),
@@ -153,7 +163,7 @@ export class KeyAudit implements Audit {
     ]);
     const keyAt = (place: number) => `${SORTED.key}${100 + place}`;
     const puts = Array.from({length: count}, (_, place): KvStep => {
-      return {kind: 'put', key: keyAt(place), value: `${100 + valueOf(place)}`};
+      return {kind: 'put', key: keyAt(place), value: `${100 + valueAt(place)}`};
     });
     const size = Math.min(10, auditor.cluster.settings.maxTxnOps);
     for (const left = random.shuffle(puts); left.length > 0; ) {
@@ -165,6 +175,23 @@ export class KeyAudit implements Audit {
       }
     }
     yield* this.look();
+  }
+
+  /** The chunks together are the response to a plain range. rpc.proto: RangeStreamResponse. */
+  private *streamRange(): Fiber<void> {
+    const {auditor} = this;
+    const request = {key: SORTED.key, rangeEnd: SORTED.end, ...this.maybe(2, {limit: auditor.random.between(1, 40)})};
+    const stream = yield* auditor.subscribe('KV/RangeStream', request);
+    const chunks: RangeResponse[] = [];
+    for (;;) {
+      const next = yield* auditor.receive<{rangeResponse: RangeResponse}>(stream, 'a chunk of a range');
+      if (next === ENDED) break;
+      if (typeof next === 'string') throw new WrongResult(`KV/RangeStream failed with "${next}"`);
+      chunks.push(next.rangeResponse);
+    }
+    const {count, more, kvs} = yield* auditor.ask<RangeResponse>('KV/Range', request);
+    const got = {count: chunks.at(-1)?.count, more: chunks.at(-1)?.more, kvs: chunks.flatMap((chunk) => chunk.kvs)};
+    expectEqual('the chunks of a range', got, {count, more, kvs});
   }
 
   private maybe<T extends object>(oneIn: number, fields: T): Partial<T> {

@@ -1,5 +1,6 @@
 // cluster/operator/audit/leases.ts: the audit of the Lease service: each lease has its keys and its remaining time, and ends within half a second of it.
 // etcd documentation: "etcd API", Lease API. etcd: lessor.go, for what a new leader does.
+
 import type {Fiber} from '../../../env/fiber.ts';
 import {until} from '../../../env/fiber.ts';
 import type {
@@ -9,6 +10,7 @@ import type {
   LeaseTimeToLiveResponse,
 } from '../../../server-core/etcdserverpb/lease-messages.ts';
 import {leaseGrantRequest} from '../../../server-core/etcdserverpb/lease-messages.ts';
+import {ERR_LEASE_EXISTS, ERR_LEASE_NOT_FOUND, ERR_LEASE_TTL_TOO_LARGE} from '../../../server-core/rpctypes/errors.ts';
 import {keepsNegativeIds} from '../../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor, Route} from './auditor.ts';
 import {expectBetween, expectEqual, OK, SECOND_US, WrongResult} from './auditor.ts';
@@ -16,7 +18,7 @@ import {expectBetween, expectEqual, OK, SECOND_US, WrongResult} from './auditor.
 const KEYS = Array.from({length: 8}, (_, place) => `al${place}`);
 const CHOSEN_IDS = ['0000000000000a01', '0000000000000a02', '7ffffffffffffffe'];
 const NEGATIVE_ID = 'fffffffffffff5ff';
-const NOT_FOUND = 'requested lease not found';
+const NOT_FOUND = ERR_LEASE_NOT_FOUND.message;
 /** etcd: MaxLeaseTTL. */
 const TTL_MAX = 9_000_000_000;
 /** The leader looks for expired leases this often. etcd: lessor.runLoop. */
@@ -77,6 +79,7 @@ export class LeaseAudit implements Audit {
     const {settings, running} = auditor.cluster;
     for (const lease of this.leases.keys()) yield* auditor.operate({kind: 'lease-revoke', lease}, [OK, NOT_FOUND]);
     yield* auditor.operate({kind: 'delete-range', key: 'al', end: 'am'});
+    yield* this.observeElection();
     if (settings.hasCheckpoints && settings.waitUsMax > 2 * CHECKPOINT_S * SECOND_US) yield* this.checkpoints();
     else if (running().length > 1 && auditor.oneIn(4)) yield* this.crowd();
   }
@@ -115,10 +118,10 @@ export class LeaseAudit implements Audit {
   private *grant(): Fiber<void> {
     const {auditor} = this;
     const {random, nowUs, cluster} = auditor;
-    if (auditor.oneIn(15)) yield* auditor.call('Lease/LeaseGrant', {ttl: TTL_MAX + 1}, 'too large lease TTL');
+    if (auditor.oneIn(15)) yield* auditor.call('Lease/LeaseGrant', {ttl: TTL_MAX + 1}, ERR_LEASE_TTL_TOO_LARGE.message);
     const ttl = random.pick([random.between(-1, 4), random.between(3, 9), random.between(8, 40)]);
     const id = auditor.oneIn(3) ? this.pick() : undefined;
-    const expected = id !== undefined && this.leases.has(id) ? 'lease already exists' : OK;
+    const expected = id !== undefined && this.leases.has(id) ? ERR_LEASE_EXISTS.message : OK;
     const request = id === undefined ? {ttl} : {ttl, id};
     const granted = yield* auditor.call<LeaseGrantResponse>('Lease/LeaseGrant', request, expected);
     if (granted === undefined) return;
@@ -215,6 +218,22 @@ export class LeaseAudit implements Audit {
     yield* this.auditor.sync();
     const {leases} = yield* this.auditor.ask<LeaseLeasesResponse>('Lease/LeaseLeases', {}, route);
     return new Set(leases.map(({id}) => id));
+  }
+
+  /** An observer hears of each leader of an election. The next candidate wins when the lease of the leader ends. */
+  private *observeElection(): Fiber<void> {
+    const {auditor} = this;
+    const name = 'ae';
+    const stream = yield* auditor.subscribe('Election/Observe', {name});
+    for (const value of ['first', 'second']) {
+      const {id: lease} = yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 60});
+      yield* auditor.ask('Election/Campaign', {name, lease, value});
+      const what = 'the leader of an election for its observer';
+      const got = yield* auditor.receive<{kv?: {value: string}}>(stream, what, LOOK_US);
+      expectEqual(what, typeof got === 'string' ? got : got.kv?.value, value);
+      yield* auditor.operate({kind: 'lease-revoke', lease});
+    }
+    stream.cancel();
   }
 
   /** Returns the seconds that it took, with the election timeout that the new leader adds to all leases. */

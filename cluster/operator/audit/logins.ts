@@ -1,19 +1,24 @@
 // cluster/operator/audit/logins.ts: passwords and tokens in the audit of users: which are accepted, and when they end.
 // etcd documentation: "etcd v3 authentication design"; --auth-token and --auth-token-ttl.
+
 import {ROOT} from '../../../checkers/auth/auth-state.ts';
 import type {Fiber} from '../../../env/fiber.ts';
 import type {LoggedFields} from '../../../history/call-log.ts';
 import {AUTH_CHANGES} from '../../../server-core/release/ledger/auth.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {TOKEN_CHANGES} from '../../../server-core/release/ledger/tokens.ts';
+import {
+  ERR_AUTH_OLD_REVISION,
+  ERR_INVALID_AUTH_TOKEN,
+  ERR_NO_PASSWORD_USER,
+  ownText,
+} from '../../../server-core/rpctypes/errors.ts';
 import type {Auditor, Expected, Route, Rpc} from './auditor.ts';
 import {OK, SECOND_US} from './auditor.ts';
 
-/** The error of a call without a token. */
-export const NO_USER = 'user name is empty';
-const INVALID = 'invalid auth token';
+const INVALID = ERR_INVALID_AUTH_TOKEN.message;
 const FAILED = 'authentication failed';
-const OUTDATED = ['revision of auth store is old', 'revision in header is old'];
+const OUTDATED = [ERR_AUTH_OLD_REVISION.message, ownText(ERR_AUTH_OLD_REVISION)];
 /** {"alg":"none","typ":"JWT"} */
 const UNSIGNED_HEADER = 'eyJhbGciOiJub25lIiwidHlwIjoiSldUIn0';
 /** The time of tokens has whole seconds, and members look for idle ones every second. */
@@ -131,7 +136,11 @@ export class Logins {
     const {namesMissingPassword} = switchesOf(TOKEN_CHANGES, auditor.cluster.release);
     yield* auditor.ask('Auth/UserAdd', {name, options: {noPassword: true}}, yield* this.of(ROOT));
     yield* auditor.sync();
-    yield* auditor.call('Auth/Authenticate', {name, password: ''}, namesMissingPassword ? 'no password user' : FAILED);
+    yield* auditor.call(
+      'Auth/Authenticate',
+      {name, password: ''},
+      namesMissingPassword ? ERR_NO_PASSWORD_USER.message : FAILED,
+    );
     this.forget();
     yield* auditor.ask('Auth/UserDelete', {name}, yield* this.of(ROOT));
     this.forget();

@@ -1,20 +1,31 @@
 // cluster/operator/audit/members.ts: the audit of the Cluster service. It adds, changes and removes members that never start. All members must list
 // the result, and must reject changes that endanger the quorum. etcd documentation: "Runtime reconfiguration" and "Learner".
+
 import type {Fiber} from '../../../env/fiber.ts';
 import type {MemberAddResponse, MembersResponse} from '../../../server-core/etcdserverpb/cluster-messages.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {MEMBERSHIP_CHANGES} from '../../../server-core/release/ledger/membership.ts';
+import {
+  ERR_LEARNER_NOT_READY,
+  ERR_MEMBER_BAD_URLS,
+  ERR_MEMBER_NOT_FOUND,
+  ERR_MEMBER_NOT_LEARNER,
+  ERR_NOT_ENOUGH_STARTED,
+  ERR_PEER_URL_EXISTS,
+  ERR_TOO_MANY_LEARNERS,
+  ERR_UNHEALTHY,
+} from '../../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Expected, Rpc} from './auditor.ts';
 import {expectEqual, OK, SECOND_US} from './auditor.ts';
 
 type Listed = MembersResponse['members'][number];
 
-const NOT_FOUND = 'member not found';
-const URL_EXISTS = 'Peer URLs already exists';
-const NOT_STARTED = 'not enough started members';
-const UNHEALTHY = 'unhealthy cluster';
+const NOT_FOUND = ERR_MEMBER_NOT_FOUND.message;
+const URL_EXISTS = ERR_PEER_URL_EXISTS.message;
+const NOT_STARTED = ERR_NOT_ENOUGH_STARTED.message;
+const UNHEALTHY = ERR_UNHEALTHY.message;
 const BAD_URLS = [[], ['127.0.0.1:1'], ['ftp://127.0.0.1:1'], ['http://127.0.0.1'], ['http://127.0.0.1:1/path']];
-/** A peer counts as connected after 5 s. etcd: HealthInterval. */
+/** A peer is treated as connected after 5 s. etcd: HealthInterval. */
 const CONNECTED_US = 6 * SECOND_US;
 const ACTIONS = 16;
 
@@ -41,12 +52,17 @@ export class MemberAudit implements Audit {
     if (this.members.length === 0)
       this.members = (yield* auditor.ask<MembersResponse>('Cluster/MemberList', {})).members;
     yield* auditor.sleep(CONNECTED_US);
+    const {status} = yield* auditor.ask<{status: string}>('Health/Check', {});
+    expectEqual('the gRPC health of a member', status, 'serving');
     yield* auditor.draw(ACTIONS, [
       [5, () => this.add()],
       [4, () => this.update()],
       [3, () => this.remove(this.pickId())],
       [this.switches.knowsLearners ? 2 : 0, () => this.promote()],
-      [1, () => auditor.call('Cluster/MemberAdd', {peerUrls: auditor.random.pick(BAD_URLS)}, 'URLs are invalid')],
+      [
+        1,
+        () => auditor.call('Cluster/MemberAdd', {peerUrls: auditor.random.pick(BAD_URLS)}, ERR_MEMBER_BAD_URLS.message),
+      ],
     ]);
     // The next round may lack a member, and needs a quorum without it.
     for (const {id} of this.voters.filter((voter) => !hasStarted(voter))) yield* this.remove(id);
@@ -131,7 +147,7 @@ export class MemberAudit implements Audit {
     if (running().length < (this.switches.addNeedsQuorum ? Math.min(quorum, voters.length) : voters.length))
       return UNHEALTHY;
     if (this.isTaken(peerUrls)) return URL_EXISTS;
-    return isLearner && members.length - voters.length >= settings.maxLearners ? 'too many learner members' : OK;
+    return isLearner && members.length - voters.length >= settings.maxLearners ? ERR_TOO_MANY_LEARNERS.message : OK;
   }
 
   private *update(): Fiber<void> {
@@ -169,7 +185,7 @@ export class MemberAudit implements Audit {
     const member = this.members.find((one) => one.id === id);
     // A follower repeats a promotion that would endanger the quorum until its timeout.
     if (this.voters.some((voter) => !hasStarted(voter)) || (member?.isLearner === true && hasStarted(member))) return;
-    const ofKnown = member?.isLearner === true ? 'in sync with leader' : 'can only promote a learner member';
+    const ofKnown = member?.isLearner === true ? ERR_LEARNER_NOT_READY.message : ERR_MEMBER_NOT_LEARNER.message;
     yield* this.change(['Cluster/MemberPromote', {id}], member === undefined ? NOT_FOUND : ofKnown, () => this.members);
   }
 }

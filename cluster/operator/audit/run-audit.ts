@@ -34,6 +34,7 @@ export function* runAudit(
       yield* canMissOne && auditor.oneIn(3) ? withoutFollower(auditor, audit) : beforeRestart(auditor, audit);
     }
     yield* audit.finish();
+    auditor.checkSpeed();
     yield* auditor.sync();
     return yield* cluster.perform({kind: 'traffic', flow: 'resume'});
   } catch (error) {

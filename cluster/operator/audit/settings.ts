@@ -16,6 +16,8 @@ export interface AuditSettings {
   readonly hasCheckpoints: boolean;
   /** What links, disks and processors of a healthy cluster add at most to a time that etcd promises. */
   readonly delayUsMax: number;
+  /** What most requests need at most: a few round trips and fsyncs, but no heartbeat. */
+  readonly usualUsMax: number;
   /** Rules that need a longer wait are not tested: on real members, it takes real time. */
   readonly waitUsMax: number;
 }

@@ -1,5 +1,6 @@
 // cluster/operator/audit/users.ts: the audit of the Auth service: each change of users and roles takes effect at once, on every member and for every
 // kind of request. etcd documentation: "Role-based access control". The model of users and roles is that of checkers/auth/.
+
 import type {AuthState} from '../../../checkers/auth/auth-state.ts';
 import {afterEntry, isRoot, ROOT, WITHOUT_AUTH} from '../../../checkers/auth/auth-state.ts';
 import {authErrorOf} from '../../../checkers/auth/check-answers.ts';
@@ -14,16 +15,26 @@ import {watchCreateRequest, watchRequest} from '../../../server-core/etcdserverp
 import {AUTH_CHANGES} from '../../../server-core/release/ledger/auth.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {LEASE_CHANGES} from '../../../server-core/release/ledger/lease.ts';
+import {
+  ERR_AUTH_NOT_ENABLED,
+  ERR_ROLE_EMPTY,
+  ERR_ROOT_ROLE_NOT_EXIST,
+  ERR_ROOT_USER_NOT_EXIST,
+  ERR_USER_EMPTY,
+  ownText,
+} from '../../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Rpc} from './auditor.ts';
-import {expectEqual, expectResult, OK, SECOND_US} from './auditor.ts';
-import {Logins, NO_USER} from './logins.ts';
+import {expectBetween, expectEqual, expectResult, OK, SECOND_US} from './auditor.ts';
+import {Logins} from './logins.ts';
 
 const KEYS = Array.from({length: 14}, (_, place) => `au${place.toString(16)}`);
 const END = 'av';
 const USERS = ['ann', 'ben', 'cy'];
 /** Before and after `root`: a user's roles are sorted. */
 const ROLES = ['dev', 'ops', 'test'];
+/** Some calls return these errors with another prefix. */
 const DENIED = 'permission denied';
+const NO_USER = [ERR_USER_EMPTY.message, ownText(ERR_USER_EMPTY)];
 const CHANGES = 14;
 const REQUESTS_PER_CHANGE = 8;
 
@@ -34,6 +45,7 @@ export class UserAudit implements Audit {
   private readonly logins: Logins;
   private readonly switches;
   private state: AuthState = WITHOUT_AUTH;
+  private revision = 0;
 
   constructor(auditor: Auditor) {
     this.auditor = auditor;
@@ -78,7 +90,7 @@ export class UserAudit implements Audit {
 
   *finish(): Fiber<void> {
     const {auditor, logins} = this;
-    // The leader revokes a lease although no user has asked for it.
+    // The leader revokes a lease although no user has requested it.
     const {id, ttl} = yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 1}, yield* logins.of(ROOT));
     yield* this.operate(ROOT, {kind: 'put', key: END, value: '', lease: id});
     yield* auditor.sleep((ttl + 1) * SECOND_US + auditor.cluster.settings.delayUsMax);
@@ -93,12 +105,12 @@ export class UserAudit implements Audit {
 
   private *begin(): Fiber<void> {
     const {auditor} = this;
-    yield* auditor.call('Auth/AuthEnable', {}, 'root user does not exist');
+    yield* auditor.call('Auth/AuthEnable', {}, ERR_ROOT_USER_NOT_EXIST.message);
     for (const name of [ROOT, ...USERS]) yield* this.change(this.addUser(name));
-    yield* auditor.call('Auth/AuthEnable', {}, 'root user does not have root role');
-    yield* auditor.call('Auth/Authenticate', {name: ROOT, password: 'any'}, 'authentication is not enabled');
+    yield* auditor.call('Auth/AuthEnable', {}, ERR_ROOT_ROLE_NOT_EXIST.message);
+    yield* auditor.call('Auth/Authenticate', {name: ROOT, password: 'any'}, ERR_AUTH_NOT_ENABLED.message);
     yield* auditor.call('Auth/UserAdd', this.addUser('')[1], NO_USER);
-    if (this.switches.refusesEmptyRole) yield* auditor.call('Auth/RoleAdd', {name: ''}, 'role name is empty');
+    if (this.switches.refusesEmptyRole) yield* auditor.call('Auth/RoleAdd', {name: ''}, ERR_ROLE_EMPTY.message);
     yield* this.change(['Auth/UserGrantRole', {user: ROOT, role: ROOT}]);
     for (const role of ROLES) {
       yield* this.change(['Auth/RoleAdd', {name: role}]);
@@ -118,6 +130,17 @@ export class UserAudit implements Audit {
     if (state.isEnabled || this.state.isEnabled) yield* auditor.sync();
     const hasNoEffect = method === 'Auth/UserGrantRole' && this.state === state;
     if (!hasNoEffect) yield* logins.changed(method, request);
+    if (auditor.serves('Auth/AuthStatus')) yield* this.compareStatus(hasNoEffect || method === 'Auth/AuthEnable');
+  }
+
+  /** Each change raises the auth revision, which ends JWTs. `isSame`: the last call has changed no user and no role. */
+  private *compareStatus(isSame: boolean): Fiber<void> {
+    const {isEnabled} = this.state;
+    const as = isEnabled ? yield* this.logins.of(ROOT) : {};
+    const status = yield* this.auditor.ask<{enabled: boolean; authRevision: number}>('Auth/AuthStatus', {}, as);
+    expectEqual('the field enabled of Auth/AuthStatus', status.enabled, isEnabled);
+    expectBetween('the auth revision', status.authRevision, this.revision + (isSame ? 0 : 1), Number.POSITIVE_INFINITY);
+    this.revision = status.authRevision;
   }
 
   private addUser(name: string): AuthCall {

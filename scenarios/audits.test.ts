@@ -1,0 +1,60 @@
+// Audits find known bugs and deliberate defects, and accept only plans in which a request has one right result. scenarios.test.ts runs them on
+// correct members, and .ci/run with a mutant for each part.
+
+import {expect, test} from 'vitest';
+import {parsePlan} from './plan.ts';
+import {PLAN_VERSION} from './plan-schema.ts';
+import {runPlan} from './run-plan.ts';
+import {runScenario} from './run-scenario.ts';
+
+function planWith(part: string, cluster: object, rest: object = {}) {
+  const steps = [{kind: 'wait-healthy'}, {kind: 'audit', part, rounds: 1}];
+  return parsePlan(
+    {
+      planVersion: PLAN_VERSION,
+      cluster: {release: '3.6.14', memberCount: 1, ...cluster},
+      steps,
+      safetyUs: 1_000_000,
+      ...rest,
+    },
+    'plan',
+  );
+}
+
+test.each([
+  ['users', {release: '3.4.20'}, '3.4.22', 'permission denied"; expected success'],
+  [
+    'leases',
+    {release: '3.5.1', flags: {'experimental-enable-lease-checkpoint': 'true'}},
+    '3.5.1+13508',
+    'after a checkpoint',
+  ],
+])('the audit of %s finds the bug of %j, and nothing in %s', (part, cluster, release, message) => {
+  const {findings} = runPlan(planWith(part, cluster), {seed: 1}).record;
+  expect(findings).toContainEqual(expect.objectContaining({check: 'audit', message: expect.stringContaining(message)}));
+  expect(runPlan(planWith(part, {...cluster, release}), {seed: 1}).record.findings).toEqual([]);
+});
+
+test.each(['keys', 'watches', 'leases', 'users', 'members'])('the audit of %s is repeated after an upgrade', (part) => {
+  const {findings, timeline} = runScenario(`audit-${part}`, {
+    seed: 1,
+    overrides: [{path: 'path', value: '3.5.33,3.6.14'}],
+  });
+  expect(findings).toEqual([]);
+  expect(timeline.filter((event) => event.kind === 'note' && event.text === `audit of ${part}`)).toHaveLength(2);
+});
+
+test.each([
+  [{release: '3.2.32'}, {}, 'etcd 3.3 or newer'],
+  [{flags: {'auto-compaction-retention': '1'}}, {}, 'members without automatic compaction'],
+  [{}, {traffic: {watcherCount: 1}}, 'watcherCount and leaseHolderCount 0'],
+  [{}, {faults: [{kind: 'kill', atUs: 1, durationUs: 1, target: {who: 'all'}}]}, 'a cluster without faults'],
+])('a plan with %j %j is rejected', (cluster, rest, need) => {
+  expect(() => planWith('keys', cluster, rest)).toThrow(`an audit needs ${need}`);
+});
+
+test('an audit of a cluster with a stopped member says that it was not executed', () => {
+  const steps = [{kind: 'wait-healthy'}, {kind: 'stop', member: 'm3'}, {kind: 'audit', part: 'keys', rounds: 1}];
+  const {verdict, findings} = runPlan(planWith('keys', {memberCount: 3}, {steps}), {seed: 1}).record;
+  expect([verdict, findings[0]?.message]).toEqual(['unknown', expect.stringContaining('not executed')]);
+});
