@@ -35,7 +35,7 @@ export function auditSettingsOf(plan: Plan, release: string, isReal: boolean): A
   const hopUs = world.linkLatencyUsMin + world.linkLatencyUsSpread + world.fsyncUsMin + world.fsyncUsSpread;
   const wakeUpUs = world.schedulingDelayUsMax + (world.starvedOneIn === 0 ? 0 : world.starvedUsMax);
   return {
-    electionUs: Number(cluster.flags['election-timeout'] ?? cluster.tickMs * cluster.electionTicks) * 1_000,
+    electionUs: cluster.tickMs * cluster.electionTicks * 1_000,
     maxTxnOps: flags.maxTxnOps ?? 128,
     maxRequestBytes: flags.maxRequestBytes ?? 1.5 * 2 ** 20,
     maxLearners: flags.maxLearners ?? 1,
@@ -73,6 +73,7 @@ export function auditProblems(plan: Plan): Problem[] {
       'cluster.flags',
       'the default of --quota-backend-bytes',
     ],
+    [flags.every((one) => !one.compactionBatchLimit), 'cluster.flags', 'the default of --compaction-batch-limit'],
     [flags.every((one) => one.strictReconfigCheck !== false), 'cluster.flags', '--strict-reconfig-check=true'],
     [settings.every((one) => one.maxTxnOps >= 4), 'cluster.flags', '--max-txn-ops of 4 or more'],
     [settings.every((one) => one.maxRequestBytes >= 50_000), 'cluster.flags', '--max-request-bytes of 50000 or more'],

@@ -24,8 +24,6 @@ const SEEDS = Array.from({length: 600}, (_, index) => index + 1);
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   'fault disk-error': 'etcdsim disk-faults has a run for every call and kind of file',
   'failpoint beforeApplyOneConfChange delay': 'faults-in-steps draws crashes there',
-  'failpoint compactBeforeCommitBatch': 'a short run compacts in one batch; idle-faults.test.ts has several',
-  'failpoint compactAfterCommitBatch': 'as compactBeforeCommitBatch',
   'failpoint beforeRangeStreamChunk': 'only audits call RangeStream, and they have no faults',
 };
 
@@ -141,7 +139,7 @@ const FIELDS: Readonly<Record<string, (cluster: Plan['cluster']) => number>> = {
 
 describe('flags of etcd', () => {
   const ofReleases = RELEASES.flatMap((value) =>
-    ['swarm', 'long-leases'].flatMap((name) =>
+    ['swarm', 'long-leases', 'failpoints'].flatMap((name) =>
       SEEDS.slice(0, 100).map((seed) => planOf(name, {seed, overrides: [{path: 'cluster.release', value}]})),
     ),
   );

@@ -1,18 +1,18 @@
 // Members crash, wait or return an error at each of etcd's failpoints, with clients that make them reach it: compactions, defragmentations,
 // leases, watches. In other scenarios, a failpoint is one fault of many.
+
 import * as fc from 'fast-check';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {FAILPOINT_ACTIONS} from '../../cluster/faults/fault-schema.ts';
 import type {FailpointName} from '../../server-core/release/failpoints.ts';
 import {FAILPOINT_NAMES, FAILPOINTS_WITH_ERROR} from '../../server-core/release/failpoints.ts';
 import {faultScenario, leader, SECOND_US, trafficArbitrary} from '../draw.ts';
+import {forReleases} from '../draw-flags.ts';
 import {scenario} from '../scenario.ts';
 
 /** Failpoints that no run of this scenario reaches, with the reason. */
 const NOT_REACHED: Readonly<Partial<Record<FailpointName, string>>> = {
   beforeApplyOneConfChange: 'only when members are added, promoted or removed',
-  compactBeforeCommitBatch: 'only with more than 1000 revisions since the last compaction',
-  compactAfterCommitBatch: 'only with more than 1000 revisions since the last compaction',
   beforeRangeStreamChunk: 'only RangeStream of 3.7, which no workload calls',
 };
 
@@ -26,6 +26,9 @@ const WITH_SNAPSHOT: readonly FailpointName[] = [
   'applyBeforeOpenSnapshot',
   'applyAfterOpenSnapshot',
 ];
+
+/** A compaction of a short run then needs several commits, and a crash can leave half of it. */
+const SMALL_BATCHES = {'compaction-batch-limit': '10'};
 
 /** Faults do not overlap, so that a member which is down does not keep others from reaching their failpoints. */
 const SLOT_US = 3 * SECOND_US;
@@ -90,6 +93,11 @@ export const failpoints = scenario({
   plansFor: (choice) =>
     drawn.plansFor(choice).map((plan) => ({
       ...plan,
-      cluster: {...plan.cluster, snapshotCount: 50, snapshotCatchUpEntries: 5},
+      cluster: {
+        ...plan.cluster,
+        snapshotCount: 50,
+        snapshotCatchUpEntries: 5,
+        flags: forReleases([plan.cluster.release], [SMALL_BATCHES], {}),
+      },
     })),
 });

@@ -76,6 +76,8 @@ export interface ApplierParts {
   readonly cluster: Cluster;
   readonly behaviours: ServerBehaviours;
   readonly mvcc: MvccBehaviours;
+  /** 0: the default of the release. */
+  readonly compactionBatchLimit: number;
   readonly quotaBytes: number;
   readonly auth: AuthPort;
   readonly leases: LeasePort;
@@ -317,7 +319,7 @@ export class Applier {
 
   /** Removes revisions batch by batch, while other transactions run. etcd: updateCompactRev, scheduleCompaction. */
   private *runCompaction(): Fiber<void> {
-    const {env, mvcc, log} = this.parts;
+    const {env, mvcc, log, compactionBatchLimit} = this.parts;
     const {failpoints} = env;
     const startedUs = env.clock.monotonicUs();
     const {revisions, pauseUs} = mvcc.compactsInSmallBatches ? SMALL_BATCHES : LARGE_BATCHES;
@@ -328,7 +330,7 @@ export class Applier {
     while (this.store.hasCompaction) {
       yield* this.backend.takeLock();
       if (failpoints.armed) yield* failpoints.hit('compactAfterAcquiredBatchTxLock');
-      const step = this.store.compactionStep(revisions);
+      const step = this.store.compactionStep(compactionBatchLimit || revisions);
       const isFinished = step?.compaction.isFinished === true;
       // The step has put the mark of the end into the batch. No commit can write it before the lock is released, so a crash here is one
       // before that mark.

@@ -132,6 +132,8 @@ export interface ServerConfig {
   readonly fallsBackToProxy: boolean;
   /** --max-learners; releases before 3.6 support only one. */
   readonly maxLearners: number;
+  /** Revisions that a compaction reads between two commits; 0: the default of the release. etcd: scheduleCompaction. */
+  readonly compactionBatchLimit: number;
   /** --experimental-initial-corrupt-check, gate InitialCorruptCheck: hashes are compared with the peers' before anything is served. */
   readonly initialCorruptCheck: boolean;
   /** --experimental-corrupt-check-time, --corrupt-check-time: how often the leader compares hashes; 0: never. */
@@ -197,6 +199,7 @@ export function qualifyServerConfig(input: ServerConfigInput): ServerConfig {
     proxyDialTimeoutMs: 1_000,
     fallsBackToProxy: hasFlagNamed(input.release, 'proxy'),
     maxLearners: 1,
+    compactionBatchLimit: 0,
     initialCorruptCheck: false,
     corruptCheckMs: 0,
     compactHashCheck: false,

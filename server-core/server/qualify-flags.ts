@@ -65,6 +65,7 @@ export interface FlagSettings {
   enableV2?: boolean;
   v2Deprecation?: V2Stage;
   maxLearners?: number;
+  compactionBatchLimit?: number;
   proxy?: ProxyMode;
   proxyFailureWaitMs?: number;
   proxyRefreshMs?: number;
@@ -134,6 +135,7 @@ const SETTERS: ReadonlyMap<string, Setter> = new Map<string, Setter>([
   ['auth-token-ttl', integer('uint', 'authTokenTtl')],
   ['bcrypt-cost', integer('uint', 'bcryptCost')],
   ['max-learners', integer('int', 'maxLearners')],
+  ['compaction-batch-limit', setCompactionBatch],
   ['corrupt-check-time', milliseconds('corruptCheckMs')],
   ['compact-hash-check-time', milliseconds('compactHashCheckMs')],
   ['downgrade-check-time', milliseconds('downgradeCheckMs')],
@@ -154,6 +156,11 @@ function setProxy(settings: FlagSettings, given: GivenFlag): void {
   const mode = PROXY_MODES.find((one) => one === given.text);
   if (mode === undefined) throw unreadable(given, 'invalid value');
   settings.proxy = mode;
+}
+
+function setCompactionBatch(settings: FlagSettings, given: GivenFlag): void {
+  settings.compactionBatchLimit = readInteger(given, 'int');
+  if (settings.compactionBatchLimit < 0) throw inexact(given, 'a limit below zero is not simulated');
 }
 
 /** The kind of tokens and its options, which the member reads later in its start. */

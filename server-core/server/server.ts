@@ -87,6 +87,7 @@ export class EtcdServer {
       cluster: this.cluster,
       behaviours: this.behaviours,
       mvcc: mvccBehaviours(config.release),
+      compactionBatchLimit: config.compactionBatchLimit,
       quotaBytes: config.defects.isFullAtBytes ?? config.quotaBackendBytes,
       log: config.log,
       auth: this.parts.authPort,
