@@ -174,7 +174,7 @@ export const AUTH_CHANGES = {
     what: 'A denied watch has the reason, for example an invalid token. Before, always "permission denied".',
     see: 'watch with an unknown token',
     where: 'v3rpc/watch.go: isWatchPermitted',
-    ids: '#14322 #14296',
+    ids: '#14322 #12385',
     since: '- - - - 22 6 0 0',
   },
   refusesMissingPermission: {
