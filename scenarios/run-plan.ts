@@ -146,6 +146,7 @@ export interface SeenEnd {
 export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: RunOrigin, seen: SeenEnd): RunRecord {
   const {members, port, calmFromUs, isSettled} = run;
   const {watches} = port;
+  for (const fault of run.nemesis.unfinished) port.recorder.event(fault);
   const {operations, timeline, calls, leases} = port.recorder;
   const cluster = port.machines?.recording.log({calmFromUs, isSettled, undocumented: undocumentedIn(plan)});
   const checkpoints = checkpointsOf(plan);

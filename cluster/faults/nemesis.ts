@@ -1,8 +1,10 @@
 // cluster/faults/nemesis.ts: applies the faults of a plan to the world, each from its time for its duration, and ends them
 // all for recovery. Faults overlap: each one holds what it needs and releases only that. Targets are resolved when a
 // fault starts. A fault with `when` waits from its time on: for a step of the operator, then for a state of a member.
+
 import {must, unreachable} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
+import type {TimelineEvent} from '../../history/timeline.ts';
 import type {CurrentStep, StepKind} from '../operator/steps.ts';
 import type {FaultScene} from './fault-effects.ts';
 import {applyFault, obstacleTo} from './fault-effects.ts';
@@ -28,7 +30,7 @@ export class Nemesis {
   readonly options: NemesisOptions;
   /** What the faults met. */
   readonly situations = new Set<string>();
-  private readonly active = new Set<Lift>();
+  private readonly active = new Map<Lift, TimelineEvent>();
   private isHealed = false;
   /** Faults that have not started. */
   private readonly pending = new Set<Fault>();
@@ -63,7 +65,7 @@ export class Nemesis {
   /** Ends all active faults, and starts no more. */
   heal(): void {
     this.isHealed = true;
-    for (const lift of [...this.active]) lift();
+    for (const lift of [...this.active.keys()]) lift();
     const {port} = this.options;
     const due = [...this.pending].filter(({atUs, when}) => when !== undefined && atUs <= port.nowUs());
     for (const {kind, when} of due) {
@@ -122,21 +124,20 @@ export class Nemesis {
     const effect = applyFault(fault, targets, this.options);
     const atUs = port.nowUs();
     trace.event('nemesis', `${fault.kind} ${targets.join(',')} ${effect.detail}`);
+    const event = {kind: 'fault' as const, atUs, fault: fault.kind, members: [...targets], detail: effect.detail};
     const lift: Lift = () => {
       if (!this.active.delete(lift)) return;
       effect.lift();
       trace.event('nemesis', `${fault.kind} ${targets.join(',')} has ended`);
-      recorder.event({
-        kind: 'fault',
-        atUs,
-        untilUs: port.nowUs(),
-        fault: fault.kind,
-        members: [...targets],
-        detail: effect.detail,
-      });
+      recorder.event({...event, untilUs: port.nowUs()});
     };
-    this.active.add(lift);
+    this.active.set(lift, event);
     port.at(atUs + fault.durationUs, lift);
+  }
+
+  /** Faults that have not ended, and so are not in the timeline yet. A finding can stop a run during them. */
+  get unfinished(): TimelineEvent[] {
+    return [...this.active.values()];
   }
 
   private resolve(target: Target, same: string | undefined): readonly string[] {
