@@ -1,5 +1,6 @@
 // cluster/case/driver.ts: executes the inputs of a case. Each is written to the journal first, so a replay can do the same again; nothing else
 // may touch the world.
+
 import {assert, must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Env} from '../../env/env.ts';
@@ -25,6 +26,7 @@ import {CaseFaults} from './faults.ts';
 import type {Inbox} from './inbox.ts';
 import {currentProgram} from './incarnation.ts';
 import type {Input, JournalEntry} from './inputs.ts';
+import type {Action, Omissions} from './omissions.ts';
 import {HeldRecipe} from './recipe.ts';
 import type {CaseTime, Stage} from './time.ts';
 import type {TrafficMode} from './traffic.ts';
@@ -93,9 +95,13 @@ type Kind = Input['do'];
 type Of<K extends Kind> = Extract<Input, {do: K}>;
 type Handlers = {readonly [K in Kind]: (input: Of<K>) => Results[K] extends undefined ? void : Results[K]};
 
+/** Without `omissions`, everything that the case does is executed. */
+export type DrivenStage = Stage & {readonly omissions?: Omissions | undefined};
+
 export class Driver {
   readonly port: ClusterPort;
   readonly time: CaseTime;
+  readonly omissions: Omissions | undefined;
   readonly journal: JournalEntry[] = [];
   readonly connections: Connection[] = [];
   readonly watches: Watch[] = [];
@@ -112,7 +118,8 @@ export class Driver {
   private recipeCount = 0;
   private tools: Host | undefined;
 
-  constructor({port, time}: Stage) {
+  constructor({port, time, omissions}: DrivenStage) {
+    this.omissions = omissions;
     this.port = port;
     this.time = time;
     this.faults = new CaseFaults(port, this.specs);
@@ -122,9 +129,16 @@ export class Driver {
   /** Writes the input to the journal and executes it. */
   perform<K extends Kind>(input: Of<K> & {readonly do: K}): Results[K] {
     this.time.enter();
-    this.journal.push({...this.time.moment(), input});
-    const handler = this.handlers[input.do as K] as (input: Of<K>) => Results[K];
-    return handler(input);
+    return this.unlessOmitted(input, () => {
+      this.journal.push({...this.time.moment(), input});
+      const handler = this.handlers[input.do as K] as (input: Of<K>) => Results[K];
+      return handler(input);
+    });
+  }
+
+  /** Calls `act`, unless a smaller run of the case is tried without this action. */
+  unlessOmitted<T>(action: Action, act: () => T): T {
+    return this.omissions === undefined ? act() : this.omissions.perform(action, act);
   }
 
   /** Hosts of the case's clients and of its traffic. */

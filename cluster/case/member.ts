@@ -128,6 +128,8 @@ export class Member implements api.Member, ListedMember {
 
   /** Starts the process and waits until it serves clients. Throws MemberExited if it exits instead. */
   async start(options: api.StartOptions = {}): Promise<void> {
+    // Its stop was omitted.
+    if (this.cluster.driver.omissions !== undefined && this.isRunning && Object.keys(options).length === 0) return;
     this.launch(options);
     if (options.wait !== false) await this.served(SERVE_WITHIN);
   }
@@ -150,10 +152,12 @@ export class Member implements api.Member, ListedMember {
   }
 
   /** SIGTERM, and waits for the end. */
-  async stop(): Promise<void> {
-    this.signal('SIGTERM');
-    if (await this.cluster.time.until(() => !this.isRunning, toUs(STOP_WITHIN, 'within'))) return;
-    throw new Error(`${this.name} did not stop within ${STOP_WITHIN} after SIGTERM`);
+  stop(): Promise<void> {
+    return this.cluster.driver.unlessOmitted({do: 'stop', member: this.name}, async () => {
+      this.signal('SIGTERM');
+      if (await this.cluster.time.until(() => !this.isRunning, toUs(STOP_WITHIN, 'within'))) return;
+      throw new Error(`${this.name} did not stop within ${STOP_WITHIN} after SIGTERM`);
+    });
   }
 
   get isRunning(): boolean {
@@ -161,9 +165,11 @@ export class Member implements api.Member, ListedMember {
   }
 
   /** SIGKILL: what was written but not synced survives. */
-  async kill(): Promise<void> {
-    this.signal('SIGKILL');
-    await this.cluster.time.until(() => !this.isRunning, toUs(STOP_WITHIN, 'within'));
+  kill(): Promise<void> {
+    return this.cluster.driver.unlessOmitted({do: 'kill', member: this.name}, async () => {
+      this.signal('SIGKILL');
+      await this.cluster.time.until(() => !this.isRunning, toUs(STOP_WITHIN, 'within'));
+    });
   }
 
   /** stop(), then start(). */

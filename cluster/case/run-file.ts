@@ -6,8 +6,10 @@ import type {TakenReleases} from '../../server-core/release/released.ts';
 import {ALL_RELEASES, isV2Only} from '../../server-core/release/released.ts';
 import type {ServerDefects} from '../../server-core/server/config.ts';
 import type {Case} from '../api/case.ts';
+import {findPlant} from '../plants.ts';
 import {defaultRelease, whyNotSimulated} from './define-case.ts';
 import {loadCases} from './load-case.ts';
+import type {Omissions} from './omissions.ts';
 import {recordOf} from './record.ts';
 import {releaseNamed, releasesIn} from './release-range.ts';
 import {runCase} from './simulate.ts';
@@ -40,6 +42,8 @@ export interface CaseFileRun {
   readonly plant?: {readonly name: string; readonly defects: ServerDefects} | undefined;
   /** Known bugs that no member has. */
   readonly fixes?: readonly string[];
+  /** Actions of the case that are not executed. */
+  readonly omissions?: Omissions;
   /** What differs from the file, for the command that repeats the run. */
   readonly overrides: RunRecord['overrides'];
 }
@@ -66,12 +70,28 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
       ...(plant === undefined ? {} : {defects: plant.defects}),
     },
     run,
+    given.omissions,
   );
   const broken = options.brokenIn === undefined ? [] : releasesIn(options.brokenIn, `${title}: brokenIn`);
   const isBroken = typeof release === 'string' && broken.includes(release);
   const isSimulated = typeof release === 'string' && etcd === undefined;
   const notSimulated = isSimulated ? whyNotSimulated(one, release) : undefined;
   return recordOf(done, {title, name, options, seed, plant: plant?.name, overrides, isBroken, notSimulated});
+}
+
+/** Runs the case of a record again from its file, with these changes. */
+export function runCaseAgain(
+  {scenario, seed, plant, overrides}: RunRecord,
+  changes: Partial<CaseFileRun>,
+): Promise<RunRecord> {
+  const release = overrides?.find(({path}) => path === 'cluster.release')?.value;
+  return runCaseFile(scenario, {
+    seed,
+    overrides,
+    release: typeof release === 'string' ? release : undefined,
+    plant: plant === undefined ? undefined : {name: plant, defects: findPlant(plant).defects},
+    ...changes,
+  });
 }
 
 /** Without --release, a case runs on the newest of the given binaries in which it makes sense. */

@@ -116,7 +116,7 @@ export async function shrinkJournal(
   if (finding === undefined) {
     throw new InputError(
       'the general checks find nothing in this run, so it failed because of an expectation in the code of its case; ' +
-        'a record does not have that code: shrink the case by hand',
+        'a record does not have that code: shrink the case by hand, or let `explain` run it with fewer steps',
     );
   }
   const wanted = signatureOf(finding);
@@ -140,28 +140,40 @@ export async function shrinkJournal(
   const isSmaller = async (candidate: readonly KeptEntry[]): Promise<boolean> => {
     const again = candidate.length < best.length ? await failedRun(candidate, []) : undefined;
     if (again === undefined || (causes.length > 0 && (await failedRun(candidate, causes)) !== undefined)) return false;
+    // The limit can have prevented the run without the cause.
+    if (isEarly) return false;
     [best, judged] = [candidate, again];
     return true;
   };
   // Faults and steps first: a reader needs more time for them than for one more write.
   for (const isRemovable of [isStep, () => true]) {
     const left = () => best.filter((entry) => isRemovable(entry.input) && !isNeeded(entry));
-    // Parts of half the journal first, then of a quarter, and at last each entry alone until nothing more can be removed.
-    for (let size = Math.ceil(left().length / 2); size >= 1 && !isEarly; ) {
-      let hasRemoved = false;
-      for (let end = left().length; end > 0 && !isEarly; end -= size) {
-        const removed = new Set(left().slice(Math.max(0, end - size), end));
-        const rest = best.filter((entry) => !removed.has(entry));
-        if (await isSmaller(keepEntries(entries, new Set(rest.map(({place}) => place))))) {
-          hasRemoved = true;
-          end = Math.min(end, left().length + size);
-        }
-      }
-      if (size === 1 && !hasRemoved) break;
-      size = size === 1 ? 1 : Math.ceil(size / 2);
-    }
+    const remove = (part: readonly KeptEntry[]) => {
+      const removed = new Set(part);
+      return isSmaller(
+        keepEntries(entries, new Set(best.filter((entry) => !removed.has(entry)).map(({place}) => place))),
+      );
+    };
+    await removeParts(left, remove, () => isEarly);
   }
   return {entries: best, judged, finding, answers, tries, isEarly};
+}
+
+/** Tries to remove halves of what is left, then quarters, and at last each item alone until nothing more can be removed. */
+export async function removeParts<T>(
+  left: () => readonly T[],
+  remove: (part: readonly T[]) => Promise<boolean>,
+  isOver: () => boolean,
+): Promise<void> {
+  for (let size = Math.ceil(left().length / 2); size >= 1 && !isOver(); size = Math.ceil(size / 2)) {
+    let hasRemoved = false;
+    for (let end = left().length; end > 0 && !isOver(); end -= size) {
+      if (!(await remove(left().slice(Math.max(0, end - size), end)))) continue;
+      hasRemoved = true;
+      end = Math.min(end, left().length + size);
+    }
+    if (size === 1 && !hasRemoved) return;
+  }
 }
 
 /** Ends and initial members: a cluster of which one member never starts is no simpler. */

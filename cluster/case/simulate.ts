@@ -1,4 +1,5 @@
 // cluster/case/simulate.ts: runs a case once: starts the cluster, runs the case's code, judges everything that happened.
+
 import {readFileSync} from 'node:fs';
 import {resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
@@ -17,12 +18,13 @@ import {SimulatedCluster} from '../simulated.ts';
 import type {LoggedCall} from './call-log.ts';
 import {Cluster} from './cluster.ts';
 import {checkOptions} from './define-case.ts';
+import type {DrivenStage} from './driver.ts';
 import {endless} from './endless-code.ts';
 import {MemberExited} from './errors.ts';
 import type {JournalEntry} from './inputs.ts';
 import {judgeCase} from './judge-case.ts';
+import type {Omissions} from './omissions.ts';
 import {rejectionsReported, withRejections} from './rejections.ts';
-import type {Stage} from './time.ts';
 import {RealTime} from './time.ts';
 import {Turns} from './turns.ts';
 import {withVirtualTime} from './virtual-globals.ts';
@@ -77,23 +79,23 @@ export interface CaseRun extends api.CaseRun {
 type CaseBody = (context: Context) => Promise<void>;
 
 /** Runs the case once. Never throws for a failing case: the result says what failed. Throws InputError for mistakes in the case. */
-export async function runCase(options: ClusterOptions, body: CaseBody): Promise<CaseRun> {
+export async function runCase(options: ClusterOptions, body: CaseBody, omissions?: Omissions): Promise<CaseRun> {
   checkOptions(options, 'cluster');
-  return options.etcd === undefined ? runSimulated(options, body) : runReal(options, options.etcd, body);
+  return options.etcd === undefined ? runSimulated(options, body, omissions) : runReal(options, options.etcd, body);
 }
 
-async function runSimulated(options: ClusterOptions, body: CaseBody): Promise<CaseRun> {
+async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?: Omissions): Promise<CaseRun> {
   const keyFiles = keyFilesOf(options);
   const {seed = SEED, defects, fixes = [], data = []} = options;
   const addresses = new Map(data.map((one, i) => [nameOf(i), one.addresses]));
   const isObserved = data.length === 0;
   const world = {seed, keyFiles, fixes, addresses, isObserved, ...(defects === undefined ? {} : {defects})};
   const port = new SimulatedCluster(world);
-  const time = new Turns(port.sim.kernel, VIRTUAL_US_MAX);
+  const time = new Turns(port.sim.kernel, omissions?.untilUs ?? VIRTUAL_US_MAX);
   const random = port.random('case');
   return withVirtualTime({nowUs: port.nowUs, after: time.after, random: random.stream('globals')}, async () => {
     try {
-      const run = await runIn({port, time}, options, random, body);
+      const run = await runIn({port, time, omissions}, options, random, body);
       const {kernel, trace} = port.sim;
       return {...run, keyFiles, marks: trace.marks(), digest: port.sim.digest(), eventCount: kernel.eventCount};
     } finally {
@@ -137,7 +139,7 @@ function readKey(path: string): Uint8Array {
 }
 
 async function runIn(
-  stage: Stage,
+  stage: DrivenStage,
   {data = [], members = data.length || MEMBERS, release = newestOf(), flags = {}}: ClusterOptions,
   random: Random,
   body: CaseBody,
