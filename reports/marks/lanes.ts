@@ -46,6 +46,8 @@ export function stepMark(steps: readonly StepBand[], scales: Scales, {steps: str
 /** Each watch as a band, with a line for each time at which it received events, and a mark where it was interrupted. */
 export function watchMark(watches: readonly WatchBand[], scales: Scales, layout: TopLayout): SvgNode {
   const nodes: SvgNode[] = [];
+  // With many watches, several share a row. Only the first of those that overlap has a label.
+  const labelEnds = new Map<number, number>();
   for (const [index, watch] of watches.entries()) {
     const {fromUs, toUs, row, client, keys, eventCount, breaks} = watch;
     if (toUs < scales.fromUs || fromUs > scales.toUs) continue;
@@ -53,7 +55,8 @@ export function watchMark(watches: readonly WatchBand[], scales: Scales, layout:
     const from = px(Math.max(-2, scales.x(fromUs)));
     const to = px(Math.min(scales.width + 2, scales.x(toUs)));
     const name = `client ${client} watches ${keys}`;
-    const text = fitText(name, to - from - 10, EM - 1);
+    const text = from < (labelEnds.get(row) ?? from) ? '' : fitText(name, to - from - 10, EM - 1);
+    if (text !== '') labelEnds.set(row, to);
     nodes.push(
       group(
         'watch',

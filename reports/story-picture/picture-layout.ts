@@ -36,7 +36,10 @@ const PICTURE_HEIGHT = 460;
 const MESSAGE_WIDTH = 50;
 const ARROW_WIDTH_MIN = 8;
 const OPERATION_WIDTH = 44;
+const STEP_WIDTH = 24;
 const FAULT_WIDTH = 70;
+/** A longer time between two events gets its width from the time axis. */
+const CLOSE_US = 20_000;
 /** What belongs to no event needs less. */
 const OTHER_SHARE = 0.4;
 
@@ -52,6 +55,15 @@ export function needsOf({events, picture}: Story, which: 'events' | 'all'): Need
   }
   for (const {event, fromUs, toUs} of picture.operations) add(event, {fromUs, toUs, width: OPERATION_WIDTH});
   for (const {fromUs, toUs} of picture.faults) needs.push({fromUs, toUs, width: FAULT_WIDTH});
+  // Steps of the operator have no events of their own, but explain the roles of the members.
+  for (const {lane, fromUs, toUs} of picture.operations)
+    if (lane === 'operator') needs.push({fromUs, toUs, width: STEP_WIDTH});
+  // Two numbers on one lane need room, or the second one is drawn at a wrong time.
+  for (const [at, {atUs, lane}] of events.entries()) {
+    const next = events[at + 1];
+    if (next?.lane === lane && next.atUs - atUs < CLOSE_US)
+      needs.push({fromUs: atUs, toUs: next.atUs, width: 2 * POINT_RADIUS + 2});
+  }
   const inside = (us: number) => Math.min(picture.toUs, Math.max(picture.fromUs, us));
   return needs.map(({fromUs, toUs, width}) => ({fromUs: inside(fromUs), toUs: inside(toUs), width}));
 }

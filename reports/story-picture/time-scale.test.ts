@@ -91,3 +91,8 @@ test('a story with one moment, or with none, has an axis too', () => {
     expect(stops.map(({atUs}) => atUs)).toEqual([4_000, 5_000, 6_000]);
   }
 });
+
+test('events without any message or request between them are not drawn at one place', () => {
+  const steps = timeSteps([0, 5_000_000, 5_001_000].map((us) => ({fromUs: us, toUs: us, width: 0})));
+  expect(steps.map(({width}) => width > 20)).toEqual([true, true]);
+});

@@ -54,6 +54,8 @@ export function timeSteps(needs: readonly Need[]): Step[] {
   const isIdle = intervals.map(
     (interval) => interval.width === 0 && durationOf(interval) >= Math.max(IDLE_US_MIN, IDLE_RATIO * usualUs),
   );
+  // Events alone have no density that the others could take.
+  if (intervals.every(({width}) => width === 0)) for (const interval of intervals) interval.width = CUT_WIDTH;
   evenOut(intervals);
   evenOut(intervals.toReversed());
   return intervals.map((interval, index) => {

@@ -1,7 +1,9 @@
 // reports/page/story/axis.ts: seconds below the picture, at round times, and the length of each period that was cut.
+
 import type {ScaleLinear} from 'd3';
 import {roughDuration, roundTime, secondsText} from '../../story-picture/seconds.ts';
 import type {Step} from '../../story-picture/time-scale.ts';
+import {CUT_WIDTH} from '../../story-picture/time-scale.ts';
 import type {Plot} from './draw.ts';
 
 interface Axis {
@@ -64,6 +66,8 @@ function bandsOf(x: Axis['x'], steps: readonly Step[]) {
     const [left, right] = [x(fromUs), x(toUs)];
     const hasNeighbour = steps[index - 1]?.isCut === true || steps[index + 1]?.isCut === true;
     const length = roughDuration(toUs - fromUs);
+    // On a narrow screen, even the short texts of two neighbours would cover each other.
+    if (steps[index + 1]?.isCut === true && right - left < CUT_WIDTH * 0.9) return [{left, right, text: ''}];
     return [{left, right, text: hasNeighbour && right - left < CUT_TEXT_WIDTH ? length : `${length} later`}];
   });
 }

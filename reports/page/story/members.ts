@@ -66,7 +66,7 @@ export function memberTable(view: View): HTMLElement | undefined {
       ),
       body,
     ),
-    legend(story),
+    columns.some(({title}) => title === 'log') ? legend(story) : undefined,
   );
 }
 
@@ -92,7 +92,9 @@ function memberRow(
 
 function columnsOf({picture, run}: Story): Column[] {
   const {states} = picture;
-  const hasLogs = states.some(hasLog);
+  // If member lists differ, the story is about them, and they need the room.
+  const isAboutLists = picture.entry === undefined && states.some(({otherMembers}) => otherMembers.length > 0);
+  const hasLogs = !isAboutLists && states.some(hasLog);
   const isUp = ({role}: MemberState) => role !== 'down' && role !== 'exited' && role !== 'starting';
   return [
     {title: 'release', width: '80px', isUsed: run.releases.length > 1, cell: ({release}) => release},
@@ -123,13 +125,13 @@ function columnsOf({picture, run}: Story): Column[] {
     },
     {
       title: 'members, as it lists them',
-      width: '36%',
+      width: hasLogs ? 'auto' : '30%',
       isUsed: states.some(({members}) => members.length > 0),
       cell: ({members}) => (members.length === 0 ? '–' : lines(members)),
     },
     {
       title: 'as the other release reads them',
-      width: '36%',
+      width: hasLogs ? 'auto' : '30%',
       isUsed: states.some(({otherMembers}) => otherMembers.length > 0),
       cell: ({members, otherMembers}) => otherList(members, otherMembers),
     },

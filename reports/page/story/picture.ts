@@ -79,7 +79,7 @@ export class Picture {
 
   private draw(available: number): void {
     const {story} = this.view;
-    const gutter = Math.ceil(Math.max(...story.picture.lanes.map(({name}) => name.length * 8 + 18), GUTTER_MIN));
+    const gutter = Math.ceil(Math.max(...story.picture.lanes.map(({name}) => name.length * 9 + 18), GUTTER_MIN));
     const [full, short] = this.axes;
     const room = available - gutter;
     const steps = neededWidth(full) <= room ? full : short;
