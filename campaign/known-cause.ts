@@ -1,13 +1,13 @@
 // campaign/known-cause.ts: which known bug of etcd made a recorded run fail.
 import {InputError} from '../base/input-error.ts';
 import {isCasePlan} from '../cluster/case/record.ts';
-import {runCaseFile} from '../cluster/case/run-file.ts';
+import {runCaseAgain} from '../cluster/case/run-file.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
-import {failureIn} from './explain/failure.ts';
-import type {KnownCause, Repeat} from './prove-cause.ts';
+import {findingLike, mainFinding, symptomOf} from './explain/failure.ts';
+import type {KnownCause, Repeat, WantsMore} from './prove-cause.ts';
 import {causeAmong, confirmCause} from './prove-cause.ts';
 
 /**
@@ -18,27 +18,28 @@ export async function knownCauseOf(
   record: RunRecord,
   path: string,
   hasTime: () => boolean = () => true,
+  wantsMore?: WantsMore,
 ): Promise<KnownCause | undefined> {
-  if (record.verdict !== 'violation') throw new InputError(`${path}: this run did not fail`);
+  const finding = mainFinding(record);
+  if (finding === undefined) throw new InputError(`${path}: this run did not fail`);
   const {releases, seed} = record;
   const candidates = fixableBugsIn(releases);
   const bySeed = repeatOf(record, path);
-  const repeat: Repeat = (fixes, variation) => bySeed(fixes, seed + variation);
+  const repeat: Repeat = async (fixes, variation) =>
+    findingLike(finding, await bySeed(fixes, seed + variation)) && symptomOf(finding);
   const failure = await repeat([], 0);
   if (failure === undefined)
     throw new InputError(`${path}: the run no longer fails: it was made by etcdsim ${record.codeVersion}`);
   const found = await causeAmong(candidates, failure, repeat);
-  return found && confirmCause(found.ids, {candidates, failure}, repeat, hasTime);
+  return found && confirmCause(found.ids, {candidates, failure}, repeat, hasTime, wantsMore);
 }
 
-function repeatOf(record: RunRecord, path: string): Repeat {
-  const {plan, scenario, overrides = [], plant} = record;
+function repeatOf(record: RunRecord, path: string): (fixes: readonly string[], seed: number) => Promise<RunRecord> {
+  const {plan, plant} = record;
   if (plant !== undefined) throw new InputError(`${path}: this run has the deliberate defect ${plant}`);
   if (!isCasePlan(plan)) {
     const parsed = parseRecordedPlan(plan, path);
-    return async (fixes, seed) => failureIn(runPlan(parsed, {seed, fixes}).record);
+    return async (fixes, seed) => runPlan(parsed, {seed, fixes}).record;
   }
-  const release = overrides.find((one) => one.path === 'cluster.release')?.value;
-  const named = typeof release === 'string' ? {release} : {};
-  return async (fixes, seed) => failureIn(await runCaseFile(scenario, {...named, seed, fixes, overrides}));
+  return (fixes, seed) => runCaseAgain(record, {seed, fixes});
 }

@@ -29,6 +29,9 @@ export type Repeat = (fixes: readonly string[], variation: number) => Promise<st
 /** Is the run the same with these bugs fixed, event by event, until shortly before its failure? */
 export type IsSameBefore = (fixes: readonly string[]) => Promise<boolean>;
 
+/** Shall another variation follow this number of them, although they are enough for a proof? */
+export type WantsMore = (variations: number) => boolean;
+
 export interface FoundCause {
   /** Mostly one bug; several if only their fixes together help. */
   readonly ids: readonly string[];
@@ -152,10 +155,11 @@ export async function confirmCause(
   {candidates, failure}: {readonly candidates: readonly string[]; readonly failure: string},
   repeat: Repeat,
   hasTime: () => boolean = () => true,
+  wantsMore: WantsMore = () => false,
 ): Promise<KnownCause | undefined> {
   let failing = 0;
   let variations = 0;
-  while (failing < FAILING_WANTED && variations < VARIATIONS_MAX && hasTime())
+  while ((failing < FAILING_WANTED || wantsMore(variations)) && variations < VARIATIONS_MAX && hasTime())
     if ((await repeat([], ++variations)) === failure) failing++;
   if (!hasTime()) return {ids, variations, failing, isProven: false};
   const remains = async (fixes: readonly string[]): Promise<boolean> => {

@@ -37,6 +37,8 @@ export interface Failure {
   readonly message: string;
   readonly digest: string | undefined;
   readonly seconds: number;
+  /** What it costs to repeat the run. */
+  readonly eventCount?: number;
   /** Its files; undefined if they could not be written. */
   readonly saved: SavedRun | undefined;
 }
@@ -161,6 +163,6 @@ export class CampaignSummary {
 }
 
 function headOf(result: JobResult): Omit<Failure, 'verdict' | 'saved'> {
-  const {scenario, seed, digest, seconds} = result;
-  return {scenario, seed, digest, seconds, ...decidingFinding(result)};
+  const {scenario, seed, digest, seconds, eventCount} = result;
+  return {scenario, seed, digest, seconds, eventCount, ...decidingFinding(result)};
 }

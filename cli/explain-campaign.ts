@@ -10,14 +10,12 @@ import {shellWord} from '../reports/reproduce.ts';
 import {failedLine} from '../reports/story-text.ts';
 import {cpuSeconds} from './cpu-time.ts';
 import type {ExplainedRun} from './explain.ts';
-import {EXPLAIN_SECONDS_MAX, explainAndSave} from './explain.ts';
+import {CAUSES_FOLDER, EXPLAIN_SECONDS_MAX, EXPLAIN_SECONDS_MIN, explainAndSave} from './explain.ts';
 import {programName} from './program-name.ts';
 
 /** CPU time for all causes together: this, or a tenth of what the runs needed if that is more. */
 const SECONDS_MAX = 120;
 const SHARE_OF_RUNS = 0.1;
-/** With less time, an explanation would have little to say. */
-const EXPLAIN_SECONDS_MIN = 15;
 const SEEDS_SHOWN = 12;
 
 export interface CampaignToExplain {
@@ -42,6 +40,7 @@ export async function explainCampaign(campaign: CampaignToExplain): Promise<Expl
   const {summary, out, startOf, isStopped} = campaign;
   const startedAt = cpuSeconds();
   const until = startedAt + Math.max(SECONDS_MAX, startedAt * SHARE_OF_RUNS);
+  const used = new Set<string | undefined>();
   const causes = await causesOf(summary.failures, {
     startOf,
     hasTime: () => !isStopped() && cpuSeconds() < until,
@@ -49,7 +48,12 @@ export async function explainCampaign(campaign: CampaignToExplain): Promise<Expl
       // Half of the rest is for the causes that follow.
       const seconds = Math.min(EXPLAIN_SECONDS_MAX, (until - cpuSeconds()) / 2);
       if (seconds < EXPLAIN_SECONDS_MIN) return undefined;
-      const folderOf = (name: string | undefined) => join(out, 'causes', name ?? `${scenario}-${seed}`);
+      const folderOf = (name: string | undefined) => {
+        // A second run with the same cause must not replace the files of the explanation that is printed.
+        const own = used.has(name) ? undefined : name;
+        used.add(name);
+        return join(out, CAUSES_FOLDER, own ?? `${scenario}-${seed}`);
+      };
       return explainAndSave(run, ({failure}) => folderOf(slugOf(failure)), seconds);
     },
   });
@@ -115,8 +119,9 @@ function linesOf(cause: ExplainedCause, campaign: CampaignToExplain): string[] {
   ];
   if (explained !== undefined) return [...explained.lines, ...rest];
   const {reproduce} = campaign;
+  const isLikely = failure?.cure?.kind === 'fixes' && failure.cure.evidence === 'likely';
   return [
-    `${titleOf(cause)}: ${condition ?? counted(runs.length, 'run')}`,
+    `${isLikely ? 'possibly ' : ''}${titleOf(cause)}: ${condition ?? counted(runs.length, 'run')}`,
     `  ${first.check}: ${first.message}`,
     first.saved?.record === undefined
       ? `  reproduce    ${reproduce(first)}`

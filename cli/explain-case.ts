@@ -1,10 +1,12 @@
 // cli/explain-case.ts: explains the failed run of a case for `explain`: writes a small case file, its run, and the page of the failure.
+
 import {dirname, join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {withCommit} from '../campaign/code-commit.ts';
 import {caseStory} from '../campaign/explain/case-story.ts';
 import {knownCauseOf} from '../campaign/known-cause.ts';
 import {runCaseFile} from '../cluster/case/run-file.ts';
+import {shrinkCode} from '../cluster/case/shrink-code.ts';
 import type {SmallCase} from '../cluster/case/small-case.ts';
 import {smallCaseOf} from '../cluster/case/small-case.ts';
 import {findPlant} from '../cluster/plants.ts';
@@ -19,11 +21,15 @@ import {writeText} from './files.ts';
 import {programName} from './program-name.ts';
 import {reproduceLine} from './reproduce.ts';
 
-const TRIES_MAX = 500;
-const SHRINK_MS_MAX = 20_000;
-/** CPU time after which the cause is no longer confirmed with more seeds. */
-const CAUSE_SECONDS_MAX = 25;
+const TRIES_MAX = 300;
+/** CPU time since the start, after which: only the seeds that a proof needs are run; the cause is no longer confirmed; the case gets no smaller. */
+const ALL_SEEDS_SECONDS_MAX = 5;
+const CAUSE_SECONDS_MAX = 20;
+const SHRINK_SECONDS_MAX = 32;
+const SEEDS = 20;
 const SMALL_CASE = 'small.case.yaml';
+
+type Small = Pick<SmallCase, 'record' | 'file' | 'tries' | 'isEarly'>;
 
 /** Writes `small.case.yaml`, `small.json` and `index.html` to the folder, next to the record by default. */
 export async function explainCase(
@@ -33,8 +39,9 @@ export async function explainCase(
 ): Promise<{readonly story: Story; readonly lines: readonly string[]} | undefined> {
   const startedAt = cpuSeconds();
   const hasTime = () => cpuSeconds() - startedAt < CAUSE_SECONDS_MAX;
-  const known = record.plant === undefined ? await knownCauseOf(record, path, hasTime) : undefined;
-  const small = await smallCase(record, path, known?.ids);
+  const wantsMore = (seeds: number) => seeds < SEEDS && cpuSeconds() - startedAt < ALL_SEEDS_SECONDS_MAX;
+  const known = record.plant === undefined ? await knownCauseOf(record, path, hasTime, wantsMore) : undefined;
+  const small = await smallCase(record, path, startedAt + SHRINK_SECONDS_MAX - cpuSeconds(), known?.ids);
   const file = join(folder, SMALL_CASE);
   if (typeof small !== 'string' && small.file.text !== undefined) writeText(file, small.file.text);
   const isVerified = typeof small !== 'string' && small.file.isVerified === true;
@@ -63,17 +70,24 @@ async function smallRunOf(file: string, {plant}: RunRecord): Promise<RunRecord> 
 }
 
 /** The small case, or why there is none. */
-async function smallCase(record: RunRecord, path: string, causes: readonly string[] = []): Promise<SmallCase | string> {
-  const limits = {triesMax: TRIES_MAX, msMax: SHRINK_MS_MAX, now: () => cpuSeconds() * 1_000, causes};
+async function smallCase(
+  record: RunRecord,
+  path: string,
+  seconds: number,
+  causes: readonly string[] = [],
+): Promise<Small | string> {
+  const limits = {triesMax: TRIES_MAX, msMax: seconds * 1_000, now: () => cpuSeconds() * 1_000, causes};
   try {
-    return await smallCaseOf(record, path, limits);
+    if (record.findings.some(({check, kind}) => kind === 'violation' && check !== 'expectation'))
+      return await smallCaseOf(record, path, limits);
+    return {...(await shrinkCode(record, limits)), file: {why: `the assertion is in the code of ${record.scenario}`}};
   } catch (error) {
     if (error instanceof InputError) return error.message;
     throw error;
   }
 }
 
-function noteOn(small: SmallCase | string, file: string): string[] {
+function noteOn(small: Small | string, file: string): string[] {
   if (typeof small === 'string') return [`There is no smaller case: ${small}`];
   const {text, isVerified, why} = small.file;
   if (text === undefined) return [`There is no case file of it: ${why}`];

@@ -1,6 +1,6 @@
 // Failed runs are explained by `run` and `explain`, with files that work; what cannot be explained gets one line.
 import {spawnSync} from 'node:child_process';
-import {existsSync, mkdtempSync, readFileSync, rmSync} from 'node:fs';
+import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test, vi} from 'vitest';
@@ -13,11 +13,21 @@ const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-explain-'));
 afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 
 const etcdsim = (...args: string[]) => spawnSync(PROGRAM, args, {cwd, encoding: 'utf8'});
-/** A defect that seeds 12 and 16 find in a short run. */
-const DEFECT = ['run', 'healthy', '--plant', 'stale-read', '--set', 'safetyUs=2000000', '--set', 'cluster.flags={}'];
+/** Followers lag so far that each seed finds the defect. */
+const PLAN = {
+  planVersion: 1,
+  scenario: 'healthy',
+  cluster: {memberCount: 3, release: '3.6.0'},
+  world: {linkLatencyUsMin: 100, linkLatencyUsSpread: 100, fsyncUsSpread: 50_000},
+  traffic: {clientCount: 6, keyCount: 1, operationsPerSecond: 200},
+  safetyUs: 3_000_000,
+};
+writeFileSync(join(cwd, 'healthy.json'), JSON.stringify(PLAN));
+const DEFECT = ['run', 'healthy.json', '--plant', 'stale-read'];
 
 test('a failed run: cause, events, page, and a small case that fails again', () => {
-  const {status, stdout} = etcdsim(...DEFECT, '--seed', '12', '--out', 'o');
+  const {status, stdout} = etcdsim(...DEFECT, '--seed', '12', '--out', 'o', '--junit', 'one.xml');
+  expect(readFileSync(join(cwd, 'one.xml'), 'utf8')).toContain('Cause: the deliberate defect');
   expect(status).toBe(1);
   expect(stdout).toMatch(/^FAILED {2}.*\nCause: the deliberate defect stale-read: /);
   expect(stdout).toMatch(/\n {2}\d+\.\d+ s {2}client \d+ /);
@@ -32,12 +42,12 @@ test('a failed run: cause, events, page, and a small case that fails again', () 
 });
 
 test('two failed runs with one cause are one group in all outputs', () => {
-  const {status, stdout} = etcdsim(...DEFECT, '--seeds', '12..16', '--junit', 'j.xml', '--out', 'many');
+  const {status, stdout} = etcdsim(...DEFECT, '--seeds', '12..13', '--junit', 'j.xml', '--out', 'many');
   expect(status).toBe(1);
-  expect(stdout).toContain('FAILED  1 cause in 2 of 5 runs\n');
-  expect(stdout).toContain('other seeds  16\n');
+  expect(stdout).toContain('FAILED  1 cause in 2 of 2 runs\n');
+  expect(stdout).toMatch(/other seeds {2}1[23]\n/);
   const xml = readFileSync(join(cwd, 'j.xml'), 'utf8');
   expect(xml.match(/<failure /g)).toHaveLength(1);
-  expect(xml).toMatch(/name="deliberate defect stale-read"[\s\S]*FAILED {2}[\s\S]*--seed 12 [\s\S]*--seed 16 /);
+  expect(xml).toMatch(/name="deliberate defect stale-read"[\s\S]*FAILED {2}[\s\S]*--seed 12 [\s\S]*--seed 13 /);
   expect(readFileSync(join(cwd, 'many/campaign.html'), 'utf8')).toContain('deliberate defect stale-read');
 });

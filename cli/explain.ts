@@ -1,11 +1,13 @@
 // cli/explain.ts: explains failed runs for `run` and `explain`: writes the small case and the page of the failure, and returns what is printed.
+
 import {existsSync} from 'node:fs';
-import {dirname, join} from 'node:path';
+import {basename, dirname, join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {withCommit} from '../campaign/code-commit.ts';
 import type {Explanation} from '../campaign/explain/explain.ts';
 import {explainRun} from '../campaign/explain/explain.ts';
 import type {FailedRun, Failure} from '../campaign/explain/failure.ts';
+import {failedRunIn} from '../campaign/explain/failure.ts';
 import {recordedSteps} from '../campaign/run-steps.ts';
 import {reasonOf} from '../campaign/write-file.ts';
 import {isCasePlan} from '../cluster/case/record.ts';
@@ -18,6 +20,7 @@ import {renderStoryPage} from '../reports/story-page.ts';
 import {storyLines} from '../reports/story-text.ts';
 import {binariesIn} from '../scenarios/overrides.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
+import {runPlan} from '../scenarios/run-plan.ts';
 import {cpuSeconds} from './cpu-time.ts';
 import {EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
 import {explainCase} from './explain-case.ts';
@@ -25,9 +28,14 @@ import {readText, writeText} from './files.ts';
 import {programName} from './program-name.ts';
 import {reproduceLine} from './reproduce.ts';
 
-/** Trials of the shrinker, and CPU time for one explanation: together about as long as a user waits. */
+/** Trials of the shrinker, and CPU time for the experiments of one explanation. With the run itself and the pages, a user waits at most 45 s. */
 const TRIALS_MAX = 300;
-export const EXPLAIN_SECONDS_MAX = 45;
+export const EXPLAIN_SECONDS_MAX = 38;
+/** With less time, an explanation would have little to say. */
+export const EXPLAIN_SECONDS_MIN = 15;
+
+/** In the output of a campaign; it has a folder for each cause. */
+export const CAUSES_FOLDER = 'causes';
 
 export interface ExplainedRun {
   readonly story: Story;
@@ -44,7 +52,7 @@ export interface ExplainedRun {
 export async function explainAndSave(
   run: FailedRun,
   folderFor: (explanation: Explanation) => string,
-  cpuSecondsMax = EXPLAIN_SECONDS_MAX,
+  cpuSecondsMax = Math.max(EXPLAIN_SECONDS_MIN, EXPLAIN_SECONDS_MAX - cpuSeconds()),
 ): Promise<ExplainedRun | undefined> {
   const {scenario, seed, plant, overrides = []} = run.record;
   const command = reproduceLine({scenario, seed}, {plant, overrides});
@@ -81,10 +89,14 @@ export async function explainAndSave(
 async function writeRunPage(record: RunRecord, folder: string): Promise<void> {
   const path = join(folder, 'run.html');
   const recordPath = join(folder, 'run.json');
-  if (!existsSync(recordPath)) writeText(recordPath, encodeRunRecord(record));
-  const page = existsSync(path)
-    ? readText(path)
-    : await renderRunPage(record, {program: programName(), record: recordPath}, recordedSteps(record));
+  const isOwn = basename(dirname(folder)) !== CAUSES_FOLDER;
+  // The folder of a cause can have the run of an earlier campaign.
+  const isSaved = existsSync(recordPath) && (isOwn || readText(recordPath).includes(record.digest));
+  if (!isSaved) writeText(recordPath, encodeRunRecord(record));
+  const page =
+    isSaved && existsSync(path)
+      ? readText(path)
+      : await renderRunPage(record, {program: programName(), record: recordPath}, recordedSteps(record));
   writeText(path, linkExplanation(page, 'index.html'));
 }
 
@@ -105,6 +117,14 @@ export function obstacleToExplain({overrides = [], verdict}: RunRecord): string 
     : 'this run was made by real binaries: run it in the simulation';
 }
 
+/** The run is made again first, because the record can be from another version. */
+async function explainPlan(record: RunRecord, path: string, folder: string): Promise<ExplainedRun | undefined> {
+  const {seed, plant, overrides} = record;
+  const plan = parseRecordedPlan(record.plan, path);
+  const run = failedRunIn(withCommit(runPlan(plan, {seed, plant, overrides}).record), plan);
+  return run && explainAndSave(run, () => folder);
+}
+
 /** `etcdsim explain run.json`. Returns the exit code: 1, because the run failed; 0 if it no longer fails. */
 export async function explainCommand(
   path: string,
@@ -113,11 +133,10 @@ export async function explainCommand(
   const record = decodeRunRecord(readText(path), path);
   const obstacle = obstacleToExplain(record);
   if (obstacle !== undefined) throw new InputError(`${path}: ${obstacle}`);
-  const {seed, plant, plan} = record;
   const folder = out ?? dirname(path);
-  const explained = isCasePlan(plan)
+  const explained = isCasePlan(record.plan)
     ? await explainCase(record, path, folder)
-    : await explainAndSave({plan: parseRecordedPlan(plan, path), seed, plant, record}, () => folder);
+    : await explainPlan(record, path, folder);
   if (explained === undefined) {
     console.log(`this run no longer fails: it was made by etcdsim ${record.codeVersion}`);
     return EXIT_OK;

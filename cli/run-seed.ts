@@ -1,6 +1,9 @@
 // cli/run-seed.ts: `etcdsim run` with one seed: the run in full, and its files if there is a finding or --out.
+
 import type {CampaignOutcome} from '../campaign/campaign.ts';
 import {runCampaign} from '../campaign/campaign.ts';
+import {titleOf} from '../campaign/explain/causes.ts';
+import {failedRunIn} from '../campaign/explain/failure.ts';
 import type {Job, JobResult} from '../campaign/job.ts';
 import {runFolder} from '../campaign/job.ts';
 import type {SavedRun} from '../campaign/result-store.ts';
@@ -10,6 +13,7 @@ import {isCasePlan} from '../cluster/case/record.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import {exitCodeOf} from './exit-code.ts';
+import type {ExplainedRun} from './explain.ts';
 import {explainAndSave, obstacleToExplain} from './explain.ts';
 import {runLines, stopLine} from './print-run.ts';
 import {programName} from './program-name.ts';
@@ -63,22 +67,25 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
     // A run that did not finish has no trace either: its exception would come again.
     if (given.trace === true && result.digest !== undefined) printTrace(job, result.record);
     const explained = given.explain === false || given.trace === true ? undefined : await explanationOf(result, out);
-    for (const line of explained ?? runLines(result, job, finished?.saved)) console.log(line);
+    if (explained !== undefined && given.junit !== undefined) {
+      const causeOf = () => titleOf({failure: explained.failure, runs: outcome.summary.failures});
+      saveJunit(given.junit, outcome.summary, {reproduce, warn, causeOf, linesOf: () => explained.lines});
+    }
+    for (const line of explained?.lines ?? runLines(result, job, finished?.saved)) console.log(line);
     for (const line of written) console.log(line);
     if (result.otherDigest !== undefined) for (const line of differenceLines(job)) console.log(line);
   }
   return exitCodeOf(outcome.summary.verdict);
 }
 
-/** The explanation of a failed run in lines; undefined: there is none. */
-async function explanationOf(result: JobResult, out: string): Promise<readonly string[] | undefined> {
+/** The explanation of a failed run; undefined: there is none. */
+async function explanationOf(result: JobResult, out: string): Promise<ExplainedRun | undefined> {
   if (result.verdict !== 'violation' || result.record === undefined) return undefined;
   const record = decodeRunRecord(result.record, 'the record of this run');
   // The author of a case reads its own message first, and may explain it later.
   if (isCasePlan(record.plan) || obstacleToExplain(record) !== undefined) return undefined;
-  const {seed, plant} = record;
-  const run = {plan: parseRecordedPlan(record.plan, 'the plan of this run'), seed, plant, record};
-  return (await explainAndSave(run, () => runFolder(out, result)))?.lines;
+  const run = failedRunIn(record, parseRecordedPlan(record.plan, 'the plan of this run'));
+  return run && explainAndSave(run, () => runFolder(out, result));
 }
 
 /** The document of --json for a run that has no record: it was stopped, it threw an exception, or its record is too large. */

@@ -414,6 +414,8 @@ const BY_MESSAGE: readonly (readonly [check: string, pattern: RegExp, title: str
     /^[^(]*\((get|count|range) .* was called after a later one had returned/,
     'A read returned old data',
   ],
+  ['lease', /should have expired/, 'A lease expired too late'],
+  ['liveness', /most frequent error was "Unauthenticated/, 'Clients with a correct password were rejected'],
   ['v2-api', /omitted index|to a watch from|were not kept/, 'A watch of the v2 API omitted an event'],
   ['v2-api', /after etcdctl migrate/, 'etcdctl migrate did not copy a key of the v2 API'],
   ['permission', /but the user had permission/, 'A user was rejected although its roles allow the request'],

@@ -22,6 +22,9 @@ function secondsOf(times: readonly number[]): (us: number) => string {
       .slice(0, digits)} s`;
 }
 
+/** In place of a guarantee of etcd. */
+export const OWN_ASSERTION = 'The expectation comes from the code of the case, not from a general check of etcdsim.';
+
 /** The first line. `runs`: which runs of a campaign fail. */
 export const failedLine = ({title}: Pick<Story, 'title'>, runs?: string): string =>
   `FAILED  ${title}${runs === undefined ? '' : ` (${runs})`}.`;
@@ -37,7 +40,7 @@ export function storyLines(story: Story, {page, reproduce}: StoryPlaces): string
     '',
     ...events.map(({atUs, text}) => `  ${seconds(atUs).padStart(width)}  ${plain(text)}`),
     '',
-    `etcd guarantees: ${guarantee.text} (${guarantee.source}).`,
+    guarantee.check === 'expectation' ? OWN_ASSERTION : `etcd guarantees: ${guarantee.text} (${guarantee.source}).`,
   ];
   if (!harmsClients) lines.push('No client was harmed in the runs that were tried.');
   if (variants.length > 0) lines.push(variantsText(variants));
@@ -52,9 +55,10 @@ function causeLines(cause: Cause, variants: readonly Variant[]): string[] {
   if (cause.kind === 'defect') return [`Cause: the deliberate defect ${cause.name}: ${cause.summary}.`];
   if (cause.kind === 'undecided')
     return [
-      'Cause: not found. It can be a known bug, but this failure is too rare to be certain. `known-bugs cause` tries longer.',
+      'Cause: not found. It can be a known bug, but the runs that there was time for do not show which. `known-bugs cause` tries longer.',
     ];
-  if (cause.kind === 'new') return ['Cause: new. No known bug of these releases explains it.'];
+  if (cause.kind === 'new')
+    return ['Cause: new, or not fixed in any release. No fix of a known bug makes the run pass.'];
   const labels = cause.ids.flatMap((id) => bugLabel(id) ?? []);
   const name = labels.length === 0 ? '' : `${listed(labels)}: `;
   const proof = proofOf(cause, variants);
@@ -65,10 +69,19 @@ function causeLines(cause: Cause, variants: readonly Variant[]): string[] {
   ];
 }
 
+/** If fewer runs fail with the bug, it can be chance that none fails without it. */
+export const FAILING_MIN = 6;
+
 /** Follows 'with only this bug fixed, '; undefined: the cause is not certain. */
-function proofOf({isExact}: Extract<Cause, {kind: 'known-bug'}>, variants: readonly Variant[]): string | undefined {
+export function proofOf(
+  {isExact}: Extract<Cause, {kind: 'known-bug'}>,
+  variants: readonly Variant[],
+): string | undefined {
   const passing = variants.find(({note, failed}) => note === 'the cause' && failed === 0);
-  if (passing !== undefined) return `${passing.runs} of ${passing.runs} runs pass`;
+  if (passing !== undefined && (variants[0]?.failed ?? 0) >= FAILING_MIN) {
+    const {runs, isClean} = passing;
+    return isClean === true ? `${runs} of ${runs} runs pass` : `none of ${runs} runs fails in this way`;
+  }
   return isExact === true ? 'the run is the same until the failure, which does not happen' : undefined;
 }
 

@@ -53,6 +53,8 @@ export interface Variant {
   readonly runs: number;
   /** What this row proves, in a few words; empty: nothing more. */
   readonly note: string;
+  /** None of its runs has any other failure either. */
+  readonly isClean?: boolean;
 }
 
 /** How large a run is. */

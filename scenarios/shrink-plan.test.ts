@@ -20,7 +20,18 @@ const failing = (plan: Plan, seed: number, untilEvent?: number) => {
 };
 
 test('a stale read needs no fault and few clients', () => {
-  const plan = planOf('swarm', {seed: 4, overrides: SHORT});
+  const plan = parsePlan(
+    {
+      planVersion: 1,
+      scenario: 'healthy',
+      cluster: {memberCount: 3, release: '3.6.0'},
+      world: {linkLatencyUsMin: 100, linkLatencyUsSpread: 100, fsyncUsSpread: 50_000},
+      traffic: {clientCount: 6, keyCount: 1, operationsPerSecond: 200, workloads: {compactors: 1}},
+      safetyUs: 3_000_000,
+      faults: [{kind: 'pause', atUs: 500_000, durationUs: 100_000, target: {who: 'all'}}],
+    },
+    'test',
+  );
   const small = shrinkPlan(plan, 4, failing, LIMITS);
   expect(small?.record.findings[0]?.check).toBe('linearizability');
   expect(small?.plan.faults).toEqual([]);

@@ -34,21 +34,28 @@ export interface ShrunkPlan {
 /** A change of a plan; undefined: there is nothing to change. */
 type Change = (plan: Plan) => Plan | undefined;
 
+/** How many seeds of a plan fail. */
+type Frequency = 'rare' | 'firm' | 'certain';
+
 /** Other seeds that are tried for a changed plan, because a change moves all random draws. Small runs cost little, so more of them; long ones have none. */
 const OTHER_SEEDS = [1, 2];
-const OTHER_SEEDS_OF_SMALL = [1, 2, 3, 4, 5, 6, 7, 8];
+const OTHER_SEEDS_OF_SMALL = [1, 2, 3, 4];
+const TINY_EVENT_COUNT = 2_000;
 const SMALL_EVENT_COUNT = 8_000;
 const LONG_EVENT_COUNT = 40_000;
 /** Time that a cluster needs before anything can fail. */
 const EARLIEST_US = 300_000;
 const ROUNDS_MAX = 4;
-/** A small plan that fails with two of these seeds is firm: each smaller one must be firm, too. One that fails rarely explains nothing. */
-const FIRM_SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
-const FIRM = 2;
+const RATES = [1, 2, 5, 10, 20, 50, 100];
+/** A small plan that fails with FIRM of FIRM_SEEDS seeds is firm: each smaller one must be firm, too. One that fails rarely explains nothing. */
+const FIRM_SEEDS = 8;
+const FIRM = 3;
 /** Time that is left after the failure. */
 const REST_US = 200_000;
 /** How much longer a run may become by one change. */
 const GROWTH_MAX = 1.5;
+/** A smaller plan never has more operations than the original one, or than this. */
+const FEW_OPERATIONS = 20;
 
 /** Shrinks the plan; undefined: the run no longer fails. */
 export function shrinkPlan(plan: Plan, seed: number, trial: Trial, limits: ShrinkLimits): ShrunkPlan | undefined {
@@ -60,6 +67,9 @@ class Shrinker {
   private best: {readonly plan: Plan; readonly seed: number; readonly record: RunRecord};
   /** Undefined while runs are long. */
   private isFirm: boolean | undefined;
+  /** It failed with each seed that was tried, so a changed plan that passes needs no other seeds. */
+  private isCertain = false;
+  private readonly operationsMax: number;
   private trials = 1;
   private isEarly = false;
   private hasNeededSteps = false;
@@ -72,24 +82,31 @@ class Shrinker {
   constructor(best: Shrinker['best'], trial: Trial, limits: ShrinkLimits) {
     [this.best, this.trial, this.limits] = [best, trial, limits];
     this.firstSeed = best.seed;
+    this.operationsMax = Math.max(FEW_OPERATIONS, best.record.statistics.operationCount);
     this.startedAt = limits.cpuSeconds();
   }
 
   run(): ShrunkPlan {
-    const {plan} = this.best;
+    this.cutTraffic();
     // Faults after the end matter too: without them, all random draws are others.
     const endUs = this.endUs + REST_US;
     this.attempt((plan) => (endUs < plan.safetyUs ? {...plan, safetyUs: endUs} : undefined), {otherSeeds: false});
     this.removeLastSteps();
-    if (plan.steps.length > 0) this.attempt(LITTLE_TRAFFIC, {otherSeeds: false});
     for (let round = 0; round < ROUNDS_MAX && !this.isEarly; round++) {
       const before = this.best.plan;
       this.attempt((plan) => withoutTheRest(plan, this.endUs));
       // A shorter run and less traffic first: all later trials are faster then. With steps, a run lasts until they are done.
       if (before.steps.length === 0) this.firstOf(SHORTER);
+      if (this.best.record.findings.some(({check}) => check === 'liveness')) this.firstOf(LESS_PATIENT);
+      if (this.isFirm === false) this.attempt(withSlowFsync);
+      this.attempt((plan) => ({...plan, faults: []}), {otherSeeds: false});
       this.removeMembers();
-      for (const choices of LESS_TRAFFIC) this.firstOf(choices);
+      this.firstOf(lower('cluster', 'memberCount', [1, 2, 3, 5]));
       this.removeFrom('faults');
+      this.firstOf(EARLIER);
+      this.attempt(untilLastFault);
+      for (const choices of LESS_TRAFFIC) this.firstOf(choices);
+      this.lowerRate();
       this.removeFrom('steps');
       this.hasNeededSteps ||= !this.isEarly;
       for (const choices of SIMPLER) this.firstOf(choices);
@@ -100,15 +117,53 @@ class Shrinker {
     return {...this.best, trials: this.trials, isEarly: this.isEarly, hasNeededSteps: this.hasNeededSteps};
   }
 
+  /** Most failures need one kind of clients at most. Such runs cost little, even if they pass, and make all later trials fast. */
+  private cutTraffic(): void {
+    const {plan, record} = this.best;
+    const {workloads, operationsPerSecond, clientCount} = plan.traffic;
+    const rate = plan.steps.length > 0 ? 2 : Math.min(10, operationsPerSecond || 10);
+    if (clientCount <= 2 && operationsPerSecond <= rate && Object.keys(workloads).length <= 1) return;
+    const little = withLittleTraffic(plan, rate);
+    const watcherCount = Math.min(1, plan.traffic.watcherCount);
+    const isOfUsers = record.findings.some(({message}) => /\b(user|auth)\b/.test(message));
+    const names = Object.keys(workloads).toSorted((a, b) => Number(b === 'users') - Number(a === 'users'));
+    const single = names.map((name) =>
+      set('traffic', {
+        watcherCount,
+        workloads: {...(isOfUsers && names.includes('users') ? {users: 1} : {}), [name]: 1},
+      })(little),
+    );
+    const plans = [little, ...single, set('traffic', {watcherCount})(little)];
+    if (plans.some((one) => this.attempt(() => one, {otherSeeds: false}))) return;
+    // A race needs a longer window, or many requests.
+    this.firstOf([
+      () => withSlowFsync(withLittleTraffic(plan, 2 * rate)),
+      () => withLittleTraffic(plan, operationsPerSecond),
+    ]);
+  }
+
   /** When the failure showed. */
   private get endUs(): number {
     const {findings, statistics} = this.best.record;
-    return Math.min(...findings.map(({atUs}) => atUs ?? statistics.simulatedUs));
+    const times = findings.map(({atUs}) => atUs ?? statistics.simulatedUs);
+    // A run that continues is about what follows its first finding.
+    return this.best.plan.continues === true ? Math.max(...times) : Math.min(...times);
   }
 
   /** The first of these changes that keeps the failure. */
   private firstOf(choices: readonly Change[]): void {
     for (const change of choices) if (this.attempt(change)) return;
+  }
+
+  /** The lowest number of requests per second that keeps the failure, found by halving. */
+  private lowerRate(): void {
+    const now = this.best.plan.traffic.operationsPerSecond;
+    // 0 is no limit: each client sends its next request at once.
+    for (let rates = RATES.filter((rate) => rate < now || now === 0); rates.length > 0; ) {
+      const half = Math.floor((rates.length - 1) / 2);
+      const isEnough = this.attempt(set('traffic', {operationsPerSecond: rates[half] ?? now}));
+      rates = isEnough ? rates.slice(0, half) : rates.slice(half + 1);
+    }
   }
 
   /** Steps that come after the failure, found by halving. */
@@ -154,20 +209,18 @@ class Shrinker {
     this.tried.add(text);
     const {eventCount} = this.best.record.statistics;
     const isSmall = eventCount < SMALL_EVENT_COUNT;
-    if (isSmall) this.isFirm ??= this.failsOften(this.best.plan);
+    if (this.isOver()) return false;
+    if (isSmall && this.isFirm === undefined) this.rate(this.frequencyOf(this.best.plan));
     const others = isSmall ? OTHER_SEEDS_OF_SMALL : OTHER_SEEDS;
-    const hasOthers = otherSeeds && eventCount < LONG_EVENT_COUNT;
+    const hasOthers = otherSeeds && !this.isCertain && eventCount < LONG_EVENT_COUNT;
     const seeds = new Set([this.best.seed, ...(hasOthers ? [this.firstSeed, ...others] : [])]);
     for (const seed of seeds) {
-      const used = this.limits.cpuSeconds() - this.startedAt;
-      const isOver = this.trials >= this.limits.trialsMax || used >= this.limits.cpuSecondsMax;
-      if (isOver || this.limits.isEnough?.(this.best.record) === true) this.isEarly = true;
-      if (this.isEarly) return false;
+      if (this.isOver()) return false;
       this.trials++;
       const record = this.runChecked(plan, seed);
       if (record === 'invalid') return false;
-      if (record === undefined) continue;
-      if (this.isFirm === true && !this.failsOften(plan)) return false;
+      if (record === undefined || record.statistics.operationCount > this.operationsMax) continue;
+      if (this.isFirm !== undefined && !this.rate(this.frequencyOf(plan))) return false;
       this.best = {plan, seed, record};
       this.limits.onProgress?.(this.trials, plan);
       return true;
@@ -175,22 +228,41 @@ class Shrinker {
     return false;
   }
 
-  private failsOften(plan: Plan): boolean {
+  private isOver(): boolean {
+    const {cpuSeconds, cpuSecondsMax, trialsMax, isEnough} = this.limits;
+    this.isEarly ||=
+      this.trials >= trialsMax ||
+      cpuSeconds() - this.startedAt >= cpuSecondsMax ||
+      isEnough?.(this.best.record) === true;
+    return this.isEarly;
+  }
+
+  /** Notes how often the next best plan fails. False: it must not replace a firm one. */
+  private rate(frequency: Frequency): boolean {
+    if (this.isFirm === true && frequency === 'rare') return false;
+    [this.isFirm, this.isCertain] = [frequency !== 'rare', frequency === 'certain'];
+    return true;
+  }
+
+  private frequencyOf(plan: Plan): Frequency {
     let failing = 0;
-    for (const [index, seed] of FIRM_SEEDS.entries()) {
-      const isDecided = failing === FIRM || failing + FIRM_SEEDS.length - index < FIRM;
-      if (isDecided || this.trials >= this.limits.trialsMax) break;
+    for (let index = 0; index < FIRM_SEEDS; index++) {
+      if (failing + FIRM_SEEDS - index < FIRM || this.isOver()) break;
       this.trials++;
-      if (this.runChecked(plan, seed) instanceof Object) failing++;
+      // Other seeds each time: else the plan would be fitted to a few of them.
+      if (this.runChecked(plan, this.trials) instanceof Object) failing++;
+      const hasPassed = failing <= index;
+      if (!hasPassed && failing === (this.isCertain ? FIRM - 1 : FIRM)) return 'certain';
+      if (hasPassed && failing >= FIRM) return 'firm';
     }
-    return failing === FIRM;
+    return 'rare';
   }
 
   /** A plan can lose a step that others need. */
   private runChecked(plan: Plan, seed: number): RunRecord | undefined | 'invalid' {
     try {
       // A simpler plan can give a longer run: with fewer requests per second, clients need more time to prove that the cluster recovered.
-      const eventCountMax = Math.ceil(this.best.record.statistics.eventCount * GROWTH_MAX);
+      const eventCountMax = Math.max(TINY_EVENT_COUNT, Math.ceil(this.best.record.statistics.eventCount * GROWTH_MAX));
       return this.trial(parseRecordedPlan(plan, 'a smaller plan'), seed, eventCountMax);
     } catch (error) {
       if (error instanceof InputError) return 'invalid';
@@ -205,6 +277,10 @@ function withoutTheRest(plan: Plan, endUs: number): Plan | undefined {
   const safetyUs = Math.min(plan.safetyUs, endUs + REST_US);
   return faults.length === plan.faults.length && safetyUs === plan.safetyUs ? undefined : {...plan, faults, safetyUs};
 }
+
+/** Ends soon after the last fault has started. */
+const untilLastFault: Change = (plan) =>
+  plan.faults.length === 0 ? undefined : withoutTheRest(plan, Math.max(...plan.faults.map(({atUs}) => atUs)) + 1);
 
 /** A failure that needs no special moment shows in a shorter run, too. */
 const SHORTER: readonly Change[] = [0.25, 0.5].map(
@@ -222,9 +298,7 @@ const set =
 const lower = <S extends Section>(section: S, field: keyof Plan[S] & string, values: readonly number[]): Change[] =>
   values.map((value) => (plan) => {
     const now = plan[section][field] as number;
-    // No limit for the rate: each client sends its next request at once.
-    const isLower = value < now || (field === 'operationsPerSecond' && now === 0);
-    return isLower ? {...plan, [section]: {...plan[section], [field]: value}} : undefined;
+    return value < now ? {...plan, [section]: {...plan[section], [field]: value}} : undefined;
   });
 
 /** Clients that send nothing, to begin with. */
@@ -241,8 +315,15 @@ export const NO_WEIGHTS = {
   readOnlyTxn: 0,
 };
 
-const weights = (some: Partial<Plan['traffic']['weights']>): Change =>
-  set('traffic', {weights: {...NO_WEIGHTS, ...some}});
+const kindCount = (weights: object): number => Object.values(weights).filter((weight) => weight > 0).length;
+
+/** Only these kinds of requests, if they are fewer than before. */
+const weights =
+  (some: Partial<Plan['traffic']['weights']>): Change =>
+  (plan) =>
+    kindCount(some) < kindCount(plan.traffic.weights)
+      ? set('traffic', {weights: {...NO_WEIGHTS, ...some}})(plan)
+      : undefined;
 
 /** The first flags are tried one by one. */
 const withoutFlag =
@@ -255,14 +336,33 @@ const withoutFlag =
     return {...plan, cluster: {...plan.cluster, flags: rest}};
   };
 
-/** Most failures of steps need no clients, and without them all later trials are much faster. */
-const LITTLE_TRAFFIC = set('traffic', {
-  workloads: {},
-  operationsPerSecond: 2,
-  clientCount: 1,
-  watcherCount: 0,
-  leaseHolderCount: 0,
-  weights: {...NO_WEIGHTS, put: 1, get: 1},
+/** The plan with at most two clients, which read and write one key. */
+export function withLittleTraffic(plan: Plan, operationsPerSecond: number): Plan {
+  const clientCount = Math.min(plan.traffic.clientCount, 2);
+  const others = {workloads: {}, watcherCount: 0, leaseHolderCount: 0};
+  const weights = {...NO_WEIGHTS, put: 1, get: 1};
+  return {...plan, traffic: {...plan.traffic, ...others, operationsPerSecond, clientCount, keyCount: 1, weights}};
+}
+
+const SLOW_FSYNC_US = 40_000;
+
+/** A power cut rarely comes during an fsync of a fast disk. With a slow one, the same failure needs few writes and few seeds. */
+export const withSlowFsync: Change = (plan) =>
+  JSON.stringify(plan.faults).includes('power-off') && plan.world.fsyncUsMin < SLOW_FSYNC_US
+    ? set('world', {fsyncUsMin: SLOW_FSYNC_US, linkLatencyUsMin: Math.min(plan.world.linkLatencyUsMin, 1_000)})(plan)
+    : undefined;
+
+/** Clients of a cluster that does not recover repeat their requests until the time is over. */
+const LESS_PATIENT: readonly Change[] = [5_000_000, 10_000_000].map(
+  (livenessUs) => (plan) => (livenessUs < plan.livenessUs ? {...plan, livenessUs} : undefined),
+);
+
+/** Without the time before the first fault. */
+const EARLIER: readonly Change[] = [1_500_000, 2_500_000].map((firstUs) => (plan) => {
+  const byUs = Math.min(...plan.faults.map(({atUs}) => atUs)) - firstUs;
+  if (byUs <= 0 || byUs >= plan.safetyUs) return undefined;
+  const faults = plan.faults.map((fault) => ({...fault, atUs: fault.atUs - byUs}));
+  return {...plan, faults, safetyUs: plan.safetyUs - byUs};
 });
 
 /** One workload less, or one client less in each. */
@@ -285,7 +385,6 @@ const workloadChanges: readonly Change[] = [
 /** For each part of a plan: what is simpler, the simplest first. */
 const LESS_TRAFFIC: readonly (readonly Change[])[] = [
   workloadChanges,
-  lower('traffic', 'operationsPerSecond', [1, 2, 5, 10, 20, 50, 100]),
   lower('traffic', 'clientCount', [1, 2, 3]),
   lower('traffic', 'watcherCount', [0, 1]),
   lower('traffic', 'leaseHolderCount', [0, 1]),
@@ -293,7 +392,6 @@ const LESS_TRAFFIC: readonly (readonly Change[])[] = [
 ];
 
 const SIMPLER: readonly (readonly Change[])[] = [
-  lower('cluster', 'memberCount', [1, 2, 3, 5]),
   lower('traffic', 'keyCount', [1, 2]),
   lower('traffic', 'valueSizeBytes', [8]),
   [set('cluster', {flags: {}})],

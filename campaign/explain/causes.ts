@@ -1,7 +1,9 @@
 // campaign/explain/causes.ts: the failed runs of a campaign by their causes. One defect is one group, whatever its symptoms are: the cause is found by
 // experiment. Only failures that nothing known explains are grouped by their signature.
 
+import {existsSync, readFileSync} from 'node:fs';
 import {isCasePath} from '../../cluster/case/run-file.ts';
+import {decodeRunRecord} from '../../history/record-text.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {PlanOverride} from '../../scenarios/overrides.ts';
@@ -10,7 +12,18 @@ import {runPlan} from '../../scenarios/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import type {Failure as FailedSeed} from '../summary.ts';
 import type {FailedRun, Failure} from './failure.ts';
-import {curedRun, findFailure, hasSameCause, signatureOf} from './failure.ts';
+import {
+  failedRunIn,
+  findFailure,
+  findingsOf,
+  hasSameCause,
+  isEnoughFor,
+  isExplainedBy,
+  mainFinding,
+  signatureOf,
+  symptomOf,
+  without,
+} from './failure.ts';
 
 /** How the runs of the campaign were started. */
 export interface RunsStarted {
@@ -43,6 +56,8 @@ interface Group<T> {
   failure: Failure | undefined;
   readonly runs: FailedSeed[];
   readonly signatures: Set<string>;
+  /** Of the findings that its cause was shown to explain. */
+  readonly symptoms: Set<string>;
   isProven: boolean;
   readonly explained: T | undefined;
 }
@@ -53,11 +68,11 @@ export async function causesOf<T extends {readonly failure: Failure}>(
   {startOf, hasTime, explain}: Experiments<T>,
 ): Promise<FailureCause<T>[]> {
   const groups: Group<T>[] = [];
-  for (const run of mostFrequentFirst(runs)) {
+  for (const run of cheapestFirst(runs)) {
     const signature = signatureOf(run);
     const failed = hasTime() ? failedRunOf(run, startOf(run)) : undefined;
     // An experiment that was made decides; without one, the signature does.
-    const joined = failed && firstJoined(failed, signature, groups);
+    const joined = failed && firstJoined(failed, groups);
     const known =
       joined?.group ??
       groups.find(
@@ -73,8 +88,9 @@ export async function causesOf<T extends {readonly failure: Failure}>(
     const same = groups.find((group) => slug !== undefined && slugOf(group.failure) === slug);
     if (same !== undefined) add(run, same, false);
     else {
-      const isProven = failure?.cure !== undefined;
-      groups.push({failure, runs: [run], signatures: new Set([signature]), isProven, explained});
+      const isProven = failed !== undefined && failure?.cure !== undefined && passesWithout(failed, failure);
+      const symptoms = new Set([symptomOf(failed?.finding ?? run)]);
+      groups.push({failure, runs: [run], signatures: new Set([signature]), symptoms, isProven, explained});
     }
   }
   return groups
@@ -85,23 +101,32 @@ export async function causesOf<T extends {readonly failure: Failure}>(
     .toSorted((a, b) => b.runs.length - a.runs.length);
 }
 
-/** Runs with the most frequent failure come first, so that the largest groups are explained if the time is short. */
-function mostFrequentFirst(runs: readonly FailedSeed[]): FailedSeed[] {
+/** One run of each signature, and then the others. Short runs come first: their causes cost little to find, and little to check in long runs. */
+function cheapestFirst(runs: readonly FailedSeed[]): FailedSeed[] {
   const violations = runs.filter(({verdict}) => verdict === 'violation');
-  const bySignature = Map.groupBy(violations, signatureOf);
-  return [...bySignature.values()].toSorted((a, b) => b.length - a.length).flat();
+  const sorted = violations.toSorted((a, b) => (a.eventCount ?? 0) - (b.eventCount ?? 0));
+  const firsts = [...Map.groupBy(sorted, signatureOf).values()].flatMap((same) => same.slice(0, 1));
+  return [...new Set([...firsts, ...sorted])];
 }
+
+const passesWithout = ({plan, seed}: FailedRun, failure: Failure): boolean =>
+  mainFinding(findingsOf(plan, {seed, ...without(failure)})) === undefined;
 
 /**
  * The group whose cause the run has, and whether the run passes without that cause. Passing alone is no proof if the run failed in another way than the
  * others: the fix may have moved its random draws.
  */
-function firstJoined<T>(run: FailedRun, signature: string, groups: readonly Group<T>[]) {
-  for (const group of groups) {
-    const {failure, signatures} = group;
+function firstJoined<T>(run: FailedRun, groups: readonly Group<T>[]) {
+  const symptom = symptomOf(run.finding);
+  const alike = groups.filter(({symptoms}) => symptoms.has(symptom));
+  for (const group of new Set([...alike, ...groups])) {
+    const {failure, symptoms} = group;
     if (failure?.cure === undefined) continue;
-    const passes = curedRun(run.plan, run.seed, failure).verdict !== 'violation';
-    if ((passes && signatures.has(signature)) || hasSameCause(run, failure)) return {group, passes};
+    const passes = passesWithout(run, failure);
+    const isOnlyOne = alike.length === 1 && symptoms.has(symptom);
+    if (!(isOnlyOne ? isExplainedBy(run, failure) || isEnoughFor(run, failure) : hasSameCause(run, failure))) continue;
+    symptoms.add(symptom);
+    return {group, passes};
   }
   return undefined;
 }
@@ -112,15 +137,17 @@ function add(run: FailedSeed, group: Group<unknown>, isProven: boolean): void {
   group.isProven &&= isProven;
 }
 
-/** The run, made again; undefined: it does not run in the simulation, or it does not fail a second time. */
+/** The run, from its file or made again; undefined: it does not run in the simulation, or it does not fail a second time. */
 export function failedRunOf(
-  {scenario, seed}: Pick<FailedSeed, 'scenario' | 'seed'>,
+  {scenario, seed, saved}: Pick<FailedSeed, 'scenario' | 'seed'> & Partial<Pick<FailedSeed, 'saved'>>,
   {plant, overrides}: RunsStarted,
 ): FailedRun | undefined {
   if (isCasePath(scenario) || binariesIn(overrides) !== undefined) return undefined;
   const plan = planOf(scenario, {seed, overrides});
-  const {record} = runPlan(plan, {seed, plant, overrides});
-  return record.verdict === 'violation' ? {plan, seed, plant, record} : undefined;
+  const path = saved?.record;
+  if (path !== undefined && existsSync(path))
+    return failedRunIn(decodeRunRecord(readFileSync(path, 'utf8'), path), plan);
+  return failedRunIn(runPlan(plan, {seed, plant, overrides}).record, plan);
 }
 
 /** What lists call the cause, the same in every campaign: the known bug, the defect, or what failed and how. */

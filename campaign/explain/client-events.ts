@@ -19,15 +19,37 @@ export function clientFindingEvents(seen: Seen, operations: readonly Operation[]
   const [, id, what = ''] = WATCH.exec(finding.message) ?? [];
   const watch = record.watches?.find((one) => one.id === Number(id));
   return [
-    ...(watch === undefined ? [] : watchEvents(watch, what.replace(PLACE, ''), seen)),
+    ...(watch === undefined
+      ? []
+      : watchEvents(
+          watch,
+          what
+            .replace(PLACE, '')
+            .replace(/^of user \S+ /, '')
+            .replaceAll(/\.{4,}…?/g, ''),
+          seen,
+        )),
     ...(finding.check === 'permission' ? permissionEvents(seen, operations) : []),
     ...(finding.check === 'linearizability' ? lagEvents(seen, operations) : []),
+    ...(finding.check === 'lease' ? grantEvents(seen) : []),
     ...snapshotEvents(seen, watch?.endpoint ?? memberOf(operations[0])),
   ];
 }
 
 const memberOf = (operation: Operation | undefined): string | undefined =>
   operation?.outcome.kind === 'ok' ? operation.outcome.response.member : undefined;
+
+/** The grant of the lease that the finding names. */
+function grantEvents({finding, record}: Seen): Candidate[] {
+  const id = /\blease ([0-9a-f]{16})/.exec(finding.message)?.[1];
+  const grant = record.calls?.find(
+    ({method, outcome}) => id !== undefined && method === 'Lease/LeaseGrant' && JSON.stringify(outcome).includes(id),
+  );
+  if (grant === undefined) return [];
+  const lane = clientName(grant.client);
+  const text = `${lane} receives the lease, with a TTL of ${String(grant.request['ttl'])} s`;
+  return [{atUs: grant.returnUs ?? grant.callUs, lane, text: [text], isBad: false, rank: 1}];
+}
 
 /** A snapshot replaces everything that the member holds: also what its watches and its users depend on. */
 function snapshotEvents({finding, record, steps}: Seen, member: string | undefined): Candidate[] {
@@ -132,15 +154,17 @@ function callText({method, request}: LoggedCall): string {
 function lagEvents({steps}: Seen, operations: readonly Operation[]): Candidate[] {
   const revisions = operations.flatMap(({outcome}) => (outcome.kind === 'ok' ? [outcome.response.revision] : []));
   const newest = Math.max(...revisions);
-  const read = operations.find(({request}) => request.kind === 'range');
+  const read = operations.toSorted((a, b) => a.callUs - b.callUs).findLast(({request}) => request.kind === 'range');
   if (read?.outcome.kind !== 'ok' || read.outcome.response.revision >= newest) return [];
   const {member, revision} = read.outcome.response;
-  const state = steps.states.findLast((one) => one.member === member && one.atUs <= (read.returnUs ?? read.callUs));
-  if (state === undefined || state.revision >= newest) return [];
+  const state = steps.states.findLast(
+    (one) => one.member === member && one.atUs <= (read.returnUs ?? read.callUs) && one.revision === revision,
+  );
+  if (state === undefined) return [];
   const text: Text = [
-    `${member} answers a read `,
-    strong(`at revision ${revision}`),
+    `${member} is `,
+    strong(`still at revision ${revision}`),
     `, although revision ${newest} was acknowledged`,
   ];
-  return [{atUs: read.returnUs ?? read.callUs, lane: member, text, isBad: true, rank: 0}];
+  return [{atUs: Math.max(read.callUs, state.atUs), lane: member, text, isBad: true, rank: 0}];
 }

@@ -1,69 +1,104 @@
 // campaign/explain/events.ts: the three to seven events of a run that explain its failure, taken from the record and from the steps of the members.
 // Nothing is invented: each sentence is filled in from what happened in this run.
+
 import {describeBytes} from '../../base/byte-string.ts';
+import {isCasePlan} from '../../cluster/case/record.ts';
 import type {HeldState} from '../../cluster/evidence/step-recording.ts';
 import type {KvRequest, Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Finding} from '../../history/verdict.ts';
 import {describeRequest} from '../../reports/describe.ts';
 import {listed} from '../../reports/format.ts';
-import {operatorSteps} from '../../reports/operator-steps.ts';
 import type {Picture, StoryEvent, Text} from '../../reports/story.ts';
 import {code, strong} from '../../reports/story.ts';
 import {clientFindingEvents} from './client-events.ts';
+import {isHidden, isWrongData} from './failure.ts';
+import {isOutdated, lastWriteBefore, lostWriteIn} from './lost-write.ts';
 import type {Candidate, Seen} from './seen.ts';
-import {clientName, shortValue} from './seen.ts';
-import {faultText} from './words.ts';
+import {clientName, endOf, shortValue} from './seen.ts';
+import {stepEvents} from './step-events.ts';
+import {failpointText, faultText} from './words.ts';
 
 const EVENTS_MIN = 3;
 const EVENTS_MAX = 7;
 /** Events from this rank on are shown only if there are too few others. */
 const MINOR = 4;
 const OPERATIONS_MAX = 3;
-const STEPS_SHOWN = 4;
 const LIMITS = {valueSizeMax: 24, itemCountMax: 2};
 /** The events in order of time. */
 export function eventsOf(seen: Seen): StoryEvent[] {
   const operations = operationsOf(seen);
   const all = [
-    ...operations.flatMap((operation) => operationEvents(operation, seen)),
+    ...operations.flatMap((operation) => operationEvents(operation, operations, seen)),
     ...clientFindingEvents(seen, operations),
     ...faultEvents(seen, operations),
     ...exitEvents(seen),
-    ...stepEvents(seen),
+    ...stepEvents(seen, ({text}) => seen.finding.check === 'permission' && /^(Auth|User|Role)[A-Z]/.test(text)),
     ...compactionEvents(seen),
+    ...authEvents(seen, operations.at(-1)?.returnUs ?? endOf(seen)),
     ...lossEvents(seen, operations),
     ...electionEvents(seen),
+    ...lastRequests(seen, operations),
   ];
-  // What other events show is not said again, but none shows what an operator expected.
-  if (seen.finding.check === 'cluster-life' || !all.some(({rank}) => rank === 0)) all.push(findingEvent(seen));
-  const important = all.filter(({rank}) => rank < MINOR);
-  const shown = important.length >= EVENTS_MIN ? important : all;
-  const kept = shown.toSorted((a, b) => a.rank - b.rank).slice(0, EVENTS_MAX);
+  // What other events show is not said again, but none shows what an operator or a case expected.
+  const isExpected = ['cluster-life', 'expectation', 'liveness'].includes(seen.finding.check);
+  if (isExpected || !all.some(({rank, isBad}) => rank === 0 && isBad)) all.push(findingEvent(seen));
+  const count = Math.min(EVENTS_MAX, Math.max(EVENTS_MIN, all.filter(({rank}) => rank < MINOR).length));
+  // Of equally important events, the later ones are nearer to the failure.
+  const chosen = new Set(all.toSorted((a, b) => a.rank - b.rank || b.atUs - a.atUs).slice(0, count));
+  const kept = all.filter((event) => chosen.has(event));
   return kept.toSorted((a, b) => a.atUs - b.atUs).map(({rank: _rank, ...event}) => event);
 }
 
-/** The operations that show the failure, and for a lost write the first read that misses it. */
+/** The operations that show the failure. For a lost write: itself, and the first read that misses it or else the write that gets its revision. */
 function operationsOf({record, finding}: Seen): Operation[] {
+  const lost = lostWriteIn(record, finding);
+  if (lost !== undefined) return [lost.write, lost.read ?? lost.reuse ?? []].flat();
+  if (finding.check === 'liveness') return firstRejected(record, finding);
   const named = (finding.operations ?? []).slice(0, OPERATIONS_MAX);
   const operations = named.flatMap((id) => record.operations.find((one) => one.id === id) ?? []);
-  const [lost] = operations;
-  if (finding.check !== 'durability' || lost === undefined) return operations;
-  const read = record.operations.find((one) => isMissing(lost, one));
-  return read === undefined ? operations.slice(0, 1) : [lost, read];
+  if (operations.length > 1 || !isWrongData(finding)) return operations;
+  // A read alone does not show what it should have returned.
+  return [...operations.flatMap((read) => lastWriteBefore(read, record) ?? []), ...operations];
 }
 
-/** Does the read return less than the lost write had made? */
-function isMissing(lost: Operation, {request, outcome, callUs}: Operation): boolean {
-  if (lost.outcome.kind !== 'ok' || outcome.kind !== 'ok' || request.kind !== 'range') return false;
-  const isLater = callUs > (lost.returnUs ?? 0) && outcome.response.revision < lost.outcome.response.revision;
-  return isLater && lost.request.kind === 'put' && request.key === lost.request.key;
+/** Of the client that got the error of the finding last: its last request that succeeded, and the first one after it with that error. */
+function firstRejected({operations}: RunRecord, {message}: Finding): Operation[] {
+  const isRejected = ({outcome}: Operation) => outcome.kind === 'error' && message.includes(`"${outcome.error}"`);
+  const client = operations.findLast(isRejected)?.client;
+  const own = operations.filter((one) => one.client === client);
+  const good = own.findLastIndex(({outcome}) => outcome.kind === 'ok');
+  return [own[good] ?? [], own.slice(good + 1).find(isRejected) ?? []].flat();
+}
+
+/** If the finding names no request: the last ones before it. Those of a small case are needed, those of drawn traffic mostly are not. */
+function lastRequests(seen: Seen, named: readonly Operation[]): Candidate[] {
+  const {record, finding} = seen;
+  if (named.length > 0 || /^watch .* never received/.test(finding.message)) return [];
+  const isCase = isCasePlan(record.plan);
+  const rank = isCase ? 3 : MINOR + 1;
+  const endUs = endOf(seen);
+  const event = (client: number, atUs: number, text: Text): Candidate[] => {
+    const lane = clientName(client);
+    return atUs > endUs ? [] : [{atUs, lane, text: [`${lane} `, ...text], isBad: false, rank}];
+  };
+  const operations = record.operations.flatMap((one) =>
+    event(one.client, one.callUs, [...requestText(one.request), `: ${outcomeText(one)}`]),
+  );
+  const leases = (record.calls ?? [])
+    .filter(({method}) => isCase && method.startsWith('Lease/'))
+    .flatMap(({client, callUs, method, outcome}) =>
+      event(client, callUs, ['calls ', code(method.replace('Lease/', '')), outcome.kind === 'ok' ? ': ok' : '']),
+    );
+  return [...operations, ...leases].toSorted((a, b) => a.atUs - b.atUs).slice(-OPERATIONS_MAX);
 }
 
 function requestText(request: KvRequest): Text {
   if (request.kind === 'put') return ['writes ', code(`${describeBytes(request.key)} = ${shortValue(request.value)}`)];
   if (request.kind === 'range' && request.end === undefined) return ['reads ', code(describeBytes(request.key))];
-  return ['sends ', code(describeRequest(request, LIMITS))];
+  if (request.kind === 'delete-range' && request.end === undefined)
+    return ['deletes ', code(describeBytes(request.key))];
+  return ['sends ', code(describeRequest(request, LIMITS).replaceAll(/\.{4,}…?/g, ''))];
 }
 
 /** 'ok, revision 2', 'not found, at revision 1' */
@@ -71,8 +106,9 @@ export function outcomeText({request, outcome}: Operation): string {
   if (outcome.kind === 'open') return 'no response';
   if (outcome.kind === 'error') return outcome.error.replaceAll(/\s+/g, ' ').trim().slice(0, 100);
   const {response} = outcome;
-  if (response.kind !== 'range' || request.kind !== 'range' || request.end !== undefined)
-    return `ok, revision ${response.revision}`;
+  if (response.kind === 'range' && request.kind === 'range' && request.end !== undefined)
+    return `count ${response.count}, at revision ${response.revision}`;
+  if (response.kind !== 'range') return `ok, revision ${response.revision}`;
   const [found] = response.kvs;
   if (response.count === 0) return `not found, at revision ${response.revision}`;
   return found === undefined
@@ -81,22 +117,29 @@ export function outcomeText({request, outcome}: Operation): string {
 }
 
 /** A write has two events if something happens between them: its entry, and what is not on disk yet. */
-function operationEvents(operation: Operation, seen: Seen): Candidate[] {
+function operationEvents(operation: Operation, all: readonly Operation[], seen: Seen): Candidate[] {
   const {request, client, outcome, callUs, returnUs = callUs} = operation;
   const lane = clientName(client);
   const member = outcome.kind === 'ok' ? outcome.response.member : undefined;
-  const through = member === undefined || member === '' ? '' : ` through ${member}`;
-  const isRead = request.kind === 'range';
-  const isLast = seen.finding.operations?.[0] === operation.id || isRead;
+  const through = member === undefined || member === '' || seen.record.members.length === 1 ? '' : ` through ${member}`;
+  const isLast = all.every((other) => (other.returnUs ?? other.callUs) <= returnUs);
   const entry = entryOf(operation, seen);
   // If the entry is still in the log, something else took the write away.
-  const isKept = seen.finding.check === 'durability' && !lossesOf(seen).some((loss) => isLostIn(loss, entry));
+  const isKept = (isLast && all.length > 1) || !lossesOf(seen).some((loss) => isLostIn(loss, entry));
   const early = entry === undefined || isKept ? [] : unsyncedEvents(entry, operation, seen);
   const text: Text = [`${lane} `, ...requestText(request), through];
-  const answer = outcomeText(operation);
+  const said = outcomeText(operation);
+  const isOld = isWrongData(seen.finding) && isOutdated(operation, seen.record) && said.includes(', written at ');
+  const answer = isOld ? `the old value ${said}` : said;
   if (early.length === 0) {
-    const whole: Text = [...text, ': ', isRead && isLast ? strong(answer) : answer];
-    return [{atUs: returnUs, lane, text: whole, isBad: isRead && isLast, rank: isRead ? 0 : 1}];
+    const isReuse =
+      isLast &&
+      request.kind !== 'range' &&
+      isWrongData(seen.finding) &&
+      all.some((other) => other !== operation && other.request.kind !== 'range' && outcomeText(other) === answer);
+    const isBad = isReuse || (isLast && request.kind === 'range' && isWrongData(seen.finding));
+    const whole: Text = [...text, ': ', isBad ? strong(isReuse ? `${answer} again` : answer) : answer];
+    return [{atUs: returnUs, lane, text: whole, isBad, rank: isBad ? 0 : 1}];
   }
   const appended = `; it becomes entry ${entry}`;
   return [
@@ -171,9 +214,18 @@ function faultEvents({record, finding}: Seen, operations: readonly Operation[]):
     : Math.max(endUs, ...operations.map(({returnUs = 0}) => returnUs));
   return record.timeline.flatMap((event) => {
     if (event.kind !== 'fault' || event.atUs > lastUs) return [];
-    const {atUs, fault, members} = event;
+    const {fault, members, untilUs = lastUs} = event;
+    // These faults wait until the member reaches a certain place.
+    const isArmed = fault === 'failpoint' || fault === 'power-off-before-fsync';
+    const crash = record.timeline.find(
+      (one) =>
+        isArmed && one.kind === 'stop' && members.includes(one.member) && one.atUs >= event.atUs && one.atUs <= untilUs,
+    );
+    const {atUs} = crash ?? event;
+    const text =
+      fault === 'failpoint' ? failpointText(members, event.detail, crash !== undefined) : faultText(fault, members);
     const [lane = '', ...otherLanes] = members;
-    return [{atUs, lane, otherLanes, text: [faultText(fault, members)], isBad: true, rank: atUs >= fromUs ? 1 : 3}];
+    return [{atUs, lane, otherLanes, text: [text], isBad: true, rank: atUs >= fromUs ? 1 : 3}];
   });
 }
 
@@ -181,11 +233,14 @@ function faultEvents({record, finding}: Seen, operations: readonly Operation[]):
 const GOROUTINE = /^[\w /-]+: (panic|\w*Ended|\w*Error): /;
 
 /** The first exit of each member: a supervisor starts it again, and it exits again. */
-function exitEvents({record}: Seen): Candidate[] {
+function exitEvents(seen: Seen): Candidate[] {
+  const {record} = seen;
   const exited = new Set<string>();
   return record.timeline.flatMap((event) => {
     if (event.kind !== 'stop' || event.how !== 'panic' || exited.has(event.member)) return [];
     const {atUs, member, message = ''} = event;
+    // A failpoint is an event already.
+    if (atUs > endOf(seen) || message.includes('failpoint')) return [];
     exited.add(member);
     const release = releaseAt(record, member, atUs);
     const last = message.replace(GOROUTINE, '').slice(0, 160);
@@ -220,9 +275,16 @@ export function startFailure(record: RunRecord, {check}: Finding): string | unde
   return undefined;
 }
 
-/** Until then, something can have caused the failure. A lost write is found at its own time, and lost later. */
-const endOf = ({record: {statistics}, finding: {check, atUs}}: Seen): number =>
-  check === 'durability' ? statistics.simulatedUs : (atUs ?? statistics.simulatedUs);
+/** In a plan, a client enables authentication; in a case, that is a step. */
+function authEvents({record, finding}: Seen, endUs: number): Candidate[] {
+  if (isCasePlan(record.plan) || finding.check === 'permission') return [];
+  const call = record.calls?.findLast(
+    ({method, outcome, callUs}) => method === 'Auth/AuthEnable' && outcome.kind === 'ok' && callUs <= endUs,
+  );
+  if (call === undefined) return [];
+  const lane = clientName(call.client);
+  return [{atUs: call.returnUs ?? call.callUs, lane, text: [`${lane} enables authentication`], isBad: false, rank: 2}];
+}
 
 /** The last compaction: many failures need one at a certain revision. */
 function compactionEvents(seen: Seen): Candidate[] {
@@ -233,48 +295,7 @@ function compactionEvents(seen: Seen): Candidate[] {
   if (call === undefined) return [];
   const lane = clientName(call.client);
   const text: Text = [`${lane} compacts the store at revision ${String(call.request['revision'])}`];
-  return [{atUs: call.returnUs ?? call.callUs, lane, text, isBad: false, rank: 2}];
-}
-
-/** What the operator did last, and the promotion that the databases do not have. */
-function stepEvents(seen: Seen): Candidate[] {
-  const {record, finding} = seen;
-  const endUs = endOf(seen);
-  const all = operatorSteps(record).filter(({atUs}) => atUs <= endUs);
-  const promotion = forgottenPromotion(record, endUs, all);
-  const isTold = (text: string) => finding.check === 'permission' && /^(Auth|User|Role)[A-Z]/.test(text);
-  const steps = all.filter(({isWait, atUs, text}) => !isWait && atUs !== promotion?.atUs && !isTold(text));
-  return [
-    ...(promotion === undefined ? [] : [promotion]),
-    ...steps.slice(-STEPS_SHOWN).map(({atUs, member, text}) => ({
-      atUs,
-      lane: 'operator',
-      otherLanes: record.members.includes(member) ? [member] : [],
-      text: ['the operator: ', code(text)],
-      isBad: false,
-      rank: 2,
-    })),
-  ];
-}
-
-/** A member that the cluster takes for a voter, but the copy of the member list in a database for a learner. */
-function forgottenPromotion(
-  {cluster, members}: RunRecord,
-  endUs: number,
-  steps: readonly {readonly atUs: number; readonly text: string}[],
-): Candidate | undefined {
-  for (const {atUs, members: list, backendMembers} of cluster?.snapshots ?? []) {
-    if (atUs > endUs) break;
-    const learners = backendMembers?.members.filter(({isLearner}) => isLearner).map(({id}) => id) ?? [];
-    const promoted = list?.members.find(({id, isLearner}) => !isLearner && learners.includes(id));
-    if (promoted === undefined) continue;
-    const {name} = promoted;
-    const step = steps.findLast((one) => one.atUs <= atUs && one.text.startsWith(`promote ${name}`));
-    const text: Text = [`${name}, added as a learner, is promoted; `, strong('in the databases it remains a learner')];
-    const lane = members.includes(name) ? name : (members[0] ?? '');
-    return {atUs: step?.atUs ?? atUs, lane, text, isBad: true, rank: 0};
-  }
-  return undefined;
+  return [{atUs: call.callUs, lane, text, isBad: false, rank: 2}];
 }
 
 interface Loss {
@@ -319,6 +340,8 @@ function lossEvents(seen: Seen, operations: readonly Operation[]): Candidate[] {
   const [written] = operations.flatMap((operation) => entryOf(operation, seen) ?? []);
   const ours = losses.filter((loss) => isLostIn(loss, written));
   if (written !== undefined && ours.length > 0) return event(ours, `entry ${written}`, 0);
+  // Each crash can lose entries that were not acknowledged; that is no part of a failure that clients notice.
+  if (!isHidden(seen.finding)) return [];
   return losses.flatMap((loss) =>
     event([loss], loss.from === loss.to ? `entry ${loss.to}` : `entries ${loss.from} to ${loss.to}`, 2),
   );
@@ -326,17 +349,29 @@ function lossEvents(seen: Seen, operations: readonly Operation[]): Candidate[] {
 
 const lastIndexOf = ({firstIndex, terms}: HeldState): number => firstIndex + terms.length - 1;
 
-function electionEvents({record}: Seen): Candidate[] {
-  const leaders = record.timeline.filter((event) => event.kind === 'role' && event.role === 'leader');
-  return leaders.slice(1).flatMap((event) => {
+function electionEvents(seen: Seen): Candidate[] {
+  const leaders = seen.record.timeline.filter(
+    (event) => event.kind === 'role' && event.role === 'leader' && event.atUs <= endOf(seen),
+  );
+  // Reads and leases depend on who leads.
+  const matters = ['linearizability', 'lease'].includes(seen.finding.check) && seen.record.members.length > 1;
+  return leaders.flatMap((event, at) => {
     if (event.kind !== 'role') return [];
     const text: Text = [`${event.member} becomes the leader of term ${event.term}`];
-    return [{atUs: event.atUs, lane: event.member, text, isBad: false, rank: 4}];
+    return [
+      {
+        atUs: event.atUs,
+        lane: event.member,
+        text,
+        isBad: false,
+        rank: matters && at > 0 && at === leaders.length - 1 ? 2 : at > 0 ? MINOR : MINOR + 2,
+      },
+    ];
   });
 }
 
 /** What the check found, if nothing else shows the failure. */
-function findingEvent({finding, record}: Seen): Candidate {
+function findingEvent({finding, record, steps}: Seen): Candidate {
   const {message, atUs = record.statistics.simulatedUs} = finding;
   const lane = /\bm\d+\b/.exec(message)?.[0] ?? record.members[0] ?? '';
   const [, member, index] = /; (m\d+) has applied index (\d+), but does not have it/.exec(message) ?? [];
@@ -349,7 +384,16 @@ function findingEvent({finding, record}: Seen): Candidate {
     const lacks: Text = [`${last} is at revision ${revision}, `, strong('without the write')];
     return {atUs: record.statistics.simulatedUs, lane: last, text: lacks, isBad: true, rank: 0};
   }
-  const said = message.replace(/^step \d+ \([\w-]+\): /, '');
+  const said = message
+    .replace(/^(step \d+ \([\w-]+\)|operation \d+): /, '')
+    .replace(/; and \d+ more$/, '')
+    .replaceAll(/\b[0-9a-f]{16}\b/g, (id) => (steps.nameOf(id) === id ? `…${id.slice(-4)}` : steps.nameOf(id)));
   const text = said.length > 300 ? `${said.slice(0, 300)}…` : said;
-  return {atUs, lane, text: [text], isBad: true, rank: 0};
+  return {
+    atUs,
+    lane,
+    text: finding.check === 'expectation' ? ['the case fails: ', strong(text)] : [text],
+    isBad: true,
+    rank: 0,
+  };
 }

@@ -1,13 +1,18 @@
 // Failures are explained: the right cause, a smaller run, events from that run, and what makes it pass.
+import {fileURLToPath} from 'node:url';
 import {expect, test, vi} from 'vitest';
+import {runCaseFile} from '../../cluster/case/run-file.ts';
+import {StepRecording} from '../../cluster/evidence/step-recording.ts';
+import type {Story} from '../../reports/story.ts';
 import {plain} from '../../reports/story.ts';
 import {storyLines} from '../../reports/story-text.ts';
-import type {PlanOverride} from '../../scenarios/overrides.ts';
-import {parseRecordedPlan} from '../../scenarios/plan.ts';
+import {parsePlan, parseRecordedPlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import {causesOf, failedRunOf, titleOf} from './causes.ts';
+import {eventsOf} from './events.ts';
 import {explainRun} from './explain.ts';
-import {signatureOf} from './failure.ts';
+import {failedRunIn, signatureOf} from './failure.ts';
+import {pictureOf} from './picture.ts';
 
 // Hundreds of runs in one test need minutes on a busy machine.
 vi.setConfig({testTimeout: 600_000});
@@ -15,16 +20,44 @@ vi.setConfig({testTimeout: 600_000});
 /** A fixed number of trials, so that the result does not depend on the machine. */
 const limits = {trialsMax: 120, cpuSecondsMax: 1_000, cpuSeconds: () => 0};
 
-async function explained(scenario: string, seed: number, overrides: PlanOverride[], plant?: string) {
-  const run = failedRunOf({scenario, seed}, {plant, overrides});
-  expect(run?.record.verdict).toBe('violation');
-  const explanation = run && (await explainRun(run, {command: 'etcdsim run …', limits}));
+const SEEDS = Array.from({length: 60}, (_, at) => at + 1);
+const POWER_CUTS = [3, 5, 7].map((second) => ({
+  kind: 'power-off',
+  atUs: second * 1_000_000,
+  durationUs: 100_000,
+  target: {who: 'all'},
+}));
+
+/** The first run of the plan that fails. */
+function firstFailed(fields: object, plant?: string) {
+  const plan = parsePlan({planVersion: 1, ...fields}, 'test');
+  for (const seed of SEEDS) {
+    const run = failedRunIn(runPlan(plan, {seed, plant}).record, plan);
+    if (run !== undefined) return run;
+  }
+  throw new Error('no run fails');
+}
+
+const eventsText = ({events}: Story): string => events.map(({text}) => plain(text)).join('\n');
+
+async function explained(fields: object, plant?: string) {
+  const run = firstFailed(fields, plant);
+  const explanation = await explainRun(run, {command: 'etcdsim run …', limits});
   if (explanation === undefined) throw new Error('no explanation');
   return explanation;
 }
 
 test('a deliberate defect: the write that was lost, and the power cut that it needs', async () => {
-  const {story, small} = await explained('power-loss', 2, [], 'ack-before-fsync');
+  // The run stops at the first vote, before any write and any fault.
+  const plan = {
+    cluster: {memberCount: 3, release: '3.6.0'},
+    traffic: {clientCount: 80, operationsPerSecond: 400},
+    faults: POWER_CUTS,
+    safetyUs: 8_000_000,
+  };
+  const {story, small} = await explained(plan, 'ack-before-fsync');
+  expect(story.title).toBe('An acknowledged write was lost');
+  expect(eventsText(story)).toMatch(/loses? power\n.*\nclient \d reads k0.*: (not found|the old value).*$/);
   expect(story.cause).toMatchObject({kind: 'defect', name: 'ack-before-fsync'});
   expect(story.harmsClients).toBe(true);
   expect(story.small.faults).toBe(1);
@@ -38,13 +71,14 @@ test('a deliberate defect: the write that was lost, and the power cut that it ne
 });
 
 test('a known bug is named, with proof, those affected and the workaround', async () => {
-  const overrides = [
-    {path: 'cluster.memberCount', value: 1},
-    {path: 'cluster.release', value: '3.4.20'},
-    // With users, the release has other bugs that end the same run.
-    {path: 'traffic.workloads', value: {}},
-  ];
-  const {story} = await explained('power-loss', 11, overrides);
+  const {story} = await explained({
+    cluster: {memberCount: 1, release: '3.4.20'},
+    world: {fsyncUsMin: 20_000},
+    traffic: {clientCount: 2, operationsPerSecond: 30},
+    faults: POWER_CUTS,
+    safetyUs: 8_000_000,
+  });
+  expect(story.title).toBe('An acknowledged write was lost');
   expect(story.cause).toMatchObject({kind: 'known-bug', ids: ['14370']});
   expect(story.small.members).toBe(1);
   const lines = storyLines(story, {reproduce: 'etcdsim replay small.json'}).join('\n');
@@ -52,21 +86,73 @@ test('a known bug is named, with proof, those affected and the workaround', asyn
     /^FAILED {2}\S.*\.\nKnown bug: etcd #14370: .*\nProof: with only this bug fixed, \d+ of \d+ runs pass\./,
   );
   expect(lines).toContain('What to do: Upgrade to 3.4.21, 3.5.5 or newer');
+  // One failed seed against none can be chance.
+  const variants = story.variants.map((row, at) => (at === 0 ? {...row, failed: 1} : row));
+  const rare = {...story, variants, cause: {...story.cause, isExact: false}};
+  expect(storyLines(rare, {reproduce: ''})[1]).toMatch(/^Possibly/);
   // No ids, digests or names of checks.
   expect(lines).not.toMatch(/[0-9a-f]{16}|leader-completeness|acknowledged-append/);
+});
+
+test('the steps of an upgrade are sentences, and the picture has the member lists', () => {
+  const add = (member: string) => ({kind: 'add', member, release: '3.5.19', learner: true});
+  const of = (kind: string) => ({kind, member: 'm2'});
+  const upgrade = [of('stop'), {...of('replace-binary'), release: '3.6.14'}, of('start')];
+  const {plan, seed, finding} = firstFailed({
+    cluster: {memberCount: 1, release: '3.5.19'},
+    traffic: {clientCount: 1, operationsPerSecond: 1},
+    steps: [add('m2'), of('start'), of('promote'), add('m3'), {kind: 'wait', us: 500_000}, ...upgrade],
+    faults: [
+      {
+        kind: 'partition',
+        shape: 'isolate',
+        clientsToo: false,
+        target: {who: 'all'},
+        atUs: 0,
+        durationUs: 60_000_000,
+        when: {step: 'stop'},
+      },
+    ],
+    safetyUs: 60_000_000,
+  });
+  const steps = new StepRecording();
+  const seen = {record: runPlan(plan, {seed, steps}).record, steps, finding};
+  const events = eventsOf(seen);
+  const texts = events.map(({text}) => plain(text));
+  expect(texts.slice(0, 2)).toEqual([
+    'm2, added as a learner, is promoted; in the databases it remains a learner',
+    'm3 is added as a learner',
+  ]);
+  expect(texts.slice(-2).join('; ')).toMatch(/^m2 is (re)?started with 3.6.14; m2 .* exits: membership: too many/);
+  // The run stops during this fault.
+  expect(texts.join()).toContain('cut off');
+  const {lanes, states} = pictureOf(seen, events);
+  expect(lanes.at(-1)?.spans.at(-1)?.role).toBe('exited');
+  expect(states.flatMap(({otherMembers}) => otherMembers)).toContain('m2 learner');
+});
+
+test('a watch that is rejected for its token belongs to #12385, not to the other fix of the same release', async () => {
+  const file = fileURLToPath(new URL('../../scenarios/cases/watch-with-expired-token-12385.case.ts', import.meta.url));
+  const verdictWith = async (fix: string) =>
+    (await runCaseFile(file, {seed: 1, release: '3.5.5', fixes: [fix], overrides: undefined})).verdict;
+  expect([await verdictWith('12385'), await verdictWith('14296')]).toEqual(['ok', 'violation']);
 });
 
 test('failures with different symptoms and one cause are one group', async () => {
   const overrides = [
     {path: 'safetyUs', value: 2_000_000},
     {path: 'cluster.flags', value: {}},
+    {path: 'cluster.memberCount', value: 3},
+    {path: 'traffic.workloads', value: {}},
   ];
   const failure = {scenario: 'healthy', verdict: 'violation' as const, digest: undefined, seconds: 1, saved: undefined};
-  const runs = [
-    {...failure, seed: 12, check: 'linearizability', message: 'one'},
-    {...failure, seed: 16, check: 'revision-monotonic', message: 'another'},
-  ];
   const startOf = () => ({plant: 'stale-read', overrides});
+  const next = (after: number) => SEEDS.find((seed) => seed > after && failedRunOf({...failure, seed}, startOf())) ?? 0;
+  const first = next(0);
+  const runs = [
+    {...failure, seed: first, check: 'linearizability', message: 'one'},
+    {...failure, seed: next(first), check: 'revision-monotonic', message: 'another'},
+  ];
   const causes = await causesOf(runs, {startOf, hasTime: () => true});
   expect(causes.map((cause) => [titleOf(cause), cause.runs.length])).toEqual([['deliberate defect stale-read', 2]]);
   // Without time for experiments the signature decides.

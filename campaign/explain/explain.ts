@@ -8,8 +8,18 @@ import {runPlan} from '../../scenarios/run-plan.ts';
 import type {ShrinkLimits, ShrunkPlan} from '../../scenarios/shrink-plan.ts';
 import {shrinkPlan} from '../../scenarios/shrink-plan.ts';
 import type {FailedRun, Failure} from './failure.ts';
-import {confirmFailure, FailureTrials, failureIn, findFailure, isExplainedBy, isNew, mainFinding} from './failure.ts';
-import {findHarm} from './harm.ts';
+import {
+  confirmFailure,
+  FailureTrials,
+  findFailure,
+  findingLike,
+  isEnoughFor,
+  isExplainedBy,
+  isHidden,
+  isNew,
+  singleCause,
+} from './failure.ts';
+import {findHarm, withMissedRead} from './harm.ts';
 import {bugCause, defectCause, storyOf} from './tell.ts';
 import {confirmingRuns, variantsOf, WITHOUT_LEARNERS} from './variants.ts';
 
@@ -30,11 +40,12 @@ export interface Explanation {
 }
 
 /** Shares of the CPU time. What one part does not use is left for the next. */
-const FIRST_CUTS = 0.25;
-const CAUSE = 0.55;
-const SHRINKING = 0.62;
-const HARM = 0.8;
-const PROOF = 0.88;
+const FIRST_CUTS = 0.3;
+const CAUSE = 0.6;
+const HARM = 0.5;
+const SHRINKING = 0.7;
+const MISSED_READ = 0.8;
+const PROOF = 0.95;
 
 /** A run with so few events is repeated in about a tenth of a second. */
 const CHEAP_EVENT_COUNT = 4_000;
@@ -57,22 +68,26 @@ function clockOf(limits: ExplainLimits): Clock {
 /** Makes the run smaller until that share of the time is used. */
 function shrunk(
   run: FailedRun,
-  trials: FailureTrials,
+  failure: Failure | undefined,
   {limits, secondsUntil}: Clock,
   {
     share,
     tried = 0,
     isEnough,
   }: {readonly share: number; readonly tried?: number; readonly isEnough?: ShrinkLimits['isEnough']},
-): ShrunkPlan | undefined {
+): (ShrunkPlan & FailedRun) | undefined {
+  const trials = new FailureTrials(run, failure);
   const {trialsMax, cpuSeconds, onProgress} = limits;
-  return shrinkPlan(run.plan, run.seed, trials.repeat, {
-    trialsMax: trialsMax - tried,
+  const small = shrinkPlan(run.plan, run.seed, trials.repeat, {
+    // The first cuts must leave trials for the rest.
+    trialsMax: failure === undefined ? Math.ceil(trialsMax * share) : trialsMax - tried,
     cpuSecondsMax: secondsUntil(share),
     cpuSeconds,
     isEnough,
     onProgress: (count, best) => onProgress?.(`smallest case after ${count} runs: ${sizeText(sizeOfPlan(best))}`),
   });
+  const finding = small && trials.findingIn(small.record);
+  return small && finding && {...run, ...small, finding};
 }
 
 /** Names the cause, and returns it with the run in which it was found: a smaller one costs less to repeat. Undefined: the run does not fail again. */
@@ -81,20 +96,21 @@ async function findCause(
   clock: Clock,
 ): Promise<{readonly failure: Failure; readonly run: FailedRun; readonly trials: number} | undefined> {
   const hasTime = () => clock.hasTime(CAUSE);
-  const {plant, record} = run;
-  const unnamed: Failure = {plant, cure: undefined, signature: failureIn(record) ?? record.verdict};
-  if (plant === undefined && isNew(run)) return {failure: unnamed, run, trials: 1};
-  // One problem of an upgrade shows in several ways, and its runs are long. Below, the cause must explain the whole run, too.
-  const isAnyCause = run.plan.steps.length > 0;
-  const small = shrunk(run, new FailureTrials(unnamed, mainFinding(record), {isAnyCause}), clock, {
+  const {plant} = run;
+  const defect: Failure = {plant, cure: {kind: 'no-defect'}};
+  const isDefect = plant !== undefined && isExplainedBy(run, defect);
+  if (isDefect) return {failure: defect, run, trials: 1};
+  if (isNew(run)) return {failure: {plant, cure: undefined}, run, trials: 1};
+  const small = shrunk(run, undefined, clock, {
     share: FIRST_CUTS,
     isEnough: ({statistics}) => statistics.eventCount < CHEAP_EVENT_COUNT,
   });
   if (small === undefined) return undefined;
   const {trials} = small;
-  const smaller = {...run, ...small};
-  const failure = await findFailure(smaller, hasTime);
-  if (isExplainedBy(run, failure)) return {failure, run: smaller, trials};
+  const failure = await findFailure(small, hasTime);
+  const single = singleCause(run, failure);
+  if (single !== undefined) return {failure: single, run, trials};
+  if (isExplainedBy(run, failure) || isEnoughFor(run, failure)) return {failure, run: small, trials};
   // Another bug can have the same effect in a smaller run.
   return {failure: await findFailure(run, hasTime), run, trials};
 }
@@ -109,28 +125,29 @@ export async function explainRun(
   onProgress?.('looking for the cause');
   const found = await findCause(run, clock);
   if (found === undefined) return undefined;
-  const trials = new FailureTrials(found.failure, mainFinding(run.record));
-  const small = shrunk(found.run, trials, clock, {share: SHRINKING, tried: found.trials});
+  onProgress?.('looking for what clients notice');
+  const harmful = isHidden(found.run.finding)
+    ? findHarm(found.run, run, found.failure, () => clock.hasTime(HARM))
+    : found.run;
+  const small = shrunk(harmful ?? found.run, found.failure, clock, {share: SHRINKING, tried: found.trials});
   if (small === undefined) return undefined;
   const shrinkSeconds = limits.cpuSecondsMax - clock.secondsUntil(1);
-  onProgress?.('looking for what clients notice');
-  const harmful = findHarm(small, trials, () => clock.hasTime(HARM));
-  const shown = harmful ?? small;
+  const shown = withMissedRead(small, found.failure, () => clock.hasTime(MISSED_READ));
   onProgress?.('confirming the cause');
-  const {failure, known} = await confirmFailure(found.failure, {...run, ...shown}, () => clock.hasTime(PROOF));
+  const {failure, known} = await confirmFailure(found.failure, shown, () => clock.hasTime(PROOF));
   const steps = new StepRecording();
   const {record} = runPlan(shown.plan, {seed: shown.seed, plant: failure.plant, steps});
-  const finding = mainFinding(record);
+  const finding = findingLike(shown.finding, record);
   if (finding === undefined) return undefined;
   onProgress?.('looking for what makes it pass');
-  const tried = variantsOf(shown.plan, shown.seed, failure, () => clock.hasTime(1));
-  const variants = tried.length === 0 && known !== undefined ? confirmingRuns(known) : tried;
+  const tried = variantsOf(shown, failure, () => clock.hasTime(1));
+  const variants = tried.length < 2 && known !== undefined ? confirmingRuns(known) : tried;
   const story = storyOf(
     {record, steps, finding},
     {
       cause: causeOf(failure),
       variants,
-      harmsClients: harmful !== undefined,
+      harmsClients: !isHidden(finding),
       originalRun: run.record,
       needed: {
         flags: small.isEarly ? {} : shown.plan.cluster.flags,

@@ -17,6 +17,8 @@ export interface FailedRun {
   readonly seed: number;
   readonly plant?: string | undefined;
   readonly record: RunRecord;
+  /** What is explained. A run of an old release can have findings of several bugs. */
+  readonly finding: Finding;
 }
 
 /** The change that makes the run pass. */
@@ -30,12 +32,11 @@ export type Cure =
     }
   | {readonly kind: 'no-defect'};
 
-/** A failure, and how to recognize it in another run. */
+/** Why a run failed. */
 export interface Failure {
   readonly plant?: string | undefined;
   /** Undefined: no known bug or defect explains it. */
   readonly cure: Cure | undefined;
-  readonly signature: string;
   /** The run passes without some known bugs, but it is not clear which of them matters, or the time ended before all were tried. */
   readonly isUndecided?: boolean;
 }
@@ -51,7 +52,7 @@ const RANKS: Readonly<Record<string, number>> = {
   liveness: 3,
   'cluster-life': 3,
   // What the code of a case noticed; the checks say more.
-  expectation: 3,
+  expectation: 3.5,
 };
 
 /** A broken rule that only members notice. */
@@ -80,16 +81,40 @@ export function signatureOf({check, message}: Pick<Finding, 'check' | 'message'>
   return `${check}: ${masked.slice(0, 160)}`;
 }
 
-/** How a run fails, without what differs between two runs; undefined: it passes. */
-export function failureIn(record: RunRecord): string | undefined {
+/** Which of these checks notices wrong data depends on what clients happen to send next. */
+const DATA_CHECKS = new Set(['durability', 'linearizability', 'revision-monotonic', 'serializable-read']);
+/** The name of these checks says little: what failed is in the message. */
+const MESSAGE_CHECKS = new Set(['panic', 'member-death', 'cluster-life', 'expectation', 'v2-api']);
+
+/** Did a client receive wrong data from the KV service? */
+export const isWrongData = ({check}: Pick<Finding, 'check'>): boolean => DATA_CHECKS.has(check);
+
+/** What went wrong. Unlike a signature, it stays the same if clients send other requests. */
+export function symptomOf(finding: Pick<Finding, 'check' | 'message'>): string {
+  const {check, message} = finding;
+  if (isWrongData(finding)) return 'wrong data';
+  if (MESSAGE_CHECKS.has(check)) return signatureOf(finding);
+  const error = /(?:error was|rejected with) "([^"\d]*)/.exec(message)?.[1] ?? '';
+  return [check, guaranteeOf(finding).title, message.startsWith('watch ') ? 'watch' : '', error].join(': ');
+}
+
+/** The finding of a run that has the symptom of `like`, whatever else went wrong in it. */
+export function findingLike(like: Finding, {findings}: Pick<RunRecord, 'findings'>): Finding | undefined {
+  const symptom = symptomOf(like);
+  return mainFinding({findings: findings.filter((finding) => symptomOf(finding) === symptom)});
+}
+
+/** The run of a record with its main finding; undefined: it did not fail. */
+export function failedRunIn(record: RunRecord, plan: Plan): FailedRun | undefined {
+  const {seed, plant, verdict} = record;
   const finding = mainFinding(record);
-  return finding && signatureOf(finding);
+  return verdict === 'violation' && finding !== undefined ? {plan, seed, plant, record, finding} : undefined;
 }
 
 type Changes = Pick<RunOptions, 'plant' | 'fixes'>;
 
 /** Without the cause. */
-const without = ({plant, cure}: Failure): Changes => {
+export const without = ({plant, cure}: Failure): Changes => {
   if (cure === undefined) return {plant};
   return cure.kind === 'no-defect' ? {} : {plant, fixes: cure.ids};
 };
@@ -100,9 +125,28 @@ const withOnly = ({plant, cure}: Failure, releases: readonly string[]): Changes 
   return {plant, fixes: fixableBugsIn(releases).filter((id) => !ids.includes(id))};
 };
 
-/** Runs the plan again, changed by the cure. */
-export const curedRun = (plan: Plan, seed: number, failure: Failure): RunRecord =>
-  runPlan(plan, {seed, ...without(failure)}).record;
+/** A run that passes lasts longer than one that fails, because clients must prove afterwards that the cluster works. */
+const PATIENCE = 2;
+
+/** Search, proof and variants need many of the same runs. */
+const KNOWN_RUNS = new WeakMap<Plan, Map<string, Pick<RunRecord, 'findings'>>>();
+
+/** What a run of the plan finds. Each run is made once. */
+export function findingsOf(
+  plan: Plan,
+  options: Changes & Pick<RunOptions, 'seed' | 'untilEvent'>,
+): Pick<RunRecord, 'findings'> {
+  const {seed, plant, fixes = [], untilEvent} = options;
+  const known = KNOWN_RUNS.get(plan) ?? new Map<string, Pick<RunRecord, 'findings'>>();
+  KNOWN_RUNS.set(plan, known);
+  const whole = [seed, plant, ...fixes].join();
+  const part = `${whole} until ${untilEvent}`;
+  const found = known.get(whole) ?? known.get(part);
+  if (found !== undefined) return found;
+  const {findings, statistics} = runPlan(plan, options).record;
+  known.set(statistics.eventCount === untilEvent ? part : whole, {findings});
+  return {findings};
+}
 
 /**
  * Does the run fail in the same way if its only bug is the cause of that failure, and not without it? Then it has the same cause. A run that only passes
@@ -110,61 +154,67 @@ export const curedRun = (plan: Plan, seed: number, failure: Failure): RunRecord 
  */
 export const hasSameCause = (run: FailedRun, failure: Failure): boolean =>
   failure.cure !== undefined &&
-  failsWith(run, withOnly(failure, releasesOf(run.plan))) &&
-  !failsWith(run, without(failure));
+  isExplainedBy(run, failure) &&
+  (failure.cure.kind === 'no-defect' || failsWith(run, withOnly(failure, releasesOf(run.plan))));
 
-/** A run that passes lasts longer than one that fails, because clients must prove afterwards that the cluster works. */
-const PATIENCE = 2;
-
-/** Runs the plan for twice as many events as a run that failed: long enough for the same failure. */
-const runPatiently = (plan: Plan, options: RunOptions, {statistics}: RunRecord): RunRecord =>
-  runPlan(plan, {...options, untilEvent: PATIENCE * statistics.eventCount}).record;
-
-/** Does the run fail in the same way with this change? */
-const failsWith = ({plan, seed, record}: FailedRun, changes: Changes): boolean =>
-  failureIn(runPatiently(plan, {seed, ...changes}, record)) === failureIn(record);
+/** Does the run fail in the same way with this change? A history is checked at the end, so only a run that stopped at its failure can be cut short. */
+function failsWith(run: FailedRun, changes: Changes): boolean {
+  const {plan, seed, record, finding} = run;
+  const untilEvent = stopsAtFailure(run) && !isWrongData(finding) ? PATIENCE * record.statistics.eventCount : undefined;
+  return findingLike(finding, findingsOf(plan, {seed, ...changes, untilEvent})) !== undefined;
+}
 
 /** True: no known bug is the cause. */
 export const isNew = (run: FailedRun): boolean =>
-  failsWith(run, withOnly({plant: run.plant, cure: undefined, signature: ''}, releasesOf(run.plan)));
+  failsWith(run, withOnly({plant: run.plant, cure: undefined}, releasesOf(run.plan)));
 
-/** Does the cause of another run explain this one? */
+/** Does the failure of the run disappear without that cause? */
 export const isExplainedBy = (run: FailedRun, failure: Failure): boolean =>
-  failure.cure !== undefined && (hasSameCause(run, failure) || !failsWith(run, without(failure)));
+  failure.cure !== undefined && !failsWith(run, without(failure));
+
+/** Is that known bug alone enough for the failure? Its fix then does not help if a second bug has the same effect later in the run. */
+export const isEnoughFor = (run: FailedRun, failure: Failure): boolean =>
+  failure.cure?.kind === 'fixes' && failsWith(run, withOnly(failure, releasesOf(run.plan))) && !isNew(run);
+
+/** Of a cause that consists of several bugs, one whose fix is enough for this run; undefined: there is none. */
+export function singleCause(run: FailedRun, {plant, cure}: Failure): Failure | undefined {
+  if (cure?.kind !== 'fixes' || cure.ids.length === 1) return undefined;
+  return cure.ids
+    .map((id): Failure => ({plant, cure: {...cure, ids: [id], evidence: 'likely'}}))
+    .find((one) => isExplainedBy(run, one));
+}
 
 /** Names the cause of a failed run by repeating it a dozen times or more. Without time the cause remains undecided. */
 export async function findFailure(run: FailedRun, hasTime: () => boolean): Promise<Failure> {
-  const {plan, plant, record} = run;
-  const signature = failureIn(record) ?? record.verdict;
-  if (plant !== undefined && !failsWith(run, {})) return {plant, signature, cure: {kind: 'no-defect'}};
+  const {plan, plant, finding} = run;
+  if (plant !== undefined && !failsWith(run, {})) return {plant, cure: {kind: 'no-defect'}};
   try {
     const candidates = fixableBugsIn(releasesOf(plan));
-    const found = await causeAmong(candidates, signature, repeatOf(run, hasTime), sameBeforeOf(run));
-    if (found?.evidence === 'open') return {plant, signature, cure: undefined, isUndecided: true};
-    return {plant, signature, cure: found && {kind: 'fixes', ...found, evidence: found.evidence}};
+    const found = await causeAmong(candidates, symptomOf(finding), repeatOf(run, hasTime), sameBeforeOf(run));
+    if (found?.evidence === 'open') return {plant, cure: undefined, isUndecided: true};
+    return {plant, cure: found && {kind: 'fixes', ...found, evidence: found.evidence}};
   } catch (error) {
     if (!(error instanceof TimeIsUp)) throw error;
-    return {plant, signature, cure: undefined, isUndecided: true};
+    return {plant, cure: undefined, isUndecided: true};
   }
 }
 
 /** Variations have other seeds. Throws TimeIsUp. */
 const repeatOf =
-  ({plan, seed, plant, record}: FailedRun, hasTime: () => boolean): Repeat =>
+  (run: FailedRun, hasTime: () => boolean): Repeat =>
   async (fixes, variation) => {
     if (!hasTime()) throw new TimeIsUp();
-    if (variation > 0) return failureIn(runPatiently(plan, {seed: variation, plant, fixes}, record));
-    // Without a change the same run fails at the same event.
-    const untilEvent = stopsAtFailure(record) ? record.statistics.eventCount + 1 : undefined;
-    return failureIn(runPlan(plan, {seed, plant, fixes, untilEvent}).record);
+    const seed = variation === 0 ? run.seed : variation;
+    return failsWith({...run, seed}, {plant: run.plant, fixes}) ? symptomOf(run.finding) : undefined;
   };
 
 /** False: the failure was found in the history after the run. */
-const stopsAtFailure = (record: RunRecord): boolean => mainFinding(record)?.atEvent === record.statistics.eventCount;
+const stopsAtFailure = ({record, finding}: FailedRun): boolean => finding.atEvent === record.statistics.eventCount;
 
 /** Undefined: the failure was found in the history after the run, so there is no event to compare with. */
-function sameBeforeOf({plan, seed, plant, record}: FailedRun): IsSameBefore | undefined {
-  if (!stopsAtFailure(record)) return undefined;
+function sameBeforeOf(run: FailedRun): IsSameBefore | undefined {
+  if (!stopsAtFailure(run)) return undefined;
+  const {plan, seed, plant, record} = run;
   const before = {seed, plant, untilEvent: record.statistics.eventCount - 1};
   let digest: string | undefined;
   return async (fixes) => {
@@ -184,7 +234,7 @@ export async function confirmFailure(
 ): Promise<{readonly failure: Failure; readonly known?: KnownCause}> {
   const {cure} = failure;
   if (cure?.kind !== 'fixes' || cure.evidence === 'exact') return {failure};
-  const own = {candidates: fixableBugsIn(releasesOf(run.plan)), failure: failureIn(run.record) ?? ''};
+  const own = {candidates: fixableBugsIn(releasesOf(run.plan)), failure: symptomOf(run.finding)};
   try {
     const confirmed = await confirmCause(cure.ids, own, repeatOf(run, hasTime));
     return confirmed === undefined ? {failure: {...failure, cure: undefined}} : {failure, known: confirmed};
@@ -194,50 +244,60 @@ export async function confirmFailure(
   }
 }
 
+/** Did only members notice it? */
+export const isHidden = (finding: Finding): boolean => severityOf(finding) === HIDDEN;
+
 /** Runs changed plans, and recognizes the failure. */
 export class FailureTrials {
-  private readonly failure: Failure;
-  private readonly finding: Finding | undefined;
-  /** How runs fail that have the same cause. */
-  private readonly signatures: Set<string>;
+  private readonly original: FailedRun;
+  private readonly failure: Failure | undefined;
+  /** Plans with a symptom whose cause was checked: their other seeds need no second run. */
+  private readonly checked = new Set<string>();
 
-  private readonly isAnyCause: boolean;
-
-  /** `finding`: a trial does not count if it is less severe than this one. `isAnyCause`: any known bug may be its reason. */
-  constructor(failure: Failure, finding: Finding | undefined, {isAnyCause = false} = {}) {
-    this.isAnyCause = isAnyCause;
+  /** Without `failure`, the cause is not known yet. It must then be checked with the original run later. */
+  constructor(original: FailedRun, failure?: Failure) {
+    this.original = original;
     this.failure = failure;
-    this.finding = finding;
-    this.signatures = new Set([failure.signature]);
   }
 
-  /** Only members noticed the failure of the original run. */
-  get isHidden(): boolean {
-    return this.finding === undefined || severityOf(this.finding) === HIDDEN;
+  /** The finding of a trial that stands for the original one. */
+  findingIn(record: RunRecord): Finding | undefined {
+    const {finding, plan} = this.original;
+    // No experiment can show the cause of a new failure, so its message must stay the same.
+    if (this.isUnexplained) return record.findings.find((one) => signatureOf(one) === signatureOf(finding));
+    const same = findingLike(finding, record);
+    // One problem of an upgrade shows in several ways, and some of them need far fewer steps.
+    if (same !== undefined || plan.steps.length === 0) return same;
+    const other = mainFinding(record);
+    return other !== undefined && !isHidden(other) && severityOf(other) <= severityOf(finding) ? other : undefined;
   }
 
-  /**
-   * Is it as severe as the original one? If only members noticed that one, a smaller run must break the same rule or return wrong data: another
-   * effect would lead the search away from it.
-   */
-  private isSimilar(finding: Finding): boolean {
-    const severity = severityOf(finding);
-    if (severity <= 1 || this.finding === undefined) return true;
-    return this.isHidden ? finding.check === this.finding.check : severity <= severityOf(this.finding);
+  private get isUnexplained(): boolean {
+    return this.failure !== undefined && this.failure.cure === undefined;
   }
 
-  /** Runs the plan; returns the record if it fails for the same reason. A run that continues after its first finding can have any effect. */
+  /** Runs the plan; returns the record if it fails for the same reason. */
   readonly repeat = (plan: Plan, seed: number, eventCountMax?: number): RunRecord | undefined => {
-    const {plant} = this.failure;
+    const {original} = this;
+    const {plant} = original;
+    if (plan === original.plan && seed === original.seed) return original.record;
+    // With too little time to recover, a cluster fails without any bug.
+    if (this.isUnexplained && plan.livenessUs < original.plan.livenessUs) return undefined;
+    // A slower disk can show a bug that has no part in the original run.
+    if (this.failure?.cure === undefined && plan.world.fsyncUsMin > original.plan.world.fsyncUsMin) return undefined;
     const {record} = runPlan(plan, {seed, plant, untilEvent: eventCountMax});
-    const finding = mainFinding(record);
-    if (record.verdict !== 'violation' || finding === undefined) return undefined;
-    if (plan.continues !== true && !this.isSimilar(finding)) return undefined;
-    const own = signatureOf(finding);
-    if (this.signatures.has(own)) return record;
-    const run = {plan, seed, plant, record};
-    if (this.isAnyCause ? isNew(run) : !hasSameCause(run, this.failure)) return undefined;
-    this.signatures.add(own);
+    const finding = record.verdict === 'violation' ? this.findingIn(record) : undefined;
+    if (finding === undefined || record.statistics.eventCount === eventCountMax) return undefined;
+    const key = JSON.stringify([plan, symptomOf(finding)]);
+    if (!this.checked.has(key) && !this.hasCause({plan, seed, plant, record, finding})) return undefined;
+    this.checked.add(key);
     return record;
   };
+
+  private hasCause(run: FailedRun): boolean {
+    const {failure, original} = this;
+    const isSame = symptomOf(run.finding) === symptomOf(original.finding);
+    if (failure === undefined) return isSame || !isNew(run);
+    return this.isUnexplained || (isSame ? isExplainedBy(run, failure) : hasSameCause(run, failure));
+  }
 }

@@ -1,68 +1,91 @@
 // campaign/explain/harm.ts: a broken rule of raft means little to a user. The small run continues until a client notices something: a lost write, a
 // stale read, a member that exited.
-import type {RunRecord} from '../../history/run-record.ts';
-import {guaranteeOf} from '../../reports/guarantees.ts';
+import type {Finding} from '../../history/verdict.ts';
 import type {Plan} from '../../scenarios/plan.ts';
-import {NO_WEIGHTS} from '../../scenarios/shrink-plan.ts';
-import type {FailureTrials} from './failure.ts';
-
-/** A run that fails for the same reason, and harms a client. */
-export interface HarmfulRun {
-  readonly plan: Plan;
-  readonly seed: number;
-  readonly record: RunRecord;
-}
+import {runPlan} from '../../scenarios/run-plan.ts';
+import {NO_WEIGHTS, withLittleTraffic, withSlowFsync} from '../../scenarios/shrink-plan.ts';
+import type {FailedRun, Failure} from './failure.ts';
+import {FailureTrials, failedRunIn, findingLike, hasSameCause, isHidden, isNew} from './failure.ts';
+import {lostWriteIn} from './lost-write.ts';
 
 /** Requests per second, with reads, so that clients can notice what is missing. */
-const RATES = [2, 5, 10];
-const SEEDS = 6;
-/** Faults wait until clients have written something. */
-const LATER_US = 1_000_000;
-const AFTER_US = 2_000_000;
-
-const harmsClient = ({findings}: RunRecord): boolean =>
-  findings.some((finding) => finding.kind === 'violation' && guaranteeOf(finding).isForClients);
+const RATE = 20;
+const HARM_SEEDS = 5;
+const CRASH_SEEDS = 12;
+const READ_SEEDS = 16;
+/** A fault waits until clients have written something. */
+const FAULTS_AT_US = [3_000_000, 6_000_000, 9_000_000];
+const FAULT_US = 100_000;
+const AFTER_US = 1_000_000;
 
 /** Members that exit or a cluster that does not recover are bad, but wrong data is worse. */
-const UNAVAILABLE: ReadonlySet<string> = new Set(['panic', 'member-death', 'liveness', 'cluster-life']);
+const UNAVAILABLE: ReadonlySet<Finding['check']> = new Set(['panic', 'member-death', 'liveness', 'cluster-life']);
 
-const harmsData = ({findings}: RunRecord): boolean =>
-  findings.some((one) => one.kind === 'violation' && guaranteeOf(one).isForClients && !UNAVAILABLE.has(one.check));
-
-const eventsIn = (record: RunRecord | undefined): number => record?.statistics.eventCount ?? Number.POSITIVE_INFINITY;
+const seedsTo = (last: number): number[] => Array.from({length: last}, (_, at) => at + 1);
 
 /**
- * The run itself if a client notices the failure, or a similar one; undefined: no run that was tried harms a client. If only raft's rules were
- * broken, a run in which a client gets wrong data is preferred.
+ * A run that continues after a broken rule, and harms a client for the same reason; undefined: none that was tried does. Wrong data is preferred.
+ * `original`: it has the faults that `run` no longer needs to break the rule.
  */
-export function findHarm(small: HarmfulRun, trials: FailureTrials, hasTime: () => boolean): HarmfulRun | undefined {
-  if (harmsData(small.record) || (!trials.isHidden && harmsClient(small.record))) return small;
-  let found: HarmfulRun | undefined;
-  for (const plan of plansOf(small.plan)) {
-    let shortest: HarmfulRun | undefined;
-    for (const seed of [small.seed, ...Array.from({length: SEEDS}, (_, at) => at + 1)]) {
-      if (!hasTime()) return shortest ?? found;
-      const record = trials.repeat(plan, seed);
-      if (record === undefined || !harmsClient(record)) continue;
-      found ??= {plan, seed, record};
-      if (harmsData(record) && eventsIn(record) < eventsIn(shortest?.record)) shortest = {plan, seed, record};
-    }
-    if (shortest !== undefined) return shortest;
+export function findHarm(
+  run: FailedRun,
+  original: FailedRun,
+  failure: Failure,
+  hasTime: () => boolean,
+): FailedRun | undefined {
+  let found: FailedRun | undefined;
+  for (const [changed, seed] of harmfulPlans(run, original)) {
+    if (!hasTime()) break;
+    const plan = {...changed, continues: true};
+    const next = failedRunIn(runPlan(plan, {seed, plant: run.plant}).record, plan);
+    if (next === undefined || isHidden(next.finding)) continue;
+    const isWorst = !UNAVAILABLE.has(next.finding.check);
+    if (found !== undefined && !isWorst) continue;
+    const isSame =
+      failure.cure === undefined
+        ? findingLike(run.finding, next.record) !== undefined && isNew(next)
+        : hasSameCause(next, failure);
+    if (!isSame) continue;
+    if (isWorst) return next;
+    found = next;
   }
   return found;
 }
 
-/** The plan as it is, then with some reads and writes, then with faults that hit all members. */
-function* plansOf(plan: Plan): Generator<Plan> {
-  yield {...plan, continues: true};
-  const safetyUs = plan.safetyUs + LATER_US + AFTER_US;
-  const weights = {...NO_WEIGHTS, put: 1, get: 2};
-  const everywhere = plan.faults.map((fault) => ({
-    ...fault,
-    atUs: fault.atUs + LATER_US,
-    target: {who: 'all' as const},
-  }));
-  for (const faults of [plan.faults, everywhere])
-    for (const operationsPerSecond of RATES)
-      yield {...plan, continues: true, faults, safetyUs, traffic: {...plan.traffic, weights, operationsPerSecond}};
+/** The cheapest first: crashes of all members, the plan as it is, the plan with reads and writes, the original one. */
+function* harmfulPlans({plan, seed}: FailedRun, original: FailedRun): Generator<readonly [Plan, seed: number]> {
+  const reading = withLittleTraffic(plan, RATE);
+  for (const kind of ['power-off', 'kill'] as const) {
+    const isUsed = original.plan.faults.some((fault) => ('how' in fault ? fault.how : fault.kind).startsWith(kind));
+    if (!isUsed || plan.steps.length > 0) continue;
+    const faults = FAULTS_AT_US.map((atUs) => ({kind, atUs, durationUs: FAULT_US, target: {who: 'all' as const}}));
+    const crash = {...reading, faults, safetyUs: Math.max(...FAULTS_AT_US) + AFTER_US};
+    for (const other of seedsTo(CRASH_SEEDS)) yield [withSlowFsync(crash) ?? crash, other];
+  }
+  yield [plan, seed];
+  for (const other of seedsTo(HARM_SEEDS)) yield [{...reading, safetyUs: plan.safetyUs + AFTER_US}, other];
+  if (original.plan !== plan) yield [original.plan, original.seed];
+}
+
+/** If a write is lost, a run like this one in which a client then reads its key. Else, or if there is none, the run itself. */
+export function withMissedRead(run: FailedRun, failure: Failure, hasTime: () => boolean): FailedRun {
+  const lost = lostWriteIn(run.record, run.finding);
+  if (lost === undefined || lost.read !== undefined) return run;
+  const trials = new FailureTrials(run, failure);
+  const {traffic, safetyUs} = run.plan;
+  const weights = {...NO_WEIGHTS, put: 1, get: 1};
+  for (const factor of [2, 4]) {
+    const reading = {...traffic, weights, keyCount: 1, operationsPerSecond: traffic.operationsPerSecond * factor};
+    const plan = {...run.plan, continues: true, safetyUs: safetyUs + AFTER_US, traffic: reading};
+    const found: FailedRun[] = [];
+    for (const seed of seedsTo(READ_SEEDS)) {
+      const record = hasTime() ? trials.repeat(plan, seed) : undefined;
+      const finding = record && trials.findingIn(record);
+      if (record === undefined || finding === undefined) continue;
+      if (lostWriteIn(record, finding)?.read !== undefined) found.push({...run, plan, seed, record, finding});
+    }
+    const [shortest] = found.toSorted((a, b) => a.record.operations.length - b.record.operations.length);
+    if (shortest !== undefined) return shortest;
+  }
+  return run;
 }

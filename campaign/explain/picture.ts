@@ -1,11 +1,14 @@
 // campaign/explain/picture.ts: the part of a run that its story is about, as data for a drawing.
+
 import {describeBytes} from '../../base/byte-string.ts';
+import {isCasePlan} from '../../cluster/case/record.ts';
 import type {HeldState} from '../../cluster/evidence/step-recording.ts';
 import type {MemberSnapshot} from '../../history/cluster-log.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {describeRequest} from '../../reports/describe.ts';
 import {describeMemberList} from '../../reports/member-view.ts';
+import {operatorSteps} from '../../reports/operator-steps.ts';
 import type {
   DrawnFault,
   DrawnMessage,
@@ -16,6 +19,7 @@ import type {
   RoleSpan,
   StoryEvent,
 } from '../../reports/story.ts';
+import {plain} from '../../reports/story.ts';
 import {memberLane, orderedTimeline} from '../../reports/timeline-view.ts';
 import {entryOfStory, outcomeText, releaseAt} from './events.ts';
 import type {Seen} from './seen.ts';
@@ -38,18 +42,26 @@ const LIMITS = {valueSizeMax: 16, itemCountMax: 2};
 export function pictureOf(seen: Seen, events: readonly StoryEvent[]): Picture {
   const times = events.map(({atUs}) => atUs);
   const fromUs = Math.max(0, Math.min(...times) - MARGIN_US);
-  const toUs = Math.min(Math.max(...times) + MARGIN_US, seen.record.statistics.simulatedUs);
+  const toUs = Math.max(...times) + MARGIN_US;
   const isInside = (from: number, to: number): boolean => to >= fromUs && from <= toUs;
-  const operations = [...operationsIn(seen, events, isInside), ...watchesIn(seen, events, {fromUs, toUs})];
-  const clients = [...new Set(operations.map(({lane}) => lane))].toSorted();
   const {timeline, members} = seen.record;
+  const named = events.map(({lane}) => lane).filter((lane) => lane.startsWith('client'));
+  // If no event is about a client, requests only distract.
+  const requests = named.length === 0 ? [] : operationsIn(seen, events, isInside);
+  const watches = watchesIn(seen, events, {fromUs, toUs});
+  const steps = stepsIn(seen.record, isInside);
+  const operations = [...requests, ...watches, ...steps];
+  const clients = [...new Set([...named, ...requests.map(({lane}) => lane)])].toSorted();
+  const kindOf = (name: string): Lane['kind'] => (watches.some(({lane}) => lane === name) ? 'watcher' : 'client');
   const ordered = orderedTimeline(timeline);
   const lanes: Lane[] = [
-    ...clients.map((name) => ({name, kind: 'client' as const, spans: [], releases: []})),
-    ...(events.some(({lane}) => lane === 'operator')
+    ...clients.map((name) => ({name, kind: kindOf(name), spans: [], releases: []})),
+    ...(steps.length > 0 || events.some(({lane}) => lane === 'operator')
       ? [{name: 'operator', kind: 'operator' as const, spans: [], releases: []}]
       : []),
-    ...members.map((name) => laneOf(name, ordered, {record: seen.record, fromUs, toUs})),
+    ...members
+      .map((name) => laneOf(name, ordered, {record: seen.record, fromUs, toUs}))
+      .filter(({name, spans}) => spans.length > 0 || events.some(({lane}) => lane === name)),
   ];
   return {
     fromUs,
@@ -61,6 +73,17 @@ export function pictureOf(seen: Seen, events: readonly StoryEvent[]): Picture {
     states: someOf(statesIn(seen, {fromUs, toUs}), [fromUs, ...times], members),
     entry: entryOfStory(seen),
   };
+}
+
+/** Each step of the operator, from its start to that of the next one. */
+function stepsIn(record: RunRecord, isInside: (from: number, to: number) => boolean): DrawnOperation[] {
+  const steps = operatorSteps(record);
+  const drawn = steps.flatMap(({atUs, text, isWait}, at): DrawnOperation[] => {
+    // A case does other things between two steps.
+    const toUs = isCasePlan(record.plan) ? atUs : (steps[at + 1]?.atUs ?? atUs);
+    return isWait || !isInside(atUs, toUs) ? [] : [{lane: 'operator', fromUs: atUs, toUs, text, outcome: 'ok'}];
+  });
+  return drawn.slice(-OPERATIONS_MAX);
 }
 
 /** Requests that belong to an event, and the others as long as there are few. */
@@ -116,8 +139,10 @@ function messagesIn(
     const text = isInside(sentUs, receivedUs) ? messageText(message) : undefined;
     if (text === undefined) continue;
     const [from, to] = [steps.nameOf(message.from), steps.nameOf(message.to)];
-    const distances = events.map(({atUs, lane, otherLanes = []}) => {
-      const isThere = [lane, ...otherLanes].some((one) => one === from);
+    const distances = events.map(({atUs, lane, otherLanes = [], isBad, text: said}) => {
+      // A message of a bad event is drawn as a wrong one, so it is not enough that it was sent at the same time.
+      const isAboutMessages = !isBad || /acknowledges? entry|\b(sent|voted)\b/.test(plain(said));
+      const isThere = isAboutMessages && [lane, ...otherLanes].some((one) => one === from);
       return isThere ? Math.abs(atUs - sentUs) : Number.POSITIVE_INFINITY;
     });
     const distance = Math.min(...distances);
@@ -138,7 +163,8 @@ function messagesIn(
 const faultsIn = ({timeline, statistics}: RunRecord, isInside: (from: number, to: number) => boolean): DrawnFault[] =>
   timeline.flatMap((event) => {
     if (event.kind !== 'fault') return [];
-    const {atUs, untilUs = statistics.simulatedUs, fault, members} = event;
+    const {atUs, fault, members} = event;
+    const untilUs = fault === 'reset-connections' ? atUs : (event.untilUs ?? statistics.simulatedUs);
     return isInside(atUs, untilUs) ? [{fromUs: atUs, toUs: untilUs, members, text: faultWords(fault)}] : [];
   });
 
@@ -152,7 +178,9 @@ function laneOf(
   timeline: RunRecord['timeline'],
   {record, fromUs, toUs}: Window & {readonly record: RunRecord},
 ): Lane {
-  const {spans} = memberLane(name, timeline, record.statistics.simulatedUs);
+  // A run ends when a member exits; the picture must show what it is then.
+  const endUs = Math.max(toUs, record.statistics.simulatedUs);
+  const {spans} = memberLane(name, timeline, endUs);
   const exits = timeline.flatMap((event) =>
     event.kind === 'stop' && event.member === name && event.how === 'panic' ? [event.atUs] : [],
   );
@@ -173,7 +201,7 @@ function laneOf(
         return cut({fromUs: span.fromUs, toUs: span.toUs, role, term: span.term ?? 0});
       }),
     releases: starts.flatMap(({atUs, release}, index) =>
-      cut({fromUs: atUs, toUs: starts[index + 1]?.atUs ?? record.statistics.simulatedUs, release}),
+      cut({fromUs: atUs, toUs: starts[index + 1]?.atUs ?? endUs, release}),
     ),
   };
 }
@@ -222,7 +250,7 @@ function stateOf(held: HeldState, before: HeldState | undefined, {record, findin
     commitIndex,
     appliedIndex,
     store: storeOf(held, keysOf(record, finding.operations ?? [])),
-    ...listsOf(record.cluster?.snapshots ?? [], member, atUs),
+    ...listsOf(held.lists, record),
   };
 }
 
@@ -243,18 +271,17 @@ function storeOf({kvs, revision}: HeldState, keys: readonly string[]): string[] 
   });
 }
 
-/** The member lists, if the copy that another release reads differs in votes. */
+/** The member list, if it changes in the run, and the copy that another release reads, if it differs in votes. */
 function listsOf(
-  snapshots: readonly MemberSnapshot[],
-  member: string,
-  atUs: number,
+  latest: HeldState['lists'],
+  {timeline, members: names}: RunRecord,
 ): Pick<MemberState, 'members' | 'otherMembers'> {
-  const latest = snapshots.findLast((one) => one.member === member && one.atUs <= atUs);
   const textOf = (list: MemberSnapshot['members']): string[] => (list === undefined ? [] : describeMemberList(list));
   const members = textOf(latest?.members);
   const other = textOf(latest?.backendMembers ?? latest?.v2Members);
   const differs = other.length > 0 && other.join() !== members.join();
-  return {members: differs ? members : [], otherMembers: differs ? other : []};
+  const hasJoined = timeline.filter(({kind, atUs}) => kind === 'start' && atUs === 0).length < names.length;
+  return {members: differs || hasJoined ? members : [], otherMembers: differs ? other : []};
 }
 
 /** What is on the disk of a member that is down: what it had when it started again, or else what it had synced. */

@@ -24,3 +24,7 @@ export const shortValue = (value: string): string => describeBytes(value.replace
 
 /** The name of a client in texts and lanes. */
 export const clientName = (client: number): string => `client ${client}`;
+
+/** Until then, something can have caused the failure. A lost write is found at its own time, and lost later. */
+export const endOf = ({record: {statistics}, finding: {check, atUs}}: Seen): number =>
+  check === 'durability' ? statistics.simulatedUs : (atUs ?? statistics.simulatedUs);

@@ -1,10 +1,12 @@
 // campaign/explain/tell.ts: makes the document of a failure (reports/story.ts) from the run that shows it.
+
 import {findPlant} from '../../cluster/plants.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
 import type {Cause, Story, Text} from '../../reports/story.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {eventsOf, startFailure} from './events.ts';
+import {isOutdated, lostWriteIn} from './lost-write.ts';
 import type {Needed} from './needs.ts';
 import {needsText} from './needs.ts';
 import {pictureOf} from './picture.ts';
@@ -12,7 +14,7 @@ import type {Seen} from './seen.ts';
 
 /** The part of a title that says what is wrong. */
 const BAD_WORDS =
-  /does not start|did not work|exited on its own|lost|old data|same revision|missed an event|without permission|contradict each other|did not recover|different \w+|rejected|wrong \w+|twice|too early|in parts|damaged|went back|ignored|failed$/;
+  /does not start|did not work|exited on its own|lost|old data|same revision|missed an event|without permission|contradict each other|did not recover|different \w+|rejected|wrong \w+|twice|too early|too late|in parts|damaged|went back|ignored|failed$/;
 
 /** What the run alone does not say. */
 export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' | 'original' | 'small'> {
@@ -26,11 +28,14 @@ export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' 
 }
 
 /** `seen`: the small run. */
-export function storyOf(seen: Seen, {originalRun, command, title: given, needed, ...rest}: Told): Story {
+export function storyOf(found: Seen, {originalRun, command, title: given, needed, ...rest}: Told): Story {
+  const seen = {...found, finding: asLostWrite(found)};
   const {record, finding} = seen;
   const events = eventsOf(seen);
   const guarantee = guaranteeOf(finding);
-  const title = given ?? startFailure(record, finding) ?? guarantee.title;
+  const failedStart = startFailure(record, finding);
+  const title = given ?? failedStart ?? oldDataTitle(seen) ?? guarantee.title;
+  const {rule, source} = failedStart === undefined ? guarantee : UPGRADE;
   const {scenario, seed, releases, codeVersion, digest} = originalRun;
   return {
     ...rest,
@@ -39,9 +44,26 @@ export function storyOf(seen: Seen, {originalRun, command, title: given, needed,
     why: whyOf(rest.cause, finding.message),
     run: {scenario, seed, releases, command, codeVersion, digest},
     events,
-    guarantee: {text: guarantee.rule, source: guarantee.source, check: finding.check},
+    guarantee: {text: rule, source, check: found.finding.check},
     picture: pictureOf(seen, events),
   };
+}
+
+const UPGRADE = {
+  rule: 'a healthy cluster can change its release in the documented way, one member at a time',
+  source: 'etcd documentation, "Upgrading etcd clusters"',
+};
+
+/** Undefined: the finding is not about a read that misses the last write. */
+function oldDataTitle({record, finding: {check, operations = []}}: Seen): string | undefined {
+  const isOld = record.operations.some((one) => one.id === operations[0] && isOutdated(one, record));
+  return check === 'linearizability' && isOld ? 'A read returned old data' : undefined;
+}
+
+/** A lost write is explained as one, whichever check noticed it. */
+function asLostWrite({record, finding}: Seen): Seen['finding'] {
+  const lost = lostWriteIn(record, finding);
+  return lost === undefined ? finding : {...finding, check: 'durability', operations: [lost.write.id]};
 }
 
 function whyOf(cause: Cause, message: string): Text {

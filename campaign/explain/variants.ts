@@ -1,29 +1,29 @@
 // campaign/explain/variants.ts: "what makes it pass": the small run with one change, with 20 seeds each.
+
 import {bugLabel, listed} from '../../reports/format.ts';
 import type {Variant} from '../../reports/story.ts';
+import {FAILING_MIN} from '../../reports/story-text.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan.ts';
-import {runPlan} from '../../scenarios/run-plan.ts';
 import type {KnownCause} from '../prove-cause.ts';
-import type {Failure} from './failure.ts';
-import {curedRun} from './failure.ts';
+import type {FailedRun, Failure} from './failure.ts';
+import {findingLike, findingsOf, mainFinding, without} from './failure.ts';
 import {faultWords} from './words.ts';
 
 /** Runs of each row, and more of them if the failure is rare: then 0 of 20 would prove little. */
 const SEEDS = 20;
-const SEEDS_OF_RARE = 60;
-const FAILING_MIN = 8;
+const SEEDS_OF_RARE = 160;
 /** Faults that are removed one at a time. */
 const FAULTS_MAX = 3;
 
 type Fails = (seed: number) => boolean;
 
-/** The rows, the unchanged run first. Rows that change nothing are omitted. */
-export function variantsOf(plan: Plan, seed: number, failure: Failure, hasTime: () => boolean): Variant[] {
+/** The rows, the unchanged run first. They count this failure, not those of other bugs. Rows that change nothing are omitted. */
+export function variantsOf({plan, seed, finding}: FailedRun, failure: Failure, hasTime: () => boolean): Variant[] {
   const run =
     (changed: Plan): Fails =>
     (at) =>
-      runPlan(changed, {seed: at, plant: failure.plant}).record.verdict === 'violation';
+      findingLike(finding, findingsOf(changed, {seed: at, plant: failure.plant})) !== undefined;
   /** `before`: what the first runs gave. */
   const count = (fails: Fails, seeds: number, before = {failed: 0, runs: 0}): Pick<Variant, 'failed' | 'runs'> => {
     let {failed, runs} = before;
@@ -31,16 +31,23 @@ export function variantsOf(plan: Plan, seed: number, failure: Failure, hasTime: 
     for (; runs < seeds && (runs === 0 || hasTime()); runs++) if (fails(runs === 0 ? seed : runs)) failed++;
     return {failed, runs};
   };
-  const few = count(run(plan), SEEDS);
-  const seeds = few.failed < FAILING_MIN ? SEEDS_OF_RARE : SEEDS;
-  const unchanged = {change: 'unchanged', note: '', ...count(run(plan), seeds, few)};
+  let counted = count(run(plan), SEEDS);
+  while (counted.failed < FAILING_MIN && counted.runs < SEEDS_OF_RARE && hasTime())
+    counted = count(run(plan), counted.runs + SEEDS, counted);
+  const seeds = counted.runs;
+  const unchanged = {change: 'unchanged', note: '', ...counted};
   if (unchanged.runs < SEEDS) return [];
   const rows: Variant[] = [];
   const {cure} = failure;
   if (cure !== undefined) {
-    const fails: Fails = (at) => curedRun(plan, at, failure).verdict === 'violation';
+    let isClean = true;
+    const fails: Fails = (at) => {
+      const cured = findingsOf(plan, {seed: at, ...without(failure)});
+      isClean &&= mainFinding(cured) === undefined;
+      return findingLike(finding, cured) !== undefined;
+    };
     const change = cure.kind === 'no-defect' ? 'without the deliberate defect' : `with ${fixText(cure.ids)} fixed`;
-    rows.push({change, note: 'the cause', ...count(fails, seeds)});
+    rows.push({change, note: 'the cause', ...count(fails, seeds), isClean});
   }
   for (const {change, plan: changed} of otherPlans(plan)) {
     if (!hasTime()) break;
@@ -74,12 +81,12 @@ function withoutLearners({steps, ...rest}: Plan): Plan | undefined {
 function otherPlans(plan: Plan): {readonly change: string; readonly plan: Plan}[] {
   const {faults} = plan;
   const voters = withoutLearners(plan);
-  const without = faults.slice(0, FAULTS_MAX).map((fault, index) => ({
-    change: `without the ${faultWords(fault.kind)}`,
+  const fewer = faults.slice(0, FAULTS_MAX).map((fault, index) => ({
+    change: `without the ${faultWords(fault.kind)}${faults.some((one) => one !== fault && one.kind === fault.kind) ? ` (fault ${index + 1})` : ''}`,
     plan: {...plan, faults: faults.filter((_, at) => at !== index)},
   }));
   const hasPowerCut = faults.some(({kind}) => kind === 'power-off');
   const killed = faults.map((fault) => (fault.kind === 'power-off' ? {...fault, kind: 'kill' as const} : fault));
-  const kill = hasPowerCut ? [{change: 'kill -9 instead of the power cut', plan: {...plan, faults: killed}}] : [];
-  return [...(voters === undefined ? [] : [{change: WITHOUT_LEARNERS, plan: voters}]), ...kill, ...without];
+  const kill = hasPowerCut ? [{change: 'with kill -9 instead of the power cut', plan: {...plan, faults: killed}}] : [];
+  return [...(voters === undefined ? [] : [{change: WITHOUT_LEARNERS, plan: voters}]), ...kill, ...fewer];
 }

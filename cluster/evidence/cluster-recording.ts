@@ -242,7 +242,7 @@ function snapshotOf(
 }
 
 /** The list that the member works with, and the stored copies that differ from it. */
-function memberListsOf({cluster, applier}: EtcdServer): MemberLists {
+export function memberListsOf({cluster, applier}: EtcdServer): MemberLists {
   const members = listOf(cluster.members(), cluster.removedIds());
   const copyOf = (copy: MembersAndRemoved) => listOf([...copy.members.values()], [...copy.removed]);
   const v2Members = cluster.v2Store === undefined ? members : copyOf(peekV2Members(cluster.v2Store));

@@ -1,5 +1,6 @@
 // cluster/evidence/step-recording.ts: what members sent to each other, and what each of them held, step by step: for the picture of a failure.
 // A run is the same with and without it. It costs time for each step, so only short runs are recorded.
+
 import type {MemberId} from '../../base/ids.ts';
 import type {KeyValue} from '../../history/operation.ts';
 import type {MemberRole} from '../../history/timeline.ts';
@@ -8,6 +9,7 @@ import type {RawNode} from '../../server-core/raft/raw-node.ts';
 import type {Message, MessageType} from '../../server-core/raftpb/types.ts';
 import type {ObservedStore, ServerObserver} from '../../server-core/server/observer.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
+import {memberListsOf} from './cluster-recording.ts';
 import {keyValueOf} from './translate.ts';
 
 /** A message between members. Times are microseconds of virtual time. */
@@ -42,6 +44,8 @@ export interface HeldState {
   readonly revision: number;
   /** At most KEYS_MAX. */
   readonly kvs: readonly KeyValue[];
+  /** Its members, and stored copies that differ; undefined: it has not started yet. */
+  readonly lists?: ReturnType<typeof memberListsOf> | undefined;
 }
 
 /** Entries of a log that are recorded, newest last. */
@@ -75,6 +79,7 @@ export class StepRecording {
     let last = '';
     let syncedIndex = 0;
     let store = EMPTY;
+    let lists: HeldState['lists'];
     const hold = (raft: RawNode, appliedIndex: number) => {
       const role: MemberRole = raft.isLearner ? 'learner' : raft.role;
       const {term, committed, firstIndex, lastIndex} = raft;
@@ -93,6 +98,7 @@ export class StepRecording {
         appliedIndex,
         ...log,
         ...store,
+        lists,
       });
       if (this.states.length > RECORDS_MAX) this.states.splice(0, RECORDS_MAX / 2);
     };
@@ -134,6 +140,9 @@ export class StepRecording {
       applied: (entry, stateDigest, observed) => {
         observer.applied(entry, stateDigest, observed);
         look(observed);
+        const running = server();
+        if (running !== undefined && (lists === undefined || entry.type !== 'EntryNormal'))
+          lists = memberListsOf(running);
         if (node !== undefined) hold(node, entry.index);
       },
     };

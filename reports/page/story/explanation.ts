@@ -1,19 +1,24 @@
 // reports/page/story/explanation.ts: the rule that was broken, who is affected, what makes the run pass, and links.
+
 import type {Story, Variant} from '../../story.ts';
 import type {StoryLinks} from '../../story-page.ts';
+import {OWN_ASSERTION} from '../../story-text.ts';
 import {commandLine, h} from '../dom.ts';
 import {issueLink} from './header.ts';
 import {quotedNodes} from './text.ts';
 
 /** What etcd guarantees, and what to do about a known bug. */
-export function guarantee({guarantee: rule, cause}: Story): HTMLElement {
+export function guarantee({guarantee: rule, cause, harmsClients}: Story): HTMLElement {
   const notes = [
-    note(
-      'What etcd guarantees',
-      rule.text,
-      h('span', {class: 'muted'}, `${rule.source}. Check: `, h('code', {}, rule.check)),
-    ),
+    rule.check === 'expectation'
+      ? note('What was expected', OWN_ASSERTION)
+      : note(
+          'What etcd guarantees',
+          rule.text,
+          h('span', {class: 'muted'}, `${rule.source}. Check: `, h('code', {}, rule.check)),
+        ),
   ];
+  if (!harmsClients) notes.push(note('Clients', 'No client was harmed in the runs that were tried'));
   if (cause.kind === 'known-bug') {
     const ids = cause.ids.flatMap((id, index) => [index === 0 ? '' : ', ', issueLink(id)]);
     notes.push(

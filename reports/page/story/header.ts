@@ -1,19 +1,21 @@
 // reports/page/story/header.ts: what failed and why, what the case is made of, and the command that runs it again.
+
 import {bugLabel, counted, grouped, issueNumber} from '../../format.ts';
 import type {Cause, RunSize, Story} from '../../story.ts';
 import type {StoryLinks} from '../../story-page.ts';
+import {proofOf} from '../../story-text.ts';
 import {commandLine, h} from '../dom.ts';
 import {emphasized, textNodes} from './text.ts';
 
 type Fact = readonly (Node | string)[];
 
 export function storyHeader(
-  {title, emphasis, why, cause, run, original, small}: Story,
+  {title, emphasis, why, cause, run, original, small, variants}: Story,
   links: StoryLinks,
 ): HTMLElement {
   const facts: Fact[] = [
     ['etcd ', strong(run.releases.join(' → '))],
-    causeFact(cause),
+    causeFact(cause, variants),
     [strong(run.scenario), ` seed ${run.seed}`],
     sizeFact(original, small),
   ];
@@ -33,11 +35,14 @@ export function storyHeader(
 
 const strong = (text: string): Node => h('strong', {}, text);
 
-function causeFact(cause: Cause): Fact {
+function causeFact(cause: Cause, variants: Story['variants']): Fact {
   if (cause.kind === 'new') return [h('span', {class: 'badge violation'}, 'new: no known bug explains it')];
   if (cause.kind === 'undecided') return [h('span', {class: 'badge'}, 'cause not found in time')];
   if (cause.kind === 'defect') return ['deliberate defect ', strong(cause.name)];
-  return ['known bug ', ...cause.ids.flatMap((id, index) => [index === 0 ? '' : ', ', issueLink(id)])];
+  return [
+    proofOf(cause, variants) === undefined ? 'possibly known bug ' : 'known bug ',
+    ...cause.ids.flatMap((id, index) => [index === 0 ? '' : ', ', issueLink(id)]),
+  ];
 }
 
 /** Ids are issues of etcd, some with a suffix. */
