@@ -1,9 +1,11 @@
 // tools/explained.ts: `npm run explained`: explains failed runs of releases with known bugs, and writes docs/explained.md. It measures the explanations: each must
 // name the right bug and no other, and its small case must be small and fail again. The commands are those of a user.
+// It prints each explanation, because only a reader can judge its words.
 // Finished rows are kept in etcdsim-out/explained.json as long as the code is the same.
 // Options: --jobs N (1), --only TEXT (rows that contain it; then no table is written), --saved (writes the table with the finished rows alone), --rest (measures
 // the rows that the table does not call right; the others stay as they are).
 // Exit codes: 1 if an explanation is wrong, 4 if etcdsim failed.
+
 import {execFile} from 'node:child_process';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -14,6 +16,7 @@ import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {parseCount} from '../cli/values.ts';
 import {bugLabel} from '../reports/format.ts';
 import type {RunSize, Story} from '../reports/story.ts';
+import {proofOf, storyLines} from '../reports/story-text.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {runTool} from './run-tool.ts';
 import {SavedAnswers} from './saved-answers.ts';
@@ -24,15 +27,19 @@ interface Row {
   readonly bug: string;
   /** Options of `etcdsim run`; absent: the case of the bug, on the newest release that has it. */
   readonly run?: string;
+  /** It runs with the first seed that fails. */
+  readonly isPlan?: boolean;
 }
 
+/** Plans that campaigns have drawn, changed so that one bug shows within a few seeds. As files, they stay the same if scenarios change. */
+const PLANS = 'tools/explained-plans';
+const SEEDS_MAX = 20;
+
 const ROWS: readonly Row[] = [
-  {bug: '14370', run: 'power-loss --members 1 --release 3.4.20 --seed 11'},
-  {bug: '14420', run: 'swarm --release 3.4.20 --seed 3'},
-  {bug: '19557', run: 'rolling-upgrade --path 3.5.19,3.6.14 --history promoted-learner --seed 8'},
-  {bug: '14296', run: 'swarm --release 3.4.10 --seed 1'},
-  {bug: '12165', run: 'swarm --release 3.4.10 --seed 11'},
-  {bug: '13508', run: 'long-leases --release 3.4.0 --seed 4'},
+  ...['14370', '19557', '12385', '12165', '13508'].map((bug) => ({bug, run: `${PLANS}/${bug}.json`, isPlan: true})),
+  {bug: '14355'},
+  {bug: '14420'},
+  {bug: '14296'},
   {bug: '6567'},
   {bug: '8127'},
   {bug: '8411'},
@@ -63,13 +70,16 @@ const ROWS: readonly Row[] = [
 
 /** Faults and steps of a small case. */
 const SIZE_MAX = 10;
+const CPU_SECONDS_MAX = 45;
 
 const TABLE = join(ROOT, 'docs/explained.md');
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
 
 const HEAD = `# Failures that were explained
 
-Made by \`npm run explained\`; do not edit. Each run fails because of the known bug in its row. [explanations.md](explanations.md) describes how the cause is found.
+Made by \`npm run explained\`; do not edit. Each run fails because of the known bug in its row; a plan runs with its first seed that fails. "Right": that bug alone is
+named and proven within 45 s, and the small case has at most 10 faults and steps and fails again. Many cases are written with nothing to remove.
+[explanations.md](explanations.md) describes how the cause is found.
 
 | command | cause that was found | faults, steps, members, operations | smallest case | CPU time | result |
 |---|---|---|---|---|---|
@@ -105,11 +115,27 @@ async function etcdsim(args: readonly string[]): Promise<{readonly code: number;
   }
 }
 
-/** Runs it, explains it, and runs the small case again. Undefined: it does not fail. */
-async function explain({bug, run}: Row, folder: string): Promise<Result | undefined> {
+/** The path of the record of a failed run; undefined: no run fails. */
+async function failedRecord({bug, run, isPlan = false}: Row, folder: string): Promise<string | undefined> {
   const args = run === undefined ? [caseOf(bug), '--release', newestAffected(bug)] : run.split(' ');
-  const {stdout} = await etcdsim(['run', ...args, '--no-explain', '--out', folder]);
-  const record = /^record (.*)$/m.exec(stdout)?.[1];
+  for (let seed = 1; seed <= (isPlan ? SEEDS_MAX : 1); seed++) {
+    const {code, stdout} = await etcdsim([
+      'run',
+      ...args,
+      ...(isPlan ? ['--seed', `${seed}`] : []),
+      '--no-explain',
+      '--out',
+      folder,
+    ]);
+    if (!isPlan || code === EXIT_VIOLATION) return /^record (.*)$/m.exec(stdout)?.[1];
+  }
+  return undefined;
+}
+
+/** Runs it, explains it, and runs the small case again. Undefined: it does not fail. */
+async function explain(row: Row, folder: string): Promise<Result | undefined> {
+  const {bug} = row;
+  const record = await failedRecord(row, folder);
   if (record === undefined) return undefined;
   const explained = JSON.parse((await etcdsim(['explain', record, '--json', '--out', folder])).stdout);
   const {cpuSeconds, ...story} = explained as Story & {readonly cpuSeconds: number};
@@ -120,8 +146,12 @@ async function explain({bug, run}: Row, folder: string): Promise<Result | undefi
   const problems = [
     ...(found === bug ? [] : [`the cause is ${bug}, not ${found}`]),
     ...(size <= SIZE_MAX ? [] : [`${size} faults and steps`]),
+    ...(cause.kind === 'known-bug' && proofOf(cause, story.variants) === undefined ? ['the cause is not proven'] : []),
+    ...(small.operations <= story.original.operations ? [] : ['more operations than before']),
+    ...(cpuSeconds <= CPU_SECONDS_MAX ? [] : ['too slow']),
     ...(again.code === EXIT_VIOLATION ? [] : ['small.json does not fail']),
   ];
+  console.log(storyLines(story, {reproduce: commandOf(row)}).join('\n'));
   return {story: {cause, original: story.original, small}, cpuSeconds, problems};
 }
 
