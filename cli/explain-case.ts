@@ -78,7 +78,13 @@ async function smallCase(
 ): Promise<Small | string> {
   const limits = {triesMax: TRIES_MAX, msMax: seconds * 1_000, now: () => cpuSeconds() * 1_000, causes};
   try {
-    if (record.findings.some(({check, kind}) => kind === 'violation' && check !== 'expectation'))
+    // Without the code of the case, the general checks report a member that exits at its start.
+    if (
+      record.findings.some(
+        ({check, kind, message}) =>
+          kind === 'violation' && (check !== 'expectation' || /^m\d+ \S+ exited: /.test(message)),
+      )
+    )
       return await smallCaseOf(record, path, limits);
     return {...(await shrinkCode(record, limits)), file: {why: `the assertion is in the code of ${record.scenario}`}};
   } catch (error) {

@@ -38,6 +38,8 @@ export function caseStory(given: CaseToExplain): Story | undefined {
   replayCase(small, place, {steps});
   const cause: Cause =
     plant !== undefined ? defectCause(plant) : known === undefined ? {kind: 'new'} : bugCause(known.ids, false);
+  // Cases restore a snapshot to get data of an older release, which is no condition of the failure.
+  const isRestored = operatorSteps(small).some(({text}) => text.startsWith('restore'));
   return storyOf(
     {record: small, steps, finding},
     {
@@ -46,7 +48,7 @@ export function caseStory(given: CaseToExplain): Story | undefined {
       harmsClients: true,
       originalRun: original,
       // The flags of a case are a part of it, and no run was made without them.
-      needed: {flags: {}, steps: isMinimal},
+      needed: {flags: {}, steps: isMinimal && finding.check !== 'expectation' && !isRestored},
       command,
       title: finding.check === 'expectation' ? `The case "${caseTitle(original)}" failed` : undefined,
       original: sizeOf(original),

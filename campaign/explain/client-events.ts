@@ -32,7 +32,7 @@ export function clientFindingEvents(seen: Seen, operations: readonly Operation[]
     ...(finding.check === 'permission' ? permissionEvents(seen, operations) : []),
     ...(finding.check === 'linearizability' ? lagEvents(seen, operations) : []),
     ...(finding.check === 'lease' ? grantEvents(seen) : []),
-    ...snapshotEvents(seen, watch?.endpoint ?? memberOf(operations[0])),
+    ...snapshotEvents(seen, watch?.endpoint ?? memberOf(operations[0]) ?? /^m\d+/.exec(finding.message)?.[0]),
   ];
 }
 
@@ -54,7 +54,7 @@ function grantEvents({finding, record}: Seen): Candidate[] {
 /** A snapshot replaces everything that the member holds: also what its watches and its users depend on. */
 function snapshotEvents({finding, record, steps}: Seen, member: string | undefined): Candidate[] {
   const {check, atUs: endUs = record.statistics.simulatedUs} = finding;
-  if (member === undefined || !/^(watch|permission|login|lease)/.test(check)) return [];
+  if (member === undefined || !/^(watch|permission|login|lease|panic)/.test(check)) return [];
   const last = steps.messages.findLast(
     ({type, to, sentUs}) => type === 'MsgSnap' && steps.nameOf(to) === member && sentUs < endUs,
   );
@@ -79,7 +79,7 @@ function watchEvents(watch: WatchLog, what: string, {finding, record}: Seen): Ca
   if (write?.outcome.kind === 'ok') {
     const by = clientName(write.client);
     const text: Text = [
-      `${by} writes `,
+      `${by} ${write.request.kind === 'delete-range' ? 'deletes' : 'writes'} `,
       code(writtenText(write)),
       through(write.outcome.response.member),
       `: ok, revision ${missed}`,
@@ -103,6 +103,7 @@ const keysText = (key: string, end: string | undefined): string => {
 
 function writtenText({request}: Operation): string {
   if (request.kind === 'put') return `${describeBytes(request.key)} = ${shortValue(request.value)}`;
+  if (request.kind === 'delete-range') return keysText(request.key, request.end);
   return request.kind === 'txn' ? 'a transaction' : request.kind;
 }
 

@@ -74,7 +74,8 @@ function firstRejected({operations}: RunRecord, {message}: Finding): Operation[]
 /** If the finding names no request: the last ones before it. Those of a small case are needed, those of drawn traffic mostly are not. */
 function lastRequests(seen: Seen, named: readonly Operation[]): Candidate[] {
   const {record, finding} = seen;
-  if (named.length > 0 || /^watch .* never received/.test(finding.message)) return [];
+  const isLoneRead = isWrongData(finding) && named.length === 1 && named[0]?.request.kind === 'range';
+  if ((named.length > 0 && !isLoneRead) || /^watch .* never received/.test(finding.message)) return [];
   const isCase = isCasePlan(record.plan);
   const rank = isCase ? 3 : MINOR + 1;
   const endUs = endOf(seen);
@@ -82,9 +83,9 @@ function lastRequests(seen: Seen, named: readonly Operation[]): Candidate[] {
     const lane = clientName(client);
     return atUs > endUs ? [] : [{atUs, lane, text: [`${lane} `, ...text], isBad: false, rank}];
   };
-  const operations = record.operations.flatMap((one) =>
-    event(one.client, one.callUs, [...requestText(one.request), `: ${outcomeText(one)}`]),
-  );
+  const operations = record.operations
+    .filter((one) => !named.includes(one))
+    .flatMap((one) => event(one.client, one.callUs, [...requestText(one.request), `: ${outcomeText(one)}`]));
   const leases = (record.calls ?? [])
     .filter(({method}) => isCase && method.startsWith('Lease/'))
     .flatMap(({client, callUs, method, outcome}) =>
@@ -256,7 +257,7 @@ export function releaseAt({timeline}: Pick<RunRecord, 'timeline'>, member: strin
 }
 
 /** How soon after its start a member exits that cannot use its data. */
-const START_US = 5_000_000;
+const START_US = 500_000;
 
 /** The title for a member that exits soon after its binary was replaced; undefined: none did. */
 export function startFailure(record: RunRecord, {check}: Finding): string | undefined {
@@ -381,7 +382,7 @@ function findingEvent({finding, record, steps}: Seen): Candidate {
   }
   const [, last, revision] = /; (m\d+) ended at revision (\d+)/.exec(message) ?? [];
   if (last !== undefined) {
-    const lacks: Text = [`${last} is at revision ${revision}, `, strong('without the write')];
+    const lacks: Text = [`${last} is at revision ${revision}, `, strong('below the one that was acknowledged')];
     return {atUs: record.statistics.simulatedUs, lane: last, text: lacks, isBad: true, rank: 0};
   }
   const said = message

@@ -72,11 +72,16 @@ export function withMissedRead(run: FailedRun, failure: Failure, hasTime: () => 
   const lost = lostWriteIn(run.record, run.finding);
   if (lost === undefined || lost.read !== undefined) return run;
   const trials = new FailureTrials(run, failure);
-  const {traffic, safetyUs} = run.plan;
+  const {traffic} = run.plan;
+  // After the safety phase, clients write before they read. So it must last until the members serve again.
+  const faults = run.plan.faults.map((fault) =>
+    fault.kind === 'power-off' ? {...fault, durationUs: Math.min(fault.durationUs, FAULT_US)} : fault,
+  );
+  const safetyUs = Math.max(run.plan.safetyUs, ...faults.map(({atUs}) => atUs + AFTER_US));
   const weights = {...NO_WEIGHTS, put: 1, get: 1};
-  for (const factor of [2, 4]) {
+  for (const factor of [1, 2, 4, 8]) {
     const reading = {...traffic, weights, keyCount: 1, operationsPerSecond: traffic.operationsPerSecond * factor};
-    const plan = {...run.plan, continues: true, safetyUs: safetyUs + AFTER_US, traffic: reading};
+    const plan = {...run.plan, continues: true, faults, safetyUs: safetyUs + AFTER_US, traffic: reading};
     const found: FailedRun[] = [];
     for (const seed of seedsTo(READ_SEEDS)) {
       const record = hasTime() ? trials.repeat(plan, seed) : undefined;

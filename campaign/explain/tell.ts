@@ -63,7 +63,14 @@ function oldDataTitle({record, finding: {check, operations = []}}: Seen): string
 /** A lost write is explained as one, whichever check noticed it. */
 function asLostWrite({record, finding}: Seen): Seen['finding'] {
   const lost = lostWriteIn(record, finding);
-  return lost === undefined ? finding : {...finding, check: 'durability', operations: [lost.write.id]};
+  if (lost === undefined) return finding;
+  // A compacted deletion leaves nothing in the store, so a lower revision does not show that data is lost.
+  const isCompacted =
+    record.calls?.some(({method}) => method === 'KV/Compact') === true &&
+    record.operations.findLast(({request}) => request.kind !== 'range')?.request.kind === 'delete-range';
+  if (isCompacted && finding.message.includes('ended at revision'))
+    return {...finding, check: 'revision-monotonic', atUs: record.statistics.simulatedUs};
+  return {...finding, check: 'durability', operations: [lost.write.id]};
 }
 
 function whyOf(cause: Cause, message: string): Text {
