@@ -247,12 +247,15 @@ export async function confirmFailure(
 /** Did only members notice it? */
 export const isHidden = (finding: Finding): boolean => severityOf(finding) === HIDDEN;
 
+const SLOW_DISK_SEEDS = 20;
+
 /** Runs changed plans, and recognizes the failure. */
 export class FailureTrials {
   private readonly original: FailedRun;
   private readonly failure: Failure | undefined;
   /** Plans with a symptom whose cause was checked: their other seeds need no second run. */
   private readonly checked = new Set<string>();
+  private isSlowDiskSafe: boolean | undefined;
 
   /** Without `failure`, the cause is not known yet. It must then be checked with the original run later. */
   constructor(original: FailedRun, failure?: Failure) {
@@ -283,8 +286,7 @@ export class FailureTrials {
     if (plan === original.plan && seed === original.seed) return original.record;
     // With too little time to recover, a cluster fails without any bug.
     if (this.isUnexplained && plan.livenessUs < original.plan.livenessUs) return undefined;
-    // A slower disk can show a bug that has no part in the original run.
-    if (this.failure?.cure === undefined && plan.world.fsyncUsMin > original.plan.world.fsyncUsMin) return undefined;
+    if (plan.world.fsyncUsMin > original.plan.world.fsyncUsMin && !this.allowsSlowDisk(plan)) return undefined;
     const {record} = runPlan(plan, {seed, plant, untilEvent: eventCountMax});
     const finding = record.verdict === 'violation' ? this.findingIn(record) : undefined;
     if (finding === undefined || record.statistics.eventCount === eventCountMax) return undefined;
@@ -293,6 +295,15 @@ export class FailureTrials {
     this.checked.add(key);
     return record;
   };
+
+  /** A slower disk can show another bug with the same symptom, which has no part in the original run. */
+  private allowsSlowDisk(plan: Plan): boolean {
+    const {failure, original} = this;
+    if (failure?.cure === undefined) return false;
+    const isOther = (seed: number) => findingLike(original.finding, findingsOf(plan, {seed, ...without(failure)}));
+    this.isSlowDiskSafe ??= !Array.from({length: SLOW_DISK_SEEDS}, (_, at) => at + 1).some(isOther);
+    return this.isSlowDiskSafe;
+  }
 
   private hasCause(run: FailedRun): boolean {
     const {failure, original} = this;

@@ -90,7 +90,17 @@ export function withMissedRead(run: FailedRun, failure: Failure, hasTime: () => 
       if (lostWriteIn(record, finding)?.read !== undefined) found.push({...run, plan, seed, record, finding});
     }
     const [shortest] = found.toSorted((a, b) => a.record.operations.length - b.record.operations.length);
-    if (shortest !== undefined) return shortest;
+    if (shortest !== undefined) return untilRead(shortest, trials);
   }
   return run;
+}
+
+/** Without the traffic after the read that misses the write. */
+function untilRead(run: FailedRun, trials: FailureTrials): FailedRun {
+  const readUs = lostWriteIn(run.record, run.finding)?.read?.callUs ?? run.plan.safetyUs;
+  const faults = run.plan.faults.filter(({atUs}) => atUs < readUs);
+  const plan = {...run.plan, faults, safetyUs: Math.min(run.plan.safetyUs, readUs + FAULT_US)};
+  const record = trials.repeat(plan, run.seed);
+  const finding = record && trials.findingIn(record);
+  return record && finding && lostWriteIn(record, finding)?.read ? {...run, plan, record, finding} : run;
 }

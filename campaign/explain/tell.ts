@@ -70,7 +70,7 @@ function asLostWrite({record, finding}: Seen): Seen['finding'] {
     record.operations.findLast(({request}) => request.kind !== 'range')?.request.kind === 'delete-range';
   if (isCompacted && finding.message.includes('ended at revision'))
     return {...finding, check: 'revision-monotonic', atUs: record.statistics.simulatedUs};
-  return {...finding, check: 'durability', operations: [lost.write.id]};
+  return {...finding, check: 'durability', operations: [lost.write.id, ...(finding.operations ?? [])]};
 }
 
 function whyOf(cause: Cause, message: string): Text {
