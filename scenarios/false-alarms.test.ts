@@ -7,6 +7,7 @@ test.each<[what: string, scenario: string, seed: number, release?: string]>([
   ['members start from different snapshots after etcdctl migrate', 'v2-data', 100_006],
   ['a removed member exits with the panic of #21966', 'replace-all-members', 100_009],
   ['a new member revokes a lease right after its snapshot', 'faults-in-steps', 100_025],
+  ['the response to the removal of a member is lost', 'faults-in-steps', 110_066, '3.6.14'],
 ])('no finding if %s', (_what, scenario, seed, release) => {
   const overrides = typeof release === 'string' ? [{path: 'cluster.release', value: release}] : [];
   expect(runScenario(scenario, {seed, overrides}).findings).toEqual([]);

@@ -41,6 +41,8 @@ export function checkV2({calls = [], timeline = []}: Pick<RunEvidence, 'calls' |
   );
   const wasReplaced = ({call, returnUs}: AnsweredCall): boolean =>
     received.some(({atUs, member}) => atUs >= call.callUs && atUs <= returnUs && member === memberOf(call));
+  // A cluster that began with converted data has no earlier events. etcd 2.0: migrate/snapshot.go.
+  const firstIndex = answers.reduce((least, {index}) => (index > 0 ? Math.min(least, index) : least), Infinity);
   const removedSinceUs = unresolvedCalls(calls, ['V2/DELETE']);
   for (const answer of answers) {
     const state = stateIn(answer);
@@ -48,7 +50,7 @@ export function checkV2({calls = [], timeline = []}: Pick<RunEvidence, 'calls' |
     const problem =
       conditionProblem(answer) ??
       (state === undefined ? undefined : stateProblem(changes, state, mayBeRemoved)) ??
-      (isWatch(answer) ? watchProblem(changes, answer, wasReplaced(answer)) : undefined);
+      (isWatch(answer) ? watchProblem(changes, answer, wasReplaced(answer), firstIndex) : undefined);
     if (problem !== undefined) return [violation(answer, problem)];
   }
   return orderViolation(answers);
@@ -101,13 +103,16 @@ function stateProblem(changes: Changes, {key, index, node}: V2State, mayBeRemove
 }
 
 /** The first event since the requested index, or since the watch began. */
-function watchProblem(changes: Changes, answer: AnsweredCall, missedSnapshot: boolean): string | undefined {
+function watchProblem(
+  changes: Changes,
+  answer: AnsweredCall,
+  missedSnapshot: boolean,
+  firstIndex: number,
+): string | undefined {
   const {request, index, errorCode, node} = answer;
   const since = Number(request.waitIndex ?? index + 1);
   if (errorCode === 401) {
-    // A cluster that began with converted data has no events from before its first change. etcd 2.0: migrate/snapshot.go.
-    const hasBegun = [...changes.values()].some(([first]) => first !== undefined && first.index <= since);
-    const isKept = hasBegun && index - since < KEPT_EVENTS;
+    const isKept = since >= firstIndex && index - since < KEPT_EVENTS;
     return isKept ? `the events since index ${since} were not kept, at index ${index}` : undefined;
   }
   if (node === undefined) return undefined;

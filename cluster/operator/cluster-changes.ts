@@ -144,7 +144,7 @@ export class ClusterChanges {
     const {kind, peerUrl, through, refused} = change;
     const {method, request, isDone} = MEMBER_CHANGES[kind];
     const {user, speaksV2} = this.options;
-    const list = this.list;
+    const {list, changed} = this;
     let hasTried = false;
     const failure = yield* this.again(
       env,
@@ -155,6 +155,10 @@ export class ClusterChanges {
         if (hasTried && isDone(listed)) return undefined;
         hasTried = true;
         begins();
+        // If the response is lost, lists with and without the change are right.
+        if (refused === undefined && kind !== 'promote') {
+          for (const url of [peerUrl, change.newPeerUrl ?? peerUrl]) changed.delete(url);
+        }
         const asked = through === undefined ? endpoints : [through];
         if (speaksV2()) {
           const id = listed === undefined || kind === 'add' ? undefined : formatId(listed.id);
