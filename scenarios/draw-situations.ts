@@ -33,6 +33,7 @@ const NEW_URL_ONE_IN = 3;
 const BROKEN_SNAPSHOT_ONE_IN = 8;
 const SNAPSHOT_COUNT_MAX = 200;
 const STALLED_LEADER_ONE_IN = 5;
+const LONE_WRITER_ONE_IN = 2;
 const CUT_OFF_ONE_IN = 3;
 const CUT_OFF_SETTINGS = [
   'faults',
@@ -280,6 +281,22 @@ const cutOffMember: Situation = (plan, random, {isFixed}) => {
   return withinMemory({...plan, faults: [cut, ...others], cluster: changed, traffic: busy});
 };
 
+/**
+ * The only member loses power while it writes its log. Nothing else has a copy then, and a cut at a drawn time nearly always meets an idle disk. Only in
+ * plans whose faults are all power failures.
+ */
+const loneWriter: Situation = (plan, random, {isFixed, isSimulated}) => {
+  const {cluster, faults} = plan;
+  const early = earlyOf(faults);
+  const cut = early.find(({kind}) => kind === 'power-off');
+  const cutsPower = (fault: Fault) => (fault.kind === 'failpoint' ? fault.how : fault.kind) === 'power-off';
+  const isPossible = isSimulated && cluster.memberCount === 1 && early.every(cutsPower) && !isV2Only(cluster.release);
+  if (random.below(LONE_WRITER_ONE_IN) > 0 || cut === undefined || !isPossible || isFixed('faults')) return plan;
+  const {atUs, durationUs, target} = cut;
+  const inWrite: Fault = {kind: 'power-off-before-fsync', atUs, durationUs, target, file: 'wal', afterWrites: 1};
+  return {...plan, faults: faults.map((fault) => (fault === cut ? inWrite : fault))};
+};
+
 const SITUATIONS: Readonly<Record<string, Situation>> = {
   manyKeys,
   discovery,
@@ -290,6 +307,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
   lateVote,
   stalledLeader,
   cutOffMember,
+  loneWriter,
 };
 
 /** Adds the situations that this seed draws. */
