@@ -9,10 +9,17 @@ import {signatureOf} from './explain/failure.ts';
 import type {JobResult} from './job.ts';
 
 /**
- * Problems of supported etcd releases that were reported privately, and are not public yet. `etcdsim known-bugs accept run.json` prints the lines. Remove
+ * Problems of supported etcd releases that are confirmed on real servers, and are not public yet. `etcdsim known-bugs accept run.json` prints the lines. Remove
  * a line when its problem is in the catalogue of known bugs.
  */
-const REPORTED: readonly string[] = [];
+const REPORTED: readonly string[] = [
+  '01d0920abdb11882eae0b52e40da570462294b96014a357fb9261366258f6bd2',
+  '0fd3bc5f837b7003f39357a9922db37bf3cb61da35e4d7585c64c59a76ddad94',
+  '48c59d46a6e8fc9564a97e11220b582c1ee79696dd0b57dc829cda3a3318340e',
+  '5ee781fccccd87e9c3bb0b64306f49b635196b3a9bbc605e8fa3d2adfc8db05c',
+  '99db7f0a8b45675447ca9fcaa617114fdb4790764a5ce5ed2101574cc3027fdf',
+  'a7e0e01f537993fd38f57986c21bb00d5833f5c59073b528b0487e51e0a3ac53',
+];
 
 /** The same failure in another release is another one: a fix may be missing there. */
 const hashOf = (finding: Finding, minor: string): string =>
