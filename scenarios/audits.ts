@@ -1,4 +1,5 @@
 // scenarios/audits.ts: what the step `audit` needs of its plan: a healthy cluster without other clients, and the settings that decide what is right.
+import {foreignTokenFor} from '../cluster/operator/audit/foreign-tokens.ts';
 import type {AuditSettings} from '../cluster/operator/audit/settings.ts';
 import type {Problem} from '../cluster/problems.ts';
 import {parseGoDuration} from '../server-core/auth/go-duration.ts';
@@ -41,6 +42,7 @@ export function auditSettingsOf(plan: Plan, release: string, isReal: boolean): A
     maxLearners: flags.maxLearners ?? 1,
     progressIntervalUs: Math.max(100_000, flags.watchProgressNotifyUs || 600 * SECOND_US),
     signsTokens,
+    foreignToken: foreignTokenFor(authToken),
     tokenTtlUs: (signsTokens ? ofJwt : (flags.authTokenTtl ?? 0) * SECOND_US) || 300 * SECOND_US,
     hasCheckpoints: checkpointsOf(plan) !== undefined,
     delayUsMax: isReal ? REAL_DELAY_US : SLOW_SYNCS_US + HOPS * (hopUs + wakeUpUs),

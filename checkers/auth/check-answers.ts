@@ -70,13 +70,13 @@ const RULES: Readonly<Record<string, (state: AuthState, call: Asked) => Answer>>
     return roles.has(role) ? undefined : failed(NO_ROLE);
   },
   'Auth/RoleGrantPermission': ({roles}, call) => {
-    if (!roles.has(text(call, 'name'))) return failed(NO_ROLE);
     const {key = '', rangeEnd: end = ''} = (call.request.perm ?? {}) as {
       readonly key?: string;
       readonly rangeEnd?: string;
     };
     // Newer releases reject it (#15294).
-    return isEmptyRange({key, end}) ? 'any' : undefined;
+    if (key === '' || isEmptyRange({key, end})) return 'any';
+    return roles.has(text(call, 'name')) ? undefined : failed(NO_ROLE);
   },
   'Auth/RoleRevokePermission': ({roles}, call) => {
     const own = roles.get(text(call, 'role'));

@@ -34,7 +34,7 @@ interface Audited {
 function tokenFlags(releases: readonly string[]): Flags[] {
   const canSign = releases.every((release) => switchesOf(TOKEN_CHANGES, release).hasJwtTtl);
   const signed = [JWT_FLAG, ...JWT_FLAGS].map((flag) => ({'auth-token': flag.replace('ttl=5m', 'ttl=0.25m')}));
-  return [...(canSign ? signed : []), ...signed.map(() => ({'auth-token-ttl': '15'}))];
+  return [...(canSign ? signed : []), ...Array.from({length: 4}, () => ({'auth-token-ttl': '15'}))];
 }
 
 const AUDITED: Readonly<Record<AuditPart, Audited>> = {

@@ -33,7 +33,7 @@ const COPIED = [
 /** Runs in one process: what an interruption without a signal loses. */
 const BLOCK = 250;
 /** A run needs a few seconds. One that needs this much CPU time will never end. */
-const RUN_SECONDS_MAX = 30;
+const RUN_SECONDS_MAX = 60;
 
 /** The code of a member threw an exception. Campaigns report it as an error of etcdsim; in etcd it would be a panic. */
 export const CRASH = 'crash of a member';

@@ -53,6 +53,7 @@ export class KeyAudit implements Audit {
       [1, () => this.send(this.longTxn())],
       [2, () => this.compact(this.drawRevision())],
       [2, () => this.hash()],
+      [1, () => this.send(this.deletions())],
     ]);
   }
 
@@ -264,6 +265,13 @@ export class KeyAudit implements Audit {
     const some = <T>(max: number, draw: () => T) => Array.from({length: this.auditor.random.between(0, max)}, draw);
     const steps = () => some(depth === 0 ? 3 : 2, () => this.step(depth));
     return {kind: 'txn', compare: some(2, () => this.compare()), success: steps(), failure: steps()};
+  }
+
+  /** Deletions may overlap: each key is deleted by the first one. */
+  private deletions(): TxnRequest {
+    const places = this.auditor.random.shuffle([ALL, {key: this.keys[0] ?? ALL.key}, this.place()]);
+    const success = places.map((place): KvStep => ({kind: 'delete-range', ...place, prevKv: true}));
+    return {kind: 'txn', compare: [], success, failure: []};
   }
 
   /** About as many operations as --max-txn-ops allows. */

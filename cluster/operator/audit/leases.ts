@@ -187,12 +187,21 @@ export class LeaseAudit implements Audit {
     const [first] = [...this.leases].sort(([, a], [, b]) => a.latestUs - b.latestUs);
     if (first === undefined || first[1].latestUs > auditor.nowUs + 4 * SECOND_US + delayUsMax) return;
     const [id, {earliestUs, latestUs}] = first;
+    const [countBefore, indexBefore] = [this.leases.size, yield* this.lastIndex()];
     yield* auditor.sleep(earliestUs - delayUsMax - auditor.nowUs);
     yield* this.compare();
     yield* auditor.sleep(latestUs - auditor.nowUs);
     if (auditor.oneIn(2)) yield* this.renew(id, 0);
     yield* auditor.sleep(latestUs + LOOK_US + delayUsMax - auditor.nowUs);
+    const entryCount = (yield* this.lastIndex()) - indexBefore;
     yield* this.compare();
+    expectBetween('new entries in the log while leases expired', entryCount, 0, countBefore - this.leases.size);
+  }
+
+  /** Of the committed entries. */
+  private *lastIndex(): Fiber<number> {
+    yield* this.auditor.sync();
+    return (yield* this.auditor.ask<{raftIndex: number}>('Maintenance/Status', {})).raftIndex;
   }
 
   /** Compares the leases and keys of a member with those that must exist, and learns which have expired. */

@@ -109,6 +109,8 @@ export class Logins {
     ]) {
       yield* this.use({token: forged}, INVALID);
     }
+    // Only a token with a valid signature can be outdated.
+    if (settings.foreignToken !== undefined) yield* this.use({token: settings.foreignToken}, OUTDATED);
     yield* this.use({token: `Bearer ${token}`}, switchesOf(TOKEN_CHANGES, release).ignoresBearer ? OK : INVALID);
     if (switchesOf(AUTH_CHANGES, release).hasNoPasswordUsers) yield* this.tryWithoutPassword();
   }

@@ -11,6 +11,8 @@ export interface AuditSettings {
   readonly maxLearners: number;
   readonly progressIntervalUs: number;
   readonly signsTokens: boolean;
+  /** A JWT that another program has signed with the key of the members. */
+  readonly foreignToken: string | undefined;
   readonly tokenTtlUs: number;
   /** Members store the remaining time of leases. */
   readonly hasCheckpoints: boolean;

@@ -17,6 +17,7 @@ import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {LEASE_CHANGES} from '../../../server-core/release/ledger/lease.ts';
 import {
   ERR_AUTH_NOT_ENABLED,
+  ERR_INVALID_AUTH_MGMT,
   ERR_ROLE_EMPTY,
   ERR_ROOT_ROLE_NOT_EXIST,
   ERR_ROOT_USER_NOT_EXIST,
@@ -68,6 +69,7 @@ export class UserAudit implements Audit {
       ]);
     }
     yield* logins.tryWrongOnes();
+    if (this.switches.checksPermissionRange) yield* this.grantNoKeys();
     if (auditor.oneIn(3)) {
       yield* this.change(['Auth/AuthDisable', {}]);
       yield* auditor.operate(this.drawRequest());
@@ -153,6 +155,22 @@ export class UserAudit implements Audit {
     const rangeEnd = this.state.roles.get(role)?.find((grant) => grant.key === key)?.end ?? end;
     const type = this.auditor.random.pick(['read', 'write', 'readwrite', 'readwrite']);
     return ['Auth/RoleGrantPermission', {name: role, perm: {type, key, rangeEnd}}];
+  }
+
+  private *grantNoKeys(): Fiber<void> {
+    for (const [key, rangeEnd] of [
+      ['', END],
+      [END, END],
+      [END, 'au'],
+    ]) {
+      const request = {name: ROLES[0], perm: {type: 'read', key, rangeEnd}};
+      yield* this.auditor.call(
+        'Auth/RoleGrantPermission',
+        request,
+        ERR_INVALID_AUTH_MGMT.message,
+        yield* this.logins.of(ROOT),
+      );
+    }
   }
 
   private drawChange(): AuthCall {

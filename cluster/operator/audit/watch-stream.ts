@@ -92,7 +92,7 @@ export class AuditedStream {
     const {key, rangeEnd, watchId: chosen, startRevision} = request;
     const what = `the response to the new watch ${JSON.stringify(fields)}`;
     const isEmpty = rangeEnd !== '' && rangeEnd !== '\0' && key >= rangeEnd;
-    const isRejected = isEmpty || (chosen !== 0 && watches.has(chosen));
+    const isRejected = isEmpty || startRevision < 0 || (chosen !== 0 && watches.has(chosen));
     yield* this.auditor.sync();
     for (let sent = 0; sent < count; sent++) this.stream.send(watchRequest.make({create: request}));
     for (let answered = 0; answered < count; answered++) {

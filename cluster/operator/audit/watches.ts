@@ -109,12 +109,14 @@ export class WatchAudit implements Audit {
     const {revision, compacted} = this.written;
     const [key = '', later = ''] = [random.pick(KEYS), random.pick(KEYS)].sort();
     const oldest = keepsLastDeletion([cluster.release]) ? compacted : compacted + 1;
+    const {takesWatchId, refusesNegativeStart} = switchesOf(WATCH_CHANGES, cluster.release);
+    if (refusesNegativeStart && auditor.oneIn(20)) return yield* stream.create({key, startRevision: -1});
     const past = random.between(oldest, revision + 1);
     yield* stream.create({
       key: auditor.oneIn(15) ? '' : key,
       rangeEnd: random.pick(['', '', later, later, later, later, '\0']),
       startRevision: random.pick([0, 0, 0, compacted - 1, oldest, past, Math.max(oldest, revision), revision + 2]),
-      watchId: auditor.oneIn(3) && switchesOf(WATCH_CHANGES, cluster.release).takesWatchId ? random.below(12) : 0,
+      watchId: auditor.oneIn(3) && takesWatchId ? random.below(12) : 0,
       prevKv: auditor.oneIn(2),
       fragment: auditor.oneIn(3),
       progressNotify: auditor.oneIn(3),
