@@ -50,6 +50,18 @@ describe('12535: negative ids after a restart', () => {
     expect(() => cluster.member(0).store.applyPut(put)).toThrow('unexpected error from lease Attach');
   });
 
+  test('3.3.25 attaches a key to its lost lease, once that was granted again and the key is written', () => {
+    const cluster = new TestCluster({release: '3.3.25'});
+    cluster.pass(SECOND);
+    cluster.grant(-77, 500);
+    cluster.put('nk', -77);
+    cluster.pass(SECOND);
+    cluster.member(0).restart();
+    cluster.grant(-77, 500);
+    cluster.put('nk', -77);
+    expect(cluster.member(0).lessor.leaseOf('nk')).toBe(leaseId(-77));
+  });
+
   test('3.3.25 loses the highest id, too: its scan ends before it', () => {
     const cluster = new TestCluster({release: '3.3.25'});
     cluster.pass(SECOND);

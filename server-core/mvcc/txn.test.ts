@@ -203,7 +203,7 @@ describe('leases', () => {
     store.applyPut(putRequest('b', '4', {lease: lease(7)}));
     store.applyPut(putRequest('a', '5'));
     store.applyDeleteRange(deleteRangeRequest('a', {rangeEnd: 'c'}));
-    expect(told).toEqual(['+7 a', '-7 a', '+8 a', '+7 b', '-8 a', '-7 b']);
+    expect(told).toEqual(['+7 a', '+7 a', '-7 a', '+8 a', '+8 a', '+7 b', '-8 a', '-7 b']);
     expect(store.applyPut(putRequest('c', '', {lease: lease(9)}))).toMatchObject({
       code: 'NotFound',
       message: 'etcdserver: requested lease not found',

@@ -110,8 +110,8 @@ export class WriteTxn implements ReadView {
     if (lessor === undefined) return;
     // A put that keeps the lease of its key does not check it first, and the lease can be lost: etcd issue 12535. etcd: storeTxnWrite.put.
     panicUnless(to === NO_LEASE || lessor.exists(to), 'unexpected error from lease Attach');
-    if (from === to) return;
-    if (from !== NO_LEASE) lessor.detach(from, key);
+    if (from !== NO_LEASE && from !== to) lessor.detach(from, key);
+    // Also if the id stays: a lost lease that was granted again does not have the key yet.
     if (to !== NO_LEASE) lessor.attach(to, key);
   }
 
