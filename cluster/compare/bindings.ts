@@ -30,10 +30,8 @@ export interface Bindings {
   /** A server has chosen a lease id, which may be part of stored keys from then on. */
   hasDrawnLease: boolean;
   addedCount: number;
-  /** The id of the leader that all members last reported. */
-  leader: string;
-  /** Since when, as far as was seen, by the cluster's own clock. A new leader restarts every lease with its full TTL. */
-  ledSinceMs: number;
+  /** The term of the leader that all members last reported. */
+  term: string;
 }
 
 /** State that both clusters agree on. */
@@ -58,8 +56,7 @@ export function emptyBindings(): Bindings {
     renewedMs: new Map(),
     hasDrawnLease: false,
     addedCount: 0,
-    leader: '',
-    ledSinceMs: 0,
+    term: '',
   };
 }
 

@@ -7,6 +7,8 @@ import {bothSides, type Run, type Side} from './run.ts';
 
 const WAIT_MS_MAX = 30_000;
 const POLL_MS = 10;
+/** etcd: the default of --election-timeout. */
+const ELECTION_MS = 1_000;
 
 /** Waits in the cluster's own time until the condition holds. Throws ClusterStopped if it never does; `seen` says why. */
 async function until(
@@ -55,14 +57,15 @@ async function status(run: Run, side: Side, member: number): Promise<Fields | st
 
 const indexes = ({world}: Side): number[] => world.members.map((_, index) => index);
 
-/** The leader that each member reports: ids in decimal, '0' if it has none, or the error. */
-async function leadersSeen(run: Run, side: Side): Promise<string[]> {
-  return Promise.all(
-    indexes(side).map(async (member) => {
-      const answer = await status(run, side, member);
-      return typeof answer === 'string' ? answer : textOf(answer['leader']);
-    }),
-  );
+/** The leader that a member reports: its id in decimal, '0' if it has none, or the error. */
+const leaderIn = (answer: Fields | string): string => (typeof answer === 'string' ? answer : textOf(answer['leader']));
+
+const statuses = (run: Run, side: Side): Promise<(Fields | string)[]> =>
+  Promise.all(indexes(side).map((member) => status(run, side, member)));
+
+/** A new leader restarts every lease with its full TTL and one election timeout. etcd: lessor.Promote. */
+export function noteElection({bindings: {renewedMs}}: Side, atMs: number): void {
+  for (const lease of renewedMs.keys()) renewedMs.set(lease, atMs + ELECTION_MS);
 }
 
 /** Waits until all members report the same leader. Returns the errors of each cluster in the meantime. */
@@ -70,15 +73,17 @@ export async function untilOneLeader(run: Run): Promise<[string[], string[]]> {
   return bothSides(run, async (side) => {
     const errors = new Set<string>();
     const agrees = async (): Promise<boolean> => {
-      const seen = await leadersSeen(run, side);
+      const answers = await statuses(run, side);
+      const seen = answers.map(leaderIn);
       for (const text of seen) if (!IS_ID.test(text)) errors.add(text);
       const [leader = ''] = seen;
-      const agreed = leader !== '0' && IS_ID.test(leader) && seen.every((other) => other === leader);
-      if (agreed && leader !== side.bindings.leader) {
-        side.bindings.leader = leader;
-        side.bindings.ledSinceMs = side.world.nowMs();
-      }
-      return agreed;
+      if (leader === '0' || !IS_ID.test(leader) || seen.some((other) => other !== leader)) return false;
+      // The same member can be elected again, so only the term shows an election. Status has that of the last applied entry.
+      const [term = '', ...others] = answers.map((answer) => textOf(fieldsOf(answer)?.['raftTerm']));
+      if (others.some((other) => other !== term)) return false;
+      if (term !== side.bindings.term) noteElection(side, side.world.nowMs());
+      side.bindings.term = term;
+      return true;
     };
     const problem = (): string =>
       errors.size === 0 ? '' : `: Maintenance/Status returns '${[...errors].join("', '")}'`;
@@ -103,8 +108,15 @@ export async function prelude(run: Run, idsDiffer: boolean): Promise<void> {
 /** Waits until all members serve with their final versions, and m0 leads. */
 export async function untilSettled(run: Run): Promise<void> {
   // First, because leases count from the election, and versions can take seconds.
+  const terms = new Map(run.sides.map((side) => [side, side.bindings.term]));
   await untilOneLeader(run);
-  await bothSides(run, (side) => leadFirst(run, side));
+  await bothSides(run, async (side) => {
+    const {bindings, world} = side;
+    // If m0 was elected at some time during a restart, it is elected once more, at a known time.
+    if (bindings.term !== terms.get(side) && bindings.renewedMs.size > 0 && world.members.length > 1)
+      await ask(run, side, 0, 'Maintenance/MoveLeader', {targetID: bindings.memberIds[1] ?? ''});
+    await leadFirst(run, side);
+  });
   await untilOneLeader(run);
   await bothSides(run, (side) => untilVersions(side));
   await untilOneLeader(run);
@@ -129,7 +141,7 @@ const VERSIONS = /"etcdserver":"3\.(\d+)\.[^"]*","etcdcluster":"3\.(\d+)\.0"/;
 
 /** etcd: monitorStorageVersion. It follows the cluster version, at some time within four seconds; since 3.6. */
 async function hasStorageVersion(run: Run, side: Side): Promise<boolean> {
-  const answers = await Promise.all(indexes(side).map((member) => status(run, side, member)));
+  const answers = await statuses(run, side);
   const pages = await Promise.all(indexes(side).map((member) => side.world.http(member, 'client', '/version')));
   return answers.every((answer, member) => {
     const [, server, cluster] = VERSIONS.exec(pages[member]?.body ?? '') ?? [];
@@ -174,7 +186,7 @@ async function leadFirst(run: Run, side: Side): Promise<void> {
   const target = side.bindings.memberIds[0] ?? '';
   let last = '';
   const leads = async (): Promise<boolean> => {
-    const seen = await leadersSeen(run, side);
+    const seen = (await statuses(run, side)).map(leaderIn);
     if (seen.every((leader) => leader === target)) return true;
     last = `: members report the leaders ${seen.join(', ')}`;
     const leader = side.bindings.memberIds.indexOf(seen[0] ?? '');
@@ -184,4 +196,15 @@ async function leadFirst(run: Run, side: Side): Promise<void> {
     return false;
   };
   await until(side.world, 'm0 leading', leads, () => last);
+}
+
+/**
+ * Notes a grant that the leader will execute, whatever the response is. A leader that has lost the lease in a restart (#12535) grants it again,
+ * while the member that responds rejects the request.
+ */
+export async function noteGrantOnLeader(run: Run, id: string): Promise<void> {
+  await bothSides(run, async (side) => {
+    const answer = await ask(run, side, 0, 'Lease/LeaseTimeToLive', {ID: id});
+    if (Number(fieldsOf(answer)?.['TTL']) < 0) side.bindings.renewedMs.set(id, side.world.nowMs());
+  });
 }

@@ -277,3 +277,30 @@ test('a member starts again on a log with a rejected change of an unknown member
   expect(run.differences).toEqual([]);
   expect(run.made?.at(-1)?.reply?.kind).toBe('ok');
 });
+
+describe('the time to live of a lease is equal, although restarts take longer in one cluster', () => {
+  const slow = (inner: ComparedCluster): ComparedCluster => ({
+    ...inner,
+    freeTime: false,
+    restart: async (member, how) => {
+      const servedMs = await inner.restart(member, how);
+      await inner.sleep(4_000);
+      return servedMs;
+    },
+  });
+  const restart = (member: number): Op => ({op: 'restart', member, how: 'stop'});
+  const grant = (ID: number): Op => ({...call('Lease/LeaseGrant', {ID, TTL: 500}), member: 2}) as Op;
+  const moveTo = (index: number): Op => call('Maintenance/MoveLeader', {targetID: {$: 'member', index}});
+  const left = (ID: number): Op => call('Lease/LeaseTimeToLive', {ID});
+
+  test.each([
+    [
+      'a leader that stops transfers its leadership',
+      [grant(7), ...[1, 2].flatMap((at) => [moveTo(at), restart(at), left(7)])],
+    ],
+    ['only the leader grants it again', [grant(-77), call('KV/Put', {key: 'a'}), restart(0), grant(-77), left(-77)]],
+  ])('%s', async (_, plan) => {
+    const run = await compare(plan, [slow(await world(1, 3, '3.3.25')), await world(2, 3, '3.3.25')]);
+    expect(run.differences).toEqual([]);
+  });
+});

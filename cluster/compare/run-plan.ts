@@ -9,9 +9,9 @@ import {ClusterStopped, type Reply} from '../wire/compared-cluster.ts';
 import type {PendingCall} from '../wire/wire-calls.ts';
 import {addDifference, compareReplies, compareSides} from './answers.ts';
 import type {MadeOp} from './as-case.ts';
-import {metadataOfOp, NEEDS_TOKEN, resolve} from './bindings.ts';
+import {fieldsOf, metadataOfOp, NEEDS_TOKEN, resolve} from './bindings.ts';
 import {describeSnapshot, normaliseBody} from './comparison-rules.ts';
-import {untilOneLeader, untilSettled} from './prelude.ts';
+import {noteElection, noteGrantOnLeader, untilOneLeader, untilSettled} from './prelude.ts';
 import {reconcile} from './reconcile.ts';
 import {bothSides, type Run, type Side, type StreamEnd, type StreamPair} from './run.ts';
 import {noteDone, settle} from './settle-waits.ts';
@@ -19,8 +19,8 @@ import {cancelV2, doV2} from './v2.ts';
 
 /** Every missing response costs seconds, and a cluster without a quorum gives no others. */
 const SILENCES_MAX = 2;
-/** How long a complete snapshot may take. */
-const SNAPSHOT_MS_MAX = 2_000;
+/** How long a complete snapshot may take: one with large values needs seconds on a busy computer. */
+const SNAPSHOT_MS_MAX = 30_000;
 /** Time for the simulated cluster after each operation, so that all its effects have arrived. */
 const AFTER_OP_MS = 5;
 /** How long a blocking call may take until it waits. */
@@ -165,20 +165,8 @@ async function endWaiting(run: Run, rpc?: string): Promise<void> {
 }
 
 async function newLeader(run: Run, op: SingleOp, index: number): Promise<void> {
-  const before = leadersOf(run);
   const [left, right] = await untilOneLeader(run);
   compareSides(run, index, op, [{statusErrors: left}, {statusErrors: right}]);
-  renewLeases(run, before);
-}
-
-const leadersOf = ({sides}: Run): string[] => sides.map(({bindings}) => bindings.leader);
-
-/** A new leader restarts every lease with its full TTL. */
-function renewLeases({sides}: Run, before: readonly string[], atMs?: readonly number[]): void {
-  for (const [side, {bindings}] of sides.entries()) {
-    if (bindings.leader === before[side]) continue;
-    for (const lease of bindings.renewedMs.keys()) bindings.renewedMs.set(lease, atMs?.[side] ?? bindings.ledSinceMs);
-  }
 }
 
 async function doRestart(run: Run, op: SingleOp & {op: 'restart'}, index: number): Promise<void> {
@@ -187,15 +175,11 @@ async function doRestart(run: Run, op: SingleOp & {op: 'restart'}, index: number
   for (const slot of cancelled) noteDone(run, {op: 'cancel', slot});
   if (cancelled.length > 0) await settle(run, op);
   if (op.how === 'kill') await storeIndex(run, op.member, index);
-  for (const {bindings} of run.sides) {
-    // After its restart, the same member is a new leader.
-    if (bindings.leader === bindings.memberIds[op.member]) bindings.leader = '';
-  }
-  const before = leadersOf(run);
   const servedMs = await bothSides(run, ({world}) => world.restart(op.member, op));
   await untilSettled(run);
-  // A single member leads before it serves; with several, the first one has just become the leader again.
-  renewLeases(run, before, run.sides[0].world.members.length === 1 ? servedMs : undefined);
+  // A single member leads before it serves.
+  if (run.sides[0].world.members.length === 1)
+    for (const side of [0, 1] as const) noteElection(run.sides[side], servedMs[side]);
 }
 
 /**
@@ -209,6 +193,8 @@ async function storeIndex(run: Run, member: number, index: number): Promise<void
   await doCall(run, hash, index);
 }
 
+/** The leader answers these from what it has applied, which can be less than a follower has. */
+const ANSWERED_BY_LEADER = /TimeToLive$|KeepAlive$/;
 const READ_ONLY = /KV\/Range$|List$|Get$|Status$|Hash|TimeToLive$|Leases$|Leader$|Observe$|Snapshot$|Watch$/;
 
 /**
@@ -218,10 +204,12 @@ const READ_ONLY = /KV\/Range$|List$|Get$|Status$|Hash|TimeToLive$|Leases$|Leader
 async function catchUpMember(run: Run, op: SingleOp): Promise<void> {
   if (run.sides[0].world.members.length === 1) return;
   const target = targetOf(run, op);
-  if (target !== undefined && run.behind.delete(target)) {
+  const isForwarded = 'rpc' in op && ANSWERED_BY_LEADER.test(op.rpc);
+  for (const member of [...run.behind].filter((one) => isForwarded || one === target)) {
+    run.behind.delete(member);
     const rpc = run.codec.rpc('KV/Range');
     const request = run.codec.encode(rpc, {key: 'catch-up', count_only: true});
-    await bothSides(run, ({world}) => world.call(target, rpc.path, request, {}));
+    await bothSides(run, ({world}) => world.call(member, rpc.path, request, {}));
   }
   const reads = op.op === 'v2' ? op.method === 'GET' : 'rpc' in op && READ_ONLY.test(op.rpc);
   if (reads || op.op === 'http') return;
@@ -254,6 +242,8 @@ async function doCall(run: Run, op: SingleOp & {op: 'call'}, index: number): Pro
   const rpc = run.codec.rpc(op.rpc);
   if (op.rpc === 'Auth/AuthEnable') await endWaiting(run, 'Election/Observe');
   if (op.rpc === 'Maintenance/Snapshot') return doSnapshot(run, op, rpc, index);
+  const grantedId = op.rpc === 'Lease/LeaseGrant' ? Number(fieldsOf(op.request)?.['ID']) : 0;
+  if (grantedId < 0) await noteGrantOnLeader(run, `${grantedId}`);
   const made = keep(run, op);
   const [left, right] = await bothSides(run, ({world, bindings}) => {
     const request = run.codec.encode(rpc, resolve(op.request, bindings, run.shared, world));

@@ -15,7 +15,7 @@ const LOOK_MS = 2;
 /** Fields of the v2 API that differ between correct clusters. */
 export const V2_UNEQUAL: readonly string[] = [
   'X-Raft-Index and X-Raft-Term depend on elections and on entries of the server itself; compared: they are above zero',
-  'expiration and ttl depend on the clock; compared: whether the key has them',
+  'expiration and ttl depend on the clock; compared: whether the key has them, and whether ttl is above zero',
   'a list that was not requested as sorted has the order of a Go map',
   '/v2/stats/self and /v2/stats/leader: times, rates and counts of messages; compared: the names of the fields',
 ];
@@ -117,7 +117,7 @@ function withoutClock(value: Plain, isSorted: boolean): Plain {
   return Object.fromEntries(
     Object.entries(fields).map(([name, field]) => [
       name,
-      name === 'expiration' || name === 'ttl' ? '<a time>' : withoutClock(field, isSorted),
+      name === 'expiration' ? '<a time>' : name === 'ttl' ? Math.sign(Number(field)) : withoutClock(field, isSorted),
     ]),
   );
 }

@@ -13,7 +13,7 @@ const key: fc.Arbitrary<string> = odds<string>(
 const FIRST_SLOT = 100;
 const SLOTS = 6;
 /** Seconds; a key that expires while others are written would depend on the clock. */
-const LONG_TTLS = ['600', '3600'];
+const LONG_TTLS = ['3600', '86400'];
 
 const value = one<Plain>('v0', 'v1', 'v2', '', '{"a":1}', '<&>', 'ü\u2028');
 const truth = odds<Plain>([12, one<Plain>('true', 'false')], [1, one<Plain>('1', 'T', 'yes', '')]);
