@@ -20,7 +20,7 @@ export function runText(record: RunRecord, place?: CommandPlace): string[] {
   const plant = head.plant === undefined ? '' : `, with the deliberate defect ${head.plant}`;
   const lines = [
     `${head.scenario} seed ${head.seed}: ${head.verdict}${plant}`,
-    `etcd ${head.releases.join(', ') || '(none)'}; ${counted(record.operations.length, 'operation')} (${head.okCount} ok, ${head.errorCount} rejected, ${head.unknownCount} unknown), ${counted(head.eventCount, 'event')}, ${duration(head.simulatedUs)} of virtual time; digest ${head.digest}`,
+    `etcd ${head.releases.join(', ') || '(none)'}; ${counted(record.statistics.operationCount, 'operation')} (${head.okCount} ok, ${head.errorCount} rejected, ${head.unknownCount} unknown), ${counted(head.eventCount, 'event')}, ${duration(head.simulatedUs)} of virtual time; digest ${head.digest}`,
   ];
   for (const finding of head.findings.slice(0, FINDINGS_SHOWN)) lines.push(findingLine(finding));
   const more = head.findings.length + head.hiddenFindingCount - FINDINGS_SHOWN;

@@ -58,7 +58,8 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     eventCount: record.statistics.eventCount,
     okCount: record.statistics.operationOkCount,
     unknownCount: record.statistics.operationUnknownCount,
-    errorCount: operations.filter(({outcome}) => outcome.kind === 'error' && outcome.effect === 'none').length,
+    errorCount:
+      record.statistics.operationCount - record.statistics.operationOkCount - record.statistics.operationUnknownCount,
     marks: Object.entries(record.statistics.marks).sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1)),
     findings,
     hiddenFindingCount: Math.max(0, record.findings.length - FINDING_COUNT_MAX),

@@ -16,6 +16,7 @@ import type {LoggedLine} from '../cluster/simulated.ts';
 import {SimulatedCluster} from '../cluster/simulated.ts';
 import {KEY_FILES} from '../cluster/token-key.ts';
 import {availabilityOf} from '../history/availability.ts';
+import {operationCounts} from '../history/call-log.ts';
 import type {Operation} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../history/run-record.ts';
@@ -191,11 +192,7 @@ export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: Ru
     statistics: {
       simulatedUs: port.nowUs(),
       eventCount: seen.eventCount,
-      operationCount: operations.length,
-      operationOkCount: operations.filter(({outcome}) => outcome.kind === 'ok').length,
-      operationUnknownCount: operations.filter(
-        ({outcome}) => outcome.kind === 'open' || (outcome.kind === 'error' && outcome.effect === 'unknown'),
-      ).length,
+      ...operationCounts(operations, calls),
       marks: seen.marks,
       situations: [...run.nemesis.situations].sort(),
       availability: availabilityOf({timeline, operations, endUs: port.nowUs()}),

@@ -4,6 +4,7 @@ import {z} from 'zod';
 import {CODE_VERSION} from '../../base/code-version.ts';
 import {InputError} from '../../base/input-error.ts';
 import {availabilityOf} from '../../history/availability.ts';
+import {operationCounts} from '../../history/call-log.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../../history/run-record.ts';
 import type {CaseOptions} from '../api/case.ts';
@@ -97,11 +98,7 @@ export function recordOf(run: RecordedRun, given: RecordedCase): RunRecord {
     statistics: {
       simulatedUs: run.virtualUs,
       eventCount: run.eventCount,
-      operationCount: operations.length,
-      operationOkCount: operations.filter(({outcome}) => outcome.kind === 'ok').length,
-      operationUnknownCount: operations.filter(
-        ({outcome}) => outcome.kind === 'open' || (outcome.kind === 'error' && outcome.effect === 'unknown'),
-      ).length,
+      ...operationCounts(operations, run.evidence.calls),
       marks: run.marks,
       availability: availabilityOf({timeline: run.evidence.timeline, operations, endUs: run.virtualUs}),
     },

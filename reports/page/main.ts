@@ -47,7 +47,7 @@ picture.append(note.element, legend());
 const shownCount = () => matchCount(chart.matches);
 const findings = findingList(page);
 appElement().append(
-  header(head, operations.columns.count),
+  header(head, head.okCount + head.errorCount + head.unknownCount),
   ...(findings === undefined ? [] : [findings]),
   h('main', {}, toolbar(page, shownCount), h('div', {class: 'stage'}, picture, side(page))),
   statistics(page),
