@@ -159,3 +159,13 @@ test('2.2 exits in a cluster of 2.3; 2.1 in one of 2.2 does not notice', () => {
   ]);
   expect(downgraded('2.2.5', '2.1.3')).toEqual([]);
 });
+
+test.each([
+  ['3.1.17', "failed to find database snapshot file (snap: snapshot file doesn't exist)"],
+  ['3.2.32', "database snapshot file path error: snap: snapshot file doesn't exist"],
+])('%s has its own message for a snapshot of 2.3 without a database', (release, message) => {
+  const lab = new Lab(ALONE);
+  lab.startAll('2.3.8', {snapshotCount: 5});
+  for (const next of ['3.0.17', release]) lab.swap('m1', next);
+  expect(lab.deaths).toEqual([expect.stringContaining(`recovering backend from snapshot error: ${message}`)]);
+});

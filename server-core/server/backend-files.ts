@@ -10,6 +10,7 @@ import type {BucketName} from '../backend/types.ts';
 import {clusterVersionOf} from '../membership/lower-check.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 import {mvccBehaviours} from '../mvcc/behaviours.ts';
+import {hasFlagNamed} from '../release/flags.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {SNAPSHOT_CHANGES} from '../release/ledger/snapshot.ts';
 import {VERSION_CHANGES} from '../release/ledger/version.ts';
@@ -88,11 +89,11 @@ function* installSnapshot(disk: Disk, release: string, snapshotPath: string, pat
     // A leader of 2.3 sends a snapshot without a database.
     if (!switchesOf(SNAPSHOT_CHANGES, release).installsReceivedSnapshot)
       throw new ServerEnded(`get database snapshot file path error: ${reason}`);
-    throw new ServerEnded(
-      walBehaviours(release).namesMissingDatabase
-        ? `failed to find database snapshot file (${reason})`
-        : `recovering backend from snapshot error: database snapshot file path error: ${reason}`,
-    );
+    const text = walBehaviours(release).namesMissingDatabase
+      ? `failed to find database snapshot file (${reason})`
+      : `database snapshot file path error: ${reason}`;
+    // zap has the error in a field of its own.
+    throw new ServerEnded(hasFlagNamed(release, 'logger') ? text : `recovering backend from snapshot error: ${text}`);
   }
 }
 

@@ -45,11 +45,11 @@ export const WAL_CHANGES = {
     bugIn: '0 0 0 0 | 0 0 0-27 0-17 0-3 - - -',
   },
   namesMissingDatabase: {
-    what: 'A member that does not find the database of its snapshot exits with "failed to find database snapshot file". Before, "recovering backend from snapshot error".',
+    what: 'A member that does not find the database of its snapshot exits with "failed to find database snapshot file". 3.2 and 3.3 say "database snapshot file path error".',
     see: 'remove the .snap.db file of a received snapshot before it is installed',
     where: 'etcdserver/backend.go: openSnapshotBackend',
     ids: '47ab4e22d',
-    since: '- - - - 0 0 0 0',
+    since: '- 17 - - 0 0 0 0',
   },
   writesJointConfState: {
     what: 'The configuration in a .snap file has the fields of joint consensus.',
