@@ -11,12 +11,13 @@ import type {StartSpec} from './port.ts';
 
 /** The settings of a member; `place`: what its machine decides. Throws InputError. */
 export function configOf0(
-  {release, flags: given, initialCluster, initialClusterState}: StartSpec,
+  spec: StartSpec,
   place: Pick<
     Etcd0Config,
     'name' | 'dataDir' | 'clientUrl' | 'peerUrl' | 'clientPort' | 'peerPort' | 'log' | 'roleChanged'
   >,
 ): Etcd0Config {
+  const {release, flags: given} = spec;
   const flags = flagsInScope(release, readEnvironment(release, given).flags);
   const number = (name: string, otherwise: number): number => {
     const text = flags.get(name)?.text;
@@ -25,12 +26,10 @@ export function configOf0(
     return Number(text);
   };
   const takesSnapshots = !/^(0|f|false)$/i.test(flags.get('snapshot')?.text ?? 'true');
-  const isFirst = initialClusterState === 'new' && initialCluster[0]?.name === place.name;
-  const others = initialCluster.filter(({name}) => name !== place.name);
   return {
     ...place,
     release,
-    peers: isFirst ? [] : others.map(({peerUrl}) => addressOf(peerUrl)),
+    peers: peersOf0(place.name, spec),
     heartbeatMs: number('peer-heartbeat-interval', 50),
     electionMs: number('peer-election-timeout', 200),
     snapshotCount: takesSnapshots ? number('snapshot-count', 10_000) : undefined,
@@ -41,6 +40,12 @@ export function configOf0(
       syncInterval: number('cluster-sync-interval', DEFAULT_SETTINGS.syncInterval),
     },
   };
+}
+
+/** -peers: the addresses through which a member joins; none for the first one. */
+export function peersOf0(member: string, {initialCluster, initialClusterState}: StartSpec): string[] {
+  if (initialClusterState === 'new' && initialCluster[0]?.name === member) return [];
+  return initialCluster.filter(({name}) => name !== member).map(({peerUrl}) => addressOf(peerUrl));
 }
 
 /** Writes roles into the timeline. Raft of 0.4 is not checked otherwise. */

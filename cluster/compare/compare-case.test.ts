@@ -4,7 +4,7 @@ import type {Case, CaseBody} from '../api/case.ts';
 import {defineCase} from '../case/define-case.ts';
 import {runCase} from '../case/simulate.ts';
 import {findRealBinaries} from '../testing/real-binaries.ts';
-import {CallComparison, compareCase} from './compare-case.ts';
+import {CallComparison, compareCase, isSameEnd} from './compare-case.ts';
 
 /** The same code on two simulated clusters. */
 async function compare(bodies: readonly [CaseBody, CaseBody], releases: readonly [string, string]) {
@@ -86,4 +86,13 @@ test.runIf(findRealBinaries().has('3.5.16'))('a case runs on a real etcd and in 
   const etcd = {'3.5.16': findRealBinaries().get('3.5.16') ?? ''};
   const {real, simulated, exactCount, differences} = await compareCase(one, etcd, {release: '3.5.16', seed: 1});
   expect([real.verdict, simulated.verdict, exactCount, differences]).toEqual(['ok', 'ok', 9, []]);
+});
+
+test.each([
+  ['fails: m2 (0.4.9) exited: another text', true],
+  ['fails: m1 (2.0.13) exited: bad flag', false],
+  ['fails: 100: Key not found', false],
+  ['passes', false],
+])('a real member that does not start, and a simulation that %s: the same end is %s', (simulated, isSame) => {
+  expect(isSameEnd('fails: m1 (0.4.9) exited: bad flag', simulated)).toBe(isSame);
 });

@@ -52,13 +52,27 @@ export async function compareCase(
   const simulated = await runCase({...options, ...given}, run);
   const compared = new CallComparison(real, simulated).compare();
   const [left, right] = [endOf(real), endOf(simulated)];
-  const isSameEnd = (left === PASSES) === (right === PASSES);
   const end: CallDifference = {number: 0, call: 'the case', field: 'result', real: left, simulated: right};
-  return {title, real, simulated, ...compared, differences: [...compared.differences, ...(isSameEnd ? [] : [end])]};
+  return {
+    title,
+    real,
+    simulated,
+    ...compared,
+    differences: [...compared.differences, ...(isSameEnd(left, right) ? [] : [end])],
+  };
 }
 
 const REQUEST_SIZE_MAX = 200;
 const PASSES = 'passes';
+
+/** Both runs pass, or both fail. A member that exits in one of them only, or with another release, is another failure. */
+export function isSameEnd(left: string, right: string): boolean {
+  const exitedIn = (end: string) => /^fails: \S+ \((\S+)\) exited: /.exec(end)?.[1];
+  const [one, other] = [exitedIn(left), exitedIn(right)];
+  // The checks can notice an exit before the case does.
+  const isOtherFailure = left.startsWith('fails') && right.startsWith('fails') && one !== other;
+  return (left === PASSES) === (right === PASSES) && !isOtherFailure;
+}
 
 /** The result of a run in one line. */
 export function endOf({failure, findings, verdict}: CaseRun): string {

@@ -113,10 +113,12 @@ export function* v2StatusOf(
   const self = yield* askV2(env, member, {method: 'GET', target: '/v2/stats/self'});
   if (read?.status !== 200 || self?.status !== 200) return undefined;
   const {headers} = read;
+  const {state} = (jsonOf(self) ?? {}) as {readonly state?: string};
   return {
     term: Number(headers['x-raft-term']),
     index: Number(headers['x-raft-index']),
-    isLeader: (jsonOf(self) as {readonly state?: string} | undefined)?.state === 'StateLeader',
+    // 0.4 has the second name.
+    isLeader: state === 'StateLeader' || state === 'leader',
   };
 }
 

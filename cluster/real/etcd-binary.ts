@@ -38,7 +38,7 @@ export async function findEtcd(
   const path = resolve(statSync(given).isDirectory() ? join(given, 'etcd') : given);
   if (!existsSync(path)) throw new InputError(`--etcd ${given}: the folder contains no file named etcd`);
   const output = await askVersion(path, timeoutMs);
-  const release = /^etcd Version: (\d+\.\d+\.\d+[^\s]*)/m.exec(output)?.[1];
+  const release = /^etcd (?:Version:|version) (\d+\.\d+\.\d+[^\s]*)/m.exec(output)?.[1];
   if (release === undefined) {
     throw new InputError(`--etcd ${given}: 'etcd --version' does not print a release: ${firstLine(output)}`);
   }

@@ -28,6 +28,7 @@ test.each([
     '{"level":"panic","msg":"execute job failed","job":"server_applyAll","panic":"unmarshal should never fail"}',
     'unmarshal should never fail',
   ],
+  ['2026/12/25 03:36:48 etcd: discovery: size key not found', 'discovery: size key not found'],
   ['something else', 'something else'],
 ])('%s', (line, reason) => expect(reasonIn(line)).toBe(reason));
 

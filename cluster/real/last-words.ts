@@ -5,8 +5,9 @@ import {fieldsOf, textOf} from '../compare/bindings.ts';
 import type {Plain} from '../rpc/codec.ts';
 
 const ENDING =
-  /^flag provided but not defined:|^invalid value |^panic:|^fatal error:|"level":"(panic|fatal)"| [CF] \| /;
-const CAPNSLOG = /^\S+ \S+ [A-Z] \| (?:[\w/.-]+: )?(.*)$/;
+  /^flag provided but not defined:|^invalid value |^panic:|^fatal error:|"level":"(panic|fatal)"| [CF] \| |etcdmain: failed to join discovery/;
+/** Also Go's own logger, which 2.0 and 2.1 have. */
+const CAPNSLOG = /^(?:\S+ \S+ [A-Z] \||\d{4}\/\d\d\/\d\d \S+) (?:[\w/.-]+: )?(.*)$/;
 /** Up to 3.4, around the reason why a flag was rejected. */
 const REJECTED_FLAG = /^error verifying flags, (.*)\. See 'etcd --help'\.$/;
 const SIMULATED = /^[\w -]+: (?:ServerEnded|panic): (.*)$/s;

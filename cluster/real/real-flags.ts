@@ -1,7 +1,9 @@
 // cluster/real/real-flags.ts: the command line of a real etcd: the one table of flags that every release needs or must not get.
-import {minorOf} from '../../server-core/release/release.ts';
+import {addressOf} from '../../base/address.ts';
+import {isOf0, minorOf} from '../../server-core/release/release.ts';
 import {splitEnvironment} from '../environment.ts';
 import type {MemberUrls, StartSpec} from '../port.ts';
+import {peersOf0} from '../start-of-0-4.ts';
 
 export interface RealStart extends MemberUrls {
   readonly name: string;
@@ -27,10 +29,23 @@ const LATER = {'log-level': 'warn', 'bcrypt-cost': '4'};
 const CLUSTER_TOKEN = 'etcd-cluster';
 const SCOPED = /^(?:(\d+\.\d+(?:\.\d+)?):)?(.*)$/;
 
-/** Arguments for the binary. Flags of the case replace those of the table. */
-export function realFlags({name, peerUrl, listenPeerUrl, clientUrl, dataDir, spec}: RealStart): string[] {
-  const minor = minorOf(spec.release);
-  const flags: Record<string, string> = {
+/** 0.4 has addresses in place of URLs, and no list of initial members. */
+function placeOf0({name, peerUrl, listenPeerUrl, clientUrl, dataDir, spec}: RealStart): Record<string, string> {
+  const peers = peersOf0(name, spec).join(',');
+  return {
+    name,
+    'data-dir': dataDir,
+    addr: addressOf(clientUrl),
+    'bind-addr': addressOf(clientUrl),
+    'peer-addr': addressOf(peerUrl),
+    'peer-bind-addr': addressOf(listenPeerUrl),
+    ...(peers === '' ? {} : {peers}),
+  };
+}
+
+/** The flags that every member gets, from 2.0 on. */
+function placeOf({name, peerUrl, listenPeerUrl, clientUrl, dataDir, spec}: RealStart): Record<string, string> {
+  return {
     name,
     'data-dir': dataDir,
     'listen-peer-urls': listenPeerUrl,
@@ -41,8 +56,15 @@ export function realFlags({name, peerUrl, listenPeerUrl, clientUrl, dataDir, spe
     'initial-cluster-token': CLUSTER_TOKEN,
     'initial-cluster-state': spec.initialClusterState,
     ...(spec.forceNewCluster ? {'force-new-cluster': 'true'} : {}),
-    ...(OF_MINOR[minor] ?? LATER),
+    ...(OF_MINOR[minorOf(spec.release)] ?? LATER),
   };
+}
+
+/** Arguments for the binary. Flags of the case replace those of the table. */
+export function realFlags(start: RealStart): string[] {
+  const {spec} = start;
+  const minor = minorOf(spec.release);
+  const flags = isOf0(spec.release) ? placeOf0(start) : placeOf(start);
   // What is limited to a release replaces what is limited to its minor, and that replaces the rest.
   const own = Object.entries(splitEnvironment(spec.flags).commandLine).map(([key, text]) => {
     const [, scope = '', flag = key] = SCOPED.exec(key) ?? [];
