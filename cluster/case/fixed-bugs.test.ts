@@ -16,6 +16,7 @@ test.each([
   ['nested-txn-permissions-CVE-2026-33343', '3.6.8', 'CVE-2026-33343'],
   ['denied-requests-13937', '3.5.3', '13937'],
   ['zombie-members-20967', '3.5.25', '20967'],
+  ['snapshot-loses-index-2245', '0.4.9', '2245'],
   ['sync-on-0.4', '0.4.9', 'sync-on-0.4'],
   ['created-on-0.4', '2.0.13', 'created-on-0.4'],
   ['quorum-read-on-0.4', '2.1.3', 'quorum-read-on-0.4'],

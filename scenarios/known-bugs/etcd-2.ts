@@ -68,6 +68,18 @@ export const ETCD_2_BUGS = {
     case: 'ttl-on-0.4',
     isOpen: true,
   },
+  '2245': {
+    title: 'After a restart, a member decides conditions with prevIndex differently from the others',
+    releases: '0.4, 2.0.0',
+    affects:
+      'Clusters whose clients write with prevIndex, as locks do. A member that has read a snapshot rejects writes that the others execute, and has other data and indexes from then on.',
+    workaround:
+      'Upgrade to 2.0.1 or newer, and replace members whose data differs. Until then, compare with prevValue.',
+    story:
+      'A snapshot is made of a copy of the store. In that copy, each key had the index of its creation as that of its last change.',
+    sources: '#2245; store/node.go: Clone; seen on real 0.4.9',
+    case: 'snapshot-loses-index-2245',
+  },
   '2461': {
     title: 'A member votes twice, and a term has two leaders',
     releases: '2.0.0-2.0.4',

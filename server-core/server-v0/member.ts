@@ -29,7 +29,7 @@ import {Goraft} from './goraft/raft.ts';
 import type {PeerClient} from './peer-client.ts';
 import {Registry} from './registry.ts';
 import {Etcd0Stats} from './stats.ts';
-import {STORE_OF_0_4} from './store-options.ts';
+import {storeOptionsOf0} from './store-options.ts';
 
 const SECOND_US = 1_000_000;
 const SYNC_US = 500_000;
@@ -80,7 +80,7 @@ export class Etcd0Member {
     this.config = config;
     this.client = client;
     this.admin = admin;
-    this.store = new V2Store([], () => BigInt(env.clock.wallUs()) * 1000n, STORE_OF_0_4);
+    this.store = new V2Store([], () => BigInt(env.clock.wallUs()) * 1000n, storeOptionsOf0(config.release));
     this.registry = new Registry(this.store);
     this.stats = new Etcd0Stats(env.clock, config.name);
     this.raft = new Goraft({

@@ -2,8 +2,10 @@
 import {v2StoreOptionsOf} from '../v2store/by-release.ts';
 import type {V2StoreOptions} from '../v2store/options.ts';
 
-export const STORE_OF_0_4: V2StoreOptions = Object.freeze({
+/** `release`: 0.4.9, or a build of it with fixes. */
+export const storeOptionsOf0 = (release = '0.4.9'): V2StoreOptions => ({
   ...v2StoreOptionsOf('2.0.0'),
+  losesModifiedIndexes: v2StoreOptionsOf(release).losesModifiedIndexes,
   comparesExisting: true,
   watcherEventsMax: 1,
 });

@@ -29,7 +29,7 @@ import {parseConf} from '../server-v0/goraft/files.ts';
 import type {GoraftSnapshot} from '../server-v0/goraft/snapshot.ts';
 import {decodeSnapshot} from '../server-v0/goraft/snapshot.ts';
 import {urlsIn} from '../server-v0/registry.ts';
-import {STORE_OF_0_4} from '../server-v0/store-options.ts';
+import {storeOptionsOf0} from '../server-v0/store-options.ts';
 import {Snapshotter} from '../snap/snapshotter.ts';
 import {V2Node} from '../v2store/node.ts';
 import {nodeJson, recoverV2Store} from '../v2store/save.ts';
@@ -254,7 +254,7 @@ interface OldMember {
 }
 
 function storeOf({state}: GoraftSnapshot): V2Store {
-  const store = new V2Store([], () => 0n, STORE_OF_0_4);
+  const store = new V2Store([], () => 0n, storeOptionsOf0());
   recoverV2Store(store, state);
   return store;
 }
@@ -288,7 +288,7 @@ function convertedSnapshot(old: GoraftSnapshot): Snapshot {
   };
 }
 
-const STORE_IN_2_0 = {...STORE_OF_0_4, losesModifiedIndexes: false};
+const STORE_IN_2_0 = {...storeOptionsOf0(), losesModifiedIndexes: false};
 
 /** An empty directory with the indexes of another node. */
 function directoryLike(

@@ -14,8 +14,8 @@ export const V2_CHANGES = {
     what: 'In a snapshot, each key had the index of its creation as the one of its last change. A member that read it compared with that.',
     see: 'change a key, take a snapshot, restart the member, GET the key',
     where: 'store/node.go: Clone',
-    ids: '9776e6d08',
-    bugIn: '0-0 - - - | - - - - - - - -',
+    ids: '#2245 9776e6d08',
+    bugIn: '9 | 0-0 - - - | - - - - - - - -',
   },
   confusesV2Stats: {
     what: 'A snapshot exchanged the number of watchers and the number of expired keys.',
