@@ -12,6 +12,7 @@ import type {DiscoveryOptions} from '../server-core/discovery/discovery.ts';
 import type {EtcdServer} from '../server-core/server/server.ts';
 import type {Machine} from '../sim/machine.ts';
 import type {SimNetwork} from '../sim/network.ts';
+import type {DiscoveryState} from './api/cluster.ts';
 import type {MemberState} from './api/member.ts';
 import type {ClusterRecording} from './evidence/cluster-recording.ts';
 import type {PendingWatches} from './evidence/late-watches.ts';
@@ -49,7 +50,7 @@ export interface StartSpec {
   readonly initialCluster: readonly ListedMember[];
   readonly initialClusterState: 'new' | 'existing';
   readonly forceNewCluster: boolean;
-  /** v3 discovery in place of a list of members. */
+  /** Discovery in place of a list of members. */
   readonly discovery?: DiscoveryOptions | undefined;
   /** It belongs to another cluster than the one under test. */
   readonly isOther?: boolean;
@@ -111,6 +112,8 @@ export interface SimulatedMachines {
   server(member: string): EtcdServer | undefined;
   /** From now on, the data that this member has may differ from that of the others. */
   excuseData(member: string): void;
+  /** Changes what https://discovery.etcd.io does. */
+  setDiscovery(state: DiscoveryState): void;
   /** How the state of the cluster changes. */
   readonly recording: ClusterRecording;
   /** The raft logs, and what was found in them. */

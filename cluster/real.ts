@@ -18,6 +18,7 @@ import type {StoreState} from '../history/run-record.ts';
 import type {Finding} from '../history/verdict.ts';
 import {isV2Only} from '../server-core/release/released.ts';
 import type {MemberState} from './api/member.ts';
+import {withDiscovery} from './discovery-flag.ts';
 import {splitEnvironment} from './environment.ts';
 import {type PendingWatches, pendingWatches} from './evidence/late-watches.ts';
 import {REMOVED_DURING_STATUS} from './evidence/process-failure.ts';
@@ -270,8 +271,21 @@ export class RealCluster implements ClusterPort {
     return member;
   }
 
-  start(name: string, spec: StartSpec): void {
+  /** Real members stay on this computer: their discovery service must be another member. */
+  private withLocalDiscovery(spec: StartSpec): StartSpec {
+    if (spec.discovery === undefined) return spec;
+    const {hostname, pathname} = new URL(spec.discovery.token);
+    const service = this.members.get(hostname);
+    if (service === undefined)
+      throw new InputError(
+        `--discovery: real members do not use ${hostname}; name a member, as in http://m1:2379/v2/keys/token`,
+      );
+    return {...spec, discovery: {...spec.discovery, token: service.clientUrl + pathname}};
+  }
+
+  start(name: string, given: StartSpec): void {
     const member = this.member(name);
+    const spec = this.withLocalDiscovery(withDiscovery(given, name, member.peerUrl));
     const binary = this.binaries.get(spec.release);
     if (binary === undefined) {
       throw new InputError(`no binary of etcd ${spec.release}: add --etcd ${spec.release}=PATH`);

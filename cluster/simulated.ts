@@ -9,8 +9,6 @@ import {Signal as Idle, until} from '../env/fiber.ts';
 import type {FileData} from '../env/file-image.ts';
 import {Promised} from '../env/sync.ts';
 import type {Finding} from '../history/verdict.ts';
-import {switchesOf} from '../server-core/release/ledger/change.ts';
-import {ERA_CHANGES} from '../server-core/release/ledger/era.ts';
 import {isOf0} from '../server-core/release/release.ts';
 import type {ServerDefects} from '../server-core/server/config.ts';
 import {qualifyServerConfig} from '../server-core/server/config.ts';
@@ -24,6 +22,7 @@ import type {ProcessEnd} from '../sim/process.ts';
 import type {WorldOptions} from '../sim/world.ts';
 import {World} from '../sim/world.ts';
 import type {MemberState} from './api/member.ts';
+import {withDiscovery} from './discovery-flag.ts';
 import {ClusterRecording} from './evidence/cluster-recording.ts';
 import {DurableLog} from './evidence/durable-log.ts';
 import {finalStatesOf} from './evidence/final-state.ts';
@@ -53,9 +52,10 @@ import type {
   SimulatedMachines,
   StartSpec,
 } from './port.ts';
+import {PublicDiscovery} from './public-discovery.ts';
 import {SimulatedEtcd} from './simulated-etcd.ts';
 import {configOfFlags} from './start-flags.ts';
-import {configOf0, recordRoles} from './start-of-0-4.ts';
+import {configOf0, openOldPorts, recordRoles} from './start-of-0-4.ts';
 
 const DATA_DIR = '/etcd';
 const WAL_DIR = `${DATA_DIR}/member/wal`;
@@ -64,8 +64,6 @@ const UNSAFE_NO_FSYNC = 'unsafe-no-fsync';
 /** Every member listens on these ports of its own machine, whatever its URLs are. */
 const PEER_PORT = 2380;
 const CLIENT_PORT = 2379;
-const OLD_PEER_PORT = 7001;
-const OLD_CLIENT_PORT = 4001;
 /** bcrypt with its default cost takes real seconds and changes no answer. */
 const BCRYPT_COST = 4;
 
@@ -144,6 +142,7 @@ export class SimulatedCluster implements ClusterPort {
   readonly network: World['network'];
   private readonly options: SimulatedOptions;
   private readonly others: OtherClusters;
+  private readonly discovery: PublicDiscovery;
   private readonly tools: OfflineTools;
   readonly historyOf: ClusterPort['historyOf'];
   private readonly members = new Map<string, SimulatedMember>();
@@ -161,7 +160,9 @@ export class SimulatedCluster implements ClusterPort {
     this.recorder = new Recorder(this.nowUs, (event) => recording.timeline(event));
     this.others = new OtherClusters(this, this.nowUs);
     this.historyOf = this.others.historyOf;
+    this.discovery = new PublicDiscovery(this.sim);
     this.machines = {
+      setDiscovery: (state) => this.discovery.become(state),
       machine: (name) => this.member(name).etcd.machine,
       server: (name) => this.member(name).etcd.server,
       excuseData: (name) => {
@@ -256,12 +257,14 @@ export class SimulatedCluster implements ClusterPort {
     return member;
   }
 
-  start(name: string, spec: StartSpec): void {
+  start(name: string, given: StartSpec): void {
     const member = this.member(name);
+    const spec = withDiscovery(given, name, this.urls(name).peerUrl);
+    if (spec.discovery?.isV2 === true) this.discovery.used(spec.discovery.token, given.initialCluster.length);
     const {keyFiles, walSegmentBytes, defects, fixes = [], isObserved = true} = this.options;
     const {release, flags, initialCluster, initialClusterState, forceNewCluster, discovery} = spec;
     this.others.started(name, spec);
-    this.openOldPorts(name, release);
+    openOldPorts(this.network, name, release, {peer: PEER_PORT, client: CLIENT_PORT});
     const isOther = this.others.has(name);
     const isConverted = isOf0(member.etcd.release ?? release) && !isOf0(release);
     if (!isOther && (forceNewCluster || isConverted || member.lineage === undefined))
@@ -295,13 +298,6 @@ export class SimulatedCluster implements ClusterPort {
         });
     member.etcd.start(config);
     this.machines.states.reached('started', name);
-  }
-
-  /** Up to 2.3, members also have the ports of 0.4. */
-  private openOldPorts(name: string, release: string): void {
-    const isOpen = isOf0(release) || switchesOf(ERA_CHANGES, release).hasOldPorts;
-    this.network.alias(`${name}:${OLD_CLIENT_PORT}`, isOpen ? `${name}:${CLIENT_PORT}` : undefined);
-    this.network.alias(`${name}:${OLD_PEER_PORT}`, isOpen ? `${name}:${PEER_PORT}` : undefined);
   }
 
   /** Records what one process does, for the checks. */

@@ -2,9 +2,13 @@
 // the others join it. Timers are those of 0.4 unless a flag says otherwise: 50 ms between heartbeats, 200 ms for elections.
 import {addressOf} from '../base/address.ts';
 import {InputError} from '../base/input-error.ts';
+import {switchesOf} from '../server-core/release/ledger/change.ts';
+import {ERA_CHANGES} from '../server-core/release/ledger/era.ts';
+import {isOf0} from '../server-core/release/release.ts';
 import {flagsInScope} from '../server-core/server/qualify-flags.ts';
 import type {Etcd0Config} from '../server-core/server-v0/config.ts';
 import {DEFAULT_SETTINGS} from '../server-core/server-v0/registry.ts';
+import type {World} from '../sim/world.ts';
 import {readEnvironment} from './environment.ts';
 import type {Recorder} from './evidence/recorder.ts';
 import type {StartSpec} from './port.ts';
@@ -57,4 +61,13 @@ export function recordRoles(recorder: Recorder, nowUs: () => number, member: str
     last = `${role} ${term}`;
     recorder.event({kind: 'role', atUs: nowUs(), member, role, term});
   };
+}
+
+const OLD_PORTS = {client: 4001, peer: 7001};
+
+/** Up to 2.3, members also have the ports of 0.4. `ports`: those on which the member listens. */
+export function openOldPorts(network: World['network'], name: string, release: string, ports: typeof OLD_PORTS): void {
+  const isOpen = isOf0(release) || switchesOf(ERA_CHANGES, release).hasOldPorts;
+  for (const kind of ['client', 'peer'] as const)
+    network.alias(`${name}:${OLD_PORTS[kind]}`, isOpen ? `${name}:${ports[kind]}` : undefined);
 }

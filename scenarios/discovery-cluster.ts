@@ -4,7 +4,7 @@
 import {assert} from '../base/assert.ts';
 import {clientAddress} from '../cluster/operator/operator-tools.ts';
 import {askV2} from '../cluster/operator/v2-tools.ts';
-import {SimulatedEtcd} from '../cluster/simulated-etcd.ts';
+import {startRegistry, V2_REGISTRY} from '../cluster/public-discovery.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber} from '../env/fiber.ts';
 import {sleepUs} from '../env/fiber.ts';
@@ -13,7 +13,6 @@ import type {DiscoveryOptions} from '../server-core/discovery/discovery.ts';
 import {putRequest} from '../server-core/etcdserverpb/types.ts';
 import {switchesOf} from '../server-core/release/ledger/change.ts';
 import {START_CHANGES} from '../server-core/release/ledger/start.ts';
-import {qualifyServerConfig} from '../server-core/server/config.ts';
 import type {World} from '../sim/world.ts';
 import type {Plan} from './plan.ts';
 import {REGISTRY_READY_US} from './plan.ts';
@@ -23,9 +22,7 @@ const REGISTRY = 'registry';
 const TOKEN = 'etcd-cluster';
 const SIZE_KEY = `/_etcd/registry/${TOKEN}/_config/size`;
 const PUT = '/etcdserverpb.KV/Put';
-/** The public discovery service had the v2 API. */
-const V2_RELEASE = '2.3.8';
-const V2_DIRECTORY = `/v2/keys/_etcd/registry/${TOKEN}`;
+const V2_DIRECTORY = `${V2_REGISTRY.directory}/${TOKEN}`;
 const ASK_AGAIN_US = 20_000;
 
 /** The discovery options of the initial members; undefined: they get a static member list. */
@@ -42,15 +39,7 @@ const usesV2 = (release: string): boolean => !switchesOf(START_CHANGES, release)
 /** Starts the registry's cluster and returns once the size is registered. */
 export function runDiscoveryCluster(world: World, {cluster}: Plan): void {
   const isV2 = usesV2(cluster.release);
-  const config = qualifyServerConfig({
-    name: REGISTRY,
-    release: isV2 ? V2_RELEASE : cluster.release,
-    initialCluster: [{name: REGISTRY, peerUrls: [`http://${REGISTRY}:2380`]}],
-    // It becomes the leader immediately, so that the initial members do not wait for an election.
-    tickMs: 10,
-  });
-  const registry = new SimulatedEtcd(world.addMachine(REGISTRY));
-  registry.start(config);
+  const registry = startRegistry(world, REGISTRY, isV2 ? V2_REGISTRY.release : cluster.release);
   // A client that connects before the server listens would wait a second for its next attempt.
   world.runUntil(REGISTRY_READY_US, () => registry.running?.isLeader !== true);
   let isReady = false;

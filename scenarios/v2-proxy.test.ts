@@ -28,10 +28,16 @@ test.each([
       const proxy = cluster.member('p1');
       await proxy.start({release, flags: {proxy: 'on'}, initialCluster: membersOf(cluster)});
       expect((await put(proxy, 'x')).status).toBe(201);
-      const {endpoints} = JSON.parse((await proxy.http('/v2/config/local/proxy')).body) as {endpoints: string[]};
-      expect([...endpoints].sort()).toEqual(['http://m1:2379', 'http://m2:2379', 'http://m3:2379']);
-      const [first = ''] = endpoints;
-      await cluster.member(new URL(first).hostname).kill();
+      const listed = await proxy.http('/v2/config/local/proxy');
+      if (release === '2.0.13') expect(listed.status).toBe(404);
+      else
+        expect(JSON.parse(listed.body).endpoints.sort()).toEqual([
+          'http://m1:2379',
+          'http://m2:2379',
+          'http://m3:2379',
+        ]);
+      const {name: first} = JSON.parse((await proxy.http('/v2/stats/self')).body) as {name: string};
+      await cluster.member(first).kill();
       const {body} = await cluster.eventually(async () => {
         const reply = await proxy.http('/v2/keys/a?quorum=true');
         if (reply.status !== 200) throw new Error(reply.body);

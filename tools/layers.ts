@@ -57,7 +57,7 @@ const SERVER_CORE_PARTS: Readonly<Record<string, readonly string[]>> = {
   membership: ['release', 'rpctypes', 'backend', 'raftpb', 'v2store', 'etcdserverpb'],
   version: ['release', 'rpctypes', 'backend', 'membership', 'schema', 'etcdserverpb', 'v2store'],
   rafthttp: ['raftpb'],
-  discovery: ['release', 'etcdserverpb', 'membership'],
+  discovery: ['release', 'rpctypes', 'etcdserverpb', 'membership'],
   corruption: ['release', 'rpctypes', 'etcdserverpb', 'mvcc', 'membership', 'rafthttp'],
   concurrency: ['release', 'rpctypes', 'etcdserverpb', 'mvcc', 'server', 'watch'],
   api: [

@@ -63,6 +63,8 @@ export interface Cluster {
    * that this cluster has, but only exits of its members are findings: its history is not checked.
    */
   another(options?: AnotherOptions): Promise<Cluster>;
+  /** Changes what https://discovery.etcd.io does, for members with the flag `discovery`. At first it is up. Simulation only. */
+  discoveryService(state: DiscoveryState): Promise<void>;
   /** Causes a fault: `cluster.fault({kind: 'partition', on: 'leader', for: '5s'})`. */
   fault(fault: FaultSpec): Promise<Fault>;
   /** Starts random clients next to the steps of the case. Their operations are checked, too. */
@@ -74,6 +76,9 @@ export interface Cluster {
   /** Real I/O in the middle of a case: `await cluster.real(() => readFile('input'))`. Virtual time stands still. */
   real<T>(io: () => Promise<T>): Promise<T>;
 }
+
+/** `down`: it accepts no connections. `hanging`: it does not respond. `ended`: it returns 503, as the real service has done since its end. */
+export type DiscoveryState = 'up' | 'down' | 'hanging' | 'ended';
 
 export interface AnotherOptions {
   /** Number of initial members. Default: 3. */

@@ -194,6 +194,14 @@ export class Cluster implements api.Cluster {
     return cluster;
   }
 
+  /** Changes what the public discovery service does. */
+  async discoveryService(state: api.DiscoveryState): Promise<void> {
+    if (!['up', 'down', 'hanging', 'ended'].includes(state))
+      throw new InputError(`discoveryService: ${state} is no state; use up, down, hanging or ended`);
+    if (this.port.machines === undefined) throw new NeedsSimulation('discoveryService needs the simulation');
+    this.driver.perform({do: 'set-discovery', state});
+  }
+
   /** It is not under test: only exits of its members are findings. */
   get isOther(): boolean {
     return this.setup.tested !== undefined;

@@ -68,6 +68,7 @@ interface Results {
   signal: undefined;
   'power-off': undefined;
   'step-clock': undefined;
+  'set-discovery': undefined;
   /** The number of the fault. */
   'begin-fault': number;
   'end-fault': undefined;
@@ -286,6 +287,7 @@ export class Driver {
     signal: ({member, signal}) => this.port.signal(member, signal),
     'power-off': ({member}) => this.machine(member).powerOff(),
     'step-clock': ({member, us}) => this.machine(member).clock.stepWall(us),
+    'set-discovery': ({state}) => must(this.port.machines, 'the service is simulated').setDiscovery(state),
     'begin-fault': (start) => this.faults.begin(start),
     'end-fault': ({id}) => this.faults.end(id),
     'write-file': ({member, path, base64, zeroCount = 0}) => {

@@ -3,6 +3,7 @@
 import type {WatchLogRequest} from '../../history/watch-log.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import type {WatchCreateRequest} from '../../server-core/etcdserverpb/watch-messages.ts';
+import type {DiscoveryState} from '../api/cluster.ts';
 import type {MemberChange} from '../operator/cluster-changes.ts';
 import type {BackupSpec, MigrateSpec, RestoreSpec, Signal, StartSpec} from '../port.ts';
 import type {ConnectionOptions} from './connection.ts';
@@ -65,6 +66,7 @@ export type Input =
   | {readonly do: 'signal'; readonly member: string; readonly signal: Signal}
   | {readonly do: 'power-off'; readonly member: string}
   | {readonly do: 'step-clock'; readonly member: string; readonly us: number}
+  | {readonly do: 'set-discovery'; readonly state: DiscoveryState}
   | ({readonly do: 'begin-fault'} & FaultStart)
   | {readonly do: 'end-fault'; readonly id: number}
   | {

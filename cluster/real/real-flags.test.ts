@@ -24,3 +24,9 @@ test('the first member of 0.4 starts alone, and the second one joins it', () => 
   expect(flagsOf('m1', {release: '0.4.9'})).toBe(`--name=m1 --data-dir=d ${addresses}`);
   expect(flagsOf('m2', {release: '0.4.9'})).toBe(`--name=m2 --data-dir=d ${addresses} --peers=127.0.0.2:1`);
 });
+
+test('--discovery replaces the list of members', () => {
+  const flags = flagsOf('m1', {release: '2.3.8', discovery: {token: 'http://127.0.0.1:9/t', endpoints: []}});
+  expect(flags).toContain('--discovery=http://127.0.0.1:9/t');
+  expect(flags).not.toContain('--initial-cluster=');
+});

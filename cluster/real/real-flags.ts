@@ -52,7 +52,9 @@ function placeOf({name, peerUrl, listenPeerUrl, clientUrl, dataDir, spec}: RealS
     'initial-advertise-peer-urls': peerUrl,
     'listen-client-urls': clientUrl,
     'advertise-client-urls': clientUrl,
-    'initial-cluster': spec.initialCluster.map((one) => `${one.name}=${one.peerUrl}`).join(','),
+    ...(spec.discovery === undefined
+      ? {'initial-cluster': spec.initialCluster.map((one) => `${one.name}=${one.peerUrl}`).join(',')}
+      : {discovery: spec.discovery.token}),
     'initial-cluster-token': CLUSTER_TOKEN,
     'initial-cluster-state': spec.initialClusterState,
     ...(spec.forceNewCluster ? {'force-new-cluster': 'true'} : {}),

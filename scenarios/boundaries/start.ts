@@ -96,6 +96,7 @@ export const START_PROBES: Probes<typeof START_CHANGES> = {
       return 'running';
     },
   },
+  limitsDiscoveryWait: {notShown: 'takes a quarter of an hour; v2-discovery.test.ts shows it'},
   hasV3Discovery: {notShown: 'needs another cluster; discovery.test.ts has one'},
   listensTwice: listening('http://127.0.0.7:2380,http://127.0.0.7:2380'),
 };

@@ -7,6 +7,7 @@ import type {Connection, Listener} from '../../env/network.ts';
 import {RPCS} from '../etcdserverpb/rpc.ts';
 import type {RangeResponse} from '../etcdserverpb/types.ts';
 import type {Answer, RpcError} from '../rpctypes/error.ts';
+import {CONNECTION_ERROR} from '../rpctypes/grpc-errors.ts';
 import type {HttpRequest, HttpResponse} from '../v2api/http.ts';
 import {OpenCall, sendFrame} from './call-context.ts';
 import type {MessageLimit} from './message-limit.ts';
@@ -24,6 +25,21 @@ export interface ClientServices {
   stream(method: Method, call: OpenCall): Fiber<RpcError | undefined>;
   /** An HTTP request. */
   http(request: HttpRequest): Fiber<HttpReply>;
+}
+
+/** The services of a port without gRPC. */
+export function httpOnly(http: ClientServices['http']): ClientServices {
+  return {
+    // biome-ignore lint/correctness/useYield: a client of the v3 API gets no connection that it understands.
+    *call() {
+      return CONNECTION_ERROR;
+    },
+    // biome-ignore lint/correctness/useYield: as above.
+    *stream() {
+      return CONNECTION_ERROR;
+    },
+    http,
+  };
 }
 
 export class ClientPort {

@@ -1,13 +1,10 @@
 // server-core/api/etcd-program.ts: the etcd process: a server and, in front of it, its client port. etcd: embed.StartEtcd.
-import {must} from '../../base/assert.ts';
-import {NO_MEMBER} from '../../base/ids.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {until} from '../../env/fiber.ts';
 import type {Listener} from '../../env/network.ts';
-import {CLUSTER_IS_FULL} from '../discovery/discovery.ts';
-import {membersOfFullCluster} from '../discovery/v2-discovery.ts';
-import {ServerEnded} from '../membership/process-end.ts';
+import {isClusterFull} from '../discovery/v2-discovery.ts';
+import {hasFlagNamed} from '../release/flags.ts';
 import {serverBehaviours} from '../server/behaviours.ts';
 import type {ServerConfig} from '../server/config.ts';
 import {requestTimeoutUs} from '../server/config.ts';
@@ -23,11 +20,11 @@ import {etcd2Services} from './etcd2-services.ts';
 import {makeServices} from './make-services.ts';
 import {messageLimitOf} from './message-limit.ts';
 import {HttpDiscoveryService} from './v2-discovery-service.ts';
-import {proxyProgram} from './v2-proxy.ts';
+import {proxyProgram, wasDiscoveredProxy} from './v2-proxy.ts';
 
 const REACH: DiscoveryReach = {
   v3: (env, options) => new FrameDiscoveryService(env, options),
-  v2: (env, address) => new HttpDiscoveryService(env, address),
+  v2: (env, url) => new HttpDiscoveryService(env, url),
 };
 
 /** A member of 3.0 or later, or one of 2.x. */
@@ -43,16 +40,14 @@ export function* memberProgram(
   onStarted: (server: AnyServer) => void,
   onProxy: () => void = () => undefined,
 ): Fiber<void> {
-  if (config.proxy !== 'off') return yield* proxyProgram(env, config, onProxy);
+  if (config.proxy !== 'off' || (yield* wasDiscoveredProxy(env, config)))
+    return yield* proxyProgram(env, config, onProxy);
   try {
     yield* anyProgram(env, config, onStarted);
   } catch (error) {
-    const hasNoPlace =
-      error instanceof ServerEnded && error.text === CLUSTER_IS_FULL && config.discovery?.isV2 === true;
-    if (!hasNoPlace || !config.fallsBackToProxy) throw error;
+    if (!isClusterFull(error) || !config.fallsBackToProxy || !hasFlagNamed(config.release, 'proxy')) throw error;
     env.trace.mark('discovery: the cluster is full, the process becomes a proxy');
-    const members = yield* registeredMembers(env, config);
-    yield* proxyProgram(env, {...config, initialCluster: members}, onProxy);
+    yield* proxyProgram(env, config, onProxy);
   }
 }
 
@@ -61,13 +56,6 @@ function* anyProgram(env: Env, config: ServerConfig, onStarted: (server: AnyServ
   const server = yield* Etcd2Server.start(env, config, REACH);
   onStarted(server);
   yield* serve(env, config, server, () => etcd2Services(env, config, server));
-}
-
-/** Who has a place in the cluster that the discovery service describes. */
-function* registeredMembers(env: Env, {discovery}: ServerConfig): Fiber<ServerConfig['initialCluster']> {
-  const {host: address, pathname: directory} = new URL(must(discovery, 'there is a discovery service').token);
-  const service = new HttpDiscoveryService(env, address);
-  return yield* membersOfFullCluster({clock: env.clock, service, directory, id: NO_MEMBER, note: () => undefined});
 }
 
 /** The same for 3.0 and later. */

@@ -4,7 +4,7 @@ import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {after, select, until} from '../../env/fiber.ts';
 import type {Connection, Frame} from '../../env/network.ts';
 import {NetworkError} from '../../env/network.ts';
-import type {RegistryRequest, V2DiscoveryService} from '../discovery/v2-discovery.ts';
+import type {RegistryReply, RegistryRequest, V2DiscoveryService} from '../discovery/v2-discovery.ts';
 import type {HttpPart} from './payloads.ts';
 import {clientFrame, clientPayloadOf} from './payloads.ts';
 
@@ -15,16 +15,14 @@ export class HttpDiscoveryService implements V2DiscoveryService {
   private readonly env: Env;
   private readonly address: string;
 
-  /** `address`: host and port. */
-  constructor(env: Env, address: string) {
+  /** `url`: any URL of the service. */
+  constructor(env: Env, url: string) {
+    const {hostname, port, protocol} = new URL(url);
     this.env = env;
-    this.address = address;
+    this.address = `${hostname}:${port || (protocol === 'https:' ? 443 : 80)}`;
   }
 
-  *ask(
-    {method, target, body = ''}: RegistryRequest,
-    timeoutUs?: number,
-  ): Fiber<{readonly index: number; readonly body: string} | undefined> {
+  *ask({method, target, body = ''}: RegistryRequest, timeoutUs?: number): Fiber<RegistryReply> {
     let connection: Connection | undefined;
     try {
       connection = yield* this.env.network.dial(this.address, Math.min(timeoutUs ?? DIAL_TIMEOUT_US, DIAL_TIMEOUT_US));
@@ -35,28 +33,28 @@ export class HttpDiscoveryService implements V2DiscoveryService {
       return yield* this.response(connection, deadline);
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
-      return undefined;
+      if (error.code === 'timeout' && timeoutUs !== undefined) return {kind: 'timeout'};
+      return {kind: 'no-connection', message: `dial tcp ${this.address}: connect: connection ${error.code}`};
     } finally {
       connection?.close();
     }
   }
 
-  private *response(
-    {receive}: Connection,
-    deadline: Waitable<void> | undefined,
-  ): Fiber<{readonly index: number; readonly body: string} | undefined> {
+  private *response({receive}: Connection, deadline: Waitable<void> | undefined): Fiber<RegistryReply> {
+    let status = 0;
     let index = 0;
     let body = '';
     for (;;) {
       const frame = deadline === undefined ? yield* until(receive) : yield* this.frameBefore(receive, deadline);
-      if (frame === undefined) return undefined;
+      if (frame === undefined)
+        return deadline?.ready() === true ? {kind: 'timeout'} : {kind: 'no-connection', message: 'EOF'};
       const payload = clientPayloadOf(frame);
-      if (payload.kind === 'end') return {index, body};
+      if (payload.kind === 'end') return {kind: 'response', status, index, body};
       if (payload.kind === 'message') body += (payload.message as HttpPart).body;
       if (payload.kind !== 'http-reply') continue;
       index = Number(payload.headers?.['x-etcd-index'] ?? 0);
-      body = payload.body;
-      if (payload.isOpen !== true) return {index, body};
+      ({status, body} = payload);
+      if (payload.isOpen !== true) return {kind: 'response', status, index, body};
     }
   }
 

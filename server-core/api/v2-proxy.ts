@@ -1,6 +1,7 @@
 // server-core/api/v2-proxy.ts: etcd as a proxy for the v2 API, from 2.0 to 3.5: --proxy=on or readonly, or a member for which the discovery service
 // has no place. It forwards each request to one member, stores no data, and keeps the peer URLs of the members in a file.
-// etcd 2.3: etcdmain.startProxy, proxy/. Not modelled: its /metrics, and connections that are used again.
+// etcd 2.3: etcdmain.startProxy, proxy/. Not modelled: its /metrics, connections that are used again, and that the files of a proxy
+// replace --proxy at a start without --discovery.
 import {addressOf} from '../../base/address.ts';
 import {readWholeFile} from '../../env/disk.ts';
 import type {Env} from '../../env/env.ts';
@@ -8,18 +9,19 @@ import type {Fiber} from '../../env/fiber.ts';
 import {select, sleepUs, until} from '../../env/fiber.ts';
 import type {Connection} from '../../env/network.ts';
 import {NetworkError} from '../../env/network.ts';
+import {membersOfFullCluster} from '../discovery/v2-discovery.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {ERA_CHANGES} from '../release/ledger/era.ts';
-import {CONNECTION_ERROR} from '../rpctypes/grpc-errors.ts';
 import type {ServerConfig} from '../server/config.ts';
 import {askForCluster} from '../server/join.ts';
 import type {HttpHeaders, HttpRequest, HttpSink} from '../v2api/http.ts';
 import {jsonResponse, methodRefusal, plainResponse} from '../v2api/http.ts';
 import type {HttpReply} from './client-port.ts';
-import {ClientPort} from './client-port.ts';
+import {ClientPort, httpOnly} from './client-port.ts';
 import {messageLimitOf} from './message-limit.ts';
 import type {ClientPayload, HttpPart} from './payloads.ts';
 import {clientFrame, clientPayloadOf} from './payloads.ts';
+import {HttpDiscoveryService} from './v2-discovery-service.ts';
 
 /** How long a member may take to send its member list. */
 const ASK_TIMEOUT_US = 10_000_000;
@@ -44,23 +46,31 @@ interface Target {
   isAvailable: boolean;
 }
 
+const fileOf = ({dataDir}: ServerConfig): string => `${dataDir}/proxy/cluster`;
+
+/** Has a process with --discovery been a proxy before, so that it needs the service no more? etcd: identifyDataDirOrDie. */
+export function* wasDiscoveredProxy(env: Env, config: ServerConfig): Fiber<boolean> {
+  if (config.discovery?.isV2 !== true || !switchesOf(ERA_CHANGES, config.release).restartsProxyWithoutDiscovery)
+    return false;
+  return (yield* env.disk.stat(fileOf(config))) !== undefined;
+}
+
+/** The members of --initial-cluster, or those that have a place at the discovery service. */
+function* givenMembers(env: Env, config: ServerConfig): Fiber<ServerConfig['initialCluster']> {
+  const {discovery, release, initialCluster} = config;
+  if (discovery === undefined || (yield* wasDiscoveredProxy(env, config))) return initialCluster;
+  const service = new HttpDiscoveryService(env, discovery.token);
+  const directory = new URL(discovery.token).pathname;
+  return yield* membersOfFullCluster({release, clock: env.clock, service, directory, note: () => undefined});
+}
+
 /** The process. It runs until it is killed; `onListening` is called when clients can connect. */
 export function* proxyProgram(env: Env, config: ServerConfig, onListening: () => void): Fiber<void> {
-  const proxy = new V2Proxy(env, config);
+  const proxy = new V2Proxy(env, {...config, initialCluster: yield* givenMembers(env, config)});
   yield* proxy.readFile();
   yield* proxy.refresh();
   env.spawn('refresh', proxy.refreshForever());
-  const services = {
-    // biome-ignore lint/correctness/useYield: a client of the v3 API gets no connection that it understands.
-    *call() {
-      return CONNECTION_ERROR;
-    },
-    // biome-ignore lint/correctness/useYield: as above.
-    *stream() {
-      return CONNECTION_ERROR;
-    },
-    http: (request: HttpRequest) => proxy.serve(request),
-  };
+  const services = httpOnly((request) => proxy.serve(request));
   const listener = env.network.listen(config.clientPort);
   onListening();
   const port = new ClientPort(env, services, messageLimitOf(config.release, config.maxRequestBytes));
@@ -80,7 +90,7 @@ class V2Proxy {
   }
 
   private get file(): string {
-    return `${this.config.dataDir}/proxy/cluster`;
+    return fileOf(this.config);
   }
 
   /** The members that an earlier process has seen last replace those of --initial-cluster. */
@@ -131,7 +141,7 @@ class V2Proxy {
     const {method, target} = request;
     if (this.config.proxy === 'readonly' && method !== 'GET') return {status: 501, body: ''};
     const {available} = this;
-    if (target.split('?', 1)[0] === OWN_PATH) {
+    if (target.split('?', 1)[0] === OWN_PATH && switchesOf(ERA_CHANGES, this.config.release).showsProxyEndpoints) {
       const shown = `${JSON.stringify({endpoints: available.map(({url}) => url)})}\n`;
       return methodRefusal(method, ['GET']) ?? plainResponse(200, shown);
     }

@@ -66,14 +66,15 @@ export interface FoundMember {
 
 const REGISTRY = '/_etcd/registry';
 /** 2^n seconds, n up to eight; there is no end to it (nRetries is the largest number there is). */
-const RETRY_EXPONENT_MAX = 8;
+export const RETRY_EXPONENT_MAX = 8;
 
 const toText = (bytes: ByteString): string => new TextDecoder().decode(toBytes(bytes));
 
 const sizeKey = (token: string): string => `${REGISTRY}/${token}/_config/size`;
 const membersKey = (token: string): string => `${REGISTRY}/${token}/members`;
 
-const TEXTS = {
+/** The errors of etcd's discovery packages. */
+export const TEXTS = {
   full: 'discovery: cluster is full',
   'size-missing': 'discovery: size key not found',
   'size-bad': 'discovery: size key is bad',
@@ -90,11 +91,8 @@ interface Registry {
   readonly found: RegistryEntry[];
 }
 
-/** The message of a member for which there is no place. */
-export const CLUSTER_IS_FULL = `failed to join discovery cluster (${TEXTS.full})`;
-
 /** Why a member has no place in the cluster. */
-export const refused = (reason: keyof typeof TEXTS): ServerEnded =>
+const refused = (reason: keyof typeof TEXTS): ServerEnded =>
   new ServerEnded(`failed to join discovery cluster (${TEXTS[reason]})`);
 
 /**

@@ -1,14 +1,19 @@
 // server-core/discovery/v2-discovery.ts: the initial members of a new cluster find each other in a directory of the v2 API, as at
-// discovery.etcd.io: `_config/size`, and a key for each member. The first `size` by creation are the cluster. 2.0 to 3.5.
+// discovery.etcd.io: `_config/size`, and a key for each member. The first `size` by creation are the cluster. 2.0 to 3.6.
 // etcd 2.3: discovery/discovery.go.
-// Not modelled: the limit of 256 s between two requests (3.1) and --discovery-proxy.
+// Not modelled: --discovery-proxy, and the texts of 2.1 for responses that are no JSON.
 import type {MemberId} from '../../base/ids.ts';
-import {formatId} from '../../base/ids.ts';
+import {formatId, NO_MEMBER} from '../../base/ids.ts';
 import type {Fiber, MonotonicClock} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
 import {ServerEnded} from '../membership/process-end.ts';
+import type {Switches} from '../release/ledger/change.ts';
+import {switchesOf} from '../release/ledger/change.ts';
+import {ERA_CHANGES} from '../release/ledger/era.ts';
+import {START_CHANGES} from '../release/ledger/start.ts';
+import {DEADLINE_EXCEEDED} from '../rpctypes/grpc-errors.ts';
 import type {FoundMember} from './discovery.ts';
-import {initialClusterText, membersIn, refused} from './discovery.ts';
+import {initialClusterText, membersIn, RETRY_EXPONENT_MAX, TEXTS} from './discovery.ts';
 
 /** A request to the discovery service. */
 export interface RegistryRequest {
@@ -18,12 +23,19 @@ export interface RegistryRequest {
   readonly body?: string;
 }
 
-/** How a member reaches the discovery service. Undefined: no response, or none within `timeoutUs`. */
+/** The response of the service with its X-Etcd-Index, or why there is none. */
+export type RegistryReply =
+  | {readonly kind: 'response'; readonly status: number; readonly index: number; readonly body: string}
+  | {readonly kind: 'timeout'}
+  | {readonly kind: 'no-connection'; readonly message: string};
+
+/** How a member reaches the discovery service. */
 export interface V2DiscoveryService {
-  ask(request: RegistryRequest, timeoutUs?: number): Fiber<{readonly index: number; readonly body: string} | undefined>;
+  ask(request: RegistryRequest, timeoutUs?: number): Fiber<RegistryReply>;
 }
 
 export interface V2DiscoveryHost {
+  readonly release: string;
   readonly clock: MonotonicClock;
   readonly service: V2DiscoveryService;
   /** The path of the directory. */
@@ -34,7 +46,8 @@ export interface V2DiscoveryHost {
 
 /** client.DefaultRequestTimeout. */
 const TIMEOUT_US = 5_000_000;
-const KEY_NOT_FOUND = 100;
+const NOT_FOUND = 404;
+const SERVER_ERROR = 500;
 const NODE_EXISTS = 105;
 
 interface KeyNode {
@@ -47,6 +60,8 @@ interface KeyNode {
 interface KeyAnswer {
   readonly errorCode?: number;
   readonly message?: string;
+  readonly cause?: string;
+  readonly index: number;
   readonly node?: KeyNode;
 }
 
@@ -63,31 +78,27 @@ export function* discoverV2Cluster(host: V2DiscoveryHost, self: FoundMember): Fi
   const discovery = new V2Discovery(host);
   yield* discovery.check();
   yield* discovery.register(initialClusterText(self));
-  const {size, found} = yield* discovery.completed();
-  const members = membersIn(
-    found.map(({value = ''}) => value),
-    'invalid-url',
-  );
-  if (members.length !== size) throw refused('duplicate-name');
-  return members;
+  return yield* discovery.members();
 }
 
-/** The members of a cluster that is complete, for a process that is none of them. etcd: GetCluster. */
-export function* membersOfFullCluster(host: V2DiscoveryHost): Fiber<FoundMember[]> {
-  const {size, found} = yield* new V2Discovery(host).list();
-  return membersIn(
-    found.slice(0, size).map(({value = ''}) => value),
-    'invalid-url',
-  );
+/** Waits until the cluster is complete, for a process that is none of its members. Throws ServerEnded. etcd: GetCluster. */
+export function membersOfFullCluster(host: Omit<V2DiscoveryHost, 'id'>): Fiber<FoundMember[]> {
+  return new V2Discovery({...host, id: NO_MEMBER}).members();
 }
+
+/** Did the start end because the cluster has no place for the member? */
+export const isClusterFull = (error: unknown): boolean =>
+  error instanceof ServerEnded && error.text.includes(TEXTS.full);
 
 class V2Discovery {
   private readonly host: V2DiscoveryHost;
   private readonly ownKey: string;
+  private readonly switches: Switches<typeof ERA_CHANGES>;
   private retries = 0;
 
   constructor(host: V2DiscoveryHost) {
     this.host = host;
+    this.switches = switchesOf(ERA_CHANGES, host.release);
     this.ownKey = `${host.directory}/${formatId(host.id)}`;
   }
 
@@ -97,12 +108,13 @@ class V2Discovery {
     const registry = yield* this.list();
     const {size, found} = registry;
     const place = found.findIndex(({key}) => baseOf(key) === formatId(id));
-    if (place < 0 ? found.length >= size : place >= size) throw refused('full');
+    const isFull = place < 0 ? found.length >= size : place >= size;
+    if (isFull && id !== NO_MEMBER) throw this.ended(TEXTS.full);
     return {...registry, found: found.slice(0, size)};
   }
 
   /** The size of the cluster and all that have registered, in their order. */
-  *list(): Fiber<Registry> {
+  private *list(): Fiber<Registry> {
     const {directory} = this.host;
     for (;;) {
       const sized = yield* this.read(`${directory}/_config/size`);
@@ -111,10 +123,9 @@ class V2Discovery {
         yield* this.backOff('cluster status check');
         continue;
       }
-      if (sized.errorCode === KEY_NOT_FOUND) throw refused('size-missing');
       const text = sized.node?.value ?? '';
       const size = /^[+-]?\d+$/.test(text) ? Number(text) : 0;
-      if (size <= 0) throw refused('size-bad');
+      if (size <= 0) throw this.ended(TEXTS['size-bad']);
       const found = (listed.node?.nodes ?? []).filter(({key}) => baseOf(key) !== '_config');
       found.sort((a, b) => a.createdIndex - b.createdIndex);
       return {size, index: listed.index, found};
@@ -128,15 +139,24 @@ class V2Discovery {
       {method: 'PUT', target: `${this.ownKey}?prevExist=false`, body},
       TIMEOUT_US,
     );
-    if (response === undefined) {
-      throw new ServerEnded('failed to join discovery cluster (client: etcd cluster is unavailable or misconfigured)');
-    }
-    if ((JSON.parse(response.body) as KeyAnswer).errorCode === NODE_EXISTS) throw refused('duplicate-id');
+    if (answerIn(response)?.errorCode === NODE_EXISTS) throw this.ended(TEXTS['duplicate-id']);
+    if (answerIn(response)?.node === undefined) throw this.ended(this.errorOf(response));
     this.host.note(`registered at the discovery service as ${contents}`);
   }
 
+  /** The initial members. etcd: nodesToCluster. */
+  *members(): Fiber<FoundMember[]> {
+    const {size, found} = yield* this.completed();
+    const members = membersIn(
+      found.map(({value = ''}) => value),
+      'invalid-url',
+    );
+    if (members.length !== size) throw this.ended(TEXTS['duplicate-name']);
+    return members;
+  }
+
   /** All members, once there are enough. etcd: checkCluster, waitNodes. */
-  *completed(): Fiber<Registry> {
+  private *completed(): Fiber<Registry> {
     for (;;) {
       const {size, index, found} = yield* this.check();
       const all = [...found];
@@ -154,24 +174,59 @@ class V2Discovery {
   private *addNext(all: KeyNode[], index: number): Fiber<number | undefined> {
     const target = `${this.host.directory}?wait=true&recursive=true&waitIndex=${index + 1}`;
     const response = yield* this.host.service.ask({method: 'GET', target});
-    if (response === undefined) return undefined;
     // A watch without an event ends with an empty body.
-    if (response.body.trim() === '') return index;
-    const {node} = JSON.parse(response.body) as KeyAnswer;
+    if (response.kind === 'response' && response.status === 200 && response.body.trim() === '') return index;
+    const node = this.accepted(response)?.node;
     if (node === undefined) return undefined;
     all.push(node);
     return node.createdIndex;
   }
 
-  private *read(target: string): Fiber<(KeyAnswer & {readonly index: number}) | undefined> {
-    const response = yield* this.host.service.ask({method: 'GET', target}, TIMEOUT_US);
-    return response === undefined ? undefined : {...(JSON.parse(response.body) as KeyAnswer), index: response.index};
+  private *read(target: string): Fiber<KeyAnswer | undefined> {
+    return this.accepted(yield* this.host.service.ask({method: 'GET', target}, TIMEOUT_US));
+  }
+
+  /** The node in a response. Undefined: the request is to be repeated. Throws ServerEnded for all other errors. */
+  private accepted(reply: RegistryReply): KeyAnswer | undefined {
+    const answer = answerIn(reply);
+    if (answer?.node !== undefined) return answer;
+    const {exitsAtDiscoveryTimeout, waitsForDiscoveryService} = this.switches;
+    if (reply.kind === 'timeout' ? !exitsAtDiscoveryTimeout : isUnavailable(reply) && waitsForDiscoveryService)
+      return undefined;
+    throw this.ended(this.errorOf(reply));
+  }
+
+  /** What etcd's client makes of a request that failed. */
+  private errorOf(reply: RegistryReply): string {
+    const {quotesDiscoveryErrors, waitsForDiscoveryService} = this.switches;
+    if (reply.kind === 'timeout') return DEADLINE_EXCEEDED.message;
+    if (isUnavailable(reply) && waitsForDiscoveryService) return 'client: etcd cluster is unavailable or misconfigured';
+    if (reply.kind === 'no-connection') return reply.message;
+    if (!quotesDiscoveryErrors)
+      return reply.status === NOT_FOUND ? TEXTS['size-missing'] : `unrecognized HTTP status code ${reply.status}`;
+    const answer = answerIn(reply);
+    if (answer === undefined) return 'discovery: bad discovery endpoint';
+    return `${answer.errorCode}: ${answer.message} (${answer.cause}) [${answer.index}]`;
+  }
+
+  private ended(error: string): ServerEnded {
+    const isWrapped = this.switches.wrapsDiscoveryErrors && this.host.id !== NO_MEMBER;
+    return new ServerEnded(isWrapped ? `failed to join discovery cluster (${error})` : error);
   }
 
   private *backOff(step: string): Fiber<void> {
-    const {clock, note} = this.host;
-    const seconds = 2 ** ++this.retries;
+    const {clock, note, release} = this.host;
+    if (this.retries < RETRY_EXPONENT_MAX || !switchesOf(START_CHANGES, release).limitsDiscoveryWait) this.retries++;
+    const seconds = 2 ** this.retries;
     note(`${step}: error connecting to discovery service, retrying in ${seconds}s`);
     yield* sleepUs(clock, seconds * 1_000_000);
   }
+}
+
+const isUnavailable = (reply: RegistryReply): boolean => reply.kind !== 'response' || reply.status >= SERVER_ERROR;
+
+/** Undefined: there is no response, or it is no JSON. */
+function answerIn(reply: RegistryReply): KeyAnswer | undefined {
+  if (reply.kind !== 'response' || !reply.body.startsWith('{')) return undefined;
+  return {...(JSON.parse(reply.body) as KeyAnswer), index: reply.index};
 }

@@ -7,6 +7,7 @@ import {formatId, NO_MEMBER} from '../../base/ids.ts';
 import {WIRE_VARINT, WireReader, WireWriter, wireTag} from '../../base/wire.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
+import {sleepUs} from '../../env/fiber.ts';
 import type {BatchTx} from '../backend/types.ts';
 import type {DiscoveryOptions, DiscoveryService, FoundMember} from '../discovery/discovery.ts';
 import {discoverCluster} from '../discovery/discovery.ts';
@@ -51,8 +52,7 @@ const INFLIGHT_MESSAGES_MAX = 4096 / 8;
 /** Makes the way to a discovery service. */
 export interface DiscoveryReach {
   readonly v3: (env: Env, options: DiscoveryOptions) => DiscoveryService;
-  /** `address`: host and port. */
-  readonly v2: (env: Env, address: string) => V2DiscoveryService;
+  readonly v2: (env: Env, url: string) => V2DiscoveryService;
 }
 
 /** The cluster that a member without files belongs to. */
@@ -129,6 +129,7 @@ export function* resumeRaft(
   config.log?.(startsMember(config, id, clusterId, hardState.commit));
   const node = new RawNode(raftConfig(env, config, id, storage));
   const cluster = makeCluster(env, config, {id: clusterId, localId: id, batch});
+  yield* parseSnapshot(env, snapshot);
   cluster.recover(batch, v2StoreOf(env, config, snapshot), 'at-start');
   if (config.log !== undefined) for (const line of recoveredLines(config, cluster)) config.log(line);
   checkLearnerCount(config, cluster.behaviours, cluster.members());
@@ -150,8 +151,11 @@ function* discoveredMembers(
   const host = {clock: env.clock, id, note: (text: string) => config.observer?.noted(text)};
   let found: FoundMember[];
   if (options.isV2 === true) {
-    const {host: address, pathname: directory} = new URL(options.token);
-    found = yield* discoverV2Cluster({...host, service: ways.v2(env, address), directory}, self);
+    const {pathname: directory} = new URL(options.token);
+    found = yield* discoverV2Cluster(
+      {...host, release: config.release, service: ways.v2(env, options.token), directory},
+      self,
+    );
   } else found = yield* discoverCluster({...host, service: ways.v3(env, options), token: options.token}, self);
   env.trace.mark('bootstrap: new cluster formed by discovery');
   return initialMembers(config, found);
@@ -198,6 +202,15 @@ export function v2StoreOf(env: Env, config: ServerConfig, snapshot: Snapshot | u
   recoverV2Store(store, data);
   checkV2Content(config, store);
   return store;
+}
+
+/** Real 2.3.8 and 3.0.17, built with Go 1.26, need 0.9 s of CPU time for a snapshot of 62 MB. */
+const PARSE_US_PER_MB = 14_000;
+
+/** The time in which a member reads the JSON of its v2 store, for each full megabyte. It applies nothing in the meantime. etcd: store.Recovery. */
+export function* parseSnapshot(env: Env, snapshot: Snapshot | undefined): Fiber<void> {
+  const megabytes = Math.floor((snapshot?.data?.length ?? 0) / 1_000_000);
+  if (megabytes > 0) yield* sleepUs(env.clock, megabytes * PARSE_US_PER_MB);
 }
 
 /** Throws ServerEnded over content that the stage does not allow. etcd: AssertNoV2StoreContent. */

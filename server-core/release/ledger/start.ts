@@ -36,7 +36,6 @@ export const START_CHANGES = {
     where: 'discovery/discovery.go',
     ids: '#5812',
     since: '- 0 0 0 0 0 0 0',
-    notSimulated: 'the simulated service is never unavailable for hours',
   },
   advertisesDefaultRoute: {
     what: 'Without an advertised URL, the address of the default route is advertised instead of localhost.',
