@@ -18,7 +18,7 @@ import type {ConfChangeOutcome, ToApply} from '../server/apply-queue.ts';
 import type {ServerConfig} from '../server/config.ts';
 import {changeMembership, connectToOthers} from '../server/membership-changes.ts';
 import type {RaftCore} from '../server/raft-core.ts';
-import {v2StoreOf} from '../server/raft-start.ts';
+import {parseSnapshot, v2StoreOf} from '../server/raft-start.ts';
 import type {Snapshots} from '../server/snapshots.ts';
 import {NO_KEYS} from './no-keys.ts';
 
@@ -139,6 +139,7 @@ export class V2ApplyLoop {
     const {index, term, confState} = snapshot.metadata;
     panicUnless(index > progress.appliedIndex, 'unexpected leader snapshot from outdated index', {index});
     yield* until(toApply.happened('snapshotSaved'));
+    yield* parseSnapshot(env, snapshot);
     cluster.recover(undefined, v2StoreOf(env, config, snapshot), 'after-snapshot');
     transport.removeAllPeers();
     connectToOthers(transport, cluster, id);

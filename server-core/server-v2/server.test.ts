@@ -4,7 +4,7 @@ import {readFileSync} from 'node:fs';
 import {gunzipSync} from 'node:zlib';
 import {describe, expect, test} from 'vitest';
 import type {MemberOptions} from '../server/test-lab.ts';
-import {Lab, three} from '../server/test-lab.ts';
+import {exchange, Lab, three} from '../server/test-lab.ts';
 
 /** As the real members were started. */
 const ALONE: MemberOptions[] = [{name: 'm1', peerUrl: 'http://127.0.0.1:23801', clientUrl: 'http://127.0.0.1:23791'}];
@@ -168,4 +168,30 @@ test.each([
   lab.startAll('2.3.8', {snapshotCount: 5});
   for (const next of ['3.0.17', release]) lab.swap('m1', next);
   expect(lab.deaths).toEqual([expect.stringContaining(`recovering backend from snapshot error: ${message}`)]);
+});
+
+test.each([
+  ['2.3.8', {'strict-reconfig-check': 'true'}, [500, 201, 500]],
+  ['3.0.17', {'strict-reconfig-check': 'true'}, [500, 201, 500]],
+  ['2.3.8', {}, [204]],
+])('%s with %j: the only member is removed, and two are added that do not start', (release, flags, statuses) => {
+  const lab = new Lab(ALONE);
+  lab.startAll(release, {flags});
+  const headers = {'content-type': 'application/json'};
+  const requests = [
+    {method: 'DELETE', target: `/v2/members/${lab.running.get('m1')?.id}`, headers, body: ''},
+    ...[7, 9].map((port) => ({
+      method: 'POST',
+      target: '/v2/members',
+      headers,
+      body: `{"peerURLs":["http://x:${port}"]}`,
+    })),
+  ];
+  const startUs = lab.world.nowUs;
+  const sent = requests.slice(0, statuses.length).map((request) => lab.run((env) => exchange(env, 'm1', request)));
+  expect(sent.map(({status}) => status)).toEqual(statuses);
+  // None of them is a timeout.
+  expect(lab.world.nowUs - startUs).toBeLessThan(5_000_000);
+  for (const {body} of sent.filter(({status}) => status === 500))
+    expect(body).toBe('{"message":"Internal Server Error"}');
 });

@@ -45,7 +45,7 @@ import type {ConsistentIndex} from './consistent-index.ts';
 import {appliesSnapshot, changesMember, enabledCapabilities, setsVersion} from './log-lines.ts';
 import {changeMembership, connectToOthers} from './membership-changes.ts';
 import type {RaftLoop} from './raft-loop.ts';
-import {v2StoreOf} from './raft-start.ts';
+import {parseSnapshot, v2StoreOf} from './raft-start.ts';
 import {requestLines} from './request-lines.ts';
 import type {ApplyProgress, Snapshots} from './snapshots.ts';
 import type {Waiters} from './waiters.ts';
@@ -386,6 +386,7 @@ export class ApplyLoop {
     const {index, term, confState} = snapshot.metadata;
     panicUnless(index > progress.appliedIndex, 'unexpected leader snapshot from outdated index', {index});
     yield* until(toApply.happened('snapshotSaved'));
+    yield* parseSnapshot(env, snapshot);
     if (env.failpoints.armed) yield* env.failpoints.hit('applyBeforeOpenSnapshot');
     config.log?.(appliesSnapshot(progress, index, term));
     const release = yield* applier.holdDefragmentation();
