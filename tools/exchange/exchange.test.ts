@@ -12,6 +12,7 @@ import {beginRounds, drive, learnMembers, startDriving} from './drive.ts';
 import {compareServed, crashAll, exchangeSeed, mayLoseAcknowledged} from './exchange.ts';
 import {type Observation, observe} from './observe.ts';
 import {DIRECTIONS, drawSequence} from './sequence.ts';
+import {exchangeV2Seed} from './v2-exchange.ts';
 
 const observation: Observation = {
   current: {revision: 9, member0: {hash: 1}},
@@ -156,4 +157,12 @@ test.runIf(findRealBinaries().has('3.5.16'))('a value that was changed in the da
   const {difference} = await exchangeSeed({etcd, direction: 'simulated -> real', seed: SEED, tamper: tampered});
   expect(difference?.field).toMatch(/^current\.member0\.keys\.kvs\[\d+\]\.value$/);
   expect(difference).toMatchObject({real: 'for malic', simulated: 'for alice'});
+});
+
+// No package has 2.3, and 3.3 serves the v2 API, too.
+test.runIf(findRealBinaries().has('3.3.25'))('keys of the v2 API are exchanged', async () => {
+  const etcd = await findEtcd(findRealBinaries().get('3.3.25') ?? '', '3.3.25');
+  const {difference, served} = await exchangeV2Seed({etcd, direction: 'simulated -> real', seed: 1});
+  expect(difference).toBeUndefined();
+  expect(served?.keys).toBeGreaterThan(5);
 });

@@ -141,7 +141,7 @@ async function driveReal(start: Start): Promise<Crashed> {
 }
 
 /** SIGKILL to all; returns when they have exited. */
-async function killAll(port: RealCluster, members: readonly string[]): Promise<void> {
+export async function killAll(port: ClusterPort, members: readonly string[]): Promise<void> {
   for (const member of members) port.signal(member, 'SIGKILL');
   while (members.some((member) => port.stateOf(member).kind !== 'down')) await port.passTime(EXIT_POLL_US);
 }

@@ -2,7 +2,7 @@
 // real etcd. Each seed drives a cluster of one kind, crashes it while writes are under way, starts a real and a simulated cluster on
 // copies of what it left, and compares what both serve. Prints a table by release and direction.
 // Options: --releases 3.4.23,3.5.16 (the default), --seeds 1..20 (the default), --direction real|simulated (who writes first; both by
-// default), --json. Exit code 0: all equal; 1: a difference; 2: bad input.
+// default), --json. Releases of 2.x are compared through the v2 API. Exit code 0: all equal; 1: a difference; 2: bad input.
 import {join} from 'node:path';
 import {parseArgs} from 'node:util';
 import {InputError} from '../../base/input-error.ts';
@@ -10,9 +10,11 @@ import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION} from '../../cli/exit-code.ts';
 import {tableLines} from '../../cli/table.ts';
 import {parseSeeds} from '../../cli/values.ts';
 import {type EtcdBinary, findEtcd} from '../../cluster/real/etcd-binary.ts';
+import {isV2Only} from '../../server-core/release/released.ts';
 import {type ExchangeResult, exchangeSeed} from './exchange.ts';
 import {AMOUNT_HEAD, amountRows, differenceLines, OUTCOME_HEAD, outcomeRows} from './report.ts';
 import {DIRECTIONS, type Direction} from './sequence.ts';
+import {exchangeV2Seed} from './v2-exchange.ts';
 
 interface Given {
   readonly folder: string;
@@ -73,7 +75,7 @@ async function runExchange(args: readonly string[], line: (text: string) => void
     for (const direction of given.directions) {
       for (const seed of given.seeds) {
         if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${etcd.release} ${direction} seed ${seed}`);
-        results.push(await exchangeSeed({etcd, direction, seed}));
+        results.push(await (isV2Only(etcd.release) ? exchangeV2Seed : exchangeSeed)({etcd, direction, seed}));
       }
     }
   }
