@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {describeReleases} from '../cluster/case/release-range.ts';
 import type {Change} from '../server-core/release/ledger/change.ts';
 import {releasesOfChange} from '../server-core/release/ledger/change.ts';
-import {isIn, LEDGER_MINORS} from '../server-core/release/ledger/columns.ts';
+import {isIn, LEDGER_MINORS, V2_MINORS} from '../server-core/release/ledger/columns.ts';
 import {LEDGER} from '../server-core/release/ledger/ledger.ts';
 import {releasesOf} from '../server-core/release/released.ts';
 import {ROOT} from './source-files.ts';
@@ -46,7 +46,10 @@ function ledgerPage(): string {
 }
 
 function lineOf(name: string, change: Change): string {
-  const releases = LEDGER_MINORS.flatMap(releasesOf).filter((release) => isIn(releasesOfChange(change), release));
+  const among = (minors: readonly string[]) =>
+    minors.flatMap(releasesOf).filter((release) => isIn(releasesOfChange(change), release));
+  // Older releases are named only if no newer one has the change.
+  const releases = among(LEDGER_MINORS).length > 0 ? among(LEDGER_MINORS) : among(['0.4', ...V2_MINORS]);
   const {what, ids, where, notSimulated, bugIn} = change;
   const state = notSimulated === undefined ? `\`${name}\`` : `not simulated: ${notSimulated}`;
   const kind = bugIn === undefined ? '' : 'bug in ';
