@@ -108,7 +108,7 @@ const KEY_MUTANTS: readonly Mutant[] = [
   {
     name: 'old-lease-keeps-key',
     file: 'mvcc/write-txn.ts',
-    before: 'if (from !== NO_LEASE) lessor.detach(from, key);',
+    before: 'if (from !== NO_LEASE && from !== to) lessor.detach(from, key);',
     after: 'if (from !== NO_LEASE && to !== NO_LEASE) lessor.detach(from, key);',
     rule: 'a put without a lease detaches the key from its lease',
     source: 'etcd API: PutRequest.lease',
