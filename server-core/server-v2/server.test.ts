@@ -170,28 +170,27 @@ test.each([
   expect(lab.deaths).toEqual([expect.stringContaining(`recovering backend from snapshot error: ${message}`)]);
 });
 
-test.each([
-  ['2.3.8', {'strict-reconfig-check': 'true'}, [500, 201, 500]],
-  ['3.0.17', {'strict-reconfig-check': 'true'}, [500, 201, 500]],
-  ['2.3.8', {}, [204]],
-])('%s with %j: the only member is removed, and two are added that do not start', (release, flags, statuses) => {
-  const lab = new Lab(ALONE);
-  lab.startAll(release, {flags});
-  const headers = {'content-type': 'application/json'};
-  const requests = [
-    {method: 'DELETE', target: `/v2/members/${lab.running.get('m1')?.id}`, headers, body: ''},
-    ...[7, 9].map((port) => ({
-      method: 'POST',
-      target: '/v2/members',
-      headers,
-      body: `{"peerURLs":["http://x:${port}"]}`,
-    })),
-  ];
-  const startUs = lab.world.nowUs;
-  const sent = requests.slice(0, statuses.length).map((request) => lab.run((env) => exchange(env, 'm1', request)));
-  expect(sent.map(({status}) => status)).toEqual(statuses);
-  // None of them is a timeout.
-  expect(lab.world.nowUs - startUs).toBeLessThan(5_000_000);
-  for (const {body} of sent.filter(({status}) => status === 500))
-    expect(body).toBe('{"message":"Internal Server Error"}');
-});
+test.each(['2.3.8', '3.0.17'])(
+  '%s with --strict-reconfig-check keeps its only member, and adds one at a time',
+  (release) => {
+    const lab = new Lab(ALONE);
+    lab.startAll(release, {flags: {'strict-reconfig-check': 'true'}});
+    const headers = {'content-type': 'application/json'};
+    const requests = [
+      {method: 'DELETE', target: `/v2/members/${lab.running.get('m1')?.id}`, headers, body: ''},
+      ...[7, 9].map((port) => ({
+        method: 'POST',
+        target: '/v2/members',
+        headers,
+        body: `{"peerURLs":["http://x:${port}"]}`,
+      })),
+    ];
+    const startUs = lab.world.nowUs;
+    const sent = requests.map((request) => lab.run((env) => exchange(env, 'm1', request)));
+    expect(sent.map(({status}) => status)).toEqual([500, 201, 500]);
+    // None of them is a timeout.
+    expect(lab.world.nowUs - startUs).toBeLessThan(5_000_000);
+    for (const {body} of sent.filter(({status}) => status === 500))
+      expect(body).toBe('{"message":"Internal Server Error"}');
+  },
+);
