@@ -1,5 +1,6 @@
 // campaign/explain/explain.ts: explains a failed run: its cause by experiment, a small run that fails for the same reason, what it does to clients,
 // and what makes it pass. The result is one document, which all outputs print.
+
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Cause, RunSize, Story} from '../../reports/story.ts';
@@ -20,6 +21,7 @@ import {
   singleCause,
 } from './failure.ts';
 import {findHarm, withMissedRead} from './harm.ts';
+import {neededFlags} from './needed-flags.ts';
 import {bugCause, defectCause, storyOf} from './tell.ts';
 import {confirmingRuns, variantsOf, WITHOUT_LEARNERS} from './variants.ts';
 
@@ -140,6 +142,7 @@ export async function explainRun(
   const finding = findingLike(shown.finding, record);
   if (finding === undefined) return undefined;
   onProgress?.('looking for what makes it pass');
+  const flags = small.isEarly ? {} : neededFlags(shown, () => clock.hasTime(1));
   const tried = variantsOf(shown, failure, () => clock.hasTime(1));
   const variants = tried.length < 2 && known !== undefined ? confirmingRuns(known) : tried;
   const story = storyOf(
@@ -150,7 +153,7 @@ export async function explainRun(
       harmsClients: !isHidden(finding),
       originalRun: run.record,
       needed: {
-        flags: small.isEarly ? {} : shown.plan.cluster.flags,
+        flags,
         steps: small.hasNeededSteps || variants.some(({change, failed}) => change === WITHOUT_LEARNERS && failed === 0),
       },
       command,
