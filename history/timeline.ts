@@ -63,3 +63,6 @@ export type TimelineEvent =
   | {readonly kind: 'phase'; readonly atUs: number; readonly phase: 'safety' | 'heal' | 'liveness'}
   /** Something else worth a line: a snapshot installed, a log compacted. */
   | {readonly kind: 'note'; readonly atUs: number; readonly member: string; readonly text: string};
+
+/** Starts the note about a step of the operator that is part of another one, and so not in the plan. */
+export const INNER_STEP = 'within the step: ';

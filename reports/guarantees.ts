@@ -257,7 +257,7 @@ const GUARANTEES: Readonly<Record<string, Guarantee>> = {
     'etcd documentation, "Role-based access control"',
   ),
   audit: ofClients(
-    'A healthy cluster gave a wrong response, or none',
+    'A healthy cluster answered a request in a wrong way',
     'a request to a healthy cluster has the result that the API describes',
     'etcd documentation, "API reference"',
   ),

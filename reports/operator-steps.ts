@@ -1,5 +1,7 @@
 // reports/operator-steps.ts: the steps of the operator in a record. The timeline has them as notes, among others; a case has a journal.
+
 import type {RunRecord} from '../history/run-record.ts';
+import {INNER_STEP} from '../history/timeline.ts';
 import {type CaseEntry, caseSteps} from './case-steps.ts';
 import {orderedTimeline} from './timeline-view.ts';
 import type {NotedStep} from './view-types.ts';
@@ -12,13 +14,18 @@ export function operatorSteps({plan, timeline}: Pick<RunRecord, 'plan' | 'timeli
   if (Array.isArray(plan['journal'])) return caseSteps(plan['journal'] as readonly CaseEntry[]);
   const planned = Array.isArray(plan['steps']) ? (plan['steps'] as readonly {readonly kind?: unknown}[]) : [];
   const steps: NotedStep[] = [];
+  let next = 0;
   for (const event of orderedTimeline(timeline)) {
-    const kind = String(planned[steps.length]?.kind ?? '');
-    if (kind === '') break;
-    const name = kind === 'spend-revisions' ? 'spend' : kind;
-    if (event.kind !== 'note' || !new RegExp(`^${name}(?![\\w-])`).test(event.text)) continue;
-    const {atUs, member, text} = event;
-    steps.push({atUs, member, text, isWait: /^(wait|traffic)(-|$)/.test(kind)});
+    if (event.kind !== 'note') continue;
+    const {atUs, member} = event;
+    const text = event.text.replace(INNER_STEP, '');
+    if (text === event.text) {
+      const kind = String(planned[next]?.kind ?? '');
+      const name = kind === 'spend-revisions' ? 'spend' : kind;
+      if (kind === '' || !new RegExp(`^${name}(?![\\w-])`).test(text)) continue;
+      next++;
+    }
+    steps.push({atUs, member, text, isWait: /^(wait|traffic)\b/.test(text)});
   }
   return steps;
 }

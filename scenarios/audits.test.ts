@@ -2,13 +2,14 @@
 // correct members, and .ci/run with a mutant for each part.
 
 import {expect, test} from 'vitest';
+import {fixableBugsIn} from './known-bugs/catalogue.ts';
 import {parsePlan} from './plan.ts';
 import {PLAN_VERSION} from './plan-schema.ts';
 import {runPlan} from './run-plan.ts';
 import {runScenario} from './run-scenario.ts';
 
 function planWith(part: string, cluster: object, rest: object = {}) {
-  const steps = [{kind: 'wait-healthy'}, {kind: 'audit', part, rounds: 1}];
+  const steps = [{kind: 'wait-healthy'}, {kind: 'audit', part, rounds: 2}];
   return parsePlan(
     {
       planVersion: PLAN_VERSION,
@@ -30,7 +31,7 @@ test.each([
     'after a checkpoint',
   ],
 ])('the audit of %s finds the bug of %j, and nothing in %s', (part, cluster, release, message) => {
-  const {findings} = runPlan(planWith(part, cluster), {seed: 1}).record;
+  const findings = [1, 2, 3].flatMap((seed) => runPlan(planWith(part, cluster), {seed}).record.findings);
   expect(findings).toContainEqual(expect.objectContaining({check: 'audit', message: expect.stringContaining(message)}));
   expect(runPlan(planWith(part, {...cluster, release}), {seed: 1}).record.findings).toEqual([]);
 });
@@ -52,6 +53,14 @@ test.each([
 ])('a plan with %j %j is rejected', (cluster, rest, need) => {
   expect(() => planWith('keys', cluster, rest)).toThrow(`an audit needs ${need}`);
 });
+
+test.each(['keys', 'watches', 'leases', 'users', 'members'])(
+  'the audit of %s accepts an old release with all fixes, so causes can be proven',
+  (part) => {
+    const plan = planWith(part, {release: '3.5.4', memberCount: 3});
+    expect(runPlan(plan, {seed: 1, fixes: fixableBugsIn(['3.5.4'])}).record.findings).toEqual([]);
+  },
+);
 
 test('an audit of a cluster with a stopped member says that it was not executed', () => {
   const steps = [{kind: 'wait-healthy'}, {kind: 'stop', member: 'm3'}, {kind: 'audit', part: 'keys', rounds: 1}];

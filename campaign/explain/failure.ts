@@ -84,7 +84,7 @@ export function signatureOf({check, message}: Pick<Finding, 'check' | 'message'>
 /** Which of these checks notices wrong data depends on what clients happen to send next. */
 const DATA_CHECKS = new Set(['durability', 'linearizability', 'revision-monotonic', 'serializable-read']);
 /** The name of these checks says little: what failed is in the message. */
-const MESSAGE_CHECKS = new Set(['panic', 'member-death', 'cluster-life', 'expectation', 'v2-api']);
+const MESSAGE_CHECKS = new Set(['panic', 'member-death', 'cluster-life', 'audit', 'expectation', 'v2-api']);
 
 /** Did a client receive wrong data from the KV service? */
 export const isWrongData = ({check}: Pick<Finding, 'check'>): boolean => DATA_CHECKS.has(check);

@@ -7,6 +7,7 @@ import {InputError} from '../../base/input-error.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {after, condition, select, sleepUs} from '../../env/fiber.ts';
+import {INNER_STEP} from '../../history/timeline.ts';
 import type {Finding} from '../../history/verdict.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import type {Member} from '../members.ts';
@@ -84,16 +85,14 @@ export class Operator {
     for (const [index, step] of steps.entries()) {
       const aheadUs = (step.atUs ?? 0) - port.nowUs();
       if (aheadUs > 0) yield* sleepUs(env.clock, aheadUs);
-      const member = yield* this.resolve(env, step);
-      const text = describeStep(step);
+      const member = yield* this.announce(env, step);
       env.trace.mark(`step: ${step.kind}`);
-      port.recorder.event({kind: 'note', atUs: port.nowUs(), member: member?.name ?? 'operator', text});
       this.options.onStep({kind: step.kind, member: member?.name ?? joinersOf(step)[0]});
       const trouble = (yield* this.carryOut(env, step, member)) ?? this.changes.outdatedList;
       this.options.onStep(undefined);
       yield* this.note(env, step, trouble);
       if (trouble === undefined) continue;
-      const message = `step ${index} (${text}): ${trouble}`;
+      const message = `step ${index} (${describeStep(step)}): ${trouble}`;
       const check = step.kind === 'audit' ? 'audit' : 'cluster-life';
       this.findings.push({check, kind: trouble === NOT_AUDITABLE ? 'unknown' : 'violation', message, ...port.place()});
       return;
@@ -246,7 +245,16 @@ export class Operator {
 
   /** A step that is part of another one. */
   private *perform(env: Env, step: Step): Fiber<StepFailure> {
-    return yield* this.carryOut(env, step, yield* this.resolve(env, step));
+    return yield* this.carryOut(env, step, yield* this.announce(env, step, INNER_STEP));
+  }
+
+  /** Puts a step into the timeline, and returns the member that it is about. */
+  private *announce(env: Env, step: Step, prefix = ''): Fiber<Member | undefined> {
+    const {port} = this.options;
+    const member = yield* this.resolve(env, step);
+    const text = prefix + describeStep(step);
+    port.recorder.event({kind: 'note', atUs: port.nowUs(), member: member?.name ?? 'operator', text});
+    return member;
   }
 
   private *takeDown(env: Env, how: 'stop' | 'kill', member: Member): Fiber<StepFailure> {

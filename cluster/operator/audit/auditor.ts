@@ -42,7 +42,7 @@ const METHODS = Object.fromEntries(Object.keys(RPCS).map((method) => [method.spl
   Method
 >;
 
-/** etcd gave a wrong result. It ends the audit. */
+/** etcd gave a wrong result. It ends the audit. What was drawn is in brackets in the message, so that signatures omit it. */
 export class WrongResult extends Error {}
 
 /** The cluster of an audit. */
@@ -82,12 +82,12 @@ function show(value: unknown): string {
 /** Throws WrongResult unless both values have the same JSON. */
 export function expectEqual(what: string, got: unknown, expected: unknown): void {
   if (JSON.stringify(got) === JSON.stringify(expected)) return;
-  throw new WrongResult(`${what}: got ${show(got)}, expected ${show(expected)}`);
+  throw new WrongResult(`wrong: ${what} (got ${show(got)}, expected ${show(expected)})`);
 }
 
 /** Throws WrongResult unless the number is within the bounds, which are included. */
 export function expectBetween(what: string, got: number, min: number, max: number): void {
-  if (!(got >= min && got <= max)) throw new WrongResult(`${what}: got ${got}, expected ${min} to ${max}`);
+  if (!(got >= min && got <= max)) throw new WrongResult(`wrong: ${what} (got ${got}, expected ${min} to ${max})`);
 }
 
 /** Throws WrongResult unless the result is expected. `error`: undefined if the request succeeded. */
@@ -145,7 +145,7 @@ export class Auditor {
   /** Makes a call that must have the expected result. Returns the response; undefined: an expected error. */
   *call<T>(rpc: Rpc, fields: object, expected: Expected, route: Route = {}): Fiber<T | undefined> {
     const method = METHODS[rpc];
-    const what = `${rpc} ${show(loggedFields(fields))}`;
+    const what = `a request (${rpc} ${show(loggedFields(fields))})`;
     const result = yield* this.send(what, {method, request: RPCS[method].request.make(fields)}, expected, route);
     return result.kind === 'ok' ? (result.response as T) : undefined;
   }
@@ -157,7 +157,10 @@ export class Auditor {
 
   /** As call(), for an operation on keys. */
   *operate(request: KvRequest, expected: Expected = OK, route: Route = {}): Fiber<KvResponse | undefined> {
-    const outcome = outcomeOf(request, yield* this.send(describeRequest(request), callOf(request), expected, route));
+    const outcome = outcomeOf(
+      request,
+      yield* this.send(`a request (${describeRequest(request)})`, callOf(request), expected, route),
+    );
     return outcome.kind === 'ok' ? outcome.response : undefined;
   }
 

@@ -111,7 +111,7 @@ export class Logins {
     }
     // Only a token with a valid signature can be outdated.
     if (settings.foreignToken !== undefined) yield* this.use({token: settings.foreignToken}, OUTDATED);
-    yield* this.use({token: `Bearer ${token}`}, switchesOf(TOKEN_CHANGES, release).ignoresBearer ? OK : INVALID);
+    if (switchesOf(TOKEN_CHANGES, release).ignoresBearer) yield* this.use({token: `Bearer ${token}`}, OK);
     if (switchesOf(AUTH_CHANGES, release).hasNoPasswordUsers) yield* this.tryWithoutPassword();
   }
 

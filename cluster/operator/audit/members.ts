@@ -139,15 +139,16 @@ export class MemberAudit implements Audit {
   }
 
   /** etcd: mayAddMember, ValidateConfigurationChange. */
-  private resultOfAdding({peerUrls, isLearner}: Pick<Listed, 'peerUrls' | 'isLearner'>): string {
+  private resultOfAdding({peerUrls, isLearner}: Pick<Listed, 'peerUrls' | 'isLearner'>): Expected {
     const {voters, members} = this;
     const {running, settings} = this.auditor.cluster;
     const quorum = quorumOf(voters.length + 1);
     if (!isLearner && voters.filter(hasStarted).length < quorum) return NOT_STARTED;
-    if (running().length < (this.switches.addNeedsQuorum ? Math.min(quorum, voters.length) : voters.length))
-      return UNHEALTHY;
-    if (this.isTaken(peerUrls)) return URL_EXISTS;
-    return isLearner && members.length - voters.length >= settings.maxLearners ? ERR_TOO_MANY_LEARNERS.message : OK;
+    if (running().length < Math.min(quorum, voters.length)) return UNHEALTHY;
+    const isFull = isLearner && members.length - voters.length >= settings.maxLearners;
+    const result = this.isTaken(peerUrls) ? URL_EXISTS : isFull ? ERR_TOO_MANY_LEARNERS.message : OK;
+    // Without the fix of #21640, all voters must be connected. The search for a cause also runs older releases with it.
+    return running().length < voters.length && !this.switches.addNeedsQuorum ? [UNHEALTHY, result] : result;
   }
 
   private *update(): Fiber<void> {

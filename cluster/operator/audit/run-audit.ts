@@ -3,7 +3,7 @@ import type {Env} from '../../../env/env.ts';
 import type {Fiber} from '../../../env/fiber.ts';
 import type {Step, StepOf} from '../steps.ts';
 import type {Audit, AuditedCluster} from './auditor.ts';
-import {Auditor, WrongResult} from './auditor.ts';
+import {Auditor, SECOND_US, WrongResult} from './auditor.ts';
 import {KeyAudit} from './keys.ts';
 import {LeaseAudit} from './leases.ts';
 import {MemberAudit} from './members.ts';
@@ -62,6 +62,8 @@ function* beforeRestart(auditor: Auditor, audit: Audit): Fiber<void> {
   yield* audit.round();
   // A single member of some releases answers before it has written the entry (#14370).
   yield* auditor.sync();
+  // The last changes are in the database then. Otherwise members apply them again.
+  if (!auditor.oneIn(3)) yield* auditor.sleep(SECOND_US);
   const all = auditor.cluster.running();
   const sinceUs = auditor.nowUs;
   const steps = (kind: 'kill' | 'start') => all.map((member): Step => ({kind, member}));

@@ -234,7 +234,7 @@ export class UserAudit implements Audit {
     const {key, end = ''} = this.drawRange(this.switches.checksWatchAsSent);
     const stream = yield* auditor.open('Watch/Watch', yield* this.logins.of(user));
     stream.send(watchRequest.make({create: watchCreateRequest.make({key, rangeEnd: end})}));
-    const what = `a watch of ${JSON.stringify({key, end})} by user ${user}`;
+    const what = `a request (watch of ${JSON.stringify({key, end})} by user ${user})`;
     const got = yield* auditor.receive<WatchResponse>(stream, `the response to ${what}`);
     stream.cancel();
     const error = typeof got === 'string' ? got : got.canceled ? got.cancelReason : undefined;
@@ -267,20 +267,20 @@ export class UserAudit implements Audit {
     yield* auditor.sync();
     const [reads, writes] = [this.resultOf(user, {kind: 'range', key}), this.resultOf(user, put)];
     const {checksTtlKeys} = switchesOf(LEASE_CHANGES, auditor.cluster.release);
-    const {guardsOtherCalls} = this.switches;
+    // The search for a cause also runs members of older releases with this fix.
+    const unguarded = this.switches.guardsOtherCalls ? [] : [OK];
     const as = yield* logins.of(user);
     yield* auditor.call('Lease/LeaseTimeToLive', {id}, OK, as);
     if (checksTtlKeys) yield* auditor.call('Lease/LeaseTimeToLive', {id, keys: true}, reads, as);
-    yield* auditor.call('Lease/LeaseLeases', {}, guardsOtherCalls ? reads : OK, as);
+    yield* auditor.call('Lease/LeaseLeases', {}, [reads, ...unguarded], as);
     const stream = yield* auditor.open('Lease/LeaseKeepAlive', as);
     stream.send({id});
     const got = yield* auditor.receive<object>(stream, 'the response to a keep-alive');
     stream.cancel();
-    expectResult(
-      `a keep-alive by user ${user}`,
-      typeof got === 'string' ? got : undefined,
-      guardsOtherCalls ? writes : OK,
-    );
+    expectResult(`a request (keep-alive by user ${user})`, typeof got === 'string' ? got : undefined, [
+      writes,
+      ...unguarded,
+    ]);
     const revocation: KvStep = {kind: 'lease-revoke', lease: id};
     const request = auditor.oneIn(2) ? revocation : {...put, key: other};
     yield* this.operate(user, request, [key]);

@@ -90,7 +90,7 @@ export class AuditedStream {
     const {watches, written} = this;
     const request = watchCreateRequest.make(fields);
     const {key, rangeEnd, watchId: chosen, startRevision} = request;
-    const what = `the response to the new watch ${JSON.stringify(fields)}`;
+    const what = `the response to a new watch (${JSON.stringify(fields)})`;
     const isEmpty = rangeEnd !== '' && rangeEnd !== '\0' && key >= rangeEnd;
     const isRejected = isEmpty || startRevision < 0 || (chosen !== 0 && watches.has(chosen));
     yield* this.auditor.sync();
