@@ -141,7 +141,7 @@ test('--accept does not count listed failures, and a list has only hashes', () =
     0,
     expect.stringContaining(`${failed.length} runs failed in a way that is accepted`),
   ]);
-  const other = run(...campaign.slice(0, -2), '--release', '3.3.27', '--accept', 'all.txt');
+  const other = run(...campaign.slice(0, -1), '--release', '3.3.27', '--accept', 'all.txt');
   expect(other.stdout).not.toContain('accepted');
 });
 

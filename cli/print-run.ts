@@ -106,12 +106,14 @@ export function campaignLines(
   lines.push(...scenarioTable(summary));
   const simulatedUs = summary.scenarios.reduce((sum, row) => sum + row.simulatedUs, 0);
   lines.push(
-    `${summary.runCount} runs, ${seconds(simulatedUs)} of virtual time in ${outcome.seconds.toFixed(1)} s: ${verdictText(summary.verdict)}`,
+    `${counted(summary.runCount, 'run')}, ${seconds(simulatedUs)} of virtual time in ${outcome.seconds.toFixed(1)} s: ${verdictText(summary.verdict)}`,
   );
   lines.push(availabilityText(summary.availability));
   const accepted = summary.scenarios.reduce((sum, {acceptedCount}) => sum + acceptedCount, 0);
   if (accepted > 0)
-    lines.push(`${counted(accepted, 'run')} failed in a way that is accepted, and not counted as a violation`);
+    lines.push(
+      `${counted(accepted, 'run')} failed in a way that is accepted, and not counted as a violation (listed by --accept, or a problem of etcd that is not public yet); see results.jsonl`,
+    );
   if (page !== undefined) lines.push(`page ${page}`);
   const mismatches = summary.scenarios.reduce((sum, {mismatchCount}) => sum + mismatchCount, 0);
   if (mismatches > 0) lines.push(pc.red(`${counted(mismatches, 'digest')} differed in the second run`));

@@ -66,7 +66,7 @@ export function auditProblems(plan: Plan): Problem[] {
     [
       settings.every((one) => one.delayUsMax < one.electionUs),
       'world',
-      'faster links and disks, or a longer election timeout',
+      `an election timeout above ${Math.ceil((settings[0]?.delayUsMax ?? 0) / 1_000)} ms, or faster links, disks and scheduling`,
     ],
     [others.every((count) => count === 0), 'traffic', 'watcherCount and leaseHolderCount 0, and no workloads'],
     [flags.every((one) => one.autoCompaction === undefined), 'cluster.flags', 'members without automatic compaction'],
