@@ -12,7 +12,11 @@ const NO_ROLE = 'role name not found';
 const IS_ROOT = 'invalid auth management';
 
 /** What the call may get in a state: an error that must come, or a response; undefined: any response; 'any': also an error. */
-type Answer = 'any' | {readonly error: string} | {readonly fits: (response: LoggedFields) => boolean} | undefined;
+type Answer =
+  | 'any'
+  | {readonly error: string; readonly otherError?: string}
+  | {readonly fits: (response: LoggedFields) => boolean}
+  | undefined;
 
 type Asked = Pick<LoggedCall, 'method' | 'request'>;
 
@@ -74,9 +78,10 @@ const RULES: Readonly<Record<string, (state: AuthState, call: Asked) => Answer>>
       readonly key?: string;
       readonly rangeEnd?: string;
     };
-    // Newer releases reject it (#15294).
-    if (key === '' || isEmptyRange({key, end})) return 'any';
-    return roles.has(text(call, 'name')) ? undefined : failed(NO_ROLE);
+    // Newer releases reject an empty range before they look for the role (#15294).
+    const isEmpty = isEmptyRange({key, end});
+    if (roles.has(text(call, 'name'))) return isEmpty ? 'any' : undefined;
+    return isEmpty ? {error: NO_ROLE, otherError: IS_ROOT} : failed(NO_ROLE);
   },
   'Auth/RoleRevokePermission': ({roles}, call) => {
     const own = roles.get(text(call, 'role'));
@@ -132,7 +137,8 @@ export function checkAuthAnswers({initial, authEntries, calls = []}: RunEvidence
       if (isOfCaller(state)) return true;
       const answer = rule(state, call);
       if (answer === 'any') return true;
-      if (outcome.kind === 'error') return answer !== undefined && 'error' in answer && answer.error === error;
+      if (outcome.kind === 'error')
+        return answer !== undefined && 'error' in answer && [answer.error, answer.otherError].includes(error);
       return answer === undefined || ('fits' in answer && answer.fits(outcome.response));
     };
     if (states.length === 0 || states.some(fits)) continue;
