@@ -1,9 +1,9 @@
 // base/byte-pool.ts: small byte arrays as views of shared buffers. A buffer of its own costs the engine a microsecond for an array of more than 64
 // bytes; a view costs a twentieth of that. A piece keeps its buffer in memory, so only what is made in the same step shares one.
 
-const POOL_SIZE = 16 * 1024;
+const POOL_SIZE = 64 * 1024;
 /** Larger arrays have their own buffer. */
-const POOLED_SIZE_MAX = 2 * 1024;
+const POOLED_SIZE_MAX = 4 * 1024;
 
 let pool = new ArrayBuffer(POOL_SIZE);
 let usedSize = 0;

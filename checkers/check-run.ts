@@ -1,7 +1,6 @@
 // checkers/check-run.ts: everything that a finished run is checked for as a whole: linearizability, serializable reads, durability,
 // revisions, watches, and the cluster's life (hashes, schemas, member lists, versions, downgrades).
 // A run that has just ended and a run record from a file are judged by this one function, so they get the same findings.
-import type {Operation} from '../history/operation.ts';
 import type {Finding} from '../history/verdict.ts';
 import type {WatchLog} from '../history/watch-log.ts';
 import {checkAuthAnswers} from './auth/check-answers.ts';
@@ -19,7 +18,6 @@ import {
 } from './kv/etcd-history.ts';
 import {checkHashAnswers} from './kv/hash-answers.ts';
 import {withLeaseEnds} from './kv/lease-ends.ts';
-import {narrowByPersistedOrder} from './kv/persisted-order.ts';
 import {checkReceivedSnapshots} from './kv/received-snapshots.ts';
 import {checkSpace} from './kv/space.ts';
 import {checkLeases} from './lease/check-leases.ts';
@@ -68,8 +66,8 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number): Finding[] {
   if (watches.length > 0) findings.push(...checkWatchesOf({...evidence, operations}, watches, result));
   // Without the log, too little is known about the writes that members make for locks.
   if (applied !== undefined && calls.length > 0 && result.order !== undefined) {
-    const complete = narrowByPersistedOrder(operations, applied, initial) ?? operations;
-    findings.push(...checkLocks({calls, store: result.order.store, times: new RequestTimes(complete)}));
+    const times = new RequestTimes(result.completed ?? operations);
+    findings.push(...checkLocks({calls, store: result.order.store, times}));
   }
   return findings;
 }
@@ -77,21 +75,16 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number): Finding[] {
 function checkWatchesOf(
   {operations, initial, applied, compactions, finals = [], settled}: RunEvidence,
   watches: readonly WatchLog[],
-  {order}: EtcdHistoryResult,
+  {order, completed = operations}: EtcdHistoryResult,
 ): Finding[] {
   const base = {baseRevision: initial?.revision, initial: initial?.kvs, compactions};
-  let writes: PersistedWrites | undefined;
-  let withResponses: readonly Operation[] = operations;
-  if (applied !== undefined) {
-    writes = persistedFromSteps(applied, base);
-    withResponses = narrowByPersistedOrder(operations, applied, initial) ?? operations;
-  }
+  let writes = applied && persistedFromSteps(applied, base);
   if (writes === undefined && order !== undefined) {
     // The members' final states show the last revision.
     const mayContinue = order.mayContinue && finals.length === 0;
     writes = persistedFromOrder({...order, mayContinue}, base);
   }
-  return checkWatches(watches, {writes, times: new RequestTimes(withResponses), settled});
+  return checkWatches(watches, {writes, times: new RequestTimes(completed), settled});
 }
 
 /** The writes that explain all responses of one generation; undefined: no order does, or it was not found. */

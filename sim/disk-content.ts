@@ -3,6 +3,8 @@
 // dirty sector since the last fsync, because the kernel may write a page back at any time; sizes in a journal, so that a lost
 // truncation brings back the whole of what it cut off. Files are sparse: pages that were never written take no memory.
 // Cost: a write copies the base of the sectors it dirties first; an fsync drops those copies.
+
+import {pooledBytes} from '../base/byte-pool.ts';
 import {isZero} from '../base/byte-string.ts';
 import type {Random} from '../base/random.ts';
 import type {FileImage} from '../env/file-image.ts';
@@ -286,9 +288,9 @@ export class FileContent {
     let page = this.pages.get(index);
     if (page === undefined) {
       page = new NewPage(index);
-      const stored = this.image?.read(index * PAGE_SIZE, PAGE_SIZE) ?? new Uint8Array(0);
-      page.bytes.set(stored);
-      page.fresh = stored.length === 0;
+      const stored = this.image?.read(index * PAGE_SIZE, PAGE_SIZE);
+      if (stored !== undefined) page.bytes.set(stored);
+      page.fresh = (stored?.length ?? 0) === 0;
       this.pages.set(index, page);
     }
     return page;
@@ -449,7 +451,7 @@ interface PagedFile {
 function readPages(file: PagedFile, offset: number, length: number): Uint8Array {
   const end = Math.min(offset + length, file.length);
   if (end <= offset) return new Uint8Array(0);
-  const bytes = new Uint8Array(end - offset);
+  const bytes = pooledBytes(end - offset);
   const {image, pages} = file;
   if (image !== undefined) bytes.set(image.read(offset, end - offset));
   for (let at = offset; at < end; ) {

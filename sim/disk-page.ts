@@ -1,6 +1,7 @@
 // sim/disk-page.ts: pages of the page cache and their sectors. A page contains what processes see. For each sector that
 // the medium holds in a different form, the page also has a base: the content of the medium. Only those sectors of a
 // base buffer are meaningful.
+import {pooledBytes} from '../base/byte-pool.ts';
 
 export const SECTOR_SIZE = 512;
 export const PAGE_SIZE = 4096;
@@ -24,7 +25,7 @@ export class Page {
   /** For each dirty sector, the sequence number of the write that it shows. */
   readonly sequences: number[];
 
-  constructor(index: number, bytes: Uint8Array = new Uint8Array(PAGE_SIZE), sequences = [0, 0, 0, 0, 0, 0, 0, 0]) {
+  constructor(index: number, bytes = pooledBytes(PAGE_SIZE), sequences = [0, 0, 0, 0, 0, 0, 0, 0]) {
     this.index = index;
     this.bytes = bytes;
     this.sequences = sequences;
@@ -37,7 +38,7 @@ export class PagePool {
 
   /** A buffer with arbitrary content. */
   take(): Uint8Array {
-    return this.free.pop() ?? new Uint8Array(PAGE_SIZE);
+    return this.free.pop() ?? pooledBytes(PAGE_SIZE);
   }
 
   give(buffer: Uint8Array): void {

@@ -39,10 +39,13 @@ export interface EtcdHistoryResult {
   readonly steps: number;
   /** Undefined if there is none, or none was found. */
   readonly order: ExplainingOrder | undefined;
+  /** The operations, with the responses that follow from the log; absent: the log was not needed, or gives none. */
+  readonly completed?: readonly Operation[];
 }
 
-/** Steps of the search without the order of the log, if there is one. */
-const STEPS_BEFORE_LOG = 300_000;
+/** Steps of the search without the order of the log: for a finding that does not depend on the log, and as a test of the checker if there is none. */
+const STEPS_WITHOUT_LOG = 300_000;
+const STEPS_OF_SELF_TEST = 10_000;
 
 /** Steps of the search for one sweep at most, unless the caller sets another limit. */
 export const SWEEP_STEPS_MAX_DEFAULT = 10_000_000;
@@ -56,15 +59,16 @@ export function checkEtcdHistoryWithLog(
   persisted: readonly KvStep[],
   stepsMax: number = SWEEP_STEPS_MAX_DEFAULT,
 ): EtcdHistoryResult {
-  const alone = checkEtcdHistory(history, Math.min(STEPS_BEFORE_LOG, stepsMax));
+  const withoutLog = (steps: number) => checkEtcdHistory(history, Math.min(steps, stepsMax));
   // The log decides only about writes without a response.
-  if (alone.verdict === 'ok' && !history.operations.some(isOpenWrite)) return alone;
-  const operations = narrowByPersistedOrder(history.operations, persisted, history.initial);
-  if (operations === undefined) return alone;
-  const narrowed = checkEtcdHistory({...history, operations}, stepsMax);
+  if (!history.operations.some(isOpenWrite)) return checkEtcdHistory(history, stepsMax);
+  const completed = narrowByPersistedOrder(history.operations, persisted, history.initial);
+  if (completed === undefined) return withoutLog(STEPS_WITHOUT_LOG);
+  const narrowed = checkEtcdHistory({...history, operations: completed}, stepsMax);
+  const alone = withoutLog(narrowed.verdict === 'ok' ? STEPS_OF_SELF_TEST : STEPS_WITHOUT_LOG);
+  if (alone.verdict !== 'violation') return {...narrowed, completed};
   // The log has an order that explains every response, so the history cannot be a violation: the checker contradicts itself.
-  if (alone.verdict === 'violation') return narrowed.verdict === 'ok' ? disagreement(alone) : alone;
-  return narrowed;
+  return {...(narrowed.verdict === 'ok' ? disagreement(alone) : alone), completed};
 }
 
 function disagreement({findings, steps}: EtcdHistoryResult): EtcdHistoryResult {

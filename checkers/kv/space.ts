@@ -46,8 +46,8 @@ export function* checkSpace({operations, calls, rooms, alarmChanges}: SpaceEvide
   for (const operation of operations) {
     const {id, client, request} = operation;
     const rejected = rejectionOf(operation, bytesNeededBy(request));
-    const name = `operation ${id} of client ${client} (${describeOperation(operation)})`;
-    const finding = rejected && findingFor(rejected, name);
+    if (rejected === undefined) continue;
+    const finding = findingFor(rejected, `operation ${id} of client ${client} (${describeOperation(operation)})`);
     if (finding !== undefined) yield {...finding, operations: [id]};
   }
   for (const call of calls) {

@@ -55,28 +55,28 @@ export function* checkCausality(
     if (entry.kind === 'resumed') continue;
     const {atUs} = entry;
     let revision = entry.revision ?? 0;
-    let what = `received a response (${entry.kind}) whose header has revision ${revision}`;
+    let what = () => `received a response (${entry.kind}) whose header has revision ${revision}`;
     for (const event of entry.kind === 'events' ? entry.events : []) {
       if (event.modRevision < revision) continue;
       revision = event.modRevision;
-      what = `received ${describeEvent(event)}`;
+      what = () => `received ${describeEvent(event)}`;
     }
     if (entry.kind === 'compacted' && entry.compactRevision > revision) {
       revision = entry.compactRevision;
-      what = `ended as compacted at revision ${revision}`;
+      what = () => `ended as compacted at revision ${revision}`;
     }
     if (lastRevision !== undefined && revision > lastRevision) {
       yield {
         guarantee: 'causality',
         watch,
         atUs,
-        text: `${what}, but the last revision of the store is ${lastRevision}`,
+        text: `${what()}, but the last revision of the store is ${lastRevision}`,
       };
       continue;
     }
     const write = times.lastRequestFor(revision);
     if (write === undefined || write.callUs <= atUs) continue;
-    const text = `${what} before a write up to that revision was requested: operation ${write.id} (${describeOperation(write)})`;
+    const text = `${what()} before a write up to that revision was requested: operation ${write.id} (${describeOperation(write)})`;
     yield {guarantee: 'causality', watch, atUs, text};
   }
 }

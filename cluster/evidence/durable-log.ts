@@ -16,7 +16,7 @@ import {
 } from '../../server-core/wal/record.ts';
 import type {SimDisk} from '../../sim/disk.ts';
 
-const READ_SIZE = 4_096;
+const READ_SIZE = 1_024;
 
 /** A segment, and where its next record begins. */
 interface Place {
