@@ -14,6 +14,7 @@ async function resultsOf(jobs: readonly Job[], threadCount: number) {
     threadCount,
     program,
     heapMbMax: 32,
+    eventSecondsMax: 1,
     onResult: (result) => results.push(result),
   });
   return {results: results.sort((a, b) => a.seed - b.seed), ...outcome};
@@ -22,6 +23,7 @@ async function resultsOf(jobs: readonly Job[], threadCount: number) {
 test.each([
   ['throws', 'TypeError: not a function'],
   ['exits', 'Error: the worker thread exited unexpectedly with code 7'],
+  ['endless-event', 'EndlessEvent: a simulated program has been busy with event 2 for 1 s'],
   ['needs-memory', 'Error: Worker terminated due to reaching memory limit: JS heap out of memory'],
 ])('a thread that fails (%s) is the error of one job; the others continue', async (scenario, message) => {
   for (const threadCount of [1, 2]) {

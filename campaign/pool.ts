@@ -1,11 +1,12 @@
 // campaign/pool.ts: runs jobs in worker threads and returns the results as they arrive. The first place with promises.
-// Guarantee: every job has exactly one result, also if its thread crashes or runs out of memory. The other jobs continue.
+// Guarantee: every job has exactly one result, also if its thread crashes, runs out of memory, or loops in one event. The other jobs continue.
 // The main thread runs no job, so it can react to signals at any time.
 import {fork} from 'node:child_process';
 import {totalmem} from 'node:os';
 import {Worker} from 'node:worker_threads';
 import {InputError} from '../base/input-error.ts';
 import {binariesIn} from '../scenarios/overrides.ts';
+import {watchEvents} from './endless-event.ts';
 import type {Job, JobResult} from './job.ts';
 import {failedResult} from './job.ts';
 import type {WorkerAnswer} from './worker.ts';
@@ -22,6 +23,8 @@ export interface PoolOptions {
   readonly program?: URL | undefined;
   /** Memory for each thread, if not an equal part of what the machine has. */
   readonly heapMbMax?: number;
+  /** Seconds after which one event of a simulation is treated as endless, if not the default. */
+  readonly eventSecondsMax?: number;
 }
 
 /** Jobs that were started but abandoned. */
@@ -101,11 +104,11 @@ class Thread {
   }
 
   private start({overrides}: Job): RunningWorker {
-    const {program = PROGRAM, heapMbMax = heapMbPerThread(this.options.threadCount)} = this.options;
+    const {program = PROGRAM, heapMbMax = heapMbPerThread(this.options.threadCount), eventSecondsMax} = this.options;
     const start = binariesIn(overrides) === undefined ? startThread : startProcess;
     const worker = start(
       program,
-      heapMbMax,
+      {heapMbMax, eventSecondsMax},
       (answer) => this.settle(answer),
       (error) => crash(error),
     );
@@ -125,13 +128,18 @@ interface RunningWorker {
 }
 type StartWorker = (
   program: URL,
-  heapMbMax: number,
+  limits: {readonly heapMbMax: number; readonly eventSecondsMax: number | undefined},
   answered: (answer: WorkerAnswer) => void,
   crashed: (error: unknown) => void,
 ) => RunningWorker;
 
-const startThread: StartWorker = (program, heapMbMax, answered, crashed) => {
-  const thread = new Worker(program, {resourceLimits: {maxOldGenerationSizeMb: heapMbMax}});
+const startThread: StartWorker = (program, {heapMbMax, eventSecondsMax}, answered, crashed) => {
+  const events = watchEvents((error) => {
+    crashed(error);
+    void thread.terminate();
+  }, eventSecondsMax);
+  const thread = new Worker(program, {workerData: events.shared, resourceLimits: {maxOldGenerationSizeMb: heapMbMax}});
+  thread.on('exit', events.stop);
   thread.on('message', answered);
   thread.on('error', crashed);
   thread.on('exit', (code) => crashed(new Error(`the worker thread exited unexpectedly with code ${code}`)));
@@ -142,7 +150,7 @@ const startThread: StartWorker = (program, heapMbMax, answered, crashed) => {
  * For jobs with real clusters. A thread that had HTTP/2 connections sometimes never ends, and then the program cannot exit either: Node 26 spins
  * in Environment::CleanupHandles.
  */
-const startProcess: StartWorker = (program, heapMbMax, answered, crashed) => {
+const startProcess: StartWorker = (program, {heapMbMax}, answered, crashed) => {
   const execArgv = [...process.execArgv, `--max-old-space-size=${heapMbMax}`];
   // In a process group of its own: Ctrl-C reaches only this process, which decides what it means.
   const child = fork(program, {execArgv, serialization: 'advanced', detached: true});

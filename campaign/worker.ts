@@ -1,5 +1,6 @@
 // campaign/worker.ts: a thread or process that runs one job after the other until its parent ends it.
-import {parentPort} from 'node:worker_threads';
+import {parentPort, workerData} from 'node:worker_threads';
+import {showEventsIn} from '../base/current-event.ts';
 import {InputError} from '../base/input-error.ts';
 import type {Job, JobResult} from './job.ts';
 import {runJob} from './job.ts';
@@ -15,6 +16,7 @@ if (parentPort === null) {
   process.on('disconnect', () => process.exit());
 } else {
   const port = parentPort;
+  showEventsIn(workerData as Int32Array);
   port.on('message', async (job: Job) => port.postMessage(await answer(job)));
 }
 

@@ -4,6 +4,7 @@
 // Guarantee: the order of events is a pure function of the seed and of what was scheduled; each event changes the
 // digest.
 import {assert} from '../base/assert.ts';
+import {showEvent} from '../base/current-event.ts';
 import {Digest} from '../base/digest.ts';
 import type {Random} from '../base/random.ts';
 
@@ -89,7 +90,9 @@ export class Kernel {
     this.eventCount++;
     this.digest.u32(timeUs | 0);
     this.digest.u32(event.traceId);
+    showEvent(this.eventCount);
     event.fire(argument);
+    showEvent(0);
     return true;
   }
 

@@ -1,6 +1,7 @@
 // campaign/testing/fake-worker.ts: in place of worker.ts in tests: the name of the scenario says what happens instead of a simulation.
-import {parentPort} from 'node:worker_threads';
+import {parentPort, workerData} from 'node:worker_threads';
 import {must} from '../../base/assert.ts';
+import {showEvent, showEventsIn} from '../../base/current-event.ts';
 import type {Finding} from '../../history/verdict.ts';
 import type {Job, JobResult} from '../job.ts';
 import type {WorkerAnswer} from '../worker.ts';
@@ -10,6 +11,7 @@ const RECORD_LENGTH = 1_000_000;
 
 const port = must(parentPort, 'fake-worker.ts runs as a worker thread only');
 
+showEventsIn(workerData as Int32Array);
 port.on('message', (job: Job) => port.postMessage(answer(job)));
 
 function answer(job: Job): WorkerAnswer {
@@ -28,12 +30,15 @@ function answer(job: Job): WorkerAnswer {
     case 'exits':
       process.exit(7);
       break;
+    case 'endless-event':
+      showEvent(2);
+      break;
     case 'needs-memory': {
       const lists: number[][] = [];
       for (;;) lists.push(new Array<number>(500_000).fill(0.5));
     }
   }
-  // 'hangs': until the thread is terminated.
+  // 'hangs' and 'endless-event': until the thread is terminated.
   for (;;);
 }
 

@@ -6,7 +6,7 @@ import {ROOT} from '../source-files.ts';
 import {generateMutants} from './generate.ts';
 import {diffLines, mutated} from './mutant.ts';
 import {countAt, measureReach, reachIn} from './reach.ts';
-import {MutantCopy, NOT_STARTED, nextSeeds} from './search.ts';
+import {CRASH, MutantCopy, NOT_STARTED, nextSeeds} from './search.ts';
 import {runUnitTests} from './unit-tests.ts';
 
 test('equal seeds give equal mutants, a longer list begins with the shorter one, and another seed gives others', () => {
@@ -100,7 +100,9 @@ test('the unit tests and a campaign notice a mutant, and the unit tests pass wit
 });
 
 // The limits are CPU time, which can take minutes on a busy machine.
-test('a run that does not end is stopped, and is not counted as found', {timeout: 900_000}, async () => {
+test('a campaign reports a member that loops; a run that is stopped before that is not counted as found', {
+  timeout: 900_000,
+}, async () => {
   const mutant = {
     name: 'endless',
     file: 'membership/cluster.ts',
@@ -115,6 +117,9 @@ test('a run that does not end is stopped, and is not counted as found', {timeout
     const progress = await copy.search(mutant, {from: NOT_STARTED, limits, isStopped}, () => {});
     expect(progress).toMatchObject({problem: 'a run does not end', runCount: 0, errorCount: 0});
     expect(progress.check).toBeUndefined();
+    const patient = {from: NOT_STARTED, limits: {runsMax: 4, cpuSecondsMax: 600}, isStopped};
+    const {check, message} = await copy.search(mutant, patient, () => {});
+    expect([check, message]).toEqual([CRASH, expect.stringMatching(/^EndlessEvent: .* busy with event \d+ for 20 s/)]);
     const tests = await copy.with(mutant, () =>
       runUnitTests(copy.folder, 'membership', {cpuSecondsMax: 10, isStopped}),
     );

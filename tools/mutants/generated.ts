@@ -109,7 +109,9 @@ function totalLines(
     `Unit tests notice ${noticedCount} of ${count} mutants. Campaigns find ${foundCount} of these ${noticedCount} (${percent} %; the goal is ${GOAL} %).`,
     ...(crashCount === 0
       ? []
-      : [`${crashCount} of those found are crashes in the code of a member, not findings of a check.`]),
+      : [
+          `${crashCount} of those found are crashes or endless loops in the code of a member, not findings of a check.`,
+        ]),
     ...(notExecutedCount === 0
       ? []
       : [

@@ -35,16 +35,16 @@ const BLOCK = 250;
 /** A run needs a few seconds. One that needs this much CPU time will never end. */
 const RUN_SECONDS_MAX = 60;
 
-/** The code of a member threw an exception. Campaigns report it as an error of etcdsim; in etcd it would be a panic. */
-export const CRASH = 'crash of a member';
-const OF_MEMBER = /^the program on m\d+ failed/;
+/** The code of a member threw an exception, or loops. Campaigns report it as an error of etcdsim; etcd would panic or hang. */
+export const CRASH = 'a member crashes or hangs';
+const OF_MEMBER = /^(the program on m\d+ failed|EndlessEvent)/;
 
 /** How far the search for a mutant is. */
 export interface Progress {
   /** Finished runs: seeds 1 to that number; with several scenarios, of all of them. */
   readonly runCount: number;
   readonly cpuSeconds: number;
-  /** Runs that ended with an error. Only the crash of a member is treated as found. */
+  /** Runs that ended with an error. Only a member that crashes or hangs is treated as found. */
   readonly errorCount: number;
   /** The check that found it. */
   readonly check?: string;
