@@ -33,10 +33,10 @@ function describeTraffic(traffic: Readonly<Record<string, unknown>>): string | u
   const clients = whole(traffic, 'clientCount');
   if (clients === undefined) return undefined;
   const keys = whole(traffic, 'keyCount');
-  const rate = whole(traffic, 'operationsPerSecond');
+  const rate = traffic['operationsPerSecond'];
   const parts = [counted(clients, 'client')];
   if (keys !== undefined) parts.push(`on ${counted(keys, 'key')}`);
-  if (rate !== undefined) parts.push(rate === 0 ? 'without pauses' : `at ${counted(rate, 'operation')} a second`);
+  if (typeof rate === 'number') parts.push(rate === 0 ? 'without pauses' : `at ${counted(rate, 'operation')} a second`);
   return parts.join(' ');
 }
 

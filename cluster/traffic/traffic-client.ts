@@ -47,6 +47,7 @@ export function* trafficClient(env: Env, options: TrafficClientOptions): Fiber<v
     const now = options.switch.mode();
     if (now === 'stop') return;
     if (mode === 'pause' || now === 'pause') continue;
+    if (now !== 'probe' && generator.omitsRequest()) continue;
     const request = now === 'probe' ? generator.probe() : generator.next();
     const id = recorder.call(index, request, recorder.now(), client.options.user?.name);
     const outcome = outcomeOf(request, yield* client.call(callOf(request)));
@@ -80,7 +81,15 @@ export class RequestGenerator {
   /** Time between two operations of one client: from nothing to twice the mean. */
   pauseUs(): number {
     const {clientCount, operationsPerSecond} = this.plan;
-    return this.random.below(Math.max(1, Math.floor((2_000_000 * clientCount) / operationsPerSecond)));
+    return this.random.below(Math.max(1, Math.floor((2_000_000 * clientCount) / Math.max(1, operationsPerSecond))));
+  }
+
+  /** Below one request per second, requests are omitted. With longer pauses, a client would be late for the liveness phase. */
+  omitsRequest(): boolean {
+    const {operationsPerSecond} = this.plan;
+    return (
+      operationsPerSecond > 0 && operationsPerSecond < 1 && this.random.below(1_000) >= operationsPerSecond * 1_000
+    );
   }
 
   /** A write and a linearizable read in turn. */

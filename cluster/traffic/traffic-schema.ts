@@ -48,9 +48,14 @@ const ofTraffic = DEFAULTS.traffic;
 export const trafficSchema = z.strictObject({
   clientCount: whole(1, 1_000).default(ofTraffic.clientCount).describe('clients that read and write'),
   keyCount: whole(1, 10_000).default(ofTraffic.keyCount).describe('keys that they share'),
-  operationsPerSecond: whole(0, 100_000)
+  operationsPerSecond: z
+    .number()
+    .min(0)
+    .max(100_000)
     .default(ofTraffic.operationsPerSecond)
-    .describe('of all clients together; 0: each client sends a request as soon as it has the last response'),
+    .describe(
+      'of all clients together, such as 100 or 0.1; 0: each client sends a request as soon as it has the last response',
+    ),
   valueSizeBytes: whole(1, 10_000_000).default(ofTraffic.valueSizeBytes).describe('size of a value'),
   requestTimeoutUs: whole(1, HOUR_US).default(ofTraffic.requestTimeoutUs).describe('deadline of a request'),
   weights: weights.prefault({}).describe('how often clients send each kind of request'),
