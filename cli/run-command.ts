@@ -82,7 +82,8 @@ export async function runCommand(names: readonly string[], given: RunArguments):
   if (document.kind === 'plan') return runNamed([], {...given, plan: file});
   if (isOfCase) return replayCommand(file, given);
   const seed = (given.seed ?? given.seeds) === undefined ? {seed: String(document.record.seed)} : {};
-  return runNamed([], {...given, ...seed, plan: file});
+  const {plant} = document.record;
+  return runNamed([], {...(plant === undefined ? {} : {plant}), ...given, ...seed, plan: file});
 }
 
 /** Runs scenarios or cases. */
