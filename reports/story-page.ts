@@ -10,7 +10,7 @@ export interface StoryLinks {
   readonly replay?: string | undefined;
   /** Files next to the page, in this order: 'original run', 'plan'. */
   readonly places: readonly {readonly label: string; readonly href: string}[];
-  /** The command that prints the trace of this period. */
+  /** The command that prints the trace of the small case. */
   readonly trace?: string | undefined;
 }
 

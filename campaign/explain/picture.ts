@@ -68,7 +68,9 @@ export function pictureOf(seen: Seen, events: readonly StoryEvent[]): Picture {
     toUs,
     lanes,
     operations,
-    messages: messagesIn(seen, events, isInside),
+    messages: [...messagesIn(seen, events, isInside), ...responsesIn(seen, requests)].toSorted(
+      (a, b) => a.sentUs - b.sentUs,
+    ),
     faults: faultsIn(seen.record, isInside),
     states: someOf(statesIn(seen, {fromUs, toUs}), [fromUs, ...times], members),
     entry: entryOfStory(seen),
@@ -92,13 +94,19 @@ function operationsIn(
   events: readonly StoryEvent[],
   isInside: (from: number, to: number) => boolean,
 ): DrawnOperation[] {
-  const eventOf = ({client, callUs, returnUs = callUs}: Operation): number | undefined => {
-    const at = events.findLastIndex(
-      ({lane, atUs}) => lane === clientName(client) && atUs >= callUs && atUs <= returnUs,
+  const inside = record.operations.filter(({callUs, returnUs = callUs}) => isInside(callUs, returnUs));
+  // A client can have several requests open. An event at the start or the end of one of them is about that one.
+  const operationsOfEvents = events.map(({lane, atUs}) => {
+    const open = inside.filter(
+      ({client, callUs, returnUs = callUs}) => lane === clientName(client) && atUs >= callUs && atUs <= returnUs,
     );
+    const exact = open.filter(({callUs, returnUs}) => atUs === callUs || atUs === returnUs);
+    return exact.length > 0 ? exact : open;
+  });
+  const eventOf = (operation: Operation): number | undefined => {
+    const at = operationsOfEvents.findLastIndex((own) => own.includes(operation));
     return at < 0 ? undefined : at;
   };
-  const inside = record.operations.filter(({callUs, returnUs = callUs}) => isInside(callUs, returnUs));
   const named = new Set(finding.operations);
   const chosen = inside.filter((one) => named.has(one.id) || eventOf(one) !== undefined);
   const drawn = inside.length <= OPERATIONS_MAX ? inside : chosen.slice(0, OPERATIONS_MAX);
@@ -140,6 +148,8 @@ function messagesIn(
     if (text === undefined) continue;
     const [from, to] = [steps.nameOf(message.from), steps.nameOf(message.to)];
     const distances = events.map(({atUs, lane, otherLanes = [], isBad, text: said}) => {
+      if (plain(said).includes('receives a snapshot'))
+        return message.type === 'MsgSnap' && lane === to ? Math.abs(atUs - receivedUs) : Number.POSITIVE_INFINITY;
       // A message of a bad event is drawn as a wrong one, so it is not enough that it was sent at the same time.
       const isAboutMessages = !isBad || /acknowledges? entry|\b(sent|voted)\b/.test(plain(said));
       const isThere = isAboutMessages && [lane, ...otherLanes].some((one) => one === from);
@@ -157,7 +167,22 @@ function messagesIn(
     if (event !== undefined) counts.set(event, count);
     return {...message, event: count > MESSAGES_OF_EVENT_MAX ? undefined : event};
   });
-  return kept.toSorted((a, b) => a.sentUs - b.sentUs);
+  return kept;
+}
+
+/** The responses to the writes of the story. A member sends one as soon as it has applied the write. */
+function responsesIn({record, steps}: Seen, requests: readonly DrawnOperation[]): DrawnMessage[] {
+  return requests.flatMap(({lane, fromUs, toUs, event}) => {
+    if (event === undefined) return [];
+    const write = record.operations.find(
+      ({client, callUs, returnUs}) => clientName(client) === lane && callUs === fromUs && returnUs === toUs,
+    );
+    if (write?.request.kind !== 'put' || write.outcome.kind !== 'ok') return [];
+    const {member, revision} = write.outcome.response;
+    const applied = steps.states.find((one) => one.member === member && one.atUs >= fromUs && one.revision >= revision);
+    if (applied === undefined || applied.atUs > toUs) return [];
+    return [{from: member, to: lane, sentUs: applied.atUs, receivedUs: toUs, text: 'ok', event}];
+  });
 }
 
 const faultsIn = ({timeline, statistics}: RunRecord, isInside: (from: number, to: number) => boolean): DrawnFault[] =>

@@ -82,7 +82,7 @@ export function storyFooter({run}: Story, {places, trace}: StoryLinks): HTMLElem
     {},
     h('p', {}, ...places.flatMap(({label, href}, index) => [index === 0 ? '' : ' · ', h('a', {href}, label)])),
     h('div', {class: 'again'}, 'Original run:', commandLine(run.command)),
-    trace !== undefined && h('div', {class: 'again'}, 'Trace of this period:', commandLine(trace)),
+    trace !== undefined && h('div', {class: 'again'}, 'Trace of the small case:', commandLine(trace)),
     h('p', {}, 'etcdsim ', run.codeVersion, ' · digest ', h('code', {}, run.digest)),
   );
 }
