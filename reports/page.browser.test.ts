@@ -240,6 +240,9 @@ inChromium('reports/page.browser.test.ts', (browser) => {
     expect(await browser.page.locator('.group a').getAttribute('href')).toBe('swarm-3/run.html');
     expect(await browser.page.locator('.group').textContent()).toContain('<b>lost</b>');
     expect(await browser.page.locator('.never').textContent()).toContain('WAL tail torn');
+    await browser.page.setViewportSize({width: 480, height: 900});
+    expect(await browser.page.evaluate('document.documentElement.scrollWidth')).toBe(480);
+    await browser.page.setViewportSize({width: 1280, height: 900});
     expect(complaints).toEqual([]);
   });
 });
