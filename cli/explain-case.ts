@@ -1,12 +1,14 @@
 // cli/explain-case.ts: explains the failed run of a case for `explain`: writes a small case file, its run, and the page of the failure.
 
-import {dirname, join} from 'node:path';
+import {existsSync} from 'node:fs';
+import {join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {withCommit} from '../campaign/code-commit.ts';
 import {caseStory} from '../campaign/explain/case-story.ts';
 import {knownCauseOf} from '../campaign/known-cause.ts';
 import {runCaseFile} from '../cluster/case/run-file.ts';
 import {shrinkCode} from '../cluster/case/shrink-code.ts';
+import type {ShrinkLimits} from '../cluster/case/shrink-journal.ts';
 import type {SmallCase} from '../cluster/case/small-case.ts';
 import {smallCaseOf} from '../cluster/case/small-case.ts';
 import {findPlant} from '../cluster/plants.ts';
@@ -15,7 +17,7 @@ import type {RunRecord} from '../history/run-record.ts';
 import {replayLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story.ts';
 import {renderStoryPage} from '../reports/story-page.ts';
-import {storyLines} from '../reports/story-text.ts';
+import {shrinkText, storyLines} from '../reports/story-text.ts';
 import {cpuSeconds} from './cpu-time.ts';
 import {writeText} from './files.ts';
 import {programName} from './program-name.ts';
@@ -35,13 +37,25 @@ type Small = Pick<SmallCase, 'record' | 'file' | 'tries' | 'isEarly'>;
 export async function explainCase(
   record: RunRecord,
   path: string,
-  folder = dirname(path),
+  folder: string,
+  onProgress: (text: string) => void,
 ): Promise<{readonly story: Story; readonly lines: readonly string[]} | undefined> {
   const startedAt = cpuSeconds();
   const hasTime = () => cpuSeconds() - startedAt < CAUSE_SECONDS_MAX;
   const wantsMore = (seeds: number) => seeds < SEEDS && cpuSeconds() - startedAt < ALL_SEEDS_SECONDS_MAX;
-  const known = record.plant === undefined ? await knownCauseOf(record, path, hasTime, wantsMore) : undefined;
-  const small = await smallCase(record, path, startedAt + SHRINK_SECONDS_MAX - cpuSeconds(), known?.ids);
+  onProgress('looking for the cause');
+  // A record from another machine has no code, but its journal can be made smaller.
+  const source = record.scenario.replace(/#\d+$/, '');
+  const missingFile = existsSync(source) ? undefined : source;
+  const known =
+    (record.plant ?? missingFile) === undefined ? await knownCauseOf(record, path, hasTime, wantsMore) : undefined;
+  const small = await smallCase(record, path, {
+    triesMax: TRIES_MAX,
+    msMax: (startedAt + SHRINK_SECONDS_MAX - cpuSeconds()) * 1_000,
+    now: () => cpuSeconds() * 1_000,
+    causes: known?.ids ?? [],
+    onTry: (tries) => onProgress(shrinkText(tries, TRIES_MAX)),
+  });
   const file = join(folder, SMALL_CASE);
   if (typeof small !== 'string' && small.file.text !== undefined) writeText(file, small.file.text);
   const isVerified = typeof small !== 'string' && small.file.isVerified === true;
@@ -53,7 +67,16 @@ export async function explainCase(
   const command = reproduceLine({scenario, seed}, {plant, overrides});
   const trials = typeof small === 'string' ? 0 : small.tries;
   const isMinimal = typeof small !== 'string' && !small.isEarly;
-  const story = caseStory({original: record, small: run, known, isMinimal, trials, command, place: runPath});
+  const story = caseStory({
+    original: record,
+    small: run,
+    known,
+    missingFile,
+    isMinimal,
+    trials,
+    command,
+    place: runPath,
+  });
   if (story === undefined) return undefined;
   const page = join(folder, 'index.html');
   const replay = replayLine({program: programName(), record: runPath});
@@ -70,13 +93,7 @@ async function smallRunOf(file: string, {plant}: RunRecord): Promise<RunRecord> 
 }
 
 /** The small case, or why there is none. */
-async function smallCase(
-  record: RunRecord,
-  path: string,
-  seconds: number,
-  causes: readonly string[] = [],
-): Promise<Small | string> {
-  const limits = {triesMax: TRIES_MAX, msMax: seconds * 1_000, now: () => cpuSeconds() * 1_000, causes};
+async function smallCase(record: RunRecord, path: string, limits: ShrinkLimits): Promise<Small | string> {
   try {
     // Without the code of the case, the general checks report a member that exits at its start.
     if (

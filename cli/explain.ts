@@ -14,11 +14,11 @@ import {isCasePlan} from '../cluster/case/record.ts';
 import {decodeRunRecord, encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {linkExplanation, renderRunPage} from '../reports/bundle.ts';
-import {replayLine} from '../reports/reproduce.ts';
+import {replayLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story.ts';
 import {renderStoryPage} from '../reports/story-page.ts';
 import {storyLines} from '../reports/story-text.ts';
-import {binariesIn} from '../scenarios/overrides.ts';
+import {binariesIn, PLAN_FILE} from '../scenarios/overrides.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
 import {cpuSeconds} from './cpu-time.ts';
@@ -67,7 +67,9 @@ export async function explainAndSave(
     const page = join(folder, 'index.html');
     const reproduce = replayLine({program: programName(), record});
     try {
-      writeText(record, encodeRunRecord(withCommit(small)));
+      // Its seed alone draws another plan, so commands that repeat it must name the file.
+      const own = {path: `${PLAN_FILE}${record}`, value: small.plan};
+      writeText(record, encodeRunRecord(withCommit({...small, overrides: [own]})));
       const places = [
         {label: 'small case', href: 'small.json'},
         {label: 'original run', href: 'run.html'},
@@ -79,7 +81,8 @@ export async function explainAndSave(
       console.error(`warning: ${reasonOf(error)}: the explanation is printed, but not saved`);
       return {story, failure, lines: storyLines(story, {reproduce: command})};
     }
-    return {story, failure, lines: storyLines(story, {page, reproduce}), page};
+    const shrink = `${programName()} explain ${shellWord(record)} --out ${shellWord(join(folder, 'smaller'))}`;
+    return {story, failure, lines: storyLines(story, {page, reproduce, shrink}), page};
   } finally {
     progress.clear();
   }
@@ -134,8 +137,9 @@ export async function explainCommand(
   const obstacle = obstacleToExplain(record);
   if (obstacle !== undefined) throw new InputError(`${path}: ${obstacle}`);
   const folder = out ?? dirname(path);
+  const progress = progressLine();
   const explained = isCasePlan(record.plan)
-    ? await explainCase(record, path, folder)
+    ? await explainCase(record, path, folder, progress.show).finally(progress.clear)
     : await explainPlan(record, path, folder);
   if (explained === undefined) {
     console.log(`this run no longer fails: it was made by etcdsim ${record.codeVersion}`);

@@ -9,6 +9,8 @@ export interface StoryPlaces {
   readonly page?: string | undefined;
   /** The command that replays the small run. */
   readonly reproduce: string;
+  /** The command that explains the small run, and so makes it smaller. */
+  readonly shrink?: string | undefined;
 }
 
 /** Digits after the point, so that no two events have the same time unless they are simultaneous. */
@@ -30,7 +32,7 @@ export const failedLine = ({title}: Pick<Story, 'title'>, runs?: string): string
   `FAILED  ${title}${runs === undefined ? '' : ` (${runs})`}.`;
 
 /** The story in lines without line ends. */
-export function storyLines(story: Story, {page, reproduce}: StoryPlaces): string[] {
+export function storyLines(story: Story, {page, reproduce, shrink}: StoryPlaces): string[] {
   const {events, guarantee, variants, cause, harmsClients, original, small, run} = story;
   const seconds = secondsOf(events.map(({atUs}) => atUs));
   const width = Math.max(0, ...events.map(({atUs}) => seconds(atUs).length));
@@ -48,11 +50,15 @@ export function storyLines(story: Story, {page, reproduce}: StoryPlaces): string
   lines.push('', `Smallest case: ${sizeText(small)}${originalText(original, small)}`);
   if (page !== undefined) lines.push(`  open       ${page}`);
   lines.push(`  reproduce  ${reproduce}`, `  original   ${run.command}`);
+  if (small.isUnfinished === true)
+    lines.push(`A limit ended the search for a smaller case.${shrink === undefined ? '' : ` To continue: ${shrink}`}`);
   return lines;
 }
 
 function causeLines(cause: Cause, variants: readonly Variant[]): string[] {
   if (cause.kind === 'defect') return [`Cause: the deliberate defect ${cause.name}: ${cause.summary}.`];
+  if (cause.kind === 'undecided' && cause.missingFile !== undefined)
+    return [`Cause: not found. The search needs the code of the case, and ${cause.missingFile} does not exist.`];
   if (cause.kind === 'undecided')
     return [
       'Cause: not found. It can be a known bug, but the runs that there was time for do not show which. `known-bugs cause` tries longer.',
@@ -91,6 +97,10 @@ function variantsText(variants: readonly Variant[]): string {
   const rows = variants.map(({failed, change}, at) => (at === 0 ? `${failed} fail unchanged` : `${failed} ${change}`));
   return `Same run, ${counted(first?.runs ?? 0, 'seed')} each: ${rows.join(', ')}.`;
 }
+
+/** The progress of the search for a small case. */
+export const shrinkText = (trials: number, trialsMax: number, best?: RunSize): string =>
+  `run ${trials} of at most ${trialsMax}${best === undefined ? '' : `: ${sizeText(best)}`}`;
 
 function sizeText({faults, steps, members, operations}: RunSize): string {
   const parts = [

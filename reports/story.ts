@@ -31,7 +31,7 @@ export type Cause =
     }
   | {readonly kind: 'defect'; readonly name: string; readonly summary: string}
   | {readonly kind: 'new'}
-  | {readonly kind: 'undecided'};
+  | {readonly kind: 'undecided' /** The file of the case, if it is missing. */; readonly missingFile?: string};
 
 /** An event that matters: 3 to 7 in a story. */
 export interface StoryEvent {
@@ -93,8 +93,8 @@ export interface Story {
   /** What the small run shows to clients. False: no client was harmed in it. */
   readonly harmsClients: boolean;
   readonly original: RunSize;
-  /** The smallest run that fails in the same way, and what it cost to find. */
-  readonly small: RunSize & {readonly trials: number; readonly cpuSeconds: number};
+  /** The smallest run that fails in the same way, and what it cost to find. `isUnfinished`: it is still large, because a limit ended the search. */
+  readonly small: RunSize & {readonly trials: number; readonly cpuSeconds: number; readonly isUnfinished?: boolean};
   readonly picture: Picture;
 }
 

@@ -81,3 +81,51 @@ test('a run that no longer fails is not shrunk, and a limit ends the search', ()
   const early = shrinkPlan(plan, 1, () => record, {...LIMITS, trialsMax: 5});
   expect([early?.trials, early?.isEarly]).toEqual([5, true]);
 });
+
+/** The smallest plan for which `fails` holds. Each trial returns the same short run. */
+function smallest(fields: object, fails: (plan: Plan) => boolean, operationCount = 1): Plan | undefined {
+  const plan = parsePlan({planVersion: 1, cluster: {release: '3.6.0', memberCount: 1}, ...fields}, 'test');
+  const {record} = runPlan({...plan, safetyUs: 1, livenessUs: 1, faults: []}, {seed: 1});
+  const statistics = {...record.statistics, operationCount};
+  const failed = {...record, findings: [], statistics};
+  return shrinkPlan(plan, 1, (one) => (fails(one) ? failed : undefined), {...LIMITS, trialsMax: 1_000})?.plan;
+}
+
+test('a power cut becomes kill -9 if the failure needs no more', () => {
+  const faults = [{kind: 'power-off', atUs: 0, durationUs: 100_000, target: {who: 'all'}}];
+  expect(smallest({faults}, (plan) => plan.faults.length > 0)?.faults[0]?.kind).toBe('kill');
+  expect(smallest({faults}, (plan) => plan.faults[0]?.kind === 'power-off')?.faults[0]?.kind).toBe('power-off');
+});
+
+test('each workload that the failure does not need is removed', () => {
+  const names = [
+    'compactors',
+    'leaseHolders',
+    'lockers',
+    'users',
+    'informers',
+    'maintainers',
+    'watchCrowds',
+    'largeWriters',
+  ];
+  const workloads = Object.fromEntries(names.map((name) => [name, 2]));
+  const small = smallest(
+    {traffic: {workloads}},
+    ({traffic}) => 'users' in traffic.workloads && 'lockers' in traffic.workloads,
+  );
+  expect(small?.traffic.workloads).toEqual({lockers: 1, users: 1});
+});
+
+test('a failure that needs minutes gets less than one request per second', () => {
+  const small = smallest({}, () => true, 500);
+  expect(small?.traffic.operationsPerSecond).toBe(0.01);
+  const traffic = {clientCount: 1, operationsPerSecond: 0.1};
+  const plan = parsePlan(
+    {planVersion: 1, cluster: {release: '3.6.0', memberCount: 1}, traffic, safetyUs: 100e6},
+    'test',
+  );
+  const {verdict, statistics} = runPlan(plan, {seed: 1}).record;
+  expect(verdict).toBe('ok');
+  expect(statistics.operationCount).toBeGreaterThan(5);
+  expect(statistics.operationCount).toBeLessThan(25);
+});

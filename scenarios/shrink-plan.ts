@@ -15,7 +15,8 @@ export interface ShrinkLimits {
   readonly cpuSecondsMax: number;
   /** CPU time that this process has used until now. */
   readonly cpuSeconds: () => number;
-  readonly onProgress?: ((trials: number, best: Plan) => void) | undefined;
+  /** Called before each trial. */
+  readonly onProgress?: ((trials: number, best: Pick<ShrunkPlan, 'plan' | 'record'>) => void) | undefined;
   /** True ends the search: the run is small enough. */
   readonly isEnough?: ((best: RunRecord) => boolean) | undefined;
 }
@@ -47,6 +48,10 @@ const LONG_EVENT_COUNT = 40_000;
 const EARLIEST_US = 300_000;
 const ROUNDS_MAX = 4;
 const RATES = [1, 2, 5, 10, 20, 50, 100];
+/** For a failure that needs minutes. */
+const RATES_OF_LONG = [0.01, 0.1];
+/** A case with more operations is too long to read. */
+export const MANY_OPERATIONS = 50;
 /** A small plan that fails with FIRM of FIRM_SEEDS seeds is firm: each smaller one must be firm, too. One that fails rarely explains nothing. */
 const FIRM_SEEDS = 8;
 const FIRM = 3;
@@ -103,8 +108,10 @@ class Shrinker {
       this.removeMembers();
       this.firstOf(lower('cluster', 'memberCount', [1, 2, 3, 5]));
       this.removeFrom('faults');
+      this.attempt(withKills);
       this.firstOf(EARLIER);
       this.attempt(untilLastFault);
+      this.removeWorkloads();
       for (const choices of LESS_TRAFFIC) this.firstOf(choices);
       this.lowerRate();
       this.removeFrom('steps');
@@ -164,6 +171,23 @@ class Shrinker {
       const isEnough = this.attempt(set('traffic', {operationsPerSecond: rates[half] ?? now}));
       rates = isEnough ? rates.slice(0, half) : rates.slice(half + 1);
     }
+    if (
+      this.best.plan.traffic.operationsPerSecond === 1 &&
+      this.best.record.statistics.operationCount > MANY_OPERATIONS
+    )
+      this.firstOf(lower('traffic', 'operationsPerSecond', RATES_OF_LONG));
+  }
+
+  /** All of them, or else each one alone. The rest gets one client each. */
+  private removeWorkloads(): void {
+    const keep = (change: (all: [string, number][]) => [string, number][]) =>
+      this.attempt((plan) =>
+        set('traffic', {workloads: Object.fromEntries(change(Object.entries(plan.traffic.workloads)))})(plan),
+      );
+    keep(() => []);
+    for (const name of Object.keys(this.best.plan.traffic.workloads))
+      keep((all) => all.filter(([one]) => one !== name));
+    keep((all) => all.map(([name]) => [name, 1]));
   }
 
   /** Steps that come after the failure, found by halving. */
@@ -222,7 +246,6 @@ class Shrinker {
       if (record === undefined || record.statistics.operationCount > this.operationsMax) continue;
       if (this.isFirm !== undefined && !this.rate(this.frequencyOf(plan))) return false;
       this.best = {plan, seed, record};
-      this.limits.onProgress?.(this.trials, plan);
       return true;
     }
     return false;
@@ -260,6 +283,7 @@ class Shrinker {
 
   /** A plan can lose a step that others need. */
   private runChecked(plan: Plan, seed: number): RunRecord | undefined | 'invalid' {
+    this.limits.onProgress?.(this.trials, this.best);
     try {
       // A simpler plan can give a longer run: with fewer requests per second, clients need more time to prove that the cluster recovered.
       const eventCountMax = Math.max(TINY_EVENT_COUNT, Math.ceil(this.best.record.statistics.eventCount * GROWTH_MAX));
@@ -352,6 +376,12 @@ export const withSlowFsync: Change = (plan) =>
     ? set('world', {fsyncUsMin: SLOW_FSYNC_US, linkLatencyUsMin: Math.min(plan.world.linkLatencyUsMin, 1_000)})(plan)
     : undefined;
 
+/** kill -9 in place of each power cut. It is the simpler fault: the page cache stays, so bugs that need a missing fsync cannot show. */
+export const withKills: Change = (plan) =>
+  plan.faults.some(({kind}) => kind === 'power-off')
+    ? {...plan, faults: plan.faults.map((fault) => (fault.kind === 'power-off' ? {...fault, kind: 'kill'} : fault))}
+    : undefined;
+
 /** Clients of a cluster that does not recover repeat their requests until the time is over. */
 const LESS_PATIENT: readonly Change[] = [5_000_000, 10_000_000].map(
   (livenessUs) => (plan) => (livenessUs < plan.livenessUs ? {...plan, livenessUs} : undefined),
@@ -365,26 +395,8 @@ const EARLIER: readonly Change[] = [1_500_000, 2_500_000].map((firstUs) => (plan
   return {...plan, faults, safetyUs: plan.safetyUs - byUs};
 });
 
-/** One workload less, or one client less in each. */
-const workloadChanges: readonly Change[] = [
-  set('traffic', {workloads: {}}),
-  ...Array.from({length: 10}, (_, index): Change => {
-    return (plan) => {
-      const names = Object.keys(plan.traffic.workloads);
-      const kept = Object.entries(plan.traffic.workloads).filter((_entry, at) => at !== index);
-      if (index >= names.length) return undefined;
-      return {...plan, traffic: {...plan.traffic, workloads: Object.fromEntries(kept)}};
-    };
-  }),
-  (plan) => {
-    const workloads = Object.fromEntries(Object.keys(plan.traffic.workloads).map((name) => [name, 1]));
-    return {...plan, traffic: {...plan.traffic, workloads}};
-  },
-];
-
 /** For each part of a plan: what is simpler, the simplest first. */
 const LESS_TRAFFIC: readonly (readonly Change[])[] = [
-  workloadChanges,
   lower('traffic', 'clientCount', [1, 2, 3]),
   lower('traffic', 'watcherCount', [0, 1]),
   lower('traffic', 'leaseHolderCount', [0, 1]),

@@ -6,6 +6,7 @@ import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {operatorSteps} from '../../reports/operator-steps.ts';
 import type {Cause, RunSize, Story} from '../../reports/story.ts';
+import {MANY_OPERATIONS} from '../../scenarios/shrink-plan.ts';
 import type {KnownCause} from '../prove-cause.ts';
 import {mainFinding} from './failure.ts';
 import {bugCause, defectCause, storyOf} from './tell.ts';
@@ -18,6 +19,8 @@ export interface CaseToExplain {
   readonly small: RunRecord;
   /** Undefined: no known bug makes it fail. */
   readonly known: KnownCause | undefined;
+  /** The file of the case, if it is missing: then no cause was searched. */
+  readonly missingFile?: string | undefined;
   /** None of its steps can be removed. */
   readonly isMinimal: boolean;
   /** How often the case was run to make it small. */
@@ -30,14 +33,15 @@ export interface CaseToExplain {
 
 /** The story; undefined: the run has no violation. */
 export function caseStory(given: CaseToExplain): Story | undefined {
-  const {original, small, known, isMinimal, trials, command, place} = given;
+  const {original, small, known, missingFile, isMinimal, trials, command, place} = given;
   const finding = mainFinding(small);
   if (finding === undefined) return undefined;
   const {plant} = small;
   const steps = new StepRecording();
   replayCase(small, place, {steps});
+  const unknown: Cause = missingFile === undefined ? {kind: 'new'} : {kind: 'undecided', missingFile};
   const cause: Cause =
-    plant !== undefined ? defectCause(plant) : known === undefined ? {kind: 'new'} : bugCause(known.ids, false);
+    plant !== undefined ? defectCause(plant) : known === undefined ? unknown : bugCause(known.ids, false);
   // Cases restore a snapshot to get data of an older release, which is no condition of the failure.
   const isRestored = operatorSteps(small).some(({text}) => text.startsWith('restore'));
   return storyOf(
@@ -52,7 +56,12 @@ export function caseStory(given: CaseToExplain): Story | undefined {
       command,
       title: finding.check === 'expectation' ? `The case "${caseTitle(original)}" failed` : undefined,
       original: sizeOf(original),
-      small: {...sizeOf(small), trials, cpuSeconds: 0},
+      small: {
+        ...sizeOf(small),
+        trials,
+        cpuSeconds: 0,
+        isUnfinished: trials > 0 && !isMinimal && small.statistics.operationCount > MANY_OPERATIONS,
+      },
     },
   );
 }

@@ -8,11 +8,15 @@ import {plain} from '../../reports/story.ts';
 import {storyLines} from '../../reports/story-text.ts';
 import {parsePlan, parseRecordedPlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
+import {caseStory} from './case-story.ts';
 import {causesOf, failedRunOf, titleOf} from './causes.ts';
 import {eventsOf} from './events.ts';
 import {explainRun} from './explain.ts';
 import {failedRunIn, signatureOf} from './failure.ts';
+import {withMissedRead} from './harm.ts';
+import {lostWriteIn} from './lost-write.ts';
 import {pictureOf} from './picture.ts';
+import {untilFailure} from './variants.ts';
 
 // Hundreds of runs in one test need minutes on a busy machine.
 vi.setConfig({testTimeout: 600_000});
@@ -66,6 +70,9 @@ test('a deliberate defect: the write that was lost, and the power cut that it ne
   expect(story.events.length).toBeGreaterThanOrEqual(3);
   expect(story.events.length).toBeLessThanOrEqual(7);
   expect(story.events.map(({text}) => plain(text)).join('\n')).toMatch(/before it is on disk|restart.* without entr/);
+  expect(story.picture.messages).toContainEqual(
+    expect.objectContaining({to: expect.stringMatching(/^client/), text: 'ok'}),
+  );
   const again = runPlan(parseRecordedPlan(small.plan, 'small'), {seed: small.seed, plant: small.plant});
   expect(again.record.digest).toBe(small.digest);
 });
@@ -129,6 +136,71 @@ test('the steps of an upgrade are sentences, and the picture has the member list
   const {lanes, states} = pictureOf(seen, events);
   expect(lanes.at(-1)?.spans.at(-1)?.role).toBe('exited');
   expect(states.flatMap(({otherMembers}) => otherMembers)).toContain('m2 learner');
+});
+
+test('the picture links an event to its own request and to its snapshot', async () => {
+  const file = fileURLToPath(new URL('../../scenarios/cases/watch-after-snapshot-8411.case.ts', import.meta.url));
+  const run = await runCaseFile(file, {seed: 1, release: '3.3.0', overrides: undefined});
+  const story = caseStory({
+    original: run,
+    small: run,
+    known: undefined,
+    isMinimal: false,
+    trials: 0,
+    command: '',
+    place: '',
+  });
+  const of = (parts: Story['picture']['operations' | 'messages'] = [], words: string) => {
+    const at = story?.events.findIndex(({text}) => plain(text).includes(words));
+    return parts.filter(({event}) => event === at).map(({text}) => text);
+  };
+  expect(of(story?.picture.messages, 'receives a snapshot')).toEqual(['snapshot']);
+  expect(of(story?.picture.operations, 'ok, revision 2')).toEqual([expect.stringMatching(/ok, revision 2$/)]);
+});
+
+test('requests after the failure are removed, and a search that a limit ended says so', async () => {
+  const run = firstFailed(
+    {
+      cluster: {memberCount: 3, release: '3.6.0'},
+      world: {linkLatencyUsMin: 100, linkLatencyUsSpread: 100, fsyncUsSpread: 50_000},
+      traffic: {clientCount: 2, keyCount: 1, operationsPerSecond: 200},
+      safetyUs: 20_000_000,
+    },
+    'stale-read',
+  );
+  const failure = {plant: 'stale-read', cure: {kind: 'no-defect'}} as const;
+  const short = untilFailure(run, failure, () => true);
+  expect(short.finding.atUs).toBe(run.finding.atUs);
+  expect(short.record.operations.length).toBeLessThan(run.record.operations.length / 2);
+  let seconds = 0;
+  // The time is over before the first trial.
+  const cpuSeconds = () => (seconds += 1_000);
+  const {story} = (await explainRun(run, {command: '', limits: {...limits, cpuSeconds}})) ?? {};
+  expect(story && storyLines(story, {reproduce: '', shrink: 'again'}).at(-1)).toBe(
+    'A limit ended the search for a smaller case. To continue: again',
+  );
+});
+
+test('a read that misses a lost write is not added if it costs hundreds of requests', () => {
+  // After its restart, this release rejects all writes, and clients repeat them.
+  const plan = parsePlan(
+    {
+      planVersion: 1,
+      cluster: {memberCount: 1, release: '3.4.20'},
+      traffic: {clientCount: 1, keyCount: 1, operationsPerSecond: 1, workloads: {users: 1}},
+      faults: [{kind: 'kill', atUs: 1_399_000, durationUs: 100_000, target: {who: 'all'}}],
+      safetyUs: 1_600_000,
+      continues: true,
+    },
+    'test',
+  );
+  const runs = SEEDS.flatMap((seed) => failedRunIn(runPlan(plan, {seed}).record, plan) ?? []);
+  const run = runs.find(({record, finding}) => {
+    const lost = lostWriteIn(record, finding);
+    return lost !== undefined && lost.read === undefined && record.operations.length < 25;
+  });
+  const failure = {cure: {kind: 'fixes', ids: ['14355'], needs: [], evidence: 'likely'}} as const;
+  expect(run && withMissedRead(run, failure, () => true).record.operations.length).toBeLessThanOrEqual(50);
 });
 
 test('a watch that is rejected for its token belongs to #12385, not to the other fix of the same release', async () => {

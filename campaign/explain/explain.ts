@@ -4,10 +4,11 @@
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Cause, RunSize, Story} from '../../reports/story.ts';
+import {shrinkText} from '../../reports/story-text.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import type {ShrinkLimits, ShrunkPlan} from '../../scenarios/shrink-plan.ts';
-import {shrinkPlan} from '../../scenarios/shrink-plan.ts';
+import {MANY_OPERATIONS, shrinkPlan} from '../../scenarios/shrink-plan.ts';
 import type {FailedRun, Failure} from './failure.ts';
 import {
   confirmFailure,
@@ -21,9 +22,10 @@ import {
   singleCause,
 } from './failure.ts';
 import {findHarm, withMissedRead} from './harm.ts';
+import {lostWriteIn} from './lost-write.ts';
 import {neededFlags} from './needed-flags.ts';
 import {bugCause, defectCause, storyOf} from './tell.ts';
-import {confirmingRuns, variantsOf, WITHOUT_LEARNERS} from './variants.ts';
+import {confirmingRuns, untilFailure, variantsOf, WITHOUT_LEARNERS} from './variants.ts';
 
 export interface ExplainLimits {
   /** Runs of the shrinker, and CPU time for everything. */
@@ -86,7 +88,7 @@ function shrunk(
     cpuSecondsMax: secondsUntil(share),
     cpuSeconds,
     isEnough,
-    onProgress: (count, best) => onProgress?.(`smallest case after ${count} runs: ${sizeText(sizeOfPlan(best))}`),
+    onProgress: (count, {plan, record}) => onProgress?.(shrinkText(tried + count, trialsMax, sizeOf(record, plan))),
   });
   const finding = small && trials.findingIn(small.record);
   return small && finding && {...run, ...small, finding};
@@ -134,7 +136,11 @@ export async function explainRun(
   const small = shrunk(harmful ?? found.run, found.failure, clock, {share: SHRINKING, tried: found.trials});
   if (small === undefined) return undefined;
   const shrinkSeconds = limits.cpuSecondsMax - clock.secondsUntil(1);
-  const shown = withMissedRead(small, found.failure, () => clock.hasTime(MISSED_READ));
+  const hasTime = () => clock.hasTime(MISSED_READ);
+  const withRead = withMissedRead(small, found.failure, hasTime);
+  // The read that misses a lost write can come after the finding.
+  const isLost = lostWriteIn(withRead.record, withRead.finding) !== undefined;
+  const shown = isLost ? withRead : untilFailure(withRead, found.failure, hasTime);
   onProgress?.('confirming the cause');
   const {failure, known} = await confirmFailure(found.failure, shown, () => clock.hasTime(PROOF));
   const steps = new StepRecording();
@@ -162,25 +168,20 @@ export async function explainRun(
         ...sizeOf(record, shown.plan),
         trials: found.trials + small.trials,
         cpuSeconds: Math.round(shrinkSeconds),
+        isUnfinished: small.isEarly && record.statistics.operationCount > MANY_OPERATIONS,
       },
     },
   );
   return {story, failure, small: record};
 }
 
-const sizeOfPlan = ({faults, steps, cluster}: Plan): Omit<RunSize, 'operations'> => ({
+/** Members that steps add count, too. */
+const sizeOf = ({statistics, members}: RunRecord, {faults, steps}: Plan): RunSize => ({
   faults: faults.length,
   steps: steps.length,
-  members: cluster.memberCount,
-});
-
-const sizeOf = ({statistics}: RunRecord, plan: Plan): RunSize => ({
-  ...sizeOfPlan(plan),
+  members: members.length,
   operations: statistics.operationCount,
 });
-
-const sizeText = ({faults, steps, members}: Omit<RunSize, 'operations'>): string =>
-  `${faults} faults, ${steps} steps, ${members} members`;
 
 function causeOf({plant, cure, isUndecided}: Failure): Cause {
   if (cure === undefined) return {kind: isUndecided === true ? 'undecided' : 'new'};

@@ -3,7 +3,7 @@
 import type {Finding} from '../../history/verdict.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
-import {NO_WEIGHTS, withLittleTraffic, withSlowFsync} from '../../scenarios/shrink-plan.ts';
+import {MANY_OPERATIONS, NO_WEIGHTS, withLittleTraffic, withSlowFsync} from '../../scenarios/shrink-plan.ts';
 import type {FailedRun, Failure} from './failure.ts';
 import {FailureTrials, failedRunIn, findingLike, hasSameCause, isHidden, isNew} from './failure.ts';
 import {lostWriteIn} from './lost-write.ts';
@@ -90,7 +90,11 @@ export function withMissedRead(run: FailedRun, failure: Failure, hasTime: () => 
       if (lostWriteIn(record, finding)?.read !== undefined) found.push({...run, plan, seed, record, finding});
     }
     const [shortest] = found.toSorted((a, b) => a.record.operations.length - b.record.operations.length);
-    if (shortest !== undefined) return untilRead(shortest, trials);
+    if (shortest === undefined) continue;
+    const withRead = untilRead(shortest, trials);
+    // Clients of a member that rejects all writes repeat them until the run ends. One read is not worth hundreds of requests.
+    const operationsMax = Math.max(MANY_OPERATIONS, 2 * run.record.operations.length);
+    return withRead.record.operations.length <= operationsMax ? withRead : run;
   }
   return run;
 }

@@ -5,9 +5,10 @@ import type {Variant} from '../../reports/story.ts';
 import {FAILING_MIN} from '../../reports/story-text.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan.ts';
+import {MANY_OPERATIONS, withKills} from '../../scenarios/shrink-plan.ts';
 import type {KnownCause} from '../prove-cause.ts';
 import type {FailedRun, Failure} from './failure.ts';
-import {findingLike, findingsOf, mainFinding, without} from './failure.ts';
+import {FailureTrials, findingLike, findingsOf, mainFinding, without} from './failure.ts';
 import {faultWords} from './words.ts';
 
 /** Runs of each row, and more of them if the failure is rare: then 0 of 20 would prove little. */
@@ -57,6 +58,41 @@ export function variantsOf({plan, seed, finding}: FailedRun, failure: Failure, h
   return [unchanged, ...rows.filter(({failed, runs}) => runs === unchanged.runs && failed * 2 <= unchanged.failed)];
 }
 
+/** Time that is left after the failure. */
+const REST_US = 50_000;
+/** Shares of the time after the failure that are kept, the smallest first. */
+const RESTS = [0, 0.25];
+
+/**
+ * The run without the requests after its failure. The shrinker keeps them, because a longer run fails with more seeds. Returns the run itself if too few
+ * seeds of the short one fail for a proof.
+ */
+export function untilFailure(run: FailedRun, failure: Failure, hasTime: () => boolean): FailedRun {
+  const endUs = (run.finding.atUs ?? run.plan.safetyUs) + REST_US;
+  const restUs = run.plan.safetyUs - endUs;
+  if (run.record.statistics.operationCount <= MANY_OPERATIONS || restUs <= 0) return run;
+  for (const share of RESTS) {
+    const short = endingAt(endUs + Math.round(restUs * share), run, failure, hasTime);
+    if (short !== undefined) return short;
+  }
+  return run;
+}
+
+/** Undefined: the shorter run saves little, or it fails too rarely. */
+function endingAt(safetyUs: number, run: FailedRun, failure: Failure, hasTime: () => boolean): FailedRun | undefined {
+  const {record, seed, plant} = run;
+  const plan = {...run.plan, safetyUs, faults: run.plan.faults.filter(({atUs}) => atUs < safetyUs)};
+  const trials = new FailureTrials(run, failure);
+  const short = hasTime() ? trials.repeat(plan, seed) : undefined;
+  const found = short && trials.findingIn(short);
+  if (short === undefined || found === undefined || short.operations.length * 2 > record.operations.length)
+    return undefined;
+  let failed = 0;
+  for (let at = 1; at < SEEDS_OF_RARE && failed < FAILING_MIN && hasTime(); at++)
+    if (findingLike(found, findingsOf(plan, {seed: at, plant})) !== undefined) failed++;
+  return failed < FAILING_MIN ? undefined : {...run, plan, record: short, finding: found};
+}
+
 /** The runs that confirmed a known bug as the cause. */
 export const confirmingRuns = ({variations: runs, failing, isProven}: KnownCause): Variant[] => [
   {change: 'unchanged', failed: failing, runs, note: ''},
@@ -85,8 +121,7 @@ function otherPlans(plan: Plan): {readonly change: string; readonly plan: Plan}[
     change: `without the ${faultWords(fault.kind)}${faults.some((one) => one !== fault && one.kind === fault.kind) ? ` (fault ${index + 1})` : ''}`,
     plan: {...plan, faults: faults.filter((_, at) => at !== index)},
   }));
-  const hasPowerCut = faults.some(({kind}) => kind === 'power-off');
-  const killed = faults.map((fault) => (fault.kind === 'power-off' ? {...fault, kind: 'kill' as const} : fault));
-  const kill = hasPowerCut ? [{change: 'with kill -9 instead of the power cut', plan: {...plan, faults: killed}}] : [];
+  const killed = withKills(plan);
+  const kill = killed === undefined ? [] : [{change: 'with kill -9 instead of the power cut', plan: killed}];
   return [...(voters === undefined ? [] : [{change: WITHOUT_LEARNERS, plan: voters}]), ...kill, ...fewer];
 }

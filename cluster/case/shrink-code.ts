@@ -29,7 +29,7 @@ const inputCountOf = ({plan}: RunRecord): number => readCasePlan(plan, 'the reco
 /** Omits as much as possible. Throws InputError if the file of the case was removed, or no longer fails in this way. */
 export async function shrinkCode(
   original: RunRecord,
-  {triesMax, msMax, now, causes = []}: ShrinkLimits,
+  {triesMax, msMax, now, causes = [], onTry}: ShrinkLimits,
 ): Promise<ShrunkCode> {
   const endMs = now() + msMax;
   const untilUs = original.statistics.simulatedUs + SLACK_US;
@@ -52,6 +52,7 @@ export async function shrinkCode(
     const more = [...omitted, ...part];
     const run = (changes = {}) => runCaseAgain(original, {...changes, omissions: new Omissions(more, untilUs)});
     tries++;
+    onTry?.(tries);
     try {
       const next = await run();
       if (failureOf(next) !== failureOf(original) || inputCountOf(next) >= inputCountOf(record)) return false;

@@ -88,6 +88,8 @@ export interface ShrinkLimits {
   readonly now: () => number;
   /** The known bugs that are the cause: a smaller journal must not fail without them. */
   readonly causes?: readonly string[];
+  /** Called before each try. */
+  readonly onTry?: (tries: number) => void;
 }
 
 export interface ShrunkJournal {
@@ -107,7 +109,7 @@ export interface ShrunkJournal {
 export async function shrinkJournal(
   options: SimulatedOptions,
   {entries, endUs}: {readonly entries: readonly JournalEntry[]; readonly endUs: number},
-  {triesMax, msMax, now, causes = []}: ShrinkLimits,
+  {triesMax, msMax, now, causes = [], onTry}: ShrinkLimits,
 ): Promise<ShrunkJournal> {
   let best: readonly KeptEntry[] = keepEntries(entries, new Set(entries.keys()));
   const answers = new RecordedAnswers();
@@ -129,6 +131,7 @@ export async function shrinkJournal(
     if (tries >= triesMax || now() >= endMs) isEarly = true;
     if (isEarly) return undefined;
     tries++;
+    onTry?.(tries);
     try {
       const again = await judgeJournal({...options, fixes}, {entries: candidate, endUs}, new RecordedAnswers(answers));
       return again.findings.some((one) => signatureOf(one) === wanted) ? again : undefined;
@@ -156,7 +159,8 @@ export async function shrinkJournal(
     };
     await removeParts(left, remove, () => isEarly);
   }
-  return {entries: best, judged, finding, answers, tries, isEarly};
+  const last = judged.findings.find((one) => signatureOf(one) === wanted) ?? finding;
+  return {entries: best, judged, finding: last, answers, tries, isEarly};
 }
 
 /** Tries to remove halves of what is left, then quarters, and at last each item alone until nothing more can be removed. */

@@ -28,7 +28,14 @@ describe('a failing case', () => {
 
   test('needs the right members, users and moments: its file has them, and its record replays without the file', async () => {
     const original = await record('late-read-index-20418', '3.6.8');
-    const small = await smallCaseOf(original, 'run.json', {...LIMITS, causes: ['20418']});
+    let tries = 0;
+    const onTry = (count: number) => {
+      tries = count;
+    };
+    const small = await smallCaseOf(original, 'run.json', {...LIMITS, causes: ['20418'], onTry});
+    expect(tries).toBe(small.tries);
+    // The comment at its start is about this run, not about the original one.
+    expect(small.record.findings.map(({message}) => message)).toContain(small.finding.message);
     expect(small.file.isVerified).toBe(true);
     expect(small.file.text).toMatch(/kind: clog[\s\S]*from:\n\s+- m\d\n\s+for: \d+ms[\s\S]*on: m\d/);
     const {journal} = readCasePlan(small.record.plan, 'small');

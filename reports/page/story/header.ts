@@ -37,7 +37,7 @@ const strong = (text: string): Node => h('strong', {}, text);
 
 function causeFact(cause: Cause, variants: Story['variants']): Fact {
   if (cause.kind === 'new') return [h('span', {class: 'badge violation'}, 'new: no known bug explains it')];
-  if (cause.kind === 'undecided') return [h('span', {class: 'badge'}, 'cause not found in time')];
+  if (cause.kind === 'undecided') return [h('span', {class: 'badge'}, 'cause not found')];
   if (cause.kind === 'defect') return ['deliberate defect ', strong(cause.name)];
   return [
     proofOf(cause, variants) === undefined ? 'possibly known bug ' : 'known bug ',
