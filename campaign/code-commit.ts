@@ -11,7 +11,7 @@ export const COMMIT_FILE = 'commit.txt';
 let name: string | undefined;
 
 /** '0.1.0 (0f99401)'; the version alone if there is no git. */
-function codeName(): string {
+export function codeName(): string {
   if (name !== undefined) return name;
   const folder = import.meta.dirname;
   const file = join(folder, COMMIT_FILE);

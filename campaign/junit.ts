@@ -54,8 +54,11 @@ function causeCases(
     const own = failures.filter((failure) => causeOf(failure) === name);
     const [{scenario, check, message}] = own as [Failure];
     const seconds = own.reduce((sum, one) => sum + one.seconds, 0);
-    const text = [...(linesOf(name) ?? []), ...own.map(reproduce)].join('\n');
-    return caseXml({scenario, name, seconds}, 'failure', {type: check, message, text});
+    const lines = linesOf(name) ?? [];
+    const text = [...lines, ...own.map(reproduce)].join('\n');
+    // CI systems show the message first. The first finding of a run can be of another cause.
+    const title = lines[0]?.replace(/^FAILED +/, '') ?? message;
+    return caseXml({scenario, name, seconds}, 'failure', {type: check, message: title, text});
   });
 }
 

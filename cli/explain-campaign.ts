@@ -3,11 +3,12 @@ import {join} from 'node:path';
 import type {FailureCause, RunsStarted} from '../campaign/explain/causes.ts';
 import {causesOf, slugOf, titleOf} from '../campaign/explain/causes.ts';
 import {conditionOf} from '../campaign/explain/condition.ts';
+import {decidingFinding, runFolder} from '../campaign/job.ts';
 import type {CampaignSummary, CauseOf, Failure, LinesOf} from '../campaign/summary.ts';
 import type {ExplainedGroup} from '../reports/campaign-page.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
-import {failedLine} from '../reports/story-text.ts';
+import {failedLine, proofOf} from '../reports/story-text.ts';
 import {cpuSeconds} from './cpu-time.ts';
 import type {ExplainedRun} from './explain.ts';
 import {CAUSES_FOLDER, EXPLAIN_SECONDS_MAX, EXPLAIN_SECONDS_MIN, explainAndSave} from './explain.ts';
@@ -49,10 +50,10 @@ export async function explainCampaign(campaign: CampaignToExplain): Promise<Expl
       const seconds = Math.min(EXPLAIN_SECONDS_MAX, (until - cpuSeconds()) / 2);
       if (seconds < EXPLAIN_SECONDS_MIN) return undefined;
       const folderOf = (name: string | undefined) => {
-        // A second run with the same cause must not replace the files of the explanation that is printed.
-        const own = used.has(name) ? undefined : name;
+        // A second run with the same cause must neither replace the explanation that is printed, nor look like another cause.
+        if (name !== undefined && used.has(name)) return runFolder(out, run.record);
         used.add(name);
-        return join(out, CAUSES_FOLDER, own ?? `${scenario}-${seed}`);
+        return join(out, CAUSES_FOLDER, name ?? `${scenario}-${seed}`);
       };
       return explainAndSave(run, ({failure}) => folderOf(slugOf(failure)), seconds);
     },
@@ -78,17 +79,42 @@ export function explanations(causes: readonly ExplainedCause[]): LinesOf {
   return (name) => lines.get(name);
 }
 
+/** The message of each run that belongs to its cause. */
+export function causeMessages(causes: readonly ExplainedCause[]): (failure: Failure) => string {
+  return (failure) => {
+    const finding = causes.find(({runs}) => runs.includes(failure))?.findings.get(failure);
+    return finding === undefined
+      ? failure.message
+      : decidingFinding({verdict: 'violation', findings: [finding]}).message;
+  };
+}
+
+/** Is the cause a known bug without a proof? */
+function isUnproven({failure, explained}: ExplainedCause): boolean {
+  if (failure?.cure?.kind !== 'fixes') return false;
+  const {cause, variants = []} = explained?.story ?? {};
+  if (cause?.kind === 'known-bug') return proofOf(cause, variants) === undefined;
+  return failure.cure.evidence === 'likely' && failure.isConfirmed !== true;
+}
+
 /** What failed and where it is explained, by the name of the cause. */
 export const explainedGroups = (causes: readonly ExplainedCause[]): Readonly<Record<string, ExplainedGroup>> =>
   Object.fromEntries(
-    causes.flatMap((cause) => {
+    causes.map((cause) => {
       const {explained, condition} = cause;
-      if (explained === undefined) return [];
-      const {story, page} = explained;
-      const title = condition === undefined ? story.title : `${story.title} (${condition})`;
-      return [[titleOf(cause), {title, page}]];
+      const title = explained && `${explained.story.title}${condition === undefined ? '' : ` (${condition})`}`;
+      return [titleOf(cause), {title, page: explained?.page, isUnproven: isUnproven(cause)}];
     }),
   );
+
+/** The causes for --json, the largest group first. */
+export function causeDocuments(causes: readonly ExplainedCause[]): readonly object[] {
+  const groups = explainedGroups(causes);
+  return causes.map((cause) => {
+    const name = titleOf(cause);
+    return {name, ...groups[name], runs: cause.runs.map(({scenario, seed}) => ({scenario, seed}))};
+  });
+}
 
 /** The causes as lines. */
 export function causeLines(causes: readonly ExplainedCause[], campaign: CampaignToExplain): string[] {
@@ -106,26 +132,32 @@ export function causeLines(causes: readonly ExplainedCause[], campaign: Campaign
 }
 
 function linesOf(cause: ExplainedCause, campaign: CampaignToExplain): string[] {
-  const {failure, runs, isProven, explained, condition} = cause;
+  const {runs, explained, condition} = cause;
   const [first, ...others] = runs;
   if (first === undefined) return [];
-  const names = others.map(({scenario, seed}) => (scenario === first.scenario ? `${seed}` : `${scenario} ${seed}`));
-  const more = names.length > SEEDS_SHOWN ? ' …' : '';
-  const rest = [
-    ...(names.length === 0 ? [] : [`  other seeds  ${names.slice(0, SEEDS_SHOWN).join(' ')}${more}`]),
-    ...(isProven && runs.length > 1 && failure?.cure?.kind === 'fixes'
-      ? [`  with ${failure.cure.ids.length === 1 ? 'this bug' : 'these bugs'} fixed, all ${runs.length} runs pass`]
-      : []),
-  ];
+  const rest = others.length === 0 ? [] : [`  other seeds  ${seedsText(others, first)}`, ...fixedLines(cause, first)];
   if (explained !== undefined) return [...explained.lines, ...rest];
   const {reproduce} = campaign;
-  const isLikely = failure?.cure?.kind === 'fixes' && failure.cure.evidence === 'likely';
   return [
-    `${isLikely ? 'possibly ' : ''}${titleOf(cause)}: ${condition ?? counted(runs.length, 'run')}`,
+    `${isUnproven(cause) ? 'possibly ' : ''}${titleOf(cause)}: ${condition ?? counted(runs.length, 'run')}`,
     `  ${first.check}: ${first.message}`,
     first.saved?.record === undefined
       ? `  reproduce    ${reproduce(first)}`
       : `  explain      ${programName()} explain ${shellWord(first.saved.record)}`,
     ...rest,
   ];
+}
+
+/** Runs of another scenario than that of `first` have its name. */
+function seedsText(runs: readonly Failure[], first: Failure): string {
+  const names = runs.map(({scenario, seed}) => (scenario === first.scenario ? `${seed}` : `${scenario} ${seed}`));
+  return `${names.slice(0, SEEDS_SHOWN).join(' ')}${names.length > SEEDS_SHOWN ? ' …' : ''}`;
+}
+
+/** What the fix of a known bug does to the runs of its group. A run of an old release can have several bugs. */
+function fixedLines({failure, runs, passed, findings}: ExplainedCause, first: Failure): string[] {
+  if (failure?.cure?.kind !== 'fixes' || !findings.has(first)) return [];
+  const left = runs.filter((run) => !passed.has(run));
+  if (left.length > 0) return [`  these runs can have other failures too: ${seedsText(left, first)}`];
+  return [`  with ${failure.cure.ids.length === 1 ? 'this bug' : 'these bugs'} fixed, all ${runs.length} runs pass`];
 }

@@ -35,6 +35,11 @@ test('a failed run: cause, events, page, and a small case that fails again', () 
   expect(readFileSync(join(folder, 'index.html'), 'utf8')).toContain('</html>');
   const again = etcdsim('replay', 'o/healthy-12-stale-read/small.json');
   expect([again.status, again.stdout]).toEqual([1, expect.stringContaining(', as recorded')]);
+  // It has the defect, and no seed of its scenario draws its plan.
+  const small = 'o/healthy-12-stale-read/small.json';
+  expect(etcdsim('run', small, '--no-explain').status).toBe(1);
+  expect(etcdsim('report', small, '--out', 'small.html').status).not.toBe(2);
+  expect(readFileSync(join(cwd, 'small.html'), 'utf8')).toContain(`--plant stale-read --plan ${small}`);
   const ok = etcdsim('run', 'healthy', '--seed', '1', '--for', '1s', '--out', 'ok');
   expect([ok.status, existsSync(join(cwd, 'ok/healthy-1/index.html'))]).toEqual([0, false]);
   const refused = etcdsim('explain', 'ok/healthy-1/run.json');
@@ -49,5 +54,31 @@ test('two failed runs with one cause are one group in all outputs', () => {
   const xml = readFileSync(join(cwd, 'j.xml'), 'utf8');
   expect(xml.match(/<failure /g)).toHaveLength(1);
   expect(xml).toMatch(/name="deliberate defect stale-read"[\s\S]*FAILED {2}[\s\S]*--seed 12 [\s\S]*--seed 13 /);
-  expect(readFileSync(join(cwd, 'many/campaign.html'), 'utf8')).toContain('deliberate defect stale-read');
+  expect(xml).toContain(' message="A read returned old data');
+  const page = readFileSync(join(cwd, 'many/campaign.html'), 'utf8');
+  expect(page).toContain('deliberate defect stale-read');
+  expect(page).toMatch(/"codeVersion":"\d+\.\d+\.\d+/);
+});
+
+const caseFile = (name: string) => join(import.meta.dirname, `../scenarios/cases/${name}.case.ts`);
+
+test('failed runs of a case are grouped by their known bug', () => {
+  const file = caseFile('nested-txn-permissions-CVE-2026-33343');
+  const {stdout} = etcdsim('run', file, '--release', '3.6.8', '--seeds', '1..2', '--out', 'cases', '--json');
+  expect(JSON.parse(stdout).causes).toEqual([
+    {
+      name: expect.stringMatching(/^known bug CVE-2026-33343: /),
+      isUnproven: false,
+      runs: expect.toSatisfy((runs: unknown[]) => runs.length === 2),
+    },
+  ]);
+});
+
+test('the record of a case is made smaller without its file', () => {
+  etcdsim('run', caseFile('nested-txn-permissions-CVE-2026-33343'), '--release', '3.6.8', '--out', 'sent');
+  const path = join(cwd, 'sent/nested-txn-permissions-CVE-2026-33343-1/run.json');
+  writeFileSync(path, JSON.stringify({...JSON.parse(readFileSync(path, 'utf8')), scenario: 'other.case.ts'}));
+  const {status, stdout} = etcdsim('explain', path);
+  expect([status, stdout]).toEqual([1, expect.stringContaining('other.case.ts does not exist')]);
+  expect(stdout).toMatch(/Smallest case: 4 steps.*original run: 8 steps/);
 });

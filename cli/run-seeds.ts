@@ -12,7 +12,15 @@ import type {CauseOf, Failure, LinesOf} from '../campaign/summary.ts';
 import {SCENARIOS} from '../scenarios/catalog.ts';
 import {cpuSeconds} from './cpu-time.ts';
 import {exitCodeOf} from './exit-code.ts';
-import {causeLines, causeNames, explainCampaign, explainedGroups, explanations} from './explain-campaign.ts';
+import {
+  causeDocuments,
+  causeLines,
+  causeMessages,
+  causeNames,
+  explainCampaign,
+  explainedGroups,
+  explanations,
+} from './explain-campaign.ts';
 import {campaignLines} from './print-run.ts';
 import {programName} from './program-name.ts';
 import {Progress} from './progress.ts';
@@ -22,7 +30,7 @@ import {DEFAULT_OUT, saveCampaign, saveJunit} from './save.ts';
 import type {SeedRange} from './values.ts';
 
 /** What the search for causes found. */
-type Found = Pick<SaveOptions, 'causeOf' | 'linesOf' | 'explained'>;
+type Found = Pick<SaveOptions, 'causeOf' | 'linesOf' | 'messageOf' | 'explained'>;
 
 type Base = Pick<Job, 'plant' | 'overrides' | 'twice'>;
 
@@ -100,9 +108,12 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
   const causes = isExplained ? await explainCampaign(campaign) : [];
   const causeOf = causeNames(causes);
   const linesOf = explanations(causes);
-  if (causes.length > 0) page = await save({causeOf, linesOf, explained: explainedGroups(causes)});
+  if (causes.length > 0)
+    page = await save({causeOf, linesOf, messageOf: causeMessages(causes), explained: explainedGroups(causes)});
   if (given.json === true)
-    console.log(JSON.stringify(documentOf(outcome, given, {reproduce, guide, causeOf, linesOf})));
+    console.log(
+      JSON.stringify(documentOf(outcome, given, {reproduce, guide, causeOf, linesOf, causes: causeDocuments(causes)})),
+    );
   else {
     for (const line of campaignLines(outcome, {store, reproduce, page, isExplained})) console.log(line);
     if (isExplained) for (const line of ['', ...causeLines(causes, campaign)]) console.log(line);
@@ -140,11 +151,13 @@ function documentOf(
     guide,
     causeOf,
     linesOf,
+    causes,
   }: {
     readonly reproduce: (failure: {scenario: string; seed: number}) => string;
     readonly guide: Guide | undefined;
     readonly causeOf: CauseOf;
     readonly linesOf: LinesOf;
+    readonly causes: readonly object[];
   },
 ) {
   return {
@@ -155,6 +168,7 @@ function documentOf(
     scenarios: summary.scenarios,
     failureCount: summary.failureCount,
     failures: summary.failures.map((failure) => ({...failure, cause: causeOf(failure), reproduce: reproduce(failure)})),
+    causes,
     explanations: Object.fromEntries(
       [...new Set(summary.failures.flatMap((failure) => causeOf(failure) ?? []))].map((name) => [name, linesOf(name)]),
     ),

@@ -1,12 +1,13 @@
 // cli/save.ts: the files of a whole campaign, its page and its JUnit report; and a single run for the demo. campaign/result-store.ts
 // writes the results of the runs.
 import {join, relative} from 'node:path';
+import {codeName} from '../campaign/code-commit.ts';
 import type {JobResult} from '../campaign/job.ts';
 import {junitXml} from '../campaign/junit.ts';
 import {KNOWN_MARKS} from '../campaign/known-marks.ts';
 import type {SavedRun} from '../campaign/result-store.ts';
 import {ResultStore} from '../campaign/result-store.ts';
-import type {CampaignSummary, CauseOf, LinesOf} from '../campaign/summary.ts';
+import type {CampaignSummary, CauseOf, Failure, LinesOf} from '../campaign/summary.ts';
 import {reasonOf} from '../campaign/write-file.ts';
 import {renderCampaignPage} from '../reports/bundle.ts';
 import type {ExplainedGroup} from '../reports/campaign-page.ts';
@@ -25,6 +26,8 @@ export interface SaveOptions {
   /** Runs with the same cause are one group. Absent: there were no experiments. */
   readonly causeOf?: CauseOf | undefined;
   readonly linesOf?: LinesOf | undefined;
+  /** The finding of a run that belongs to its cause. */
+  readonly messageOf?: ((failure: Failure) => string) | undefined;
   /** By cause; pages have their path. */
   readonly explained?: Readonly<Record<string, ExplainedGroup>> | undefined;
 }
@@ -57,6 +60,7 @@ export async function saveCampaign(
     reproduce,
     warn,
     causeOf,
+    messageOf = ({message}) => message,
     explained = {},
   }: SaveOptions & {readonly out: string; readonly command: string},
 ): Promise<string | undefined> {
@@ -66,6 +70,7 @@ export async function saveCampaign(
   try {
     const page = await renderCampaignPage({
       startedWith: command,
+      codeVersion: codeName(),
       scenarios: summary.scenarios.map((row) => ({
         scenario: row.scenario,
         runs: row.runCount,
@@ -82,19 +87,19 @@ export async function saveCampaign(
         rejectedCount: row.rejectedCount,
       })),
       failures: summary.failures.map((failure) => {
-        const {scenario, seed, check, message} = failure;
+        const {scenario, seed, check} = failure;
         return {
           scenario,
           seed,
           check,
-          message,
+          message: messageOf(failure),
           cause: causeOf?.(failure),
           reproduce: reproduce(failure),
           ...linkTo(failure.saved?.page),
         };
       }),
       explanations: Object.fromEntries(
-        Object.entries(explained).map(([cause, {title, page}]) => [cause, {title, ...linkTo(page)}]),
+        Object.entries(explained).map(([cause, {page, ...group}]) => [cause, {...group, ...linkTo(page)}]),
       ),
       moreFailureCount: summary.failureCount - summary.failures.length,
       marks: {...Object.fromEntries(KNOWN_MARKS.map((name) => [name, 0])), ...summary.marks},

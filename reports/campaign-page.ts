@@ -36,18 +36,27 @@ export interface CampaignFailure {
 
 /** What failed, as a user sees it, and the page that explains it, relative to the campaign's page. */
 export interface ExplainedGroup {
-  readonly title: string;
+  /** Absent: there was no time for an explanation. */
+  readonly title?: string | undefined;
   readonly page?: string | undefined;
+  /** The cause is a known bug, but the experiments did not prove it. */
+  readonly isUnproven?: boolean;
 }
+
+/** The heading of a group. */
+export const groupName = (cause: string, group: ExplainedGroup | undefined): string =>
+  group?.isUnproven === true ? `possibly ${cause}` : cause;
 
 export interface CampaignSummary {
   /** The command line of the campaign. */
   readonly startedWith: string;
+  /** Version and commit of etcdsim. */
+  readonly codeVersion?: string;
   readonly scenarios: readonly CampaignScenario[];
   readonly failures: readonly CampaignFailure[];
   /** Failures in addition to those above: a page lists a limited number. results.jsonl has all. */
   readonly moreFailureCount?: number | undefined;
-  /** By cause. Causes without one were not explained. */
+  /** By cause. */
   readonly explanations?: Readonly<Record<string, ExplainedGroup>> | undefined;
   /** How often each mark was hit in all runs; 0: never, so this part was not tested. */
   readonly marks: Readonly<Record<string, number>>;
@@ -127,9 +136,9 @@ export function campaignText({
     );
   }
   for (const group of groupFailures(failures)) {
-    lines.push('', `${group.title}: ${counted(group.failures.length, 'run')}`);
     const explained = explanations[group.title];
-    if (explained !== undefined) lines.push(`  ${explained.title}`);
+    lines.push('', `${groupName(group.title, explained)}: ${counted(group.failures.length, 'run')}`);
+    if (explained?.title !== undefined) lines.push(`  ${explained.title}`);
     for (const {seed, message, reproduce} of group.failures)
       lines.push(`  seed ${grouped(seed)}: ${message}`, `    reproduce: ${reproduce}`);
   }

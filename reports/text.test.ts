@@ -199,6 +199,10 @@ test('failures of one check in one scenario are one group, the largest first', (
   expect(campaignText({startedWith: 'cmd', scenarios: [row], failures, explanations, marks: {}}).join('\n')).toMatch(
     /a in swarm: 2 runs\n {2}An acknowledged write was lost \(every cluster of 1 member: 2 of 2 runs\)\n {2}seed 2: m/,
   );
+  const unproven = {'a in swarm': {isUnproven: true}};
+  expect(campaignText({startedWith: 'cmd', scenarios: [row], failures, explanations: unproven, marks: {}})).toContain(
+    'possibly a in swarm: 2 runs',
+  );
 });
 
 test('a known bug has the number of its issue, unless its id is a commit', () => {

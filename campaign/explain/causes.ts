@@ -4,6 +4,7 @@
 import {existsSync, readFileSync} from 'node:fs';
 import {isCasePath} from '../../cluster/case/run-file.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
+import type {Finding} from '../../history/verdict.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {PlanOverride} from '../../scenarios/overrides.ts';
@@ -11,6 +12,7 @@ import {binariesIn} from '../../scenarios/overrides.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import type {Failure as FailedSeed} from '../summary.ts';
+import {caseFailure} from './case-failure.ts';
 import type {FailedRun, Failure} from './failure.ts';
 import {
   failedRunIn,
@@ -37,8 +39,10 @@ export interface FailureCause<T = never> {
   readonly failure: Failure | undefined;
   /** The first one stands for the group; the others by seed. */
   readonly runs: readonly FailedSeed[];
-  /** True: each run was repeated with the cure, and passed. */
-  readonly isProven: boolean;
+  /** The runs that were repeated with the cure, and passed. */
+  readonly passed: ReadonlySet<FailedSeed>;
+  /** The finding for which a run is in this group. Its first finding can have another cause. */
+  readonly findings: ReadonlyMap<FailedSeed, Finding>;
   /** Undefined: there was no time to explain the first run. */
   readonly explained: T | undefined;
 }
@@ -58,7 +62,7 @@ interface Group<T> {
   readonly signatures: Set<string>;
   /** Of the findings that its cause was shown to explain. */
   readonly symptoms: Set<string>;
-  isProven: boolean;
+  readonly passed: Set<FailedSeed>;
   readonly explained: T | undefined;
 }
 
@@ -68,35 +72,45 @@ export async function causesOf<T extends {readonly failure: Failure}>(
   {startOf, hasTime, explain}: Experiments<T>,
 ): Promise<FailureCause<T>[]> {
   const groups: Group<T>[] = [];
+  const findings = new Map<FailedSeed, Finding>();
   for (const run of cheapestFirst(runs)) {
     const signature = signatureOf(run);
     const failed = hasTime() ? failedRunOf(run, startOf(run)) : undefined;
+    if (failed !== undefined) findings.set(run, failed.finding);
     // An experiment that was made decides; without one, the signature does.
     const joined = failed && firstJoined(failed, groups);
     const known =
       joined?.group ??
       groups.find(
-        ({failure, signatures}) => (failed === undefined || failure?.cure === undefined) && signatures.has(signature),
+        (group) =>
+          (failed === undefined || group.failure?.cure === undefined) &&
+          group.signatures.has(signature) &&
+          // The assertions of two cases can have one message, and two causes.
+          (!isCasePath(run.scenario) || group.runs.some(({scenario}) => scenario === run.scenario)),
       );
     if (known !== undefined) {
       add(run, known, joined?.passes === true);
       continue;
     }
     const explained = failed && (await explain?.(failed, run));
-    const failure = explained?.failure ?? (failed && (await findFailure(failed, hasTime)));
+    const failure =
+      explained?.failure ?? (await (failed === undefined ? caseFailure(run, hasTime) : findFailure(failed, hasTime)));
     const slug = slugOf(failure);
-    const same = groups.find((group) => slug !== undefined && slugOf(group.failure) === slug);
+    const same = groups.find(
+      (group) => slugOf(group.failure) === slug && (slug !== undefined || group.signatures.has(signature)),
+    );
     if (same !== undefined) add(run, same, false);
     else {
-      const isProven = failed !== undefined && failure?.cure !== undefined && passesWithout(failed, failure);
+      const passes = failed !== undefined && failure?.cure !== undefined && passesWithout(failed, failure);
       const symptoms = new Set([symptomOf(failed?.finding ?? run)]);
-      groups.push({failure, runs: [run], signatures: new Set([signature]), symptoms, isProven, explained});
+      const passed = new Set(passes ? [run] : []);
+      groups.push({failure, runs: [run], signatures: new Set([signature]), symptoms, passed, explained});
     }
   }
   return groups
     .map((group) => {
       const [first, ...others] = group.runs as [FailedSeed, ...FailedSeed[]];
-      return {...group, runs: [first, ...others.toSorted((a, b) => a.seed - b.seed)]};
+      return {...group, findings, runs: [first, ...others.toSorted((a, b) => a.seed - b.seed)]};
     })
     .toSorted((a, b) => b.runs.length - a.runs.length);
 }
@@ -131,10 +145,10 @@ function firstJoined<T>(run: FailedRun, groups: readonly Group<T>[]) {
   return undefined;
 }
 
-function add(run: FailedSeed, group: Group<unknown>, isProven: boolean): void {
+function add(run: FailedSeed, group: Group<unknown>, passes: boolean): void {
   group.runs.push(run);
   group.signatures.add(signatureOf(run));
-  group.isProven &&= isProven;
+  if (passes) group.passed.add(run);
 }
 
 /** The run, from its file or made again; undefined: it does not run in the simulation, or it does not fail a second time. */

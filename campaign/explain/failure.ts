@@ -39,6 +39,8 @@ export interface Failure {
   readonly cure: Cure | undefined;
   /** The run passes without some known bugs, but it is not clear which of them matters, or the time ended before all were tried. */
   readonly isUndecided?: boolean;
+  /** Many seeds fail with the cause, and none without it. */
+  readonly isConfirmed?: boolean;
 }
 
 /** Ends a search for a cause whose time is over. */

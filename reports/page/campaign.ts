@@ -5,6 +5,7 @@ import {
   type CampaignSummary,
   campaignTotal,
   groupFailures,
+  groupName,
   moreFailuresText,
   splitMarks,
 } from '../campaign-page.ts';
@@ -37,6 +38,7 @@ appElement().append(
   scenarioTable(summary.scenarios, total),
   failures(summary),
   marks(summary),
+  h('footer', {class: 'muted'}, `etcdsim ${summary.codeVersion ?? ''}`),
 );
 
 /** The same order as verdictOfAll() of history/verdict.ts. */
@@ -137,8 +139,14 @@ function failures({failures: all, moreFailureCount = 0, explanations = {}}: Camp
     return h(
       'section',
       {class: 'card pad group'},
-      h('h2', {}, h('span', {class: 'check'}, title), ' ', h('span', {class: 'muted'}, counted(runs.length, 'run'))),
-      explained !== undefined &&
+      h(
+        'h2',
+        {},
+        h('span', {class: 'check'}, groupName(title, explained)),
+        ' ',
+        h('span', {class: 'muted'}, counted(runs.length, 'run')),
+      ),
+      explained?.title !== undefined &&
         h(
           'p',
           {},
