@@ -1,16 +1,24 @@
 // A leader with four followers, or two, that answers reads of a follower; each story names the rules that it breaks.
 import {expect, test} from 'vitest';
-import {ReadWatch} from './read-rules.ts';
+import {type LeaderReader, ReadWatch} from './read-rules.ts';
 
 const FIVE = ['a', 'b', 'c', 'd', 'e'];
 const NONE: readonly string[] = [];
 
-type Raft = {id: string; committed: number; voters: readonly string[]; votersOutgoing: readonly string[]};
+type Raft = {-readonly [Field in keyof LeaderReader]: LeaderReader[Field]};
 type Story = (reads: ReadWatch, raft: Raft) => void;
 
 function brokenIn(story: Story): string[] {
   const broken: string[] = [];
-  const raft = {id: 'a', committed: 7, voters: FIVE, votersOutgoing: NONE};
+  const raft = {
+    id: 'a',
+    committed: 7,
+    voters: FIVE,
+    votersOutgoing: NONE,
+    term: 2,
+    answersEarlyReads: false,
+    termAt: () => 2,
+  };
   story(new ReadWatch('m1', raft, (check) => broken.push(check)), raft);
   return broken;
 }
@@ -76,6 +84,16 @@ test.each<[string, Story]>([
 });
 
 test.each<[string, string, Story]>([
+  [
+    'read-after-first-commit',
+    'the commit index is of an earlier term',
+    (reads, raft) => {
+      raft.term = 3;
+      begin(reads, 'x');
+      respond(reads, 'x', 'b', 'c');
+      reads.answered('x', 7);
+    },
+  ],
   [
     'read-by-majority',
     'one of four followers has responded',

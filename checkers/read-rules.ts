@@ -10,6 +10,11 @@ export interface LeaderReader {
   readonly voters: readonly string[];
   /** Those of the other majority of a joint configuration; usually none. */
   readonly votersOutgoing: readonly string[];
+  readonly term: number;
+  /** A known bug of the release: the rule about the first commit is not checked. */
+  readonly answersEarlyReads: boolean;
+  /** 0 where no entry is known. */
+  termAt(index: number): number;
 }
 
 /** Requests and heartbeats that a leader keeps in mind; older ones have long been answered. */
@@ -84,10 +89,23 @@ export class ReadWatch {
         `${member} answered a read with index ${index}, but had committed ${committed} when the request came`,
       );
     }
+    this.checkFirstCommit(index);
     if (this.isConfirmed(context, majorities) || this.isConfirmed(context, majoritiesBefore)) return;
     this.report(
       'read-by-majority',
       `${member} answered a read, but no majority of the voters ${majorities.flat().join(', ')} has confirmed since that it leads`,
+    );
+  }
+
+  /** Until then, entries of earlier leaders can be committed without the leader knowing it. A sole voter has no earlier leader but itself. */
+  private checkFirstCommit(index: number): void {
+    const {raft} = this;
+    const isAlone = [this.majorities, this.majoritiesBefore].some(([voters]) => voters?.length === 1);
+    const term = raft.termAt(index);
+    if (isAlone || raft.answersEarlyReads || term === 0 || term >= raft.term) return;
+    this.report(
+      'read-after-first-commit',
+      `${this.member} answered a read with index ${index} of term ${term}, before it had committed an entry of its term ${raft.term}`,
     );
   }
 

@@ -84,6 +84,11 @@ const GUARANTEES: Readonly<Record<string, Guarantee>> = {
     'an entry of the current term is committed when a majority has stored it',
     'raft thesis, figure 3.1',
   ),
+  'leader-replicates': ofMembers(
+    'A leader did not send entries to a follower that lacks them',
+    'a leader repeats its entries until every follower has them',
+    'raft thesis, section 3.5',
+  ),
   'leader-stays': ofMembers(
     'A leader stepped down without a reason',
     'a leader stays while a majority responds',
@@ -102,6 +107,11 @@ const GUARANTEES: Readonly<Record<string, Guarantee>> = {
   'read-index-committed': ofMembers(
     'A read got an index from before it',
     'a linearizable read sees all that was committed when it came',
+    'raft thesis, section 6.4',
+  ),
+  'read-after-first-commit': ofMembers(
+    'A new leader answered a read too early',
+    'a leader commits an entry of its term before it answers reads',
     'raft thesis, section 6.4',
   ),
   'vote-durable': ofMembers(

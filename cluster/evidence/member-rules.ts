@@ -1,12 +1,14 @@
 // cluster/evidence/member-rules.ts: passes what one process of a member receives, does and sends to the rules of raft in checkers/.
 
 import {fromBytes} from '../../base/byte-string.ts';
+import type {MemberId} from '../../base/ids.ts';
 import {PromiseWatch} from '../../checkers/durable-promises.ts';
 import type {ElectionReader, ElectionWatch} from '../../checkers/election-rules.ts';
 import {type MessageReader, MessageWatch} from '../../checkers/message-rules.ts';
 import {type DutyReader, DutyWatch} from '../../checkers/raft-duties.ts';
 import type {RaftInvariants, RaftMemberWatch, RaftReader} from '../../checkers/raft-invariants.ts';
 import {type LeaderReader, ReadWatch} from '../../checkers/read-rules.ts';
+import {type ReplicationReader, ReplicationWatch} from '../../checkers/replication-rules.ts';
 import type {MemberRole} from '../../history/timeline.ts';
 import type {RawNode} from '../../server-core/raft/raw-node.ts';
 import type {Message} from '../../server-core/raftpb/types.ts';
@@ -24,7 +26,7 @@ export interface MemberRulesParts {
   readonly durableLog: DurableLog | undefined;
 }
 
-type Reader = RaftReader & ElectionReader & MessageReader & LeaderReader & DutyReader;
+type Reader = RaftReader & ElectionReader & MessageReader & LeaderReader & DutyReader & ReplicationReader;
 
 export class MemberRules {
   private readonly parts: MemberRulesParts;
@@ -34,8 +36,10 @@ export class MemberRules {
   private readonly messages: MessageWatch;
   private readonly duties: DutyWatch;
   private readonly promises: PromiseWatch | undefined;
-  /** The term in which the member leads, with the reads of its followers. */
-  private leadership: {readonly term: number; readonly reads: ReadWatch} | undefined;
+  /** The term in which the member leads, with the reads and responses of its followers. */
+  private leadership:
+    | {readonly term: number; readonly reads: ReadWatch; readonly replication: ReplicationWatch}
+    | undefined;
 
   constructor(parts: MemberRulesParts) {
     const {identity, raft, invariants, hashes, hasLyingDisk, durableLog} = parts;
@@ -58,6 +62,7 @@ export class MemberRules {
     this.duties.received(message);
     const {leadership} = this;
     if (leadership === undefined) return;
+    if (term === leadership.term) leadership.replication.received(message);
     if (type === 'MsgReadIndex') {
       const context = message.entries[0]?.data;
       if (context !== undefined) leadership.reads.requested(fromBytes(context));
@@ -75,8 +80,11 @@ export class MemberRules {
     this.messages.observe();
     this.duties.observe();
     if (role !== 'leader') this.leadership = undefined;
-    else if (this.leadership?.term !== term)
-      this.leadership = {term, reads: new ReadWatch(identity, this.reader, invariants.report)};
+    else if (this.leadership?.term === term) this.leadership.replication.observe();
+    else {
+      const watched = [identity, this.reader, invariants.report] as const;
+      this.leadership = {term, reads: new ReadWatch(...watched), replication: new ReplicationWatch(...watched)};
+    }
   }
 
   /** A message leaves: others may see a vote, a term, entries acknowledged as stored. */
@@ -94,6 +102,9 @@ export class MemberRules {
         break;
       case 'MsgAppResp':
         if (!reject) this.appendAckSent(message.index);
+        break;
+      case 'MsgSnap':
+        this.leadership?.replication.snapshotSent(to);
         break;
       case 'MsgHeartbeat':
         if (hasContext(message)) this.leadership?.reads.asked(fromBytes(message.context));
@@ -131,6 +142,7 @@ class NodeReader implements Reader {
   readonly id: string;
   readonly leaseTicks: number;
   readonly campaignsEarly: boolean;
+  readonly answersEarlyReads: boolean;
   private readonly raft: RawNode;
   private readonly hashes: EntryHashes;
 
@@ -138,6 +150,7 @@ class NodeReader implements Reader {
     this.id = raft.id;
     this.leaseTicks = raft.leaseTicks;
     this.campaignsEarly = raft.campaignsEarly;
+    this.answersEarlyReads = raft.answersEarlyReads;
     this.raft = raft;
     this.hashes = hashes;
   }
@@ -171,6 +184,12 @@ class NodeReader implements Reader {
   }
   get votersOutgoing() {
     return this.raft.config.votersOutgoing;
+  }
+  get outbox() {
+    return this.raft.outbox;
+  }
+  isSendingSnapshotTo(id: MemberId): boolean {
+    return this.raft.isSendingSnapshotTo(id);
   }
   termAt(index: number): number {
     return this.raft.termAt(index);

@@ -140,6 +140,21 @@ export class RawNode {
     return role.kind === 'leader' ? role.transferee : NO_MEMBER;
   }
 
+  /** Does a new leader answer reads before it has committed an entry of its term? */
+  get answersEarlyReads(): boolean {
+    return this.node.config.earlyReads === 'answer';
+  }
+
+  /** Messages for the next Ready that need not wait for the disk. */
+  get outbox(): readonly Message[] {
+    return this.node.messages;
+  }
+
+  /** Does a leader wait for the result of a snapshot that it has sent to this member? */
+  isSendingSnapshotTo(id: MemberId): boolean {
+    return this.node.tracker.progress.get(id)?.state === 'snapshot';
+  }
+
   /** The current configuration. */
   get config(): ConfState {
     return this.node.tracker.config;

@@ -1,5 +1,6 @@
 // server-core/raft/step.ts: the single entry point for messages and clock ticks. Terms are handled here, in the same
 // way for all roles; the rest is passed to the role. etcd: raft.Step, tickElection, tickHeartbeat.
+import {assert} from '../../base/assert.ts';
 import {formatId, NO_MEMBER} from '../../base/ids.ts';
 import {confChangeProposal} from '../raftpb/conf-change.ts';
 import type {Message, Snapshot} from '../raftpb/types.ts';
@@ -102,6 +103,8 @@ function noteLowerTerm(node: RaftNode, what: string, message: Message): void {
 function entriesApplied(node: RaftNode, message: Message): void {
   const last = message.entries.at(-1);
   if (last === undefined) return;
+  // Otherwise the log would stay in memory for ever.
+  assert(last.index < node.log.unstable.offset, 'raft: an applied entry is not known as stored', {index: last.index});
   appliedTo(node, last.index, entriesSize(message.entries));
   if (node.role.kind === 'leader') releaseUncommitted(node.role, payloadsSize(message.entries));
 }
