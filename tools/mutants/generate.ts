@@ -19,11 +19,11 @@ export interface GeneratedMutant extends Defect {
 
 /** The parts that are changed, and the scenarios whose faults and traffic need them most. */
 const SCENARIOS_OF = {
-  raft: ['audit-members', 'swarm', 'leader-churn', 'partition-leader', 'grow-with-learners'],
+  raft: ['audit-members', 'swarm', 'leader-churn', 'partition-leader', 'grow-with-learners', 'rolling-upgrade'],
   mvcc: ['audit-keys', 'failpoints', 'audit-watches', 'rolling-upgrade'],
   lease: ['audit-leases', 'audit-users', 'swarm'],
   auth: ['audit-users', 'swarm'],
-  watch: ['audit-watches', 'partition-leader'],
+  watch: ['audit-watches', 'partition-leader', 'swarm'],
   membership: [
     'audit-members',
     'grow-with-learners',
@@ -31,6 +31,7 @@ const SCENARIOS_OF = {
     'skip-minor',
     'rolling-upgrade',
     'disaster-recovery',
+    'replace-all-members',
   ],
 } as const satisfies Record<string, readonly string[]>;
 export type Part = keyof typeof SCENARIOS_OF;

@@ -12,9 +12,10 @@ import {isServed} from '../../../server-core/api/methods.ts';
 import type {Call, CallResult} from '../../../server-core/client/client.ts';
 import {Client} from '../../../server-core/client/client.ts';
 import {ClientStream} from '../../../server-core/client/client-stream.ts';
+import type {StatusResponse} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {Method} from '../../../server-core/etcdserverpb/rpc.ts';
 import {RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
-import {ERR_AUTH_FAILED, ERR_USER_EMPTY} from '../../../server-core/rpctypes/errors.ts';
+import {ERR_USER_EMPTY} from '../../../server-core/rpctypes/errors.ts';
 import {loggedFields} from '../../evidence/auth-calls.ts';
 import {RecordedClient} from '../../evidence/recorded-client.ts';
 import type {Recorder} from '../../evidence/recorder.ts';
@@ -94,7 +95,7 @@ export function expectBetween(what: string, got: number, min: number, max: numbe
 export function expectResult(what: string, error: string | undefined, expected: Expected): void {
   const results = typeof expected === 'string' ? [expected] : expected;
   if (results.some((one) => (one === OK ? error === undefined : error?.includes(one)))) return;
-  const right = results.map((one) => (one === OK ? 'success' : `"${one}"`)).join(ERR_AUTH_FAILED.message);
+  const right = results.map((one) => (one === OK ? 'success' : `"${one}"`)).join(' or ');
   throw new WrongResult(`${what} ${error === undefined ? 'succeeded' : `failed with "${error}"`}; expected ${right}`);
 }
 
@@ -214,18 +215,43 @@ export class Auditor {
     }
   }
 
-  /** Executes steps of the operator, and waits until the members that run serve clients. */
-  *perform(...steps: readonly Step[]): Fiber<void> {
-    this.close();
+  /** The name of the leader. */
+  *leader(): Fiber<string> {
+    for (const member of this.cluster.running()) {
+      const {header, leader} = yield* this.ask<StatusResponse>('Maintenance/Status', {}, {member});
+      if (header?.memberId === leader) return member;
+    }
+    throw new WrongResult('no member is the leader');
+  }
+
+  /** Executes steps of the operator after which the cluster may have no quorum. */
+  *disturb(...steps: readonly Step[]): Fiber<void> {
     this.term = 0;
     for (const step of steps) {
       const failure = yield* this.cluster.perform(step);
       if (failure !== undefined) throw new WrongResult(failure);
     }
+  }
+
+  /** Executes steps of the operator, and waits until the members that run serve clients. */
+  *perform(...steps: readonly Step[]): Fiber<void> {
+    this.close();
+    yield* this.disturb(...steps);
     yield* this.sync();
     // Without pre-votes, a member that has started can still cause an election.
     yield* this.sleep(2 * this.cluster.settings.electionUs);
     yield* this.sync();
+  }
+
+  /** Kills all members, and starts them again. */
+  *restartAll(): Fiber<void> {
+    // A single member of some releases answers before it has written the entry (#14370).
+    yield* this.sync();
+    // The last changes are in the database then. Otherwise members apply them again.
+    if (!this.oneIn(3)) yield* this.sleep(SECOND_US);
+    const all = this.cluster.running();
+    const steps = (kind: 'kill' | 'start') => all.map((member): Step => ({kind, member}));
+    yield* this.perform(...steps('kill'), ...steps('start'));
   }
 
   /** A member that forgets a message sends it with the next heartbeat, so only the time shows it. etcd documentation: "Performance". */

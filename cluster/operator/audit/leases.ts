@@ -23,11 +23,15 @@ const NOT_FOUND = ERR_LEASE_NOT_FOUND.message;
 const TTL_MAX = 9_000_000_000;
 /** The leader looks for expired leases this often. etcd: lessor.runLoop. */
 const LOOK_US = 500_000;
+/** A request also gets two election timeouts. etcd: ServerConfig.ReqTimeout. */
+const REQUEST_TIMEOUT_US = 5 * SECOND_US;
 /** etcd: defaultLeaseCheckpointInterval. */
 const CHECKPOINT_S = 300;
 /** A new leader lets 750 leases expire in a second, if there are 1000 or more. etcd: lessor.Promote. */
 const CROWD_SIZE = 1_600;
 const CROWD_TTL = 15;
+/** More than twice the 16 revocations that a leader proposes at a time. etcd: maxPendingRevokes. */
+const GROUP_SIZE = 48;
 const ACTIONS = 70;
 
 interface Lease {
@@ -80,8 +84,15 @@ export class LeaseAudit implements Audit {
     for (const lease of this.leases.keys()) yield* auditor.operate({kind: 'lease-revoke', lease}, [OK, NOT_FOUND]);
     yield* auditor.operate({kind: 'delete-range', key: 'al', end: 'am'});
     yield* this.observeElection();
+    yield* this.expireTogether();
+    if (running().length >= 3) yield* this.renewWithoutQuorum();
     if (settings.hasCheckpoints && settings.waitUsMax > 2 * CHECKPOINT_S * SECOND_US) yield* this.checkpoints();
     else if (running().length > 1 && auditor.oneIn(4)) yield* this.crowd();
+  }
+
+  /** Shorter leases get this TTL. etcd: NewServer, minTTL. */
+  private get ttlMin(): number {
+    return Math.ceil((1.5 * this.auditor.cluster.settings.electionUs) / SECOND_US);
   }
 
   /** Will it exist until the next request is answered? */
@@ -117,7 +128,7 @@ export class LeaseAudit implements Audit {
 
   private *grant(): Fiber<void> {
     const {auditor} = this;
-    const {random, nowUs, cluster} = auditor;
+    const {random, nowUs} = auditor;
     if (auditor.oneIn(15)) yield* auditor.call('Lease/LeaseGrant', {ttl: TTL_MAX + 1}, ERR_LEASE_TTL_TOO_LARGE.message);
     const ttl = random.pick([random.between(-1, 4), random.between(3, 9), random.between(8, 40)]);
     const id = auditor.oneIn(3) ? this.pick() : undefined;
@@ -125,8 +136,7 @@ export class LeaseAudit implements Audit {
     const request = id === undefined ? {ttl} : {ttl, id};
     const granted = yield* auditor.call<LeaseGrantResponse>('Lease/LeaseGrant', request, expected);
     if (granted === undefined) return;
-    const ttlMin = Math.ceil((1.5 * cluster.settings.electionUs) / SECOND_US);
-    expectEqual('id and TTL of a new lease', [granted.id, granted.ttl], [id ?? granted.id, Math.max(ttl, ttlMin)]);
+    expectEqual('id and TTL of a new lease', [granted.id, granted.ttl], [id ?? granted.id, Math.max(ttl, this.ttlMin)]);
     this.begin(granted.id, granted.ttl, nowUs);
     yield* auditor.sync();
   }
@@ -245,13 +255,64 @@ export class LeaseAudit implements Audit {
     stream.cancel();
   }
 
+  /** Leases that expire at the same time are all revoked at the next look of the leader. */
+  private *expireTogether(): Fiber<void> {
+    const {auditor} = this;
+    const ids = yield* this.grantMany(GROUP_SIZE, this.ttlMin);
+    yield* auditor.sleep(this.ttlMin * SECOND_US + LOOK_US + 4 * auditor.cluster.settings.delayUsMax);
+    const listed = yield* this.listed();
+    expectEqual('the number of expired leases that are not revoked', ids.filter((id) => listed.has(id)).length, 0);
+  }
+
+  /** An expired lease is never renewed. A leader that cannot revoke it answers when it steps down. etcd: lessor.Renew. */
+  private *renewWithoutQuorum(): Fiber<void> {
+    const {auditor} = this;
+    const {running, settings} = auditor.cluster;
+    const member = yield* auditor.leader();
+    const followers = running().filter((name) => name !== member);
+    const {id, ttl} = yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 1}, {member});
+    const endUs = auditor.nowUs + ttl * SECOND_US;
+    const stream = yield* auditor.open('Lease/LeaseKeepAlive', {member});
+    yield* auditor.sleep(ttl * SECOND_US - settings.electionUs / 2);
+    yield* auditor.disturb(...followers.map((one) => ({kind: 'kill', member: one}) as const));
+    yield* auditor.sleep(endUs + 1 - auditor.nowUs);
+    stream.send({id});
+    const what = 'the response to a keep-alive of an expired lease in a cluster without a quorum';
+    // Two election timeouts until the leader steps down; then it waits for another one. etcd: LeaseRenew, ReqTimeout.
+    yield* auditor.sleep(REQUEST_TIMEOUT_US + 4 * settings.electionUs + settings.delayUsMax);
+    const got = stream.receive.ready() ? yield* auditor.receive<LeaseKeepAliveResponse>(stream, what) : undefined;
+    yield* auditor.perform(...followers.map((one) => ({kind: 'start', member: one}) as const));
+    if (got === undefined) throw new WrongResult(`${what} has not arrived`);
+    if (typeof got !== 'string') expectEqual(`the TTL in ${what}`, got.ttl, 0);
+    yield* auditor.operate({kind: 'lease-revoke', lease: id}, [OK, NOT_FOUND]);
+  }
+
+  /** Up to 100 clients request leases at the same time. Returns their ids. */
+  private *grantMany(count: number, ttl: number): Fiber<string[]> {
+    const {auditor} = this;
+    const client = auditor.unrecorded(auditor.random.pick(auditor.cluster.running()));
+    const ids: string[] = [];
+    let left = count;
+    const grantSome = function* (): Fiber<void> {
+      while (left-- > 0) {
+        const request = leaseGrantRequest.make({ttl});
+        const granted = yield* client.ask<LeaseGrantResponse>('/etcdserverpb.Lease/LeaseGrant', request);
+        if (granted.kind === 'ok') ids.push(granted.response.id);
+      }
+    };
+    for (const {ended} of Array.from({length: 100}, () => auditor.env.spawn('grants', grantSome())))
+      yield* until(ended);
+    expectEqual('the number of granted leases', new Set(ids).size, count);
+    return ids;
+  }
+
   /** Returns the seconds that it took, with the election timeout that the new leader adds to all leases. */
-  private *changeLeader(): Fiber<number> {
+  private *changeLeader({mayRestart = false} = {}): Fiber<number> {
     const {auditor} = this;
     const {running, settings} = auditor.cluster;
     const sinceUs = auditor.nowUs;
-    const isAlone = running().length === 1;
-    yield* auditor.perform(isAlone ? {kind: 'restart', member: 'leader'} : {kind: 'move-leader', to: 'follower'});
+    if (running().length === 1 || (mayRestart && auditor.oneIn(2))) yield* auditor.restartAll();
+    else yield* auditor.perform({kind: 'move-leader', to: 'follower'});
     return Math.ceil((auditor.nowUs - sinceUs + settings.electionUs + settings.delayUsMax) / SECOND_US);
   }
 
@@ -264,11 +325,14 @@ export class LeaseAudit implements Audit {
     const {auditor} = this;
     const grant = () => auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: auditor.random.between(700, 999)});
     const [left, renewed] = [yield* grant(), yield* grant()];
+    const indexBefore = yield* this.lastIndex();
+    yield* this.renew(renewed.id, renewed.ttl);
+    expectEqual('new entries in the log for a renewal before a checkpoint', (yield* this.lastIndex()) - indexBefore, 0);
     if (auditor.oneIn(2)) yield* this.changeLeader();
     const passedS = auditor.random.between(1, 2) * CHECKPOINT_S;
     yield* auditor.sleep((passedS + 20) * SECOND_US);
     yield* this.renew(renewed.id, renewed.ttl);
-    const margin = 2 + (yield* this.changeLeader());
+    const margin = 2 + (yield* this.changeLeader({mayRestart: true}));
     for (const [id, kept] of [[left.id, left.ttl - passedS] as const, [renewed.id, renewed.ttl] as const]) {
       const what = `the remaining seconds of lease ${id} after a checkpoint and an election`;
       expectBetween(what, yield* this.secondsOf(id), kept - margin, kept + margin);
@@ -279,20 +343,9 @@ export class LeaseAudit implements Audit {
   /** Leases that would expire together after an election are spread over time, and all are revoked. */
   private *crowd(): Fiber<void> {
     const {auditor} = this;
-    const {running, settings} = auditor.cluster;
-    const client = auditor.unrecorded(auditor.random.pick(running()));
-    const ids: string[] = [];
+    const {settings} = auditor.cluster;
     const ttl = CROWD_TTL + Math.ceil((4 * settings.electionUs + 4 * settings.delayUsMax) / SECOND_US);
-    const grantSome = function* (): Fiber<void> {
-      for (let count = 0; count < CROWD_SIZE / 100; count++) {
-        const request = leaseGrantRequest.make({ttl});
-        const granted = yield* client.ask<LeaseGrantResponse>('/etcdserverpb.Lease/LeaseGrant', request);
-        if (granted.kind === 'ok') ids.push(granted.response.id);
-      }
-    };
-    for (const {ended} of Array.from({length: 100}, () => auditor.env.spawn('grants', grantSome())))
-      yield* until(ended);
-    expectEqual('the number of granted leases', new Set(ids).size, CROWD_SIZE);
+    const ids = yield* this.grantMany(CROWD_SIZE, ttl);
     const margin = yield* this.changeLeader();
     const seconds: number[] = [];
     for (const id of auditor.random.shuffle(ids).slice(0, 40)) seconds.push(yield* this.secondsOf(id));

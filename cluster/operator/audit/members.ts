@@ -3,6 +3,7 @@
 
 import type {Fiber} from '../../../env/fiber.ts';
 import type {MemberAddResponse, MembersResponse} from '../../../server-core/etcdserverpb/cluster-messages.ts';
+import {moveLeaderRequest} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {MEMBERSHIP_CHANGES} from '../../../server-core/release/ledger/membership.ts';
 import {
@@ -16,7 +17,7 @@ import {
   ERR_UNHEALTHY,
 } from '../../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Expected, Rpc} from './auditor.ts';
-import {expectEqual, OK, SECOND_US} from './auditor.ts';
+import {expectEqual, OK, SECOND_US, WrongResult} from './auditor.ts';
 
 type Listed = MembersResponse['members'][number];
 
@@ -54,6 +55,7 @@ export class MemberAudit implements Audit {
     yield* auditor.sleep(CONNECTED_US);
     const {status} = yield* auditor.ask<{status: string}>('Health/Check', {});
     expectEqual('the gRPC health of a member', status, 'serving');
+    yield* this.moveLeaderToStopped();
     yield* auditor.draw(ACTIONS, [
       [5, () => this.add()],
       [4, () => this.update()],
@@ -83,6 +85,24 @@ export class MemberAudit implements Audit {
 
   private get voters(): readonly Listed[] {
     return this.members.filter(({isLearner}) => !isLearner);
+  }
+
+  /** A leader rejects writes during a transfer, and gives the transfer up after an election timeout. Raft thesis 3.10. */
+  private *moveLeaderToStopped(): Fiber<void> {
+    const {auditor} = this;
+    const {running, settings} = auditor.cluster;
+    const target = this.voters.find((voter) => hasStarted(voter) && !running().includes(voter.name));
+    if (target === undefined) return;
+    const member = yield* auditor.leader();
+    const call = {
+      method: '/etcdserverpb.Maintenance/MoveLeader',
+      request: moveLeaderRequest.make({targetId: target.id}),
+      timeoutUs: settings.electionUs + settings.delayUsMax,
+      isRepeatable: false,
+    } as const;
+    const moved = yield* auditor.unrecorded(member).call(call);
+    if (moved.kind === 'ok') throw new WrongResult('the leadership was moved to a member that does not run');
+    yield* auditor.operate({kind: 'delete-range', key: 'am'}, OK, {member});
   }
 
   private compare(what: string, members: readonly Listed[]): void {

@@ -1,9 +1,9 @@
 // cluster/operator/audit/run-audit.ts: the step `audit`: rounds of requests, and what happens to the members between them.
 import type {Env} from '../../../env/env.ts';
 import type {Fiber} from '../../../env/fiber.ts';
-import type {Step, StepOf} from '../steps.ts';
+import type {StepOf} from '../steps.ts';
 import type {Audit, AuditedCluster} from './auditor.ts';
-import {Auditor, SECOND_US, WrongResult} from './auditor.ts';
+import {Auditor, WrongResult} from './auditor.ts';
 import {KeyAudit} from './keys.ts';
 import {LeaseAudit} from './leases.ts';
 import {MemberAudit} from './members.ts';
@@ -60,13 +60,7 @@ function* withoutFollower(auditor: Auditor, audit: Audit): Fiber<void> {
 /** All members read the changes of the round from their disks. */
 function* beforeRestart(auditor: Auditor, audit: Audit): Fiber<void> {
   yield* audit.round();
-  // A single member of some releases answers before it has written the entry (#14370).
-  yield* auditor.sync();
-  // The last changes are in the database then. Otherwise members apply them again.
-  if (!auditor.oneIn(3)) yield* auditor.sleep(SECOND_US);
-  const all = auditor.cluster.running();
   const sinceUs = auditor.nowUs;
-  const steps = (kind: 'kill' | 'start') => all.map((member): Step => ({kind, member}));
-  yield* auditor.perform(...steps('kill'), ...steps('start'));
+  yield* auditor.restartAll();
   yield* audit.review(sinceUs);
 }
