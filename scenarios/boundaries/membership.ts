@@ -35,6 +35,14 @@ export const MEMBERSHIP_PROBES: Probes<typeof MEMBERSHIP_CHANGES> = {
       return calls.status('Cluster/MemberRemove', {id}, {}, cluster.members.indexOf(leader));
     },
   },
+  exitsWithoutVoters: {
+    flags: {'strict-reconfig-check': false},
+    show: async ({cluster, raw}) => {
+      const status = await (await raw()).status('Cluster/MemberRemove', {id: await cluster.members[0].id()});
+      await cluster.sleep('3s');
+      return status;
+    },
+  },
   returnsMembers: {
     show: async ({client}) => (await client.memberAdd({peerUrls: ['http://m2:2380']})).members.length,
   },

@@ -48,6 +48,7 @@ export function qualifyConfig(config: Config): CompleteConfig {
     readOnlyOption: config.readOnlyOption ?? 'safe',
     earlyReads: config.earlyReads ?? 'wait',
     campaignsEarly: config.campaignsEarly ?? false,
+    allowsNoVoters: config.allowsNoVoters ?? false,
     takesEarlierSnapshots: config.takesEarlierSnapshots ?? false,
     drawsTimeoutEachTick: config.drawsTimeoutEachTick ?? false,
     forgetsVote: config.forgetsVote ?? false,

@@ -20,7 +20,7 @@ import {LOG_INFO, LOG_WARNING} from './types.ts';
 
 function baseOf(node: RaftNode): ChangeBase {
   const {config, progress, limits} = node.tracker;
-  return {config, progress, limits, lastIndex: node.log.lastIndex()};
+  return {config, progress, limits, lastIndex: node.log.lastIndex(), allowsNoVoters: node.config.allowsNoVoters};
 }
 
 /** Takes on a committed change. One that does not fit the configuration is the proposer's fault and ends the member. */

@@ -15,6 +15,8 @@ export interface ChangeBase extends TrackedConfig {
   readonly limits: InflightLimits;
   /** The last index of our log: a new member is probed from there. */
   readonly lastIndex: number;
+  /** The last voter can be removed. */
+  readonly allowsNoVoters?: boolean;
 }
 
 /** The next configuration, or in `error` what forbids the change (the text of the Go error). */
@@ -128,7 +130,7 @@ function applyChanges(draft: Draft, changes: readonly ConfChangeSingle[]): strin
         break;
     }
   }
-  return draft.voters.size === 0 ? 'removed all voters' : undefined;
+  return draft.voters.size === 0 && draft.base.allowsNoVoters !== true ? 'removed all voters' : undefined;
 }
 
 function makeVoter(draft: Draft, id: MemberId): void {

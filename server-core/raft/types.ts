@@ -103,6 +103,8 @@ export interface Config {
    * snapshot waits ends the process.
    */
   readonly campaignsEarly?: boolean;
+  /** As before 3.4: the last voter can be removed. */
+  readonly allowsNoVoters?: boolean;
   /** As up to 2.3, where a leader sends the last snapshot as it is: a member takes one from before it was added. */
   readonly takesEarlierSnapshots?: boolean;
   /** As up to 2.3: an election timeout is drawn again at every tick, so most of them are short. */

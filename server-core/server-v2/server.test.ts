@@ -194,3 +194,13 @@ test.each(['2.3.8', '3.0.17'])(
       expect(body).toBe('{"message":"Internal Server Error"}');
   },
 );
+
+test.each(['2.0.13', '2.3.8', '3.0.17'])('%s confirms the removal of its only member, and stops', (release) => {
+  const lab = new Lab(ALONE);
+  lab.startAll(release);
+  const request = {method: 'DELETE', target: `/v2/members/${lab.running.get('m1')?.id}`, headers: {}, body: ''};
+  expect(lab.run((env) => exchange(env, 'm1', request)).status).toBe(204);
+  lab.pass(3);
+  expect(lab.deaths.join()).not.toContain('removed all voters');
+  expect(lab.running.has('m1')).toBe(false);
+});

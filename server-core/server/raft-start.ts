@@ -29,6 +29,7 @@ import type {ConfState, Entry, HardState, Snapshot} from '../raftpb/types.ts';
 import {EMPTY_CONF_STATE} from '../raftpb/types.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {ERA_CHANGES} from '../release/ledger/era.ts';
+import {MEMBERSHIP_CHANGES} from '../release/ledger/membership.ts';
 import {START_CHANGES} from '../release/ledger/start.ts';
 import {VERSION_CHANGES} from '../release/ledger/version.ts';
 import {v2StoreOptionsOf} from '../v2store/by-release.ts';
@@ -315,6 +316,7 @@ function raftConfig(env: Env, config: ServerConfig, id: MemberId, storage: Memor
     preVote: config.preVote,
     earlyReads: earlyReadsOf(config.release),
     campaignsEarly: serverBehaviours(config.release).campaignsEarly,
+    allowsNoVoters: !switchesOf(MEMBERSHIP_CHANGES, release).exitsWithoutVoters,
     logger: raftLogger(config.release, config.log),
     random: (countMax) => env.random.below(countMax),
     defects: {

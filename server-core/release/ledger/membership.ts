@@ -9,6 +9,13 @@ export const MEMBERSHIP_CHANGES = {
     ids: '#5651 CHANGELOG-3.1',
     since: '- 0 0 0 0 0 0 0',
   },
+  exitsWithoutVoters: {
+    what: 'A member panics when the last voter is removed, and at each later start. Before, it confirmed the removal and stopped. 2.3.0 to 2.3.4 panic, too, with another message.',
+    see: 'one member with --strict-reconfig-check=false, remove it',
+    where: 'raft/confchange/confchange.go: apply; raft/raft.go: removeNode',
+    ids: 'aa158f36b 910781ef5',
+    since: '- - - 0-4 | - - - - 0 0 0 0',
+  },
   returnsMembers: {
     what: 'The response to a membership change contains the resulting members.',
     see: 'MemberAdd',
