@@ -150,8 +150,16 @@ function parse(bytes: Uint8Array): StoreText {
 function recoverNode(store: V2Store, node: V2Node, text: NodeText): void {
   node.modifiedIndex = text.ModifiedIndex ?? 0;
   for (const [name, child] of Object.entries(text.Children ?? {})) {
+    const replaced = node.children?.get(fromUtf8Text(name));
+    if (replaced !== undefined) cancelExpiry(store, replaced);
     node.children?.set(fromUtf8Text(name), nodeOf(store, child, node));
   }
+}
+
+/** A node that a snapshot replaces does not expire, and neither do those below it. etcd: Recovery makes a new ttlKeyHeap. */
+function cancelExpiry(store: V2Store, node: V2Node): void {
+  store.setExpiry(node, undefined);
+  for (const child of node.children?.values() ?? []) cancelExpiry(store, child);
 }
 
 function nodeOf(store: V2Store, text: NodeText, parent: V2Node): V2Node {

@@ -122,6 +122,14 @@ describe('saved form', () => {
     expect(again.history.scan('/1', true, 1004)).toMatchObject({node: {key: '/1/t'}});
   });
 
+  test('a key that a snapshot replaces expires once', () => {
+    const store = fresh();
+    store.create('/1/d/t', file('x'), {expireNs: NOW + 1n, refresh: false});
+    recoverV2Store(store, saveV2Store(store));
+    store.deleteExpired(NOW + 2n);
+    expect([store.stats.expireCount, store.currentIndex]).toEqual([1, 2]);
+  });
+
   test('an invalid string is rejected', () => {
     expect(() => recoverV2Store(fresh(), new TextEncoder().encode('{"Root"'))).toThrow(
       'failed to recover from snapshot',
