@@ -75,10 +75,14 @@ export interface V2Keys {
   watch(key: string, waitIndex: number): Promise<V2Node>;
 }
 
-/** A client that uses the first member that serves. */
-export function v2Keys(cluster: Cluster): V2Keys {
+/** The result of the call; undefined if it fails or needs more than a second. */
+export const attempt = <T>(cluster: Cluster, call: Promise<T>): Promise<T | undefined> =>
+  Promise.race([call.catch(() => undefined), cluster.sleep('1s').then(() => undefined)]);
+
+/** A client that uses the first member that serves, or only `local`, as programs that ran on the machine of a member. */
+export function v2Keys(cluster: Cluster, local?: Member): V2Keys {
   const send = async (method: string, key: string, form: object): Promise<V2Node> => {
-    const member = cluster.members.find(({state}) => state.kind === 'serving');
+    const member = local ?? cluster.members.find(({state}) => state.kind === 'serving');
     if (member === undefined) throw new Error('no member serves');
     const fields = new URLSearchParams(
       Object.entries(form).map(([name, value]): [string, string] => [name, `${value}`]),
