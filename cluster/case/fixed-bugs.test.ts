@@ -18,6 +18,7 @@ test.each([
   ['zombie-members-20967', '3.5.25', '20967'],
   ['snapshot-loses-index-2245', '0.4.9', '2245'],
   ['sync-on-0.4', '0.4.9', 'sync-on-0.4'],
+  ['fsync-error-on-0.4', '0.4.9', 'fsync-error-on-0.4'],
   ['created-on-0.4', '2.0.13', 'created-on-0.4'],
   ['quorum-read-on-0.4', '2.1.3', 'quorum-read-on-0.4'],
   ['ttl-on-0.4', '2.0.13', 'ttl-on-0.4'],

@@ -31,6 +31,27 @@ export const ETCD_2_BUGS = {
     sources: 'third_party/github.com/goraft/raft/server.go: processAppendEntriesRequest, 0.4.9',
     notShown: 'a message must overtake another one, and the leader must fail before it has sent the entries again',
   },
+  'fsync-error-on-0.4': {
+    title: 'A leader of 0.4 ignores an error of fsync',
+    releases: '0.4',
+    affects:
+      'Clusters in which the disk of the leader fails or is full for a moment. After its next start, that member lacks acknowledged writes, has other data than the others, or does not catch up.',
+    workaround: 'Upgrade to 2.0, which exits at such an error. Until then, replace a member whose disk has failed.',
+    story:
+      'The leader treats the entries as stored, and appends others. The log has a gap then. The next start removes everything after the gap without a message.',
+    sources: 'third_party/github.com/goraft/raft/server.go: processAppendEntriesResponse, and log.go: open, 0.4.9',
+    case: 'fsync-error-on-0.4',
+  },
+  'torn-entries-on-0.4': {
+    title: 'A member of 0.4 skips an entry that was written in part, and has other data from then on',
+    releases: '0.4',
+    affects: 'Members that lose power, or whose fsync fails, while they write to the log.',
+    workaround: 'Upgrade to 2.1 or newer, which has checksums and repairs the log. Until then, replace such a member.',
+    story:
+      'The log has no checksums. Index and term of the entry are right, so the leader does not send it again. Its command cannot be read, and the member continues with the next one.',
+    sources: 'third_party/github.com/goraft/raft/log.go: open, setCommitIndex, 0.4.9',
+    notShown: 'the disk must keep the start of an entry and lose the rest, and another member must have all of it',
+  },
   'created-on-0.4': {
     title: 'After an upgrade from 0.4, keys that were created with prevExist=false are lost',
     releases: '2.0-2.1',

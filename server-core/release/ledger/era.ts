@@ -25,6 +25,20 @@ export const ERA_CHANGES = {
     ids: 'late-messages-on-0.4',
     bugIn: '9 | - - - - | - - - - - - - -',
   },
+  ignoresFailedSync: {
+    what: 'A leader of 0.4 ignores an error of fsync. It commits the entries, and its log can have a gap where they should be.',
+    see: 'fsync of the leader fails, restart it',
+    where: 'third_party/github.com/goraft/raft/server.go: processAppendEntriesResponse',
+    ids: 'fsync-error-on-0.4',
+    bugIn: '9 | - - - - | - - - - - - - -',
+  },
+  keepsTornEntries: {
+    what: 'The log of 0.4 has no checksums. A member keeps an entry that was written in part, and skips it when it is committed.',
+    see: 'power loss or a failed fsync during a write, restart, compare the keys of the members',
+    where: 'third_party/github.com/goraft/raft/log.go: open, setCommitIndex',
+    ids: 'torn-entries-on-0.4',
+    bugIn: '9 | - - - - | - - - - - - - -',
+  },
   hasOldPorts: {
     what: 'A member also listens on the ports of 0.4: 4001 for clients and 7001 for peers.',
     see: 'curl http://localhost:4001/version',

@@ -40,14 +40,14 @@ export interface ReadEntries {
   readonly isBroken: boolean;
 }
 
-/** Reads up to the first record that cannot be read. goraft: Log.open. */
-export function decodeRecords(file: Uint8Array): ReadEntries {
+/** Reads up to the first record that cannot be read, or whose entry is not intact. goraft: Log.open. */
+export function decodeRecords(file: Uint8Array, isIntact: (entry: LogEntry) => boolean = () => true): ReadEntries {
   const entries: LogEntry[] = [];
   const positions: number[] = [];
   let at = 0;
   while (at < file.length) {
     const next = decodeRecord(file, at);
-    if (next === undefined) break;
+    if (next === undefined || !isIntact(next.entry)) break;
     entries.push(next.entry);
     positions.push(at);
     at = next.endsAt;

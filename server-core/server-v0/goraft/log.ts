@@ -39,6 +39,9 @@ type Added = Pick<AppendEntries, 'prevIndex' | 'prevTerm' | 'entries'>;
 
 const LOST = failedWith(raftError('command failed to be committed due to node failure'));
 
+/** What a checksum would show: sectors that were not written are zero, which names and JSON never are. Only with the fix of keepsTornEntries. */
+const isWhole = ({command, content}: LogEntry): boolean => !command.includes('\0') && content?.includes(0) !== true;
+
 export class GoraftLog {
   private readonly disk: Disk;
   private readonly path: string;
@@ -86,12 +89,12 @@ export class GoraftLog {
   }
 
   /** Reads the file, and applies what is known to be committed. goraft: Log.open. */
-  *open(): Fiber<void> {
+  *open(keepsTornEntries: boolean): Fiber<void> {
     if ((yield* this.disk.stat(this.path)) === undefined) {
       this.file = yield* this.disk.open(this.path, {create: true});
       return;
     }
-    const read = decodeRecords(yield* readWholeFile(this.disk, this.path));
+    const read = decodeRecords(yield* readWholeFile(this.disk, this.path), keepsTornEntries ? undefined : isWhole);
     const file = yield* this.disk.open(this.path);
     this.file = file;
     this.endsAt = read.isBroken ? read.endsAt : file.sizeBytes;

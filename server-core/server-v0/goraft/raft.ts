@@ -1,5 +1,5 @@
 // server-core/server-v0/goraft/raft.ts: raft as etcd 0.4 has it: one loop that takes requests, replies and timeouts one after the other. goraft: server.go.
-// Its defects are here too. Three are switches of release/ledger/era.ts. Others: a vote is rejected if either the index or the term of the candidate's last
+// Its defects are here too. Five are switches of release/ledger/era.ts. Others: a vote is rejected if either the index or the term of the candidate's last
 // entry is lower, and a leader does not notice that it lost its followers.
 import type {ByteString} from '../../../base/byte-string.ts';
 import {DiskFault} from '../../../env/disk.ts';
@@ -40,7 +40,10 @@ export interface GoraftCommand {
 }
 
 /** What no build with the fix does. */
-type Mistakes = Pick<Switches<typeof ERA_CHANGES>, 'commitsWithoutSync' | 'storesNoVote' | 'cutsEqualEntries'>;
+type Mistakes = Pick<
+  Switches<typeof ERA_CHANGES>,
+  'commitsWithoutSync' | 'storesNoVote' | 'cutsEqualEntries' | 'ignoresFailedSync' | 'keepsTornEntries'
+>;
 
 /** What raft needs of the member. */
 export interface GoraftHost {
@@ -139,7 +142,7 @@ export class Goraft implements PeerHost {
   *init(): Fiber<void> {
     yield* this.files.makeDirectories();
     this.log.raiseCommitIndex((yield* this.files.readConf())?.commitIndex ?? 0);
-    yield* this.log.open();
+    yield* this.log.open(this.host.mistakes.keepsTornEntries);
     this.term = this.log.lastTerm;
     const vote = this.host.mistakes.storesNoVote ? undefined : yield* this.files.readVote();
     if (vote !== undefined && vote.term >= this.term) [this.term, this.votedFor] = [vote.term, vote.votedFor];
@@ -346,8 +349,7 @@ export class Goraft implements PeerHost {
     try {
       yield* this.log.sync();
     } catch (error) {
-      // goraft does not look whether it was successful.
-      if (!(error instanceof DiskFault)) throw error;
+      if (!(error instanceof DiskFault && this.host.mistakes.ignoresFailedSync)) throw error;
     }
     yield* this.log.commit(committed);
   }
