@@ -300,12 +300,16 @@ export class Members implements FaultedMembers {
 /**
  * A joining member requests the member list from any member, and one that lags does not have it yet; or none responds.
  * etcd exits, and is started again.
- * etcd: GetClusterFromRemotePeers, ValidateClusterAndAssignIDs.
+ * etcd: GetClusterFromRemotePeers, ValidateClusterAndAssignIDs. In 0.4, initial members join, too: FindCluster.
  */
-const isJoinTooEarly = ({isInitial}: Member, {message = '', hadStarted}: MemberEnd): boolean =>
-  !isInitial &&
-  !hadStarted &&
-  (message.includes('error validating peerURLs') || message.includes('cannot fetch cluster info from peer urls'));
+function isJoinTooEarly({isInitial}: Member, {message = '', hadStarted}: MemberEnd): boolean {
+  if (hadStarted) return false;
+  if (message.includes('fail joining the cluster via given peers')) return true;
+  return (
+    !isInitial &&
+    (message.includes('error validating peerURLs') || message.includes('cannot fetch cluster info from peer urls'))
+  );
+}
 
 const isExpected = ({expectedEnd}: Member, message: string): boolean =>
   expectedEnd !== undefined && message.includes(expectedEnd);

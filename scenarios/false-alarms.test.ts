@@ -8,7 +8,21 @@ test.each<[what: string, scenario: string, seed: number, release?: string]>([
   ['a removed member exits with the panic of #21966', 'replace-all-members', 100_009],
   ['a new member revokes a lease right after its snapshot', 'faults-in-steps', 100_025],
   ['the response to the removal of a member is lost', 'faults-in-steps', 110_066, '3.6.14'],
+  ['an initial member of 0.4 exits because it cannot join yet', 'swarm', 155, '0.4.9+2245'],
 ])('no finding if %s', (_what, scenario, seed, release) => {
   const overrides = typeof release === 'string' ? [{path: 'cluster.release', value: release}] : [];
   expect(runScenario(scenario, {seed, overrides}).findings).toEqual([]);
+});
+
+test('clients of the v3 API do not wait for a connection after a long time on etcd 2', () => {
+  const overrides = [{path: 'path', value: '2.0.13,2.1.3,2.2.5,2.3.8,3.0.17,3.1.20,3.2.32'}];
+  expect(runScenario('upgrade-from-2', {seed: 2, overrides}).findings).toEqual([]);
+});
+
+test('a member of 0.4 that skips a torn entry has a known bug', () => {
+  const others = '0.4.9+fsync-error-on-0.4+late-messages-on-0.4+sync-on-0.4+votes-on-0.4+2245';
+  const verdicts = [others, `${others}+torn-entries-on-0.4`].map(
+    (value) => runScenario('swarm', {seed: 136, overrides: [{path: 'cluster.release', value}]}).verdict,
+  );
+  expect(verdicts).toEqual(['violation', 'ok']);
 });

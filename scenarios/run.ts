@@ -14,6 +14,9 @@ import type {ClusterPort, ProgramHandle, StartSpec} from '../cluster/port.ts';
 import {startBackground} from '../cluster/traffic/background-traffic.ts';
 import {trafficClient} from '../cluster/traffic/traffic-client.ts';
 import {userOfClient} from '../cluster/traffic/users.ts';
+import type {Env} from '../env/env.ts';
+import type {Fiber} from '../env/fiber.ts';
+import {sleepUs} from '../env/fiber.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {Finding} from '../history/verdict.ts';
 import {Client} from '../server-core/client/client.ts';
@@ -140,8 +143,20 @@ export class Run {
       clients.push(client);
       const {recorder} = port;
       const known = knownFieldsOf(oldestReleaseOf(this.plan));
-      return trafficClient(env, {index, plan: traffic, client, recorder, switch: {mode: () => this.clientMode}, known});
+      const own = {index, plan: traffic, client, recorder, switch: {mode: () => this.clientMode}, known};
+      return this.afterV2Only(env, trafficClient(env, own));
     });
+  }
+
+  /** A client that connects to members without gRPC waits longer after each attempt, up to two minutes. So it starts when they are upgraded. */
+  private *afterV2Only(env: Env, program: Fiber<void>): Fiber<void> {
+    while (this.hasV2Only && this.mode !== 'stop') yield* sleepUs(env.clock, LOOK_EVERY_US);
+    yield* program;
+  }
+
+  /** Members have no v3 API before all of them are 3.0. */
+  private get hasV2Only(): boolean {
+    return this.members.all.some(({release}) => isV2Only(release));
   }
 
   /** What each member that runs holds now; `ranBefore` is the binary that runs. */
@@ -160,9 +175,7 @@ export class Run {
 
   private get clientMode(): Mode | 'pause' {
     if (this.mode === 'stop') return 'stop';
-    // Members have no v3 API before all of them are 3.0.
-    const isEarly = this.members.all.some(({release}) => isV2Only(release));
-    return isEarly || (this.mode === 'draw' && this.isPaused) ? 'pause' : this.mode;
+    return this.hasV2Only || (this.mode === 'draw' && this.isPaused) ? 'pause' : this.mode;
   }
 
   /** What was watched while it ran, and found. */
