@@ -28,7 +28,7 @@ const CLIENTS_MIN: Partial<Record<WorkloadName, number>> = {lockers: 2, memberUp
 
 /**
  * Workloads that not all plans can have. With users, some steps of an operator fail: a learner can be promoted only at the leader (#20792), and
- * after some restores and upgrades clients get no valid token. The cause of the latter is not known yet.
+ * after a restore or an upgrade, clients get no valid token from members up to 3.4.27 (#12165).
  */
 const CONDITIONS: Partial<Record<WorkloadName, (plan: Plan, releases: readonly string[]) => boolean>> = {
   users: ({steps}, releases) => steps.length === 0 && canHaveUsers(releases),

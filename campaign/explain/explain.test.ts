@@ -11,7 +11,7 @@ import {runPlan} from '../../scenarios/run-plan.ts';
 import {causesOf, failedRunOf, titleOf} from './causes.ts';
 import {eventsOf} from './events.ts';
 import {explainRun} from './explain.ts';
-import {failedRunIn, signatureOf} from './failure.ts';
+import {failedRunIn, findFailure, signatureOf, symptomOf} from './failure.ts';
 import {pictureOf} from './picture.ts';
 
 // Hundreds of runs in one test need minutes on a busy machine.
@@ -136,6 +136,29 @@ test('a watch that is rejected for its token belongs to #12385, not to the other
   const verdictWith = async (fix: string) =>
     (await runCaseFile(file, {seed: 1, release: '3.5.5', fixes: [fix], overrides: undefined})).verdict;
   expect([await verdictWith('12385'), await verdictWith('14296')]).toEqual(['ok', 'violation']);
+});
+
+test('clients that stay without a valid token on 3.3 belong to #12165', async () => {
+  const run = firstFailed({
+    cluster: {memberCount: 1, release: '3.3.27'},
+    traffic: {clientCount: 1, workloads: {users: 1}},
+    faults: [{kind: 'kill', atUs: 4_000_000, durationUs: 100_000, target: {who: 'all'}}],
+    safetyUs: 5_000_000,
+  });
+  expect(run.finding.message).toContain('invalid auth token');
+  expect((await findFailure(run, () => true)).cure).toMatchObject({ids: ['12165']});
+});
+
+test('wrong data of the v2 API is one symptom, whichever request shows it', () => {
+  const symptoms = [
+    'index 47 is of the removal of /k2, and also of /k1 = "0.47"',
+    'index 19 is of /k2 = "1.27", and also of /k0 = "0.23"',
+    'did not exist at index 41, but /k2 = "0.1" was written at index 40',
+    'had the value of index 45 at index 47, but index 46 is /k1 = "0.2"',
+    'was executed at index 1, but index 20 had been returned before it was sent',
+    'returned index 5 to a watch from index 6',
+  ].map((message) => symptomOf({check: 'v2-api', message}));
+  expect(symptoms.map((symptom) => symptom === symptoms[0])).toEqual([true, true, true, true, true, false]);
 });
 
 test('failures with different symptoms and one cause are one group', async () => {

@@ -86,6 +86,9 @@ const DATA_CHECKS = new Set(['durability', 'linearizability', 'revision-monotoni
 /** The name of these checks says little: what failed is in the message. */
 const MESSAGE_CHECKS = new Set(['panic', 'member-death', 'cluster-life', 'audit', 'expectation', 'v2-api']);
 
+/** The same holds for these messages of the check of the v2 API. */
+const V2_DATA = /, and also of |(?:did not exist|was executed) at index|had the value of index/;
+
 /** Did a client receive wrong data from the KV service? */
 export const isWrongData = ({check}: Pick<Finding, 'check'>): boolean => DATA_CHECKS.has(check);
 
@@ -93,6 +96,7 @@ export const isWrongData = ({check}: Pick<Finding, 'check'>): boolean => DATA_CH
 export function symptomOf(finding: Pick<Finding, 'check' | 'message'>): string {
   const {check, message} = finding;
   if (isWrongData(finding)) return 'wrong data';
+  if (check === 'v2-api' && V2_DATA.test(message)) return 'wrong data of the v2 API';
   if (MESSAGE_CHECKS.has(check)) return signatureOf(finding);
   const error = /(?:error was|rejected with) "([^"\d]*)/.exec(message)?.[1] ?? '';
   return [check, guaranteeOf(finding).title, message.startsWith('watch ') ? 'watch' : '', error].join(': ');
