@@ -26,6 +26,7 @@ import type {RunEvidence} from './run-evidence.ts';
 import {checkMigrations} from './v2/check-migration.ts';
 import {checkV2} from './v2/check-v2.ts';
 import {RequestTimes} from './watch/causality.ts';
+import {withoutOverwritten} from './watch/changed-twice.ts';
 import {checkWatches} from './watch/check-watches.ts';
 import {type PersistedWrites, persistedFromOrder, persistedFromSteps} from './watch/persisted-writes.ts';
 
@@ -84,7 +85,8 @@ function checkWatchesOf(
     const mayContinue = order.mayContinue && finals.length === 0;
     writes = persistedFromOrder({...order, mayContinue}, base);
   }
-  return checkWatches(watches, {writes, times: new RequestTimes(completed), settled});
+  const times = new RequestTimes(completed);
+  return checkWatches(withoutOverwritten(watches, completed), {writes, times, settled});
 }
 
 /** The writes that explain all responses of one generation; undefined: no order does, or it was not found. */

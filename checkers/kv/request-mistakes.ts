@@ -1,6 +1,6 @@
 // checkers/kv/request-mistakes.ts: all reasons for which etcd 3.3 and newer reject a request without reading the store.
 // etcd documentation: "etcd API", Transaction; etcd: v3rpc/key.go.
-import type {KvStep} from '../../history/operation.ts';
+import type {DeleteRangeRequest, KvStep} from '../../history/operation.ts';
 import {fieldMistakesIn, partsOf} from './check-rejections.ts';
 
 /**
@@ -32,10 +32,12 @@ function* conflictsIn(steps: readonly KvStep[]): Generator<'noticed' | 'unnotice
     for (const {part, ...other} of parts) {
       if (other.place === place) continue;
       if (part.kind === 'put' && part.key === put.key) yield 'noticed';
-      if (part.kind !== 'delete-range') continue;
-      const {key, end = `${key}\0`} = part;
-      if (put.key < key || (end !== '\0' && put.key >= end)) continue;
-      yield end === '\0' || (isNested && other.isNested && other.place > place) ? 'unnoticed' : 'noticed';
+      if (part.kind !== 'delete-range' || !deletes(part, put.key)) continue;
+      yield part.end === '\0' || (isNested && other.isNested && other.place > place) ? 'unnoticed' : 'noticed';
     }
   }
 }
+
+/** Is the key in the range of the deletion? */
+export const deletes = ({key: from, end = `${from}\0`}: DeleteRangeRequest, key: string): boolean =>
+  key >= from && (end === '\0' || key < end);

@@ -3,11 +3,12 @@
 import {z} from 'zod';
 import type {LoggedCall} from '../../history/call-log.ts';
 import type {LeaseCheckpoints, LeaseLog} from '../../history/lease-log.ts';
-import type {KeyValue, KvStep, Operation, PutRequest, StepResponse} from '../../history/operation.ts';
+import type {KeyValue, Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {Finding} from '../../history/verdict.ts';
 import type {FinalState} from '../kv/etcd-history.ts';
 import {describeOperation} from '../models/describe-operation.ts';
+import {stepsMade} from '../models/steps-made.ts';
 import {LeaseTimes, SECOND_US} from './lease-times.ts';
 
 export interface LeaseCallEvidence {
@@ -106,22 +107,12 @@ function* lateAttachments(facts: Facts): Generator<Problem> {
   for (const operation of facts.evidence.operations) {
     const {id, callUs, returnUs: atUs, outcome, request} = operation;
     if (outcome.kind !== 'ok') continue;
-    for (const {lease = ''} of putsMade(request, outcome.response)) {
-      const revoked = facts.revocationOf(lease);
+    for (const step of stepsMade(request, outcome.response)) {
+      const revoked = step.kind === 'put' && step.lease !== undefined ? facts.revocationOf(step.lease) : undefined;
       if (revoked === undefined || revoked.returnUs >= callUs) continue;
       const message = `operation ${id} (${describeOperation(operation)}) attached a key to a lease that operation ${revoked.id} had revoked`;
       yield {message, atUs, operations: [id, revoked.id]};
     }
-  }
-}
-
-/** The puts that took effect. */
-function* putsMade(request: KvStep, response: StepResponse): Generator<PutRequest> {
-  if (request.kind === 'put') yield request;
-  if (request.kind !== 'txn' || response.kind !== 'txn') return;
-  for (const [i, step] of (response.succeeded ? request.success : request.failure).entries()) {
-    const answer = response.responses[i];
-    if (answer !== undefined) yield* putsMade(step, answer);
   }
 }
 

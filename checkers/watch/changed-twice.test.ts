@@ -1,0 +1,46 @@
+// Only an event that the same transaction has overwritten is hidden from the checks.
+import {expect, test} from 'vitest';
+import type {KvStep, Operation, StepResponse} from '../../history/operation.ts';
+import type {WatchLog} from '../../history/watch-log.ts';
+import {withoutOverwritten} from './changed-twice.ts';
+
+const put: KvStep = {kind: 'put', key: 'a', value: '1'};
+const deletion = (key: string): KvStep => ({kind: 'delete-range', key, end: '\0'});
+
+/** The watch receives a put and a deletion of `a` at revisions 5 and 6; the transaction made revision 5. */
+function judged(success: readonly KvStep[], failure: readonly KvStep[] = []): string[] {
+  const responses = success.map(
+    ({kind}): StepResponse => (kind === 'put' ? {kind} : {kind: 'delete-range', deleted: 1}),
+  );
+  const operation: Operation = {
+    ...{id: 0, client: 0, callUs: 1, returnUs: 2},
+    request: {kind: 'txn', compare: [], success, failure},
+    outcome: {kind: 'ok', response: {kind: 'txn', succeeded: true, responses, revision: 5, member: 'm1'}},
+  };
+  const events = [5, 6].flatMap((modRevision) =>
+    (['put', 'delete'] as const).map((type) => ({
+      type,
+      key: 'a',
+      value: '',
+      modRevision,
+      createRevision: 0,
+      version: 0,
+    })),
+  );
+  const watch: WatchLog = {
+    ...{id: 0, client: 0, openedUs: 0, endpoint: 'm1', request: {key: 'a', startRevision: 0}},
+    entries: [{kind: 'events', atUs: 3, revision: 6, events}],
+  };
+  const [entry] = withoutOverwritten([watch], [operation])[0]?.entries ?? [];
+  return entry?.kind === 'events' ? entry.events.map(({type, modRevision}) => `${type} ${modRevision}`) : [];
+}
+
+test('the last change of a key in a transaction is judged', () => {
+  expect(judged([put, deletion('a')])).toEqual(['delete 5', 'put 6', 'delete 6']);
+  expect(judged([deletion('a'), put])).toEqual(['put 5', 'put 6', 'delete 6']);
+});
+
+test('all events are judged if the deletion is of other keys, or in the other branch', () => {
+  expect(judged([put, deletion('b')])).toHaveLength(4);
+  expect(judged([put], [deletion('a')])).toHaveLength(4);
+});
