@@ -216,12 +216,12 @@ export class ClusterApi {
     if (method !== 'POST') return textReply(405, 'Method Not Allowed\n');
     const text = path.slice(PROMOTE_PREFIX.length);
     if (!/^\d{1,20}$/.test(text)) return textReply(404, `member ${text} not found in cluster\n`);
-    const answer = yield* this.promoteForPeer(
-      toMemberId(BigInt(text).toString(16)),
-      new TextDecoder().decode(body) || undefined,
-    );
+    const id = toMemberId(BigInt(text).toString(16));
+    const answer = yield* this.promoteForPeer(id, new TextDecoder().decode(body) || undefined);
     if (!('kind' in answer)) return textReply(200, membersBody(answer));
-    if (answer === ERR_MEMBER_NOT_FOUND) return textReply(404, `${ownText(answer)}\n`);
+    // Clients get one error for ErrIDNotFound and ErrIDRemoved, but only the first has a status here.
+    const isRemoved = this.behaviours.promotesUnknownLearner && this.parts.cluster.isRemoved(id);
+    if (answer === ERR_MEMBER_NOT_FOUND && !isRemoved) return textReply(404, `${ownText(answer)}\n`);
     if (answer === ERR_MEMBER_NOT_LEARNER || answer === ERR_LEARNER_NOT_READY) {
       return textReply(412, `${ownText(answer)}\n`);
     }

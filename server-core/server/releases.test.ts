@@ -18,6 +18,23 @@ const BUCKETS = [
   'meta',
 ];
 
+test.each([
+  ['3.4.23', 'etcdserver: request timed out'],
+  ['3.5.16', 'etcdserver: member not found'],
+])('a follower of %s answers the promotion of a removed member with "%s", as a real one', (release, message) => {
+  const lab = new Lab(three);
+  lab.startAll(release);
+  lab.pass(6);
+  const follower = lab.server(['m1', 'm2'].find((name) => lab.server(name).raft.node.role !== 'leader') ?? '');
+  const {clusterApi} = follower;
+  const learner = lab.run(() => clusterApi.memberAdd({peerUrls: ['http://127.0.0.1:1'], isLearner: true}));
+  const id = (learner.kind === 'ok' && learner.response.member?.id) || toMemberId(0);
+  lab.pass(1);
+  expect(lab.run(() => clusterApi.memberRemove({id}))).toMatchObject({kind: 'ok'});
+  lab.pass(1);
+  expect(lab.run(() => clusterApi.memberPromote({id}))).toMatchObject({message});
+});
+
 describe('one member, 25 puts, a snapshot after every ten entries', () => {
   const id3511 = '15670406708851140363';
   const plain = `{"id":${id3511},"peerURLs":["http://127.0.0.1:24031"],"name":"m1"}`;

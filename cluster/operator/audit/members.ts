@@ -29,6 +29,7 @@ const BAD_URLS = [[], ['127.0.0.1:1'], ['ftp://127.0.0.1:1'], ['http://127.0.0.1
 /** A peer is treated as connected after 5 s. etcd: HealthInterval. */
 const CONNECTED_US = 6 * SECOND_US;
 const ACTIONS = 16;
+const NEVER_ADDED = '00000000000000aa';
 
 const quorumOf = (count: number): number => Math.floor(count / 2) + 1;
 const hasStarted = ({name}: Listed): boolean => name !== '';
@@ -40,7 +41,7 @@ export class MemberAudit implements Audit {
   private readonly switches;
   private members: readonly Listed[] = [];
   /** Removed, or never added. */
-  private readonly unknownIds = ['00000000000000aa'];
+  private readonly unknownIds = [NEVER_ADDED];
   private urlCount = 0;
 
   constructor(auditor: Auditor) {
@@ -206,6 +207,8 @@ export class MemberAudit implements Audit {
     const member = this.members.find((one) => one.id === id);
     // A follower repeats a promotion that would endanger the quorum until its timeout.
     if (this.voters.some((voter) => !hasStarted(voter)) || (member?.isLearner === true && hasStarted(member))) return;
+    // So does a follower of these releases with the id of a removed member. etcd: PromoteMember, ErrIDRemoved.
+    if (this.switches.promotesUnknownLearner && member === undefined && id !== NEVER_ADDED) return;
     const ofKnown = member?.isLearner === true ? ERR_LEARNER_NOT_READY.message : ERR_MEMBER_NOT_LEARNER.message;
     yield* this.change(['Cluster/MemberPromote', {id}], member === undefined ? NOT_FOUND : ofKnown, () => this.members);
   }
