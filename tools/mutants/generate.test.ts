@@ -2,6 +2,7 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
+import {runScenario} from '../../scenarios/run-scenario.ts';
 import {ROOT} from '../source-files.ts';
 import {generateMutants} from './generate.ts';
 import {diffLines, mutated} from './mutant.ts';
@@ -124,6 +125,23 @@ test('a campaign reports a member that loops; a run that is stopped before that 
       runUnitTests(copy.folder, 'membership', {cpuSecondsMax: 10, isStopped}),
     );
     expect(tests?.failure).toBe('the tests do not end');
+  } finally {
+    copy.remove();
+  }
+});
+
+test('a failure that a known bug causes is not counted as found', {timeout: 900_000}, async () => {
+  const seed = 17;
+  expect(runScenario('mixed-forever', {seed}).verdict).toBe('violation');
+  const text = 'export class Cluster {\n';
+  const harmless = {name: 'harmless', file: 'membership/cluster.ts', before: text, after: `${text}\n`};
+  const copy = new MutantCopy();
+  try {
+    const from = {...NOT_STARTED, runCount: seed - 1};
+    const search = {from, limits: {runsMax: seed + 1, cpuSecondsMax: 600}, isStopped: () => false};
+    const progress = await copy.search({...harmless, scenarios: ['mixed-forever']}, search, () => {});
+    expect(progress.check).toBeUndefined();
+    expect(progress.runCount).toBeGreaterThan(seed);
   } finally {
     copy.remove();
   }

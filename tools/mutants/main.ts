@@ -20,6 +20,7 @@ import {RULE_NAMES} from './rules.ts';
 const HELP = `npm run mutants -- [options]: makes small defects in a copy of the server, and counts how many campaigns find
 
   --only NAME,…     only these mutants
+  --all             searches with all scenarios, as 'run all' does, instead of the one that suits a mutant
   --runs N          runs for each mutant (500)
   --cpu SECONDS     CPU time for each mutant (no limit; with --generate: 300)
   --jobs N          mutants at the same time (2)
@@ -58,6 +59,7 @@ async function main(): Promise<number> {
   const {values} = parseArgs({
     options: {
       only: {type: 'string'},
+      all: {type: 'boolean', default: false},
       runs: {type: 'string', default: '500'},
       cpu: {type: 'string'},
       jobs: {type: 'string', default: '2'},
@@ -89,9 +91,11 @@ async function main(): Promise<number> {
     }
     return searchHandWritten(mutants, {
       ...options,
+      usesAll: values.all,
       limits: {runsMax, cpuSecondsMax: cpuSecondsMax ?? Number.POSITIVE_INFINITY},
     });
   }
+  if (values.all) throw new InputError('--all is for written mutants; remove it or --generate');
   const count = parseCount(values.generate, '--generate', 1, 100_000);
   const generated = generateMutants(count, parseSeed(values.seed ?? '1'));
   if (values.show !== undefined) return show(chosen(generated, '--show', values.show));

@@ -5,6 +5,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {DEFAULT_OUT} from '../../cli/save.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
+import {runScenario} from '../../scenarios/run-scenario.ts';
 import {ROOT} from '../source-files.ts';
 import type {Defect} from './mutant.ts';
 import {mutated} from './mutant.ts';
@@ -75,7 +76,26 @@ export const hasEnded = (progress: Progress, {runsMax, cpuSecondsMax}: SearchLim
 interface Campaign {
   readonly cpuSeconds: number;
   readonly scenarios: readonly {readonly runCount: number}[];
-  readonly failures: readonly {readonly verdict: VerdictKind; readonly check: string; readonly message: string}[];
+  readonly failures: readonly Failure[];
+}
+
+interface Failure {
+  readonly verdict: VerdictKind;
+  readonly check: string;
+  readonly message: string;
+  /** Absent: the program did not start. */
+  readonly scenario?: string;
+  readonly seed?: number;
+}
+
+const verdictsWithoutMutant = new Map<string, VerdictKind>();
+
+/** Scenarios also draw releases with known bugs. Such a failure says nothing about a mutant. */
+function failsWithoutMutant({scenario, seed}: Failure): boolean {
+  if (scenario === undefined || seed === undefined) return false;
+  const key = `${scenario} ${seed}`;
+  if (!verdictsWithoutMutant.has(key)) verdictsWithoutMutant.set(key, runScenario(scenario, {seed}).verdict);
+  return verdictsWithoutMutant.get(key) !== 'ok';
 }
 
 interface Seeds {
@@ -141,7 +161,10 @@ export class MutantCopy {
         const left = {...limits, cpuSecondsMax: limits.cpuSecondsMax - progress.cpuSeconds};
         const next = await this.campaign(seeds, left, isStopped);
         if (next === undefined) break;
-        progress = after(progress, next);
+        const known = next.failures.find(failsWithoutMutant);
+        progress = after(progress, {...next, failures: next.failures.filter((failure) => failure !== known)});
+        // The next process begins after that seed.
+        if (known?.seed !== undefined) progress = {...progress, runCount: known.seed * defect.scenarios.length};
         report(progress);
       }
       return progress;
