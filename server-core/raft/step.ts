@@ -35,7 +35,7 @@ export function stepNode(node: RaftNode, message: Message): StepRefusal | undefi
       handleVoteRequest(node, message);
       return undefined;
     case 'MsgStorageAppendResp':
-      if (message.index !== 0) node.log.unstable.stableTo(message.index, message.logTerm);
+      if (message.index !== 0) entriesStored(node, message);
       if (message.snapshot !== undefined) snapshotApplied(node, message.snapshot);
       return undefined;
     case 'MsgStorageApplyResp':
@@ -100,11 +100,15 @@ function noteLowerTerm(node: RaftNode, what: string, message: Message): void {
   node.logger.write(LOG_INFO, `${formatId(node.id)} [term: ${node.term}] ${line}`);
 }
 
+function entriesStored({log}: RaftNode, {index, logTerm}: Message): void {
+  log.unstable.stableTo(index, logTerm);
+  // Otherwise the log would stay in memory for ever.
+  assert(index < log.unstable.offset || !log.matchTerm(index, logTerm), 'raft: a stored entry is still unstable');
+}
+
 function entriesApplied(node: RaftNode, message: Message): void {
   const last = message.entries.at(-1);
   if (last === undefined) return;
-  // Otherwise the log would stay in memory for ever.
-  assert(last.index < node.log.unstable.offset, 'raft: an applied entry is not known as stored', {index: last.index});
   appliedTo(node, last.index, entriesSize(message.entries));
   if (node.role.kind === 'leader') releaseUncommitted(node.role, payloadsSize(message.entries));
 }
