@@ -61,6 +61,9 @@ export function checkByRevision(operations: readonly Operation[], options: Sweep
 
 /** Other choices are tried with this part of the steps at most; the search, which can also prove a violation, has the rest. */
 const RETRY_SHARE = 4;
+/** The first pass tries each write without a response for each revision without a write. With thousands of both, that would take minutes. */
+const CANDIDATES_FREE = 100_000;
+const CANDIDATES_PER_STEP = 10;
 
 type UnansweredOrNot = Call<Operation, KvResponse>;
 
@@ -101,9 +104,18 @@ class Sweep {
   run(): SweepResult {
     const {span} = this.index;
     let visited = -1;
+    let triedCount = 0;
     for (let offset = 0; offset <= span; offset++) {
-      if (offset > visited) visited = offset;
-      else this.steps += 1 + (this.index.writeAt[offset] === -1 ? this.index.unknowns.length : 0);
+      const candidateCount = this.index.writeAt[offset] === -1 ? this.index.unknowns.length : 0;
+      if (offset <= visited) this.steps += 1 + candidateCount;
+      else {
+        visited = offset;
+        triedCount += candidateCount;
+      }
+      if (triedCount > CANDIDATES_FREE + this.stepsMax * CANDIDATES_PER_STEP) {
+        const message = `no verdict within ${this.stepsMax} steps: ${this.index.unknowns.length} writes have no response`;
+        return {kind: 'unknown', steps: this.steps, message};
+      }
       let misfit = this.visitWrite(offset) ?? this.visitReads(offset);
       while (misfit !== undefined) {
         if (misfit.isCertain) return {kind: 'violation', steps: this.steps, violation: misfit.violation};
