@@ -13,8 +13,8 @@ import {documentedError, SPACE_EXCEEDED} from './documented-errors.ts';
 import {slowSettings} from './feasibility.ts';
 import type {Plan} from './plan.ts';
 
-/** After the last operation, members and clients must become idle within this time. */
-export const IDLE_US_MAX = 20_000_000;
+/** After the last operation, members and clients must become idle within this time. A leader needs 30 s to notice that the receiver of a snapshot has lost power. */
+export const IDLE_US_MAX = 45_000_000;
 
 /** The error of a client whose request timed out. */
 const CLIENT_TIMEOUT = `${DEADLINE_EXCEEDED.code}: ${DEADLINE_EXCEEDED.message}`;

@@ -15,8 +15,11 @@ import {headerTo} from './raft-port.ts';
 
 /** io.Copy's buffer. */
 const CHUNK_SIZE = 32 * 1024;
-/** How long the receiver may take to store what it got; etcd waits snapResponseReadTimeout (5 s) for the answer's body only. */
-const ANSWER_TIMEOUT_US = 60_000_000;
+/**
+ * Only a probe of TCP shows that the receiver has lost power; etcd has a timeout for the body of the answer, but none for its start. etcd:
+ * NewTimeoutTransport, KeepAlive.
+ */
+const KEEP_ALIVE_US = 30_000_000;
 
 export interface SnapshotTransfer {
   readonly message: Message;
@@ -59,7 +62,12 @@ function* post(context: TransportContext, to: MemberId, connection: Connection, 
     const sizeBytes = Math.min(CHUNK_SIZE, db.length - at);
     yield* connection.send(frameOf({kind: 'snapshot-chunk', sizeBytes}, sizeBytes));
   }
-  const reply = yield* select(env, {frame: connection.receive, timeout: after(env.clock, ANSWER_TIMEOUT_US)});
+  const answer = () => select(env, {frame: connection.receive, idle: after(env.clock, KEEP_ALIVE_US)});
+  let reply = yield* answer();
+  if (reply.kind === 'idle') {
+    yield* connection.send(frameOf({kind: 'snapshot-chunk', sizeBytes: 0}, 0));
+    reply = yield* answer();
+  }
   const payload = reply.kind === 'frame' && reply.value !== undefined ? payloadOf(reply.value) : undefined;
   if (payload?.kind === 'status' && payload.status === 410) raft.memberRemoved();
   return payload?.kind === 'status' && payload.status === 204;
