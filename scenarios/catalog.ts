@@ -18,6 +18,7 @@ import {partitionLeader} from './catalog/partition-leader.ts';
 import {pauseLeader} from './catalog/pause-leader.ts';
 import {powerLoss} from './catalog/power-loss.ts';
 import {powerLossInWrite} from './catalog/power-loss-in-write.ts';
+import {rareFaults} from './catalog/rare-faults.ts';
 import {replaceAllMembers} from './catalog/replace-all-members.ts';
 import {replaceRestartUpgrade, replaceThenUpgrade} from './catalog/replace-then-upgrade.ts';
 import {rollingDowngrade} from './catalog/rolling-downgrade.ts';
@@ -57,6 +58,7 @@ export const SCENARIOS: readonly Scenario[] = [
   leaderChurn,
   failpoints,
   faultsInSteps,
+  rareFaults,
   ...audits,
   upgradeFrom2,
   upgradeFrom04,

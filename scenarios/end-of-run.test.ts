@@ -15,8 +15,16 @@ import {planOf, runScenario} from './run-scenario.ts';
 const checksOf = (record: RunRecord) => checkHistory(encodeRunRecord(record), {place: 'run.json'});
 
 test('every scenario has between 0 and 3 watchers, drawn from the seed, and more only if a member is cut off from its peers', () => {
-  // Leases need a long run without other clients; failpoints need the same clients each time; clients of the v2 API replace them.
-  const fixed = ['long-leases', 'failpoints', 'upgrade-from-0.4', 'upgrade-from-2', 'v2-clients', 'v2-data'];
+  // Leases need a long run without other clients; failpoints and rare faults need the same clients each time; clients of the v2 API replace them.
+  const fixed = [
+    'long-leases',
+    'failpoints',
+    'rare-faults',
+    'upgrade-from-0.4',
+    'upgrade-from-2',
+    'v2-clients',
+    'v2-data',
+  ];
   // An audit is the only client of its cluster.
   for (const {name} of SCENARIOS.filter((scenario) => !fixed.includes(scenario.name) && !audits.includes(scenario))) {
     const plans = Array.from({length: 40}, (_, seed) => planOf(name, {seed}));

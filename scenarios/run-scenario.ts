@@ -52,7 +52,7 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
     const used = scenario.hasPlainTraffic === true ? drawn : withWorkloads(drawn, seedOfPlan);
     const changed = applyOverrides(used, rest, isRateFixed ? undefined : withinMemory);
     // Audits draw their own flags, and have no faults.
-    if (hasAudit(changed)) return changed;
+    if (hasAudit(changed) || scenario.isComplete === true) return changed;
     const fixed = new Set(rest.map(({path}) => path));
     const given = new Set(overrides.map(({path}) => path));
     const isFixed = (path: string) => given.has(path) || given.has(path.split('.')[0] ?? path);

@@ -25,6 +25,8 @@ export interface Scenario {
   readonly plansFor: (choice: DrawChoice) => fc.Arbitrary<Plan>;
   /** Clients use only keys, leases and watches, so that everything else is known. */
   readonly hasPlainTraffic?: boolean;
+  /** Faults, traffic and flags belong together: no situations and flags are drawn in addition. */
+  readonly isComplete?: boolean;
   /** The scenario shows this problem, so every run is a violation until etcd has fixed it. */
   readonly knownProblem?: KnownProblem;
 }

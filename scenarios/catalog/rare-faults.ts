@@ -1,0 +1,124 @@
+// Faults that need a certain cluster and traffic to have an effect. Drawn with others, as in swarm, they met these in none of 2,000 runs.
+import * as fc from 'fast-check';
+import {DEFAULTS} from '../../base/defaults.ts';
+import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import {between, leader, planArbitrary, SECOND_US, trafficArbitrary} from '../draw.ts';
+import type {Plan} from '../plan-schema.ts';
+import {scenario} from '../scenario.ts';
+
+const name = 'rare-faults';
+const safetyUs = 10 * SECOND_US;
+/** Linux gives up a connection after about 15 minutes without an acknowledgement: tcp_retries2. */
+const TCP_GIVES_UP_US = 900 * SECOND_US;
+
+/** Less than the election timeout. */
+const STORM_US = 4_500_000;
+const ONLY_PUTS = {
+  ...Object.fromEntries(Object.keys(DEFAULTS.traffic.weights).map((kind) => [kind, 0])),
+  put: 1,
+} as Plan['traffic']['weights'];
+
+interface Story {
+  readonly weight: number;
+  readonly safetyUs: number;
+  readonly faults: fc.Arbitrary<Fault[]>;
+  readonly cluster: Partial<Plan['cluster']>;
+  readonly traffic: Partial<Plan['traffic']>;
+  readonly steps?: Plan['steps'];
+  readonly world?: Plan['world'];
+}
+
+/** A member that was down crashes while it stores the snapshot of the leader on a slow disk. */
+const crashInSnapshot: Story = {
+  weight: 6,
+  safetyUs,
+  faults: fc
+    .record({kind: fc.constantFrom('kill', 'power-off'), afterUs: between(0, 150_000)})
+    .map(({kind, afterUs}): Fault[] => {
+      const target = {who: 'named', names: ['m3']} satisfies Fault['target'];
+      const when = {state: 'snapshot-sent', afterUs} as const;
+      return [
+        {kind: 'kill', atUs: 2 * SECOND_US, durationUs: 3 * SECOND_US, target},
+        {kind: 'slow-disk', atUs: 4 * SECOND_US, durationUs: 4 * SECOND_US, target, factor: 50},
+        {kind, atUs: 4 * SECOND_US, durationUs: SECOND_US, target, when},
+      ];
+    }),
+  cluster: {snapshotCount: 50, snapshotCatchUpEntries: 5},
+  traffic: {operationsPerSecond: 200},
+  world: DEFAULTS.world,
+};
+
+/** A partition lasts until TCP gives up. */
+const longPartition: Story = {
+  weight: 1,
+  safetyUs: TCP_GIVES_UP_US + 30 * SECOND_US,
+  faults: fc.constantFrom<Fault['target']>(leader, {who: 'followers', count: 1}).map((target): Fault[] => {
+    const durationUs = TCP_GIVES_UP_US + 20 * SECOND_US;
+    return [{kind: 'partition', atUs: 3 * SECOND_US, durationUs, target, shape: 'isolate', clientsToo: true}];
+  }),
+  cluster: {},
+  traffic: {clientCount: 3, operationsPerSecond: 1},
+};
+
+/** Clients with short deadlines repeat their writes while the leader is paused. It then receives more proposals than its queues hold. */
+const retryStorm: Story = {
+  weight: 1,
+  safetyUs: SECOND_US,
+  faults: fc.constant([{kind: 'pause', atUs: 0, when: {step: 'wait'}, durationUs: STORM_US, target: leader}]),
+  // Clients begin with the pause, so that the record stays small.
+  steps: [
+    {kind: 'traffic', flow: 'pause'},
+    {kind: 'wait-healthy'},
+    {kind: 'traffic', flow: 'resume'},
+    {kind: 'wait', us: STORM_US},
+  ],
+  cluster: {tickMs: 500},
+  traffic: {
+    clientCount: 150,
+    operationsPerSecond: 6_000,
+    requestTimeoutUs: 20_000,
+    valueSizeBytes: 8,
+    weights: ONLY_PUTS,
+    watcherCount: 0,
+  },
+  world: DEFAULTS.world,
+};
+
+/** Leases are revoked while the leader renews them. */
+const slowRenewals: Story = {
+  weight: 2,
+  safetyUs,
+  faults: between(300_000, 900_000).map((delayUs): Fault[] => {
+    const where = {atUs: SECOND_US, durationUs: safetyUs - SECOND_US, target: {who: 'all'}} as const;
+    return [{kind: 'failpoint', ...where, name: 'beforeCheckpointInLeaseRenew', how: 'delay', afterHits: 1, delayUs}];
+  }),
+  cluster: {},
+  traffic: {workloads: {leaseHolders: 6}},
+};
+
+export const rareFaults = scenario({
+  name,
+  summary:
+    'a member crashes while it stores a snapshot; a partition lasts 15 minutes; clients flood a paused leader; leases are revoked while they are renewed',
+  promise: 'no acknowledged write is lost, and the cluster recovers',
+  hasPlainTraffic: true,
+  isComplete: true,
+  plansFor: (choice) =>
+    fc.noBias(
+      fc.oneof(
+        ...[crashInSnapshot, longPartition, retryStorm, slowRenewals].map(
+          ({weight, cluster, world, steps = [], ...story}) => {
+            const traffic = trafficArbitrary.map((drawn) => ({...drawn, watcherCount: 2, ...story.traffic}));
+            const plans = planArbitrary({...story, scenario: name, memberCounts: [3], traffic}, choice);
+            const changed = (plan: Plan) => ({
+              ...plan,
+              cluster: {...plan.cluster, ...cluster},
+              world: world ?? plan.world,
+              steps,
+            });
+            return {weight, arbitrary: plans.map(changed)};
+          },
+        ),
+      ),
+    ),
+});
