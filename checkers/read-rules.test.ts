@@ -62,6 +62,14 @@ test.each<[string, Story]>([
     },
   ],
   [
+    'a leader that was removed answers for the only voter',
+    (reads, raft) => {
+      raft.voters = ['b'];
+      reads.requested('x');
+      reads.answered('x', 7);
+    },
+  ],
+  [
     'a sole voter confirms itself',
     (reads, raft) => {
       raft.voters = ['a'];

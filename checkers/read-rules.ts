@@ -89,6 +89,9 @@ export class ReadWatch {
         `${member} answered a read with index ${index}, but had committed ${committed} when the request came`,
       );
     }
+    // raft asks nobody if there is one voter, even if that is another member since the leader was removed. etcd: IsSingleton.
+    if ([majorities, majoritiesBefore].some(([voters, outgoing]) => voters?.length === 1 && outgoing?.length === 0))
+      return;
     this.checkFirstCommit(index);
     if (this.isConfirmed(context, majorities) || this.isConfirmed(context, majoritiesBefore)) return;
     this.report(
@@ -97,12 +100,11 @@ export class ReadWatch {
     );
   }
 
-  /** Until then, entries of earlier leaders can be committed without the leader knowing it. A sole voter has no earlier leader but itself. */
+  /** Until then, entries of earlier leaders can be committed without the leader knowing it. */
   private checkFirstCommit(index: number): void {
     const {raft} = this;
-    const isAlone = [this.majorities, this.majoritiesBefore].some(([voters]) => voters?.length === 1);
     const term = raft.termAt(index);
-    if (isAlone || raft.answersEarlyReads || term === 0 || term >= raft.term) return;
+    if (raft.answersEarlyReads || term === 0 || term >= raft.term) return;
     this.report(
       'read-after-first-commit',
       `${this.member} answered a read with index ${index} of term ${term}, before it had committed an entry of its term ${raft.term}`,

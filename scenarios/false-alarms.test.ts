@@ -9,6 +9,8 @@ test.each<[what: string, scenario: string, seed: number, release?: string]>([
   ['a new member revokes a lease right after its snapshot', 'faults-in-steps', 100_025],
   ['the response to the removal of a member is lost', 'faults-in-steps', 110_066, '3.6.14'],
   ['nested transactions put and delete the same key', 'upgrade-then-rollback', 11],
+  ['a client ends while it revokes its session', 'pause-leader', 200_118, '3.5.33'],
+  ['automatic compaction would keep members from comparing their data', 'damaged-database', 200_201, '3.6.14'],
   ['an initial member of 0.4 exits because it cannot join yet', 'swarm', 155, '0.4.9+2245'],
 ])('no finding if %s', (_what, scenario, seed, release) => {
   const overrides = typeof release === 'string' ? [{path: 'cluster.release', value: release}] : [];

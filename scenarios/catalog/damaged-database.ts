@@ -26,7 +26,8 @@ const SNAPSHOT_COUNT = 10;
 
 /** How the damage is found, with names of 3.6. The check at a start would keep the member from reaching the others. */
 const CHECKS = {
-  start: {'gate:InitialCorruptCheck': 'true'},
+  // A member compares its data only with those that have the same compaction. etcd: InitialCheck.
+  start: {'gate:InitialCorruptCheck': 'true', 'auto-compaction-retention': '0'},
   periodic: {'gate:InitialCorruptCheck': 'false', 'corrupt-check-time': '1s'},
   compaction: {
     'gate:InitialCorruptCheck': 'false',

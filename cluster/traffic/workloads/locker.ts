@@ -42,7 +42,7 @@ export function* locker(env: Env, place: Workplace): Fiber<void> {
   while (yield* pause(random.below(PAUSE_US_MAX))) {
     const session = yield* newSession(recipe, user.deadline(), {ttl: random.between(TTL_SECONDS_MIN, TTL_SECONDS_MAX)});
     if ('effect' in session) continue;
-    if (random.below(2) === 0) env.spawn('end of session', user.endEarly(session));
+    if (random.below(2) === 0) place.beside('end of session', user.endEarly(session));
     const isService = random.below(2) === 0;
     if (random.below(2) === 0) yield* isService && hasLocks ? user.lockByService(session.lease) : user.lock(session);
     else yield* isService && hasElections ? user.campaignByService(session.lease) : user.campaign(session);
