@@ -1,4 +1,4 @@
-// Faults that need a certain cluster and traffic to have an effect. Drawn with others, as in swarm, they met these in none of 2,000 runs.
+// Faults that need a certain cluster and traffic to have an effect. Drawn with others, as in swarm, they almost never meet these.
 import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
@@ -45,6 +45,19 @@ const crashInSnapshot: Story = {
     }),
   cluster: {snapshotCount: 50, snapshotCatchUpEntries: 5},
   traffic: {operationsPerSecond: 200},
+  world: DEFAULTS.world,
+};
+
+/** A member is cut off from its peers, but not from its watchers, until it needs a snapshot. */
+const watchesInSnapshot: Story = {
+  weight: 4,
+  safetyUs,
+  faults: between(3 * SECOND_US, 5 * SECOND_US).map((durationUs): Fault[] => {
+    const target = {who: 'followers', count: 1} as const;
+    return [{kind: 'partition', atUs: 3 * SECOND_US, durationUs, target, shape: 'isolate', clientsToo: false}];
+  }),
+  cluster: {snapshotCount: 50, snapshotCatchUpEntries: 5},
+  traffic: {operationsPerSecond: 200, valueSizeBytes: 8, watcherCount: 12},
   world: DEFAULTS.world,
 };
 
@@ -99,14 +112,14 @@ const slowRenewals: Story = {
 export const rareFaults = scenario({
   name,
   summary:
-    'a member crashes while it stores a snapshot; a partition lasts 15 minutes; clients flood a paused leader; leases are revoked while they are renewed',
+    'a member crashes while it stores a snapshot, or gets one while clients watch; a partition lasts 15 minutes; clients flood a paused leader; leases are revoked while they are renewed',
   promise: 'no acknowledged write is lost, and the cluster recovers',
   hasPlainTraffic: true,
   isComplete: true,
   plansFor: (choice) =>
     fc.noBias(
       fc.oneof(
-        ...[crashInSnapshot, longPartition, retryStorm, slowRenewals].map(
+        ...[crashInSnapshot, watchesInSnapshot, longPartition, retryStorm, slowRenewals].map(
           ({weight, cluster, world, steps = [], ...story}) => {
             const traffic = trafficArbitrary.map((drawn) => ({...drawn, watcherCount: 2, ...story.traffic}));
             const plans = planArbitrary({...story, scenario: name, memberCounts: [3], traffic}, choice);

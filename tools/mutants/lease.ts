@@ -178,7 +178,7 @@ const LOCK_MUTANTS: readonly Mutant[] = [
     after: 'yield* waitDeletes(host, prefix, Math.max(1, (ownRevision ?? 0) - 5), asker);',
     rule: 'one client at a time holds a lock',
     source: 'etcd API: Lock.Lock',
-    scenario: 'swarm',
+    scenario: 'audit-leases',
   },
   {
     name: 'lock-of-ended-session',
@@ -187,7 +187,7 @@ const LOCK_MUTANTS: readonly Mutant[] = [
     after: 'return held(own.header, key);',
     rule: 'a client whose lease has expired does not get the lock',
     source: 'etcd API: LockRequest.lease; etcd issue 11456',
-    scenario: 'swarm',
+    scenario: 'audit-leases',
   },
   {
     name: 'election-two-leaders',

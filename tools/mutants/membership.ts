@@ -19,7 +19,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     after: 'if (role.pendingConfIndex > node.log.lastIndex()) {',
     rule: 'a membership change begins after the previous one was committed',
     source: 'Raft thesis 4.1',
-    scenario: 'swarm',
+    scenario: 'audit-members',
   },
   {
     name: 'change-of-old-leader',

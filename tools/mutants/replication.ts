@@ -185,7 +185,7 @@ const APPLY_MUTANTS: readonly Mutant[] = [
     after: 'const unconfirmed = yield* this.confirmRead(isSerializable || request.compare.length === 0);',
     rule: 'a transaction that only reads is linearizable by default',
     source: 'etcd API guarantees: linearizability',
-    scenario: 'partition-leader',
+    scenario: 'audit-keys',
   },
 ];
 

@@ -47,7 +47,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     after: 'watcher.hasNoKey = true;',
     rule: 'a watch also gets the events that its member received in a snapshot',
     source: 'etcd API guarantees: watch, reliable; etcd issue 9281',
-    scenario: 'partition-leader',
+    scenario: 'rare-faults',
   },
   {
     name: 'repeats-after-snapshot',

@@ -6,7 +6,7 @@ import type {Random} from '../../../base/random.ts';
 import {describeRequest} from '../../../checkers/models/describe-operation.ts';
 import type {Env} from '../../../env/env.ts';
 import type {Fiber} from '../../../env/fiber.ts';
-import {Deadline, select, sleepUs} from '../../../env/fiber.ts';
+import {Deadline, select, sleepUs, until} from '../../../env/fiber.ts';
 import type {KvRequest, KvResponse} from '../../../history/operation.ts';
 import {isServed} from '../../../server-core/api/methods.ts';
 import type {Call, CallResult} from '../../../server-core/client/client.ts';
@@ -143,6 +143,24 @@ export class Auditor {
     for (let done = 0; done < count; done++) yield* this.random.pickWeighted(items)();
   }
 
+  /** Runs requests while the audit continues. The result waits for their end, and throws their WrongResult. */
+  beside(requests: Fiber<unknown>): () => Fiber<void> {
+    let wrong: WrongResult | undefined;
+    const guarded = function* (): Fiber<void> {
+      try {
+        yield* requests;
+      } catch (error) {
+        if (!(error instanceof WrongResult)) throw error;
+        wrong = error;
+      }
+    };
+    const {ended} = this.env.spawn('requests', guarded());
+    return function* () {
+      yield* until(ended);
+      if (wrong !== undefined) throw wrong;
+    };
+  }
+
   /** Makes a call that must have the expected result. Returns the response; undefined: an expected error. */
   *call<T>(rpc: Rpc, fields: object, expected: Expected, route: Route = {}): Fiber<T | undefined> {
     const method = METHODS[rpc];
@@ -224,8 +242,20 @@ export class Auditor {
     throw new WrongResult('no member is the leader');
   }
 
-  /** Executes steps of the operator after which the cluster may have no quorum. */
-  *disturb(...steps: readonly Step[]): Fiber<void> {
+  /** Sends requests while these members are down. They start again also after a wrong result, which a missing quorum would excuse otherwise. */
+  *without(members: readonly string[], requests: () => Fiber<void>): Fiber<void> {
+    yield* this.execute(members.map((member) => ({kind: 'kill', member})));
+    const start = () => this.perform(...members.map((member): Step => ({kind: 'start', member})));
+    try {
+      yield* requests();
+    } catch (error) {
+      yield* start();
+      throw error;
+    }
+    yield* start();
+  }
+
+  private *execute(steps: readonly Step[]): Fiber<void> {
     this.term = 0;
     for (const step of steps) {
       const failure = yield* this.cluster.perform(step);
@@ -236,7 +266,7 @@ export class Auditor {
   /** Executes steps of the operator, and waits until the members that run serve clients. */
   *perform(...steps: readonly Step[]): Fiber<void> {
     this.close();
-    yield* this.disturb(...steps);
+    yield* this.execute(steps);
     yield* this.sync();
     // Without pre-votes, a member that has started can still cause an election.
     yield* this.sleep(2 * this.cluster.settings.electionUs);

@@ -2,6 +2,7 @@
 // hashes. etcd documentation: "etcd API" and "Maintenance".
 
 import {mistakesIn} from '../../../checkers/kv/request-mistakes.ts';
+import {describeRequest} from '../../../checkers/models/describe-operation.ts';
 import type {Fiber} from '../../../env/fiber.ts';
 import type {Compare, KvStep, RangeRequest, TxnRequest} from '../../../history/operation.ts';
 import {isReadOnly} from '../../../history/operation.ts';
@@ -13,6 +14,7 @@ import {
   ERR_KEY_NOT_FOUND,
   ERR_LEASE_NOT_FOUND,
 } from '../../../server-core/rpctypes/errors.ts';
+import {callOf} from '../../evidence/translate.ts';
 import {checksReadsOfAllTxns} from '../../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor} from './auditor.ts';
 import {ENDED, expectEqual, OK, WrongResult} from './auditor.ts';
@@ -25,6 +27,7 @@ const NO_LEASE = '0000000000000000';
 const FUTURE = ERR_FUTURE_REVISION.message;
 const COMPACTED = ERR_COMPACTED.message;
 const TARGETS = ['key', 'version', 'create', 'mod', 'value'] as const;
+const EXISTS = {target: 'version', result: 'greater', operand: 0} as const;
 const REQUESTS = 80;
 const DEPTH_MAX = 2;
 
@@ -68,8 +71,29 @@ export class KeyAudit implements Audit {
   }
 
   *finish(): Fiber<void> {
+    if (this.auditor.cluster.running().length >= 3) yield* this.readWithoutQuorum();
     for (const lease of this.leases) yield* this.auditor.operate({kind: 'lease-revoke', lease});
     for (const range of [ALL, SORTED]) yield* this.auditor.operate({kind: 'delete-range', ...range});
+  }
+
+  /** A member without a quorum answers serializable reads, and no others. etcd documentation: "KV API guarantees". */
+  private *readWithoutQuorum(): Fiber<void> {
+    const {auditor} = this;
+    const {running, settings} = auditor.cluster;
+    const [member = '', ...others] = auditor.random.shuffle(running());
+    const range: KvStep = {kind: 'range', ...ALL};
+    const txn: TxnRequest = {kind: 'txn', compare: [], success: [range], failure: []};
+    yield* auditor.sync();
+    yield* auditor.without(others, function* () {
+      for (const request of [range, txn, {...txn, compare: [{key: ALL.key, ...EXISTS}]}]) {
+        const result = yield* auditor.unrecorded(member).call({...callOf(request), timeoutUs: settings.electionUs});
+        if (result.kind === 'ok')
+          throw new WrongResult(
+            `a member without a quorum has answered a linearizable read (${describeRequest(request)})`,
+          );
+      }
+      yield* auditor.operate({...range, serializable: true}, OK, {member});
+    });
   }
 
   /** Earlier steps may have compacted the store; from here on the compacted revision is known. */

@@ -14,6 +14,7 @@ import {ERR_LEASE_EXISTS, ERR_LEASE_NOT_FOUND, ERR_LEASE_TTL_TOO_LARGE} from '..
 import {keepsNegativeIds} from '../../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor, Route} from './auditor.ts';
 import {expectBetween, expectEqual, OK, SECOND_US, WrongResult} from './auditor.ts';
+import {auditLocks} from './locks.ts';
 
 const KEYS = Array.from({length: 8}, (_, place) => `al${place}`);
 const CHOSEN_IDS = ['0000000000000a01', '0000000000000a02', '7ffffffffffffffe'];
@@ -84,6 +85,7 @@ export class LeaseAudit implements Audit {
     for (const lease of this.leases.keys()) yield* auditor.operate({kind: 'lease-revoke', lease}, [OK, NOT_FOUND]);
     yield* auditor.operate({kind: 'delete-range', key: 'al', end: 'am'});
     yield* this.observeElection();
+    yield* auditLocks(auditor);
     yield* this.expireTogether();
     if (running().length >= 3) yield* this.renewWithoutQuorum();
     if (settings.hasCheckpoints && settings.waitUsMax > 2 * CHECKPOINT_S * SECOND_US) yield* this.checkpoints();
@@ -274,16 +276,18 @@ export class LeaseAudit implements Audit {
     const endUs = auditor.nowUs + ttl * SECOND_US;
     const stream = yield* auditor.open('Lease/LeaseKeepAlive', {member});
     yield* auditor.sleep(ttl * SECOND_US - settings.electionUs / 2);
-    yield* auditor.disturb(...followers.map((one) => ({kind: 'kill', member: one}) as const));
-    yield* auditor.sleep(endUs + 1 - auditor.nowUs);
-    stream.send({id});
-    const what = 'the response to a keep-alive of an expired lease in a cluster without a quorum';
-    // Two election timeouts until the leader steps down; then it waits for another one. etcd: LeaseRenew, ReqTimeout.
-    yield* auditor.sleep(REQUEST_TIMEOUT_US + 4 * settings.electionUs + settings.delayUsMax);
-    const got = stream.receive.ready() ? yield* auditor.receive<LeaseKeepAliveResponse>(stream, what) : undefined;
-    yield* auditor.perform(...followers.map((one) => ({kind: 'start', member: one}) as const));
-    if (got === undefined) throw new WrongResult(`${what} has not arrived`);
-    if (typeof got !== 'string') expectEqual(`the TTL in ${what}`, got.ttl, 0);
+    yield* auditor.without(followers, function* () {
+      yield* auditor.sleep(endUs + 1 - auditor.nowUs);
+      stream.send({id});
+      const what = 'the response to a keep-alive of an expired lease in a cluster without a quorum';
+      // Two election timeouts until the leader steps down; then it waits for another one. etcd: LeaseRenew.
+      const got = yield* auditor.receive<LeaseKeepAliveResponse>(
+        stream,
+        what,
+        REQUEST_TIMEOUT_US + 4 * settings.electionUs,
+      );
+      if (typeof got !== 'string') expectEqual(`the TTL in ${what}`, got.ttl, 0);
+    });
     yield* auditor.operate({kind: 'lease-revoke', lease: id}, [OK, NOT_FOUND]);
   }
 

@@ -3,6 +3,7 @@
 
 import type {Fiber} from '../../../env/fiber.ts';
 import type {MemberAddResponse, MembersResponse} from '../../../server-core/etcdserverpb/cluster-messages.ts';
+import {memberUpdateRequest} from '../../../server-core/etcdserverpb/cluster-messages.ts';
 import {moveLeaderRequest} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {MEMBERSHIP_CHANGES} from '../../../server-core/release/ledger/membership.ts';
@@ -57,6 +58,7 @@ export class MemberAudit implements Audit {
     const {status} = yield* auditor.ask<{status: string}>('Health/Check', {});
     expectEqual('the gRPC health of a member', status, 'serving');
     yield* this.moveLeaderToStopped();
+    yield* this.updateTogether();
     yield* auditor.draw(ACTIONS, [
       [5, () => this.add()],
       [4, () => this.update()],
@@ -104,6 +106,21 @@ export class MemberAudit implements Audit {
     const moved = yield* auditor.unrecorded(member).call(call);
     if (moved.kind === 'ok') throw new WrongResult('the leadership was moved to a member that does not run');
     yield* auditor.operate({kind: 'delete-range', key: 'am'}, OK, {member});
+  }
+
+  /** A leader drops a change while another one is not applied, so any answer is right; the rules of raft judge what it does. Raft thesis 4.1. */
+  private *updateTogether(): Fiber<void> {
+    const {auditor} = this;
+    const client = auditor.unrecorded(yield* auditor.leader());
+    const timeoutUs = auditor.cluster.settings.delayUsMax;
+    const ends = this.voters.slice(0, 2).map(({id, peerUrls}) => {
+      const request = memberUpdateRequest.make({id, peerUrls});
+      return auditor.beside(
+        client.call({method: '/etcdserverpb.Cluster/MemberUpdate', request, timeoutUs, isRepeatable: false}),
+      );
+    });
+    for (const end of ends) yield* end();
+    yield* auditor.sleep(SECOND_US);
   }
 
   private compare(what: string, members: readonly Listed[]): void {

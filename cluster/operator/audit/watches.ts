@@ -1,13 +1,12 @@
 // cluster/operator/audit/watches.ts: the audit of the Watch service, on a stream without clientv3: ids, cancellations, fragments, progress
 // notifications, and that each event arrives soon. etcd documentation: "etcd API", Watch API; rpc.proto.
 import type {Fiber} from '../../../env/fiber.ts';
-import {until} from '../../../env/fiber.ts';
 import type {KvStep} from '../../../history/operation.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {WATCH_CHANGES} from '../../../server-core/release/ledger/watch.ts';
 import {keepsLastDeletion, sendsProgressInOrder} from '../../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor} from './auditor.ts';
-import {expectBetween, WrongResult} from './auditor.ts';
+import {expectBetween} from './auditor.ts';
 import {AuditedStream, FRAGMENT_OVERHEAD_BYTES, WrittenKeys} from './watch-stream.ts';
 
 const KEYS = Array.from({length: 10}, (_, place) => `aw${place}`);
@@ -77,17 +76,10 @@ export class WatchAudit implements Audit {
   private *write(steps: readonly KvStep[]): Fiber<void> {
     const {auditor} = this;
     const done: {step: KvStep; revision: number}[] = [];
-    let wrong: WrongResult | undefined;
     const send = function* (step: KvStep): Fiber<void> {
-      try {
-        done.push({step, revision: (yield* auditor.operate(step))?.revision ?? 0});
-      } catch (error) {
-        if (!(error instanceof WrongResult)) throw error;
-        wrong = error;
-      }
+      done.push({step, revision: (yield* auditor.operate(step))?.revision ?? 0});
     };
-    for (const {ended} of steps.map((step) => auditor.env.spawn('write', send(step)))) yield* until(ended);
-    if (wrong !== undefined) throw wrong;
+    for (const end of steps.map((step) => auditor.beside(send(step)))) yield* end();
     for (const {step, revision} of done.sort((a, b) => a.revision - b.revision)) this.written.add(step, revision);
   }
 
