@@ -43,7 +43,7 @@ import {dataDirectories} from './real/data-directories.ts';
 import type {EtcdBinary} from './real/etcd-binary.ts';
 import {findEtcd} from './real/etcd-binary.ts';
 import {readFinalStates} from './real/final-states.ts';
-import {freePorts} from './real/free-ports.ts';
+import {freePorts, isPortTaken} from './real/free-ports.ts';
 import {lastWordsIn, reasonIn} from './real/last-words.ts';
 import {MemberNetwork} from './real/member-network.ts';
 import {realFlags} from './real/real-flags.ts';
@@ -327,13 +327,7 @@ export class RealCluster implements ClusterPort {
     const {takenDown} = member;
     const end: MemberEnd =
       takenDown === undefined
-        ? {
-            how: 'panic',
-            message,
-            cause: 'refusal',
-            hadStarted: false,
-            finding: {check: 'panic', kind: 'violation', message: `${name} exited unexpectedly: ${message}`, atUs},
-          }
+        ? {how: 'panic', message, hadStarted: false, ...blameFor(name, message, atUs)}
         : {how: takenDown === 'SIGTERM' ? 'stop' : 'kill', message, hadStarted: true};
     member.exitMessage = takenDown === undefined ? message : undefined;
     this.historyOf(name).recorder.event({kind: 'stop', atUs, member: name, how: end.how, message});
@@ -473,4 +467,19 @@ function settled<T>(running: Promise<T>): Promised<T | string | InputError> {
     (error: unknown) => done.resolve(error instanceof InputError ? error : String(error)),
   );
   return done;
+}
+
+/** Who is to blame if a member exits on its own. */
+function blameFor(name: string, message: string, atUs: number): Pick<MemberEnd, 'cause' | 'finding'> {
+  if (isPortTaken(message)) {
+    const text = `another program has taken a port of ${name} (${message}); repeat the run`;
+    return {cause: 'tester', finding: {check: 'simulator', kind: 'error', message: text, atUs}};
+  }
+  const finding = {
+    check: 'panic',
+    kind: 'violation',
+    message: `${name} exited unexpectedly: ${message}`,
+    atUs,
+  } as const;
+  return {cause: 'refusal', finding};
 }

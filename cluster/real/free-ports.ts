@@ -1,29 +1,32 @@
 // cluster/real/free-ports.ts: ports on loopback that were free a moment ago.
+import {randomInt} from 'node:crypto';
 import {createServer, type Server} from 'node:net';
+
+/** Below the ports that systems give to outgoing connections: one of those could take the port of a member while the member is down. */
+const FIRST_PORT = 10_000;
+const END_PORT = 32_768;
 
 /** This number of different free ports of 127.0.0.1. They are allocated together, so none is returned twice. */
 export async function freePorts(count: number): Promise<number[]> {
-  const servers: Server[] = [];
+  const servers = new Map<number, Server>();
   try {
-    const ports: number[] = [];
-    for (let index = 0; index < count; index++) {
-      const server = createServer();
-      servers.push(server);
-      ports.push(await listen(server));
+    while (servers.size < count) {
+      const [port, server] = [randomInt(FIRST_PORT, END_PORT), createServer()];
+      if (await listens(server, port)) servers.set(port, server);
     }
-    return ports;
+    return [...servers.keys()];
   } finally {
-    await Promise.all(servers.map((server) => new Promise((done) => server.close(done))));
+    await Promise.all([...servers.values()].map((server) => new Promise((done) => server.close(done))));
   }
 }
 
-function listen(server: Server): Promise<number> {
+/** False: the port is in use. */
+function listens(server: Server, port: number): Promise<boolean> {
   return new Promise((done, fail) => {
-    server.once('error', fail);
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      if (address === null || typeof address === 'string') fail(new Error('a listening server has an address'));
-      else done(address.port);
-    });
+    server.once('error', (error: NodeJS.ErrnoException) => (error.code === 'EADDRINUSE' ? done(false) : fail(error)));
+    server.listen(port, '127.0.0.1', () => done(true));
   });
 }
+
+/** Has a member exited with this message because another program had taken its port? That says nothing about etcd. */
+export const isPortTaken = (message: string): boolean => message.includes('address already in use');

@@ -1,10 +1,12 @@
 // cluster/wire/compared-cluster.ts: a cluster, real or simulated, for comparisons: calls to single members, in the cluster's own time. Real
 // time cannot be controlled; simulated time only passes while a caller waits for a response or sleeps.
+
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Waitable} from '../../env/fiber.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import type {ClusterPort, MemberUrls, StartSpec} from '../port.ts';
+import {isPortTaken} from '../real/free-ports.ts';
 import type {HttpExchange} from './http-exchange.ts';
 import type {Answer, HttpReply, Metadata, PendingCall, WireStream} from './wire-calls.ts';
 import {WireCalls} from './wire-calls.ts';
@@ -108,7 +110,7 @@ export async function startCompared(port: ClusterPort, options: ComparedOptions)
     if (how === 'panic') stopped ??= `${member}: ${withNames(message ?? '', addresses)}`;
   });
   const check = (): void => {
-    if (stopped?.includes('address already in use') === true) throw new PortTaken(stopped);
+    if (stopped !== undefined && isPortTaken(stopped)) throw new PortTaken(stopped);
     if (stopped !== undefined) throw new ClusterStopped(name, stopped);
   };
   /** Lets time pass until it is ready, at most that long. */
