@@ -89,7 +89,7 @@ export class ReadWatch {
         `${member} answered a read with index ${index}, but had committed ${committed} when the request came`,
       );
     }
-    // raft asks nobody if there is one voter, even if that is another member since the leader was removed. etcd: IsSingleton.
+    // raft sends no heartbeat if there is one voter, even if that is another member since the leader was removed. etcd: IsSingleton.
     if ([majorities, majoritiesBefore].some(([voters, outgoing]) => voters?.length === 1 && outgoing?.length === 0))
       return;
     this.checkFirstCommit(index);

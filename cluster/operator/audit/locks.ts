@@ -6,6 +6,7 @@ import type {LockResponse} from '../../../server-core/etcdserverpb/concurrency-m
 import type {LeaseGrantResponse} from '../../../server-core/etcdserverpb/lease-messages.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {LEASE_CHANGES} from '../../../server-core/release/ledger/lease.ts';
+import {ERR_SESSION_EXPIRED} from '../../../server-core/rpctypes/errors.ts';
 import type {Auditor} from './auditor.ts';
 import {OK, WrongResult} from './auditor.ts';
 
@@ -26,7 +27,7 @@ function* waitForLock(auditor: Auditor, {losesLease}: {readonly losesLease: bool
   const {key} = yield* auditor.ask<LockResponse>('Lock/Lock', {name: NAME, lease: first.id});
   let isReleased = false;
   const wait = function* (): Fiber<void> {
-    yield* auditor.call('Lock/Lock', {name: NAME, lease: second.id}, losesLease ? 'session is expired' : OK);
+    yield* auditor.call('Lock/Lock', {name: NAME, lease: second.id}, losesLease ? ERR_SESSION_EXPIRED.message : OK);
     if (!isReleased && !losesLease) throw new WrongResult('two clients hold the same lock');
   };
   const end = auditor.beside(wait());
