@@ -10,7 +10,7 @@ type Step = readonly [message: Partial<DutyMessage> | undefined, after: State];
 function brokenBy(steps: readonly Step[]): string[] {
   const raft = {
     ...{id: 'a', term: 3, vote: NO_MEMBER, leader: NO_MEMBER, committed: 2, lastIndex: 4, electionElapsed: 5},
-    ...{voters: ['a', 'b', 'c'], terms: [1, 1, 2, 3]},
+    ...{leaseTicks: 10, voters: ['a', 'b', 'c'], terms: [1, 1, 2, 3]},
     termAt: (index: number): number => raft.terms[index - 1] ?? 0,
   };
   const broken: string[] = [];
@@ -40,6 +40,15 @@ test.each<[string, readonly Step[], string[]]>([
   ['it ignores an old leader', [[{type: 'MsgHeartbeat', term: 2}, {}]], []],
   ['it votes', [[{type: 'MsgVote'}, {vote: 'b'}]], []],
   ['it rejects an equal log', [[{type: 'MsgVote'}, {}]], ['vote-granted']],
+  ['it ignores a candidate without having a leader', [[{type: 'MsgVote', term: 4}, {}]], ['vote-granted']],
+  [
+    'it ignores one while it hears its leader',
+    [
+      [undefined, follows],
+      [{type: 'MsgVote', term: 4}, {}],
+    ],
+    [],
+  ],
   ['it rejects a shorter log', [[{type: 'MsgVote', index: 3}, {}]], []],
   ['a leader commits', [leads, stored('b', 4), stored('c', 4, {committed: 4})], []],
   ['it ignores a majority', [leads, stored('b', 4), stored('c', 4)], ['commit-at-majority']],

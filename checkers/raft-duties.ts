@@ -13,6 +13,8 @@ export interface DutyReader {
   readonly lastIndex: number;
   /** Ticks since the member heard its leader; on a leader, since it last counted who responds. */
   readonly electionElapsed: number;
+  /** For so many ticks a member that hears its leader ignores other candidates; 0: it does not. */
+  readonly leaseTicks: number;
   /** The same array until the configuration changes. */
   readonly voters: readonly string[];
   /** 0 where no entry is known. */
@@ -49,6 +51,8 @@ export class DutyWatch {
   private message: DutyMessage | undefined;
   /** The message has entries that follow one in the log. */
   private fits = false;
+  /** The member may ignore a candidate. Raft thesis 4.2.3. */
+  private hearsLeader = false;
   private answers: Answers | undefined;
 
   constructor(member: string, raft: DutyReader, report: (check: string, message: string) => void) {
@@ -62,6 +66,7 @@ export class DutyWatch {
     const {raft} = this;
     const {type, term, index, logTerm} = message;
     this.message = term < raft.term ? undefined : message;
+    this.hearsLeader = raft.leader !== NO_MEMBER && raft.electionElapsed < raft.leaseTicks;
     this.fits = type === 'MsgApp' && index >= raft.committed && logTerm > 0 && raft.termAt(index) === logTerm;
   }
 
@@ -107,6 +112,9 @@ export class DutyWatch {
 
   private observeVoter({from, term, index, logTerm}: DutyMessage): void {
     const {raft, member} = this;
+    if (raft.term < term && !this.hearsLeader) {
+      this.report('vote-granted', `${member} hears no leader, but ignored the candidate ${from} of term ${term}`);
+    }
     const isFree = raft.term === term && raft.vote === NO_MEMBER && raft.leader === NO_MEMBER;
     if (!isFree || !raft.voters.includes(raft.id)) return;
     const lastTerm = raft.termAt(raft.lastIndex);
