@@ -11,6 +11,7 @@ test.each<[what: string, scenario: string, seed: number, release?: string]>([
   ['nested transactions put and delete the same key', 'upgrade-then-rollback', 11],
   ['a client ends while it revokes its session', 'pause-leader', 200_118, '3.5.33'],
   ['automatic compaction would keep members from comparing their data', 'damaged-database', 200_201, '3.6.14'],
+  ['automatic compaction would come before that of the operator', 'damaged-database', 200_511, '3.5.33'],
   ['an initial member of 0.4 exits because it cannot join yet', 'swarm', 155, '0.4.9+2245'],
 ])('no finding if %s', (_what, scenario, seed, release) => {
   const overrides = typeof release === 'string' ? [{path: 'cluster.release', value: release}] : [];

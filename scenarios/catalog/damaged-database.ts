@@ -24,16 +24,19 @@ const comparesData = (release: string): boolean => isSince(release, FIRST);
  */
 const SNAPSHOT_COUNT = 10;
 
+/** A member compares its data only with those that have the same compaction, and only a new compaction gives a new hash. etcd: corrupt.go. */
+const BY_HAND = {'auto-compaction-retention': '0'};
+
 /** How the damage is found, with names of 3.6. The check at a start would keep the member from reaching the others. */
 const CHECKS = {
-  // A member compares its data only with those that have the same compaction. etcd: InitialCheck.
-  start: {'gate:InitialCorruptCheck': 'true', 'auto-compaction-retention': '0'},
+  start: {'gate:InitialCorruptCheck': 'true', ...BY_HAND},
   periodic: {'gate:InitialCorruptCheck': 'false', 'corrupt-check-time': '1s'},
   compaction: {
     'gate:InitialCorruptCheck': 'false',
     'gate:CompactHashCheck': 'true',
     'corrupt-check-time': '0s',
     'compact-hash-check-time': '1s',
+    ...BY_HAND,
   },
 } as const satisfies Record<string, Flags>;
 

@@ -19,11 +19,19 @@ export interface GeneratedMutant extends Defect {
 
 /** The parts that are changed, and the scenarios whose faults and traffic need them most. */
 const SCENARIOS_OF = {
-  raft: ['audit-members', 'swarm', 'leader-churn', 'partition-leader', 'grow-with-learners', 'rolling-upgrade'],
+  raft: [
+    'audit-members',
+    'audit-keys',
+    'swarm',
+    'leader-churn',
+    'partition-leader',
+    'grow-with-learners',
+    'rolling-upgrade',
+  ],
   mvcc: ['audit-keys', 'failpoints', 'audit-watches', 'rolling-upgrade'],
   lease: ['audit-leases', 'audit-users', 'swarm'],
   auth: ['audit-users', 'swarm'],
-  watch: ['audit-watches', 'partition-leader', 'swarm'],
+  watch: ['audit-watches', 'partition-leader', 'rare-faults', 'swarm'],
   membership: [
     'audit-members',
     'grow-with-learners',
