@@ -25,10 +25,11 @@ export class Leadership {
 
   constructor(timeline: readonly TimelineEvent[]) {
     this.terms = termsIn(timeline);
-    this.disturbances = timeline.flatMap((event) => {
+    const ofEvents = timeline.flatMap((event) => {
       const members = event.kind === 'fault' ? event.members : 'member' in event ? [event.member] : [];
       return disturbanceOf(event).map((span) => ({...span, members}));
     });
+    this.disturbances = [...ofEvents, ...gapsBetween(this.terms).map((span) => ({...span, members: []}))];
     this.faults = timeline.flatMap((event) =>
       event.kind === 'fault' ? disturbanceOf(event).map((span) => ({...span, members: event.members})) : [],
     );
@@ -112,6 +113,14 @@ function termsIn(timeline: readonly TimelineEvent[]): Term[] {
   }
   for (const [member, fromUs] of open) terms.push({member, fromUs, untilUs: Number.POSITIVE_INFINITY});
   return terms;
+}
+
+/** Times without a leader, in which no lease expires. They can last without any event: a single voter waits for a new one to start. */
+function gapsBetween(terms: readonly Term[]): Span[] {
+  return terms.flatMap(({untilUs: fromUs}) => {
+    const untilUs = Math.min(...terms.filter((next) => next.untilUs > fromUs).map((next) => next.fromUs));
+    return untilUs > fromUs ? [{fromUs, untilUs}] : [];
+  });
 }
 
 function disturbanceOf(event: TimelineEvent): Span[] {

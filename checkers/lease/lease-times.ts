@@ -21,6 +21,9 @@ const REVOCATION_US = 3_000_000;
 const TTL_SHARE_OF_ELECTION = 2 / 3;
 /** Leases that a leader revokes in a second. etcd: leaseRevokeRate. */
 const REVOCATIONS_PER_SECOND = 500;
+/** A revocation can need a commit of the database. So many leases then keep members with slow disks busy, and are revoked at the lower rate. */
+const CROWD_SIZE = 1_000;
+const COMMITS_PER_SECOND = 20;
 /** How often a leader stores the remaining time of a lease that has more than this. etcd: defaultLeaseCheckpointInterval. */
 const CHECKPOINT_S = 300;
 
@@ -96,7 +99,8 @@ export class LeaseTimes {
   private latestEndOf({ttl, grantedUs, lastSentUs}: LeaseLog): number {
     if (lastSentUs === undefined) return Number.POSITIVE_INFINITY;
     const isRenewed = lastSentUs !== grantedUs;
-    const revocationUs = REVOCATION_US + (this.leaseCount / REVOCATIONS_PER_SECOND) * SECOND_US;
+    const rate = this.leaseCount < CROWD_SIZE ? REVOCATIONS_PER_SECOND : COMMITS_PER_SECOND;
+    const revocationUs = REVOCATION_US + (this.leaseCount / rate) * SECOND_US;
     let startUs = lastSentUs;
     let keptS = ttl;
     let extendedS = 0;
