@@ -46,6 +46,8 @@ import {changeV2Members, leadsV2, listV2Members} from './v2-tools.ts';
 
 /** Pause of the operator before it repeats a call. */
 const AGAIN_US = 500_000;
+/** A change of the leader can drop a proposal. The operator then waits for a timeout, and two of these are longer than a step may take. */
+const ATTEMPTS_MIN = 4;
 /** One look at a member. */
 const STATUS_TIMEOUT_US = 2_000_000;
 
@@ -325,12 +327,13 @@ export class ClusterChanges {
     isOnce = false,
   ): Fiber<StepFailure> {
     const endUs = env.clock.monotonicUs() + this.options.stepUsMax;
-    for (;;) {
+    for (let attempt = 1; ; attempt++) {
       const endpoints = this.options.endpoints();
       const failure = endpoints.length === 0 ? 'no member runs' : yield* act(endpoints);
       // For 5 s after any connection between members was lost, etcd rejects changes before it looks at them.
       const isFinal = isOnce && !failure?.startsWith(`was rejected with '${ERR_UNHEALTHY.message}'`);
-      if (failure === undefined || isFinal || env.clock.monotonicUs() >= endUs) return failure;
+      const isLate = attempt >= ATTEMPTS_MIN && env.clock.monotonicUs() >= endUs;
+      if (failure === undefined || isFinal || isLate) return failure;
       yield* sleepUs(env.clock, AGAIN_US);
     }
   }
