@@ -53,6 +53,8 @@ const STATUS_TIMEOUT_US = 2_000_000;
 
 const MOVE_LEADER: Method = '/etcdserverpb.Maintenance/MoveLeader';
 
+const NOT_LISTED = 'a member that was added is not listed';
+
 type StepFailure = string | undefined;
 
 export interface ClusterChangesOptions {
@@ -155,6 +157,8 @@ export class ClusterChanges {
         if (typeof members === 'string') return members;
         const listed = members.find(({peerUrls}) => peerUrls[0] === peerUrl);
         if (hasTried && isDone(listed)) return undefined;
+        // Up to 3.4, a member lists what it has applied, and that can lack the last change.
+        if (listed === undefined && changed.get(peerUrl) === true) return NOT_LISTED;
         hasTried = true;
         begins();
         // If the response is lost, lists with and without the change are right.
@@ -331,7 +335,8 @@ export class ClusterChanges {
       const endpoints = this.options.endpoints();
       const failure = endpoints.length === 0 ? 'no member runs' : yield* act(endpoints);
       // For 5 s after any connection between members was lost, etcd rejects changes before it looks at them.
-      const isFinal = isOnce && !failure?.startsWith(`was rejected with '${ERR_UNHEALTHY.message}'`);
+      const isFinal =
+        isOnce && failure !== NOT_LISTED && !failure?.startsWith(`was rejected with '${ERR_UNHEALTHY.message}'`);
       const isLate = attempt >= ATTEMPTS_MIN && env.clock.monotonicUs() >= endUs;
       if (failure === undefined || isFinal || isLate) return failure;
       yield* sleepUs(env.clock, AGAIN_US);
