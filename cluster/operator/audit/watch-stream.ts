@@ -81,6 +81,11 @@ export class AuditedStream {
     return [...this.watches.keys()];
   }
 
+  /** Periodic notifications of the open watches, since the last idle(). */
+  get progressCount(): number {
+    return [...this.watches.values()].reduce((sum, {progressCount}) => sum + progressCount, 0);
+  }
+
   close(): void {
     this.stream.cancel();
   }

@@ -16,6 +16,7 @@ const ACTIONS = 70;
 const CROWD_SIZES = [140, 140, 270, 530];
 /** More than a member sends in one response. etcd: watchBatchMaxRevs. */
 const LONG_PAST = 1_020;
+const BUSY_INTERVALS = 6;
 const WRITES_TOGETHER = 60;
 /** With larger requests, the events of fragments would make the record large. */
 const REQUEST_BYTES_MAX = 200_000;
@@ -65,7 +66,29 @@ export class WatchAudit implements Audit {
   }
 
   *finish(): Fiber<void> {
+    yield* this.busy();
+    yield* this.deleteAll();
+  }
+
+  private *deleteAll(): Fiber<void> {
     yield* this.write([{kind: 'delete-range', key: ALL.key, end: ALL.rangeEnd}]);
+  }
+
+  /** A watch gets periodic notifications only if it has no recent events. rpc.proto: progress_notify. */
+  private *busy(): Fiber<void> {
+    const {auditor} = this;
+    const {progressIntervalUs, delayUsMax, usualUsMax} = auditor.cluster.settings;
+    if (progressIntervalUs > 10 * delayUsMax || progressIntervalUs < 2 * usualUsMax) return;
+    const stream = yield* AuditedStream.open(auditor, this.written);
+    yield* stream.create({...ALL, progressNotify: true});
+    for (const endUs = auditor.nowUs + BUSY_INTERVALS * progressIntervalUs; auditor.nowUs < endUs; ) {
+      yield* this.write([this.put()]);
+      yield* stream.settle();
+      yield* auditor.sleep(progressIntervalUs / 5);
+    }
+    // A slow fsync can make a pause.
+    expectBetween('progress notifications of a busy watch', stream.progressCount, 0, BUSY_INTERVALS / 2);
+    stream.close();
   }
 
   private put(key = this.auditor.random.pick(KEYS), size = 0): KvStep {
@@ -130,7 +153,7 @@ export class WatchAudit implements Audit {
 
   /** Afterwards the store has no keys of the audit but a small one, and no events of other clients. */
   private *forgetPast(): Fiber<void> {
-    yield* this.finish();
+    yield* this.deleteAll();
     yield* this.write([this.put()]);
     yield* this.compactAt(this.written.revision);
   }
@@ -173,7 +196,7 @@ export class WatchAudit implements Audit {
     const count = Math.ceil((settings.maxRequestBytes + FRAGMENT_OVERHEAD_BYTES) / size) + 1;
     for (let place = 0; place < count; place++) yield* this.write([this.put(`${ALL.key}${place}`, size)]);
     for (const fragment of [true, false]) yield* stream.create({...ALL, prevKv: true, fragment});
-    yield* this.finish();
+    yield* this.deleteAll();
     yield* stream.settle();
     yield* this.forgetPast();
   }
