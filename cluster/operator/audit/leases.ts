@@ -58,7 +58,7 @@ export class LeaseAudit implements Audit {
   *round(): Fiber<void> {
     yield* this.auditor.draw(ACTIONS, [
       [8, () => this.grant()],
-      [6, () => this.put()],
+      [6, () => this.put(this.auditor.oneIn(6) ? undefined : this.pick())],
       [1, () => this.delete()],
       [4, () => this.timeToLive(this.pick())],
       [4, () => this.renew(this.pick())],
@@ -141,12 +141,13 @@ export class LeaseAudit implements Audit {
     expectEqual('id and TTL of a new lease', [granted.id, granted.ttl], [id ?? granted.id, Math.max(ttl, this.ttlMin)]);
     this.begin(granted.id, granted.ttl, nowUs);
     yield* auditor.sync();
+    // A lease with the id of an earlier one takes keys like any other.
+    if (id !== undefined) yield* this.put(id);
   }
 
-  private *put(): Fiber<void> {
+  private *put(lease: string | undefined): Fiber<void> {
     const {auditor} = this;
     const key = auditor.random.pick(KEYS);
-    const lease = auditor.oneIn(6) ? undefined : this.pick();
     const expected = lease === undefined || this.leases.has(lease) ? OK : NOT_FOUND;
     yield* auditor.operate({kind: 'put', key, value: `${auditor.nowUs}`, lease}, expected);
     if (expected === OK) this.keys.set(key, lease);
