@@ -104,7 +104,7 @@ export class MemberRules {
         if (!reject) this.appendAckSent(message.index);
         break;
       case 'MsgSnap':
-        this.leadership?.replication.snapshotSent(to);
+        this.snapshotSent(to);
         break;
       case 'MsgHeartbeat':
         if (hasContext(message)) this.leadership?.reads.asked(fromBytes(message.context));
@@ -121,6 +121,11 @@ export class MemberRules {
         break;
     }
     if (term > 0) this.log.termSent(term);
+  }
+
+  /** A snapshot leaves. With a database, it is no message of the raft loop. */
+  snapshotSent(to: string): void {
+    this.leadership?.replication.snapshotSent(to);
   }
 
   private voteSent(term: number, candidate: string): void {

@@ -130,7 +130,7 @@ export function raftWatch({
       appliedIndex = snapshotIndex;
       compare(snapshotIndex, stateDigest(), true);
     },
-    sendsSnapshot: () => undefined,
+    sendsSnapshot: (to) => rules?.snapshotSent(to),
     noted: (text) => recorder.event({kind: 'note', atUs: nowUs(), member, text}),
   };
 }

@@ -72,8 +72,8 @@ export class AwaitedStates {
         observer.applied(entry, stateDigest, store);
         this.reached('applied', member);
       },
-      sendsSnapshot: () => {
-        observer.sendsSnapshot();
+      sendsSnapshot: (to) => {
+        observer.sendsSnapshot(to);
         this.reached('snapshot-sent', member);
       },
     };

@@ -24,19 +24,18 @@ const comparesData = (release: string): boolean => isSince(release, FIRST);
  */
 const SNAPSHOT_COUNT = 10;
 
-/** A member compares its data only with those that have the same compaction, and only a new compaction gives a new hash. etcd: corrupt.go. */
+/** A member compares its data only with those that have the same compaction, and has no hash of a revision that is compacted. etcd: corrupt.go. */
 const BY_HAND = {'auto-compaction-retention': '0'};
 
 /** How the damage is found, with names of 3.6. The check at a start would keep the member from reaching the others. */
 const CHECKS = {
-  start: {'gate:InitialCorruptCheck': 'true', ...BY_HAND},
+  start: {'gate:InitialCorruptCheck': 'true'},
   periodic: {'gate:InitialCorruptCheck': 'false', 'corrupt-check-time': '1s'},
   compaction: {
     'gate:InitialCorruptCheck': 'false',
     'gate:CompactHashCheck': 'true',
     'corrupt-check-time': '0s',
     'compact-hash-check-time': '1s',
-    ...BY_HAND,
   },
 } as const satisfies Record<string, Flags>;
 
@@ -70,7 +69,7 @@ function withCheck(plan: Plan): Plan {
   const {cluster, steps} = plan;
   const isAtStart = !steps.some(({kind}) => kind === 'wait-corrupt-alarm');
   const check = isAtStart ? 'start' : steps.some(({kind}) => kind === 'compact') ? 'compaction' : 'periodic';
-  const flags = forReleases([cluster.release], [CHECKS[check]], {});
+  const flags = forReleases([cluster.release], [{...CHECKS[check], ...BY_HAND}], {});
   return {...plan, cluster: {...cluster, flags, snapshotCount: SNAPSHOT_COUNT}};
 }
 

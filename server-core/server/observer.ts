@@ -1,5 +1,5 @@
 // server-core/server/observer.ts: how checkers look into a running member, step by step. A server never decides anything by it.
-import type {ClusterId} from '../../base/ids.ts';
+import type {ClusterId, MemberId} from '../../base/ids.ts';
 import type {RangeRequest, RangeResponse} from '../etcdserverpb/types.ts';
 import type {RawNode} from '../raft/raw-node.ts';
 import type {Entry, Message} from '../raftpb/types.ts';
@@ -31,7 +31,7 @@ export interface ServerObserver {
   /** The store was replaced by a received snapshot. */
   readonly installed: (snapshotIndex: number, stateDigest: () => string, revision: number) => void;
   /** The leader begins to send a snapshot. */
-  readonly sendsSnapshot: () => void;
+  readonly sendsSnapshot: (to: MemberId) => void;
   /** Something worth a line in the run's timeline. */
   readonly noted: (text: string) => void;
 }

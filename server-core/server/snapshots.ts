@@ -164,7 +164,7 @@ export class Snapshots {
     must(message.snapshot, 'a snapshot message without a snapshot');
     this.inflightCount++;
     config.observer?.noted(`sends a snapshot at index ${appliedIndex} (${db.length} bytes)`);
-    config.observer?.sendsSnapshot();
+    config.observer?.sendsSnapshot(message.to);
     config.log?.(sendsSnapshot(appliedIndex, message.to, db.length));
     const sent = transport.sendSnapshot({message: merged, db});
     env.spawn('snapshot-release', this.release(sent));
