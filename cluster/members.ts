@@ -52,8 +52,8 @@ export class Member {
   membership: Membership;
   /** It is an initial member, or has a data directory from the beginning; otherwise it joins a running cluster. */
   isInitial: boolean;
-  /** Starts have --force-new-cluster. */
-  isForced = false;
+  /** From this time on, starts have --force-new-cluster, until the member has led. */
+  forcedAtUs: number | undefined;
   /** Clients do not use it, because its data may be wrong. */
   isDistrusted = false;
   /** The one in the member list. */

@@ -17,6 +17,7 @@ test.each<[what: string, scenario: string, seed: number, release?: string]>([
   ['transfers of leadership drop two requests of the operator', 'replace-all-members', 200_718, '3.7.1'],
   ['the operator gets a list without the learner that it has added', 'disaster-recovery', 200_801, '3.4.45'],
   ['a rejection of a new member arrives after its snapshot', 'damaged-database', 201_007, '3.6.14'],
+  ['a member crashes soon after --force-new-cluster', 'disaster-recovery', 201_101, '3.7.1'],
   ['an initial member of 0.4 exits because it cannot join yet', 'swarm', 155, '0.4.9+2245'],
 ])('no finding if %s', (_what, scenario, seed, release) => {
   const overrides = typeof release === 'string' ? [{path: 'cluster.release', value: release}] : [];

@@ -18,6 +18,7 @@ import type {Env} from '../env/env.ts';
 import type {Fiber} from '../env/fiber.ts';
 import {sleepUs} from '../env/fiber.ts';
 import type {RunRecord} from '../history/run-record.ts';
+import type {TimelineEvent} from '../history/timeline.ts';
 import type {Finding} from '../history/verdict.ts';
 import {Client} from '../server-core/client/client.ts';
 import {knownFieldsOf} from '../server-core/mvcc/known-fields.ts';
@@ -126,7 +127,7 @@ export class Run {
       flags: flagsOf(cluster, this.port.world === 'real' ? member.release : undefined),
       discovery,
       initialCluster: named.map((name) => ({name, peerUrl: this.members.named(name).peerUrl})),
-      forceNewCluster: member.isForced,
+      forceNewCluster: isForced(member, this.port.recorder.timeline),
       initialClusterState: member.isInitial ? 'new' : 'existing',
     };
   }
@@ -309,4 +310,12 @@ function flagsOf(
     return name === undefined ? [] : [[name, `${value}`] as const];
   });
   return {...Object.fromEntries(known), ...flags};
+}
+
+/** --force-new-cluster drops all entries after the stored commit index. After an election, some of them can be committed. etcd: restartAsStandaloneNode. */
+function isForced({name, forcedAtUs}: Member, timeline: readonly TimelineEvent[]): boolean {
+  if (forcedAtUs === undefined) return false;
+  return !timeline.some(
+    (event) => event.kind === 'role' && event.member === name && event.role === 'leader' && event.atUs > forcedAtUs,
+  );
 }

@@ -21,7 +21,7 @@ const REVOCATION_US = 3_000_000;
 const TTL_SHARE_OF_ELECTION = 2 / 3;
 /** Leases that a leader revokes in a second. etcd: leaseRevokeRate. */
 const REVOCATIONS_PER_SECOND = 500;
-/** A revocation can need a commit of the database. So many leases then keep members with slow disks busy, and are revoked at the lower rate. */
+/** A revocation can need a commit of the database. A thousand leases then keep members with slow disks busy, and are revoked at the lower rate. */
 const CROWD_SIZE = 1_000;
 const COMMITS_PER_SECOND = 20;
 /** How often a leader stores the remaining time of a lease that has more than this. etcd: defaultLeaseCheckpointInterval. */

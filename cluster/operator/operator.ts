@@ -345,7 +345,7 @@ export class Operator {
     if (member.isUp) return `${member.name} runs already`;
     for (const other of members.all) if (other !== member) this.retire(other);
     port.startLineage();
-    member.isForced = true;
+    member.forcedAtUs = port.nowUs();
     members.letRun(member);
     this.setClientEndpoints();
     return undefined;
@@ -363,7 +363,7 @@ export class Operator {
 
   /** --force-new-cluster is for one start. It stays until that start has succeeded, and must be gone before others join. */
   private takeForceAway(): void {
-    for (const member of this.options.members.all) member.isForced = false;
+    for (const member of this.options.members.all) member.forcedAtUs = undefined;
   }
 
   /** Starts a member. If etcd should reject this, or others should exit because of it, waits for that. */
