@@ -85,7 +85,8 @@ const retryStorm: Story = {
     {kind: 'traffic', flow: 'resume'},
     {kind: 'wait', us: STORM_US},
   ],
-  cluster: {tickMs: 500},
+  // With more work for the disks, the retries alone would keep the cluster overloaded.
+  cluster: {tickMs: 500, backendBatchLimit: 10_000, snapshotCount: 10_000, walSegmentBytes: 64_000_000},
   traffic: {
     clientCount: 150,
     operationsPerSecond: 6_000,
