@@ -56,6 +56,20 @@ const worldArbitrary: fc.Arbitrary<Plan['world']> = fc.record({
 /** Clients that watch. */
 export const watcherCount = between(0, 3);
 
+/** Clients that send nothing, to begin with. */
+export const NO_WEIGHTS = {
+  put: 0,
+  get: 0,
+  serializableGet: 0,
+  range: 0,
+  pastRange: 0,
+  delete: 0,
+  deleteRange: 0,
+  compareAndSwap: 0,
+  multiTxn: 0,
+  readOnlyTxn: 0,
+};
+
 export const trafficArbitrary: fc.Arbitrary<Plan['traffic']> = fc.record({
   // Many clients with a request each leave a long tail in the log of a leader that is cut off.
   clientCount: fc.oneof({weight: 3, arbitrary: between(2, 8)}, between(16, 24)),

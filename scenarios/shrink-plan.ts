@@ -4,6 +4,7 @@
 import {DEFAULTS} from '../base/defaults.ts';
 import {InputError} from '../base/input-error.ts';
 import type {RunRecord} from '../history/run-record.ts';
+import {NO_WEIGHTS} from './draw.ts';
 import type {Plan} from './plan.ts';
 import {parseRecordedPlan} from './plan.ts';
 
@@ -324,20 +325,6 @@ const lower = <S extends Section>(section: S, field: keyof Plan[S] & string, val
     const now = plan[section][field] as number;
     return value < now ? {...plan, [section]: {...plan[section], [field]: value}} : undefined;
   });
-
-/** Clients that send nothing, to begin with. */
-export const NO_WEIGHTS = {
-  put: 0,
-  get: 0,
-  serializableGet: 0,
-  range: 0,
-  pastRange: 0,
-  delete: 0,
-  deleteRange: 0,
-  compareAndSwap: 0,
-  multiTxn: 0,
-  readOnlyTxn: 0,
-};
 
 const kindCount = (weights: object): number => Object.values(weights).filter((weight) => weight > 0).length;
 

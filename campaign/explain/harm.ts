@@ -1,9 +1,10 @@
 // campaign/explain/harm.ts: a broken rule of raft means little to a user. The small run continues until a client notices something: a lost write, a
 // stale read, a member that exited.
 import type {Finding} from '../../history/verdict.ts';
+import {NO_WEIGHTS} from '../../scenarios/draw.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
-import {MANY_OPERATIONS, NO_WEIGHTS, withLittleTraffic, withSlowFsync} from '../../scenarios/shrink-plan.ts';
+import {MANY_OPERATIONS, withLittleTraffic, withSlowFsync} from '../../scenarios/shrink-plan.ts';
 import type {FailedRun, Failure} from './failure.ts';
 import {FailureTrials, failedRunIn, findingLike, hasSameCause, isHidden, isNew} from './failure.ts';
 import {lostWriteIn} from './lost-write.ts';

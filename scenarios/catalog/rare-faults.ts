@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {between, leader, planArbitrary, SECOND_US, trafficArbitrary} from '../draw.ts';
+import {between, leader, NO_WEIGHTS, planArbitrary, SECOND_US, trafficArbitrary} from '../draw.ts';
 import type {Plan} from '../plan-schema.ts';
 import {scenario} from '../scenario.ts';
 
@@ -13,10 +13,6 @@ const TCP_GIVES_UP_US = 900 * SECOND_US;
 
 /** Less than the election timeout. */
 const STORM_US = 4_500_000;
-const ONLY_PUTS = {
-  ...Object.fromEntries(Object.keys(DEFAULTS.traffic.weights).map((kind) => [kind, 0])),
-  put: 1,
-} as Plan['traffic']['weights'];
 
 interface Story {
   readonly weight: number;
@@ -92,7 +88,7 @@ const retryStorm: Story = {
     operationsPerSecond: 6_000,
     requestTimeoutUs: 20_000,
     valueSizeBytes: 8,
-    weights: ONLY_PUTS,
+    weights: {...NO_WEIGHTS, put: 1},
     watcherCount: 0,
   },
   world: DEFAULTS.world,
