@@ -91,3 +91,15 @@ test('a user that was deleted is not found, whatever it calls', () => {
   expect(found('UserList', {}, 'user name not found', 10, 'mallory')).toEqual([]);
   expect(found('UserList', {}, 'user name not found')).toEqual(['auth-answers']);
 });
+
+test('old releases do not find a user that has no token', () => {
+  const error = (text: string): CallOutcome => ({kind: 'error', error: `etcdserver: ${text}`, effect: 'none'});
+  const common = {client: 0, user: 'alice', callUs: 10, returnUs: 20};
+  const checksAfter = (outcome: CallOutcome) => {
+    const login = {...common, method: 'Auth/Authenticate', request: {name: 'alice'}, outcome};
+    const list = {...common, method: 'Auth/UserList', request: {}, outcome: error(NO_USER)};
+    return checkAuthAnswers({operations: [], authEntries: ENTRIES, calls: [login, list]}).map(({check}) => check);
+  };
+  expect(checksAfter(error('authentication failed'))).toEqual([]);
+  expect(checksAfter({kind: 'ok', response: {}})).toEqual(['auth-answers']);
+});

@@ -1,6 +1,6 @@
 // checkers/auth/check-answers.ts: what the Auth service answers fits the users and roles at some moment of the call: lists and entries, and errors such as
 // "user name not found". Written from etcd's documentation (Role-based access control, api_reference_v3) and its errors (api/v3rpc/rpctypes).
-import type {LoggedCall, LoggedFields} from '../../history/call-log.ts';
+import {type LoggedCall, type LoggedFields, TOKEN_OWNER} from '../../history/call-log.ts';
 import type {Finding} from '../../history/verdict.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import {type AuthState, ROOT} from './auth-state.ts';
@@ -129,8 +129,9 @@ export function checkAuthAnswers({initial, authEntries, calls = []}: RunEvidence
     // Up to 3.3, members that have restarted also say "user name not found" about callers that exist.
     if (outcome.kind === 'error' && (error === undefined || (error === NO_USER && !method.startsWith('Auth/User'))))
       continue;
-    // The caller may have been deleted, and its token is still valid.
-    const isOfCaller = (state: AuthState) => error === NO_USER && state.isEnabled && !state.users.has(call.user ?? '');
+    // The caller may have been deleted, and its token is still valid. Up to 3.4.9, a call without a token gets this error, too.
+    const isOfCaller = (state: AuthState) =>
+      error === NO_USER && state.isEnabled && (!state.users.has(call.user ?? '') || mayLackToken(call, calls));
     const revision = outcome.kind === 'ok' ? revisionOf(outcome.response) : undefined;
     const states = timeline.statesAt({callUs, returnUs, revision, isLocal: false});
     const fits = (state: AuthState): boolean => {
@@ -147,6 +148,14 @@ export function checkAuthAnswers({initial, authEntries, calls = []}: RunEvidence
     return [{check: 'auth-answers', kind: 'violation', message, atUs: returnUs}];
   }
   return [];
+}
+
+/** The client has not logged in as this user, or the last login has failed. Old clients log in only when they connect. */
+function mayLackToken({client, user, callUs}: LoggedCall, calls: readonly LoggedCall[]): boolean {
+  const logins = calls.filter((one) => one.method === 'Auth/Authenticate' && one.callUs <= callUs);
+  // A history without logins says nothing about tokens.
+  if (logins.length === 0 || user === TOKEN_OWNER) return false;
+  return logins.findLast((one) => one.client === client && one.request.name === user)?.outcome.kind !== 'ok';
 }
 
 const describe = ({request}: LoggedCall): string =>
