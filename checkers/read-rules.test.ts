@@ -17,6 +17,7 @@ function brokenIn(story: Story): string[] {
     votersOutgoing: NONE,
     term: 2,
     answersEarlyReads: false,
+    readAnswers: NONE,
     termAt: () => 2,
   };
   story(new ReadWatch('m1', raft, (check) => broken.push(check)), raft);
@@ -142,4 +143,24 @@ test.each<[string, string, Story]>([
   ],
 ])('%s: %s', (check, _name, story) => {
   expect(brokenIn(story)).toEqual([check]);
+});
+
+test.each<[string, broken: string[], responders: string[], answers: string[]]>([
+  ['a leader waits for a majority', [], ['b'], []],
+  ['it answers when it has one', [], ['b', 'c'], ['x']],
+  ['it does not', ['read-answered'], ['b', 'c'], []],
+  ['it answers another read', ['read-answered'], ['b', 'c'], ['y']],
+])('%s', (_name, broken, responders, answers) => {
+  const story: Story = (reads, raft) => {
+    begin(reads, 'x');
+    respond(reads, 'x', ...responders);
+    raft.readAnswers = answers;
+    reads.observe();
+    if (answers[0] !== 'x') return;
+    // The answer is on its way when the next response comes.
+    raft.readAnswers = NONE;
+    respond(reads, 'x', 'd');
+    reads.observe();
+  };
+  expect(brokenIn(story)).toEqual(broken);
 });

@@ -13,6 +13,8 @@ export interface LeaderReader {
   readonly term: number;
   /** A known bug of the release: the rule about the first commit is not checked. */
   readonly answersEarlyReads: boolean;
+  /** The contexts of answers that wait to be sent. */
+  readonly readAnswers: readonly string[];
   /** 0 where no entry is known. */
   termAt(index: number): number;
 }
@@ -43,6 +45,11 @@ export class ReadWatch {
   /** The configuration, and the one before: a change can be applied between a confirmation and the answer. */
   private majorities: Majorities = [];
   private majoritiesBefore: Majorities = [];
+  /** Requests whose answer raft has made. */
+  private readonly released = new Map<string, true>();
+  /** The context of the response that the current step takes. */
+  private confirming: string | undefined;
+  private isFromVoter = false;
 
   constructor(member: string, raft: LeaderReader, report: (check: string, message: string) => void) {
     this.member = member;
@@ -74,7 +81,25 @@ export class ReadWatch {
     const heartbeat = this.heartbeats.get(context);
     if (heartbeat === undefined) return;
     heartbeat.responders.add(from);
+    this.confirming = context;
+    this.isFromVoter = this.raft.voters.includes(from);
     this.confirmed.set(from, Math.max(heartbeat.latest, this.confirmed.get(from) ?? 0));
+  }
+
+  /** The leader after a raft step. It must answer once a majority has responded; otherwise the read waits for a later one. */
+  observe(): void {
+    const {confirming: context, raft, released} = this;
+    this.confirming = undefined;
+    if (context === undefined) return;
+    for (const answered of raft.readAnswers) keep(released, answered, true);
+    if (!this.requests.has(context) || released.has(context) || !this.isFromVoter) return;
+    const responders = this.heartbeats.get(context)?.responders;
+    const count = raft.voters.filter((id) => id === raft.id || responders?.has(id)).length;
+    if (count * 2 <= raft.voters.length || raft.votersOutgoing.length > 0) return;
+    this.report(
+      'read-answered',
+      `${this.member} did not answer a read, although a majority has confirmed that it leads`,
+    );
   }
 
   /** The answer leaves. */

@@ -38,3 +38,19 @@ test.each<[string, boolean, readonly Step[]]>([
 ])('%s', (_name, isBroken, steps) => {
   expect(isBrokenBy(steps)).toBe(isBroken);
 });
+
+test.each<[string, isBroken: boolean, count: number, acknowledged: number, step: number]>([
+  ['512 appends are on their way', false, 512, 0, 1],
+  ['one more', true, 513, 0, 1],
+  ['one more after an acknowledgement', false, 513, 1, 1],
+  ['the same append is repeated', false, 513, 0, 0],
+])('%s', (_name, isBroken, count, acknowledged, step) => {
+  const checks: string[] = [];
+  const raft = {lastIndex: 600, voters: ['a', 'b'], outbox: [], isSendingSnapshotTo: () => false};
+  const watch = new ReplicationWatch('a', raft, (check) => checks.push(check));
+  for (let sent = 0; sent < count; sent++) {
+    if (sent === 100) watch.received({type: 'MsgAppResp', from: 'b', index: acknowledged, reject: false});
+    watch.appendSent({to: 'b', index: sent * step, entries: {length: 1}});
+  }
+  expect(checks).toEqual(isBroken ? ['flow-control'] : []);
+});

@@ -20,6 +20,16 @@ export interface FollowerResponse {
   readonly reject: boolean;
 }
 
+/** A message of the leader with entries after `index`, or without any. */
+export interface SentAppend {
+  readonly to: string;
+  readonly index: number;
+  readonly entries: {readonly length: number};
+}
+
+/** Appends that a leader sends to one follower without an acknowledgement. etcd: maxInflightMsgs. */
+const WINDOW_SIZE = 512;
+
 /** One leadership of one member under watch. */
 export class ReplicationWatch {
   private readonly member: string;
@@ -29,6 +39,8 @@ export class ReplicationWatch {
   private readonly stored = new Map<string, number>();
   /** The search for the end of a follower's log goes down, so only a rejection below this index is new. 0: the search is over. */
   private readonly searchedTo = new Map<string, number>();
+  /** By follower: the last indexes of the appends that follow each other and are not acknowledged. */
+  private readonly windows = new Map<string, number[]>();
   /** The response that the current step must answer, and the length of the outbox before. */
   private due: {readonly response: FollowerResponse; readonly from: number} | undefined;
 
@@ -43,6 +55,27 @@ export class ReplicationWatch {
     const {raft} = this;
     const isDue = this.needsEntries(response) && raft.voters.includes(response.from);
     this.due = isDue ? {response, from: raft.outbox.length} : undefined;
+  }
+
+  /** An append leaves. Without a limit, a slow follower would fill the memory of its leader. Raft thesis 10.2.2. */
+  appendSent({to, index, entries}: SentAppend): void {
+    if (entries.length === 0) return;
+    let window = this.windows.get(to);
+    // The leader has gone back, or a snapshot was in between.
+    if (window?.at(-1) !== index) {
+      window = [];
+      this.windows.set(to, window);
+    }
+    window.push(index + entries.length);
+    if (window.length <= WINDOW_SIZE) return;
+    const stored = this.stored.get(to) ?? 0;
+    const open = window.filter((last) => last > stored);
+    this.windows.set(to, open);
+    if (open.length > WINDOW_SIZE)
+      this.report(
+        'flow-control',
+        `${this.member} sent more than ${WINDOW_SIZE} appends that ${to} has not acknowledged`,
+      );
   }
 
   /** A snapshot leaves. */

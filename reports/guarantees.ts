@@ -89,6 +89,16 @@ const GUARANTEES: Readonly<Record<string, Guarantee>> = {
     'a leader repeats its entries until every follower has them',
     'raft thesis, section 3.5',
   ),
+  'flow-control': ofMembers(
+    'A leader sent too many appends to a slow follower',
+    'at most 512 appends to a follower are not acknowledged',
+    'raft thesis, section 10.2.2',
+  ),
+  'read-answered': ofMembers(
+    'A leader did not answer a confirmed read',
+    'a leader answers a read when a majority has responded to its heartbeat',
+    'raft thesis, section 6.4',
+  ),
   'leader-stays': ofMembers(
     'A leader stepped down without a reason',
     'a leader stays while a majority responds',

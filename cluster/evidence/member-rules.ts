@@ -63,7 +63,8 @@ export class MemberRules {
     const {leadership} = this;
     if (leadership === undefined) return;
     if (term === leadership.term) leadership.replication.received(message);
-    if (type === 'MsgReadIndex') {
+    // A request of the leader itself comes back if it was a follower when it sent it. Its answer is no message.
+    if (type === 'MsgReadIndex' && from !== this.reader.id) {
       const context = message.entries[0]?.data;
       if (context !== undefined) leadership.reads.requested(fromBytes(context));
     } else if (type === 'MsgHeartbeatResp' && term === leadership.term && hasContext(message))
@@ -80,8 +81,10 @@ export class MemberRules {
     this.messages.observe();
     this.duties.observe();
     if (role !== 'leader') this.leadership = undefined;
-    else if (this.leadership?.term === term) this.leadership.replication.observe();
-    else {
+    else if (this.leadership?.term === term) {
+      this.leadership.replication.observe();
+      this.leadership.reads.observe();
+    } else {
       const watched = [identity, this.reader, invariants.report] as const;
       this.leadership = {term, reads: new ReadWatch(...watched), replication: new ReplicationWatch(...watched)};
     }
@@ -99,6 +102,9 @@ export class MemberRules {
         break;
       case 'MsgVoteResp':
         if (!reject) this.voteSent(term, to);
+        break;
+      case 'MsgApp':
+        if (term === this.leadership?.term) this.leadership.replication.appendSent(message);
         break;
       case 'MsgAppResp':
         if (!reject) this.appendAckSent(message.index);
@@ -192,6 +198,10 @@ class NodeReader implements Reader {
   }
   get outbox() {
     return this.raft.outbox;
+  }
+  get readAnswers() {
+    const answers = this.raft.outbox.filter(({type}) => type === 'MsgReadIndexResp');
+    return answers.flatMap(({entries}) => entries.flatMap(({data}) => (data === undefined ? [] : [fromBytes(data)])));
   }
   isSendingSnapshotTo(id: MemberId): boolean {
     return this.raft.isSendingSnapshotTo(id);
