@@ -18,7 +18,9 @@ import {partitionLeader} from './catalog/partition-leader.ts';
 import {pauseLeader} from './catalog/pause-leader.ts';
 import {powerLoss} from './catalog/power-loss.ts';
 import {powerLossInWrite} from './catalog/power-loss-in-write.ts';
+import {rareElections} from './catalog/rare-elections.ts';
 import {rareFaults} from './catalog/rare-faults.ts';
+import {rareSetups} from './catalog/rare-setups.ts';
 import {replaceAllMembers} from './catalog/replace-all-members.ts';
 import {replaceRestartUpgrade, replaceThenUpgrade} from './catalog/replace-then-upgrade.ts';
 import {rollingDowngrade} from './catalog/rolling-downgrade.ts';
@@ -59,6 +61,8 @@ export const SCENARIOS: readonly Scenario[] = [
   failpoints,
   faultsInSteps,
   rareFaults,
+  rareElections,
+  rareSetups,
   ...audits,
   upgradeFrom2,
   upgradeFrom04,

@@ -69,7 +69,7 @@ describe('some scenario draws', () => {
   test('every way to find the other initial members, and every key that signs tokens', () => {
     const {bootstrap} = planSchema.shape.cluster.shape;
     expect(new Set(plans.map(({cluster}) => cluster.bootstrap))).toEqual(new Set(bootstrap.unwrap().options));
-    const options = SEEDS.map((seed) => planOf('swarm', {seed}).cluster.flags['auth-token'] ?? '').join('\n');
+    const options = JSON.stringify(SEEDS.map((seed) => planOf('audit-users', {seed}).cluster.flags));
     expect([...KEY_FILES.keys()].filter((path) => !options.includes(path))).toEqual([]);
   });
 

@@ -5,17 +5,22 @@ import {assert} from '../base/assert.ts';
 import {clientAddress} from '../cluster/operator/operator-tools.ts';
 import {askV2} from '../cluster/operator/v2-tools.ts';
 import {startRegistry, V2_REGISTRY} from '../cluster/public-discovery.ts';
+import type {SimulatedCluster} from '../cluster/simulated.ts';
+import {SimulatedEtcd} from '../cluster/simulated-etcd.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber} from '../env/fiber.ts';
 import {sleepUs} from '../env/fiber.ts';
+import type {Finding} from '../history/verdict.ts';
 import {Client} from '../server-core/client/client.ts';
 import type {DiscoveryOptions} from '../server-core/discovery/discovery.ts';
 import {putRequest} from '../server-core/etcdserverpb/types.ts';
 import {switchesOf} from '../server-core/release/ledger/change.ts';
 import {START_CHANGES} from '../server-core/release/ledger/start.ts';
+import {qualifyServerConfig} from '../server-core/server/config.ts';
 import type {World} from '../sim/world.ts';
 import type {Plan} from './plan.ts';
 import {REGISTRY_READY_US} from './plan.ts';
+import {initialNames} from './plan-schema.ts';
 
 const REGISTRY = 'registry';
 /** That of clusters that are not given one, so that ids are the same either way. */
@@ -24,6 +29,8 @@ const SIZE_KEY = `/_etcd/registry/${TOKEN}/_config/size`;
 const PUT = '/etcdserverpb.KV/Put';
 const V2_DIRECTORY = `${V2_REGISTRY.directory}/${TOKEN}`;
 const ASK_AGAIN_US = 20_000;
+const PROXY = 'proxy';
+const PROXY_READY_US = 3_000_000;
 
 /** The discovery options of the initial members; undefined: they get a static member list. */
 export function discoveryOf({cluster}: Plan): DiscoveryOptions | undefined {
@@ -49,6 +56,34 @@ export function runDiscoveryCluster(world: World, {cluster}: Plan): void {
   });
   world.runUntil(REGISTRY_READY_US, () => !isReady);
   assert(isReady, 'the registry was not ready in time');
+}
+
+/** Where clients of the v2 API connect instead of the members; undefined: the plan has no proxy. */
+export const proxyEndpointOf = ({cluster}: Plan): string | undefined =>
+  cluster.bootstrap === 'discovery-with-proxy' ? clientAddress(PROXY) : undefined;
+
+/**
+ * Starts one more machine with the token once all members serve clients. It must become a proxy (etcd: --discovery-fallback). The result returns the
+ * findings at the end of the run.
+ */
+export function startProxy(port: SimulatedCluster, plan: Plan): () => Finding[] {
+  const proxy = new SimulatedEtcd(port.sim.addMachine(PROXY));
+  const initialCluster = [{name: PROXY, peerUrls: [`http://${PROXY}:2380`]}];
+  let dueUs = Number.POSITIVE_INFINITY;
+  const startIfFull = (): void => {
+    if (initialNames(plan).some((name) => port.stateOf(name).kind !== 'serving'))
+      return port.at(port.nowUs() + ASK_AGAIN_US, startIfFull);
+    dueUs = port.nowUs() + PROXY_READY_US;
+    proxy.start(
+      qualifyServerConfig({name: PROXY, release: plan.cluster.release, initialCluster, discovery: discoveryOf(plan)}),
+    );
+  };
+  startIfFull();
+  return () => {
+    if (port.nowUs() < dueUs || (proxy.isServing && proxy.running === undefined)) return [];
+    const message = `${PROXY} has started with the discovery token of a full cluster, but has not become a proxy`;
+    return [{check: 'cluster-life', kind: 'violation', message, atUs: dueUs}];
+  };
 }
 
 function* putSize(env: Env, memberCount: number): Fiber<void> {

@@ -75,6 +75,12 @@ export function withWorkloads(plan: Plan, seed: number): Plan {
   return workloads.users === undefined ? changed : withTokens(changed, releases, random.stream('tokens'));
 }
 
+/** For scenarios that choose their own clients: they stay, unless a release of the plan does not have their API. */
+export function withOwnClients(plan: Plan): Plan {
+  const releases = releasesOf(plan);
+  return releases.some(isV2Only) && plan.traffic.workloads.v2Users === undefined ? withV2Clients(plan, releases) : plan;
+}
+
 /** Clients of the v2 API only. 3.6 does not start with what they have written. */
 function withV2Clients(plan: Plan, releases: readonly string[]): Plan {
   const writes = releases.every((release) => !switchesOf(VERSION_CHANGES, release).exitsAtV2Keys);

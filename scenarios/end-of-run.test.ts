@@ -19,7 +19,9 @@ test('every scenario has between 0 and 3 watchers, drawn from the seed, and more
   const fixed = [
     'long-leases',
     'failpoints',
+    'rare-elections',
     'rare-faults',
+    'rare-setups',
     'upgrade-from-0.4',
     'upgrade-from-2',
     'v2-clients',

@@ -13,7 +13,7 @@ import {initialNames} from './plan-schema.ts';
 const ELECTION_MS_MAX = 50_000;
 const ELECTION_TICKS_MIN = 5;
 /** Split votes and lost heartbeats cost some elections, each up to two election timeouts. */
-const ELECTIONS_MIN = 10;
+export const ELECTIONS_MIN = 10;
 /** etcd's tuning guide: an election timeout is at least ten round trips. */
 const ROUND_TRIPS_MIN = 10;
 /** --max-request-bytes. */

@@ -5,6 +5,7 @@ import {InputError} from '../base/input-error.ts';
 import {faultProblems} from '../cluster/faults/fault-problems.ts';
 import type {StepKind} from '../cluster/operator/steps.ts';
 import type {Problem} from '../cluster/problems.ts';
+import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {isV2Only} from '../server-core/release/released.ts';
 import type {FlagOutcome, Flags} from '../server-core/server/qualify-flags.ts';
 import {isInScope, qualifyFlags, scopesOf} from '../server-core/server/qualify-flags.ts';
@@ -28,7 +29,7 @@ export function settingProblems(plan: Partial<Plan>): Problem[] {
   if (cluster === undefined) return [];
   const problems: Problem[] = [];
   if (history !== undefined) problems.push(...historyProblems({history, cluster}));
-  if (faults !== undefined) problems.push(...faultProblems(faults), ...bootstrapProblems({cluster, faults}));
+  if (faults !== undefined) problems.push(...faultProblems(faults), ...bootstrapProblems({cluster, faults, steps}));
   if (steps !== undefined) {
     problems.push(...flagProblems({cluster, steps}));
     const ofSteps = stepProblems(initialNames({cluster}), steps);
@@ -135,13 +136,23 @@ function flagsProblem(release: string, flags: Flags, initialRelease: string): Pr
 }
 
 /** Discovery needs a moment without faults. */
-function bootstrapProblems({cluster, faults}: Pick<Plan, 'cluster' | 'faults'>): Problem[] {
+function bootstrapProblems({
+  cluster,
+  faults,
+  steps = [],
+}: Pick<Plan, 'cluster' | 'faults'> & {steps: Plan['steps'] | undefined}): Problem[] {
   if (cluster.bootstrap === 'static') return [];
   const at = 'cluster.bootstrap';
   const problems: Problem[] = [];
   if (faults.some(({atUs}) => atUs < REGISTRY_READY_US)) {
     problems.push({at, message: `with discovery, faults must not start before ${REGISTRY_READY_US} us`});
   }
+  if (cluster.bootstrap !== 'discovery-with-proxy') return problems;
+  if (!hasFlagNamed(cluster.release, 'proxy'))
+    problems.push({at, message: `etcd ${cluster.release} has no proxy; use a release from 2.0 to 3.5`});
+  // A proxy repeats a request at another member, so a write could take effect twice. etcd: reverseProxy.ServeHTTP.
+  if (faults.length + steps.length > 0)
+    problems.push({at, message: 'a plan with a proxy must have no faults and no steps'});
   return problems;
 }
 

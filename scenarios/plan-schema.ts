@@ -37,9 +37,11 @@ const cluster = z.strictObject({
       'more flags for every member, without dashes: {"max-learners": "2"}; `3.6:max-learners` is for members of 3.6 only, and `cloud-config` takes a document with a section coreos.etcd2',
     ),
   bootstrap: z
-    .enum(['static', 'discovery'])
+    .enum(['static', 'discovery', 'discovery-with-proxy'])
     .default('static')
-    .describe('how initial members find each other: --initial-cluster, or discovery (v2 discovery before 3.6)'),
+    .describe(
+      'how initial members find each other: --initial-cluster, or discovery (v2 discovery before 3.6); with a proxy, one more machine starts with the token of the full cluster, and v2Users use it',
+    ),
 });
 
 const ofWorld = DEFAULTS.world;

@@ -23,7 +23,7 @@ import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../history/run-record.ts';
 import {verdictOf, withoutAccepted} from '../history/verdict.ts';
 import type {TraceLine} from '../sim/trace.ts';
 import type {World} from '../sim/world.ts';
-import {runDiscoveryCluster} from './discovery-cluster.ts';
+import {runDiscoveryCluster, startProxy} from './discovery-cluster.ts';
 import {checkpointsOf} from './lease-checkpoints.ts';
 import type {PlanOverride} from './overrides.ts';
 import type {Plan} from './plan.ts';
@@ -68,9 +68,11 @@ export interface RunOutcome {
 export function runPlan(plan: Plan, options: RunOptions): RunOutcome {
   const port = simulatedClusterOf(plan, options);
   const run = new Run(plan, port, options.comparison);
-  if (plan.cluster.bootstrap === 'discovery') runDiscoveryCluster(port.sim, plan);
+  if (plan.cluster.bootstrap !== 'static') runDiscoveryCluster(port.sim, plan);
+  const proxyFindings = plan.cluster.bootstrap === 'discovery-with-proxy' ? startProxy(port, plan) : undefined;
   playSimulated(run, port, {continues: plan.continues === true, untilEvent: options.untilEvent});
   run.lookAtCluster();
+  run.findings.push(...(proxyFindings?.() ?? []));
   const {sim: world} = port;
   const {kernel, trace} = world;
   const record = recordOf(run, plan, options, {

@@ -10,7 +10,7 @@ import {ALL_SCENARIOS} from './catalog.ts';
 import {drawPlan, withinMemory} from './draw.ts';
 import {withFlags} from './draw-flags.ts';
 import {withSituations} from './draw-situations.ts';
-import {withWorkloads} from './draw-workloads.ts';
+import {withOwnClients, withWorkloads} from './draw-workloads.ts';
 import {normalizeHistory} from './operations/histories.ts';
 import type {PlanOverride} from './overrides.ts';
 import {applyOverrides, binariesIn, ETCD_BINARY, PLAN_FILE, planFileIn} from './overrides.ts';
@@ -48,8 +48,11 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
   // Equal seeds draw different clusters, traffic and flags in each scenario: a campaign over all scenarios sees more of them.
   const seedOfPlan = hashText(`${scenario.name}:${seed}`);
   const draw = (from: DrawChoice) => {
-    const drawn = drawPlan(arbitraryOf(scenario, from), seedOfPlan);
-    const used = scenario.hasPlainTraffic === true ? drawn : withWorkloads(drawn, seedOfPlan);
+    const drawn = drawPlan(
+      arbitraryOf(scenario, scenario.isComplete === true ? {...from, turn: seed} : from),
+      seedOfPlan,
+    );
+    const used = scenario.hasPlainTraffic === true ? withOwnClients(drawn) : withWorkloads(drawn, seedOfPlan);
     const changed = applyOverrides(used, rest, isRateFixed ? undefined : withinMemory);
     // Audits draw their own flags, and have no faults.
     if (hasAudit(changed) || scenario.isComplete === true) return changed;

@@ -26,7 +26,7 @@ import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {isV2Only} from '../server-core/release/released.ts';
 import {toleratedCount} from '../sim/fault-atlas.ts';
 import {auditSettingsOf} from './audits.ts';
-import {discoveryOf} from './discovery-cluster.ts';
+import {discoveryOf, proxyEndpointOf} from './discovery-cluster.ts';
 import {IDLE_US_MAX, Liveness} from './liveness.ts';
 import type {Plan} from './plan.ts';
 import {initialNames, oldestReleaseOf, releasesOf} from './plan.ts';
@@ -78,6 +78,8 @@ export class Run {
       traffic,
       oldestRelease: oldestReleaseOf(plan),
       releases: releasesOf(plan),
+      // Real members get a static member list.
+      v2Proxy: port.machines === undefined ? undefined : proxyEndpointOf(plan),
       port,
       startClient: (host, program) => {
         this.testers.expectToLast(host);

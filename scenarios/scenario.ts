@@ -46,6 +46,8 @@ export interface DrawChoice {
   readonly path?: readonly string[] | undefined;
   /** What the cluster has been through before, as in `--history promoted-learner`. */
   readonly history?: string | undefined;
+  /** The seed of the run, for a complete scenario whose stories take turns. */
+  readonly turn?: number | undefined;
 }
 
 /** Makes a scenario from its definition. */

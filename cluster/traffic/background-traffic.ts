@@ -42,6 +42,8 @@ export interface BackgroundOptions {
   readonly oldestRelease: string;
   /** All releases of the run. */
   readonly releases: readonly string[];
+  /** Clients of the v2 API use this endpoint instead of the members. */
+  readonly v2Proxy?: string | undefined;
   /** Receives the record of every watch. */
   readonly port: Pick<ClusterPort, 'nowUs' | 'watches' | 'recorder'>;
   /** Starts a program on a machine of its own, with the endpoints of the cluster; it adds its client to `clients`. */
@@ -89,7 +91,7 @@ const withUser = (user: User | undefined): {readonly user?: User} => (user === u
 const PAUSED_US = 50_000;
 
 function startWorkloads(options: BackgroundOptions, known: KnownFields | undefined): void {
-  const {traffic, oldestRelease, releases, port, startClient, isOver, isPaused} = options;
+  const {traffic, oldestRelease, releases, v2Proxy, port, startClient, isOver, isPaused} = options;
   const root = hasUsers(traffic) ? ROOT : undefined;
   let number = traffic.clientCount;
   for (const name of WORKLOAD_NAMES) {
@@ -136,7 +138,7 @@ function startWorkloads(options: BackgroundOptions, known: KnownFields | undefin
           return recording;
         };
         const random = env.random.stream(name);
-        const given = {index, count, traffic, oldestRelease, releases, known, random};
+        const given = {index, count, traffic, oldestRelease, releases, v2Proxy, known, random};
         const place = {...given, pause, isOver, connect, beside, watch, watchOn, client: connect({})};
         const program = function* (): Fiber<void> {
           yield* PROGRAMS[name](env, place);

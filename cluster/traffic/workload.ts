@@ -39,6 +39,8 @@ export interface Workplace {
   readonly oldestRelease: string;
   /** All releases of the run. */
   readonly releases: readonly string[];
+  /** Clients of the v2 API use this endpoint instead of the members. */
+  readonly v2Proxy?: string | undefined;
   /** Request fields that the oldest release of the run has; undefined: all. */
   readonly known: KnownFields | undefined;
   readonly random: Random;

@@ -5,7 +5,7 @@ import {InputError} from '../../base/input-error.ts';
 import type {AuditPart} from '../../cluster/operator/audit/settings.ts';
 import {AUDIT_PARTS} from '../../cluster/operator/audit/settings.ts';
 import type {Step} from '../../cluster/operator/steps.ts';
-import {JWT_FLAG, JWT_FLAGS} from '../../cluster/token-key.ts';
+import {JWT_FLAG, JWT_FLAGS, JWT_PAIR_FLAGS} from '../../cluster/token-key.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {TOKEN_CHANGES} from '../../server-core/release/ledger/tokens.ts';
 import {isSince} from '../../server-core/release/release.ts';
@@ -32,9 +32,13 @@ interface Audited {
 }
 
 function tokenFlags(releases: readonly string[]): Flags[] {
-  const canSign = releases.every((release) => switchesOf(TOKEN_CHANGES, release).hasJwtTtl);
-  const signed = [JWT_FLAG, ...JWT_FLAGS].map((flag) => ({'auth-token': flag.replace('ttl=5m', 'ttl=0.25m')}));
-  return [...(canSign ? signed : []), ...Array.from({length: 4}, () => ({'auth-token-ttl': '15'}))];
+  const switches = releases.map((release) => switchesOf(TOKEN_CHANGES, release));
+  const {rsa, ec, ed} = JWT_PAIR_FLAGS;
+  const simple = (length: number) => Array.from({length}, () => ({'auth-token-ttl': '15'}));
+  if (!switches.every(({hasJwtTtl}) => hasJwtTtl)) return simple(1);
+  const pairs = [rsa, ec, ...(switches.every(({signsWithEdDsa}) => signsWithEdDsa) ? [ed, ed] : [])];
+  const signed = [JWT_FLAG, ...JWT_FLAGS, ...[...pairs, ...pairs].map((flag) => `${flag},ttl=5m`)];
+  return [...signed.map((flag) => ({'auth-token': flag.replace('ttl=5m', 'ttl=0.25m')})), ...simple(4)];
 }
 
 const AUDITED: Readonly<Record<AuditPart, Audited>> = {

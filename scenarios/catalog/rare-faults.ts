@@ -1,12 +1,10 @@
-// Faults that need a certain cluster and traffic to have an effect. Drawn with others, as in swarm, they almost never meet these.
+// Stories about snapshots, compactions, long partitions and overload.
 import * as fc from 'fast-check';
-import {DEFAULTS} from '../../base/defaults.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {between, leader, NO_WEIGHTS, planArbitrary, SECOND_US, trafficArbitrary} from '../draw.ts';
-import type {Plan} from '../plan-schema.ts';
-import {scenario} from '../scenario.ts';
+import {isSince} from '../../server-core/release/release.ts';
+import {between, leader, NO_WEIGHTS, SECOND_US} from '../draw.ts';
+import {type Story, storyScenario} from '../stories.ts';
 
-const name = 'rare-faults';
 const safetyUs = 10 * SECOND_US;
 /** Linux gives up a connection after about 15 minutes without an acknowledgement: tcp_retries2. */
 const TCP_GIVES_UP_US = 900 * SECOND_US;
@@ -14,19 +12,9 @@ const TCP_GIVES_UP_US = 900 * SECOND_US;
 /** Less than the election timeout. */
 const STORM_US = 4_500_000;
 
-interface Story {
-  readonly weight: number;
-  readonly safetyUs: number;
-  readonly faults: fc.Arbitrary<Fault[]>;
-  readonly cluster: Partial<Plan['cluster']>;
-  readonly traffic: Partial<Plan['traffic']>;
-  readonly steps?: Plan['steps'];
-  readonly world?: Plan['world'];
-}
-
 /** A member that was down crashes while it stores the snapshot of the leader on a slow disk. */
 const crashInSnapshot: Story = {
-  weight: 6,
+  weight: 5,
   safetyUs,
   faults: fc
     .record({kind: fc.constantFrom('kill', 'power-off'), afterUs: between(0, 150_000)})
@@ -41,20 +29,18 @@ const crashInSnapshot: Story = {
     }),
   cluster: {snapshotCount: 50, snapshotCatchUpEntries: 5},
   traffic: {operationsPerSecond: 200},
-  world: DEFAULTS.world,
 };
 
-/** A member is cut off from its peers, but not from its watchers, until it needs a snapshot. */
+/** A member is cut off from its peers, but not from its watchers, until its streams have timed out and it needs a snapshot. */
 const watchesInSnapshot: Story = {
-  weight: 4,
+  weight: 3,
   safetyUs,
-  faults: between(3 * SECOND_US, 5 * SECOND_US).map((durationUs): Fault[] => {
+  faults: between(5_500_000, 6_500_000).map((durationUs): Fault[] => {
     const target = {who: 'followers', count: 1} as const;
     return [{kind: 'partition', atUs: 3 * SECOND_US, durationUs, target, shape: 'isolate', clientsToo: false}];
   }),
   cluster: {snapshotCount: 50, snapshotCatchUpEntries: 5},
-  traffic: {operationsPerSecond: 200, valueSizeBytes: 8, watcherCount: 12},
-  world: DEFAULTS.world,
+  traffic: {clientCount: 6, operationsPerSecond: 100, requestTimeoutUs: 100_000, valueSizeBytes: 8, watcherCount: 12},
 };
 
 /** A partition lasts until TCP gives up. */
@@ -67,6 +53,7 @@ const longPartition: Story = {
   }),
   cluster: {},
   traffic: {clientCount: 3, operationsPerSecond: 1},
+  world: 'drawn',
 };
 
 /** Clients with short deadlines repeat their writes while the leader is paused. It then receives more proposals than its queues hold. */
@@ -75,7 +62,7 @@ const retryStorm: Story = {
   safetyUs: SECOND_US,
   faults: fc.constant([{kind: 'pause', atUs: 0, when: {step: 'wait'}, durationUs: STORM_US, target: leader}]),
   // Clients begin with the pause, so that the record stays small.
-  steps: [
+  steps: () => [
     {kind: 'traffic', flow: 'pause'},
     {kind: 'wait-healthy'},
     {kind: 'traffic', flow: 'resume'},
@@ -91,7 +78,6 @@ const retryStorm: Story = {
     weights: {...NO_WEIGHTS, put: 1},
     watcherCount: 0,
   },
-  world: DEFAULTS.world,
 };
 
 /** Leases are revoked while the leader renews them. */
@@ -104,31 +90,45 @@ const slowRenewals: Story = {
   }),
   cluster: {},
   traffic: {workloads: {leaseHolders: 6}},
+  world: 'drawn',
 };
 
-export const rareFaults = scenario({
-  name,
-  summary:
-    'a member crashes while it stores a snapshot, or gets one while clients watch; a partition lasts 15 minutes; clients flood a paused leader; leases are revoked while they are renewed',
-  promise: 'no acknowledged write is lost, and the cluster recovers',
-  hasPlainTraffic: true,
-  isComplete: true,
-  plansFor: (choice) =>
-    fc.noBias(
-      fc.oneof(
-        ...[crashInSnapshot, watchesInSnapshot, longPartition, retryStorm, slowRenewals].map(
-          ({weight, cluster, world, steps = [], ...story}) => {
-            const traffic = trafficArbitrary.map((drawn) => ({...drawn, watcherCount: 2, ...story.traffic}));
-            const plans = planArbitrary({...story, scenario: name, memberCounts: [3], traffic}, choice);
-            const changed = (plan: Plan) => ({
-              ...plan,
-              cluster: {...plan.cluster, ...cluster},
-              world: world ?? plan.world,
-              steps,
-            });
-            return {weight, arbitrary: plans.map(changed)};
-          },
-        ),
-      ),
-    ),
-});
+/** A member crashes when it has accepted a compaction, and must remove the old revisions after its start. etcd: store.restore, scheduledCompactRev. */
+const crashInCompaction: Story = {
+  weight: 2,
+  safetyUs,
+  suits: (release) => isSince(release, '3.5.20'),
+  faults: fc.constant([
+    {
+      kind: 'failpoint',
+      atUs: 0,
+      when: {step: 'compact'},
+      durationUs: 300_000,
+      target: {who: 'followers', count: 1},
+      name: 'compactAfterCommitScheduledCompact',
+      how: 'kill',
+      afterHits: 1,
+    },
+  ]),
+  cluster: {snapshotCount: 10_000},
+  traffic: {
+    clientCount: 4,
+    operationsPerSecond: 100,
+    valueSizeBytes: 8,
+    weights: {...NO_WEIGHTS, put: 1, pastRange: 2},
+  },
+  steps: () => [
+    {kind: 'wait', us: 4 * SECOND_US},
+    {kind: 'compact', physical: false},
+  ],
+};
+
+export const rareFaults = storyScenario(
+  {
+    name: 'rare-faults',
+    summary:
+      'a member crashes in a compaction or while it stores a snapshot, or gets one while clients watch; a partition lasts 15 minutes; clients flood a paused leader; leases are revoked while they are renewed',
+    promise: 'no acknowledged write is lost, and the cluster recovers',
+  },
+  [crashInSnapshot, watchesInSnapshot, longPartition, retryStorm, slowRenewals, crashInCompaction],
+);

@@ -10,7 +10,7 @@ const name = 'v2-clients';
 const RELEASES = ['3.0.17', '3.2.32', '3.3.27', '3.4.45', '3.5.33'];
 
 /** The API is off by default from 3.4 on. With any other stage, a member of 3.5 exits when it reads keys of this API from a snapshot. */
-function flagsFor(release: string): Readonly<Record<string, string>> {
+export function flagsForV2(release: string): Readonly<Record<string, string>> {
   const enabled = isSince(release, '3.4.0') ? {'enable-v2': 'true'} : {};
   return isSince(release, '3.5.0') ? {...enabled, 'v2-deprecation': 'not-yet'} : enabled;
 }
@@ -31,7 +31,7 @@ export const v2Clients = scenario({
       .chain((release) => planArbitrary(parts, {...choice, release}))
       .map(({cluster, traffic, ...plan}) => ({
         ...plan,
-        cluster: {...cluster, flags: flagsFor(cluster.release)},
+        cluster: {...cluster, flags: flagsForV2(cluster.release)},
         // Old releases lose events of v3 watches, which other scenarios show.
         traffic: {...traffic, watcherCount: 0, workloads: {v2Users: 3}},
       }));

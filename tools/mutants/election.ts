@@ -37,7 +37,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
       'const isVoteOnly = hardState?.term === term && hardState.commit === this.state.commit;\n    if (hardState !== undefined && !isVoteOnly) yield* this.appendState(hardState);',
     rule: 'the vote is stored before it is sent, also if the term was stored earlier',
     source: 'Raft thesis 3.8',
-    scenario: 'leader-churn',
+    scenario: 'rare-elections',
   },
   {
     name: 'vote-not-synced',
@@ -46,7 +46,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     after: 'hardState.term !== term',
     rule: 'the vote survives a power failure',
     source: 'Raft thesis 3.8',
-    scenario: 'leader-churn',
+    scenario: 'rare-elections',
   },
   {
     name: 'old-votes',

@@ -225,7 +225,7 @@ const COMPACTION_MUTANTS: readonly Mutant[] = [
     after: 'if (unfinished === 0) this.compactions.begin(this.state, unfinished);',
     rule: 'a compaction that a crash has interrupted continues after the restart',
     source: 'etcd: store.restore, scheduledCompactRev',
-    scenario: 'mixed-forever',
+    scenario: 'rare-faults',
   },
 ];
 

@@ -46,7 +46,7 @@ const TTL_MUTANTS: readonly Mutant[] = [
     after: 'yield* ensureLeadership(host);\n  if (host.lessor.leaseCount < 0) {\n    host.env',
     rule: 'only the current leader decides that a lease has expired',
     source: 'etcd issue 15247',
-    scenario: 'slow-disk',
+    scenario: 'rare-elections',
   },
   {
     name: 'renews-expired',

@@ -45,7 +45,7 @@ const LOG_MUTANTS: readonly Mutant[] = [
     after: 'this.commitTo(Math.min(leaderCommit, this.lastIndex()));',
     rule: 'a follower commits at most up to the last entry that the leader has just sent',
     source: 'Raft thesis figure 3.1, AppendEntries, step 5',
-    scenario: 'leader-churn',
+    scenario: 'rare-elections',
   },
   {
     name: 'old-append-truncates',

@@ -8,6 +8,8 @@ import type {Compare, KvStep, RangeRequest, TxnRequest} from '../../../history/o
 import {isReadOnly} from '../../../history/operation.ts';
 import type {LeaseGrantResponse} from '../../../server-core/etcdserverpb/lease-messages.ts';
 import type {RangeResponse} from '../../../server-core/etcdserverpb/types.ts';
+import {mvccBehaviours} from '../../../server-core/mvcc/behaviours.ts';
+import {sortLikeGo} from '../../../server-core/mvcc/go-sort.ts';
 import {
   ERR_COMPACTED,
   ERR_FUTURE_REVISION,
@@ -30,6 +32,25 @@ const TARGETS = ['key', 'version', 'create', 'mod', 'value'] as const;
 const EXISTS = {target: 'version', result: 'greater', operand: 0} as const;
 const REQUESTS = 80;
 const DEPTH_MAX = 2;
+
+/**
+ * Values for which the sort of a release chooses bad pivots, until it changes to heapsort. Each value is decided as late as possible. McIlroy, "A Killer
+ * Adversary for Quicksort", 1999.
+ */
+function worstOrder(count: number, release: string): number[] {
+  const values = new Array<number>(count).fill(count);
+  let [decidedCount, pivot] = [0, 0];
+  // Otherwise the values would be sorted already, which Go notices.
+  values[count >> 1] = decidedCount++;
+  const less = (a: number, b: number): boolean => {
+    if (values[a] === count && values[b] === count) values[a === pivot ? a : b] = decidedCount++;
+    if (values[a] === count) pivot = a;
+    else if (values[b] === count) pivot = b;
+    return (values[a] ?? 0) < (values[b] ?? 0);
+  };
+  sortLikeGo([...values.keys()], less, mvccBehaviours(release).sort);
+  return values;
+}
 
 export class KeyAudit implements Audit {
   private readonly auditor: Auditor;
@@ -179,12 +200,19 @@ export class KeyAudit implements Audit {
     const {auditor} = this;
     const {random} = auditor;
     const count = random.between(13, 120);
+    const moved = random.below(count);
+    const worst = worstOrder(count, auditor.cluster.release);
     const valueAt = random.pick<(place: number) => number>([
       () => random.below(900),
       () => random.below(4),
       (place) => (auditor.oneIn(20) ? random.below(count) : place),
+      // Go sorts these few by insertion.
+      (place) => (place === moved ? random.below(count) : place),
+      (place) => (place === moved ? random.below(count) : count - place),
       (place) => Math.min(place, count - place),
       (place) => place % 9,
+      (place) => worst[place] ?? 0,
+      (place) => worst[place] ?? 0,
     ]);
     const keyAt = (place: number) => `${SORTED.key}${100 + place}`;
     const puts = Array.from({length: count}, (_, place): KvStep => {
@@ -196,7 +224,8 @@ export class KeyAudit implements Audit {
     }
     for (const sortBy of [...TARGETS, 'value', 'value'] as const) {
       for (const order of ['ascend', 'descend'] as const) {
-        yield* auditor.operate({kind: 'range', key: keyAt(random.below(count >> 1)), end: keyAt(count), sortBy, order});
+        const first = auditor.oneIn(2) ? 0 : random.below(count >> 1);
+        yield* auditor.operate({kind: 'range', key: keyAt(first), end: keyAt(count), sortBy, order});
       }
     }
     yield* this.look();

@@ -87,6 +87,8 @@ export class LeaseAudit implements Audit {
     yield* this.observeElection();
     yield* auditLocks(auditor);
     yield* this.expireTogether();
+    yield* this.listInOrder();
+    if (running().length === 1 && !keepsNegativeIds([auditor.cluster.release])) yield* this.restartWithNegativeId();
     if (running().length >= 3) yield* this.renewWithoutQuorum();
     if (settings.hasCheckpoints && settings.waitUsMax > 2 * CHECKPOINT_S * SECOND_US) yield* this.checkpoints();
     else if (running().length > 1 && auditor.oneIn(4)) yield* this.crowd();
@@ -265,6 +267,32 @@ export class LeaseAudit implements Audit {
     yield* auditor.sleep(this.ttlMin * SECOND_US + LOOK_US + 4 * auditor.cluster.settings.delayUsMax);
     const listed = yield* this.listed();
     expectEqual('the number of expired leases that are not revoked', ids.filter((id) => listed.has(id)).length, 0);
+  }
+
+  /** The leader lists first the lease that ends first. etcd: lessor.Leases. */
+  private *listInOrder(): Fiber<void> {
+    const {auditor} = this;
+    const member = yield* auditor.leader();
+    const granted: LeaseGrantResponse[] = [];
+    for (const ttl of auditor.random.shuffle([100, 200, 300, 400, 500]))
+      granted.push(yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl}, {member}));
+    const ids: string[] = granted.sort((a, b) => a.ttl - b.ttl).map(({id}) => id);
+    const listed = [...(yield* this.listed({member}))].filter((id) => ids.includes(id));
+    expectEqual('the order of the leases', listed, ids);
+    for (const lease of ids) yield* auditor.operate({kind: 'lease-revoke', lease});
+  }
+
+  /** A member that forgets a lease with a negative id at its start (#12535) still starts, has the key, and can delete it. */
+  private *restartWithNegativeId(): Fiber<void> {
+    const {auditor} = this;
+    const key = 'an';
+    yield* auditor.ask('Lease/LeaseGrant', {id: NEGATIVE_ID, ttl: 3_600});
+    yield* auditor.operate({kind: 'put', key, value: '', lease: NEGATIVE_ID});
+    // The database has both then.
+    yield* auditor.sleep(SECOND_US);
+    yield* auditor.restartAll();
+    expectEqual('the key of a lease with a negative id', (yield* auditor.list(key, 'ao')).keys, [key]);
+    yield* auditor.operate({kind: 'delete-range', key});
   }
 
   /** An expired lease is never renewed. A leader that cannot revoke it answers when it steps down. etcd: lessor.Renew. */

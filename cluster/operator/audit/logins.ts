@@ -18,7 +18,8 @@ import {OK, SECOND_US} from './auditor.ts';
 
 const INVALID = ERR_INVALID_AUTH_TOKEN.message;
 const FAILED = 'authentication failed';
-const OUTDATED = [ERR_AUTH_OLD_REVISION.message, ownText(ERR_AUTH_OLD_REVISION)];
+/** Users or roles have changed since the token was made or read. */
+export const OUTDATED = [ERR_AUTH_OLD_REVISION.message, ownText(ERR_AUTH_OLD_REVISION)];
 /** {"alg":"none","typ":"JWT"} */
 const UNSIGNED_HEADER = 'eyJhbGciOiJub25lIiwidHlwIjoiSldUIn0';
 /** The time of tokens has whole seconds, and members look for idle ones every second. */

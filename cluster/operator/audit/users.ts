@@ -26,7 +26,7 @@ import {
 } from '../../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Rpc} from './auditor.ts';
 import {expectBetween, expectEqual, expectResult, OK, SECOND_US} from './auditor.ts';
-import {Logins} from './logins.ts';
+import {Logins, OUTDATED} from './logins.ts';
 
 const KEYS = Array.from({length: 14}, (_, place) => `au${place.toString(16)}`);
 const END = 'av';
@@ -68,6 +68,7 @@ export class UserAudit implements Audit {
         [1, () => this.withoutUser()],
       ]);
     }
+    yield* this.writeDuringChange();
     yield* logins.tryWrongOnes();
     if (this.switches.checksPermissionRange) yield* this.grantNoKeys();
     if (auditor.oneIn(3)) {
@@ -133,6 +134,23 @@ export class UserAudit implements Audit {
     const hasNoEffect = method === 'Auth/UserGrantRole' && this.state === state;
     if (!hasNoEffect) yield* logins.changed(method, request);
     if (auditor.serves('Auth/AuthStatus')) yield* this.compareStatus(hasNoEffect || method === 'Auth/AuthEnable');
+  }
+
+  /** A write that a change of permissions overtakes is rejected. Old releases repeat it, which succeeds with a simple token. etcd: raftRequest. */
+  private *writeDuringChange(): Fiber<void> {
+    const {auditor} = this;
+    const {repeatsOnOldRevision} = this.switches;
+    const {signsTokens} = auditor.cluster.settings;
+    if (repeatsOnOldRevision && signsTokens) return;
+    const as = {...(yield* this.logins.of(ROOT)), member: auditor.random.pick(auditor.cluster.running())};
+    const expected = repeatsOnOldRevision ? OK : [OK, ...OUTDATED];
+    const awaitWrites = auditor.beside(
+      (function* (): Fiber<void> {
+        for (const key of KEYS.slice(0, 4)) yield* auditor.operate({kind: 'put', key, value: 'early'}, expected, as);
+      })(),
+    );
+    yield* this.change(this.grant(auditor.random.pick(ROLES)));
+    yield* awaitWrites();
   }
 
   /** Each change raises the auth revision, which ends JWTs. `isSame`: the last call has changed no user and no role. */

@@ -32,8 +32,7 @@ interface V2Call {
 export function* v2User(env: Env, place: Workplace): Fiber<void> {
   const {index, pause, random, beside, isOver} = place;
   const connect = (): V2Client => {
-    const {endpoints} = place.client;
-    const client = new V2Client(env, {endpoints, requestTimeoutUs: place.traffic.requestTimeoutUs});
+    const client = new V2Client(env, {endpoints: endpointsOf(place), requestTimeoutUs: place.traffic.requestTimeoutUs});
     client.start();
     return client;
   };
@@ -49,6 +48,9 @@ export function* v2User(env: Env, place: Workplace): Fiber<void> {
   }
   client.close();
 }
+
+const endpointsOf = ({v2Proxy, client}: Workplace): readonly string[] =>
+  v2Proxy === undefined ? client.endpoints : [v2Proxy];
 
 function drawCall(random: Random, key: string, value: string, {value: old, modifiedIndex}: Seen): V2Call {
   const ttl = random.below(TTL_ONE_IN) === 0 ? {ttl: String(random.between(1, 4))} : {};
@@ -99,7 +101,7 @@ function* send(
   {method, key, form}: V2Call,
   end?: Parameters<V2Client['send']>[1],
 ): Fiber<V2Reply> {
-  client.setEndpoints(place.client.endpoints);
+  client.setEndpoints(endpointsOf(place));
   const logged = place.client.log(`V2/${method}`, {key, ...form});
   const values = Object.entries(form).map(([name, value]) => `${name}=${value}`);
   const query = method === 'PUT' || values.length === 0 ? '' : `?${values.join('&')}`;

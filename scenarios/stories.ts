@@ -1,0 +1,74 @@
+// scenarios/stories.ts: scenarios that consist of stories: faults that need a certain cluster and traffic to have an effect. Drawn with others, as in
+// swarm, they almost never meet these. Seeds take the stories in turn, so a short campaign has all of them.
+import * as fc from 'fast-check';
+import {must} from '../base/assert.ts';
+import {DEFAULTS} from '../base/defaults.ts';
+import type {Fault} from '../cluster/faults/fault-schema.ts';
+import type {Named} from './draw.ts';
+import {planArbitrary, trafficArbitrary} from './draw.ts';
+import {ELECTIONS_MIN} from './feasibility.ts';
+import type {Plan} from './plan-schema.ts';
+import type {DrawChoice, Scenario} from './scenario.ts';
+import {scenario} from './scenario.ts';
+
+/** Of --members: faults of stories need followers. */
+const MEMBER_COUNT_MIN = 3;
+
+/** What a story fixes; the rest of the plan is drawn. Times are in microseconds. */
+export interface Story {
+  /** Its turns in one cycle of seeds. */
+  readonly weight: number;
+  readonly safetyUs: number;
+  readonly faults: fc.Arbitrary<Fault[]>;
+  /** Absent: 3. */
+  readonly memberCount?: number;
+  /** Releases of which one is drawn, unless the user names one. Absent: the newest. */
+  readonly releases?: readonly string[];
+  /** False: the story is not drawn if the user names this release. */
+  readonly suits?: (release: string) => boolean;
+  readonly cluster: Partial<Omit<Plan['cluster'], 'flags'>>;
+  /** The command line of the members. Absent: no flags. */
+  readonly flags?: (release: string) => Plan['cluster']['flags'];
+  readonly traffic: Partial<Plan['traffic']>;
+  readonly steps?: (release: string) => Plan['steps'];
+  /** Absent: good links and disks. */
+  readonly world?: Partial<Plan['world']> | 'drawn';
+}
+
+/** A scenario with one of the stories for each seed. At least one must suit each release. */
+export function storyScenario(named: Named, stories: readonly Story[]): Scenario {
+  return scenario({
+    ...named,
+    hasPlainTraffic: true,
+    isComplete: true,
+    plansFor: (choice) => {
+      const suited = stories.filter(({suits}) => choice.release === undefined || suits?.(choice.release) !== false);
+      const roundCount = Math.max(...suited.map(({weight}) => weight));
+      const turns = Array.from({length: roundCount}, (_, round) => suited.filter(({weight}) => weight > round)).flat();
+      const story = must(turns[(choice.turn ?? 0) % turns.length], 'no story suits the release');
+      return fc.noBias(plansOf(story, named.name, choice));
+    },
+  });
+}
+
+function plansOf(story: Story, name: string, choice: DrawChoice): fc.Arbitrary<Plan> {
+  const {memberCount = 3, releases, world, safetyUs, faults} = story;
+  const traffic = trafficArbitrary.map((drawn) => ({...drawn, watcherCount: 2, ...story.traffic}));
+  const memberCounts = [choice.memberCount === undefined ? memberCount : MEMBER_COUNT_MIN];
+  const parts = {scenario: name, memberCounts, safetyUs, faults, traffic};
+  const plans =
+    choice.release !== undefined || releases === undefined
+      ? planArbitrary(parts, choice)
+      : fc.oneof(...releases.map((release) => planArbitrary(parts, {...choice, release})));
+  return plans.map((plan) => {
+    const {release} = plan.cluster;
+    const cluster = {...plan.cluster, ...story.cluster, flags: story.flags?.(release) ?? {}};
+    return {
+      ...plan,
+      cluster,
+      world: world === 'drawn' ? plan.world : {...DEFAULTS.world, ...world},
+      steps: story.steps?.(release) ?? [],
+      livenessUs: Math.max(plan.livenessUs, ELECTIONS_MIN * cluster.electionTicks * cluster.tickMs * 1_000),
+    };
+  });
+}
