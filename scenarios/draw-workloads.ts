@@ -34,6 +34,8 @@ const CONDITIONS: Partial<Record<WorkloadName, (plan: Plan, releases: readonly s
   users: ({steps}, releases) => steps.length === 0 && canHaveUsers(releases),
   // The scenario v2-clients has them, with releases and flags that serve the v2 API.
   v2Users: () => false,
+  // The scenario rare-faults has them, with releases that have fixed #20221.
+  futureWatchers: () => false,
   // An operator's change fails while another one is in progress, and members of other releases may come later.
   memberUpdaters: ({steps, cluster}) => steps.length === 0 && cluster.memberCount > 1,
   // A leader that is elected then spreads the ends of the leases.

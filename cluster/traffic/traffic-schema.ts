@@ -39,6 +39,7 @@ export const WORKLOADS = {
   v2Users: 'use the v2 API of 2.0 to 3.5',
   largeWriters: 'write a few values of up to the largest request that etcd accepts, and larger ones',
   memberUpdaters: 'set the peer URLs of members to what they are, several at the same time',
+  futureWatchers: 'watch from revisions that do not exist yet',
 } as const;
 
 export type WorkloadName = keyof typeof WORKLOADS;

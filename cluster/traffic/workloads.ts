@@ -4,6 +4,7 @@ import type {WorkloadProgram} from './workload.ts';
 import {busyStream} from './workloads/busy-stream.ts';
 import {carelessClient} from './workloads/careless.ts';
 import {compactor} from './workloads/compactor.ts';
+import {futureWatcher} from './workloads/future-watcher.ts';
 import {informer} from './workloads/informer.ts';
 import {kvOptionsUser} from './workloads/kv-options.ts';
 import {largeWriter} from './workloads/large-writer.ts';
@@ -35,4 +36,5 @@ export const PROGRAMS: Readonly<Record<WorkloadName, WorkloadProgram>> = {
   largeWriters: largeWriter,
   v2Users: v2User,
   memberUpdaters: memberUpdater,
+  futureWatchers: futureWatcher,
 };

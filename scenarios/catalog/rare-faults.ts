@@ -43,6 +43,14 @@ const watchesInSnapshot: Story = {
   traffic: {clientCount: 6, operationsPerSecond: 100, requestTimeoutUs: 100_000, valueSizeBytes: 8, watcherCount: 12},
 };
 
+/** The same with watches that begin after the snapshot. */
+const futureWatches: Story = {
+  ...watchesInSnapshot,
+  weight: 2,
+  releases: ['3.5.33', '3.6.14', '3.7.1'],
+  traffic: {...watchesInSnapshot.traffic, watcherCount: 0, workloads: {futureWatchers: 3}},
+};
+
 /** A partition lasts until TCP gives up. */
 const longPartition: Story = {
   weight: 1,
@@ -130,5 +138,5 @@ export const rareFaults = storyScenario(
       'a member crashes in a compaction or while it stores a snapshot, or gets one while clients watch; a partition lasts 15 minutes; clients flood a paused leader; leases are revoked while they are renewed',
     promise: 'no acknowledged write is lost, and the cluster recovers',
   },
-  [crashInSnapshot, watchesInSnapshot, longPartition, retryStorm, slowRenewals, crashInCompaction],
+  [crashInSnapshot, watchesInSnapshot, longPartition, retryStorm, slowRenewals, crashInCompaction, futureWatches],
 );

@@ -2,6 +2,7 @@
 // the result, and must reject changes that endanger the quorum. etcd documentation: "Runtime reconfiguration" and "Learner".
 
 import type {Fiber} from '../../../env/fiber.ts';
+import type {Call} from '../../../server-core/client/client.ts';
 import type {MemberAddResponse, MembersResponse} from '../../../server-core/etcdserverpb/cluster-messages.ts';
 import {memberUpdateRequest} from '../../../server-core/etcdserverpb/cluster-messages.ts';
 import {moveLeaderRequest} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
@@ -18,7 +19,7 @@ import {
   ERR_UNHEALTHY,
 } from '../../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Expected, Rpc} from './auditor.ts';
-import {expectEqual, OK, SECOND_US, WrongResult} from './auditor.ts';
+import {expectEqual, expectResult, OK, SECOND_US, WrongResult} from './auditor.ts';
 
 type Listed = MembersResponse['members'][number];
 
@@ -103,9 +104,25 @@ export class MemberAudit implements Audit {
       timeoutUs: settings.electionUs + settings.delayUsMax,
       isRepeatable: false,
     } as const;
+    const others = this.voters.filter(({name}) => name !== member && running().includes(name));
+    if (others.length > 0 && auditor.oneIn(2)) return yield* this.moveTwice(member, call, auditor.random.pick(others));
     const moved = yield* auditor.unrecorded(member).call(call);
     if (moved.kind === 'ok') throw new WrongResult('the leadership was moved to a member that does not run');
     yield* auditor.operate({kind: 'delete-range', key: 'am'}, OK, {member});
+  }
+
+  /** A second transfer replaces one that is in progress. etcd: stepLeader, MsgTransferLeader. */
+  private *moveTwice(leader: string, first: Call, {id, name}: Listed): Fiber<void> {
+    const {auditor} = this;
+    const client = auditor.unrecorded(leader);
+    const awaitFirst = auditor.beside(client.call(first));
+    yield* auditor.sleep(auditor.cluster.settings.electionUs / 4);
+    const result = yield* client.call({...first, request: moveLeaderRequest.make({targetId: id})});
+    expectResult('a transfer of leadership during another one', result.kind === 'ok' ? undefined : result.message, OK);
+    yield* awaitFirst();
+    // No step, but the term may change.
+    yield* auditor.perform();
+    expectEqual('the leader after two transfers', yield* auditor.leader(), name);
   }
 
   /** A leader drops a change while another one is not applied, so any answer is right; the rules of raft judge what it does. Raft thesis 4.1. */
