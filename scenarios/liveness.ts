@@ -1,8 +1,10 @@
 // scenarios/liveness.ts: progress after all faults have ended: a leader, a write and a read by every client, and then idle members.
 // A cluster without progress is a violation, unless etcd documents the errors that the clients received and had a reason for them, or a
 // setting of the plan may keep a correct cluster from making progress. Timeouts, lost leaders and closed connections alone prove neither.
+
 import type {Members} from '../cluster/members.ts';
 import type {ClusterPort} from '../cluster/port.ts';
+import {LEASE_COUNT} from '../cluster/traffic/workloads/lease-crowd.ts';
 import type {Operation} from '../history/operation.ts';
 import {isReadOnly} from '../history/operation.ts';
 import type {Finding} from '../history/verdict.ts';
@@ -262,4 +264,12 @@ function describeMostFrequent(errors: ClientErrors): string {
   if (error === undefined) return 'these clients received no response';
   const total = [...all.values()].reduce((count, operations) => count + operations.length, 0);
   return `the most frequent error was "${error}" (${all.get(error)?.length} of ${total})`;
+}
+
+/**
+ * Microseconds for which the expired leases of a crowd can keep requests waiting. Each revocation commits the database, with two fsyncs, and later
+ * entries are applied after it. etcd: batchTxBuffered.Unlock, pendingDeleteOperations.
+ */
+export function revocationsUs({traffic, world}: Pick<Plan, 'traffic' | 'world'>): number {
+  return (traffic.workloads.leaseCrowds ?? 0) * LEASE_COUNT * 2 * (world.fsyncUsMin + world.fsyncUsSpread);
 }

@@ -27,7 +27,7 @@ import {isV2Only} from '../server-core/release/released.ts';
 import {toleratedCount} from '../sim/fault-atlas.ts';
 import {auditSettingsOf} from './audits.ts';
 import {discoveryOf, proxyEndpointOf} from './discovery-cluster.ts';
-import {IDLE_US_MAX, Liveness} from './liveness.ts';
+import {IDLE_US_MAX, Liveness, revocationsUs} from './liveness.ts';
 import type {Plan} from './plan.ts';
 import {initialNames, oldestReleaseOf, releasesOf} from './plan.ts';
 
@@ -247,7 +247,7 @@ export class Run {
     this.liveness.heal();
     nemesis.heal();
     recorder.event({kind: 'phase', atUs: port.nowUs(), phase: 'liveness'});
-    const deadlineUs = port.nowUs() + plan.livenessUs;
+    const deadlineUs = port.nowUs() + plan.livenessUs + revocationsUs(plan);
     while (!this.liveness.hasProgress()) {
       if (port.nowUs() >= deadlineUs) {
         const reported = this.liveness.lostQuorum();

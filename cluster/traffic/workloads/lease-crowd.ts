@@ -9,7 +9,7 @@ import type {Workplace} from '../workload.ts';
 
 const SECOND_US = 1_000_000;
 /** A leader spreads the ends of 1000 leases and more. */
-const LEASE_COUNT = 1_100;
+export const LEASE_COUNT = 1_100;
 /** Calls at the same time. */
 const CALL_COUNT = 25;
 /** Long enough for an election after the grants, and mostly over before the run is. */
