@@ -22,7 +22,15 @@ export function pooledBytes(size: number): Uint8Array {
 
 /** The first `size` bytes. The rest, which must still be zeros, can be used again if nothing was taken from the pool since. */
 export function trimPooled(bytes: Uint8Array, size: number): Uint8Array {
+  if (size === bytes.length) return bytes;
   const end = bytes.byteOffset + bytes.length;
   if (bytes.buffer === pool && end === usedSize) usedSize = bytes.byteOffset + size;
   return bytes.subarray(0, size);
+}
+
+/** A copy of the bytes from `start` to before `end`. */
+export function pooledCopy(bytes: Uint8Array, start = 0, end: number = bytes.length): Uint8Array {
+  const copy = pooledBytes(end - start);
+  copy.set(end - start === bytes.length ? bytes : bytes.subarray(start, end));
+  return copy;
 }

@@ -1,7 +1,7 @@
 // base/byte-string.ts: keys and values as immutable strings with one character per byte (U+0000 to U+00FF).
 // Why strings: engines store them with one byte per character, compare them by code unit (which is byte order), hash
 // them once and accept them as Map keys. A Uint8Array has none of these properties. Only this file orders keys.
-import {assert} from './assert.ts';
+import {InvariantError} from './assert.ts';
 import {pooledBytes} from './byte-pool.ts';
 
 /** A string in which every character represents one byte. Not branded: a plain ASCII literal is one. */
@@ -12,25 +12,41 @@ const LONG = 32;
 const LONG_TO_MAKE = 12;
 const ENCODER = new TextEncoder();
 /** One character for each byte, whatever the byte is. TextDecoder has no such encoding. The pages run in browsers, which have no Buffer. */
-const latin1Slice = (globalThis as {Buffer?: {prototype: Latin1}}).Buffer?.prototype.latin1Slice;
+const {latin1Slice, latin1Write} = (globalThis as {Buffer?: {prototype: Latin1}}).Buffer?.prototype ?? {};
 interface Latin1 {
   latin1Slice(this: Uint8Array, start: number, end: number): string;
+  latin1Write(this: Uint8Array, text: string, start: number, length: number): number;
 }
+const ABOVE_ASCII = /[\u0080-\uffff]/;
+const ABOVE_BYTE = /[\u0100-\uffff]/;
+/** Short strings that were made last, by a hash of their bytes. Keys repeat, and the engine computes the hash of one string only once. */
+const recent: ByteString[] = Array.from({length: 1024}, () => '');
 /** String.fromCharCode takes its characters as arguments, and their number is limited. */
 const ARGUMENTS_MAX = 8192;
 
 /** Bytes to text, one character a byte; those from `start` to before `end`. */
 export function fromBytes(bytes: Uint8Array, start = 0, end: number = bytes.length): ByteString {
-  let text = '';
-  if (end - start < LONG_TO_MAKE) {
-    for (let at = start; at < end; at++) text += String.fromCharCode(bytes[at] as number);
-    return text;
-  }
+  if (end - start < LONG_TO_MAKE) return shortFromBytes(bytes, start, end);
   if (latin1Slice !== undefined) return latin1Slice.call(bytes, start, end);
+  let text = '';
   for (let at = start; at < end; at += ARGUMENTS_MAX) {
     const part = bytes.subarray(at, Math.min(at + ARGUMENTS_MAX, end));
     text += String.fromCharCode.apply(null, part as unknown as number[]);
   }
+  return text;
+}
+
+function shortFromBytes(bytes: Uint8Array, start: number, end: number): ByteString {
+  let hash = 0;
+  for (let at = start; at < end; at++) hash = Math.imul(hash ^ (bytes[at] as number), 0x9e3779b1);
+  const slot = hash >>> 22;
+  const known = recent[slot] as ByteString;
+  let isKnown = known.length === end - start;
+  for (let at = start; isKnown && at < end; at++) isKnown = known.charCodeAt(at - start) === bytes[at];
+  if (isKnown) return known;
+  let text = '';
+  for (let at = start; at < end; at++) text += String.fromCharCode(bytes[at] as number);
+  recent[slot] = text;
   return text;
 }
 
@@ -43,13 +59,12 @@ export function toBytes(text: ByteString): Uint8Array {
 
 /** Writes a string into a buffer at an offset; returns the offset after it. */
 export function writeBytes(text: ByteString, into: Uint8Array, at: number): number {
-  if (text.length >= LONG) {
-    const {read, written} = ENCODER.encodeInto(text, into.subarray(at, at + text.length));
-    if (read === text.length && written === text.length) return at + written;
-  }
+  const isLong = text.length >= LONG && at + text.length <= into.length;
+  if (isLong && latin1Write !== undefined && !ABOVE_BYTE.test(text))
+    return at + latin1Write.call(into, text, at, text.length);
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
-    assert(code <= 0xff, 'byte string holds a character above U+00FF', {code, i});
+    if (code > 0xff) throw new InvariantError('byte string holds a character above U+00FF', {code, i});
     into[at + i] = code;
   }
   return at + text.length;
@@ -57,14 +72,7 @@ export function writeBytes(text: ByteString, into: Uint8Array, at: number): numb
 
 /** UTF-16 text (a user's key) to a byte string holding its UTF-8 form. */
 export function fromUtf8Text(text: string): ByteString {
-  if (text.length >= LONG) {
-    const bytes = ENCODER.encode(text);
-    return bytes.length === text.length ? text : fromBytes(bytes);
-  }
-  for (let i = 0; i < text.length; i++) {
-    if (text.charCodeAt(i) > 0x7f) return fromBytes(ENCODER.encode(text));
-  }
-  return text;
+  return ABOVE_ASCII.test(text) ? fromBytes(ENCODER.encode(text)) : text;
 }
 
 /** Is it UTF-8? */

@@ -18,37 +18,88 @@ function makeTable(): Int32Array {
   return table;
 }
 
-/** From this length on, reading words through a view is faster than what the view costs. */
-const LONG = 512;
+/** From this length on, bytes are copied to a buffer from which words can be read. A view of their own would cost more than the copy. */
+const LONG = 64;
+const COPY = new Uint8Array(8192);
+const WORDS = new DataView(COPY.buffer);
 
-/** The checksum after eight more bytes. `low`: the first four, mixed with the checksum before. */
-const step = (low: number, high: number): number =>
-  (TABLE[1792 + (low & 0xff)] as number) ^
-  (TABLE[1536 + ((low >>> 8) & 0xff)] as number) ^
-  (TABLE[1280 + ((low >>> 16) & 0xff)] as number) ^
-  (TABLE[1024 + (low >>> 24)] as number) ^
-  (TABLE[768 + (high & 0xff)] as number) ^
-  (TABLE[512 + ((high >>> 8) & 0xff)] as number) ^
-  (TABLE[256 + ((high >>> 16) & 0xff)] as number) ^
-  (TABLE[high >>> 24] as number);
+/** From this length on, finding a checksum is faster than computing it. */
+const LONG_TO_KEEP = 256;
+const kept = new WeakMap<Uint8Array, number>();
+const afterZero = (crc: number): number => (TABLE[crc & 0xff] as number) ^ (crc >>> 8);
+/** shiftBy() of small sizes. */
+const SHIFTS = new Int32Array(4096).fill(1 << 31);
+for (let size = 1; size < SHIFTS.length; size++) SHIFTS[size] = afterZero(SHIFTS[size - 1] as number);
+const SHIFT_BY_ALL = afterZero(SHIFTS.at(-1) as number);
 
-const wordAt = (bytes: Uint8Array, at: number): number =>
-  (bytes[at] as number) |
-  ((bytes[at + 1] as number) << 8) |
-  ((bytes[at + 2] as number) << 16) |
-  ((bytes[at + 3] as number) << 24);
+/** The checksum after the first `size` bytes of the copy, a multiple of eight. */
+function overCopy(before: number, size: number): number {
+  const table = TABLE;
+  const words = WORDS;
+  let crc = before;
+  for (let at = 0; at < size; at += 8) {
+    const low = crc ^ words.getInt32(at, true);
+    const high = words.getInt32(at + 4, true);
+    crc =
+      (table[1792 + (low & 0xff)] as number) ^
+      (table[1536 + ((low >>> 8) & 0xff)] as number) ^
+      (table[1280 + ((low >>> 16) & 0xff)] as number) ^
+      (table[1024 + (low >>> 24)] as number) ^
+      (table[768 + (high & 0xff)] as number) ^
+      (table[512 + ((high >>> 8) & 0xff)] as number) ^
+      (table[256 + ((high >>> 16) & 0xff)] as number) ^
+      (table[high >>> 24] as number);
+  }
+  return crc;
+}
 
-/** Continues an earlier checksum with more bytes; start with 0. Go: crc32.Update(crc, Castagnoli, bytes). */
-export function crc32c(previous: number, bytes: Uint8Array): number {
-  const {length} = bytes;
+/** Continues an earlier checksum with the first `length` bytes; start with 0. Go: crc32.Update(crc, Castagnoli, bytes). */
+export function crc32c(previous: number, bytes: Uint8Array, length: number = bytes.length): number {
   let crc = ~previous;
   let at = 0;
-  if (length < LONG) {
-    for (; at + STEP <= length; at += STEP) crc = step(crc ^ wordAt(bytes, at), wordAt(bytes, at + 4));
-  } else {
-    const view = new DataView(bytes.buffer, bytes.byteOffset, length);
-    for (; at + STEP <= length; at += STEP) crc = step(crc ^ view.getInt32(at, true), view.getInt32(at + 4, true));
+  while (length - at >= LONG) {
+    const size = Math.min(length - at, COPY.length) & -STEP;
+    COPY.set(bytes.length <= COPY.length ? bytes : bytes.subarray(at, at + size));
+    crc = overCopy(crc, size);
+    at += size;
+  }
+  for (; at + 4 <= length; at += 4) {
+    crc =
+      (TABLE[768 + ((crc ^ (bytes[at] as number)) & 0xff)] as number) ^
+      (TABLE[512 + (((crc >>> 8) ^ (bytes[at + 1] as number)) & 0xff)] as number) ^
+      (TABLE[256 + (((crc >>> 16) ^ (bytes[at + 2] as number)) & 0xff)] as number) ^
+      (TABLE[(crc >>> 24) ^ (bytes[at + 3] as number)] as number);
   }
   for (; at < length; at++) crc = (TABLE[(crc ^ (bytes[at] as number)) & 0xff] as number) ^ (crc >>> 8);
   return ~crc >>> 0;
+}
+
+/** As crc32c(), for bytes that never change. Members share entries and values; long ones are read only once for all their logs and hashes. */
+export function crc32cOfShared(previous: number, bytes: Uint8Array): number {
+  if (bytes.length < LONG_TO_KEEP) return crc32c(previous, bytes);
+  let own = kept.get(bytes);
+  if (own === undefined) {
+    own = crc32c(0, bytes) | 0;
+    kept.set(bytes, own);
+  }
+  // The checksum is linear. zlib: crc32_combine.
+  return (multiply(shiftBy(bytes.length), previous) ^ own) >>> 0;
+}
+
+/** Of two polynomials, modulo that of the checksum. The highest bit stands for 1. */
+function multiply(a: number, b: number): number {
+  let product = 0;
+  let shifted = b | 0;
+  for (let rest = a | 0; rest !== 0; rest <<= 1) {
+    product ^= shifted & (rest >> 31);
+    shifted = (shifted >>> 1) ^ (POLYNOMIAL & -(shifted & 1));
+  }
+  return product;
+}
+
+/** x^(8 * size): what that many further bytes multiply a checksum by. */
+function shiftBy(size: number): number {
+  let shift = SHIFTS[size % SHIFTS.length] as number;
+  for (let rest = size; rest >= SHIFTS.length; rest -= SHIFTS.length) shift = multiply(shift, SHIFT_BY_ALL);
+  return shift;
 }

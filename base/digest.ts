@@ -12,9 +12,8 @@ export class Digest {
   u32(value: number): void {
     const v = Math.imul(value | 0, 0xcc9e2d51 | 0);
     const a = Math.imul(this.a ^ ((v << 15) | (v >>> 17)), 0x1b873593) + this.b;
-    this.b = Math.imul(this.b ^ value ^ (a >>> 13), 0xc2b2ae35 | 0) + ((a << 7) | (a >>> 25));
+    this.b = (Math.imul(this.b ^ value ^ (a >>> 13), 0xc2b2ae35 | 0) + ((a << 7) | (a >>> 25))) | 0;
     this.a = a | 0;
-    this.b |= 0;
   }
 
   /** Mixes in an exact integer of at most 53 bits. */

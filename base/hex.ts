@@ -38,3 +38,6 @@ export function wordOfHex(text: string, from: number): number {
   for (let at = from; at < from + 8; at++) word = (word << 4) | digitAt(text, at);
   return word >>> 0;
 }
+
+/** The number with these high and low 32 bits. A small one stays an integer for the engine; a product would make every field that gets it a float. */
+export const numberOfWords = (high: number, low: number): number => (high === 0 ? low : high * 0x1_0000_0000 + low);

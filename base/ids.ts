@@ -20,6 +20,8 @@ const ID_PATTERN = /^[0-9a-f]{16}$/;
 
 /** Converts a small whole number, or 1 to 16 hex digits, as an id. */
 export function toId64(value: number | string): Id64 {
+  // Zero is compared with most other ids. The engine compares a literal by its address.
+  if (value === 0) return '0000000000000000' as Id64;
   if (typeof value === 'number') {
     assert(Number.isSafeInteger(value) && value >= 0, 'an id is a whole number of at most 53 bits', {value});
     return value.toString(16).padStart(16, '0') as Id64;

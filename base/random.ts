@@ -2,7 +2,7 @@
 // A stream is made from (seed, name), so a new draw in one part never shifts another and old seeds keep their meaning.
 // Odds are ratios of whole numbers: no float arithmetic whose last digit may differ between engines.
 import xor128 from 'seedrandom/lib/xor128.js';
-import {assert} from './assert.ts';
+import {assert, InvariantError} from './assert.ts';
 import {digestText} from './digest.ts';
 
 /** A chance of numerator in denominator. */
@@ -14,12 +14,19 @@ export interface Ratio {
 /** One stream of numbers. Equal names from equal seeds give equal streams. */
 export class Random {
   private readonly path: string;
-  private readonly next: () => number;
+  // seedrandom makes the first state. The step is here, because calls through its closures take longer than the step.
+  private x = 0;
+  private y = 0;
+  private z = 0;
+  private w = 0;
 
   private constructor(path: string) {
     this.path = path;
-    const generator = xor128(digestText(path) + digestText(`${path}#`));
-    this.next = () => generator.int32();
+    const {x, y, z, w} = xor128(digestText(path) + digestText(`${path}#`), {state: true}).state();
+    this.x = x;
+    this.y = y;
+    this.z = z;
+    this.w = w;
   }
 
   /** The root of all streams of a run. The seed is a whole number or any text. */
@@ -34,23 +41,29 @@ export class Random {
 
   /** A 32-bit signed integer. */
   int32(): number {
-    return this.next() | 0;
+    const {x, w} = this;
+    const mixed = x ^ (x << 11);
+    this.x = this.y;
+    this.y = this.z;
+    this.z = w;
+    this.w = w ^ (w >>> 19) ^ mixed ^ (mixed >>> 8);
+    return this.w;
   }
 
   /** A whole number from 0 to countMax - 1; countMax at most 2^32. */
   below(countMax: number): number {
-    assert(countMax > 0 && countMax <= 0x1_0000_0000, 'below() takes 1 to 2^32', {countMax});
+    if (!(countMax > 0 && countMax <= 0x1_0000_0000)) throw new InvariantError('below() takes 1 to 2^32', {countMax});
     // The high bits times the range: unbiased enough (error below countMax / 2^32) and exact in doubles up to 2^53
     // because the product of two 32-bit numbers is split.
-    const draw = this.next() >>> 0;
-    const high = Math.floor(draw / 0x10000) * countMax;
+    const draw = this.int32();
+    const high = (draw >>> 16) * countMax;
     const low = (draw & 0xffff) * countMax;
     return Math.floor((high + Math.floor(low / 0x10000)) / 0x10000);
   }
 
   /** A whole number from min to max, both included. */
   between(min: number, max: number): number {
-    assert(min <= max, 'between() takes its bounds in order', {min, max});
+    if (!(min <= max)) throw new InvariantError('between() takes its bounds in order', {min, max});
     return min + this.below(max - min + 1);
   }
 

@@ -9,7 +9,7 @@ import type {ByteString} from './byte-string.ts';
 import {fromBytes, writeBytes} from './byte-string.ts';
 import {digitAt} from './hex.ts';
 import type {Id64} from './ids.ts';
-import {idFromWords, idToWords} from './ids.ts';
+import {idFromWords, idToWords, toId64} from './ids.ts';
 
 /** The bytes are not a protobuf message of the kind expected. `offset` counts from the start of the buffer. */
 export class WireError extends Error {
@@ -25,23 +25,22 @@ export const WIRE_VARINT = 0;
 const WIRE_FIXED64 = 1;
 export const WIRE_BYTES = 2;
 const WIRE_FIXED32 = 5;
+const ZERO_ID = toId64(0);
 
 /** The tag of a field. */
 export const wireTag = (field: number, wireType: number): number => (field << 3) | wireType;
 
 /** How many bytes a whole number (0 to 2^53 - 1) takes as a varint. */
 export function varintSize(value: number): number {
-  let size = 1;
-  let rest = value;
-  while (rest >= 0x80) {
-    rest = Math.floor(rest / 0x80);
-    size++;
-  }
+  if (value < 0x4000) return value < 0x80 ? 1 : 2;
+  let size = 3;
+  for (let limit = 0x20_0000; value >= limit && size < 10; limit *= 0x80) size++;
   return size;
 }
 
 /** How many bytes a 64-bit id takes as a varint. */
 export function varintIdSize(id: Id64): number {
+  if (id === ZERO_ID) return 1;
   let at = 0;
   while (at < 15 && digitAt(id, at) === 0) at++;
   const bitCount = 4 * (15 - at) + 32 - Math.clz32(digitAt(id, at));
@@ -53,6 +52,7 @@ export class WireWriter {
   private buffer: Uint8Array;
   private at = 0;
 
+  /** With the exact size, finish() needs no second view. */
   constructor(sizeHint = 64) {
     this.buffer = pooledBytes(sizeHint);
   }
@@ -72,7 +72,7 @@ export class WireWriter {
   /** A bare varint of a whole number from 0 to 2^53 - 1. */
   varint(value: number): void {
     assert(value >= 0 && Number.isSafeInteger(value), 'varint takes an exact whole number', value);
-    this.reserve(10);
+    this.reserve(varintSize(value));
     let rest = value;
     while (rest >= 0x80) {
       this.buffer[this.at++] = (rest & 0x7f) | 0x80;
@@ -84,7 +84,7 @@ export class WireWriter {
   /** A bare varint of a 64-bit id. */
   varintId(id: Id64): void {
     let {high, low} = idToWords(id);
-    this.reserve(10);
+    this.reserve(varintIdSize(id));
     while (high !== 0 || low >= 0x80) {
       this.buffer[this.at++] = (low & 0x7f) | 0x80;
       low = ((low >>> 7) | (high << 25)) >>> 0;
@@ -179,6 +179,13 @@ export class WireReader {
 
   /** A varint that must fit 53 bits. */
   varint(): number {
+    const first = this.at < this.end ? (this.buffer[this.at] as number) : 0x80;
+    if (first >= 0x80) return this.longVarint();
+    this.at++;
+    return first;
+  }
+
+  private longVarint(): number {
     const {buffer, end} = this;
     let value = 0;
     let scale = 1;
@@ -258,6 +265,13 @@ export class WireReader {
   /** Skips a field whose tag was just read; returns its bytes, without the tag. */
   skip(tag: number): Uint8Array {
     const start = this.at;
+    this.pass(tag);
+    return this.buffer.subarray(start, this.at);
+  }
+
+  /** As skip(), without the bytes. */
+  pass(tag: number): void {
+    const start = this.at;
     switch (tag & 7) {
       case WIRE_VARINT:
         this.varintId();
@@ -275,6 +289,5 @@ export class WireReader {
         throw new WireError(`wire type ${tag & 7} is not used by etcd`, start);
     }
     if (this.at > this.end) throw new WireError('field runs past the end', start);
-    return this.buffer.subarray(start, this.at);
   }
 }
