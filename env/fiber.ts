@@ -52,10 +52,15 @@ export function* until<T>(wait: Waitable<T>): Fiber<T> {
 
 /** Tasks that wait for one condition. Code that changes the condition calls notify(). */
 export class Signal implements Wait {
-  private waiting: Task[] = [];
+  // Mostly one task waits, and an array for it would be the largest part of a wait.
+  private first: Task | undefined;
+  private others: Task[] | undefined;
 
   park(task: Task): void {
-    if (!this.waiting.includes(task)) this.waiting.push(task);
+    if (this.first === undefined) this.first = task;
+    else if (this.first === task) return;
+    else if (this.others === undefined) this.others = [task];
+    else if (!this.others.includes(task)) this.others.push(task);
   }
 
   /**
@@ -63,10 +68,12 @@ export class Signal implements Wait {
    * the reason. No second delay follows then.
    */
   notify(isEvent = false): void {
-    const woken = this.waiting;
-    if (woken.length === 0) return;
-    this.waiting = [];
-    for (const task of woken) task.wake(isEvent);
+    const {first, others} = this;
+    if (first === undefined) return;
+    this.first = undefined;
+    this.others = undefined;
+    first.wake(isEvent);
+    if (others !== undefined) for (const task of others) task.wake(isEvent);
   }
 }
 
@@ -91,15 +98,23 @@ type Chosen<C extends Cases> = {
  */
 export function* select<C extends Cases>(chooser: Chooser, cases: C): Fiber<Chosen<C>> {
   const waits = Object.values(cases);
-  const all: Wait = {
-    park: (task) => {
-      for (const wait of waits) wait.park(task);
-    },
-  };
+  const all = new AnyOf(waits);
   for (;;) {
     const place = pickReady(chooser, waits);
     if (place !== undefined) return {kind: Object.keys(cases)[place], value: waits[place]?.take()} as Chosen<C>;
     yield all;
+  }
+}
+
+/** Parks at all of the waits. */
+class AnyOf implements Wait {
+  private readonly waits: readonly Wait[];
+  constructor(waits: readonly Wait[]) {
+    this.waits = waits;
+  }
+  park(task: Task): void {
+    const {waits} = this;
+    for (let place = 0; place < waits.length; place++) waits[place]?.park(task);
   }
 }
 

@@ -2,14 +2,14 @@
 // wait on.
 // Guarantee: a fiber is only woken if its condition may have changed; the scheduler determines the order.
 import {assert} from '../base/assert.ts';
+import {Fifo} from '../base/fifo.ts';
 import type {Fiber, Task, Waitable} from './fiber.ts';
 import {Signal} from './fiber.ts';
 
 /** A bounded queue between fibers. Capacity 0: a sender waits until its value was taken (Go's unbuffered channel). */
 export class Channel<T> {
   readonly capacity: number;
-  private queue: T[] = [];
-  private head = 0;
+  private readonly queue = new Fifo<T>();
   private takenCount = 0;
   private sentCount = 0;
   private closed = false;
@@ -30,7 +30,7 @@ export class Channel<T> {
 
   /** Values that wait, those of waiting senders included. */
   get length(): number {
-    return this.queue.length - this.head;
+    return this.queue.length;
   }
 
   get isClosed(): boolean {
@@ -87,16 +87,7 @@ export class Channel<T> {
 
   private takeOne(): T | undefined {
     if (this.length === 0) return undefined;
-    const value = this.queue[this.head] as T;
-    this.queue[this.head] = undefined as T;
-    this.head++;
-    if (this.head === this.queue.length) {
-      this.queue = [];
-      this.head = 0;
-    } else if (this.head > 1024 && this.head * 2 > this.queue.length) {
-      this.queue = this.queue.slice(this.head);
-      this.head = 0;
-    }
+    const value = this.queue.shift();
     this.takenCount++;
     this.departures.notify();
     return value;

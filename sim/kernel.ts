@@ -3,7 +3,7 @@
 // `schedule` stream, so events of the same instant run in every order across seeds.
 // Guarantee: the order of events is a pure function of the seed and of what was scheduled; each event changes the
 // digest.
-import {assert} from '../base/assert.ts';
+import {assert, InvariantError} from '../base/assert.ts';
 import {showEvent} from '../base/current-event.ts';
 import {Digest} from '../base/digest.ts';
 import type {Random} from '../base/random.ts';
@@ -15,7 +15,10 @@ export interface KernelEvent {
   fire(argument: number): void;
 }
 
-const INITIAL_CAPACITY = 1024;
+const INITIAL_CAPACITY = 4096;
+
+/** The same number. The engine allocates numbers from a Float64Array when it stores or passes them, but not the results of integer operations. */
+const asInteger = (value: number): number => ((value | 0) === value ? value | 0 : value);
 
 export class Kernel {
   /** Microseconds since the run began. */
@@ -30,7 +33,10 @@ export class Kernel {
   // The heap holds slots; a slot holds one scheduled event.
   private heap = new Int32Array(INITIAL_CAPACITY);
   private size = 0;
+  /** By place in the heap, not by slot: nearly every comparison needs nothing else. */
   private times = new Float64Array(INITIAL_CAPACITY);
+  /** The first place is empty, because its event was fired. That event mostly schedules one that is due soon, and belongs there. */
+  private isRootEmpty = false;
   private ties = new Int32Array(INITIAL_CAPACITY);
   private sequences = new Float64Array(INITIAL_CAPACITY);
   private events: (KernelEvent | undefined)[] = new Array(INITIAL_CAPACITY);
@@ -55,43 +61,44 @@ export class Kernel {
 
   /** Number of scheduled events. */
   get pendingCount(): number {
-    return this.size;
+    return this.isRootEmpty ? this.size - 1 : this.size;
   }
 
   /** Fires the event at that time (not before now), in drawn order among those of the same microsecond. */
   at(timeUs: number, event: KernelEvent, argument: number): void {
-    assert(timeUs >= this.nowUs, 'an event in the past', {timeUs, nowUs: this.nowUs});
+    if (!(timeUs >= this.nowUs)) throw new InvariantError('an event in the past', {timeUs, nowUs: this.nowUs});
     const slot = this.freeCount > 0 ? (this.free[--this.freeCount] as number) : this.newSlot();
-    this.times[slot] = timeUs;
     this.ties[slot] = this.schedule_.int32();
     this.sequences[slot] = this.sequenceCount++;
     this.events[slot] = event;
     this.arguments_[slot] = argument;
-    this.siftUp(this.size++, slot);
+    if (this.isRootEmpty) this.fillRoot(slot, timeUs);
+    else this.siftUp(slot, timeUs);
   }
 
   /** When the next event is due; undefined without events. */
   nextTimeUs(): number | undefined {
-    return this.size === 0 ? undefined : this.times[this.heap[0] as number];
+    this.closeRoot();
+    return this.size === 0 ? undefined : this.times[0];
   }
 
   /** Fires the next event; false without events. */
   step(): boolean {
+    this.closeRoot();
     if (this.size === 0) return false;
     const slot = this.heap[0] as number;
-    const last = this.heap[--this.size] as number;
-    if (this.size > 0) this.siftDown(0, last);
+    this.isRootEmpty = true;
     const event = this.events[slot] as KernelEvent;
     const argument = this.arguments_[slot] as number;
-    const timeUs = this.times[slot] as number;
+    const timeUs = this.times[0] as number;
     this.events[slot] = undefined;
     this.free[this.freeCount++] = slot;
-    this.nowUs = timeUs;
+    this.nowUs = asInteger(timeUs);
     this.eventCount++;
     this.digest.u32(timeUs | 0);
     this.digest.u32(event.traceId);
     showEvent(this.eventCount);
-    event.fire(argument);
+    event.fire(asInteger(argument));
     showEvent(0);
     return true;
   }
@@ -126,45 +133,57 @@ export class Kernel {
     Object.assign(this, {heap, times, ties, sequences, arguments_, free});
   }
 
-  private before(a: number, b: number): boolean {
-    const timeA = this.times[a] as number;
-    const timeB = this.times[b] as number;
-    if (timeA !== timeB) return timeA < timeB;
+  /** Of two slots with equal times. */
+  private winsTie(a: number, b: number): boolean {
     const tieA = this.ties[a] as number;
     const tieB = this.ties[b] as number;
     if (tieA !== tieB) return tieA < tieB;
     return (this.sequences[a] as number) < (this.sequences[b] as number);
   }
 
-  private siftUp(from: number, slot: number): void {
-    const {heap} = this;
-    let at = from;
+  /** If no new event has taken the first place, the last one does. */
+  private closeRoot(): void {
+    if (!this.isRootEmpty) return;
+    const last = --this.size;
+    this.fillRoot(this.heap[last] as number, this.times[last] as number);
+  }
+
+  private siftUp(slot: number, timeUs: number): void {
+    const {heap, times} = this;
+    let at = this.size++;
     while (at > 0) {
       const parent = (at - 1) >> 2;
-      const held = heap[parent] as number;
-      if (!this.before(slot, held)) break;
-      heap[at] = held;
+      const parentUs = times[parent] as number;
+      if (parentUs < timeUs || (parentUs === timeUs && !this.winsTie(slot, heap[parent] as number))) break;
+      heap[at] = heap[parent] as number;
+      times[at] = parentUs;
       at = parent;
     }
     heap[at] = slot;
+    times[at] = timeUs;
   }
 
-  private siftDown(from: number, slot: number): void {
-    const {heap, size} = this;
-    let at = from;
-    for (;;) {
-      const first = at * 4 + 1;
-      if (first >= size) break;
+  private fillRoot(slot: number, timeUs: number): void {
+    const {heap, times, size} = this;
+    this.isRootEmpty = false;
+    let at = 0;
+    for (let first = 1; first < size; first = at * 4 + 1) {
       const end = Math.min(first + 4, size);
       let best = first;
+      let bestUs = times[first] as number;
       for (let child = first + 1; child < end; child++) {
-        if (this.before(heap[child] as number, heap[best] as number)) best = child;
+        const childUs = times[child] as number;
+        if (childUs > bestUs || (childUs === bestUs && !this.winsTie(heap[child] as number, heap[best] as number)))
+          continue;
+        best = child;
+        bestUs = childUs;
       }
-      const held = heap[best] as number;
-      if (!this.before(held, slot)) break;
-      heap[at] = held;
+      if (timeUs < bestUs || (timeUs === bestUs && this.winsTie(slot, heap[best] as number))) break;
+      heap[at] = heap[best] as number;
+      times[at] = bestUs;
       at = best;
     }
     heap[at] = slot;
+    times[at] = timeUs;
   }
 }

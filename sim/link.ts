@@ -79,6 +79,7 @@ export class Link {
     if (options.latencyUsSpread > 0) delayUs += random.below(options.latencyUsSpread);
     if (options.tailOneIn > 0 && random.below(options.tailOneIn) === 0) delayUs += random.below(options.tailUsMax + 1);
     delayUs += this.drawLossUs(options.lossOneIn, onLoss);
+    if (this.degradations.length === 0) return delayUs;
     for (const {latencyUs, lossOneIn} of this.degradations) {
       if (latencyUs > 0) delayUs += latencyUs + random.below(latencyUs);
       delayUs += this.drawLossUs(lossOneIn, onLoss);

@@ -2,7 +2,8 @@
 // in order and once. A partition holds frames back; when it ends they are delivered, or the connection has timed out
 // before. A reset overtakes frames in transit and drops them. Bytes that the reader has not taken use up the sender's
 // buffer.
-import {assert} from '../base/assert.ts';
+import {assert, must} from '../base/assert.ts';
+import {Fifo} from '../base/fifo.ts';
 import type {Fiber, Task, Waitable} from '../env/fiber.ts';
 import {Signal} from '../env/fiber.ts';
 import type {Connection, Frame} from '../env/network.ts';
@@ -27,6 +28,8 @@ export interface ConnectionNetwork {
   readonly holdUsMax: number;
   /** Sides whose inbound frames are held back by a partition. */
   readonly held: Set<Side>;
+  /** A frame was lost and is sent again. */
+  readonly onLoss: () => void;
   isBlocked(link: Link): boolean;
   tellFrame(verb: 'send' | 'arrive', side: Side, frame: Frame): void;
   /** A frame arrived for a side that no longer exists. */
@@ -51,11 +54,10 @@ export class Side implements Connection, KernelEvent {
   private other_: Side | undefined;
 
   // Frames in transit to this side, and frames that have arrived and wait for the reader.
-  private underWay: {readonly item: Item; readonly dueUs: number}[] = [];
+  private readonly underWay = new Fifo<{readonly item: Item; readonly dueUs: number}>();
   private lastDueUs = 0;
   private heldSinceUs: number | undefined;
-  private arrived: Frame[] = [];
-  private arrivedHead = 0;
+  private readonly arrived = new Fifo<Frame>();
   private unreadBytes = 0;
   private readonly arrivals = new Signal();
   private readonly room = new Signal();
@@ -95,7 +97,7 @@ export class Side implements Connection, KernelEvent {
   }
 
   private get hasArrived(): boolean {
-    return this.arrivedHead < this.arrived.length;
+    return this.arrived.length > 0;
   }
 
   *send(frame: Frame): Fiber<void> {
@@ -132,7 +134,7 @@ export class Side implements Connection, KernelEvent {
     if (this.ending !== undefined && how !== 'silence') return;
     const wasOpen = this.ending === undefined;
     this.ending = 'reset';
-    this.underWay = [];
+    this.underWay.clear();
     if (how === 'silence') this.isGhost = true;
     else if (how === 'reset') this.other.expectReset();
     else if (wasOpen) this.other.expect(how === 'fin' ? 'fin' : 'reset', 0);
@@ -140,8 +142,8 @@ export class Side implements Connection, KernelEvent {
 
   /** Something is on its way to this side. */
   private expect(item: Item, sizeBytes: number): void {
-    const {kernel, trace} = this.network;
-    const delayUs = this.inbound.drawDelayUs(sizeBytes, () => trace.mark('network: frame retransmitted'));
+    const {kernel, onLoss} = this.network;
+    const delayUs = this.inbound.drawDelayUs(sizeBytes, onLoss);
     const dueUs = Math.max(this.lastDueUs, kernel.nowUs + delayUs);
     this.lastDueUs = dueUs;
     this.underWay.push({item, dueUs});
@@ -150,7 +152,7 @@ export class Side implements Connection, KernelEvent {
 
   /** A reset overtakes data; during a partition it waits like everything else. */
   private expectReset(): void {
-    this.underWay = [];
+    this.underWay.clear();
     this.lastDueUs = this.network.kernel.nowUs;
     this.expect('reset', 0);
   }
@@ -178,7 +180,7 @@ export class Side implements Connection, KernelEvent {
     if (this.heldSinceUs === undefined || kernel.nowUs - this.heldSinceUs < holdUsMax) return;
     trace.mark('network: connection closed by a partition');
     this.network.held.delete(this);
-    this.underWay = [];
+    this.underWay.clear();
     this.other.end('reset');
   }
 
@@ -193,21 +195,22 @@ export class Side implements Connection, KernelEvent {
     const {kernel} = this.network;
     const atUs = kernel.nowUs + (isBurst ? 1 : this.inbound.drawRetransmitUs());
     this.lastDueUs = Math.max(this.lastDueUs, atUs);
-    this.underWay = this.underWay.map(({item, dueUs}) => ({item, dueUs: Math.max(dueUs, atUs)}));
+    for (let count = this.underWay.length; count > 0; count--) {
+      const {item, dueUs} = must(this.underWay.shift(), 'frames were counted');
+      this.underWay.push({item, dueUs: Math.max(dueUs, atUs)});
+    }
     kernel.at(atUs, this, ARRIVE);
   }
 
   private arrive(): void {
     const {nowUs} = this.network.kernel;
-    let count = 0;
-    for (; count < this.underWay.length; count++) {
-      const next = this.underWay[count];
-      if (next === undefined || next.dueUs > nowUs) break;
+    const {underWay} = this;
+    const count = underWay.length;
+    for (let next = underWay.first; next !== undefined && next.dueUs <= nowUs; next = underWay.first) {
+      underWay.shift();
       this.accept(next.item);
     }
-    if (count === this.underWay.length) this.underWay = [];
-    else if (count > 0) this.underWay.splice(0, count);
-    if (count > 0) this.arrivals.notify(true);
+    if (underWay.length < count) this.arrivals.notify(true);
   }
 
   private accept(item: Item): void {
@@ -215,7 +218,7 @@ export class Side implements Connection, KernelEvent {
     if (this.ending !== undefined) return;
     if (item === 'fin') this.end('closed');
     else if (item === 'reset') {
-      this.arrived.length = this.arrivedHead; // a reset drops unread frames
+      this.arrived.clear(); // a reset drops unread frames
       this.end('reset');
     } else {
       this.arrived.push(item);
@@ -243,12 +246,8 @@ export class Side implements Connection, KernelEvent {
   }
 
   private take(): Frame | undefined {
-    if (!this.hasArrived) return undefined;
-    const frame = this.arrived[this.arrivedHead++] as Frame;
-    if (this.arrivedHead === this.arrived.length) {
-      this.arrived = [];
-      this.arrivedHead = 0;
-    }
+    const frame = this.arrived.shift();
+    if (frame === undefined) return undefined;
     this.unreadBytes -= frame.sizeBytes;
     this.room.notify();
     return frame;

@@ -43,6 +43,8 @@ interface Host {
   readonly name: string;
   readonly index: number;
   isUp: boolean;
+  /** From this host, by the other one. */
+  readonly links: Map<Host, Link>;
   readonly listeners: Map<number, {readonly process: Process; readonly queue: Channel<Connection>}>;
 }
 
@@ -52,6 +54,12 @@ const UNKNOWN_HOST_US = 200;
 const SYN_RETRY_US = 1_000_000;
 const BACKLOG = 4096;
 
+/** Of 'host:port'. */
+function hostOf(address: string): string {
+  const end = address.indexOf(':');
+  return end < 0 ? address : address.slice(0, end);
+}
+
 export class SimNetwork {
   readonly kernel: Kernel;
   readonly trace: TraceRecorder;
@@ -59,10 +67,10 @@ export class SimNetwork {
   readonly holdUsMax: number;
   /** Sides whose inbound frames are held back by a partition. */
   readonly held = new Set<Side>();
+  readonly onLoss = (): void => this.trace.mark('network: frame retransmitted');
   private readonly random: Random;
   private readonly linkOptions: LinkOptions;
   private readonly hosts = new Map<string, Host>();
-  private readonly links = new Map<string, Link>();
   /** Addresses that stand for another one: real clusters share one host and differ by port. */
   private readonly aliases = new Map<string, string>();
   /** Open sides, by the host they are on. */
@@ -89,7 +97,7 @@ export class SimNetwork {
       for (let to = 0; to < before; to++) blocked[from * (before + 1) + to] = this.blocked[from * before + to] ?? 0;
     }
     this.blocked = blocked;
-    this.hosts.set(name, {name, index: before, isUp: false, listeners: new Map()});
+    this.hosts.set(name, {name, index: before, isUp: false, links: new Map(), listeners: new Map()});
     this.sides.set(name, new Set());
   }
 
@@ -202,8 +210,7 @@ export class SimNetwork {
    * does not exist.
    */
   meetGhost(side: Side): void {
-    const [host = ''] = side.localAddress.split(':');
-    if (!this.host(host).isUp) return;
+    if (!this.host(hostOf(side.localAddress)).isUp) return;
     this.trace.mark('network: half-open connection found');
     side.peer.refuseGhost();
   }
@@ -211,8 +218,7 @@ export class SimNetwork {
   /** A side has ended. */
   forget(side: Side): void {
     this.held.delete(side);
-    const [host = ''] = side.localAddress.split(':');
-    this.sides.get(host)?.delete(side);
+    this.sides.get(hostOf(side.localAddress))?.delete(side);
   }
 
   tellFrame(verb: 'send' | 'arrive', side: Side, frame: Frame): void {
@@ -239,7 +245,7 @@ export class SimNetwork {
   private *dial(from: Host, process: Process, address: string, timeoutUs: number): Fiber<Connection> {
     const {kernel} = this;
     const target = this.aliases.get(address) ?? address;
-    const [name = '', port = ''] = target.split(':');
+    const name = hostOf(target);
     const to = this.hosts.get(name);
     if (to === undefined) {
       // No host has this name, or the host has no listener: the error is immediate.
@@ -248,12 +254,12 @@ export class SimNetwork {
     }
     const [there, back] = [this.link(from, to), this.link(to, from)];
     const deadlineUs = kernel.nowUs + timeoutUs;
-    const delay = (link: Link) => link.drawDelayUs(60, () => this.trace.mark('network: frame retransmitted'));
+    const delay = (link: Link) => link.drawDelayUs(60, this.onLoss);
     for (let retryUs = SYN_RETRY_US; ; retryUs *= 2) {
       const startedUs = kernel.nowUs;
       yield* this.sleep(delay(there));
       if (to.isUp && !this.isBlocked(there) && !this.isBlocked(back)) {
-        const listener = to.listeners.get(Number(port));
+        const listener = to.listeners.get(Number(target.slice(name.length + 1)));
         if (listener === undefined) {
           yield* this.sleep(delay(back));
           this.trace.mark('network: connection refused');
@@ -293,16 +299,15 @@ export class SimNetwork {
     return near;
   }
 
-  private *sleep(delayUs: number): Fiber<void> {
-    yield* until(atVirtualTime(this.kernel, this.kernel.nowUs + delayUs));
+  private sleep(delayUs: number): Fiber<void> {
+    return until(atVirtualTime(this.kernel, this.kernel.nowUs + delayUs));
   }
 
   private link(from: Host, to: Host): Link {
-    const name = `${from.name}>${to.name}`;
-    let link = this.links.get(name);
+    let link = from.links.get(to);
     if (link === undefined) {
-      link = new Link(from.index, to.index, this.random.stream(name), this.linkOptions);
-      this.links.set(name, link);
+      link = new Link(from.index, to.index, this.random.stream(`${from.name}>${to.name}`), this.linkOptions);
+      from.links.set(to, link);
     }
     return link;
   }

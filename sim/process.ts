@@ -44,6 +44,12 @@ const RUNNING = 2;
 const ENDED = 3;
 const RUN = -1;
 
+/** The time for which a timer of a fiber was armed, and its next timer. */
+interface Timer {
+  readonly virtualUs: number;
+  later: Timer | undefined;
+}
+
 /**
  * An active fiber. Fires with RUN when its wake-up arrives, or with the time for which a timer was armed. A timer that
  * is due early enough serves every later one: it wakes the fiber, which checks its condition and arms the timer again.
@@ -57,8 +63,8 @@ class FiberTask<T> implements Task, KernelEvent {
   /** Undefined once it has ended: a timer that is still in the heap must not keep the fiber's objects in memory. */
   private fiber: Fiber<T> | undefined;
   private state = PARKED;
-  /** Times for which timers wait in the heap, earliest last; seldom more than two. */
-  private readonly armedUs: number[] = [];
+  /** The earliest of the timers that wait in the heap; seldom are there more than two. */
+  private armed: Timer | undefined;
 
   constructor(process: Process, name: string, fiber: Fiber<T>) {
     this.process = process;
@@ -85,10 +91,9 @@ class FiberTask<T> implements Task, KernelEvent {
 
   /** As wakeAt(), by the time of the world instead of the machine's. */
   wakeAtVirtual(virtualUs: number): void {
-    const {armedUs} = this;
-    const first = armedUs.at(-1);
-    if (first !== undefined && first <= virtualUs) return;
-    armedUs.push(virtualUs);
+    const {armed} = this;
+    if (armed !== undefined && armed.virtualUs <= virtualUs) return;
+    this.armed = {virtualUs, later: armed};
     this.process.host.kernel.at(virtualUs + this.process.drawDelayUs(), this, virtualUs);
   }
 
@@ -104,9 +109,14 @@ class FiberTask<T> implements Task, KernelEvent {
   }
 
   private disarm(virtualUs: number): void {
-    const {armedUs} = this;
-    if (armedUs.at(-1) === virtualUs) armedUs.pop();
-    else armedUs.splice(armedUs.indexOf(virtualUs), 1);
+    let earlier: Timer | undefined;
+    let timer = must(this.armed, 'a timer fires that was not armed');
+    while (timer.virtualUs !== virtualUs) {
+      earlier = timer;
+      timer = must(timer.later, 'a timer fires that was not armed');
+    }
+    if (earlier === undefined) this.armed = timer.later;
+    else earlier.later = timer.later;
   }
 
   private run(): void {
@@ -241,11 +251,23 @@ export class Process {
 
 /** Ready from this virtual time on: for disk and network, which do not use a machine's clock. */
 export function atVirtualTime(kernel: Kernel, virtualUs: number): Waitable<void> {
-  return {
-    ready: () => kernel.nowUs >= virtualUs,
-    take: () => undefined,
-    park: (task) => (task as FiberTask<unknown>).wakeAtVirtual(virtualUs),
-  };
+  return new VirtualDeadline(kernel, virtualUs);
+}
+
+class VirtualDeadline implements Waitable<void> {
+  private readonly kernel: Kernel;
+  private readonly virtualUs: number;
+  constructor(kernel: Kernel, virtualUs: number) {
+    this.kernel = kernel;
+    this.virtualUs = virtualUs;
+  }
+  ready(): boolean {
+    return this.kernel.nowUs >= this.virtualUs;
+  }
+  take(): void {}
+  park(task: Task): void {
+    (task as FiberTask<unknown>).wakeAtVirtual(this.virtualUs);
+  }
 }
 
 /** The program of a process: its main fiber. When it returns, the process stops in an orderly way. */
