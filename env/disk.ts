@@ -36,8 +36,8 @@ export interface DiskFile {
   readonly path: string;
   /** The size as this process sees it, written or preallocated. */
   readonly sizeBytes: number;
-  /** A copy of up to `length` bytes from `offset`; shorter at the end of the file. */
-  read(offset: number, length: number): Fiber<Uint8Array>;
+  /** A copy of up to `length` bytes from `offset`; shorter at the end of the file. `into`: a buffer of that length that the result may be a view of. */
+  read(offset: number, length: number, into?: Uint8Array): Fiber<Uint8Array>;
   /** Up to `length` bytes from the beginning, as they are now. mmap(2), but later writes do not change it. */
   map(length: number): Fiber<FileImage>;
   /** All of the bytes, or a fault that leaves a prefix of them written. The caller may reuse its buffer afterwards. */

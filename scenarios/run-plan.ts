@@ -50,7 +50,7 @@ export interface RunOptions extends RunOrigin {
   readonly untilEvent?: number | undefined;
   /** Records each step of the members, for a picture. */
   readonly steps?: StepRecording;
-  /** Receives the world at the end of the run, for measurements. */
+  /** Receives the world at the end of the run, for measurements. Its files are empty afterwards. */
   readonly inspect?: (world: World) => void;
   /** Receives what the members log. */
   readonly log?: (line: LoggedLine) => void;
@@ -83,6 +83,7 @@ export function runPlan(plan: Plan, options: RunOptions): RunOutcome {
     digest: digestOf(world, port.recorder.operations),
   });
   options.inspect?.(world);
+  for (const {disk} of world.machines) disk.discard();
   return {record, trace: trace.lines, operator: run.operator};
 }
 

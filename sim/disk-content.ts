@@ -9,17 +9,20 @@ import {isZero} from '../base/byte-string.ts';
 import type {Random} from '../base/random.ts';
 import type {FileImage} from '../env/file-image.ts';
 import {imageOf} from '../env/file-image.ts';
-import type {Page, PagePool} from './disk-page.ts';
+import type {Page} from './disk-page.ts';
 import {
   copySector,
   cutPage,
   durableSector,
+  giveBuffer,
   Page as NewPage,
   PAGE_SIZE,
   putSector,
   SECTOR_SIZE,
   SECTORS_PER_PAGE,
   sectorOf,
+  takeBuffer,
+  takeZeros,
 } from './disk-page.ts';
 
 /** The result of an fsync for one sector; all but 'durable' are caused by faults. */
@@ -68,11 +71,6 @@ export class FileContent {
   former: Map<number, Uint8Array> | undefined;
   /** What pages that were never written contain; undefined: zeros. Durable. */
   private image: FileImage | undefined;
-  readonly pool: PagePool;
-
-  constructor(pool: PagePool) {
-    this.pool = pool;
-  }
 
   /** Bytes that the file takes on the disk. */
   get usedBytes(): number {
@@ -84,10 +82,10 @@ export class FileContent {
     return this.dirtyPages.length * PAGE_SIZE;
   }
 
-  /** A copy of up to `length` bytes as processes see them. */
-  read(offset: number, length: number): Uint8Array {
+  /** A copy of up to `length` bytes as processes see them. `into`: a buffer for them, which is large enough. */
+  read(offset: number, length: number, into?: Uint8Array): Uint8Array {
     const {pages, image, sizeBytes} = this;
-    return readPages({pages, image, length: sizeBytes}, offset, length);
+    return readPages({pages, image, length: sizeBytes}, offset, length, into);
   }
 
   /** Up to `length` bytes from the beginning, which later writes do not change. Only pages that were written are copied. */
@@ -123,9 +121,10 @@ export class FileContent {
       const index = Math.floor(at / PAGE_SIZE);
       const start = at - index * PAGE_SIZE;
       const stop = Math.min(PAGE_SIZE, end - index * PAGE_SIZE);
-      const page = this.pageForWriting(index);
+      const page = this.pageForWriting(index, stop - start === PAGE_SIZE);
       this.markDirty(page, start, stop, sequence);
-      page.bytes.set(bytes.subarray(at - offset, at - offset + stop - start), start);
+      const isAll = stop - start === bytes.length;
+      page.bytes.set(isAll ? bytes : bytes.subarray(at - offset, at - offset + stop - start), start);
       at += stop - start;
     }
   }
@@ -250,6 +249,14 @@ export class FileContent {
     this.syncCount = 0;
   }
 
+  /** The run is over: other files may use the memory, and this one is empty. */
+  discard(): void {
+    for (const {bytes} of this.pages.values()) giveBuffer(bytes);
+    this.pages.clear();
+    this.forgetVolatile();
+    this.sizeBytes = 0;
+  }
+
   /** Takes a page in as the current one of its place. */
   adopt(page: Page): void {
     this.pages.set(page.index, page);
@@ -284,10 +291,11 @@ export class FileContent {
     this.sizeBytes = sizeBytes;
   }
 
-  private pageForWriting(index: number): Page {
+  /** `isReplaced`: the caller writes all of it. */
+  private pageForWriting(index: number, isReplaced = false): Page {
     let page = this.pages.get(index);
     if (page === undefined) {
-      page = new NewPage(index);
+      page = new NewPage(index, isReplaced && this.image === undefined ? takeBuffer() : takeZeros());
       const stored = this.image?.read(index * PAGE_SIZE, PAGE_SIZE);
       if (stored !== undefined) page.bytes.set(stored);
       page.fresh = (stored?.length ?? 0) === 0;
@@ -318,21 +326,23 @@ export class FileContent {
       page.divergedMask = 0;
       this.divergedPages.delete(page);
     }
-    if (stop - start === PAGE_SIZE && page.dirtyMask === 0 && page.base === undefined && !page.fresh) {
+    const isClean = page.dirtyMask === 0 && page.base === undefined && !page.fresh;
+    if (isClean && stop - start === PAGE_SIZE) {
       // A write of the whole page, as those of the database: what the page had is the base, without a copy.
       page.base = page.bytes;
-      page.bytes = this.pool.take();
-      page.dirtyMask = (1 << SECTORS_PER_PAGE) - 1;
-      page.sequences.fill(sequence);
-      return;
+      page.bytes = takeBuffer();
+    } else if (isClean) {
+      const from = start - (start % SECTOR_SIZE);
+      this.baseOf(page).set(page.bytes.subarray(from, Math.ceil(stop / SECTOR_SIZE) * SECTOR_SIZE), from);
     }
+    const needsCopy = !isClean && (!page.fresh || page.base !== undefined);
     const last = Math.floor((stop - 1) / SECTOR_SIZE);
     for (let sector = Math.floor(start / SECTOR_SIZE); sector <= last; sector++) {
       const bit = 1 << sector;
       if ((page.dirtyMask & bit) !== 0) {
         this.keepOverwritten(page, sector);
       } else {
-        if (!page.fresh || page.base !== undefined) copySector(page.bytes, this.baseOf(page), sector);
+        if (needsCopy) copySector(page.bytes, this.baseOf(page), sector);
         page.dirtyMask |= bit;
       }
       page.sequences[sector] = sequence;
@@ -351,28 +361,24 @@ export class FileContent {
 
   /** The base buffer of a page, made when there is none: zeros on a fresh page, else without meaning so far. */
   private baseOf(page: Page): Uint8Array {
-    if (page.base === undefined) {
-      page.base = this.pool.take();
-      if (page.fresh) page.base.fill(0);
-    }
+    page.base ??= page.fresh ? takeZeros() : takeBuffer();
     return page.base;
   }
 
   private releaseBase(page: Page): void {
     if (page.base === undefined || page.dirtyMask !== 0 || page.divergedMask !== 0) return;
-    this.pool.give(page.base);
+    giveBuffer(page.base);
     page.base = undefined;
   }
 
   private settleAll(): void {
     const {dirtyPages} = this;
-    for (let i = 0; i < dirtyPages.length; i++) {
-      const page = dirtyPages[i] as Page;
+    while (dirtyPages.length > 0) {
+      const page = dirtyPages.pop() as Page;
       page.dirtyMask = 0;
       page.fresh = false;
       if (page.base !== undefined) this.releaseBase(page);
     }
-    if (dirtyPages.length > 0) this.dirtyPages = [];
     if (this.overwritten.length > 0) this.overwritten = [];
     if (this.sizeChanges.length > 0) this.sizeChanges = [];
     this.firstSequence = 0;
@@ -448,10 +454,10 @@ interface PagedFile {
 }
 
 /** A copy of up to `length` bytes. */
-function readPages(file: PagedFile, offset: number, length: number): Uint8Array {
+function readPages(file: PagedFile, offset: number, length: number, into?: Uint8Array): Uint8Array {
   const end = Math.min(offset + length, file.length);
   if (end <= offset) return new Uint8Array(0);
-  const bytes = pooledBytes(end - offset);
+  const bytes = into?.subarray(0, end - offset).fill(0) ?? pooledBytes(end - offset);
   const {image, pages} = file;
   if (image !== undefined) bytes.set(image.read(offset, end - offset));
   for (let at = offset; at < end; ) {
@@ -459,7 +465,8 @@ function readPages(file: PagedFile, offset: number, length: number): Uint8Array 
     const start = at - index * PAGE_SIZE;
     const stop = Math.min(PAGE_SIZE, end - index * PAGE_SIZE);
     const page = pages.get(index);
-    if (page !== undefined) bytes.set(page.bytes.subarray(start, stop), at - offset);
+    if (page !== undefined)
+      bytes.set(stop - start === PAGE_SIZE ? page.bytes : page.bytes.subarray(start, stop), at - offset);
     at += stop - start;
   }
   return bytes;

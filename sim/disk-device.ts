@@ -13,7 +13,7 @@ import {FaultBoard} from './disk-faults.ts';
 import type {DiskNode} from './disk-names.ts';
 import {FileNode, NameTree} from './disk-names.ts';
 import type {DiskOptions} from './disk-options.ts';
-import {PAGE_SIZE, PagePool, SECTOR_SIZE} from './disk-page.ts';
+import {PAGE_SIZE, SECTOR_SIZE} from './disk-page.ts';
 import type {Kernel} from './kernel.ts';
 import type {Process} from './process.ts';
 import {atVirtualTime} from './process.ts';
@@ -48,7 +48,6 @@ export class DiskDevice {
   readonly outcomes: Random;
   private readonly kernel: Kernel;
   private readonly latency: Random;
-  private readonly pool = new PagePool();
   private busyUntilUs = 0;
 
   constructor({kernel, random, trace, options}: DeviceParts) {
@@ -61,7 +60,7 @@ export class DiskDevice {
   }
 
   newFile(): FileNode {
-    return new FileNode(new FileContent(this.pool));
+    return new FileNode(new FileContent());
   }
 
   /** Books the operation; ready when the disk is done with it. */
@@ -173,9 +172,12 @@ export class DiskDevice {
   /** The operation is no longer under way; false: it was not. */
   finish(operation: InFlight): boolean {
     const {inFlight} = this;
-    const place = inFlight.lastIndexOf(operation);
-    if (place >= 0) inFlight.splice(place, 1);
-    return place >= 0;
+    const place = inFlight.indexOf(operation);
+    if (place < 0) return false;
+    // Not splice(), which makes an array of what it removes.
+    for (let at = place + 1; at < inFlight.length; at++) inFlight[at - 1] = inFlight[at] as InFlight;
+    inFlight.pop();
+    return true;
   }
 
   /** A process has ended: its unfinished writes have taken effect or not. */

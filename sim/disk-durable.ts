@@ -3,12 +3,12 @@ import type {FileContent} from './disk-content.ts';
 import {durableSector, PAGE_SIZE, SECTOR_SIZE, SECTORS_PER_PAGE} from './disk-page.ts';
 
 /** Up to `length` bytes; zeros where nothing was written durably. A truncation that is not durable is treated as if it were. */
-export function durableBytes(content: FileContent, offset: number, length: number): Uint8Array {
-  const bytes = content.read(offset, length);
+export function durableBytes(content: FileContent, offset: number, length: number, into?: Uint8Array): Uint8Array {
+  const bytes = content.read(offset, length, into);
   const end = offset + bytes.length;
   for (let index = Math.floor(offset / PAGE_SIZE); index * PAGE_SIZE < end; index++) {
     const page = content.pages.get(index);
-    if (page === undefined) continue;
+    if (page === undefined || (page.dirtyMask | page.divergedMask) === 0) continue;
     for (let sector = 0; sector < SECTORS_PER_PAGE; sector++) {
       if (((page.dirtyMask | page.divergedMask) & (1 << sector)) === 0) continue;
       const start = index * PAGE_SIZE + sector * SECTOR_SIZE;

@@ -3,7 +3,9 @@
 // them (a rename between two directories counts in both and is atomic), or with metadataReordered any subset. A file
 // without a name exists until it is closed, and does not survive a power cut. Permissions of directories are
 // stored only. Not modelled: hard and symbolic links, times.
+
 import {assert} from '../base/assert.ts';
+import {remembered} from '../base/remembered.ts';
 import {DiskFault} from '../env/disk.ts';
 import type {FileContent} from './disk-content.ts';
 import type {PowerCut} from './disk-power-cut.ts';
@@ -142,13 +144,11 @@ export class NameTree {
 
   /** The current path of a node; undefined if it no longer has a name. */
   pathOf(node: DiskNode): string | undefined {
-    const parts: string[] = [];
+    if (node === this.root) return '/';
+    let path = '';
     let at: DiskNode = node;
-    while (at.parent !== undefined) {
-      parts.push(at.name);
-      at = at.parent;
-    }
-    return at === this.root ? `/${parts.reverse().join('/')}` : undefined;
+    for (; at.parent !== undefined; at = at.parent) path = `/${at.name}${path}`;
+    return at === this.root ? path : undefined;
   }
 
   /** Every file that has a name, by path in code-unit order. */
@@ -172,7 +172,8 @@ export class NameTree {
 
   /** The node's own name is durable, and those above it. */
   commitName(node: DiskNode): void {
-    if (this.pending.length > 0) this.commit(node, new Set());
+    // Called for every fsync. What is pending mostly lies in other directories.
+    if (this.pending.some((change) => isIn(node, change.node))) this.commit(node, new Set());
   }
 
   /** The oldest change that is not durable; 0 when all are. */
@@ -199,7 +200,7 @@ export class NameTree {
   }
 
   private placeOf(path: string, operation: string): Place {
-    const parts = partsOf(path);
+    const parts = [...partsOf(path)];
     const name = parts.pop();
     assert(name !== undefined, 'the root has no name of its own', {path});
     return {directory: this.directory(`/${parts.join('/')}`, operation), name};
@@ -239,7 +240,6 @@ export class NameTree {
       (from && directories.has(from.directory)) ||
       (to && directories.has(to.directory)) ||
       false;
-    // Called for every fsync. What is pending mostly lies in other directories.
     if (!pending.some(isConcerned)) return;
     const committed = new Set<NameChange>();
     for (let i = pending.length - 1; i >= 0; i--) {
@@ -308,11 +308,11 @@ function showDurable(directory: DirectoryNode): void {
   }
 }
 
-function partsOf(path: string): string[] {
+const partsOf = remembered((path): readonly string[] => {
   assert(path.startsWith('/'), 'disk paths are absolute', {path});
   if (path === '/') return [];
   const parts = path.slice(1).split('/');
   for (const part of parts)
     assert(part !== '' && part !== '.' && part !== '..', 'a disk path is in normal form', {path});
   return parts;
-}
+});

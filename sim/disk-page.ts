@@ -1,7 +1,7 @@
 // sim/disk-page.ts: pages of the page cache and their sectors. A page contains what processes see. For each sector that
 // the medium holds in a different form, the page also has a base: the content of the medium. Only those sectors of a
 // base buffer are meaningful.
-import {pooledBytes} from '../base/byte-pool.ts';
+import {pooledCopy} from '../base/byte-pool.ts';
 
 export const SECTOR_SIZE = 512;
 export const PAGE_SIZE = 4096;
@@ -25,25 +25,40 @@ export class Page {
   /** For each dirty sector, the sequence number of the write that it shows. */
   readonly sequences: number[];
 
-  constructor(index: number, bytes = pooledBytes(PAGE_SIZE), sequences = [0, 0, 0, 0, 0, 0, 0, 0]) {
+  constructor(index: number, bytes: Uint8Array, sequences = [0, 0, 0, 0, 0, 0, 0, 0]) {
     this.index = index;
     this.bytes = bytes;
     this.sequences = sequences;
   }
 }
 
-/** Page buffers for bases, reused: most are needed only from one write to the next fsync. */
-export class PagePool {
-  private readonly free: Uint8Array[] = [];
+/**
+ * Page buffers that are not in use, for all disks of this thread. Most bases are needed only from one write to the next fsync, and the next run needs
+ * as many pages as the last one. New memory costs a page fault for each, and makes the engine collect garbage sooner.
+ */
+const freeBuffers: Uint8Array[] = [];
+const FREE_COUNT_MAX = 16_384;
+const BUFFERS_AT_ONCE = 16;
+const ZEROS = new Uint8Array(PAGE_SIZE);
 
-  /** A buffer with arbitrary content. */
-  take(): Uint8Array {
-    return this.free.pop() ?? pooledBytes(PAGE_SIZE);
+/** A page buffer with arbitrary content. */
+export function takeBuffer(): Uint8Array {
+  if (freeBuffers.length === 0) {
+    const memory = new ArrayBuffer(BUFFERS_AT_ONCE * PAGE_SIZE);
+    for (let at = 0; at < memory.byteLength; at += PAGE_SIZE) freeBuffers.push(new Uint8Array(memory, at, PAGE_SIZE));
   }
+  return freeBuffers.pop() as Uint8Array;
+}
 
-  give(buffer: Uint8Array): void {
-    if (this.free.length < 64) this.free.push(buffer);
-  }
+export function takeZeros(): Uint8Array {
+  const buffer = takeBuffer();
+  buffer.set(ZEROS);
+  return buffer;
+}
+
+/** Nothing may use it afterwards. */
+export function giveBuffer(buffer: Uint8Array): void {
+  if (freeBuffers.length < FREE_COUNT_MAX) freeBuffers.push(buffer);
 }
 
 /** Copies one sector between two page buffers. */
@@ -54,7 +69,7 @@ export function copySector(from: Uint8Array, to: Uint8Array, sector: number): vo
 
 /** One sector of a page buffer, copied out. */
 export function sectorOf(buffer: Uint8Array, sector: number): Uint8Array {
-  return buffer.slice(sector * SECTOR_SIZE, (sector + 1) * SECTOR_SIZE);
+  return pooledCopy(buffer, sector * SECTOR_SIZE, (sector + 1) * SECTOR_SIZE);
 }
 
 /** Puts one sector's bytes into a page buffer. */

@@ -1,7 +1,7 @@
 // sim/disk-view.ts: the disk as one process sees it: env/disk.ts on top of the device that all processes of the machine
 // share. Operations take effect when they return; the device decides what a kill leaves of an unfinished write. There
 // is one wait per operation, because this is a hot path.
-import {assert} from '../base/assert.ts';
+import {InvariantError} from '../base/assert.ts';
 import type {Disk, DiskFile, FileStat, OpenOptions} from '../env/disk.ts';
 import {DiskFault} from '../env/disk.ts';
 import type {Fiber} from '../env/fiber.ts';
@@ -11,6 +11,8 @@ import type {DiskDevice, InFlight} from './disk-device.ts';
 import type {FileNode} from './disk-names.ts';
 import {PAGE_SIZE} from './disk-page.ts';
 import type {Process} from './process.ts';
+
+const isWhole = (value: number): boolean => Number.isSafeInteger(value) && value >= 0;
 
 /** One open file description: its lock is released when it is closed or its process ends. */
 class OpenFile implements DiskFile {
@@ -33,10 +35,10 @@ class OpenFile implements DiskFile {
     return this.file.content.sizeBytes;
   }
 
-  *read(offset: number, length: number): Fiber<Uint8Array> {
+  *read(offset: number, length: number, into?: Uint8Array): Fiber<Uint8Array> {
     const {device, file} = this;
     yield* this.waitToRead(offset, length);
-    const bytes = file.content.read(offset, length);
+    const bytes = file.content.read(offset, length, into);
     if (device.faults.armed) device.readFaulty(file, offset, bytes);
     if (device.trace.enabled) this.tell('read', `${offset}+${bytes.length}`);
     return bytes;
@@ -202,8 +204,8 @@ class OpenFile implements DiskFile {
 
   private checkUse(operation: string, offset: number, length: number): void {
     if (this.closed) throw new DiskFault('EBADF', this.path, operation);
-    assert(Number.isSafeInteger(offset) && offset >= 0, 'an offset is a whole number', {offset, operation});
-    assert(Number.isSafeInteger(length) && length >= 0, 'a size is a whole number', {length, operation});
+    if (!isWhole(offset)) throw new InvariantError('an offset is a whole number', {offset, operation});
+    if (!isWhole(length)) throw new InvariantError('a size is a whole number', {length, operation});
   }
 
   private checkError(operation: 'read' | 'truncate' | 'preallocate', offset: number, length: number): void {

@@ -149,10 +149,10 @@ export class SimDisk {
     return node?.kind === 'directory' ? [...node.durableEntries.keys()].sort() : [];
   }
 
-  /** Bytes of a file as a power cut would leave them at least; empty if its name is not durable. Takes no virtual time. */
-  durable(path: string, offset: number, length: number): Uint8Array {
+  /** Bytes of a file as a power cut would leave them at least; empty if its name is not durable. Takes no virtual time. `into`: as in DiskFile.read(). */
+  durable(path: string, offset: number, length: number, into?: Uint8Array): Uint8Array {
     const node = this.device.names.durable(path);
-    return node?.kind === 'file' ? durableBytes(node.content, offset, length) : new Uint8Array(0);
+    return node?.kind === 'file' ? durableBytes(node.content, offset, length, into) : new Uint8Array(0);
   }
 
   /** All files that have a name, in code-unit order. Takes no virtual time. */
@@ -199,6 +199,11 @@ export class SimDisk {
     if (names.lookup(parent, 'remove')?.kind !== 'directory') return;
     names.remove(path, ++device.sequence);
     names.commitDirectory(names.directory(parent, 'remove'));
+  }
+
+  /** The run is over, and nothing reads the files any more: the next run may use their memory. */
+  discard(): void {
+    for (const {node} of this.device.names.files()) node.content.discard();
   }
 
   /** Bytes that the files take: pages of 4096 bytes that were written or preallocated. */
