@@ -179,9 +179,27 @@ export class Backend {
 
   /** Waits for the batch lock. Give it back with unlock(). */
   *takeLock(): Fiber<BatchTx> {
-    yield* this.lock.lock();
+    if (!this.lock.tryLock()) yield* this.lock.lock();
     this.checkTransactions();
     return this.openBatch;
+  }
+
+  /** As takeLock(), if that would not wait; otherwise undefined. A fiber costs more than the lock. */
+  tryLock(): BatchTx | undefined {
+    if (!this.lock.tryLock()) return undefined;
+    this.checkTransactions();
+    return this.openBatch;
+  }
+
+  /** As unlock(), if that would not wait; otherwise false. */
+  tryUnlock(): boolean {
+    if (this.env.failpoints.armed || this.limitReached || this.commitsForDeletion) return false;
+    this.lock.unlock();
+    return true;
+  }
+
+  private get commitsForDeletion(): boolean {
+    return this.options.commitsDeletionsAtUnlock && this.openBatch.pendingDeleteCount > 0;
   }
 
   private checkTransactions(): void {
@@ -190,12 +208,12 @@ export class Backend {
 
   /** Gives the lock back; commits first when the batch is full or holds a deletion. etcd: batchTxBuffered.Unlock. */
   *unlock(): Fiber<void> {
-    const {env, openBatch, options} = this;
+    const {env, openBatch} = this;
     try {
       if (openBatch.pendingCount === 0) return;
       if (env.failpoints.armed) yield* env.failpoints.hit('beforeWritebackBuf');
       if (env.failpoints.armed) yield* env.failpoints.hit('afterWritebackBuf');
-      const deletes = options.commitsDeletionsAtUnlock && openBatch.pendingDeleteCount > 0;
+      const deletes = this.commitsForDeletion;
       if (this.limitReached || deletes) {
         env.trace.mark(deletes ? 'backend: commit for a deletion' : 'backend: commit of a full batch');
         yield* this.commitLocked(false);
@@ -219,7 +237,7 @@ export class Backend {
 
   /** Makes what was written so far durable; without anything pending (after the hook) no I/O is done. etcd: ForceCommit. */
   *commit(): Fiber<void> {
-    yield* this.takeLock();
+    if (this.tryLock() === undefined) yield* this.takeLock();
     try {
       yield* this.commitLocked(false);
     } finally {
@@ -387,7 +405,7 @@ export class Backend {
       this.commitCount++;
       if (failpoints.armed) yield* failpoints.hit('afterCommit');
     }
-    if (!stop) yield* this.startTransactions(empty ? 1 : 2);
+    if (!stop && failpoints.armed) yield* this.startTransactions(empty ? 1 : 2);
   }
 
   private releaseReads(): void {

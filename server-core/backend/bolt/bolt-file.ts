@@ -18,6 +18,7 @@ import {encodeMeta, SEQUENCE_ZERO} from './meta.ts';
 import {encodeBucketHeader, encodeInlineBucket, encodeNode} from './page-writer.ts';
 import type {PageSpace} from './reshape.ts';
 import {freeTree, rebalance, spill} from './reshape.ts';
+import {sortBy} from './sort-by.ts';
 import type {LeafNode, TreeNode} from './tree.ts';
 import {newLeaf, nodeSizeBytes, Tree} from './tree.ts';
 
@@ -78,13 +79,16 @@ export class BoltFile {
   private readonly snapshotTxids: number[] = [];
   private sortedNames: ByteString[] | undefined;
   private scratch = new Uint8Array(0); // the pages of one commit, from its start to its last write
+  private scratchView = viewOf(this.scratch);
   private readonly metaPage: Uint8Array;
+  private readonly metaView: DataView;
 
   constructor(file: DiskFile, options: BoltOptions, loaded: LoadedFile) {
     this.file = file;
     this.options = options;
     this.meta = loaded.meta;
     this.metaPage = new Uint8Array(loaded.meta.pageSize);
+    this.metaView = viewOf(this.metaPage);
     this.root = loaded.root;
     this.buckets = loaded.buckets;
     this.freelist = new Freelist(loaded.freeIds);
@@ -217,7 +221,8 @@ export class BoltFile {
       freelistPage = allocate(this.freelistPageCount);
       blocks.push({pageId: freelistPage, pageCount: this.freelistPageCount, node: undefined, elementFlags: 0});
     }
-    const next: Meta = {...meta, rootPage: this.root.root.pageId, freelistPage, pageCount, txid};
+    const {pageSize, flags, rootSequence} = meta;
+    const next: Meta = {pageSize, flags, rootPage: this.root.root.pageId, rootSequence, freelistPage, pageCount, txid};
     return {meta: next, runs: this.layOut(blocks, writtenPageCount), freePageCount: freelist.freeCount};
   }
 
@@ -242,23 +247,21 @@ export class BoltFile {
   /** Page bytes in contiguous runs, ascending. */
   private layOut(blocks: Block[], pageCount: number): Commit['runs'] {
     const {pageSize} = this.meta;
-    blocks.sort((a, b) => a.pageId - b.pageId);
+    sortBy(blocks, ({pageId}) => pageId);
     if (this.scratch.length < pageCount * pageSize || this.scratch.length > SCRATCH_SIZE_MAX) {
       this.scratch = new Uint8Array(pageCount * pageSize);
+      this.scratchView = viewOf(this.scratch);
     }
-    const {scratch} = this;
-    const view = viewOf(scratch);
+    const {scratch, scratchView: view} = this;
+    scratch.fill(0, 0, pageCount * pageSize);
     const runs: {offset: number; bytes: Uint8Array}[] = [];
     let runAt = 0;
     let at = 0;
     for (let i = 0; i < blocks.length; i++) {
       const block = blocks[i] as Block;
       const {pageId, pageCount, node} = block;
-      const end =
-        node === undefined
-          ? this.freelist.encode(pageId, pageCount, scratch, view, at)
-          : encodeNode(node, block.elementFlags, scratch, view, at);
-      scratch.fill(0, end, at + pageCount * pageSize);
+      if (node === undefined) this.freelist.encode(pageId, pageCount, scratch, view, at);
+      else encodeNode(node, block.elementFlags, scratch, view, at);
       at += pageCount * pageSize;
       if (blocks[i + 1]?.pageId === pageId + pageCount) continue;
       runs.push({offset: (pageId + pageCount) * pageSize - (at - runAt), bytes: scratch.subarray(runAt, at)});
@@ -279,7 +282,7 @@ export class BoltFile {
     for (const {offset, bytes} of runs) yield* file.write(offset, bytes);
     if (fsync) yield* file.sync();
     const pageId = meta.txid % 2;
-    encodeMeta(meta, pageId, this.metaPage, 0);
+    encodeMeta(meta, pageId, this.metaPage, 0, this.metaView);
     yield* file.write(pageId * meta.pageSize, this.metaPage);
     if (fsync) yield* file.sync();
   }

@@ -5,6 +5,7 @@
 // checksums use all bits.
 import {assert} from '../../../base/assert.ts';
 import type {ByteString} from '../../../base/byte-string.ts';
+import {numberOfWords} from '../../../base/hex.ts';
 
 export const PAGE_SIZE_DEFAULT = 4096;
 export const PAGE_HEADER_SIZE = 16;
@@ -41,7 +42,7 @@ const WORD = 0x1_0000_0000;
 /** An unsigned 64-bit number; undefined when it is above 2^53 - 1 (never a page number of a real file). */
 export function readU64(view: DataView, at: number): number | undefined {
   const high = view.getUint32(at + 4, true);
-  return high > 0x1fffff ? undefined : high * WORD + view.getUint32(at, true);
+  return high > 0x1fffff ? undefined : numberOfWords(high, view.getUint32(at, true));
 }
 
 export function writeU64(view: DataView, at: number, value: number): void {

@@ -4,6 +4,7 @@
 // Guarantee: pages are allocated lowest first, so that equal histories give equal files.
 import {assert} from '../../../base/assert.ts';
 import {FREELIST_COUNT_ESCAPE, PAGE_FREELIST, PAGE_HEADER_SIZE, writePageHeader, writeU64} from './format.ts';
+import {sortBy} from './sort-by.ts';
 
 export class Freelist {
   /** Free now, ascending; entries before `head` are taken. */
@@ -31,7 +32,7 @@ export class Freelist {
   /** The page and its overflow pages are not needed after that transaction. */
   free(txid: number, pageId: number, pageCount: number): void {
     assert(pageId > 1, 'a meta page was freed', {pageId});
-    let last = this.pending[this.pending.length - 1];
+    let last = this.pending.at(-1);
     if (last === undefined || last.txid !== txid) {
       assert(last === undefined || last.txid < txid, 'pages freed by an older transaction', {txid});
       last = {txid, ids: []};
@@ -49,7 +50,7 @@ export class Freelist {
     }
     if (released.length === 0) return;
     this.pendingIdCount -= released.length;
-    released.sort((a, b) => a - b);
+    sortBy(released, (id) => id);
     this.ids = mergeAscending(this.ids, this.head, released);
     this.head = 0;
   }
@@ -58,9 +59,7 @@ export class Freelist {
   allocate(pageCount: number): number | undefined {
     const {ids, head} = this;
     if (pageCount === 1) {
-      const id = ids[head];
-      if (id !== undefined) this.head++;
-      return id;
+      return head < ids.length ? ids[this.head++] : undefined;
     }
     let start = head;
     for (let i = head; i < ids.length; i++) {
@@ -83,7 +82,7 @@ export class Freelist {
   all(): number[] {
     const pending: number[] = [];
     for (const {ids} of this.pending) for (const id of ids) pending.push(id);
-    pending.sort((a, b) => a - b);
+    sortBy(pending, (id) => id);
     return mergeAscending(this.ids, this.head, pending);
   }
 
@@ -111,16 +110,10 @@ function mergeAscending(left: readonly number[], leftFrom: number, right: readon
   const merged: number[] = [];
   let i = leftFrom;
   let j = 0;
-  while (i < left.length || j < right.length) {
-    const a = left[i];
-    const b = right[j];
-    if (b === undefined || (a !== undefined && a < b)) {
-      merged.push(a as number);
-      i++;
-    } else {
-      merged.push(b);
-      j++;
-    }
+  while (i < left.length && j < right.length) {
+    merged.push(((left[i] as number) < (right[j] as number) ? left[i++] : right[j++]) as number);
   }
+  while (i < left.length) merged.push(left[i++] as number);
+  while (j < right.length) merged.push(right[j++] as number);
   return merged;
 }

@@ -56,8 +56,7 @@ export function decodeMeta(page: Uint8Array, at: number): Meta | string {
 }
 
 /** Writes the meta with that page number into a zeroed page that starts at `at`. */
-export function encodeMeta(meta: Meta, pageId: number, page: Uint8Array, at: number): void {
-  const view = viewOf(page);
+export function encodeMeta(meta: Meta, pageId: number, page: Uint8Array, at: number, view = viewOf(page)): void {
   writePageHeader(view, at, {id: pageId, flags: PAGE_META, count: 0, overflow: 0});
   const base = at + PAGE_HEADER_SIZE;
   view.setUint32(base, MAGIC, true);

@@ -2,7 +2,7 @@
 // page has a header, one fixed-size element per key, and the keys and values in the same order; an element has the
 // offset of its data, relative to the element itself.
 import {assert} from '../../../base/assert.ts';
-import {pooledBytes} from '../../../base/byte-pool.ts';
+import {pooledCopy} from '../../../base/byte-pool.ts';
 import type {ByteString} from '../../../base/byte-string.ts';
 import {
   BRANCH_ELEMENT_SIZE,
@@ -21,6 +21,10 @@ import type {Value} from './stored-value.ts';
 import {valueBytes} from './stored-value.ts';
 import type {BranchNode, LeafNode, TreeNode} from './tree.ts';
 import {nodeSizeBytes} from './tree.ts';
+
+/** Values of buckets are written here and copied: a view of their own would cost more. */
+const DRAFT = new Uint8Array(2048);
+const DRAFT_VIEW = viewOf(DRAFT);
 
 /**
  * Writes a node into a buffer and returns the offset after it; the caller clears the rest of its pages. elementFlags:
@@ -72,18 +76,18 @@ function encodeBranch(node: BranchNode, into: Uint8Array, view: DataView, start:
 
 /** The value that stands for a bucket with pages of its own in the tree of buckets. */
 export function encodeBucketHeader(rootPage: number, sequence: Sequence): Uint8Array {
-  const value = pooledBytes(BUCKET_HEADER_SIZE);
-  writeHeader(viewOf(value), rootPage, sequence);
-  return value;
+  writeHeader(DRAFT_VIEW, rootPage, sequence);
+  return pooledCopy(DRAFT, 0, BUCKET_HEADER_SIZE);
 }
 
 /** The value that contains a whole small bucket: the header with root page 0, followed by its only leaf. */
 export function encodeInlineBucket(leaf: LeafNode, sequence: Sequence): Uint8Array {
-  const value = pooledBytes(BUCKET_HEADER_SIZE + nodeSizeBytes(leaf));
-  const view = viewOf(value);
+  const size = BUCKET_HEADER_SIZE + nodeSizeBytes(leaf);
+  const draft = size <= DRAFT.length ? DRAFT : new Uint8Array(size);
+  const view = draft === DRAFT ? DRAFT_VIEW : viewOf(draft);
   writeHeader(view, 0, sequence);
-  encodeNode(leaf, 0, value, view, BUCKET_HEADER_SIZE);
-  return value;
+  encodeNode(leaf, 0, draft, view, BUCKET_HEADER_SIZE);
+  return pooledCopy(draft, 0, size);
 }
 
 function writeHeader(view: DataView, rootPage: number, sequence: Sequence): void {

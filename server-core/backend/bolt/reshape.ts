@@ -22,7 +22,7 @@ export interface PageSpace {
 export function rebalance(tree: Tree, space: PageSpace): void {
   if (!tree.changed) return;
   const sizeMin = Math.floor(Math.floor((space.pageSize * tree.fillPercent) / 100) / 2);
-  if (tree.root.kind === 'branch') rebalanceChildren(tree.root, sizeMin, space);
+  if (tree.shrunk && tree.root.kind === 'branch') rebalanceChildren(tree.root, sizeMin, space);
   while (tree.root.kind === 'branch' && tree.root.children.length <= 1) {
     const collapsed: BranchNode = tree.root;
     freePages(collapsed, space);
@@ -32,6 +32,7 @@ export function rebalance(tree: Tree, space: PageSpace): void {
 
 function rebalanceChildren(branch: BranchNode, sizeMin: number, space: PageSpace): void {
   if (!branch.dirty) return;
+  branch.cleanCount = 0;
   const {keys, children} = branch;
   for (const child of children) if (child.kind === 'branch') rebalanceChildren(child, sizeMin, space);
   for (let index = children.length - 1; index >= 0; index--) {
@@ -54,6 +55,7 @@ function rebalanceChildren(branch: BranchNode, sizeMin: number, space: PageSpace
 
 function mergeInto(left: TreeNode, right: TreeNode): void {
   left.dirty = true;
+  if (left.kind === 'branch') left.cleanCount = 0;
   for (const key of right.keys) left.keys.push(key);
   if (left.kind === 'leaf' && right.kind === 'leaf') for (const value of right.values) left.values.push(value);
   if (left.kind === 'branch' && right.kind === 'branch') for (const child of right.children) left.children.push(child);
@@ -91,9 +93,11 @@ function firstKey(node: TreeNode): ByteString {
 function spillNode(node: TreeNode, fillPercent: number, space: PageSpace): TreeNode[] {
   if (node.kind === 'branch') spillChildren(node, fillPercent, space);
   freePages(node, space);
-  const pieces = splitNode(node, fillPercent, space.pageSize);
+  const sizeBytes = nodeSizeBytes(node);
+  const pieces = splitNode(node, sizeBytes, fillPercent, space.pageSize);
   for (const piece of pieces) {
-    piece.pageCount = Math.ceil(nodeSizeBytes(piece) / space.pageSize);
+    if (piece.kind === 'branch') piece.cleanCount = piece.children.length;
+    piece.pageCount = Math.ceil((pieces.length === 1 ? sizeBytes : nodeSizeBytes(piece)) / space.pageSize);
     piece.pageId = space.allocate(piece.pageCount);
     piece.dirty = false;
     piece.shrunk = false;
@@ -104,7 +108,7 @@ function spillNode(node: TreeNode, fillPercent: number, space: PageSpace): TreeN
 
 function spillChildren(branch: BranchNode, fillPercent: number, space: PageSpace): void {
   const {keys, children} = branch;
-  let index = 0;
+  let index = branch.cleanCount;
   while (index < children.length) {
     const child = children[index] as TreeNode;
     if (!child.dirty) {
@@ -124,8 +128,8 @@ function spillChildren(branch: BranchNode, fillPercent: number, space: PageSpace
 }
 
 /** Cuts a node that is too large for a page. The node itself becomes the first piece. bbolt: node.split, splitIndex. */
-function splitNode(node: TreeNode, fillPercent: number, pageSize: number): TreeNode[] {
-  let restSize = nodeSizeBytes(node);
+function splitNode(node: TreeNode, sizeBytes: number, fillPercent: number, pageSize: number): TreeNode[] {
+  let restSize = sizeBytes;
   const pieces: TreeNode[] = [node];
   if (restSize < pageSize) return pieces;
   const threshold = Math.floor((pageSize * fillPercent) / 100);

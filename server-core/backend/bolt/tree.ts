@@ -22,6 +22,7 @@ export interface BranchNode {
   readonly kind: 'branch';
   readonly keys: ByteString[]; // keys[i] <= every key below children[i] < keys[i + 1]; keys[0] may be above new small keys
   readonly children: TreeNode[];
+  cleanCount: number; // children at the start that are not dirty; most edits are at the end
   pageId: number;
   pageCount: number;
   dirty: boolean;
@@ -44,7 +45,7 @@ export function newLeaf(keys: ByteString[], values: Value[]): LeafNode {
 }
 
 export function newBranch(keys: ByteString[], children: TreeNode[]): BranchNode {
-  return {kind: 'branch', keys, children, pageId: 0, pageCount: 0, dirty: true, shrunk: false};
+  return {kind: 'branch', keys, children, cleanCount: 0, pageId: 0, pageCount: 0, dirty: true, shrunk: false};
 }
 
 /** Bytes of the node as a page. bbolt: node.size. */
@@ -85,6 +86,8 @@ export class Tree {
   root: TreeNode;
   /** Edited since the last commit. */
   changed = false;
+  /** A key was deleted since the last commit. */
+  shrunk = false;
   /** How full a page is made when nodes are split, in percent. bbolt: FillPercent. */
   fillPercent = 50;
   /** The rightmost leaf, while it is known and dirty: growing keys go straight there. */
@@ -115,6 +118,7 @@ export class Tree {
     node.dirty = true;
     while (node.kind === 'branch') {
       const index = childIndex(node.keys, key);
+      node.cleanCount = Math.min(node.cleanCount, index);
       rightmost &&= index === node.children.length - 1;
       node = node.children[index] as TreeNode;
       node.dirty = true;
@@ -136,9 +140,11 @@ export class Tree {
   delete(key: ByteString): boolean {
     if (this.get(key) === undefined) return false;
     this.changed = true;
+    this.shrunk = true;
     let node = this.root;
     node.dirty = true;
     while (node.kind === 'branch') {
+      node.cleanCount = 0;
       node = node.children[childIndex(node.keys, key)] as TreeNode;
       node.dirty = true;
     }
@@ -169,6 +175,7 @@ export class Tree {
   /** After a commit: nodes were split and merged, so the tail must be searched again. */
   settle(): void {
     this.changed = false;
+    this.shrunk = false;
     this.tail = undefined;
     this.fillPercent = 50;
   }
