@@ -10,6 +10,7 @@ const ENTRIES = [/^cli\/main\.ts$/, /^tools\//, /^reports\/page\//, /worker\.ts$
 const KEPT: Readonly<Record<string, string>> = {
   ElectionObserver: 'scenarios of locks and elections will use it',
   // Real messages and real logs in tests, compared byte by byte.
+  encodeEntry: 'raftpb',
   encodeMessage: 'raftpb',
   decodeMessage: 'raftpb',
   sizeInternalRaftRequest: 'raftpb',

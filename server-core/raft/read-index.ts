@@ -32,7 +32,9 @@ export class UnconfirmedReads {
 
   /** A member confirmed the read with this context; all who did, or undefined if there is no such read. */
   acknowledge(from: MemberId, context: Uint8Array | undefined): ReadonlyMap<MemberId, boolean> | undefined {
-    const read = this.reads[this.placeOf(context)];
+    const place = this.placeOf(context);
+    if (place < 0) return undefined;
+    const read = this.reads[place];
     read?.acks.set(from, true);
     return read?.acks;
   }

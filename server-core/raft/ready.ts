@@ -1,7 +1,7 @@
 // server-core/raft/ready.ts: what a member has to do next, bundled; and the messages to its own storage threads.
 // etcd: rawnode.go, readyWithoutAccept, acceptReady, newStorage*Msg.
 import type {Entry, HardState, Message, Snapshot} from '../raftpb/types.ts';
-import {draftMessage, LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, NO_MESSAGES} from '../raftpb/types.ts';
+import {draftMessage, emptyList, LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, NO_MESSAGES} from '../raftpb/types.ts';
 import {entriesSize} from './entries.ts';
 import type {RaftNode} from './node.ts';
 import {leaderOf} from './node.ts';
@@ -13,7 +13,7 @@ export interface HandedOut {
   hardState: HardState;
 }
 
-const NO_READ_STATES: readonly ReadState[] = Object.freeze([]);
+const NO_READ_STATES: readonly ReadState[] = emptyList();
 
 /** Is there anything to do? Cheap, because it is called after every step. */
 export function hasReady(node: RaftNode, handedOut: HandedOut): boolean {

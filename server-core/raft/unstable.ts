@@ -21,7 +21,7 @@ export class Unstable {
   offset: number;
   /** Entries below this index are being stored. */
   offsetInProgress: number;
-  private readonly entries: Entry[] = [];
+  private entries: Entry[] = [];
   private readonly logger: RaftLogger;
 
   constructor(offset: number, logger: RaftLogger) {
@@ -97,8 +97,7 @@ export class Unstable {
       );
     }
     const stableCount = index + 1 - this.offset;
-    if (stableCount === this.entries.length) this.entries.length = 0;
-    else this.entries.splice(0, stableCount);
+    this.entries = this.entries.slice(stableCount);
     this.offset = index + 1;
     if (this.offsetInProgress < this.offset) this.offsetInProgress = this.offset;
     assert(this.offsetInProgress <= this.offset + this.entries.length, 'unstable: more in progress than there is');

@@ -2,6 +2,7 @@
 // Guarantee: byte for byte what the generated Go code of raftpb v3.6.0 writes: scalar fields always, in field order, absent
 // bytes and snapshots not at all. The sizes are those of the Go Size methods; raft's limits are counted in them.
 // Not kept: unknown fields, which the Go code drops as well.
+import {pooledCopy} from '../../base/byte-pool.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
 import {varintIdSize, varintSize, WIRE_BYTES, WIRE_VARINT, WireReader, WireWriter, wireTag} from '../../base/wire.ts';
@@ -26,20 +27,35 @@ export function entrySize(entry: Entry): number {
 }
 
 function writeEntry(writer: WireWriter, entry: Entry): void {
+  writeEntryHead(writer, entry);
+  if (entry.data !== undefined) writer.raw(entry.data);
+}
+
+function writeEntryHead(writer: WireWriter, entry: Entry): void {
   writer.uint(1, ENTRY_TYPES.indexOf(entry.type));
   writer.uint(2, entry.term);
   writer.uint(3, entry.index);
-  if (entry.data !== undefined) writer.bytes(4, entry.data);
+  if (entry.data === undefined) return;
+  writer.varint(bytesTag(4));
+  writer.varint(entry.data.length);
+}
+
+/** What encodeEntry() writes before the data, which is last. */
+export function encodeEntryHead(entry: Entry): Uint8Array {
+  const writer = new WireWriter(entrySize(entry) - (entry.data?.length ?? 0));
+  writeEntryHead(writer, entry);
+  return writer.finish();
 }
 
 /** raftpb.Entry.Marshal. */
 export function encodeEntry(entry: Entry): Uint8Array {
-  const writer = new WireWriter(entrySize(entry) + 16);
+  const writer = new WireWriter(entrySize(entry));
   writeEntry(writer, entry);
   return writer.finish();
 }
 
-function readEntry(reader: WireReader): Entry {
+/** `keepsData`: false leaves the data out. */
+export function readEntry(reader: WireReader, keepsData = true): Entry {
   let type: EntryType = 'EntryNormal';
   let term = 0;
   let index = 0;
@@ -49,8 +65,9 @@ function readEntry(reader: WireReader): Entry {
     if (tag === varintTag(1)) type = enumName(ENTRY_TYPES, reader, 'entry type');
     else if (tag === varintTag(2)) term = reader.varint();
     else if (tag === varintTag(3)) index = reader.varint();
-    else if (tag === bytesTag(4)) data = reader.bytes().slice();
-    else skipUnknown(reader, tag, 4);
+    else if (tag !== bytesTag(4)) skipUnknown(reader, tag, 4);
+    else if (keepsData) data = pooledCopy(reader.bytes());
+    else reader.pass(tag);
   }
   return {type, term, index, data};
 }
@@ -62,7 +79,7 @@ export function decodeEntry(bytes: Uint8Array): Entry {
 
 /** raftpb.HardState.Marshal. */
 export function encodeHardState(state: HardState): Uint8Array {
-  const writer = new WireWriter(40);
+  const writer = new WireWriter(3 + uintSize(state.term) + varintIdSize(state.vote) + uintSize(state.commit));
   writer.uint(1, state.term);
   writer.id(2, state.vote);
   writer.uint(3, state.commit);
@@ -164,7 +181,7 @@ export function messageSize(message: Message): number {
   for (let i = 0; i < message.entries.length; i++) size += embeddedSize(entrySize(message.entries[i] as Entry));
   if (message.snapshot !== undefined) size += embeddedSize(snapshotSize(message.snapshot));
   if (message.context !== undefined) size += bytesSize(message.context);
-  for (const response of message.responses) size += embeddedSize(messageSize(response));
+  for (let i = 0; i < message.responses.length; i++) size += embeddedSize(messageSize(message.responses[i] as Message));
   return size;
 }
 

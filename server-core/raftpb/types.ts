@@ -138,9 +138,9 @@ export interface Message {
 export type MessageDraft = {-readonly [Field in keyof Message]: Message[Field]};
 
 /** No entries; shared, so that the common empty list costs nothing. */
-export const NO_ENTRIES: readonly Entry[] = Object.freeze([]);
+export const NO_ENTRIES: readonly Entry[] = emptyList();
 /** No messages; shared. */
-export const NO_MESSAGES: readonly Message[] = Object.freeze([]);
+export const NO_MESSAGES: readonly Message[] = emptyList();
 const NO_IDS: readonly MemberId[] = Object.freeze([]);
 
 /** raft.LocalAppendThread: the member's own thread that stores log and hard state (all ones). */
@@ -210,4 +210,12 @@ export function isEmptyHardState(state: HardState): boolean {
 /** raft.IsEmptySnap: index 0 means that there is no snapshot. */
 export function isEmptySnapshot(snapshot: Snapshot): boolean {
   return snapshot.metadata.index === 0;
+}
+
+/**
+ * An empty list to be shared, of the same kind for the engine as lists of objects. It is not frozen: every loop that has seen a frozen list or
+ * another kind is slower for all lists.
+ */
+export function emptyList<T>(): readonly T[] {
+  return [{} as T].slice(1);
 }

@@ -5,6 +5,7 @@
 // a torn record, as in etcd; read-all.ts has additional checks.
 import {isZero} from '../../base/byte-string.ts';
 import {crc32c} from '../../base/crc32c.ts';
+import {numberOfWords} from '../../base/hex.ts';
 import {WireError} from '../../base/wire.ts';
 import type {Disk, DiskFile} from '../../env/disk.ts';
 import type {Fiber} from '../../env/fiber.ts';
@@ -28,13 +29,20 @@ interface Frame {
 
 const READ_SIZE = 64 * 1024;
 
+/** Unsigned, the lowest byte first. */
+const wordAt = (bytes: Uint8Array, at: number): number =>
+  ((bytes[at] as number) |
+    ((bytes[at + 1] as number) << 8) |
+    ((bytes[at + 2] as number) << 16) |
+    ((bytes[at + 3] as number) << 24)) >>>
+  0;
+
 /** The frame at that place; undefined where it is empty: the end of what was written. decodeFrameSize. */
 export function frameAt(bytes: Uint8Array, at: number): Frame | undefined {
-  const view = new DataView(bytes.buffer, bytes.byteOffset + at, FRAME_HEAD_SIZE);
-  const low = view.getUint32(0, true);
-  const high = view.getUint32(4, true);
+  const low = wordAt(bytes, at);
+  const high = wordAt(bytes, at + 4);
   if (low === 0 && high === 0) return undefined;
-  return {record: low + (high & 0xffffff) * 0x1_0000_0000, padding: high >>> 31 === 1 ? (high >>> 24) & 7 : 0};
+  return {record: numberOfWords(high & 0xffffff, low), padding: high >>> 31 === 1 ? (high >>> 24) & 7 : 0};
 }
 
 /** Reads a segment frame by frame up to where it is preallocated and empty, so that a new one of 64 MB costs one read. */
@@ -46,8 +54,11 @@ export function* readSegment(file: DiskFile): Fiber<SegmentBytes> {
   while (heldBytes < sizeBytes) {
     const part = yield* file.read(heldBytes, Math.min(READ_SIZE, sizeBytes - heldBytes));
     if (part.length === 0) break;
-    bytes = withRoom(bytes, heldBytes, heldBytes + part.length, sizeBytes);
-    bytes.set(part, heldBytes);
+    if (heldBytes === 0) bytes = part;
+    else {
+      bytes = withRoom(bytes, heldBytes, heldBytes + part.length, sizeBytes);
+      bytes.set(part, heldBytes);
+    }
     heldBytes += part.length;
     let isEnd = false;
     while (!isEnd && next + FRAME_HEAD_SIZE <= heldBytes) {
@@ -165,13 +176,12 @@ export class WalDecoder {
     const start = this.offset + FRAME_HEAD_SIZE;
     const end = start + record + padding;
     if (end > bytes.length) throw this.failure('unexpected-eof', file, 'the record is cut off');
-    const whole = bytes.subarray(start, end);
     let parsed: WalRecord;
     try {
-      parsed = readRecord(whole.subarray(0, record));
+      parsed = readRecord(bytes.subarray(start, start + record));
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
-      if (this.isTorn(whole)) throw this.failure('unexpected-eof', file, 'the record is torn');
+      if (this.isTorn(bytes.subarray(start, end))) throw this.failure('unexpected-eof', file, 'the record is torn');
       throw this.failure('bad-record', file, error.message);
     }
     if (parsed.type === CRC_RECORD) {
@@ -182,7 +192,7 @@ export class WalDecoder {
     } else {
       const crc = crc32c(this.crc, parsed.data);
       if (parsed.crc !== crc) {
-        if (this.isTorn(whole)) throw this.failure('unexpected-eof', file, 'the record is torn');
+        if (this.isTorn(bytes.subarray(start, end))) throw this.failure('unexpected-eof', file, 'the record is torn');
         throw this.failure('crc-mismatch', file, 'the checksum of a record differs');
       }
       this.crc = crc;

@@ -1,9 +1,9 @@
 // server-core/wal/page-writer.ts: gathers records and writes them in whole pages, so that a torn write tears at sectors.
 // etcd: wal/encoder.go and pkg/ioutil/pagewriter.go. What is buffered is in no file: a killed process loses it.
-import {crc32c} from '../../base/crc32c.ts';
+import {crc32c, crc32cOfShared} from '../../base/crc32c.ts';
 import type {DiskFile} from '../../env/disk.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {FRAME_HEAD_SIZE, paddingOf, recordSize, writeFrameHead, writeRecord} from './record.ts';
+import {FRAME_HEAD_SIZE, NO_DATA, paddingOf, recordSize, writeFrameHead, writeRecordHead} from './record.ts';
 
 const PAGE_SIZE = 4096;
 /** Above this size the complete pages are written without a sync. */
@@ -36,21 +36,34 @@ export class PageWriter {
 
   /** Adds a record whose checksum covers its data; writes only if the buffer is full. */
   *append(type: number, data: Uint8Array): Fiber<void> {
-    this.crc = crc32c(this.crc, data);
-    const size = recordSize(type, this.crc, data.length);
+    this.add(type, data);
+    if (this.isFull) yield* this.flushPages();
+  }
+
+  /** As append(), but the caller flushes the pages if it is full. The data continues with `shared`, which never changes. */
+  add(type: number, data: Uint8Array, shared = NO_DATA): void {
+    this.crc = crc32cOfShared(crc32c(this.crc, data), shared);
+    const dataSize = data.length + shared.length;
+    const size = recordSize(type, this.crc, dataSize);
     const padding = this.isAligned ? paddingOf(size) : 0;
     const total = FRAME_HEAD_SIZE + size + padding;
     this.reserve(total);
-    writeFrameHead(this.buffer, this.bufferedSize, size, padding);
-    const end = writeRecord(this.buffer, this.bufferedSize + FRAME_HEAD_SIZE, type, this.crc, data);
-    this.buffer.fill(0, end, this.bufferedSize + total);
+    const {buffer, bufferedSize: start} = this;
+    writeFrameHead(buffer, start, size, padding);
+    const dataAt = writeRecordHead(buffer, start + FRAME_HEAD_SIZE, type, this.crc, dataSize);
+    buffer.set(data, dataAt);
+    if (shared.length > 0) buffer.set(shared, dataAt + data.length);
+    for (let at = dataAt + dataSize; at < start + total; at++) buffer[at] = 0;
     this.bufferedSize += total;
-    if (this.bufferedSize > WATERMARK) yield* this.flushPages();
+  }
+
+  get isFull(): boolean {
+    return this.bufferedSize > WATERMARK;
   }
 
   /** Writes all that is buffered. */
-  *flush(): Fiber<void> {
-    yield* this.write(this.bufferedSize);
+  flush(): Fiber<void> {
+    return this.write(this.bufferedSize);
   }
 
   /** Forgets what is buffered; for a deliberate defect. */
@@ -58,16 +71,17 @@ export class PageWriter {
     this.bufferedSize = 0;
   }
 
-  private *flushPages(): Fiber<void> {
+  /** Writes the complete pages. */
+  flushPages(): Fiber<void> {
     const slack = (this.fileOffset + this.bufferedSize) % PAGE_SIZE;
-    yield* this.write(this.bufferedSize - slack);
+    return this.write(this.bufferedSize - slack);
   }
 
   private *write(size: number): Fiber<void> {
     if (size <= 0) return;
     yield* this.file.write(this.fileOffset, this.buffer.subarray(0, size));
     this.fileOffset += size;
-    this.buffer.copyWithin(0, size, this.bufferedSize);
+    if (size < this.bufferedSize) this.buffer.copyWithin(0, size, this.bufferedSize);
     this.bufferedSize -= size;
   }
 

@@ -74,7 +74,7 @@ function fieldsOf(data: Uint8Array): number {
   while (reader.more()) {
     const tag = reader.tag();
     fields |= 1 << Math.min(31, tag >>> 3);
-    reader.skip(tag);
+    reader.pass(tag);
   }
   return fields;
 }
@@ -150,7 +150,7 @@ function readRecords(
       const offset = entry.index - start.index - 1;
       if (offset > entries.length)
         throw refuse('slice-out-of-range', `entry ${entry.index} follows ${entries.length} entries`);
-      entries.length = offset; // what was not committed and another leader's entry replaced
+      if (offset < entries.length) entries.length = offset; // what was not committed and another leader's entry replaced
       entries.push(entry);
     } else if (item.kind === 'state') {
       hardState = item.hardState;

@@ -15,6 +15,7 @@ export const SNAPSHOT_RECORD = 5;
 
 export const FRAME_HEAD_SIZE = 8;
 export const SECTOR_SIZE = 512;
+export const NO_DATA: Uint8Array = new Uint8Array(0);
 
 export interface WalRecord {
   readonly type: number;
@@ -65,8 +66,8 @@ function writeVarint(into: Uint8Array, start: number, value: number): number {
   return at;
 }
 
-/** Writes the record (no frame); returns the offset after it. */
-export function writeRecord(into: Uint8Array, start: number, type: number, crc: number, data: Uint8Array): number {
+/** Writes the record (no frame) up to its data; returns the offset after that. */
+export function writeRecordHead(into: Uint8Array, start: number, type: number, crc: number, dataSize: number): number {
   let at = start;
   into[at++] = wireTag(1, WIRE_VARINT);
   at = writeVarint(into, at, type);
@@ -74,17 +75,23 @@ export function writeRecord(into: Uint8Array, start: number, type: number, crc: 
   at = writeVarint(into, at, crc);
   if (type === CRC_RECORD) return at;
   into[at++] = wireTag(3, WIRE_BYTES);
-  at = writeVarint(into, at, data.length);
+  return writeVarint(into, at, dataSize);
+}
+
+/** Writes the record (no frame); returns the offset after it. */
+export function writeRecord(into: Uint8Array, start: number, type: number, crc: number, data: Uint8Array): number {
+  const at = writeRecordHead(into, start, type, crc, data.length);
+  if (type === CRC_RECORD) return at;
   into.set(data, at);
   return at + data.length;
 }
 
-/** Reads a record out of its bytes; throws WireError. As in the Go code, known fields have one wire type and a checksum 32 bits. */
-export function readRecord(bytes: Uint8Array): WalRecord {
-  const reader = new WireReader(bytes);
+/** Reads a record out of its bytes, those from `start` to before `end`; throws WireError. As in the Go code, known fields have one wire type and a checksum 32 bits. */
+export function readRecord(bytes: Uint8Array, start = 0, end: number = bytes.length): WalRecord {
+  const reader = new WireReader(bytes, start, end);
   let type = 0;
   let crc = 0;
-  let data: Uint8Array = bytes.subarray(0, 0);
+  let data = NO_DATA;
   while (reader.more()) {
     const tag = reader.tag();
     if (tag === wireTag(1, WIRE_VARINT)) type = reader.varint();

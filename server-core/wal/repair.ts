@@ -49,8 +49,9 @@ export function* repairWal(disk: Disk, {directory, behaviours}: WalPlace): Fiber
 /** The whole file, including the part after its records; ranges of zeros become holes. */
 function* copyFile(disk: Disk, from: DiskFile, path: string): Fiber<void> {
   const copy = yield* disk.open(path, {create: true, truncate: true});
+  const buffer = new Uint8Array(COPY_SIZE);
   for (let at = 0; at < from.sizeBytes; at += COPY_SIZE) {
-    const part = yield* from.read(at, COPY_SIZE);
+    const part = yield* from.read(at, COPY_SIZE, buffer);
     if (!isZero(part)) yield* copy.write(at, part);
   }
   yield* copy.truncate(from.sizeBytes);

@@ -10,7 +10,7 @@ import type {Disk, DiskFile} from '../../env/disk.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {Mutex} from '../../env/sync.ts';
-import {encodeEntry, encodeHardState} from '../raftpb/codec.ts';
+import {encodeEntryHead, encodeHardState} from '../raftpb/codec.ts';
 import type {Entry, HardState} from '../raftpb/types.ts';
 import {EMPTY_HARD_STATE, isEmptyHardState} from '../raftpb/types.ts';
 import type {WalBehaviours} from './behaviours.ts';
@@ -26,6 +26,7 @@ import {
   ENTRY_RECORD,
   encodeWalSnapshot,
   METADATA_RECORD,
+  NO_DATA,
   NO_SNAPSHOT,
   SNAPSHOT_RECORD,
   STATE_RECORD,
@@ -52,8 +53,6 @@ export interface WalOptions {
 
 /** The environment a WAL works in. */
 export type WalEnv = Pick<Env, 'disk' | 'failpoints' | 'trace' | 'spawn'>;
-
-const NO_DATA = new Uint8Array(0);
 
 export class Wal {
   private readonly env: WalEnv;
@@ -143,7 +142,7 @@ export class Wal {
   *save(hardState: HardState | undefined, entries: readonly Entry[]): Fiber<void> {
     const state = hardState === undefined || isEmptyHardState(hardState) ? undefined : hardState;
     if (state === undefined && entries.length === 0) return;
-    yield* this.lock.lock();
+    if (!this.lock.tryLock()) yield* this.lock.lock();
     try {
       yield* this.saveLocked(state, entries);
     } finally {
@@ -158,7 +157,8 @@ export class Wal {
     const mustSync =
       entries.length > 0 || (hardState !== undefined && (hardState.term !== term || hardState.vote !== vote));
     for (const entry of entries) {
-      yield* this.writer.append(ENTRY_RECORD, encodeEntry(entry));
+      this.writer.add(ENTRY_RECORD, encodeEntryHead(entry), entry.data);
+      if (this.writer.isFull) yield* this.writer.flushPages();
       this.lastIndex = entry.index;
     }
     if (hardState !== undefined) yield* this.appendState(hardState);
@@ -263,9 +263,9 @@ export class Wal {
     if (!skipsSync) yield* file.sync();
   }
 
-  private *appendState(hardState: HardState): Fiber<void> {
+  private appendState(hardState: HardState): Fiber<void> {
     this.state = hardState;
-    yield* this.writer.append(STATE_RECORD, encodeHardState(hardState));
+    return this.writer.append(STATE_RECORD, encodeHardState(hardState));
   }
 
   /** Ends the segment and begins the next, which lies prepared under a temporary name. wal.cut. */
