@@ -33,18 +33,19 @@ export class OpenCall implements ServerStream<object, object> {
     this.metadata = metadata;
   }
 
-  readonly receive: Waitable<object | undefined> = {
-    ready: () => this.requests.length > 0 || this.isHalfClosed || this.isEnded,
-    take: () => this.requests.shift(),
-    park: (task) => this.changed.park(task),
-  };
+  // Made when they are needed: most calls are unary, and wait for neither.
+  get receive(): Waitable<object | undefined> {
+    return {
+      ready: () => this.requests.length > 0 || this.isHalfClosed || this.isEnded,
+      take: () => this.requests.shift(),
+      park: (task) => this.changed.park(task),
+    };
+  }
 
   /** Ready once the client has cancelled, the connection has ended, or the server has ended the call. */
-  readonly ended: Waitable<void> = {
-    ready: () => this.isEnded,
-    take: () => undefined,
-    park: (task) => this.changed.park(task),
-  };
+  get ended(): Waitable<void> {
+    return {ready: () => this.isEnded, take: () => undefined, park: (task) => this.changed.park(task)};
+  }
 
   *send(response: object): Fiber<boolean> {
     if (this.isEnded) return false;

@@ -1,5 +1,6 @@
 // server-core/auth/behaviours.ts: what depends on the release: the switches of the ledger, and what follows from them.
 // The main code reads like 3.6/3.7; it checks these fields for all older behaviour.
+import {remembered} from '../../base/remembered.ts';
 import {mvccBehaviours} from '../mvcc/behaviours.ts';
 import type {GoSort} from '../mvcc/go-sort.ts';
 import {AUTH_CHANGES} from '../release/ledger/auth.ts';
@@ -58,7 +59,7 @@ function guardsOf(auth: Switches<typeof AUTH_CHANGES>): Readonly<Record<GuardedC
 }
 
 /** The behaviours of a release such as `3.3.25`, frozen. */
-export function authBehavioursOf(release: string): AuthBehaviours {
+export const authBehavioursOf = remembered((release): AuthBehaviours => {
   const auth = switchesOf(AUTH_CHANGES, release);
   return Object.freeze({
     ...auth,
@@ -67,4 +68,4 @@ export function authBehavioursOf(release: string): AuthBehaviours {
     sort: mvccBehaviours(release).sort,
     guards: guardsOf(auth),
   });
-}
+});

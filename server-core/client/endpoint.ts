@@ -103,8 +103,8 @@ export class Endpoint {
     sizeBytes = RPCS[method].request.size(request),
   ): SentCall | undefined {
     const id = ++this.callCount;
-    const call = {kind: 'call', id, method, request} as const;
-    return this.begin(metadata === undefined ? call : {...call, metadata}, sizeBytes);
+    if (metadata === undefined) return this.begin({kind: 'call', id, method, request}, sizeBytes);
+    return this.begin({kind: 'call', id, method, request, metadata}, sizeBytes);
   }
 
   /** Sends a plain HTTP request; undefined as in send(). */

@@ -58,7 +58,7 @@ export function writeKeyValue(writer: WireWriter, kv: KeyValue): void {
 
 /** KeyValue.Marshal: the value in the bucket 'key'. */
 export function encodeKeyValue(kv: KeyValue): Uint8Array {
-  const writer = new WireWriter(kv.key.length + kv.value.length + 48);
+  const writer = new WireWriter(sizeKeyValue(kv));
   writeKeyValue(writer, kv);
   return writer.finish();
 }

@@ -2,9 +2,12 @@
 // bytes. Releases up to 3.5 publish members and the cluster version with it. Source: api/etcdserverpb/etcdserver.proto
 // at v3.5.16 (proto2, gogo: every field that is not nullable is written, zero or not; nullable ones when they are set).
 // Also here: how a release distinguishes such an entry from an InternalRaftRequest. Broken bytes throw WireError.
+
 import type {ByteString} from '../../base/byte-string.ts';
+import {fromBytes} from '../../base/byte-string.ts';
 import type {Id64} from '../../base/ids.ts';
 import {toId64} from '../../base/ids.ts';
+import {RecentResults} from '../../base/recent-results.ts';
 import {WIRE_BYTES, WIRE_VARINT, WireError, WireReader, WireWriter, wireTag} from '../../base/wire.ts';
 import {readInt, skipUnknown} from './fields.ts';
 import type {InternalRaftRequest} from './raft-request.ts';
@@ -168,13 +171,19 @@ export type EntryRequest =
 
 const ID_TAG = wireTag(1, WIRE_VARINT);
 const V2_TAG = wireTag(2, WIRE_BYTES);
+/** Larger requests would keep too much memory. */
+const SHARED_SIZE_MAX = 16_384;
+const recentRequests = new RecentResults(decodeInternalRaftRequest, (a, b) => a === b);
 
 /**
  * Decodes an entry's data. Up to 3.6: if it cannot be an InternalRaftRequest, it must be a v2 request
  * (applyEntryNormal, pbutil.MaybeUnmarshal). 3.7 (`takesV2: false`) does not support v2 requests. Throws WireError for
- * anything else: etcd panics.
+ * anything else: etcd panics. `index`: that of the entry, if its data never changes; then all members share one request.
  */
-export function decodeEntryRequest(data: Uint8Array, {takesV2}: {readonly takesV2: boolean}): EntryRequest {
+export function decodeEntryRequest(
+  data: Uint8Array,
+  {takesV2, index}: {readonly takesV2: boolean; readonly index?: number},
+): EntryRequest {
   if (data[0] === ID_TAG) {
     // Only a v2 request and the ids of 3.0 begin like this. Field 2 of the envelope is an embedded v2 request that no
     // release writes; the method of a bare one lies at the same place and is never such a message.
@@ -184,7 +193,8 @@ export function decodeEntryRequest(data: Uint8Array, {takesV2}: {readonly takesV
     if (embedded !== undefined && takesV2) return {kind: 'v2', request: embedded};
   }
   try {
-    return {kind: 'v3', request: decodeInternalRaftRequest(data)};
+    const isShared = index !== undefined && data.length <= SHARED_SIZE_MAX;
+    return {kind: 'v3', request: isShared ? recentRequests.of(data, index) : decodeInternalRaftRequest(data)};
   } catch (error) {
     if (!takesV2 || !(error instanceof WireError)) throw error;
     return {kind: 'v2', request: decodeV2Request(data)};
@@ -198,7 +208,10 @@ function embeddedV2(data: Uint8Array): V2Request | 'bare' | undefined {
   if (!reader.more() || reader.tag() !== V2_TAG) return undefined;
   const start = reader.at;
   try {
-    return readV2Request(reader.message());
+    const field = reader.message();
+    // It is no message either, but an error takes long to make.
+    if (fromBytes(data, field.at, field.end) === 'PUT') return 'bare';
+    return readV2Request(field);
   } catch (error) {
     if (!(error instanceof WireError) || start >= data.length) throw error;
     return 'bare';

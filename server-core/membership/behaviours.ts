@@ -1,4 +1,5 @@
 // server-core/membership/behaviours.ts: the switches of the member list and of the cluster version, and what follows from them.
+import {remembered} from '../../base/remembered.ts';
 import type {Switches} from '../release/ledger/change.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {ERA_CHANGES} from '../release/ledger/era.ts';
@@ -38,7 +39,7 @@ export interface MembershipBehaviours extends AllSwitches {
 }
 
 /** The behaviours of a release, frozen. */
-export function membershipBehaviours(release: string): MembershipBehaviours {
+export const membershipBehaviours = remembered((release): MembershipBehaviours => {
   const switches = {...switchesOf(MEMBERSHIP_CHANGES, release), ...switchesOf(VERSION_CHANGES, release)};
   const {recoversRemovedMembers, startsFromBackend, dropsV2Store, hasDowngrades} = switches;
   const comparesStores = hasDowngrades && !startsFromBackend;
@@ -55,7 +56,7 @@ export function membershipBehaviours(release: string): MembershipBehaviours {
     logger: switchesOf(START_CHANGES, release).logsWithZap ? 'zap' : 'capnslog',
     downgradeJob: switches.lowersVersionByJob ? 'logged' : hasDowngrades ? 'waives-check' : 'unknown',
   });
-}
+});
 
 function syncOf({startsFromBackend, dropsV2Store, hasDowngrades, snapshotKeepsLearner}: AllSwitches) {
   if (startsFromBackend) return dropsV2Store ? 'never' : 'at-start';

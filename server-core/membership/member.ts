@@ -2,10 +2,12 @@
 // Ids are 64-bit numbers in that JSON, beyond what JSON.parse keeps, so the id is cut out of the text. Names and URLs are UTF-8
 // bytes. Source: api/membership/member.go; json.Marshal writes fields in the order of the struct and leaves empty ones out
 // where the tag says so.
+
 import type {ByteString} from '../../base/byte-string.ts';
-import {fromBytes, fromUtf8Text, toBytes} from '../../base/byte-string.ts';
+import {fromUtf8Text, toBytes} from '../../base/byte-string.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {toMemberId} from '../../base/ids.ts';
+import {remembered} from '../../base/remembered.ts';
 import {panic} from '../../env/program-panic.ts';
 import {goJsonString} from '../v2store/go-json.ts';
 
@@ -88,9 +90,9 @@ interface MemberText {
 }
 
 /** The member of such a JSON text; broken text was written by us or by a disk that lied and passed the checksum. */
-export function decodeMember(text: string): Member {
+export const decodeMember = remembered((text): Member => {
   return decodeConfChangeContext(text).member;
-}
+});
 
 /** A conf change's context; without `isPromote` it adds. */
 export function decodeConfChangeContext(text: string): ConfChangeContext {
@@ -102,20 +104,24 @@ export function decodeConfChangeContext(text: string): ConfChangeContext {
 }
 
 /** The v2 key raftAttributes. */
-export function decodeRaftAttributes(text: string): RaftAttributes {
+export const decodeRaftAttributes = remembered((text): RaftAttributes => {
   return raftAttributesOf(parse(text));
-}
+});
 
 /** The v2 key attributes. */
-export function decodeAttributes(text: string): Attributes {
+export const decodeAttributes = remembered((text): Attributes => {
   return attributesOf(parse(text));
-}
+});
+
+const ENCODER = new TextEncoder();
+const DECODER = new TextDecoder();
 
 /** JSON as it lies on disk or in an entry: UTF-8 bytes. */
-export const jsonBytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-export const jsonText = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
-export const jsonValue = (text: string): ByteString => fromBytes(jsonBytes(text));
-export const jsonOfValue = (value: ByteString): string => jsonText(toBytes(value));
+export const jsonBytes = (text: string): Uint8Array => ENCODER.encode(text);
+export const jsonText = (bytes: Uint8Array): string => DECODER.decode(bytes);
+export const jsonValue = (text: string): ByteString => fromUtf8Text(text);
+export const jsonOfValue = (value: ByteString): string =>
+  /[\x80-\xff]/.test(value) ? jsonText(toBytes(value)) : value;
 
 function parse(text: string): MemberText {
   try {

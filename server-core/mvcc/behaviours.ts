@@ -1,4 +1,5 @@
 // server-core/mvcc/behaviours.ts: what the store does depending on the release: the switches of the ledger, and what follows from them.
+import {remembered} from '../../base/remembered.ts';
 import type {Switches} from '../release/ledger/change.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {COMPACTION_CHANGES} from '../release/ledger/compaction.ts';
@@ -15,7 +16,7 @@ export interface MvccBehaviours extends Switches<typeof KV_CHANGES>, Switches<ty
 }
 
 /** The behaviours of a release, frozen. */
-export function mvccBehaviours(release: string): MvccBehaviours {
+export const mvccBehaviours = remembered((release): MvccBehaviours => {
   const switches = switchesOf(KV_CHANGES, release);
   const laterSort = switches.sortsWithGo123 ? 'pdq' : 'pdq-1.19';
   return Object.freeze({
@@ -24,4 +25,4 @@ export function mvccBehaviours(release: string): MvccBehaviours {
     sort: switches.sortsWithGo119 ? laterSort : 'quicksort',
     knownFields: knownFieldsOf(release),
   });
-}
+});

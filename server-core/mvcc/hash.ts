@@ -5,7 +5,7 @@
 // compact revision, which releases before 3.5.16 and 3.4.34 removed and later ones keep.
 import type {ByteString} from '../../base/byte-string.ts';
 import {toBytes, writeBytes} from '../../base/byte-string.ts';
-import {crc32c} from '../../base/crc32c.ts';
+import {crc32c, crc32cOfShared} from '../../base/crc32c.ts';
 import type {BatchTx} from '../backend/types.ts';
 import {isTombstoneKey, mainOf, REVISION_SIZE, type RevisionSet, subOf} from './revision.ts';
 
@@ -41,7 +41,7 @@ export class KvHasher {
     if (main <= this.compactRevision && !this.keep.isEmpty() && !this.keep.has(main, subOf(key))) return;
     if (main === this.compactRevision && isTombstoneKey(key)) return;
     const length = writeBytes(key, this.keyBytes, 0);
-    this.crc = crc32c(crc32c(this.crc, this.keyBytes.subarray(0, length)), value);
+    this.crc = crc32cOfShared(crc32c(this.crc, this.keyBytes, length), value);
   }
 
   result(): HashKv {

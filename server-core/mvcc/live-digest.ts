@@ -1,24 +1,24 @@
 // server-core/mvcc/live-digest.ts: a digest of what the store shows now, kept up to date by each change.
 // It is a sum over the pairs of the live state, modulo 2^64 in two halves, so the order of changes does not matter and one
 // change costs one pair. Not for security. Guarantee: only 32-bit integer arithmetic, equal in every engine.
-import {toBytes} from '../../base/byte-string.ts';
+import {writeBytes} from '../../base/byte-string.ts';
 import {Digest} from '../../base/digest.ts';
 import type {KeyValue} from '../etcdserverpb/types.ts';
 import {NO_LEASE} from '../etcdserverpb/types.ts';
+import {onceByPair} from './by-pair.ts';
 
 /** From this length on, reading words from bytes is faster. */
-const LONG = 256;
+const LONG = 64;
+const COPY = new Uint8Array(64 * 1024);
+const WORDS = new DataView(COPY.buffer);
 
 export class LiveDigest {
   /** How many pairs the live state has. */
   count = 0;
   /** Pairs that are not in the sums yet. */
-  private later: KeyValue[] = [];
+  private readonly later: KeyValue[] = [];
   private sumA = 0;
   private sumB = 0;
-  // The two halves of the pair being mixed.
-  private a = 0;
-  private b = 0;
 
   /** As add(), but the pair is read only if the digest is needed. */
   addLater(kv: KeyValue): void {
@@ -33,23 +33,22 @@ export class LiveDigest {
   }
 
   private sum(kv: KeyValue): void {
-    this.mixPair(kv);
-    this.sumA = (this.sumA + avalanche(this.a)) | 0;
-    this.sumB = (this.sumB + avalanche(this.b)) | 0;
+    const {a, b} = hashOf(kv);
+    this.sumA = (this.sumA + a) | 0;
+    this.sumB = (this.sumB + b) | 0;
   }
 
   /** The pair has left the live state. */
   subtract(kv: KeyValue): void {
-    this.mixPair(kv);
+    const {a, b} = hashOf(kv);
     this.count--;
-    this.sumA = (this.sumA - avalanche(this.a)) | 0;
-    this.sumB = (this.sumB - avalanche(this.b)) | 0;
+    this.sumA = (this.sumA - a) | 0;
+    this.sumB = (this.sumB - b) | 0;
   }
 
   /** The digest together with the revisions, 16 hex digits. */
   hex(currentRevision: number, compactRevision: number): string {
-    for (const kv of this.later) this.sum(kv);
-    this.later = [];
+    if (this.later.length > 0) for (const kv of this.later.splice(0)) this.sum(kv);
     const digest = new Digest();
     digest.u32(this.sumA);
     digest.u32(this.sumB);
@@ -57,16 +56,24 @@ export class LiveDigest {
     digest.integer(compactRevision);
     return digest.hex();
   }
+}
 
-  private mixPair(kv: KeyValue): void {
-    this.a = 0x811c9dc5 | 0;
-    this.b = 0x2f9be6cc | 0;
+const hashOf = onceByPair((kv) => new PairHash(kv));
+
+/** The hash of one pair, in two halves. */
+class PairHash {
+  a = 0x811c9dc5 | 0;
+  b = 0x2f9be6cc | 0;
+
+  constructor(kv: KeyValue) {
     this.mixText(kv.key);
     this.mixNumber(kv.createRevision);
     this.mixNumber(kv.modRevision);
     this.mixNumber(kv.version);
     this.mixText(kv.value);
     if (kv.lease !== NO_LEASE) this.mixText(kv.lease);
+    this.a = avalanche(this.a);
+    this.b = avalanche(this.b);
   }
 
   private mixNumber(value: number): void {
@@ -79,7 +86,7 @@ export class LiveDigest {
     const whole = length & ~3;
     this.mixWord(length);
     let {a, b} = this;
-    if (length < LONG) {
+    if (length < LONG || length > COPY.length) {
       for (let at = 0; at < whole; at += 4) {
         const word =
           text.charCodeAt(at) |
@@ -90,10 +97,9 @@ export class LiveDigest {
         b = mixB(b, word);
       }
     } else {
-      const bytes = toBytes(text);
-      const view = new DataView(bytes.buffer, bytes.byteOffset, length);
+      writeBytes(text, COPY, 0);
       for (let at = 0; at < whole; at += 4) {
-        const word = view.getInt32(at, true);
+        const word = WORDS.getInt32(at, true);
         a = mixA(a, word);
         b = mixB(b, word);
       }

@@ -10,11 +10,14 @@ import type {KeyValue} from '../etcdserverpb/types.ts';
 import {NO_LEASE} from '../etcdserverpb/types.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import type {MvccBehaviours} from './behaviours.ts';
+import {onceByPair} from './by-pair.ts';
 import type {RangeOptions, RangeResult, ReadView} from './read-view.ts';
 import {rangeKeys} from './read-view.ts';
 import {revisionKey, tombstoneKey} from './revision.ts';
 import type {StoreState} from './store-state.ts';
 import {behavioursOf} from './store-state.ts';
+
+const encodePair = onceByPair(encodeKeyValue);
 
 export class WriteTxn implements ReadView {
   /** The current revision when the transaction began; its changes get the next one. */
@@ -68,7 +71,7 @@ export class WriteTxn implements ReadView {
       value,
       lease,
     };
-    state.batch.put('key', revisionKey(main, sub), encodeKeyValue(kv));
+    state.batch.put('key', revisionKey(main, sub), encodePair(kv));
     index.put({main, sub, kv, previous: undefined});
     if (before !== undefined) state.live.subtract(before);
     state.live.add(kv);
@@ -101,7 +104,7 @@ export class WriteTxn implements ReadView {
     const isDone = state.index.find(key)?.tombstone({main, sub, kv: undefined, previous: undefined});
     panicUnless(isDone === true, 'failed to tombstone an existing key', {key, main, sub});
     state.live.subtract(kv);
-    this.changes.push({...stored, modRevision: main});
+    this.changes.push({key, createRevision: 0, modRevision: main, version: 0, value: '', lease: NO_LEASE});
     this.moveLease(key, kv.lease, NO_LEASE);
   }
 

@@ -1,7 +1,9 @@
 // server-core/release/release.ts: release numbers, and the check that every behaviour uses: does a release include a
 // change? A change is released on several branches (3.4.x, 3.5.y and 3.6.0), so it is described by a list of first
 // releases, one for each branch.
+
 import {assert, must} from '../../base/assert.ts';
+import {remembered} from '../../base/remembered.ts';
 
 /** A release as numbers. */
 export interface Release {
@@ -32,9 +34,9 @@ export function versionOf(build: string): string {
 export const fixesOf = (build: string): readonly string[] => build.split('+').slice(1);
 
 /** Reads a release or build that was checked before; anything else is an error in our own code. */
-export function releaseOf(text: string): Release {
+export const releaseOf = remembered((text): Release => {
   return must(parseRelease(versionOf(text)), `not a release: ${text}`);
-}
+});
 
 /** `3.5.16` -> `3.5`. */
 export function minorOf(text: string): string {

@@ -1,5 +1,6 @@
 // server-core/schema/meta.ts: the keys of the backend's bucket meta that describe the state of its content.
 // etcd: schema/cindex.go, confstate.go, schema.go (mvcc/buckets, cindex before 3.6).
+
 import {bigEndian, fromBytes, toBytes} from '../../base/byte-string.ts';
 import {WireError} from '../../base/wire.ts';
 import type {BatchTx} from '../backend/types.ts';
@@ -44,8 +45,11 @@ export function writeTerm(batch: BatchTx, term: number): void {
 }
 
 export function writeConfState(batch: BatchTx, state: ConfState): void {
-  const json = storedConfStates.get(state) ?? confStateJson(state);
-  storedConfStates.set(state, json);
+  let json = storedConfStates.get(state);
+  if (json === undefined) {
+    json = confStateJson(state);
+    storedConfStates.set(state, json);
+  }
   batch.put('meta', CONF_STATE_KEY, json);
 }
 
@@ -58,8 +62,9 @@ export const storedNumber = (value: number): Uint8Array => bigEndian(Math.floor(
 function readBigEndian(bytes: Uint8Array | undefined): number {
   if (bytes === undefined) return 0;
   if (bytes.length !== 8) throw new WireError('a stored index has not 8 bytes', 0);
-  const view = new DataView(bytes.buffer, bytes.byteOffset, 8);
-  return view.getUint32(0) * 0x1_0000_0000 + view.getUint32(4);
+  let value = 0;
+  for (let at = 0; at < 8; at++) value = value * 256 + (bytes[at] as number);
+  return value;
 }
 
 /** json.Marshal of raftpb.ConfState, whose ids are numbers beyond 2^53. */

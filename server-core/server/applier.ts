@@ -150,8 +150,8 @@ export class Applier {
   }
 
   /** Waits while a commit holds reads up; then read without waiting. */
-  *readable(): Fiber<void> {
-    yield* this.backend.readTx();
+  readable(): Fiber<unknown> {
+    return this.backend.readTx();
   }
 
   /** Answers a read as the owner of a token may see it. */

@@ -140,8 +140,8 @@ export class ApplyLoop {
       this.isBusy = false;
       toApply.mark('applied');
       // Raft's storage must hold what a snapshot is about to be made of.
-      yield* until(toApply.happened('entriesSaved'));
-      yield* snapshots.makeIfDue(progress);
+      if (!toApply.hasHappened('entriesSaved')) yield* until(toApply.happened('entriesSaved'));
+      if (snapshots.isDue(progress)) yield* snapshots.makeIfDue(progress);
       const message = raft.snapshotMessages.tryReceive();
       if (message !== undefined) yield* snapshots.send(message, progress);
     }
@@ -161,7 +161,8 @@ export class ApplyLoop {
         const isNormal = entry.type === 'EntryNormal';
         yield* env.failpoints.hit(isNormal ? 'beforeApplyOneEntryNormal' : 'beforeApplyOneConfChange');
       }
-      yield* this.applyOne(entry, toApply);
+      const rest = this.applyOne(entry, toApply);
+      if (rest !== undefined) yield* rest;
       progress.appliedIndex = entry.index;
       progress.appliedTerm = entry.term;
       raft.applied(entry.index);
@@ -173,30 +174,28 @@ export class ApplyLoop {
     }
   }
 
-  private *applyOne(entry: Entry, toApply: ToApply): Fiber<void> {
+  /** Returns the part that may wait, if there is one. Each fiber on the way there would be made for every entry. */
+  private applyOne(entry: Entry, toApply: ToApply): Fiber<void> | undefined {
     const consistentIndex = this.parts.consistentIndex();
     // The backend may be ahead of the log after a restart: what it holds is not applied to it again.
     const isNew = entry.index > consistentIndex.index;
-    if (entry.type !== 'EntryNormal') {
-      yield* this.applyConfChange(entry, isNew, toApply);
-      return;
-    }
+    if (entry.type !== 'EntryNormal') return this.applyConfChange(entry, isNew, toApply);
     if (entry.data === undefined || entry.data.length === 0) {
       const {firstCommitEpoch, termBegan} = this.parts;
       firstCommitEpoch.set(firstCommitEpoch.value + 1);
       termBegan();
       if (isNew) consistentIndex.advance(entry.index, entry.term);
-      return;
+      return undefined;
     }
-    const request = this.decode(entry.data);
-    if (request.kind === 'v2') yield* this.applyV2(request.request, entry, isNew);
-    else yield* this.applyV3(request.request, entry, isNew);
+    const request = this.decode(entry.data, entry.index);
+    if (request.kind === 'v2') return this.applyV2(request.request, entry, isNew);
+    return this.applyV3(request.request, entry, isNew);
   }
 
-  private decode(data: Uint8Array): EntryRequest {
+  private decode(data: Uint8Array, index: number): EntryRequest {
     const {behaviours} = this.parts.cluster;
     try {
-      return decodeEntryRequest(data, {takesV2: !behaviours.readsNoV2Requests});
+      return decodeEntryRequest(data, {takesV2: !behaviours.readsNoV2Requests, index});
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
       // The message of protobuf-go, which 3.7 uses.
@@ -217,36 +216,44 @@ export class ApplyLoop {
     waiters.trigger(request.id, {kind: 'ok', response: {result} satisfies V2Response});
   }
 
-  private *applyV3(request: InternalRaftRequest, entry: Entry, isNew: boolean): Fiber<void> {
-    const {config, env, cluster, waiters, applier} = this.parts;
+  private applyV3(request: InternalRaftRequest, entry: Entry, isNew: boolean): Fiber<void> | undefined {
+    const {config, env} = this.parts;
     const asked = clusterRequestOf(request.body);
-    if (asked !== undefined) {
-      const {hasDowngrades, proposesV3Requests} = cluster.behaviours;
-      // A field that a release does not have leaves a request without a body.
-      if (!hasDowngrades) throw new ServerEnded('not implemented');
-      yield* this.applyToCluster(asked, entry, isNew);
-      const response = {header: revisionHeader(applier.store.currentRevision)};
-      if (isNew && proposesV3Requests) waiters.trigger(requestIdOf(request), {kind: 'ok', response});
-      return;
-    }
-    if (!isNew) return;
+    if (asked !== undefined) return this.applyV3ToCluster(asked, requestIdOf(request), entry, isNew);
+    if (!isNew) return undefined;
     if (this.skipNext) {
       this.skipNext = false;
       env.trace.mark('plant: entry after a snapshot skipped');
       this.parts.consistentIndex().advance(entry.index, entry.term);
-      return;
+      return undefined;
     }
     if (!KEY_WRITES.has(request.body.kind) && this.omits()) {
       this.parts.consistentIndex().advance(entry.index, entry.term);
-      return;
+      return undefined;
     }
     if (!this.supports(request)) throw new ServerEnded('not implemented');
-    yield* this.applyRequest(request, entry);
     const oneIn = config.defects.applyTwiceOneIn;
-    if (oneIn !== undefined && entry.index % oneIn === 0 && env.choose(2) === 0) {
-      env.trace.mark('plant: entry applied twice');
-      yield* this.applyRequest(request, entry);
-    }
+    if (oneIn !== undefined && entry.index % oneIn === 0) return this.applyOnceOrTwice(request, entry);
+    return this.applyRequest(request, entry);
+  }
+
+  private *applyV3ToCluster(asked: ClusterRequest, id: Id64, entry: Entry, isNew: boolean): Fiber<void> {
+    const {cluster, waiters, applier} = this.parts;
+    const {hasDowngrades, proposesV3Requests} = cluster.behaviours;
+    // A field that a release does not have leaves a request without a body.
+    if (!hasDowngrades) throw new ServerEnded('not implemented');
+    yield* this.applyToCluster(asked, entry, isNew);
+    const response = {header: revisionHeader(applier.store.currentRevision)};
+    if (isNew && proposesV3Requests) waiters.trigger(id, {kind: 'ok', response});
+  }
+
+  /** A deliberate defect. */
+  private *applyOnceOrTwice(request: InternalRaftRequest, entry: Entry): Fiber<void> {
+    const {env} = this.parts;
+    yield* this.applyRequest(request, entry);
+    if (env.choose(2) > 0) return;
+    env.trace.mark('plant: entry applied twice');
+    yield* this.applyRequest(request, entry);
   }
 
   /** A deliberate defect: does this member omit a request that no reader of keys would miss? */
@@ -265,7 +272,7 @@ export class ApplyLoop {
     }
     const {backend} = applier;
     const before = cluster.version;
-    if (isNew) yield* this.announce(entry);
+    if (isNew && this.announce(entry)) yield* sleepUs(this.parts.env.clock, 1);
     yield* backend.takeLock();
     if (request.kind === 'version') config.log?.(setsVersion(cluster, request.version));
     applyClusterRequest(cluster, request, isNew);
@@ -279,8 +286,8 @@ export class ApplyLoop {
     const {applier, waiters, env, config} = this.parts;
     const {backend, store} = applier;
     const startedUs = env.clock.monotonicUs();
-    yield* this.announce(entry);
-    const batch = yield* backend.takeLock();
+    if (this.announce(entry)) yield* sleepUs(env.clock, 1);
+    const batch = backend.tryLock() ?? (yield* backend.takeLock());
     const before = store.currentRevision;
     const answer = applier.apply(request, waiters.isRegistered(requestIdOf(request)));
     config.observer?.executed(entry, store);
@@ -289,7 +296,7 @@ export class ApplyLoop {
     if (store.currentRevision !== before || (answer?.kind === 'ok' && this.changesUsers(request))) {
       consistentIndex.afterWrite(batch);
     }
-    yield* backend.unlock();
+    if (!backend.tryUnlock()) yield* backend.unlock();
     if (answer === undefined) return;
     const tookUs = env.clock.monotonicUs() - startedUs;
     if (config.log !== undefined) for (const line of requestLines(config, request, answer, tookUs)) config.log(line);
@@ -323,11 +330,9 @@ export class ApplyLoop {
     );
   }
 
-  /** In releases that announce an entry before they have the lock, other fibers may run in between. */
-  private *announce({index, term}: Entry): Fiber<void> {
-    const {env} = this.parts;
-    if (!this.parts.consistentIndex().announce(index, term)) return;
-    if (env.choose(YIELD_ONE_IN) === 0) yield* sleepUs(env.clock, 1);
+  /** In releases that announce an entry before they have the lock, other fibers may run in between. True: they do now. */
+  private announce({index, term}: Entry): boolean {
+    return this.parts.consistentIndex().announce(index, term) && this.parts.env.choose(YIELD_ONE_IN) === 0;
   }
 
   private *answerNoSpace(id: Id64): Fiber<void> {
@@ -354,7 +359,7 @@ export class ApplyLoop {
       }
       raft.stepped();
       const {backend} = applier;
-      if (isNew) yield* this.announce(entry);
+      if (isNew && this.announce(entry)) yield* sleepUs(this.parts.env.clock, 1);
       yield* backend.takeLock();
       config.log?.(changesMember(config, cluster, change, isNew));
       changeMembership({...this.parts, omitsUpdate: () => isNew && this.omits()}, change, isNew);

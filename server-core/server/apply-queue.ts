@@ -8,19 +8,16 @@ import type {Entry, Snapshot} from '../raftpb/types.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 
 /** Each step happens once; steps do not go back. */
-type Step = 'snapshotSaved' | 'entriesSaved' | 'applied' | 'snapshotMade' | 'advanced';
+type Step = (typeof STEPS)[number];
+const STEPS = ['advanced', 'entriesSaved', 'applied', 'snapshotSaved', 'snapshotMade'] as const;
+const bitOf = (step: Step): number => 1 << STEPS.indexOf(step);
 
 /** One Ready's share for the state machine. */
 export class ToApply {
   readonly entries: readonly Entry[];
   readonly snapshot: Snapshot | undefined;
-  private readonly done = {
-    snapshotSaved: false,
-    entriesSaved: false,
-    applied: false,
-    snapshotMade: false,
-    advanced: false,
-  };
+  /** A bit for each step that has happened. */
+  private done = 0;
   private readonly changes = new Signal();
 
   constructor(entries: readonly Entry[], snapshot: Snapshot | undefined) {
@@ -33,14 +30,18 @@ export class ToApply {
   }
 
   mark(step: Step): void {
-    this.done[step] = true;
+    this.done |= bitOf(step);
     this.changes.notify();
+  }
+
+  hasHappened(step: Step): boolean {
+    return (this.done & bitOf(step)) !== 0;
   }
 
   /** Ready once the step has happened. */
   happened(step: Step): Waitable<void> {
     return {
-      ready: () => this.done[step],
+      ready: () => this.hasHappened(step),
       take: () => undefined,
       park: (task: Task) => this.changes.park(task),
     };

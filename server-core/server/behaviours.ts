@@ -1,4 +1,5 @@
 // server-core/server/behaviours.ts: what the server's own loops and calls do differently from release to release.
+import {remembered} from '../../base/remembered.ts';
 import type {Switches} from '../release/ledger/change.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {CORRUPTION_CHANGES} from '../release/ledger/corruption.ts';
@@ -18,7 +19,7 @@ export interface ServerBehaviours
 }
 
 /** The behaviours of a release. */
-export function serverBehaviours(release: string): ServerBehaviours {
+export const serverBehaviours = remembered((release): ServerBehaviours => {
   return Object.freeze({
     ...switchesOf(ERA_CHANGES, release),
     ...switchesOf(RAFT_CHANGES, release),
@@ -26,4 +27,4 @@ export function serverBehaviours(release: string): ServerBehaviours {
     hasLearners: switchesOf(MEMBERSHIP_CHANGES, release).knowsLearners,
     knowsCorruption: switchesOf(CORRUPTION_CHANGES, release).checksCorruption,
   });
-}
+});

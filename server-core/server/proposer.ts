@@ -132,11 +132,15 @@ export class Proposer {
   withHeader<Response>(answer: Answer<Response>): Answer<Response> {
     if (answer.kind === 'error') return answer;
     const {header} = answer.response as {readonly header?: ResponseHeader | undefined};
-    return {kind: 'ok', response: {...answer.response, header: this.header(header?.revision)}};
+    // A plain copy is fast; one with a further property in the same literal is not.
+    const response = {...answer.response} as Response & {header: ResponseHeader};
+    response.header = this.header(header?.revision);
+    return {kind: 'ok', response};
   }
 
   /** A header as of now. */
   header(revision = 0): ResponseHeader {
-    return {...this.host.header(), revision: revision === 0 ? this.host.currentRevision() : revision};
+    const {clusterId, memberId, raftTerm} = this.host.header();
+    return {clusterId, memberId, revision: revision === 0 ? this.host.currentRevision() : revision, raftTerm};
   }
 }

@@ -2,9 +2,8 @@
 // etcd 3.6: server/storage/storage.go.
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
+import {NEVER, until} from '../../env/fiber.ts';
 import type {FileData} from '../../env/file-image.ts';
-import {Cell} from '../../env/sync.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 import type {Entry, HardState, Snapshot} from '../raftpb/types.ts';
 import type {Snapshotter} from '../snap/snapshotter.ts';
@@ -20,7 +19,7 @@ export class RaftDisk {
   private readonly snapshotter: Snapshotter;
   private readonly behaviours: WalBehaviours;
   /** Set once and for all: what raft would still store waits for ever, and the process ends. */
-  private readonly isClosed = new Cell(false);
+  private isClosed = false;
 
   constructor(env: Env, wal: Wal, snapshotter: Snapshotter, behaviours: WalBehaviours) {
     this.env = env;
@@ -30,9 +29,17 @@ export class RaftDisk {
   }
 
   /** Hard state and entries, durable where raft needs it. */
-  *save(hardState: HardState | undefined, entries: readonly Entry[]): Fiber<void> {
-    if (this.isClosed.value) yield* until(this.isClosed.satisfies((isClosed) => !isClosed));
-    yield* this.wal.save(hardState, entries);
+  save(hardState: HardState | undefined, entries: readonly Entry[]): Fiber<void> {
+    return this.isClosed ? this.waitForEver() : this.wal.save(hardState, entries);
+  }
+
+  /** Would save() do anything? Most Readys only have messages. */
+  hasToSave(hardState: HardState | undefined, entries: readonly Entry[]): boolean {
+    return hardState !== undefined || entries.length > 0 || this.isClosed;
+  }
+
+  private *waitForEver(): Fiber<void> {
+    yield* until(NEVER);
   }
 
   /** This member is about to save a snapshot of its own. */
@@ -89,7 +96,7 @@ export class RaftDisk {
 
   /** An orderly end: everything is durable, and the locks are released. */
   *close(): Fiber<void> {
-    this.isClosed.set(true);
+    this.isClosed = true;
     yield* this.wal.close();
   }
 

@@ -174,7 +174,7 @@ export class RaftLoop {
       this.snapshotMessages.length > 0 ||
       (this.behaviours.hasDatabase && ready.messages.some(({type}) => type === 'MsgSnap'));
     const isApplied = !toApply.isEmpty || hasSnapshots;
-    if (isApplied) yield* applyQueue.send(toApply);
+    if (isApplied && !applyQueue.trySend(toApply)) yield* applyQueue.send(toApply);
 
     const sendsNow = this.isLeader && this.behaviours.sendsBeforeStored;
     if (sendsNow) {
@@ -188,7 +188,7 @@ export class RaftLoop {
     }
     if (failpoints.armed) yield* failpoints.hit('raftBeforeSave');
     const savedFromUs = env.clock.monotonicUs();
-    yield* disk.save(ready.hardState, ready.entries);
+    if (disk.hasToSave(ready.hardState, ready.entries)) yield* disk.save(ready.hardState, ready.entries);
     this.noteSynced(ready);
     const tookUs = env.clock.monotonicUs() - savedFromUs;
     if (tookUs > SLOW_SYNC_US) config.log?.(slowSync(config, tookUs));
@@ -284,23 +284,26 @@ export class RaftLoop {
   private processMessages(messages: readonly Message[]): readonly Message[] {
     const {host, env} = this.parts;
     let sentAppendAnswer = false;
-    const kept: Message[] = [];
+    // Most are kept, and then the list is not copied.
+    let kept = messages;
     for (let i = messages.length - 1; i >= 0; i--) {
       const message = messages[i];
       if (message === undefined) throw new InvariantError('messages changed while they were processed');
-      if (host.isIdRemoved(message.to)) continue;
-      if (message.type === 'MsgAppResp') {
-        if (sentAppendAnswer) continue;
+      let isKept = !host.isIdRemoved(message.to);
+      if (isKept && message.type === 'MsgAppResp') {
+        isKept = !sentAppendAnswer;
         sentAppendAnswer = true;
       }
-      if (message.type === 'MsgHeartbeat') this.heartbeats?.sent(message.to, env.clock.monotonicUs());
-      if (message.type === 'MsgSnap' && this.behaviours.hasDatabase) {
+      if (isKept && message.type === 'MsgHeartbeat') this.heartbeats?.sent(message.to, env.clock.monotonicUs());
+      if (isKept && message.type === 'MsgSnap' && this.behaviours.hasDatabase) {
         if (!this.snapshotMessages.trySend(message)) env.trace.mark('raft loop: snapshot message dropped');
-        continue;
+        isKept = false;
       }
-      kept.push(message);
+      if (isKept) continue;
+      if (kept === messages) kept = [...messages];
+      (kept as Message[]).splice(i, 1);
     }
-    return kept.reverse();
+    return kept;
   }
 
   private send(messages: readonly Message[]): void {

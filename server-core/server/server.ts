@@ -335,7 +335,7 @@ export class EtcdServer {
 
   /** Is this member a learner, according to its own list? */
   get isLearner(): boolean {
-    return this.cluster.members().some(({id, isLearner}) => id === this.id && isLearner);
+    return this.cluster.member(this.id)?.isLearner === true;
   }
 
   /** Does this member lead? */

@@ -73,11 +73,22 @@ export class Snapshots {
   }
 
   /** Called after every batch of applied entries. */
+  isDue(progress: ApplyProgress): boolean {
+    if (this.isDueOnDisk(progress)) return true;
+    const {config} = this.parts;
+    const toMemory = progress.appliedIndex > progress.memorySnapshotIndex + config.memorySnapshotCount;
+    return toMemory && switchesOf(SNAPSHOT_CHANGES, config.release).snapshotsInMemory;
+  }
+
+  private isDueOnDisk({appliedIndex, diskSnapshotIndex}: ApplyProgress): boolean {
+    return this.isForced || appliedIndex - diskSnapshotIndex > this.parts.config.snapshotCount;
+  }
+
+  /** Makes the snapshot that is due, if any. */
   *makeIfDue(progress: ApplyProgress): Fiber<void> {
+    if (!this.isDue(progress)) return;
     const {config, env} = this.parts;
-    const toDisk = this.isForced || progress.appliedIndex - progress.diskSnapshotIndex > config.snapshotCount;
     if (!switchesOf(SNAPSHOT_CHANGES, config.release).snapshotsInMemory) {
-      if (!toDisk) return;
       const data = this.parts.membershipData();
       const {appliedIndex, confState} = progress;
       // Everything that the snapshot stands for must be in the backend; what comes next may be, too.
@@ -91,9 +102,7 @@ export class Snapshots {
       }
       return;
     }
-    const toMemory = progress.appliedIndex > progress.memorySnapshotIndex + config.memorySnapshotCount;
-    if (!toDisk && !toMemory) return;
-    yield* this.make(progress, toDisk);
+    yield* this.make(progress, this.isDueOnDisk(progress));
     this.compactLog(progress.appliedIndex);
   }
 

@@ -4,10 +4,15 @@
 import type {ByteString} from '../../base/byte-string.ts';
 
 const HEX = '0123456789abcdef';
+/** Finds what JSON.stringify may write differently; and that, quotes and backslashes. */
+const NOT_PRINTABLE = /[^ -~]|[<>&]/;
+const NOT_PLAIN = /[^ -~]|[<>&"\\]/;
 const REPLACEMENT = '\\ufffd';
 
 /** A JSON string of UTF-8 bytes, quotes included. Bytes that are no UTF-8 become the escape of U+FFFD, one for each byte. */
 export function goJsonString(bytes: ByteString): string {
+  if (!NOT_PLAIN.test(bytes)) return `"${bytes}"`;
+  if (!NOT_PRINTABLE.test(bytes)) return JSON.stringify(bytes);
   let text = '"';
   for (let at = 0; at < bytes.length; ) {
     const byte = bytes.charCodeAt(at);

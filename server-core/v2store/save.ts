@@ -46,7 +46,10 @@ export function nodeJson(node: V2Node, options: V2StoreOptions): string {
 }
 
 function historyJson({events, size, front, back, capacity, startIndex, lastIndex}: HistoryState): string {
-  const places = events.map((event) => (event === undefined ? 'null' : eventJson(event)));
+  // Mostly all but the first few places are empty.
+  const usedCount = events.findLastIndex((event) => event !== undefined) + 1;
+  const places = events.slice(0, usedCount).map((event) => (event === undefined ? 'null' : eventJson(event)));
+  if (usedCount < events.length) places.push(`${'null,'.repeat(events.length - usedCount - 1)}null`);
   return (
     `{"Queue":{"Events":[${places.join(',')}],"Size":${size},"Front":${front},"Back":${back},"Capacity":${capacity}},` +
     `"StartIndex":${startIndex},"LastIndex":${lastIndex}}`

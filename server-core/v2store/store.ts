@@ -425,8 +425,12 @@ function componentsOf(path: ByteString): ByteString[] {
     .filter((name) => name !== '');
 }
 
+/** Most paths: no component is empty or begins with a dot. */
+const CLEAN_PATH = /^(?:\/[^/.][^/]*)+$/;
+
 /** path.Clean(path.Join("/", path)): rooted, no empty, `.` or `..` components, no slash at the end. */
 export function cleanPath(path: ByteString): ByteString {
+  if (CLEAN_PATH.test(path)) return path;
   const names: ByteString[] = [];
   for (const name of path.split('/')) {
     if (name === '..') names.pop();

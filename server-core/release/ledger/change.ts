@@ -51,10 +51,10 @@ const known = new WeakMap<Changes, Map<string, object>>();
 
 /** The switches of a release, frozen. */
 export function switchesOf<Table extends Changes>(table: Table, release: string): Switches<Table> {
+  const found = known.get(table)?.get(release);
+  if (found !== undefined) return found as Switches<Table>;
   const byRelease = known.get(table) ?? new Map<string, object>();
   known.set(table, byRelease);
-  const found = byRelease.get(release);
-  if (found !== undefined) return found as Switches<Table>;
   const simulated = Object.entries(table).filter(([, {notSimulated}]) => notSimulated === undefined);
   const made = Object.freeze(Object.fromEntries(simulated.map(([name, change]) => [name, isOn(change, release)])));
   byRelease.set(release, made);
