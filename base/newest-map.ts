@@ -10,6 +10,10 @@ export class NewestMap<Key, Value> {
     this.sizeMax = sizeMax;
   }
 
+  has(key: Key): boolean {
+    return this.values.has(key);
+  }
+
   get(key: Key): Value | undefined {
     return this.values.get(key);
   }

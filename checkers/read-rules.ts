@@ -2,6 +2,7 @@
 // another leader has accepted a write in the meantime.
 // Source: Raft thesis 6.4. A majority confirms the leader with responses to heartbeats that were sent after the request had come; the index is at least the
 // commit index of that time. etcd names a heartbeat by the request that caused it.
+import {NewestMap} from '../base/newest-map.ts';
 
 /** The raft of one incarnation of a member. */
 export interface LeaderReader {
@@ -26,7 +27,7 @@ interface Heartbeat {
   /** Its first and its latest place among those that were sent. */
   readonly first: number;
   readonly latest: number;
-  readonly responders: Set<string>;
+  readonly responders: string[];
 }
 
 type Majorities = readonly (readonly string[])[];
@@ -37,8 +38,8 @@ export class ReadWatch {
   private readonly raft: LeaderReader;
   private readonly report: (check: string, message: string) => void;
   /** The commit index when a request came. */
-  private readonly requests = new Map<string, number>();
-  private readonly heartbeats = new Map<string, Heartbeat>();
+  private readonly requests = new NewestMap<string, number>(KEPT_MAX);
+  private readonly heartbeats = new NewestMap<string, Heartbeat>(KEPT_MAX);
   private heartbeatCount = 0;
   /** The latest heartbeat to which each member has responded. */
   private readonly confirmed = new Map<string, number>();
@@ -46,7 +47,7 @@ export class ReadWatch {
   private majorities: Majorities = [];
   private majoritiesBefore: Majorities = [];
   /** Requests whose answer raft has made. */
-  private readonly released = new Map<string, true>();
+  private readonly released = new NewestMap<string, true>(KEPT_MAX);
   /** The context of the response that the current step takes. */
   private confirming: string | undefined;
   private isFromVoter = false;
@@ -59,7 +60,7 @@ export class ReadWatch {
 
   /** A follower requests a read index. */
   requested(context: string): void {
-    if (!this.requests.has(context)) keep(this.requests, context, this.raft.committed);
+    if (!this.requests.has(context)) this.requests.set(context, this.raft.committed);
   }
 
   /**
@@ -70,8 +71,9 @@ export class ReadWatch {
     const known = this.heartbeats.get(context);
     if (known?.latest === this.heartbeatCount) return;
     const latest = ++this.heartbeatCount;
-    const {first, responders} = known ?? {first: latest, responders: new Set<string>()};
-    keep(this.heartbeats, context, {first, latest, responders});
+    const first = known?.first ?? latest;
+    const responders = known?.responders ?? [];
+    this.heartbeats.set(context, {first, latest, responders});
     for (const member of responders) this.confirmed.set(member, latest);
   }
 
@@ -80,7 +82,7 @@ export class ReadWatch {
     this.noteConfiguration();
     const heartbeat = this.heartbeats.get(context);
     if (heartbeat === undefined) return;
-    heartbeat.responders.add(from);
+    if (!heartbeat.responders.includes(from)) heartbeat.responders.push(from);
     this.confirming = context;
     this.isFromVoter = this.raft.voters.includes(from);
     this.confirmed.set(from, Math.max(heartbeat.latest, this.confirmed.get(from) ?? 0));
@@ -91,10 +93,10 @@ export class ReadWatch {
     const {confirming: context, raft, released} = this;
     this.confirming = undefined;
     if (context === undefined) return;
-    for (const answered of raft.readAnswers) keep(released, answered, true);
+    for (const answered of raft.readAnswers) released.set(answered, true);
     if (!this.requests.has(context) || released.has(context) || !this.isFromVoter) return;
     const responders = this.heartbeats.get(context)?.responders;
-    const count = raft.voters.filter((id) => id === raft.id || responders?.has(id)).length;
+    const count = raft.voters.filter((id) => id === raft.id || responders?.includes(id)).length;
     if (count * 2 <= raft.voters.length || raft.votersOutgoing.length > 0) return;
     this.report(
       'read-answered',
@@ -115,8 +117,7 @@ export class ReadWatch {
       );
     }
     // raft sends no heartbeat if there is one voter, even if that is another member since the leader was removed. etcd: IsSingleton.
-    if ([majorities, majoritiesBefore].some(([voters, outgoing]) => voters?.length === 1 && outgoing?.length === 0))
-      return;
+    if (isSingleton(majorities) || isSingleton(majoritiesBefore)) return;
     this.checkFirstCommit(index);
     if (this.isConfirmed(context, majorities) || this.isConfirmed(context, majoritiesBefore)) return;
     this.report(
@@ -154,11 +155,4 @@ export class ReadWatch {
   }
 }
 
-function keep<Value>(map: Map<string, Value>, key: string, value: Value): void {
-  map.set(key, value);
-  if (map.size <= KEPT_MAX) return;
-  for (const oldest of map.keys()) {
-    map.delete(oldest);
-    return;
-  }
-}
+const isSingleton = (majorities: Majorities): boolean => majorities[0]?.length === 1 && majorities[1]?.length === 0;

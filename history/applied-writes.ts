@@ -4,50 +4,56 @@
 import {InputError} from '../base/input-error.ts';
 import type {KvStep, Operation} from './operation.ts';
 import {isReadOnly} from './operation.ts';
+import {ShortValues} from './short-values.ts';
 
 /** The id of an operation with this request, or the request itself. */
 export type AppliedWrite = number | KvStep;
 
-/** A request as text: equal requests give equal texts, whether a field is absent or has its default. */
-export function requestText(step: KvStep): string {
+/** With its length, so that nothing needs quotes. */
+const sized = (text: string): string => `${text.length} ${text}`;
+
+/** A request as text: with the same `values`, only equal requests give equal texts, whether a field is absent or has its default. */
+export function requestText(step: KvStep, values: ShortValues): string {
   switch (step.kind) {
     case 'range': {
       const {key, end = '', revision = 0, limit = 0, countOnly = false, keysOnly = false, sortBy = 'key', order} = step;
       const {minModRevision = 0, maxModRevision = 0, minCreateRevision = 0, maxCreateRevision = 0} = step;
-      const bounds = [minModRevision, maxModRevision, minCreateRevision, maxCreateRevision];
-      return JSON.stringify(['r', key, end, revision, limit, countOnly, keysOnly, sortBy, order ?? '', ...bounds]);
+      const bounds = `${minModRevision} ${maxModRevision} ${minCreateRevision} ${maxCreateRevision}`;
+      return `r${sized(key)}${sized(end)}${revision} ${limit} ${+countOnly}${+keysOnly}${sortBy} ${order ?? ''} ${bounds};`;
     }
     case 'put': {
       const {key, value, prevKv = false, lease = '', ignoreValue = false, ignoreLease = false} = step;
-      // Nothing is quoted: the length says where the key ends, and the value is last.
-      return `p${key.length} ${key}${prevKv} ${ignoreValue} ${ignoreLease} ${lease} ${value}`;
+      return `p${sized(key)}${+prevKv}${+ignoreValue}${+ignoreLease}${sized(lease)}${sized(values.textOf(value))}`;
     }
     case 'delete-range':
-      return JSON.stringify(['d', step.key, step.end ?? '', step.prevKv ?? false]);
+      return `d${sized(step.key)}${sized(step.end ?? '')}${+(step.prevKv ?? false)}`;
     case 'txn': {
-      const guards = step.compare.map(({key, end = '', target, result, operand}) => [
-        key,
-        end,
-        target,
-        result,
-        operand,
-      ]);
-      return JSON.stringify(['t', guards, step.success.map(requestText), step.failure.map(requestText)]);
+      let text = 't';
+      for (const {key, end = '', target, result, operand} of step.compare) {
+        const given = typeof operand === 'number' ? `#${operand};` : sized(operand);
+        text += `c${sized(key)}${sized(end)}${target} ${result} ${given}`;
+      }
+      text += '(';
+      for (const inner of step.success) text += requestText(inner, values);
+      text += ')(';
+      for (const inner of step.failure) text += requestText(inner, values);
+      return `${text})`;
     }
     case 'lease-revoke':
-      return JSON.stringify(['l', step.lease]);
+      return `l${sized(step.lease)}`;
   }
 }
 
 /** Replaces each request by the id of an operation where there is one. */
 export function toAppliedWrites(steps: readonly KvStep[], operations: readonly Operation[]): AppliedWrite[] {
   const idOf = new Map<string, number>();
+  const values = new ShortValues();
   for (const {id, request} of operations) {
     if (isReadOnly(request)) continue;
-    const text = requestText(request);
+    const text = requestText(request, values);
     if (!idOf.has(text)) idOf.set(text, id);
   }
-  return steps.map((step) => idOf.get(requestText(step)) ?? step);
+  return steps.map((step) => idOf.get(requestText(step, values)) ?? step);
 }
 
 /** The reverse of toAppliedWrites(). Throws InputError for an unknown id. */

@@ -71,7 +71,7 @@ class Judge {
     const {id, user, request, callUs, returnUs, outcome} = operation;
     if (returnUs === undefined || outcome.kind === 'open') return [];
     const call = {callUs, returnUs, isLocal: request.serializable === true};
-    const what = `operation ${id} (${describeOperation(operation)}) of ${nameOf(user)}`;
+    const what = () => `operation ${id} (${describeOperation(operation)}) of ${nameOf(user)}`;
     const found = {atUs: returnUs, operations: [id]};
     if (outcome.kind === 'error') {
       if (!outcome.error.includes(DENIED)) return [];
@@ -96,7 +96,7 @@ class Judge {
     const breaches: Breach[] = [];
     for (const entry of entries) {
       const {atUs: returnUs} = entry;
-      const what = `${describeWatch(watch)} of ${nameOf(user)}`;
+      const what = () => `${describeWatch(watch)} of ${nameOf(user)}`;
       const moment = {callUs, returnUs, isLocal: true};
       if (entry.kind === 'created') {
         breaches.push(...this.allowed(user, needs, {...moment, revision: entry.revision}, what));
@@ -132,19 +132,19 @@ class Judge {
     return request.kind === 'lease-revoke' && step?.kind === 'lease-revoke' && step.lease === request.lease;
   }
 
-  private allowed(user: string | undefined, needs: readonly Need[], moment: Moment, what: string): Breach[] {
+  private allowed(user: string | undefined, needs: readonly Need[], moment: Moment, what: () => string): Breach[] {
     const states = isJudged(needs) ? this.timeline.statesAt(moment) : [];
     const lacking = states.map((state) => missing(state, user, needs, false));
     const last = lacking.at(-1);
     if (last === undefined || lacking.includes(undefined)) return [];
-    const message = `${what} succeeded, but the user had no permission to ${describeNeed(last)}`;
+    const message = `${what()} succeeded, but the user had no permission to ${describeNeed(last)}`;
     return [{kind: 'allowed', message, atUs: moment.returnUs}];
   }
 
-  private rejected(user: string | undefined, needs: readonly Need[], moment: Moment, what: string): Breach[] {
+  private rejected(user: string | undefined, needs: readonly Need[], moment: Moment, what: () => string): Breach[] {
     const states = isJudged(needs) ? this.timeline.statesAt(moment) : [];
     if (states.length === 0 || states.some((state) => missing(state, user, needs, true) !== undefined)) return [];
-    const message = `${what} was rejected with "${DENIED}", but the user had permission all the time`;
+    const message = `${what()} was rejected with "${DENIED}", but the user had permission all the time`;
     return [{kind: 'rejected', message, atUs: moment.returnUs}];
   }
 }

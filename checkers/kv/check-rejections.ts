@@ -20,6 +20,13 @@ interface Mistake {
 export const partsOf = (step: KvStep): readonly KvStep[] =>
   step.kind === 'txn' ? [step, ...[...step.success, ...step.failure].flatMap(partsOf)] : [step];
 
+/** Does it hold for one of partsOf()? Without their list, because each operation of a run is tested. */
+function hasPart(step: KvStep, holds: (part: KvStep) => boolean): boolean {
+  if (holds(step)) return true;
+  if (step.kind !== 'txn') return false;
+  return step.success.some((part) => hasPart(part, holds)) || step.failure.some((part) => hasPart(part, holds));
+}
+
 const putsIn = (steps: readonly KvStep[]): string[] =>
   steps.flatMap(partsOf).flatMap((step) => (step.kind === 'put' ? [step.key] : []));
 
@@ -29,26 +36,26 @@ const MISTAKES: readonly Mistake[] = [
   {
     error: 'key is not provided',
     isIn: (step) =>
-      partsOf(step).some((part) =>
+      hasPart(step, (part) =>
         part.kind === 'txn' ? part.compare.some(({key}) => key === '') : 'key' in part && part.key === '',
       ),
   },
   {
     error: 'value is provided',
-    isIn: (step) => partsOf(step).some((part) => part.kind === 'put' && part.ignoreValue === true && part.value !== ''),
+    isIn: (step) => hasPart(step, (part) => part.kind === 'put' && part.ignoreValue === true && part.value !== ''),
   },
   {
     error: 'lease is provided',
     isIn: (step) =>
-      partsOf(step).some((part) => part.kind === 'put' && part.ignoreLease === true && part.lease !== undefined),
+      hasPart(step, (part) => part.kind === 'put' && part.ignoreLease === true && part.lease !== undefined),
   },
   {
     error: 'duplicate key given in txn request',
     // Branches of nested transactions and deletions are compared in ways that differ between releases.
     isIn: (step) =>
       step.kind === 'txn' &&
-      [step.success, step.failure].some((steps) =>
-        hasTwice(steps.flatMap((one) => (one.kind === 'put' ? [one.key] : []))),
+      [step.success, step.failure].some(
+        (steps) => steps.length > 1 && hasTwice(steps.filter((one) => one.kind === 'put').map(({key}) => key)),
       ),
     mayBeIn: (step) =>
       step.kind === 'txn' &&

@@ -7,6 +7,7 @@ import {must} from '../../base/assert.ts';
 import {requestText} from '../../history/applied-writes.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
 import {isEffectUnknown, isReadOnly} from '../../history/operation.ts';
+import {ShortValues} from '../../history/short-values.ts';
 import {forEachPut} from '../linearizable/evidence.ts';
 import type {SweepOptions} from '../linearizable/revision.ts';
 import {evaluate, isEffective} from '../models/etcd-kv.ts';
@@ -32,7 +33,15 @@ export function narrowByPersistedOrder(
   const keys = new Set<string>();
   for (const step of persisted) forEachPut(step, ({key}) => keys.add(key));
   const store = new ReplayStore(keys, initial?.revision, initial?.kvs);
-  const claimants = claimantsOf(operations);
+  const values = new ShortValues();
+  const texts = new Map<KvStep, string>();
+  // Most applied requests are the very objects that the operations have.
+  const textOf = (step: KvStep): string => {
+    const text = texts.get(step) ?? requestText(step, values);
+    texts.set(step, text);
+    return text;
+  };
+  const claimants = claimantsOf(operations, textOf);
   let endUs = 0;
   for (const {callUs, returnUs} of operations) endUs = Math.max(endUs, callUs, returnUs ?? 0);
   const known = new Map<Operation, Operation>();
@@ -40,7 +49,7 @@ export function narrowByPersistedOrder(
     const effect = evaluate(store, request);
     if (effect === undefined) return undefined;
     if (effect.changes.length > 0) store.append(effect.changes);
-    const equal = claimants.get(requestText(request)) ?? claimants.get(requestText(ofAnyOwner(request)));
+    const equal = claimants.get(textOf(request)) ?? claimants.get(textOf(ofAnyOwner(request)));
     const operation = claim(equal, store.revision, effect.changes.length > 0);
     if (operation === undefined) continue;
     const response = {...effect.response, revision: store.revision, member: 'log'};
@@ -84,10 +93,10 @@ function claim(claimants: Claimants | undefined, revision: number, isEffect: boo
 export const isOpenWrite = (operation: Operation): boolean =>
   isEffectUnknown(operation) && !isReadOnly(operation.request);
 
-function claimantsOf(operations: readonly Operation[]): Map<string, Claimants> {
+function claimantsOf(operations: readonly Operation[], textOf: (step: KvStep) => string): Map<string, Claimants> {
   const found = new Map<string, Claimants>();
   const of = (operation: Operation): Claimants => {
-    const text = requestText(operation.request);
+    const text = textOf(operation.request);
     if (!found.has(text)) found.set(text, {answered: [], unanswered: []});
     return must(found.get(text), 'just set');
   };

@@ -18,11 +18,11 @@ interface Answer {
 
 /** Checks the linearizable operations of every client. */
 export function checkSessionRevisions(operations: readonly Operation[]): Finding[] {
-  const byClient = new Map<string, Answer[]>();
+  const byClient = new Map<number, Answer[]>();
   for (const operation of operations) {
-    if (!isSerializableRead(operation)) add(byClient, `client ${operation.client}`, operation);
+    if (!isSerializableRead(operation)) add(byClient, operation.client, operation);
   }
-  return checkGroups(byClient);
+  return checkGroups(new Map([...byClient].map(([client, answers]) => [`client ${client}`, answers])));
 }
 
 /** Checks the responses of every member between its starts. An operation that overlaps a start is ignored. */
@@ -49,7 +49,7 @@ export function checkMemberRevisions(operations: readonly Operation[], timeline:
   return checkGroups(byLife);
 }
 
-function add(groups: Map<string, Answer[]>, name: string, operation: Operation): void {
+function add<Name>(groups: Map<Name, Answer[]>, name: Name, operation: Operation): void {
   const {outcome, callUs, returnUs} = operation;
   if (outcome.kind !== 'ok' || returnUs === undefined) return;
   const answer = {operation, revision: outcome.response.revision, callUs, returnUs};

@@ -1,6 +1,7 @@
 // checkers/kv/state-agreement.ts: members that have applied the same entries have the same state, also where no client looks.
 // Incremental: members report a digest of their keys with the applied index, and the other parts of their state as one object that they
 // replace when a part changes. Memory is bounded by INDEX_COUNT_MAX.
+import {NewestMap} from '../../base/newest-map.ts';
 import type {Finding} from '../../history/verdict.ts';
 
 /** Indexes kept at most. The oldest is dropped, and members that reach it later are not compared there. */
@@ -36,7 +37,7 @@ export class StateAgreement {
   readonly findings: Finding[] = [];
   private readonly place: () => {readonly atUs: number; readonly atEvent: number};
   /** By applied index, in the order first seen. */
-  private readonly seen = new Map<number, Seen>();
+  private readonly seen = new NewestMap<number, Seen>(INDEX_COUNT_MAX);
   private readonly reported = new Set<string>();
   /** Parts that were compared, with the first equal ones. They are not compared again until a part changes. */
   private readonly equal = new WeakMap<StateParts, StateParts>();
@@ -53,7 +54,6 @@ export class StateAgreement {
     const first = this.seen.get(appliedIndex);
     if (first === undefined) {
       this.seen.set(appliedIndex, {member, stateHash, parts});
-      if (this.seen.size > INDEX_COUNT_MAX) this.dropOldest();
       return;
     }
     if (first.stateHash !== stateHash) this.report('keys', first, member, appliedIndex, [stateHash, first.stateHash]);
@@ -94,12 +94,5 @@ export class StateAgreement {
       message: `the ${part} differ after index ${appliedIndex}: ${member} has ${own}, ${first.member} had ${other}`,
       ...this.place(),
     });
-  }
-
-  private dropOldest(): void {
-    for (const index of this.seen.keys()) {
-      this.seen.delete(index);
-      return;
-    }
   }
 }

@@ -7,6 +7,7 @@
 import type {ByteString} from '../../base/byte-string.ts';
 import type {KeyValue, KvStep, Operation, PutRequest, StepResponse} from '../../history/operation.ts';
 import {hasBounds} from '../../history/operation.ts';
+import {ShortValues} from '../../history/short-values.ts';
 import type {KvChange} from '../models/etcd-kv.ts';
 import {hasEnd, scanEnd} from '../models/range-answer.ts';
 import type {Answered, RevisionIndex} from './revision-index.ts';
@@ -55,6 +56,9 @@ export class Evidence {
   private readonly keepers = new Map<ByteString, Operation[]>();
   /** The hole an unanswered operation must have filled, if it took effect. */
   private readonly claimed = new Map<Operation, number>();
+  private readonly values = new ShortValues();
+  /** By key: the value that was noted last. Most responses show one that an earlier response has shown. */
+  private readonly notedValues = new Map<ByteString, ByteString>();
   private readonly seenPairs = new Set<string>();
   private readonly valueGuardedKeys = new Set<ByteString>();
   /** A response may depend on any value. */
@@ -69,7 +73,7 @@ export class Evidence {
     for (const operation of index.unknowns) {
       forEachPut(operation.request, ({key, value, ignoreValue}) => {
         if (ignoreValue === true) addOnce(this.keepers, key, operation);
-        else addOnce(this.byPair, pairKey(key, value), operation);
+        else addOnce(this.byPair, this.pairKey(key, value), operation);
       });
       this.noteGuards(operation.request);
     }
@@ -115,7 +119,7 @@ export class Evidence {
     if (request.kind !== 'put' || request.ignoreValue === true || this.isValueCompared) return undefined;
     if (this.valueGuardedKeys.has(request.key)) return undefined;
     const {key, value, lease = '', ignoreLease = false} = request;
-    return this.seenPairs.has(pairKey(key, value)) ? undefined : `put ${ignoreLease ? 'same' : lease} ${key}`;
+    return this.seenPairs.has(this.pairKey(key, value)) ? undefined : `put ${ignoreLease ? 'same' : lease} ${key}`;
   }
 
   /** Can the key have changed at this hole at all? Not when the next answer that shows it has an older pair. */
@@ -151,7 +155,7 @@ export class Evidence {
 
   /** Unanswered operations that put this pair, whichever way their guards go. */
   puttersOf({key, value}: KeyValue): readonly Operation[] {
-    const putters = this.byPair.get(pairKey(key, value)) ?? [];
+    const putters = this.byPair.get(this.pairKey(key, value)) ?? [];
     const keepers = this.keepers.get(key);
     // In order of calls.
     return keepers === undefined
@@ -220,8 +224,11 @@ export class Evidence {
   }
 
   private note(kv: KeyValue): void {
-    const pair = pairKey(kv.key, kv.value);
-    if (this.byPair.has(pair)) this.seenPairs.add(pair);
+    if (this.notedValues.get(kv.key) !== kv.value) {
+      this.notedValues.set(kv.key, kv.value);
+      const pair = this.pairKey(kv.key, kv.value);
+      if (this.byPair.has(pair)) this.seenPairs.add(pair);
+    }
     if (kv.createRevision !== kv.modRevision && this.isHole(kv.createRevision)) {
       const created = this.createdAtHole.get(kv.createRevision);
       if (created === undefined) this.createdAtHole.set(kv.createRevision, new Set([kv.key]));
@@ -234,6 +241,10 @@ export class Evidence {
     else if (!known.some((other) => other.key === kv.key && other.value === kv.value && other.version === kv.version)) {
       known.push(kv);
     }
+  }
+
+  private pairKey(key: ByteString, value: ByteString): string {
+    return `${key.length} ${key}${this.values.textOf(value)}`;
   }
 
   private isHole(revision: number): boolean {
@@ -395,10 +406,6 @@ function addOnce<Key>(lists: Map<Key, Operation[]>, key: Key, operation: Operati
   const list = lists.get(key);
   if (list === undefined) lists.set(key, [operation]);
   else if (list[list.length - 1] !== operation) list.push(operation);
-}
-
-function pairKey(key: ByteString, value: ByteString): string {
-  return `${key.length} ${key}${value}`;
 }
 
 function placeOf(keys: readonly ByteString[], key: ByteString): number {

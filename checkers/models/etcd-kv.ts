@@ -213,7 +213,11 @@ class PendingTxn implements KvSnapshot {
 
   changes(): readonly KvChange[] {
     if (this.changed.size === 0) return NO_CHANGES;
-    return Array.from(this.changed, ([key, kv]) => ({key, kv}));
+    const changes: KvChange[] = [];
+    this.changed.forEach((kv, key) => {
+      changes.push({key, kv});
+    });
+    return changes;
   }
 
   run(request: KvStep, seen: StepResponse | undefined): StepResponse | undefined {
@@ -256,8 +260,8 @@ class PendingTxn implements KvSnapshot {
     if (changesTwice(request.success) || changesTwice(request.failure)) return undefined;
     const succeeded = request.compare.every((compare) => holds(this.before, compare));
     const responses: StepResponse[] = [];
-    for (const [i, step] of (succeeded ? request.success : request.failure).entries()) {
-      const response = this.run(step, seen[i]);
+    for (const step of succeeded ? request.success : request.failure) {
+      const response = this.run(step, seen[responses.length]);
       if (response === undefined) return undefined;
       responses.push(response);
     }

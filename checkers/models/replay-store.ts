@@ -90,15 +90,14 @@ export class ReplayStore implements KvSnapshot {
   append(changes: readonly KvChange[]): void {
     assert(changes.length > 0, 'a revision without a change');
     this.revision++;
-    const touched: number[] = [];
-    for (const {key, kv} of changes) {
+    const touched = changes.map(({key, kv}) => {
       const place = this.places.get(key);
       assert(place !== undefined, 'a key that was not announced', {key});
       const history = this.histories[place] as KeyHistory;
       history.revisions.push(this.revision);
       history.kvs.push(kv);
-      touched.push(place);
-    }
+      return place;
+    });
     this.touched.push(touched);
   }
 
