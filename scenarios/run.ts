@@ -159,7 +159,7 @@ export class Run {
 
   /** Members have no v3 API before all of them are 3.0. */
   private get hasV2Only(): boolean {
-    return this.members.all.some(({release}) => isV2Only(release));
+    return this.members.everyone.some(({release, membership}) => membership !== 'outside' && isV2Only(release));
   }
 
   /** What each member that runs holds now; `ranBefore` is the binary that runs. */

@@ -116,7 +116,7 @@ export class AppliedLog {
       const revision = this.revisionAt(index) ?? 0;
       // Such a request leaves the revision as it is.
       if (data === undefined || data.length === 0 || revision !== this.revisionAt(index - 1)) continue;
-      const entry = decodeEntryRequest(data, {takesV2: true});
+      const entry = decodeEntryRequest(data, {takesV2: true, index});
       if (entry.kind === 'v2') continue;
       const [atUs = 0, everywhereUs = 0] = [this.firstUs[index], this.lastUs[index]];
       const call = authCallOf(entry.request);
@@ -142,7 +142,7 @@ export class AppliedLog {
       revision = this.revisionAt(index) ?? before;
       if (revision === before) continue;
       // Up to 3.5, members publish themselves by requests of the v2 API, which are in the same log.
-      const entry = decodeEntryRequest(data, {takesV2: true});
+      const entry = decodeEntryRequest(data, {takesV2: true, index});
       // Releases before 3.3 ignore the newer fields of a request.
       const known = knownFieldsOf(this.releases[index]);
       const step = entry.kind === 'v2' ? undefined : stepOf(knownBody(known, entry.request.body));

@@ -1,8 +1,8 @@
 // cluster/evidence/durable-log.ts: reads from a member's WAL, while it grows, what a power failure would leave of it. Each record is read once.
 import {NO_MEMBER} from '../../base/ids.ts';
-import {WireError} from '../../base/wire.ts';
+import {WireError, WireReader} from '../../base/wire.ts';
 import type {DurableRaft} from '../../checkers/durable-promises.ts';
-import {decodeEntry, decodeHardState} from '../../server-core/raftpb/codec.ts';
+import {decodeHardState, readEntry} from '../../server-core/raftpb/codec.ts';
 import type {HardState} from '../../server-core/raftpb/types.ts';
 import {frameAt} from '../../server-core/wal/decoder.ts';
 import {parseWalName} from '../../server-core/wal/names.ts';
@@ -16,11 +16,13 @@ import {
 } from '../../server-core/wal/record.ts';
 import type {SimDisk} from '../../sim/disk.ts';
 
-const READ_SIZE = 1_024;
+const READ_SIZE = 4_096;
+/** Nothing of a record is kept, so all reads share it. */
+const BUFFER = new Uint8Array(READ_SIZE);
 
 /** A segment, and where its next record begins. */
 interface Place {
-  readonly name: string;
+  readonly path: string;
   readonly sequence: number;
   readonly firstIndex: number;
   offset: number;
@@ -64,11 +66,16 @@ export class DurableLog {
   private segments(): Place[] {
     return this.disk.durableNames(this.directory).flatMap((name) => {
       const parsed = parseWalName(name);
-      return parsed === undefined ? [] : [{name, sequence: parsed.sequence, firstIndex: parsed.index, offset: 0}];
+      return parsed === undefined
+        ? []
+        : [{path: `${this.directory}/${name}`, sequence: parsed.sequence, firstIndex: parsed.index, offset: 0}];
     });
   }
 
-  private after({sequence}: Place): Place | undefined {
+  private after({path, sequence}: Place): Place | undefined {
+    // Mostly it is the newest one. Names sort by sequence.
+    const newest = this.disk.durableNames(this.directory).findLast((name) => name.endsWith('.wal'));
+    if (path === `${this.directory}/${newest}`) return undefined;
     const segments = this.segments();
     const next = segments.find((segment) => segment.sequence > sequence);
     if (next === undefined || segments.some((segment) => segment.sequence === sequence))
@@ -81,7 +88,7 @@ export class DurableLog {
   private readSegment(place: Place): void {
     let size = READ_SIZE;
     for (;;) {
-      const bytes = this.disk.durable(`${this.directory}/${place.name}`, place.offset, size);
+      const bytes = this.disk.durable(place.path, place.offset, size, size === READ_SIZE ? BUFFER : undefined);
       let at = 0;
       let missing = FRAME_HEAD_SIZE;
       while (at + FRAME_HEAD_SIZE <= bytes.length) {
@@ -93,7 +100,7 @@ export class DurableLog {
         const end = at + FRAME_HEAD_SIZE + frame.record + frame.padding;
         missing = end - at;
         if (end > bytes.length) break;
-        if (!this.take(bytes.subarray(at + FRAME_HEAD_SIZE, at + FRAME_HEAD_SIZE + frame.record))) {
+        if (!this.take(bytes, at + FRAME_HEAD_SIZE, at + FRAME_HEAD_SIZE + frame.record)) {
           place.offset += at;
           return;
         }
@@ -108,10 +115,10 @@ export class DurableLog {
   }
 
   /** False: it is not durable as a whole. */
-  private take(bytes: Uint8Array): boolean {
+  private take(bytes: Uint8Array, start: number, end: number): boolean {
     try {
-      const {type, data} = readRecord(bytes);
-      if (type === ENTRY_RECORD) this.takeEntry(decodeEntry(data).index);
+      const {type, data} = readRecord(bytes, start, end);
+      if (type === ENTRY_RECORD) this.takeEntry(readEntry(new WireReader(data), false).index);
       else if (type === STATE_RECORD) this.takeState(decodeHardState(data));
       else if (type === SNAPSHOT_RECORD)
         this.snapshotIndex = Math.max(this.snapshotIndex, decodeWalSnapshot(data).index);

@@ -1,23 +1,16 @@
 // cluster/evidence/entry-hashes.ts: what the members of a run hold in their logs, as one number for each entry.
-import {crc32c} from '../../base/crc32c.ts';
+import {crc32cOfShared} from '../../base/crc32c.ts';
 import type {Entry} from '../../server-core/raftpb/types.ts';
 import {ENTRY_TYPES} from '../../server-core/raftpb/types.ts';
 
-/** Hashes of entries. Members share the bytes of an entry, so each is hashed about once a run. */
+/** Hashes of entries. Members share the bytes of an entry, so a long one is hashed about once a run. */
 export class EntryHashes {
-  private readonly byData = new WeakMap<Uint8Array, number>();
-
   /** A 32-bit hash of kind and data. */
   of(entry: Entry | undefined): number {
     if (entry === undefined) return 0;
     const kind = ENTRY_TYPES.indexOf(entry.type);
     const {data} = entry;
     if (data === undefined || data.length === 0) return kind;
-    let hash = this.byData.get(data);
-    if (hash === undefined) {
-      hash = crc32c(0, data);
-      this.byData.set(data, hash);
-    }
-    return hash ^ kind;
+    return crc32cOfShared(0, data) ^ kind;
   }
 }

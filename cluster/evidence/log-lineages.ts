@@ -51,7 +51,12 @@ export class LogLineages {
   }
 
   get hasFinding(): boolean {
-    return this.all.some(({invariants, agreement}) => invariants.findings.length + agreement.findings.length > 0);
+    // Called after every event.
+    for (let i = 0; i < this.all.length; i++) {
+      const {invariants, agreement} = this.all[i] as LogLineage;
+      if (invariants.findings.length + agreement.findings.length > 0) return true;
+    }
+    return false;
   }
 
   get findings(): readonly Finding[] {

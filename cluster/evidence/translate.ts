@@ -21,14 +21,7 @@ import {leaseRevokeRequest} from '../../server-core/etcdserverpb/lease-messages.
 import type {RaftRequestBody} from '../../server-core/etcdserverpb/raft-request.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import type * as pb from '../../server-core/etcdserverpb/types.ts';
-import {
-  compare,
-  deleteRangeRequest,
-  NO_LEASE,
-  putRequest,
-  rangeRequest,
-  txnRequest,
-} from '../../server-core/etcdserverpb/types.ts';
+import {compare, deleteRangeRequest, NO_LEASE, putRequest, txnRequest} from '../../server-core/etcdserverpb/types.ts';
 
 /** The call that a client makes for a request. */
 export function callOf(request: KvRequest): Call {
@@ -53,20 +46,30 @@ export function callOf(request: KvRequest): Call {
 
 const leaseOf = (lease: string | undefined): LeaseId => (lease === undefined ? NO_LEASE : (toId64(lease) as LeaseId));
 
-const rangeOf = (
-  {key, end = '', sortBy = 'key', order, kind: _, ...options}: RangeRequest,
-  serializable: boolean,
-): pb.RangeRequest =>
-  rangeRequest(key, {
-    ...withoutDefaults(options),
-    rangeEnd: end,
-    sortTarget: sortBy,
-    sortOrder: order ?? 'none',
-    serializable,
-  });
+const rangeOf = (request: RangeRequest, serializable: boolean): pb.RangeRequest => ({
+  key: request.key,
+  rangeEnd: request.end ?? '',
+  limit: request.limit ?? 0,
+  revision: request.revision ?? 0,
+  sortOrder: request.order ?? 'none',
+  sortTarget: request.sortBy ?? 'key',
+  serializable,
+  keysOnly: request.keysOnly ?? false,
+  countOnly: request.countOnly ?? false,
+  minModRevision: request.minModRevision ?? 0,
+  maxModRevision: request.maxModRevision ?? 0,
+  minCreateRevision: request.minCreateRevision ?? 0,
+  maxCreateRevision: request.maxCreateRevision ?? 0,
+});
 
-const putOf = ({key, value, lease, kind: _, ...options}: PutRequest): pb.PutRequest =>
-  putRequest(key, value, {...withoutDefaults(options), lease: leaseOf(lease)});
+const putOf = ({
+  key,
+  value,
+  lease,
+  prevKv = false,
+  ignoreValue = false,
+  ignoreLease = false,
+}: PutRequest): pb.PutRequest => putRequest(key, value, {lease: leaseOf(lease), prevKv, ignoreValue, ignoreLease});
 
 const deleteOf = (request: Extract<KvStep, {kind: 'delete-range'}>): pb.DeleteRangeRequest =>
   deleteRangeRequest(request.key, {rangeEnd: request.end ?? '', prevKv: request.prevKv ?? false});
@@ -106,7 +109,8 @@ function compareOf({key, end = '', target, result, operand}: Compare): pb.Compar
 }
 
 /** The name of the member with this address. */
-export const memberAt = (endpoint: string): string => endpoint.split(':')[0] ?? endpoint;
+export const memberAt = (endpoint: string): string =>
+  endpoint.includes(':') ? endpoint.slice(0, endpoint.indexOf(':')) : endpoint;
 
 /** A client's response, with the types of history/. */
 export function outcomeOf(request: KvRequest, result: CallResult): Outcome {
@@ -116,8 +120,11 @@ export function outcomeOf(request: KvRequest, result: CallResult): Outcome {
   }
   const {response, endpoint} = result;
   const {header} = response as {readonly header: pb.ResponseHeader};
-  const body = responseOf(request.kind, response);
-  const answered: KvResponse = {...body, revision: header.revision, member: memberAt(endpoint)};
+  // Not a spread: its results are slow to make, and have many shapes, which slows every check.
+  const answered: KvResponse = Object.assign(responseOf(request.kind, response), {
+    revision: header.revision,
+    member: memberAt(endpoint),
+  });
   return {kind: 'ok', response: answered};
 }
 
@@ -148,14 +155,10 @@ const stepResponseOf = (op: pb.ResponseOp): StepResponse =>
   op.kind === 'none' ? {kind: 'txn', succeeded: true, responses: []} : responseOf(op.kind, op.response);
 
 /** A stored pair, with the types of history/. */
-export const keyValueOf = ({key, value, createRevision, modRevision, version, lease}: pb.KeyValue): KeyValue => ({
-  key,
-  value,
-  createRevision,
-  modRevision,
-  version,
-  ...(lease === NO_LEASE ? {} : {lease}),
-});
+export const keyValueOf = ({key, value, createRevision, modRevision, version, lease}: pb.KeyValue): KeyValue =>
+  lease === NO_LEASE
+    ? {key, value, createRevision, modRevision, version}
+    : {key, value, createRevision, modRevision, version, lease};
 
 /** A request from the log, with the types of history/; undefined for requests that are not for the key-value store. */
 export function stepOf(body: RaftRequestBody): KvStep | undefined {
@@ -228,6 +231,7 @@ export function stepOfOp(op: pb.RequestOp): KvStep {
     }
     case 'put': {
       const {key, value, prevKv, lease, ignoreValue, ignoreLease} = op.request;
+      if (!prevKv && !ignoreValue && !ignoreLease && lease === NO_LEASE) return {kind: 'put', key, value};
       const options = withoutDefaults({prevKv, ignoreValue, ignoreLease});
       return {kind: 'put', key, value, ...options, ...(lease === NO_LEASE ? {} : {lease})};
     }

@@ -80,8 +80,8 @@ export class AwaitedStates {
   }
 
   private trigger(holds: (state: AwaitedState) => boolean, member: string): void {
+    if (!this.waiting.some(({state}) => holds(state))) return;
     const due = this.waiting.filter(({state}) => holds(state));
-    if (due.length === 0) return;
     this.waiting = this.waiting.filter((one) => !due.includes(one));
     for (const {act} of due) act(member);
   }

@@ -65,6 +65,7 @@ export class RequestGenerator {
   private readonly known: KnownFields | undefined;
   private readonly weighted: readonly {readonly item: OperationKind; readonly weight: number}[];
   private readonly seenModRevision = new Map<string, number>();
+  private keys: readonly string[] | undefined;
   private seenRevision = 1;
   private valueCount = 0;
   private probeCount = 0;
@@ -184,7 +185,8 @@ export class RequestGenerator {
    */
   private multiTxn(): KvRequest {
     const {random} = this;
-    const keys = random.shuffle(Array.from({length: this.plan.keyCount}, (_, i) => `k${i}`));
+    this.keys ??= Array.from({length: this.plan.keyCount}, (_, i) => `k${i}`);
+    const keys = random.shuffle(this.keys);
     const [first = 'k0', second] = keys;
     const writes: KvStep[] = [this.put(first)];
     if (second !== undefined)
