@@ -43,6 +43,8 @@ interface Promises {
   vote: string;
   /** Entries up to here were acknowledged as stored and not replaced since. */
   ackedIndex: number;
+  /** The member has committed up to here as a leader. A single member acknowledges nothing in a message. */
+  ledIndex: number;
 }
 
 /** Findings beyond this many are dropped: one broken promise breaks others. */
@@ -72,7 +74,7 @@ export class RaftInvariants {
   start(member: string, raft: RaftReader, hasLyingDisk = false): RaftMemberWatch {
     let promises = this.promises.get(member);
     if (promises === undefined) {
-      promises = {term: 0, voteTerm: 0, vote: NO_MEMBER, ackedIndex: 0};
+      promises = {term: 0, voteTerm: 0, vote: NO_MEMBER, ackedIndex: 0, ledIndex: 0};
       this.promises.set(member, promises);
     }
     const {ledger, watches} = this;
@@ -190,6 +192,7 @@ export class RaftMemberWatch {
     if (isNewVote && changedFrom === 0) this.observeNewVote(term, vote);
     this.observeRole(term, role);
     if (mayCommit && commit <= lastIndex) this.observeDecision(term, commit);
+    if (role === 'leader') this.promises.ledIndex = commit;
     this.observeCommit(term, commit, applied);
     this.voters = this.raft.voters;
     this.votersOutgoing = this.raft.votersOutgoing;
@@ -228,7 +231,7 @@ export class RaftMemberWatch {
   private observeStart(term: number, vote: string, firstIndex: number, lastIndex: number): void {
     const {promises, member, forgets} = this;
     if (forgets !== undefined) {
-      const isWhole = term >= promises.term && lastIndex >= promises.ackedIndex;
+      const isWhole = term >= promises.term && lastIndex >= Math.max(promises.ackedIndex, promises.ledIndex);
       if (!isWhole || (term === promises.voteTerm && vote !== promises.vote)) forgets();
       // The others may still count on what it has forgotten, but only what it has left binds it.
       Object.assign(promises, {term, voteTerm: term, vote, ackedIndex: Math.min(promises.ackedIndex, lastIndex)});

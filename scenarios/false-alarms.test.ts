@@ -20,6 +20,8 @@ test.each<[what: string, scenario: string, seed: number, release?: string]>([
   ['a member crashes soon after --force-new-cluster', 'disaster-recovery', 201_101, '3.7.1'],
   ['clients flood a cluster', 'rare-faults', 201_603, '3.4.45'],
   ['requests wait behind a thousand revocations', 'slow-disk', 300_201, '3.6.14'],
+  ['a lease expires while a failpoint delays its renewal', 'rare-faults', 300_313, '3.7.1'],
+  ['a transfer of leadership drops a mistake of the operator', 'grow-with-learners', 300_702, '3.7.1'],
   ['an initial member of 0.4 exits because it cannot join yet', 'swarm', 155, '0.4.9+2245'],
 ])('no finding if %s', (_what, scenario, seed, release) => {
   const overrides = typeof release === 'string' ? [{path: 'cluster.release', value: release}] : [];
@@ -37,4 +39,11 @@ test('a member of 0.4 that skips a torn entry has a known bug', () => {
     (value) => runScenario('swarm', {seed: 136, overrides: [{path: 'cluster.release', value}]}).verdict,
   );
   expect(verdicts).toEqual(['violation', 'ok']);
+});
+
+test('a single member whose disk has lost its writes is no violation', () => {
+  const overrides = [{path: 'cluster.release', value: '3.4.45'}];
+  const {verdict, findings} = runScenario('lying-majority', {seed: 300_810, overrides});
+  expect(verdict).toBe('unknown');
+  expect(findings[0]?.message).toContain('no quorum of good copies');
 });

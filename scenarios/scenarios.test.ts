@@ -14,14 +14,16 @@ import {findScenario} from './scenario.ts';
 
 describe('plans', () => {
   test.each(SCENARIOS.map(({name}) => name))('%s: a seed draws one valid plan, other seeds draw others', (name) => {
-    const {plans} = findScenario(SCENARIOS, name);
+    const {plansFor, plans: common, isComplete} = findScenario(SCENARIOS, name);
     const texts = Array.from({length: 50}, (_, seed) => {
+      const plans = isComplete === true ? plansFor({turn: seed}) : common;
       const plan = drawPlan(plans, seed);
       expect(planSchema.parse(JSON.parse(JSON.stringify(plan)))).toEqual(plan);
       expect(drawPlan(plans, seed)).toEqual(plan);
       return JSON.stringify(plan);
     });
-    expect(new Set(texts).size).toBeGreaterThan(45);
+    // A story fixes most of its plan.
+    expect(new Set(texts).size).toBeGreaterThan(isComplete === true ? 30 : 45);
   });
 
   test('the swarm draws every kind of fault in some seed, except for those of single files, and leaves each out in some', () => {

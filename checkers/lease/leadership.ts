@@ -22,6 +22,8 @@ export class Leadership {
   private readonly faults: readonly (Span & {readonly members: readonly string[]})[];
   /** While a leader was paused. */
   private readonly pauses: readonly Span[];
+  /** While a failpoint delayed renewals. */
+  private readonly slowRenewals: readonly Span[];
 
   constructor(timeline: readonly TimelineEvent[]) {
     this.terms = termsIn(timeline);
@@ -39,6 +41,14 @@ export class Leadership {
       const ledBefore = this.terms.some((term) => event.members.includes(term.member) && overlaps(term, span));
       return ledBefore ? [span] : [];
     });
+    this.slowRenewals = timeline.flatMap((event) =>
+      event.kind === 'fault' && event.detail.includes('beforeCheckpointInLeaseRenew') ? disturbanceOf(event) : [],
+    );
+  }
+
+  /** Could a renewal wait between the test for expiry and the new TTL? The lease may expire in between. etcd: lessor.Renew. */
+  delaysRenewals(fromUs: number, untilUs: number): boolean {
+    return this.slowRenewals.some((span) => overlaps(span, {fromUs, untilUs}));
   }
 
   /** The member that led all the time while no other member did; undefined: there is none, or it is not known. */

@@ -76,7 +76,7 @@ export class LeaseTimes {
       if (renewedTtl === 0) continue;
       // Once the TTL is over, the revocation may be in the log, and a new leader still renews the lease. The leader that proposed it does not.
       const isSame = this.logsOf(lease).length === 1 && this.leadership.soleLeader(endUs, returnUs) !== undefined;
-      if (returnUs > endUs && !isSame) break;
+      if (returnUs > endUs && (!isSame || this.leadership.delaysRenewals(sentUs, returnUs))) break;
       endUs = Math.max(endUs, sentUs + renewedTtl * SECOND_US * TTL_SHARE_MIN);
     }
     // A leader that was paused revokes leases that its successor renews: #15247, which later releases fix only for a slow leader (#18439).

@@ -334,15 +334,19 @@ export class ClusterChanges {
     for (let attempt = 1; ; attempt++) {
       const endpoints = this.options.endpoints();
       const failure = endpoints.length === 0 ? 'no member runs' : yield* act(endpoints);
-      // For 5 s after any connection between members was lost, etcd rejects changes before it looks at them.
       const isFinal =
-        isOnce && failure !== NOT_LISTED && !failure?.startsWith(`was rejected with '${ERR_UNHEALTHY.message}'`);
+        isOnce &&
+        failure !== NOT_LISTED &&
+        !UNDECIDED.some((text) => failure?.startsWith(`was rejected with '${text}'`));
       const isLate = attempt >= ATTEMPTS_MIN && env.clock.monotonicUs() >= endUs;
       if (failure === undefined || isFinal || isLate) return failure;
       yield* sleepUs(env.clock, AGAIN_US);
     }
   }
 }
+
+/** For 5 s after any connection between members was lost, etcd rejects changes before it looks at them. A leader drops them during a transfer. */
+const UNDECIDED = [ERR_UNHEALTHY.message, 'context deadline exceeded'];
 
 /** Returns nothing if the call had the expected result. */
 function refusalOr(answer: Success<object> | Failure | V2Outcome, refused?: string): StepFailure {
