@@ -2,8 +2,7 @@
 // with a health check after each.
 import {InputError} from '../../base/input-error.ts';
 import type {Step} from '../../cluster/operator/steps.ts';
-import type {Release} from '../../server-core/release/release.ts';
-import {compareReleases, minorOf, parseRelease} from '../../server-core/release/release.ts';
+import {compareReleases, minorOf, releaseOf} from '../../server-core/release/release.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
 import {checkRelease, minorsBetween} from '../../server-core/release/released.ts';
 
@@ -35,7 +34,7 @@ export function checkUpgradePath(scenario: string, path: readonly string[], take
   eachHop(path, (from, to) => {
     const hop = hopOf(from, to);
     if (hop === 'up') return;
-    const isNewer = compareReleases(parseRelease(from) as Release, parseRelease(to) as Release) < 0;
+    const isNewer = compareReleases(releaseOf(from), releaseOf(to)) < 0;
     if (hop === 'patch' && isNewer) return;
     const where = `${scenario} --path: ${from} -> ${to}`;
     if (hop === 'skip-up') throw new InputError(`${where} skips a minor; scenario skip-minor does that`);
@@ -50,7 +49,7 @@ export function checkDowngradePath(scenario: string, path: readonly string[]): v
     const where = `${scenario} --path: ${from} -> ${to}`;
     if (hopOf(from, to) !== 'down')
       throw new InputError(`${where} is not one minor down, and no other downgrade exists`);
-    if ((parseRelease(from) as Release).minor < 6) {
+    if (releaseOf(from).minor < 6) {
       throw new InputError(`${where}: a cluster can be downgraded from 3.6 on; before, only a backup leads back`);
     }
   });
@@ -77,7 +76,7 @@ export function checkLearnerRelease(scenario: string, path: readonly string[]): 
   checkReleases(path, 1);
   const [release = ''] = path;
   if (path.length !== 1) throw new InputError(`${scenario} --path ${path.join(',')}: one release, as in --path 3.5.33`);
-  if ((parseRelease(release) as Release).minor < 4) {
+  if (releaseOf(release).minor < 4) {
     throw new InputError(`${scenario} --path ${release}: it has no learners; 3.4 brought them`);
   }
 }
@@ -91,7 +90,7 @@ export function checkReplacementPath(scenario: string, path: readonly string[]):
 /** Three releases: the members to replace, the 3.5 members that replace them, and 3.6 or newer. */
 export function checkReplaceThenUpgradePath(scenario: string, path: readonly string[]): void {
   checkUpgradePath(scenario, path);
-  const minors = path.map((release) => (parseRelease(release) as Release).minor);
+  const minors = path.map((release) => releaseOf(release).minor);
   if (minors.length === 3 && minors[1] === 5 && minors[2] === 6) return;
   const where = `${scenario} --path ${path.join(',')}`;
   throw new InputError(`${where}: three releases, the second of 3.5 and the third of 3.6, as in 3.5.16,3.5.33,3.6.14`);

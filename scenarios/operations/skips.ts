@@ -4,7 +4,7 @@
 import type {Step} from '../../cluster/operator/steps.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
-import {parseRelease} from '../../server-core/release/release.ts';
+import {releaseOf} from '../../server-core/release/release.ts';
 import type {RollingOptions} from './paths.ts';
 import {rollingSteps} from './paths.ts';
 
@@ -38,8 +38,8 @@ const CATCH_UP_US = 4_000_000;
 
 /** The result of replacing a release by one that is more than a minor away. */
 export function jumpOf(from: string, to: string): Jump {
-  const older = parseRelease(from)?.minor ?? 0;
-  const newer = parseRelease(to)?.minor ?? 0;
+  const older = releaseOf(from).minor;
+  const newer = releaseOf(to).minor;
   // 3.7 reads the log before it publishes its name, so it exits first, and the older ones continue.
   if (newer >= 7) return older <= 5 ? 'newer-member-ends' : 'works';
   if (newer === 6 && !switchesOf(HTTP_CHANGES, from).healthReadsV3) return 'newer-member-ends-on-reads';

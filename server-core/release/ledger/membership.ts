@@ -175,7 +175,7 @@ export const MEMBERSHIP_CHANGES = {
     what: '--force-new-cluster keeps all applied entries. Before, it removed applied membership changes from the log, so other members remained in the list.',
     see: 'add a member, kill, start with --force-new-cluster',
     where: 'etcdserver/raft.go: restartAsStandaloneNode',
-    ids: '#20009 #20071 #20339',
+    ids: '#14009 #20009 #20071 #20339',
     since: '- - - - - 22 1 0',
   },
   forceRemovesLearners: {
