@@ -19,7 +19,7 @@ test.each<[what: string, scenario: string, seed: number, release?: string]>([
   ['a rejection of a new member arrives after its snapshot', 'damaged-database', 201_007, '3.6.14'],
   ['a member crashes soon after --force-new-cluster', 'disaster-recovery', 201_101, '3.7.1'],
   ['clients flood a cluster', 'rare-faults', 201_603, '3.4.45'],
-  ['requests wait behind a thousand revocations', 'slow-disk', 300_201, '3.6.14'],
+  ['requests wait for a thousand revocations', 'slow-disk', 300_201, '3.6.14'],
   ['a lease expires while a failpoint delays its renewal', 'rare-faults', 300_313, '3.7.1'],
   ['a transfer of leadership drops a mistake of the operator', 'grow-with-learners', 300_702, '3.7.1'],
   ['an initial member of 0.4 exits because it cannot join yet', 'swarm', 155, '0.4.9+2245'],

@@ -50,7 +50,7 @@ export interface RunOptions extends RunOrigin {
   readonly untilEvent?: number | undefined;
   /** Records each step of the members, for a picture. */
   readonly steps?: StepRecording;
-  /** Receives the world at the end of the run, for measurements. Its files are empty afterwards. */
+  /** Receives the world at the end of the run, and may keep it. Without it, the next run uses the pages of the disks. */
   readonly inspect?: (world: World) => void;
   /** Receives what the members log. */
   readonly log?: (line: LoggedLine) => void;
@@ -82,8 +82,8 @@ export function runPlan(plan: Plan, options: RunOptions): RunOutcome {
     marks: trace.marks(),
     digest: digestOf(world, port.recorder.operations),
   });
-  options.inspect?.(world);
-  for (const {disk} of world.machines) disk.discard();
+  if (options.inspect === undefined) for (const {disk} of world.machines) disk.discard();
+  else options.inspect(world);
   return {record, trace: trace.lines, operator: run.operator};
 }
 

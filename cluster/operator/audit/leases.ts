@@ -10,6 +10,7 @@ import type {
   LeaseTimeToLiveResponse,
 } from '../../../server-core/etcdserverpb/lease-messages.ts';
 import {leaseGrantRequest} from '../../../server-core/etcdserverpb/lease-messages.ts';
+import {isSince} from '../../../server-core/release/release.ts';
 import {ERR_LEASE_EXISTS, ERR_LEASE_NOT_FOUND, ERR_LEASE_TTL_TOO_LARGE} from '../../../server-core/rpctypes/errors.ts';
 import {keepsNegativeIds} from '../../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor, Route} from './auditor.ts';
@@ -88,7 +89,7 @@ export class LeaseAudit implements Audit {
     yield* auditLocks(auditor);
     yield* this.expireTogether();
     yield* this.listInOrder();
-    if (running().length === 1 && !keepsNegativeIds([auditor.cluster.release])) yield* this.restartWithNegativeId();
+    if (running().length === 1 && !isSince(auditor.cluster.release, '3.4.0')) yield* this.restartWithNegativeId();
     if (running().length >= 3) yield* this.renewWithoutQuorum();
     if (settings.hasCheckpoints && settings.waitUsMax > 2 * CHECKPOINT_S * SECOND_US) yield* this.checkpoints();
     else if (running().length > 1 && auditor.oneIn(4)) yield* this.crowd();
@@ -282,7 +283,10 @@ export class LeaseAudit implements Audit {
     for (const lease of ids) yield* auditor.operate({kind: 'lease-revoke', lease});
   }
 
-  /** A member that forgets a lease with a negative id at its start (#12535) still starts, has the key, and can delete it. */
+  /**
+   * A member of 3.3 forgets a lease with a negative id at its start (#12535). It must still start, have the key, and delete it. Later releases have
+   * fixed the bug, or other checks would report it.
+   */
   private *restartWithNegativeId(): Fiber<void> {
     const {auditor} = this;
     const key = 'an';
