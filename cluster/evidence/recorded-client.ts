@@ -129,6 +129,11 @@ export class RecordedClient extends Client {
     return result;
   }
 
+  /** A token can become invalid while its owner waits for a lock. The member then writes the same again. */
+  protected override repeatsWithNewToken({method, request}: Call): void {
+    this.writtenByMember({writes: whenCalled(method, request)}, this.recorder.now());
+  }
+
   /** Reads a snapshot and records what it holds. */
   *saveSnapshot(): Fiber<void> {
     const logged = this.log('Maintenance/Snapshot', {});

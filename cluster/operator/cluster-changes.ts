@@ -228,7 +228,7 @@ export class ClusterChanges {
       // A member that has not started yet is listed without a name.
       const isTarget = ({name, peerUrls}: MemberMessage) => name === to.name || peerUrls[0] === to.peerUrl;
       const target = typeof listed === 'string' ? undefined : listed.find(isTarget);
-      if (target === undefined) return `${to.name} is not in the member list`;
+      if (target === undefined) return NOT_LISTED;
       const request = moveLeaderRequest.make({targetId: target.id});
       return refusalOr(yield* command(env, [leader], MOVE_LEADER, request, undefined, user()), refused);
     };

@@ -212,6 +212,7 @@ export class Client {
       } else if (this.needsNewToken(call, result)) {
         const failure = yield* this.credentials.refresh(this.authenticator(context), this.endpointCount);
         if (failure !== undefined) return this.told(failure, effect);
+        this.repeatsWithNewToken(call);
       } else if (!isSafeRetry({failure: result, isRepeatable, endpointCount: this.endpointCount}, this.behaviours)) {
         return last;
       }
@@ -219,6 +220,9 @@ export class Client {
     assert(last !== undefined, 'a call was tried at least once');
     return last;
   }
+
+  /** The call is sent again. A call that consists of several requests of the member may have taken effect in part. */
+  protected repeatsWithNewToken(_call: Call): void {}
 
   private needsNewToken({method}: Call, failure: RpcError): boolean {
     const {credentials} = this;
