@@ -69,7 +69,10 @@ describe('some scenario draws', () => {
   test('every way to find the other initial members, and every key that signs tokens', () => {
     const {bootstrap} = planSchema.shape.cluster.shape;
     expect(new Set(plans.map(({cluster}) => cluster.bootstrap))).toEqual(new Set(bootstrap.unwrap().options));
-    const options = JSON.stringify(SEEDS.map((seed) => planOf('audit-users', {seed}).cluster.flags));
+    const flagsOf = (name: string) => JSON.stringify(SEEDS.map((seed) => planOf(name, {seed}).cluster.flags));
+    const ofSwarm = flagsOf('swarm');
+    expect(['./hs256.key', './rsa.key', './ec.key'].filter((path) => !ofSwarm.includes(path))).toEqual([]);
+    const options = flagsOf('audit-users');
     expect([...KEY_FILES.keys()].filter((path) => !options.includes(path))).toEqual([]);
   });
 

@@ -22,8 +22,8 @@ describe('plans', () => {
       expect(drawPlan(plans, seed)).toEqual(plan);
       return JSON.stringify(plan);
     });
-    // A story fixes most of its plan.
-    expect(new Set(texts).size).toBeGreaterThan(isComplete === true ? 30 : 45);
+    // Several stories of rare-setups fix almost all of their plan.
+    expect(new Set(texts).size).toBeGreaterThan(name === 'rare-setups' ? 30 : 45);
   });
 
   test('the swarm draws every kind of fault in some seed, except for those of single files, and leaves each out in some', () => {
