@@ -1,4 +1,5 @@
 // cluster/other-clusters.ts: clusters next to the one under test, for tools that connect two. What happens to them is recorded apart, and no check reads it.
+import {hostOf} from '../base/address.ts';
 import {Recorder} from './evidence/recorder.ts';
 import type {ClusterHistory, StartSpec} from './port.ts';
 
@@ -22,6 +23,5 @@ export class OtherClusters {
   has = (member: string): boolean => this.names.has(member);
 
   /** The history of the cluster to which the member belongs; also for 'm1:2379'. */
-  historyOf = (member: string | undefined): ClusterHistory =>
-    this.has(member?.split(':')[0] ?? '') ? this.own : this.tested;
+  historyOf = (member: string | undefined): ClusterHistory => (this.has(hostOf(member ?? '')) ? this.own : this.tested);
 }

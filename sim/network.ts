@@ -5,6 +5,7 @@
 // Not modelled: packets, congestion control, IP addresses; a connection never changes its link.
 // Guarantee: what arrives, when, and in which order is a pure function of the random stream and of the calls in their
 // order.
+import {hostOf} from '../base/address.ts';
 import {assert, must} from '../base/assert.ts';
 import type {Random} from '../base/random.ts';
 import type {Fiber} from '../env/fiber.ts';
@@ -53,12 +54,6 @@ const UNKNOWN_HOST_US = 200;
 /** SYN comes again after one second, then two, four, … */
 const SYN_RETRY_US = 1_000_000;
 const BACKLOG = 4096;
-
-/** Of 'host:port'. */
-function hostOf(address: string): string {
-  const end = address.indexOf(':');
-  return end < 0 ? address : address.slice(0, end);
-}
 
 export class SimNetwork {
   readonly kernel: Kernel;

@@ -1,7 +1,7 @@
 // cluster/evidence/cluster-recording.ts: records state changes of the cluster's members during a run for checkers/cluster: events as they happen, and now
 // and then the state of each running member. It reads the servers from inside and changes nothing in the simulated world.
 
-import {addressOf} from '../../base/address.ts';
+import {addressOf, hostOf} from '../../base/address.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {judgeMemberLists} from '../../checkers/cluster/member-lists.ts';
 import type {ClusterEvent, ClusterLog, MemberList, MemberSnapshot, StorageSnapshot} from '../../history/cluster-log.ts';
@@ -285,4 +285,4 @@ const listOf = (members: readonly ListedMember[], removed: readonly MemberId[]):
 });
 
 /** Members are added by URL, before they have a name. The host of the URL is the machine, which has the member's name. */
-const nameOf = (peerUrls: readonly string[]): string => addressOf(peerUrls[0] ?? '').split(':')[0] ?? '';
+const nameOf = (peerUrls: readonly string[]): string => hostOf(addressOf(peerUrls[0] ?? ''));

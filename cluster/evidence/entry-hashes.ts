@@ -3,14 +3,11 @@ import {crc32cOfShared} from '../../base/crc32c.ts';
 import type {Entry} from '../../server-core/raftpb/types.ts';
 import {ENTRY_TYPES} from '../../server-core/raftpb/types.ts';
 
-/** Hashes of entries. Members share the bytes of an entry, so a long one is hashed about once a run. */
-export class EntryHashes {
-  /** A 32-bit hash of kind and data. */
-  of(entry: Entry | undefined): number {
-    if (entry === undefined) return 0;
-    const kind = ENTRY_TYPES.indexOf(entry.type);
-    const {data} = entry;
-    if (data === undefined || data.length === 0) return kind;
-    return crc32cOfShared(0, data) ^ kind;
-  }
+/** A 32-bit hash of kind and data. Members share the bytes of an entry, so a long one is hashed about once a run. */
+export function hashOfEntry(entry: Entry | undefined): number {
+  if (entry === undefined) return 0;
+  const kind = ENTRY_TYPES.indexOf(entry.type);
+  const {data} = entry;
+  if (data === undefined || data.length === 0) return kind;
+  return crc32cOfShared(0, data) ^ kind;
 }

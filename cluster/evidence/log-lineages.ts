@@ -6,7 +6,6 @@ import {StateAgreement} from '../../checkers/kv/state-agreement.ts';
 import {RaftInvariants} from '../../checkers/raft-invariants.ts';
 import type {Finding} from '../../history/verdict.ts';
 import {AppliedLog} from './applied-log.ts';
-import {EntryHashes} from './entry-hashes.ts';
 import type {LoggedGeneration} from './record-end.ts';
 
 export interface LogLineage {
@@ -15,8 +14,6 @@ export interface LogLineage {
   readonly invariants: RaftInvariants;
   readonly agreement: StateAgreement;
   readonly log: AppliedLog;
-  /** Shared by all members. */
-  readonly hashes: EntryHashes;
   readonly sinceUs: number;
 }
 
@@ -44,7 +41,6 @@ export class LogLineages {
       invariants: new RaftInvariants(place),
       agreement: new StateAgreement(place),
       log: new AppliedLog(),
-      hashes: new EntryHashes(),
       sinceUs: place().atUs,
     });
     if (keepsLog) this.current.invariants.continueOther();

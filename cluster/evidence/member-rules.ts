@@ -13,14 +13,13 @@ import type {MemberRole} from '../../history/timeline.ts';
 import type {RawNode} from '../../server-core/raft/raw-node.ts';
 import type {Message} from '../../server-core/raftpb/types.ts';
 import type {DurableLog} from './durable-log.ts';
-import type {EntryHashes} from './entry-hashes.ts';
+import {hashOfEntry} from './entry-hashes.ts';
 
 export interface MemberRulesParts {
   /** The name by which raft's invariants follow the member. */
   readonly identity: string;
   readonly raft: RawNode;
   readonly invariants: RaftInvariants;
-  readonly hashes: EntryHashes;
   readonly hasLyingDisk: () => boolean;
   /** Undefined: the disk is not compared with what the member promises. */
   readonly durableLog: DurableLog | undefined;
@@ -42,8 +41,8 @@ export class MemberRules {
     | undefined;
 
   constructor(parts: MemberRulesParts) {
-    const {identity, raft, invariants, hashes, hasLyingDisk, durableLog} = parts;
-    const reader = new NodeReader(raft, hashes);
+    const {identity, raft, invariants, hasLyingDisk, durableLog} = parts;
+    const reader = new NodeReader(raft);
     this.parts = parts;
     this.reader = reader;
     this.log = invariants.start(identity, reader, hasLyingDisk());
@@ -155,15 +154,13 @@ class NodeReader implements Reader {
   readonly campaignsEarly: boolean;
   readonly answersEarlyReads: boolean;
   private readonly raft: RawNode;
-  private readonly hashes: EntryHashes;
 
-  constructor(raft: RawNode, hashes: EntryHashes) {
+  constructor(raft: RawNode) {
     this.id = raft.id;
     this.leaseTicks = raft.leaseTicks;
     this.campaignsEarly = raft.campaignsEarly;
     this.answersEarlyReads = raft.answersEarlyReads;
     this.raft = raft;
-    this.hashes = hashes;
   }
 
   get term() {
@@ -210,7 +207,7 @@ class NodeReader implements Reader {
     return this.raft.termAt(index);
   }
   contentHashAt(index: number): number {
-    return this.hashes.of(this.raft.entryAt(index));
+    return hashOfEntry(this.raft.entryAt(index));
   }
   isChangeAt(index: number): boolean {
     return (this.raft.entryAt(index)?.type ?? 'EntryNormal') !== 'EntryNormal';

@@ -11,7 +11,6 @@ import type {ServerObserver} from '../../server-core/server/observer.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {AppliedLog} from './applied-log.ts';
 import type {DurableLog} from './durable-log.ts';
-import type {EntryHashes} from './entry-hashes.ts';
 import {MemberRules} from './member-rules.ts';
 import type {Recorder} from './recorder.ts';
 import {ReplicatedParts} from './replicated-parts.ts';
@@ -26,8 +25,6 @@ export interface RaftWatchOptions {
   readonly agreement: StateAgreement;
   readonly log: AppliedLog;
   readonly recorder: Recorder;
-  /** Shared by all members of a run. */
-  readonly hashes: EntryHashes;
   readonly nowUs: () => number;
   readonly release: string;
   readonly store: StoreHistory;
@@ -63,7 +60,6 @@ export function raftWatch({
   agreement,
   log,
   recorder,
-  hashes,
   nowUs,
   release,
   store: history,
@@ -102,7 +98,7 @@ export function raftWatch({
       if (isForeign) return;
       log.restored(raft.term);
       listedTo = log.length - 1;
-      rules = new MemberRules({identity, raft, invariants, hashes, hasLyingDisk, durableLog: durableLog?.(raft)});
+      rules = new MemberRules({identity, raft, invariants, hasLyingDisk, durableLog: durableLog?.(raft)});
       // A disk may have lost entries that the store has.
       if (!history.isExact) history.replayedTo = Math.max(raft.lastIndex, hasLyingDisk() ? log.length - 1 : 0);
       history.isExact = switchesOf(VERSION_CHANGES, release).storesIndexBeforeCommits;

@@ -1,4 +1,5 @@
 // cluster/evidence/record-watch.ts: a client that watches and records what it receives, with the types of history/.
+import {hostOf} from '../../base/address.ts';
 import type {Fiber, Task} from '../../env/fiber.ts';
 import type {WatchLog, WatchLogEntry, WatchLogEvent, WatchLogRequest} from '../../history/watch-log.ts';
 import type {WatchEnd, WatchEvent, Watcher, WatchOptions} from '../../server-core/client/watcher.ts';
@@ -71,7 +72,7 @@ export function recordWatchEvent(recording: WatchRecording, event: WatchEvent, a
   switch (event.kind) {
     case 'created': {
       const {startRevision: from, endpoint, header} = event;
-      const member = endpoint.split(':')[0];
+      const member = hostOf(endpoint);
       if (entries.length === 0) recording.endpoint = member;
       else entries.push({kind: 'resumed', atUs, startRevision: from, endpoint: member});
       entries.push({kind: 'created', atUs, revision: header.revision});

@@ -1,5 +1,6 @@
 // cluster/evidence/translate.ts: translates between the types of history/ and those of server-core/, which are separate on
 // purpose.
+import {hostOf} from '../../base/address.ts';
 import {assert, unreachable} from '../../base/assert.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {toId64} from '../../base/ids.ts';
@@ -21,7 +22,14 @@ import {leaseRevokeRequest} from '../../server-core/etcdserverpb/lease-messages.
 import type {RaftRequestBody} from '../../server-core/etcdserverpb/raft-request.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import type * as pb from '../../server-core/etcdserverpb/types.ts';
-import {compare, deleteRangeRequest, NO_LEASE, putRequest, txnRequest} from '../../server-core/etcdserverpb/types.ts';
+import {
+  compare,
+  deleteRangeRequest,
+  NO_LEASE,
+  putRequest,
+  rangeRequest,
+  txnRequest,
+} from '../../server-core/etcdserverpb/types.ts';
 
 /** The call that a client makes for a request. */
 export function callOf(request: KvRequest): Call {
@@ -46,21 +54,17 @@ export function callOf(request: KvRequest): Call {
 
 const leaseOf = (lease: string | undefined): LeaseId => (lease === undefined ? NO_LEASE : (toId64(lease) as LeaseId));
 
-const rangeOf = (request: RangeRequest, serializable: boolean): pb.RangeRequest => ({
-  key: request.key,
-  rangeEnd: request.end ?? '',
-  limit: request.limit ?? 0,
-  revision: request.revision ?? 0,
-  sortOrder: request.order ?? 'none',
-  sortTarget: request.sortBy ?? 'key',
-  serializable,
-  keysOnly: request.keysOnly ?? false,
-  countOnly: request.countOnly ?? false,
-  minModRevision: request.minModRevision ?? 0,
-  maxModRevision: request.maxModRevision ?? 0,
-  minCreateRevision: request.minCreateRevision ?? 0,
-  maxCreateRevision: request.maxCreateRevision ?? 0,
-});
+const rangeOf = (
+  {key, end = '', sortBy = 'key', order, kind: _, ...options}: RangeRequest,
+  serializable: boolean,
+): pb.RangeRequest =>
+  rangeRequest(key, {
+    ...withoutDefaults(options),
+    rangeEnd: end,
+    sortTarget: sortBy,
+    sortOrder: order ?? 'none',
+    serializable,
+  });
 
 const putOf = ({
   key,
@@ -109,8 +113,7 @@ function compareOf({key, end = '', target, result, operand}: Compare): pb.Compar
 }
 
 /** The name of the member with this address. */
-export const memberAt = (endpoint: string): string =>
-  endpoint.includes(':') ? endpoint.slice(0, endpoint.indexOf(':')) : endpoint;
+export const memberAt = hostOf;
 
 /** A client's response, with the types of history/. */
 export function outcomeOf(request: KvRequest, result: CallResult): Outcome {
