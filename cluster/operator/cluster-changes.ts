@@ -37,6 +37,7 @@ import {
   ERR_NO_INFLIGHT_DOWNGRADE,
   ERR_UNHEALTHY,
 } from '../../server-core/rpctypes/errors.ts';
+import {DEADLINE_EXCEEDED} from '../../server-core/rpctypes/grpc-errors.ts';
 import type {Member, Members} from '../members.ts';
 import {versionsOf} from './expectations.ts';
 import {command, listMembers} from './operator-tools.ts';
@@ -346,7 +347,7 @@ export class ClusterChanges {
 }
 
 /** For 5 s after any connection between members was lost, etcd rejects changes before it looks at them. A leader drops them during a transfer. */
-const UNDECIDED = [ERR_UNHEALTHY.message, 'context deadline exceeded'];
+const UNDECIDED = [ERR_UNHEALTHY.message, DEADLINE_EXCEEDED.message];
 
 /** Returns nothing if the call had the expected result. */
 function refusalOr(answer: Success<object> | Failure | V2Outcome, refused?: string): StepFailure {
