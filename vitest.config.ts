@@ -2,6 +2,9 @@
 import {fileURLToPath} from 'node:url';
 import {defineConfig} from 'vitest/config';
 
+const propertySeed = Number(process.env['ETCDSIM_TEST_SEED'] ?? 1);
+if (!Number.isInteger(propertySeed)) throw new Error('ETCDSIM_TEST_SEED must be a whole number, such as 2');
+
 export default defineConfig({
   // Cases import the package by its name, as a user's do.
   resolve: {alias: {etcdsim: fileURLToPath(new URL('cluster/index.ts', import.meta.url))}},
@@ -9,6 +12,8 @@ export default defineConfig({
     include: ['**/*.test.ts'],
     exclude: ['node_modules/**', 'dist/**'],
     maxWorkers: 2,
+    setupFiles: ['base/test-setup.ts'],
+    provide: {propertySeed},
     experimental: {fsModuleCache: true},
     // Tests compare the text of commands. Where CI is set, as on most CI servers, commands would colour it.
     env: {NO_COLOR: '1'},

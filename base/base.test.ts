@@ -138,3 +138,7 @@ describe('random', () => {
     }
   });
 });
+
+test('property tests draw the same inputs every time', () => {
+  expect(fc.sample(fc.nat(), 20)).toEqual(fc.sample(fc.nat(), 20));
+});

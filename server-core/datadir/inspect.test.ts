@@ -174,7 +174,12 @@ describe('damage', () => {
         const at = where % bytes.length;
         bytes.set(noise.subarray(0, bytes.length - at), at);
         const {damages, db, wal} = inspect(new Map([...whole, [path, bytes]]));
-        for (const {file, offset} of damages) {
+        // A value in the database has no checksum. A higher consistent index looks exactly like a log that has lost its end.
+        const isAhead = (db?.content.consistentIndex ?? 0) > (clean.wal?.entries.at(-1)?.entry.index ?? 0);
+        if (isAhead) {
+          expect(damages.map(({reason}) => reason)).toEqual([expect.stringMatching(/but the database has applied/)]);
+        }
+        for (const {file, offset} of isAhead ? [] : damages) {
           expect(file).toBe(path);
           expect(offset).toBeGreaterThanOrEqual(0);
           expect(offset).toBeLessThanOrEqual(bytes.length);
@@ -183,8 +188,8 @@ describe('damage', () => {
         if (path.endsWith('.wal')) expect(db).toEqual(clean.db);
         else expect(wal).toEqual(clean.wal);
       }),
-      // A revision beyond 2^53.
-      {numRuns: 300, examples: [[0, 13_433, new Uint8Array([1])]]},
+      // A revision beyond 2^53, and a consistent index beyond the log.
+      {numRuns: 300, examples: [13_433, 17_552].map((at) => [0, at, new Uint8Array([1])])},
     );
   });
 
