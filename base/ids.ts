@@ -53,14 +53,14 @@ export function idToWords(id: Id64): {readonly high: number; readonly low: numbe
  * Ids that were made last, by a hash of their bits. All members read the same ids of members and requests from their logs and messages. If they get
  * the same string, its hash as a key of a map is computed once.
  */
-const RECENT_COUNT = 4096;
+const RECENT_COUNT = 512;
 const recentHigh = new Int32Array(RECENT_COUNT);
 const recentLow = new Int32Array(RECENT_COUNT);
 const recent: Id64[] = Array.from({length: RECENT_COUNT}, () => toId64(0));
 
 /** The id with these high and low 32 bits (unsigned). */
 export function idFromWords(high: number, low: number): Id64 {
-  const slot = Math.imul(high ^ low, 0x9e3779b1) >>> 20;
+  const slot = Math.imul(high ^ low, 0x9e3779b1) >>> 23;
   if (recentHigh[slot] !== (high | 0) || recentLow[slot] !== (low | 0)) {
     recentHigh[slot] = high;
     recentLow[slot] = low;

@@ -1,7 +1,8 @@
 // base/recent-results.ts: the last results of a pure function. All members of a cluster decode the same entries and store the same pairs.
 // Guarantee: a result is only returned for an input that is equal to its own, so a run is the same whatever was kept before.
 
-const SLOT_COUNT = 2048;
+/** Members are seldom further apart. With more slots, results live long enough for the garbage collector to move them twice. */
+const SLOT_COUNT = 128;
 
 /** Inputs and results must never change. */
 export class RecentResults<Input, Result> {

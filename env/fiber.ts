@@ -97,40 +97,38 @@ type Chosen<C extends Cases> = {
  * Parks until one of the cases is ready and takes it; if several are ready, the scheduler's stream chooses. Go: select.
  */
 export function* select<C extends Cases>(chooser: Chooser, cases: C): Fiber<Chosen<C>> {
-  const waits = Object.values(cases);
-  const all = new AnyOf(waits);
   for (;;) {
-    const place = pickReady(chooser, waits);
-    if (place !== undefined) return {kind: Object.keys(cases)[place], value: waits[place]?.take()} as Chosen<C>;
-    yield all;
+    const kind = pickReady(chooser, cases);
+    if (kind !== undefined) return {kind, value: cases[kind]?.take()} as Chosen<C>;
+    yield new AnyOf(cases);
   }
 }
 
 /** Parks at all of the waits. */
 class AnyOf implements Wait {
-  private readonly waits: readonly Wait[];
-  constructor(waits: readonly Wait[]) {
-    this.waits = waits;
+  private readonly cases: Cases;
+  constructor(cases: Cases) {
+    this.cases = cases;
   }
   park(task: Task): void {
-    const {waits} = this;
-    for (let place = 0; place < waits.length; place++) waits[place]?.park(task);
+    const {cases} = this;
+    for (const kind in cases) cases[kind]?.park(task);
   }
 }
 
-/** The place of the chosen one. */
-function pickReady(chooser: Chooser, waits: readonly Waitable<unknown>[]): number | undefined {
+/** The name of the chosen one. */
+function pickReady(chooser: Chooser, cases: Cases): string | undefined {
   let readyCount = 0;
-  let last: number | undefined;
-  for (let place = 0; place < waits.length; place++) {
-    if (waits[place]?.ready()) {
+  let last: string | undefined;
+  for (const kind in cases) {
+    if (cases[kind]?.ready()) {
       readyCount++;
-      last = place;
+      last = kind;
     }
   }
   if (readyCount <= 1) return last;
   let skip = chooser.choose(readyCount);
-  for (let place = 0; place < waits.length; place++) if (waits[place]?.ready() && skip-- === 0) return place;
+  for (const kind in cases) if (cases[kind]?.ready() && skip-- === 0) return kind;
   return last;
 }
 

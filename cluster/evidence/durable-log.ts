@@ -16,7 +16,8 @@ import {
 } from '../../server-core/wal/record.ts';
 import type {SimDisk} from '../../sim/disk.ts';
 
-const READ_SIZE = 4_096;
+/** Most reads find one entry and one state. */
+const READ_SIZE = 1_024;
 /** Nothing of a record is kept, so all reads share it. */
 const BUFFER = new Uint8Array(READ_SIZE);
 

@@ -197,8 +197,12 @@ class NodeReader implements Reader {
     return this.raft.outbox;
   }
   get readAnswers() {
-    const answers = this.raft.outbox.filter(({type}) => type === 'MsgReadIndexResp');
-    return answers.flatMap(({entries}) => entries.flatMap(({data}) => (data === undefined ? [] : [fromBytes(data)])));
+    const contexts: string[] = [];
+    for (const {type, entries} of this.raft.outbox) {
+      if (type !== 'MsgReadIndexResp') continue;
+      for (const {data} of entries) if (data !== undefined) contexts.push(fromBytes(data));
+    }
+    return contexts;
   }
   isSendingSnapshotTo(id: MemberId): boolean {
     return this.raft.isSendingSnapshotTo(id);

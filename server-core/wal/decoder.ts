@@ -52,13 +52,11 @@ export function* readSegment(file: DiskFile): Fiber<SegmentBytes> {
   let heldBytes = 0;
   let next = 0; // where the next frame begins
   while (heldBytes < sizeBytes) {
-    const part = yield* file.read(heldBytes, Math.min(READ_SIZE, sizeBytes - heldBytes));
+    const size = Math.min(READ_SIZE, sizeBytes - heldBytes);
+    bytes = withRoom(bytes, heldBytes, heldBytes + size, sizeBytes);
+    const part = yield* file.read(heldBytes, size, bytes.subarray(heldBytes));
     if (part.length === 0) break;
-    if (heldBytes === 0) bytes = part;
-    else {
-      bytes = withRoom(bytes, heldBytes, heldBytes + part.length, sizeBytes);
-      bytes.set(part, heldBytes);
-    }
+    if (part.buffer !== bytes.buffer) bytes.set(part, heldBytes);
     heldBytes += part.length;
     let isEnd = false;
     while (!isEnd && next + FRAME_HEAD_SIZE <= heldBytes) {
