@@ -1,5 +1,6 @@
 import {expect, test} from 'vitest';
 import {availabilityOf} from './availability.ts';
+import type {LoggedCall} from './call-log.ts';
 import type {Operation} from './operation.ts';
 import type {MemberRole, TimelineEvent} from './timeline.ts';
 
@@ -37,4 +38,17 @@ test('only operations without effect are rejected', () => {
     (outcome, id): Operation => ({id, client: 0, request: {kind: 'range', key: 'k'}, callUs: 1, returnUs: 2, outcome}),
   );
   expect(availabilityOf({timeline: [], operations, endUs: 0}).rejectedCount).toBe(1);
+});
+
+test('rejected requests of the v2 API count, too', () => {
+  const calls = [403, 404, 500].map(
+    (status): LoggedCall => ({
+      client: 0,
+      method: 'V2/PUT',
+      request: {},
+      callUs: 1,
+      outcome: {kind: 'ok', response: {status}},
+    }),
+  );
+  expect(availabilityOf({timeline: [], operations: [], calls, endUs: 0}).rejectedCount).toBe(1);
 });

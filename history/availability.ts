@@ -1,4 +1,5 @@
 // history/availability.ts: how much clients and members noticed of faults. No rule of etcd limits these numbers, so they are no findings.
+import {type LoggedCall, operationCounts} from './call-log.ts';
 import type {Operation} from './operation.ts';
 import type {TimelineEvent} from './timeline.ts';
 
@@ -10,17 +11,18 @@ export interface Availability {
    * last longer for clients.
    */
   readonly leaderlessUs: number;
-  /** Operations that returned an error and had no effect. */
+  /** Requests for keys, of both APIs, that returned an error and had no effect. */
   readonly rejectedCount: number;
 }
 
 interface ObservedRun {
   readonly timeline: readonly TimelineEvent[];
   readonly operations: readonly Operation[];
+  readonly calls?: readonly LoggedCall[] | undefined;
   readonly endUs: number;
 }
 
-export function availabilityOf({timeline, operations, endUs}: ObservedRun): Availability {
+export function availabilityOf({timeline, operations, calls, endUs}: ObservedRun): Availability {
   // After a partition an old leader can still be one when the next one is elected.
   const leaders = new Set<string>();
   let electionCount = 0;
@@ -36,9 +38,10 @@ export function availabilityOf({timeline, operations, endUs}: ObservedRun): Avai
     } else leaders.delete(event.member);
   }
   if (leaders.size === 0) leaderlessUs += endUs - sinceUs;
+  const {operationCount, operationOkCount, operationUnknownCount} = operationCounts(operations, calls);
   return {
     leaderChangeCount: Math.max(0, electionCount - 1),
     leaderlessUs,
-    rejectedCount: operations.filter(({outcome}) => outcome.kind === 'error' && outcome.effect === 'none').length,
+    rejectedCount: operationCount - operationOkCount - operationUnknownCount,
   };
 }

@@ -17,7 +17,6 @@ import {SimulatedCluster} from '../cluster/simulated.ts';
 import {KEY_FILES} from '../cluster/token-key.ts';
 import {availabilityOf} from '../history/availability.ts';
 import {operationCounts} from '../history/call-log.ts';
-import type {Operation} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../history/run-record.ts';
 import {verdictOf, withoutAccepted} from '../history/verdict.ts';
@@ -80,7 +79,7 @@ export function runPlan(plan: Plan, options: RunOptions): RunOutcome {
     isWhole: kernel.eventCount < (options.untilEvent ?? Number.POSITIVE_INFINITY),
     eventCount: kernel.eventCount,
     marks: trace.marks(),
-    digest: digestOf(world, port.recorder.operations),
+    digest: digestOf(world, port.recorder),
   });
   if (options.inspect === undefined) for (const {disk} of world.machines) disk.discard();
   else options.inspect(world);
@@ -198,7 +197,7 @@ export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: Ru
       ...operationCounts(operations, calls),
       marks: seen.marks,
       situations: [...run.nemesis.situations].sort(),
-      availability: availabilityOf({timeline, operations, endUs: port.nowUs()}),
+      availability: availabilityOf({timeline, operations, calls, endUs: port.nowUs()}),
     },
     digest: seen.digest,
   };
@@ -210,7 +209,7 @@ function undocumentedIn({scenario}: Plan): string | undefined {
 }
 
 /** Every event of the world, and every result that a client received. */
-function digestOf(world: World, operations: readonly Operation[]): string {
+function digestOf(world: World, {operations, calls = []}: Pick<RunRecord, 'operations' | 'calls'>): string {
   const digest = new Digest();
   digest.text(world.digest());
   for (const {callUs, returnUs, outcome} of operations) {
@@ -219,5 +218,6 @@ function digestOf(world: World, operations: readonly Operation[]): string {
     digest.text(outcome.kind === 'error' ? outcome.error : outcome.kind);
     if (outcome.kind === 'ok') digest.integer(outcome.response.revision);
   }
+  for (const {outcome} of calls) digest.text(JSON.stringify(outcome));
   return digest.hex();
 }

@@ -32,6 +32,62 @@ const POWER_CUTS = [3, 5, 7].map((second) => ({
   target: {who: 'all'},
 }));
 
+const LOST_INDEX = {
+  cluster: {
+    memberCount: 3,
+    release: '0.4.9',
+    tickMs: 50,
+    electionTicks: 20,
+    snapshotCount: 50,
+    snapshotCatchUpEntries: 5,
+  },
+  world: {
+    schedulingDelayUsMax: 8,
+    starvedOneIn: 500,
+    starvedUsMax: 20000,
+    linkLatencyUsMin: 1000,
+    linkLatencyUsSpread: 50,
+    linkLossOneIn: 0,
+    fsyncUsMin: 100,
+    fsyncUsSpread: 20000,
+  },
+  traffic: {
+    clientCount: 6,
+    keyCount: 5,
+    operationsPerSecond: 200,
+    valueSizeBytes: 8,
+    requestTimeoutUs: 1000000,
+    weights: {
+      put: 41,
+      get: 46,
+      serializableGet: 0,
+      range: 5,
+      pastRange: 0,
+      delete: 6,
+      deleteRange: 1,
+      compareAndSwap: 4,
+      multiTxn: 4,
+      readOnlyTxn: 2,
+    },
+    watcherCount: 0,
+    leaseHolderCount: 0,
+    workloads: {v2Users: 2},
+  },
+  faults: [
+    {
+      kind: 'bad-sectors',
+      atUs: 2000000,
+      durationUs: 13638722,
+      target: {who: 'named', names: ['m1', 'm2', 'm3']},
+      file: 'wal',
+      damage: 'corrupt',
+      oneIn: 3,
+    },
+    {kind: 'power-off', atUs: 6638722, durationUs: 8000000, target: {who: 'named', names: ['m1', 'm2', 'm3']}},
+  ],
+  safetyUs: 18000000,
+};
+
 /** The first run of the plan that fails. */
 function firstFailed(fields: object, plant?: string) {
   const plan = parsePlan({planVersion: 1, ...fields}, 'test');
@@ -263,4 +319,22 @@ test('a signature has no names, numbers and keys', () => {
   expect(listed('m4 lists  http://m5:2380 voter, m4 http://m4:2380 voter')).toBe(
     listed('m3 lists m4 http://m4:2380 voter,  http://m5:2380 voter'),
   );
+});
+
+test('the bug of a smaller run is not blamed if its fix helps the original run only by chance', async () => {
+  // Reduced to one member, this run also fails because 0.4 does not sync its log then.
+  const plan = parsePlan({planVersion: 1, ...LOST_INDEX}, 'test');
+  const {record} = runPlan(plan, {seed: 2});
+  // The fix changes responses of the v2 API, but no event.
+  const fixed = runPlan(plan, {seed: 2, fixes: ['2245']}).record;
+  expect(fixed.statistics.eventCount).toBe(record.statistics.eventCount);
+  expect(fixed.digest).not.toBe(record.digest);
+  const run = failedRunIn(record, plan);
+  const explanation = run && (await explainRun(run, {command: '', limits: {...limits, trialsMax: 300}}));
+  expect(explanation?.story.cause).toMatchObject({ids: ['2245']});
+});
+
+test('a lease that ends too early is a symptom of its own', () => {
+  const early = {check: 'linearizability', message: 'end of lease 1 took place before the lease can have ended'};
+  expect(symptomOf(early)).not.toBe(symptomOf({check: 'durability', message: 'revision 20 has no write'}));
 });

@@ -1,6 +1,7 @@
 // campaign/explain/explain.ts: explains a failed run: its cause by experiment, a small run that fails for the same reason, what it does to clients,
 // and what makes it pass. The result is one document, which all outputs print.
 
+import {isDeepStrictEqual} from 'node:util';
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Cause, RunSize, Story} from '../../reports/story.ts';
@@ -15,11 +16,13 @@ import {
   FailureTrials,
   findFailure,
   findingLike,
+  hasSameCause,
   isEnoughFor,
   isExplainedBy,
   isHidden,
   isNew,
   singleCause,
+  without,
 } from './failure.ts';
 import {findHarm, withMissedRead} from './harm.ts';
 import {lostWriteIn} from './lost-write.ts';
@@ -114,9 +117,11 @@ async function findCause(
   const failure = await findFailure(small, hasTime);
   const single = singleCause(run, failure);
   if (single !== undefined) return {failure: single, run, trials};
-  if (isExplainedBy(run, failure) || isEnoughFor(run, failure)) return {failure, run: small, trials};
-  // Another bug can have the same effect in a smaller run.
-  return {failure: await findFailure(run, hasTime), run, trials};
+  if (hasSameCause(run, failure) || isEnoughFor(run, failure)) return {failure, run: small, trials};
+  // Another bug can have the same effect in a smaller run, and its fix can make the original one pass by chance.
+  const own = await findFailure(run, hasTime);
+  const isOther = own.cure !== undefined && !isDeepStrictEqual(without(own), without(failure));
+  return isOther || !isExplainedBy(run, failure) ? {failure: own, run, trials} : {failure, run: small, trials};
 }
 
 /** Explains the run; `command` makes it again. Returns undefined if it does not fail a second time. */

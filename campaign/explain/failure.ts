@@ -97,6 +97,8 @@ export const isWrongData = ({check}: Pick<Finding, 'check'>): boolean => DATA_CH
 /** What went wrong. Unlike a signature, it stays the same if clients send other requests. */
 export function symptomOf(finding: Pick<Finding, 'check' | 'message'>): string {
   const {check, message} = finding;
+  // A smaller run must still show the lease: its deleted keys alone look like any other wrong data.
+  if (message.includes('before the lease can have ended')) return 'a lease ended too early';
   if (isWrongData(finding)) return 'wrong data';
   if (check === 'v2-api' && V2_DATA.test(message)) return 'wrong data of the v2 API';
   if (MESSAGE_CHECKS.has(check)) return signatureOf(finding);

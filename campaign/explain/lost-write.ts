@@ -1,6 +1,6 @@
 // campaign/explain/lost-write.ts: several checks can notice a lost write: as an old value, as a revision that goes back, or as two writes with one
 // revision. For a user it is one failure. This finds the write, and the clients that notice its loss.
-import type {Operation} from '../../history/operation.ts';
+import {isReadOnly, type Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Finding} from '../../history/verdict.ts';
 import {operatorSteps} from '../../reports/operator-steps.ts';
@@ -40,7 +40,9 @@ export function lostWriteIn(record: RunRecord, finding: Finding): LostWrite | un
           stopsUs.some((us) => write.callUs < us && us < (one.returnUs ?? 0)) &&
           one.callUs >= (write.returnUs ?? 0),
       );
-  const named = operations.find(({id}) => finding.check === 'durability' && id === finding.operations?.[0]);
+  const named = operations.find(
+    ({id, request}) => finding.check === 'durability' && id === finding.operations?.[0] && !isReadOnly(request),
+  );
   if (named === undefined && operatorSteps(record).some(({text}) => GOES_BACK.test(text))) return undefined;
   const write = named ?? writes.find(reuseOf);
   if (write === undefined) return undefined;

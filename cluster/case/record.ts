@@ -100,7 +100,7 @@ export function recordOf(run: RecordedRun, given: RecordedCase): RunRecord {
       eventCount: run.eventCount,
       ...operationCounts(operations, run.evidence.calls),
       marks: run.marks,
-      availability: availabilityOf({timeline: run.evidence.timeline, operations, endUs: run.virtualUs}),
+      availability: availabilityOf({...run.evidence, endUs: run.virtualUs}),
     },
     digest: run.digest,
   };
