@@ -1,6 +1,5 @@
 // tools/mutate-histories.ts: `npm run mutate-histories`: changes recorded runs and prints how many changes the checks find: of the illegal
 // ones all, of the legal ones none. Exit code 1: something was missed or wrongly reported; 3: a kind of change was never possible.
-// Options: --seeds <first..last>, --json.
 import {parseArgs} from 'node:util';
 import {InputError} from '../base/input-error.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../cli/exit-code.ts';
@@ -15,10 +14,19 @@ import {type MutationCount, recordRun, tryMutations} from './mutations/try-mutat
 import {recordUsers, USER_MUTATIONS} from './mutations/users.ts';
 import {recordV2, V2_MUTATIONS} from './mutations/v2.ts';
 
+const HELP = `npm run mutate-histories -- [--seeds 1..16] [--json]
+
+Changes recorded runs, and counts how many illegal changes the checks find, and how many legal ones they report.
+A seed takes about half a minute. Exit code 1: a change was missed or wrongly reported; 3: a kind of change was never possible.`;
+
 async function main(): Promise<number> {
   const {values} = parseArgs({
-    options: {seeds: {type: 'string', default: '1..16'}, json: {type: 'boolean', default: false}},
+    options: {seeds: {type: 'string', default: '1..16'}, json: {type: 'boolean'}, help: {type: 'boolean'}},
   });
+  if (values.help) {
+    console.log(HELP);
+    return EXIT_OK;
+  }
   const {first, last} = parseSeeds(values.seeds);
   const counts = new Map<string, MutationCount>();
   const skipped: string[] = [];
@@ -28,6 +36,7 @@ async function main(): Promise<number> {
     else skipped.push(`seed ${seed} (${scenario}) is not clean: ${findings[0]?.message ?? verdict}`);
   };
   for (let seed = first; seed <= last; seed++) {
+    if (process.stderr.isTTY) console.error(`seed ${seed} of ${values.seeds}`);
     tryRun(recordRun(seed));
     tryRun(await recordLeases(seed), LEASE_MUTATIONS);
     tryRun(await recordUsers(seed), USER_MUTATIONS);
@@ -57,6 +66,10 @@ function print(rows: readonly MutationCount[], skipped: readonly string[]): void
     const tried = sum((row) => row.tried);
     if (isLegal) console.log(`${own.length} kinds of legal changes, ${tried} histories, false alarms: ${found}`);
     else console.log(`${own.length} kinds of illegal changes, ${tried} histories, found: ${found}`);
+  }
+  for (const {name, isLegal, wrongSeeds} of rows) {
+    if (wrongSeeds.length === 0) continue;
+    console.log(`${isLegal ? 'wrongly reported' : 'missed'} in seeds ${wrongSeeds.join(', ')}: ${name}`);
   }
   for (const line of skipped) console.log(line);
 }

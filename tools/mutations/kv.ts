@@ -190,10 +190,12 @@ const HEADERS_AND_TIMES: readonly Mutation[] = [
     found.revision--;
     return true;
   }),
-  response('header: from the future', (answered, {writers}) => {
+  response('header: from the future', (answered, {writers, record}) => {
     const {response: found, returnUs} = answered;
     const next = writers.get(found.revision + 1);
     if (isWrite(answered) || next === undefined || next.callUs <= returnUs) return false;
+    // If only the log says which write made that revision, clients cannot rule out an earlier one without a response.
+    if (!record.operations.some(({id, outcome}) => id === next.id && outcome.kind === 'ok')) return false;
     found.revision++;
     return true;
   }),
