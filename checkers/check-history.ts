@@ -4,6 +4,7 @@
 // one JSON document and has a size limit.
 // Guarantee: unusable text causes one InputError with place, line and reason.
 import {InputError} from '../base/input-error.ts';
+import {operationCounts} from '../history/call-log.ts';
 import {createJepsenLogReader, isJepsenLine, type RegisterCall} from '../history/readers/jepsen-log.ts';
 import {type HistoryReader, quoteLine} from '../history/readers/lines.ts';
 import {createPorcupineKvReader, isPorcupineKvLine, type KvCall} from '../history/readers/porcupine-kv.ts';
@@ -165,8 +166,8 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
     },
     finish() {
       const record = decodeRunRecord(chunks.join(''), place);
-      const {operations} = record;
-      if (operations.length === 0 && record.findings.length === 0)
+      const {operations, calls = []} = record;
+      if (operations.length + calls.length === 0 && record.findings.length === 0)
         throw new InputError(`${place}: operations: the record has none, so there is nothing to check`);
       const found = checkRun(evidenceOf(record), budget ?? SWEEP_STEPS_MAX_DEFAULT);
       const {findings, accepted} = withoutAccepted(found, record.accept);
@@ -174,7 +175,7 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
       return {
         format: 'etcdsim',
         model: 'etcd',
-        operationCount: operations.length,
+        operationCount: operationCounts(operations, calls).operationCount,
         verdict: verdictOf([...findings, ...recorded]),
         findings,
         recorded,

@@ -2,7 +2,7 @@
 import {spawnSync} from 'node:child_process';
 import {mkdirSync, mkdtempSync, readFileSync, realpathSync, symlinkSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
-import {join, resolve} from 'node:path';
+import {basename, dirname, join, resolve} from 'node:path';
 import {describe, expect, test} from 'vitest';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {nameIn} from './program-name.ts';
@@ -40,6 +40,14 @@ test.each([
   [['run', file('empty.case.yaml', '')], 'empty.case.yaml: there is no case in this file'],
   [['bisect', file('none.case.js', 'export default [];')], 'none.case.js: there is no case in this file'],
   [['run', 'my.case.ts'], 'my.case.ts: there is no such file'],
+  [['run', 'healthy', '--seeds', '1..2', '--junit', folder], 'is a folder; name a file'],
+  [['run', 'lying-disks', '--release', '0.4.9'], 'damages the WAL, which etcd 0.4 does not have'],
+  [['run', 'grow-with-learners', '--release', '2.3.8'], '--release: etcd 2.3.8 has no v3 API'],
+  [['run', 'upgrade-from-2', '--release', '2.3.8'], 'as in --path 2.'],
+  [['run', 'healthy', '--release', '2.3.8', '--robustness-report', 'r'], 'cannot read the log of 2.3.8'],
+  [['run', 'healthy', '--release', '3.0.17', '--robustness-report', 'r'], 'cannot read the log of 3.0.17'],
+  [['check', file('results.jsonl', '{}\n{}\n')], 'check the run.json of one of them'],
+  [['check', dirname(file(join(basename(folderOf('client-1')), 'operations.json'), '{}'))], 'check the whole report'],
   [['run', 'xyz'], "unknown scenario 'xyz' (all:"],
   [['run', 'healthy', '--seed', 'x'], '--seed x: a seed is a whole number'],
   [['run', 'healthy', '--seed', '99999999999999999999'], 'a seed is a whole number from 0 to 9007199254740991'],

@@ -1,7 +1,7 @@
 // cli/check-command.ts: `etcdsim check <file…>`: checks recorded histories: Jepsen logs, Porcupine key-value logs, etcdsim's run records, and
 // reports of etcd's robustness tests, which are folders.
 import {readdirSync, statSync} from 'node:fs';
-import {join} from 'node:path';
+import {basename, dirname, join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import type {CheckedHistory, HistoryFormat, HistoryModel} from '../checkers/check-history.ts';
 import {createHistoryChecker} from '../checkers/check-history.ts';
@@ -30,7 +30,11 @@ export function checkCommand(paths: readonly string[], given: CheckArguments): n
   const judgeFile = (path: string) => ({path, ...judge(path, format, model, budget)});
   const results = paths.flatMap((path) => {
     const names = namesIn(path);
+    if (basename(path) === 'results.jsonl')
+      throw new InputError(`${path}: is the list of a campaign's runs; check the run.json of one of them`);
     if (names === undefined) return [judgeFile(path)];
+    if (names.includes('operations.json') || names.includes('watch.json'))
+      throw new InputError(`${path}: is one client of a robustness report; check the whole report, ${dirname(path)}`);
     if (!isRobustnessReport(names)) return historiesIn(path, names).map(judgeFile);
     if (format !== 'auto' || (model ?? 'etcd') !== 'etcd')
       throw new InputError(`${path}: is a report of etcd's robustness tests: --format and --model do not fit`);

@@ -3,12 +3,14 @@
 // The log is needed: a report does not say at which revision a key was created, nor its lease, and the checks compare both.
 import {readdirSync} from 'node:fs';
 import {join} from 'node:path';
+import {describeBytes} from '../base/byte-string.ts';
 import {InputError} from '../base/input-error.ts';
 import type {CheckedHistory} from '../checkers/check-history.ts';
 import {checkRun} from '../checkers/check-run.ts';
 import {SWEEP_STEPS_MAX_DEFAULT} from '../checkers/kv/etcd-history.ts';
+import {forEachPut} from '../checkers/linearizable/evidence.ts';
 import {persistedFromSteps} from '../checkers/watch/persisted-writes.ts';
-import type {KeyValue} from '../history/operation.ts';
+import type {KeyValue, KvStep, Operation, PutRequest} from '../history/operation.ts';
 import type {ClientFiles, ReportFile, VersionOf} from '../history/readers/robustness-report.ts';
 import {plainRequest, readClients} from '../history/readers/robustness-report.ts';
 import type {Compaction} from '../history/run-record.ts';
@@ -51,6 +53,7 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
     },
     budget,
   );
+  if (findings.length > 0) requireAllClients(folder, applied, operations);
   return {
     format: 'robustness-report',
     model: 'etcd',
@@ -62,6 +65,21 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
       notChecked: [...(watches.length > 0 ? [] : ['watches']), 'durability', 'cluster changes'],
     },
   };
+}
+
+/** Without one of its clients, a correct history has revisions that no request explains. */
+function requireAllClients(folder: string, applied: readonly KvStep[], operations: readonly Operation[]): void {
+  const textOf = ({key, value}: PutRequest) => JSON.stringify([key, value]);
+  const sent = new Set<string>();
+  for (const {request} of operations) forEachPut(request, (put) => sent.add(textOf(put)));
+  for (const step of applied) {
+    forEachPut(step, (put) => {
+      if (sent.has(textOf(put))) return;
+      throw new InputError(
+        `${folder}: the log has a put of ${describeBytes(put.key)} that no client has sent; add the missing client-N/operations.json`,
+      );
+    });
+  }
 }
 
 function clientsIn(folder: string, names: readonly string[]): ClientFiles[] {

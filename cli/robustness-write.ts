@@ -14,6 +14,7 @@ import {requireModelled, robustnessReport} from '../reports/robustness-report.ts
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
+import {isSince} from '../server-core/release/release.ts';
 import type {World} from '../sim/world.ts';
 import {DATA_DIR, memberFiles, writeDataFiles} from './data-dir-files.ts';
 import {readLogs} from './robustness-log.ts';
@@ -33,6 +34,11 @@ const REPORTABLE: readonly PlanOverride[] = [
 
 /** The overrides, and the settings that the user does not choose: those above, and a cluster that begins with an empty store. */
 export function reportableOverrides(scenario: string, seed: number, given: readonly PlanOverride[]): PlanOverride[] {
+  const oldest = planOf(scenario, {seed, overrides: given}).cluster.release;
+  // 3.0 sends linearizable reads through the log, and etcd's checker panics at them.
+  const isChosen = given.some(({path}) => path === 'cluster.release' || path === 'path');
+  if (isChosen && !isSince(oldest, '3.1.0'))
+    throw new InputError(`--robustness-report: etcd's checker cannot read the log of ${oldest}; use 3.1 or newer`);
   const isOpen = ({path}: PlanOverride) => !given.some((other) => path.startsWith(other.path));
   const overrides = [...given, ...REPORTABLE.filter(isOpen)];
   const fresh: PlanOverride = {path: 'history', value: 'fresh'};

@@ -57,6 +57,15 @@ test.each([
   expect(operationCount).toBeGreaterThan(record.operations.length / 2);
 });
 
+test('a report without one of its clients is incomplete, and no violation', () => {
+  const path = join(folder, `report-${count++}`);
+  cpSync(HEALTHY.path, path, {recursive: true});
+  const writer = HEALTHY.record.operations.find(({request}) => request.kind === 'put')?.client ?? 0;
+  const clients = readdirSync(path).filter((name) => name.startsWith('client-'));
+  rmSync(join(path, clients.toSorted()[writer] ?? ''), {recursive: true});
+  expect(() => checkRobustnessReport(path)).toThrow(/that no client has sent; add the missing client/);
+});
+
 test('a stale read of a run is a violation in its report', () => {
   const {record, path} = written('healthy', {seed: 3, plant: 'stale-read'});
   expect(record.findings[0]?.check).toBe('linearizability');

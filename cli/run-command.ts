@@ -1,6 +1,7 @@
 // cli/run-command.ts: `etcdsim run`: checks the options, then runs one seed (run-seed.ts) or many (run-seeds.ts).
 
 import {randomInt} from 'node:crypto';
+import {statSync} from 'node:fs';
 import {dirname} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {AcceptedFailures, parseAccepted} from '../campaign/accepted-failures.ts';
@@ -198,6 +199,8 @@ async function runAll(
   }
   if (given.out !== undefined) requireFolder(given.out, '--out');
   if (given.junit !== undefined) requireFolder(dirname(given.junit), '--junit: folder');
+  if (given.junit !== undefined && statSync(given.junit, {throwIfNoEntry: false})?.isDirectory() === true)
+    throw new InputError(`--junit ${given.junit}: is a folder; name a file, such as junit.xml`);
   if (given.accept !== undefined && isOne)
     throw new InputError('--accept is for many seeds: add --seeds 1..500 or --time 20m');
   const accepted = new AcceptedFailures(

@@ -9,9 +9,11 @@
 // forgets votes and entries that others count on. Raft rules this out: "cannot safely rejoin the cluster with its prior identity" (thesis,
 // 3.8). So the power stays off until the others have elected a leader and all have every acknowledged entry. No other fault disturbs them.
 import * as fc from 'fast-check';
+import {InputError} from '../base/input-error.ts';
 import {Random} from '../base/random.ts';
 import type {Fault, Target} from '../cluster/faults/fault-schema.ts';
 import type {SectorDamage} from '../cluster/faults/file-roles.ts';
+import {minorOf} from '../server-core/release/release.ts';
 import type {AtlasMode} from '../sim/fault-atlas.ts';
 import {FaultAtlas} from '../sim/fault-atlas.ts';
 import type {Named} from './draw.ts';
@@ -57,8 +59,12 @@ export function lyingDiskScenario({mode, roles, memberCounts, damages, finish, .
   const faults = fc.constant<Fault[]>([]);
   return scenario({
     ...named,
-    plansFor: (choice) =>
-      fc
+    plansFor: (choice) => {
+      if (choice.release !== undefined && minorOf(choice.release) === '0.4')
+        throw new InputError(
+          `--release: ${named.name} damages the WAL, which etcd 0.4 does not have; use 2.0 or newer`,
+        );
+      return fc
         .record({
           plan: planArbitrary({scenario: named.name, memberCounts, safetyUs: REVEALED_US, faults}, choice),
           atlasSeed: fc.nat(),
@@ -78,7 +84,8 @@ export function lyingDiskScenario({mode, roles, memberCounts, damages, finish, .
             target: {who: 'named', names: [...damaged]},
           };
           return finish({...plan, faults: [...lying, off]}, damaged);
-        }),
+        });
+    },
   });
 }
 

@@ -78,7 +78,7 @@ export function lifeArbitrary(parts: LifeParts, choice: DrawChoice): fc.Arbitrar
   const {history, memberCount, safetyUs} = choice;
   const path = pathOf(parts, choice);
   if (path !== undefined) {
-    parts.checkPath(scenario, path);
+    checkPath(parts, path, choice.release === undefined ? '--path' : '--release');
     if (history !== undefined) checkHistory(history, path[0] ?? '');
   }
   return fc
@@ -109,12 +109,24 @@ export function lifeArbitrary(parts: LifeParts, choice: DrawChoice): fc.Arbitrar
     .map((drawn) => planOfLife(parts, drawn));
 }
 
+/** The message names the option that the user gave. */
+function checkPath(parts: LifeParts, path: readonly string[], option: string): void {
+  try {
+    parts.checkPath(parts.scenario, path);
+  } catch (error) {
+    throw error instanceof InputError ? new InputError(error.message.replace('--path', option)) : error;
+  }
+}
+
 /** The path that the user fixed; undefined: it is drawn. */
-function pathOf({scenario, takesOneRelease = false}: LifeParts, {path, release}: DrawChoice) {
+function pathOf({scenario, paths, takesOneRelease = false}: LifeParts, {path, release}: DrawChoice) {
   if (release === undefined) return path;
   if (path !== undefined) throw new InputError('give --release or --path, not both');
   if (takesOneRelease) return [release];
-  throw new InputError(`--release: ${scenario} needs several; name them with --path, as in --path 3.4.23,3.5.16`);
+  const [example = []] = fc.sample(paths, {seed: 1, numRuns: 1});
+  throw new InputError(
+    `--release: ${scenario} needs several; name them with --path, as in --path ${example.join(',')}`,
+  );
 }
 
 interface DrawnLife extends Omit<RollingOptions, 'order'> {

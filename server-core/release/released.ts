@@ -111,7 +111,7 @@ export function nearestReleased(text: string): string {
   if (wanted === undefined) return newest;
   const [major, minor, patch] = wanted;
   const wantedNumbers = {major, minor, patch: Math.min(patch, 999)};
-  const siblings = releasesOf(`${major}.${minor}`).filter(isPlayable);
+  const siblings = SIMULATED.get(`${major}.${minor}`) ?? [];
   const last = siblings.at(-1);
   if (last !== undefined) return siblings.find((release) => releaseOf(release).patch >= patch) ?? last;
   const above = PLAYABLE.find(({release}) => compareReleases(releaseOf(release), wantedNumbers) > 0);

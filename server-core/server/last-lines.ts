@@ -146,6 +146,8 @@ function databaseLines(
   // bbolt v1.3.7
   if (found !== undefined && isSince(config.release, '3.4.25', '3.5.8'))
     return [`panic: assertion failed: Page expected to be: ${page}, but self identifies as ${found}`];
+  // Up to 3.2 the freelist is stored, so nothing scans the pages at the start. bolt: Cursor.search.
+  if (found !== undefined && !isSince(config.release, '3.3.0')) return [`panic: invalid page type: ${found}: 0`];
   if (found !== undefined)
     return [`panic: freepages: failed to get all reachable pages (page ${found}: invalid type: unknown<00>)`];
   const plain = `mvcc/backend: cannot open database at ${file} (invalid database)`;

@@ -83,6 +83,7 @@ export async function searchHandWritten(
 /** `run all` has the same runs as a single scenario, but fewer of each. */
 function linesAboutAll(ended: readonly Ended[], runsMax: number): string[] {
   const seedCount = Math.floor(runsMax / ALL.length);
+  if (seedCount === 0) return [];
   const others = ended.filter(({progress}) => progress.check === undefined || progress.runCount > seedCount);
   const within = `${ended.length - others.length} within the ${seedCount} seeds that ${runsMax} runs of \`all\` have of each scenario`;
   const names = others.map(({mutant}) => mutant.name).join(',');

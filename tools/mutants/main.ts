@@ -6,7 +6,6 @@ import {join} from 'node:path';
 import {parseArgs} from 'node:util';
 import {InputError} from '../../base/input-error.ts';
 import {EXIT_OK} from '../../cli/exit-code.ts';
-import {tableLines} from '../../cli/table.ts';
 import {parseCount, parseSeed} from '../../cli/values.ts';
 import {runTool} from '../run-tool.ts';
 import {ROOT} from '../source-files.ts';
@@ -85,8 +84,7 @@ async function main(): Promise<number> {
     if (values.show !== undefined) return show(chosen(MUTANTS, '--show', values.show));
     const mutants = chosen(MUTANTS, '--only', values.only);
     if (values.list) {
-      const rows = mutants.map(({name, scenario, rule, source}) => [name, scenario, `${rule} (${source})`]);
-      for (const line of tableLines(['mutant', 'scenario', 'breaks'], rows)) console.log(line);
+      for (const {name, scenario, rule, source} of mutants) console.log(`${name} (${scenario})\n  ${rule} (${source})`);
       return EXIT_OK;
     }
     return searchHandWritten(mutants, {
