@@ -28,7 +28,7 @@ export interface SentAppend {
 }
 
 /** Appends that a leader sends to one follower without an acknowledgement. etcd: maxInflightMsgs. */
-const WINDOW_SIZE = 512;
+export const WINDOW_SIZE = 512;
 
 /** One leadership of one member under watch. */
 export class ReplicationWatch {

@@ -94,6 +94,21 @@ const GUARANTEES: Readonly<Record<string, Guarantee>> = {
     'at most 512 appends to a follower are not acknowledged',
     'raft thesis, section 10.2.2',
   ),
+  'right-answer': ofMembers(
+    'A member gave a wrong answer to a leader or candidate, or none',
+    'a member says which entries it has, and whether it grants its vote',
+    'raft thesis, figure 3.1',
+  ),
+  'follower-progress': ofMembers(
+    'A leader drew a wrong conclusion from the response of a follower',
+    'a leader continues after the last entry that a follower can have',
+    'raft thesis, section 3.5',
+  ),
+  'leader-timer': ofMembers(
+    'A leader missed a heartbeat or a timeout',
+    'a leader sends heartbeats at each tick, and gives a transfer one election timeout',
+    'raft thesis, sections 3.4 and 3.10',
+  ),
   'read-answered': ofMembers(
     'A leader did not answer a confirmed read',
     'a leader answers a read when a majority has responded to its heartbeat',

@@ -2,9 +2,11 @@
 
 import {fromBytes} from '../../base/byte-string.ts';
 import type {MemberId} from '../../base/ids.ts';
+import {type AnswerReader, AnswerWatch} from '../../checkers/answer-rules.ts';
 import {PromiseWatch} from '../../checkers/durable-promises.ts';
 import type {ElectionReader, ElectionWatch} from '../../checkers/election-rules.ts';
 import {type MessageReader, MessageWatch} from '../../checkers/message-rules.ts';
+import {type ProgressReader, ProgressWatch} from '../../checkers/progress-rules.ts';
 import {type DutyReader, DutyWatch} from '../../checkers/raft-duties.ts';
 import type {RaftInvariants, RaftMemberWatch, RaftReader} from '../../checkers/raft-invariants.ts';
 import {type LeaderReader, ReadWatch} from '../../checkers/read-rules.ts';
@@ -25,7 +27,14 @@ export interface MemberRulesParts {
   readonly durableLog: DurableLog | undefined;
 }
 
-type Reader = RaftReader & ElectionReader & MessageReader & LeaderReader & DutyReader & ReplicationReader;
+type Reader = RaftReader &
+  ElectionReader &
+  MessageReader &
+  LeaderReader &
+  DutyReader &
+  ReplicationReader &
+  AnswerReader &
+  ProgressReader;
 
 export class MemberRules {
   private readonly parts: MemberRulesParts;
@@ -34,10 +43,16 @@ export class MemberRules {
   private readonly elections: ElectionWatch;
   private readonly messages: MessageWatch;
   private readonly duties: DutyWatch;
+  private readonly answers: AnswerWatch;
   private readonly promises: PromiseWatch | undefined;
   /** The term in which the member leads, with the reads and responses of its followers. */
   private leadership:
-    | {readonly term: number; readonly reads: ReadWatch; readonly replication: ReplicationWatch}
+    | {
+        readonly term: number;
+        readonly reads: ReadWatch;
+        readonly replication: ReplicationWatch;
+        readonly progress: ProgressWatch;
+      }
     | undefined;
 
   constructor(parts: MemberRulesParts) {
@@ -49,6 +64,7 @@ export class MemberRules {
     this.elections = invariants.elections.start(identity, reader, raft.term);
     this.messages = new MessageWatch(identity, reader, invariants.report);
     this.duties = new DutyWatch(identity, reader, invariants.report);
+    this.answers = new AnswerWatch(identity, reader, invariants.report);
     if (durableLog === undefined) return;
     const durable = () => (hasLyingDisk() ? undefined : durableLog.read());
     this.promises = new PromiseWatch(identity, durable, invariants.report);
@@ -59,9 +75,12 @@ export class MemberRules {
     const {type, term, from} = message;
     this.messages.received(term, type === 'MsgApp' ? message : undefined);
     this.duties.received(message);
+    this.answers.received(message);
     const {leadership} = this;
     if (leadership === undefined) return;
     if (term === leadership.term) leadership.replication.received(message);
+    if (term === leadership.term && (type === 'MsgAppResp' || type === 'MsgHeartbeatResp'))
+      leadership.progress.received(message);
     // A request of the leader itself comes back if it was a follower when it sent it. Its answer is no message.
     if (type === 'MsgReadIndex' && from !== this.reader.id) {
       const context = message.entries[0]?.data;
@@ -79,13 +98,20 @@ export class MemberRules {
     this.elections.observe(term, raft.role, vote, committed, lastIndex);
     this.messages.observe();
     this.duties.observe();
+    this.answers.observe();
     if (role !== 'leader') this.leadership = undefined;
     else if (this.leadership?.term === term) {
       this.leadership.replication.observe();
       this.leadership.reads.observe();
+      this.leadership.progress.observe();
     } else {
       const watched = [identity, this.reader, invariants.report] as const;
-      this.leadership = {term, reads: new ReadWatch(...watched), replication: new ReplicationWatch(...watched)};
+      this.leadership = {
+        term,
+        reads: new ReadWatch(...watched),
+        replication: new ReplicationWatch(...watched),
+        progress: new ProgressWatch(...watched),
+      };
     }
   }
 
@@ -195,6 +221,18 @@ class NodeReader implements Reader {
   }
   get outbox() {
     return this.raft.outbox;
+  }
+  get answers() {
+    return this.raft.answers;
+  }
+  get firstIndex() {
+    return this.raft.firstIndex;
+  }
+  get transferee() {
+    return this.raft.leadTransferee;
+  }
+  progressOf(id: MemberId) {
+    return this.raft.progressOf(id);
   }
   get readAnswers() {
     const contexts: string[] = [];

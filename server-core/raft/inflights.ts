@@ -35,6 +35,7 @@ export class Inflights {
   add(index: number, bytes: number): void {
     panicUnless(!this.full(), 'cannot add into a Full inflights');
     const newest = (this.start + this.used - 1) & (this.indexes.length - 1);
+    assert(this.used > 0 || this.bytes === 0, 'inflights: bytes without a message');
     assert(this.used === 0 || (this.indexes[newest] as number) <= index, 'inflights: an index falls');
     if (this.used === this.indexes.length) this.grow();
     const at = (this.start + this.used) & (this.indexes.length - 1);
@@ -52,6 +53,14 @@ export class Inflights {
       this.start = (this.start + 1) & mask;
       this.used--;
     }
+  }
+
+  /** After freeUpTo(): the oldest message that is left is not acknowledged, and the newest one ends at `last`. */
+  assertBetween(acknowledged: number, last: number): void {
+    const {indexes, start, used} = this;
+    if (used === 0) return;
+    const isRight = (indexes[start] as number) > acknowledged && indexes[(start + used - 1) % indexes.length] === last;
+    assert(isRight, 'inflights: other messages than those under way');
   }
 
   /** Forgets all messages. */

@@ -47,6 +47,7 @@ function resumeReplication(node: RaftNode, progress: Progress, index: number): v
       return;
     case 'replicate':
       progress.inflights.freeUpTo(index);
+      progress.inflights.assertBetween(index, progress.next - 1);
       return;
     case 'snapshot':
       // The received snapshot does not matter: our log continues from the follower's last index.

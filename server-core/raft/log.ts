@@ -236,6 +236,13 @@ export class RaftLog {
     return allowUnstable ? this.committed : Math.min(this.committed, this.unstable.offset - 1);
   }
 
+  /** All entries that were passed on are applied. */
+  assertApplied(): void {
+    const isDone =
+      this.applying === this.applied && this.applyingSize === 0 && this.applyingPaused === (this.applyingSizeMax === 0);
+    assert(isDone, 'raft log: applied entries are not released');
+  }
+
   /** Is there a membership change among the entries committed and not applied? Read in pages. */
   hasUnappliedConfChange(): boolean {
     for (let lo = this.applied + 1; lo <= this.committed; ) {

@@ -2,6 +2,7 @@
 // What only a role has (a leader's transfer target, a candidate's votes) lies in the role and ends with it. Everything that
 // changes this state is in the files that import this one: roles, replication, configuration, election, follower, candidate,
 // leader, step. etcd: type raft, raft.send.
+import {assert} from '../../base/assert.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {formatId, NO_MEMBER} from '../../base/ids.ts';
 import type {HardState, Message, MessageDraft} from '../raftpb/types.ts';
@@ -126,6 +127,7 @@ export function send(node: RaftNode, message: MessageDraft): void {
   if (message.to === node.id) {
     raftPanic(node.logger, `message should not be self-addressed when sending ${message.type}`);
   }
+  assert(message.to !== NO_MEMBER, 'raft: a message has no receiver');
   node.messages.push(message);
 }
 

@@ -3,6 +3,7 @@
 // advance() (or, with asyncStorageWrites, deliver the storage threads' responses). Not for use by two at a time.
 // The getters are for checks from outside on every step: they allocate nothing and change nothing.
 
+import {assert} from '../../base/assert.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
 import {panic} from '../../env/program-panic.ts';
@@ -53,6 +54,15 @@ const RESPONSE_MESSAGES: ReadonlySet<MessageType> = new Set<MessageType>([
   'MsgStorageAppendResp',
   'MsgStorageApplyResp',
 ]);
+
+/** The last Ready is done. What is not released then stops a member only after megabytes of entries. */
+function assertAdvanced({log, role, term, config}: RaftNode, {softState, hardState}: HandedOut): void {
+  if (config.asyncStorageWrites) return;
+  log.assertApplied();
+  if (role.kind !== 'leader' || softState.role !== 'leader' || hardState.term !== term) return;
+  assert(log.unstable.offset === log.unstable.offsetInProgress, 'raft: stored entries are still unstable');
+  assert(log.applied < log.lastIndex() || role.uncommittedSize === 0, 'raft: applied entries are still uncommitted');
+}
 
 export class RawNode {
   private readonly node: RaftNode;
@@ -150,6 +160,16 @@ export class RawNode {
     return this.node.messages;
   }
 
+  /** Answers for the next Ready that wait for the disk. */
+  get answers(): readonly Message[] {
+    return this.node.messagesAfterAppend;
+  }
+
+  /** A leader's state for a member; to be read only. */
+  progressOf(id: MemberId): Progress | undefined {
+    return this.node.tracker.progress.get(id);
+  }
+
   /** Does a leader wait for the result of a snapshot that it has sent to this member? */
   isSendingSnapshotTo(id: MemberId): boolean {
     return this.node.tracker.progress.get(id)?.state === 'snapshot';
@@ -240,6 +260,7 @@ export class RawNode {
     if (this.stepsOnAdvance.length > 0) {
       raftPanic(this.node.logger, 'two accepted Ready structs without call to Advance');
     }
+    assertAdvanced(this.node, this.handedOut);
     return takeReady(this.node, this.handedOut, this.stepsOnAdvance);
   }
 
@@ -277,6 +298,7 @@ export class RawNode {
   /** The last message to that member could not be sent. */
   reportUnreachable(id: MemberId): void {
     this.stepFrom('MsgUnreachable', id);
+    this.assertLeft(id, 'replicate');
   }
 
   /** Reports the result of sending a snapshot to this member. Required for every MsgSnap. */
@@ -285,6 +307,11 @@ export class RawNode {
     message.from = id;
     message.reject = outcome === 'failed';
     stepNode(this.node, message);
+  }
+
+  /** After a report, a leader probes the member. */
+  assertLeft(id: MemberId, state: Progress['state']): void {
+    assert(this.role !== 'leader' || this.progressOf(id)?.state !== state, 'raft: a report had no effect', state);
   }
 
   private stepFrom(type: MessageType, from: MemberId): void {

@@ -1,5 +1,6 @@
 // server-core/raft/ready.ts: what a member has to do next, bundled; and the messages to its own storage threads.
 // etcd: rawnode.go, readyWithoutAccept, acceptReady, newStorage*Msg.
+import {assert} from '../../base/assert.ts';
 import type {Entry, HardState, Message, Snapshot} from '../raftpb/types.ts';
 import {draftMessage, emptyList, LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, NO_MESSAGES} from '../raftpb/types.ts';
 import {entriesSize} from './entries.ts';
@@ -85,6 +86,7 @@ export function takeReady(node: RaftNode, handedOut: HandedOut, stepsOnAdvance: 
   log.unstable.acceptInProgress();
   const lastApplying = committedEntries.at(-1);
   if (lastApplying !== undefined) log.acceptApplying(lastApplying.index, entriesSize(committedEntries), !asyncStorage);
+  assert(!log.unstable.hasNextEntries() && log.unstable.nextSnapshot() === undefined, 'raft: work is passed on twice');
   return ready;
 }
 

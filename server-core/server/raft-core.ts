@@ -124,6 +124,7 @@ export class RaftCore {
       },
       reportSnapshot: (id, outcome) => {
         this.raft.node.reportSnapshot(id, outcome === 'finish' ? 'finished' : 'failed');
+        this.raft.node.assertLeft(id, 'snapshot');
         this.raft.stepped();
       },
       saveSnapshotDb: (index: number, db: FileData) => disk.saveSnapshotDb(index, db),
