@@ -5,7 +5,7 @@
 // gets requests with inverted ranges (a range request `z`..`a`). For those the result depends on which branches the
 // search skips, that is on the exact shape of the tree, which must therefore equal the real one's.
 // Not modelled: removing ranges (etcd builds a new tree with every change of permissions).
-import {must} from '../../base/assert.ts';
+import {assert, must} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 
 /** Begin included, end not. The empty text is the greatest of all: BytesAffineComparable. */
@@ -72,6 +72,12 @@ export class IntervalTree {
     return cover.holds(begin, end);
   }
 
+  /** Colours decide the shape, and the shape shows only in the answers for inverted ranges. */
+  assertShape(): void {
+    assert(this.root?.isRed !== true, 'the root is red');
+    assertBranch(this.root, undefined);
+  }
+
   private rebalance(inserted: TreeNode): void {
     let node = inserted;
     while (node.parent?.isRed === true) {
@@ -119,6 +125,18 @@ export class IntervalTree {
     riser.endMax = node.endMax;
     node.endMax = maximumOf(node);
   }
+}
+
+/** Checks the rules of a red-black tree, and the greatest ends. Returns the number of black nodes on each way down. */
+function assertBranch(node: TreeNode | undefined, parent: TreeNode | undefined): number {
+  if (node === undefined) return 0;
+  const {left, right, isRed, end, endMax} = node;
+  assert(node.parent === parent && !(isRed && parent?.isRed), 'a node has a wrong parent');
+  const ends = [end, left?.endMax ?? end, right?.endMax ?? end];
+  assert(endMax === (ends.includes('') ? '' : ends.sort().at(-1)), 'a greatest end is out of date');
+  const blackCount = assertBranch(left, node);
+  assert(blackCount === assertBranch(right, node), 'two ways down have different numbers of black nodes');
+  return blackCount + (isRed ? 0 : 1);
 }
 
 function maximumOf(node: TreeNode): ByteString {

@@ -25,6 +25,8 @@ export function mergePermissions(roles: Iterable<StoredRole>): MergedPermissions
       if (granted.type === 'write' || granted.type === 'readwrite') insert(write, granted);
     }
   }
+  read.assertShape();
+  write.assertShape();
   return {read, write};
 }
 

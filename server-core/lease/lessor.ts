@@ -293,6 +293,7 @@ export class Lessor implements StoreLessor {
    */
   promote(extendUs: number): void {
     const {behaviours, revokeRate} = this.options;
+    this.assertConsistent();
     this.primacy = {isOver: false};
     for (const lease of this.leases.values()) {
       this.beginTerm(lease, extendUs);
@@ -372,6 +373,7 @@ export class Lessor implements StoreLessor {
     const {behaviours, expiredRetryUs, revokeRate} = this.options;
     const ids: LeaseId[] = [];
     if (this.primacy === undefined) return ids;
+    assert(this.queue.length >= this.leases.size, 'a lease of the primary is not in its queue');
     const nowUs = this.nowUs();
     const queueNowUs = this.queueNowUs();
     const retryUs = behaviours.repeatsRevocationLater ? expiredRetryUs : LOOK_INTERVAL_US;
@@ -414,6 +416,14 @@ export class Lessor implements StoreLessor {
   /** Sends due checkpoints; undefined where they are off. */
   get sendCheckpoints(): Checkpointer | undefined {
     return this.checkpointer;
+  }
+
+  /** Before each promotion, when all leases are read anyway. A follower has no times, so none of an earlier term can end a lease. */
+  private assertConsistent(): void {
+    this.check();
+    if (this.primacy !== undefined) return;
+    assert(this.queue.length + this.checkpoints.length === 0, 'a follower has queued leases');
+    for (const lease of this.leases.values()) assert(lease.isDemoted, 'a lease of a follower can expire', lease.id);
   }
 
   /** What must hold between two calls. */

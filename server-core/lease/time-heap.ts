@@ -1,5 +1,6 @@
 // server-core/lease/time-heap.ts: what is due first. etcd: lease/lease_queue.go on container/heap.
 // Two entries of one time are ordered by their ids, so that the order is total; etcd leaves it to the heap.
+import {assert} from '../../base/assert.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {compareLeaseIds} from './lease-id.ts';
 
@@ -29,6 +30,7 @@ export class TimeHeap {
     const entry: TimeEntry = {id, atUs, index: this.entries.length};
     this.entries.push(entry);
     this.rise(entry);
+    this.assertPlaced(entry);
     return entry;
   }
 
@@ -53,6 +55,7 @@ export class TimeHeap {
       this.place(last, entry.index);
       this.rise(last);
       this.sink(last);
+      this.assertPlaced(last);
     }
     entry.index = -1;
   }
@@ -60,6 +63,17 @@ export class TimeHeap {
   clear(): void {
     for (const entry of this.entries) entry.index = -1;
     this.entries.length = 0;
+  }
+
+  /** Checks the way from the top to an entry that has moved, and its children. A wrong order only delays a lease, and only now and then. */
+  assertPlaced(entry: TimeEntry): void {
+    const {entries} = this;
+    assert(entries[entry.index] === entry, 'an entry is not at its place in the heap', entry);
+    for (let at = entry.index; at >= 0; at = (at - 1) >> 1) {
+      const {atUs, index} = entries[at] as TimeEntry;
+      const belowUs = Math.min(entries[2 * at + 1]?.atUs ?? atUs, entries[2 * at + 2]?.atUs ?? atUs);
+      assert(index === at && atUs <= belowUs, 'the heap is not in order', at);
+    }
   }
 
   private place(entry: TimeEntry, index: number): void {
@@ -116,9 +130,13 @@ export class ExpiryQueue {
 
   /** Sets when the lease must be checked. etcd: RegisterOrUpdate. */
   set(id: LeaseId, atUs: number): void {
+    assert(this.byId.size === this.heap.length, 'the queue and its table differ');
     const entry = this.byId.get(id);
     if (entry === undefined) this.byId.set(id, this.heap.push(id, atUs));
-    else this.heap.move(entry, atUs);
+    else {
+      this.heap.move(entry, atUs);
+      this.heap.assertPlaced(entry);
+    }
   }
 
   /** Forgets the lease; fine when it is not queued. */

@@ -31,6 +31,7 @@ import type {Attributes, Member, RaftAttributes} from './member.ts';
 import {ServerEnded} from './process-end.ts';
 import type {MembersAndRemoved} from './v2-members.ts';
 import {
+  assertV2Version,
   deleteV2Member,
   readV2ClusterVersion,
   readV2Members,
@@ -315,6 +316,7 @@ export class Cluster {
     checkNotLower(release, behaviours, text, this.job, this.parts.admitsNextMinor);
     if (this.v2Store !== undefined) setV2ClusterVersion(this.v2Store, text);
     if (this.writesBackend(isNew)) saveBackendVersion(this.batch, text);
+    assertV2Version(this.v2Store, text);
     this.changes++;
     this.versionEpoch.set(this.versionEpoch.value + 1);
   }

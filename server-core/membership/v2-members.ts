@@ -1,4 +1,5 @@
 // server-core/membership/v2-members.ts: membership in the v2 store, below /0. etcd: membership/storev2.go (store.go before 3.6).
+import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {formatId, toMemberId} from '../../base/ids.ts';
@@ -85,6 +86,14 @@ export function peekV2Members(store: V2Store): MembersAndRemoved {
   const found = readV2Members(store);
   Object.assign(store.stats, {getsSuccess, getsFail});
   return found;
+}
+
+/** Up to 3.5, a member reads the cluster version from here at its next start. Nothing is counted. */
+export function assertV2Version(store: V2Store | undefined, version: string): void {
+  if (store === undefined) return;
+  const {getsSuccess, getsFail} = store.stats;
+  assert(readV2ClusterVersion(store) === version, 'the v2 store has another cluster version', version);
+  Object.assign(store.stats, {getsSuccess, getsFail});
 }
 
 /** nodeToMember. */

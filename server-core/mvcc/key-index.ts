@@ -4,6 +4,7 @@
 // most keys have no other; it is empty while the key is deleted. A generation's revisions are linked from the newest to
 // the oldest, which is the search order. And each contains the decoded pair, whose version and createRevision replace
 // the generation's counters.
+import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import {panicUnless} from '../../env/program-panic.ts';
 import type {KeyValue} from '../etcdserverpb/types.ts';
@@ -157,6 +158,15 @@ export class KeyIndex {
     const isAt = (revision: KeyRevision | undefined): boolean => revision?.main === atRevision;
     while (isAt(closed[index]?.newest) && isAt(closed[index + 1]?.oldest ?? this.oldest)) index++;
     return index;
+  }
+
+  /** After compact(). Reads below the revision are rejected, so what is left of them would only fill the memory. */
+  assertCompacted(atRevision: number): void {
+    const first = this.closed[0];
+    const oldest = first === undefined ? this.oldest : first.oldest;
+    const kept = walkTo(atRevision, first === undefined ? this.newest : first.newest);
+    const isCut = kept === undefined || (kept === oldest && kept.previous === undefined);
+    assert(isCut && (first?.newest.main ?? atRevision) >= atRevision, 'a compacted revision is in the index', this.key);
   }
 
   /** Nothing is left: the key may leave the tree. */

@@ -2,6 +2,7 @@
 // addition to the tree there is a hash table, so that access to a single key costs the same in a store of any size.
 // Range ends here are those of the requests: '' for the one key, '\0' for no end.
 import sortedBtree from 'sorted-btree';
+import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import {compareByteStrings} from '../../base/byte-string.ts';
 import {KeyIndex, type KeyRevision, type TombstoneRule} from './key-index.ts';
@@ -98,12 +99,14 @@ export class TreeIndex {
     const emptied: ByteString[] = [];
     this.tree.forEachPair((key, index) => {
       index.compact(atRevision, available, rule);
+      index.assertCompacted(atRevision);
       if (index.isEmpty()) emptied.push(key);
     });
     for (const key of emptied) {
       this.byKey.delete(key);
       this.tree.delete(key);
     }
+    assert(this.tree.size === this.size && !emptied.some((key) => this.byKey.has(key)), 'an empty index is left');
     return available;
   }
 

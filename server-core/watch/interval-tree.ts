@@ -127,7 +127,7 @@ function collect<Value>(node: Node<Value> | undefined, key: ByteString, into: Va
   collect(node.right, key, into);
 }
 
-/** Checks order, balance and reach of a branch; returns how many ranges it holds. For tests. */
+/** Checks order, balance and reach of a branch; returns how many ranges it holds. */
 function audit(node: Node<unknown> | undefined): number {
   if (node === undefined) return 0;
   const {height, reach} = node;
@@ -139,6 +139,14 @@ function audit(node: Node<unknown> | undefined): number {
   assert(node.height === height, 'a height is out of date');
   assert(node.reach === reach, 'a reach is out of date');
   return 1 + audit(node.left) + audit(node.right);
+}
+
+/** Higher trees are not checked after each change, which would then take more than O(log n). */
+const CHECKED_HEIGHT_MAX = 7;
+
+/** A tree that leans gives right results, only slowly, so nothing else would show it. */
+function assertShape(root: Node<unknown> | undefined): void {
+  if (heightOf(root) <= CHECKED_HEIGHT_MAX) audit(root);
 }
 
 export class IntervalTree<Value> {
@@ -158,11 +166,13 @@ export class IntervalTree<Value> {
   /** Adds a range that is not there yet. */
   insert(begin: ByteString, end: ByteString, value: Value): void {
     this.root = insert(this.root, {begin, end, value, left: undefined, right: undefined, height: 1, reach: end});
+    assertShape(this.root);
   }
 
   /** Removes a range that is there. */
   remove(begin: ByteString, end: ByteString): void {
     this.root = remove(this.root, begin, end);
+    assertShape(this.root);
   }
 
   /** Appends what the ranges around a key carry, in the order of the ranges. etcd: Stab. */

@@ -109,6 +109,7 @@ export class WatchableStore implements Watchable {
     const {currentRevision} = this.kv;
     if (startRevision > currentRevision || startRevision === 0) {
       watcher.minRevision = Math.max(currentRevision + 1, startRevision);
+      assert(watcher.minRevision > currentRevision, 'a synced watcher lacks a revision', watcher.id);
       this.synced.add(watcher);
     } else this.addUnsynced(watcher);
     return watcher;
@@ -374,8 +375,16 @@ export class WatchableStore implements Watchable {
       this.newVictims = false;
       this.roomSinceUs = -1;
       this.moveVictims();
+      this.assertVictimsCounted();
       lastUs = clock.monotonicUs();
     }
+  }
+
+  /** Only a stream that has counted its victims reports that it has room. */
+  private assertVictimsCounted(): void {
+    let count = 0;
+    for (const stream of this.streams) count += stream.victimCount;
+    assert(count === this.victims.size, 'streams and store disagree about victims', {count, size: this.victims.size});
   }
 
   /** Sends again what did not fit. etcd: moveVictims. */

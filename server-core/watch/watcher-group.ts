@@ -30,6 +30,7 @@ export class WatcherGroup {
   /** Adds a watcher that is not in the group. */
   add(watcher: Watcher): void {
     assert(!this.all.has(watcher), 'the watcher is in the group already', watcher.id);
+    this.assertNoEmptySets();
     this.all.add(watcher);
     this.setOf(watcher).add(watcher);
   }
@@ -65,6 +66,16 @@ export class WatcherGroup {
     const single = this.byKey.get(key);
     if (single !== undefined) found.push(single);
     return found;
+  }
+
+  /** A key or range without watchers would stay in memory for ever. */
+  private assertNoEmptySets(): void {
+    const setCount = this.byKey.size + this.rangeCount;
+    assert(
+      setCount <= this.all.size && setCount >= Math.min(1, this.all.size),
+      'the index of a group has other keys than its watchers',
+      setCount,
+    );
   }
 
   private setOf({key, rangeEnd}: Watcher): Set<Watcher> {
