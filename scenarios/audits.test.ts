@@ -46,7 +46,7 @@ test.each(['keys', 'watches', 'leases', 'users', 'members'])('the audit of %s is
 });
 
 test.each([
-  [{release: '3.2.32'}, {}, 'etcd 3.3 or newer'],
+  [{release: '3.2.32'}, {steps: [{kind: 'audit', part: 'users', rounds: 1}]}, 'etcd 3.3 or newer'],
   [{flags: {'auto-compaction-retention': '1'}}, {}, 'members without automatic compaction'],
   [{}, {traffic: {watcherCount: 1}}, 'watcherCount and leaseHolderCount 0'],
   [{}, {faults: [{kind: 'kill', atUs: 1, durationUs: 1, target: {who: 'all'}}]}, 'a cluster without faults'],

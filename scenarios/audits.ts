@@ -1,17 +1,16 @@
 // scenarios/audits.ts: what the step `audit` needs of its plan: a healthy cluster without other clients, and the settings that decide what is right.
 import {foreignTokenFor} from '../cluster/operator/audit/foreign-tokens.ts';
-import type {AuditSettings} from '../cluster/operator/audit/settings.ts';
+import {type AuditSettings, firstAuditedOf} from '../cluster/operator/audit/settings.ts';
 import type {Problem} from '../cluster/problems.ts';
+import {KEY_FILES} from '../cluster/token-key.ts';
 import {parseGoDuration} from '../server-core/auth/go-duration.ts';
-import {isSince} from '../server-core/release/release.ts';
+import {isSince, minorOf} from '../server-core/release/release.ts';
 import {qualifyFlags} from '../server-core/server/qualify-flags.ts';
 import {checkpointsOf} from './lease-checkpoints.ts';
 import type {Plan} from './plan-schema.ts';
 import {releasesOf} from './plan-schema.ts';
 
 const SECOND_US = 1_000_000;
-/** Older releases lack calls that audits use. */
-export const FIRST_AUDITED = '3.3.0';
 /** A simulated disk has a slow fsync now and then. */
 const SLOW_SYNCS_US = 150_000;
 /** Messages and fsyncs from a request to its last effect, with a margin. */
@@ -43,6 +42,7 @@ export function auditSettingsOf(plan: Plan, release: string, isReal: boolean): A
     progressIntervalUs: Math.max(100_000, flags.watchProgressNotifyUs || 600 * SECOND_US),
     signsTokens,
     foreignToken: foreignTokenFor(authToken),
+    signingKey: KEY_FILES.get(/priv-key=([^,]*)/.exec(authToken)?.[1] ?? ''),
     tokenTtlUs: (signsTokens ? ofJwt : (flags.authTokenTtl ?? 0) * SECOND_US) || 300 * SECOND_US,
     hasCheckpoints: checkpointsOf(plan) !== undefined,
     delayUsMax: isReal ? REAL_DELAY_US : SLOW_SYNCS_US + HOPS * (hopUs + wakeUpUs),
@@ -58,9 +58,14 @@ export function auditProblems(plan: Plan): Problem[] {
   const releases = releasesOf(plan);
   const flags = releases.map((release) => flagsOf(plan, release));
   const settings = releases.map((release) => auditSettingsOf(plan, release, false));
+  const first =
+    plan.steps
+      .flatMap((step) => (step.kind === 'audit' ? [firstAuditedOf(step.part)] : []))
+      .sort()
+      .at(-1) ?? '';
   const others = [traffic.watcherCount, traffic.leaseHolderCount, ...Object.values(traffic.workloads)];
   const needs: readonly (readonly [isMet: boolean, at: string, what: string])[] = [
-    [releases.every((release) => isSince(release, FIRST_AUDITED)), 'steps', 'etcd 3.3 or newer'],
+    [releases.every((release) => isSince(release, first)), 'steps', `etcd ${minorOf(first)} or newer`],
     [faults.length === 0, 'faults', 'a cluster without faults; remove them'],
     [world.linkLossOneIn === 0, 'world.linkLossOneIn', 'links without loss; set it to 0'],
     [

@@ -3,14 +3,13 @@ import fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {AuditPart} from '../../cluster/operator/audit/settings.ts';
-import {AUDIT_PARTS} from '../../cluster/operator/audit/settings.ts';
+import {AUDIT_PARTS, firstAuditedOf} from '../../cluster/operator/audit/settings.ts';
 import type {Step} from '../../cluster/operator/steps.ts';
 import {JWT_FLAG, JWT_FLAGS, JWT_PAIR_FLAGS} from '../../cluster/token-key.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {TOKEN_CHANGES} from '../../server-core/release/ledger/tokens.ts';
-import {isSince} from '../../server-core/release/release.ts';
+import {isSince, minorOf} from '../../server-core/release/release.ts';
 import type {Flags} from '../../server-core/server/qualify-flags.ts';
-import {FIRST_AUDITED} from '../audits.ts';
 import {forReleases} from '../draw-flags.ts';
 import {checkpointFlags} from '../lease-checkpoints.ts';
 import {lifeArbitrary} from '../operations/draw-life.ts';
@@ -21,6 +20,9 @@ import type {Scenario} from '../scenario.ts';
 import {scenario} from '../scenario.ts';
 
 const RELEASES = ['3.3.27', '3.4.45', '3.5.33', '3.6.14', '3.7.1'];
+const OLD_RELEASES = ['3.0.17', '3.1.20', '3.2.32'];
+/** Each is 15 s. */
+const TTLS = ['0.25m', '15s', '14s1000ms'];
 const ROUNDS = 3;
 
 interface Audited {
@@ -35,10 +37,14 @@ function tokenFlags(releases: readonly string[]): Flags[] {
   const switches = releases.map((release) => switchesOf(TOKEN_CHANGES, release));
   const {rsa, ec, ed} = JWT_PAIR_FLAGS;
   const simple = (length: number) => Array.from({length}, () => ({'auth-token-ttl': '15'}));
-  if (!switches.every(({hasJwtTtl}) => hasJwtTtl)) return simple(1);
+  if (!switches.every(({hasJwtTtl}) => hasJwtTtl))
+    return [...simple(2), ...(releases.length === 1 ? [{'auth-token': rsa}] : [])];
   const pairs = [rsa, ec, ...(switches.every(({signsWithEdDsa}) => signsWithEdDsa) ? [ed, ed] : [])];
   const signed = [JWT_FLAG, ...JWT_FLAGS, ...[...pairs, ...pairs].map((flag) => `${flag},ttl=5m`)];
-  return [...signed.map((flag) => ({'auth-token': flag.replace('ttl=5m', 'ttl=0.25m')})), ...simple(4)];
+  return [
+    ...signed.map((flag, at) => ({'auth-token': flag.replace('ttl=5m', `ttl=${TTLS[at % TTLS.length]}`)})),
+    ...simple(4),
+  ];
 }
 
 const AUDITED: Readonly<Record<AuditPart, Audited>> = {
@@ -69,10 +75,10 @@ const AUDITED: Readonly<Record<AuditPart, Audited>> = {
   },
 };
 
-function checkPath(name: string, path: readonly string[]): void {
+function checkPath(name: string, path: readonly string[], first: string): void {
   if (path.length > 1) checkUpgradePath(name, path);
-  if (!path.every((release) => isSince(release, FIRST_AUDITED)))
-    throw new InputError(`${name} takes releases from 3.3 on`);
+  if (!path.every((release) => isSince(release, first)))
+    throw new InputError(`${name} takes releases from ${minorOf(first)} on`);
 }
 
 /** Good links and disks, and one more client, which pauses during the audit. */
@@ -97,12 +103,13 @@ function healthy(plan: Plan, part: AuditPart): fc.Arbitrary<Plan> {
 
 function auditOf(part: AuditPart): Scenario {
   const name = `audit-${part}`;
+  const releases = part === 'keys' ? [...RELEASES, ...RELEASES, ...OLD_RELEASES] : RELEASES;
   const audit: Step[] = [{kind: 'audit', part, rounds: ROUNDS}, {kind: 'wait-healthy'}];
   const parts: Parameters<typeof lifeArbitrary>[0] = {
     scenario: name,
-    paths: fc.noBias(fc.constantFrom(...RELEASES.map((release) => [release]))),
+    paths: fc.noBias(fc.constantFrom(...releases.map((release) => [release]))),
     takesOneRelease: true,
-    checkPath,
+    checkPath: (scenario, path) => checkPath(scenario, path, firstAuditedOf(part)),
     memberCounts: part === 'members' ? [3, 3, 3, 1, 2, 4, 5] : [3, 3, 1],
     isCalm: () => true,
     steps: ({path, rolling}) => [...audit, ...path.slice(1).flatMap((to) => [...rollingSteps(to, rolling), ...audit])],

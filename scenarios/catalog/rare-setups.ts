@@ -3,10 +3,10 @@
 import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import {FIRST_AUDITED} from '../../cluster/operator/audit/settings.ts';
 import type {Step} from '../../cluster/operator/steps.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {FIRST_AUDITED} from '../audits.ts';
 import {between, leader, NO_WEIGHTS, SECOND_US} from '../draw.ts';
 import {type Story, storyScenario} from '../stories.ts';
 import {flagsForV2} from './v2-clients.ts';

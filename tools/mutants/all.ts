@@ -1,5 +1,6 @@
 // tools/mutants/all.ts: every mutant, in the order in which they are searched.
 import {AUTH_MUTANTS} from './auth.ts';
+import {DETAIL_MUTANTS} from './details.ts';
 import {ELECTION_MUTANTS} from './election.ts';
 import {KV_MUTANTS} from './kv.ts';
 import {LEASE_MUTANTS} from './lease.ts';
@@ -22,4 +23,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...MAINTENANCE_MUTANTS,
   ...STORAGE_MUTANTS,
   ...V2_MUTANTS,
+  ...DETAIL_MUTANTS,
 ];

@@ -21,7 +21,7 @@ import {RecordedClient} from '../../evidence/recorded-client.ts';
 import type {Recorder} from '../../evidence/recorder.ts';
 import {callOf, outcomeOf} from '../../evidence/translate.ts';
 import {untilMet} from '../expectations.ts';
-import {clientAddress} from '../operator-tools.ts';
+import {clientAddress, curl} from '../operator-tools.ts';
 import type {Step} from '../steps.ts';
 import type {AuditSettings} from './settings.ts';
 
@@ -73,6 +73,7 @@ const CLIENT_RELEASE = '3.4.18';
 const TIMEOUT_US = 10 * SECOND_US;
 const ELECTIONS_MAX = 20;
 const TEXT_LENGTH_MAX = 300;
+const PUTS_MAX = 100;
 
 /** A value for a message. */
 function show(value: unknown): string {
@@ -188,6 +189,21 @@ export class Auditor {
     const response = yield* this.operate({kind: 'range', key, end}, OK, route);
     const kvs = response?.kind === 'range' ? response.kvs : [];
     return {keys: kvs.map((kv) => kv.key), revision: response?.revision ?? 0};
+  }
+
+  /** Writes many keys, in few transactions. */
+  *putAll(pairs: readonly (readonly [key: string, value: string])[]): Fiber<void> {
+    const size = Math.min(PUTS_MAX, this.cluster.settings.maxTxnOps);
+    for (let from = 0; from < pairs.length; from += size) {
+      const success = pairs.slice(from, from + size).map(([key, value]) => ({kind: 'put', key, value}) as const);
+      yield* this.operate({kind: 'txn', compare: [], success, failure: []});
+    }
+  }
+
+  /** The values of metrics without labels. */
+  *metrics(member: string, names: readonly string[]): Fiber<number[]> {
+    const lines = (yield* curl(this.env, member, '/metrics'))?.body.split('\n') ?? [];
+    return names.map((name) => Number(lines.find((line) => line.startsWith(`${name} `))?.slice(name.length)));
   }
 
   /** Opens a stream; it lasts until the round ends. */

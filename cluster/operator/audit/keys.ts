@@ -10,6 +10,8 @@ import type {LeaseGrantResponse} from '../../../server-core/etcdserverpb/lease-m
 import type {RangeResponse} from '../../../server-core/etcdserverpb/types.ts';
 import {mvccBehaviours} from '../../../server-core/mvcc/behaviours.ts';
 import {sortLikeGo} from '../../../server-core/mvcc/go-sort.ts';
+import {switchesOf} from '../../../server-core/release/ledger/change.ts';
+import {KV_CHANGES} from '../../../server-core/release/ledger/kv.ts';
 import {
   ERR_COMPACTED,
   ERR_FUTURE_REVISION,
@@ -18,8 +20,11 @@ import {
 } from '../../../server-core/rpctypes/errors.ts';
 import {callOf} from '../../evidence/translate.ts';
 import {checksReadsOfAllTxns} from '../../traffic/workloads/known-defects.ts';
-import type {Audit, Auditor} from './auditor.ts';
-import {ENDED, expectEqual, OK, WrongResult} from './auditor.ts';
+import type {Audit, Auditor, Expected, Route} from './auditor.ts';
+import {ENDED, expectBetween, expectEqual, OK, WrongResult} from './auditor.ts';
+import {auditEqualValues} from './equal-values.ts';
+import {Hashes} from './hashes.ts';
+import {auditOddRequests} from './odd-requests.ts';
 
 const KEYS = ['ak0', 'ak1', 'ak2', 'ak3', 'ak4', 'ak5'];
 const ALL = {key: 'ak', end: 'al'};
@@ -28,10 +33,14 @@ const UNKNOWN_LEASE = '00000000000000aa';
 const NO_LEASE = '0000000000000000';
 const FUTURE = ERR_FUTURE_REVISION.message;
 const COMPACTED = ERR_COMPACTED.message;
+const NO_SUCH_LEASE = ERR_LEASE_NOT_FOUND.message;
 const TARGETS = ['key', 'version', 'create', 'mod', 'value'] as const;
 const EXISTS = {target: 'version', result: 'greater', operand: 0} as const;
 const REQUESTS = 80;
 const DEPTH_MAX = 2;
+/** More than twice the revisions that a compaction removes at a time. etcd: defaultCompactBatchLimit. */
+const MANY_PUTS = 2_100;
+const LARGE_VALUE = 'v'.repeat(200);
 
 /**
  * Values for which the sort of a release chooses bad pivots, until it changes to heapsort. Each value is decided as late as possible. McIlroy, "A Killer
@@ -59,11 +68,11 @@ export class KeyAudit implements Audit {
   /** 0: the audit has not started. */
   private compacted = 0;
   private leases: string[] = [];
-  /** By revision, since the last compaction. */
-  private readonly hashes = new Map<number, number>();
+  private readonly hashes: Hashes;
 
   constructor(auditor: Auditor) {
     this.auditor = auditor;
+    this.hashes = new Hashes(auditor);
   }
 
   *round(): Fiber<void> {
@@ -76,22 +85,27 @@ export class KeyAudit implements Audit {
       [16, () => this.send(this.txn(0))],
       [1, () => this.send(this.longTxn())],
       [2, () => this.compact(this.drawRevision())],
-      [2, () => this.hash()],
+      [2, () => this.hashes.audit(this.revision)],
       [1, () => this.send(this.deletions())],
     ]);
   }
 
   *review(): Fiber<void> {
     const {auditor, compacted} = this;
+    this.hashes.restarted();
     for (const member of auditor.cluster.running()) {
       for (const revision of [compacted - 1, compacted, this.drawRevision(), this.revision, this.revision + 1]) {
         yield* auditor.operate({kind: 'range', ...ALL, revision}, this.revisionError(revision) ?? OK, {member});
       }
     }
-    yield* this.hash();
+    yield* this.hashes.audit(this.revision);
   }
 
   *finish(): Fiber<void> {
+    yield* auditOddRequests(this.auditor, `${SORTED.key}100`);
+    yield* this.auditor.operate({kind: 'delete-range', ...SORTED});
+    yield* auditEqualValues(this.auditor, SORTED.key);
+    if (this.auditor.oneIn(3)) yield* this.compactMany();
     if (this.auditor.cluster.running().length >= 3) yield* this.readWithoutQuorum();
     for (const lease of this.leases) yield* this.auditor.operate({kind: 'lease-revoke', lease});
     for (const range of [ALL, SORTED]) yield* this.auditor.operate({kind: 'delete-range', ...range});
@@ -119,12 +133,24 @@ export class KeyAudit implements Audit {
 
   /** Earlier steps may have compacted the store; from here on the compacted revision is known. */
   private *begin(): Fiber<void> {
+    yield* this.hashes.begin();
     for (const key of KEYS.slice(0, 2)) {
       const {id} = yield* this.auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 3_600});
       this.leases.push(id);
       yield* this.send({kind: 'put', key, value: '0', lease: id});
     }
     yield* this.compact(this.revision);
+    yield* this.readKeysOnly();
+  }
+
+  /** A range of keys without values has their leases, unless the member reads only its index. etcd: txn.executeRange. */
+  private *readKeysOnly(): Fiber<void> {
+    const {readsKeysFromIndex} = switchesOf(KV_CHANGES, this.auditor.cluster.release);
+    for (const sortTarget of ['key', 'value']) {
+      const {kvs} = yield* this.auditor.ask<RangeResponse>('KV/Range', {key: KEYS[0], keysOnly: true, sortTarget});
+      const expected = readsKeysFromIndex && sortTarget === 'key' ? NO_LEASE : this.leases[0];
+      expectEqual('the lease in a range with keys_only', kvs[0]?.lease, expected);
+    }
   }
 
   private *send(request: KvStep): Fiber<void> {
@@ -135,12 +161,20 @@ export class KeyAudit implements Audit {
     const errors = mistakes.length > 0 ? mistakes : yield* this.errorsOf(request);
     const readsNowhere = errors.includes(FUTURE) || errors.includes(COMPACTED);
     if (readsNowhere && !isReadOnly(request) && !checksReadsOfAllTxns([release])) return;
-    yield* auditor.operate(request, errors.length > 0 ? errors : OK);
+    yield* auditor.operate(request, mistakes.length > 0 ? mistakes : this.firstOf(errors, request));
     if (!isReadOnly(request) && mistakes.length === 0) yield* this.look();
   }
 
   private *look(): Fiber<void> {
     ({keys: this.keys, revision: this.revision} = yield* this.auditor.list(ALL.key, ALL.end));
+  }
+
+  /** The error that a request returns, of all that errorsOf() has found. Older releases check all puts before the ranges. etcd: txn.checkTxn. */
+  private firstOf(errors: readonly string[], {kind}: KvStep): Expected {
+    const {checksOpsInOrder} = switchesOf(KV_CHANGES, this.auditor.cluster.release);
+    if (kind === 'put' && errors.includes(NO_SUCH_LEASE)) return NO_SUCH_LEASE;
+    const ofPut = errors.find((error) => error !== FUTURE && error !== COMPACTED);
+    return (checksOpsInOrder ? errors[0] : (ofPut ?? errors[0])) ?? OK;
   }
 
   /** Errors that depend on the store. Only the chosen branches count, and all see the store before the transaction. etcd: txn.checkTxn. */
@@ -153,7 +187,8 @@ export class KeyAudit implements Audit {
     } else if (step.kind === 'put') {
       if ((step.ignoreValue || step.ignoreLease) && !this.keys.includes(step.key))
         errors.push(ERR_KEY_NOT_FOUND.message);
-      if (step.lease === UNKNOWN_LEASE) errors.push(ERR_LEASE_NOT_FOUND.message);
+      if (step.lease === UNKNOWN_LEASE) errors.push(NO_SUCH_LEASE);
+      if (switchesOf(KV_CHANGES, this.auditor.cluster.release).checksLeaseFirst) errors.reverse();
     } else if (step.kind === 'range' && step.revision !== undefined) {
       const error = this.revisionError(step.revision);
       if (error !== undefined) errors.push(error);
@@ -166,33 +201,49 @@ export class KeyAudit implements Audit {
     return revision < this.compacted ? COMPACTED : undefined;
   }
 
-  private *compact(revision: number): Fiber<void> {
+  private *compact(
+    revision: number,
+    {physical, ...route}: Route & {physical: boolean} = {physical: this.auditor.oneIn(2)},
+  ): Fiber<void> {
     const {auditor} = this;
     const expected = revision === this.compacted ? COMPACTED : (this.revisionError(revision) ?? OK);
-    yield* auditor.call('KV/Compact', {revision, physical: auditor.oneIn(2)}, expected);
+    yield* this.hashes.follow(this.revision);
+    yield* auditor.call('KV/Compact', {revision, physical}, expected, route);
     if (expected !== OK) return;
     this.compacted = revision;
-    this.hashes.clear();
     // Members remove old revisions in the background. Crashes in that time are for the scenario failpoints.
     yield* auditor.sleep(auditor.cluster.settings.delayUsMax);
+    yield* this.hashes.compactedAt(revision);
     yield* this.send({kind: 'range', ...ALL, revision});
   }
 
-  /** The hash of a revision is the same on all members and at all times between two compactions, and each change gives another one. */
-  private *hash(): Fiber<void> {
-    const {auditor, hashes} = this;
-    yield* auditor.sync();
-    yield* auditor.call('Maintenance/HashKV', {revision: this.revision + 1}, FUTURE);
-    // Members keep the hashes of earlier compactions, and none was at the first revision.
-    yield* auditor.call('Maintenance/HashKV', {revision: 1}, COMPACTED);
-    for (const asked of [...hashes.keys(), this.revision - 1, this.revision, 0].slice(-4)) {
-      const revision = asked || this.revision;
-      if (revision <= this.compacted) continue;
-      const {hash} = yield* auditor.ask<{hash: number}>('Maintenance/HashKV', {revision: asked});
-      expectEqual(`the hash of revision ${revision}`, hash, hashes.get(revision) ?? hash);
-      if (hashes.get(revision - 1) === hash) throw new WrongResult(`revision ${revision} has not changed the hash`);
-      hashes.set(revision, hash);
+  /** A compaction of several batches removes all that it should: a defragmentation gives the space back. etcd documentation: "Maintenance". */
+  private *compactMany(): Fiber<void> {
+    const {auditor} = this;
+    const member = auditor.random.pick(auditor.cluster.running());
+    const sizeBefore = yield* this.smallestSize(member);
+    const removed = () => auditor.metrics(member, ['etcd_debugging_mvcc_db_compaction_keys_total']);
+    const [countBefore = 0] = yield* removed();
+    for (let done = 0; done < MANY_PUTS; done += 100) {
+      yield* auditor.putAll(Array.from({length: 100}, (_, place) => [`${SORTED.key}${place}`, LARGE_VALUE]));
     }
+    yield* auditor.operate({kind: 'delete-range', ...SORTED});
+    const growth = (yield* this.smallestSize(member)) - sizeBefore;
+    const what = 'the growth of the database by keys that are deleted and compacted';
+    expectBetween(what, growth, -sizeBefore, (MANY_PUTS * LARGE_VALUE.length) / 8);
+    const [count = 0] = yield* removed();
+    expectBetween('the metric of compacted revisions', count - countBefore, MANY_PUTS, 2 * MANY_PUTS);
+  }
+
+  /** Of the database, after a compaction of everything and a defragmentation. */
+  private *smallestSize(member: string): Fiber<number> {
+    const {auditor} = this;
+    yield* this.send({kind: 'put', key: ALL.key, value: ''});
+    yield* this.compact(this.revision, {physical: true, member});
+    yield* auditor.ask('Maintenance/Defragment', {}, {member});
+    const [count] = yield* auditor.metrics(member, ['etcd_debugging_mvcc_keys_total']);
+    expectEqual('the metric of the number of keys', count, (yield* auditor.list('\0', '\0')).keys.length);
+    return (yield* auditor.ask<{dbSize: number}>('Maintenance/Status', {}, {member})).dbSize;
   }
 
   /** Go sorts in other ways from 13, 41 and 50 elements on, and has shortcuts for sorted, reversed and equal ones. */
@@ -276,6 +327,7 @@ export class KeyAudit implements Audit {
       ...this.maybe(5, {keysOnly: true}),
       ...this.maybe(8, {countOnly: true}),
       ...this.maybe(2, {sortBy: random.pick(TARGETS), order: random.pick(['ascend', 'descend'] as const)}),
+      ...this.maybe(8, {sortBy: random.pick(TARGETS)}),
       ...this.maybe(3, {[bound]: Math.max(1, this.revision - random.below(8))}),
     };
   }

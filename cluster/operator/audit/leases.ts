@@ -15,6 +15,7 @@ import {ERR_LEASE_EXISTS, ERR_LEASE_NOT_FOUND, ERR_LEASE_TTL_TOO_LARGE} from '..
 import {keepsNegativeIds} from '../../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor, Route} from './auditor.ts';
 import {expectBetween, expectEqual, OK, SECOND_US, WrongResult} from './auditor.ts';
+import {askBusyLeader, askWithoutQuorum} from './lease-races.ts';
 import {auditLocks} from './locks.ts';
 
 const KEYS = Array.from({length: 8}, (_, place) => `al${place}`);
@@ -31,6 +32,9 @@ const REQUEST_TIMEOUT_US = 5 * SECOND_US;
 const CHECKPOINT_S = 300;
 /** A new leader lets 750 leases expire in a second, if there are 1000 or more. etcd: lessor.Promote. */
 const CROWD_SIZE = 1_600;
+/** Checkpoints in one entry of the log. etcd: maxLeaseCheckpointBatchSize. */
+const CHECKPOINT_BATCH = 1_000;
+const LATER_S = 20;
 const CROWD_TTL = 15;
 /** More than twice the 16 revocations that a leader proposes at a time. etcd: maxPendingRevokes. */
 const GROUP_SIZE = 48;
@@ -90,8 +94,10 @@ export class LeaseAudit implements Audit {
     yield* this.expireTogether();
     yield* this.listInOrder();
     if (running().length === 1 && !isSince(auditor.cluster.release, '3.4.0')) yield* this.restartWithNegativeId();
+    if (running().length >= 3) yield* askBusyLeader(auditor);
     if (running().length >= 3) yield* this.renewWithoutQuorum();
-    if (settings.hasCheckpoints && settings.waitUsMax > 2 * CHECKPOINT_S * SECOND_US) yield* this.checkpoints();
+    if (settings.hasCheckpoints && settings.waitUsMax > 2 * CHECKPOINT_S * SECOND_US)
+      yield* auditor.oneIn(3) ? this.manyCheckpoints() : this.checkpoints();
     else if (running().length > 1 && auditor.oneIn(4)) yield* this.crowd();
   }
 
@@ -135,6 +141,7 @@ export class LeaseAudit implements Audit {
     const {auditor} = this;
     const {random, nowUs} = auditor;
     if (auditor.oneIn(15)) yield* auditor.call('Lease/LeaseGrant', {ttl: TTL_MAX + 1}, ERR_LEASE_TTL_TOO_LARGE.message);
+    if (auditor.oneIn(30)) yield* this.grantLongest();
     const ttl = random.pick([random.between(-1, 4), random.between(3, 9), random.between(8, 40)]);
     const id = auditor.oneIn(3) ? this.pick() : undefined;
     const expected = id !== undefined && this.leases.has(id) ? ERR_LEASE_EXISTS.message : OK;
@@ -146,6 +153,12 @@ export class LeaseAudit implements Audit {
     yield* auditor.sync();
     // A lease with the id of an earlier one takes keys like any other.
     if (id !== undefined) yield* this.put(id);
+  }
+
+  private *grantLongest(): Fiber<void> {
+    const {id, ttl} = yield* this.auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: TTL_MAX});
+    expectEqual('the longest TTL', ttl, TTL_MAX);
+    yield* this.auditor.operate({kind: 'lease-revoke', lease: id});
   }
 
   private *put(lease: string | undefined): Fiber<void> {
@@ -182,11 +195,14 @@ export class LeaseAudit implements Audit {
     const {auditor} = this;
     const sentUs = auditor.nowUs;
     const stream = yield* auditor.open('Lease/LeaseKeepAlive');
-    stream.send({id});
     const what = `the response to a keep-alive of lease ${id}`;
-    const got = yield* auditor.receive<LeaseKeepAliveResponse>(stream, what, LOOK_US);
+    // A stream lasts after a response, also if the lease does not exist.
+    for (let count = auditor.random.between(1, 2); count > 0; count--) {
+      stream.send({id});
+      const got = yield* auditor.receive<LeaseKeepAliveResponse>(stream, what, LOOK_US);
+      expectEqual(what, typeof got === 'string' ? got : {id: got.id, ttl: got.ttl}, {id, ttl});
+    }
     stream.cancel();
-    expectEqual(what, typeof got === 'string' ? got : {id: got.id, ttl: got.ttl}, {id, ttl});
     if (ttl > 0) this.begin(id, ttl, sentUs);
   }
 
@@ -305,6 +321,7 @@ export class LeaseAudit implements Audit {
     const {running, settings} = auditor.cluster;
     const member = yield* auditor.leader();
     const followers = running().filter((name) => name !== member);
+    const long = yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 250}, {member});
     const {id, ttl} = yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 1}, {member});
     const endUs = auditor.nowUs + ttl * SECOND_US;
     const stream = yield* auditor.open('Lease/LeaseKeepAlive', {member});
@@ -320,7 +337,9 @@ export class LeaseAudit implements Audit {
         REQUEST_TIMEOUT_US + 4 * settings.electionUs,
       );
       if (typeof got !== 'string') expectEqual(`the TTL in ${what}`, got.ttl, 0);
+      yield* askWithoutQuorum(auditor, member, long);
     });
+    yield* auditor.operate({kind: 'lease-revoke', lease: long.id});
     yield* auditor.operate({kind: 'lease-revoke', lease: id}, [OK, NOT_FOUND]);
   }
 
@@ -377,21 +396,67 @@ export class LeaseAudit implements Audit {
     }
   }
 
+  /** The checkpoints that are due together share entries of the log, and a new leader has all of them. etcd: checkpointScheduledLeases. */
+  private *manyCheckpoints(): Fiber<void> {
+    const {auditor} = this;
+    const ttl = CHECKPOINT_S + 100;
+    const ids = yield* this.grantMany(CHECKPOINT_BATCH + 100, ttl);
+    // The new leader schedules all checkpoints for the same time.
+    yield* this.changeLeader();
+    const indexBefore = yield* this.lastIndex();
+    yield* auditor.sleep((CHECKPOINT_S + 20) * SECOND_US);
+    expectBetween('new entries in the log for many checkpoints', (yield* this.lastIndex()) - indexBefore, 2, 8);
+    const margin = 5 + (yield* this.changeLeader());
+    for (const id of auditor.random.shuffle(ids).slice(0, 60)) {
+      expectBetween(
+        'the remaining seconds of one of many leases after a checkpoint',
+        yield* this.secondsOf(id),
+        100 - margin,
+        100 + margin,
+      );
+    }
+    yield* auditor.sleep((100 + margin) * SECOND_US);
+    yield* this.awaitRevocations(ids);
+  }
+
   /** Leases that would expire together after an election are spread over time, and all are revoked. */
   private *crowd(): Fiber<void> {
     const {auditor} = this;
     const {settings} = auditor.cluster;
     const ttl = CROWD_TTL + Math.ceil((4 * settings.electionUs + 4 * settings.delayUsMax) / SECOND_US);
     const ids = yield* this.grantMany(CROWD_SIZE, ttl);
+    const later = yield* this.grantMany(3, ttl + LATER_S);
     const margin = yield* this.changeLeader();
+    yield* this.expectTogether(later);
     const seconds: number[] = [];
     for (const id of auditor.random.shuffle(ids).slice(0, 40)) seconds.push(yield* this.secondsOf(id));
     const [first, last] = [Math.min(...seconds), Math.max(...seconds)];
     expectBetween('the remaining seconds of the first of many leases', first, ttl - margin, ttl + margin);
     expectBetween('the seconds between the first and the last of many leases', last - first, 1, 3 + margin);
     yield* auditor.sleep(last * SECOND_US);
-    // Each revocation can need a commit of the database, so the disks decide how long all of them take.
-    for (let left = CROWD_SIZE; left > 0; ) {
+    yield* this.awaitRevocations(ids);
+  }
+
+  /** A few leases that end long after a crowd are not spread. Revokes them. */
+  private *expectTogether(ids: readonly string[]): Fiber<void> {
+    const sinceUs = this.auditor.nowUs;
+    const seconds: number[] = [];
+    for (const id of ids) seconds.push(yield* this.secondsOf(id));
+    const spreadMax = Math.ceil((this.auditor.nowUs - sinceUs) / SECOND_US + 0.5);
+    expectBetween(
+      'the seconds between the ends of three equal leases',
+      Math.max(...seconds) - Math.min(...seconds),
+      0,
+      spreadMax,
+    );
+    for (const lease of ids) yield* this.auditor.operate({kind: 'lease-revoke', lease});
+  }
+
+  /** Each revocation can need a commit of the database, so the disks decide how long all of them take. */
+  private *awaitRevocations(ids: readonly string[]): Fiber<void> {
+    const {auditor} = this;
+    const {settings} = auditor.cluster;
+    for (let left = ids.length; left > 0; ) {
       yield* auditor.sleep(2 * SECOND_US + settings.delayUsMax);
       const [before, listed] = [left, yield* this.listed()];
       left = ids.filter((id) => listed.has(id)).length;

@@ -11,10 +11,12 @@ import {
   ERR_AUTH_OLD_REVISION,
   ERR_INVALID_AUTH_TOKEN,
   ERR_NO_PASSWORD_USER,
+  ERR_PASSWORD_TOO_LONG,
   ownText,
 } from '../../../server-core/rpctypes/errors.ts';
 import type {Auditor, Expected, Route, Rpc} from './auditor.ts';
-import {OK, SECOND_US} from './auditor.ts';
+import {expectEqual, OK, SECOND_US} from './auditor.ts';
+import {partsOfToken, variantsOf} from './signed-tokens.ts';
 
 const INVALID = ERR_INVALID_AUTH_TOKEN.message;
 const FAILED = 'authentication failed';
@@ -24,6 +26,7 @@ export const OUTDATED = [ERR_AUTH_OLD_REVISION.message, ownText(ERR_AUTH_OLD_REV
 const UNSIGNED_HEADER = 'eyJhbGciOiJub25lIiwidHlwIjoiSldUIn0';
 /** The time of tokens has whole seconds, and members look for idle ones every second. */
 const ROUNDING_US = 2 * SECOND_US;
+const SIMPLE_TOKEN = /^[a-zA-Z]{16}\.\d+$/;
 const TTL_US_MAX = 60 * SECOND_US;
 
 const withOtherLetter = (text: string, at: number): string =>
@@ -57,8 +60,18 @@ export class Logins {
       password: this.passwords.get(name),
     });
     yield* auditor.sync();
+    this.checkForm(token, name);
     this.tokens.set(name, {token, atUs});
     return {token};
+  }
+
+  /** etcd: tokenSimple.assign, tokenJWT.assign. */
+  private checkForm(token: string, name: string): void {
+    const {release, settings} = this.auditor.cluster;
+    if (!settings.signsTokens) return expectEqual(`the form of the token "${token}"`, SIMPLE_TOKEN.test(token), true);
+    const [{typ} = {}, {username, exp} = {}] = partsOfToken(token);
+    const expected = {typ: 'JWT', username: name, ends: switchesOf(TOKEN_CHANGES, release).hasJwtTtl};
+    expectEqual('the contents of a JWT', {typ, username, ends: Number.isInteger(exp)}, expected);
   }
 
   /** Members that have restarted may have lost simple tokens. */
@@ -92,12 +105,17 @@ export class Logins {
     for (const password of ['', right.slice(0, -1)])
       yield* auditor.call('Auth/Authenticate', {name: ROOT, password}, FAILED);
     yield* auditor.call('Auth/Authenticate', {name: 'nemo', password: right}, FAILED);
+    this.tokens.delete(ROOT);
     const {token} = yield* this.of(ROOT);
+    if (!settings.signsTokens) yield* this.checkIndex(token);
     const [head = '', claims = '', signature = ''] = token.split('.');
     const ofJwt = [
       `${head}.${claims}.`,
       `${head}.${claims}.${withOtherLetter(signature, 5)}`,
       `${head}.${claims}.${signature.slice(4)}`,
+      `${head}.${claims}.AAAA${signature}`,
+      `${head}.${claims}.!${signature.slice(1)}`,
+      `${head}.${claims}`,
       `${head}.${withOtherLetter(claims, 15)}.${signature}`,
       `${UNSIGNED_HEADER}.${claims}.`,
     ];
@@ -105,10 +123,22 @@ export class Logins {
       head,
       `${head}.x`,
       `${token}.1`,
+      `${head}.${'9'.repeat(20)}`,
       withOtherLetter(token, 3),
       ...(settings.signsTokens ? ofJwt : []),
     ]) {
       yield* this.use({token: forged}, INVALID);
+    }
+    for (const [made, isValid] of settings.signingKey === undefined
+      ? []
+      : variantsOf(token, settings.signingKey, release)) {
+      yield* this.use({token: made}, isValid ? OK : INVALID);
+    }
+    const {refusesLongPasswords, hashesPasswordBeforeLog} = switchesOf(AUTH_CHANGES, release);
+    // Otherwise the request is in the log, and the checks of the history would count the user.
+    if (refusesLongPasswords && hashesPasswordBeforeLog) {
+      const request = {name: 'verbose', password: 'x'.repeat(73)};
+      yield* auditor.call('Auth/UserAdd', request, ERR_PASSWORD_TOO_LONG.message, yield* this.of(ROOT));
     }
     // Only a token with a valid signature can be outdated.
     if (settings.foreignToken !== undefined) yield* this.use({token: settings.foreignToken}, OUTDATED);
@@ -130,6 +160,14 @@ export class Logins {
     }
     yield* auditor.sleep(tokenTtlUs + ROUNDING_US + delayUsMax - (signsTokens ? almostUs : 0));
     yield* this.use(route, INVALID);
+  }
+
+  /** A simple token names the entry of its login, which a member awaits before it judges the token. etcd: applierV3backend.Authenticate. */
+  private *checkIndex(token: string): Fiber<void> {
+    const {auditor} = this;
+    const {tokenNamesEarlierIndex} = switchesOf(TOKEN_CHANGES, auditor.cluster.release);
+    const {raftIndex} = yield* auditor.ask<{raftIndex: number}>('Maintenance/Status', {}, {token});
+    expectEqual('the index in a new token', Number(token.split('.')[1]), raftIndex - (tokenNamesEarlierIndex ? 1 : 0));
   }
 
   /** Such a user logs in with a certificate only. */

@@ -1,13 +1,15 @@
 // cluster/operator/audit/run-audit.ts: the step `audit`: rounds of requests, and what happens to the members between them.
 import type {Env} from '../../../env/env.ts';
 import type {Fiber} from '../../../env/fiber.ts';
+import {isSince} from '../../../server-core/release/release.ts';
 import type {StepOf} from '../steps.ts';
 import type {Audit, AuditedCluster} from './auditor.ts';
 import {Auditor, WrongResult} from './auditor.ts';
 import {KeyAudit} from './keys.ts';
 import {LeaseAudit} from './leases.ts';
 import {MemberAudit} from './members.ts';
-import type {AuditPart} from './settings.ts';
+import {OldKeyAudit} from './old-keys.ts';
+import {type AuditPart, FIRST_AUDITED} from './settings.ts';
 import {UserAudit} from './users.ts';
 import {WatchAudit} from './watches.ts';
 
@@ -26,11 +28,13 @@ export function* runAudit(
   cluster: AuditedCluster,
 ): Fiber<string | undefined> {
   const auditor = new Auditor(env, env.random.stream(`audit of ${part} in ${cluster.release}`), cluster);
-  const audit = new AUDITS[part](auditor);
+  const isOld = !isSince(cluster.release, FIRST_AUDITED);
+  const audit = isOld ? new OldKeyAudit(auditor) : new AUDITS[part](auditor);
   try {
     yield* auditor.perform({kind: 'traffic', flow: 'pause'});
     for (let round = 0; round < rounds; round++) {
-      const canMissOne = cluster.running().length >= 3;
+      // Old releases cannot move the leadership.
+      const canMissOne = !isOld && cluster.running().length >= 3;
       yield* canMissOne && auditor.oneIn(3) ? withoutFollower(auditor, audit) : beforeRestart(auditor, audit);
     }
     yield* audit.finish();

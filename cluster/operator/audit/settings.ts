@@ -3,6 +3,12 @@
 export const AUDIT_PARTS = ['keys', 'watches', 'leases', 'users', 'members'] as const;
 export type AuditPart = (typeof AUDIT_PARTS)[number];
 
+/** Older releases lack calls that audits use. */
+export const FIRST_AUDITED = '3.3.0';
+
+/** The oldest release that has an audit of the part. Keys have a small one before FIRST_AUDITED. */
+export const firstAuditedOf = (part: AuditPart): string => (part === 'keys' ? '3.0.0' : FIRST_AUDITED);
+
 /** Flags of the members, with etcd's defaults. Times are in microseconds. */
 export interface AuditSettings {
   readonly electionUs: number;
@@ -13,6 +19,8 @@ export interface AuditSettings {
   readonly signsTokens: boolean;
   /** A JWT that another program has signed with the key of the members. */
   readonly foreignToken: string | undefined;
+  /** The file with which members sign JWTs, if it is one of etcdsim. */
+  readonly signingKey: Uint8Array | undefined;
   readonly tokenTtlUs: number;
   /** Members store the remaining time of leases. */
   readonly hasCheckpoints: boolean;

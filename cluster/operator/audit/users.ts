@@ -1,6 +1,7 @@
 // cluster/operator/audit/users.ts: the audit of the Auth service: each change of users and roles takes effect at once, on every member and for every
 // kind of request. etcd documentation: "Role-based access control". The model of users and roles is that of checkers/auth/.
 
+import {compareByteStrings} from '../../../base/byte-string.ts';
 import type {AuthState} from '../../../checkers/auth/auth-state.ts';
 import {afterEntry, isRoot, ROOT, WITHOUT_AUTH} from '../../../checkers/auth/auth-state.ts';
 import {authErrorOf} from '../../../checkers/auth/check-answers.ts';
@@ -15,9 +16,11 @@ import {watchCreateRequest, watchRequest} from '../../../server-core/etcdserverp
 import {AUTH_CHANGES} from '../../../server-core/release/ledger/auth.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {LEASE_CHANGES} from '../../../server-core/release/ledger/lease.ts';
+import {WATCH_CHANGES} from '../../../server-core/release/ledger/watch.ts';
 import {
   ERR_AUTH_NOT_ENABLED,
   ERR_INVALID_AUTH_MGMT,
+  ERR_INVALID_AUTH_TOKEN,
   ERR_ROLE_EMPTY,
   ERR_ROOT_ROLE_NOT_EXIST,
   ERR_ROOT_USER_NOT_EXIST,
@@ -25,10 +28,13 @@ import {
   ownText,
 } from '../../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Rpc} from './auditor.ts';
-import {expectBetween, expectEqual, expectResult, OK, SECOND_US} from './auditor.ts';
+import {expectBetween, expectEqual, expectResult, OK, SECOND_US, WrongResult} from './auditor.ts';
 import {Logins, OUTDATED} from './logins.ts';
 
-const KEYS = Array.from({length: 14}, (_, place) => `au${place.toString(16)}`);
+/** Some have no other key between them and the one before. */
+const KEYS = Array.from({length: 14}, (_, place) =>
+  place % 3 === 2 ? `au${(place - 1).toString(16)}\0` : `au${place.toString(16)}`,
+);
 const END = 'av';
 const USERS = ['ann', 'ben', 'cy'];
 /** Before and after `root`: a user's roles are sorted. */
@@ -70,6 +76,7 @@ export class UserAudit implements Audit {
     }
     yield* this.writeDuringChange();
     yield* logins.tryWrongOnes();
+    yield* this.changePasswordOfActive();
     if (this.switches.checksPermissionRange) yield* this.grantNoKeys();
     if (auditor.oneIn(3)) {
       yield* this.change(['Auth/AuthDisable', {}]);
@@ -134,6 +141,13 @@ export class UserAudit implements Audit {
     const hasNoEffect = method === 'Auth/UserGrantRole' && this.state === state;
     if (!hasNoEffect) yield* logins.changed(method, request);
     if (auditor.serves('Auth/AuthStatus')) yield* this.compareStatus(hasNoEffect || method === 'Auth/AuthEnable');
+  }
+
+  /** The user has a token, which must end. */
+  private *changePasswordOfActive(): Fiber<void> {
+    const name = this.auditor.random.pick([...this.state.users.keys()]);
+    yield* this.logins.of(name);
+    yield* this.change(['Auth/UserChangePassword', {name, password: this.logins.drawPassword()}]);
   }
 
   /** A write that a change of permissions overtakes is rejected. Old releases repeat it, which succeeds with a simple token. etcd: raftRequest. */
@@ -270,6 +284,10 @@ export class UserAudit implements Audit {
       [[auditor.random.pick(['Auth/UserList', 'Auth/RoleList'] as const), {}], false],
       [['Maintenance/HashKV', {}], false],
       ...(isAdmin ? [] : [[this.drawChange(), false] as const]),
+      ...(auditor.serves('Auth/AuthStatus')
+        ? [[['Auth/AuthStatus', {}], this.switches.usersSeeAuthStatus] as const]
+        : []),
+      ...(this.switches.usersSeeStatus ? [[['Maintenance/Status', {}], true] as const] : []),
     ]);
     const expected = isAdmin || isOwn ? (authErrorOf(state, {method, request}) ?? OK) : DENIED;
     yield* auditor.call(method, request, expected, yield* this.logins.of(user));
@@ -309,6 +327,7 @@ export class UserAudit implements Audit {
     const {auditor} = this;
     yield* auditor.operate(this.drawRequest(), NO_USER);
     yield* auditor.call('Maintenance/HashKV', {}, NO_USER);
+    yield* this.watchWithoutUser();
     if (!this.switches.guardsOtherCalls) return;
     const rpc = auditor.random.pick([
       'Lease/LeaseGrant',
@@ -319,6 +338,24 @@ export class UserAudit implements Audit {
     yield* auditor.call(rpc, {}, NO_USER);
   }
 
+  /** The stream answers each request with the reason, and with an id that no watch has. etcd: serverWatchStream.recvLoop. */
+  private *watchWithoutUser(): Fiber<void> {
+    const {auditor} = this;
+    const {denialTakesId, readsAfterDenial} = switchesOf(WATCH_CHANGES, auditor.cluster.release);
+    const [token, reason] = auditor.oneIn(2) ? [undefined, NO_USER] : ['forged.1', ERR_INVALID_AUTH_TOKEN.message];
+    const stream = yield* auditor.open('Watch/Watch', {token});
+    const what = 'a request (watch without a valid token)';
+    for (let count = readsAfterDenial ? 2 : 1; count > 0; count--) {
+      stream.send(watchRequest.make({create: watchCreateRequest.make({key: END})}));
+      const got = yield* auditor.receive<WatchResponse>(stream, `the response to ${what}`);
+      if (typeof got === 'string') throw new WrongResult(`${what} has ended its stream: ${got}`);
+      const expected = this.switches.watchDenialHasReason ? reason : [DENIED, reason].flat();
+      expectResult(what, got.canceled ? got.cancelReason : undefined, expected);
+      if (!denialTakesId) expectEqual(`the id in the response to ${what}`, got.watchId, -1);
+    }
+    stream.cancel();
+  }
+
   private *comparePermissions(role: string): Fiber<void> {
     const grants = this.state.roles.get(role)?.filter(({isReplaced}) => isReplaced !== true);
     if (grants === undefined) return;
@@ -326,7 +363,9 @@ export class UserAudit implements Audit {
     expectEqual(
       `the permissions of role ${role}`,
       perm.map(({key, rangeEnd, type}) => `${key} ${rangeEnd} ${type}`),
-      grants.map(({key, end, access}) => `${key} ${end} ${access.join('')}`).sort(),
+      grants
+        .toSorted((a, b) => compareByteStrings(a.key, b.key))
+        .map(({key, end, access}) => `${key} ${end} ${access.join('')}`),
     );
   }
 }

@@ -5,6 +5,9 @@ import type {KvStep} from '../../../history/operation.ts';
 import type {ClientStream} from '../../../server-core/client/client-stream.ts';
 import type {WatchCreateRequest, WatchResponse} from '../../../server-core/etcdserverpb/watch-messages.ts';
 import {watchCreateRequest, watchRequest} from '../../../server-core/etcdserverpb/watch-messages.ts';
+import {switchesOf} from '../../../server-core/release/ledger/change.ts';
+import {WATCH_CHANGES} from '../../../server-core/release/ledger/watch.ts';
+import {ERR_COMPACTED} from '../../../server-core/rpctypes/errors.ts';
 import type {Auditor, Route} from './auditor.ts';
 import {expectBetween, expectEqual, WrongResult} from './auditor.ts';
 
@@ -12,6 +15,8 @@ import {expectBetween, expectEqual, WrongResult} from './auditor.ts';
 export const FRAGMENT_OVERHEAD_BYTES = 512 * 1024;
 /** A member serves watches that lag every 100 ms, and some need two rounds. etcd: syncWatchersLoop. */
 const CATCH_UP_US = 200_000;
+/** In one response. etcd: watchBatchMaxRevs. */
+const REVISIONS_MAX = 1_000;
 /** The id in responses that are about no single watch. */
 const NO_WATCH = -1;
 
@@ -65,6 +70,8 @@ export class AuditedStream {
   private readonly written: WrittenKeys;
   private readonly stream: ClientStream;
   private readonly watches = new Map<number, Watch>();
+  /** The member counts up, and skips ids that are in use. etcd: watchStream.Watch. */
+  private nextId = 0;
 
   private constructor(auditor: Auditor, written: WrittenKeys, stream: ClientStream) {
     this.auditor = auditor;
@@ -101,13 +108,12 @@ export class AuditedStream {
     yield* this.auditor.sync();
     for (let sent = 0; sent < count; sent++) this.stream.send(watchRequest.make({create: request}));
     for (let answered = 0; answered < count; answered++) {
-      const {created, canceled, watchId, header} = yield* this.answer(what);
+      const {created, canceled, watchId, header, cancelReason} = yield* this.answer(what);
       const expected = {created: true, canceled: isRejected, revision: written.revision};
       expectEqual(what, {created, canceled, revision: header?.revision}, expected);
-      if (isRejected || chosen !== 0) expectEqual(`the id in ${what}`, watchId, isRejected ? NO_WATCH : chosen);
+      expectEqual(`the id in ${what}`, watchId, isRejected ? NO_WATCH : chosen || this.freeId());
+      expectEqual(`the reason in ${what}`, cancelReason, isRejected ? this.reasonOf(startRevision, isEmpty) : '');
       if (isRejected) continue;
-      if (watches.has(watchId) || watchId < 0)
-        throw new WrongResult(`${what} has the id ${watchId}, which is not free`);
       const from = startRevision || written.revision + 1;
       const isCompacted = from < written.compacted;
       watches.set(watchId, {request, from, isCompacted, next: 0, progressCount: 0});
@@ -115,10 +121,10 @@ export class AuditedStream {
     }
   }
 
-  /** Cancels a watch. An unknown id gets no response. */
+  /** Cancels a watch. An unknown id gets no response, and neither does an empty request. */
   *cancel(id: number): Fiber<void> {
     this.stream.send(watchRequest.make({cancel: {watchId: id}}));
-    if (!this.watches.has(id)) return;
+    if (!this.watches.has(id)) return void this.stream.send(watchRequest.make({}));
     const what = 'the response to the cancellation of a watch';
     const {canceled, watchId} = yield* this.answer(what);
     expectEqual(what, {canceled, watchId}, {canceled: true, watchId: id});
@@ -159,6 +165,18 @@ export class AuditedStream {
     } else yield* this.idle(0);
   }
 
+  private freeId(): number {
+    while (this.watches.has(this.nextId)) this.nextId++;
+    return this.nextId++;
+  }
+
+  /** Why a watch is rejected. etcd: serverWatchStream.recvLoop. */
+  private reasonOf(startRevision: number, isEmpty: boolean): string {
+    if (startRevision < 0) return ERR_COMPACTED.message;
+    if (!switchesOf(WATCH_CHANGES, this.auditor.cluster.release).namesCreateFailure) return '';
+    return isEmpty ? 'mvcc: watcher range is empty' : 'mvcc: duplicate watch ID provided on the WatchStream';
+  }
+
   private hasBegun({request}: Watch): boolean {
     return request.startRevision <= this.written.revision;
   }
@@ -168,7 +186,8 @@ export class AuditedStream {
     const {watchId, canceled, compactRevision} = yield* this.answer(what);
     const expected = {watchId: id, canceled: true, compactRevision: this.written.compacted};
     expectEqual(what, {watchId, canceled, compactRevision}, expected);
-    // Its id is in use until the client cancels it.
+    // The member says this once. The id is in use until the client cancels the watch.
+    if (this.auditor.oneIn(2)) yield* this.idle(0);
     yield* this.cancel(id);
   }
 
@@ -224,6 +243,8 @@ export class AuditedStream {
       );
       watch.next++;
     }
+    const revisionCount = new Set(events.map(({kv}) => kv.modRevision)).size;
+    expectBetween(`the revisions in one response for watch ${watchId}`, revisionCount, 0, REVISIONS_MAX);
     const last = events.at(-1)?.kv.modRevision;
     const dueRevision = this.due(watch)?.revision ?? written.revision + 1;
     const what = `the revision in a response for watch ${watchId}`;

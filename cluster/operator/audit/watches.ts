@@ -6,7 +6,7 @@ import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {WATCH_CHANGES} from '../../../server-core/release/ledger/watch.ts';
 import {keepsLastDeletion, sendsProgressInOrder} from '../../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor} from './auditor.ts';
-import {expectBetween} from './auditor.ts';
+import {expectBetween, expectEqual} from './auditor.ts';
 import {AuditedStream, FRAGMENT_OVERHEAD_BYTES, WrittenKeys} from './watch-stream.ts';
 
 const KEYS = Array.from({length: 10}, (_, place) => `aw${place}`);
@@ -16,6 +16,8 @@ const ACTIONS = 70;
 const CROWD_SIZES = [140, 140, 270, 530];
 /** More than a member sends in one response. etcd: watchBatchMaxRevs. */
 const LONG_PAST = 1_020;
+const RANGE_COUNT = 50;
+const GAUGES = ['watch_stream', 'watcher', 'slow_watcher'].map((name) => `etcd_debugging_mvcc_${name}_total`);
 const BUSY_INTERVALS = 6;
 const WRITES_TOGETHER = 60;
 /** With larger requests, the events of fragments would make the record large. */
@@ -67,6 +69,7 @@ export class WatchAudit implements Audit {
 
   *finish(): Fiber<void> {
     yield* this.busy();
+    yield* this.manyRanges();
     yield* this.deleteAll();
   }
 
@@ -89,6 +92,35 @@ export class WatchAudit implements Audit {
     // A slow fsync can make a pause.
     expectBetween('progress notifications of a busy watch', stream.progressCount, 0, BUSY_INTERVALS / 2);
     stream.close();
+  }
+
+  /** A member has its ranges in a tree, which grows and shrinks here. It forgets the watches of a stream that has ended. */
+  private *manyRanges(): Fiber<void> {
+    const {auditor} = this;
+    const {random, cluster} = auditor;
+    const member = random.pick(cluster.running());
+    const gauges = function* (): Fiber<number[]> {
+      yield* auditor.sleep(cluster.settings.delayUsMax);
+      return yield* auditor.metrics(member, GAUGES);
+    };
+    const before = yield* gauges();
+    const expectMore = function* (...counts: number[]): Fiber<void> {
+      const more = (yield* gauges()).map((value, at) => value - (before[at] ?? 0));
+      expectEqual('the metrics of streams, watches and slow watches', more, counts);
+    };
+    const stream = yield* AuditedStream.open(auditor, this.written, {member});
+    for (let count = 0; count < 2 * RANGE_COUNT; count++) {
+      const [key = '', later = ''] = [random.pick(KEYS), random.pick(KEYS)].sort();
+      const adds = count < RANGE_COUNT || auditor.oneIn(4);
+      if (adds) yield* stream.create({key, rangeEnd: auditor.oneIn(8) ? '\0' : `${later}${random.below(3)}`});
+      else yield* stream.cancel(random.pick(stream.ids));
+      if (!auditor.oneIn(4)) continue;
+      yield* this.write([this.put()]);
+      yield* stream.settle();
+    }
+    yield* expectMore(1, stream.ids.length, 0);
+    stream.close();
+    yield* expectMore(0, 0, 0);
   }
 
   private put(key = this.auditor.random.pick(KEYS), size = 0): KvStep {
