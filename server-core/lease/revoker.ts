@@ -1,5 +1,6 @@
 // server-core/lease/revoker.ts: the leader proposes the revokes of expired leases, and remaining TTLs for the log.
 // etcd: EtcdServer.revokeExpiredLeases, and the checkpointer of NewServer.
+import {assert} from '../../base/assert.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {Signal, until} from '../../env/fiber.ts';
@@ -16,6 +17,7 @@ export function* runRevoker<Caller>(host: LeaseHost<Caller>): Fiber<void> {
   for (;;) {
     const batch = yield* until(host.lessor.expired.receive);
     if (batch === undefined) return;
+    assert(batch.length > 0, 'the lessor has reported no expired lease');
     host.env.spawn('revoke expired leases', revokeBatch(host, batch));
   }
 }
