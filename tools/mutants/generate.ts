@@ -31,7 +31,7 @@ const SCENARIOS_OF = {
     'rolling-upgrade',
   ],
   mvcc: ['audit-keys', 'failpoints', 'audit-watches', 'rare-faults', 'rolling-upgrade'],
-  lease: ['audit-leases', 'audit-users', 'rare-elections', 'long-leases', 'swarm'],
+  lease: ['audit-leases', 'audit-users', 'rare-elections', 'rare-faults', 'long-leases', 'swarm'],
   auth: ['audit-users', 'swarm'],
   watch: ['audit-watches', 'partition-leader', 'rare-faults', 'swarm'],
   membership: [
@@ -47,6 +47,17 @@ const SCENARIOS_OF = {
 } as const satisfies Record<string, readonly string[]>;
 export type Part = keyof typeof SCENARIOS_OF;
 const PARTS = Object.keys(SCENARIOS_OF) as Part[];
+
+/** Files that fewer scenarios need, or other ones: the CPU time of a search is spent on those. The first match counts. */
+const SCENARIOS_OF_FILES: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/^mvcc\/(.*sort.*|range-order|validate|known-fields|compare|execute.*|hash)\.ts$/, ['audit-keys']],
+  [/^auth\/(jwt.*|rsa|der|go-duration|token-options|interval-tree|permissions|passwords)\.ts$/, ['audit-users']],
+  [/^lease\/(time-heap|promotion|lease-id|lease-bucket)\.ts$/, ['audit-leases']],
+  [/^lease\/auth-checks\.ts$/, ['audit-users']],
+  [/^watch\/(interval-tree|fragments)\.ts$/, ['audit-watches']],
+  [/^membership\/(reconfig-check|conf-change-check|peer-urls)\.ts$/, ['audit-members', 'grow-with-learners']],
+  [/^membership\/lower-check\.ts$/, ['skip-minor', 'rolling-downgrade', 'upgrade-then-rollback']],
+];
 
 /** Texts, types, switches and metrics; digests, by which the simulation compares members. */
 const LEFT_OUT = /(^|[/-])(describe|logging|behaviours|counts|ports|types|digest)\.ts$/;
@@ -97,7 +108,9 @@ function* drawFrom(part: Part, {files, sources, random}: Drawing): Generator<Gen
     const name = `${file.path.slice('server-core/'.length)}:${lineOf(file.text, place.start)}`;
     if (used.has(name) || !sources.accepts(file.path, edited(file.text, place))) continue;
     used.add(name);
-    yield {name, part, rule, position: place.start, scenarios: SCENARIOS_OF[part], ...asReplacement(file, place)};
+    const replacement = asReplacement(file, place);
+    const scenarios = SCENARIOS_OF_FILES.find(([files]) => files.test(replacement.file))?.[1] ?? SCENARIOS_OF[part];
+    yield {name, part, rule, position: place.start, scenarios, ...replacement};
   }
 }
 
