@@ -147,6 +147,15 @@ export const DETAIL_MUTANTS: readonly Mutant[] = [
     scenario: 'audit-users',
   },
   {
+    name: 'token-of-earlier-entry',
+    file: 'auth/apply.ts',
+    before: '? index - 1 : index;',
+    after: '? index - 2 : index - 2;',
+    rule: 'a simple token names the entry of its login',
+    source: 'etcd: applierV3backend.Authenticate',
+    scenario: 'audit-users',
+  },
+  {
     name: 'denial-without-reason',
     file: 'auth/call-checks.ts',
     before: 'watchDenialHasReason && isToldToWatchers(',

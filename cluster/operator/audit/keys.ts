@@ -12,6 +12,7 @@ import {mvccBehaviours} from '../../../server-core/mvcc/behaviours.ts';
 import {sortLikeGo} from '../../../server-core/mvcc/go-sort.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {KV_CHANGES} from '../../../server-core/release/ledger/kv.ts';
+import {METRICS_CHANGES} from '../../../server-core/release/ledger/metrics.ts';
 import {
   ERR_COMPACTED,
   ERR_FUTURE_REVISION,
@@ -231,6 +232,8 @@ export class KeyAudit implements Audit {
     const growth = (yield* this.smallestSize(member)) - sizeBefore;
     const what = 'the growth of the database by keys that are deleted and compacted';
     expectBetween(what, growth, -sizeBefore, (MANY_PUTS * LARGE_VALUE.length) / 8);
+    const {countsCompactedKeys, countsNoCompactedKeys} = switchesOf(METRICS_CHANGES, auditor.cluster.release);
+    if (!countsCompactedKeys || countsNoCompactedKeys) return;
     const [count = 0] = yield* removed();
     expectBetween('the metric of compacted revisions', count - countBefore, MANY_PUTS, 2 * MANY_PUTS);
   }

@@ -15,7 +15,7 @@ import {
   ownText,
 } from '../../../server-core/rpctypes/errors.ts';
 import type {Auditor, Expected, Route, Rpc} from './auditor.ts';
-import {expectEqual, OK, SECOND_US} from './auditor.ts';
+import {expectBetween, expectEqual, OK, SECOND_US} from './auditor.ts';
 import {partsOfToken, variantsOf} from './signed-tokens.ts';
 
 const INVALID = ERR_INVALID_AUTH_TOKEN.message;
@@ -167,7 +167,13 @@ export class Logins {
     const {auditor} = this;
     const {tokenNamesEarlierIndex} = switchesOf(TOKEN_CHANGES, auditor.cluster.release);
     const {raftIndex} = yield* auditor.ask<{raftIndex: number}>('Maintenance/Status', {}, {token});
-    expectEqual('the index in a new token', Number(token.split('.')[1]), raftIndex - (tokenNamesEarlierIndex ? 1 : 0));
+    // The search for a cause also runs these releases without the earlier index.
+    expectBetween(
+      'the index in a new token',
+      Number(token.split('.')[1]),
+      raftIndex - (tokenNamesEarlierIndex ? 1 : 0),
+      raftIndex,
+    );
   }
 
   /** Such a user logs in with a certificate only. */
