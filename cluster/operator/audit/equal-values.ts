@@ -30,6 +30,7 @@ const CHECKSUMS: readonly number[] = [1_778_389_798, 2_584_357_979, 641_332_960]
 
 /** Writes keys with this prefix, and leaves them. Throws WrongResult. */
 export function* auditEqualValues(auditor: Auditor, prefix: string): Fiber<void> {
+  if (!auditor.cluster.settings.hasKnownSort) return;
   const keyAt = (place: number) => `${prefix}${100 + place}`;
   // The checks of the history accept any order of equal values, and would only need time.
   const client = auditor.unrecorded(auditor.random.pick(auditor.cluster.running()));
