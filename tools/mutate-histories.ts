@@ -17,7 +17,7 @@ import {recordV2, V2_MUTATIONS} from './mutations/v2.ts';
 const HELP = `npm run mutate-histories -- [--seeds 1..16] [--json]
 
 Changes recorded runs, and counts how many illegal changes the checks find, and how many legal ones they report.
-A seed takes about half a minute. Exit code 1: a change was missed or wrongly reported; 3: a kind of change was never possible.`;
+A seed takes about 15 s. Exit code 1: a change was missed or wrongly reported; 3: a kind of change was never possible.`;
 
 async function main(): Promise<number> {
   const {values} = parseArgs({
@@ -67,6 +67,8 @@ function print(rows: readonly MutationCount[], skipped: readonly string[]): void
     if (isLegal) console.log(`${own.length} kinds of legal changes, ${tried} histories, false alarms: ${found}`);
     else console.log(`${own.length} kinds of illegal changes, ${tried} histories, found: ${found}`);
   }
+  const undecided = rows.reduce((total, row) => total + row.undecidedByClients, 0);
+  console.log(`from client data alone, ${undecided} histories are unknown: too many writes have no response`);
   for (const {name, isLegal, wrongSeeds} of rows) {
     if (wrongSeeds.length === 0) continue;
     console.log(`${isLegal ? 'wrongly reported' : 'missed'} in seeds ${wrongSeeds.join(', ')}: ${name}`);

@@ -3,7 +3,7 @@ import {Random} from '../../base/random.ts';
 import {checkHistory} from '../../checkers/check-history.ts';
 import {checkRun} from '../../checkers/check-run.ts';
 import {withLeaseEnds} from '../../checkers/kv/lease-ends.ts';
-import {narrowByPersistedOrder} from '../../checkers/kv/persisted-order.ts';
+import {isOpenWrite, narrowByPersistedOrder} from '../../checkers/kv/persisted-order.ts';
 import {checkByRevision} from '../../checkers/linearizable/revision.ts';
 import {isEffective} from '../../checkers/models/etcd-kv.ts';
 import type {ReplayStore} from '../../checkers/models/replay-store.ts';
@@ -12,7 +12,7 @@ import {fromAppliedWrites} from '../../history/applied-writes.ts';
 import type {Operation} from '../../history/operation.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {verdictOf} from '../../history/verdict.ts';
+import {type VerdictKind, verdictOf} from '../../history/verdict.ts';
 import type {PlanOverride} from '../../scenarios/overrides.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 import {ALARM_MUTATIONS} from './alarms.ts';
@@ -42,6 +42,8 @@ export interface MutationCount {
   foundByCheck: number;
   /** The same for a file that has only what clients can record. */
   foundByClients: number;
+  /** Such files with the verdict `unknown`: too many writes have no response. They are neither found nor wrong. */
+  undecidedByClients: number;
   /** Seeds of the runs in which a column is wrong: an illegal change was missed, or a legal one was reported. */
   readonly wrongSeeds: number[];
 }
@@ -68,6 +70,16 @@ const NEEDS_MEMBERS: ReadonlySet<string> = new Set([
   'watch: all previous pairs missing',
 ]);
 
+/** Without the log, a write without a response can explain these, or hide the pair that it has replaced. */
+const NEEDS_ALL_RESPONSES: ReadonlySet<string> = new Set([
+  'write: rejected, but it took effect',
+  'watch: header revision from the future',
+  'watch: another previous pair',
+]);
+
+/** Without the log, the default budget takes minutes for each change of a run with many timeouts. */
+const CLIENT_STEPS_MAX = 50_000;
+
 /** Scenarios in turn: each has faults of another kind. */
 const SCENARIOS = ['healthy', 'crash-restart', 'partition-leader', 'swarm'] as const;
 
@@ -76,6 +88,9 @@ const OVERRIDES: readonly PlanOverride[] = [
   {path: 'cluster.flags', value: {}},
   {path: 'traffic.watcherCount', value: 6},
   {path: 'traffic.valueSizeBytes', value: 8},
+  // Each change copies the record, and these would make it megabytes long.
+  {path: 'traffic.workloads.largeWriters', value: 0},
+  {path: 'traffic.workloads.quotaFillers', value: 0},
   {
     path: 'steps',
     value: [
@@ -103,25 +118,39 @@ export function tryMutations(
 ): void {
   const {store, writers} = historyOf(record);
   const random = Random.fromSeed(record.seed);
+  const hasOpenWrite = record.operations.some(isOpenWrite);
+  const needsMembers = (name: string) => NEEDS_MEMBERS.has(name) || (hasOpenWrite && NEEDS_ALL_RESPONSES.has(name));
   for (const {name, isLegal, change} of mutations) {
     const copy = structuredClone(record) as WritableRecord;
     const subject = {record: copy, store, writers, random: random.stream(name)};
     let count = counts.get(name);
     if (count === undefined) {
-      count = {name, isLegal, tried: 0, foundByRun: 0, foundByCheck: 0, foundByClients: 0, wrongSeeds: []};
+      count = {
+        name,
+        isLegal,
+        tried: 0,
+        foundByRun: 0,
+        foundByCheck: 0,
+        foundByClients: 0,
+        undecidedByClients: 0,
+        wrongSeeds: [],
+      };
       counts.set(name, count);
     }
     if (!change(subject)) continue;
     const changed = copy as RunRecord;
     const byRun = verdictOf(checkRun(evidenceOf(changed))) === 'violation';
-    const byCheck = isFoundInFile(changed);
-    const byClients = isFoundInFile(ofClients(changed));
+    const byCheck = verdictOfFile(changed) === 'violation';
+    const clientVerdict = verdictOfFile(ofClients(changed), CLIENT_STEPS_MAX);
+    const byClients = clientVerdict === 'violation';
+    const isUndecided = clientVerdict === 'unknown';
     count.tried++;
     if (byRun) count.foundByRun++;
     if (byCheck) count.foundByCheck++;
     if (byClients) count.foundByClients++;
+    if (isUndecided) count.undecidedByClients++;
     const isWrong = (found: boolean) => found === isLegal;
-    if (isWrong(byRun) || isWrong(byCheck) || (isWrong(byClients) && !NEEDS_MEMBERS.has(name)))
+    if (isWrong(byRun) || isWrong(byCheck) || (isWrong(byClients) && !isUndecided && !needsMembers(name)))
       count.wrongSeeds.push(record.seed);
   }
 }
@@ -133,8 +162,8 @@ function ofClients(record: RunRecord): RunRecord {
   return seen;
 }
 
-const isFoundInFile = (record: RunRecord): boolean =>
-  checkHistory(encodeRunRecord(record), {place: 'run.json'}).verdict === 'violation';
+const verdictOfFile = (record: RunRecord, budget?: number): VerdictKind =>
+  checkHistory(encodeRunRecord(record), {place: 'run.json', budget}).verdict;
 
 /** All revisions of the store, and the operations that made them. */
 function historyOf({operations: sent, leases, applied = []}: RunRecord): {

@@ -118,7 +118,7 @@ const ORDER: readonly Mutation[] = [
   }),
   watch('a fragment that was not requested', (found, {random}) => {
     const entries = found.entries.filter(isEvents);
-    if (entries.length === 0) return false;
+    if (entries.length === 0 || found.request.fragment === true) return false;
     random.pick(entries).fragment = true;
     return true;
   }),
