@@ -27,6 +27,7 @@ interface Place {
   readonly sequence: number;
   readonly firstIndex: number;
   offset: number;
+  hasEntry?: boolean;
 }
 
 export class DurableLog {
@@ -55,6 +56,8 @@ export class DurableLog {
     this.place ??= this.segments()[0];
     while (this.place !== undefined && !this.isBroken) {
       this.readSegment(this.place);
+      // A new segment can still have records of a cut that a crash interrupted; its first entry overwrites them. etcd: filePipeline.alloc.
+      if (this.place.hasEntry !== true) this.place.offset = 0;
       const next = this.after(this.place);
       if (next === undefined) break;
       this.place = next;
@@ -139,6 +142,7 @@ export class DurableLog {
   }
 
   private takeEntry(index: number): void {
+    if (this.place !== undefined) this.place.hasEntry = true;
     if (index <= this.startIndex) return;
     if (index > Math.max(this.lastIndex, this.snapshotIndex) + 1) this.isBroken = true;
     else this.lastIndex = index;
