@@ -21,6 +21,7 @@ const REPORTED: readonly string[] = [
   '8536dbda31ecfb58fa551cbef197fddc2195aab79ef5ac624448b67075a453eb',
   '99db7f0a8b45675447ca9fcaa617114fdb4790764a5ce5ed2101574cc3027fdf',
   'a7e0e01f537993fd38f57986c21bb00d5833f5c59073b528b0487e51e0a3ac53',
+  'fe85f9f40bca947cb67d196ba8e9bada98a32b5e350f58089d3f2d3f212de6f0',
 ];
 
 /** The same failure in another release is another one: a fix may be missing there. */
