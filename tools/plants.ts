@@ -1,5 +1,5 @@
 // tools/plants.ts: `npm run plants`: proof that the checks detect deliberate defects. Each defect must be found within 200 seeds, and 2,000
-// seeds without a defect must have no finding. Prints the seeds and seconds that each took, and the check that found it, as soon as it is
+// seeds of the newest release must have no finding without one. Prints the seeds and seconds that each took, and the check that found it, as soon as it is
 // known. Ctrl-C, SIGTERM and --time end the command early.
 // Options: --only NAME, --clean SEEDS (0: skip the seeds without a defect, and say so), --jobs N (2), --time 20m, --out FOLDER, --json.
 // Exit codes: 4 if a defect was not found, because the checks cannot be trusted then; else the verdict of the seeds without a defect.
@@ -18,12 +18,13 @@ import {programName} from '../cli/program-name.ts';
 import {Progress} from '../cli/progress.ts';
 import {reproduceLine} from '../cli/reproduce.ts';
 import {DEFAULT_OUT} from '../cli/save.ts';
+import {scenarioNames} from '../cli/scenario-names.ts';
 import {columnWidths, tableLine} from '../cli/table.ts';
 import {parseCount, parseTimeLimitMs} from '../cli/values.ts';
 import type {Plant} from '../cluster/plants.ts';
 import {findPlant, PLANTS} from '../cluster/plants.ts';
 import {verdictOfAll} from '../history/verdict.ts';
-import {SCENARIOS} from '../scenarios/catalog.ts';
+import {newestOf} from '../server-core/release/released.ts';
 import {runTool} from './run-tool.ts';
 
 const SEEDS_MAX = 200;
@@ -118,15 +119,17 @@ async function runClean(
   seedCount: number,
   {threadCount, stopper, json, out}: Given & {readonly json: boolean; readonly out: string},
 ): Promise<CampaignOutcome> {
-  const scenarios = SCENARIOS.map(({name}) => name);
+  // Drawn releases have known bugs, which are findings but no false alarms.
+  const overrides = [{path: 'cluster.release', value: newestOf()}];
+  const scenarios = scenarioNames(['all'], {seed: 1, overrides});
   function* jobs(): Generator<Job> {
     for (let i = 0; i < seedCount; i++) {
       const scenario = scenarios[i % scenarios.length] ?? '';
-      yield {scenario, seed: 1 + Math.floor(i / scenarios.length), overrides: [], twice: false, wantRecord: false};
+      yield {scenario, seed: 1 + Math.floor(i / scenarios.length), overrides, twice: false, wantRecord: false};
     }
   }
   const progress = new Progress(seedCount);
-  const reproduce = (run: {scenario: string; seed: number}) => reproduceLine(run, {plant: undefined, overrides: []});
+  const reproduce = (run: {scenario: string; seed: number}) => reproduceLine(run, {plant: undefined, overrides});
   const store = new ResultStore({
     out: join(out, 'plants'),
     program: programName(),
