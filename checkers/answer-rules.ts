@@ -2,6 +2,7 @@
 // times out, so a missing or imprecise answer only makes the cluster slower.
 // Sources: Raft thesis, figure 3.1, sections 3.5, 4.2.3 and 9.6. etcd raft: Step, handleAppendEntries, handleSnapshot.
 import {NO_MEMBER} from '../base/ids.ts';
+import type {DutyReader} from './raft-duties.ts';
 
 /** The fields of raftpb.Message that the rules read. */
 export interface AnsweredMessage {
@@ -22,19 +23,9 @@ export interface Answer {
 }
 
 /** The raft of one incarnation of a member. */
-export interface AnswerReader {
-  readonly term: number;
-  readonly vote: string;
-  readonly leader: string;
-  readonly committed: number;
-  readonly lastIndex: number;
-  readonly electionElapsed: number;
-  /** For so many ticks a member that hears its leader ignores other candidates; 0: it does not. */
-  readonly leaseTicks: number;
+export interface AnswerReader extends Omit<DutyReader, 'id' | 'voters'> {
   /** Answers that wait for the disk; a step appends to them. */
   readonly answers: readonly Answer[];
-  /** 0 where no entry is known. */
-  termAt(index: number): number;
 }
 
 /** One incarnation of one member under watch. */
