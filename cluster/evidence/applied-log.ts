@@ -56,10 +56,9 @@ export class AppliedLog {
     const {currentRevision, compactRevision} = store;
     if (compactRevision > this.compactRevision) {
       this.compactRevision = compactRevision;
-      this.compacted.push({
-        revision: (type === 'EntryNormal' ? requestedRevision(data) : undefined) ?? compactRevision,
-        atUs,
-      });
+      // The store may have been compacted before an entry of the cluster before; that entry can be a rejected compaction.
+      const isOwn = type === 'EntryNormal' && this.begin !== undefined;
+      this.compacted.push({revision: (isOwn ? requestedRevision(data) : undefined) ?? compactRevision, atUs});
     }
     // The first entry of a leader is empty. No client can have written anything before it.
     if (this.begin === undefined && term > (this.inheritedTerm ?? 0)) this.begin = {index, state: stateOf(store)};

@@ -29,7 +29,9 @@ export function findLostWrites({operations, log, members}: StoppedRun): Finding[
   for (const {name, server, isLeader} of members) {
     const {appliedIndex, applier} = server;
     const {currentRevision} = applier.store;
-    const overwritten = overwrittenRevisions(server, writes, log.revisionAt(appliedIndex) ?? 0);
+    // After a restart the store is ahead of the applied index, until the member has replayed its log.
+    const reached = Math.max(log.revisionAt(appliedIndex) ?? 0, currentRevision);
+    const overwritten = overwrittenRevisions(server, writes, reached);
     const indexOfWrite = ({outcome}: Operation) =>
       indexOf.get(outcome.kind === 'ok' ? outcome.response.revision : 0) ?? 0;
     const applied = acknowledged.filter((write) => indexOfWrite(write) <= appliedIndex);
