@@ -46,6 +46,8 @@ export interface EtcdHistoryResult {
 /** Steps of the search without the order of the log: for a finding that does not depend on the log, and as a test of the checker if there is none. */
 const STEPS_WITHOUT_LOG = 300_000;
 const STEPS_OF_SELF_TEST = 10_000;
+/** That test says nothing about etcd, and costs more than the check itself. One history in this number has it. */
+const SELF_TEST_ONE_IN = 8;
 
 /** Steps of the search for one sweep at most, unless the caller sets another limit. */
 export const SWEEP_STEPS_MAX_DEFAULT = 10_000_000;
@@ -65,6 +67,7 @@ export function checkEtcdHistoryWithLog(
   const completed = narrowByPersistedOrder(history.operations, persisted, history.initial);
   if (completed === undefined) return withoutLog(STEPS_WITHOUT_LOG);
   const narrowed = checkEtcdHistory({...history, operations: completed}, stepsMax);
+  if (narrowed.verdict === 'ok' && completed.length % SELF_TEST_ONE_IN !== 0) return {...narrowed, completed};
   const alone = withoutLog(narrowed.verdict === 'ok' ? STEPS_OF_SELF_TEST : STEPS_WITHOUT_LOG);
   if (alone.verdict !== 'violation') return {...narrowed, completed};
   // The log has an order that explains every response, so the history cannot be a violation: the checker contradicts itself.
