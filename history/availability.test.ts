@@ -15,11 +15,13 @@ const stop = (atUs: number, member: string): TimelineEvent => ({kind: 'stop', at
 
 test.each<[string, TimelineEvent[], number, number]>([
   ['never a leader', [], 0, 100],
-  ['one leader', [role(10, 'a', 'leader')], 0, 10],
-  ['a killed leader', [role(10, 'a', 'leader'), stop(40, 'a'), role(60, 'b', 'leader', 3)], 1, 30],
-  ['a killed follower', [role(10, 'a', 'leader'), stop(40, 'b')], 0, 10],
-  ['elected again', [role(10, 'a', 'leader'), role(20, 'a', 'follower'), role(25, 'a', 'leader', 3)], 1, 15],
-  ['an isolated leader', [role(10, 'a', 'leader'), role(50, 'b', 'leader', 3), role(70, 'a', 'follower', 3)], 1, 10],
+  ['only candidates', [role(10, 'a', 'candidate'), stop(40, 'a')], 0, 100],
+  ['one leader', [role(5, 'a', 'candidate'), role(10, 'a', 'leader')], 0, 0],
+  ['no second leader', [role(10, 'a', 'leader'), stop(40, 'a')], 0, 60],
+  ['a killed leader', [role(10, 'a', 'leader'), stop(40, 'a'), role(60, 'b', 'leader', 3)], 1, 20],
+  ['a killed follower', [role(10, 'a', 'leader'), stop(40, 'b')], 0, 0],
+  ['elected again', [role(10, 'a', 'leader'), role(20, 'a', 'follower'), role(25, 'a', 'leader', 3)], 1, 5],
+  ['an isolated leader', [role(10, 'a', 'leader'), role(50, 'b', 'leader', 3), role(70, 'a', 'follower', 3)], 1, 0],
 ])('%s', (_name, timeline, leaderChangeCount, leaderlessUs) => {
   expect(availabilityOf({timeline, operations: [], endUs: 100})).toEqual({
     leaderChangeCount,

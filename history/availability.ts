@@ -7,8 +7,8 @@ export interface Availability {
   /** Elections won after the first one, also by the same member. etcd counts them in etcd_server_leader_changes_seen_total. */
   readonly leaderChangeCount: number;
   /**
-   * Time in which no running member was leader, from the start of the run on. An isolated leader is one until it steps down, so a partition can
-   * last longer for clients.
+   * Time in which no running member was leader, after the first election; the whole run if there was none. An isolated leader is one until it
+   * steps down, so a partition can last longer for clients.
    */
   readonly leaderlessUs: number;
   /** Requests for keys, of both APIs, that returned an error and had no effect. */
@@ -30,14 +30,15 @@ export function availabilityOf({timeline, operations, calls, endUs}: ObservedRun
   let sinceUs = 0;
   for (const event of timeline) {
     if (event.kind !== 'role' && event.kind !== 'stop') continue;
-    if (leaders.size === 0) leaderlessUs += event.atUs - sinceUs;
+    // A cluster without faults also waits for its first leader.
+    if (leaders.size === 0 && electionCount > 0) leaderlessUs += event.atUs - sinceUs;
     sinceUs = event.atUs;
     if (event.kind === 'role' && event.role === 'leader') {
       electionCount++;
       leaders.add(event.member);
     } else leaders.delete(event.member);
   }
-  if (leaders.size === 0) leaderlessUs += endUs - sinceUs;
+  if (leaders.size === 0) leaderlessUs += electionCount > 0 ? endUs - sinceUs : endUs;
   const {operationCount, operationOkCount, operationUnknownCount} = operationCounts(operations, calls);
   return {
     leaderChangeCount: Math.max(0, electionCount - 1),
