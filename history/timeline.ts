@@ -66,3 +66,11 @@ export type TimelineEvent =
 
 /** Starts the note about a step of the operator that is part of another one, and so not in the plan. */
 export const INNER_STEP = 'within the step: ';
+
+/** The `detail` of a fault of the kind `failpoint`. Records have the name only in this text, so its form must not change. */
+export const failpointDetail = (how: string, name: string, afterHits: number): string =>
+  `${how} at ${name}, hit ${afterHits}`;
+
+/** Is this event a fault that delays members at the failpoint? Reads the text of failpointDetail(). */
+export const isDelayAt = (event: TimelineEvent, name: string): boolean =>
+  event.kind === 'fault' && event.fault === 'failpoint' && event.detail.startsWith(`delay at ${name},`);

@@ -1,6 +1,6 @@
 // checkers/lease/leadership.ts: who led when, and when something happened that can delay the leader. Leases depend on both: only the leader lets
 // them expire, and a new leader gives all of them their time again. etcd: lessor.Promote.
-import type {TimelineEvent} from '../../history/timeline.ts';
+import {isDelayAt, type TimelineEvent} from '../../history/timeline.ts';
 
 /** Times in microseconds; `untilUs` is infinite for what lasts to the end. */
 interface Span {
@@ -42,7 +42,7 @@ export class Leadership {
       return ledBefore ? [span] : [];
     });
     this.slowRenewals = timeline.flatMap((event) =>
-      event.kind === 'fault' && event.detail.includes('beforeCheckpointInLeaseRenew') ? disturbanceOf(event) : [],
+      isDelayAt(event, 'beforeCheckpointInLeaseRenew') ? disturbanceOf(event) : [],
     );
   }
 

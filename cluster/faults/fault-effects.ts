@@ -1,6 +1,6 @@
 // cluster/faults/fault-effects.ts: what each kind of fault does to its targets, and how it ends.
 import {must, unreachable} from '../../base/assert.ts';
-import {FAULT_FAMILIES} from '../../history/timeline.ts';
+import {FAULT_FAMILIES, failpointDetail} from '../../history/timeline.ts';
 import type {DiskFaultRule, DiskPlace, FaultHandle} from '../../sim/disk-faults.ts';
 import type {FailpointAction} from '../../sim/failpoints.ts';
 import type {Machine} from '../../sim/machine.ts';
@@ -243,7 +243,7 @@ function armFailpoint(
       release();
     }
   };
-  return {detail: `${how} at ${name}, hit ${afterHits}`, lift};
+  return {detail: failpointDetail(how, name, afterHits), lift};
 }
 
 function failpointAction({how, delayUs = 0}: Extract<Fault, {kind: 'failpoint'}>): FailpointAction {
