@@ -118,7 +118,7 @@ export class AppliedLog {
       const entry = decodeEntryRequest(data, {takesV2: true, index});
       if (entry.kind === 'v2') continue;
       const [atUs = 0, everywhereUs = 0] = [this.firstUs[index], this.lastUs[index]];
-      const call = authCallOf(entry.request);
+      const call = authCallOf(entry.request, this.releases[index]);
       if (call !== undefined) authEntries.push({...call, revision, atUs, everywhereUs});
       const change = alarmChangeOf(entry.request.body);
       if (change !== undefined) alarmChanges.push({...change, atUs});

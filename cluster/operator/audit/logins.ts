@@ -135,7 +135,7 @@ export class Logins {
       yield* this.use({token: made}, isValid ? OK : INVALID);
     }
     const {refusesLongPasswords, hashesPasswordBeforeLog} = switchesOf(AUTH_CHANGES, release);
-    // Otherwise the request is in the log, and the checks of the history would count the user.
+    // 3.4 rejects it only when the entry is applied; cluster/evidence/auth-calls.test.ts tests that.
     if (refusesLongPasswords && hashesPasswordBeforeLog) {
       const request = {name: 'verbose', password: 'x'.repeat(73)};
       yield* auditor.call('Auth/UserAdd', request, ERR_PASSWORD_TOO_LONG.message, yield* this.of(ROOT));
