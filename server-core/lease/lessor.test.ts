@@ -206,3 +206,38 @@ test('a keep-alive has the revision from before its renewal', () => {
   expect(sent).toMatchObject([{ttl: 60, header: {revision: 1}}]);
   expect(cluster.member(0).store.currentRevision).toBe(2);
 });
+
+describe('the assertions notice', () => {
+  const withLease = () => {
+    const cluster = new TestCluster({release: '3.6.14', members: 2});
+    cluster.grant(1, 100);
+    cluster.pass(SECOND);
+    return {cluster, leader: cluster.member(0).lessor, follower: cluster.member(1).lessor};
+  };
+
+  test('a lease that can expire on a follower', () => {
+    const {follower} = withLease();
+    follower.lookup(leaseId(1))?.refresh(0, 0);
+    expect(() => follower.promote(0)).toThrow('a lease of a follower can expire');
+  });
+
+  test('a key that only its lease has', () => {
+    const {follower} = withLease();
+    follower.lookup(leaseId(1))?.attach('a');
+    expect(() => follower.promote(0)).toThrow('keys and leases disagree');
+  });
+
+  test('a lease of the primary that is not queued', () => {
+    const {cluster, follower} = withLease();
+    follower.recover(new TestBatch());
+    follower.promote(0);
+    follower.recover(cluster.member(0).batch);
+    expect(() => follower.findExpired()).toThrow('a lease of the primary is not in its queue');
+  });
+
+  test('an empty batch of expired leases', () => {
+    const {cluster, leader} = withLease();
+    leader.expired.trySend([]);
+    expect(() => cluster.pass(SECOND)).toThrow('the lessor has reported no expired lease');
+  });
+});

@@ -73,3 +73,14 @@ test('a gap begins a new window', () => {
   const delays = spreadExpiries(leases, 0, 8);
   expect(delays.map(({lease}) => leases.indexOf(lease))).toEqual([6, 13]);
 });
+
+test('the assertions notice an entry that was removed, or whose time was changed from outside', () => {
+  const heap = new TimeHeap();
+  const removed = heap.push(leaseId(1), 1);
+  heap.remove(removed);
+  expect(() => heap.assertPlaced(removed)).toThrow('an entry is not at its place');
+  const first = heap.push(leaseId(1), 1);
+  heap.push(leaseId(2), 2);
+  first.atUs = 3;
+  expect(() => heap.push(leaseId(3), 4)).toThrow('the heap is not in order');
+});

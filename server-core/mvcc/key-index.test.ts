@@ -177,3 +177,13 @@ describe('compaction', () => {
     expect(members(available)).toEqual(['5.0']);
   });
 });
+
+test.each([
+  ['an older put', '2.0 4.0', 4],
+  ['an older generation', '2.0 4.0t 6.0', 5],
+])('the assertion notices %s that a compaction would have removed', (_name, story, atRevision) => {
+  const index = build(story);
+  expect(() => index.assertCompacted(atRevision)).toThrow('a compacted revision is in the index');
+  index.compact(atRevision, new RevisionSet());
+  index.assertCompacted(atRevision);
+});

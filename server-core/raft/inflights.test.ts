@@ -44,3 +44,15 @@ test('behaves as a list of (index, bytes) with two limits', () => {
     {seed: 5, numRuns: 500},
   );
 });
+
+test('the assertions notice messages that are not under way, and bytes without a message', () => {
+  const inflights = new Inflights(4, 0);
+  inflights.add(3, Number.NaN);
+  inflights.add(5, 1);
+  inflights.assertBetween(2, 5);
+  expect(() => inflights.assertBetween(3, 5)).toThrow('other messages than those under way');
+  expect(() => inflights.assertBetween(2, 6)).toThrow('other messages than those under way');
+  // The first size cannot be subtracted again.
+  inflights.freeUpTo(5);
+  expect(() => inflights.add(6, 1)).toThrow('bytes without a message');
+});

@@ -180,3 +180,16 @@ describe('log', () => {
     expect(log.unstable.offset).toBe(2);
   });
 });
+
+test.each([
+  ['an entry', 1, 10],
+  ['a byte', 2, 9],
+])('the assertion notices %s that was passed on and not applied', (_name, index, size) => {
+  const log = new RaftLog(new MemoryStorage(), SILENT_LOGGER, NO_LIMIT);
+  log.append(entriesFrom(1, [1, 1]));
+  log.commitTo(2);
+  log.assertApplied();
+  log.acceptApplying(2, 10, true);
+  log.appliedTo(index, size);
+  expect(() => log.assertApplied()).toThrow('applied entries are not released');
+});

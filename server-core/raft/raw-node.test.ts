@@ -407,3 +407,46 @@ describe('elections before 3.5 (etcd 12134, 12163)', () => {
     expect(raw.role).toBe('follower');
   });
 });
+
+describe('the assertions notice', () => {
+  test('a message without a receiver', () => {
+    const heartbeat = makeMessage({type: 'MsgHeartbeat', from: NO_MEMBER, to: ONE, term: 1});
+    expect(() => startMember().raw.step(heartbeat)).toThrow('a message has no receiver');
+  });
+
+  test('a follower whose state has not changed after a report', () => {
+    const {raw} = startLeader();
+    expect(() => raw.assertLeft(TWO, 'replicate')).toThrow('a report had no effect');
+    raw.reportUnreachable(TWO);
+    raw.assertLeft(TWO, 'replicate');
+  });
+
+  test('a window with an append that was not sent', () => {
+    const member = startLeader();
+    member.raw.propose(bytes('a'));
+    member.raw.progressOf(TWO)?.inflights.add(9, 1);
+    expect(() => acknowledge(member, TWO, member.raw.lastIndex)).toThrow('other messages than those under way');
+  });
+
+  test('applied entries that were changed after the Ready', () => {
+    const member = startLeader();
+    const data = bytes('abc');
+    member.raw.propose(data);
+    drain(member);
+    acknowledge(member, TWO, member.raw.lastIndex);
+    const {committedEntries} = member.raw.ready();
+    Object.assign(committedEntries[0] ?? {}, {data: data.subarray(1)});
+    member.raw.advance();
+    expect(() => member.raw.ready()).toThrow('applied entries are not released');
+  });
+
+  test('an entry that was changed before it was committed', () => {
+    const member = startLeader();
+    const data = bytes('abc');
+    member.raw.propose(data);
+    Object.assign(turn(member).entries[0] ?? {}, {data: data.subarray(1)});
+    acknowledge(member, TWO, member.raw.lastIndex);
+    drain(member);
+    expect(() => member.raw.ready()).toThrow('applied entries are still uncommitted');
+  });
+});

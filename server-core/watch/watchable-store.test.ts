@@ -384,3 +384,17 @@ test('fragments: events of one transaction in several messages, for watches that
   ]);
   expect(whole?.map(({events, fragment}) => [events.length, fragment])).toEqual([[8, false]]);
 });
+
+test('the assertion notices a stream that counts a victim that the store does not have', () => {
+  const lab = new WatchLab();
+  lab.watchable.newStream().victimCount++;
+  const client = lab.client(0);
+  client.create('a');
+  lab.settle();
+  client.stopReading();
+  expect(() => {
+    for (let count = 0; count < 300; count++) lab.put('a');
+    client.read();
+    lab.wait(1_000);
+  }).toThrow('streams and store disagree about victims');
+});

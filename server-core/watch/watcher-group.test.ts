@@ -86,3 +86,13 @@ test('a look-up that finds nothing answers with the same empty list', () => {
   expect(first).toEqual([]);
   expect(group.setsAt('key2')).toBe(first);
 });
+
+test('the assertion notices a key without watchers', () => {
+  const group = new WatcherGroup();
+  const first = watcher(1, 'a');
+  group.add(first);
+  // The set of the key does not become empty.
+  for (const set of group.setsAt('a')) (set as Set<Watcher>).add(watcher(2, 'a'));
+  group.delete(first);
+  expect(() => group.add(watcher(3, 'b'))).toThrow('other keys than its watchers');
+});
