@@ -5,6 +5,7 @@ import {tmpdir} from 'node:os';
 import {basename, dirname, join, resolve} from 'node:path';
 import {describe, expect, test} from 'vitest';
 import {decodeRunRecord} from '../history/record-text.ts';
+import {planOf} from '../scenarios/run-scenario.ts';
 import {nameIn} from './program-name.ts';
 
 const PROGRAM = resolve(import.meta.dirname, '../bin/etcdsim');
@@ -33,6 +34,9 @@ const folderOf = (name: string): string => {
 
 const jepsen = (lines: readonly string[]) => lines.map((line) => `INFO  jepsen.util - ${line}\n`).join('');
 
+const OLD_PLAN = file('old.json', JSON.stringify(planOf('v2-clients', {seed: 2})));
+const OLD_CASE = file('old.case.yaml', 'title: old\ncluster: {release: 3.0.17}\nsteps:\n  - get: {key: a}\n');
+
 test.each([
   [['run', 'swam'], "unknown scenario 'swam'; nearest: swarm"],
   [['run', 'healthy', '--json', 'r.json'], "unknown scenario 'r.json'; --plan takes a file, --json does not (all:"],
@@ -46,6 +50,9 @@ test.each([
   [['run', 'upgrade-from-2', '--release', '2.3.8'], 'as in --path 2.'],
   [['run', 'healthy', '--release', '2.3.8', '--robustness-report', 'r'], 'cannot read the log of 2.3.8'],
   [['run', 'healthy', '--release', '3.0.17', '--robustness-report', 'r'], 'cannot read the log of 3.0.17'],
+  [['run', 'v2-clients', '--seed', '2', '--robustness-report', 'r'], 'log of 3.0.17, a release of seed 2 (choose'],
+  [['run', OLD_PLAN, '--robustness-report', 'r'], 'log of 3.0.17, a release of the plan'],
+  [['run', OLD_CASE, '--robustness-report', 'r'], 'log of 3.0.17, a release of the case'],
   [['check', file('results.jsonl', '{}\n{}\n')], 'check the run.json of one of them'],
   [['check', dirname(file(join(basename(folderOf('client-1')), 'operations.json'), '{}'))], 'check the whole report'],
   [['run', 'xyz'], "unknown scenario 'xyz' (all:"],
@@ -118,6 +125,22 @@ test.each([
 ])('bad usage: etcdsim %j', (args, message) => {
   const {status, stderr} = etcdsim(args);
   expect([status, stderr.includes(message), stderr.includes('    at ')]).toEqual([2, true, false]);
+});
+
+test.each([
+  ['ok', 0, 2],
+  ['violation', 1, 1],
+])('a run without a robustness report still prints its verdict: %s', (verdict, count, code) => {
+  const steps = [
+    {put: {key: 'a', value: '1'}},
+    {deleteRange: {key: 'a', rangeEnd: 'z'}},
+    {get: {key: 'a'}, expect: {count}},
+  ];
+  const path = file(`${verdict}.case.yaml`, JSON.stringify({title: verdict, cluster: {members: 1}, steps}));
+  const {status, stdout, stderr} = etcdsim(['run', path, '--robustness-report', 'r']);
+  expect(stderr).toContain('a write in its log has deletions of a range');
+  expect(stdout).toContain(`seed 1: ${verdict}`);
+  expect(status).toBe(code);
 });
 
 // `data-dir` and `help` have no action of their own.

@@ -96,7 +96,7 @@ function addRun(program: Command): void {
     .option('--trace', 'print every event of the run')
     .option(
       '--robustness-report <folder>',
-      "write the run as a report of etcd's robustness tests: for etcd's own checker, and `check`",
+      "write the run as a report of etcd's robustness tests: for etcd's own checker, and `check` (3.1 or newer)",
     )
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim run swarm --seeds 1..500 --jobs 2 --twice')

@@ -12,6 +12,7 @@ import type {RunRecord} from '../history/run-record.ts';
 import type {RobustnessReport} from '../reports/robustness-report.ts';
 import {requireModelled, robustnessReport} from '../reports/robustness-report.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
+import {releasesOf} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {isSince} from '../server-core/release/release.ts';
@@ -32,18 +33,30 @@ const REPORTABLE: readonly PlanOverride[] = [
   {path: 'cluster.walSegmentBytes', value: DEFAULTS.cluster.walSegmentBytes},
 ];
 
-/** The overrides, and the settings that the user does not choose: those above, and a cluster that begins with an empty store. */
+/**
+ * The overrides, and the settings that the user does not choose: those above, and a cluster that begins with an empty store. Throws InputError
+ * if a release of the run has no report.
+ */
 export function reportableOverrides(scenario: string, seed: number, given: readonly PlanOverride[]): PlanOverride[] {
-  const oldest = planOf(scenario, {seed, overrides: given}).cluster.release;
-  // 3.0 sends linearizable reads through the log, and etcd's checker panics at them.
-  const isChosen = given.some(({path}) => path === 'cluster.release' || path === 'path');
-  if (isChosen && !isSince(oldest, '3.1.0'))
-    throw new InputError(`--robustness-report: etcd's checker cannot read the log of ${oldest}; use 3.1 or newer`);
   const isOpen = ({path}: PlanOverride) => !given.some((other) => path.startsWith(other.path));
-  const overrides = [...given, ...REPORTABLE.filter(isOpen)];
   const fresh: PlanOverride = {path: 'history', value: 'fresh'};
   // Scenarios without histories reject the setting.
-  return planOf(scenario, {seed, overrides}).history === 'fresh' || !isOpen(fresh) ? overrides : [...overrides, fresh];
+  const history = planOf(scenario, {seed, overrides: given}).history === 'fresh' || !isOpen(fresh) ? [] : [fresh];
+  const isChosen = given.some(({path}) => path === 'cluster.release' || path === 'path');
+  // A history can begin with an older release than the run with an empty store.
+  const releases = releasesOf(planOf(scenario, {seed, overrides: [...given, ...history]}));
+  requireReportable(releases, isChosen ? 'the plan' : `seed ${seed} (choose another seed, --release or --path)`);
+  return [...given, ...REPORTABLE.filter(isOpen), ...history];
+}
+
+/** Throws InputError if a run with these releases can have no report. `source`: where they come from, such as "the plan". */
+export function requireReportable(releases: readonly string[], source: string): void {
+  // 3.0 sends linearizable reads through the log, and etcd's checker panics at them.
+  const old = releases.find((release) => !isSince(release, '3.1.0'));
+  if (old === undefined) return;
+  throw new InputError(
+    `--robustness-report: etcd's checker cannot read the log of ${old}, a release of ${source}; use 3.1 or newer`,
+  );
 }
 
 /** Replays the run and writes its report to the folder, which must be empty or new. Returns the lines to print. Throws InputError. */

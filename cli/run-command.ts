@@ -9,12 +9,13 @@ import type {StopLimits} from '../campaign/stopper.ts';
 import {Stopper} from '../campaign/stopper.ts';
 import {isCasePlan} from '../cluster/case/record.ts';
 import {releaseNamed} from '../cluster/case/release-range.ts';
-import {caseNames, isCasePath, namedCase} from '../cluster/case/run-file.ts';
+import {caseNames, isCasePath, namedCase, releaseOn} from '../cluster/case/run-file.ts';
 import {MEMBERS_MAX} from '../cluster/limits.ts';
 import {findPlant} from '../cluster/plants.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {binariesIn, ETCD_BINARY, parseOverride, planFileIn} from '../scenarios/overrides.ts';
 import type {Plan} from '../scenarios/plan.ts';
+import {releasesOf} from '../scenarios/plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {checkRelease} from '../server-core/release/released.ts';
 import {compareCases} from './compare-case.ts';
@@ -25,7 +26,7 @@ import {readText, requireFolder} from './files.ts';
 import {planOrRecord, readPlan} from './plan-file.ts';
 import {recordCommand} from './record-command.ts';
 import {replayCommand} from './replay-command.ts';
-import {reportableOverrides} from './robustness-write.ts';
+import {reportableOverrides, requireReportable} from './robustness-write.ts';
 import {runSeed} from './run-seed.ts';
 import {runSeeds} from './run-seeds.ts';
 import {scenarioNames} from './scenario-names.ts';
@@ -105,6 +106,8 @@ async function runNamed(names: readonly string[], given: RunArguments): Promise<
   const isForReport = given.robustnessReport !== undefined && own === undefined && scenarios.length === 1;
   const overrides = isForReport ? reportableOverrides(scenarios[0] ?? '', range.first, chosen) : chosen;
   const plans = scenarios.map((scenario) => planOf(scenario, {seed: range.first, overrides})); // rejects what is invalid before anything runs
+  if (given.robustnessReport !== undefined && own !== undefined)
+    requireReportable(plans.flatMap(releasesOf), 'the plan');
   if (given.compare === true) return compareOne(plans, range, overrides, given);
   return runAll(scenarios, range, overrides, given);
 }
@@ -135,8 +138,17 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
   const hasRange = (given.seed ?? given.seeds ?? given.time) !== undefined;
   const own = hasRange ? undefined : (await namedCase(names[0] ?? '')).options.seed;
   const range = hasRange ? rangeOf(given) : {first: own ?? 1, last: own ?? 1};
+  if (given.robustnessReport !== undefined) await requireReportableCase(names[0] ?? '', given.release);
   if (given.compare === true) return compareInBothWorlds(names, range, overrides, given);
   return runAll(names, range, overrides, given);
+}
+
+/** Throws InputError if the initial members of the case have a release without a robustness report. */
+async function requireReportableCase(name: string, chosen: string | undefined): Promise<void> {
+  const release = chosen ?? releaseOn(await namedCase(name), undefined);
+  const texts = typeof release === 'string' ? [release] : Object.values(release);
+  const releases = texts.map((text) => releaseNamed(text, `${name}: release`, 'v2-and-v3'));
+  requireReportable(releases, 'the case');
 }
 
 /** `--compare`: cases with one seed, in both worlds. */

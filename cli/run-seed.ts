@@ -1,5 +1,6 @@
 // cli/run-seed.ts: `etcdsim run` with one seed: the run in full, and its files if there is a finding or --out.
 
+import {InputError} from '../base/input-error.ts';
 import type {CampaignOutcome} from '../campaign/campaign.ts';
 import {runCampaign} from '../campaign/campaign.ts';
 import {titleOf} from '../campaign/explain/causes.ts';
@@ -57,8 +58,7 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
   if (outcome.invalid !== undefined) throw outcome.invalid;
   if (given.junit !== undefined) saveJunit(given.junit, outcome.summary, {reproduce, warn});
   const result = finished?.result;
-  const written =
-    given.robustnessReport === undefined ? [] : writeRobustnessReport(job, result?.record, given.robustnessReport);
+  const written = reportOf(job, result, given.robustnessReport);
   if (given.json === true) {
     process.stdout.write(result?.record ?? `${JSON.stringify(withoutRecord(job, result, outcome))}\n`);
   } else if (result === undefined) {
@@ -72,10 +72,25 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
       saveJunit(given.junit, outcome.summary, {reproduce, warn, causeOf, linesOf: () => explained.lines});
     }
     for (const line of explained?.lines ?? runLines(result, job, finished?.saved)) console.log(line);
-    for (const line of written) console.log(line);
+    if (!(written instanceof InputError)) for (const line of written) console.log(line);
     if (result.otherDigest !== undefined) for (const line of differenceLines(job)) console.log(line);
   }
+  if (written instanceof InputError) {
+    // The exit code of a failed run matters more than that of a missing report.
+    if (outcome.summary.verdict === 'ok') throw written;
+    warn(`etcdsim: ${written.message}`);
+  }
   return exitCodeOf(outcome.summary.verdict);
+}
+
+/** Writes the robustness report, if there is a folder for it. Returns its lines, or why there is none: the result of the run is printed first. */
+function reportOf(job: Job, result: JobResult | undefined, folder: string | undefined): string[] | InputError {
+  try {
+    return folder === undefined ? [] : writeRobustnessReport(job, result?.record, folder);
+  } catch (error) {
+    if (error instanceof InputError) return error;
+    throw error;
+  }
 }
 
 /** The explanation of a failed run; undefined: there is none. */
