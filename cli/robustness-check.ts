@@ -3,18 +3,22 @@
 // The log is needed: a report does not say at which revision a key was created, nor its lease, and the checks compare both.
 import {readdirSync} from 'node:fs';
 import {join} from 'node:path';
+import {must} from '../base/assert.ts';
 import {describeBytes} from '../base/byte-string.ts';
 import {InputError} from '../base/input-error.ts';
 import type {CheckedHistory} from '../checkers/check-history.ts';
 import {checkRun} from '../checkers/check-run.ts';
+import {partsOf} from '../checkers/kv/check-rejections.ts';
 import {SWEEP_STEPS_MAX_DEFAULT} from '../checkers/kv/etcd-history.ts';
-import {forEachPut} from '../checkers/linearizable/evidence.ts';
+import {NOBODY} from '../checkers/kv/lease-ends.ts';
+import {narrowByPersistedOrder} from '../checkers/kv/persisted-order.ts';
+import type {RunEvidence} from '../checkers/run-evidence.ts';
 import {persistedFromSteps} from '../checkers/watch/persisted-writes.ts';
-import type {KeyValue, KvStep, Operation, PutRequest} from '../history/operation.ts';
+import type {DeleteRangeRequest, KeyValue, KvStep, Operation, PutRequest} from '../history/operation.ts';
 import type {ClientFiles, ReportFile, VersionOf} from '../history/readers/robustness-report.ts';
 import {plainRequest, readClients} from '../history/readers/robustness-report.ts';
 import type {Compaction} from '../history/run-record.ts';
-import {verdictOf} from '../history/verdict.ts';
+import {type Finding, verdictOf} from '../history/verdict.ts';
 import type {DataFiles} from '../server-core/datadir/memory-disk.ts';
 import {readDataFiles} from './data-dir-files.ts';
 import {readText} from './files.ts';
@@ -41,19 +45,11 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
   const versionOf: VersionOf = (key, modRevision) => versions.get(`${modRevision} ${key}`);
   const {operations, watches, compactedAtUs} = readClients(clientsIn(folder, names), versionOf);
   if (operations.length === 0) throw new InputError(`${folder}: its clients have no operation on keys`);
-  const findings = checkRun(
-    {
-      operations,
-      watches,
-      applied,
-      compactions: effective(compactions, persisted.revisions.length + 1).map(
-        // One that no client requested is automatic and can have taken place at any time.
-        (revision): Compaction => ({revision, atUs: compactedAtUs.get(revision) ?? 0}),
-      ),
-    },
-    budget,
+  const timed = effective(compactions, persisted.revisions.length + 1).map(
+    // One that no client requested is automatic and can have taken place at any time.
+    (revision): Compaction => ({revision, atUs: compactedAtUs.get(revision) ?? 0}),
   );
-  if (findings.length > 0) requireAllClients(folder, applied, operations);
+  const findings = findingsOf(folder, {operations, watches, applied, compactions: timed}, budget);
   return {
     format: 'robustness-report',
     model: 'etcd',
@@ -67,19 +63,62 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
   };
 }
 
-/** Without one of its clients, a correct history has revisions that no request explains. */
-function requireAllClients(folder: string, applied: readonly KvStep[], operations: readonly Operation[]): void {
-  const textOf = ({key, value}: PutRequest) => JSON.stringify([key, value]);
-  const sent = new Set<string>();
-  for (const {request} of operations) forEachPut(request, (put) => sent.add(textOf(put)));
-  for (const step of applied) {
-    forEachPut(step, (put) => {
-      if (sent.has(textOf(put))) return;
-      throw new InputError(
-        `${folder}: the log has a put of ${describeBytes(put.key)} that no client has sent; add the missing client-N/operations.json`,
-      );
-    });
-  }
+interface ReportEvidence extends RunEvidence {
+  readonly applied: readonly KvStep[];
+  readonly compactions: readonly Compaction[];
+}
+
+/**
+ * Without one of its clients, a correct history has revisions that no request explains. Then only the findings count that no such client can
+ * explain. Throws InputError if it explains all of them.
+ */
+function findingsOf(folder: string, evidence: ReportEvidence, budget: number): Finding[] {
+  const findings = checkRun(evidence, budget);
+  const unsent = findings.length === 0 ? undefined : unsentWrite(evidence);
+  if (unsent === undefined) return findings;
+  const message = `the log has ${unsent} that no client has sent; add the missing client-N/operations.json`;
+  const certain = checkRun(withMissingClient(evidence), budget);
+  if (certain.every(({kind}) => kind === 'unknown')) throw new InputError(`${folder}: ${message}`);
+  return [...certain, {check: 'missing-client', kind: 'unknown', message}];
+}
+
+/** Describes the first put or deletion in the log that is in no request of a client; undefined: there is none. */
+function unsentWrite({applied, operations}: ReportEvidence): string | undefined {
+  const writesOf = (step: KvStep) =>
+    partsOf(step).filter((part) => part.kind === 'put' || part.kind === 'delete-range');
+  const textOf = (write: PutRequest | DeleteRangeRequest) =>
+    JSON.stringify([write.kind, write.key, write.kind === 'put' ? write.value : (write.end ?? '')]);
+  const sent = new Set(operations.flatMap(({request}) => writesOf(request)).map(textOf));
+  const unsent = applied.flatMap(writesOf).find((write) => !sent.has(textOf(write)));
+  return unsent && `a ${unsent.kind === 'put' ? 'put' : 'deletion'} of ${describeBytes(unsent.key)}`;
+}
+
+/**
+ * The evidence with all that a missing client can have requested, at any time: each compaction, and each write in the log for which no other
+ * client has a response. It can have sent the same request as another client, and earlier.
+ */
+function withMissingClient(evidence: ReportEvidence): ReportEvidence {
+  const {operations, applied, compactions} = evidence;
+  // The checks add the ends of leases themselves.
+  const possible = applied
+    .filter(({kind}) => kind !== 'lease-revoke')
+    .map(
+      (request, at): Operation => ({
+        id: operations.length + at,
+        client: NOBODY,
+        request,
+        callUs: 0,
+        returnUs: undefined,
+        outcome: {kind: 'open'},
+      }),
+    );
+  // Each write without a response makes the search longer, so keep only those that the log needs.
+  const narrowed = must(narrowByPersistedOrder([...operations, ...possible], applied), 'the log was executed before');
+  return {
+    ...evidence,
+    operations: [...operations, ...possible.filter(({id}) => narrowed[id]?.outcome.kind === 'ok')],
+    compactions: compactions.map((compaction) => ({...compaction, atUs: 0})),
+  };
 }
 
 function clientsIn(folder: string, names: readonly string[]): ClientFiles[] {

@@ -1,6 +1,6 @@
 // A run that is written as a report of etcd's robustness tests and read again has the same verdict, and a report with one wrong response has
 // a violation. etcd's own checker judges such reports in the same way; docs/accuracy.md has the comparison.
-import {cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
@@ -57,15 +57,6 @@ test.each([
   expect(operationCount).toBeGreaterThan(record.operations.length / 2);
 });
 
-test('a report without one of its clients is incomplete, and no violation', () => {
-  const path = join(folder, `report-${count++}`);
-  cpSync(HEALTHY.path, path, {recursive: true});
-  const writer = HEALTHY.record.operations.find(({request}) => request.kind === 'put')?.client ?? 0;
-  const clients = readdirSync(path).filter((name) => name.startsWith('client-'));
-  rmSync(join(path, clients.toSorted()[writer] ?? ''), {recursive: true});
-  expect(() => checkRobustnessReport(path)).toThrow(/that no client has sent; add the missing client/);
-});
-
 test('a stale read of a run is a violation in its report', () => {
   const {record, path} = written('healthy', {seed: 3, plant: 'stale-read'});
   expect(record.findings[0]?.check).toBe('linearizability');
@@ -88,6 +79,29 @@ function changed(file: 'operations.json' | 'watch.json', edit: (document: Docume
     return path;
   }
   throw new Error('no document was changed');
+}
+
+const operationsIn = (path: string, client: string): string => join(path, client, 'operations.json');
+
+/** The clients of a report that have sent a put. */
+const writersIn = (path: string): string[] =>
+  readdirSync(path).filter(
+    (name) =>
+      existsSync(operationsIn(path, name)) && readFileSync(operationsIn(path, name), 'utf8').includes('put-operation'),
+  );
+const LAST_WRITER = writersIn(HEALTHY.path).at(-1) ?? '';
+
+function copyOf(source: string): string {
+  const path = join(folder, `report-${count++}`);
+  cpSync(source, path, {recursive: true});
+  return path;
+}
+
+/** A copy of the report without the operations of a client. */
+function without(source: string, client: string): string {
+  const path = copyOf(source);
+  rmSync(operationsIn(path, client));
+  return path;
 }
 
 const eventsOf = ({Responses}: Document): Document[] =>
@@ -156,9 +170,35 @@ describe('one wrong response in a report', () => {
       'watch-',
     ],
   ])('%s', (_name, file, edit, check) => {
-    const [finding] = checkRobustnessReport(changed(file, edit)).findings;
+    const path = changed(file, edit);
+    const [finding] = checkRobustnessReport(path).findings;
     expect(finding?.kind).toBe('violation');
     expect(finding?.check).toContain(check);
+    // No missing client explains it.
+    const {verdict, findings} = checkRobustnessReport(without(path, LAST_WRITER));
+    expect([verdict, findings[0]?.check, findings.at(-1)?.check]).toEqual([
+      'violation',
+      finding?.check,
+      'missing-client',
+    ]);
+  });
+});
+
+describe('a report without one of its clients is incomplete, and no violation', () => {
+  test.each(writersIn(HEALTHY.path))('%s', (client) => {
+    expect(() => checkRobustnessReport(without(HEALTHY.path, client))).toThrow(
+      /that no client has sent; add the missing client/,
+    );
+  });
+
+  test('a client that only deletes', () => {
+    const path = copyOf(HEALTHY.path);
+    for (const client of writersIn(path)) {
+      const lines = readFileSync(operationsIn(path, client), 'utf8').split('\n');
+      const isKept = (line: string) => !line.includes('delete-operation') || line.includes('put-operation');
+      writeFileSync(operationsIn(path, client), lines.filter(isKept).join('\n'));
+    }
+    expect(() => checkRobustnessReport(path)).toThrow(/a deletion of .* that no client has sent/);
   });
 });
 
