@@ -43,11 +43,15 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
   for (const {changes} of persisted.revisions)
     for (const {kv} of changes) if (kv !== undefined) versions.set(`${kv.modRevision} ${kv.key}`, kv);
   const versionOf: VersionOf = (key, modRevision) => versions.get(`${modRevision} ${key}`);
-  const {operations, watches, compactedAtUs} = readClients(clientsIn(folder, names), versionOf);
+  const {operations, watches, compactedAtUs, compactedByUs} = readClients(clientsIn(folder, names), versionOf);
   if (operations.length === 0) throw new InputError(`${folder}: its clients have no operation on keys`);
   const timed = effective(compactions, persisted.revisions.length + 1).map(
     // One that no client requested is automatic and can have taken place at any time.
-    (revision): Compaction => ({revision, atUs: compactedAtUs.get(revision) ?? 0}),
+    (revision): Compaction => ({
+      revision,
+      atUs: compactedAtUs.get(revision) ?? 0,
+      latestUs: compactedByUs.get(revision) ?? Number.POSITIVE_INFINITY,
+    }),
   );
   const findings = findingsOf(folder, {operations, watches, applied, compactions: timed}, budget);
   return {

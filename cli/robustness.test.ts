@@ -4,6 +4,7 @@ import {cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, r
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
+import {runCaseFile} from '../cluster/case/run-file.ts';
 import {readJsonDocuments} from '../history/readers/json-documents.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
@@ -209,6 +210,38 @@ test('a write whose response was lost is found in the log', () => {
     return isPut;
   });
   expect(checkRobustnessReport(path).findings).toEqual([]);
+});
+
+describe('a read at a revision that is compacted in the log', async () => {
+  const scenario = join(folder, 'compacted.case.yaml');
+  const steps = [
+    {put: {key: 'a', value: '1'}},
+    {put: {key: 'a', value: '2'}},
+    {get: {key: 'a', revision: 2}},
+    {compact: {revision: 3}},
+  ];
+  writeFileSync(scenario, JSON.stringify({title: 'compacted', cluster: {members: 1}, steps}));
+  const record = await runCaseFile(scenario, {seed: 1, overrides: []});
+  const report = join(folder, 'compacted');
+  writeRobustnessReport(
+    {scenario, seed: 1, overrides: [], twice: false, wantRecord: true},
+    encodeRunRecord(record),
+    report,
+  );
+
+  test.each([
+    ['no client has requested the compaction', undefined, []],
+    ['the compaction returns after the read', 1e12, []],
+    ['the compaction has returned before the read', 2, ['compaction']],
+  ])('%s', (_name, Return, checks) => {
+    const path = copyOf(report);
+    if (Return !== undefined) {
+      const compaction = {ClientId: 9, Input: {Type: 'compact', Compact: {Revision: 3}}, Call: 1, Output: {}, Return};
+      mkdirSync(join(path, 'client-9'));
+      writeFileSync(operationsIn(path, 'client-9'), JSON.stringify(compaction));
+    }
+    expect(checkRobustnessReport(path).findings.map(({check}) => check)).toEqual(checks);
+  });
 });
 
 describe('what cannot be used gives one message with its place', () => {

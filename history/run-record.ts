@@ -238,6 +238,8 @@ type Parsed = z.infer<typeof runRecordSchema>;
 export interface Compaction {
   readonly revision: number;
   readonly atUs: number;
+  /** It took effect between `atUs` and this time; absent: at `atUs`. Run records have the exact time, and robustness reports do not. */
+  readonly latestUs?: number;
 }
 
 /** All live pairs of a store at a revision, by key. */

@@ -22,7 +22,7 @@ export function* checkCompactedReads(
     const {revision = 0} = request;
     if (revision === 0) continue;
     if (outcome.kind === 'ok') {
-      const before = compactions.find((one) => one.revision > revision && one.atUs <= callUs);
+      const before = compactions.find((one) => one.revision > revision && (one.latestUs ?? one.atUs) <= callUs);
       if (before === undefined) continue;
       yield found(operation, `read revision ${revision}, although revision ${before.revision} had been compacted`);
     } else if (outcome.kind === 'error' && outcome.error.endsWith(COMPACTED)) {

@@ -38,6 +38,8 @@ export interface ReportedHistory {
   readonly watches: readonly WatchLog[];
   /** When each revision was first requested to be compacted. */
   readonly compactedAtUs: ReadonlyMap<number, number>;
+  /** When the compaction of each revision returned with success. */
+  readonly compactedByUs: ReadonlyMap<number, number>;
 }
 
 interface Schema<T> {
@@ -53,6 +55,7 @@ export function readClients(clients: readonly ClientFiles[], versionOf: VersionO
   const operations: Omit<Operation, 'id'>[] = [];
   const watches: WatchLog[] = [];
   const compactedAtUs = new Map<number, number>();
+  const compactedByUs = new Map<number, number>();
   for (const {client, operations: file, watches: watchFile} of clients) {
     for (const {value, refuse} of documentsIn(file, reportedOperationSchema)) {
       const {Input, Call, Return, Output} = value;
@@ -61,6 +64,8 @@ export function readClients(clients: readonly ClientFiles[], versionOf: VersionO
       if (Input.Type === 'compact') {
         const {Revision} = Input.Compact;
         compactedAtUs.set(Revision, Math.min(callUs, compactedAtUs.get(Revision) ?? callUs));
+        // A read that starts in the same microsecond can have started earlier.
+        if (Output.ClientError === '' && Output.Error === '') compactedByUs.set(Revision, microseconds(Return) + 1);
       }
       const request = requestOf(Input);
       if (request === undefined) continue;
@@ -72,7 +77,7 @@ export function readClients(clients: readonly ClientFiles[], versionOf: VersionO
       watches.push(watchOf(value, {id: watches.length, client}, versionOf));
   }
   operations.sort((a, b) => a.callUs - b.callUs);
-  return {operations: operations.map((operation, id) => ({id, ...operation})), watches, compactedAtUs};
+  return {operations: operations.map((operation, id) => ({id, ...operation})), watches, compactedAtUs, compactedByUs};
 }
 
 /** Operations less than a microsecond apart become concurrent. That allows more orders, never fewer. */
