@@ -14,35 +14,42 @@ import type {JobResult} from './job.ts';
  */
 const REPORTED: readonly string[] = [
   '01d0920abdb11882eae0b52e40da570462294b96014a357fb9261366258f6bd2',
-  '040510c017d941035943156826e43ab27032646b344f34f7634cb92a1dd0bd07',
   '0fd3bc5f837b7003f39357a9922db37bf3cb61da35e4d7585c64c59a76ddad94',
+  '2330f3595889f4ae4a573874438db51f70b4b5637558c7b1526c384d7b512479',
   '46a626e97263be021cb8482e9bd0cf988646db789a2f00980662c5184e3a2231',
   '48c59d46a6e8fc9564a97e11220b582c1ee79696dd0b57dc829cda3a3318340e',
-  '588b55838e286a97e9f310622571aa9c22d81b37e4f2d5865f6ad59ad0f795ad',
   '5ee781fccccd87e9c3bb0b64306f49b635196b3a9bbc605e8fa3d2adfc8db05c',
   '8536dbda31ecfb58fa551cbef197fddc2195aab79ef5ac624448b67075a453eb',
-  '8e0def7f5d61d9d0cdf367fe8d3ced4687e28f3975a8cbf8df1055ce14257b4e',
+  '966d2b354a9a32cfcb24ee7d9a381f8360aa86a2427bcfef0fc1d0c2d8d7e1f2',
   '99db7f0a8b45675447ca9fcaa617114fdb4790764a5ce5ed2101574cc3027fdf',
-  '9c673b8ff9b424d8644b967f8a6ca0be3570fa9a9cab2fe88319087003902d0d',
   'a7e0e01f537993fd38f57986c21bb00d5833f5c59073b528b0487e51e0a3ac53',
-  'b0fb489ff72719a3aaff04d4bafb84e6e9f0117a0c926d074f19d924ebd6f800',
-  'b16889eebabea971f7120afa0741b267956d31f505e63ba10d839c42b842b2e0',
+  'b917569890d3f70e9ed38d509fb426bff4b5ea61943a8ee66a92da49eff13f2a',
+  'e53640574fc472718b22d9ec6c5558a7429507829aa2478f29a4c43beda62388',
+  'e9ddd40aa9cca68285f269d24250e8580e5bffbc64c87c2d1a76ac028347215b',
+  'fe1f40c6f1708ffe5cc378cbeb962657b8400dbd7b63e5056d495e59bf0e9df3',
   'fe85f9f40bca947cb67d196ba8e9bada98a32b5e350f58089d3f2d3f212de6f0',
+  'ff80afaa186b8fe570d8c878f03a3681b63fa3fb06095867facedd0cbf9fa068',
 ];
 
 /** The same failure in another release is another one: a fix may be missing there. */
-const hashOf = (finding: Finding, minor: string): string =>
-  createHash('sha256')
-    .update(`${minor} ${signatureOf(finding)}`)
+function hashOf(findings: readonly Finding[], minor: string): string {
+  const signatures = [...new Set(findings.map(signatureOf))].sort();
+  return createHash('sha256')
+    .update(`${minor} ${signatures.join('\n')}`)
     .digest('hex');
+}
 
 const violationsIn = ({findings}: Pick<RunRecord, 'findings'>): readonly Finding[] =>
   findings.filter(({kind}) => kind === 'violation');
 
-/** The lines that accept the failure of a run, one for each finding and minor release. */
+/**
+ * The lines that accept the failure of a run, one for each minor release. A line stands for all violations together: one of them alone, such as
+ * a timeout, can have many other causes.
+ */
 export function acceptedLines(record: Pick<RunRecord, 'findings' | 'releases'>): string[] {
   const minors = [...new Set(record.releases.map(minorOf))];
-  return [...new Set(violationsIn(record).flatMap((finding) => minors.map((minor) => hashOf(finding, minor))))];
+  const violations = violationsIn(record);
+  return violations.length === 0 ? [] : minors.map((minor) => hashOf(violations, minor));
 }
 
 export class AcceptedFailures {
@@ -52,7 +59,7 @@ export class AcceptedFailures {
     this.hashes = new Set([...REPORTED, ...hashes]);
   }
 
-  /** Is each violation of the run listed? A deliberate defect is never accepted, because the run tests the checks. */
+  /** Are the violations of the run listed, together or each alone? A deliberate defect is never accepted, because the run tests the checks. */
   has({
     verdict,
     findings,
@@ -60,8 +67,10 @@ export class AcceptedFailures {
     plant,
   }: Pick<JobResult, 'verdict' | 'findings' | 'releases' | 'plant'>): boolean {
     if (verdict !== 'violation' || plant !== undefined) return false;
-    const minors = releases.map(minorOf);
-    return violationsIn({findings}).every((finding) => minors.some((minor) => this.hashes.has(hashOf(finding, minor))));
+    const isListed = (some: readonly Finding[]) =>
+      releases.some((release) => this.hashes.has(hashOf(some, minorOf(release))));
+    const violations = violationsIn({findings});
+    return isListed(violations) || violations.every((finding) => isListed([finding]));
   }
 }
 
