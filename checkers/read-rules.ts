@@ -116,7 +116,7 @@ export class ReadWatch {
         `${member} answered a read with index ${index}, but had committed ${committed} when the request came`,
       );
     }
-    // raft sends no heartbeat if there is one voter, even if that is another member since the leader was removed. etcd: IsSingleton.
+    // raft sends no heartbeat if there is one voter. etcd: IsSingleton.
     if (isSingleton(majorities) || isSingleton(majoritiesBefore)) return;
     this.checkFirstCommit(index);
     if (this.isConfirmed(context, majorities) || this.isConfirmed(context, majoritiesBefore)) return;

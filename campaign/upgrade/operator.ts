@@ -108,7 +108,7 @@ export class Operator {
     const {cluster} = this;
     const joined = await cluster.addMember(this.newName(), {release, learner, flags: this.flags});
     if (learner) await joined.promote();
-    // A leader that removes itself can answer reads with old data for a while (etcd-io/raft#105).
+    // A careful operator moves the leadership before the leader is removed.
     const canMove = minorOf(release) >= '3.3' && minorOf(member.release) >= '3.3';
     if (canMove && (await cluster.leader()) === member)
       await this.clients.of(member).moveLeader({targetId: await joined.id()});

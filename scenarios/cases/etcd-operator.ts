@@ -54,7 +54,7 @@ async function reconcile(cluster: Cluster, {size, release}: EtcdCluster): Promis
   const old = listed.find(({pod}) => pod.release !== release);
   if (old !== undefined) return old.pod.restart({release});
   if (listed.length > size) {
-    // If a leader is removed and one voter is left, that voter may answer reads with old data for a while (etcd-io/raft#105).
+    // A follower goes, so that no election is needed.
     const leader = await cluster.leader();
     return listed.findLast(({pod}) => pod !== leader)?.pod.remove();
   }

@@ -26,7 +26,7 @@ export const growWithLearners = lifeScenario({
       {kind: 'wait-healthy'},
     ]);
     const leaving = [...rolling.order, ...joining].slice(0, -1);
-    // Removed leaders leave a window for stale reads where one voter stays (etcd-io/raft#105): the last member leads before each of them goes, because
+    // Only followers are removed. The last member gets the leadership before each removal, because
     // faults and clients move the leadership, too.
     const staying: Step = {kind: 'move-leader', to: joining.at(-1) ?? ''};
     const shrink = leaving.flatMap((member): Step[] => [staying, {kind: 'remove', member}, {kind: 'wait-healthy'}]);

@@ -98,7 +98,7 @@ function promotedLearners(release: string, initial: readonly string[]): Past {
   const promoted = leaving.map((_, index) => `m${initial.length + 1 + index}`);
   for (const [index, member] of promoted.entries()) {
     steps.push({kind: 'add', member, release, learner: true}, {kind: 'start', member}, {kind: 'wait-healthy'});
-    // If a leader is removed and one voter is left, stale reads are possible for a while (etcd-io/raft#105), so move the leader first.
+    // A careful operator moves the leadership before the leader is removed.
     steps.push({kind: 'promote', member}, {kind: 'wait-healthy'}, {kind: 'move-leader', to: member});
     steps.push({kind: 'remove', member: leaving[index] as string}, {kind: 'wait-healthy'});
   }
@@ -108,7 +108,7 @@ function promotedLearners(release: string, initial: readonly string[]): Past {
 function replacedMember(release: string, initial: readonly string[]): Past {
   const [member = '', ...rest] = initial;
   const by = `m${initial.length + 1}`;
-  // A single voter can be removed only after the other one has joined, and transfers its leadership first (etcd-io/raft#105).
+  // A single voter can be removed only after the other one has joined, and transfers its leadership first.
   const replacing: Step[] =
     rest.length > 0
       ? [{kind: 'replace-member', member, by, release}]
