@@ -109,6 +109,8 @@ export class Side implements Connection, KernelEvent {
     const {other, network} = this;
     if (other.unreadBytes > 0 && other.unreadBytes + frame.sizeBytes > network.sendBufferBytes) {
       network.trace.mark('network: send buffer full');
+      // TCP sends its unacknowledged data again, so a host that is back from a power cut resets the connection. The content does not matter.
+      if (other.isGhost && other.underWay.length + this.underWay.length === 0) other.expect('fin', 0);
       return false;
     }
     other.unreadBytes += frame.sizeBytes;

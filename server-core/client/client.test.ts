@@ -10,7 +10,7 @@ import {type RpcError, rpcError} from '../rpctypes/error.ts';
 import {ERR_EMPTY_KEY, ERR_LEADER_CHANGED, ERR_PROPOSAL_DROPPED} from '../rpctypes/errors.ts';
 import type {Call, CallResult, ClientOptions} from './client.ts';
 import type {ScriptedConnection} from './test-servers.ts';
-import {runClient, ScriptedServer, SECOND} from './test-servers.ts';
+import {runClient, ScriptedServer, SECOND, TestMembers} from './test-servers.ts';
 
 /** The reaction of a scripted server to its n-th call: a response, an error, a broken connection, or nothing. */
 type Act = 'ok' | 'break' | 'silence' | RpcError;
@@ -336,5 +336,33 @@ describe('a server that stops without a word', () => {
     };
     expect(pingCount(false)).toBe(0);
     expect(pingCount(true)).toBeGreaterThanOrEqual(4);
+  });
+});
+
+describe('a send buffer that is full', () => {
+  const large: Call = {method: '/etcdserverpb.KV/Put', request: putRequest('k', 'v'.repeat(5_000_000))};
+
+  test('a call and a stream end at their deadline', () => {
+    const world = new World({seed: 1});
+    callServer(world, 's', () => 'ok');
+    const results = runClient(world, {endpoints: ['s:2379']}, function* (client) {
+      yield* client.call(read);
+      world.machine('s').pause();
+      const calls = [yield* client.call(large), yield* client.call(write)].map(told);
+      return [...calls, yield* client.openStream('/etcdserverpb.Watch/Watch', false, client.contextOf({}))];
+    });
+    expect(results).toMatchObject(['DeadlineExceeded unknown', 'DeadlineExceeded none', {code: 'DeadlineExceeded'}]);
+  });
+
+  test('the client connects again when the machine of the member is back from a power cut', () => {
+    const members = new TestMembers(1, '3.6.0');
+    const last = runClient(members.world, {endpoints: members.endpoints}, function* (client) {
+      yield* client.call(write);
+      members.world.machine('m1').powerOff();
+      yield* client.call(large);
+      members.start('m1');
+      return yield* client.call(write);
+    });
+    expect(told(last)).toBe('ok');
   });
 });

@@ -250,8 +250,8 @@ export class Client {
       if (endpoint === undefined) return {...this.whyEnded(context), effect: 'none'};
       const sent = endpoint.send(call.method, call.request, metadata);
       if (sent === undefined) {
-        yield* this.waitForRoom(endpoint);
-        continue;
+        if (yield* this.waitForRoom(endpoint, context)) continue;
+        return {...context.failure, effect: 'none'};
       }
       const outcome = yield* select(this.env, {end: sent.end, ended: context});
       if (outcome.kind === 'ended') {
@@ -303,9 +303,13 @@ export class Client {
     return context.ready() ? context.failure : CLIENT_CLOSING;
   }
 
-  /** Nothing went out: the connection is full, or gone without the endpoint having noticed. gRPC's flow control blocks. */
-  private *waitForRoom(endpoint: Endpoint): Fiber<void> {
+  /**
+   * Nothing went out: the connection is full, or gone without the endpoint having noticed. gRPC's flow control blocks. False: the call's time
+   * is up.
+   */
+  private *waitForRoom(endpoint: Endpoint, context: CallContext): Fiber<boolean> {
     if (endpoint.state === 'ready') yield* sleepUs(this.env.clock, FULL_BUFFER_RETRY_US);
+    return !context.ready();
   }
 
   /**
@@ -321,7 +325,7 @@ export class Client {
       const metadata: CallMetadata | undefined = this.credentials.metadata(requiresLeader);
       const stream = endpoint.openStream(method, metadata);
       if (stream !== undefined) return stream;
-      yield* this.waitForRoom(endpoint);
+      if (!(yield* this.waitForRoom(endpoint, context))) return context.failure;
     }
   }
 
