@@ -49,8 +49,8 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignOut
       abandon: stopper.abandon,
       program: options.program,
       onResult: (result) => {
-        const saved = store?.save(result);
         const isAccepted = options.accepted?.has(result) ?? false;
+        const saved = store?.save(result, {isAccepted});
         summary.add(result, {saved, isAccepted});
         if (!isAccepted) stopper.count(result.verdict);
         onResult?.(result, saved);

@@ -56,10 +56,10 @@ export class ResultStore {
     this.results = join(options.out, 'results.jsonl');
   }
 
-  /** Writes a result; returns the files of its own, if there are any. */
-  save(result: JobResult): SavedRun | undefined {
+  /** Writes a result; returns the files of its own, if there are any. `isAccepted`: the campaign does not count its failure. */
+  save(result: JobResult, {isAccepted = false} = {}): SavedRun | undefined {
     if (this.options.findingsOnly === true && result.verdict === 'ok') return undefined;
-    const line = this.lineOf(result);
+    const line = {...this.lineOf(result), ...(isAccepted ? {accepted: true} : {})};
     const saved = this.saveFolder(result);
     if (!this.attempt(() => appendLine(this.results, JSON.stringify(line)))) {
       this.hasAllLines = false;

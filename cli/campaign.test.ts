@@ -132,7 +132,8 @@ test('--accept does not count listed failures, and a list has only hashes', () =
   const lines = failed.map(({saved}) => run('known-bugs', 'accept', saved.record).stdout);
   expect(lines.join('')).toMatch(/^([0-9a-f]{64}\n)+$/);
   writeFileSync(join(cwd, 'first.txt'), `# ours\n\n${lines[0]}`);
-  const first = run(...campaign, '--accept', 'first.txt');
+  const first = run(...campaign, '--accept', 'first.txt', '--out', 'first');
+  expect(readFileSync(join(cwd, 'first/results.jsonl'), 'utf8').match(/"accepted":true/g)).toHaveLength(1);
   expect(first.status).toBe(1);
   expect(JSON.parse(first.stdout).failureCount).toBe(failed.length - 1);
   writeFileSync(join(cwd, 'all.txt'), lines.join(''));
