@@ -32,9 +32,12 @@ const REPORTED: readonly string[] = [
   'ff80afaa186b8fe570d8c878f03a3681b63fa3fb06095867facedd0cbf9fa068',
 ];
 
+/** Without their numbers and their place in the file, all failed assertions of cases would be equal. */
+const textOf = (finding: Finding): string => (finding.check === 'expectation' ? finding.message : signatureOf(finding));
+
 /** The same failure in another release is another one: a fix may be missing there. */
 function hashOf(findings: readonly Finding[], minor: string): string {
-  const signatures = [...new Set(findings.map(signatureOf))].sort();
+  const signatures = [...new Set(findings.map(textOf))].sort();
   return createHash('sha256')
     .update(`${minor} ${signatures.join('\n')}`)
     .digest('hex');

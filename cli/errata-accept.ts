@@ -9,6 +9,8 @@ import {readText} from './files.ts';
 export function errataAcceptCommand(path: string): number {
   const record = decodeRunRecord(readText(path), path);
   if (record.verdict !== 'violation') throw new InputError(`${path}: this run did not fail`);
+  if (record.plant !== undefined)
+    throw new InputError(`${path}: this run has the deliberate defect ${record.plant}, which is never accepted`);
   for (const line of acceptedLines(record)) console.log(line);
   return EXIT_OK;
 }
