@@ -99,7 +99,7 @@ export function checkRevisionReuse(generations: readonly RunEvidence[]): Finding
       const revision = revisionOf(first);
       const earlier = generations.slice(0, i).flatMap((one) => one.operations);
       const before = earlier.find((one) => revisionOf(one) === revision) ?? newest;
-      const message = `revision ${revision} has two meanings: ${nameOf(before)} before the cluster began again, ${nameOf(first)} afterwards; clients that still know the old one are misled (etcdutl snapshot restore --bump-revision avoids this)`;
+      const message = `revision ${revision} has two meanings: ${nameOf(before)} before the cluster began again, ${nameOf(first)} afterwards; clients that still know the old one are misled (etcdutl snapshot restore avoids this with a --bump-revision that is large enough)`;
       findings.push({
         check: 'revision-reuse',
         kind: 'violation',

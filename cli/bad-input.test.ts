@@ -37,6 +37,15 @@ const jepsen = (lines: readonly string[]) => lines.map((line) => `INFO  jepsen.u
 const OLD_PLAN = file('old.json', JSON.stringify(planOf('v2-clients', {seed: 2})));
 const OLD_CASE = file('old.case.yaml', 'title: old\ncluster: {release: 3.0.17}\nsteps:\n  - get: {key: a}\n');
 
+/** The command for a run that restores a snapshot with these options. */
+function restoring(options: {readonly release: string; readonly bumpRevision: number; readonly markCompacted?: true}) {
+  const steps = [
+    {kind: 'snapshot-save', member: 'm1'},
+    {kind: 'snapshot-restore', members: ['m8'], ...options},
+  ];
+  return ['run', 'healthy', '--seed', '1', '--release', options.release, '--set', `steps=${JSON.stringify(steps)}`];
+}
+
 test.each([
   [['run', 'swam'], "unknown scenario 'swam'; nearest: swarm"],
   [['run', 'healthy', '--json', 'r.json'], "unknown scenario 'r.json'; --plan takes a file, --json does not (all:"],
@@ -81,7 +90,11 @@ test.each([
   ],
   [['run', 'healthy', '--seed', '1', '--trace', '--json'], '--trace and --json cannot be combined'],
   [['run', 'healthy', '--max-failures', '3'], '--max-failures needs a number of seeds or a time limit'],
-  [['run', 'healthy', '--accept', file('hashes.txt', '')], '--accept is for many seeds: add --seeds'],
+  [['run', 'healthy', '--accept', file('hashes.txt', '')], '--accept takes more than one seed'],
+  [['run', 'healthy', '--seed', '1', '--guided'], '--guided takes more than one seed'],
+  [['run', OLD_CASE, '--seeds', '1..4', '--guided'], 'not cases, plan files or --etcd'],
+  [restoring({release: '3.6.14', bumpRevision: 9}), 'set both bumpRevision and markCompacted, or neither'],
+  [restoring({release: '3.4.20', bumpRevision: 9, markCompacted: true}), 'etcd 3.4.20 has no --bump-revision'],
   [['run', 'healthy', '--seeds', '1..2', '--accept', file('words.txt', '# a\nb')], 'words.txt, line 2: not a hash; '],
   [['run', 'healthy', '--time', '30d'], '--time 30d: takes a duration such as'],
   [['run', 'healthy', '--time', '900h'], '--time 900h: takes at most 500h'],

@@ -51,7 +51,8 @@ export async function diskFaultsCommand({release, only, etcd, write = false}: Di
   if (binary !== undefined && binary.release !== simulated)
     throw new InputError(`--etcd ${etcd}: the table is for ${simulated}`);
   const parts = DISK_PARTS.filter((part) => only === undefined || part.includes(only));
-  if (parts.length === 0) throw new InputError(`--only ${only}: there is ${DISK_PARTS.join(', ')}`);
+  if (parts.length === 0)
+    throw new InputError(`--only ${only}: no part has this in its name; the parts are: ${DISK_PARTS.join(', ')}`);
   const real = binary === undefined ? undefined : await RealDisk.open(binary);
   try {
     const prepared = prepareCells(simulated);

@@ -197,11 +197,10 @@ async function runAll(
   const isGuided = given.guided === true;
   if (
     isGuided &&
-    (isOne || binariesIn(overrides) !== undefined || planFileIn(overrides) !== undefined || scenarios.some(isCasePath))
+    (binariesIn(overrides) !== undefined || planFileIn(overrides) !== undefined || scenarios.some(isCasePath))
   )
-    throw new InputError(
-      '--guided takes scenarios with simulated members and many seeds: add --seeds 1..500 or --time 20m',
-    );
+    throw new InputError('--guided takes scenarios with simulated members, not cases, plan files or --etcd');
+  if (isGuided && isOne) throw new InputError('--guided takes more than one seed: use --seeds 1..500 or --time 20m');
   if (given.trace === true && !isOne) throw new InputError('--trace goes with one scenario and one seed');
   if (given.trace === true && given.json === true)
     throw new InputError('--trace and --json cannot be combined: the trace is text, not JSON');
@@ -214,7 +213,7 @@ async function runAll(
   if (given.junit !== undefined && statSync(given.junit, {throwIfNoEntry: false})?.isDirectory() === true)
     throw new InputError(`--junit ${given.junit}: is a folder; name a file, such as junit.xml`);
   if (given.accept !== undefined && isOne)
-    throw new InputError('--accept is for many seeds: add --seeds 1..500 or --time 20m');
+    throw new InputError('--accept takes more than one seed: use --seeds 1..500 or --time 20m');
   const accepted = new AcceptedFailures(
     given.accept === undefined ? [] : parseAccepted(readText(given.accept), given.accept),
   );

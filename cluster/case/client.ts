@@ -53,7 +53,11 @@ function rangeEndOf(key: ByteString, {prefix = false, fromKey = false, rangeEnd}
   return fromKey ? '\0' : rangeEnd === undefined ? '' : toByteString(rangeEnd);
 }
 
-const leaseOf = (id: string | undefined): LeaseId => (id === undefined ? NO_LEASE : (toId64(id) as LeaseId));
+function leaseOf(id: string | undefined): LeaseId {
+  if (id === undefined) return NO_LEASE;
+  if (/^[0-9a-f]{1,16}$/i.test(id)) return toId64(id) as LeaseId;
+  throw new InputError(`lease: ${JSON.stringify(id)} is not the id of a lease; an id has 1 to 16 hex digits`);
+}
 
 const PUT_OPTIONS = ['lease', 'prevKv', 'ignoreValue', 'ignoreLease'];
 const RANGE_OPTIONS = ['prefix', 'fromKey', 'rangeEnd'];

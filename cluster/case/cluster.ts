@@ -402,6 +402,8 @@ export class Cluster implements api.Cluster {
     {members: names, release, bumpRevision = 0, markCompacted = false, ...rest}: api.RestoreOptions,
   ): Promise<Client> {
     checkNames(rest, ['members', 'release', 'bumpRevision', 'markCompacted'], 'restore');
+    if (!Number.isSafeInteger(bumpRevision) || bumpRevision < 0)
+      throw new InputError(`restore: bumpRevision is ${bumpRevision}; use a whole number above 0`);
     const {driver} = this;
     for (const member of this.members) if (member.state.kind !== 'down') await member.kill();
     const members = names.map((name) => this.member(name));

@@ -157,6 +157,36 @@ test.each<[string, (context: Context) => Promise<void>]>([
     },
   ],
   [
+    "there is no failpoint 'raftBeforSave'; the nearest is raftBeforeSave",
+    async ({cluster}) => {
+      await cluster.fault({kind: 'failpoint', name: 'raftBeforSave'} as unknown as FaultSpec);
+    },
+  ],
+  [
+    'lease: "xyz" is not the id of a lease',
+    async ({client}) => {
+      await client.put('a', '1', {lease: 'xyz'});
+    },
+  ],
+  [
+    'must be a string or a Uint8Array, but it is undefined',
+    async ({client}) => {
+      await client.lock(undefined as unknown as string);
+    },
+  ],
+  [
+    'must be a string or a Uint8Array, but it is 1',
+    async ({client}) => {
+      await client.put('a', 1 as unknown as string);
+    },
+  ],
+  [
+    'restore: bumpRevision is -5',
+    async ({cluster}) => {
+      await cluster.restore({}, {members: ['m4'], bumpRevision: -5, markCompacted: true});
+    },
+  ],
+  [
     'fault slow-disk: factor: ',
     async ({cluster}) => {
       await cluster.fault({kind: 'slow-disk', factor: 'a lot'} as unknown as FaultSpec);

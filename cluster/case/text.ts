@@ -1,12 +1,17 @@
 // cluster/case/text.ts: keys, values and names between a case, which writes ordinary strings, and the API, whose strings are bytes.
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromBytes, fromUtf8Text, toBytes} from '../../base/byte-string.ts';
+import {InputError} from '../../base/input-error.ts';
 import type {Bytes} from '../api/kv.ts';
 
 const UTF_8 = new TextDecoder('utf-8', {fatal: true});
 
-export const toByteString = (given: Bytes): ByteString =>
-  typeof given === 'string' ? fromUtf8Text(given) : fromBytes(given);
+/** Throws InputError for anything else than text or bytes: cases in JavaScript have no types. */
+export function toByteString(given: Bytes): ByteString {
+  if (typeof given === 'string') return fromUtf8Text(given);
+  if (ArrayBuffer.isView(given)) return fromBytes(given);
+  throw new InputError(`a key, value or name must be a string or a Uint8Array, but it is ${String(given)}`);
+}
 
 /** UTF-8 as text; bytes that are not UTF-8 keep one character a byte. */
 export function toText(bytes: ByteString): string {

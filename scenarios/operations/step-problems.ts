@@ -3,6 +3,8 @@
 import {assert} from '../../base/assert.ts';
 import type {Step, StepKind, StepOf} from '../../cluster/operator/steps.ts';
 import {joinersOf, nameInStep} from '../../cluster/operator/steps.ts';
+import {switchesOf} from '../../server-core/release/ledger/change.ts';
+import {RESTORE_CHANGES} from '../../server-core/release/ledger/restore.ts';
 
 /** A mistake in a step: its index, and what is wrong. */
 export interface StepProblem {
@@ -64,6 +66,8 @@ function statesAfter(
     if (step.kind === 'snapshot-save') hasSnapshot = true;
     if (step.kind === 'snapshot-restore') {
       if (!hasSnapshot) report('no earlier step saves a snapshot; add snapshot-save');
+      const wrong = isRefused ? undefined : wrongBump(step);
+      if (wrong !== undefined) report(wrong);
       followRestore(states, step);
     }
     if (step.kind === 'backup-save') hasBackup = true;
@@ -94,6 +98,13 @@ const isResolvedLater = (name: string): boolean => name === 'leader' || name ===
 /** Members that may lead, or follow. */
 const runningOf = (states: ReadonlyMap<string, ProcessState>): string[] =>
   [...states].flatMap(([name, now]) => (now === 'up' || now === 'unsure' ? [name] : []));
+
+/** The tool would reject these options, and the run would report that as a failure of etcd. */
+function wrongBump({release, bumpRevision, markCompacted = false}: StepOf<'snapshot-restore'>): string | undefined {
+  if ((bumpRevision !== undefined) !== markCompacted) return 'set both bumpRevision and markCompacted, or neither';
+  if (!markCompacted || switchesOf(RESTORE_CHANGES, release).restoreRaisesRevision) return undefined;
+  return `etcd ${release} has no --bump-revision; remove bumpRevision and markCompacted, or use a newer release`;
+}
 
 function followRestore(states: Map<string, ProcessState>, step: StepOf<'snapshot-restore'>): void {
   if (step.refused !== undefined) return;
