@@ -1,13 +1,13 @@
 // cli/check-command.ts: `etcdsim check <file…>`: checks recorded histories: Jepsen logs, Porcupine key-value logs, etcdsim's run records, and
 // reports of etcd's robustness tests, which are folders.
-import {readdirSync, statSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import type {CheckedHistory, HistoryFormat, HistoryModel} from '../checkers/check-history.ts';
 import {createHistoryChecker} from '../checkers/check-history.ts';
 import {verdictOfAll} from '../history/verdict.ts';
-import {exitCodeOf} from './exit-code.ts';
-import {readTextChunks} from './files.ts';
+import {EXIT_INPUT, exitCodeOf} from './exit-code.ts';
+import {isFolder, namesIn, readTextChunks} from './files.ts';
+import {withProgramName} from './program-name.ts';
 import {checkRobustnessReport, isRobustnessReport} from './robustness-check.ts';
 import {parseCount} from './values.ts';
 
@@ -21,28 +21,61 @@ export interface CheckArguments {
   readonly json?: boolean;
 }
 
-/** Checks each file; returns the exit code for the verdict of all. */
+/** Checks each file, also if another one cannot be used. Returns the exit code for all of them. */
 export function checkCommand(paths: readonly string[], given: CheckArguments): number {
   const format = oneOf(given.format, FORMATS, '--format');
   const model = given.model === undefined ? undefined : oneOf(given.model, MODELS, '--model');
   const budget =
     given.budget === undefined ? undefined : parseCount(given.budget, '--budget', 1, Number.MAX_SAFE_INTEGER);
-  const judgeFile = (path: string) => ({path, ...judge(path, format, model, budget)});
-  const results = paths.flatMap((path) => {
-    const names = namesIn(path);
-    if (basename(path) === 'results.jsonl')
-      throw new InputError(`${path}: is the list of a campaign's runs; check the run.json of one of them`);
-    if (names === undefined) return [judgeFile(path)];
-    if (names.includes('operations.json') || names.includes('watch.json'))
-      throw new InputError(`${path}: is one client of a robustness report; check the whole report, ${dirname(path)}`);
-    if (!isRobustnessReport(names)) return historiesIn(path, names).map(judgeFile);
-    if (format !== 'auto' || (model ?? 'etcd') !== 'etcd')
-      throw new InputError(`${path}: is a report of etcd's robustness tests: --format and --model do not fit`);
-    return [{path, ...checkRobustnessReport(path, budget)}];
-  });
-  if (given.json === true) console.log(JSON.stringify(results));
-  else for (const result of results) printResult(result);
-  return exitCodeOf(verdictOfAll(results.map(({verdict}) => verdict)));
+  const results: ({readonly path: string} & CheckedHistory)[] = [];
+  let hasUnusable = false;
+  const ifUsable = <T>(act: () => T): T | undefined => {
+    try {
+      return act();
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      console.error(`etcdsim: ${withProgramName(error.message)}`);
+      hasUnusable = true;
+      return undefined;
+    }
+  };
+  for (const argument of paths) {
+    for (const {path, isReport} of ifUsable(() => inputsAt(argument)) ?? []) {
+      const checked = ifUsable(() => (isReport ? judgeReport : judge)(path, format, model, budget));
+      if (checked === undefined) continue;
+      results.push({path, ...checked});
+      if (given.json !== true) printResult({path, ...checked});
+    }
+  }
+  if (given.json === true && results.length > 0) console.log(JSON.stringify(results));
+  const verdict = verdictOfAll(results.map((result) => result.verdict));
+  // Unusable input must not hide a violation or a failure of etcdsim.
+  return hasUnusable && (verdict === 'ok' || verdict === 'unknown') ? EXIT_INPUT : exitCodeOf(verdict);
+}
+
+/** The files, or the report, that an argument stands for. Throws InputError. */
+function inputsAt(path: string): {readonly path: string; readonly isReport: boolean}[] {
+  const hasFiles = isFolder(path);
+  if (hasFiles === undefined) throw new InputError(`${path}: there is no such file or folder`);
+  if (basename(path) === 'results.jsonl')
+    throw new InputError(`${path}: is the list of a campaign's runs; check the run.json of one of them`);
+  if (!hasFiles) return [{path, isReport: false}];
+  const names = namesIn(path);
+  if (names.includes('operations.json') || names.includes('watch.json'))
+    throw new InputError(`${path}: is one client of a robustness report; check the whole report, ${dirname(path)}`);
+  if (isRobustnessReport(path)) return [{path, isReport: true}];
+  return historiesIn(path, names).map((file) => ({path: file, isReport: false}));
+}
+
+function judgeReport(
+  path: string,
+  format: HistoryFormat | 'auto',
+  model: HistoryModel | undefined,
+  budget: number | undefined,
+): CheckedHistory {
+  if (format !== 'auto' || (model ?? 'etcd') !== 'etcd')
+    throw new InputError(`${path}: is a report of etcd's robustness tests: --format and --model do not fit`);
+  return checkRobustnessReport(path, budget);
 }
 
 function judge(
@@ -67,16 +100,9 @@ function printResult({path, ...result}: {readonly path: string} & CheckedHistory
   console.log(`  not checked: ${coverage.notChecked.join(', ')}`);
 }
 
-/** The names in a folder; undefined: it is a file. */
-function namesIn(path: string): string[] | undefined {
-  const stat = statSync(path, {throwIfNoEntry: false});
-  if (stat === undefined) throw new InputError(`${path}: there is no such file or folder`);
-  return stat.isDirectory() ? readdirSync(path) : undefined;
-}
-
 /** The files of a folder whose names are those of histories, sorted. */
 function historiesIn(folder: string, names: readonly string[]): string[] {
-  const histories = names.filter((name) => /\.(log|txt|json)$/.test(name) && name !== 'expected.json').sort();
+  const histories = names.filter((name) => /\.(log|txt|json)$/.test(name) && name !== 'expected.json');
   if (histories.length === 0)
     throw new InputError(
       `${folder}: no history in it: neither a .log, .txt or .json file nor client-N of a robustness report`,

@@ -1,5 +1,6 @@
 // cli/files.ts: reads and writes files. A failure is one line with the path and the reason.
-import {accessSync, closeSync, constants, openSync, readFileSync, readSync, statSync} from 'node:fs';
+import {accessSync, closeSync, constants, openSync, readdirSync, readFileSync, readSync, statSync} from 'node:fs';
+import {join} from 'node:path';
 import {StringDecoder} from 'node:string_decoder';
 import {InputError} from '../base/input-error.ts';
 import {makeFolder, reasonOf, writeWhole} from '../campaign/write-file.ts';
@@ -38,6 +39,17 @@ export function* readTextChunks(path: string): Generator<string> {
     closeSync(file);
   }
 }
+
+/** Is it a folder, or a link to one? Undefined: it does not exist. */
+export const isFolder = (path: string): boolean | undefined =>
+  explained(path, 'read', () => statSync(path, {throwIfNoEntry: false})?.isDirectory());
+
+/** The names in a folder, sorted. */
+export const namesIn = (folder: string): string[] => explained(folder, 'read', () => readdirSync(folder).sort());
+
+/** The names of the folders in a folder that match the pattern, sorted. */
+export const foldersIn = (folder: string, pattern: RegExp): string[] =>
+  namesIn(folder).filter((name) => pattern.test(name) && isFolder(join(folder, name)) === true);
 
 /** Writes a file and the folders above it: complete or not at all. */
 export function writeText(path: string, text: string): void {

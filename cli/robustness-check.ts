@@ -1,7 +1,6 @@
 // cli/robustness-check.ts: `etcdsim check DIR` for a report of etcd's robustness tests: reads the requests and responses of its clients and the
 // log of its members, and judges them like a run.
 // The log is needed: a report does not say at which revision a key was created, nor its lease, and the checks compare both.
-import {readdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {must} from '../base/assert.ts';
 import {describeBytes} from '../base/byte-string.ts';
@@ -21,20 +20,19 @@ import type {Compaction} from '../history/run-record.ts';
 import {type Finding, verdictOf} from '../history/verdict.ts';
 import type {DataFiles} from '../server-core/datadir/memory-disk.ts';
 import {readDataFiles} from './data-dir-files.ts';
-import {readText} from './files.ts';
+import {foldersIn, namesIn, readText} from './files.ts';
 import {readLogs} from './robustness-log.ts';
 
-const CLIENT = /^client-(\d+)$/;
-const SERVER = /^server-(.+)$/;
+const CLIENT = /^client-\d+$/;
+const SERVER = /^server-./;
 
-/** Do these names in a folder show that it is a report? */
-export const isRobustnessReport = (names: readonly string[]): boolean =>
-  names.some((name) => CLIENT.test(name) || SERVER.test(name));
+/** Is this folder a report? Only folders count, so a file such as server-1.log is no part of one. */
+export const isRobustnessReport = (folder: string): boolean =>
+  [CLIENT, SERVER].some((pattern) => foldersIn(folder, pattern).length > 0);
 
 /** Checks the report. Throws InputError. */
 export function checkRobustnessReport(folder: string, budget: number = SWEEP_STEPS_MAX_DEFAULT): CheckedHistory {
-  const names = readdirSync(folder);
-  const {writes, compactions} = readLogs(serversIn(folder, names));
+  const {writes, compactions} = readLogs(serversIn(folder));
   const applied = writes.map(plainRequest);
   const persisted = persistedFromSteps(applied);
   if (persisted === undefined)
@@ -43,7 +41,7 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
   for (const {changes} of persisted.revisions)
     for (const {kv} of changes) if (kv !== undefined) versions.set(`${kv.modRevision} ${kv.key}`, kv);
   const versionOf: VersionOf = (key, modRevision) => versions.get(`${modRevision} ${key}`);
-  const {operations, watches, compactedAtUs, compactedByUs} = readClients(clientsIn(folder, names), versionOf);
+  const {operations, watches, compactedAtUs, compactedByUs} = readClients(clientsIn(folder), versionOf);
   if (operations.length === 0) throw new InputError(`${folder}: its clients have no operation on keys`);
   const timed = effective(compactions, persisted.revisions.length + 1).map(
     // One that no client requested is automatic and can have taken place at any time.
@@ -125,26 +123,26 @@ function withMissingClient(evidence: ReportEvidence): ReportEvidence {
   };
 }
 
-function clientsIn(folder: string, names: readonly string[]): ClientFiles[] {
-  const clients = names.flatMap((name) => {
-    const number = CLIENT.exec(name)?.[1];
-    if (number === undefined) return [];
-    const files = readdirSync(join(folder, name));
+function clientsIn(folder: string): ClientFiles[] {
+  const clients = foldersIn(folder, CLIENT).map((name) => {
+    const files = namesIn(join(folder, name));
     const read = (file: string): ReportFile | undefined => {
       const path = join(folder, name, file);
       return files.includes(file) ? {path, text: readText(path)} : undefined;
     };
-    return [{client: Number(number), operations: read('operations.json'), watches: read('watch.json')}];
+    return {
+      client: Number(name.slice('client-'.length)),
+      operations: read('operations.json'),
+      watches: read('watch.json'),
+    };
   });
   return clients.sort((a, b) => a.client - b.client);
 }
 
-function serversIn(folder: string, names: readonly string[]): Map<string, DataFiles> {
+function serversIn(folder: string): Map<string, DataFiles> {
   const servers = new Map<string, DataFiles>();
-  for (const name of names.toSorted()) {
-    const server = SERVER.exec(name)?.[1];
-    if (server !== undefined) servers.set(server, readDataFiles(join(folder, name, 'member', 'wal')).files);
-  }
+  for (const name of foldersIn(folder, SERVER))
+    servers.set(name.slice('server-'.length), readDataFiles(join(folder, name, 'member', 'wal')).files);
   if (servers.size === 0)
     throw new InputError(
       `${folder}: the report has no server-NAME/member/wal, and the checks need the log of the servers`,

@@ -203,6 +203,12 @@ describe('a report without one of its clients is incomplete, and no violation', 
   });
 });
 
+test('files with the names of clients and servers are ignored', () => {
+  const path = copyOf(HEALTHY.path);
+  for (const name of ['client-77', 'server-m1.log']) writeFileSync(join(path, name), '');
+  expect(checkRobustnessReport(path).verdict).toBe('ok');
+});
+
 test('a write whose response was lost is found in the log', () => {
   const path = changed('operations.json', (document) => {
     const isPut = document.Input.Txn?.OperationsOnSuccess[0]?.Type === 'put-operation';
