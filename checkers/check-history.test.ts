@@ -110,6 +110,25 @@ test('the content determines the format', () => {
   });
 });
 
+const openCall = (method: string) => ({client: 0, method, request: {}, callUs: 1, outcome: {kind: 'open'}}) as const;
+const AUTH_ENABLE = {method: 'Auth/AuthEnable', request: {}, revision: 1, atUs: 9e9, everywhereUs: 9e9};
+const ROOT = [
+  {...AUTH_ENABLE, method: 'Auth/UserAdd', request: {name: 'root'}},
+  {...AUTH_ENABLE, method: 'Auth/UserGrantRole', request: {user: 'root', role: 'root'}},
+];
+
+test.each<[string, Partial<RunRecord>]>([
+  ['compaction', {compactions: []}],
+  ['leases', {leases: [{lease: '0000000000000001', ttl: 5, calledUs: 1, renewals: []}]}],
+  ['locks', {calls: [openCall('Lock/Lock')], applied: []}],
+  ['permissions', {authEntries: [...ROOT, AUTH_ENABLE]}],
+  ['alarms', {calls: [openCall('Maintenance/Alarm')]}],
+])('%s: listed as checked if the record has the evidence, otherwise as not checked', (name, evidence) => {
+  const coverageOf = (one: RunRecord) => checkHistory(encodeRunRecord(one), {place: 'f'}).coverage;
+  expect(coverageOf(record)?.notChecked).toContain(name);
+  expect(coverageOf({...record, ...evidence})?.checked).toContain(name);
+});
+
 describe('findings of the run', () => {
   const panic: Finding = {check: 'panic', kind: 'violation', message: 'm1 exited unexpectedly: boom', atUs: 4};
   const check = (changed: Partial<RunRecord>) => checkHistory(encodeRunRecord({...record, ...changed}), {place: 'f'});

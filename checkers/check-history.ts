@@ -11,6 +11,7 @@ import {createPorcupineKvReader, isPorcupineKvLine, type KvCall} from '../histor
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {type Finding, type VerdictKind, verdictOf, withoutAccepted} from '../history/verdict.ts';
+import {AuthTimeline} from './auth/auth-timeline.ts';
 import {checkRun} from './check-run.ts';
 import {SWEEP_STEPS_MAX_DEFAULT} from './kv/etcd-history.ts';
 import {keysOf, kvByKeyModel, kvWholeModel} from './models/kv.ts';
@@ -204,13 +205,28 @@ function isSameFinding(a: Finding, b: Finding): boolean {
 }
 
 /** What the checks of a record cover, and what only the run itself can see. */
-function coverageOf({watches, finalStates, cluster}: RunRecord): Coverage {
+function coverageOf(record: RunRecord): Coverage {
+  const {watches, finalStates, cluster, leases = [], calls = [], earlier = []} = record;
+  const generations = [...earlier, record];
+  const hasCall = (pattern: RegExp) => calls.some(({method}) => pattern.test(method));
+  // The users of a cluster that began with data are not known.
+  const hasUsers = generations.some(
+    ({initial, authEntries}) => initial === undefined && AuthTimeline.of({authEntries, calls}).isUsed,
+  );
   const parts: readonly (readonly [name: string, isRecorded: boolean])[] = [
     ['linearizability', true],
     ['serializable reads', true],
     ['revisions', true],
     ['durability', finalStates !== undefined],
     ['watches', watches !== undefined],
+    ['compaction', generations.some(({compactions}) => compactions !== undefined)],
+    ['leases', leases.length > 0],
+    ['locks', hasCall(/^(Lock|Election)\//) && generations.some(({applied}) => applied !== undefined)],
+    ['permissions', hasUsers],
+    ['alarms', hasCall(/^Maintenance\/Alarm$/)],
+    ['hashes', hasCall(/^Maintenance\/HashKV$/)],
+    ['snapshots', hasCall(/^Maintenance\/Snapshot$/)],
+    ['v2 API', hasCall(/^V2\//)],
     ['cluster changes', cluster !== undefined],
   ];
   const names = (isRecorded: boolean) => parts.filter((part) => part[1] === isRecorded).map(([name]) => name);
