@@ -13,10 +13,13 @@ import {NOBODY} from '../checkers/kv/lease-ends.ts';
 import {narrowByPersistedOrder} from '../checkers/kv/persisted-order.ts';
 import type {RunEvidence} from '../checkers/run-evidence.ts';
 import {persistedFromSteps} from '../checkers/watch/persisted-writes.ts';
-import type {DeleteRangeRequest, KeyValue, KvStep, Operation, PutRequest} from '../history/operation.ts';
+import {requestText} from '../history/applied-writes.ts';
+import type {KeyValue, KvStep, Operation} from '../history/operation.ts';
+import {isReadOnly} from '../history/operation.ts';
 import type {ClientFiles, ReportFile, VersionOf} from '../history/readers/robustness-report.ts';
 import {plainRequest, readClients} from '../history/readers/robustness-report.ts';
 import type {Compaction} from '../history/run-record.ts';
+import {ShortValues} from '../history/short-values.ts';
 import {type Finding, verdictOf} from '../history/verdict.ts';
 import type {DataFiles} from '../server-core/datadir/memory-disk.ts';
 import {readDataFiles} from './data-dir-files.ts';
@@ -78,21 +81,35 @@ function findingsOf(folder: string, evidence: ReportEvidence, budget: number): F
   const findings = checkRun(evidence, budget);
   const unsent = findings.length === 0 ? undefined : unsentWrite(evidence);
   if (unsent === undefined) return findings;
-  const message = `the log has ${unsent} that no client has sent; add the missing client-N/operations.json`;
+  const message = `the log has ${unsent}; add the missing client-N/operations.json`;
   const certain = checkRun(withMissingClient(evidence), budget);
   if (certain.every(({kind}) => kind === 'unknown')) throw new InputError(`${folder}: ${message}`);
   return [...certain, {check: 'missing-client', kind: 'unknown', message}];
 }
 
-/** Describes the first put or deletion in the log that is in no request of a client; undefined: there is none. */
+/**
+ * Describes the first write that the log has more often than the clients have sent it; undefined: there is none. Equal requests are counted,
+ * because a missing client can have sent the same one as another client.
+ */
 function unsentWrite({applied, operations}: ReportEvidence): string | undefined {
-  const writesOf = (step: KvStep) =>
-    partsOf(step).filter((part) => part.kind === 'put' || part.kind === 'delete-range');
-  const textOf = (write: PutRequest | DeleteRangeRequest) =>
-    JSON.stringify([write.kind, write.key, write.kind === 'put' ? write.value : (write.end ?? '')]);
-  const sent = new Set(operations.flatMap(({request}) => writesOf(request)).map(textOf));
-  const unsent = applied.flatMap(writesOf).find((write) => !sent.has(textOf(write)));
-  return unsent && `a ${unsent.kind === 'put' ? 'put' : 'deletion'} of ${describeBytes(unsent.key)}`;
+  const values = new ShortValues();
+  const unused = new Map<string, number>();
+  for (const {request, outcome} of operations) {
+    if (isReadOnly(request) || (outcome.kind === 'error' && outcome.effect === 'none')) continue;
+    const text = requestText(request, values);
+    unused.set(text, (unused.get(text) ?? 0) + 1);
+  }
+  for (const step of applied) {
+    const write = partsOf(step).find((part) => part.kind === 'put' || part.kind === 'delete-range');
+    if (write === undefined) continue;
+    const text = requestText(step, values);
+    const count = unused.get(text);
+    const name = `a ${write.kind === 'put' ? 'put' : 'deletion'} of ${describeBytes(write.key)}`;
+    if (count === undefined) return `${name} that no client has sent`;
+    if (count === 0) return `${name} more often than the clients have sent it`;
+    unused.set(text, count - 1);
+  }
+  return undefined;
 }
 
 /**

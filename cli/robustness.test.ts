@@ -172,7 +172,9 @@ describe('one wrong response in a report', () => {
     ],
   ])('%s', (_name, file, edit, check) => {
     const path = changed(file, edit);
-    const [finding] = checkRobustnessReport(path).findings;
+    const complete = checkRobustnessReport(path).findings;
+    const [finding] = complete;
+    expect(complete.map((one) => one.check)).not.toContain('missing-client');
     expect(finding?.kind).toBe('violation');
     expect(finding?.check).toContain(check);
     // No missing client explains it.
@@ -188,7 +190,7 @@ describe('one wrong response in a report', () => {
 describe('a report without one of its clients is incomplete, and no violation', () => {
   test.each(writersIn(HEALTHY.path))('%s', (client) => {
     expect(() => checkRobustnessReport(without(HEALTHY.path, client))).toThrow(
-      /that no client has sent; add the missing client/,
+      /has a .* sent( it)?; add the missing client/,
     );
   });
 
@@ -218,22 +220,34 @@ test('a write whose response was lost is found in the log', () => {
   expect(checkRobustnessReport(path).findings).toEqual([]);
 });
 
-describe('a read at a revision that is compacted in the log', async () => {
-  const scenario = join(folder, 'compacted.case.yaml');
-  const steps = [
-    {put: {key: 'a', value: '1'}},
-    {put: {key: 'a', value: '2'}},
-    {get: {key: 'a', revision: 2}},
-    {compact: {revision: 3}},
-  ];
-  writeFileSync(scenario, JSON.stringify({title: 'compacted', cluster: {members: 1}, steps}));
+/** The report of a case with these steps. It has no client-9. */
+async function reportOf(steps: readonly object[], members = 1): Promise<string> {
+  const path = join(folder, `report-${count++}`);
+  const scenario = `${path}.case.yaml`;
+  writeFileSync(scenario, JSON.stringify({title: 'steps', cluster: {members}, steps}));
   const record = await runCaseFile(scenario, {seed: 1, overrides: []});
-  const report = join(folder, 'compacted');
   writeRobustnessReport(
     {scenario, seed: 1, overrides: [], twice: false, wantRecord: true},
     encodeRunRecord(record),
-    report,
+    path,
   );
+  return path;
+}
+
+const put = (value: string) => ({put: {key: 'a', value}});
+
+test.each([
+  ['deletion', [put('1'), {delete: {key: 'a'}}, put('2'), {delete: {key: 'a'}}]],
+  ['put', [put('1'), put('2'), put('3'), put('2')]],
+])('a missing client has sent the same %s as another one', async (name, steps) => {
+  const path = await reportOf(steps);
+  const file = operationsIn(path, 'client-0');
+  writeFileSync(file, readFileSync(file, 'utf8').split('\n').toSpliced(1, 1).join('\n'));
+  expect(() => checkRobustnessReport(path)).toThrow(`a ${name} of a more often than the clients have sent it`);
+});
+
+describe('a read at a revision that is compacted in the log', async () => {
+  const report = await reportOf([put('1'), put('2'), {get: {key: 'a', revision: 2}}, {compact: {revision: 3}}]);
 
   test.each([
     ['no client has requested the compaction', undefined, []],
