@@ -9,6 +9,7 @@ import {checkCluster} from './cluster/check-cluster.ts';
 import {checkRevisionReuse, splitByGeneration} from './generations.ts';
 import {checkAlarms} from './kv/alarms.ts';
 import {checkRejections} from './kv/check-rejections.ts';
+import {checkCompactAnswers} from './kv/compact-answers.ts';
 import {checkCompactedReads} from './kv/compacted-reads.ts';
 import {
   checkEtcdHistory,
@@ -55,6 +56,7 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number): Finding[] {
     ...checkRejections(evidence.operations),
     ...checkV2(evidence),
     ...(compactions === undefined ? [] : checkCompactedReads(operations, compactions)),
+    ...(compactions === undefined ? [] : checkCompactAnswers({calls, operations, compactions})),
     ...checkAlarms(evidence.operations, calls),
     ...checkHashAnswers(calls),
     ...checkReceivedSnapshots(calls, applied === undefined ? undefined : result.order?.store),

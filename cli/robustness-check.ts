@@ -12,8 +12,9 @@ import {SWEEP_STEPS_MAX_DEFAULT} from '../checkers/kv/etcd-history.ts';
 import {NOBODY} from '../checkers/kv/lease-ends.ts';
 import {narrowByPersistedOrder} from '../checkers/kv/persisted-order.ts';
 import type {RunEvidence} from '../checkers/run-evidence.ts';
-import {persistedFromSteps} from '../checkers/watch/persisted-writes.ts';
+import {type PersistedWrites, persistedFromSteps} from '../checkers/watch/persisted-writes.ts';
 import {requestText} from '../history/applied-writes.ts';
+import type {LoggedCall} from '../history/call-log.ts';
 import type {KeyValue, KvStep, Operation} from '../history/operation.ts';
 import {isReadOnly} from '../history/operation.ts';
 import type {ClientFiles, ReportFile, VersionOf} from '../history/readers/robustness-report.ts';
@@ -24,7 +25,7 @@ import {type Finding, verdictOf} from '../history/verdict.ts';
 import type {DataFiles} from '../server-core/datadir/memory-disk.ts';
 import {readDataFiles} from './data-dir-files.ts';
 import {foldersIn, namesIn, readText} from './files.ts';
-import {readLogs} from './robustness-log.ts';
+import {type ReportedLog, readLogs} from './robustness-log.ts';
 
 const CLIENT = /^client-\d+$/;
 const SERVER = /^server-./;
@@ -44,17 +45,10 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
   for (const {changes} of persisted.revisions)
     for (const {kv} of changes) if (kv !== undefined) versions.set(`${kv.modRevision} ${kv.key}`, kv);
   const versionOf: VersionOf = (key, modRevision) => versions.get(`${modRevision} ${key}`);
-  const {operations, watches, compactedAtUs, compactedByUs} = readClients(clientsIn(folder), versionOf);
+  const {operations, watches, calls} = readClients(clientsIn(folder), versionOf);
   if (operations.length === 0) throw new InputError(`${folder}: its clients have no operation on keys`);
-  const timed = effective(compactions, persisted.revisions.length + 1).map(
-    // One that no client requested is automatic and can have taken place at any time.
-    (revision): Compaction => ({
-      revision,
-      atUs: compactedAtUs.get(revision) ?? 0,
-      latestUs: compactedByUs.get(revision) ?? Number.POSITIVE_INFINITY,
-    }),
-  );
-  const findings = findingsOf(folder, {operations, watches, applied, compactions: timed}, budget);
+  const timed = effective(compactions, persisted).map((revision) => timedCompaction(revision, calls));
+  const findings = findingsOf(folder, {operations, watches, calls, applied, compactions: timed}, budget);
   return {
     format: 'robustness-report',
     model: 'etcd',
@@ -62,7 +56,7 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
     verdict: verdictOf(findings),
     findings,
     coverage: {
-      checked: ['linearizability', 'revisions', ...(watches.length > 0 ? ['watches'] : [])],
+      checked: ['linearizability', 'revisions', 'compaction', ...(watches.length > 0 ? ['watches'] : [])],
       notChecked: [...(watches.length > 0 ? [] : ['watches']), 'durability', 'cluster changes'],
     },
   };
@@ -70,7 +64,6 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
 
 interface ReportEvidence extends RunEvidence {
   readonly applied: readonly KvStep[];
-  readonly compactions: readonly Compaction[];
 }
 
 /**
@@ -113,11 +106,11 @@ function unsentWrite({applied, operations}: ReportEvidence): string | undefined 
 }
 
 /**
- * The evidence with all that a missing client can have requested, at any time: each compaction, and each write in the log for which no other
+ * The evidence with all that a missing client can have requested, at any time: each write in the log for which no other
  * client has a response. It can have sent the same request as another client, and earlier.
  */
 function withMissingClient(evidence: ReportEvidence): ReportEvidence {
-  const {operations, applied, compactions} = evidence;
+  const {operations, applied} = evidence;
   // The checks add the ends of leases themselves.
   const possible = applied
     .filter(({kind}) => kind !== 'lease-revoke')
@@ -136,7 +129,6 @@ function withMissingClient(evidence: ReportEvidence): ReportEvidence {
   return {
     ...evidence,
     operations: [...operations, ...possible.filter(({id}) => narrowed[id]?.outcome.kind === 'ok')],
-    compactions: compactions.map((compaction) => ({...compaction, atUs: 0})),
   };
 }
 
@@ -167,12 +159,24 @@ function serversIn(folder: string): Map<string, DataFiles> {
   return servers;
 }
 
-/** Compactions that were not rejected. etcd: store.updateCompactRev. */
-function effective(revisions: readonly number[], lastRevision: number): number[] {
+/** The revisions of the compactions that were not rejected at their place in the log. etcd: store.updateCompactRev. */
+function effective(compactions: ReportedLog['compactions'], {baseRevision, revisions}: PersistedWrites): number[] {
   let compacted = 0;
-  return revisions.filter((revision) => {
-    if (revision <= compacted || revision > lastRevision) return false;
+  return compactions.flatMap(({revision, writeCount}) => {
+    const madeBy = revision <= baseRevision ? -1 : revisions[revision - baseRevision - 1]?.stepIndex;
+    if (revision <= compacted || madeBy === undefined || madeBy >= writeCount) return [];
     compacted = revision;
-    return true;
+    return [revision];
   });
+}
+
+/** Only a successful call shows when a compaction took place. Without one it can be automatic, or of a missing client. */
+function timedCompaction(revision: number, calls: readonly LoggedCall[]): Compaction {
+  const successes = calls.filter(({request, outcome}) => request['revision'] === revision && outcome.kind === 'ok');
+  return {
+    revision,
+    atUs: successes.length === 0 ? 0 : Math.min(...successes.map(({callUs}) => callUs)),
+    // A read that starts in the same microsecond can have started earlier.
+    latestUs: Math.min(...successes.map(({returnUs = Number.POSITIVE_INFINITY}) => returnUs + 1)),
+  };
 }

@@ -16,8 +16,8 @@ import type {Entry} from '../server-core/raftpb/types.ts';
 export interface ReportedLog {
   /** Every write request that found its lease, in order. */
   readonly writes: readonly KvStep[];
-  /** Revisions of the requested compactions, in order. */
-  readonly compactions: readonly number[];
+  /** The requested compactions in order, each with the number of writes before it. */
+  readonly compactions: readonly {readonly revision: number; readonly writeCount: number}[];
   /** Hexadecimal, by name of the server. */
   readonly memberIds: ReadonlyMap<string, string>;
 }
@@ -70,14 +70,15 @@ const NO_DATA = new Uint8Array(0);
 
 function requestsIn(entries: readonly Entry[]): Pick<ReportedLog, 'writes' | 'compactions'> {
   const writes: KvStep[] = [];
-  const compactions: number[] = [];
+  const compactions: {revision: number; writeCount: number}[] = [];
   const leases = new Set<string>();
   for (const {index, type, data = NO_DATA} of entries) {
     // The first entry of a leader is empty.
     if (type !== 'EntryNormal' || data.length === 0) continue;
     const body = bodyOf(index, data);
     if (body?.kind === 'lease-grant') leases.add(body.request.id);
-    else if (body?.kind === 'compaction') compactions.push(body.request.revision);
+    else if (body?.kind === 'compaction')
+      compactions.push({revision: body.request.revision, writeCount: writes.length});
     const step = body && stepOf(body);
     if (step === undefined || !leasesIn(step).every((lease) => leases.has(lease))) continue;
     if (step.kind === 'lease-revoke') leases.delete(step.lease);

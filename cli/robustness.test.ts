@@ -234,6 +234,22 @@ async function reportOf(steps: readonly object[], members = 1): Promise<string> 
   return path;
 }
 
+/** A copy of the report with one more client. */
+function withClient(report: string, operations: readonly object[]): string {
+  const path = copyOf(report);
+  mkdirSync(join(path, 'client-9'));
+  writeFileSync(operationsIn(path, 'client-9'), operations.map((one) => JSON.stringify(one)).join('\n'));
+  return path;
+}
+
+const compact = (Revision: number, Output: object, callUs: number, returnUs: number) => ({
+  ClientId: 9,
+  Input: {Type: 'compact', Compact: {Revision}},
+  Output,
+  Call: callUs * 1000,
+  Return: Math.floor(returnUs) * 1000,
+});
+
 const put = (value: string) => ({put: {key: 'a', value}});
 
 test.each([
@@ -249,18 +265,38 @@ test.each([
 describe('a read at a revision that is compacted in the log', async () => {
   const report = await reportOf([put('1'), put('2'), {get: {key: 'a', revision: 2}}, {compact: {revision: 3}}]);
 
+  const readUs = JSON.parse(readFileSync(operationsIn(report, 'client-0'), 'utf8').split('\n')[2] ?? '').Call / 1000;
   test.each([
-    ['no client has requested the compaction', undefined, []],
-    ['the compaction returns after the read', 1e12, []],
-    ['the compaction has returned before the read', 2, ['compaction']],
-  ])('%s', (_name, Return, checks) => {
-    const path = copyOf(report);
-    if (Return !== undefined) {
-      const compaction = {ClientId: 9, Input: {Type: 'compact', Compact: {Revision: 3}}, Call: 1, Output: {}, Return};
-      mkdirSync(join(path, 'client-9'));
-      writeFileSync(operationsIn(path, 'client-9'), JSON.stringify(compaction));
-    }
-    expect(checkRobustnessReport(path).findings.map(({check}) => check)).toEqual(checks);
+    ['no client has requested the compaction', [], []],
+    ['the compaction returns after the read', [compact(3, {}, 1, 1e9)], []],
+    ['the compaction has returned before the read', [compact(3, {}, 1, readUs - 2)], ['compaction']],
+  ])('%s', (_name, calls, checks) => {
+    expect(checkRobustnessReport(withClient(report, calls)).findings.map(({check}) => check)).toEqual(checks);
+  });
+});
+
+describe('responses to Compact', async () => {
+  const FUTURE = {ClientError: 'mvcc: required revision is a future revision'};
+  const COMPACTED = {ClientError: 'mvcc: required revision has been compacted'};
+  const report = await reportOf([
+    put('1'),
+    {compact: {revision: 4}, expect: {error: 'future revision'}},
+    put('2'),
+    put('3'),
+    {compact: {revision: 3}},
+  ]);
+  test.each([
+    ['a success that is in the log', compact(3, {}, 1, 1e9), 0],
+    ['a revision that was compacted', compact(2, COMPACTED, 1e9, 2e9), 0],
+    ['a revision that did not exist yet', compact(4, FUTURE, 1, 1e9), 0],
+    ['a success that is not in the log', compact(2, {}, 1, 1e9), 1],
+    ['a success of a request that the log has before its revision', compact(4, {}, 1, 1e9), 1],
+    ['a success before the first write', compact(3, {}, 1, 2), 1],
+    ['"compacted" before the first write', compact(1, COMPACTED, 1, 2), 1],
+    ['"future revision" after the last write', compact(4, FUTURE, 1e9, 2e9), 1],
+  ])('%s', (_name, call, findingCount) => {
+    const {findings} = checkRobustnessReport(withClient(report, [call]));
+    expect(findings.map(({check}) => check)).toEqual(Array(findingCount).fill('compaction'));
   });
 });
 

@@ -452,6 +452,7 @@ const BY_MESSAGE: readonly (readonly [check: string, pattern: RegExp, title: str
   ['linearizability', /before the lease can have ended/, 'A lease ended too early'],
   ['linearizability', /revision \d+ has no write/, 'The store changed without a request'],
   ['durability', /revision \d+ has no write/, 'The store changed without a request'],
+  ['compaction', /^Compact of client/, 'A compaction was answered in a wrong way'],
   ['lease', /should have expired/, 'A lease expired too late'],
   ['liveness', /most frequent error was "Unauthenticated/, 'Clients with a correct password were rejected'],
   ['v2-api', /omitted index|to a watch from|were not kept/, 'A watch of the v2 API omitted an event'],

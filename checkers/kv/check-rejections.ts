@@ -5,7 +5,8 @@ import {isReadOnly} from '../../history/operation.ts';
 import type {Finding} from '../../history/verdict.ts';
 import {describeOperation} from '../models/describe-operation.ts';
 
-const FUTURE = 'required revision is a future revision';
+/** How etcd's error ends. */
+export const FUTURE = 'required revision is a future revision';
 
 interface Mistake {
   /** The end of etcd's error. */
@@ -110,7 +111,7 @@ function problemOf({request, outcome, callUs}: Operation, all: readonly Operatio
 }
 
 /** The highest revision that a write had returned before that time. */
-const revisionBefore = (operations: readonly Operation[], timeUs: number): number =>
+export const revisionBefore = (operations: readonly Operation[], timeUs: number): number =>
   operations.reduce((highest, {request, outcome, returnUs}) => {
     const counts = outcome.kind === 'ok' && returnUs !== undefined && returnUs < timeUs && !isReadOnly(request);
     return counts ? Math.max(highest, outcome.response.revision) : highest;

@@ -6,7 +6,7 @@ import type {Finding} from '../../history/verdict.ts';
 import {describeOperation} from '../models/describe-operation.ts';
 
 /** How etcd's error ends. */
-const COMPACTED = 'been compacted';
+export const COMPACTED = 'been compacted';
 
 /**
  * Linearizable reads at a past revision: they must fail once a higher revision was compacted, and only then. A serializable read may come from a

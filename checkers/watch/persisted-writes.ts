@@ -13,6 +13,8 @@ import {ReplayStore} from '../models/replay-store.ts';
 export interface PersistedRevision {
   readonly revision: number;
   readonly changes: readonly KvChange[];
+  /** The index of the applied request that made it. Absent: there is no log. */
+  readonly stepIndex?: number | undefined;
   /** Made by a write without a response, and which one is not certain. Absent: false. */
   readonly isGuess?: boolean | undefined;
 }
@@ -49,12 +51,12 @@ export function persistedFromSteps(steps: readonly KvStep[], base: PersistedBase
   for (const step of steps) forEachPut(step, ({key}) => keys.add(key));
   const store = new ReplayStore(keys, baseRevision, initial);
   const revisions: PersistedRevision[] = [];
-  for (const step of steps) {
+  for (const [stepIndex, step] of steps.entries()) {
     const effect = evaluate(store, step);
     if (effect === undefined) return undefined;
     if (effect.changes.length === 0) continue;
     store.append(effect.changes);
-    revisions.push({revision: store.revision, changes: lastChanges(effect.changes)});
+    revisions.push({revision: store.revision, changes: lastChanges(effect.changes), stepIndex});
   }
   return {baseRevision, initial, revisions, compactions};
 }

@@ -3,6 +3,7 @@
 // Of requests that do not concern keys, only the compactions remain. Defragmentations and granted leases change no response.
 import {type ByteString, fromUtf8Text, prefixEnd} from '../../base/byte-string.ts';
 import {InputError} from '../../base/input-error.ts';
+import type {CallOutcome, LoggedCall} from '../call-log.ts';
 import type {Compare, KeyValue, KvRequest, KvStep, Operation, Outcome, StepResponse} from '../operation.ts';
 import {isReadOnly} from '../operation.ts';
 import type {ReportedOperation, ReportedWatch} from '../robustness-format.ts';
@@ -36,10 +37,8 @@ export interface ReportedHistory {
   /** By time of the call. */
   readonly operations: readonly Operation[];
   readonly watches: readonly WatchLog[];
-  /** When each revision was first requested to be compacted. */
-  readonly compactedAtUs: ReadonlyMap<number, number>;
-  /** When the compaction of each revision returned with success. */
-  readonly compactedByUs: ReadonlyMap<number, number>;
+  /** The calls of Compact. */
+  readonly calls: readonly LoggedCall[];
 }
 
 interface Schema<T> {
@@ -54,30 +53,33 @@ interface Issue {
 export function readClients(clients: readonly ClientFiles[], versionOf: VersionOf): ReportedHistory {
   const operations: Omit<Operation, 'id'>[] = [];
   const watches: WatchLog[] = [];
-  const compactedAtUs = new Map<number, number>();
-  const compactedByUs = new Map<number, number>();
+  const calls: LoggedCall[] = [];
   for (const {client, operations: file, watches: watchFile} of clients) {
     for (const {value, refuse} of documentsIn(file, reportedOperationSchema)) {
       const {Input, Call, Return, Output} = value;
       if (Return <= Call) throw refuse(`Return ${Return} is not after Call ${Call}`);
       const callUs = microseconds(Call);
+      const returnUs = microseconds(Return);
       if (Input.Type === 'compact') {
-        const {Revision} = Input.Compact;
-        compactedAtUs.set(Revision, Math.min(callUs, compactedAtUs.get(Revision) ?? callUs));
-        // A read that starts in the same microsecond can have started earlier.
-        if (Output.ClientError === '' && Output.Error === '') compactedByUs.set(Revision, microseconds(Return) + 1);
+        const request = {revision: Input.Compact.Revision};
+        calls.push({client, method: 'KV/Compact', request, callUs, returnUs, outcome: callOutcomeOf(Output)});
       }
       const request = requestOf(Input);
       if (request === undefined) continue;
       const outcome = outcomeOf(request, Output, versionOf);
       if (outcome === undefined) throw refuse(`Output has no response to a request of type ${Input.Type}`);
-      operations.push({client, request, callUs, returnUs: microseconds(Return), outcome});
+      operations.push({client, request, callUs, returnUs, outcome});
     }
     for (const {value} of documentsIn(watchFile, reportedWatchSchema))
       watches.push(watchOf(value, {id: watches.length, client}, versionOf));
   }
   operations.sort((a, b) => a.callUs - b.callUs);
-  return {operations: operations.map((operation, id) => ({id, ...operation})), watches, compactedAtUs, compactedByUs};
+  return {operations: operations.map((operation, id) => ({id, ...operation})), watches, calls};
+}
+
+function callOutcomeOf({ClientError, Error: error}: ReportedOperation['Output']): CallOutcome {
+  if (ClientError !== '') return {kind: 'error', error: ClientError, effect: 'none'};
+  return error === '' ? {kind: 'ok', response: {}} : {kind: 'error', error, effect: 'unknown'};
 }
 
 /** Operations less than a microsecond apart become concurrent. That allows more orders, never fewer. */
