@@ -45,7 +45,9 @@ export interface CheckedHistory {
   readonly recorded?: readonly Finding[];
   /** Only of a run record: findings that the run accepts. */
   readonly accepted?: readonly string[];
-  /** Only of a run record. */
+  /** Only of a robustness report: the parts of it that cannot be read. */
+  readonly warnings?: readonly string[];
+  /** Only of a run record or a robustness report. */
   readonly coverage?: Coverage;
 }
 

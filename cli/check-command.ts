@@ -90,11 +90,12 @@ function judge(
 }
 
 function printResult({path, ...result}: {readonly path: string} & CheckedHistory): void {
-  const {verdict, model, operationCount, findings, recorded = [], accepted = [], coverage} = result;
+  const {verdict, model, operationCount, findings, recorded = [], accepted = [], warnings = [], coverage} = result;
   console.log(`${path}: ${verdict} (${model}, ${operationCount} operations)`);
   for (const {check, message} of findings) console.log(`  ${check}: ${message}`);
   for (const {check, message} of recorded) console.log(`  recorded: ${check}: ${message}`);
   for (const line of accepted) console.log(`  ${line}`);
+  for (const line of warnings) console.log(`  warning: ${line}`);
   if (coverage === undefined) return;
   console.log(`  checked: ${coverage.checked.join(', ')}`);
   console.log(`  not checked: ${coverage.notChecked.join(', ')}`);

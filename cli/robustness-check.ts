@@ -17,15 +17,16 @@ import {requestText} from '../history/applied-writes.ts';
 import type {LoggedCall} from '../history/call-log.ts';
 import type {KeyValue, KvStep, Operation} from '../history/operation.ts';
 import {isReadOnly} from '../history/operation.ts';
-import type {ClientFiles, ReportFile, VersionOf} from '../history/readers/robustness-report.ts';
+import type {ClientFiles, ReportedHistory, ReportFile, VersionOf} from '../history/readers/robustness-report.ts';
 import {plainRequest, readClients} from '../history/readers/robustness-report.ts';
 import type {Compaction} from '../history/run-record.ts';
 import {ShortValues} from '../history/short-values.ts';
 import {type Finding, verdictOf} from '../history/verdict.ts';
-import type {DataFiles} from '../server-core/datadir/memory-disk.ts';
+import type {WalDump} from '../server-core/datadir/wal-dump.ts';
 import {readDataFiles} from './data-dir-files.ts';
 import {foldersIn, namesIn, readText} from './files.ts';
-import {type ReportedLog, readLogs} from './robustness-log.ts';
+import {lossIn, upToRevision} from './robustness-durability.ts';
+import {type ReportedLog, readLogs, readWal} from './robustness-log.ts';
 
 const CLIENT = /^client-\d+$/;
 const SERVER = /^server-./;
@@ -36,8 +37,9 @@ export const isRobustnessReport = (folder: string): boolean =>
 
 /** Checks the report. Throws InputError. */
 export function checkRobustnessReport(folder: string, budget: number = SWEEP_STEPS_MAX_DEFAULT): CheckedHistory {
-  const {writes, compactions} = readLogs(serversIn(folder));
-  const applied = writes.map(plainRequest);
+  const {servers, warnings} = serversIn(folder);
+  const log = logOf(folder, servers, warnings);
+  const applied = log.writes.map(plainRequest);
   const persisted = persistedFromSteps(applied);
   if (persisted === undefined)
     throw new InputError(`${folder}: the log of its servers has a request that no etcd can execute`);
@@ -45,20 +47,34 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
   for (const {changes} of persisted.revisions)
     for (const {kv} of changes) if (kv !== undefined) versions.set(`${kv.modRevision} ${kv.key}`, kv);
   const versionOf: VersionOf = (key, modRevision) => versions.get(`${modRevision} ${key}`);
-  const {operations, watches, calls} = readClients(clientsIn(folder), versionOf);
+  const history = readClients(clientsIn(folder), versionOf);
+  const {operations, watches, calls} = history;
   if (operations.length === 0) throw new InputError(`${folder}: its clients have no operation on keys`);
-  const timed = effective(compactions, persisted).map((revision) => timedCompaction(revision, calls));
-  const findings = findingsOf(folder, {operations, watches, calls, applied, compactions: timed}, budget);
+  const compactions = effective(log.compactions, persisted).map((revision) => timedCompaction(revision, calls));
+  const tornNames = [...servers].filter(([, {isTorn}]) => isTorn).map(([name]) => name);
+  const {findings, checkedTo} = judge({...history, applied, compactions}, {...log, persisted, tornNames}, budget);
+  const missing = findings.find(({check}) => check === MISSING_CLIENT);
+  if (missing !== undefined && findings.every(({kind}) => kind === 'unknown'))
+    throw new InputError(`${folder}: ${missing.message}`);
+  const parts: readonly (readonly [name: string, isChecked: boolean])[] = [
+    ['linearizability', true],
+    ['revisions', true],
+    ['durability', true],
+    ['watches', watches.length > 0],
+    ['compaction', checkedTo === undefined],
+    ['databases of members', false],
+    ['cluster changes', false],
+  ];
+  const names = (isChecked: boolean) => parts.filter((part) => part[1] === isChecked).map(([name]) => name);
+  const rest = checkedTo === undefined ? [] : [`responses after revision ${checkedTo}`];
   return {
     format: 'robustness-report',
     model: 'etcd',
     operationCount: operations.length,
     verdict: verdictOf(findings),
     findings,
-    coverage: {
-      checked: ['linearizability', 'revisions', 'compaction', ...(watches.length > 0 ? ['watches'] : [])],
-      notChecked: [...(watches.length > 0 ? [] : ['watches']), 'durability', 'cluster changes'],
-    },
+    warnings,
+    coverage: {checked: names(true), notChecked: [...rest, ...names(false)]},
   };
 }
 
@@ -66,18 +82,45 @@ interface ReportEvidence extends RunEvidence {
   readonly applied: readonly KvStep[];
 }
 
+interface ExecutedLog extends ReportedLog {
+  readonly persisted: PersistedWrites;
+  readonly tornNames: readonly string[];
+}
+
+/** `checkedTo`: the log has no evidence about responses after this revision; absent: all were checked. */
+function judge(
+  evidence: ReportEvidence & ReportedHistory,
+  {persisted, tornNames, hasAllCommitted, committedCount}: ExecutedLog,
+  budget: number,
+): {readonly findings: Finding[]; readonly checkedTo?: number} {
+  const upTo = (checkedTo: number, first: Finding) => ({
+    findings: [first, ...findingsOf(upToRevision(evidence, persisted, checkedTo), budget)],
+    checkedTo,
+  });
+  const loss = lossIn(evidence, persisted, tornNames);
+  if (hasAllCommitted)
+    return loss === undefined ? {findings: findingsOf(evidence, budget)} : upTo(loss.revision - 1, loss.finding);
+  // A log that explains all responses is enough. If it does not, only its committed entries prove something.
+  if (loss === undefined && checkRun(evidence, budget).length === 0) return {findings: []};
+  const {baseRevision, revisions} = persisted;
+  const committed = baseRevision + revisions.filter(({stepIndex = 0}) => stepIndex < committedCount).length;
+  if (loss !== undefined && loss.revision <= committed) return upTo(loss.revision - 1, loss.finding);
+  const message = `the logs of too many members are missing, so the log is certain only up to revision ${committed}; add their server-NAME/member/wal`;
+  return upTo(committed, {check: 'missing-server', kind: 'unknown', message});
+}
+
+const MISSING_CLIENT = 'missing-client';
+
 /**
  * Without one of its clients, a correct history has revisions that no request explains. Then only the findings count that no such client can
- * explain. Throws InputError if it explains all of them.
+ * explain.
  */
-function findingsOf(folder: string, evidence: ReportEvidence, budget: number): Finding[] {
+function findingsOf(evidence: ReportEvidence, budget: number): Finding[] {
   const findings = checkRun(evidence, budget);
   const unsent = findings.length === 0 ? undefined : unsentWrite(evidence);
   if (unsent === undefined) return findings;
   const message = `the log has ${unsent}; add the missing client-N/operations.json`;
-  const certain = checkRun(withMissingClient(evidence), budget);
-  if (certain.every(({kind}) => kind === 'unknown')) throw new InputError(`${folder}: ${message}`);
-  return [...certain, {check: 'missing-client', kind: 'unknown', message}];
+  return [...checkRun(withMissingClient(evidence), budget), {check: MISSING_CLIENT, kind: 'unknown', message}];
 }
 
 /**
@@ -112,11 +155,12 @@ function unsentWrite({applied, operations}: ReportEvidence): string | undefined 
 function withMissingClient(evidence: ReportEvidence): ReportEvidence {
   const {operations, applied} = evidence;
   // The checks add the ends of leases themselves.
+  const firstId = (operations.at(-1)?.id ?? -1) + 1;
   const possible = applied
     .filter(({kind}) => kind !== 'lease-revoke')
     .map(
       (request, at): Operation => ({
-        id: operations.length + at,
+        id: firstId + at,
         client: NOBODY,
         request,
         callUs: 0,
@@ -128,7 +172,7 @@ function withMissingClient(evidence: ReportEvidence): ReportEvidence {
   const narrowed = must(narrowByPersistedOrder([...operations, ...possible], applied), 'the log was executed before');
   return {
     ...evidence,
-    operations: [...operations, ...possible.filter(({id}) => narrowed[id]?.outcome.kind === 'ok')],
+    operations: [...operations, ...possible.filter((_, at) => narrowed[operations.length + at]?.outcome.kind === 'ok')],
   };
 }
 
@@ -148,15 +192,34 @@ function clientsIn(folder: string): ClientFiles[] {
   return clients.sort((a, b) => a.client - b.client);
 }
 
-function serversIn(folder: string): Map<string, DataFiles> {
-  const servers = new Map<string, DataFiles>();
-  for (const name of foldersIn(folder, SERVER))
-    servers.set(name.slice('server-'.length), readDataFiles(join(folder, name, 'member', 'wal')).files);
-  if (servers.size === 0)
-    throw new InputError(
-      `${folder}: the report has no server-NAME/member/wal, and the checks need the log of the servers`,
-    );
-  return servers;
+/** The WALs that can be read, and a warning for each other one. etcd: report.PersistedRequests. Throws InputError if there is none. */
+function serversIn(folder: string): {servers: Map<string, WalDump>; warnings: string[]} {
+  const servers = new Map<string, WalDump>();
+  const warnings: string[] = [];
+  for (const name of foldersIn(folder, SERVER)) {
+    const path = join(folder, name, 'member', 'wal');
+    try {
+      const wal = readWal(readDataFiles(path).files);
+      if (wal.entries.length === 0) throw new InputError(`${path}: has no entries`);
+      servers.set(name.slice('server-'.length), wal);
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      warnings.push(`the log of ${name} cannot be used: ${error.message}`);
+    }
+  }
+  if (servers.size > 0) return {servers, warnings};
+  const reason = warnings.length > 0 ? warnings.join('; ') : 'the report has no server-NAME/member/wal';
+  throw new InputError(`${folder}: ${reason}, and the checks need the log of the servers`);
+}
+
+/** As readLogs(). An error names the report, and the servers that could have had the missing entries. */
+function logOf(folder: string, servers: ReadonlyMap<string, WalDump>, warnings: readonly string[]): ReportedLog {
+  try {
+    return readLogs(servers);
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    throw new InputError(`${folder}: ${[error.message, ...warnings].join('; ')}`);
+  }
 }
 
 /** The revisions of the compactions that were not rejected at their place in the log. etcd: store.updateCompactRev. */

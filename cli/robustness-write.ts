@@ -18,7 +18,7 @@ import {planOf} from '../scenarios/run-scenario.ts';
 import {isSince} from '../server-core/release/release.ts';
 import type {World} from '../sim/world.ts';
 import {DATA_DIR, memberFiles, writeDataFiles} from './data-dir-files.ts';
-import {readLogs} from './robustness-log.ts';
+import {readLogs, readWal} from './robustness-log.ts';
 
 /**
  * Settings that a drawn plan needs for a report: clients send only writes that etcd's checker has a model for, and members keep their whole
@@ -65,7 +65,7 @@ export function writeRobustnessReport(job: Job, recordText: string | undefined, 
   const record = decodeRunRecord(recordText, job.scenario);
   const world = replayed(job, record);
   const servers = new Map(record.members.map((name) => [name, walFiles(world, name)]));
-  const {memberIds, writes} = readLogs(servers);
+  const {memberIds, writes} = readLogs(new Map([...servers].map(([name, files]) => [name, readWal(files)])));
   // Also what no client sent.
   for (const step of writes) requireModelled(step, 'a write in its log');
   const report = robustnessReport(record, memberIds);

@@ -1,8 +1,18 @@
 // A run that is written as a report of etcd's robustness tests and read again has the same verdict, and a report with one wrong response has
 // a violation. etcd's own checker judges such reports in the same way; docs/accuracy.md has the comparison.
-import {cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import {tmpdir} from 'node:os';
-import {join} from 'node:path';
+import {dirname, join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
 import {runCaseFile} from '../cluster/case/run-file.ts';
 import {readJsonDocuments} from '../history/readers/json-documents.ts';
@@ -10,6 +20,7 @@ import {encodeRunRecord} from '../history/record-text.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {runScenario} from '../scenarios/run-scenario.ts';
 import {checkRobustnessReport} from './robustness-check.ts';
+import {readWal} from './robustness-log.ts';
 import {reportableOverrides, writeRobustnessReport} from './robustness-write.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-robustness-'));
@@ -300,6 +311,92 @@ describe('responses to Compact', async () => {
   });
 });
 
+const serversOf = (path: string): string[] => readdirSync(path).filter((name) => name.startsWith('server-'));
+
+/** A copy of the report in which `edit` has changed the first segment of these servers. */
+function withWals(report: string, servers: readonly string[], edit: (segment: string) => void): string {
+  const path = copyOf(report);
+  for (const server of servers) {
+    const wal = join(path, server, 'member', 'wal');
+    edit(join(wal, readdirSync(wal)[0] ?? ''));
+  }
+  return path;
+}
+
+const damage = (segment: string) => writeFileSync(segment, readFileSync(segment).fill(0xff, 2000, 2100));
+
+/** Cuts the segment within the record of an entry after two thirds of them. */
+function cut(segment: string): void {
+  const {entries} = readWal(new Map([[segment, readFileSync(segment)]]));
+  truncateSync(segment, (entries[Math.floor((entries.length * 2) / 3)]?.place.offset ?? 0) + 12);
+}
+
+describe('logs that are incomplete', () => {
+  const set = [
+    {path: 'cluster.flags', value: {}},
+    {path: 'cluster.memberCount', value: 3},
+  ];
+  const report = written('healthy', {seed: 4, set}).path;
+  const [M1 = '', M2 = '', M3 = ''] = serversOf(report);
+  const remove = (path: string) => rmSync(path, {recursive: true});
+  const checksOf = (path: string) => checkRobustnessReport(path).findings.map(({check, kind}) => `${check} ${kind}`);
+
+  test.each<[string, (segment: string) => void]>([
+    ['damaged', damage],
+    ['an empty folder', remove],
+    ['an empty file', (segment) => truncateSync(segment)],
+    ['missing', (segment) => remove(dirname(dirname(segment)))],
+  ])('one of three is %s: a warning', (_name, edit) => {
+    const {verdict, warnings} = checkRobustnessReport(withWals(report, [M1], edit));
+    expect([verdict, warnings]).toEqual(['ok', [expect.stringContaining(M1)]]);
+  });
+
+  test('one of three is short', () => expect(checksOf(withWals(report, [M1], cut))).toEqual([]));
+
+  test('one of three is left, and has all entries', () => {
+    expect(checksOf(withWals(report, [M1, M2], damage))).toEqual([]);
+  });
+
+  test.each<[string, (segment: string) => void]>([
+    ['damaged', damage],
+    ['not in the report', (segment) => remove(join(segment, '../../..'))],
+  ])('one is short and the others are %s: no violation', (_name, edit) => {
+    expect(checksOf(withWals(withWals(report, [M3], cut), [M1, M2], edit))).toEqual(['missing-server unknown']);
+  });
+
+  test('all are short: one finding with both revisions', () => {
+    const {findings, coverage} = checkRobustnessReport(withWals(report, [M1, M2, M3], cut));
+    const message = /clients received revision \d+, but the log ends at revision \d+; the WAL of m1, m2, m3 ends/;
+    expect(findings).toMatchObject([{check: 'durability', message: expect.stringMatching(message)}]);
+    expect(coverage?.notChecked[0]).toContain('responses after revision');
+  });
+});
+
+describe('an acknowledged write that is in no log', async () => {
+  const report = await reportOf([put('1'), put('2')]);
+  const lostPut = (Revision: number) => ({
+    ClientId: 9,
+    Input: {Type: 'txn', Txn: {OperationsOnSuccess: [{Type: 'put-operation', Put: {Key: 'b', Value: {Value: 'x'}}}]}},
+    Output: {Txn: {Results: [{}]}, Revision},
+    Call: 1e12,
+    Return: 2e12,
+  });
+  const messagesOf = (path: string) => checkRobustnessReport(path).findings.map(({message}) => message);
+
+  test('after the end of the log (etcd #14370)', () => {
+    expect(messagesOf(withClient(report, [lostPut(4)]))).toEqual([
+      expect.stringMatching(/^acknowledged write lost: .* the log ends at revision 3$/),
+    ]);
+  });
+
+  test('its revision was used again by a write that no client has recorded', () => {
+    const path = withClient(report, [lostPut(3)]);
+    const file = operationsIn(path, 'client-0');
+    writeFileSync(file, readFileSync(file, 'utf8').split('\n')[0] ?? '');
+    expect(messagesOf(path)).toEqual([expect.stringMatching(/lost: .* the log has another write at revision 3$/)]);
+  });
+});
+
 describe('what cannot be used gives one message with its place', () => {
   const withText = (text: string): string => {
     const path = join(folder, `report-${count++}`);
@@ -324,15 +421,10 @@ describe('what cannot be used gives one message with its place', () => {
     mkdirSync(join(path, 'client-0'), {recursive: true});
     expect(() => checkRobustnessReport(path)).toThrow('the report has no server-NAME/member/wal');
   });
-  test('a damaged log', () => {
-    const path = join(folder, `report-${count++}`);
-    cpSync(HEALTHY.path, path, {recursive: true});
-    const wal = join(path, 'server-m1/member/wal');
-    const [segment = ''] = readdirSync(wal);
-    const bytes = readFileSync(join(wal, segment));
-    bytes.fill(0xff, 2000, 2100);
-    writeFileSync(join(wal, segment), bytes);
-    expect(() => checkRobustnessReport(path)).toThrow(`${segment}: offset `);
+  test('all logs are damaged', () => {
+    expect(() => checkRobustnessReport(withWals(HEALTHY.path, serversOf(HEALTHY.path), damage))).toThrow(
+      '.wal: offset ',
+    );
   });
   test('a run with writes that the format does not have', () => {
     const set = [{path: 'traffic.weights.deleteRange', value: 50}];
