@@ -28,6 +28,8 @@ export class ClusterLife {
   version: Minor | undefined;
   job: DowngradeJob | undefined;
   leader: string | undefined;
+  /** Members that were listed before are initial members. Infinite: there was no leader yet. */
+  firstLeaderUs = Number.POSITIVE_INFINITY;
   /** Another cluster started with data of this one and has had no leader yet: what it applies comes from the old log. */
   isReplayed = false;
 
@@ -77,6 +79,7 @@ export class ClusterLife {
       }
       case 'leader':
         this.leader = event.member;
+        this.firstLeaderUs = Math.min(this.firstLeaderUs, event.atUs);
         this.isReplayed = false;
         break;
       case 'cluster-version':
@@ -94,6 +97,7 @@ export class ClusterLife {
         this.version = undefined;
         this.job = undefined;
         this.leader = undefined;
+        this.firstLeaderUs = Number.POSITIVE_INFINITY;
         this.isReplayed = true;
         break;
     }

@@ -88,7 +88,9 @@ function describeMove(from: Minor | undefined, to: Minor): string {
 
 /** It rises to the lowest server minor of all that are listed, and so never above it, and never while one of them is unknown. */
 function riseFault(life: ClusterLife, from: Minor | undefined, to: Minor, atUs: number): string | undefined {
-  const isRecent = (us: number) => from !== undefined && us >= 0 && atUs - us < LIST_LAG_US;
+  // The first leader knows all initial members when it decides.
+  const isChange = (us: number) => from !== undefined || us > life.firstLeaderUs;
+  const isRecent = (us: number) => us >= 0 && isChange(us) && atUs - us < LIST_LAG_US;
   let lowest: Minor | undefined;
   let isUnknown = false;
   for (const member of life.members.values()) {
