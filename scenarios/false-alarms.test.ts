@@ -28,6 +28,7 @@ test.each<[what: string, scenario: string, seed: number, release?: string]>([
   ['a rejected compaction is the last entry before --force-new-cluster', 'disaster-recovery', 400_604, '3.6.14'],
   ['large values fill the send buffer of a client during a power cut', 'power-loss', 401_117, '3.7.1'],
   ['a learner is added while the first cluster version is proposed', 'rare-setups', 403_915, '3.7.1'],
+  ['raft drops one of two membership changes', 'partition-leader', 402_008, '3.4.45'],
   ['an initial member of 0.4 exits because it cannot join yet', 'swarm', 155, '0.4.9+2245'],
 ])('no finding if %s', (_what, scenario, seed, release) => {
   const overrides = typeof release === 'string' ? [{path: 'cluster.release', value: release}] : [];

@@ -3,6 +3,7 @@
 // `earliestEndUs` on. The end by a client's LeaseRevoke is the same one: the response to that call is then a read that finds no key of
 // the lease. So a lease ends once, its keys never disappear before their time, and none of them survives a successful revocation.
 import {compareByteStrings} from '../../base/byte-string.ts';
+import type {LoggedCall} from '../../history/call-log.ts';
 import type {LeaseLog} from '../../history/lease-log.ts';
 import type {KeyValue, KvStep, Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
@@ -19,13 +20,20 @@ export interface LeaseEvidence {
   readonly leases?: readonly LeaseLog[] | undefined;
   readonly initial?: {readonly kvs: readonly KeyValue[]} | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
+  readonly calls?: readonly LoggedCall[] | undefined;
 }
 
 /** The operations together with the ends of all leases. Without leases, the same list. */
-export function withLeaseEnds({operations, leases = [], initial, timeline}: LeaseEvidence): readonly Operation[] {
+export function withLeaseEnds({
+  operations,
+  leases = [],
+  initial,
+  timeline,
+  calls,
+}: LeaseEvidence): readonly Operation[] {
   const keys = keysByLease(operations, initial?.kvs ?? []);
   if (keys.size === 0 && operations.every(({request}) => request.kind !== 'lease-revoke')) return operations;
-  const times = new LeaseTimes({operations, leases, timeline});
+  const times = new LeaseTimes({operations, leases, timeline, calls});
   const kept: Operation[] = [];
   for (const operation of operations) {
     const {request, outcome} = operation;

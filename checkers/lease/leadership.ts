@@ -1,5 +1,6 @@
 // checkers/lease/leadership.ts: who led when, and when something happened that can delay the leader. Leases depend on both: only the leader lets
 // them expire, and a new leader gives all of them their time again. etcd: lessor.Promote.
+import type {LoggedCall} from '../../history/call-log.ts';
 import {isDelayAt, type TimelineEvent} from '../../history/timeline.ts';
 
 /** Times in microseconds; `untilUs` is infinite for what lasts to the end. */
@@ -25,13 +26,14 @@ export class Leadership {
   /** While a failpoint delayed renewals. */
   private readonly slowRenewals: readonly Span[];
 
-  constructor(timeline: readonly TimelineEvent[]) {
+  constructor(timeline: readonly TimelineEvent[], calls: readonly LoggedCall[] = []) {
     this.terms = termsIn(timeline);
     const ofEvents = timeline.flatMap((event) => {
       const members = event.kind === 'fault' ? event.members : 'member' in event ? [event.member] : [];
       return disturbanceOf(event).map((span) => ({...span, members}));
     });
-    this.disturbances = [...ofEvents, ...gapsBetween(this.terms).map((span) => ({...span, members: []}))];
+    const ofCluster = [...gapsBetween(this.terms), ...calls.flatMap(droppedChangeOf)];
+    this.disturbances = [...ofEvents, ...ofCluster.map((span) => ({...span, members: []}))];
     this.faults = timeline.flatMap((event) =>
       event.kind === 'fault' ? disturbanceOf(event).map((span) => ({...span, members: event.members})) : [],
     );
@@ -131,6 +133,17 @@ function gapsBetween(terms: readonly Term[]): Span[] {
     const untilUs = Math.min(...terms.filter((next) => next.untilUs > fromUs).map((next) => next.fromUs));
     return untilUs > fromUs ? [{fromUs, untilUs}] : [];
   });
+}
+
+const MEMBER_CHANGE = /^Cluster\/Member(Add|Remove|Update|Promote)$/;
+
+/**
+ * raft replaces a membership change by an empty entry while another one is in progress, and its call times out. The leader treats that entry as the
+ * first of its term. etcd: stepLeader, applyEntryNormal.
+ */
+function droppedChangeOf({method, callUs, returnUs = callUs, outcome}: LoggedCall): Span[] {
+  const isAnswered = outcome.kind === 'ok' || (outcome.kind === 'error' && outcome.effect === 'none');
+  return isAnswered || !MEMBER_CHANGE.test(method) ? [] : [{fromUs: callUs, untilUs: returnUs + RECOVERY_US}];
 }
 
 function disturbanceOf(event: TimelineEvent): Span[] {

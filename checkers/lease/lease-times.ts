@@ -1,6 +1,7 @@
 // checkers/lease/lease-times.ts: when a lease can have ended at the earliest, and when it must have ended at the latest.
 // etcd: lessor.go. The leader counts the TTL from the grant, from each renewal and from its own election (Promote, which adds an election
 // timeout). It looks for expired leases every 500 ms and proposes their revocation, at most 500 at a time (runLoop, revokeExpiredLeases).
+import type {LoggedCall} from '../../history/call-log.ts';
 import type {LeaseCheckpoints, LeaseLog} from '../../history/lease-log.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
@@ -32,6 +33,7 @@ export interface LeaseEvents {
   readonly leases: readonly LeaseLog[];
   readonly leaseCheckpoints?: LeaseCheckpoints | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
+  readonly calls?: readonly LoggedCall[] | undefined;
 }
 
 /** What one leader gave to a lease, in seconds. */
@@ -49,8 +51,8 @@ export class LeaseTimes {
   private readonly leaseCount: number;
   private readonly checkpoints: LeaseCheckpoints | undefined;
 
-  constructor({operations, leases, leaseCheckpoints, timeline = []}: LeaseEvents) {
-    this.leadership = new Leadership(timeline);
+  constructor({operations, leases, leaseCheckpoints, timeline = [], calls}: LeaseEvents) {
+    this.leadership = new Leadership(timeline, calls);
     this.leaseCount = leases.length;
     this.checkpoints = leaseCheckpoints;
     for (const log of leases) append(this.logs, log.lease, log);
