@@ -88,7 +88,7 @@ function describeMove(from: Minor | undefined, to: Minor): string {
 
 /** It rises to the lowest server minor of all that are listed, and so never above it, and never while one of them is unknown. */
 function riseFault(life: ClusterLife, from: Minor | undefined, to: Minor, atUs: number): string | undefined {
-  // The first leader knows all initial members when it decides.
+  // The list of the first leader has all initial members when it decides.
   const isChange = (us: number) => from !== undefined || us > life.firstLeaderUs;
   const isRecent = (us: number) => us >= 0 && isChange(us) && atUs - us < LIST_LAG_US;
   let lowest: Minor | undefined;
