@@ -104,14 +104,11 @@ describe('a revision that is raised', () => {
     const record = run('3.4.23', [refused, {kind: 'traffic', flow: 'resume'}, {kind: 'wait-healthy'}]);
     expect(record.findings).toEqual([]);
     expect(Math.max(...revisionsOf(record))).toBeGreaterThan(2);
-    expect(run('3.4.23', [restore('3.4.23', raised)]).findings).toMatchObject([
-      {check: 'cluster-life', message: expect.stringContaining('unknown flag: --bump-revision')},
-    ]);
+    expect(() => run('3.4.23', [restore('3.4.23', raised)])).toThrow('etcd 3.4.23 has no --bump-revision');
     expect(run('3.5.33', [restore('3.5.33', {refused: 'unknown flag'})]).findings).toMatchObject([
       {check: 'cluster-life', message: expect.stringContaining("was not rejected; expected 'unknown flag'")},
     ]);
-    expect(run('3.5.33', [restore('3.5.33', {bumpRevision: 20})]).findings).toMatchObject([
-      {message: expect.stringContaining('--mark-compacted required')},
-    ]);
+    const alone = restore('3.5.33', {bumpRevision: 20, refused: '--mark-compacted required'});
+    expect(run('3.5.33', [alone]).findings).toEqual([]);
   });
 });
