@@ -29,6 +29,7 @@ test.each<[what: string, scenario: string, seed: number, release?: string]>([
   ['large values fill the send buffer of a client during a power cut', 'power-loss', 401_117, '3.7.1'],
   ['a learner is added while the first cluster version is proposed', 'rare-setups', 403_915, '3.7.1'],
   ['raft drops one of two membership changes', 'partition-leader', 402_008, '3.4.45'],
+  ['the audit tries a comparison on a member that lags', 'audit-keys', 407_806, '3.6.14'],
   ['an initial member of 0.4 exits because it cannot join yet', 'swarm', 155, '0.4.9+2245'],
 ])('no finding if %s', (_what, scenario, seed, release) => {
   const overrides = typeof release === 'string' ? [{path: 'cluster.release', value: release}] : [];

@@ -30,6 +30,8 @@ import {auditOddRequests} from './odd-requests.ts';
 const KEYS = ['ak0', 'ak1', 'ak2', 'ak3', 'ak4', 'ak5'];
 const ALL = {key: 'ak', end: 'al'};
 const SORTED = {key: 'as', end: 'at'};
+/** Each request draws its member, so one of these reaches a member that is up to date. */
+const TRIES_MAX = 20;
 const UNKNOWN_LEASE = '00000000000000aa';
 const NO_LEASE = '0000000000000000';
 const FUTURE = ERR_FUTURE_REVISION.message;
@@ -182,8 +184,7 @@ export class KeyAudit implements Audit {
   private *errorsOf(step: KvStep): Fiber<string[]> {
     const errors: string[] = [];
     if (step.kind === 'txn') {
-      const tried = yield* this.auditor.operate({...step, success: [], failure: []});
-      const branch = tried?.kind === 'txn' && tried.succeeded ? step.success : step.failure;
+      const branch = (yield* this.succeeds(step)) ? step.success : step.failure;
       for (const one of branch) errors.push(...(yield* this.errorsOf(one)));
     } else if (step.kind === 'put') {
       if ((step.ignoreValue || step.ignoreLease) && !this.keys.includes(step.key))
@@ -195,6 +196,15 @@ export class KeyAudit implements Audit {
       if (error !== undefined) errors.push(error);
     }
     return errors;
+  }
+
+  /** Do the comparisons hold? A transaction without operations is serializable, so the response of a member that lags does not count. etcd: isTxnSerializable. */
+  private *succeeds(txn: Extract<KvStep, {kind: 'txn'}>): Fiber<boolean> {
+    for (let count = 1; ; count++) {
+      const tried = yield* this.auditor.operate({...txn, success: [], failure: []});
+      if (tried?.kind !== 'txn') return false;
+      if (tried.revision >= this.revision || count === TRIES_MAX) return tried.succeeded;
+    }
   }
 
   private revisionError(revision: number): string | undefined {
