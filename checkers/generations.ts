@@ -4,7 +4,7 @@
 // What remains a finding is a revision that clients have seen before and that means something else afterwards (Kubernetes #107457).
 import type {LeaseLog} from '../history/lease-log.ts';
 import type {Operation} from '../history/operation.ts';
-import {isReadOnly} from '../history/operation.ts';
+import {isReadOnly, revisionOf} from '../history/operation.ts';
 import type {Finding} from '../history/verdict.ts';
 import type {WatchLog, WatchLogEntry} from '../history/watch-log.ts';
 import {describeOperation} from './models/describe-operation.ts';
@@ -112,8 +112,5 @@ export function checkRevisionReuse(generations: readonly RunEvidence[]): Finding
   }
   return findings;
 }
-
-const revisionOf = (operation: Operation | undefined): number =>
-  operation?.outcome.kind === 'ok' ? operation.outcome.response.revision : 0;
 
 const nameOf = (operation: Operation): string => `operation ${operation.id} (${describeOperation(operation)})`;

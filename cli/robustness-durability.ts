@@ -6,7 +6,7 @@ import {isEffective} from '../checkers/models/etcd-kv.ts';
 import {stepsMade} from '../checkers/models/steps-made.ts';
 import type {PersistedWrites} from '../checkers/watch/persisted-writes.ts';
 import type {KvStep, Operation} from '../history/operation.ts';
-import {isReadOnly} from '../history/operation.ts';
+import {isReadOnly, revisionOf} from '../history/operation.ts';
 import type {ReportedHistory} from '../history/readers/robustness-report.ts';
 import type {Finding} from '../history/verdict.ts';
 import type {WatchLogEntry} from '../history/watch-log.ts';
@@ -16,8 +16,6 @@ export interface Loss {
   readonly revision: number;
   readonly finding: Finding;
 }
-
-const revisionOf = ({outcome}: Operation): number => (outcome.kind === 'ok' ? outcome.response.revision : 0);
 
 function highestIn(entry: WatchLogEntry): number {
   if (entry.kind === 'resumed') return 0;

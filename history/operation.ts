@@ -181,3 +181,7 @@ export function isEffectUnknown(operation: Operation): boolean {
   const {outcome} = operation;
   return outcome.kind === 'open' || (outcome.kind === 'error' && outcome.effect === 'unknown');
 }
+
+/** The revision in its response; 0 without a successful one. */
+export const revisionOf = (operation: Operation | undefined): number =>
+  operation?.outcome.kind === 'ok' ? operation.outcome.response.revision : 0;

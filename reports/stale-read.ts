@@ -1,6 +1,6 @@
 // reports/stale-read.ts: a stale read in the user's words: the writes and the read that prove it, taken from the run record.
 import {describeBytes} from '../base/byte-string.ts';
-import type {KeyValue, Operation} from '../history/operation.ts';
+import {type KeyValue, type Operation, revisionOf} from '../history/operation.ts';
 import {exactSeconds} from './format.ts';
 
 /** What failed, the events that prove it in order of time, and what etcd guarantees instead. */
@@ -64,10 +64,6 @@ function writeText(write: Operation): string {
 
 function keyOf({request}: Operation): string {
   return request.kind === 'txn' || request.kind === 'lease-revoke' ? '' : describeBytes(request.key);
-}
-
-function revisionOf({outcome}: Operation): number {
-  return outcome.kind === 'ok' ? outcome.response.revision : 0;
 }
 
 function memberOf({outcome}: Operation): string {

@@ -5,7 +5,7 @@
 // - revision-monotonic: revisions never decrease, neither for a client nor for a member.
 // One sweep checks the first three together: a final state is a read of all keys after everything else, and a serializable read has a
 // place in the order, but no lower bound in time. Only if that fails, sweeps over less find out which guarantee is broken.
-import type {KeyValue, KvStep, Operation} from '../../history/operation.ts';
+import {type KeyValue, type KvStep, type Operation, revisionOf} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {type Finding, type VerdictKind, verdictOf} from '../../history/verdict.ts';
 import {checkByRevision, type SweepOptions, type SweepResult} from '../linearizable/revision.ts';
@@ -149,7 +149,6 @@ function findLost(operations: readonly Operation[], {member, revision}: FinalSta
 
 /** The finding for acknowledged writes that are lost; names the one with the lowest revision. `where` says what shows it. */
 export function lostWrites(lost: readonly Operation[], where: string): Finding | undefined {
-  const revisionOf = ({outcome}: Operation) => (outcome.kind === 'ok' ? outcome.response.revision : 0);
   const [first] = [...lost].sort((a, b) => revisionOf(a) - revisionOf(b) || a.id - b.id);
   if (first === undefined) return undefined;
   const rest = lost.length > 1 ? ` and ${lost.length - 1} more` : '';

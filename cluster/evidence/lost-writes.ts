@@ -3,7 +3,7 @@
 import {lostWrites} from '../../checkers/kv/etcd-history.ts';
 import {isEffective} from '../../checkers/models/etcd-kv.ts';
 import {type PersistedRevision, persistedFromSteps} from '../../checkers/watch/persisted-writes.ts';
-import type {KeyValue, Operation} from '../../history/operation.ts';
+import {type KeyValue, type Operation, revisionOf} from '../../history/operation.ts';
 import type {Finding} from '../../history/verdict.ts';
 import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
@@ -32,11 +32,10 @@ export function findLostWrites({operations, log, members}: StoppedRun): Finding[
     // After a restart the store is ahead of the applied index, until the member has replayed its log.
     const reached = Math.max(log.revisionAt(appliedIndex) ?? 0, currentRevision);
     const overwritten = overwrittenRevisions(server, writes, reached);
-    const indexOfWrite = ({outcome}: Operation) =>
-      indexOf.get(outcome.kind === 'ok' ? outcome.response.revision : 0) ?? 0;
+    const indexOfWrite = (write: Operation) => indexOf.get(revisionOf(write)) ?? 0;
     const applied = acknowledged.filter((write) => indexOfWrite(write) <= appliedIndex);
-    const missing = applied.filter(({outcome}) => {
-      const revision = outcome.kind === 'ok' ? outcome.response.revision : 0;
+    const missing = applied.filter((write) => {
+      const revision = revisionOf(write);
       return revision > currentRevision || overwritten.has(revision);
     });
     const unlogged = isLeader ? acknowledged.filter((write) => !hasEntry(server, log, indexOfWrite(write))) : [];
