@@ -96,6 +96,7 @@ describe.runIf(real.size === 3 || process.env['ETCDSIM_REQUIRE_ORACLES'] === '1'
     const etcd = Object.fromEntries(releases.map((release) => [release, real.get(release) ?? '']));
     const comparison = await compareWorlds(plan, etcd, seed);
     expect(comparison.differences).toEqual([]);
+    expect([comparison.real.findings, comparison.simulated.findings]).toEqual([[], []]);
     expect([comparison.real.verdict, comparison.simulated.verdict]).toEqual(['ok', 'ok']);
     expect(comparison.steps.length).toBeGreaterThan(3);
   });

@@ -200,7 +200,10 @@ export interface ClusterPort extends ClusterHistory {
   readonly hasInitialState: boolean;
   /** What was found while members ran: broken invariants of raft, states that differ. */
   readonly observed: readonly Finding[];
-  /** What only the run itself can see of its end. `isIdle`: every member has applied all committed entries. */
+  /**
+   * What only the run itself can see of its end. The history ends with this call: clients send and receive nothing more.
+   * `isIdle`: no request is open now, and every member has applied all committed entries.
+   */
   endOfRun(isIdle: boolean): Promised<EndOfRun>;
   /** What open watches must receive of everything that was written until now; undefined: that is not known. */
   pendingWatches(): PendingWatches | undefined;

@@ -3,8 +3,10 @@ import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync}
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {afterAll, describe, expect, test, vi} from 'vitest';
+import {sleepUs} from '../env/fiber.ts';
 import type {EtcdBinary} from './real/etcd-binary.ts';
 import {findEtcd} from './real/etcd-binary.ts';
+import {RealCluster} from './real.ts';
 import {findRealBinaries} from './testing/real-binaries.ts';
 import type {ComparedCluster} from './wire/compared-cluster.ts';
 import {startCompared} from './wire/compared-cluster.ts';
@@ -155,6 +157,29 @@ test('processes do not outlive us when we are killed with SIGKILL', async () => 
   us.kill('SIGKILL');
   expect(await untilTrue(() => !isAlive(Number(pid)))).toBe(true);
   expect(await untilTrue(() => !existsSync(folder))).toBe(true);
+});
+
+describe('the end of a run', () => {
+  test('stops the clients, because final states must be the last thing that happens', async () => {
+    const port = await RealCluster.open({}, {seed: 1});
+    try {
+      const {operations} = port.recorder;
+      port.program('c1', 'client', function* (env) {
+        for (;;) {
+          port.recorder.call(0, {kind: 'put', key: 'k', value: 'v'});
+          yield* sleepUs(env.clock, 1_000);
+        }
+      });
+      await vi.waitUntil(() => operations.length > 1, {timeout: 30_000});
+      const count = operations.length;
+      const end = port.endOfRun(true);
+      await port.passTime(50_000);
+      await vi.waitUntil(() => end.ready(), {timeout: 30_000});
+      expect(operations).toHaveLength(count);
+    } finally {
+      port.close();
+    }
+  });
 });
 
 describe.each([...findRealBinaries()])('real etcd %s', (release, path) => {

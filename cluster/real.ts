@@ -43,7 +43,7 @@ import {dataDirectories} from './real/data-directories.ts';
 import type {EtcdBinary} from './real/etcd-binary.ts';
 import {findEtcd} from './real/etcd-binary.ts';
 import {readFinalStates} from './real/final-states.ts';
-import {freePorts, isPortTaken} from './real/free-ports.ts';
+import {isPortTaken, type ReservedPorts, reservePorts} from './real/free-ports.ts';
 import {lastWordsIn, reasonIn} from './real/last-words.ts';
 import {MemberNetwork} from './real/member-network.ts';
 import {realFlags} from './real/real-flags.ts';
@@ -106,7 +106,7 @@ export class RealCluster implements ClusterPort {
   private readonly binaries: ReadonlyMap<string, EtcdBinary>;
   readonly network: MemberNetwork;
   /** Those for peers, then those for clients. */
-  private readonly ports: readonly number[];
+  private readonly reserved: ReservedPorts;
   private readonly directory: string;
   private readonly folder: string;
   private readonly watchdog: Watchdog;
@@ -127,13 +127,13 @@ export class RealCluster implements ClusterPort {
 
   private constructor(
     binaries: ReadonlyMap<string, EtcdBinary>,
-    ports: readonly number[],
+    reserved: ReservedPorts,
     network: MemberNetwork,
     options: RealOptions,
   ) {
     this.directory = resolve(options.directory ?? '.');
     this.binaries = binaries;
-    this.ports = ports;
+    this.reserved = reserved;
     this.network = network;
     this.streams = Random.fromSeed(options.seed);
     this.folder = mkdtempSync(join(temporaryRoot(), 'etcdsim-'));
@@ -152,14 +152,14 @@ export class RealCluster implements ClusterPort {
       async ([release, one]) => [release, typeof one === 'string' ? await findEtcd(one, release) : one] as const,
     );
     const binaries = new Map(await Promise.all(found));
-    const ports = await freePorts(MACHINES_MAX * 2);
+    const reserved = await reservePorts(MACHINES_MAX * 2);
     const random = Random.fromSeed(options.seed).stream('network');
     const network = await MemberNetwork.open(
-      ports.slice(0, MACHINES_MAX),
+      reserved.ports.slice(0, MACHINES_MAX),
       random,
       options.isBare === true ? false : undefined,
     );
-    return new RealCluster(binaries, ports, network, options);
+    return new RealCluster(binaries, reserved, network, options);
   }
 
   nowUs = (): number => Math.floor((performance.now() - this.startedMs) * 1000);
@@ -252,7 +252,8 @@ export class RealCluster implements ClusterPort {
     if (member === undefined) {
       const index = this.members.size;
       if (index === MACHINES_MAX) throw new InputError(`${name}: a real cluster has at most ${MACHINES_MAX} machines`);
-      const [peerPort = 0, clientPort = 0] = [this.ports[index], this.ports[index + MACHINES_MAX]];
+      const {ports} = this.reserved;
+      const [peerPort = 0, clientPort = 0] = [ports[index], ports[index + MACHINES_MAX]];
       member = {
         name,
         peerUrl: this.network.addMember(name, peerPort),
@@ -401,6 +402,8 @@ export class RealCluster implements ClusterPort {
     const {operations, root} = this.recorder;
     const done = new Promised<EndOfRun>();
     const {serving} = this;
+    // The checks take final states for the last thing that happened, and reading them takes time.
+    for (const host of this.hosts) host.stop();
     // What real members apply cannot be seen.
     const generations = this.generations.map((one) => ({
       ...one,
@@ -438,19 +441,20 @@ export class RealCluster implements ClusterPort {
     return this.status?.isCaughtUp(members, lastUs) === true;
   }
 
-  /** Ends all processes and removes their files. */
   /** Members wait for the processor like this process. Heartbeats that are later than their interval cause elections. */
   get slowness(): string | undefined {
     const ms = Math.round(this.delays.percentile(99) / 1_000_000);
     return ms < DELAY_MS_MAX ? undefined : `this computer is too busy: 1 % of its timers were late by ${ms} ms or more`;
   }
 
+  /** Ends all processes and removes their files. */
   close(): void {
     this.isClosed = true;
     this.delays.disable();
     for (const host of this.hosts) host.close();
     this.network.close();
     this.watchdog.close();
+    this.reserved.release();
   }
 
   /** The log of the process that a member runs or ran last. */

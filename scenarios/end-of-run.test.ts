@@ -54,6 +54,14 @@ test('a watch whose member lost power receives the last events all the same', ()
   expect(checksOf({...record, watches}).findings.map(({check}) => check)).toContain('watch-delivery');
 });
 
+test.each([17, 19, 39])(
+  'swarm %i has final states, although a client sends a request while the run waits for watches',
+  (seed) => {
+    const {verdict, finalStates, cluster} = runScenario('swarm', {seed});
+    expect([verdict, finalStates?.length, cluster?.isSettled]).toEqual(['ok', 1, true]);
+  },
+);
+
 test('the write that a member was storing when it lost power for good is in the record: watchers have seen it', () => {
   const target = {who: 'all'};
   const overrides = [

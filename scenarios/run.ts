@@ -259,7 +259,8 @@ export class Run {
       if (!(yield port.nowUs() + LOOK_EVERY_US)) return;
     }
     this.mode = 'stop';
-    if (yield* this.waitUntilIdle()) yield* this.awaitWatches();
+    // Clients finish their work while watches catch up. Only an idle cluster has final states that can be checked.
+    if ((yield* this.waitUntilIdle()) && (yield* this.awaitWatches())) yield* this.waitUntilIdle();
   }
 
   /** A finding of what is watched ends the run. */
@@ -281,16 +282,20 @@ export class Run {
     return false;
   }
 
-  /** Waits until open watches have received everything. What is missing after the last moment is for the checkers to report. */
-  private *awaitWatches(): Phases {
+  /**
+   * Waits until open watches have received everything. What is missing after the last moment is for the checkers to report.
+   * False: the run has ended before.
+   */
+  private *awaitWatches(): Phases<boolean> {
     const {port} = this;
     const pending = port.pendingWatches();
-    if (pending === undefined) return;
+    if (pending === undefined) return true;
     const deadlineUs = port.nowUs() + WATCHES_US;
     while (pending.late().length > 0 && port.nowUs() < deadlineUs) {
-      if (!(yield port.nowUs() + LOOK_EVERY_US)) return;
+      if (!(yield port.nowUs() + LOOK_EVERY_US)) return false;
     }
     this.settled = {atUs: port.nowUs(), revision: pending.revision};
+    return true;
   }
 }
 

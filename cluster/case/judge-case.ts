@@ -60,7 +60,8 @@ export async function judgeCase(
   const {operations, timeline, calls, leases} = recorder;
   if (!hasHistory) return {findings: exits.findings, evidence: {operations, timeline, watches, calls, leases}};
   const settled = isAtRest ? await settleWatches({port, time}, connections) : undefined;
-  const end = port.endOfRun(isAtRest);
+  // Programs of the case may have sent requests while watches caught up.
+  const end = port.endOfRun(isAtRest && (isIdle() || (await time.until(isIdle, SETTLE_US_MAX))));
   await time.until(() => end.ready(), END_US_MAX);
   const evidence = {
     operations,

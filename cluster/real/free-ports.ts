@@ -1,30 +1,58 @@
-// cluster/real/free-ports.ts: ports on loopback that were free a moment ago.
+// cluster/real/free-ports.ts: ports on loopback for the members of one cluster.
+// A member's ports are free before it starts and while it is down. So each cluster listens on the first port of a block as long as it exists,
+// and other clusters, also those of other etcdsim processes, leave the whole block alone.
 import {randomInt} from 'node:crypto';
 import {createServer, type Server} from 'node:net';
+import {assert} from '../../base/assert.ts';
+import {InputError} from '../../base/input-error.ts';
 
 /** Below the ports that systems give to outgoing connections: one of those could take the port of a member while the member is down. */
 const FIRST_PORT = 10_000;
 const END_PORT = 32_768;
+const BLOCK_SIZE = 64;
+const BLOCK_COUNT = Math.floor((END_PORT - FIRST_PORT) / BLOCK_SIZE);
 
-/** This number of different free ports of 127.0.0.1. They are allocated together, so none is returned twice. */
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = new Map<number, Server>();
-  try {
-    while (servers.size < count) {
-      const [port, server] = [randomInt(FIRST_PORT, END_PORT), createServer()];
-      if (await listens(server, port)) servers.set(port, server);
-    }
-    return [...servers.keys()];
-  } finally {
-    await Promise.all([...servers.values()].map((server) => new Promise((done) => server.close(done))));
-  }
+/** Ports of 127.0.0.1 that were free a moment ago, and that no other cluster gets. */
+export interface ReservedPorts {
+  readonly ports: readonly number[];
+  release(): void;
 }
 
-/** False: the port is in use. */
-function listens(server: Server, port: number): Promise<boolean> {
+/** Reserves this number of ports, at most 63. Throws InputError if no block is left. */
+export async function reservePorts(count: number): Promise<ReservedPorts> {
+  assert(count < BLOCK_SIZE, 'more ports than a block has', {count});
+  const start = randomInt(BLOCK_COUNT);
+  for (let tried = 0; tried < BLOCK_COUNT; tried++) {
+    const first = FIRST_PORT + ((start + tried) % BLOCK_COUNT) * BLOCK_SIZE;
+    const guard = await listenOn(first);
+    if (guard === undefined) continue;
+    const ports = await freePortsAfter(first, count);
+    if (ports.length === count) return {ports, release: () => void guard.close()};
+    guard.close();
+  }
+  throw new InputError(`the ports ${FIRST_PORT} to ${END_PORT - 1} are in use: run fewer real clusters at once`);
+}
+
+/** Up to this number of free ports in the block that begins with `first`. */
+async function freePortsAfter(first: number, count: number): Promise<number[]> {
+  const ports: number[] = [];
+  for (let port = first + 1; port < first + BLOCK_SIZE && ports.length < count; port++) {
+    const server = await listenOn(port);
+    if (server === undefined) continue;
+    await new Promise((done) => server.close(done));
+    ports.push(port);
+  }
+  return ports;
+}
+
+/** Undefined: the port is in use. The server does not keep the process alive. */
+function listenOn(port: number): Promise<Server | undefined> {
+  const server = createServer((socket) => socket.destroy());
   return new Promise((done, fail) => {
-    server.once('error', (error: NodeJS.ErrnoException) => (error.code === 'EADDRINUSE' ? done(false) : fail(error)));
-    server.listen(port, '127.0.0.1', () => done(true));
+    server.once('error', (error: NodeJS.ErrnoException) =>
+      error.code === 'EADDRINUSE' ? done(undefined) : fail(error),
+    );
+    server.listen(port, '127.0.0.1', () => done(server.unref()));
   });
 }
 

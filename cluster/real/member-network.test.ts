@@ -6,7 +6,7 @@ import {setTimeout as sleepMs} from 'node:timers/promises';
 import {afterEach, beforeEach, expect, test} from 'vitest';
 import {Random} from '../../base/random.ts';
 import type {Direction} from '../../sim/network.ts';
-import {freePorts} from './free-ports.ts';
+import {type ReservedPorts, reservePorts} from './free-ports.ts';
 import {MemberNetwork} from './member-network.ts';
 
 const BOTH: readonly Direction[] = [
@@ -15,13 +15,15 @@ const BOTH: readonly Direction[] = [
 ];
 
 let network: MemberNetwork;
+let reserved: ReservedPorts;
 let server: Server;
 let url: string;
 let peerUrl: string;
 const sockets = new Set<Socket>();
 
 beforeEach(async () => {
-  const ports = await freePorts(1);
+  reserved = await reservePorts(1);
+  const {ports} = reserved;
   const [port = 0] = ports;
   network = await MemberNetwork.open(ports, Random.fromSeed(1));
   peerUrl = network.addMember('m1', port);
@@ -38,6 +40,7 @@ afterEach(() => {
   for (const socket of sockets) socket.destroy();
   sockets.clear();
   network.close();
+  reserved.release();
   server.close();
 });
 

@@ -40,7 +40,7 @@ class RealTask<T> implements Task {
 
   private run(): void {
     this.isQueued = false;
-    if (this.isOver || this.host.isClosed) return;
+    if (this.isOver || this.host.isStopped) return;
     let result: IteratorResult<Wait, T>;
     try {
       result = this.fiber.next();
@@ -79,7 +79,7 @@ export interface RealHostOptions {
 /** A machine outside the cluster: it calls etcd and has no disk. */
 export class RealHost implements Host {
   readonly name: string;
-  isClosed = false;
+  isStopped = false;
   private readonly env: Env;
   private readonly timers = new Set<NodeJS.Timeout>();
   private readonly connections = new Set<Connection>();
@@ -141,10 +141,15 @@ export class RealHost implements Host {
     this.options.failed(error);
   }
 
-  /** Nothing of it runs from now on. */
-  close(): void {
-    this.isClosed = true;
+  /** Nothing of it runs from now on. Its connections stay open, so members do not cancel its requests. */
+  stop(): void {
+    this.isStopped = true;
     for (const timer of this.timers) clearTimeout(timer);
+  }
+
+  /** Stops it and closes its connections. */
+  close(): void {
+    this.stop();
     for (const connection of this.connections) connection.close();
   }
 }
