@@ -177,3 +177,15 @@ test('honest histories with serializable reads and their own end are accepted; a
     expect(checkEtcdHistory({operations, finals: [lie]}).findings.map(({check}) => check)).toEqual(['durability']);
   }
 });
+
+test('a final state for which the search has too few steps is not called wrong', () => {
+  const requests = ['a', 'b'].flatMap((key): KvRequest[] => [
+    {kind: 'put', key, value: '9'},
+    {kind: 'delete-range', key},
+  ]);
+  const history = {operations: requests.map((request, id) => ({...unanswered, id, request})), finals: [end(4)]};
+  const textsOf = (stepsMax: number) =>
+    checkEtcdHistory(history, stepsMax).findings.map(({kind, message}) => `${kind}: ${message}`);
+  expect(textsOf(1)).toEqual([expect.stringMatching(/^unknown: the final state of m2 could not be checked: /)]);
+  expect(textsOf(1_000)).toEqual([expect.stringMatching(/^violation: the final state of m2 does not follow /)]);
+});

@@ -167,7 +167,8 @@ function toFinding(
   operations: readonly Operation[],
   final?: FinalState,
 ): Finding {
-  const of = final === undefined ? '' : `the final state of ${final.member} does not follow from the history: `;
+  const claim = result.kind === 'unknown' ? 'could not be checked' : 'does not follow from the history';
+  const of = final === undefined ? '' : `the final state of ${final.member} ${claim}: `;
   if (result.kind === 'unknown') return {check, kind: 'unknown', message: `${of}${result.message}`};
   const {violation} = result;
   // Final states and the ends of leases are operations that no client sent.
