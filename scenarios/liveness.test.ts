@@ -128,5 +128,31 @@ test.each([
 ])('%s if real members waited for a computer: %s', (kind, slowness) => {
   const port = Object.assign(new SimulatedCluster({seed: 1}), {slowness});
   const {liveness} = new Run(planOf('healthy', {seed: 1}), port);
-  expect([liveness.standstill(30_000_000).kind, liveness.notIdle().kind]).toEqual([kind, kind]);
+  expect([liveness.standstill(30_000_000).kind, liveness.notIdle(45_000_000).kind]).toEqual([kind, kind]);
 });
+
+test.each([
+  ['unknown', 'real', '3.3.25', {users: 1}],
+  ['violation', 'real', '3.3.25', {}],
+  ['violation', 'real', '3.4.23', {users: 1}],
+  ['violation', 'simulated', '3.3.25', {users: 1}],
+])(
+  '%s if clients time out at %s members of %s with %o: only expensive logins excuse that',
+  (kind, world, release, workloads) => {
+    const port = Object.assign(new SimulatedCluster({seed: 1}), {world});
+    const overrides = [
+      {path: 'cluster.release', value: release},
+      {path: 'traffic.workloads', value: workloads},
+      {path: 'traffic.clientCount', value: 1},
+    ];
+    const {liveness, members} = new Run(planOf('healthy', {seed: 1, overrides}), port);
+    members.leader = () => members.all[0];
+    const id = port.recorder.call(0, {kind: 'put', key: 'k', value: 'v'});
+    port.recorder.returned(id, {
+      kind: 'error',
+      error: 'DeadlineExceeded: context deadline exceeded',
+      effect: 'unknown',
+    });
+    expect(liveness.standstill(30_000_000).kind).toBe(kind);
+  },
+);

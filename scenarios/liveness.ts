@@ -4,16 +4,18 @@
 
 import type {Members} from '../cluster/members.ts';
 import type {ClusterPort} from '../cluster/port.ts';
+import {hasUsers} from '../cluster/traffic/users.ts';
 import {LEASE_COUNT} from '../cluster/traffic/workloads/lease-crowd.ts';
 import type {Operation} from '../history/operation.ts';
 import {isReadOnly} from '../history/operation.ts';
 import type {Finding} from '../history/verdict.ts';
+import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {isV2Only} from '../server-core/release/released.ts';
 import {DEADLINE_EXCEEDED} from '../server-core/rpctypes/grpc-errors.ts';
 import type {DocumentedError} from './documented-errors.ts';
 import {documentedError, SPACE_EXCEEDED} from './documented-errors.ts';
 import {slowSettings} from './feasibility.ts';
-import type {Plan} from './plan.ts';
+import {type Plan, releasesOf} from './plan.ts';
 
 /** After the last operation, members and clients must become idle within this time. A leader needs 30 s to notice that the receiver of a snapshot has lost power. */
 export const IDLE_US_MAX = 45_000_000;
@@ -189,7 +191,17 @@ export class Liveness {
     // A slow cluster has no reason to reject requests.
     if (texts.some((text) => documentedError(text) !== undefined)) return undefined;
     if (requests === 'any' || slow.elections !== undefined) return slow.elections;
-    return texts.every((text) => text === CLIENT_TIMEOUT) ? slow.requests : undefined;
+    return texts.every((text) => text === CLIENT_TIMEOUT) ? (slow.requests ?? this.slowLogins()) : undefined;
+  }
+
+  /** Members also check the passwords of logins that have timed out, so a queue of them may never get shorter. */
+  private slowLogins(): string | undefined {
+    const {plan, port} = this.options;
+    if (port.world !== 'real' || !hasUsers(plan.traffic)) return undefined;
+    // Real members get the lowest cost if they have the flag: cluster/real/real-flags.ts.
+    const release = releasesOf(plan).find((one) => !hasFlagNamed(one, 'bcrypt-cost'));
+    if (release === undefined) return undefined;
+    return `etcd ${release} has no --bcrypt-cost, so the logins of this plan may need more CPU time than this computer has`;
   }
 
   /**
@@ -227,9 +239,9 @@ export class Liveness {
     return port.isCaughtUp(wanted.map(({name}) => name));
   }
 
-  /** The finding for a cluster that did not become idle. */
-  notIdle(): Finding {
-    const seconds = IDLE_US_MAX / 1_000_000;
+  /** The finding for a cluster that did not become idle within this time. */
+  notIdle(limitUs: number): Finding {
+    const seconds = Math.floor(limitUs / 1_000_000);
     return this.tooLate(`members did not reach the same applied index within ${seconds} s after the last operation`);
   }
 

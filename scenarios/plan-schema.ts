@@ -94,7 +94,9 @@ export const planSchema = z.strictObject({
     .describe('length of the phase with faults and traffic; it lasts until all steps are done'),
   livenessUs: whole(1, HOUR_US)
     .default(DEFAULTS.livenessUs)
-    .describe('after that all faults end, and the cluster must have a leader and serve every client within this time'),
+    .describe(
+      'after that all faults end, and the cluster must have a leader and serve every client within this time; the initial corruption check adds one request timeout for each peer',
+    ),
 });
 
 export type Plan = z.infer<typeof planSchema>;

@@ -27,6 +27,7 @@ import {isV2Only} from '../server-core/release/released.ts';
 import {toleratedCount} from '../sim/fault-atlas.ts';
 import {auditSettingsOf} from './audits.ts';
 import {discoveryOf, proxyEndpointOf} from './discovery-cluster.ts';
+import {initialCheckUsMax} from './initial-check.ts';
 import {IDLE_US_MAX, Liveness, revocationsUs} from './liveness.ts';
 import type {Plan} from './plan.ts';
 import {initialNames, oldestReleaseOf, releasesOf} from './plan.ts';
@@ -93,6 +94,7 @@ export class Run {
       members: this.members,
       steps: plan.steps,
       hasFaults: plan.faults.length > 0,
+      startUsMax: initialCheckUsMax(plan),
       setClientEndpoints: (serving) => {
         for (const client of clients) client.setEndpoints(serving.map(clientAddress));
       },
@@ -247,7 +249,7 @@ export class Run {
     this.liveness.heal();
     nemesis.heal();
     recorder.event({kind: 'phase', atUs: port.nowUs(), phase: 'liveness'});
-    const deadlineUs = port.nowUs() + plan.livenessUs + revocationsUs(plan);
+    const deadlineUs = port.nowUs() + plan.livenessUs + revocationsUs(plan) + initialCheckUsMax(plan);
     while (!this.liveness.hasProgress()) {
       if (port.nowUs() >= deadlineUs) {
         const reported = this.liveness.lostQuorum();
@@ -273,12 +275,14 @@ export class Run {
 
   /** Clients finish what is open; members apply what is committed. False: that did not happen. */
   private *waitUntilIdle(): Phases<boolean> {
-    const deadlineUs = this.port.nowUs() + IDLE_US_MAX;
+    // A quorum can make progress while other members still start.
+    const limitUs = IDLE_US_MAX + initialCheckUsMax(this.plan);
+    const deadlineUs = this.port.nowUs() + limitUs;
     while (this.port.nowUs() < deadlineUs) {
       if (this.liveness.isIdle()) return true;
       if (!(yield this.port.nowUs() + LOOK_EVERY_US)) return false;
     }
-    this.findings.push(this.liveness.notIdle());
+    this.findings.push(this.liveness.notIdle(limitUs));
     return false;
   }
 

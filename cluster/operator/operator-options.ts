@@ -11,6 +11,8 @@ export interface OperatorOptions {
   readonly steps: readonly Step[];
   /** There are faults in the meantime: everything may take longer, and limits for the cluster version do not hold. */
   readonly hasFaults: boolean;
+  /** Microseconds that members may need to start, in addition to the usual time of a step. */
+  readonly startUsMax: number;
   /** Who serves clients now, by name. */
   readonly setClientEndpoints: (members: readonly string[]) => void;
   readonly traffic: {readonly pause: () => void; readonly resume: () => void; readonly isQuiet: () => boolean};

@@ -113,7 +113,8 @@ export class Operator {
   }
 
   private get stepUsMax(): number {
-    return this.options.hasFaults ? STEP_US_MAX_WITH_FAULTS : STEP_US_MAX;
+    const {hasFaults, startUsMax} = this.options;
+    return (hasFaults ? STEP_US_MAX_WITH_FAULTS : STEP_US_MAX) + startUsMax;
   }
 
   /** The member that a step is about. */

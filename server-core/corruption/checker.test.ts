@@ -126,6 +126,18 @@ describe.each([
 describe.each(['3.3.25', '3.4.23', '3.5.16', '3.6.0'])('the initial check of %s', (release) => {
   const options = {initialCorruptCheck: true, snapshotCount: 5};
 
+  test('members that start together wait 7 s for each peer, as real ones do', () => {
+    const lab = started(release, options);
+    lab.put(10);
+    for (const name of names) lab.kill(name);
+    for (const name of names) lab.start(name, release, options);
+    const passedCount = () => lab.world.trace.marks()['corruption: initial check passed'] ?? 0;
+    lab.pass(6.9);
+    expect(passedCount()).toBe(0);
+    lab.pass(7.6);
+    expect([passedCount(), lab.deaths]).toEqual([3, []]);
+  });
+
   test('a member that differs does not start; one that does not differ does', () => {
     const lab = started(release, options);
     lab.put(10);

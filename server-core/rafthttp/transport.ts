@@ -29,11 +29,15 @@ export class Transport {
     this.context = context;
   }
 
-  /** Listens for peers; throws NetworkError when the port is taken. */
+  /** Peers can connect from now on, but get no response before listen(). Throws NetworkError when the port is taken. */
+  bind(port: number): Listener {
+    this.listener ??= this.context.env.network.listen(port);
+    return this.listener;
+  }
+
+  /** Serves peers; throws NetworkError when the port is taken. */
   listen(port: number): void {
-    const {env} = this.context;
-    this.listener = env.network.listen(port);
-    env.spawn('peer-listener', this.acceptLoop(this.listener));
+    this.context.env.spawn('peer-listener', this.acceptLoop(this.bind(port)));
   }
 
   addPeer(id: MemberId, address: string): void {

@@ -227,6 +227,6 @@ function settingsOf({release, flags}: ServerConfigInput): Partial<ServerConfig> 
 }
 
 /** etcd: ServerConfig.ReqTimeout: 5 s for queue, computation and disk, and twice the election timeout. */
-export function requestTimeoutUs(config: ServerConfig): number {
+export function requestTimeoutUs(config: Pick<ServerConfig, 'electionTicks' | 'tickMs'>): number {
   return 5_000_000 + 2 * config.electionTicks * config.tickMs * 1000;
 }

@@ -68,7 +68,11 @@ export class EtcdServer {
     const server = new EtcdServer(env, config, boot);
     server.raft.applied(server.appliedIndex);
     config.observer?.restored(boot.node, server.appliedIndex, boot.cluster.id);
-    if (config.initialCorruptCheck && boot.isRestarted) yield* server.corruption.initialCheck();
+    if (config.initialCorruptCheck && boot.isRestarted) {
+      // The peer port is open during the check, and served after it. So members that start together wait for each other. etcd: embed.StartEtcd.
+      server.core.transport.bind(config.peerPort);
+      yield* server.corruption.initialCheck();
+    }
     return server;
   }
 
