@@ -22,6 +22,7 @@ test.each<[what: string, scenario: string, seed: number, release?: string]>([
   ['requests wait for a thousand revocations', 'slow-disk', 300_201, '3.6.14'],
   ['a lease expires while a failpoint delays its renewal', 'rare-faults', 300_313, '3.7.1'],
   ['a transfer of leadership drops a mistake of the operator', 'grow-with-learners', 300_702, '3.7.1'],
+  ['the leader itself drops a mistake of the operator', 'grow-with-learners', 600_046, '3.6.14'],
   ['a client requests a lock again with a new token', 'slow-disk', 301_116, '3.7.1'],
   ['the new leader is not in the list of another member yet', 'disaster-recovery', 301_211, '3.4.45'],
   ['a new segment has records of a cut that a crash interrupted', 'rare-setups', 400_110, '3.5.33'],

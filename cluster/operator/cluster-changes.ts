@@ -34,7 +34,13 @@ import {minorOf, parseRelease} from '../../server-core/release/release.ts';
 import {
   ERR_COMPACTED,
   ERR_DOWNGRADE_IN_PROCESS,
+  ERR_LEADER_CHANGED,
   ERR_NO_INFLIGHT_DOWNGRADE,
+  ERR_NO_LEADER,
+  ERR_PROPOSAL_DROPPED,
+  ERR_TIMEOUT,
+  ERR_TIMEOUT_CONNECTION_LOST,
+  ERR_TIMEOUT_LEADER_FAIL,
   ERR_UNHEALTHY,
 } from '../../server-core/rpctypes/errors.ts';
 import {DEADLINE_EXCEEDED} from '../../server-core/rpctypes/grpc-errors.ts';
@@ -346,8 +352,20 @@ export class ClusterChanges {
   }
 }
 
-/** For 5 s after any connection between members was lost, etcd rejects changes before it looks at them. A leader drops them during a transfer. */
-const UNDECIDED = [ERR_UNHEALTHY.message, DEADLINE_EXCEEDED.message];
+/**
+ * Errors that say nothing about the change itself. For 5 s after any connection between members was lost, etcd rejects changes before it looks
+ * at them. A leader drops them during a transfer: it says so to its own clients, and those of other members wait until a timeout.
+ */
+const UNDECIDED = [
+  ERR_UNHEALTHY,
+  ERR_PROPOSAL_DROPPED,
+  ERR_LEADER_CHANGED,
+  ERR_NO_LEADER,
+  ERR_TIMEOUT,
+  ERR_TIMEOUT_LEADER_FAIL,
+  ERR_TIMEOUT_CONNECTION_LOST,
+  DEADLINE_EXCEEDED,
+].map(({message}) => message);
 
 /** Returns nothing if the call had the expected result. */
 function refusalOr(answer: Success<object> | Failure | V2Outcome, refused?: string): StepFailure {
