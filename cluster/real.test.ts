@@ -4,6 +4,7 @@ import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {afterAll, describe, expect, test, vi} from 'vitest';
 import {sleepUs} from '../env/fiber.ts';
+import type {MemberEnd} from './port.ts';
 import type {EtcdBinary} from './real/etcd-binary.ts';
 import {findEtcd} from './real/etcd-binary.ts';
 import {RealCluster} from './real.ts';
@@ -157,6 +158,23 @@ test('processes do not outlive us when we are killed with SIGKILL', async () => 
   us.kill('SIGKILL');
   expect(await untilTrue(() => !isAlive(Number(pid)))).toBe(true);
   expect(await untilTrue(() => !existsSync(folder))).toBe(true);
+});
+
+test.each([
+  ['KILL', 'error', 'm1 got SIGKILL from another program, or from the kernel for lack of memory; repeat the run'],
+  ['HUP', 'error', 'm1 got SIGHUP from another program, or from the kernel for lack of memory; repeat the run'],
+  ['ABRT', 'violation', 'm1 exited unexpectedly: lease not found'],
+])('a member that ends with SIG%s gives: %s', async (signal, kind, message) => {
+  const path = fakeEtcd(`gets-${signal}`, `ulimit -c 0; echo "lease not found"; kill -${signal} $$`);
+  const port = await RealCluster.open({'3.5.9': path}, {seed: 1, isBare: true});
+  try {
+    const ended = new Promise<MemberEnd>((done) => port.onMemberEnd((_, end) => done(end)));
+    const initialCluster = [{name: 'm1', peerUrl: port.urls('m1').peerUrl}];
+    port.start('m1', {release: '3.5.9', flags: {}, initialCluster, initialClusterState: 'new', forceNewCluster: false});
+    expect((await ended).finding).toMatchObject({kind, message});
+  } finally {
+    port.close();
+  }
 });
 
 describe('the end of a run', () => {

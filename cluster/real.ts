@@ -66,6 +66,8 @@ const CLOSED_PORT = 1;
 const LOOPBACK = '127.0.0.1';
 /** etcd: the default of --heartbeat-interval. */
 const DELAY_MS_MAX = 100;
+/** Signals that only another process or the kernel sends. A Go program that crashes has exit code 2, or ends with SIGABRT or SIGSEGV. */
+const FROM_OUTSIDE = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'];
 
 interface RealMember extends MemberUrls {
   readonly name: string;
@@ -322,7 +324,10 @@ export class RealCluster implements ClusterPort {
     [member.process, member.isServing] = [undefined, false];
     this.network.processIs(name, undefined);
     const atUs = this.nowUs();
-    const message = member.takenDown ?? (reasonIn(lastWordsIn(readFileSync(logPath, 'utf8'))) || how);
+    // The last line of its log has nothing to do with such a signal.
+    const isFromOutside = FROM_OUTSIDE.includes(how);
+    const reason = () => (isFromOutside ? how : reasonIn(lastWordsIn(readFileSync(logPath, 'utf8'))) || how);
+    const message = member.takenDown ?? reason();
     // etcd #21966: a member that is just being removed panics at a request for its status, and StatusWatch sends them all the time.
     if (message.includes(REMOVED_DURING_STATUS)) member.takenDown = 'SIGTERM';
     const {takenDown} = member;
@@ -475,10 +480,14 @@ function settled<T>(running: Promise<T>): Promised<T | string | InputError> {
 
 /** Who is to blame if a member exits on its own. */
 function blameFor(name: string, message: string, atUs: number): Pick<MemberEnd, 'cause' | 'finding'> {
-  if (isPortTaken(message)) {
-    const text = `another program has taken a port of ${name} (${message}); repeat the run`;
-    return {cause: 'tester', finding: {check: 'simulator', kind: 'error', message: text, atUs}};
-  }
+  const disturbed = (text: string) =>
+    ({
+      cause: 'tester',
+      finding: {check: 'simulator', kind: 'error', message: `${text}; repeat the run`, atUs},
+    }) as const;
+  if (isPortTaken(message)) return disturbed(`another program has taken a port of ${name} (${message})`);
+  if (FROM_OUTSIDE.includes(message))
+    return disturbed(`${name} got ${message} from another program, or from the kernel for lack of memory`);
   const finding = {
     check: 'panic',
     kind: 'violation',
