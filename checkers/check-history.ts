@@ -57,6 +57,12 @@ export interface Coverage {
   readonly notChecked: readonly string[];
 }
 
+/** Sorts guarantees into those that were checked and the others; both keep their order. */
+export function coverageFrom(parts: readonly (readonly [name: string, isChecked: boolean])[]): Coverage {
+  const names = (isChecked: boolean) => parts.filter((part) => part[1] === isChecked).map(([name]) => name);
+  return {checked: names(true), notChecked: names(false)};
+}
+
 /** Characters of a run record at most: it must fit into memory as text and as objects at the same time. */
 export const RUN_RECORD_SIZE_MAX = 64 * 1024 * 1024;
 
@@ -215,7 +221,7 @@ function coverageOf(record: RunRecord): Coverage {
   const hasUsers = generations.some(
     ({initial, authEntries}) => initial === undefined && AuthTimeline.of({authEntries, calls}).isUsed,
   );
-  const parts: readonly (readonly [name: string, isRecorded: boolean])[] = [
+  const {checked, notChecked} = coverageFrom([
     ['linearizability', true],
     ['serializable reads', true],
     ['revisions', true],
@@ -230,9 +236,8 @@ function coverageOf(record: RunRecord): Coverage {
     ['snapshots', hasCall(/^Maintenance\/Snapshot$/)],
     ['v2 API', hasCall(/^V2\//)],
     ['cluster changes', cluster !== undefined],
-  ];
-  const names = (isRecorded: boolean) => parts.filter((part) => part[1] === isRecorded).map(([name]) => name);
-  return {checked: names(true), notChecked: [...names(false), ...ONLY_IN_THE_RUN]};
+  ]);
+  return {checked, notChecked: [...notChecked, ...ONLY_IN_THE_RUN]};
 }
 
 const ONLY_IN_THE_RUN = ['raft invariants', 'equal states of members', 'crashes', 'progress after faults'];

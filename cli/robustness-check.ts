@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {must} from '../base/assert.ts';
 import {describeBytes} from '../base/byte-string.ts';
 import {InputError} from '../base/input-error.ts';
-import type {CheckedHistory} from '../checkers/check-history.ts';
+import {type CheckedHistory, coverageFrom} from '../checkers/check-history.ts';
 import {checkRun} from '../checkers/check-run.ts';
 import {partsOf} from '../checkers/kv/check-rejections.ts';
 import {SWEEP_STEPS_MAX_DEFAULT} from '../checkers/kv/etcd-history.ts';
@@ -56,7 +56,7 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
   const missing = findings.find(({check}) => check === MISSING_CLIENT);
   if (missing !== undefined && findings.every(({kind}) => kind === 'unknown'))
     throw new InputError(`${folder}: ${missing.message}`);
-  const parts: readonly (readonly [name: string, isChecked: boolean])[] = [
+  const {checked, notChecked} = coverageFrom([
     ['linearizability', true],
     ['revisions', true],
     ['durability', true],
@@ -64,8 +64,7 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
     ['compaction', checkedTo === undefined],
     ['databases of members', false],
     ['cluster changes', false],
-  ];
-  const names = (isChecked: boolean) => parts.filter((part) => part[1] === isChecked).map(([name]) => name);
+  ]);
   const rest = checkedTo === undefined ? [] : [`responses after revision ${checkedTo}`];
   return {
     format: 'robustness-report',
@@ -74,7 +73,7 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
     verdict: verdictOf(findings),
     findings,
     warnings,
-    coverage: {checked: names(true), notChecked: [...rest, ...names(false)]},
+    coverage: {checked, notChecked: [...rest, ...notChecked]},
   };
 }
 
