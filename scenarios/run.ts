@@ -53,12 +53,15 @@ export class Run {
   /** The operator wants no traffic for a while. */
   private isPaused = false;
   private readonly plan: Plan;
+  /** Microseconds that the limits for steps, progress and idle members allow for members that start. */
+  private readonly startUsMax: number;
   /** When the cluster was idle and open watches had received everything, or the run gave up waiting for them. */
   settled: RunRecord['settled'];
 
   constructor(plan: Plan, port: ClusterPort, comparison?: StepComparison) {
     this.plan = plan;
     this.port = port;
+    this.startUsMax = initialCheckUsMax(plan);
     const {cluster, traffic} = plan;
     const names = initialNames(plan);
     this.members = new Members({
@@ -94,7 +97,7 @@ export class Run {
       members: this.members,
       steps: plan.steps,
       hasFaults: plan.faults.length > 0,
-      startUsMax: initialCheckUsMax(plan),
+      startUsMax: this.startUsMax,
       setClientEndpoints: (serving) => {
         for (const client of clients) client.setEndpoints(serving.map(clientAddress));
       },
@@ -249,7 +252,7 @@ export class Run {
     this.liveness.heal();
     nemesis.heal();
     recorder.event({kind: 'phase', atUs: port.nowUs(), phase: 'liveness'});
-    const deadlineUs = port.nowUs() + plan.livenessUs + revocationsUs(plan) + initialCheckUsMax(plan);
+    const deadlineUs = port.nowUs() + plan.livenessUs + revocationsUs(plan) + this.startUsMax;
     while (!this.liveness.hasProgress()) {
       if (port.nowUs() >= deadlineUs) {
         const reported = this.liveness.lostQuorum();
@@ -276,7 +279,7 @@ export class Run {
   /** Clients finish what is open; members apply what is committed. False: that did not happen. */
   private *waitUntilIdle(): Phases<boolean> {
     // A quorum can make progress while other members still start.
-    const limitUs = IDLE_US_MAX + initialCheckUsMax(this.plan);
+    const limitUs = IDLE_US_MAX + this.startUsMax;
     const deadlineUs = this.port.nowUs() + limitUs;
     while (this.port.nowUs() < deadlineUs) {
       if (this.liveness.isIdle()) return true;

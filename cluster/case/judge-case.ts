@@ -61,7 +61,7 @@ export async function judgeCase(
   if (!hasHistory) return {findings: exits.findings, evidence: {operations, timeline, watches, calls, leases}};
   const settled = isAtRest ? await settleWatches({port, time}, connections) : undefined;
   // Programs of the case may have sent requests while watches caught up.
-  const end = port.endOfRun(isAtRest && (isIdle() || (await time.until(isIdle, SETTLE_US_MAX))));
+  const end = port.endOfRun(isAtRest && (await time.until(isIdle, SETTLE_US_MAX)));
   await time.until(() => end.ready(), END_US_MAX);
   const evidence = {
     operations,
