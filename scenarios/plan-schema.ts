@@ -95,7 +95,7 @@ export const planSchema = z.strictObject({
   livenessUs: whole(1, HOUR_US)
     .default(DEFAULTS.livenessUs)
     .describe(
-      'after that all faults end, and the cluster must have a leader and serve every client within this time; the initial corruption check adds one request timeout for each peer',
+      'after that all faults end, and the cluster must have a leader and serve every client within this time; the initial corruption check adds 5 s and two election timeouts for each further machine of the plan',
     ),
 });
 
