@@ -87,18 +87,19 @@ export function alternatives(route: readonly Stage[], stage: number): Alternativ
     const {release} = before;
     // Of these, only restarts and snapshots are possible in etcd 2.
     const isOld = isV2Only(release);
-    found.push(
-      {
+    // A restart of 3.6 hides old entries from 3.7 only in a cluster that has never taken a snapshot: only there does it replay the entry that set
+    // the cluster version, which forces one (etcd: ForceSnapshot in apply.go). It would pass here, and fail in production.
+    if (minorOf(release) !== '3.6' || minorOf(target) !== '3.7')
+      found.push({
         route: changed({again: true}),
         advice: capitalized(`${start}on ${release}, restart every member once more before you continue`),
-      },
-      {
-        route: changed({snapshot: true}),
-        advice: capitalized(
-          `${start}on ${release}, start each member once with --snapshot-count=10 and write 15 keys, then continue`,
-        ),
-      },
-    );
+      });
+    found.push({
+      route: changed({snapshot: true}),
+      advice: capitalized(
+        `${start}on ${release}, start each member once with --snapshot-count=10 and write 15 keys, then continue`,
+      ),
+    });
     // 3.6 does not start on keys of the v2 API.
     if (minorOf(release) === '3.5' && minorOf(target) === '3.6')
       found.push({

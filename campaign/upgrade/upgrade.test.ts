@@ -97,7 +97,7 @@ test('two upgrades in a row: 3.7 cannot read the log (#21263)', async () => {
     [
       'v2-entries-in-3.7',
       'the second upgrade follows soon after the first',
-      'On 3.6.14, restart every member once more before you continue',
+      'On 3.6.14, start each member once with --snapshot-count=10 and write 15 keys, then continue',
     ],
   ]);
 });
