@@ -1,6 +1,6 @@
 // tools/ledger-docs.ts: `npm run ledger` writes docs/releases.md, made from the ledger of changes. With `-- --add-minor` it adds a column for a
 // new minor to every set of releases in the code; LEDGER_MINORS must not have the minor yet.
-import {globSync, readFileSync, writeFileSync} from 'node:fs';
+import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {describeReleases} from '../cluster/case/release-range.ts';
 import type {Change} from '../server-core/release/ledger/change.ts';
@@ -8,7 +8,7 @@ import {releasesOfChange} from '../server-core/release/ledger/change.ts';
 import {isIn, LEDGER_MINORS, V2_MINORS} from '../server-core/release/ledger/columns.ts';
 import {LEDGER} from '../server-core/release/ledger/ledger.ts';
 import {releasesOf} from '../server-core/release/released.ts';
-import {ROOT} from './source-files.ts';
+import {ROOT, sourceFiles} from './source-files.ts';
 
 const HEAD = [
   '# Releases',
@@ -68,7 +68,7 @@ export function withNewMinor(code: string): string {
 
 if (process.argv[1] === import.meta.filename) {
   if (process.argv.includes('--add-minor')) {
-    for (const path of globSync('server-core/{release,api}/**/*.ts', {cwd: ROOT})) {
+    for (const {path} of sourceFiles().filter((file) => /^server-core\/(release|api)\//.test(file.path))) {
       if (path.endsWith('.test.ts')) continue;
       const code = readFileSync(join(ROOT, path), 'utf8');
       if (withNewMinor(code) !== code) writeFileSync(join(ROOT, path), withNewMinor(code));

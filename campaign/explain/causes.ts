@@ -2,6 +2,7 @@
 // experiment. Only failures that nothing known explains are grouped by their signature.
 
 import {existsSync, readFileSync} from 'node:fs';
+import {groupBy} from '../../base/group-by.ts';
 import {isCasePath} from '../../cluster/case/run-file.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {Finding} from '../../history/verdict.ts';
@@ -119,7 +120,7 @@ export async function causesOf<T extends {readonly failure: Failure}>(
 function cheapestFirst(runs: readonly FailedSeed[]): FailedSeed[] {
   const violations = runs.filter(({verdict}) => verdict === 'violation');
   const sorted = violations.toSorted((a, b) => (a.eventCount ?? 0) - (b.eventCount ?? 0));
-  const firsts = [...Map.groupBy(sorted, signatureOf).values()].flatMap((same) => same.slice(0, 1));
+  const firsts = [...groupBy(sorted, signatureOf).values()].flatMap((same) => same.slice(0, 1));
   return [...new Set([...firsts, ...sorted])];
 }
 

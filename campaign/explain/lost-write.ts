@@ -1,5 +1,6 @@
 // campaign/explain/lost-write.ts: several checks can notice a lost write: as an old value, as a revision that goes back, or as two writes with one
 // revision. For a user it is one failure. This finds the write, and the clients that notice its loss.
+import {groupBy} from '../../base/group-by.ts';
 import {isReadOnly, type Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Finding} from '../../history/verdict.ts';
@@ -29,7 +30,7 @@ export function lostWriteIn(record: RunRecord, finding: Finding): LostWrite | un
   const writes = operations.filter(
     (one) => (one.request.kind === 'put' || others.includes(one.id)) && one.outcome.kind === 'ok',
   );
-  const byRevision = Map.groupBy(writes, revisionOf);
+  const byRevision = groupBy(writes, revisionOf);
   const stopsUs = timeline.flatMap(({kind, atUs}) => (kind === 'stop' ? [atUs] : []));
   const reuseOf = (write: Operation): Operation | undefined =>
     byRevision

@@ -1,5 +1,6 @@
 // cluster/case/load-case.ts: cases from files: TypeScript and JavaScript by their default export, YAML and JSON as data.
 import {readFileSync, statSync} from 'node:fs';
+import type {ResolveHook} from 'node:module';
 import module from 'node:module';
 import {dirname, extname, resolve} from 'node:path';
 import {pathToFileURL} from 'node:url';
@@ -80,10 +81,11 @@ let isResolving = false;
 
 /** In a checkout, `import {defineCase} from 'etcdsim'` finds the source. An installed package resolves its own name. */
 function resolveOwnName(): void {
-  if (isResolving || !import.meta.url.endsWith('.ts') || module.registerHooks === undefined) return;
+  const {registerHooks} = module as {registerHooks?: (hooks: {resolve: ResolveHook}) => void};
+  if (isResolving || !import.meta.url.endsWith('.ts') || registerHooks === undefined) return;
   isResolving = true;
   const own = new URL('../index.ts', import.meta.url).href;
-  module.registerHooks({
+  registerHooks({
     resolve: (name, context, next) => (name === 'etcdsim' ? {url: own, shortCircuit: true} : next(name, context)),
   });
 }

@@ -86,7 +86,7 @@ async function runExchange(args: readonly string[], line: (text: string) => void
   return equal ? EXIT_OK : EXIT_VIOLATION;
 }
 
-if (import.meta.main) {
+if (process.argv[1] === import.meta.filename) {
   try {
     process.exitCode = await runExchange(process.argv.slice(2), (text) => console.log(text));
   } catch (error) {
