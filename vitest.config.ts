@@ -1,6 +1,9 @@
-// vitest.config.ts: one run of all tests; two workers, because two cores are what CI has.
+// vitest.config.ts: `npm test` runs the quick tests, which need only the clone. `npm run test:long` runs *.long.test.ts: tests that take
+// many seconds, or that need something from outside (base/testing/outside.ts).
 import {fileURLToPath} from 'node:url';
 import {defineConfig} from 'vitest/config';
+
+const LONG = '**/*.long.test.ts';
 
 const propertySeed = Number(process.env['ETCDSIM_TEST_SEED'] ?? 1);
 if (!Number.isInteger(propertySeed)) throw new Error('ETCDSIM_TEST_SEED must be a whole number, such as 2');
@@ -9,8 +12,21 @@ export default defineConfig({
   // Cases import the package by its name, as a user's do.
   resolve: {alias: {etcdsim: fileURLToPath(new URL('cluster/index.ts', import.meta.url))}},
   test: {
-    include: ['**/*.test.ts'],
     exclude: ['node_modules/**', 'dist/**'],
+    projects: [
+      // Loading the server again for each file would take longer than the tests.
+      {
+        extends: true,
+        test: {
+          name: 'quick',
+          include: ['**/*.test.ts'],
+          exclude: [LONG],
+          isolate: false,
+          env: {ETCDSIM_TESTS: 'quick'},
+        },
+      },
+      {extends: true, test: {name: 'long', include: [LONG]}},
+    ],
     maxWorkers: 2,
     setupFiles: ['base/test-setup.ts'],
     provide: {propertySeed},

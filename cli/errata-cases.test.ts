@@ -1,5 +1,5 @@
 // The catalogue of known bugs: texts for operators, and a case that fails in exactly the affected releases.
-// cluster/case/cases.test.ts runs the cases.
+// cluster/case/cases.long.test.ts runs the cases.
 import {expect, test} from 'vitest';
 import {must} from '../base/assert.ts';
 import {releasesFor} from '../cluster/case/define-case.ts';

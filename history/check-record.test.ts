@@ -1,4 +1,4 @@
-// Records that no run can have written are rejected with the place; whatever a run writes is accepted (scenarios/scenarios.test.ts).
+// Records that no run can have written are rejected with the place; whatever a run writes is accepted (scenarios/scenarios.long.test.ts).
 import {expect, test} from 'vitest';
 import type {Operation} from './operation.ts';
 import {encodeRunRecord, parseRunRecord} from './record-text.ts';

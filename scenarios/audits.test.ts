@@ -1,4 +1,4 @@
-// Audits find known bugs and deliberate defects, and accept only plans in which a request has one right result. scenarios.test.ts runs them on
+// Audits find known bugs and deliberate defects, and accept only plans in which a request has one right result. scenarios.long.test.ts runs them on
 // correct members, and .ci/run with a mutant for each part.
 
 import {expect, test} from 'vitest';

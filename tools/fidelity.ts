@@ -2,12 +2,13 @@
 // table. Options: --etcd <folder of <release>/etcd>, --releases a,b, --members 1,3, --seeds <count>, --first <seed>,
 // --ops <count>, --setting <name>, --json. Without --first the seeds are random and printed: every run sends new sequences.
 // A sequence with a difference is sent again. What does not repeat is a race; the table counts it in a column of its own, without an exit code.
+
 import {randomInt} from 'node:crypto';
 import {existsSync, readdirSync} from 'node:fs';
-import {homedir} from 'node:os';
 import {join} from 'node:path';
 import {parseArgs} from 'node:util';
 import {InputError} from '../base/input-error.ts';
+import {realEtcdFolder} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {tableLines} from '../cli/table.ts';
 import {parseCount} from '../cli/values.ts';
@@ -108,7 +109,7 @@ interface Given {
 function given(): Given {
   const {values} = parseArgs({
     options: {
-      etcd: {type: 'string', default: process.env['ETCDSIM_REAL_ETCD'] ?? join(homedir(), '.cache/real-etcd')},
+      etcd: {type: 'string', default: realEtcdFolder()},
       releases: {type: 'string', default: '3.3.25,3.4.23,3.5.16'},
       members: {type: 'string', default: '1,3'},
       seeds: {type: 'string', default: '3'},
@@ -119,9 +120,7 @@ function given(): Given {
     },
   });
   if (!existsSync(values.etcd)) {
-    throw new InputError(
-      `${values.etcd}: no real etcd there; run ../shared/tools/real-etcd.sh, or name a folder with --etcd`,
-    );
+    throw new InputError(`${values.etcd}: no real etcd there; name a folder that has RELEASE/etcd with --etcd`);
   }
   const members = values.members.split(',').map((text) => {
     if (text !== '1' && text !== '3') throw new InputError(`--members ${values.members}: takes 1, 3 or 1,3`);

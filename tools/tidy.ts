@@ -56,7 +56,7 @@ function checkFile({path, text}: SourceFile): TidyFinding[] {
   if (lines.length - 1 > linesMax) add(linesMax, `${lines.length - 1} lines; split it: at most ${linesMax}`);
   if (!isTest && !/^(\/\/|#!|\/\*)/.test(text)) add(1, 'the first line does not say what the file is for');
   const isDeterministic = DETERMINISTIC.includes(path.split('/')[0] ?? '') || DETERMINISTIC_IN_CLUSTER.test(path);
-  if (!isDeterministic || isTest) return findings;
+  if (!isDeterministic || isTest || path.startsWith('base/testing/')) return findings;
   for (const {target, line} of importsOf(text)) {
     if (target.startsWith('node:')) add(line, `imports ${target}: nothing of Node below campaign/`);
   }

@@ -1,16 +1,15 @@
-// reports/testing/browser.ts: runs tests of pages in Debian's Chromium. Without /usr/bin/chromium they are skipped with a message; with
-// ETCDSIM_REQUIRE_ORACLES=1 they fail.
-import {existsSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+// reports/testing/browser.ts: runs tests of pages in Chromium.
+
+import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {pathToFileURL} from 'node:url';
 import {type BrowserContext, chromium, type Page} from 'playwright-core';
-import {afterAll, beforeAll, describe, expect, test} from 'vitest';
+import {afterAll, beforeAll, describe} from 'vitest';
+import {findChromium} from '../../base/testing/outside.ts';
 
-const CHROMIUM = '/usr/bin/chromium';
 const FLAGS = [
   '--headless',
-  '--no-sandbox',
   '--disable-gpu',
   '--no-first-run',
   '--disable-background-networking',
@@ -27,19 +26,10 @@ export interface TestBrowser {
   readonly open: (name: string, html: string) => Promise<void>;
 }
 
-/** Defines tests that use a browser. `file` is their test file, for the message if there is no browser. */
-export function inChromium(file: string, tests: (browser: TestBrowser) => void): void {
-  const isThere = existsSync(CHROMIUM);
-  if (!isThere) {
-    console.warn(`SKIPPED: ${file} tests no page, because ${CHROMIUM} does not exist (apt-get install chromium)`);
-  }
-  test.runIf(process.env['ETCDSIM_REQUIRE_ORACLES'] === '1')(
-    'Chromium exists, as ETCDSIM_REQUIRE_ORACLES demands',
-    () => {
-      expect(isThere, CHROMIUM).toBe(true);
-    },
-  );
-  describe.runIf(isThere)('in Chromium', () => {
+/** Defines tests that use a browser. */
+export function inChromium(tests: (browser: TestBrowser) => void): void {
+  const executablePath = findChromium() ?? '';
+  describe.runIf(executablePath !== '')('in Chromium', () => {
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-pages-'));
     const complaints: string[] = [];
     let context: BrowserContext | undefined;
@@ -47,7 +37,7 @@ export function inChromium(file: string, tests: (browser: TestBrowser) => void):
 
     beforeAll(async () => {
       context = await chromium.launchPersistentContext(join(folder, 'profile'), {
-        executablePath: CHROMIUM,
+        executablePath,
         args: FLAGS,
         headless: true,
         viewport: {width: 1280, height: 900},

@@ -1,17 +1,8 @@
-// The table compared with the project's list of releases, and the error messages for other names.
-import {existsSync, readFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
 import {featureGatesOf, parseFeatureGates} from './feature-gates.ts';
 import {FlagRefusal} from './flag-refusal.ts';
 import {checkRelease, isPlayable, isReleased, nearestReleased, newestOf, RELEASED, releasesOf} from './released.ts';
-
-const ORACLE = new URL('../../../shared/data/releases/etcd-releases.json', import.meta.url);
-
-interface OracleRelease {
-  readonly version: string;
-  readonly date: string;
-}
 
 const message = (run: () => unknown): string => {
   try {
@@ -22,16 +13,6 @@ const message = (run: () => unknown): string => {
   }
   return 'no error';
 };
-
-/** The list is next to the project, not in it. */
-const isListThere = existsSync(ORACLE);
-
-test.skipIf(!isListThere)('every release is in the table with its day, and no other', () => {
-  const listed = JSON.parse(readFileSync(ORACLE, 'utf8')) as OracleRelease[];
-  expect(new Map(RELEASED.map(({release, day}) => [release, day]))).toEqual(
-    new Map(listed.map(({version, date}) => [version, date])),
-  );
-});
 
 test('the table has 245 releases, up to 3.7.1', () => {
   expect(RELEASED).toHaveLength(245);

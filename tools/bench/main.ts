@@ -1,9 +1,11 @@
 // tools/bench/main.ts: `npm run bench`: how fast the simulator and the checkers are. Figures are of one process on one core; goals are
 // those of the issue in work. Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
+
 import {execFileSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {parseArgs} from 'node:util';
+import {sharedFolder} from '../../base/testing/outside.ts';
 import {tableLines} from '../../cli/table.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
@@ -146,7 +148,7 @@ function main(): void {
       only: {type: 'string', default: ''},
     },
   });
-  const shared = join(process.env['ETCDSIM_ORACLES'] ?? join(ROOT, '..', 'shared'), 'data');
+  const shared = join(sharedFolder(), 'data');
   const oracles = existsSync(shared) ? shared : undefined;
   const parts: Readonly<Record<string, () => readonly Figure[]>> = {
     idle: () => idle(values.quick),

@@ -1,7 +1,7 @@
 // tools/mutants/unit-tests.ts: do the unit tests of a part of the server notice a mutant? They run in the copy that has it.
-import {existsSync} from 'node:fs';
+
 import {join, relative} from 'node:path';
-import {ROOT} from '../source-files.ts';
+import {sharedFolder} from '../../base/testing/outside.ts';
 import {runProgram} from './process.ts';
 
 /** The result of the tests of one part. */
@@ -30,7 +30,6 @@ export async function runUnitTests(
   part: string,
   {cpuSecondsMax, isStopped}: {cpuSecondsMax: number; isStopped: () => boolean},
 ): Promise<TestOutcome | undefined> {
-  const shared = join(ROOT, '../shared');
   const vitest = join(folder, 'node_modules/vitest/vitest.mjs');
   // One thread: /proc counts its CPU time with the process.
   const threads = ['--pool', 'threads', '--maxWorkers', '1', '--no-isolate'];
@@ -39,7 +38,7 @@ export async function runUnitTests(
   const args = [vitest, 'run', `server-core/${part}/`, ...threads, ...limits, ...cache, '--reporter', 'json'];
   const {output, errors, cpuSeconds, isCut} = await runProgram(args, {
     cwd: folder,
-    environment: existsSync(shared) ? {ETCDSIM_ORACLES: process.env['ETCDSIM_ORACLES'] ?? shared} : {},
+    environment: {ETCDSIM_ORACLES: sharedFolder()},
     isOver: (seconds) => seconds >= cpuSecondsMax,
   });
   if (isCut) return {failure: 'the tests do not end', cpuSeconds};

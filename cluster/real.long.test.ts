@@ -1,14 +1,14 @@
 import {spawn, spawnSync} from 'node:child_process';
-import {existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {afterAll, describe, expect, test, vi} from 'vitest';
+import {findRealBinaries} from '../base/testing/outside.ts';
 import {sleepUs} from '../env/fiber.ts';
 import type {MemberEnd} from './port.ts';
 import type {EtcdBinary} from './real/etcd-binary.ts';
 import {findEtcd} from './real/etcd-binary.ts';
 import {RealCluster} from './real.ts';
-import {findRealBinaries} from './testing/real-binaries.ts';
 import type {ComparedCluster} from './wire/compared-cluster.ts';
 import {startCompared} from './wire/compared-cluster.ts';
 import {memberNames, withRealCluster} from './wire/fresh-clusters.ts';
@@ -100,27 +100,6 @@ describe('an etcd that hangs on --version', () => {
     expect(pids().map(isAlive)).toEqual([true, true]);
     us.kill('SIGKILL');
     for (const pid of pids()) expect(await untilTrue(() => !isAlive(pid))).toBe(true);
-  });
-});
-
-describe('required binaries', () => {
-  const some = join(folder, 'releases');
-  for (const release of ['3.3.25', '3.5.16']) {
-    mkdirSync(join(some, release), {recursive: true});
-    writeFileSync(join(some, release, 'etcd'), '');
-  }
-  test('that are not all there are a failure', () => {
-    const required = {ETCDSIM_REAL_ETCD: some, ETCDSIM_REQUIRE_ORACLES: '1'};
-    expect(() => findRealBinaries(required)).toThrow(/required and absent.*"absent":\["3\.4\.23"\]/);
-  });
-  test('are all those that there are, where none is required', () => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
-    try {
-      expect([...findRealBinaries({ETCDSIM_REAL_ETCD: some}).keys()]).toEqual(['3.3.25', '3.5.16']);
-      expect(warn.mock.calls).toEqual([[expect.stringContaining('SKIPPED: no real etcd 3.4.23 in')]]);
-    } finally {
-      warn.mockRestore();
-    }
   });
 });
 

@@ -6,7 +6,7 @@ import {inChromium} from './testing/browser.ts';
 import {drawRecord, recordOf, staleRead} from './testing/sample-record.ts';
 import {upgradeRecord, upgradeSteps} from './testing/upgrade-record.ts';
 
-inChromium('reports/page.browser.test.ts', (browser) => {
+inChromium((browser) => {
   const {open, complaints} = browser;
   const openRun = async (name: string, record: RunRecord) => open(name, await renderRunPage(record));
   const axis = () => browser.page.locator('.axis .tick text').allTextContents();

@@ -1,16 +1,13 @@
 // Every history that was recorded and checked elsewhere gets the same verdict here.
-import {existsSync, readdirSync, readFileSync} from 'node:fs';
-import {resolve} from 'node:path';
-import {describe, expect, test} from 'vitest';
-import {checkHistory} from './check-history.ts';
-import {findOracles} from './testing/oracles.ts';
 
-const oracles = findOracles({environment: process.env, root: resolve(import.meta.dirname, '..'), exists: existsSync});
+import {readdirSync, readFileSync} from 'node:fs';
+import {describe, expect, test} from 'vitest';
+import {findShared} from '../base/testing/outside.ts';
+import {checkHistory} from './check-history.ts';
+
+const oracles = findShared('data');
 
 if (oracles === undefined) {
-  console.warn(
-    'SKIPPED: no recorded histories in ../shared/data or $ETCDSIM_ORACLES; checkers not compared with oracles',
-  );
   test.skip('recorded histories (absent)', () => {});
 } else {
   const jepsen = `${oracles}/jepsen-etcd`;

@@ -4,8 +4,8 @@ import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test, vi} from 'vitest';
+import {findRealBinaries} from '../base/testing/outside.ts';
 import type {SeenStep} from '../cluster/operator/operator-options.ts';
-import {findRealBinaries} from '../cluster/testing/real-binaries.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {compareWorlds, differencesOf} from './compare-worlds.ts';
 
@@ -85,7 +85,7 @@ describe('no process outlives the command', () => {
 
 const real = findRealBinaries();
 
-describe.runIf(real.size === 3 || process.env['ETCDSIM_REQUIRE_ORACLES'] === '1')('real and simulated members', () => {
+describe.runIf(real.size === 3)('real and simulated members', () => {
   test.each([
     ['rolling-upgrade', 1, ['3.3.25', '3.4.23', '3.5.16']],
     ['grow-with-learners', 2, ['3.5.16']],

@@ -1,7 +1,7 @@
 // What operators do to members, in both worlds: machine, name and data are three things, and each can be replaced without the others.
 import assert from 'node:assert/strict';
 import {describe, expect, test} from 'vitest';
-import {findRealBinaries} from '../testing/real-binaries.ts';
+import {findRealBinaries} from '../../base/testing/outside.ts';
 import {loadData} from './load-case.ts';
 import {outcomeOf} from './outcome.ts';
 import type {ClusterOptions, Context} from './simulate.ts';

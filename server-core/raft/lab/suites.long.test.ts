@@ -1,11 +1,12 @@
 // Etcd's data-driven suites, text for text, where the oracle folder is; and our own transcripts, always.
-import {existsSync, readdirSync, readFileSync} from 'node:fs';
+
+import {readdirSync, readFileSync} from 'node:fs';
 import {join, resolve} from 'node:path';
 import {describe, expect, test} from 'vitest';
+import {findShared} from '../../../base/testing/outside.ts';
 import {describeDifference, runSuiteFile} from './runners.ts';
 
-const PROJECT = resolve(import.meta.dirname, '../../..');
-const ORACLES = join(process.env['ETCDSIM_ORACLES'] ?? join(PROJECT, '../shared'), 'data/raft');
+const ORACLES = findShared('data/raft');
 const OWN = resolve(import.meta.dirname, '../testdata');
 
 function runFile(path: string): string {
@@ -20,13 +21,7 @@ const filesIn = (folder: string): string[] =>
     .map((name) => join(folder, name));
 
 describe("etcd's data-driven suites", () => {
-  if (!existsSync(ORACLES)) {
-    test('the oracle is where it must be', () => {
-      expect(process.env['ETCDSIM_REQUIRE_ORACLES'], `required, but there is no ${ORACLES}`).not.toBe('1');
-    });
-    console.warn(
-      `SKIPPED: etcd's raft suites, because there is no ${ORACLES} (set ETCDSIM_ORACLES to a shared folder)`,
-    );
+  if (ORACLES === undefined) {
     test.skip("etcd's raft suites", () => {});
     return;
   }

@@ -1,9 +1,9 @@
 // Exchanges with real etcd if its binaries are available, and the comparison itself on hand-written observations and on
 // simulated clusters.
 import {describe, expect, test} from 'vitest';
+import {findRealBinaries} from '../../base/testing/outside.ts';
 import {findEtcd} from '../../cluster/real/etcd-binary.ts';
 import {loadCodec} from '../../cluster/rpc/codec.ts';
-import {findRealBinaries} from '../../cluster/testing/real-binaries.ts';
 import {startCompared} from '../../cluster/wire/compared-cluster.ts';
 import {simulatedLike} from '../../cluster/wire/fresh-clusters.ts';
 import type {DataDirs} from './data-dirs.ts';

@@ -1,8 +1,8 @@
 // Faults that a case causes: they hit whom they name, end when they should, and a replay repeats them.
 import assert from 'node:assert/strict';
 import {expect, test} from 'vitest';
+import {findRealBinaries} from '../../base/testing/outside.ts';
 import type {CaseBody, ClusterOptions} from '../api/case.ts';
-import {findRealBinaries} from '../testing/real-binaries.ts';
 import {FAULT_KINDS, faultOf} from './faults.ts';
 import {outcomeOf} from './outcome.ts';
 import {replayInputs} from './replay.ts';

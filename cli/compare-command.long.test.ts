@@ -1,5 +1,5 @@
 import {describe, expect, test, vi} from 'vitest';
-import {findRealBinaries} from '../cluster/testing/real-binaries.ts';
+import {findRealBinaries} from '../base/testing/outside.ts';
 import {type CompareGiven, compareCommand} from './compare-command.ts';
 import {programName} from './program-name.ts';
 

@@ -1,9 +1,9 @@
 // The calls of a case are compared one by one: ids that servers choose may differ, all other fields must be equal.
 import {describe, expect, test} from 'vitest';
+import {findRealBinaries} from '../../base/testing/outside.ts';
 import type {Case, CaseBody} from '../api/case.ts';
 import {defineCase} from '../case/define-case.ts';
 import {runCase} from '../case/simulate.ts';
-import {findRealBinaries} from '../testing/real-binaries.ts';
 import {CallComparison, compareCase, isSameEnd} from './compare-case.ts';
 
 /** The same code on two simulated clusters. */

@@ -6,7 +6,7 @@ import {setTimeout as sleep} from 'node:timers/promises';
 import {fileURLToPath} from 'node:url';
 import {describe, expect, test} from 'vitest';
 import {InputError} from '../base/input-error.ts';
-import {findRealBinaries} from '../cluster/testing/real-binaries.ts';
+import {findRealBinaries} from '../base/testing/outside.ts';
 import {decodeRunRecord, encodeRunRecord} from '../history/record-text.ts';
 import {releasesOf} from '../scenarios/plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
@@ -67,7 +67,7 @@ describe('a plan for binaries', () => {
 
 const real = findRealBinaries();
 
-describe.runIf(real.size === 3 || process.env['ETCDSIM_REQUIRE_ORACLES'] === '1')('real members', () => {
+describe.runIf(real.size === 3)('real members', () => {
   test.each([
     ['healthy', ['3.3.25']],
     ['rolling-upgrade', ['3.4.23', '3.5.16']],

@@ -1,9 +1,11 @@
 // `etcdsim upgrade`: its exit codes, messages and plan. The answers themselves are tested in campaign/upgrade/upgrade.test.ts.
+
 import {spawnSync} from 'node:child_process';
 import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {expect, test} from 'vitest';
+import {findRealBinaries} from '../base/testing/outside.ts';
 import type {UpgradeAnswer} from '../campaign/upgrade/answer.ts';
 import type {Context} from '../cluster/case/simulate.ts';
 import {runCase} from '../cluster/case/simulate.ts';
@@ -55,7 +57,7 @@ test('--check expects nothing to pass if a problem remains on every route', asyn
   expect(await checkLines(answer, {})).toEqual({lines: ['Real servers:'], isAsSimulated: true});
 });
 
-const REAL = process.env['ETCDSIM_REAL_ETCD'];
+const REAL = findRealBinaries().get('3.5.16');
 
 test.runIf(REAL !== undefined)(
   'data directories of real members that joined as learners: 3.6 does not start on them (#19557)',
@@ -73,7 +75,7 @@ test.runIf(REAL !== undefined)(
         }
       }
     };
-    const {failure} = await runCase({members: 1, etcd: {'3.5.16': `${REAL}/3.5.16/etcd`}}, save);
+    const {failure} = await runCase({members: 1, etcd: {'3.5.16': `${REAL}/etcd`}}, save);
     expect(failure).toBeUndefined();
     // m2 and m3 get the data of m1.
     const {status, stdout, stderr} = upgrade('--data-dir', join(folder, 'm1'), '--to', '3.6.14');

@@ -8,7 +8,7 @@ import {largeStory} from './testing/stories/large-story.ts';
 import {lostWrite} from './testing/stories/lost-write.ts';
 import {lostWriteOfOneMember} from './testing/stories/one-member.ts';
 
-inChromium('reports/story-page.browser.test.ts', (browser) => {
+inChromium((browser) => {
   const {complaints} = browser;
   const links = {replay: 'etcdsim replay small.json', places: [{label: 'original run', href: 'run.html'}]};
   const open = async (name: string, story: Story) => browser.open(name, await renderStoryPage(story, links));

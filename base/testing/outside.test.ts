@@ -1,0 +1,40 @@
+import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {afterAll, afterEach, expect, test, vi} from 'vitest';
+import {findChromium, findRealBinaries, findShared} from './outside.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'etcdsim-outside-'));
+afterAll(() => rmSync(folder, {recursive: true}));
+afterEach(() => vi.restoreAllMocks());
+for (const release of ['3.3.25', '3.5.16']) {
+  mkdirSync(join(folder, release));
+  writeFileSync(join(folder, release, 'etcd'), '');
+}
+const alone = {ETCDSIM_REAL_ETCD: folder, ETCDSIM_ORACLES: join(folder, 'absent'), PATH: folder};
+
+test('without the shared folder, what is missing is skipped and named', () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+  expect([...findRealBinaries(alone).keys()]).toEqual(['3.3.25', '3.5.16']);
+  expect([findShared('data/raft', alone), findChromium(alone)]).toEqual([undefined, undefined]);
+  expect(warn.mock.calls.map(([line]) => line.split(';')[0])).toEqual([
+    'SKIPPED: tests that need real etcd 3.4.23',
+    'SKIPPED: tests that need shared/data/raft',
+    'SKIPPED: tests that need Chromium',
+  ]);
+});
+
+test.each([{ETCDSIM_ORACLES: folder}, {ETCDSIM_REQUIRE_ORACLES: '1'}])('with %o, nothing may be missing', (more) => {
+  const environment = {...alone, ...more};
+  expect(() => findRealBinaries(environment)).toThrow('required and absent: real etcd 3.4.23');
+  expect(() => findShared('data/raft', environment)).toThrow('required and absent: shared/data/raft');
+  expect(() => findChromium(environment)).toThrow('required and absent: Chromium');
+});
+
+test('what exists is found', () => {
+  expect(findShared('3.5.16', {ETCDSIM_ORACLES: folder})).toBe(join(folder, '3.5.16'));
+});
+
+test('a quick test that needs more than the clone fails on every machine', () => {
+  expect(() => findRealBinaries()).toThrow('move it to a *.long.test.ts file');
+});

@@ -1,0 +1,62 @@
+// base/testing/outside.ts: what the long tests need besides the clone, and the one decision about a missing part. With the shared folder
+// (../shared, or ETCDSIM_ORACLES), or with ETCDSIM_REQUIRE_ORACLES=1, everything is required. Without it, the tests say what they skip.
+import {existsSync} from 'node:fs';
+import {homedir} from 'node:os';
+import {delimiter, join, resolve} from 'node:path';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** The releases in Debian's packages. */
+export const REAL_RELEASES = ['3.3.25', '3.4.23', '3.5.16'] as const;
+
+/** The folder with data that others recorded; it need not exist. */
+export const sharedFolder = (environment: Environment = process.env): string =>
+  environment['ETCDSIM_ORACLES'] ?? resolve(import.meta.dirname, '../../../shared');
+
+/** The folder with RELEASE/etcd for each real release; it need not exist. */
+export const realEtcdFolder = (environment: Environment = process.env): string =>
+  environment['ETCDSIM_REAL_ETCD'] ?? join(homedir(), '.cache/real-etcd');
+
+interface Need {
+  readonly what: string;
+  /** The first one that exists is used. */
+  readonly paths: readonly string[];
+  readonly remedy: string;
+}
+
+/** The path of what is needed; undefined if it is missing and its tests are skipped. Throws if it is required. */
+function found({what, paths, remedy}: Need, environment: Environment): string | undefined {
+  // Otherwise `npm test` would pass or fail depending on the machine.
+  if (environment['ETCDSIM_TESTS'] === 'quick')
+    throw new Error(`this test needs ${what}, and \`npm test\` needs only the clone: move it to a *.long.test.ts file`);
+  const path = paths.find((one) => existsSync(one));
+  if (path !== undefined) return path;
+  if (existsSync(sharedFolder(environment)) || environment['ETCDSIM_REQUIRE_ORACLES'] === '1')
+    throw new Error(`required and absent: ${what}; ${remedy}`);
+  console.warn(`SKIPPED: tests that need ${what}; ${remedy}`);
+  return undefined;
+}
+
+/** A file or folder in the shared folder, such as `data/raft`. */
+export function findShared(path: string, environment: Environment = process.env): string | undefined {
+  const remedy = 'set ETCDSIM_ORACLES to a folder that has it';
+  return found({what: `shared/${path}`, paths: [join(sharedFolder(environment), path)], remedy}, environment);
+}
+
+/** Folders with a binary `etcd`, by release. */
+export function findRealBinaries(environment: Environment = process.env): ReadonlyMap<string, string> {
+  const binaries = new Map<string, string>();
+  for (const release of REAL_RELEASES) {
+    const folder = join(realEtcdFolder(environment), release);
+    const remedy = `put etcd and etcdctl into ${folder}, or set ETCDSIM_REAL_ETCD`;
+    const need = {what: `real etcd ${release}`, paths: [join(folder, 'etcd')], remedy};
+    if (found(need, environment) !== undefined) binaries.set(release, folder);
+  }
+  return binaries;
+}
+
+/** The program of the browser for tests of pages. */
+export function findChromium(environment: Environment = process.env): string | undefined {
+  const paths = (environment['PATH'] ?? '').split(delimiter).map((folder) => join(folder, 'chromium'));
+  return found({what: 'Chromium', paths, remedy: 'install it, so that `chromium` is on the PATH'}, environment);
+}
