@@ -1,5 +1,5 @@
 // vitest.config.ts: `npm test` runs the quick tests, which need only the clone. `npm run test:long` runs *.long.test.ts: tests that take
-// many seconds, or that need something from outside (base/testing/outside.ts).
+// many seconds, replace modules with vi.mock(), or need something from outside (base/testing/outside.ts).
 import {fileURLToPath} from 'node:url';
 import {defineConfig} from 'vitest/config';
 
