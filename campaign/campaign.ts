@@ -1,9 +1,9 @@
-// campaign/campaign.ts: many runs with everything that a long one needs: results are saved as they arrive, and the campaign can end early.
+// campaign/campaign.ts: many runs with everything that a long one needs: results are saved at once, in the order of the jobs, and the campaign can end early.
 import {InputError} from '../base/input-error.ts';
 import type {AcceptedFailures} from './accepted-failures.ts';
 import type {Job, JobResult} from './job.ts';
-import {runPool} from './pool.ts';
 import type {ResultStore, SavedRun} from './result-store.ts';
+import {runJobs} from './run-jobs.ts';
 import type {Stopper} from './stopper.ts';
 import {CampaignSummary} from './summary.ts';
 
@@ -11,6 +11,8 @@ export interface CampaignOptions {
   readonly scenarios: readonly string[];
   readonly jobs: Iterable<Job>;
   readonly threadCount: number;
+  /** For jobs that depend on earlier results, see Pool.inOrder(). */
+  readonly ahead?: number | undefined;
   readonly stopper: Stopper;
   /** Where results are saved; undefined: nowhere. */
   readonly store?: ResultStore | undefined;
@@ -39,13 +41,15 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignOut
   const summary = new CampaignSummary(scenarios, {keepDigests: options.keepDigests ?? false});
   const startedMs = performance.now();
   const jobs = jobsFor(options);
-  let abandonedCount = 0;
+  let [abandonedCount, isComplete] = [0, false];
   let invalid: InputError | undefined;
   try {
-    const outcome = await runPool({
+    const outcome = await runJobs({
       jobs,
       threadCount,
       stop: () => stopper.reason !== undefined,
+      isEnough: () => stopper.hasEnoughFailures,
+      ahead: options.ahead,
       abandon: stopper.abandon,
       program: options.program,
       onResult: (result) => {
@@ -56,14 +60,13 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignOut
         onResult?.(result, saved);
       },
     });
-    abandonedCount = outcome.abandonedCount;
+    ({abandonedCount, isComplete} = outcome);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     invalid = error;
   }
-  const isEarly = abandonedCount > 0 || jobs.next().done !== true;
   const seconds = (performance.now() - startedMs) / 1000;
-  return {summary, seconds, stoppedBy: isEarly ? stopper.reason : undefined, abandonedCount, invalid};
+  return {summary, seconds, stoppedBy: isComplete ? undefined : stopper.reason, abandonedCount, invalid};
 }
 
 /** The jobs, with what the commands on their pages need. */

@@ -15,6 +15,9 @@ const KEPT_MAX = 200;
 const QUIET_PARTS = 4;
 const QUIET_MIN = 50;
 
+/** A run is chosen when the run this number of places before it has ended, with any number of threads. So no more run at once. */
+export const GUIDE_AHEAD = 16;
+
 /** What a guided campaign has reached. */
 export interface Growth {
   readonly runs: number;

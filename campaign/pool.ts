@@ -1,135 +1,186 @@
-// campaign/pool.ts: runs jobs in worker threads and returns the results as they arrive. The first place with promises.
-// Guarantee: every job has exactly one result, also if its thread crashes, runs out of memory, or loops in one event. The other jobs continue.
-// The main thread runs no job, so it can react to signals at any time.
+// campaign/pool.ts: the threads of every command that makes many runs. Their program calls serve() of serve.ts. The first place with promises.
+// Guarantee: every input is answered or rejected, also if its thread crashes, runs out of memory, or loops in one event. The others continue.
 import {fork} from 'node:child_process';
-import {totalmem} from 'node:os';
+import {availableParallelism, totalmem} from 'node:os';
 import {Worker} from 'node:worker_threads';
 import {InputError} from '../base/input-error.ts';
-import {binariesIn} from '../scenarios/overrides.ts';
 import {watchEvents} from './endless-event.ts';
-import type {Job, JobResult} from './job.ts';
-import {failedResult} from './job.ts';
-import type {WorkerAnswer} from './worker.ts';
+import type {WorkerAnswer} from './serve.ts';
 
-export interface PoolOptions {
-  readonly jobs: Iterable<Job>;
+export interface PoolOptions<Input> {
+  /** See workerNamed(). */
+  readonly program: URL;
+  /** At most; threads start when they are needed. */
   readonly threadCount: number;
-  readonly onResult: (result: JobResult) => void;
-  /** Checked before each job; true: no more jobs are started. */
+  /** Do inputs like this one start real members? */
+  readonly needsProcess?: (input: Input) => boolean;
+  /** Checked before each input; true: no more are started. */
   readonly stop?: () => boolean;
-  /** Ends the threads immediately; running jobs have no result then. */
-  readonly abandon?: AbortSignal;
-  /** The program of the threads, if not worker.ts. */
-  readonly program?: URL | undefined;
   /** Memory for each thread, if not an equal part of what the machine has. */
   readonly heapMbMax?: number;
   /** Seconds after which one event of a simulation is treated as endless, if not the default. */
   readonly eventSecondsMax?: number;
 }
 
-/** Jobs that were started but abandoned. */
-export interface PoolOutcome {
-  readonly abandonedCount: number;
+/** The program `name`.ts in the folder of a module. tools/build.ts makes a file of each source whose name ends with `worker.ts`. */
+export const workerNamed = (name: string, moduleUrl: string): URL =>
+  new URL(`./${name}.${moduleUrl.endsWith('.ts') ? 'ts' : 'js'}`, moduleUrl);
+
+/** An input has no output. If its thread crashed, `cause` is the reason. */
+export class NoAnswer extends Error {
+  readonly why: 'crashed' | 'abandoned' | 'not-started';
+  /** How long its thread was busy with it. */
+  readonly seconds: number;
+
+  constructor(why: NoAnswer['why'], seconds = 0, cause?: unknown) {
+    super(cause instanceof Error ? cause.message : String(cause ?? why), {cause});
+    this.why = why;
+    this.seconds = seconds;
+    // A report needs the place in the thread.
+    if (cause instanceof Error) Object.assign(this, {name: cause.name, stack: cause.stack});
+  }
 }
 
-/** `abandoned`: the abandon signal came before the result. */
-type Reply = WorkerAnswer | {readonly kind: 'abandoned'};
-
-const PROGRAM = new URL(import.meta.url.endsWith('.ts') ? './worker.ts' : './worker.js', import.meta.url);
-
-/** Resolves when all jobs have a result or the pool was stopped. Rejects with an InputError if the input does not fit a seed. */
-export async function runPool(options: PoolOptions): Promise<PoolOutcome> {
-  const queue = options.jobs[Symbol.iterator]();
-  const failures: unknown[] = [];
-  let abandonedCount = 0;
-  const runThread = async (): Promise<void> => {
-    const thread = new Thread(options);
-    try {
-      while (failures.length === 0 && options.stop?.() !== true && options.abandon?.aborted !== true) {
-        const next = queue.next();
-        if (next.done === true) break;
-        const reply = await thread.run(next.value);
-        if (reply.kind === 'result') options.onResult(reply.result);
-        else if (reply.kind === 'invalid') throw new InputError(reply.message);
-        else abandonedCount++;
-      }
-    } catch (error) {
-      failures.push(error);
-    } finally {
-      await thread.end();
-    }
-  };
-  // After a failure, the other threads finish their jobs, so that these results are not lost.
-  await Promise.all(Array.from({length: options.threadCount}, runThread));
-  if (failures.length > 0) throw failures[0];
-  return {abandonedCount};
+interface Request<Input, Output> {
+  readonly input: Input;
+  readonly resolve: (output: Output) => void;
+  readonly reject: (error: unknown) => void;
 }
 
-/** A worker thread or process that is started when it is needed, and again after a crash. */
-class Thread {
-  private worker: RunningWorker | undefined;
-  private settle: (reply: Reply) => void = () => {};
-  private fail: (error: unknown) => void = () => {};
-  private readonly options: PoolOptions;
+/** The other threads have work during one long run. Their outputs wait in memory until it ends. */
+const AHEAD_PER_THREAD = 8;
 
-  constructor(options: PoolOptions) {
+/** Call close() at the end. */
+export class Pool<Input, Output> {
+  private readonly options: PoolOptions<Input>;
+  private readonly waiting: Request<Input, Output>[] = [];
+  private readonly idle: RunningWorker[] = [];
+  /** Each ends its input without an output. */
+  private readonly busy = new Map<RunningWorker, (why: NoAnswer['why'], cause?: unknown) => void>();
+  private readonly answered = new Map<RunningWorker, (answer: WorkerAnswer<Output>) => void>();
+  private closing: Promise<unknown> | undefined;
+
+  constructor(options: PoolOptions<Input>) {
     this.options = options;
   }
 
-  /** Runs the job; resolves in every case. */
-  async run(job: Job): Promise<Reply> {
-    const {abandon} = this.options;
-    const startedMs = performance.now();
-    const onAbandon = () => this.settle({kind: 'abandoned'});
-    abandon?.addEventListener('abort', onAbandon, {once: true});
-    try {
-      return await new Promise<Reply>((resolve) => {
-        this.settle = resolve;
-        this.fail = (error) => {
-          const seconds = (performance.now() - startedMs) / 1000;
-          resolve({kind: 'result', result: failedResult(job, error, seconds)});
-        };
-        this.worker ??= this.start(job);
-        this.worker.post(job);
-      });
-    } finally {
-      abandon?.removeEventListener('abort', onAbandon);
+  /** Would another input start at once? */
+  get hasRoom(): boolean {
+    return !this.isStopped && this.busy.size + this.waiting.length < this.options.threadCount;
+  }
+
+  /** Inputs start in the order of these calls. Rejects with the InputError of the thread, or with NoAnswer. */
+  run(input: Input): Promise<Output> {
+    return new Promise((resolve, reject) => {
+      this.waiting.push({input, resolve, reject});
+      this.startWaiting();
+    });
+  }
+
+  /**
+   * The outputs in the order of the inputs. An input is taken exactly when the output `ahead` places before it has been used. So with a fixed number,
+   * inputs can depend on earlier outputs, and still not on the number of threads. `instead`: replaces an error; without it, the error is thrown in its place.
+   */
+  async *inOrder<Instead = never>(
+    inputs: Iterable<Input>,
+    ahead = this.options.threadCount === 1 ? 1 : this.options.threadCount * AHEAD_PER_THREAD,
+    instead?: (input: Input, error: unknown) => Instead,
+  ): AsyncGenerator<{readonly input: Input; readonly output: Output | Instead}, void, void> {
+    const rest = inputs[Symbol.iterator]();
+    const open: {readonly input: Input; readonly output: Promise<Output>}[] = [];
+    for (;;) {
+      while (open.length < ahead && !this.isStopped) {
+        const next = rest.next();
+        if (next.done === true) break;
+        const output = this.run(next.value);
+        output.catch(() => {}); // reported in its place
+        open.push({input: next.value, output});
+      }
+      const first = open.shift();
+      if (first === undefined) return;
+      const {input} = first;
+      yield {input, output: await first.output.catch(instead && ((error) => instead(input, error)))};
     }
   }
 
-  async end(): Promise<void> {
-    const {worker} = this;
-    this.worker = undefined;
-    await worker?.end();
+  /** Ends the threads immediately. */
+  async close(): Promise<void> {
+    if (this.closing === undefined) {
+      this.closing = Promise.all([...this.idle, ...this.busy.keys()].map((worker) => worker.end()));
+      for (const fail of [...this.busy.values()]) fail('abandoned');
+      this.startWaiting();
+    }
+    await this.closing;
   }
 
-  private start({overrides}: Job): RunningWorker {
-    const {program = PROGRAM, heapMbMax = heapMbPerThread(this.options.threadCount), eventSecondsMax} = this.options;
-    const start = binariesIn(overrides) === undefined ? startThread : startProcess;
-    const worker = start(
+  private get isStopped(): boolean {
+    return this.closing !== undefined || this.options.stop?.() === true;
+  }
+
+  private startWaiting(): void {
+    if (this.isStopped) for (const {reject} of this.waiting.splice(0)) reject(new NoAnswer('not-started'));
+    while (this.busy.size < this.options.threadCount) {
+      const request = this.waiting.shift();
+      if (request === undefined) return;
+      try {
+        this.start(request);
+      } catch (error) {
+        request.reject(error);
+      }
+    }
+  }
+
+  private start({input, resolve, reject}: Request<Input, Output>): void {
+    const worker = this.idle.pop() ?? this.newWorker(input);
+    const startedMs = performance.now();
+    const release = (): void => {
+      this.busy.delete(worker);
+      this.answered.delete(worker);
+      this.startWaiting();
+    };
+    this.busy.set(worker, (why, cause) => {
+      reject(new NoAnswer(why, (performance.now() - startedMs) / 1000, cause));
+      release();
+    });
+    this.answered.set(worker, (answer) => {
+      if (answer.kind === 'result') resolve(answer.result);
+      else reject(new InputError(answer.message));
+      this.idle.push(worker);
+      release();
+    });
+    worker.post(input);
+  }
+
+  private newWorker(input: Input): RunningWorker {
+    const {
+      program,
+      threadCount,
+      heapMbMax = heapMbPerThread(threadCount),
+      eventSecondsMax,
+      needsProcess,
+    } = this.options;
+    const worker: RunningWorker = (needsProcess?.(input) === true ? startProcess : startThread)(
       program,
       {heapMbMax, eventSecondsMax},
-      (answer) => this.settle(answer),
-      (error) => crash(error),
+      (answer) => this.answered.get(worker)?.(answer as WorkerAnswer<Output>),
+      (error) => {
+        if (this.idle.includes(worker)) this.idle.splice(this.idle.indexOf(worker), 1);
+        this.busy.get(worker)?.('crashed', error);
+      },
     );
-    const crash = (error: unknown) => {
-      if (this.worker !== worker) return;
-      this.worker = undefined;
-      this.fail(error);
-    };
     return worker;
   }
 }
 
-/** What runs worker.ts. */
+/** A thread or a process. */
 interface RunningWorker {
-  readonly post: (job: Job) => void;
+  readonly post: (input: unknown) => void;
   readonly end: () => Promise<unknown>;
 }
 type StartWorker = (
   program: URL,
   limits: {readonly heapMbMax: number; readonly eventSecondsMax: number | undefined},
-  answered: (answer: WorkerAnswer) => void,
+  answered: (answer: unknown) => void,
   crashed: (error: unknown) => void,
 ) => RunningWorker;
 
@@ -143,7 +194,7 @@ const startThread: StartWorker = (program, {heapMbMax, eventSecondsMax}, answere
   thread.on('message', answered);
   thread.on('error', crashed);
   thread.on('exit', (code) => crashed(new Error(`the worker thread exited unexpectedly with code ${code}`)));
-  return {post: (job) => thread.postMessage(job), end: () => thread.terminate()};
+  return {post: (input) => thread.postMessage(input), end: () => thread.terminate()};
 };
 
 /**
@@ -155,7 +206,7 @@ const startProcess: StartWorker = (program, {heapMbMax}, answered, crashed) => {
   // In a process group of its own: Ctrl-C reaches only this process, which decides what it means.
   const child = fork(program, {execArgv, serialization: 'advanced', detached: true});
   const ended = new Promise((resolve) => child.on('exit', resolve));
-  child.on('message', (answer) => answered(answer as WorkerAnswer));
+  child.on('message', answered);
   child.on('error', crashed);
   child.on('exit', (code, signal) =>
     crashed(new Error(`the worker process exited unexpectedly with ${signal ?? code}`)),
@@ -164,16 +215,25 @@ const startProcess: StartWorker = (program, {heapMbMax}, answered, crashed) => {
     child.kill('SIGKILL');
     return ended;
   };
-  return {post: (job) => void child.send(job), end};
+  return {post: (input) => void child.send(input as object), end};
 };
 
 /** An equal part of the memory, so that one run that needs too much is an error of that run and does not end the whole campaign. */
 function heapMbPerThread(threadCount: number): number {
+  return Math.min(HEAP_MB_MAX, Math.max(HEAP_MB_MIN, Math.floor(memoryMb() / threadCount)));
+}
+
+/** One thread for each core, if each of them gets enough memory for a long run. */
+export const threadsOfMachine = (): number =>
+  Math.max(1, Math.min(availableParallelism(), Math.floor(memoryMb() / HEAP_MB_WANTED)));
+
+/** For all threads together. */
+function memoryMb(): number {
   // Inside a container, constrainedMemory() is its limit; without a limit it is 0 or larger than the memory.
   const limit = process.constrainedMemory();
-  const bytes = limit > 0 ? Math.min(limit, totalmem()) : totalmem();
-  return Math.min(HEAP_MB_MAX, Math.max(HEAP_MB_MIN, Math.floor((bytes * 0.8) / threadCount / 2 ** 20)));
+  return ((limit > 0 ? Math.min(limit, totalmem()) : totalmem()) * 0.8) / 2 ** 20;
 }
 
 const HEAP_MB_MIN = 256;
+const HEAP_MB_WANTED = 1024;
 const HEAP_MB_MAX = 4096;

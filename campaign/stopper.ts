@@ -42,6 +42,11 @@ export class Stopper {
     return this.stoppedBy !== undefined && SIGNALS.some((signal) => signal === this.stoppedBy);
   }
 
+  /** The limit of failed runs is reached. */
+  get hasEnoughFailures(): boolean {
+    return this.failureCount >= this.failuresMax;
+  }
+
   /** Aborted when running seeds have had their time to finish. */
   get abandon(): AbortSignal {
     return this.abandoning.signal;
@@ -51,7 +56,7 @@ export class Stopper {
   count(verdict: VerdictKind): void {
     if (verdict !== 'violation' && verdict !== 'error') return;
     this.failureCount++;
-    if (this.failureCount >= this.failuresMax) this.stop('--max-failures', GRACE_AFTER_LIMIT_MS);
+    if (this.hasEnoughFailures) this.stop('--max-failures', GRACE_AFTER_LIMIT_MS);
   }
 
   /** Signals have their default effect again. */

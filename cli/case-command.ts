@@ -1,14 +1,17 @@
 // cli/case-command.ts: `etcdsim bisect my.case.ts`: in which releases a case fails. `etcdsim run` runs cases like scenarios.
-import {availableParallelism} from 'node:os';
 import pc from 'picocolors';
 import {must} from '../base/assert.ts';
+import {Pool, workerNamed} from '../campaign/pool.ts';
 import type {Case} from '../cluster/api/case.ts';
 import type {BisectRow} from '../cluster/case/bisect.ts';
-import {bisect, isAsExpected} from '../cluster/case/bisect.ts';
+import {isAsExpected, joinRows} from '../cluster/case/bisect.ts';
+import {releasesFor} from '../cluster/case/define-case.ts';
 import {loadCases} from '../cluster/case/load-case.ts';
 import {describeReleases} from '../cluster/case/release-range.ts';
-import {bisectInThreads} from './bisect-threads.ts';
+import type {BisectJob} from './bisect-worker.ts';
 import {EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
+import {parseJobs} from './jobs.ts';
+import {Progress} from './progress.ts';
 
 /** In which releases a case fails. */
 export interface BisectResult {
@@ -20,6 +23,7 @@ export interface BisectResult {
 
 interface BisectGiven {
   readonly releases?: string;
+  readonly jobs?: string;
   readonly json?: boolean;
 }
 
@@ -29,32 +33,42 @@ export async function bisectCommand(paths: readonly string[], given: BisectGiven
 }
 
 /** Runs the cases in these files on every release, several at once, and prints the results in the order of the files. */
-export async function bisectCases(paths: readonly string[], {releases, json}: BisectGiven): Promise<BisectResult[]> {
-  const results: BisectResult[] = [];
+export async function bisectCases(paths: readonly string[], given: BisectGiven): Promise<BisectResult[]> {
+  const threadCount = parseJobs(given.jobs);
   const loaded = await Promise.all(
-    paths.map(async (path) => (await loadCases(path)).map((one, index) => ({path, one, index}))),
+    paths.map(async (path) =>
+      (await loadCases(path)).map((one, index) => ({path, one, index, releases: releasesFor(one, given.releases)})),
+    ),
   );
   const cases = loaded.flat();
-  for await (const rows of tablesOf(cases, releases)) {
-    const {path, one} = must(cases[results.length], 'a table for each case');
-    results.push({title: one.title, path, rows});
-    if (json !== true) for (const line of bisectLines(one, rows)) console.log(line);
+  const jobs = cases.flatMap(({path, index, releases}) => releases.map((release) => ({path, index, release})));
+  const pool = new Pool<BisectJob, BisectRow[]>({program: workerNamed('bisect-worker', import.meta.url), threadCount});
+  const progress = new Progress(jobs.length);
+  const results: BisectResult[] = [];
+  try {
+    const outputs = pool.inOrder(jobs, threadCount * AHEAD_PER_THREAD);
+    for (const {path, one, releases} of cases) {
+      const single: BisectRow[] = [];
+      for (const _ of releases) {
+        const {output} = must((await outputs.next()).value ?? undefined, 'an output for each job');
+        single.push(...output);
+        progress.add(output.some(({outcome}) => outcome.verdict !== 'ok'));
+      }
+      const rows = joinRows(single);
+      results.push({title: one.title, path, rows});
+      progress.clear();
+      if (given.json !== true) for (const line of bisectLines(one, rows)) console.log(line);
+    }
+  } finally {
+    progress.stop();
+    await pool.close();
   }
-  if (json === true) console.log(JSON.stringify(results));
+  if (given.json === true) console.log(JSON.stringify(results));
   return results;
 }
 
-async function* tablesOf(
-  cases: readonly {readonly path: string; readonly one: Case; readonly index: number}[],
-  releases: string | undefined,
-): AsyncGenerator<readonly BisectRow[], void, void> {
-  const threadCount = Math.min(cases.length, availableParallelism());
-  if (threadCount > 1) {
-    const jobs = cases.map(({path, index}) => ({path, index, releases}));
-    return yield* bisectInThreads(jobs, threadCount);
-  }
-  for (const {one} of cases) yield await bisect(one, releases);
-}
+/** Most runs of cases take milliseconds, and their rows are small. */
+const AHEAD_PER_THREAD = 64;
 
 /** 1 if a case disagrees with its `brokenIn`. */
 export function exitCodeOfBisect(results: readonly BisectResult[]): number {

@@ -6,7 +6,7 @@ import {runCommand} from './run-command.ts';
 /** Runs the command, with the output and the exit codes of `etcdsim run`. */
 export function errataFindCommand(
   id: string,
-  given: Pick<RunArguments, 'release' | 'seeds' | 'json'>,
+  given: Pick<RunArguments, 'release' | 'seeds' | 'jobs' | 'json'>,
 ): Promise<number> {
-  return runCommand([caseOf(id)], {release: newestAffected(id), ...given, jobs: '1', set: []});
+  return runCommand([caseOf(id)], {release: newestAffected(id), ...given, set: []});
 }

@@ -1,6 +1,7 @@
 // cli/errata-program.ts: `etcdsim known-bugs` (alias `errata`) and its subcommands on the command line.
 import type {Command} from 'commander';
 import type {Exits} from './data-dir-program.ts';
+import {jobsOption} from './options.ts';
 
 /** Adds the command. */
 export function addErrata(program: Command, exits: Exits): void {
@@ -28,6 +29,7 @@ export function addErrata(program: Command, exits: Exits): void {
     .argument('<id>')
     .option('--release <x.y.z>', 'release to run (default: the newest one with the bug)')
     .option('--seeds <a..b>', 'seeds to run (default: that of the case)')
+    .addOption(jobsOption())
     .option('--json', 'print one JSON document')
     .action(
       exits(async (id: string, _given, command: Command) =>
@@ -59,6 +61,7 @@ export function addErrata(program: Command, exits: Exits): void {
     .argument('[id...]')
     .option('--all', 'verify every known bug')
     .option('--releases <range>', "releases to run, as in '3.4-3.7' or '3.5.16+' (default: all)")
+    .addOption(jobsOption())
     .option('--write', 'write the results to docs/track-record.md')
     .option('--json', 'print one JSON document')
     .action(

@@ -11,6 +11,7 @@ import {trackRecordPage} from './errata-track-record.ts';
 export interface ErrataVerifyGiven {
   readonly all?: boolean;
   readonly releases?: string;
+  readonly jobs?: string;
   readonly json?: boolean;
   readonly write?: boolean;
 }

@@ -4,6 +4,7 @@ import {CODE_VERSION} from '../base/code-version.ts';
 import {addCases} from './case-program.ts';
 import {addDataDir} from './data-dir-program.ts';
 import {addErrata} from './errata-program.ts';
+import {jobsOption} from './options.ts';
 import {withProgramName} from './program-name.ts';
 import {addUpgrade} from './upgrade-program.ts';
 import {collect} from './values.ts';
@@ -69,7 +70,7 @@ function addRun(program: Command): void {
     .argument('[scenario...]', 'names from `etcdsim scenarios`, `all`, or files: cases, plans, or a run.json')
     .option('--seed <n>', 'run one seed (default: random, and printed)')
     .option('--seeds <a..b>', 'run many seeds')
-    .option('--jobs <n>', 'number of threads', '1')
+    .addOption(jobsOption('; 1 with --etcd'))
     .option('--members <n>', 'number of initial members, from 1 to 9')
     .option('--release <x.y.z>', 'etcd release to simulate')
     .option('--path <a,b,…>', 'upgrade path: releases in order, as in 3.4.23,3.5.16,3.6.0')

@@ -23,6 +23,7 @@ import {compareRunCommand} from './compare-run.ts';
 import {requireEmpty} from './data-dir-files.ts';
 import {explainCommand} from './explain.ts';
 import {readText, requireFolder} from './files.ts';
+import {parseJobs} from './jobs.ts';
 import {planOrRecord, readPlan} from './plan-file.ts';
 import {recordCommand} from './record-command.ts';
 import {replayCommand} from './replay-command.ts';
@@ -37,7 +38,7 @@ import {parseBinary, parseCount, parseDurationUs, parseSeed, parseSeeds, parseTi
 export interface RunArguments {
   readonly seed?: string;
   readonly seeds?: string;
-  readonly jobs: string;
+  readonly jobs?: string;
   readonly members?: string;
   readonly release?: string;
   readonly path?: string;
@@ -190,7 +191,8 @@ async function runAll(
   overrides: readonly PlanOverride[],
   given: RunArguments,
 ): Promise<number> {
-  const threadCount = parseCount(given.jobs, '--jobs', 1, 256);
+  // Real members that wait for a core or a disk miss their timeouts.
+  const threadCount = parseJobs(given.jobs, binariesIn(overrides) === undefined ? undefined : 1);
   const limits = limitsOf(given);
   const base = {plant: given.plant, overrides, twice: given.twice ?? false};
   const isOne = range.first === range.last && scenarios.length === 1;

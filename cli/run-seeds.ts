@@ -4,7 +4,7 @@ import type {AcceptedFailures} from '../campaign/accepted-failures.ts';
 import type {CampaignOutcome} from '../campaign/campaign.ts';
 import {runCampaign} from '../campaign/campaign.ts';
 import type {Growth} from '../campaign/guide.ts';
-import {Guide} from '../campaign/guide.ts';
+import {GUIDE_AHEAD, Guide} from '../campaign/guide.ts';
 import type {Job} from '../campaign/job.ts';
 import {ResultStore} from '../campaign/result-store.ts';
 import type {Stopper} from '../campaign/stopper.ts';
@@ -73,6 +73,7 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
       scenarios,
       jobs: guide === undefined ? jobsOf(runs) : guided(jobsOf(runs), guide),
       threadCount,
+      ahead: guide && GUIDE_AHEAD,
       stopper: given.stopper,
       store,
       accepted: given.accepted,
@@ -131,7 +132,7 @@ function* jobsOf({scenarios, range: {first, last}, base}: SeedsToRun): Generator
   }
 }
 
-/** Each job is chosen when a thread is free, with everything that is known at that time. */
+/** Each job is chosen with the results up to GUIDE_AHEAD places before it. */
 function* guided(jobs: Iterable<Job>, guide: Guide): Generator<Job> {
   for (const job of jobs) yield guide.choose(job);
 }

@@ -16,13 +16,15 @@ import {flagNamed} from '../server-core/release/flags.ts';
 import {newestOf, releasesOf} from '../server-core/release/released.ts';
 import {DamagedDir, damagedLines, isBroken} from './damaged-dir.ts';
 import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from './exit-code.ts';
+import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
 import {binariesOf, checkLines, requireBinaries} from './upgrade-check.ts';
 import type {UserData} from './upgrade-data.ts';
 import {readUserData} from './upgrade-data.ts';
 import {planLines} from './upgrade-plan.ts';
 import {upgradeLines} from './upgrade-text.ts';
-import {parseCount} from './values.ts';
+import type {SeedRange} from './values.ts';
+import {parseSeedsOrCount, seedsText} from './values.ts';
 
 /** Options as typed by the user. */
 export interface UpgradeGiven {
@@ -38,11 +40,14 @@ export interface UpgradeGiven {
   readonly use?: string;
   readonly flags?: string;
   readonly seeds?: string;
+  readonly jobs?: string;
   readonly plan?: boolean;
   readonly check?: boolean;
   readonly etcd: readonly string[];
   readonly json?: boolean;
 }
+
+const SEEDS_MAX = 1000;
 
 /** Prints the answer; returns the exit code: 0 if no problem was found, 3 if a run has no result, else 1. */
 export async function upgradeCommand(given: UpgradeGiven): Promise<number> {
@@ -68,7 +73,8 @@ function damagedAnswer(dir: DamagedDir, json: boolean): number {
 async function answered(given: UpgradeGiven): Promise<number> {
   const {from, to, json = false, plan = false, check = false} = given;
   const etcd = binariesOf(given.etcd);
-  const seeds = parseCount(given.seeds ?? '1', '--seeds', 1, 1000);
+  const seeds = parseSeedsOrCount(given.seeds ?? '1', SEEDS_MAX);
+  const threadCount = parseJobs(given.jobs);
   if (to === undefined || (from === undefined && given.dataDir === undefined))
     throw new InputError('upgrade: say where the cluster is and where it should go: --from 3.5.9 --to 3.6.14');
   for (const {release, option} of [...releases(from, '--from'), ...releases(given.was, '--was')])
@@ -106,11 +112,12 @@ async function answered(given: UpgradeGiven): Promise<number> {
     throw new InputError(`--history ${given.history}: no cluster that was created on ${path[0]} can have it`);
   if (check) requireBinaries(upgrade.route, etcd);
   else if (given.etcd.length > 0) throw new InputError('--etcd is for --check, which runs the upgrade on real servers');
-  const answer = await explored(upgrade, allowed, seeds);
+  const answer = await explored(upgrade, allowed, seeds, threadCount);
   const real = check ? await checkLines(answer, etcd) : undefined;
-  if (json) printJson(answer, {...(real === undefined ? {} : {real}), ...(plan ? {plan: planOf(answer)} : {})});
+  if (json) printJson(answer, {seeds, ...(real === undefined ? {} : {real}), ...(plan ? {plan: planOf(answer)} : {})});
   else {
     for (const line of upgradeLines(answer)) console.log(line);
+    if (given.seeds !== undefined) console.log(`Each setting was tried with ${seedsText(seeds)}.`);
     for (const line of data?.notes ?? []) console.log(line);
     for (const line of real === undefined ? [] : ['', ...real.lines]) console.log(line);
     if (plan) for (const line of ['', ...planOf(answer)]) console.log(line);
@@ -136,11 +143,25 @@ function printJson({upgrade: {data: _data, ...upgrade}, ...answer}: UpgradeAnswe
   console.log(JSON.stringify({...answer, upgrade, ...more}, undefined, 2));
 }
 
-async function explored(upgrade: Upgrade, allowed: Allowed, seeds: number): Promise<UpgradeAnswer> {
+async function explored(
+  upgrade: Upgrade,
+  allowed: Allowed,
+  {first, last}: SeedRange,
+  threadCount: number,
+): Promise<UpgradeAnswer> {
   const progress = new Progress(undefined);
   const steps = largestDatabase(upgrade.data) < SLOW_BYTES ? {} : {onStep: (text: string) => progress.note(text)};
   try {
-    return await answerUpgrade({...upgrade, ...steps}, {allowed, seeds, onRun: (hasFailed) => progress.add(hasFailed)});
+    return await answerUpgrade(
+      {...upgrade, ...steps},
+      {
+        allowed,
+        seeds: last - first + 1,
+        firstSeed: first,
+        threadCount,
+        onRun: (hasFailed) => progress.add(hasFailed),
+      },
+    );
   } finally {
     progress.stop();
   }

@@ -1,6 +1,7 @@
 // cli/upgrade-program.ts: the command `upgrade`.
 import type {Command} from 'commander';
 import type {Exits} from './data-dir-program.ts';
+import {jobsOption} from './options.ts';
 import {collect} from './values.ts';
 
 export function addUpgrade(program: Command, exits: Exits): void {
@@ -18,6 +19,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .option('--use <name,…>', 'what clients do: plain, health, users, tokens, auth-status, leases (default: all)')
     .option('--flags <flags>', "flags of your members, as in '--quota-backend-bytes=8000000000 --pre-vote'")
     .option('--seeds <n>', 'try each kind of cluster with this number of seeds', '1')
+    .addOption(jobsOption())
     .option('--plan', 'also print the steps: commands, health checks, and the way back from each step')
     .option('--check', 'also run the upgrade on real servers; needs --etcd')
     .option('--etcd <release=path>', 'a real binary for --check; repeat it for each release', collect, [])

@@ -29,6 +29,18 @@ export function parseSeeds(text: string): SeedRange {
   return {first, last};
 }
 
+/** `1..20`, or the number of seeds from 1 on. */
+export function parseSeedsOrCount(text: string, countMax: number): SeedRange {
+  if (/^\d+$/.test(text)) return {first: 1, last: parseCount(text, '--seeds', 1, countMax)};
+  const range = parseSeeds(text);
+  if (range.last - range.first >= countMax) throw new InputError(`--seeds ${text}: takes at most ${countMax} seeds`);
+  return range;
+}
+
+/** `seed 7`, or `20 seeds (1..20)`. */
+export const seedsText = ({first, last}: SeedRange): string =>
+  first === last ? `seed ${first}` : `${last - first + 1} seeds (${first}..${last})`;
+
 /** A whole number from min to max. */
 export function parseCount(text: string, option: string, min: number, max: number): number {
   const value = Number(text);

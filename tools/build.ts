@@ -1,5 +1,6 @@
 // tools/build.ts: `npm run build`: plain JavaScript for Node >= 20 in dist/, with the library's types, the pages' templates and
 // .proto files next to it.
+import {readdirSync} from 'node:fs';
 import {cp, writeFile} from 'node:fs/promises';
 import {basename, isAbsolute, join} from 'node:path';
 import {build} from 'rolldown';
@@ -20,13 +21,21 @@ const knownBugs = Object.fromEntries(
     .map((path) => [`cases/${basename(path, '.ts')}`, path]),
 );
 
+/** The programs of threads, see workerNamed() in campaign/pool.ts. */
+const workers = Object.fromEntries(
+  ['campaign', 'campaign/upgrade', 'cli'].flatMap((folder) =>
+    readdirSync(join(ROOT, folder))
+      .filter((name) => name.endsWith('worker.ts'))
+      .map((name) => [basename(name, '.ts'), `${folder}/${name}`]),
+  ),
+);
+
 await build({
   cwd: ROOT,
   // Threads have files of their own; index is what the code of a case imports.
   input: {
     main: 'cli/main.ts',
-    worker: 'campaign/worker.ts',
-    'bisect-worker': 'cli/bisect-worker.ts',
+    ...workers,
     index: 'cluster/index.ts',
     ...knownBugs,
   },

@@ -9,8 +9,8 @@ import type {CampaignOutcome} from '../campaign/campaign.ts';
 import {runCampaign} from '../campaign/campaign.ts';
 import type {Job, JobResult} from '../campaign/job.ts';
 import {decidingFinding} from '../campaign/job.ts';
-import {runPool} from '../campaign/pool.ts';
 import {ResultStore} from '../campaign/result-store.ts';
+import {runJobs} from '../campaign/run-jobs.ts';
 import {Stopper} from '../campaign/stopper.ts';
 import {exitCodeOf} from '../cli/exit-code.ts';
 import {campaignLines, stopLine} from '../cli/print-run.ts';
@@ -56,7 +56,7 @@ async function searchPlant(plant: Plant, {threadCount, stopper}: Given): Promise
       yield {scenario: plant.scenario, seed, plant: plant.name, overrides: [], twice: false, wantRecord: false};
     }
   }
-  await runPool({
+  await runJobs({
     jobs: jobs(),
     threadCount,
     stop: () => first !== undefined || stopper.reason !== undefined,

@@ -4,7 +4,7 @@ import {must} from '../../base/assert.ts';
 import {showEvent, showEventsIn} from '../../base/current-event.ts';
 import type {Finding} from '../../history/verdict.ts';
 import type {Job, JobResult} from '../job.ts';
-import type {WorkerAnswer} from '../worker.ts';
+import type {WorkerAnswer} from '../serve.ts';
 
 /** A record of the usual size, so that a test sees whether memory grows with the number of failures. */
 const RECORD_LENGTH = 1_000_000;
@@ -14,7 +14,7 @@ const port = must(parentPort, 'fake-worker.ts runs as a worker thread only');
 showEventsIn(workerData as Int32Array);
 port.on('message', (job: Job) => port.postMessage(answer(job)));
 
-function answer(job: Job): WorkerAnswer {
+function answer(job: Job): WorkerAnswer<JobResult> {
   switch (job.scenario) {
     case 'ok':
       return {kind: 'result', result: resultOf(job, [])};

@@ -46,7 +46,16 @@ export interface UpgradeAnswer {
 
 /** Runs the upgrade in all settings. */
 export async function answerUpgrade(upgrade: Upgrade, options: RunsOptions): Promise<UpgradeAnswer> {
-  const runs = new Runs(options);
+  // Data directories are read from open files when they are needed; these cannot be sent to a thread.
+  const runs = new Runs(upgrade.data === undefined ? options : {...options, threadCount: 1});
+  try {
+    return await answerWith(upgrade, runs);
+  } finally {
+    await runs.close();
+  }
+}
+
+async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> {
   const {allowed, undecided} = runs;
   const problems = await flagProblems(upgrade, runs);
   const {causes, settings} = await explore(upgrade, runs);
@@ -88,7 +97,14 @@ async function flagProblems({data: _data, ...upgrade}: Upgrade, runs: Runs): Pro
     if (failure?.exit === undefined) continue;
     const changed = await runs.failureOf({...upgrade, route: hop.route}, setting);
     const deciding = Object.fromEntries(PROPERTY_NAMES.map((name) => [name, valuesIn(runs.allowed, name)]));
-    const way = {setting, seed: 1, failure, deciding: deciding as unknown as Deciding, conditions: [], similar: []};
+    const way = {
+      setting,
+      seed: runs.firstSeed,
+      failure,
+      deciding: deciding as unknown as Deciding,
+      conditions: [],
+      similar: [],
+    };
     const cause: Cause = {ids: [], isProven: false, ways: [way]};
     problems.push({
       cause,

@@ -7,7 +7,7 @@ import {isOf0, minorOf} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import type {Repeat} from '../prove-cause.ts';
 import {causeAmong, confirmCause} from '../prove-cause.ts';
-import type {Runs, Upgrade} from './runs.ts';
+import type {Attempt, Runs, Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
 import {allSettings, neighboursOf, PROPERTIES, PROPERTY_NAMES, usualIn} from './setting.ts';
 import type {Failure} from './walk.ts';
@@ -72,18 +72,31 @@ export async function explore(upgrade: Upgrade, runs: Runs): Promise<Exploration
   const settings = possibleSettings(upgrade, runs.allowed);
   const causes: Cause[] = [];
   let [run, ok] = [0, 0];
-  for (const setting of settings) {
-    if (causes.some(({ways}) => ways.some((way) => isExplained(setting, way)))) continue;
-    run++;
-    const found = await firstFailed(upgrade, setting, runs);
-    if (found === undefined) ok++;
-    else await new Attribution(upgrade, found, runs).addTo(causes);
+  const isOpen = (setting: Setting): boolean => !causes.some(({ways}) => ways.some((way) => isExplained(setting, way)));
+  function* attempts(): Generator<Attempt> {
+    for (const setting of settings)
+      for (let i = 0; i < runs.seeds && isOpen(setting); i++) yield {setting, seed: runs.firstSeed + i};
   }
+  await runs.expecting(upgrade, attempts(), async () => {
+    for (const setting of settings) {
+      if (!isOpen(setting)) continue;
+      run++;
+      const found = await firstFailed(upgrade, setting, runs);
+      if (found === undefined) {
+        ok++;
+        continue;
+      }
+      // The search for the cause needs one run after the other. In the meantime, the other threads run the similar settings.
+      const similar = neighboursOf(setting, runs.allowed).filter((other) => isPossible(other.setting, upgrade));
+      const expected = similar.map((other) => ({setting: other.setting, seed: found.seed}));
+      await runs.expecting(upgrade, expected, () => new Attribution(upgrade, found, runs).addTo(causes));
+    }
+  });
   return {causes, settings: {all: settings.length, run, ok}};
 }
 
 async function firstFailed(upgrade: Upgrade, setting: Setting, runs: Runs): Promise<Failed | undefined> {
-  for (let seed = 1; seed <= runs.seeds; seed++) {
+  for (let seed = runs.firstSeed; seed < runs.firstSeed + runs.seeds; seed++) {
     const failure = await runs.failureOf(upgrade, setting, {seed});
     if (failure !== undefined) return {setting, seed, failure};
   }
@@ -157,7 +170,8 @@ class Attribution {
   /** Settings that differ in one property, and then other seeds, are the variations that prove a cause. */
   private async isConfirmed({similar}: Way, ids: readonly string[]): Promise<boolean> {
     const some = [this.found, ...similar].slice(0, CONFIRMING);
-    for (const {setting} of some) if ((await this.failureOf({setting, fixes: ids})) !== undefined) return false;
+    const fixed = some.map(({setting}) => ({setting, seed: this.found.seed, fixes: ids}));
+    if (!(await this.runs.allPass(this.upgrade, fixed))) return false;
     if (some.length >= CONFIRMING) return true;
     const failure = nameOf(this.found.failure);
     return (await confirmCause(ids, {candidates: ids, failure}, this.repeat))?.isProven === true;

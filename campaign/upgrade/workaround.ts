@@ -25,8 +25,9 @@ const SEEDS = 4;
 /** Does the upgrade pass in all these settings, and in the usual one? */
 export async function passes(upgrade: Upgrade, settings: readonly Setting[], runs: Runs): Promise<boolean> {
   const all = [...settings, usualIn(runs.allowed)].filter((setting) => isPossible(setting, upgrade));
-  for (let seed = 1; seed <= Math.max(SEEDS, runs.seeds); seed++) {
-    for (const setting of all) if ((await runs.failureOf(upgrade, setting, {seed})) !== undefined) return false;
-  }
-  return true;
+  const seeds = Array.from({length: Math.max(SEEDS, runs.seeds)}, (_, i) => runs.firstSeed + i);
+  return runs.allPass(
+    upgrade,
+    seeds.flatMap((seed) => all.map((setting) => ({setting, seed}))),
+  );
 }

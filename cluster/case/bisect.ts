@@ -20,24 +20,23 @@ export const isAsExpected = ({isAnnounced: isRight, notSimulated}: Pick<BisectRo
 
 /** The table of `etcdsim bisect`: one row for all releases that pass, and one for those that fail in the same way. */
 export async function bisect(what: Case, releases: string | undefined): Promise<BisectRow[]> {
-  const rows: (BisectRow & {readonly releases: string[]})[] = [];
-  for await (const {release, verdict, reason, accepted, isAnnounced: isRight, notSimulated} of sweep(
-    what,
-    pick(releases),
-  )) {
-    const same = rows.find(
-      (row) =>
-        row.outcome.verdict === verdict &&
-        masked(row.outcome.reason) === masked(reason) &&
-        row.isAnnounced === isRight &&
-        row.notSimulated === notSimulated,
-    );
-    const outcome = {verdict, reason, accepted};
+  const rows: BisectRow[] = [];
+  for await (const {release, verdict, reason, accepted, isAnnounced, notSimulated} of sweep(what, pick(releases))) {
     const known = notSimulated === undefined ? {} : {notSimulated};
-    if (same !== undefined) same.releases.push(release);
-    else rows.push({releases: [release], outcome, isAnnounced: isRight, ...known});
+    rows.push({releases: [release], outcome: {verdict, reason, accepted}, isAnnounced, ...known});
   }
-  return rows;
+  return joinRows(rows);
+}
+
+/** Rows with the same outcome become one, in the place of the first. */
+export function joinRows(rows: readonly BisectRow[]): BisectRow[] {
+  const joined = new Map<string, BisectRow>();
+  for (const row of rows) {
+    const key = JSON.stringify([row.outcome.verdict, masked(row.outcome.reason), row.isAnnounced, row.notSimulated]);
+    const same = joined.get(key);
+    joined.set(key, same === undefined ? row : {...same, releases: [...same.releases, ...row.releases]});
+  }
+  return [...joined.values()];
 }
 
 const pick = (releases: string | undefined): SweepOptions => (releases === undefined ? {} : {releases});

@@ -1,7 +1,7 @@
 // Every job has a result, whatever happens to its thread.
 import {expect, test} from 'vitest';
 import type {Job, JobResult} from './job.ts';
-import {runPool} from './pool.ts';
+import {runJobs} from './run-jobs.ts';
 
 const program = new URL('./testing/fake-worker.ts', import.meta.url);
 
@@ -9,7 +9,7 @@ const job = (scenario: string, seed: number): Job => ({scenario, seed, overrides
 
 async function resultsOf(jobs: readonly Job[], threadCount: number) {
   const results: JobResult[] = [];
-  const outcome = await runPool({
+  const outcome = await runJobs({
     jobs,
     threadCount,
     program,
@@ -17,7 +17,7 @@ async function resultsOf(jobs: readonly Job[], threadCount: number) {
     eventSecondsMax: 1,
     onResult: (result) => results.push(result),
   });
-  return {results: results.sort((a, b) => a.seed - b.seed), ...outcome};
+  return {results, ...outcome};
 }
 
 test.each([
@@ -41,20 +41,44 @@ test('stop() ends the pool between jobs', async () => {
     for (let seed = 1; ; seed++) yield job('ok', seed);
   }
   const onResult = ({seed}: JobResult) => seeds.push(seed);
-  await runPool({jobs: endless(), threadCount: 1, program, onResult, stop: () => seeds.length === 3});
+  await runJobs({jobs: endless(), threadCount: 1, program, onResult, stop: () => seeds.length === 3});
   expect(seeds).toEqual([1, 2, 3]);
 });
 
-test('a job that does not end is abandoned', async () => {
+test('a job that does not end is abandoned; the results after it are kept', async () => {
   const abandoning = new AbortController();
-  const results: JobResult[] = [];
-  const onResult = (result: JobResult) => {
-    results.push(result);
-    abandoning.abort();
+  const seeds: number[] = [];
+  const jobs = [job('hangs', 1), job('ok', 2), job('ok', 3), job('hangs', 4)];
+  // Called twice for each job that is taken, once at the end of the jobs, and once after each answer.
+  let asked = 0;
+  const stop = () => {
+    if (++asked === 2 * jobs.length + 3) setImmediate(() => abandoning.abort());
+    return false;
   };
-  const jobs = [job('hangs', 1), job('ok', 2), job('ok', 3)];
-  const outcome = await runPool({jobs, threadCount: 2, program, onResult, abandon: abandoning.signal});
-  expect([results.map(({seed}) => seed), outcome]).toEqual([[2], {abandonedCount: 1}]);
+  const onResult = ({seed}: JobResult) => seeds.push(seed);
+  const outcome = await runJobs({jobs, threadCount: 2, program, onResult, stop, abandon: abandoning.signal});
+  expect([seeds, outcome]).toEqual([[2, 3], {abandonedCount: 2, isComplete: false}]);
+});
+
+test.each([1, 3])('with %i threads, jobs are taken and results reported in the same order', async (threadCount) => {
+  const log: string[] = [];
+  function* jobs() {
+    for (let seed = 1; seed <= 9; seed++) {
+      log.push(`job ${seed}`);
+      yield job(seed === 1 ? 'needs-memory' : 'ok', seed); // the first one takes longest
+    }
+  }
+  const outcome = await runJobs({
+    jobs: jobs(),
+    threadCount,
+    program,
+    heapMbMax: 32,
+    ahead: 3,
+    onResult: ({seed}) => log.push(`result ${seed}`),
+    isEnough: () => log.includes('result 3'),
+  });
+  expect(log.join()).toBe('job 1,job 2,job 3,result 1,job 4,result 2,job 5,result 3');
+  expect(outcome).toEqual({abandonedCount: 0, isComplete: false});
 });
 
 test('an exception in the caller ends all threads and rejects', async () => {
@@ -64,7 +88,7 @@ test('an exception in the caller ends all threads and rejects', async () => {
     throw new RangeError('of the caller');
   };
   const jobs = Array.from({length: 100}, (_, seed) => job('ok', seed));
-  await expect(runPool({jobs, threadCount: 2, program, onResult})).rejects.toThrow('of the caller');
+  await expect(runJobs({jobs, threadCount: 2, program, onResult})).rejects.toThrow('of the caller');
   expect(count).toBeLessThanOrEqual(2);
 });
 
