@@ -1,7 +1,9 @@
 // campaign/job.ts: one seed of one scenario as a job for a worker thread, and its result.
 // Guarantee: every job has a result. An exception in the simulator or in a checker is a result too, with the verdict 'error'.
+
 import {basename, join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
+import {LIMITS, limitText} from '../base/limits.ts';
 import {readCasePlan} from '../cluster/case/record.ts';
 import {isCasePath, runCaseFile} from '../cluster/case/run-file.ts';
 import {idleFaults} from '../cluster/faults/idle-faults.ts';
@@ -71,9 +73,6 @@ export interface JobResult {
   /** Why there is no record although one was wanted. */
   readonly recordProblem?: string | undefined;
 }
-
-/** The largest record that `replay`, `check` and `report` read. */
-const RECORD_LENGTH_MAX = 400 * 1024 * 1024;
 
 /** A message can contain keys and values of any size. The record has all of it. */
 const MESSAGE_LENGTH_MAX = 2_000;
@@ -196,7 +195,7 @@ async function documentsOf(made: RunRecord, job: Job): Promise<Pick<JobResult, '
   const run = withCommit(made);
   try {
     const record = encodeRunRecord(run);
-    if (record.length > RECORD_LENGTH_MAX) return {recordProblem: tooLarge()};
+    if (Buffer.byteLength(record) > LIMITS.documentSize.value) return {recordProblem: tooLarge()};
     if (!(hasFinding || wantPage)) return {record};
     const place = commands && {program: commands.program, record: join(runFolder(commands.out, job), 'run.json')};
     const steps = hasFinding && wantMessages ? recordedSteps(run) : undefined;
@@ -209,4 +208,4 @@ async function documentsOf(made: RunRecord, job: Job): Promise<Pick<JobResult, '
 }
 
 const tooLarge = (): string =>
-  `the record is larger than ${RECORD_LENGTH_MAX / 2 ** 20} MiB; a smaller traffic.valueSizeBytes or a shorter --for gives a record`;
+  `the record is larger than ${limitText('documentSize')}; a smaller traffic.valueSizeBytes or a shorter --for gives a record`;

@@ -106,8 +106,8 @@ function caseXml(
 const time = (seconds: number): string => seconds.toFixed(3);
 
 function xmlText(text: string): string {
-  // XML 1.0 has no place for most control characters, not even escaped.
+  // XML 1.0 has no place for most control characters, U+FFFE, U+FFFF and single surrogates, not even escaped.
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are replaced here
-  const clean = text.replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f]/g, '\ufffd');
+  const clean = text.replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff\p{Cs}]/gu, '\ufffd');
   return clean.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
 }

@@ -1,12 +1,14 @@
 // campaign/result-store.ts: writes each result as soon as it is known: one line in results.jsonl for every run; record, page and stack
 // trace for every run that is not ok. So a campaign that is killed loses only the runs in progress.
 // Guarantee: a full disk or a folder without write permission ends no campaign. The user gets one warning, and all findings as text.
+
 import {appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync, rmSync} from 'node:fs';
 import {dirname, join} from 'node:path';
+import {reasonOf} from '../cluster/file-failure.ts';
 import {errorReport} from './error-report.ts';
 import type {JobResult} from './job.ts';
 import {decidingFinding, runFolder} from './job.ts';
-import {makeFolder, reasonOf, writeWhole} from './write-file.ts';
+import {makeFolder, writeWhole} from './write-file.ts';
 
 /** Files of one run. */
 export interface SavedRun {

@@ -27,20 +27,3 @@ export function makeFolder(path: string, mode?: number): void {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
   }
 }
-
-const REASONS: Readonly<Record<string, string>> = {
-  ENOENT: 'there is no such file or folder',
-  EACCES: 'permission denied',
-  EISDIR: 'is a directory',
-  ENOSPC: 'the disk is full',
-  EDQUOT: 'the disk quota is used up',
-  EFBIG: 'the file would be larger than the limit for files',
-  EROFS: 'the file system is read-only',
-  ENOTDIR: 'a part of the path is not a folder',
-};
-
-/** Why an operation on a file failed, in words. */
-export function reasonOf(error: unknown): string {
-  const {code = '', message} = error as NodeJS.ErrnoException;
-  return REASONS[code] ?? message;
-}

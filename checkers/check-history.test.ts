@@ -1,12 +1,14 @@
 // Unusable files cause one line with place, line and reason; the verdict on others does not depend on how the text is split.
+
 import {describe, expect, test} from 'vitest';
 import {InputError} from '../base/input-error.ts';
+import {LIMITS} from '../base/limits.ts';
 import type {KvRequest, Operation} from '../history/operation.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {Finding} from '../history/verdict.ts';
 import type {WatchLog} from '../history/watch-log.ts';
-import {checkHistory, createHistoryChecker, RUN_RECORD_SIZE_MAX} from './check-history.ts';
+import {checkHistory, createHistoryChecker} from './check-history.ts';
 
 const line = (rest: string) => `INFO  jepsen.util - ${rest.replaceAll(' | ', '\t')}\n`;
 const jepsen = [
@@ -333,7 +335,7 @@ test('a run record above the limit is rejected while it is read', () => {
   const checker = createHistoryChecker({place: 'f.log', format: 'etcdsim'});
   const piece = ' '.repeat(1024 * 1024);
   const pushAll = () => {
-    for (let size = 0; size <= RUN_RECORD_SIZE_MAX; size += piece.length) checker.push(piece);
+    for (let size = 0; size <= LIMITS.documentSize.value; size += piece.length) checker.push(piece);
   };
-  expect(pushAll).toThrow(/^f\.log: line 1: a run record of more than/);
+  expect(pushAll).toThrow('f.log: larger than the limit of 400 MiB');
 });

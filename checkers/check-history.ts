@@ -3,7 +3,9 @@
 // it is named. Text may come in pieces: logs are read line by line, so a file may be much larger than the longest string; a run record is
 // one JSON document and has a size limit.
 // Guarantee: unusable text causes one InputError with place, line and reason.
+
 import {InputError} from '../base/input-error.ts';
+import {LIMITS, limitText} from '../base/limits.ts';
 import {operationCounts} from '../history/call-log.ts';
 import {createJepsenLogReader, isJepsenLine, type RegisterCall} from '../history/readers/jepsen-log.ts';
 import {type HistoryReader, quoteLine} from '../history/readers/lines.ts';
@@ -62,9 +64,6 @@ export function coverageFrom(parts: readonly (readonly [name: string, isChecked:
   const names = (isChecked: boolean) => parts.filter((part) => part[1] === isChecked).map(([name]) => name);
   return {checked: names(true), notChecked: names(false)};
 }
-
-/** Characters of a run record at most: it must fit into memory as text and as objects at the same time. */
-export const RUN_RECORD_SIZE_MAX = 64 * 1024 * 1024;
 
 /** Characters that determine the format if the first line is longer. */
 const HEAD_SIZE = 4096;
@@ -166,11 +165,8 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
   return {
     push(chunk) {
       size += chunk.length;
-      if (size > RUN_RECORD_SIZE_MAX) {
-        throw new InputError(
-          `${place}: line 1: a run record of more than ${RUN_RECORD_SIZE_MAX} characters is not read`,
-        );
-      }
+      if (size > LIMITS.documentSize.value)
+        throw new InputError(`${place}: larger than the limit of ${limitText('documentSize')}`);
       chunks.push(chunk);
     },
     finish() {

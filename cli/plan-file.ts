@@ -1,8 +1,8 @@
 // cli/plan-file.ts: files that `etcdsim run` takes and that are no cases: plans, and run records.
 import {basename, extname} from 'node:path';
-import {parse} from 'yaml';
-import {InputError} from '../base/input-error.ts';
-import {decodeRunRecord} from '../history/record-text.ts';
+import {parseJson} from '../base/parse-json.ts';
+import {parseYaml} from '../base/parse-yaml.ts';
+import {parseRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {PLAN_FILE} from '../scenarios/overrides.ts';
@@ -22,18 +22,11 @@ export function planOrRecord(
   const document = parseText(file, text);
   if (typeof document !== 'object' || document === null) return undefined;
   if ('planVersion' in document) return {kind: 'plan'};
-  return 'format' in document ? {kind: 'record', record: decodeRunRecord(text, file)} : undefined;
+  return 'format' in document ? {kind: 'record', record: parseRunRecord(document, file)} : undefined;
 }
 
-function parseText(file: string, text: string): unknown {
-  try {
-    return extname(file) === '.json' ? JSON.parse(text) : parse(text);
-  } catch (error) {
-    if (!(error instanceof Error)) throw error;
-    const kind = extname(file) === '.json' ? 'JSON' : 'YAML';
-    throw new InputError(`${file}: not ${kind}: ${error.message.replaceAll(/\s+/g, ' ')}`);
-  }
-}
+const parseText = (file: string, text: string): unknown =>
+  (extname(file) === '.json' ? parseJson : parseYaml)(text, file);
 
 /** The plan in a file, alone or as `plan` of a larger document, as an override that replaces the whole plan. Throws InputError. */
 export function readPlan(file: string): {readonly scenario: string; readonly override: PlanOverride} {

@@ -409,7 +409,7 @@ describe('what cannot be used gives one message with its place', () => {
   test.each([
     ['{"ClientId": 0}', 'client-0/operations.json: line 1: Input'],
     [`${operation({Type: 'defragment'})}\n{"ClientId": 1,`, 'client-0/operations.json: line 2: the object that begins'],
-    [`${operation({Type: 'defragment'})}\n{"ClientId": x}`, 'client-0/operations.json: line 2: not valid JSON'],
+    [`${operation({Type: 'defragment'})}\n{"ClientId": x}`, 'client-0/operations.json: line 2: not JSON'],
     ['[]', 'client-0/operations.json: line 1: not a JSON object'],
     [operation({Type: 'snapshot'}), 'client-0/operations.json: line 1: Input.Type'],
     [operation({Type: 'range', Range: {Start: 'a'}}), 'line 1: Output has no response to a request of type range'],

@@ -1,5 +1,6 @@
 // cli/save.ts: the files of a whole campaign, its page and its JUnit report; and a single run for the demo. campaign/result-store.ts
 // writes the results of the runs.
+
 import {join, relative} from 'node:path';
 import {codeName} from '../campaign/code-commit.ts';
 import type {JobResult} from '../campaign/job.ts';
@@ -8,7 +9,7 @@ import {KNOWN_MARKS} from '../campaign/known-marks.ts';
 import type {SavedRun} from '../campaign/result-store.ts';
 import {ResultStore} from '../campaign/result-store.ts';
 import type {CampaignSummary, CauseOf, Failure, LinesOf} from '../campaign/summary.ts';
-import {reasonOf} from '../campaign/write-file.ts';
+import {reasonOf} from '../cluster/file-failure.ts';
 import {renderCampaignPage} from '../reports/bundle.ts';
 import type {ExplainedGroup} from '../reports/campaign-page.ts';
 import {writeText} from './files.ts';

@@ -33,7 +33,7 @@ test('keys of coreos.etcd2 are flags; names and addresses are those of the machi
 
 test.each([
   ['coreos: {etcd2: {}}', 'cloud-config: the first line must be #cloud-config'],
-  ['#cloud-config\ncoreos: [', 'cloud-config: no valid YAML'],
+  ['#cloud-config\ncoreos: [', 'cloud-config: line 2: not YAML'],
   ['#cloud-config\ncoreos: {etcd: {name: a}}', 'cloud-config: has no section coreos.etcd2'],
   [
     '#cloud-config\ncoreos: {etcd2: {heartbeat: 1}}',

@@ -1,9 +1,10 @@
 // cluster/cloud-config.ts: the flags of a member as Container Linux had them: the section `coreos.etcd2` of a cloud-config document. coreos-cloudinit
 // wrote each key as a variable of the service etcd2: `heartbeat-interval: 250` is ETCD_HEARTBEAT_INTERVAL=250.
 // Source: https://github.com/coreos/coreos-cloudinit/blob/master/config/etcd2.go, Documentation/cloud-config.md.
-import {parse} from 'yaml';
+
 import {InputError} from '../base/input-error.ts';
 import {nearestNames} from '../base/nearest.ts';
+import {parseYaml} from '../base/parse-yaml.ts';
 import {flagNamed, flagsOf} from '../server-core/release/flags.ts';
 import {ALWAYS_GIVEN} from './environment.ts';
 
@@ -36,12 +37,7 @@ const nameIn = (key: string): string => key.slice(key.lastIndexOf(':') + 1);
 function flagsIn(text: string): Flags {
   const problem = (what: string): InputError => new InputError(`${CLOUD_CONFIG}: ${what}`);
   if (text.split('\n', 1)[0]?.trim() !== HEADER) throw problem(`the first line must be ${HEADER}`);
-  let document: unknown;
-  try {
-    document = parse(text);
-  } catch (error) {
-    throw problem(`no valid YAML: ${(error as Error).message.split('\n', 1)[0]}`);
-  }
+  const document = parseYaml(text, CLOUD_CONFIG);
   const {coreos} = (document ?? {}) as {readonly coreos?: {readonly etcd2?: unknown}};
   const section = coreos?.etcd2;
   if (typeof section !== 'object' || section === null || Array.isArray(section))

@@ -1,7 +1,10 @@
 // cluster/problems.ts: mistakes in a value that does not fit a schema, in plain words: the place, the value, and what to use.
 // The allowed values come from the JSON Schema of the zod schema, so a message cannot differ from what is checked.
+
 import {z} from 'zod';
 import {nearestNames} from '../base/nearest.ts';
+import {typedAs} from '../base/parse-yaml.ts';
+import {printable} from '../base/printable.ts';
 
 /** One mistake. */
 export interface Problem {
@@ -48,7 +51,8 @@ export function problemsOf(issues: readonly z.core.$ZodIssue[], root: SchemaNode
     }
     const at = placeOf(issue.path);
     if (issue.code === 'custom') return [{at, message: issue.message}];
-    return [{at, message: wrongValue(nodeAt(root, issue.path, value), valueAt(value, issue.path))}];
+    const typed = typedAs(valueAt(value, issue.path.slice(0, -1)), issue.path.at(-1) ?? '');
+    return [{at, message: wrongValue(nodeAt(root, issue.path, value), valueAt(value, issue.path), typed)}];
   });
 }
 
@@ -61,16 +65,16 @@ function deepest(issue: z.core.$ZodIssue): readonly z.core.$ZodIssue[] {
   return meant?.flatMap((inner) => deepest({...inner, path: [...issue.path, ...inner.path]})) ?? [issue];
 }
 
-const placeOf = (path: Path): string => path.map(String).join('.');
+const placeOf = (path: Path): string => printable(path.map(String).join('.'));
 
 function unknownName(names: readonly string[], name: string): string {
   const [nearest] = nearestNames(name, names);
   return `there is no such setting${nearest === undefined ? '' : `; the nearest is ${nearest}`}`;
 }
 
-function wrongValue(node: SchemaNode | undefined, value: unknown): string {
-  const use = node === undefined ? '' : `; use ${allowedBy(node, value)}`;
-  return value === undefined ? `this setting is missing${use}` : `${shown(value)} is not supported${use}`;
+function wrongValue(node: SchemaNode | undefined, value: unknown, typed: string | undefined): string {
+  const use = node === undefined ? '' : `; use ${allowedBy(node, value, typed)}`;
+  return value === undefined ? `this setting is missing${use}` : `${typed ?? shown(value)} is not supported${use}`;
 }
 
 /** Long values are cut: the place says where they are. */
@@ -84,9 +88,9 @@ const SHOWN_LENGTH_MAX = 60;
 /** Longer lists of names are cut to those that resemble the value. */
 const LISTED_COUNT_MAX = 13;
 
-/** The values that a schema allows, as the end of a sentence. */
-export function allowedBy(node: SchemaNode, value?: unknown): string {
-  if (node.anyOf !== undefined) return oneOf([...new Set(node.anyOf.map((option) => allowedBy(option, value)))]);
+/** The values that a schema allows, as the end of a sentence. `typed`: the value as the file has it. */
+export function allowedBy(node: SchemaNode, value?: unknown, typed?: string): string {
+  if (node.anyOf !== undefined) return oneOf([...new Set(node.anyOf.map((option) => allowedBy(option, value, typed)))]);
   const constants = node.enum ?? (node.const === undefined ? undefined : [node.const]);
   if (constants !== undefined) {
     const names = constants.map(String);
@@ -104,7 +108,7 @@ export function allowedBy(node: SchemaNode, value?: unknown): string {
     case 'boolean':
       return 'true or false';
     case 'string':
-      if (typeof value === 'number' || typeof value === 'boolean') return `quotes for a string: "${value}"`;
+      if (typeof value === 'number' || typeof value === 'boolean') return `quotes for a string: "${typed ?? value}"`;
       return node.examples === undefined ? 'a string' : `a string such as ${oneOf(node.examples.map(String))}`;
     case 'array': {
       const {minItems = 0, maxItems} = node;

@@ -40,6 +40,7 @@ import type {
   StartSpec,
 } from './port.ts';
 import {dataDirectories} from './real/data-directories.ts';
+import {childEnvironment, requestDirectly} from './real/direct.ts';
 import type {EtcdBinary} from './real/etcd-binary.ts';
 import {findEtcd} from './real/etcd-binary.ts';
 import {readFinalStates} from './real/final-states.ts';
@@ -297,9 +298,7 @@ export class RealCluster implements ClusterPort {
     member.release = spec.release;
     member.logPath = join(this.folder, `${name}.${++member.startCount}.log`);
     const log = openSync(member.logPath, 'w');
-    // ETCD_* variables of the caller would change what is tested.
-    const inherited = Object.fromEntries(Object.entries(process.env).filter(([key]) => !key.startsWith('ETCD')));
-    const env = {...inherited, ...splitEnvironment(spec.flags).variables};
+    const env = {...childEnvironment(), ...splitEnvironment(spec.flags).variables};
     const child = spawn(binary.path, flags, {stdio: ['ignore', log, log], cwd: this.directory, env});
     closeSync(log);
     this.watchdog.guard(child);
@@ -344,8 +343,8 @@ export class RealCluster implements ClusterPort {
   private async watchStart(member: RealMember, child: ChildProcess): Promise<void> {
     while (member.process === child && !this.isClosed) {
       try {
-        const answer = await fetch(`${member.clientUrl}/version`, {signal: AbortSignal.timeout(ANSWER_MS_MAX)});
-        if (answer.ok) {
+        const answer = await requestDirectly(`${member.clientUrl}/version`, 'GET', ANSWER_MS_MAX);
+        if (answer.status === 200) {
           member.isServing = member.process === child;
           if (member.isServing && !this.others.has(member.name)) this.readInitialState(member.name);
           return;

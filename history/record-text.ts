@@ -1,6 +1,8 @@
 // history/record-text.ts: writes run records as text and reads them.
 // Guarantee: decodeRunRecord returns what encodeRunRecord was given; any other text causes an InputError with the place.
+
 import {InputError} from '../base/input-error.ts';
+import {parseJson} from '../base/parse-json.ts';
 import {checkRecord} from './check-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION, type RunRecord, runRecordSchema} from './run-record.ts';
 
@@ -13,13 +15,7 @@ export function encodeRunRecord(record: RunRecord): string {
 
 /** Reads a record; `place` is the path in the message of an InputError. */
 export function decodeRunRecord(text: string, place: string): RunRecord {
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch (error) {
-    throw new InputError(`${place}: not JSON: ${(error as Error).message}`);
-  }
-  return parseRunRecord(json, place);
+  return parseRunRecord(parseJson(text, place), place);
 }
 
 /** Checks a parsed JSON value; `place` is the path in the message of an InputError. */

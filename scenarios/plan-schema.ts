@@ -5,6 +5,7 @@
 
 import {z} from 'zod';
 import {DEFAULTS} from '../base/defaults.ts';
+import {LIMITS} from '../base/limits.ts';
 import {withCloudConfig} from '../cluster/cloud-config.ts';
 import {faultSchema} from '../cluster/faults/fault-schema.ts';
 import {DRAWN_US_MAX, HOUR_US, MEMBERS_MAX, oneIn, TIME_US_MAX, whole} from '../cluster/limits.ts';
@@ -72,13 +73,13 @@ export const planSchema = z.strictObject({
   cluster,
   world: world.prefault({}),
   traffic: trafficSchema.prefault({}),
-  faults: z.array(faultSchema).max(100_000).default([]).describe('faults, each with its time'),
+  faults: z.array(faultSchema).max(LIMITS.planFaults.value).default([]).describe('faults, each with its time'),
   history: z
     .string()
     .overwrite(normalizeHistory)
     .default('fresh')
     .describe('what the cluster has been through before the steps of its scenario; a name for reports'),
-  steps: z.array(stepSchema).max(1_000).default([]).describe('what an operator does, in order'),
+  steps: z.array(stepSchema).max(LIMITS.planSteps.value).default([]).describe('what an operator does, in order'),
   accept: z
     .array(z.strictObject({check: z.string(), why: z.string()}))
     .optional()

@@ -2,15 +2,16 @@
 // The estimates were measured with `etcdsim run healthy`: with small values an operation costs about 10 KB, members, disks and the record
 // together, and each byte of a value is kept about twelve times.
 
+import {LIMITS} from '../base/limits.ts';
 import type {Problem} from '../cluster/problems.ts';
 import type {Plan} from './plan-schema.ts';
 
 const OPERATION_BYTES = 10_000;
 const COPIES_OF_VALUES = 12;
 /** Node's default heap is 2 GB on a machine with 4 GB. The estimate is higher than what a run needs. */
-const MEMORY_BYTES_MAX = 2_000_000_000;
+const MEMORY_BYTES_MAX = LIMITS.planMemory.value;
 /** Heartbeat intervals that one member counts in a run: about a minute of computing time. */
-const TICKS_MAX = 10_000_000;
+const TICKS_MAX = LIMITS.planTicks.value;
 const SECOND_US = 1_000_000;
 
 /** Every product of settings that is too large. */

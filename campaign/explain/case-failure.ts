@@ -1,7 +1,9 @@
 // campaign/explain/case-failure.ts: the cause of the failed run of a case, for the groups of a campaign. The code of the case runs again without it.
-import {existsSync, readFileSync} from 'node:fs';
+
+import {existsSync} from 'node:fs';
 import {InputError} from '../../base/input-error.ts';
 import {isCasePath, runCaseAgain} from '../../cluster/case/run-file.ts';
+import {readText} from '../../cluster/text-file.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {binariesIn} from '../../scenarios/overrides.ts';
 import {knownCauseOf} from '../known-cause.ts';
@@ -13,7 +15,7 @@ import {mainFinding} from './failure.ts';
 export async function caseFailure({scenario, saved}: FailedSeed, hasTime: () => boolean): Promise<Failure | undefined> {
   const path = saved?.record;
   if (!isCasePath(scenario) || path === undefined || !existsSync(path) || !hasTime()) return undefined;
-  const record = decodeRunRecord(readFileSync(path, 'utf8'), path);
+  const record = decodeRunRecord(readText(path), path);
   const {plant, overrides = []} = record;
   if (binariesIn(overrides) !== undefined) return undefined;
   try {

@@ -1,9 +1,10 @@
 // campaign/explain/causes.ts: the failed runs of a campaign by their causes. One defect is one group, whatever its symptoms are: the cause is found by
 // experiment. Only failures that nothing known explains are grouped by their signature.
 
-import {existsSync, readFileSync} from 'node:fs';
+import {existsSync} from 'node:fs';
 import {groupBy} from '../../base/group-by.ts';
 import {isCasePath} from '../../cluster/case/run-file.ts';
+import {readText} from '../../cluster/text-file.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {Finding} from '../../history/verdict.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
@@ -160,8 +161,7 @@ export function failedRunOf(
   if (isCasePath(scenario) || binariesIn(overrides) !== undefined) return undefined;
   const plan = planOf(scenario, {seed, overrides});
   const path = saved?.record;
-  if (path !== undefined && existsSync(path))
-    return failedRunIn(decodeRunRecord(readFileSync(path, 'utf8'), path), plan);
+  if (path !== undefined && existsSync(path)) return failedRunIn(decodeRunRecord(readText(path), path), plan);
   return failedRunIn(runPlan(plan, {seed, plant, overrides}).record, plan);
 }
 

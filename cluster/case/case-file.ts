@@ -1,9 +1,12 @@
 // cluster/case/case-file.ts: cases as data, in YAML or JSON: a cluster, a list of steps, and what each step must return.
 // A step is one method call written down: one verb with its arguments, and modifiers. The verbs are the methods of Client, Member and
 // Cluster; those of RPCs come from the table of RPCs, with the fields of its messages. This table gives types, checks and the JSON Schema.
+
 import {z} from 'zod';
 import {InputError} from '../../base/input-error.ts';
+import {LIMITS, limitText} from '../../base/limits.ts';
 import {nearestNames} from '../../base/nearest.ts';
+import {printable} from '../../base/printable.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import type {Step} from '../api/case.ts';
 import {MEMBERS_MAX} from '../limits.ts';
@@ -298,20 +301,46 @@ export function checkCaseFile(json: unknown, place: string): CaseFile {
 function problemsIn(json: unknown, place: string): string[] {
   if (typeof json !== 'object' || json === null || Array.isArray(json))
     return [`${place}: a case is an object with title and steps`];
-  const {steps = [], ...rest} = json as {steps?: unknown};
-  const problems = mistakesIn(caseFileSchema.omit({steps: true}), rest, place);
+  const {steps = []} = json as {steps?: unknown};
+  const problems = mistakesIn(HEAD, json, place);
   if (!Array.isArray(steps) || steps.length === 0)
     return [...problems, `${place}: steps: a case needs at least one step`];
   // Checked one by one: a union of all verbs could only say that none fits.
-  const wrong = steps.flatMap((one: unknown, index) => stepProblems(one, `${place}: step ${index + 1}`));
-  return [...problems, ...wrong];
+  let callCount = 0;
+  for (const [index, one] of steps.entries()) {
+    if (problems.length >= PROBLEMS_SHOWN)
+      return [...problems, `${place}: steps from ${index + 1} on were not checked`];
+    problems.push(...stepProblems(one, `${place}: step ${index + 1}`));
+    if (problems.length > 0) continue;
+    callCount += callCountMinOf(one as Step);
+    if (callCount > LIMITS.caseCalls.value)
+      return [
+        `${place}: step ${index + 1}: more than the limit of ${limitText('caseCalls')} actions in a case; repeat less, or use traffic`,
+      ];
+  }
+  return problems;
 }
+
+/** How often a step acts on the cluster at least. Only requests count here; the driver counts all actions while the case runs. */
+function callCountMinOf(one: Step): number {
+  const {repeat: count, until, step: inner} = one as {repeat?: number; until?: string; step: Step};
+  if (count !== undefined) return (until === undefined ? count : 1) * callCountMinOf(inner);
+  return Object.keys(one).some((name) => RPC_VERBS.has(name) || KEY_VERBS.includes(name)) ? 1 : 0;
+}
+
+const KEY_VERBS = ['put', 'get', 'delete', 'txn'];
+/** A generated file can have one mistake in every step. */
+const PROBLEMS_SHOWN = 50;
+// Schemas are made once: zod compiles each at its first use.
+const HEAD = caseFileSchema.extend({steps: z.unknown().optional()});
+const REPEAT = z.strictObject({...repeat, step: z.unknown().optional()});
+const STEPS = new Map<string, z.ZodType>();
 
 function stepProblems(one: unknown, place: string): string[] {
   if (typeof one !== 'object' || one === null) return [`${place}: a step is an object`];
   if ('repeat' in one) {
-    const {step: inner, ...head} = one as {step?: unknown};
-    return [...mistakesIn(z.strictObject(repeat), head, place), ...stepProblems(inner, `${place}: repeated step`)];
+    const {step: inner} = one as {step?: unknown};
+    return [...mistakesIn(REPEAT, one, place), ...stepProblems(inner, `${place}: repeated step`)];
   }
   let verb: string;
   try {
@@ -320,10 +349,14 @@ function stepProblems(one: unknown, place: string): string[] {
     if (error instanceof InputError) return [error.message];
     throw error;
   }
-  const args = VERBS[verb];
+  const args = Object.hasOwn(VERBS, verb) ? VERBS[verb] : undefined;
   if (args === undefined)
-    return [`${place}: there is no verb '${verb}'; nearest: ${nearestNames(verb, Object.keys(VERBS)).join()}`];
-  return mistakesIn(z.strictObject({[verb]: args, ...MODIFIERS}), one, place);
+    return [
+      `${place}: there is no verb '${printable(verb)}'; nearest: ${nearestNames(verb, Object.keys(VERBS)).join()}`,
+    ];
+  const schema = STEPS.get(verb) ?? z.strictObject({[verb]: args, ...MODIFIERS});
+  STEPS.set(verb, schema);
+  return mistakesIn(schema, one, place);
 }
 
 /** Every mistake in a part of the file, each with its place. */

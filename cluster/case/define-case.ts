@@ -1,6 +1,7 @@
 // cluster/case/define-case.ts: a case: a cluster, what is done to it, and what must hold.
 
 import {InputError} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
 import {ALL_RELEASES} from '../../server-core/release/released.ts';
 import type {Case, CaseBody, CaseOptions, ClusterOptions} from '../api/case.ts';
 import {MEMBERS_MAX} from '../limits.ts';
@@ -9,8 +10,10 @@ import {releasesIn} from './release-range.ts';
 
 /** A case that a file exports by default, for `etcdsim run`, `bisect` and sweep(). Throws InputError for options that cannot be used. */
 export function defineCase(title: string, options: CaseOptions, run: CaseBody): Case {
-  checkOptions(options, title);
-  return {kind: 'etcdsim-case', title, options, run};
+  // Here, so that every output has the title on one line and without commands for a terminal.
+  const shown = printable(String(title).trim());
+  checkOptions(options, shown);
+  return {kind: 'etcdsim-case', title: shown, options, run};
 }
 
 /** The release that a case runs with when none is given: its own, or the newest one in which it makes sense. */

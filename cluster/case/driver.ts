@@ -3,6 +3,7 @@
 
 import {assert, must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
+import {LIMITS} from '../../base/limits.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {until} from '../../env/fiber.ts';
@@ -20,6 +21,7 @@ import {curl, saveSnapshot} from '../operator/operator-tools.ts';
 import {askV2} from '../operator/v2-tools.ts';
 import type {ClusterPort, Host, StartSpec} from '../port.ts';
 import {CallLog} from './call-log.ts';
+import {tooManyCalls, userLine} from './case-limits.ts';
 import {Connection} from './connection.ts';
 import {EtcdError} from './etcd-error.ts';
 import {CaseFaults} from './faults.ts';
@@ -87,6 +89,8 @@ const LOOK_EVERY_US = 20_000;
 const CHANGE_US_MAX = 30_000_000;
 /** How long an offline tool may take. */
 const TOOL_US_MAX = 60_000_000;
+/** Room for the inputs that start the cluster and open clients: a case with as many requests as the limit says must run. */
+const SETUP_COUNT = 100;
 const NOTHING = new Uint8Array();
 
 /** What an offline tool returns: files of a copy, nothing, its message if it failed, or that it is missing. */
@@ -116,6 +120,10 @@ export class Driver {
   private readonly specs = new Map<string, StartSpec>();
   readonly faults: CaseFaults;
   readonly log: CallLog;
+  /** The step of a case file that runs; code has none. */
+  step: string | undefined;
+  /** Is called when the case exceeds its limit. An error thrown to the case would not end a loop that catches errors. */
+  onLimit: ((error: InputError) => void) | undefined;
   private recipeCount = 0;
   private tools: Host | undefined;
 
@@ -131,7 +139,8 @@ export class Driver {
   perform<K extends Kind>(input: Of<K> & {readonly do: K}): Results[K] {
     this.time.enter();
     return this.unlessOmitted(input, () => {
-      this.journal.push({...this.time.moment(), input});
+      const count = this.journal.push({...this.time.moment(), input});
+      if (count === LIMITS.caseCalls.value + SETUP_COUNT) this.onLimit?.(tooManyCalls(this.step ?? userLine()));
       const handler = this.handlers[input.do as K] as (input: Of<K>) => Results[K];
       return handler(input);
     });

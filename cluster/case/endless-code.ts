@@ -3,11 +3,13 @@
 // to find the place.
 // Guarantee: code that waits, and time that a debugger or a suspended computer takes, are not counted. The limit is in seconds of real time and
 // of processor time.
+
 import inspector from 'node:inspector';
 import timers from 'node:timers';
 import {threadId, Worker} from 'node:worker_threads';
+import {LIMITS} from '../../base/limits.ts';
 
-const LIMIT_MS = 10_000;
+const LIMIT_MS = LIMITS.caseBusyTime.value * 1_000;
 /** The exit code for mistakes in the input; cli/exit-code.ts. */
 const EXIT_CODE = 2;
 const ADVICE =

@@ -1,13 +1,14 @@
 // cluster/case/load-case.ts: cases from files: TypeScript and JavaScript by their default export, YAML and JSON as data.
-import {readFileSync, statSync} from 'node:fs';
+import {statSync} from 'node:fs';
 import type {ResolveHook} from 'node:module';
 import module from 'node:module';
 import {dirname, extname, resolve} from 'node:path';
 import {pathToFileURL} from 'node:url';
-import {parseAllDocuments} from 'yaml';
 import {InputError} from '../../base/input-error.ts';
+import {parseYamlDocuments} from '../../base/parse-yaml.ts';
 import type {Case, CaseOptions} from '../api/case.ts';
 import type {ClientOptions} from '../api/cluster.ts';
+import {readText} from '../text-file.ts';
 import {checkCaseFile} from './case-file.ts';
 import {defineCase, isCase} from './define-case.ts';
 import {play} from './play.ts';
@@ -27,7 +28,7 @@ export async function loadCases(path: string): Promise<Case[]> {
 async function loadFrom(path: string): Promise<Case[]> {
   const ending = extname(path);
   if (CODE.test(ending)) return loadCode(path);
-  if (DATA.test(ending)) return loadData(path, readFileSync(path, 'utf8'));
+  if (DATA.test(ending)) return loadData(path, readText(path));
   throw new InputError(`${path}: a case is a .ts, .js, .yaml or .json file`);
 }
 
@@ -58,13 +59,10 @@ async function loadCode(path: string): Promise<Case[]> {
 
 /** Cases in YAML or JSON text. */
 export function loadData(path: string, text: string): Case[] {
-  const documents = parseAllDocuments(text);
-  const list = Array.isArray(documents) ? documents : [];
-  return list.map((document, index) => {
-    const place = list.length > 1 ? `${path}: case ${index + 1}` : path;
-    const [problem] = document.errors;
-    if (problem !== undefined) throw new InputError(`${place}: ${problem.message.split('\n', 1)[0]}`);
-    const {title, cluster = {}, clients = {}, steps, brokenAs, ...rest} = checkCaseFile(document.toJS(), place);
+  const documents = parseYamlDocuments(text, path);
+  return documents.map((document, index) => {
+    const place = documents.length > 1 ? `${path}: case ${index + 1}` : path;
+    const {title, cluster = {}, clients = {}, steps, brokenAs, ...rest} = checkCaseFile(document, place);
     const options = {
       directory: dirname(resolve(path)),
       ...cluster,

@@ -1,6 +1,8 @@
 // cluster/case/outcome.ts: what one run of a case says, and whether that is what the case announces for its release.
+
 import {AssertionError} from 'node:assert';
-import {inspect} from 'node:util';
+import {inspect, stripVTControlCharacters} from 'node:util';
+import {printable} from '../../base/printable.ts';
 import type {Finding, VerdictKind} from '../../history/verdict.ts';
 import {verdictOf, withoutAccepted} from '../../history/verdict.ts';
 import type {CaseOptions, CaseRun} from '../api/case.ts';
@@ -49,7 +51,8 @@ function failureFinding(failure: unknown, atUs: number): Finding | undefined {
   if (failure === undefined) return undefined;
   const isError = failure instanceof Error;
   const text = failure instanceof AssertionError && failure.generatedMessage ? textOfAssertion(failure) : undefined;
-  const message = (text ?? (isError ? failure.message : String(failure))).replaceAll(/\s+/g, ' ').trim();
+  const said = stripVTControlCharacters(text ?? (isError ? failure.message : String(failure)));
+  const message = printable(said.replaceAll(/\s+/g, ' ').trim());
   if (failure instanceof NeedsSimulation) return {check: EXPECTATION, kind: 'unknown', message, atUs};
   if (!(isError && OWN_ERRORS.includes(failure.name))) return {check: EXPECTATION, kind: 'violation', message, atUs};
   const {stack} = failure;

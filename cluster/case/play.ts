@@ -31,6 +31,7 @@ export async function play(
 ): Promise<Record<string, unknown>> {
   const player = new Player(context as Context, clients);
   for (const [index, step] of steps.entries()) await player.run(step, `step ${index + 1}`);
+  (context as Context).cluster.driver.step = undefined;
   player.checkBackground();
   return Object.fromEntries(player.values);
 }
@@ -54,6 +55,7 @@ class Player {
     const verb = verbOf(step, number);
     const place = `${number} (${verb})`;
     const {cluster} = this.context;
+    cluster.driver.step = place;
     if (step['at'] !== undefined) {
       const waitUs = toUs(step['at'] as Duration, place) - cluster.port.nowUs();
       if (waitUs > 0) await cluster.time.sleep(waitUs);

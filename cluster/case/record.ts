@@ -1,8 +1,10 @@
 // cluster/case/record.ts: a run of a case as a run record: the same document as for scenarios, so that it is saved, checked, replayed and
 // shown in the same way. In place of a drawn plan it has the cluster and the journal of what the case did.
+
 import {z} from 'zod';
 import {CODE_VERSION} from '../../base/code-version.ts';
 import {InputError} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
 import {availabilityOf} from '../../history/availability.ts';
 import {operationCounts} from '../../history/call-log.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -38,7 +40,7 @@ export const isCasePlan = (plan: Readonly<Record<string, unknown>>): boolean => 
 /** Reads the plan of a case record. Throws InputError. */
 export function readCasePlan(plan: Readonly<Record<string, unknown>>, place: string): CasePlan {
   const result = casePlanSchema.safeParse(plan);
-  if (result.success) return result.data;
+  if (result.success) return {...result.data, title: printable(result.data.title)};
   const [issue] = result.error.issues;
   throw new InputError(`${place}: plan.${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'not the plan of a case'}`);
 }

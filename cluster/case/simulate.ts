@@ -3,6 +3,7 @@
 import {readFileSync} from 'node:fs';
 import {resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
+import {LIMITS} from '../../base/limits.ts';
 import type {Random} from '../../base/random.ts';
 import type {JudgedRecord} from '../../checkers/run-evidence.ts';
 import type {Finding} from '../../history/verdict.ts';
@@ -11,11 +12,13 @@ import {newestOf} from '../../server-core/release/released.ts';
 import type {ServerDefects} from '../../server-core/server/config.ts';
 import type * as api from '../api/case.ts';
 import type * as apiCluster from '../api/cluster.ts';
+import {SECOND_US} from '../limits.ts';
 import type {MemberUrls} from '../port.ts';
 import {RealCluster} from '../real.ts';
 import type {MemberData} from '../simulated.ts';
 import {SimulatedCluster} from '../simulated.ts';
 import type {LoggedCall} from './call-log.ts';
+import {tooLong} from './case-limits.ts';
 import {Cluster} from './cluster.ts';
 import {checkOptions} from './define-case.ts';
 import type {DrivenStage} from './driver.ts';
@@ -33,7 +36,6 @@ const KEY_FILE = /(?:priv-key|pub-key)=([^,]+)/g;
 const MEMBERS = 3;
 const SEED = 1;
 const NO_DIGEST = '0000000000000000';
-const VIRTUAL_US_MAX = 24 * 3_600_000_000;
 
 /** The cluster of a case, with what only this project needs. */
 export interface ClusterOptions extends api.ClusterOptions {
@@ -91,7 +93,7 @@ async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?:
   const isObserved = data.length === 0;
   const world = {seed, keyFiles, fixes, addresses, isObserved, ...(defects === undefined ? {} : {defects})};
   const port = new SimulatedCluster(world);
-  const time = new Turns(port.sim.kernel, omissions?.untilUs ?? VIRTUAL_US_MAX);
+  const time = new Turns(port.sim.kernel, omissions?.untilUs ?? LIMITS.caseTime.value * SECOND_US);
   const random = port.random('case');
   return withVirtualTime({nowUs: port.nowUs, after: time.after, random: random.stream('globals')}, async () => {
     try {
@@ -153,10 +155,11 @@ async function runIn(
     if (data.length === 0) await bootstrap(cluster);
     else await cluster.startOn(data);
     const context = {cluster, client: cluster.client(), random};
+    const run = () => runBody(cluster, () => body(context));
     await withRejections(
       (reason) => rejected.push(reason),
       // With large data, a single step can take longer than an endless loop may.
-      () => runBody(cluster, () => (data.length === 0 ? endless(() => body(context)) : body(context))),
+      () => (data.length === 0 ? endless(run) : run()),
     );
   } catch (error) {
     failure = error;
@@ -195,12 +198,22 @@ async function bootstrap(cluster: Cluster): Promise<void> {
   }
 }
 
-/** Throws InputError if the body ends before any of its calls is answered. */
+/** Throws InputError if the body exceeds a limit, or ends before any of its calls is answered. */
 async function runBody(cluster: Cluster, body: () => Promise<void>): Promise<void> {
-  const {port, driver} = cluster;
+  const {port, driver, time} = cluster;
   const startUs = port.nowUs();
   const inputCount = driver.journal.length;
-  await body();
+  try {
+    await new Promise<void>((done, fail) => {
+      driver.onLimit = fail;
+      // A smaller run of the case has a shorter time, which is no mistake of the user.
+      if (time instanceof Turns && driver.omissions?.untilUs === undefined)
+        time.onLimit = (line) => fail(tooLong(driver.step ?? line));
+      Promise.resolve(body()).then(done, fail);
+    });
+  } finally {
+    if (time instanceof Turns) time.onLimit = undefined;
+  }
   const isWaiting = port.nowUs() === startUs && driver.journal.slice(inputCount).some(({input}) => input.do === 'call');
   if (isWaiting) {
     throw new InputError('the case ended before its first call was answered; write await: await client.put(…)');

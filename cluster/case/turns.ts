@@ -5,8 +5,10 @@
 // How it is kept apart from real time: turns run in callbacks of setImmediate, a batch at a time, with nothing but the case's microtasks
 // between them. `seal` closes the door after a batch. A call that arrives while it is closed comes from a real timer or from I/O, at a
 // moment that no replay could find again; it is rejected with the way to do it.
+
 import {setImmediate as realImmediate} from 'node:timers';
 import type {Kernel} from '../../sim/kernel.ts';
+import {userLine} from './case-limits.ts';
 import {beat} from './endless-code.ts';
 import {ForeignCall} from './errors.ts';
 import {asSeenByProgram, checkAlive, runAs} from './incarnation.ts';
@@ -48,6 +50,9 @@ export class Turns implements CaseTime {
   private hasSettled = false;
   private isClosed = false;
   private realCount = 0;
+  private lateLine: string | undefined;
+  /** Is called when the time of the case is over, with the last line that waits beyond it. Without it, all that waits fails. */
+  onLimit: ((line: string | undefined) => void) | undefined;
   private readonly isPassive: boolean;
 
   /** `limitUs`: virtual time that a case may take. `isPassive`: a replay steps the kernel itself. */
@@ -88,6 +93,7 @@ export class Turns implements CaseTime {
   /** Calls `act` at that virtual time, with the clock at exactly that time. Returns what cancels it. */
   at(timeUs: number, act: () => void): () => void {
     const deferred = this.defer<void>();
+    if (timeUs > this.limitUs) this.lateLine = userLine() ?? this.lateLine;
     const timer: Timer = {
       dueUs: Math.max(timeUs, this.kernel.nowUs),
       sequence: this.timerCount++,
@@ -207,6 +213,11 @@ export class Turns implements CaseTime {
     }
     if (nextUs === undefined) throw new CaseStuck('the case waits, but nothing is left to happen');
     if (nextUs > this.limitUs) {
+      if (this.onLimit !== undefined) {
+        this.onLimit(this.lateLine);
+        this.hasSettled = true;
+        return;
+      }
       throw new CaseStuck(`the case took more than ${this.limitUs / 1_000_000} s of virtual time`);
     }
     kernel.step();

@@ -30,6 +30,8 @@ export function* dial(address: string, timeoutUs: number): Fiber<Connection> {
     'grpc.max_send_message_length': -1,
     'grpc.use_local_subchannel_pool': 1,
     'grpc.enable_retries': 0,
+    // Members are on this machine, whatever https_proxy says.
+    'grpc.enable_http_proxy': 0,
   });
   const ready = new Promised<Error | undefined>();
   client.waitForReady(Date.now() + Math.min(timeoutUs / 1000, DIAL_MS_MAX), (error) => ready.resolve(error));

@@ -1,4 +1,5 @@
 // cluster/real/http-connection.ts: a connection to a real member on which HTTP requests pass. Members of 2.x serve nothing else.
+
 import {connect} from 'node:net';
 import type {Fiber} from '../../env/fiber.ts';
 import {until} from '../../env/fiber.ts';
@@ -8,6 +9,7 @@ import {Channel, Promised} from '../../env/sync.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import {clientFrame, clientPayloadOf} from '../../server-core/api/payloads.ts';
 import {CONNECTION_ERROR} from '../../server-core/rpctypes/grpc-errors.ts';
+import {requestDirectly} from './direct.ts';
 import {sendHttp} from './http-request.ts';
 
 /** A request without a response ends after this time, as with curl's --max-time. */
@@ -91,9 +93,8 @@ export class HttpConnection implements Connection {
 
   private async http(id: number, method: string, path: string): Promise<void> {
     try {
-      const signal = AbortSignal.timeout(HTTP_MS_MAX);
-      const answer = await fetch(`http://${this.remoteAddress}${path}`, {method, signal});
-      this.deliver({kind: 'http-reply', id, status: answer.status, body: await answer.text()});
+      const answer = await requestDirectly(`http://${this.remoteAddress}${path}`, method, HTTP_MS_MAX);
+      this.deliver({kind: 'http-reply', id, ...answer});
     } catch {
       this.finish('reset'); // the process ended or does not respond: a broken connection
     }

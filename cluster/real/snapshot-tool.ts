@@ -1,5 +1,6 @@
 // cluster/real/snapshot-tool.ts: offline commands of a real release, from the folder of its binary; and `snapshot restore`: etcdutl from 3.5 on,
 // etcdctl before.
+
 import {execFile} from 'node:child_process';
 import {existsSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
@@ -8,6 +9,7 @@ import {InputError} from '../../base/input-error.ts';
 import type {RestoreSpec} from '../port.ts';
 import {RESTORED_TOKEN} from '../port.ts';
 import type {MemberAddress} from '../wire/compared-cluster.ts';
+import {childEnvironment} from './direct.ts';
 import type {EtcdBinary} from './etcd-binary.ts';
 
 const execute = promisify(execFile);
@@ -20,7 +22,7 @@ export type ToolApi = '2' | '3';
 
 /** A variable selects the API of etcdctl up to 3.5; no other variable of the caller may have an effect. */
 const environment = (api: ToolApi): NodeJS.ProcessEnv => ({
-  ...Object.fromEntries(Object.entries(process.env).filter(([key]) => !key.startsWith('ETCD'))),
+  ...childEnvironment(),
   ETCDCTL_API: api,
 });
 

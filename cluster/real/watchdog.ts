@@ -2,9 +2,11 @@
 // own session has the reading end of a pipe and the list of process ids. When the pipe closes, because we closed it or
 // because we were killed without cleaning up (SIGKILL, out of memory), it kills the processes on the list and removes
 // the folder. Then it exits. A normal end, an error, SIGINT and SIGTERM use `close` too.
+
 import {type ChildProcess, spawn} from 'node:child_process';
 import {rmSync} from 'node:fs';
 import {assert} from '../../base/assert.ts';
+import {InputError} from '../../base/input-error.ts';
 
 // +pid: guard it. -pid: it has ended, and another process may reuse its number. The number of a process group is -pid.
 const SCRIPT = `
@@ -31,12 +33,19 @@ export interface Watchdog {
   close(): void;
 }
 
-/** Guards processes and the folder they work in. */
-export function startWatchdog(folder: string): Watchdog {
-  const shell = spawn('/bin/sh', ['-c', SCRIPT, 'etcdsim-watchdog', folder], {
+/** Guards processes and the folder they work in. Throws InputError where the shell cannot start, as on Windows. */
+export function startWatchdog(folder: string, shellPath = '/bin/sh'): Watchdog {
+  const shell = spawn(shellPath, ['-c', SCRIPT, 'etcdsim-watchdog', folder], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   });
+  shell.on('error', () => undefined); // it comes later; the missing id shows the failure now
+  if (shell.pid === undefined) {
+    rmSync(folder, {recursive: true, force: true});
+    throw new InputError(
+      `real etcd binaries need ${shellPath}, which cannot be started; use Linux or WSL, or run without --etcd`,
+    );
+  }
   shell.unref();
   const pipe = shell.stdin;
   assert(pipe !== null, 'the watchdog has a pipe', {folder});

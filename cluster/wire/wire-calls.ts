@@ -1,5 +1,6 @@
 // cluster/wire/wire-calls.ts: calls to single members as protobuf bytes, the same code for simulated and real ones. Unlike clientv3, nothing
 // is retried or sent to another member: a comparison must see each response.
+
 import {assert, must} from '../../base/assert.ts';
 import {WireError} from '../../base/wire.ts';
 import type {Env} from '../../env/env.ts';
@@ -18,6 +19,7 @@ import type {RpcError} from '../../server-core/rpctypes/error.ts';
 import {CONNECTION_CLOSED, CONNECTION_ERROR, undecodable} from '../../server-core/rpctypes/grpc-errors.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import type {ClusterPort, Host} from '../port.ts';
+import {requestDirectly} from '../real/direct.ts';
 import {HttpExchange} from './http-exchange.ts';
 import {bytesMessage, bytesOf} from './wire-bytes.ts';
 
@@ -176,8 +178,7 @@ export class WireCalls {
 
 async function fetchReply(url: string, method: string): Promise<HttpReply> {
   try {
-    const answer = await fetch(url, {method});
-    return {status: answer.status, body: await answer.text()};
+    return await requestDirectly(url, method, PEER_HTTP_US_MAX / 1000);
   } catch {
     return SILENT;
   }

@@ -1,5 +1,7 @@
 // history/readers/json-documents.ts: reads JSON objects that follow each other, indented or not, as Go's json.Encoder writes them.
+
 import {InputError} from '../../base/input-error.ts';
+import {parseJson} from '../../base/parse-json.ts';
 import {quoteLine} from './lines.ts';
 
 /** One object, and the line on which it begins, from 1. */
@@ -28,11 +30,7 @@ export function readJsonDocuments(text: string, place: string): JsonDocument[] {
     if (text[start] !== '{') throw refuse(`not a JSON object: ${quoteLine(text.slice(start, start + 100))}`);
     const end = endOfObject(text, start);
     if (end === undefined) throw refuse('the object that begins here has no end');
-    try {
-      documents.push({value: JSON.parse(text.slice(start, end)), line: number});
-    } catch (error) {
-      throw refuse(`not valid JSON: ${(error as Error).message}`);
-    }
+    documents.push({value: parseJson(text.slice(start, end), `${place}: line ${number}`, number), line: number});
     start = afterSpace(text, end);
   }
   return documents;

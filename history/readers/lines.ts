@@ -1,13 +1,9 @@
 // history/readers/lines.ts: splits chunks of text into numbered lines, and reports invalid ones.
 // Guarantee: a line may be split anywhere between chunks; memory is limited to one line and the current chunk; binary
 // data is an error at its first line.
+
 import {InputError} from '../../base/input-error.ts';
-
-/** A line longer than this is not a line of any format read here. */
-export const LINE_SIZE_MAX = 16 * 1024 * 1024;
-
-/** Operations in one file at most: beyond it a checker would run out of memory, so the reader says so first. */
-export const OPERATION_COUNT_MAX = 3_000_000;
+import {LIMITS, limitText} from '../../base/limits.ts';
 
 /** Takes a file's text in pieces, and returns its contents. */
 export interface HistoryReader<Result> {
@@ -40,9 +36,9 @@ export class LineSplitter {
     if (start >= chunk.length) return;
     this.restSize += chunk.length - start;
     this.rest.push(start === 0 ? chunk : chunk.slice(start));
-    if (this.restSize > LINE_SIZE_MAX) {
+    if (this.restSize > LIMITS.historyLine.value) {
       if (this.rest.some(isBinary)) throw this.error(this.number + 1, 'binary content, not text');
-      throw this.error(this.number + 1, `longer than ${LINE_SIZE_MAX} characters`);
+      throw this.error(this.number + 1, `longer than the limit of ${limitText('historyLine')}`);
     }
   }
 

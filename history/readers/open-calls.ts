@@ -1,5 +1,5 @@
 // history/readers/open-calls.ts: pairs the beginnings and ends of calls, one call at a time for each process.
-import {OPERATION_COUNT_MAX} from './lines.ts';
+import {LIMITS, limitText} from '../../base/limits.ts';
 import type {RecordedCall} from './recorded-call.ts';
 
 type Growing<Input, Output> = {
@@ -16,7 +16,8 @@ export class OpenCalls<Input, Output> {
   begin(process: number, input: Input): string | undefined {
     const open = this.openByProcess.get(process);
     if (open !== undefined) return `process ${process} invokes again while its operation ${open.id} is open`;
-    if (this.calls.length >= OPERATION_COUNT_MAX) return `more than ${OPERATION_COUNT_MAX} operations`;
+    if (this.calls.length >= LIMITS.historyOperations.value)
+      return `more than the limit of ${limitText('historyOperations')} operations`;
     const call: Growing<Input, Output> = {
       id: this.calls.length,
       client: process,

@@ -1,0 +1,51 @@
+// base/limits.ts: every limit of the size of users' input. `node tools/limits-docs.ts` writes docs/limits.md from this table.
+
+export interface Limit {
+  readonly value: number;
+  readonly unit: 'bytes' | 'characters' | 'seconds' | 'count';
+  /** What it limits, as a noun phrase. */
+  readonly what: string;
+}
+
+const MIB = 2 ** 20;
+const HOUR = 3_600;
+
+export const LIMITS = {
+  // Close to the longest string of V8.
+  documentSize: {
+    value: 400 * MIB,
+    unit: 'bytes',
+    what: 'a run record, a plan in JSON, an accept file, or a file of a robustness report',
+  },
+  // The parser needs about a hundred times as much memory.
+  yamlSize: {value: 16 * MIB, unit: 'characters', what: 'a case in YAML or JSON, or a plan in YAML'},
+  yamlValues: {value: 5_000_000, unit: 'count', what: 'values in a YAML document, with all aliases expanded'},
+  // etcd's default --max-txn-ops allows 128 nested transactions, and each takes up to four levels.
+  nesting: {value: 600, unit: 'count', what: 'levels of lists and objects in YAML, JSON and EDN'},
+  historyLine: {value: 16 * MIB, unit: 'characters', what: 'one line or operation of a Jepsen or Porcupine history'},
+  historyOperations: {value: 3_000_000, unit: 'count', what: 'operations in a Jepsen or Porcupine history'},
+  members: {value: 9, unit: 'count', what: 'initial members of a cluster'},
+  planSteps: {value: 1_000, unit: 'count', what: 'steps of the operator in a plan'},
+  planFaults: {value: 100_000, unit: 'count', what: 'faults in a plan'},
+  planTime: {value: 12 * HOUR, unit: 'seconds', what: 'each time in a plan'},
+  planMemory: {
+    value: 2_000_000_000,
+    unit: 'bytes',
+    what: 'the estimated memory of a plan: about 200,000 operations with small values',
+  },
+  planTicks: {value: 10_000_000, unit: 'count', what: 'heartbeat intervals in a plan'},
+  caseCalls: {value: 200_000, unit: 'count', what: 'requests and other actions of a case, without those of `traffic`'},
+  caseTime: {value: 24 * HOUR, unit: 'seconds', what: 'the virtual time of a case'},
+  caseBusyTime: {value: 10, unit: 'seconds', what: 'the CPU time for which the code of a case runs without waiting'},
+} as const satisfies Record<string, Limit>;
+
+export type LimitName = keyof typeof LIMITS;
+
+/** The value for people: `400 MiB`, `200,000`, `12 hours`. */
+export function limitText(name: LimitName): string {
+  const {value, unit}: Limit = LIMITS[name];
+  const grouped = String(value).replace(/\B(?=(\d{3})+$)/g, ',');
+  if (unit === 'count') return grouped;
+  if (unit === 'seconds') return value % HOUR === 0 ? `${value / HOUR} hours` : `${grouped} seconds`;
+  return unit === 'bytes' && value % MIB === 0 ? `${value / MIB} MiB` : `${grouped} ${unit}`;
+}

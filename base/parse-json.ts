@@ -1,0 +1,36 @@
+// base/parse-json.ts: the one place that parses users' JSON.
+// Guarantee: the value is not nested deeper than the limit, so recursive code can read it. Other text causes one InputError.
+import {lineEndsIn} from './decode-text.ts';
+import {InputError} from './input-error.ts';
+import {LIMITS, limitText} from './limits.ts';
+import {printable} from './printable.ts';
+
+/** The reason for all formats. */
+export const TOO_DEEP = `nested deeper than the limit of ${limitText('nesting')} levels`;
+
+/** `place` begins the message of an InputError; `firstLine`: where the text begins in its file. */
+export function parseJson(text: string, place: string, firstLine = 1): unknown {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch (error) {
+    throw new InputError(`${place}: not JSON: ${reasonOf((error as Error).message, text, firstLine)}`);
+  }
+  if (isDeeper(value, LIMITS.nesting.value)) throw new InputError(`${place}: ${TOO_DEEP}`);
+  return value;
+}
+
+/** V8 gives an offset for most mistakes, and the text around the others. */
+function reasonOf(message: string, text: string, firstLine: number): string {
+  if (text.trim() === '') return 'the file is empty';
+  const [, reason = message, offset] = /^(.*?)(?: in JSON)? at position (\d+)/s.exec(message) ?? [];
+  const line = offset === undefined ? '' : `line ${firstLine + lineEndsIn(text.slice(0, Number(offset)))}: `;
+  return `${line}${printable(reason.replaceAll(/[ \t\n]+/g, ' '))}`;
+}
+
+function isDeeper(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  if (levels === 0) return true;
+  for (const child of Array.isArray(value) ? value : Object.values(value)) if (isDeeper(child, levels - 1)) return true;
+  return false;
+}
