@@ -61,7 +61,7 @@ export interface MemberSnapshot {
   readonly members?: MemberList | undefined;
   /** The copy that its release reads at a start. */
   readonly membersReadFrom?: MembershipSource | undefined;
-  /** The copies on disk, where they differ from `members`. Releases from 3.7 on have none in a v2 store. */
+  /** The copies on disk. Releases from 3.7 on have none in a v2 store. A record may omit a copy that equals `members`. */
   readonly v2Members?: MemberList | undefined;
   readonly backendMembers?: MemberList | undefined;
   /** raft's configuration: ids. */
@@ -196,3 +196,16 @@ export const clusterLogSchema = z.strictObject({
   isSettled: z.boolean().optional(),
   undocumented: z.string().optional(),
 });
+
+type Copies = Pick<MemberSnapshot, 'v2Members' | 'backendMembers'>;
+
+/** The stored copies of the member list that differ from the list that the member works with. */
+export function differingCopies({
+  members,
+  v2Members,
+  backendMembers,
+}: Copies & Pick<MemberSnapshot, 'members'>): Copies {
+  const text = JSON.stringify(members);
+  const differs = (copy: MemberList | undefined) => copy !== undefined && JSON.stringify(copy) !== text;
+  return {...(differs(v2Members) ? {v2Members} : {}), ...(differs(backendMembers) ? {backendMembers} : {})};
+}

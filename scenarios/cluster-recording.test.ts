@@ -29,7 +29,7 @@ test('an upgrade: who is there, who runs what, how the version rises, and what e
     expect(snapshot).toMatchObject({release: '3.6.14', clusterVersion: '3.6.0', isCaughtUp: true});
     expect(snapshot.members?.members.filter(({name}) => name !== '')).toHaveLength(memberCount);
     expect(snapshot.membersReadFrom).toBe('backend');
-    expect([snapshot.v2Members, snapshot.backendMembers]).toEqual([undefined, undefined]);
+    expect([snapshot.v2Members, snapshot.backendMembers]).toEqual([snapshot.members, snapshot.members]);
     expect(snapshot.raft?.voters).toHaveLength(memberCount);
     expect(snapshot.storage?.storageVersion).toBe('3.6.0');
     expect(snapshot.hash?.hash).toBe(last[0]?.hash?.hash);

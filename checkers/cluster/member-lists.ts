@@ -6,6 +6,7 @@
 // - membership-equality: the copy that the member reads at its next start agrees with the list in use.
 // A rolling upgrade may break the last two for a while, because each member publishes itself again when it starts. They are findings only if
 // they are still broken when the run has settled. All other differences are notes.
+
 import type {
   ClusterLog,
   ListedMember,
@@ -13,6 +14,7 @@ import type {
   MemberSnapshot,
   MembershipSource,
 } from '../../history/cluster-log.ts';
+import {differingCopies} from '../../history/cluster-log.ts';
 import type {Finding} from '../../history/verdict.ts';
 
 /** A difference without harm: it went away, or no release reads it. */
@@ -70,7 +72,8 @@ interface Difference {
 }
 
 function* differencesIn(snapshot: MemberSnapshot, {published, readers}: RunFacts): Generator<Difference> {
-  const {members, membersReadFrom, v2Members, backendMembers, raft} = snapshot;
+  const {members, membersReadFrom, raft} = snapshot;
+  const {v2Members, backendMembers} = differingCopies(snapshot);
   if (members === undefined) return;
   const role = raft && raftDifference(members, raft);
   if (role !== undefined) yield {check: 'raft-membership', harms: 'at-once', text: `has a wrong member list: ${role}`};

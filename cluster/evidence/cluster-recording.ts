@@ -5,6 +5,7 @@ import {addressOf, hostOf} from '../../base/address.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {judgeMemberLists} from '../../checkers/cluster/member-lists.ts';
 import type {ClusterEvent, ClusterLog, MemberList, MemberSnapshot, StorageSnapshot} from '../../history/cluster-log.ts';
+import {differingCopies} from '../../history/cluster-log.ts';
 import {type DatabaseRoom, ROOM_BYTES_MAX, ROOM_STEP_BYTES} from '../../history/space-log.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {Finding} from '../../history/verdict.ts';
@@ -236,24 +237,26 @@ function snapshotOf(
     storage: storageOf(server),
     clusterVersion: cluster.version ?? null,
     ...(cluster.behaviours.hasDowngrades ? {downgrade: {enabled, target: targetVersion}} : {}),
-    ...memberListsOf(server),
+    ...allListsOf(server),
     raft: {voters: [...config.voters], learners: [...config.learners]},
   };
 }
 
-/** The list that the member works with, and the stored copies that differ from it. */
-export function memberListsOf({cluster, applier}: EtcdServer): MemberLists {
-  const members = listOf(cluster.members(), cluster.removedIds());
+/** The list that the member works with, and its stored copies. */
+function allListsOf({cluster, applier}: EtcdServer): MemberLists {
   const copyOf = (copy: MembersAndRemoved) => listOf([...copy.members.values()], [...copy.removed]);
-  const v2Members = cluster.v2Store === undefined ? members : copyOf(peekV2Members(cluster.v2Store));
-  const backendMembers = copyOf(readBackendMembers(applier.backend.batch));
-  const isEqual = (copy: MemberList) => JSON.stringify(copy) === JSON.stringify(members);
   return {
-    members,
+    members: listOf(cluster.members(), cluster.removedIds()),
     membersReadFrom: cluster.behaviours.recoversFrom,
-    ...(isEqual(v2Members) ? {} : {v2Members}),
-    ...(isEqual(backendMembers) ? {} : {backendMembers}),
+    ...(cluster.v2Store === undefined ? {} : {v2Members: copyOf(peekV2Members(cluster.v2Store))}),
+    backendMembers: copyOf(readBackendMembers(applier.backend.batch)),
   };
+}
+
+/** The list that the member works with, and the stored copies that differ from it. */
+export function memberListsOf(server: EtcdServer): MemberLists {
+  const lists = allListsOf(server);
+  return {members: lists.members, membersReadFrom: lists.membersReadFrom, ...differingCopies(lists)};
 }
 
 function storageOf({applier}: EtcdServer): StorageSnapshot {
