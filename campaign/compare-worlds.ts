@@ -5,6 +5,7 @@ import {LOOK_FIELDS} from '../cluster/operator/look.ts';
 import type {SeenStep} from '../cluster/operator/operator-options.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {Plan} from '../scenarios/plan.ts';
+import type {RunOutcome} from '../scenarios/run-plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
 import {runPlanOnBinaries} from './run-on-binaries.ts';
 
@@ -40,9 +41,24 @@ export async function compareWorlds(
       `--compare compares what members report after each step, and ${drawn.scenario} has no steps; rolling-upgrade has some`,
     );
   }
-  const plan: Plan = {...drawn, faults: []};
+  return comparisonOf(await runInBothWorlds({...drawn, faults: []}, etcd, seed));
+}
+
+export type WorldRun = Pick<RunOutcome, 'record' | 'operator'>;
+export type BothWorlds = Readonly<Record<'real' | 'simulated', WorldRun>>;
+
+/** Runs the plan on real members, and then on simulated ones, whose steps are about the same members. */
+export async function runInBothWorlds(
+  plan: Plan,
+  etcd: Readonly<Record<string, string>>,
+  seed: number,
+): Promise<BothWorlds> {
   const real = await runPlanOnBinaries(plan, etcd, {seed, comparison: {}});
   const simulated = runPlan(plan, {seed, comparison: {targets: real.operator.targets}});
+  return {real, simulated};
+}
+
+export function comparisonOf({real, simulated}: BothWorlds): WorldComparison {
   const steps = real.operator.seen;
   const differences = differencesOf(steps, simulated.operator.seen);
   return {real: real.record, simulated: simulated.record, steps, differences};

@@ -17,9 +17,12 @@ export async function compareRunCommand(
   {seed, json}: {readonly seed: number; readonly json: boolean},
 ): Promise<number> {
   const comparison = await compareWorlds(plan, etcd, seed);
-  const {real, simulated, differences} = comparison;
   if (json) console.log(JSON.stringify(comparison));
   else for (const line of comparisonLines(plan, seed, comparison)) console.log(line);
+  return exitCodeOfComparison(comparison);
+}
+
+export function exitCodeOfComparison({real, simulated, differences}: WorldComparison): number {
   return differences.length > 0 ? EXIT_VIOLATION : exitCodeOf(verdictOfAll([real.verdict, simulated.verdict]));
 }
 

@@ -21,7 +21,7 @@ const SEEDS = '1..2';
 const OUT = 'etcdsim-out';
 
 /** Returns the exit code: 0 if the defect is found and the healthy cluster passes. */
-export async function demoCommand(): Promise<number> {
+export async function demoCommand({jobs = '1'}: {readonly jobs?: string} = {}): Promise<number> {
   console.log(`1. A cluster with a deliberate defect: ${DEFECT.summary}.\n`);
   const found = await findDefect();
   if (found === undefined) {
@@ -30,7 +30,7 @@ export async function demoCommand(): Promise<number> {
   }
   for (const line of defectLines(found, saveRecord(found.result, OUT))) console.log(line);
   console.log('\n2. The same etcd without the defect, with power cuts, network partitions and other faults:\n');
-  const code = await runCommand(SCENARIOS, {seeds: SEEDS, jobs: '1', set: []});
+  const code = await runCommand(SCENARIOS, {seeds: SEEDS, jobs, set: []});
   const release = newestOf('3.5');
   console.log(`\n3. Now try your release, or your upgrade:\n`);
   console.log(`  ${programName()} run swarm --release ${release} --seeds 1..100`);

@@ -1,12 +1,18 @@
 // cli/errata-find.ts: `etcdsim known-bugs find <id>`: runs the case of a known bug in a release that has it.
-import {caseOf, newestAffected} from './errata-cases.ts';
+import {releaseNamed} from '../cluster/case/release-range.ts';
+import {namedCase} from '../cluster/case/run-file.ts';
+import {Search} from './compat/known-bug-fields.ts';
+import {caseOf, knownBug, newestAffected} from './errata-cases.ts';
 import type {RunArguments} from './run-command.ts';
 import {runCommand} from './run-command.ts';
 
 /** Runs the command, with the output and the exit codes of `etcdsim run`. */
-export function errataFindCommand(
+export async function errataFindCommand(
   id: string,
   given: Pick<RunArguments, 'release' | 'seeds' | 'jobs' | 'json'>,
 ): Promise<number> {
-  return runCommand([caseOf(id)], {release: newestAffected(id), ...given, set: []});
+  const path = caseOf(id);
+  const release = releaseNamed(given.release ?? newestAffected(id), '--release', 'v2-and-v3');
+  const search = new Search(id, knownBug(id), release, (await namedCase(path)).options);
+  return runCommand([path], {...given, release, search, set: []});
 }

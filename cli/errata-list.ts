@@ -2,6 +2,7 @@
 import {releaseNamed, releasesIn} from '../cluster/case/release-range.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../scenarios/known-bugs/known-bug.ts';
+import {bugFields} from './compat/known-bug-fields.ts';
 import {caseOf, knownBug} from './errata-cases.ts';
 import {EXIT_OK} from './exit-code.ts';
 import {programName} from './program-name.ts';
@@ -15,7 +16,7 @@ export function errataCommand({json = false, release}: {readonly json?: boolean;
   const bugs = [...KNOWN_BUGS].filter(
     ([id, {releases}]) => wanted === undefined || releasesIn(releases, id).includes(wanted),
   );
-  if (json) console.log(JSON.stringify(bugs.map(([id, bug]) => ({id, ...bug}))));
+  if (json) console.log(JSON.stringify(bugs.map(([id, bug]) => ({id, ...bug, ...bugFields(id, bug)}))));
   else {
     const width = Math.max(...bugs.map(([id]) => id.length)) + 2;
     for (const [id, bug] of bugs) {
@@ -34,7 +35,7 @@ function releasesText({releases, isOpen, isByDesign}: KnownBug): string {
 /** Explains one bug. */
 export function errataShowCommand(id: string, {json = false}: {readonly json?: boolean}): number {
   const bug = knownBug(id);
-  if (json) console.log(JSON.stringify({id, ...bug}));
+  if (json) console.log(JSON.stringify({id, ...bug, ...bugFields(id, bug)}));
   else for (const line of showLines(id, bug)) console.log(line);
   return EXIT_OK;
 }

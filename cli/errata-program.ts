@@ -62,6 +62,7 @@ export function addErrata(program: Command, exits: Exits): void {
     .option('--all', 'verify every known bug')
     .option('--releases <range>', "releases to run, as in '3.4-3.7' or '3.5.16+' (default: all)")
     .addOption(jobsOption())
+    .option('--seeds <a..b>', 'search these seeds, only in the last release with the bug and the first one without it')
     .option('--write', 'write the results to docs/track-record.md')
     .option('--json', 'print one JSON document')
     .action(

@@ -4,14 +4,17 @@ import {fileURLToPath} from 'node:url';
 import {InputError} from '../base/input-error.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {bisectCases, exitCodeOfBisect} from './case-command.ts';
+import {verifyWithSeeds} from './compat/verify-seeds.ts';
 import {caseOf} from './errata-cases.ts';
 import {trackRecordPage} from './errata-track-record.ts';
+import {parseSeeds} from './values.ts';
 
 /** Options as typed by the user. */
 export interface ErrataVerifyGiven {
   readonly all?: boolean;
   readonly releases?: string;
   readonly jobs?: string;
+  readonly seeds?: string;
   readonly json?: boolean;
   readonly write?: boolean;
 }
@@ -26,6 +29,11 @@ export async function errataVerifyCommand(texts: readonly string[], given: Errat
     throw new InputError('--write needs --all without --releases: the track record lists all known bugs and releases');
   const shown = [...KNOWN_BUGS].filter(([, bug]) => bug.case !== undefined).map(([id]) => id);
   const ids = all ? shown : texts;
+  const seeds = given.seeds === undefined ? undefined : parseSeeds(given.seeds);
+  // The track record has every release, each with the seed of its case.
+  if (seeds !== undefined && write)
+    console.error('etcdsim: --write runs each case with its own seed; --seeds is not used');
+  else if (seeds !== undefined) return exitCodeOfBisect(await verifyWithSeeds(ids, seeds, given));
   const results = await bisectCases(ids.map(caseOf), given);
   if (write) {
     const path = fileURLToPath(new URL('../docs/track-record.md', import.meta.url));

@@ -2,6 +2,7 @@
 import {Command, Option} from 'commander';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {addCases} from './case-program.ts';
+import {addReal} from './compat/real-program.ts';
 import {addDataDir} from './data-dir-program.ts';
 import {addErrata} from './errata-program.ts';
 import {jobsOption} from './options.ts';
@@ -44,10 +45,12 @@ export function makeProgram(): Command {
   addErrata(program, exits);
   addCases(program, exits);
   addDiskFaults(program);
+  addReal(program, exits);
   program
     .command('demo', {hidden: true})
     .description('what `npm start` shows')
-    .action(exits(async () => (await import('./demo-command.ts')).demoCommand()));
+    .option('--jobs <n>', 'number of threads', '1')
+    .action(exits(async (given) => (await import('./demo-command.ts')).demoCommand(given)));
   return program;
 }
 

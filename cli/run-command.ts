@@ -20,6 +20,7 @@ import {planOf} from '../scenarios/run-scenario.ts';
 import {checkRelease} from '../server-core/release/released.ts';
 import {compareCases} from './compare-case.ts';
 import {compareRunCommand} from './compare-run.ts';
+import type {Search} from './compat/known-bug-fields.ts';
 import {requireEmpty} from './data-dir-files.ts';
 import {explainCommand} from './explain.ts';
 import {readText, requireFolder} from './files.ts';
@@ -61,6 +62,8 @@ export interface RunArguments {
   readonly guided?: boolean;
   readonly trace?: boolean;
   readonly json?: boolean;
+  /** `known-bugs find`: sees every result, and adds its fields to the JSON document. */
+  readonly search?: Search;
   readonly robustnessReport?: string;
   readonly explain?: boolean;
 }

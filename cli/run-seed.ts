@@ -13,6 +13,7 @@ import type {Stopper} from '../campaign/stopper.ts';
 import {isCasePlan} from '../cluster/case/record.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
+import type {Search} from './compat/known-bug-fields.ts';
 import {exitCodeOf} from './exit-code.ts';
 import type {ExplainedRun} from './explain.ts';
 import {explainAndSave, obstacleToExplain} from './explain.ts';
@@ -30,6 +31,7 @@ export interface SeedOutput {
   readonly junit?: string;
   readonly trace?: boolean;
   readonly json?: boolean;
+  readonly search?: Search;
   readonly robustnessReport?: string;
   /** False: the findings are printed, not explained. */
   readonly explain?: boolean;
@@ -53,6 +55,7 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
     store,
     onResult: (result, saved) => {
       finished = {result, saved};
+      given.search?.add(result);
     },
   });
   if (outcome.invalid !== undefined) throw outcome.invalid;
@@ -60,7 +63,8 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
   const result = finished?.result;
   const written = reportOf(job, result, given.robustnessReport);
   if (given.json === true) {
-    process.stdout.write(result?.record ?? `${JSON.stringify(withoutRecord(job, result, outcome))}\n`);
+    const text = result?.record ?? `${JSON.stringify(withoutRecord(job, result, outcome))}\n`;
+    process.stdout.write(given.search?.withFields(text) ?? text);
   } else if (result === undefined) {
     console.log(`${stopLine({...outcome, abandonedCount: 0})} ${job.scenario} seed ${job.seed} has no result.`);
   } else {

@@ -10,6 +10,7 @@ import {ResultStore} from '../campaign/result-store.ts';
 import type {Stopper} from '../campaign/stopper.ts';
 import type {CauseOf, Failure, LinesOf} from '../campaign/summary.ts';
 import {SCENARIOS} from '../scenarios/catalog.ts';
+import type {Search} from './compat/known-bug-fields.ts';
 import {cpuSeconds} from './cpu-time.ts';
 import {exitCodeOf} from './exit-code.ts';
 import {
@@ -53,6 +54,7 @@ export interface SeedsOutput {
   readonly junit?: string;
   readonly digests?: boolean;
   readonly json?: boolean;
+  readonly search?: Search;
   /** False: failures are listed, not explained. */
   readonly explain?: boolean;
 }
@@ -80,6 +82,7 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
       keepDigests: given.digests,
       onResult: (result) => {
         guide?.learn(result);
+        given.search?.add(result);
         progress.add(result.verdict !== 'ok');
       },
     });
@@ -146,7 +149,7 @@ function growthLines({runs, marks, situations, lastNewRun, hasStopped}: Growth):
 
 function documentOf(
   {summary, seconds, stoppedBy, abandonedCount}: CampaignOutcome,
-  {digests}: SeedsOutput,
+  {digests, search}: SeedsOutput,
   {
     reproduce,
     guide,
@@ -162,6 +165,7 @@ function documentOf(
   },
 ) {
   return {
+    ...search?.fields(),
     verdict: summary.verdict,
     seconds: Math.round(seconds * 1000) / 1000,
     cpuSeconds: Math.round(cpuSeconds() * 1000) / 1000,

@@ -5,6 +5,7 @@ import {InputError} from '../base/input-error.ts';
 import {parseJson} from '../base/parse-json.ts';
 import {checkRecord} from './check-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION, type RunRecord, runRecordSchema} from './run-record.ts';
+import {withoutSearchFields} from './search-fields.ts';
 
 const READABLE_VERSIONS: readonly unknown[] = [1, RUN_RECORD_VERSION];
 
@@ -29,7 +30,7 @@ export function parseRunRecord(json: unknown, place: string): RunRecord {
       `${place}: run record of format version ${String(head.formatVersion)}; this etcdsim reads ${READABLE_VERSIONS.join(' and ')}`,
     );
   }
-  const result = runRecordSchema.safeParse(json);
+  const result = runRecordSchema.safeParse(withoutSearchFields(head));
   if (result.success) {
     const record = result.data as RunRecord;
     checkRecord(record, place);

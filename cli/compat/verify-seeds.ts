@@ -1,0 +1,83 @@
+// cli/compat/verify-seeds.ts: `known-bugs verify --seeds`, as in etcdsim 0.1: searches seeds where a bug begins and ends. All seeds on all
+// releases would take hours.
+import type {Case} from '../../cluster/api/case.ts';
+import type {BisectRow} from '../../cluster/case/bisect.ts';
+import {isAsExpected} from '../../cluster/case/bisect.ts';
+import {releasesFor, whyNotSimulated} from '../../cluster/case/define-case.ts';
+import {releasesIn} from '../../cluster/case/release-range.ts';
+import {namedCase} from '../../cluster/case/run-file.ts';
+import {sweep} from '../../cluster/case/sweep.ts';
+import {minorOf} from '../../server-core/release/release.ts';
+import type {BisectResult} from '../case-command.ts';
+import {caseOf, knownBug} from '../errata-cases.ts';
+import type {SeedRange} from '../values.ts';
+
+/** A release without the bug gets at least this number of seeds. */
+const SEEDS_MIN = 20;
+/** And this multiple of the seeds that finding the bug took: it is then missed by chance about once in twenty times. */
+const SEEDS_FOLD = 3;
+
+/** The result of one release: that of the first seed that does not pass, or of the last one. */
+interface SearchedRow extends BisectRow {
+  readonly seed: number;
+  readonly tries: number;
+}
+
+/** Searches in the last release with the bug and the first one without it, in each minor, and prints a line for each. */
+export async function verifyWithSeeds(
+  ids: readonly string[],
+  seeds: SeedRange,
+  {releases, json = false}: {readonly releases?: string; readonly json?: boolean},
+): Promise<BisectResult[]> {
+  const results: BisectResult[] = [];
+  for (const [id, path] of ids.map((one) => [one, caseOf(one)] as const)) {
+    const one = await namedCase(path);
+    const {affected, fixed} = boundariesOf(id, one, releases);
+    const rows: SearchedRow[] = [];
+    const search = async (release: string, last: number): Promise<void> => {
+      for await (const row of resultIn(one, release, {...seeds, last})) {
+        rows.push(row);
+        if (!json) console.log(lineOf(row));
+      }
+    };
+    if (!json) console.log(`${id}: ${one.title}`);
+    for (const release of affected) await search(release, seeds.last);
+    const count = Math.max(SEEDS_MIN, ...rows.map(({tries}) => SEEDS_FOLD * tries));
+    for (const release of fixed) await search(release, Math.min(seeds.last, seeds.first + count - 1));
+    results.push({title: one.title, path, rows});
+  }
+  if (json) console.log(JSON.stringify(results));
+  return results;
+}
+
+function boundariesOf(id: string, one: Case, range: string | undefined): {affected: string[]; fixed: string[]} {
+  const possible = releasesFor(one, range).filter((release) => whyNotSimulated(one, release) === undefined);
+  const withBug = releasesIn(one.options.brokenIn ?? knownBug(id).releases, id);
+  const [affected, fixed]: [string[], string[]] = [[], []];
+  for (const minor of new Set(possible.map(minorOf))) {
+    const patches = possible.filter((release) => minorOf(release) === minor);
+    const last = patches.findLastIndex((release) => withBug.includes(release));
+    if (last >= 0) affected.push(...patches.slice(last, last + 1));
+    fixed.push(...patches.slice(last + 1, last + 2));
+  }
+  return {affected, fixed};
+}
+
+async function* resultIn(one: Case, release: string, {first, last}: SeedRange): AsyncGenerator<SearchedRow> {
+  for await (const {seed, verdict, reason, accepted, isAnnounced} of sweep(one, {
+    releases: release,
+    seeds: [first, last],
+  })) {
+    if (verdict === 'ok' && seed < last) continue;
+    yield {releases: [release], outcome: {verdict, reason, accepted}, isAnnounced, seed, tries: seed - first + 1};
+    return;
+  }
+}
+
+function lineOf(row: SearchedRow): string {
+  const {releases, outcome, seed, tries} = row;
+  const seeds = tries === 1 ? `seed ${seed}` : `seeds ${seed - tries + 1}..${seed}`;
+  const result =
+    outcome.verdict === 'ok' ? `passes with ${seeds}` : `${outcome.verdict} with seed ${seed}: ${outcome.reason}`;
+  return `  ${releases.join().padEnd(8)}${result}${isAsExpected(row) ? '' : '   <- not as expected'}`;
+}
