@@ -31,7 +31,8 @@ const ofClients = (title: string, rule: string, source: string): Guarantee => ({
   isForClients: true,
 });
 
-const GUARANTEES: Readonly<Record<string, Guarantee>> = {
+/** By the name of the check. */
+export const GUARANTEES: Readonly<Record<string, Guarantee>> = {
   'election-safety': ofMembers('Two members were the leader of one term', 'a term has at most one leader', RAFT),
   'one-vote-per-term': ofMembers('A member voted twice in one term', 'a member has one vote in each term', RAFT),
   'vote-for-newer-log': ofMembers(

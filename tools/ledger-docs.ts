@@ -14,7 +14,7 @@ const HEAD = [
   '# Releases',
   '',
   "What clients and operators can observe of etcd's changes from 3.0.0 on, and whether the simulated releases show it.",
-  'Made from `server-core/release/ledger/` by `npm run ledger`; do not edit. How to add a change: [new-minor.md](new-minor.md).',
+  'Made from `server-core/release/ledger/` by `npm run docs`; do not edit. How to add a change: [new-minor.md](new-minor.md).',
   '',
   'All simulated releases use the raft library of 3.6. Its known bugs in older releases have switches of their own.',
   '',
@@ -23,7 +23,7 @@ const HEAD = [
 ];
 
 /** The whole page. */
-function ledgerPage(): string {
+export function ledgerPage(): string {
   const parts = Object.entries<Readonly<Record<string, Change>>>(LEDGER);
   const rowOf = (name: string, changes: readonly Change[]): string => {
     const missing = changes.filter(({notSimulated}) => notSimulated !== undefined).length;

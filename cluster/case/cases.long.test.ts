@@ -32,29 +32,6 @@ function boundariesOf(one: Case): string[] {
   return all.filter((release, i) => kindOf(all[i - 1]) !== kindOf(release) || kindOf(all[i + 1]) !== kindOf(release));
 }
 
-/** The table of docs/public-reports.md: every case whose title names a report. */
-function reportTable(): string {
-  const rows = cases.flatMap(({file, one: {title, options}}) => {
-    if (!/#\d/.test(title)) return [];
-    const {brokenIn = 'no release', notSimulated} = options;
-    const wrong = notSimulated === undefined ? '' : ` (not simulated: ${notSimulated.releases})`;
-    return [`| ${title} | ${brokenIn}${wrong} | [case](../scenarios/cases/${file}) |\n`];
-  });
-  return `# Public bug reports as cases
-
-Each report is a case that runs on every release: \`etcdsim bisect FILE\`. Numbers without a project are issues of etcd. "Fails in" says what real
-etcd does. Where the simulation is known to differ, the case says why, and \`bisect\` prints it. \`npx vitest run cluster/case/cases.test.ts -u\`
-writes this table.
-
-| report | fails in | |
-|---|---|---|
-${rows.join('')}`;
-}
-
-test('docs/public-reports.md lists every report that is a case', async () => {
-  await expect(reportTable()).toMatchFileSnapshot('../../docs/public-reports.md');
-});
-
 describe.each(cases.map(({one}) => [one.title, one] as const))('%s', (title, one) => {
   test('fails where etcd has the bug, and only there', async () => {
     const surprises: string[] = [];

@@ -1,21 +1,19 @@
-// tools/plan-docs.ts: the tables of docs/plans.md, made from the schema of plans, the table of defaults in it, and the lists of states and failpoints.
+// tools/docs/plan-tables.ts: the tables of docs/plans.md, made from the schema of plans, the table of defaults in it, and the lists of states and failpoints.
 
-import {describeReleases} from '../cluster/case/release-range.ts';
-import {AWAITED_STATES} from '../cluster/faults/awaited-states.ts';
-import type {SchemaNode} from '../cluster/problems.ts';
-import {allowedBy, inputSchemaOf} from '../cluster/problems.ts';
-import {planSchema} from '../scenarios/plan.ts';
-import {FAILPOINTS} from '../server-core/release/failpoints.ts';
-import {isIn} from '../server-core/release/ledger/columns.ts';
-import {PLAYABLE_MINORS, releasesOf} from '../server-core/release/released.ts';
+import {describeReleases} from '../../cluster/case/release-range.ts';
+import {AWAITED_STATES} from '../../cluster/faults/awaited-states.ts';
+import type {SchemaNode} from '../../cluster/problems.ts';
+import {allowedBy, inputSchemaOf} from '../../cluster/problems.ts';
+import {planSchema} from '../../scenarios/plan.ts';
+import {FAILPOINTS} from '../../server-core/release/failpoints.ts';
+import {isIn} from '../../server-core/release/ledger/columns.ts';
+import {PLAYABLE_MINORS, releasesOf} from '../../server-core/release/released.ts';
+import {type Sections, tableOf} from './markdown.ts';
 
-/** Sections of the document: a marker line with the name, the generated lines, and an end marker. */
-const SECTION = /(<!-- generated: ([\w-]+) -->)[\s\S]*?(<!-- end -->)/g;
-
-/** The document with tables that match the code. */
-export function withPlanTables(text: string): string {
+/** The sections of the page. */
+export function planSections(): Sections {
   const schema = inputSchemaOf(planSchema);
-  const tables: Readonly<Record<string, readonly string[]>> = {
+  return {
     settings: settingsTable(schema),
     faults: kindsTable(schema.properties?.['faults']),
     steps: kindsTable(schema.properties?.['steps']),
@@ -25,20 +23,7 @@ export function withPlanTables(text: string): string {
     ),
     failpoints: failpointsTable(),
   };
-  return text.replaceAll(SECTION, (_all, start: string, name: string, end: string) => {
-    const lines = tables[name];
-    if (lines === undefined) throw new Error(`docs/plans.md: there is no table ${name}`);
-    return `${start}\n${lines.join('\n')}\n${end}`;
-  });
 }
-
-const row = (cells: readonly string[]): string => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-
-const tableOf = (head: readonly string[], rows: readonly (readonly string[])[]): string[] => [
-  row(head),
-  `|${'---|'.repeat(head.length)}`,
-  ...rows.map(row),
-];
 
 function settingsTable(schema: SchemaNode): string[] {
   return tableOf(['setting', 'values', 'default', 'meaning'], settingsBelow(schema, ''));

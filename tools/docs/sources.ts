@@ -1,4 +1,4 @@
-// tools/doc-sources.ts: code in documents that is taken from source files: examples that tests run, and declarations of the library.
+// tools/docs/sources.ts: code in documents that is taken from source files: examples that tests run, and declarations of the library.
 
 /** A block of code below the path of its file: `<!-- docs/examples/vitest.test.ts -->`. */
 const SOURCE = /(<!-- ([\w./-]+\.(?:ts|mjs|yaml)) -->\n```\w+\n)[\s\S]*?(```\n)/g;

@@ -1,0 +1,64 @@
+// The manual matches the code, its links work, and it describes today's product only.
+import {existsSync, statSync} from 'node:fs';
+import {join} from 'node:path';
+import {expect, test} from 'vitest';
+import {makeProgram} from '../../cli/program.ts';
+import {ROOT, sourceFiles} from '../source-files.ts';
+import {generatedFiles, manualPages, readFromRoot} from './generated.ts';
+import {withSections} from './markdown.ts';
+import {deadLinks, diaryIn} from './rules.ts';
+
+const pages = manualPages();
+const found = (files, find) => files.flatMap((file) => find(file).map((what) => `${file.path}: ${what}`));
+
+function read(path) {
+  if (!existsSync(join(ROOT, path))) return undefined;
+  return statSync(join(ROOT, path)).isDirectory() ? '' : readFromRoot(path);
+}
+
+test('no page or schema is stale: `npm run docs` writes them', async () => {
+  const stale = (await generatedFiles()).filter(({path, text}) => readFromRoot(path) !== text);
+  expect(stale.map(({path}) => path)).toEqual([]);
+});
+
+test('no link or anchor is dead', () => {
+  expect(found(pages, (page) => deadLinks(page, read))).toEqual([]);
+});
+
+test('pages that the code names exist', () => {
+  const code = sourceFiles().filter(({path}) => !path.endsWith('.test.ts'));
+  const named = ({text}) => text.match(/(?<![\w/])docs\/[\w/-]+\.md/g) ?? [];
+  const isMissing = (path) => path !== 'docs/track-record.md' && read(path) === undefined;
+  expect(found(code, (file) => named(file).filter(isMissing))).toEqual([]);
+});
+
+test('the README leads to every page', () => {
+  const readme = readFromRoot('README.md');
+  const paths = pages.map(({path}) => path).filter((path) => /^docs\/[^/]+$/.test(path));
+  expect(paths.length).toBeGreaterThan(10);
+  expect(paths.filter((path) => !readme.includes(`](${path})`))).toEqual([]);
+});
+
+test('pages, changelog and help have no date, commit or path outside the repository', () => {
+  const helpOf = (command) => {
+    let text = '';
+    command.configureOutput({writeOut: (part) => (text += part)}).outputHelp();
+    return [{path: `${command.name()} --help`, text}, ...command.commands.flatMap(helpOf)];
+  };
+  expect(pages.map(({path}) => path)).toContain('CHANGELOG.md');
+  expect(found([...pages, ...helpOf(makeProgram())], diaryIn)).toEqual([]);
+});
+
+test('the rules find what they are for', () => {
+  const files = {'docs/b.md': '# Is `it` safe?\n```\n# comment\n```'};
+  const text = '# Top\n[1](b.md#is-it-safe) [2](b.md#comment) [3](c.md) [4](#top) [5](#end) `[6](d.md)`';
+  expect(deadLinks({path: 'docs/a.md', text}, (path) => files[path])).toEqual(['b.md#comment', 'c.md', '#end']);
+  const diary = 'On 3 May, 2020-01-02 (December), 12ab34c read ../shared. Member e8dc87f1a5f81381 defaced 1000000.';
+  expect(diaryIn({path: 'a.md', text: diary})).toEqual(['3 May', '2020-01-02', 'December', '../shared', '12ab34c']);
+});
+
+test('a count is filled within its line, and an unknown name is an error', () => {
+  const page = {path: 'a.md', text: 'has <!-- generated: n -->1<!-- end --> bugs'};
+  expect(withSections(page, {n: 1200})).toBe('has <!-- generated: n -->1,200<!-- end --> bugs');
+  expect(() => withSections(page, {})).toThrow("a.md: tools/docs/ generates no 'n'");
+});

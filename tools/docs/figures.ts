@@ -1,0 +1,15 @@
+// tools/docs/figures.ts: totals of measured tables, so that a figure is written down once.
+import type {Sections} from './markdown.ts';
+
+/** The counts. `read` gets a path from the root. */
+export function figureSections(read: (path: string) => string): Sections {
+  const explained = read('tools/explained-results.md').match(/^\| `.*$/gm) ?? [];
+  const [, table = ''] = /^\| real etcd \| calls compared.*\n((?:\|.*\n)+)/m.exec(read('docs/accuracy.md')) ?? [];
+  const calls = (table.match(/\d+,\d{3}/g) ?? []).map((cell) => Number(cell.replace(',', '')));
+  if (calls.length === 0) throw new Error('docs/accuracy.md has no table of compared calls');
+  return {
+    'compared-call-count': calls.reduce((sum, count) => sum + count),
+    'explained-count': explained.length,
+    'rightly-explained-count': explained.filter((row) => row.endsWith('| right |')).length,
+  };
+}
