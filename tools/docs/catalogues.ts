@@ -102,5 +102,7 @@ function caseCell(id: string, bug: KnownBug, cases: readonly CaseInFile[]): stri
   const wrong = notSimulated === undefined ? [] : releasesIn(notSimulated.releases, id);
   const failing = describeReleases(releasesFor(one).filter((name) => broken.includes(name) && !wrong.includes(name)));
   const isWhole = failing === describeReleases(releasesIn(bug.releases, id));
-  return `[case](../${CASES}/${file})${isWhole ? '' : `, fails in ${failing}`}`;
+  // Users search the page for the number of a report, which is not always the id.
+  const numbers = (one.title.match(/#\d+/g) ?? []).filter((number) => !id.startsWith(number.slice(1)));
+  return `[${['case', ...numbers].join(' ')}](../${CASES}/${file})${isWhole ? '' : `, fails in ${failing}`}`;
 }

@@ -1,10 +1,61 @@
 // tools/docs/formats.ts: the fields of what etcdsim writes, for docs/formats.md.
+import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {z} from 'zod';
+import {acceptedLines} from '../../campaign/accepted-failures.ts';
+import type {JobResult} from '../../campaign/job.ts';
+import {ResultStore} from '../../campaign/result-store.ts';
 import {runRecordSchema} from '../../history/run-record.ts';
 import {code, plain, type Sections, tableOf} from './markdown.ts';
 
+/** Examples. The code that writes the real files writes their lines, so these have today's fields. */
+const PASSED = {
+  scenario: 'swarm',
+  seed: 1,
+  verdict: 'ok',
+  findings: [],
+  releases: ['3.5.33'],
+  digest: '0123456789abcdef',
+  seconds: 0.25,
+  simulatedUs: 0,
+  eventCount: 0,
+  operationCount: 0,
+  marks: {},
+} as const satisfies JobResult;
+const FAILED = {
+  ...PASSED,
+  seed: 2,
+  verdict: 'violation',
+  findings: [{check: 'linearizability', kind: 'violation', message: '…'}],
+  record: '{}',
+} as const satisfies JobResult;
+
 /** The sections of the page. `read` gets a path from the root. */
 export function formatSections(read: (path: string) => string): Sections {
-  return {'record-fields': recordTable(read('history/run-record.ts'))};
+  return {
+    'record-fields': recordTable(read('history/run-record.ts')),
+    'result-lines': ['```json', resultLines(), '```'],
+    'accept-file': ['```', '# a comment', ...acceptedLines(FAILED).map((hash) => `${hash} any text`), '```'],
+  };
+}
+
+function resultLines(): string {
+  const out = mkdtempSync(join(tmpdir(), 'etcdsim-docs-'));
+  try {
+    const store = new ResultStore({
+      out,
+      program: 'etcdsim',
+      reproduce: ({scenario, seed}) => `etcdsim run ${scenario} --seed ${seed}`,
+      warn: console.error,
+    });
+    store.save(PASSED);
+    store.save(FAILED);
+    store.save({...FAILED, seed: 3}, {isAccepted: true});
+    return readFileSync(store.results, 'utf8').trim();
+  } finally {
+    rmSync(out, {recursive: true, force: true});
+  }
 }
 
 /** The fields of the schema, each with its comment in the source. */
@@ -14,12 +65,20 @@ function recordTable(source: string): string[] {
     const [, comment = ''] = new RegExp(`^ {2}/\\*\\*((?:(?!\\*/)[^])*)\\*/\\n {2}${name}:`, 'm').exec(schema) ?? [];
     return plain(comment.replaceAll(/^\s*\* ?/gm, '').trim());
   };
+  const {properties = {}, required = []} = z.toJSONSchema(runRecordSchema);
   return tableOf(
     ['field', 'type', 'meaning'],
-    Object.entries(runRecordSchema.shape).map(([name, field]) => [
+    Object.entries(properties).map(([name, node]) => [
       code(name),
-      field.type === 'optional' ? `${field.unwrap().type}, optional` : field.type,
+      typeOf(node) + (required.includes(name) ? '' : ', optional'),
       commentOf(name),
     ]),
   );
+}
+
+function typeOf(node: z.core.JSONSchema._JSONSchema): string {
+  if (typeof node === 'boolean') return 'any';
+  if (node.anyOf !== undefined) return node.anyOf.map(typeOf).join(' or ');
+  const values = node.const === undefined ? node.enum : [node.const];
+  return values?.map((value) => code(String(value))).join(', ') ?? node.type ?? 'object';
 }
