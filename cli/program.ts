@@ -184,7 +184,7 @@ function addCheck(program: Command): void {
     .option('--model <name>', 'model for the check (default: that of the format)')
     .option('--budget <steps>', 'stop the search after this number of steps; the verdict is then unknown')
     .option('--json', 'print one JSON document')
-    .addHelpText('after', '\nExample: etcdsim check ../shared/data/jepsen-etcd/etcd_005.log')
+    .addHelpText('after', '\nExample: etcdsim check store/latest/history.edn')
     .action(exits(async (paths: string[], given) => (await import('./check-command.ts')).checkCommand(paths, given)));
 }
 

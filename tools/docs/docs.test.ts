@@ -6,7 +6,7 @@ import {makeProgram} from '../../cli/program.ts';
 import {ROOT, sourceFiles} from '../source-files.ts';
 import {generatedFiles, manualPages, readFromRoot} from './generated.ts';
 import {withSections} from './markdown.ts';
-import {deadLinks, diaryIn} from './rules.ts';
+import {deadLinks, diaryIn} from './testing/rules.ts';
 
 const pages = manualPages();
 const found = (files, find) => files.flatMap((file) => find(file).map((what) => `${file.path}: ${what}`));

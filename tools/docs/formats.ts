@@ -10,7 +10,7 @@ import {runRecordSchema} from '../../history/run-record.ts';
 import {code, plain, type Sections, tableOf} from './markdown.ts';
 
 /** Examples. The code that writes the real files writes their lines, so these have today's fields. */
-const PASSED = {
+const PASSED: JobResult = {
   scenario: 'swarm',
   seed: 1,
   verdict: 'ok',
@@ -22,21 +22,26 @@ const PASSED = {
   eventCount: 0,
   operationCount: 0,
   marks: {},
-} as const satisfies JobResult;
-const FAILED = {
+};
+const FAILED: JobResult = {
   ...PASSED,
   seed: 2,
   verdict: 'violation',
   findings: [{check: 'linearizability', kind: 'violation', message: '…'}],
   record: '{}',
-} as const satisfies JobResult;
+};
 
 /** The sections of the page. `read` gets a path from the root. */
 export function formatSections(read: (path: string) => string): Sections {
   return {
     'record-fields': recordTable(read('history/run-record.ts')),
     'result-lines': ['```json', resultLines(), '```'],
-    'accept-file': ['```', '# a comment', ...acceptedLines(FAILED).map((hash) => `${hash} any text`), '```'],
+    'accept-file': [
+      '```',
+      '# a comment',
+      ...acceptedLines({...FAILED, releases: ['3.5.33']}).map((hash) => `${hash} any text`),
+      '```',
+    ],
   };
 }
 
@@ -80,5 +85,5 @@ function typeOf(node: z.core.JSONSchema._JSONSchema): string {
   if (typeof node === 'boolean') return 'any';
   if (node.anyOf !== undefined) return node.anyOf.map(typeOf).join(' or ');
   const values = node.const === undefined ? node.enum : [node.const];
-  return values?.map((value) => code(String(value))).join(', ') ?? node.type ?? 'object';
+  return values?.map((value) => code(String(value))).join(', ') ?? String(node.type ?? 'object');
 }

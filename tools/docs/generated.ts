@@ -2,6 +2,7 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {ledgerPage} from '../ledger-docs.ts';
+import {limitsPage} from '../limits-docs.ts';
 import {proseFiles, ROOT, type SourceFile} from '../source-files.ts';
 import {catalogueSections} from './catalogues.ts';
 import {commandSections} from './commands.ts';
@@ -11,6 +12,11 @@ import {withSections} from './markdown.ts';
 import {planSections} from './plan-tables.ts';
 import {schemaFiles} from './schemas.ts';
 import {withSources} from './sources.ts';
+
+const WHOLE_PAGES: Readonly<Record<string, () => string>> = {
+  'docs/releases.md': ledgerPage,
+  'docs/limits.md': limitsPage,
+};
 
 /** Reads a file by its path from the root. */
 export const readFromRoot = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
@@ -29,6 +35,6 @@ export async function generatedFiles(): Promise<SourceFile[]> {
     ...(await catalogueSections()),
   };
   const textOf = (page: SourceFile): string =>
-    page.path === 'docs/releases.md' ? ledgerPage() : withSources(withSections(page, sections), readFromRoot);
+    WHOLE_PAGES[page.path]?.() ?? withSources(withSections(page, sections), readFromRoot);
   return [...schemaFiles(), ...manualPages().map((page) => ({path: page.path, text: textOf(page)}))];
 }

@@ -1,6 +1,6 @@
-// tools/docs/rules.ts: what a page must not have: dead links, and traces of the project's past.
+// tools/docs/testing/rules.ts: what a page must not have: dead links, and traces of the project's past.
 import {posix} from 'node:path';
-import type {SourceFile} from '../source-files.ts';
+import type {SourceFile} from '../../source-files.ts';
 
 const withoutCode = (text: string): string => text.replaceAll(/^```[\s\S]*?^```/gm, '');
 
@@ -30,9 +30,11 @@ const DATE = new RegExp(`\\b(?:20\\d\\d-\\d\\d-\\d\\d|\\d+ ${MONTH}|${MONTH} \\d
 /** Ids of members and digests have 16 digits, so they do not match. */
 const COMMIT = /\b(?=\w*\d)(?=\w*[a-f])(?:[\da-f]{7,12}|[\da-f]{40})\b/g;
 
+/** Generated pages that cite commits of etcd: sources, and ids of bugs without an issue. */
+const CITE_ETCD = ['docs/releases.md', 'docs/known-bugs.md'];
+
 /** Dates, commits, and paths outside the repository. */
 export function diaryIn({path, text}: SourceFile): string[] {
-  // The ledger cites commits of etcd as its sources.
-  const patterns = [DATE, /\.\.\/shared/g, ...(path === 'docs/releases.md' ? [] : [COMMIT])];
+  const patterns = [DATE, /\.\.\/shared/g, ...(CITE_ETCD.includes(path) ? [] : [COMMIT])];
   return patterns.flatMap((pattern) => text.match(pattern) ?? []);
 }
