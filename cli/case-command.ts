@@ -9,6 +9,7 @@ import {releasesFor} from '../cluster/case/define-case.ts';
 import {loadCases} from '../cluster/case/load-case.ts';
 import {describeReleases} from '../cluster/case/release-range.ts';
 import type {BisectJob} from './bisect-worker.ts';
+import {withShippedCases} from './errata-cases.ts';
 import {EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
@@ -29,7 +30,7 @@ interface BisectGiven {
 
 /** Prints in which releases the cases fail; exit code 1 if a case disagrees with its `brokenIn`. */
 export async function bisectCommand(paths: readonly string[], given: BisectGiven): Promise<number> {
-  return exitCodeOfBisect(await bisectCases(paths, given));
+  return exitCodeOfBisect(await bisectCases(withShippedCases(paths), given));
 }
 
 /** Runs the cases in these files on every release, several at once, and prints the results in the order of the files. */

@@ -7,7 +7,7 @@ export function addCases(program: Command, exits: Exits): void {
   program
     .command('bisect')
     .description('run a case on every release and print where it fails')
-    .argument('<case...>', 'case files: .ts, .js, .yaml or .json')
+    .argument('<case...>', 'case files (.ts, .js, .yaml or .json), or numbers of bugs whose cases come with etcdsim')
     .option('--releases <range>', "releases to run, as in '3.4-3.7' or '3.5.16+' (default: all)")
     .addOption(jobsOption())
     .option('--json', 'one JSON document on standard output')

@@ -51,12 +51,22 @@ async function findDefect(): Promise<FoundDefect | undefined> {
   const base = {scenario, overrides: [], twice: false, wantRecord: false, commands};
   for (let seed = 1; seed <= DEFECT_SEEDS_MAX; seed++) {
     const result = await runJob({...base, seed, plant});
+    throwIfError(result);
     if (result.verdict !== 'violation' || result.record === undefined) continue;
     const explanation = explainStaleRead(decodeRunRecord(result.record, 'the record of this run').operations);
     if (explanation === undefined) continue;
-    return {result, explanation, isOkWithout: (await runJob({...base, seed})).verdict === 'ok'};
+    const without = await runJob({...base, seed});
+    throwIfError(without);
+    return {result, explanation, isOkWithout: without.verdict === 'ok'};
   }
   return undefined;
+}
+
+/** A run in which etcdsim itself failed ends the command, with the message and the stack trace of that failure. */
+function throwIfError({findings}: JobResult): void {
+  const failure = findings.find(({kind}) => kind === 'error');
+  if (failure === undefined) return;
+  throw Object.assign(new Error(failure.message), failure.stack === undefined ? {} : {stack: failure.stack});
 }
 
 function defectLines({result, explanation, isOkWithout}: FoundDefect, saved: SavedRun | undefined): string[] {

@@ -2,15 +2,19 @@
 import {releaseNamed} from '../cluster/case/release-range.ts';
 import {namedCase} from '../cluster/case/run-file.ts';
 import {Search} from './compat/known-bug-fields.ts';
-import {caseOf, knownBug, newestAffected} from './errata-cases.ts';
+import {bugId, caseOf, knownBug, newestAffected} from './errata-cases.ts';
+import {newestFailing, reportWithCase} from './errata-report.ts';
 import type {RunArguments} from './run-command.ts';
 import {runCommand} from './run-command.ts';
 
 /** Runs the command, with the output and the exit codes of `etcdsim run`. */
 export async function errataFindCommand(
-  id: string,
+  text: string,
   given: Pick<RunArguments, 'release' | 'seeds' | 'jobs' | 'json'>,
 ): Promise<number> {
+  const report = await reportWithCase(text);
+  if (report !== undefined) return runCommand([report.path], {...newestFailing(report), ...given, set: []});
+  const id = bugId(text);
   const path = caseOf(id);
   const release = releaseNamed(given.release ?? newestAffected(id), '--release', 'v2-and-v3');
   const search = new Search(id, knownBug(id), release, (await namedCase(path)).options);

@@ -3,7 +3,8 @@ import {releaseNamed, releasesIn} from '../cluster/case/release-range.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../scenarios/known-bugs/known-bug.ts';
 import {bugFields} from './compat/known-bug-fields.ts';
-import {caseOf, knownBug} from './errata-cases.ts';
+import {bugId, caseOf, knownBug} from './errata-cases.ts';
+import {reportWithCase, showReport} from './errata-report.ts';
 import {EXIT_OK} from './exit-code.ts';
 import {programName} from './program-name.ts';
 
@@ -33,7 +34,10 @@ function releasesText({releases, isOpen, isByDesign}: KnownBug): string {
 }
 
 /** Explains one bug. */
-export function errataShowCommand(id: string, {json = false}: {readonly json?: boolean}): number {
+export async function errataShowCommand(text: string, {json = false}: {readonly json?: boolean}): Promise<number> {
+  const report = await reportWithCase(text);
+  if (report !== undefined) return showReport(report, json);
+  const id = bugId(text);
   const bug = knownBug(id);
   if (json) console.log(JSON.stringify({id, ...bug, ...bugFields(id, bug)}));
   else for (const line of showLines(id, bug)) console.log(line);

@@ -5,7 +5,7 @@ import {InputError} from '../base/input-error.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {bisectCases, exitCodeOfBisect} from './case-command.ts';
 import {verifyWithSeeds} from './compat/verify-seeds.ts';
-import {caseOf} from './errata-cases.ts';
+import {casesOf} from './errata-cases.ts';
 import {trackRecordPage} from './errata-track-record.ts';
 import {parseSeeds} from './values.ts';
 
@@ -34,7 +34,7 @@ export async function errataVerifyCommand(texts: readonly string[], given: Errat
   if (seeds !== undefined && write)
     console.error('etcdsim: --write runs each case with its own seed; --seeds is not used');
   else if (seeds !== undefined) return exitCodeOfBisect(await verifyWithSeeds(ids, seeds, given));
-  const results = await bisectCases(ids.map(caseOf), given);
+  const results = await bisectCases(ids.flatMap(casesOf), given);
   if (write) {
     const path = fileURLToPath(new URL('../docs/track-record.md', import.meta.url));
     writeFileSync(path, trackRecordPage(results));

@@ -22,6 +22,7 @@ import {compareCases} from './compare-case.ts';
 import {compareRunCommand} from './compare-run.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {requireEmpty} from './data-dir-files.ts';
+import {withShippedCases} from './errata-cases.ts';
 import {explainCommand} from './explain.ts';
 import {readText, requireFolder} from './files.ts';
 import {parseJobs} from './jobs.ts';
@@ -71,7 +72,8 @@ export interface RunArguments {
 const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan with simulated members, and one seed';
 
 /** Runs and prints; returns the exit code. */
-export async function runCommand(names: readonly string[], given: RunArguments): Promise<number> {
+export async function runCommand(typed: readonly string[], given: RunArguments): Promise<number> {
+  const names = withShippedCases(typed);
   const [file = ''] = names;
   const document = names.length === 1 && isCasePath(file) ? planOrRecord(file) : undefined;
   const isOfCase = document?.kind === 'record' && isCasePlan(document.record.plan);

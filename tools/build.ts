@@ -5,21 +5,11 @@ import {cp, writeFile} from 'node:fs/promises';
 import {basename, isAbsolute, join} from 'node:path';
 import {build} from 'rolldown';
 import {COMMIT_FILE, commitIn} from '../campaign/code-commit.ts';
-import {caseOf} from '../cli/errata-cases.ts';
 import {writeTemplates} from '../reports/build-template.ts';
-import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {writeDeclarations} from './declarations.ts';
 import {ROOT} from './source-files.ts';
 
 const DIST = join(ROOT, 'dist');
-
-/** The cases of known bugs, as files of their own: `known-bugs find` and `verify` load them like a user's. */
-const knownBugs = Object.fromEntries(
-  [...KNOWN_BUGS]
-    .filter(([, bug]) => bug.case !== undefined)
-    .map(([id]) => join(ROOT, 'scenarios/cases', basename(caseOf(id))))
-    .map((path) => [`cases/${basename(path, '.ts')}`, path]),
-);
 
 /** The programs of threads, see workerNamed() in campaign/pool.ts. */
 const workers = Object.fromEntries(
@@ -32,12 +22,12 @@ const workers = Object.fromEntries(
 
 await build({
   cwd: ROOT,
-  // Threads have files of their own; index is what the code of a case imports.
+  // Threads and module hooks have files of their own; index is what the code of a case imports.
   input: {
     main: 'cli/main.ts',
     ...workers,
     index: 'cluster/index.ts',
-    ...knownBugs,
+    'case-hooks': 'cluster/case/case-hooks.ts',
   },
   platform: 'node',
   // Dependencies are installed with the package.
@@ -49,3 +39,6 @@ await writeTemplates(DIST);
 await writeFile(join(DIST, COMMIT_FILE), commitIn(ROOT));
 await cp(join(ROOT, 'cluster/proto'), join(DIST, 'proto'), {recursive: true});
 writeDeclarations(join(DIST, 'types'));
+// Node lets CommonJS require a module. tsc with `module: node16` does not allow that, and wants declarations that are CommonJS.
+writeDeclarations(join(DIST, 'types-require'));
+await writeFile(join(DIST, 'types-require/package.json'), '{"type": "commonjs"}\n');

@@ -1,59 +1,163 @@
-// tools/newcomer.ts: `node tools/newcomer.ts [--node 20,22,24]`: what a new user does. In an empty project for each version of Node, it installs
-// the packed package from a tarball, checks the types, and runs the examples of docs/examples/ with vitest, node:test, jest and fast-check.
-import {spawnSync} from 'node:child_process';
-import {cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+// tools/newcomer.ts: `npm run newcomer [-- --node 20,22,24]`: what a new user does. For each version of Node, it installs the package in an
+// empty project, and runs the commands of the README, a first case and the examples of docs/examples/. The git URL names the last commit.
+import {exec} from 'node:child_process';
+import {cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {delimiter, join} from 'node:path';
+import {pathToFileURL} from 'node:url';
 import {parseArgs} from 'node:util';
 import {CODE_VERSION} from '../base/code-version.ts';
+import {InputError} from '../base/input-error.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
+import {shellWord} from '../reports/reproduce.ts';
+import type {Example} from './readme-examples.ts';
+import {differenceFrom, examplesIn} from './readme-examples.ts';
 import {runTool} from './run-tool.ts';
 import {ROOT} from './source-files.ts';
 
-const VERSIONS = '20,22,24';
-/** vitest 5 needs Node 22. */
-const vitestFor = (node: string): string => (Number(node) < 22 ? 'vitest@4' : 'vitest');
-
-const COMPILER = {module: 'nodenext', target: 'es2022', strict: true, noEmit: true, types: ['node']};
-
-/** What a user types, in the order in which it is done. */
-const COMMANDS = [
-  'npx tsc',
-  'npx vitest run --testTimeout 60000 .test.ts',
-  'node --test examples/node.test.mjs',
-  'npx jest --testTimeout 60000 examples/jest.test.mjs',
-  'npx etcdsim new "a first case" --yaml',
-  'npx etcdsim run a-first-case.case.yaml',
-];
-
-/** Runs a line as a shell does; prints the output of a line that fails. */
-function run(line: string, folder: string): boolean {
-  const path = `${join(folder, 'node_modules/.bin')}${delimiter}${process.env['PATH']}`;
-  const env = {...process.env, PATH: path, NODE_OPTIONS: line.includes('jest') ? '--experimental-vm-modules' : ''};
-  const {status, stdout, stderr} = spawnSync(line, {cwd: folder, env, shell: true, encoding: 'utf8'});
-  console.log(`  ${status === 0 ? 'ok    ' : 'FAILED'}  ${line}`);
-  if (status !== 0) console.log(`${stdout}${stderr}`);
-  return status === 0;
+interface Setting {
+  readonly node: string;
+  readonly npm: string;
+  readonly from: 'git' | 'tarball';
+  /** Of the user's package.json. */
+  readonly type?: 'commonjs' | 'module';
 }
 
-function tryVersion(node: string, tarball: string, folder: string): boolean {
-  mkdirSync(folder);
-  writeFileSync(join(folder, 'package.json'), '{"private": true, "type": "module"}');
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({compilerOptions: COMPILER, include: ['examples/*.ts']}));
-  cpSync(join(ROOT, 'docs/examples'), join(folder, 'examples'), {recursive: true});
-  console.log(`Node ${node}`);
-  const tools = `node@${node} ${vitestFor(node)} jest fast-check typescript @types/node`;
-  if (!run(`npm install --no-audit --no-fund '${tarball}' ${tools}`, folder)) return false;
-  return COMMANDS.map((line) => run(line, folder)).every(Boolean);
+const SETTINGS: Readonly<Record<string, Setting>> = {
+  20: {node: '20.19.0', npm: '10', from: 'git', type: 'commonjs'},
+  22: {node: '22', npm: '11', from: 'git'},
+  24: {node: '24', npm: '11', from: 'tarball', type: 'module'},
+};
+const OLDEST_AND_NEWEST = '20,24';
+
+const INSTALL = 'npm install --no-audit --no-fund';
+const TARBALL = `etcdsim-${CODE_VERSION}.tgz`;
+
+const FILES: Readonly<Record<string, string>> = {
+  'tsconfig.json': JSON.stringify({
+    compilerOptions: {module: 'node16', target: 'es2022', strict: true, noEmit: true, types: ['node']},
+    include: ['*.case.ts', 'required.cts'],
+  }),
+  'required.cts':
+    "import etcdsim = require('etcdsim');\n// @ts-expect-error: no such option\netcdsim.simulate({membrs: 1}, async () => {});\n",
+  'required.cjs': `require('etcdsim').simulate({members: 1}, async ({client}) => console.log((await client.put('a', '1')) && 'required'));\n`,
+  'wrong.case.ts': `import assert from 'node:assert/strict';
+import {defineCase} from 'etcdsim';
+interface Answer {
+  readonly count: number;
+}
+export default defineCase('wrong', {members: 1}, async ({client}) => {
+  const {count}: Answer = await client.get('a');
+  assert.equal(count, 1);
+});
+`,
+};
+
+const passes = (command: string, firstLine?: string): Example => ({command, firstLine, exitCode: EXIT_OK});
+const fails = (command: string): Example => ({command, exitCode: EXIT_VIOLATION});
+
+/** What the README does not show. */
+const OWN: readonly Example[] = [
+  passes('npx etcdsim --version', CODE_VERSION),
+  passes('npx etcdsim run swarm --seeds 1..4 --jobs 2'),
+  fails('npx etcdsim run healthy --seed 3 --plant stale-read --out defect'),
+  passes("grep -l '</html>' defect/*/index.html && grep -l '</html>' defect/*/run.html"),
+  passes('npx etcdsim new "my first case"', 'my-first-case.case.ts'),
+  passes('npx etcdsim run my-first-case.case.ts --seeds 1..2 --jobs 2'),
+  passes('npx etcdsim new "my first case" --yaml && npx etcdsim run my-first-case.case.yaml'),
+  passes("npx etcdsim run wrong.case.ts --no-explain | grep -F 'received 0 (wrong.case.ts:8)'"),
+  passes("npx etcdsim bisect '#9339' 14931 --releases 3.3.1,3.5.7", '#9339: …'),
+  passes('node required.cjs', 'required'),
+  passes('npx tsc'),
+  passes('npx vitest run --maxWorkers 1 --testTimeout 60000 .test.ts'),
+  passes('node --test examples/node.test.mjs'),
+  passes('NODE_OPTIONS=--experimental-vm-modules npx jest --testTimeout 60000 examples/jest.test.mjs'),
+];
+
+/** Where commands run, and the folders of the user's Node and npm. */
+interface Shell {
+  readonly label: string;
+  readonly cwd: string;
+  readonly bin?: string;
+}
+
+/** Runs a line in a shell; prints its output if it is not as expected. */
+function run(example: Example, {label, cwd, bin}: Shell): Promise<boolean> {
+  const startMs = performance.now();
+  const env = bin === undefined ? process.env : usersEnvironment(bin);
+  return new Promise((done) => {
+    exec(example.command, {cwd, env, maxBuffer: Number.POSITIVE_INFINITY}, (error, stdout, stderr) => {
+      const difference = differenceFrom(example, error === null ? 0 : (error.code ?? -1), stdout);
+      const seconds = ((performance.now() - startMs) / 1000).toFixed(0).padStart(3);
+      console.log(`${label}  ${difference === undefined ? 'ok    ' : 'FAILED'} ${seconds} s  ${example.command}`);
+      if (difference !== undefined) console.log(`${difference}\n${stdout}${stderr}`);
+      done(difference === undefined);
+    });
+  });
+}
+
+/** Without what `npm run` added for this checkout: the user must not find its Node or its tools. */
+function usersEnvironment(bin: string): NodeJS.ProcessEnv {
+  const isOfCheckout = /^(?:npm_(?!config_)|npm_config_(?:local_prefix|user_agent|node_gyp)$|INIT_CWD$|NODE$)/;
+  const kept = Object.entries(process.env).filter(([name]) => !isOfCheckout.test(name));
+  const path = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => !folder.includes('node_modules'));
+  return {...Object.fromEntries(kept), PATH: [bin, ...path].join(delimiter), NO_COLOR: '1'};
+}
+
+/** The same packages as in tools/node. */
+function nodePackage(): string {
+  const platform = `${process.platform}-${process.arch}`;
+  return platform === 'darwin-arm64' ? `node-bin-${platform}` : `node-${platform}`;
+}
+
+async function trySetting(
+  {node, npm, from, type}: Setting,
+  folder: string,
+  readme: readonly Example[],
+): Promise<boolean> {
+  const label = `Node ${node}, npm ${npm}, ${from}, ${type ?? 'no type'}`;
+  const [runtime, cwd] = [join(folder, `node-${node}`), join(folder, `project-${node}`)];
+  for (const one of [runtime, cwd]) {
+    mkdirSync(one);
+    writeFileSync(join(one, 'package.json'), JSON.stringify({private: true, type}));
+  }
+  if (!(await run(passes(`${INSTALL} ${nodePackage()}@${node} npm@${npm}`), {label, cwd: runtime}))) return false;
+  const shell = {label, cwd, bin: join(runtime, 'node_modules/.bin')};
+  const source = from === 'git' ? `git+${pathToFileURL(ROOT).href}` : join(folder, TARBALL);
+  const {devDependencies: own, dependencies} = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  const tools = ['vitest', 'typescript', '@types/node', 'fast-check'].map(
+    (name) => `${name}@${own[name] ?? dependencies[name]}`,
+  );
+  const installation = [
+    passes('node --version', `v${node}…`),
+    passes(`${INSTALL} --save-dev ${shellWord(source)}`),
+    // The package must work before anything else is installed.
+    passes('npx etcdsim run 19557 --release 3.5.20'),
+    passes(`${INSTALL} --save-dev ${tools.join(' ')} jest@30`),
+  ];
+  for (const step of installation) if (!(await run(step, shell))) return false;
+  for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
+  cpSync(join(cwd, 'node_modules/etcdsim/docs/examples'), join(cwd, 'examples'), {recursive: true});
+  let isOk = true;
+  for (const example of [...readme, ...OWN]) isOk = (await run(example, shell)) && isOk;
+  return isOk;
 }
 
 await runTool('newcomer', async () => {
-  const {values} = parseArgs({options: {node: {type: 'string', default: VERSIONS}}});
+  const {values} = parseArgs({options: {node: {type: 'string', default: OLDEST_AND_NEWEST}}});
+  const settings = values.node.split(',').map((major) => {
+    const setting = SETTINGS[major];
+    if (setting === undefined)
+      throw new InputError(`--node: '${major}' is not one of ${Object.keys(SETTINGS).join(', ')}`);
+    return setting;
+  });
+  const readme = examplesIn(readFileSync(join(ROOT, 'README.md'), 'utf8'));
+  if (readme.length === 0) throw new InputError('README.md has no line that begins with `$ npx etcdsim`');
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-newcomer-'));
   try {
-    if (!run(`npm pack --silent --pack-destination '${folder}' '${ROOT}'`, folder)) return EXIT_VIOLATION;
-    const tarball = join(folder, `etcdsim-${CODE_VERSION}.tgz`);
-    const results = values.node.split(',').map((node) => tryVersion(node, tarball, join(folder, node)));
+    const pack = passes(`npm pack --silent --pack-destination ${shellWord(folder)}`);
+    if (!(await run(pack, {label: 'checkout', cwd: ROOT}))) return EXIT_VIOLATION;
+    const results = await Promise.all(settings.map((setting) => trySetting(setting, folder, readme)));
     return results.every(Boolean) ? EXIT_OK : EXIT_VIOLATION;
   } finally {
     rmSync(folder, {recursive: true, force: true});

@@ -1,9 +1,6 @@
 // cluster/case/load-case.ts: cases from files: TypeScript and JavaScript by their default export, YAML and JSON as data.
 import {statSync} from 'node:fs';
-import type {ResolveHook} from 'node:module';
-import module from 'node:module';
 import {dirname, extname, resolve} from 'node:path';
-import {pathToFileURL} from 'node:url';
 import {InputError} from '../../base/input-error.ts';
 import {parseYamlDocuments} from '../../base/parse-yaml.ts';
 import type {Case, CaseOptions} from '../api/case.ts';
@@ -11,6 +8,7 @@ import type {ClientOptions} from '../api/cluster.ts';
 import {readText} from '../text-file.ts';
 import {checkCaseFile} from './case-file.ts';
 import {defineCase, isCase} from './define-case.ts';
+import {importCase} from './import-case.ts';
 import {play} from './play.ts';
 
 const CODE = /^\.(ts|mts|js|mjs)$/;
@@ -33,21 +31,8 @@ async function loadFrom(path: string): Promise<Case[]> {
 }
 
 async function loadCode(path: string): Promise<Case[]> {
-  resolveOwnName();
-  let exported: {default?: unknown};
-  try {
-    exported = (await import(pathToFileURL(resolve(path)).href)) as {default?: unknown};
-  } catch (error) {
-    if (error instanceof InputError) throw error;
-    if ((error as NodeJS.ErrnoException).code === 'ERR_UNKNOWN_FILE_EXTENSION') {
-      throw new InputError(
-        `${path}: Node ${process.versions.node} does not load TypeScript; use Node >= 22.18 or a .js file`,
-      );
-    }
-    const reason = error instanceof Error ? `${error.name}: ${error.message.split('\n', 1)[0]}` : String(error);
-    throw new InputError(`${path}: cannot be loaded: ${reason}`);
-  }
-  const found = Array.isArray(exported.default) ? exported.default : [exported.default];
+  const exported = await importCase(path);
+  const found = Array.isArray(exported) ? exported : [exported];
   if (!found.every(isCase)) {
     throw new InputError(
       `${path}: export a case by default: export default defineCase('title', {members: 3}, async ({client}) => {…})`,
@@ -72,18 +57,5 @@ export function loadData(path: string, text: string): Case[] {
     return defineCase(title, options as CaseOptions, async (context) => {
       await play(context, steps, clients as Readonly<Record<string, ClientOptions>>);
     });
-  });
-}
-
-let isResolving = false;
-
-/** In a checkout, `import {defineCase} from 'etcdsim'` finds the source. An installed package resolves its own name. */
-function resolveOwnName(): void {
-  const {registerHooks} = module as {registerHooks?: (hooks: {resolve: ResolveHook}) => void};
-  if (isResolving || !import.meta.url.endsWith('.ts') || registerHooks === undefined) return;
-  isResolving = true;
-  const own = new URL('../index.ts', import.meta.url).href;
-  registerHooks({
-    resolve: (name, context, next) => (name === 'etcdsim' ? {url: own, shortCircuit: true} : next(name, context)),
   });
 }
