@@ -32,7 +32,8 @@ export default defineConfig({
     provide: {propertySeed},
     experimental: {fsModuleCache: true},
     // Tests compare the text of commands. Where CI is set, as on most CI servers, commands would colour it.
-    env: {NO_COLOR: '1'},
+    // On a busy machine, they would print their progress.
+    env: {NO_COLOR: '1', ETCDSIM_PROGRESS: '0'},
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },

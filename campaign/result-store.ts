@@ -88,6 +88,7 @@ export class ResultStore {
       run: `${scenario}/${seed}`,
       verdict,
       ...(verdict === 'ok' ? {} : {...decidingFinding(result), reproduce: this.options.reproduce(result)}),
+      releases: result.releases,
       digest,
       seconds: Math.round(seconds * 1000) / 1000,
     };

@@ -12,6 +12,8 @@ type Mutable<T> = {-readonly [Name in keyof T]: T[Name]};
 /** All runs of one scenario. */
 export interface ScenarioSummary extends Mutable<Availability> {
   readonly scenario: string;
+  /** Of all members in all runs, oldest first. */
+  releases: readonly string[];
   runCount: number;
   okCount: number;
   violationCount: number;
@@ -32,6 +34,8 @@ export interface ScenarioSummary extends Mutable<Availability> {
 export interface Failure {
   readonly scenario: string;
   readonly seed: number;
+  /** Absent if the run did not finish. */
+  readonly releases?: readonly string[] | undefined;
   readonly verdict: Exclude<VerdictKind, 'ok'>;
   readonly check: string;
   readonly message: string;
@@ -66,6 +70,7 @@ export class CampaignSummary {
     for (const scenario of scenarios) {
       this.byScenario.set(scenario, {
         scenario,
+        releases: [],
         runCount: 0,
         okCount: 0,
         violationCount: 0,
@@ -89,6 +94,7 @@ export class CampaignSummary {
     const row = this.byScenario.get(result.scenario);
     if (row === undefined) return;
     row.runCount++;
+    row.releases = inOrder([...row.releases, ...(result.releases ?? [])]);
     if (isAccepted) row.acceptedCount++;
     else row[`${result.verdict}Count`]++;
     if (result.otherDigest !== undefined) row.mismatchCount++;
@@ -118,6 +124,11 @@ export class CampaignSummary {
 
   get scenarios(): readonly ScenarioSummary[] {
     return [...this.byScenario.values()];
+  }
+
+  /** Of all members in all runs, oldest first. */
+  get releases(): readonly string[] {
+    return inOrder(this.scenarios.flatMap(({releases}) => releases));
   }
 
   get runCount(): number {
@@ -162,7 +173,11 @@ export class CampaignSummary {
   }
 }
 
+const BY_NUMBER = new Intl.Collator('en', {numeric: true});
+
+const inOrder = (releases: readonly string[]): string[] => [...new Set(releases)].sort(BY_NUMBER.compare);
+
 function headOf(result: JobResult): Omit<Failure, 'verdict' | 'saved'> {
-  const {scenario, seed, digest, seconds, eventCount} = result;
-  return {scenario, seed, digest, seconds, eventCount, ...decidingFinding(result)};
+  const {scenario, seed, releases, digest, seconds, eventCount} = result;
+  return {scenario, seed, releases, digest, seconds, eventCount, ...decidingFinding(result)};
 }

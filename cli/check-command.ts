@@ -5,14 +5,12 @@ import {InputError} from '../base/input-error.ts';
 import type {CheckedHistory, HistoryFormat, HistoryModel} from '../checkers/check-history.ts';
 import {createHistoryChecker} from '../checkers/check-history.ts';
 import {verdictOfAll} from '../history/verdict.ts';
+import {FORMATS, MODELS} from './check-names.ts';
 import {EXIT_INPUT, exitCodeOf} from './exit-code.ts';
 import {isFolder, namesIn, readTextChunks} from './files.ts';
 import {withProgramName} from './program-name.ts';
 import {checkRobustnessReport, isRobustnessReport} from './robustness-check.ts';
 import {parseCount} from './values.ts';
-
-const FORMATS: readonly (HistoryFormat | 'auto')[] = ['auto', 'jepsen', 'porcupine-kv', 'etcdsim'];
-const MODELS: readonly HistoryModel[] = ['register', 'kv', 'kv-whole', 'etcd'];
 
 export interface CheckArguments {
   readonly format: string;

@@ -1,17 +1,21 @@
 // cli/compare-command.ts: `etcdsim compare`: compares the simulated cluster with a real etcd, and prints the
 // differences as a table.
 import {InputError} from '../base/input-error.ts';
-import {type Comparison, compareSeed, type WrittenCase} from '../cluster/compare/compare.ts';
+import {Pool, threadsOfMachine, workerNamed} from '../campaign/pool.ts';
+import {type CompareOptions, type Comparison, compareSeed, type WrittenCase} from '../cluster/compare/compare.ts';
 import {type Difference, show, showOp} from '../cluster/compare/difference.ts';
 import {RULES, rulesLines} from '../cluster/compare/rules.ts';
 import type {Setting} from '../cluster/generator/settings.ts';
 import {type EtcdBinary, findEtcd} from '../cluster/real/etcd-binary.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {checkRelease} from '../server-core/release/released.ts';
+import {pauseBusy, showsProgress} from './busy.ts';
 import {EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
+import {parseJobs} from './jobs.ts';
 import {programName} from './program-name.ts';
+import {Progress} from './progress.ts';
 import {tableLines} from './table.ts';
-import {parseCount, parseSeed, parseSeeds} from './values.ts';
+import {oneSeedNote, parseCount, parseRelease, parseSeed, parseSeeds} from './values.ts';
 
 /** Options as typed by the user. */
 export interface CompareGiven {
@@ -20,6 +24,7 @@ export interface CompareGiven {
   readonly members?: string;
   readonly seed?: string;
   readonly seeds?: string;
+  readonly jobs?: string;
   readonly ops?: string;
   readonly setting?: string;
   readonly older?: string;
@@ -51,10 +56,10 @@ export async function compareCommand(given: CompareGiven): Promise<number> {
   const etcd = await findEtcd(given.etcd, undefined);
   const older = given.older === undefined ? undefined : await findEtcd(given.older, undefined);
   const simulated = simulatedRelease(given, etcd);
-  const isTerminal = process.stderr.isTTY === true;
-  const comparisons: Comparison[] = [];
-  for (const seed of seeds) {
-    const comparison = await compareSeed({
+  // A sequence needs a core for each real member, and one for the simulation.
+  const threadCount = parseJobs(given.jobs, Math.floor(threadsOfMachine() / (members + 1)));
+  const jobs = seeds.map(
+    (seed): CompareJob => ({
       etcd,
       simulated,
       memberCount: members === 1 ? 1 : 3,
@@ -65,11 +70,14 @@ export async function compareCommand(given: CompareGiven): Promise<number> {
       differencesMax: DIFFERENCES_MAX,
       shrink: given.shrink !== false,
       self: given.self === true,
-      progress: (what) => {
-        if (isTerminal) process.stderr.write(`\r\u001b[K${what}`);
-      },
-    });
-    if (isTerminal) process.stderr.write('\r\u001b[K');
+    }),
+  );
+  const note = oneSeedNote(given.seeds);
+  if (note !== undefined && !given.json) console.log(note);
+  const equal = threadCount > 1 && jobs.length > 1 ? await equalAmong(jobs, threadCount) : undefined;
+  const comparisons: Comparison[] = [];
+  for (const job of jobs) {
+    const comparison = equal?.get(job.seed) ?? (await comparedAlone(job));
     comparisons.push(comparison);
     if (!given.json && seeds.length > 1) console.log(seedLine(comparison));
   }
@@ -79,13 +87,51 @@ export async function compareCommand(given: CompareGiven): Promise<number> {
   return isEqual ? EXIT_OK : EXIT_VIOLATION;
 }
 
+/** What a process needs for one sequence. */
+export type CompareJob = Omit<CompareOptions, 'progress'>;
+
+/**
+ * Compares several sequences at once, and returns those without a difference, by seed. Real members under load can miss a timeout, so all others must be
+ * compared again, alone.
+ */
+async function equalAmong(jobs: readonly CompareJob[], threadCount: number): Promise<Map<number, Comparison>> {
+  const program = workerNamed('compare-worker', import.meta.url);
+  const pool = new Pool<CompareJob, Comparison>({program, threadCount, needsProcess: () => true});
+  const progress = new Progress(jobs.length);
+  const equal = new Map<number, Comparison>();
+  try {
+    const quick = jobs.map((job) => ({...job, shrink: false}));
+    for await (const {input, output} of pool.inOrder(quick, undefined, () => undefined)) {
+      if (output?.differences.length === 0) equal.set(input.seed, output);
+      progress.add(!equal.has(input.seed));
+    }
+  } finally {
+    progress.stop();
+    await pool.close();
+  }
+  return equal;
+}
+
+async function comparedAlone(job: CompareJob): Promise<Comparison> {
+  if (process.stderr.isTTY !== true || !showsProgress()) return compareSeed({...job, progress: () => {}});
+  const progress = (what: string): void => void process.stderr.write(`\r\u001b[K${what}`);
+  const resumeBusy = pauseBusy();
+  try {
+    return await compareSeed({...job, progress});
+  } finally {
+    progress('');
+    resumeBusy();
+  }
+}
+
 /** The release to simulate: the binary's own, or another one, to see what differences look like. */
 function simulatedRelease({release, self}: CompareGiven, etcd: EtcdBinary): string {
   if (release === undefined) return checkRelease(etcd.release, `--etcd ${etcd.path}`);
-  if (self === true && release !== etcd.release) {
+  const named = parseRelease(release, [etcd.release]);
+  if (self === true && named !== etcd.release) {
     throw new InputError(`--release ${release}: with --self nothing is simulated, and the binary is ${etcd.release}`);
   }
-  return checkRelease(release, '--release');
+  return named;
 }
 
 /** The given seeds; a random one if none is given. */

@@ -16,13 +16,12 @@ import type {DbReport, Survey} from '../server-core/datadir/inspect.ts';
 import {inspectFiles, kindOf, surveyFiles} from '../server-core/datadir/inspect.ts';
 import {purged} from '../server-core/datadir/purged.ts';
 import {rangeRequest} from '../server-core/etcdserverpb/types.ts';
-import {checkRelease} from '../server-core/release/released.ts';
 import {DamagedDir, damagedLines, startsOn} from './damaged-dir.ts';
 import type {NamedFiles} from './data-dir-files.ts';
 import {memberFiles, readDataFiles, requireEmpty, stepsWith, writeDataFiles} from './data-dir-files.ts';
 import {KIND_TEXT, NO_FILES, notDataDir} from './data-dir-place.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
-import {parseCount, parseSeed} from './values.ts';
+import {parseCount, parseRelease, parseSeed} from './values.ts';
 
 export interface ImportArguments {
   readonly release?: string;
@@ -133,8 +132,7 @@ export function importAll(
   if (snapshot === undefined) refuseRestoreOptions(given);
   const memberCount = parseCount(given.members ?? '1', '--members', 1, 7);
   const names = Array.from({length: memberCount}, (_, i) => `m${i + 1}`);
-  const release =
-    given.release === undefined ? releaseFor(first.path, first, next) : checkRelease(given.release, '--release');
+  const release = given.release === undefined ? releaseFor(first.path, first, next) : parseRelease(given.release);
   const base = {
     release,
     dataDir: DATA_DIR,

@@ -21,7 +21,7 @@ const SEEDS = '1..2';
 const OUT = 'etcdsim-out';
 
 /** Returns the exit code: 0 if the defect is found and the healthy cluster passes. */
-export async function demoCommand({jobs = '1'}: {readonly jobs?: string} = {}): Promise<number> {
+export async function demoCommand({jobs = 'auto'}: {readonly jobs?: string} = {}): Promise<number> {
   console.log(`1. A cluster with a deliberate defect: ${DEFECT.summary}.\n`);
   const found = await findDefect();
   if (found === undefined) {

@@ -3,8 +3,8 @@
 import {writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {InputError} from '../base/input-error.ts';
+import {Pool, workerNamed} from '../campaign/pool.ts';
 import {SECTOR_DAMAGES} from '../cluster/faults/file-roles.ts';
-import {checkRelease} from '../server-core/release/released.ts';
 import type {DataFiles, Written} from './disk-bench.ts';
 import type {DiskFailure, Phase, Prepared} from './disk-cells.ts';
 import {PHASES, prepareCells, runCell} from './disk-cells.ts';
@@ -13,14 +13,17 @@ import {diskFaultPage, endOf} from './disk-faults-page.ts';
 import type {DiskPart} from './disk-places.ts';
 import {DISK_PARTS} from './disk-places.ts';
 import {EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
-import {RealDisk} from './real-disk.ts';
-import {parseBinary} from './values.ts';
+import {parseJobs} from './jobs.ts';
+import {Progress} from './progress.ts';
+import type {RealDisk} from './real-disk.ts';
+import {parseBinary, parseRelease} from './values.ts';
 
 /** Options as typed by the user. */
 export interface DiskFaultsGiven {
   readonly release?: string;
   readonly only?: string;
   readonly etcd?: string;
+  readonly jobs?: string;
   readonly write?: boolean;
 }
 
@@ -44,53 +47,61 @@ const FAILURES: Readonly<Record<DiskPart, readonly DiskFailure[]>> = {
 };
 
 /** Runs the command: 1 if a real member did something else. */
-export async function diskFaultsCommand({release, only, etcd, write = false}: DiskFaultsGiven): Promise<number> {
+export async function diskFaultsCommand({release, only, etcd, jobs, write = false}: DiskFaultsGiven): Promise<number> {
   if (write && only !== undefined) throw new InputError('--write needs the whole table: remove --only');
   const binary = etcd === undefined ? undefined : parseBinary(etcd);
-  const simulated = release === undefined ? (binary?.release ?? DEFAULT_RELEASE) : checkRelease(release, '--release');
+  const simulated =
+    release === undefined ? (binary?.release ?? DEFAULT_RELEASE) : parseRelease(release, binary && [binary.release]);
   if (binary !== undefined && binary.release !== simulated)
     throw new InputError(`--etcd ${etcd}: the table is for ${simulated}`);
   const parts = DISK_PARTS.filter((part) => only === undefined || part.includes(only));
   if (parts.length === 0)
     throw new InputError(`--only ${only}: no part has this in its name; the parts are: ${DISK_PARTS.join(', ')}`);
-  const real = binary === undefined ? undefined : await RealDisk.open(binary);
-  try {
-    const prepared = prepareCells(simulated);
-    const rows = await runRows(simulated, parts, prepared, real);
-    const checks = only === undefined ? runChecks(simulated, prepared) : [];
-    const page = diskFaultPage({release: simulated, rows, checks, isCompared: real !== undefined});
-    if (write) writeFileSync(fileURLToPath(new URL('../docs/disk-faults.md', import.meta.url)), page);
-    else console.log(page);
-    return rows.some(({cells}) => cells.some(({isConfirmed}) => isConfirmed === false)) ? EXIT_VIOLATION : EXIT_OK;
-  } finally {
-    real?.close();
-  }
+  // Real members that wait for a core or a disk miss their timeouts.
+  const threadCount = parseJobs(jobs, binary === undefined ? undefined : 1);
+  const rows = await runRows(
+    parts.flatMap((part) => FAILURES[part].map((failure) => ({release: simulated, part, failure, binary}))),
+    threadCount,
+  );
+  const checks = only === undefined ? runChecks(simulated, prepareCells(simulated)) : [];
+  const page = diskFaultPage({release: simulated, rows, checks, isCompared: binary !== undefined});
+  if (write) writeFileSync(fileURLToPath(new URL('../docs/disk-faults.md', import.meta.url)), page);
+  else console.log(page);
+  return rows.some(isRefuted) ? EXIT_VIOLATION : EXIT_OK;
 }
 
 /** One failure of one part, phase by phase. */
 export type DiskRow = Awaited<ReturnType<typeof runRow>>;
 
-async function runRows(
-  release: string,
-  parts: readonly DiskPart[],
-  prepared: Prepared,
-  real: RealDisk | undefined,
-): Promise<DiskRow[]> {
+/** What a thread needs for a row. */
+export interface DiskJob {
+  readonly release: string;
+  readonly part: DiskPart;
+  readonly failure: DiskFailure;
+  readonly binary: ReturnType<typeof parseBinary> | undefined;
+}
+
+const isRefuted = ({cells}: DiskRow): boolean => cells.some(({isConfirmed}) => isConfirmed === false);
+
+async function runRows(jobs: readonly DiskJob[], threadCount: number): Promise<DiskRow[]> {
+  const program = workerNamed('disk-worker', import.meta.url);
+  const pool = new Pool<DiskJob, DiskRow>({program, threadCount, needsProcess: ({binary}) => binary !== undefined});
+  const progress = new Progress(jobs.length);
   const rows: DiskRow[] = [];
-  for (const part of parts) {
-    for (const failure of FAILURES[part]) {
-      rows.push(await runRow({release, part, failure}, prepared, real));
+  try {
+    for await (const {output} of pool.inOrder(jobs)) {
+      rows.push(output);
+      progress.add(isRefuted(output));
     }
+  } finally {
+    progress.stop();
+    await pool.close();
   }
   return rows;
 }
 
 /** Runs the cells of one row. `real`: confirms those that it can. */
-export async function runRow(
-  {release, part, failure}: {readonly release: string; readonly part: DiskPart; readonly failure: DiskFailure},
-  prepared: Prepared,
-  real?: RealDisk,
-) {
+export async function runRow({release, part, failure}: Omit<DiskJob, 'binary'>, prepared: Prepared, real?: RealDisk) {
   const cells = [];
   for (const phase of PHASES.filter((one) => isMeant(failure, one))) {
     let left: {readonly files: DataFiles; readonly written: Written} | undefined;

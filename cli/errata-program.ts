@@ -28,7 +28,7 @@ export function addErrata(program: Command, exits: Exits): void {
     .description('run the case that shows a bug; exit code 1 if the bug appears')
     .argument('<id>')
     .option('--release <x.y.z>', 'release to run (default: the newest one with the bug)')
-    .option('--seeds <a..b>', 'seeds to run (default: that of the case)')
+    .option('--seeds <a..b>', 'seeds to run, as in 1..20; one number is that seed alone (default: that of the case)')
     .addOption(jobsOption())
     .option('--json', 'print one JSON document')
     .action(

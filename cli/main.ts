@@ -2,6 +2,7 @@
 // mistake of etcdsim one line, a file with the stack trace, and exit code 4.
 import {CommanderError} from 'commander';
 import {InputError} from '../base/input-error.ts';
+import {showBusy} from './busy.ts';
 import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN} from './exit-code.ts';
 import {failureLines} from './failure.ts';
 import {makeProgram} from './program.ts';
@@ -32,7 +33,9 @@ process.on('uncaughtException', (error) => {
 });
 
 try {
-  await makeProgram().parseAsync();
+  await makeProgram()
+    .hook('preAction', (_program, command) => showBusy(`etcdsim: ${command.name()} is at work`))
+    .parseAsync();
 } catch (error) {
   fail(error);
 }

@@ -1,9 +1,33 @@
-// cli/options.ts: options that several commands have.
+// cli/options.ts: options that several commands have, and options whose values the help and the completion list.
+// Import only small modules here: `--help` loads all of them.
 import {Option} from 'commander';
+import {HISTORY_NAMES} from '../scenarios/operations/history-names.ts';
 
-/** `--jobs`; jobs.ts reads its value. `note`: what `auto` means here, if not all cores. */
-export const jobsOption = (note = ''): Option =>
+const VALUES = new WeakMap<Option, readonly string[]>();
+
+/** An option with these values. Its command checks them, because it can say more about a wrong one than commander. */
+export function listedOption(flags: string, description: string, values: readonly string[], after = ''): Option {
+  const shown = values.map((value) => (value.includes(' ') ? `"${value}"` : value)).join(', ');
+  const option = new Option(flags, `${description}: ${shown}${after === '' ? '' : ` (${after})`}`);
+  VALUES.set(option, values);
+  return option;
+}
+
+/** The values that the help lists for an option; undefined: it has no list. */
+export const valuesOf = (option: Option): readonly string[] | undefined => VALUES.get(option) ?? option.argChoices;
+
+/** `--jobs`; jobs.ts reads its value. `auto`: what that word means for the command. */
+export const jobsOption = (auto = 'all cores'): Option =>
   new Option(
     '--jobs <n>',
-    `runs at the same time: a number, a part of the cores such as 50%, or auto (all cores${note})`,
+    `runs at the same time: a number, a part of the cores such as 50%, or auto: ${auto}`,
   ).default('auto');
+
+/** The releases through which a scenario takes its cluster, and its past; release-path.ts reads them. */
+export const pathOptions = (): Option[] => [
+  new Option('--path <a,b,…>', 'upgrade path: releases in order, as in 3.4.23,3.5.16,3.6'),
+  new Option('--from <release>', 'with --to, in place of --path: its first release'),
+  new Option('--via <a,b,…>', 'releases between them (default: the newest patch of each minor between)'),
+  new Option('--to <release>', 'its last release'),
+  listedOption('--history <name>', 'what the cluster has been through before the path starts', HISTORY_NAMES),
+];

@@ -31,11 +31,15 @@ export function runLines(result: JobResult, job: Job, saved: SavedRun | undefine
   if (verdict === 'error') return [errorLine({...result, ...decidingFinding(result), saved}, reproduceLine(job, job))];
   const repeated = job.twice && otherDigest === undefined ? ', the same twice' : '';
   const count = `${scenario} seed ${seed}: ${verdictText(verdict)}, ${operationCount} operations`;
+  const etcd = result.releases?.length ? `, etcd ${result.releases.join(', ')}` : '';
   // Real processes have no events and no digest.
   const isReal = eventCount === 0;
   const lines = isReal
-    ? [`${count} in ${seconds(simulatedUs)} on real binaries`]
-    : [`${count}, ${eventCount} events in ${seconds(simulatedUs)} of virtual time`, `digest ${digest}${repeated}`];
+    ? [`${count} in ${seconds(simulatedUs)} on real binaries${etcd}`]
+    : [
+        `${count}, ${eventCount} events in ${seconds(simulatedUs)} of virtual time${etcd}`,
+        `digest ${digest}${repeated}`,
+      ];
   const {availability} = result;
   // The cluster of a small case has nothing to say here.
   if (availability !== undefined && availability.leaderChangeCount + availability.rejectedCount > 0)
@@ -140,15 +144,24 @@ function scenarioTable({scenarios}: CampaignSummary): string[] {
     String(row.unknownCount),
     String(row.operationCount),
     seconds(row.simulatedUs),
+    releasesText(row.releases),
   ]);
-  return tableLines(['scenario', 'runs', 'ok', 'violation', 'error', 'unknown', 'operations', 'virtual time'], rows);
+  return tableLines(
+    ['scenario', 'runs', 'ok', 'violation', 'error', 'unknown', 'operations', 'virtual time', 'etcd'],
+    rows,
+  );
 }
+
+/** Scenarios with upgrades draw many releases. */
+const releasesText = (releases: readonly string[]): string =>
+  releases.length <= 2 ? releases.join(', ') : `${releases.length} from ${releases[0]} to ${releases.at(-1)}`;
 
 /** A failure in a list. */
 function failedRunLines(failure: Failure, reproduce: string): string[] {
   const {scenario, seed, verdict, check, message, saved} = failure;
   if (verdict === 'error') return [errorLine(failure, reproduce)];
   const lines = [`${scenario} seed ${seed}: ${pc.bold(check)}: ${message}`];
+  if (failure.releases?.length) lines.push(`  etcd       ${failure.releases.join(', ')}`);
   if (saved?.page !== undefined) lines.push(`  page       ${saved.page}`);
   return [...lines, `  reproduce: ${reproduce}`];
 }

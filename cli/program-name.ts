@@ -19,6 +19,7 @@ const COMMANDS = [
   'known-bugs',
   'errata',
   'explain',
+  'completion',
 ];
 /** `etcdsim COMMAND` in a message, not as a part of a path or a longer name, and not in 'an etcdsim run record'. */
 const MENTION = new RegExp(

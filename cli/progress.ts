@@ -1,8 +1,7 @@
-// cli/progress.ts: the progress of a campaign on standard error: a bar on a terminal, one line a minute in a log.
+// cli/progress.ts: the progress of a campaign on standard error: a bar on a terminal, few lines in a log.
 import {Presets, SingleBar} from 'cli-progress';
 import {counted, grouped} from '../reports/format.ts';
-
-const LOG_EVERY_MS = 60_000;
+import {LOG_EVERY_MS, LOG_FIRST_MS, pauseBusy, showsProgress} from './busy.ts';
 
 /** A stream like standard error. */
 type Output = Pick<NodeJS.WriteStream, 'write' | 'isTTY'>;
@@ -13,6 +12,8 @@ export class Progress {
   private readonly startedMs = performance.now();
   private readonly bar: SingleBar | undefined;
   private readonly timer: NodeJS.Timeout | undefined;
+  private readonly resumeBusy = pauseBusy();
+  private logAtMs = Number.POSITIVE_INFINITY;
   private runCount = 0;
   private findingCount = 0;
 
@@ -20,8 +21,12 @@ export class Progress {
   constructor(total: number | undefined, output: Output = process.stderr) {
     this.total = total;
     this.output = output;
+    if (!showsProgress()) return;
     if (output.isTTY) this.bar = startBar(total, output);
-    else this.timer = setInterval(() => this.log(), LOG_EVERY_MS);
+    else {
+      this.logAtMs = LOG_FIRST_MS;
+      this.timer = setInterval(() => this.log(), 1_000);
+    }
   }
 
   /** Counts a finished run. */
@@ -29,6 +34,8 @@ export class Progress {
     this.runCount++;
     if (hasFinding) this.findingCount++;
     this.bar?.increment(1, {findings: this.findingCount});
+    // No timer fires while the runs are made in this thread.
+    this.log();
   }
 
   /** Prints a line above the bar. */
@@ -45,13 +52,18 @@ export class Progress {
   stop(): void {
     this.bar?.stop();
     clearInterval(this.timer);
+    this.resumeBusy();
   }
 
   private log(): void {
-    const minutes = Math.round((performance.now() - this.startedMs) / LOG_EVERY_MS);
+    const ms = performance.now() - this.startedMs;
+    if (ms < this.logAtMs) return;
+    const minutes = Math.floor(ms / LOG_EVERY_MS);
+    this.logAtMs = (minutes + 1) * LOG_EVERY_MS;
+    const time = minutes === 0 ? `${Math.floor(ms / 1000)} s` : `${minutes} min`;
     const total = this.total === undefined ? '' : `${grouped(this.runCount)} of `;
     const runs = `${total}${counted(this.total ?? this.runCount, 'run')}`;
-    this.note(`${minutes} min: ${runs}, ${grouped(this.findingCount)} with findings`);
+    this.note(`${time}: ${runs}, ${grouped(this.findingCount)} with findings`);
   }
 }
 

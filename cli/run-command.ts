@@ -17,7 +17,6 @@ import {binariesIn, ETCD_BINARY, parseOverride, planFileIn} from '../scenarios/o
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
-import {checkRelease} from '../server-core/release/released.ts';
 import {compareCases} from './compare-case.ts';
 import {compareRunCommand} from './compare-run.ts';
 import type {Search} from './compat/known-bug-fields.ts';
@@ -28,22 +27,32 @@ import {readText, requireFolder} from './files.ts';
 import {parseJobs} from './jobs.ts';
 import {planOrRecord, readPlan} from './plan-file.ts';
 import {recordCommand} from './record-command.ts';
+import type {PathGiven} from './release-path.ts';
+import {withPath} from './release-path.ts';
 import {replayCommand} from './replay-command.ts';
 import {reportableOverrides, requireReportable} from './robustness-write.ts';
 import {runSeed} from './run-seed.ts';
 import {runSeeds} from './run-seeds.ts';
 import {scenarioNames} from './scenario-names.ts';
 import type {SeedRange} from './values.ts';
-import {parseBinary, parseCount, parseDurationUs, parseSeed, parseSeeds, parseTimeLimitMs} from './values.ts';
+import {
+  oneSeedNote,
+  parseBinary,
+  parseCount,
+  parseDurationUs,
+  parseRelease,
+  parseSeed,
+  parseSeeds,
+  parseTimeLimitMs,
+} from './values.ts';
 
 /** The options as commander returns them. */
-export interface RunArguments {
+export interface RunArguments extends PathGiven {
   readonly seed?: string;
   readonly seeds?: string;
   readonly jobs?: string;
   readonly members?: string;
   readonly release?: string;
-  readonly path?: string;
   readonly history?: string;
   readonly plan?: string;
   readonly etcd?: readonly string[];
@@ -72,8 +81,14 @@ export interface RunArguments {
 const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan with simulated members, and one seed';
 
 /** Runs and prints; returns the exit code. */
-export async function runCommand(typed: readonly string[], given: RunArguments): Promise<number> {
-  const names = withShippedCases(typed);
+export function runCommand(names: readonly string[], typed: RunArguments): Promise<number> {
+  const real = (typed.etcd ?? []).map((text) => parseBinary(text).release);
+  const release = typed.release === undefined ? {} : {release: parseRelease(typed.release, real, 'v2-and-v3')};
+  return runGiven(withShippedCases(names), {...withPath(typed), ...release});
+}
+
+/** `given` has whole releases, and a path in the form of `--path`. */
+async function runGiven(names: readonly string[], given: RunArguments): Promise<number> {
   const [file = ''] = names;
   const document = names.length === 1 && isCasePath(file) ? planOrRecord(file) : undefined;
   const isOfCase = document?.kind === 'record' && isCasePlan(document.record.plan);
@@ -168,8 +183,7 @@ async function compareInBothWorlds(
   if (etcd === undefined) throw new InputError('--compare needs real binaries: add --etcd RELEASE=PATH');
   if (seed !== last) throw new InputError('--compare takes one seed');
   const cases = await Promise.all(names.map(namedCase));
-  const named = release === undefined ? undefined : releaseNamed(release, '--release', 'v2-and-v3');
-  return compareCases(cases, etcd, {seed, json, release: named});
+  return compareCases(cases, etcd, {seed, json, release});
 }
 
 const NOT_FOR_CASES = [
@@ -182,7 +196,7 @@ const NOT_FOR_CASES = [
 ] as const satisfies readonly (keyof RunArguments)[];
 
 const releaseOverride = (release: string | undefined): PlanOverride[] =>
-  release === undefined ? [] : [{path: 'cluster.release', value: releaseNamed(release, '--release', 'v2-and-v3')}];
+  release === undefined ? [] : [{path: 'cluster.release', value: release}];
 
 function binaryOverride(text: string): PlanOverride {
   const {release, path} = parseBinary(text);
@@ -224,6 +238,8 @@ async function runAll(
   const accepted = new AcceptedFailures(
     given.accept === undefined ? [] : parseAccepted(readText(given.accept), given.accept),
   );
+  const note = oneSeedNote(given.seeds);
+  if (note !== undefined && given.json !== true) console.log(note);
   const stopper = new Stopper(limits);
   try {
     if (isOne) return await runSeed({...base, scenario: scenarios[0] ?? '', seed: range.first}, {...given, stopper});
@@ -261,8 +277,7 @@ function overridesOf(given: RunArguments): PlanOverride[] {
   if (given.members !== undefined) {
     overrides.push({path: 'cluster.memberCount', value: parseCount(given.members, '--members', 1, MEMBERS_MAX)});
   }
-  if (given.release !== undefined)
-    overrides.push({path: 'cluster.release', value: checkRelease(given.release, '--release', 'v2-and-v3')});
+  overrides.push(...releaseOverride(given.release));
   if (given.path !== undefined) overrides.push({path: 'path', value: given.path});
   if (given.history !== undefined) overrides.push({path: 'history', value: given.history});
   if (safetyUs !== undefined) overrides.push({path: 'safetyUs', value: safetyUs});

@@ -167,6 +167,7 @@ function documentOf(
   return {
     ...search?.fields(),
     verdict: summary.verdict,
+    releases: summary.releases,
     seconds: Math.round(seconds * 1000) / 1000,
     cpuSeconds: Math.round(cpuSeconds() * 1000) / 1000,
     ...(stoppedBy === undefined ? {} : {stoppedBy, abandonedCount}),

@@ -5,6 +5,8 @@ import {ALL_SCENARIOS, KNOWN_PROBLEMS, SCENARIOS} from '../scenarios/catalog.ts'
 import {planOf} from '../scenarios/run-scenario.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
 import {findScenario} from '../scenarios/scenario.ts';
+import type {PathGiven} from './release-path.ts';
+import {withPath} from './release-path.ts';
 import {tableLines} from './table.ts';
 import {parseSeed} from './values.ts';
 
@@ -40,15 +42,15 @@ function linesOf({summary, promise, knownProblem}: Scenario): string[] {
 }
 
 /** Options of `show`, as they are typed. */
-interface ShowOptions {
+interface ShowOptions extends PathGiven {
   readonly seed?: string;
   readonly json?: boolean;
-  readonly path?: string;
   readonly history?: string;
 }
 
 /** Shows one scenario with the plan of a seed. */
-export function scenarioShowCommand(name: string, {seed = '1', json = false, path, history}: ShowOptions): number {
+export function scenarioShowCommand(name: string, given: ShowOptions): number {
+  const {seed = '1', json = false, path, history} = withPath(given);
   const scenario = findScenario(ALL_SCENARIOS, name);
   const {summary, promise, knownProblem} = scenario;
   const choice = Object.entries({path, history}).flatMap(([what, value]) =>

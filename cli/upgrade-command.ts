@@ -10,7 +10,7 @@ import type {Way} from '../campaign/upgrade/operator.ts';
 import {pathThrough} from '../campaign/upgrade/route.ts';
 import type {Upgrade} from '../campaign/upgrade/runs.ts';
 import type {Allowed, Property, Setting} from '../campaign/upgrade/setting.ts';
-import {PROPERTIES} from '../campaign/upgrade/setting.ts';
+import {PROPERTIES, WAYS} from '../campaign/upgrade/setting.ts';
 import {releaseNamed} from '../cluster/case/release-range.ts';
 import {flagNamed} from '../server-core/release/flags.ts';
 import {newestOf, releasesOf} from '../server-core/release/released.ts';
@@ -18,6 +18,8 @@ import {DamagedDir, damagedLines, isBroken} from './damaged-dir.ts';
 import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
+import type {PathGiven} from './release-path.ts';
+import {withEnds} from './release-path.ts';
 import {binariesOf, checkLines, requireBinaries} from './upgrade-check.ts';
 import type {UserData} from './upgrade-data.ts';
 import {readUserData} from './upgrade-data.ts';
@@ -27,12 +29,9 @@ import type {SeedRange} from './values.ts';
 import {parseSeedsOrCount, seedsText} from './values.ts';
 
 /** Options as typed by the user. */
-export interface UpgradeGiven {
-  readonly from?: string;
+export interface UpgradeGiven extends PathGiven {
   /** Directories, separated by commas. */
   readonly dataDir?: string;
-  readonly to?: string;
-  readonly via?: string;
   readonly was?: string;
   readonly by: string;
   readonly members?: string;
@@ -52,7 +51,7 @@ const SEEDS_MAX = 1000;
 /** Prints the answer; returns the exit code: 0 if no problem was found, 3 if a run has no result, else 1. */
 export async function upgradeCommand(given: UpgradeGiven): Promise<number> {
   try {
-    return await answered(given);
+    return await answered(withEnds(given));
   } catch (error) {
     if (!(error instanceof DamagedDir)) throw error;
     return damagedAnswer(error, given.json === true);
@@ -77,7 +76,10 @@ async function answered(given: UpgradeGiven): Promise<number> {
   const threadCount = parseJobs(given.jobs);
   if (to === undefined || (from === undefined && given.dataDir === undefined))
     throw new InputError('upgrade: say where the cluster is and where it should go: --from 3.5.9 --to 3.6.14');
-  for (const {release, option} of [...releases(from, '--from'), ...releases(given.was, '--was')])
+  for (const {release, option} of [
+    ...releases(from, given.path === undefined ? '--from' : '--path'),
+    ...releases(given.was, '--was'),
+  ])
     requirePatch(release, option);
   const next = [...releases(given.via, '--via'), {release: to, option: '--to'}].map(({release, option}) =>
     releaseNamed(release, option, 'v2-and-v3'),
@@ -209,8 +211,9 @@ const releases = (text: string | undefined, option: string) =>
   text === undefined ? [] : text.split(',').map((release) => ({release, option}));
 
 function wayOf(text: string): Way {
-  if (text === 'in-place' || text === 'replacing') return text;
-  throw new InputError(`--by ${text}: in-place (new binaries on the old data) or replacing (new machines)`);
+  if (Object.hasOwn(WAYS, text)) return text as Way;
+  const ways = Object.entries(WAYS).map(([way, what]) => `${way} (${what})`);
+  throw new InputError(`--by ${text}: ${ways.join(' or ')}`);
 }
 
 /** The values of a property that the user named, or all. */

@@ -1,29 +1,52 @@
 // cli/upgrade-program.ts: the command `upgrade`.
 import type {Command} from 'commander';
+import {Option} from 'commander';
+import {PROPERTIES, WAYS} from '../campaign/upgrade/setting.ts';
 import type {Exits} from './data-dir-program.ts';
-import {jobsOption} from './options.ts';
+import {jobsOption, listedOption} from './options.ts';
 import {collect} from './values.ts';
 
 export function addUpgrade(program: Command, exits: Exits): void {
+  const ways = Object.entries(WAYS).map(([way, what]) => `${way}: ${what}`);
   program
     .command('upgrade')
     .description('is this upgrade or downgrade safe? Tries it on many simulated clusters')
+    .optionsGroup('The upgrade:')
     .option('--from <x.y.z>', 'release of the cluster now')
-    .option('--to <x.y.z>', 'release that it should have')
-    .option('--data-dir <dir,…>', 'data directories of your members; they are only read')
+    .option('--to <x.y.z>', 'release that it should have; 3.6 is the newest patch of 3.6')
     .option('--via <a,b,…>', 'releases on the way (default: the newest patch of each minor between)')
+    .option('--path <a,b,…>', 'in place of --from, --via and --to: the releases in order')
+    .addOption(
+      listedOption('--by <way>', 'how members get a release', Object.keys(WAYS), ways.join('; ')).default('in-place'),
+    )
+    .optionsGroup('Your cluster:')
+    .option('--data-dir <dir,…>', 'data directories of your members; they are only read')
     .option('--was <a,b,…>', 'earlier releases of the cluster, the oldest first')
-    .option('--by <way>', 'in-place (new binaries on the old data) or replacing (new machines)', 'in-place')
-    .option('--members <n,…>', 'sizes of the cluster: 1, 3, 5 (default: all)')
-    .option('--history <name,…>', 'what the cluster has been through (default: everything that is possible)')
-    .option('--use <name,…>', 'what clients do: plain, health, users, tokens, auth-status, leases (default: all)')
+    .addOption(listedOption('--members <n,…>', 'sizes of the cluster', [...PROPERTIES.members].sort(), 'default: all'))
+    .addOption(
+      listedOption(
+        '--history <name,…>',
+        'what the cluster has been through',
+        PROPERTIES.past,
+        'default: all that are possible',
+      ),
+    )
+    .addOption(listedOption('--use <name,…>', 'what clients do', PROPERTIES.use, 'default: all'))
     .option('--flags <flags>', "flags of your members, as in '--quota-backend-bytes=8000000000 --pre-vote'")
-    .option('--seeds <n>', 'try each kind of cluster with this number of seeds', '1')
+    .optionsGroup('Runs:')
+    .option(
+      '--seeds <n|a..b>',
+      'try each kind of cluster with this number of seeds, or with these seeds, as in 21..40',
+      '1',
+    )
     .addOption(jobsOption())
+    .optionsGroup('Output:')
     .option('--plan', 'also print the steps: commands, health checks, and the way back from each step')
-    .option('--check', 'also run the upgrade on real servers; needs --etcd')
-    .option('--etcd <release=path>', 'a real binary for --check; repeat it for each release', collect, [])
     .option('--json', 'print one JSON document')
+    .optionsGroup('Real etcd:')
+    .option('--check', 'also run the upgrade on real servers; needs --etcd')
+    .addOption(new Option('--compare', 'the same as --check').implies({check: true}))
+    .option('--etcd <release=path>', 'a real binary for --check; repeat it for each release', collect, [])
     .addHelpText('after', '\nExample: etcdsim upgrade --from 3.5.9 --to 3.6.14')
     .action(exits(async (given) => (await import('./upgrade-command.ts')).upgradeCommand(given)));
 }

@@ -1,6 +1,8 @@
 // cli/values.ts: parses numbers, ranges and durations that the user typed. Every error names the option and its valid values.
 import {InputError} from '../base/input-error.ts';
-import {checkRelease} from '../server-core/release/released.ts';
+import {releaseNamed} from '../cluster/case/release-range.ts';
+import type {TakenReleases} from '../server-core/release/released.ts';
+import {checkRelease, normalizeRelease} from '../server-core/release/released.ts';
 
 /** A seed: a whole number from 0 to 2^53 - 1. */
 export function parseSeed(text: string, option = '--seed'): number {
@@ -36,6 +38,12 @@ export function parseSeedsOrCount(text: string, countMax: number): SeedRange {
   if (range.last - range.first >= countMax) throw new InputError(`--seeds ${text}: takes at most ${countMax} seeds`);
   return range;
 }
+
+/** One number after `--seeds` is that seed, and could be read as a number of seeds. Returns the line that says so; undefined for a range. */
+export const oneSeedNote = (text: string | undefined): string | undefined =>
+  text !== undefined && /^\d+$/.test(text) && Number(text) > 1
+    ? `--seeds ${text} is seed ${text} alone; for ${text} seeds, use --seeds 1..${text}`
+    : undefined;
 
 /** `seed 7`, or `20 seeds (1..20)`. */
 export const seedsText = ({first, last}: SeedRange): string =>
@@ -77,7 +85,17 @@ export function parseBinary(text: string): {readonly release: string; readonly p
   const at = text.indexOf('=');
   if (at <= 0 || at === text.length - 1)
     throw new InputError(`--etcd ${text}: write it as RELEASE=PATH, as in --etcd 3.5.16=/usr/bin/etcd`);
+  if (/^v?\d+\.\d+=/.test(text))
+    throw new InputError(
+      `--etcd ${text}: add the patch of the binary, as in 3.5.16=PATH; \`etcd --version\` prints it`,
+    );
   return {release: checkRelease(text.slice(0, at), '--etcd', 'v2-and-v3'), path: text.slice(at + 1)};
+}
+
+/** `--release`. A minor is its newest patch, or that of a real binary of the user (`real`). */
+export function parseRelease(text: string, real: readonly string[] = [], taken: TakenReleases = 'v3'): string {
+  const ofBinary = real.findLast((release) => release.startsWith(`${normalizeRelease(text)}.`) && text.includes('.'));
+  return releaseNamed(ofBinary ?? text, '--release', taken);
 }
 
 /** For options that can be repeated. */

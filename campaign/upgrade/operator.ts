@@ -6,10 +6,10 @@ import {hopOf} from '../../scenarios/operations/paths.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {isOf0, minorOf, releaseOf} from '../../server-core/release/release.ts';
 import {Clients} from './clients.ts';
-import type {Setting} from './setting.ts';
+import type {Setting, WAYS} from './setting.ts';
 
 /** How members get the next release: a new binary on the old data, or new machines. */
-export type Way = 'in-place' | 'replacing';
+export type Way = keyof typeof WAYS;
 
 /** How many keys are written after each step. */
 const WRITES = {many: 30, few: 2};

@@ -17,6 +17,9 @@ export const PROPERTIES = {
   trouble: ['none', 'kill', 'power-off', 'join', 'back'],
 } as const;
 
+/** How the members get a new release. */
+export const WAYS = {'in-place': 'new binaries on the old data', replacing: 'new machines'} as const;
+
 export type Property = keyof typeof PROPERTIES;
 export type ValueOf<P extends Property> = (typeof PROPERTIES)[P][number];
 export type Setting = {readonly [P in Property]: ValueOf<P>};

@@ -21,8 +21,9 @@ const ALL: readonly string[] = [...SIMULATED.values()].flat();
 
 /** '3.5' is the newest patch of that minor. Throws InputError for a release that does not exist, or that is not taken here. */
 export function releaseNamed(text: string, place: string, taken: TakenReleases = 'v3'): string {
-  const [, minor = ''] = MINOR.exec(text) ?? [];
-  return checkRelease(SIMULATED.get(minor)?.at(-1) ?? text, place, taken);
+  const [, minor = '', fixes = ''] = /^v?(\d+\.\d+)(\+.+)?$/.exec(text.trim()) ?? [];
+  const newest = SIMULATED.get(minor)?.at(-1);
+  return checkRelease(newest === undefined ? text : `${newest}${fixes}`, place, taken);
 }
 
 /** Releases that the simulator supports and that are in the range, oldest first. Throws InputError that names `place`. */

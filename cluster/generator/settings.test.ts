@@ -6,7 +6,8 @@ import {compare, world} from '../testing/compared-worlds.ts';
 import {fixedCall, reference} from './arbitraries.ts';
 import {drawPlan} from './draw-plan.ts';
 import {featuresOf} from './features.ts';
-import {SETTING_NAMES, type Setting, settingOf} from './settings.ts';
+import {SETTING_NAMES} from './setting-names.ts';
+import {type Setting, settingOf} from './settings.ts';
 
 const RELEASE = '3.5.16';
 const SEED = 5;

@@ -10,6 +10,8 @@ import {JWT_FLAG} from '../token-key.ts';
 import {type Features, fixedCall, reference} from './arbitraries.ts';
 import {enableAuth} from './auth.ts';
 import {QUOTA_BYTES} from './quota.ts';
+import type {SettingName} from './setting-names.ts';
+import {SETTING_NAMES} from './setting-names.ts';
 import {enableV2Auth} from './v2.ts';
 
 export interface Setting {
@@ -58,7 +60,7 @@ function v2Setting(release: string, setting: Pick<Setting, 'workloads' | 'once'>
   return {flags: isSince(release, '3.2.0') ? {'enable-v2': 'true'} : {}, ...setting};
 }
 
-const CHOICES: Readonly<Record<string, Choice>> = {
+const CHOICES: Readonly<Record<SettingName, Choice>> = {
   defaults: {weight: 4, make: () => ({flags: {}})},
   'small quota': {
     weight: 2,
@@ -117,8 +119,6 @@ const CHOICES: Readonly<Record<string, Choice>> = {
   },
 };
 
-export const SETTING_NAMES: readonly string[] = Object.keys(CHOICES);
-
 /** All members, one after the other. */
 const upgrade = (release: string, {memberCount}: Features): GroupOp => ({
   op: 'group',
@@ -143,7 +143,7 @@ const compactedByRevision = ({memberCount}: Features): GroupOp => ({
 /** The setting of this name, or the one that the seed draws. A seed whose setting the release does not have gets the defaults. */
 export function settingOf(seed: number, name: string | undefined, input: SettingInput): Setting {
   const drawn = name ?? drawName(seed);
-  const choice = CHOICES[drawn];
+  const choice = Object.hasOwn(CHOICES, drawn) ? CHOICES[drawn as SettingName] : undefined;
   if (choice === undefined) throw new InputError(`--setting ${drawn}: takes ${SETTING_NAMES.join(', ')}`);
   const made = choice.make(input);
   if (made !== undefined) return {name: drawn, ...made};

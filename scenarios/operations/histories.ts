@@ -2,15 +2,11 @@
 // cluster does not have. Each history is a list of steps after which the cluster has its initial size again, and all members are healthy.
 import * as fc from 'fast-check';
 import {InputError} from '../../base/input-error.ts';
+import {releaseNamed} from '../../cluster/case/release-range.ts';
 import type {Step} from '../../cluster/operator/steps.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
-import {
-  checkRelease,
-  isV2Only,
-  newestOf,
-  normalizeRelease,
-  releasesBetween,
-} from '../../server-core/release/released.ts';
+import {isV2Only, newestOf, normalizeRelease, releasesBetween} from '../../server-core/release/released.ts';
+import {CAME_FROM, HISTORY_NAMES} from './history-names.ts';
 import {hopOf, rollingSteps} from './paths.ts';
 
 /** The steps of a history and the cluster after them. */
@@ -24,8 +20,6 @@ export interface Past {
 
 /** Duration of the traffic before a snapshot is taken or a quorum is lost. */
 const PAST_TRAFFIC_US = 1_000_000;
-const CAME_FROM = 'came-from:';
-const NAMES = ['fresh', 'promoted-learner', 'replaced-member', 'restored', 'forced-new', `${CAME_FROM}<release>`];
 
 /** Learners exist from 3.4 on. */
 const hasLearners = (release: string): boolean => releaseOf(release).minor >= 4;
@@ -40,8 +34,10 @@ export function checkHistory(history: string, release: string, place = `--histor
     originPath(history, release, place);
     return;
   }
-  if (!NAMES.includes(history)) {
-    throw new InputError(`${place}: there is no such history; use ${NAMES.slice(0, -1).join(', ')} or ${NAMES.at(-1)}`);
+  if (!HISTORY_NAMES.includes(history)) {
+    throw new InputError(
+      `${place}: there is no such history; use ${HISTORY_NAMES.slice(0, -1).join(', ')} or ${HISTORY_NAMES.at(-1)}`,
+    );
   }
   if (history === 'restored' && isV2Only(release)) {
     throw new InputError(
@@ -170,7 +166,7 @@ function forcedNew(release: string, initial: readonly string[]): Past {
 
 /** From the origin to the release: the newest patch of each minor between. */
 function originPath(history: string, release: string, place = `--history ${history}`): string[] {
-  const origin = checkRelease(history.slice(CAME_FROM.length), place, 'v2-and-v3');
+  const origin = releaseNamed(history.slice(CAME_FROM.length), place, 'v2-and-v3');
   if (compareReleases(releaseOf(origin), releaseOf(release)) >= 0) {
     throw new InputError(`${place}: the path starts at ${release}, which is not newer`);
   }

@@ -1,0 +1,20 @@
+// cli/disk-worker.ts: a thread or process that runs rows of the table of disk-faults.ts.
+import {serve} from '../campaign/serve.ts';
+import type {Prepared} from './disk-cells.ts';
+import {prepareCells} from './disk-cells.ts';
+import type {DiskJob} from './disk-faults.ts';
+import {runRow} from './disk-faults.ts';
+import {RealDisk} from './real-disk.ts';
+
+/** All rows are of one release. */
+let prepared: Prepared | undefined;
+
+serve(async ({binary, ...row}: DiskJob) => {
+  prepared ??= prepareCells(row.release);
+  const real = binary === undefined ? undefined : await RealDisk.open(binary);
+  try {
+    return await runRow(row, prepared, real);
+  } finally {
+    real?.close();
+  }
+});

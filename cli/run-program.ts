@@ -1,0 +1,83 @@
+// cli/run-program.ts: the command `run` and its options.
+import type {Command} from 'commander';
+import {Option} from 'commander';
+import {PLANTS} from '../cluster/plants.ts';
+import type {Exits} from './data-dir-program.ts';
+import {jobsOption, listedOption, pathOptions} from './options.ts';
+import {collect} from './values.ts';
+
+export function addRun(program: Command, exits: Exits): void {
+  const run = program
+    .command('run')
+    .description('run scenarios with one or many seeds')
+    .argument('[scenario...]', 'names from `etcdsim scenarios`, `all`, or files: cases, plans, or a run.json')
+    .addHelpText('after', '\nExample: etcdsim run swarm --seeds 1..500 --release 3.5')
+    .action(exits(async (names: string[], given) => (await import('./run-command.ts')).runCommand(names, given)));
+  addSeeds(run.optionsGroup('Seeds and limits:'));
+  addCluster(run.optionsGroup('Cluster and plan:'));
+  for (const option of pathOptions()) run.optionsGroup('Upgrades:').addOption(option);
+  addFailures(run.optionsGroup('Failures:'));
+  addOutput(run.optionsGroup('Output:'));
+  addReal(run.optionsGroup('Real etcd:'));
+}
+
+function addSeeds(run: Command): void {
+  run
+    .option('--seed <n>', 'run one seed (default: random, and printed)')
+    .option('--seeds <a..b>', 'run many seeds, as in 1..500; one number is that seed alone')
+    .option('--time <duration>', 'stop after this time, as in 20m; without --seeds: run all seeds from 1')
+    .option('--max-failures <n>', 'stop after this number of failed runs (violation or error)')
+    .addOption(jobsOption('all cores, or 1 with --etcd'))
+    .option('--guided', 'change the plans of runs that reached something new; shows when growth has stopped')
+    .option('--twice', 'run each seed twice and compare digests');
+}
+
+function addCluster(run: Command): void {
+  const plants = PLANTS.map(({name}) => name);
+  run
+    .option(
+      '--release <x.y.z>',
+      'etcd release to simulate; 3.5 is the newest patch of 3.5 (default: that of the scenario or case)',
+    )
+    .option('--members <n>', 'number of initial members, from 1 to 9')
+    .option('--for <duration>', 'length of the phase with faults, as in 10m')
+    .option('--plan <file>', 'run the plan in this file (from `scenarios show --json` or a run.json)')
+    .option('--set <path=value>', 'change a field of the plan; can be repeated', collect, [])
+    .addOption(listedOption('--plant <name>', 'enable a deliberate defect', plants));
+}
+
+function addFailures(run: Command): void {
+  run
+    .option(
+      '--accept <file>',
+      'do not count the failures listed there; `etcdsim known-bugs accept run.json` prints lines',
+    )
+    .option('--no-explain', 'list the findings of failed runs, without causes and small cases')
+    .option('--shrink', 'with a run.json: the same as `etcdsim explain run.json`')
+    .option('--as-case', 'with a run.json: print that case, for a bug report');
+}
+
+function addOutput(run: Command): void {
+  run
+    .option('--out <folder>', 'write results, records and pages to this folder (default: etcdsim-out)')
+    .option('--junit <file>', 'write a JUnit report')
+    .option('--json', 'print one JSON document')
+    .option('--digests', 'print the digest of every run')
+    .option('--trace', 'print every event of the run')
+    .option(
+      '--robustness-report <folder>',
+      "write the run as a report of etcd's robustness tests: for etcd's own checker, and `check` (3.1 or newer)",
+    );
+}
+
+function addReal(run: Command): void {
+  run
+    .option(
+      '--etcd <release=path>',
+      'run on this real binary instead of a simulated one; may be repeated, oldest first',
+      collect,
+      [],
+    )
+    .option('--compare', 'with --etcd: run the steps in the simulation too, and compare what the members report')
+    .addOption(new Option('--check', 'the same as --compare').implies({compare: true}));
+}
