@@ -162,12 +162,14 @@ const generation = {
 export const runRecordSchema = z.strictObject({
   format: z.literal(RUN_RECORD_FORMAT),
   formatVersion: z.union([z.literal(1), z.literal(RUN_RECORD_VERSION)]),
+  /** The version of etcdsim that wrote it. */
   codeVersion: z.string(),
   scenario: z.string(),
   /** A whole number below 2^53. */
   seed: z.int().min(0),
   /** Names of the servers, in order; lanes of the report. */
   members: z.array(z.string()),
+  /** The releases of etcd that the members ran. */
   releases: z.array(z.string()),
   /** The enabled deliberate defect, if any. */
   plant: optional(z.string()),
@@ -176,10 +178,13 @@ export const runRecordSchema = z.strictObject({
   /** The complete plan as drawn from the seed and changed; its schema is in scenarios/plan.ts, which checks it on replay. */
   plan: z.record(z.string(), z.unknown()),
   verdict: z.enum(['ok', 'violation', 'unknown', 'error']),
+  /** What the checks found, each with `check`, `kind` and `message`. */
   findings: z.array(finding),
   /** Checks whose findings do not count, each with the reason; absent: none. */
   accept: optional(z.array(z.strictObject({check: z.string(), why: z.string()}))),
+  /** The history: requests on keys, with their times and outcomes. */
   operations: z.array(operation),
+  /** Starts, stops and roles of members, faults, and the phases of the run. */
   timeline: z.array(timelineEvent),
   /** Requests and responses of all watches; absent: there were none, or they were not recorded. */
   watches: optional(z.array(watchLogSchema)),
@@ -215,6 +220,7 @@ export const runRecordSchema = z.strictObject({
   tokenTtlUs: optional(timeUs),
   /** State changes of the members, and what each held from time to time; absent: not recorded. */
   cluster: optional(clusterLogSchema),
+  /** Virtual time, and counts of events, operations and rare situations. */
   statistics: z.strictObject({
     simulatedUs: timeUs,
     eventCount: count,
