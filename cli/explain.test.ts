@@ -31,6 +31,7 @@ test('a failed run: cause, events, page, and a small case that fails again', () 
   expect(status).toBe(1);
   expect(stdout).toMatch(/^FAILED {2}.*\nCause: the deliberate defect stale-read: /);
   expect(stdout).toMatch(/\n {2}\d+\.\d+ s {2}client \d+ /);
+  expect(stdout).toMatch(/\n {2}etcd +3\.\d+\.\d+\n/);
   const folder = join(cwd, 'o/healthy-12-stale-read');
   expect(readFileSync(join(folder, 'index.html'), 'utf8')).toContain('</html>');
   const again = etcdsim('replay', 'o/healthy-12-stale-read/small.json');

@@ -116,7 +116,9 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
     page = await save({causeOf, linesOf, messageOf: causeMessages(causes), explained: explainedGroups(causes)});
   if (given.json === true)
     console.log(
-      JSON.stringify(documentOf(outcome, given, {reproduce, guide, causeOf, linesOf, causes: causeDocuments(causes)})),
+      JSON.stringify(
+        documentOf(outcome, {...given, range}, {reproduce, guide, causeOf, linesOf, causes: causeDocuments(causes)}),
+      ),
     );
   else {
     for (const line of campaignLines(outcome, {store, reproduce, page, isExplained})) console.log(line);
@@ -149,7 +151,7 @@ function growthLines({runs, marks, situations, lastNewRun, hasStopped}: Growth):
 
 function documentOf(
   {summary, seconds, stoppedBy, abandonedCount}: CampaignOutcome,
-  {digests, search}: SeedsOutput,
+  {digests, search, range}: SeedsOutput & Pick<SeedsToRun, 'range'>,
   {
     reproduce,
     guide,
@@ -168,6 +170,7 @@ function documentOf(
     ...search?.fields(),
     verdict: summary.verdict,
     releases: summary.releases,
+    seeds: isEndless(range) ? {first: range.first} : range,
     seconds: Math.round(seconds * 1000) / 1000,
     cpuSeconds: Math.round(cpuSeconds() * 1000) / 1000,
     ...(stoppedBy === undefined ? {} : {stoppedBy, abandonedCount}),

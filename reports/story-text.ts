@@ -49,7 +49,7 @@ export function storyLines(story: Story, {page, reproduce, shrink}: StoryPlaces)
   if (cause.kind === 'known-bug') lines.push(`Affected: ${cause.affects}`, `What to do: ${cause.workaround}`);
   lines.push('', `Smallest case: ${sizeText(small)}${originalText(original, small)}`);
   if (page !== undefined) lines.push(`  open       ${page}`);
-  lines.push(`  reproduce  ${reproduce}`, `  original   ${run.command}`);
+  lines.push(`  reproduce  ${reproduce}`, `  original   ${run.command}`, `  etcd       ${run.releases.join(', ')}`);
   if (small.isUnfinished === true)
     lines.push(`A limit ended the search for a smaller case.${shrink === undefined ? '' : ` To continue: ${shrink}`}`);
   return lines;
