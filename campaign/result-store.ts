@@ -1,5 +1,5 @@
 // campaign/result-store.ts: writes each result as soon as it is known: one line in results.jsonl for every run; record, page and stack
-// trace for every run that is not ok. So a campaign that is killed loses only the runs in progress.
+// trace for every run that is not ok. So a campaign that is killed loses only the runs that were not reported yet (run-jobs.ts).
 // Guarantee: a full disk or a folder without write permission ends no campaign. The user gets one warning, and all findings as text.
 
 import {appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync, rmSync} from 'node:fs';
