@@ -15,7 +15,7 @@ const COMPLETE = `source completion.sh; COMP_WORDS=(etcdsim "$@"); COMP_CWORD=$#
 test.each([
   ['up', ['upgrade']],
   ['rea', []], // hidden
-  ['errata f', ['find']],
+  ['known-bugs f', ['find']],
   ['known-bugs find 1955', ['19557']],
   ['known-bugs find 19557 --se', ['--seeds']],
   ['run swa', ['swarm']],
