@@ -54,12 +54,13 @@ test('each result is saved before the next run starts', async () => {
       check: 'durability',
       message: 'write 2 was lost',
       reproduce: 'etcdsim run violation --seed 2',
+      folder: 'violation-2',
       digest: '00000000000000ff',
       seconds: 0.25,
     },
     expect.objectContaining({run: 'throws/3', verdict: 'error', message: 'TypeError: not a function'}),
   ]);
-  expect(readdirSync(join(out, 'violation-2'))).toEqual(['run.html', 'run.json']);
+  expect(readdirSync(join(out, 'violation-2'))).toEqual(['.run', 'run.html', 'run.json']);
   expect(readFileSync(join(out, 'throws-3/error.txt'), 'utf8')).toMatch(
     /^etcdsim .*\netcdsim run throws --seed 3\n\nTypeError: not a function\n {4}at /,
   );

@@ -1,9 +1,11 @@
 // campaign/code-commit.ts: which code made a record: the version and the commit. A change of the code can change every run, so the version alone says little.
+
 import {spawnSync} from 'node:child_process';
 import {existsSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {CODE_VERSION} from '../base/code-version.ts';
 import type {RunRecord} from '../history/run-record.ts';
+import {fingerprintOf} from './fingerprint.ts';
 
 /** The file in the package that names the commit. */
 export const COMMIT_FILE = 'commit.txt';
@@ -29,5 +31,18 @@ export function commitIn(folder: string): string {
   return status === 0 ? stdout.trim() : '';
 }
 
-/** The record, with the commit in its version. */
-export const withCommit = (record: RunRecord): RunRecord => ({...record, codeVersion: codeName()});
+/** The record, with the commit in its version, and sealed. */
+export function withCommit(record: RunRecord): RunRecord {
+  const named = {...record, codeVersion: codeName()};
+  return {...named, seal: sealOf(named)};
+}
+
+const sealOf = ({codeVersion, seed, plant, plan, verdict, digest}: RunRecord): string =>
+  fingerprintOf([codeVersion, seed, plant, plan, verdict, digest]);
+
+/** Was the record edited after it was written? Of one without a seal, that is not known. */
+export const isChanged = (record: RunRecord): boolean => record.seal !== undefined && record.seal !== sealOf(record);
+
+/** Did exactly this code write exactly this record? A version alone, or a commit with changed files, can be any code. */
+export const isOfThisCode = (record: RunRecord): boolean =>
+  record.codeVersion === codeName() && /\([0-9a-f]+\)$/.test(record.codeVersion) && record.seal === sealOf(record);

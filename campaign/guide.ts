@@ -7,7 +7,7 @@ import {PLAN_FILE} from '../scenarios/overrides.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import type {Job, JobResult} from './job.ts';
-import {runFolder} from './job.ts';
+import {runFolder, withOwnPlanFile} from './run-folder.ts';
 
 /** Plans that are kept for each scenario; the oldest ones are replaced. */
 const KEPT_MAX = 200;
@@ -66,6 +66,7 @@ export class Guide {
     const job = this.chosen.get(nameOf(result));
     if (job === undefined) return;
     if (verdict === 'ok') this.chosen.delete(nameOf(result));
+    else this.chosen.set(nameOf(result), {...job, overrides: this.overridesOf(result) ?? job.overrides});
     this.runs++;
     const before = this.marks.size + this.situations.size;
     for (const mark of Object.keys(marks)) this.marks.add(mark);
@@ -77,8 +78,10 @@ export class Guide {
   }
 
   /** With these overrides, the seed of a run that failed repeats it. */
-  overridesOf(run: Pick<Job, 'scenario' | 'seed'>): Job['overrides'] | undefined {
-    return this.chosen.get(nameOf(run))?.overrides;
+  overridesOf(run: Pick<JobResult, 'scenario' | 'seed' | 'folder'>): Job['overrides'] | undefined {
+    const job = this.chosen.get(nameOf(run));
+    if (job === undefined || run.folder === undefined) return job?.overrides;
+    return withOwnPlanFile(job.overrides, runFolder(this.out, job), run.folder);
   }
 
   get growth(): Growth {

@@ -1,7 +1,7 @@
 // campaign/job.ts: one seed of one scenario as a job for a worker thread, and its result.
 // Guarantee: every job has a result. An exception in the simulator or in a checker is a result too, with the verdict 'error'.
 
-import {basename, join} from 'node:path';
+import {join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {LIMITS, limitText} from '../base/limits.ts';
 import {readCasePlan} from '../cluster/case/record.ts';
@@ -10,7 +10,7 @@ import {idleFaults} from '../cluster/faults/idle-faults.ts';
 import {findPlant} from '../cluster/plants.ts';
 import type {Availability} from '../history/availability.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
-import type {RunRecord} from '../history/run-record.ts';
+import type {Repeated, RunRecord} from '../history/run-record.ts';
 import type {Finding, VerdictKind} from '../history/verdict.ts';
 import {verdictOf} from '../history/verdict.ts';
 import {renderRunPage} from '../reports/bundle.ts';
@@ -18,6 +18,8 @@ import type {PlanOverride} from '../scenarios/overrides.ts';
 import {binariesIn} from '../scenarios/overrides.ts';
 import {planOf, runScenario} from '../scenarios/run-scenario.ts';
 import {withCommit} from './code-commit.ts';
+import {withRepeated} from './repeat-record.ts';
+import {claimFolder, runFolder, withOwnPlanFile} from './run-folder.ts';
 import {runPlanOnBinaries} from './run-on-binaries.ts';
 import {recordedSteps} from './run-steps.ts';
 
@@ -35,6 +37,8 @@ export interface Job {
   readonly wantPage?: boolean | undefined;
   /** The page of a finding has the messages between members. That takes a second run. */
   readonly wantMessages?: boolean | undefined;
+  /** The run repeats a record, and differs from it. */
+  readonly repeated?: Repeated | undefined;
   /** For the commands on the page: the name of the program, and the folder in which the results are saved. */
   readonly commands?: {readonly program: string; readonly out: string} | undefined;
 }
@@ -70,6 +74,8 @@ export interface JobResult {
   readonly record?: string | undefined;
   /** The run as an HTML page. */
   readonly page?: string | undefined;
+  /** The folder that was claimed for the files, because the page names it. */
+  readonly folder?: string | undefined;
   /** Why there is no record although one was wanted. */
   readonly recordProblem?: string | undefined;
 }
@@ -161,7 +167,8 @@ async function runOnce({scenario, seed, plant, overrides}: Job): Promise<RunReco
 
 /** The run; if a second one was requested and differs, with a finding that says so. */
 async function runOnceOrTwice(job: Job): Promise<{readonly run: RunRecord; readonly otherDigest?: string}> {
-  const run = await runOnce(job);
+  const made = await runOnce(job);
+  const run = job.repeated === undefined ? made : withRepeated(made, job.repeated);
   const otherDigest = job.twice ? (await runOnce(job)).digest : run.digest;
   if (otherDigest === run.digest) return {run};
   const message = `two runs of this seed differ: digests ${run.digest} and ${otherDigest}`;
@@ -175,34 +182,44 @@ function failureOf(error: unknown): Finding {
   return {check: 'simulator', kind: 'error', message, ...(stack === undefined ? {} : {stack})};
 }
 
-/** A case is named after its file. */
-const folderName = (scenario: string): string =>
-  isCasePath(scenario)
-    ? basename(scenario)
-        .replace(/(\.case)?\.\w+(?=#|$)/, '')
-        .replaceAll(/[^\w.-]+/g, '-')
-    : scenario;
-
-/** The folder for the files of a run. */
-export function runFolder(out: string, {scenario, seed, plant}: Pick<Job, 'scenario' | 'seed' | 'plant'>): string {
-  return join(out, [folderName(scenario), seed, ...(plant === undefined ? [] : [plant])].join('-'));
+/** The run with its folder. If none can be made, the store reports that. */
+function placed(run: RunRecord, out: string): {readonly run: RunRecord; readonly folder?: string} {
+  const wanted = runFolder(out, run);
+  try {
+    const folder = claimFolder({wanted}, run);
+    const {overrides} = run;
+    return {
+      run: overrides === undefined ? run : {...run, overrides: withOwnPlanFile(overrides, wanted, folder)},
+      folder,
+    };
+  } catch {
+    return {run};
+  }
 }
 
-async function documentsOf(made: RunRecord, job: Job): Promise<Pick<JobResult, 'record' | 'page' | 'recordProblem'>> {
+type Documents = Pick<JobResult, 'record' | 'page' | 'folder' | 'recordProblem'>;
+
+async function documentsOf(made: RunRecord, job: Job): Promise<Documents> {
   const {wantRecord, wantPage = false, wantMessages = false, commands} = job;
   const hasFinding = made.findings.length > 0;
   if (!(hasFinding || wantRecord || wantPage)) return {};
-  const run = withCommit(made);
+  const sealed = withCommit(made);
+  const {run, folder} =
+    commands !== undefined && (hasFinding || wantPage) ? placed(sealed, commands.out) : {run: sealed};
   try {
     const record = encodeRunRecord(run);
-    if (Buffer.byteLength(record) > LIMITS.documentSize.value) return {recordProblem: tooLarge()};
+    if (Buffer.byteLength(record) > LIMITS.documentSize.value) return {folder, recordProblem: tooLarge()};
     if (!(hasFinding || wantPage)) return {record};
-    const place = commands && {program: commands.program, record: join(runFolder(commands.out, job), 'run.json')};
+    const place = commands && {
+      program: commands.program,
+      record: join(folder ?? runFolder(commands.out, job), 'run.json'),
+    };
     const steps = hasFinding && wantMessages ? recordedSteps(run) : undefined;
-    return {record, page: await renderRunPage(run, place, steps)};
+    return {record, folder, page: await renderRunPage(run, place, steps)};
   } catch (error) {
     // V8 limits the length of a string. Large values in a long run reach it; that is no mistake of the simulator.
-    if (error instanceof RangeError && error.message === 'Invalid string length') return {recordProblem: tooLarge()};
+    if (error instanceof RangeError && error.message === 'Invalid string length')
+      return {folder, recordProblem: tooLarge()};
     throw error;
   }
 }

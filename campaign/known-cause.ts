@@ -29,7 +29,9 @@ export async function knownCauseOf(
     findingLike(finding, await bySeed(fixes, seed + variation)) && symptomOf(finding);
   const failure = await repeat([], 0);
   if (failure === undefined)
-    throw new InputError(`${path}: the run no longer fails: it was made by etcdsim ${record.codeVersion}`);
+    throw new InputError(
+      `${path}: ${record.scenario} does not fail as recorded: restore the case that made this record`,
+    );
   const found = await causeAmong(candidates, failure, repeat);
   return found && confirmCause(found.ids, {candidates, failure}, repeat, hasTime, wantsMore);
 }

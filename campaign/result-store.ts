@@ -2,16 +2,18 @@
 // trace for every run that is not ok. So a campaign that is killed loses only the runs that were not reported yet (run-jobs.ts).
 // Guarantee: a full disk or a folder without write permission ends no campaign. The user gets one warning, and all findings as text.
 
-import {appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync, rmSync} from 'node:fs';
-import {dirname, join} from 'node:path';
+import {appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync} from 'node:fs';
+import {basename, dirname, join} from 'node:path';
 import {reasonOf} from '../cluster/file-failure.ts';
 import {errorReport} from './error-report.ts';
 import type {JobResult} from './job.ts';
-import {decidingFinding, runFolder} from './job.ts';
+import {decidingFinding} from './job.ts';
+import {claimFolder, releaseFolder, runFolder} from './run-folder.ts';
 import {makeFolder, writeWhole} from './write-file.ts';
 
 /** Files of one run. */
 export interface SavedRun {
+  readonly folder?: string | undefined;
   readonly record?: string | undefined;
   readonly page?: string | undefined;
   /** The stack trace of an error in the simulator. */
@@ -61,8 +63,14 @@ export class ResultStore {
   /** Writes a result; returns the files of its own, if there are any. `isAccepted`: the campaign does not count its failure. */
   save(result: JobResult, {isAccepted = false} = {}): SavedRun | undefined {
     if (this.options.findingsOnly === true && result.verdict === 'ok') return undefined;
-    const line = {...this.lineOf(result), ...(isAccepted ? {accepted: true} : {})};
     const saved = this.saveFolder(result);
+    const {folder: claimed} = result;
+    if (saved === undefined && claimed !== undefined) this.attempt(() => releaseFolder(claimed));
+    const line = {
+      ...this.lineOf(result),
+      ...(isAccepted ? {accepted: true} : {}),
+      ...(saved?.folder === undefined ? {} : {folder: basename(saved.folder)}),
+    };
     if (!this.attempt(() => appendLine(this.results, JSON.stringify(line)))) {
       this.hasAllLines = false;
       if (result.verdict !== 'ok') this.options.warn(`not saved: ${line.run} ${line.verdict}: ${line.message}`);
@@ -103,18 +111,29 @@ export class ResultStore {
       return undefined;
     }
     this.length += (record?.length ?? 0) + (page?.length ?? 0);
-    const folder = runFolder(this.out, result);
+    const folder = result.folder ?? this.claim(result);
+    if (folder === undefined) return {};
     const put = (name: string, text: string | undefined): string | undefined => {
       const path = join(folder, name);
-      // The folder can have files of an earlier run of this seed.
-      const isWritten = this.attempt(() => (text === undefined ? rmSync(path, {force: true}) : writeWhole(path, text)));
-      return isWritten && text !== undefined ? path : undefined;
+      return text !== undefined && this.attempt(() => writeWhole(path, text)) ? path : undefined;
     };
     return {
+      folder,
       record: put('run.json', record),
       page: put('run.html', page),
       error: put('error.txt', failure && errorReport(this.options.reproduce(result), failure.stack ?? failure.message)),
     };
+  }
+
+  /** The folder of a run that has none yet, such as one that did not finish; undefined: it cannot be made. */
+  private claim(result: JobResult): string | undefined {
+    // The command has the options of the run, which a result lacks.
+    const run = {...result, plan: {command: this.options.reproduce(result)}};
+    let folder: string | undefined;
+    this.attempt(() => {
+      folder = claimFolder({wanted: runFolder(this.out, result)}, run);
+    });
+    return folder;
   }
 }
 

@@ -1,15 +1,12 @@
 // campaign/run-steps.ts: what members of a recorded run sent to each other, and how their logs grew: for the page of the run. The record has
 // neither, so the run is replayed, which takes as long as the run did.
 import {InputError} from '../base/input-error.ts';
-import {isCasePlan, readCasePlan} from '../cluster/case/record.ts';
-import {replayCase} from '../cluster/case/replay.ts';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {LogState, MemberMessage, RecordedSteps} from '../reports/page-steps.ts';
 import {binariesIn} from '../scenarios/overrides.ts';
-import {parseRecordedPlan} from '../scenarios/plan.ts';
-import {runPlan} from '../scenarios/run-plan.ts';
 import {messageText} from './explain/words.ts';
+import {playRecord} from './repeat-record.ts';
 
 /** Longer runs are not replayed for a page: this takes about a minute. */
 const EVENT_COUNT_MAX = 1_000_000;
@@ -21,12 +18,16 @@ const SHARE_BEFORE = 0.8;
 
 /**
  * Messages and logs of the run, without heartbeats; of a long run those around its first finding. Undefined: the run is too long, was made by real
- * binaries, or this version of etcdsim runs it in another way.
+ * binaries, or this version of etcdsim runs it in another way, which `onDifference` is told.
  */
-export function recordedSteps(record: RunRecord): RecordedSteps | undefined {
-  if (record.statistics.eventCount > EVENT_COUNT_MAX) return undefined;
+export function recordedSteps(record: RunRecord, onDifference?: () => void): RecordedSteps | undefined {
+  if (record.statistics.eventCount > EVENT_COUNT_MAX || binariesIn(record.overrides ?? []) !== undefined)
+    return undefined;
   const steps = new StepRecording();
-  if (replayedDigest(record, steps) !== record.digest) return undefined;
+  if (replayedDigest(record, steps) !== record.digest) {
+    onDifference?.();
+    return undefined;
+  }
   const aboutUs = Math.min(...record.findings.map(({atUs = Number.POSITIVE_INFINITY}) => atUs));
   const messages = steps.messages.flatMap((message): MemberMessage[] => {
     const text = messageText(message);
@@ -50,13 +51,8 @@ export function recordedSteps(record: RunRecord): RecordedSteps | undefined {
 }
 
 function replayedDigest(record: RunRecord, steps: StepRecording): string | undefined {
-  const {plan, seed, plant, overrides = []} = record;
-  const place = 'the record';
-  if (isCasePlan(plan))
-    return readCasePlan(plan, place).eventCount === 0 ? undefined : replayCase(record, place, {steps}).sim.digest();
-  if (binariesIn(overrides) !== undefined) return undefined;
   try {
-    return runPlan(parseRecordedPlan(plan, place), {seed, plant, overrides, steps}).record.digest;
+    return playRecord(record, 'the record', {steps}).digest;
   } catch (error) {
     // A record of another version can have a plan that this one does not run. Its page is then made from the record alone.
     if (error instanceof InputError) return undefined;

@@ -5,7 +5,8 @@ import {dirname} from 'node:path';
 /** Writes the file under a temporary name, then renames it. If that fails, no temporary file remains. */
 export function writeWhole(path: string, text: string): void {
   makeFolder(dirname(path));
-  const part = `${path}.part`;
+  // Two processes can write the same file at once.
+  const part = `${path}.${process.pid}.part`;
   try {
     writeFileSync(part, text);
     renameSync(part, path);

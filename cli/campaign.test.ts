@@ -108,7 +108,7 @@ test('with a full disk the findings are printed, and the exit code is theirs', (
   const command = `ulimit -f 40; exec "${PROGRAM}" ${DEFECT.join(' ')} --seeds 11..12 --out o`;
   const {status, stdout, stderr} = spawnSync('sh', ['-c', command], {cwd, env, encoding: 'utf8'});
   expect(stderr).toBe('warning: the file would be larger than the limit for files: the results in o are incomplete\n');
-  expect([status, readdirSync(join(cwd, 'o/healthy-12-stale-read'))]).toEqual([1, []]);
+  expect([status, readdirSync(join(cwd, 'o/healthy-12-stale-read'))]).toEqual([1, ['.run']]);
   expect(stdout).toContain(`reproduce: ${printedIn(cwd)} run healthy --seed 12 --plant stale-read`);
 });
 

@@ -29,13 +29,13 @@ interface Given {
 let count = 0;
 
 /** Exports, and reads what was written. */
-function exported({member = 'm1', at, crash = 'kill'}: Given) {
+async function exported({member = 'm1', at, crash = 'kill'}: Given) {
   const run = join(folder, 'run.json');
   writeFileSync(run, encodeRunRecord(RECORD));
   const target = join(folder, `d${count++}`);
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   try {
-    expect(dataDirExportCommand(run, target, {member, crash, ...(at === undefined ? {} : {at})})).toBe(0);
+    expect(await dataDirExportCommand(run, target, {member, crash, ...(at === undefined ? {} : {at})})).toBe(0);
   } finally {
     log.mockRestore();
   }
@@ -46,11 +46,11 @@ function exported({member = 'm1', at, crash = 'kill'}: Given) {
   };
 }
 
-test('the end of a run: every acknowledged write is in the log of each member', () => {
+test('the end of a run: every acknowledged write is in the log of each member', async () => {
   const revisions = RECORD.operations.map(({outcome}) => (outcome.kind === 'ok' ? outcome.response.revision : 0));
   const newest = Math.max(...revisions);
   for (const member of RECORD.members) {
-    const {paths, damages, db, wal} = exported({member});
+    const {paths, damages, db, wal} = await exported({member});
     expect(damages).toEqual([]);
     expect(paths).toContain('member/snap/db');
     expect(paths.some((path) => /^member\/wal\/[01]\.tmp$/.test(path))).toBe(true);
@@ -66,10 +66,10 @@ test('the end of a run: every acknowledged write is in the log of each member', 
   }
 }, 30_000);
 
-test('a time in the run, and a power cut, leave less data; the result is deterministic', () => {
-  const early = exported({at: '2s'});
-  const late = exported({at: '4s'});
-  const cut = exported({at: '4s', crash: 'power'});
+test('a time in the run, and a power cut, leave less data; the result is deterministic', async () => {
+  const early = await exported({at: '2s'});
+  const late = await exported({at: '4s'});
+  const cut = await exported({at: '4s', crash: 'power'});
   expect(early.damages).toEqual([]);
   expect(late.wal?.entries.length).toBeGreaterThan(early.wal?.entries.length ?? 0);
   expect(cut.wal?.entries.length).toBeLessThanOrEqual(late.wal?.entries.length ?? 0);
@@ -78,17 +78,17 @@ test('a time in the run, and a power cut, leave less data; the result is determi
   expect(cut.damages.filter((damage) => damage !== cut.wal?.damage)).toEqual([]);
 }, 30_000);
 
-test('a folder that is not empty is rejected before the run is repeated', () => {
-  expect(() => dataDirExportCommand(join(folder, 'no-record'), folder, {member: 'm1', crash: 'kill'})).toThrow(
+test('a folder that is not empty is rejected before the run is repeated', async () => {
+  await expect(dataDirExportCommand(join(folder, 'no-record'), folder, {member: 'm1', crash: 'kill'})).rejects.toThrow(
     'no-record',
   );
   writeFileSync(join(folder, 'x'), '');
-  expect(() => dataDirExportCommand(join(folder, 'no-record'), folder, {member: 'm1', crash: 'kill'})).toThrow(
+  await expect(dataDirExportCommand(join(folder, 'no-record'), folder, {member: 'm1', crash: 'kill'})).rejects.toThrow(
     `${folder} already exists and is not an empty folder`,
   );
 });
 
-test('an unknown member and a time after the end of the run are rejected', () => {
-  expect(() => exported({member: 'm9'})).toThrow('--member m9: the run has m1');
-  expect(() => exported({at: '10h'})).toThrow('--at: the run ends at');
+test('an unknown member and a time after the end of the run are rejected', async () => {
+  await expect(exported({member: 'm9'})).rejects.toThrow('--member m9: the run has m1');
+  await expect(exported({at: '10h'})).rejects.toThrow('--at: the run ends at');
 });

@@ -8,8 +8,8 @@ import {runPlan} from '../scenarios/run-plan.ts';
 import type {DataFiles} from '../server-core/datadir/memory-disk.ts';
 import type {World} from '../sim/world.ts';
 import {DATA_DIR, memberFiles, requireEmpty, writeDataFiles} from './data-dir-files.ts';
-import {EXIT_OK} from './exit-code.ts';
 import {readText} from './files.ts';
+import {exitCodeAfter, repeatAndTell} from './repeat.ts';
 import {parseDurationUs} from './values.ts';
 
 export interface ExportArguments {
@@ -20,15 +20,20 @@ export interface ExportArguments {
 }
 
 /** Writes the directory; returns the exit code. */
-export function dataDirExportCommand(path: string, folder: string, {member, at, crash}: ExportArguments): number {
+export async function dataDirExportCommand(
+  path: string,
+  folder: string,
+  {member, at, crash}: ExportArguments,
+): Promise<number> {
   requireEmpty(folder);
   const recorded = decodeRunRecord(readText(path), path);
   const plan = parseRecordedPlan(recorded.plan, path);
   if (!recorded.members.includes(member))
     throw new InputError(`--member ${member}: the run has ${recorded.members.join(', ')}`);
-  const {seed, plant} = recorded;
-  const options = {seed, plant, overrides: recorded.overrides ?? []};
   const atUs = at === undefined ? undefined : parseDurationUs(at, '--at');
+  const repetition = await repeatAndTell(recorded, path);
+  const {seed, plant} = repetition.record;
+  const options = {seed, plant};
   const untilEvent = atUs === undefined ? undefined : lastEventBefore(atUs, runPlan(plan, {...options, traced: true}));
   let files: DataFiles | undefined;
   let endUs = 0;
@@ -50,7 +55,7 @@ export function dataDirExportCommand(path: string, folder: string, {member, at, 
   console.log(
     `start it with etcd ${release}: etcd --name ${member} --data-dir ${folder}${loneFlag(record.members.length)}`,
   );
-  return EXIT_OK;
+  return exitCodeAfter(repetition);
 }
 
 /** A single member of a larger cluster has no quorum. */

@@ -3,7 +3,8 @@ import {join} from 'node:path';
 import type {FailureCause, RunsStarted} from '../campaign/explain/causes.ts';
 import {causesOf, slugOf, titleOf} from '../campaign/explain/causes.ts';
 import {conditionOf} from '../campaign/explain/condition.ts';
-import {decidingFinding, runFolder} from '../campaign/job.ts';
+import {decidingFinding} from '../campaign/job.ts';
+import {runFolder} from '../campaign/run-folder.ts';
 import type {CampaignSummary, CauseOf, Failure, LinesOf} from '../campaign/summary.ts';
 import type {ExplainedGroup} from '../reports/campaign-page.ts';
 import {counted} from '../reports/format.ts';
@@ -55,7 +56,7 @@ export async function explainCampaign(campaign: CampaignToExplain): Promise<Expl
         used.add(name);
         return join(out, CAUSES_FOLDER, name ?? `${scenario}-${seed}`);
       };
-      return explainAndSave(run, ({failure}) => folderOf(slugOf(failure)), seconds);
+      return explainAndSave(run, ({failure}) => ({wanted: folderOf(slugOf(failure))}), seconds);
     },
   });
   return causes.map((cause) => {

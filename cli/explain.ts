@@ -1,13 +1,15 @@
 // cli/explain.ts: explains failed runs for `run` and `explain`: writes the small case and the page of the failure, and returns what is printed.
 
 import {existsSync} from 'node:fs';
-import {basename, dirname, join} from 'node:path';
+import {dirname, join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {withCommit} from '../campaign/code-commit.ts';
 import type {Explanation} from '../campaign/explain/explain.ts';
 import {explainRun} from '../campaign/explain/explain.ts';
 import type {FailedRun, Failure} from '../campaign/explain/failure.ts';
 import {failedRunIn} from '../campaign/explain/failure.ts';
+import type {FolderChoice} from '../campaign/run-folder.ts';
+import {claimFolder, runFolder} from '../campaign/run-folder.ts';
 import {recordedSteps} from '../campaign/run-steps.ts';
 import {isCasePlan} from '../cluster/case/record.ts';
 import {reasonOf} from '../cluster/file-failure.ts';
@@ -20,12 +22,12 @@ import {renderStoryPage} from '../reports/story-page.ts';
 import {storyLines} from '../reports/story-text.ts';
 import {binariesIn, PLAN_FILE} from '../scenarios/overrides.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
-import {runPlan} from '../scenarios/run-plan.ts';
 import {cpuSeconds} from './cpu-time.ts';
-import {EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
+import {EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {explainCase} from './explain-case.ts';
 import {readText, writeText} from './files.ts';
 import {programName} from './program-name.ts';
+import {progressLine, repeatAndTell} from './repeat.ts';
 import {reproduceLine} from './reproduce.ts';
 
 /** Trials of the shrinker, and CPU time for the experiments of one explanation. With the run itself and the pages, a user waits at most 45 s. */
@@ -51,22 +53,22 @@ export interface ExplainedRun {
  */
 export async function explainAndSave(
   run: FailedRun,
-  folderFor: (explanation: Explanation) => string,
+  folderFor: (explanation: Explanation) => FolderChoice,
   cpuSecondsMax = Math.max(EXPLAIN_SECONDS_MIN, EXPLAIN_SECONDS_MAX - cpuSeconds()),
 ): Promise<ExplainedRun | undefined> {
   const {scenario, seed, plant, overrides = []} = run.record;
   const command = reproduceLine({scenario, seed}, {plant, overrides});
-  const progress = progressLine();
+  const progress = progressLine('explaining');
   try {
     const limits = {trialsMax: TRIALS_MAX, cpuSecondsMax, cpuSeconds, onProgress: progress.show};
     const explained = await explainRun(run, {command, limits});
     if (explained === undefined) return undefined;
     const {story, failure, small} = explained;
-    const folder = folderFor(explained);
-    const record = join(folder, 'small.json');
-    const page = join(folder, 'index.html');
-    const reproduce = replayLine({program: programName(), record});
     try {
+      const folder = claimFolder(folderFor(explained), run.record);
+      const record = join(folder, 'small.json');
+      const page = join(folder, 'index.html');
+      const reproduce = replayLine({program: programName(), record});
       // Its seed alone draws another plan, so commands that repeat it must name the file.
       const own = {path: `${PLAN_FILE}${record}`, value: small.plan};
       writeText(record, encodeRunRecord(withCommit({...small, overrides: [own]})));
@@ -76,13 +78,13 @@ export async function explainAndSave(
       ];
       writeText(page, await renderStoryPage(story, {replay: reproduce, places, trace: `${reproduce} --trace`}));
       await writeRunPage(run.record, folder);
+      const shrink = `${programName()} explain ${shellWord(record)} --out ${shellWord(join(folder, 'smaller'))}`;
+      return {story, failure, lines: storyLines(story, {page, reproduce, shrink}), page};
     } catch (error) {
       progress.clear();
       console.error(`warning: ${reasonOf(error)}: the explanation is printed, but not saved`);
       return {story, failure, lines: storyLines(story, {reproduce: command})};
     }
-    const shrink = `${programName()} explain ${shellWord(record)} --out ${shellWord(join(folder, 'smaller'))}`;
-    return {story, failure, lines: storyLines(story, {page, reproduce, shrink}), page};
   } finally {
     progress.clear();
   }
@@ -92,24 +94,13 @@ export async function explainAndSave(
 async function writeRunPage(record: RunRecord, folder: string): Promise<void> {
   const path = join(folder, 'run.html');
   const recordPath = join(folder, 'run.json');
-  const isOwn = basename(dirname(folder)) !== CAUSES_FOLDER;
-  // The folder of a cause can have the run of an earlier campaign.
-  const isSaved = existsSync(recordPath) && (isOwn || readText(recordPath).includes(record.digest));
+  const isSaved = existsSync(recordPath);
   if (!isSaved) writeText(recordPath, encodeRunRecord(record));
   const page =
     isSaved && existsSync(path)
       ? readText(path)
       : await renderRunPage(record, {program: programName(), record: recordPath}, recordedSteps(record));
   writeText(path, linkExplanation(page, 'index.html'));
-}
-
-/** One line that is replaced, on a terminal only. */
-function progressLine(): {readonly show: (text: string) => void; readonly clear: () => void} {
-  const {isTTY} = process.stderr;
-  const write = (text: string) => {
-    if (isTTY) process.stderr.write(`\r\u001b[K${text}`);
-  };
-  return {show: (text) => write(`explaining: ${text}`), clear: () => write('')};
 }
 
 /** Why the run of a record cannot be explained; undefined: it can. */
@@ -120,32 +111,48 @@ export function obstacleToExplain({overrides = [], verdict}: RunRecord): string 
     : 'this run was made by real binaries: run it in the simulation';
 }
 
-/** The run is made again first, because the record can be from another version. */
-async function explainPlan(record: RunRecord, path: string, folder: string): Promise<ExplainedRun | undefined> {
-  const {seed, plant, overrides} = record;
-  const plan = parseRecordedPlan(record.plan, path);
-  const run = failedRunIn(withCommit(runPlan(plan, {seed, plant, overrides}).record), plan);
-  return run && explainAndSave(run, () => folder);
+/** Explains a run that this version repeats exactly. Undefined: it does not fail a second time. */
+async function explainRecord(record: RunRecord, path: string, out: string) {
+  const choice = {wanted: out, otherwise: runFolder(out, record)};
+  if (!isCasePlan(record.plan)) {
+    const run = failedRunIn(record, parseRecordedPlan(record.plan, path));
+    return run && explainAndSave(run, () => choice);
+  }
+  const progress = progressLine('explaining');
+  return explainCase(record, path, claimedFolder(choice, record), progress.show).finally(progress.clear);
 }
 
-/** `etcdsim explain run.json`. Returns the exit code: 1, because the run failed; 0 if it no longer fails. */
+function claimedFolder(choice: FolderChoice, record: RunRecord): string {
+  try {
+    return claimFolder(choice, record);
+  } catch (error) {
+    throw new InputError(`${choice.wanted}: cannot write there: ${reasonOf(error)}; name another folder with --out`);
+  }
+}
+
+/** `etcdsim explain run.json`. Returns the exit code: 1, because the run failed; 3 if its failure is not found again. */
 export async function explainCommand(
   path: string,
   {out, json = false}: {readonly out?: string; readonly json?: boolean},
-) {
-  const record = decodeRunRecord(readText(path), path);
-  const obstacle = obstacleToExplain(record);
+): Promise<number> {
+  const recorded = decodeRunRecord(readText(path), path);
+  const obstacle = obstacleToExplain(recorded);
   if (obstacle !== undefined) throw new InputError(`${path}: ${obstacle}`);
-  const folder = out ?? dirname(path);
-  const progress = progressLine();
-  const explained = isCasePlan(record.plan)
-    ? await explainCase(record, path, folder, progress.show).finally(progress.clear)
-    : await explainPlan(record, path, folder);
+  const {record, repeated} = await repeatAndTell(recorded, path, {runsCode: true});
+  const {scenario, seed, verdict} = record;
+  // The folder of the record stays its own, also if this version words its findings in another way.
+  const run = repeated === undefined ? recorded : record;
+  const explained = verdict === 'violation' ? await explainRecord(run, path, out ?? dirname(path)) : undefined;
   if (explained === undefined) {
-    console.log(`this run no longer fails: it was made by etcdsim ${record.codeVersion}`);
-    return EXIT_OK;
+    const result = verdict === 'error' ? verdict : 'unknown';
+    if (json) console.log(JSON.stringify({scenario, seed, verdict: result, repeated}));
+    else
+      console.log(
+        `${scenario} seed ${seed}: ${result}: the recorded failure was not found again, so it is not explained`,
+      );
+    return exitCodeOf(result);
   }
-  if (json) console.log(JSON.stringify({...explained.story, cpuSeconds: cpuSeconds()}));
+  if (json) console.log(JSON.stringify({...explained.story, cpuSeconds: cpuSeconds(), repeated}));
   else for (const line of explained.lines) console.log(line);
   return EXIT_VIOLATION;
 }

@@ -4,16 +4,23 @@ import {InputError} from '../base/input-error.ts';
 import {isCasePlan} from '../cluster/case/record.ts';
 import {smallCaseOf} from '../cluster/case/small-case.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import {EXIT_OK} from './exit-code.ts';
 import {programName} from './program-name.ts';
+import {exitCodeAfter, repeatAndTell} from './repeat.ts';
 
 const TRIES_MAX = 2_000;
 const SHRINK_MS_MAX = 120_000;
 
 /** Prints the run as a small case; returns the exit code. Throws InputError. */
-export async function recordCommand(record: RunRecord, path: string): Promise<number> {
-  if (record.verdict === 'ok') throw new InputError(`${path}: this run found nothing, so there is nothing to shrink`);
-  if (!isCasePlan(record.plan)) return planAsCase(record);
+export async function recordCommand(recorded: RunRecord, path: string): Promise<number> {
+  if (recorded.verdict === 'ok') throw new InputError(`${path}: this run found nothing, so there is nothing to shrink`);
+  const repetition = await repeatAndTell(recorded, path, {runsCode: true});
+  const {record, repeated} = repetition;
+  if (!isCasePlan(record.plan)) printPlan(record);
+  else if (repeated?.failure !== 'not-found') await printSmallCase(record, path);
+  return exitCodeAfter(repetition);
+}
+
+async function printSmallCase(record: RunRecord, path: string): Promise<void> {
   const {file} = await smallCaseOf(record, path, {
     triesMax: TRIES_MAX,
     msMax: SHRINK_MS_MAX,
@@ -22,13 +29,11 @@ export async function recordCommand(record: RunRecord, path: string): Promise<nu
   if (file.text === undefined) throw new InputError(`${path}: ${file.why}; add that file to the report`);
   process.stdout.write(file.text);
   if (!file.isVerified) console.error(`this file does not fail as ${path} does: add that file to the report`);
-  return EXIT_OK;
 }
 
 /** The run of a scenario: its plan in YAML, which `etcdsim run` takes like a case. */
-function planAsCase({plan, seed, findings}: RunRecord): number {
+function printPlan({plan, seed, findings}: RunRecord): void {
   const [first] = findings;
   const reason = first === undefined ? '' : `# ${first.check}: ${first.message}\n`;
   process.stdout.write(`${reason}# ${programName()} run FILE --seed ${seed}\n${stringify(plan, {lineWidth: 140})}`);
-  return EXIT_OK;
 }

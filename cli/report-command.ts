@@ -1,12 +1,19 @@
 // cli/report-command.ts: `etcdsim report <run.json>`: renders a run as an HTML page.
+
 import {spawn} from 'node:child_process';
 import {existsSync} from 'node:fs';
-import {join} from 'node:path';
+import {basename, dirname, join, resolve} from 'node:path';
+import {InputError} from '../base/input-error.ts';
+import {isOfThisCode} from '../campaign/code-commit.ts';
+import {differenceText} from '../campaign/repeat-record.ts';
+import {folderHolds, RUN_FILES} from '../campaign/run-folder.ts';
 import {recordedSteps} from '../campaign/run-steps.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {linkExplanation, renderRunPage} from '../reports/bundle.ts';
+import {EXIT_ERROR, EXIT_OK} from './exit-code.ts';
 import {readText, writeText} from './files.ts';
 import {programName} from './program-name.ts';
+import {printNotice} from './repeat.ts';
 
 /** Writes the page next to the record, or to the path in --out. */
 export async function reportCommand(
@@ -15,13 +22,26 @@ export async function reportCommand(
 ): Promise<number> {
   const record = decodeRunRecord(readText(path), path);
   const out = given.out ?? `${path.replace(/\.json$/, '')}.html`;
-  const page = await renderRunPage(record, {program: programName(), record: path}, recordedSteps(record));
+  const folder = dirname(out);
+  const holds = folderHolds(folder, record);
+  if (resolve(out) === resolve(path) || (out.endsWith('.json') && existsSync(out)))
+    throw new InputError(`--out ${out}: the page would replace this file; name another one, such as page.html`);
+  // A file with such a name is replaced only in a folder that etcdsim did not make for a run.
+  if (holds === 'another run' && RUN_FILES.includes(basename(out)) && existsSync(join(folder, 'run.json')))
+    throw new InputError(`${out}: this folder has another run; name another file with --out`);
+  let exitCode = EXIT_OK;
+  const steps = recordedSteps(record, () => {
+    printNotice(path, `${differenceText(record)} The page shows the recorded run, without messages between members.`);
+    if (isOfThisCode(record)) exitCode = EXIT_ERROR;
+  });
+  const page = await renderRunPage(record, {program: programName(), record: path}, steps);
   // `explain` writes both files.
-  const isExplained = ['index.html', 'small.json'].every((name) => existsSync(join(out, '..', name)));
+  const isOwn = holds === 'this run' || resolve(path) === resolve(folder, 'small.json');
+  const isExplained = isOwn && ['index.html', 'small.json'].every((name) => existsSync(join(folder, name)));
   writeText(out, isExplained ? linkExplanation(page, 'index.html') : page);
   console.log(out);
   if (given.open === true) openInBrowser(out);
-  return 0;
+  return exitCode;
 }
 
 function openInBrowser(path: string): void {

@@ -12,6 +12,7 @@ import {releaseNamed} from '../cluster/case/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../cluster/case/run-file.ts';
 import {MEMBERS_MAX} from '../cluster/limits.ts';
 import {findPlant} from '../cluster/plants.ts';
+import type {Repeated, RunRecord} from '../history/run-record.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {binariesIn, ETCD_BINARY, parseOverride, planFileIn} from '../scenarios/overrides.ts';
 import type {Plan} from '../scenarios/plan.ts';
@@ -29,6 +30,7 @@ import {planOrRecord, readPlan} from './plan-file.ts';
 import {recordCommand} from './record-command.ts';
 import type {PathGiven} from './release-path.ts';
 import {withPath} from './release-path.ts';
+import {repeatAndTell} from './repeat.ts';
 import {replayCommand} from './replay-command.ts';
 import {reportableOverrides, requireReportable} from './robustness-write.ts';
 import {runSeed} from './run-seed.ts';
@@ -76,6 +78,8 @@ export interface RunArguments extends PathGiven {
   readonly search?: Search;
   readonly robustnessReport?: string;
   readonly explain?: boolean;
+  /** No option: the run repeats a record, and differs from it. */
+  readonly repeated?: Repeated | undefined;
 }
 
 const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan with simulated members, and one seed';
@@ -99,14 +103,40 @@ async function runGiven(names: readonly string[], given: RunArguments): Promise<
       throw new InputError(
         `--${given.shrink === true ? 'shrink' : 'as-case'} takes a run record: etcdsim run run.json --shrink`,
       );
-    return given.asCase === true ? recordCommand(document.record, file) : explainCommand(file, {});
+    return given.asCase === true ? recordCommand(document.record, file) : explainCommand(file, given);
+  }
+  if (names.length === 0 && given.plan !== undefined && given.seed !== undefined) {
+    // Pages print this form of the command.
+    const record = recordIn(given.plan);
+    if (record !== undefined && !isCasePlan(record.plan)) return runRecord(record, given.plan, given);
   }
   if (document === undefined) return runNamed(names, given);
   if (document.kind === 'plan') return runNamed([], {...given, plan: file});
-  if (isOfCase) return replayCommand(file, given);
+  if (isOfCase) return replayCommand(file, given, {runsCode: true});
   const seed = (given.seed ?? given.seeds) === undefined ? {seed: String(document.record.seed)} : {};
   const {plant} = document.record;
-  return runNamed([], {...(plant === undefined ? {} : {plant}), ...given, ...seed, plan: file});
+  return runRecord(document.record, file, {...(plant === undefined ? {} : {plant}), ...given, ...seed});
+}
+
+/** Undefined: the file is no whole record. `--plan` needs only its plan, and says what is wrong with that. */
+function recordIn(file: string): RunRecord | undefined {
+  try {
+    const document = planOrRecord(file);
+    return document?.kind === 'record' ? document.record : undefined;
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
+}
+
+/** Runs the plan of a record. With its seed and without changes, that repeats the recorded run. */
+async function runRecord(recorded: RunRecord, file: string, given: RunArguments): Promise<number> {
+  const {first, last} = rangeOf(given);
+  const isUnchanged = given.plant === recorded.plant && overridesOf(given).length + (given.etcd?.length ?? 0) === 0;
+  if (!isUnchanged || first !== recorded.seed || last !== first) return runNamed([], {...given, plan: file});
+  const {record, repeated} = await repeatAndTell(recorded, file);
+  const {seeds: _, ...rest} = given;
+  return runNamed([], {...rest, seed: String(record.seed), plan: file, repeated});
 }
 
 /** Runs scenarios or cases. */

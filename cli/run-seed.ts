@@ -6,9 +6,9 @@ import {runCampaign} from '../campaign/campaign.ts';
 import {titleOf} from '../campaign/explain/causes.ts';
 import {failedRunIn} from '../campaign/explain/failure.ts';
 import type {Job, JobResult} from '../campaign/job.ts';
-import {runFolder} from '../campaign/job.ts';
 import type {SavedRun} from '../campaign/result-store.ts';
 import {ResultStore} from '../campaign/result-store.ts';
+import {runFolder} from '../campaign/run-folder.ts';
 import type {Stopper} from '../campaign/stopper.ts';
 import {isCasePlan} from '../cluster/case/record.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
@@ -35,13 +35,14 @@ export interface SeedOutput {
   readonly robustnessReport?: string;
   /** False: the findings are printed, not explained. */
   readonly explain?: boolean;
+  readonly repeated?: Job['repeated'];
 }
 
 /** Runs the seed and prints the result; returns the exit code. */
 export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: SeedOutput): Promise<number> {
   const isKept = given.out !== undefined;
   const wantRecord = given.json === true || given.trace === true || given.robustnessReport !== undefined || isKept;
-  const job: Job = {...run, wantRecord, wantPage: isKept, wantMessages: true};
+  const job: Job = {...run, wantRecord, wantPage: isKept, wantMessages: true, repeated: given.repeated};
   const reproduce = (failure: {scenario: string; seed: number}) => reproduceLine(failure, job);
   const warn = (line: string) => console.error(line);
   const out = given.out ?? DEFAULT_OUT;
@@ -104,7 +105,7 @@ async function explanationOf(result: JobResult, out: string): Promise<ExplainedR
   // The author of a case reads its own message first, and may explain it later.
   if (isCasePlan(record.plan) || obstacleToExplain(record) !== undefined) return undefined;
   const run = failedRunIn(record, parseRecordedPlan(record.plan, 'the plan of this run'));
-  return run && explainAndSave(run, () => runFolder(out, result));
+  return run && explainAndSave(run, () => ({wanted: runFolder(out, result)}));
 }
 
 /** The document of --json for a run that has no record: it was stopped, it threw an exception, or its record is too large. */

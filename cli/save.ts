@@ -1,14 +1,17 @@
 // cli/save.ts: the files of a whole campaign, its page and its JUnit report; and a single run for the demo. campaign/result-store.ts
 // writes the results of the runs.
 
+import {readFileSync, writeFileSync} from 'node:fs';
 import {join, relative} from 'node:path';
 import {codeName} from '../campaign/code-commit.ts';
+import {fingerprintOf} from '../campaign/fingerprint.ts';
 import type {JobResult} from '../campaign/job.ts';
 import {junitXml} from '../campaign/junit.ts';
 import {KNOWN_MARKS} from '../campaign/known-marks.ts';
 import type {SavedRun} from '../campaign/result-store.ts';
 import {ResultStore} from '../campaign/result-store.ts';
 import type {CampaignSummary, CauseOf, Failure, LinesOf} from '../campaign/summary.ts';
+import {makeFolder} from '../campaign/write-file.ts';
 import {reasonOf} from '../cluster/file-failure.ts';
 import {renderCampaignPage} from '../reports/bundle.ts';
 import type {ExplainedGroup} from '../reports/campaign-page.ts';
@@ -52,6 +55,21 @@ export function saveJunit(
   }
 }
 
+const CAMPAIGN_PAGE = 'campaign.html';
+
+/** Is the usual name free, or that of the campaign whose page ends with this mark? */
+function claimPage(out: string, mark: string): boolean {
+  const path = join(out, CAMPAIGN_PAGE);
+  makeFolder(out);
+  try {
+    writeFileSync(path, mark, {flag: 'wx'});
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    return readFileSync(path, 'utf8').endsWith(mark);
+  }
+}
+
 /** Writes the page of a campaign to the folder `out`; returns its path, or undefined if that failed. */
 export async function saveCampaign(
   summary: CampaignSummary,
@@ -65,7 +83,6 @@ export async function saveCampaign(
     explained = {},
   }: SaveOptions & {readonly out: string; readonly command: string},
 ): Promise<string | undefined> {
-  const path = join(out, 'campaign.html');
   const linkTo = (page: string | undefined) =>
     page === undefined ? {} : {page: relative(out, page).replaceAll('\\', '/')};
   try {
@@ -105,7 +122,10 @@ export async function saveCampaign(
       moreFailureCount: summary.failureCount - summary.failures.length,
       marks: {...Object.fromEntries(KNOWN_MARKS.map((name) => [name, 0])), ...summary.marks},
     });
-    writeText(path, page);
+    const key = fingerprintOf([command, summary.failures.map((one) => one.saved?.folder ?? reproduce(one)).sort()]);
+    const mark = `<!-- campaign ${key} -->\n`;
+    const path = join(out, claimPage(out, mark) ? CAMPAIGN_PAGE : `campaign-${key.slice(0, 8)}.html`);
+    writeText(path, `${page}${mark}`);
     return path;
   } catch (error) {
     warn(`warning: no campaign page: ${reasonOf(error)}`);

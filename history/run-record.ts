@@ -158,6 +158,22 @@ const generation = {
   alarmChanges: optional(z.array(alarmChangeSchema)),
 };
 
+/** A run that repeats a record and differs from it. */
+const repeated = z.strictObject({
+  reason: z.enum(['other-version', 'changed-record', 'real-members', 'not-deterministic']),
+  recordedBy: z.string(),
+  recordedSeed: count,
+  recordedDigest: z.string(),
+  recordedVerdict: z.enum(['ok', 'violation', 'unknown', 'error']),
+  /** The recorded failure: the same seed has it, another seed has it, only another failure was found, or none. Absent: it was not searched. */
+  failure: optional(z.enum(['recurs', 'found', 'other', 'not-found'])),
+  /** Other seeds that were run. */
+  seedsTried: count,
+  message: z.string(),
+});
+
+export type Repeated = Readonly<z.infer<typeof repeated>>;
+
 /** The schema of a run record; `z.toJSONSchema(runRecordSchema)` is what docs/run-record.schema.json holds. */
 export const runRecordSchema = z.strictObject({
   format: z.literal(RUN_RECORD_FORMAT),
@@ -236,6 +252,10 @@ export const runRecordSchema = z.strictObject({
   }),
   /** 64 bits, 16 hex digits: equal seeds and plans give equal digests. */
   digest: z.string().regex(/^[0-9a-f]{16}$/),
+  /** A hash of version, seed, defect, plan, verdict and digest, which shows whether they were edited. Absent in older records. */
+  seal: optional(z.string()),
+  /** Absent: the run repeats no record, or is the same as its record. */
+  repeated: optional(repeated),
 });
 
 type Parsed = z.infer<typeof runRecordSchema>;

@@ -1,5 +1,6 @@
 // cluster/case/judge-journal.ts: runs the inputs of a recorded case again and judges what happens, without the user's code. Up to the first
 // removed input the run is the recorded one, event by event; after it, inputs come at their times.
+import type {LoggedCall} from '../../history/call-log.ts';
 import {Exits} from '../evidence/exits.ts';
 import type {SimulatedOptions} from '../simulated.ts';
 import {SimulatedCluster} from '../simulated.ts';
@@ -96,7 +97,7 @@ export class RecordedAnswers {
   private readonly recorded: ReadonlyMap<string, string>;
   private readonly drawn = new Map<string, string>();
 
-  constructor(whole?: RecordedAnswers) {
+  constructor(whole?: Pick<RecordedAnswers, 'owners'>) {
     this.recorded = whole?.owners ?? new Map();
   }
 
@@ -109,8 +110,8 @@ export class RecordedAnswers {
     const owner = ownerOf(entry);
     if (owner === undefined || !(result instanceof Promise)) return;
     result.then(
-      (answer: {readonly id?: string; readonly member?: {readonly id: string}}) => {
-        this.drawn.set(owner, answer.member?.id ?? answer.id ?? '');
+      (answer: AnswerWithId) => {
+        this.drawn.set(owner, idIn(answer));
       },
       () => undefined, // no id
     );
@@ -127,6 +128,29 @@ export class RecordedAnswers {
     return {...input, request};
   }
 }
+
+/** The answer that has each id of a recorded run, from its calls. A call is logged shortly after its input. */
+export function ownersIn(entries: readonly KeptEntry[], calls: readonly LoggedCall[]): ReadonlyMap<string, string> {
+  const owners = new Map<string, string>();
+  const left = new Set(calls);
+  for (const entry of entries) {
+    const {input, atUs} = entry;
+    const owner = ownerOf(entry);
+    if (owner === undefined || input.do !== 'call') continue;
+    const call = [...left].find(({method, callUs}) => input.method.endsWith(`.${method}`) && callUs >= atUs);
+    if (call === undefined) continue;
+    left.delete(call);
+    if (call.outcome.kind === 'ok') owners.set(idIn(call.outcome.response), owner);
+  }
+  return owners;
+}
+
+interface AnswerWithId {
+  readonly id?: string;
+  readonly member?: {readonly id: string};
+}
+
+const idIn = (answer: AnswerWithId): string => answer.member?.id ?? answer.id ?? '';
 
 /** The part of the answer to this call that is an id of the cluster's choice; undefined: none. */
 function ownerOf({input, place}: KeptEntry): string | undefined {

@@ -1,12 +1,16 @@
 // cluster/case/small-case.ts: from the record of a failing case to a small run that fails in the same way, and to a small case file if case files have a
 // verb for each of its steps. The file is run before it is given to anybody.
+
 import {stringify} from 'yaml';
 import {InputError} from '../../base/input-error.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Finding} from '../../history/verdict.ts';
+import type {CaseOptions} from '../api/case.ts';
 import {findPlant} from '../plants.ts';
 import {asCaseFile} from './as-case.ts';
 import {fromBase64} from './driver.ts';
+import type {JudgedJournal} from './judge-journal.ts';
+import {ANY_EVENT, judgeJournal, ownersIn, RecordedAnswers} from './judge-journal.ts';
 import {loadData} from './load-case.ts';
 import {outcomeOf} from './outcome.ts';
 import type {CasePlan} from './record.ts';
@@ -35,22 +39,46 @@ export type SmallFile =
 
 /** Shrinks the record of a case and writes the rest down. Throws InputError for a record that cannot be shrunk. */
 export async function smallCaseOf(record: RunRecord, place: string, limits: ShrinkLimits): Promise<SmallCase> {
-  const {seed, plant, statistics} = record;
+  const {seed, statistics} = record;
   const plan = readCasePlan(record.plan, place);
   if (plan.eventCount === 0)
     throw new InputError(`${place}: a run on real binaries cannot be shrunk: run the case in the simulation`);
-  const keyFiles = new Map(Object.entries(plan.keyFiles).map(([path, base64]) => [path, fromBase64(base64)]));
-  const defects = plant === undefined ? {} : {defects: findPlant(plant).defects};
+  const keyFiles = keyFilesOf(plan);
+  const defects = defectsOf(record);
   const recorded = {entries: plan.journal, endUs: statistics.simulatedUs};
   const shrunk = await shrinkJournal({seed, keyFiles, ...defects}, recorded, limits);
   const {finding, entries, tries, isEarly} = shrunk;
   const inputCounts = [plan.journal.length, entries.length] as const;
   const file = await fileOf(shrunk, {plan, seed, place, defects});
-  return {record: smallRecord(record, plan, shrunk), file, finding, inputCounts, tries, isEarly};
+  return {record: journalRecord(record, plan, shrunk.judged), file, finding, inputCounts, tries, isEarly};
 }
 
-/** The run of the inputs that are left, as a record that can be replayed. */
-function smallRecord(original: RunRecord, plan: CasePlan, {judged}: ShrunkJournal): RunRecord {
+const keyFilesOf = ({keyFiles}: CasePlan): Map<string, Uint8Array> =>
+  new Map(Object.entries(keyFiles).map(([path, base64]) => [path, fromBase64(base64)]));
+
+const defectsOf = ({plant}: RunRecord) => (plant === undefined ? {} : {defects: findPlant(plant).defects});
+
+/** The run of all recorded inputs with any seed: each comes at its time. Undefined: one of them makes no sense in this run. */
+export async function runInputsAgain(record: RunRecord, place: string, seed: number): Promise<RunRecord | undefined> {
+  const plan = readCasePlan(record.plan, place);
+  const entries = plan.journal.map((entry, at) => ({...entry, event: ANY_EVENT, place: at}));
+  const options = {seed, keyFiles: keyFilesOf(plan), ...defectsOf(record)};
+  const answers = new RecordedAnswers({owners: ownersIn(entries, record.calls ?? [])});
+  try {
+    const judged = await judgeJournal(options, {entries, endUs: record.statistics.simulatedUs}, answers);
+    return journalRecord({...record, seed}, plan, judged, record.accept === undefined ? {} : {accept: record.accept});
+  } catch {
+    return undefined;
+  }
+}
+
+/** The run of a journal, as a record that can be replayed. */
+function journalRecord(
+  original: RunRecord,
+  plan: CasePlan,
+  judged: JudgedJournal,
+  options: CaseOptions = {},
+): RunRecord {
   const {findings, evidence, journal, port} = judged;
   const {kernel, trace} = port.sim;
   const started = new Set(journal.flatMap(({input}) => (input.do === 'start' ? [input.member] : [])));
@@ -60,7 +88,7 @@ function smallRecord(original: RunRecord, plan: CasePlan, {judged}: ShrunkJourna
     failure: undefined,
     members: original.members.filter((name) => started.has(name)),
     releases: plan.cluster,
-    keyFiles: new Map(Object.entries(plan.keyFiles).map(([path, base64]) => [path, fromBase64(base64)])),
+    keyFiles: keyFilesOf(plan),
     marks: trace.marks(),
     journal,
     eventCount: kernel.eventCount,
@@ -68,7 +96,7 @@ function smallRecord(original: RunRecord, plan: CasePlan, {judged}: ShrunkJourna
     virtualUs: port.nowUs(),
   };
   const {scenario: name, seed, plant, overrides} = original;
-  return recordOf(run, {title: plan.title, name, options: {}, seed, plant, overrides, isBroken: false});
+  return recordOf(run, {title: plan.title, name, options, seed, plant, overrides, isBroken: false});
 }
 
 interface FileToWrite {
