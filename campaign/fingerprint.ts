@@ -1,4 +1,4 @@
-// campaign/fingerprint.ts: a short name for JSON data, to tell whether two files are about the same thing.
+// campaign/fingerprint.ts: a short name for JSON data, which shows whether two files are about the same thing.
 import {createHash} from 'node:crypto';
 
 /** 16 hex digits. The order of fields does not matter, because tools that format JSON may sort them. */

@@ -14,9 +14,8 @@ import {verdictOf} from '../history/verdict.ts';
 import {counted} from '../reports/format.ts';
 import {binariesIn, ETCD_BINARY, PLAN_FILE} from '../scenarios/overrides.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
-import type {RunOptions} from '../scenarios/run-plan.ts';
+import type {RunOptions, RunOutcome} from '../scenarios/run-plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
-import type {TraceLine} from '../sim/trace.ts';
 import {codeName, isChanged, isOfThisCode, withCommit} from './code-commit.ts';
 import {findingLike} from './explain/failure.ts';
 
@@ -32,7 +31,7 @@ export interface Played {
   readonly record: RunRecord;
   /** Undefined: the inputs of a case do not fit the events of this run. */
   readonly digest: string | undefined;
-  readonly trace: readonly TraceLine[];
+  readonly trace: RunOutcome['trace'];
 }
 
 export interface Repetition {
@@ -134,7 +133,7 @@ async function caseRunner(recorded: RunRecord, place: string, {runsCode = false}
   }
   const run = async (seed: number) => {
     const again = await runInputsAgain(recorded, place, seed);
-    // Only the case knows which exits it intends, so other findings are no verdict about etcd.
+    // Only the code of the case says which exits are intended, so other findings are no verdict about etcd.
     return again?.verdict === 'violation' && !failsAlike(recorded, again) ? unjudged(again) : again;
   };
   const note = `The recorded inputs were sent at their times; what the case itself expects is checked by running ${file}.`;

@@ -20,7 +20,7 @@ const NAME_BYTES_MAX = 180;
 
 type RunName = Pick<RunRecord, 'scenario' | 'seed' | 'plant'>;
 
-/** What tells runs apart. A run that did not finish has no plan and no digest. */
+/** What distinguishes runs. A run that did not finish has no plan and no digest. */
 export interface RunIdentity extends RunName, Pick<RunRecord, 'verdict' | 'findings'> {
   readonly overrides?: readonly PlanOverride[] | undefined;
   readonly plan?: RunRecord['plan'] | undefined;

@@ -18,7 +18,7 @@ const SHARE_BEFORE = 0.8;
 
 /**
  * Messages and logs of the run, without heartbeats; of a long run those around its first finding. Undefined: the run is too long, was made by real
- * binaries, or this version of etcdsim runs it in another way, which `onDifference` is told.
+ * binaries, or this version of etcdsim runs it in another way, which calls `onDifference`.
  */
 export function recordedSteps(record: RunRecord, onDifference?: () => void): RecordedSteps | undefined {
   if (record.statistics.eventCount > EVENT_COUNT_MAX || binariesIn(record.overrides ?? []) !== undefined)

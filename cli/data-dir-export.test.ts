@@ -73,7 +73,7 @@ test('a time in the run, and a power cut, leave less data; the result is determi
   expect(early.damages).toEqual([]);
   expect(late.wal?.entries.length).toBeGreaterThan(early.wal?.entries.length ?? 0);
   expect(cut.wal?.entries.length).toBeLessThanOrEqual(late.wal?.entries.length ?? 0);
-  expect(exported({at: '4s', crash: 'power'}).db).toEqual({...cut.db, file: expect.any(String)});
+  expect((await exported({at: '4s', crash: 'power'})).db).toEqual({...cut.db, file: expect.any(String)});
   // A power cut may tear the end of the log, which a start repairs; nothing else.
   expect(cut.damages.filter((damage) => damage !== cut.wal?.damage)).toEqual([]);
 }, 30_000);

@@ -1,4 +1,4 @@
-// cli/repeat.ts: repeats a record for a command, and tells the user on stderr if the run differs from the recorded one.
+// cli/repeat.ts: repeats a record for a command, and reports on stderr if the run differs from the recorded one.
 import type {RepeatOptions, Repetition} from '../campaign/repeat-record.ts';
 import {repeatRecord} from '../campaign/repeat-record.ts';
 import type {RunRecord} from '../history/run-record.ts';

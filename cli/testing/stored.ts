@@ -1,0 +1,52 @@
+// cli/testing/stored.ts: files that releases of etcdsim wrote, and commands that run in the process of the test. The files in stored/ are
+// never written again: each folder has what users keep of one format of records.
+import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {gunzipSync} from 'node:zlib';
+import {onTestFinished, vi} from 'vitest';
+import {InputError} from '../../base/input-error.ts';
+import {makeProgram} from '../program.ts';
+
+const STORED = join(import.meta.dirname, 'stored');
+
+/** Such as `format-1/failing-run.json`. */
+export const STORED_NAMES = readdirSync(STORED).flatMap((format) =>
+  readdirSync(join(STORED, format)).map((name) => `${format}/${name.replace(/\.gz$/, '')}`),
+);
+
+/** A folder for one test, with all stored files. Returns the function that gives a path in it. */
+export function unpackStored(): (name: string) => string {
+  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-stored-'));
+  onTestFinished(() => rmSync(folder, {recursive: true, force: true}));
+  for (const format of readdirSync(STORED)) mkdirSync(join(folder, format));
+  for (const name of STORED_NAMES)
+    writeFileSync(join(folder, name), gunzipSync(readFileSync(join(STORED, `${name}.gz`))));
+  return (name) => join(folder, name);
+}
+
+export const jsonIn = (path: string) => JSON.parse(readFileSync(path, 'utf8'));
+
+/** Runs a command line. A mistake of etcdsim is thrown. */
+export async function etcdsim(...args: string[]) {
+  const printed = {stdout: '', stderr: ''};
+  const add = (stream: keyof typeof printed, end: string) => (text: unknown) => {
+    printed[stream] += `${text}${end}`;
+    return true;
+  };
+  const spies = [
+    vi.spyOn(console, 'log').mockImplementation(add('stdout', '\n')),
+    vi.spyOn(console, 'error').mockImplementation(add('stderr', '\n')),
+    vi.spyOn(process.stdout, 'write').mockImplementation(add('stdout', '')),
+  ];
+  try {
+    await makeProgram().parseAsync(args, {from: 'user'});
+    return {status: process.exitCode, ...printed};
+  } catch (error) {
+    if (error instanceof InputError) return {status: 2, stdout: printed.stdout, stderr: error.message};
+    throw error;
+  } finally {
+    process.exitCode = undefined;
+    for (const spy of spies) spy.mockRestore();
+  }
+}
