@@ -1,10 +1,13 @@
 // cli/data-dir-export.ts: `etcdsim data-dir export <run.json> <dir>`: writes the disk of a member of a run as a real
 // data directory. The plan is run again. The member is killed first, so the directory contains what `kill -9` (or a
 // power cut) leaves. Unwritten data of the process is missing, and etcd has to recover as after any crash.
+
 import {InputError} from '../base/input-error.ts';
+import type {Observers, Played} from '../campaign/repeat-record.ts';
+import {playRecord} from '../campaign/repeat-record.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
+import type {RunRecord} from '../history/run-record.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
-import {runPlan} from '../scenarios/run-plan.ts';
 import type {DataFiles} from '../server-core/datadir/memory-disk.ts';
 import type {World} from '../sim/world.ts';
 import {DATA_DIR, memberFiles, requireEmpty, writeDataFiles} from './data-dir-files.ts';
@@ -31,20 +34,20 @@ export async function dataDirExportCommand(
   if (!recorded.members.includes(member))
     throw new InputError(`--member ${member}: the run has ${recorded.members.join(', ')}`);
   const atUs = at === undefined ? undefined : parseDurationUs(at, '--at');
-  const repetition = await repeatAndTell(recorded, path);
-  const {seed, plant} = repetition.record;
-  const options = {seed, plant};
-  const untilEvent = atUs === undefined ? undefined : lastEventBefore(atUs, runPlan(plan, {...options, traced: true}));
   let files: DataFiles | undefined;
   let endUs = 0;
-  const {record} = runPlan(plan, {
-    ...options,
-    untilEvent,
-    inspect: (world) => {
-      endUs = world.nowUs;
-      files = filesOf(world, member, crash === 'power');
-    },
-  });
+  const inspect = (world: World) => {
+    endUs = world.nowUs;
+    files = filesOf(world, member, crash === 'power');
+  };
+  const observers: Observers = atUs === undefined ? {inspect} : {traced: true};
+  const play = (run: RunRecord) => playRecord(run, path, observers);
+  const played = play(recorded);
+  const repetition = await repeatAndTell(recorded, path, {played});
+  const {record} = repetition;
+  const {seed} = record;
+  const whole = seed === recorded.seed ? played : play(record);
+  if (atUs !== undefined) playRecord(record, path, {untilEvent: lastEventBefore(atUs, whole), inspect});
   if (files === undefined || files.size === 0) throw new InputError(`${member} has no data on its disk at that time`);
   writeDataFiles(folder, files);
   const [release = plan.cluster.release] = record.releases;
@@ -64,7 +67,7 @@ const loneFlag = (memberCount: number): string => (memberCount > 1 ? ' --force-n
 const seconds = (us: number): string => `${Math.floor(us / 1_000_000)}.${String(us % 1_000_000).padStart(6, '0')} s`;
 
 /** The last traced event at or before this time: the disk does not change between events. */
-function lastEventBefore(atUs: number, {trace, record}: ReturnType<typeof runPlan>): number {
+function lastEventBefore(atUs: number, {trace, record}: Played): number {
   const {simulatedUs} = record.statistics;
   if (atUs > simulatedUs) throw new InputError(`--at: the run ends at ${seconds(simulatedUs)}`);
   const line = trace.findLast((one) => one.atUs <= atUs);

@@ -32,6 +32,8 @@ export interface RecordedInputs {
   readonly entries: readonly KeptEntry[];
   /** When the case ended: a member may have exited after the last input. */
   readonly endUs: number;
+  /** The next input waits for an answer that has an id. With another seed, the cluster may be ready much later. */
+  readonly awaitsIds?: boolean;
 }
 
 /** What happened when the inputs were run again. */
@@ -44,7 +46,7 @@ export interface JudgedJournal extends JudgedCase {
 /** Runs the inputs and judges what happens. Throws what an input throws that makes no sense without the removed ones. */
 export async function judgeJournal(
   options: SimulatedOptions,
-  {entries, endUs}: RecordedInputs,
+  {entries, endUs, awaitsIds = false}: RecordedInputs,
   record: RecordedAnswers,
 ): Promise<JudgedJournal> {
   const port = new SimulatedCluster(options);
@@ -63,7 +65,8 @@ export async function judgeJournal(
     const result: unknown = driver.perform(input);
     record.learn(entry, result);
     ignoreRejections(result);
-    if (event === ANY_EVENT && input.do === 'change-member') await untilSettled(port, result as Promise<void>);
+    const isAwaited = input.do === 'change-member' || (awaitsIds && ownerOf(entry) !== undefined);
+    if (event === ANY_EVENT && isAwaited) await untilSettled(port, result as Promise<void>);
   }
   const lastUs = Math.max(endUs, kernel.nowUs) + END_SLACK_US;
   while ((kernel.nextTimeUs() ?? Number.POSITIVE_INFINITY) <= lastUs) kernel.step();

@@ -65,7 +65,11 @@ export async function runInputsAgain(record: RunRecord, place: string, seed: num
   const options = {seed, keyFiles: keyFilesOf(plan), ...defectsOf(record)};
   const answers = new RecordedAnswers({owners: ownersIn(entries, record.calls ?? [])});
   try {
-    const judged = await judgeJournal(options, {entries, endUs: record.statistics.simulatedUs}, answers);
+    const judged = await judgeJournal(
+      options,
+      {entries, endUs: record.statistics.simulatedUs, awaitsIds: true},
+      answers,
+    );
     return journalRecord({...record, seed}, plan, judged, record.accept === undefined ? {} : {accept: record.accept});
   } catch {
     return undefined;
