@@ -22,7 +22,9 @@ export function planOrRecord(
   const document = parseText(file, text);
   if (typeof document !== 'object' || document === null) return undefined;
   if ('planVersion' in document) return {kind: 'plan'};
-  return 'format' in document ? {kind: 'record', record: parseRunRecord(document, file)} : undefined;
+  if ('format' in document) return {kind: 'record', record: parseRunRecord(document, file)};
+  // `etcdsim scenarios NAME --json` prints the plan as a field.
+  return 'plan' in document ? {kind: 'plan'} : undefined;
 }
 
 const parseText = (file: string, text: string): unknown =>
