@@ -5,7 +5,7 @@ import {expect, test, vi} from 'vitest';
 import {etcdsim, jsonIn, STORED_NAMES, unpackStored} from './testing/stored.ts';
 
 vi.setConfig({testTimeout: 600_000});
-// Records of a checkout with changed files never count as those of the same code.
+// Records of a checkout with changed files are never treated as those of the same code.
 vi.mock('node:child_process', async (original) => {
   const real = await original<typeof import('node:child_process')>();
   const spawnSync = (command, ...rest) =>
