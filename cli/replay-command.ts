@@ -93,7 +93,7 @@ export function differenceLines({scenario, seed, plant, overrides}: Job): string
   return ['the first event that differs:', `  first run:  ${first}`, `  second run: ${second}`];
 }
 
-function print({scenario, seed, verdict, findings}: RunRecord): void {
-  console.log(`${scenario} seed ${seed}: ${verdict}`);
+function print({scenario, seed, verdict, findings, releases}: RunRecord): void {
+  console.log(`${scenario} seed ${seed}: ${verdict}, etcd ${releases.join(', ')}`);
   for (const {check, message} of findings) console.log(`${check}: ${message}`);
 }
