@@ -73,6 +73,7 @@ export const KNOWN_MARKS: readonly string[] = [
   'version: downgrade finished',
   'version: proposed',
   'version: storage version not updated',
+  'wal: head of the next segment written',
   'wal: segment cut',
   'wal: torn tail repaired',
   'watch: compacted',

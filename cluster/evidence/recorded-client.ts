@@ -131,6 +131,7 @@ export class RecordedClient extends Client {
 
   /** A token can become invalid while its owner waits for a lock. The member then writes the same again. */
   protected override repeatsWithNewToken({method, request}: Call): void {
+    this.env.trace.mark(`client: ${method} repeated with a new token`);
     this.writtenByMember({writes: whenCalled(method, request)}, this.recorder.now());
   }
 

@@ -62,6 +62,9 @@ const MOVE_LEADER: Method = '/etcdserverpb.Maintenance/MoveLeader';
 
 const NOT_LISTED = 'a member that was added is not listed';
 
+/** Between what a mistake got and what it should get. */
+const EXPECTED = '; expected ';
+
 type StepFailure = string | undefined;
 
 export interface ClusterChangesOptions {
@@ -163,7 +166,10 @@ export class ClusterChanges {
         const members = yield* list(env, endpoints);
         if (typeof members === 'string') return members;
         const listed = members.find(({peerUrls}) => peerUrls[0] === peerUrl);
-        if (hasTried && isDone(listed)) return undefined;
+        if (hasTried && isDone(listed)) {
+          env.trace.mark(`operator: ${kind} took effect without a response`);
+          return undefined;
+        }
         // Up to 3.4, a member lists what it has applied, and that can lack the last change.
         if (listed === undefined && changed.get(peerUrl) === true) return NOT_LISTED;
         hasTried = true;
@@ -341,12 +347,13 @@ export class ClusterChanges {
     for (let attempt = 1; ; attempt++) {
       const endpoints = this.options.endpoints();
       const failure = endpoints.length === 0 ? 'no member runs' : yield* act(endpoints);
-      const isFinal =
-        isOnce &&
-        failure !== NOT_LISTED &&
-        !UNDECIDED.some((text) => failure?.startsWith(`was rejected with '${text}'`));
+      if (failure === undefined) return undefined;
+      // The member list that comes before a mistake can time out, too.
+      const [received = ''] = failure.split(EXPECTED);
+      const cause = [NOT_LISTED, ...UNDECIDED].find((text) => received.includes(text));
       const isLate = attempt >= ATTEMPTS_MIN && env.clock.monotonicUs() >= endUs;
-      if (failure === undefined || isFinal || isLate) return failure;
+      if ((isOnce && cause === undefined) || isLate) return failure;
+      if (cause !== undefined) env.trace.mark(`operator: ${isOnce ? 'mistake' : 'request'} repeated after ${cause}`);
       yield* sleepUs(env.clock, AGAIN_US);
     }
   }
@@ -370,6 +377,6 @@ const UNDECIDED = [
 /** Returns nothing if the call had the expected result. */
 function refusalOr(answer: Success<object> | Failure | V2Outcome, refused?: string): StepFailure {
   if (refused === undefined) return answer.kind === 'ok' ? undefined : `${answer.code}: ${answer.message}`;
-  if (answer.kind === 'ok') return `was not rejected; expected '${refused}'`;
-  return answer.message.includes(refused) ? undefined : `was rejected with '${answer.message}'; expected '${refused}'`;
+  if (answer.kind === 'ok') return `was not rejected${EXPECTED}'${refused}'`;
+  return answer.message.includes(refused) ? undefined : `was rejected with '${answer.message}'${EXPECTED}'${refused}'`;
 }

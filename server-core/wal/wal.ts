@@ -284,6 +284,7 @@ export class Wal {
     yield* this.writer.append(METADATA_RECORD, this.metadata);
     if (this.state !== EMPTY_HARD_STATE) yield* this.appendState(this.state);
     yield* this.syncTo(file);
+    env.trace.mark('wal: head of the next segment written');
     yield* disk.rename(file.path, path);
     yield* disk.syncDirectory(options.directory);
     file.close();
