@@ -2,6 +2,7 @@
 import {expect, test} from 'vitest';
 import {runPlan} from './run-plan.ts';
 import {planOf} from './run-scenario.ts';
+import {runStored} from './test-plans.ts';
 
 const drawn = (seed: number) => planOf('damaged-database', {seed, overrides: []});
 
@@ -23,9 +24,14 @@ test('each way to find the damage is drawn, and works', () => {
 });
 
 test('without a check of etcd, the alarm is missing, and the data of the members differs', () => {
-  const seed = 1;
-  const plan = drawn(seed);
-  const {findings} = runPlan({...plan, cluster: {...plan.cluster, flags: {}}}, {seed}).record;
+  const steps = [
+    {kind: 'wait-healthy'},
+    {kind: 'traffic', flow: 'pause'},
+    {kind: 'damage-value', member: 'follower'},
+    {kind: 'start', member: 'same'},
+    {kind: 'wait-corrupt-alarm'},
+  ];
+  const {findings} = runStored({cluster: {release: '3.6.14'}, steps}, {seed: 1});
   const found = findings.map(({check, message}) => `${check}: ${message}`);
   expect(found).toContainEqual(expect.stringContaining('no member has raised the CORRUPT alarm'));
   expect(found).toContainEqual(expect.stringMatching(/^hash-equality: /));
