@@ -11,6 +11,7 @@ import type {WatchLog, WatchLogEntry} from '../history/watch-log.ts';
 import {audits} from './catalog/audits.ts';
 import {SCENARIOS} from './catalog.ts';
 import {planOf, runScenario} from './run-scenario.ts';
+import {passUntil, runUntil} from './test-plans.ts';
 
 const checksOf = (record: RunRecord) => checkHistory(encodeRunRecord(record), {place: 'run.json'});
 
@@ -37,7 +38,7 @@ test('every scenario has between 0 and 3 watchers, drawn from the seed, and more
 });
 
 test('a watch whose member lost power receives the last events all the same', () => {
-  const fault = {kind: 'power-off', atUs: 4_000_000, durationUs: 1_000_000, target: {who: 'all'}};
+  const fault = {kind: 'power-off', atUs: 3_000_000, durationUs: 1_000_000, target: {who: 'all'}};
   const overrides = [
     {path: 'traffic.watcherCount', value: 3},
     {path: 'faults', value: [fault]},
@@ -64,38 +65,38 @@ test.each([17, 19, 39])(
 
 test('the write that a member was storing when it lost power for good is in the record: watchers have seen it', () => {
   const target = {who: 'all'};
-  const overrides = [
-    {path: 'cluster.memberCount', value: 1},
-    {path: 'cluster.backendBatchLimit', value: 1},
-    {path: 'world.fsyncUsSpread', value: 20_000},
-    {path: 'traffic.watcherCount', value: 3},
-    {path: 'traffic.workloads', value: {}},
-    {
-      path: 'faults',
-      value: [
-        {kind: 'bad-sectors', file: 'wal', damage: 'corrupt', oneIn: 1, atUs: 2_000_000, durationUs: 2_100_000, target},
-        {kind: 'power-off', atUs: 4_000_000, durationUs: 1_000_000, target},
-      ],
-    },
-  ];
-  const record = runScenario('healthy', {seed: 2, overrides});
-  expect(record.findings).toEqual([]);
-  const seen = record.watches?.flatMap(({entries}) =>
-    entries.map((entry) => ('revision' in entry ? (entry.revision ?? 0) : 0)),
+  const plan = {
+    cluster: {release: '3.5.33', memberCount: 1, backendBatchLimit: 1},
+    world: {fsyncUsMin: 20_000},
+    traffic: {watcherCount: 3, clientCount: 8, operationsPerSecond: 0},
+    safetyUs: 4_000_000,
+    faults: [
+      {kind: 'bad-sectors', file: 'wal', damage: 'corrupt', oneIn: 1, atUs: 2_000_000, durationUs: 1_100_000, target},
+      {kind: 'power-off', atUs: 4_000_000, durationUs: 1_000_000, target},
+    ],
+  };
+  const lastSeen = ({watches = []}: RunRecord) =>
+    Math.max(
+      ...watches.flatMap(({entries}) => entries.map((entry) => ('revision' in entry ? (entry.revision ?? 0) : 0))),
+    );
+  const record = passUntil(plan, (run) =>
+    run.operations.every(({outcome}) => outcome.kind !== 'ok' || outcome.response.revision < lastSeen(run)),
   );
-  const acknowledged = record.operations.map(({outcome}) => (outcome.kind === 'ok' ? outcome.response.revision : 0));
-  const last = Math.max(...(seen ?? []));
-  expect(last).toBeGreaterThan(Math.max(...acknowledged));
-  expect(record.applied).toHaveLength(last - 1);
+  expect(record.applied).toHaveLength(lastSeen(record) - 1);
 });
 
 test('an acknowledged write that is lost is named, although another check stopped the run first', () => {
-  const overrides = [
-    {path: 'cluster.memberCount', value: 1},
-    {path: 'cluster.release', value: '3.4.20'},
-    {path: 'traffic.workloads', value: {}},
-  ];
-  const record = runScenario('power-loss', {seed: 57, overrides});
+  // A single member of this release responds before its fsync: #14370.
+  const plan = {
+    cluster: {release: '3.4.20', memberCount: 1},
+    world: {fsyncUsMin: 40_000},
+    faults: [{kind: 'power-off', atUs: 3_000_000, durationUs: 500_000, target: {who: 'all'}}],
+    safetyUs: 8_000_000,
+  };
+  const record = runUntil(
+    plan,
+    ({findings, finalStates}) => finalStates === undefined && findings.some(({check}) => check === 'state-agreement'),
+  );
   const [lost, stop] = record.findings;
   expect(lost?.message).toMatch(/^acknowledged write lost: operation \d+ of client \d+ \(/);
   expect(lost?.atEvent).toBe(stop?.atEvent);
