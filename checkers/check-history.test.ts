@@ -249,7 +249,7 @@ const broken: readonly [string, string, string][] = [
   [
     'a cut number',
     jepsen.slice(0, -1),
-    'f.log: line 12: the line is cut: no line end after "INFO  jepsen.util - 0\\t:ok\\t:read\\t3"',
+    'f.log: line 12: the line may be cut: no line end after "INFO  jepsen.util - 0\\t:ok\\t:read\\t3"; add one if it is complete',
   ],
   [
     'a cut line',
@@ -259,7 +259,7 @@ const broken: readonly [string, string, string][] = [
   [
     'an unknown function',
     line('0 | :invoke | :enqueue | 3'),
-    'f.log: line 1: :enqueue is not an operation of a register (read, write, cas)',
+    "f.log: line 1: :enqueue is not an operation of a register (read, write, cas); only Jepsen's register workloads can be checked",
   ],
   ['a value of the wrong type', line('0 | :invoke | :write | nil'), 'f.log: line 1: :write cannot take "nil"'],
   ['a cas of one number', line('0 | :invoke | :cas | 3'), 'f.log: line 1: :cas cannot take "3"'],
@@ -325,7 +325,7 @@ test('cut JSON is rejected in one line', () => {
 });
 
 test('a file in a named format is read as that', () => {
-  expect(reasonOf(kv, 'jepsen')).toMatch(/^f\.log: line 1: not a line of a Jepsen log/);
+  expect(reasonOf(kv, 'jepsen')).toMatch(/^f\.log: line 1: :put is not an operation of a register/);
   expect(() => checkHistory(jepsen, {place: 'f.log', model: 'etcd'})).toThrow(
     'f.log: model etcd does not fit format jepsen; use register',
   );

@@ -1,5 +1,5 @@
 // checkers/check-history.ts: judges a history in any supported format.
-// Formats: Jepsen's log of an etcd register, Porcupine's key-value log, etcdsim's run record. The first line determines the format unless
+// Formats: Jepsen's histories of registers, Porcupine's key-value log, etcdsim's run record. The first lines determine the format unless
 // it is named. Text may come in pieces: logs are read line by line, so a file may be much larger than the longest string; a run record is
 // one JSON document and has a size limit.
 // Guarantee: unusable text causes one InputError with place, line and reason.
@@ -7,8 +7,9 @@
 import {InputError} from '../base/input-error.ts';
 import {LIMITS, limitText} from '../base/limits.ts';
 import {operationCounts} from '../history/call-log.ts';
-import {createJepsenLogReader, isJepsenLine, type RegisterCall} from '../history/readers/jepsen-log.ts';
-import {type HistoryReader, quoteLine} from '../history/readers/lines.ts';
+import {createJepsenReader, isJepsenEdn, isJepsenLine} from '../history/readers/jepsen-files.ts';
+import type {RegisterHistory} from '../history/readers/jepsen-register.ts';
+import {type HistoryReader, isBinary, quoteLine} from '../history/readers/lines.ts';
 import {createPorcupineKvReader, isPorcupineKvLine, type KvCall} from '../history/readers/porcupine-kv.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
@@ -17,7 +18,7 @@ import {AuthTimeline} from './auth/auth-timeline.ts';
 import {checkRun} from './check-run.ts';
 import {SWEEP_STEPS_MAX_DEFAULT} from './kv/etcd-history.ts';
 import {keysOf, kvByKeyModel, kvWholeModel} from './models/kv.ts';
-import {registerModel} from './models/register.ts';
+import {registerModel, versionedRegisterModel} from './models/register.ts';
 import {checkCalls, STEPS_MAX_DEFAULT} from './porcupine/check.ts';
 import {evidenceOf} from './run-evidence.ts';
 
@@ -49,6 +50,8 @@ export interface CheckedHistory {
   readonly accepted?: readonly string[];
   /** Only of a robustness report: the parts of it that cannot be read. */
   readonly warnings?: readonly string[];
+  /** What helps to read the result: operations that were not used, known bugs. */
+  readonly notes?: readonly string[];
   /** Only of a run record or a robustness report. */
   readonly coverage?: Coverage;
 }
@@ -65,8 +68,8 @@ export function coverageFrom(parts: readonly (readonly [name: string, isChecked:
   return {checked: names(true), notChecked: names(false)};
 }
 
-/** Characters that determine the format if the first line is longer. */
-const HEAD_SIZE = 4096;
+/** Characters that determine the format. */
+const HEAD_SIZE = 16_384;
 
 /** The models that fit a format; the first is the default. */
 const MODELS: Readonly<Record<HistoryFormat, readonly HistoryModel[]>> = {
@@ -94,14 +97,14 @@ export function createHistoryChecker(options: CheckHistoryOptions): HistoryReade
     push(chunk) {
       if (inner !== undefined) return inner.push(chunk);
       head += chunk;
-      if (head.length < HEAD_SIZE && !head.includes('\n')) return;
+      if (head.length < HEAD_SIZE) return;
       inner = open();
       inner.push(head);
       head = '';
     },
     finish() {
       if (inner === undefined) {
-        if (head === '') throw new InputError(`${options.place}: line 1: empty file`);
+        if (head.trim() === '') throw new InputError(`${options.place}: line 1: empty file`);
         inner = open();
         inner.push(head);
       }
@@ -110,19 +113,22 @@ export function createHistoryChecker(options: CheckHistoryOptions): HistoryReade
   };
 }
 
-/** The format of a history, by its first line. Throws InputError. */
+/** The format of a history, by its first lines. Throws InputError. */
 function detectFormat(head: string, place: string): HistoryFormat {
-  const end = head.indexOf('\n');
-  const line = (end < 0 ? head : head.slice(0, end)).trimEnd();
-  if (isPorcupineKvLine(line)) return 'porcupine-kv';
-  if (line.startsWith('{')) return 'etcdsim';
-  if (isJepsenLine(line)) return 'jepsen';
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern matches control characters
-  const isBinary = /[\x00-\x08\x0e-\x1f\ufffd]/.test(line);
-  if (isBinary) throw new InputError(`${place}: line 1: binary content, not text`);
-  throw new InputError(
-    `${place}: line 1: not a history of a known format (jepsen, porcupine-kv, etcdsim): ${quoteLine(line)}`,
+  const lines = head.slice(0, HEAD_SIZE).split('\n');
+  const first = Math.max(
+    0,
+    lines.findIndex((line) => !/^\s*(?:;|$)/.test(line)),
   );
+  const line = (lines[first] ?? '').trim();
+  if (isPorcupineKvLine(line)) return 'porcupine-kv';
+  if (isJepsenEdn(lines.slice(first).join('\n'))) return 'jepsen';
+  if (line.startsWith('{')) return 'etcdsim';
+  // The output of a console begins with lines of Leiningen and Java.
+  if (lines.some(isJepsenLine)) return 'jepsen';
+  const at = `${place}: line ${first + 1}`;
+  if (isBinary(line)) throw new InputError(`${at}: binary content, not text`);
+  throw new InputError(`${at}: not a history of a known format (jepsen, porcupine-kv, etcdsim): ${quoteLine(line)}`);
 }
 
 function createChecker(format: HistoryFormat, options: CheckHistoryOptions): HistoryReader<CheckedHistory> {
@@ -133,7 +139,7 @@ function createChecker(format: HistoryFormat, options: CheckHistoryOptions): His
   }
   switch (format) {
     case 'jepsen': {
-      const reader = createJepsenLogReader(options.place);
+      const reader = createJepsenReader(options.place);
       return {push: reader.push, finish: () => judgeRegister(reader.finish(), options)};
     }
     case 'porcupine-kv': {
@@ -145,9 +151,30 @@ function createChecker(format: HistoryFormat, options: CheckHistoryOptions): His
   }
 }
 
-function judgeRegister(calls: readonly RegisterCall[], {budget}: CheckHistoryOptions): CheckedHistory {
-  const {verdict, findings} = checkCalls(registerModel, calls, {stepsMax: budget ?? STEPS_MAX_DEFAULT});
-  return {format: 'jepsen', model: 'register', operationCount: calls.length, verdict, findings};
+function judgeRegister({calls, hasVersions, omitted}: RegisterHistory, {budget}: CheckHistoryOptions): CheckedHistory {
+  const options = {stepsMax: budget ?? STEPS_MAX_DEFAULT};
+  const {findings} = hasVersions
+    ? checkCalls(versionedRegisterModel, calls, options)
+    : checkCalls(registerModel, calls, options);
+  // Any order explains such a history, so "ok" would say nothing about etcd.
+  const all: readonly Finding[] = calls.some(({output}) => output !== undefined)
+    ? findings
+    : [{check: 'linearizability', kind: 'unknown', message: 'no operation has a response'}];
+  const counts = [
+    [omitted.failed, 'failed operations'],
+    [omitted.unanswered, 'reads without a response'],
+    [omitted.nemesis, 'lines of the nemesis'],
+  ] as const;
+  const parts = counts.filter(([count]) => count > 0).map(([count, name]) => `${name}: ${count}`);
+  const notes = parts.length === 0 ? [] : [`not counted, because they constrain no order: ${parts.join(', ')}`];
+  return {
+    format: 'jepsen',
+    model: 'register',
+    operationCount: calls.length,
+    verdict: verdictOf(all),
+    findings: all,
+    notes,
+  };
 }
 
 function judgeKv(calls: readonly KvCall[], model: HistoryModel, {budget}: CheckHistoryOptions): CheckedHistory {

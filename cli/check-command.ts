@@ -1,13 +1,15 @@
-// cli/check-command.ts: `etcdsim check <file…>`: checks recorded histories: Jepsen logs, Porcupine key-value logs, etcdsim's run records, and
+// cli/check-command.ts: `etcdsim check <file…>`: checks recorded histories: Jepsen's histories, Porcupine key-value logs, etcdsim's run records, and
 // reports of etcd's robustness tests, which are folders.
+
 import {basename, dirname, join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
+import {printable} from '../base/printable.ts';
 import type {CheckedHistory, HistoryFormat, HistoryModel} from '../checkers/check-history.ts';
 import {createHistoryChecker} from '../checkers/check-history.ts';
 import {verdictOfAll} from '../history/verdict.ts';
 import {FORMATS, MODELS} from './check-names.ts';
 import {EXIT_INPUT, exitCodeOf} from './exit-code.ts';
-import {isFolder, namesIn, readTextChunks} from './files.ts';
+import {foldersIn, isFolder, namesIn, readTextChunks} from './files.ts';
 import {withProgramName} from './program-name.ts';
 import {checkRobustnessReport, isRobustnessReport} from './robustness-check.ts';
 import {parseCount} from './values.ts';
@@ -89,24 +91,47 @@ function judge(
 
 function printResult({path, ...result}: {readonly path: string} & CheckedHistory): void {
   const {verdict, model, operationCount, findings, recorded = [], accepted = [], warnings = [], coverage} = result;
-  console.log(`${path}: ${verdict} (${model}, ${operationCount} operations)`);
-  for (const {check, message} of findings) console.log(`  ${check}: ${message}`);
-  for (const {check, message} of recorded) console.log(`  recorded: ${check}: ${message}`);
-  for (const line of accepted) console.log(`  ${line}`);
+  console.log(`${printable(path)}: ${verdict} (${model}, ${operationCount} operations)`);
+  for (const {check, message} of findings) console.log(`  ${check}: ${printable(message)}`);
+  for (const {check, message} of recorded) console.log(`  recorded: ${printable(`${check}: ${message}`)}`);
+  for (const line of accepted) console.log(`  ${printable(line)}`);
   for (const line of warnings) console.log(`  warning: ${line}`);
+  for (const line of result.notes ?? []) console.log(`  note: ${line}`);
   if (coverage === undefined) return;
   console.log(`  checked: ${coverage.checked.join(', ')}`);
   console.log(`  not checked: ${coverage.notChecked.join(', ')}`);
 }
 
-/** The files of a folder whose names are those of histories, sorted. */
+/** The files in which Jepsen stores the history of one test, the most exact first. */
+const JEPSEN_FILES = ['history.edn', 'history.txt', 'jepsen.log'];
+/** Links in Jepsen's store, to tests that are also there under their own names. */
+const NO_LINK = /^(?!(?:latest|current)$)/;
+
+/** The files of a folder whose names are those of histories, sorted; of a test of Jepsen, one. */
 function historiesIn(folder: string, names: readonly string[]): string[] {
-  const histories = names.filter((name) => /\.(log|txt|json)$/.test(name) && name !== 'expected.json');
+  const best = JEPSEN_FILES.find((name) => names.includes(name));
+  const isHistory = (name: string): boolean =>
+    JEPSEN_FILES.includes(name)
+      ? name === best
+      : /\.(log|txt|json|edn)$/.test(name) && !/^(expected\.json|(results|test)\.edn)$/.test(name);
+  const own = names.filter(isHistory).map((name) => join(folder, name));
+  const histories = own.length > 0 ? own : jepsenTestsIn(folder, 2);
   if (histories.length === 0)
     throw new InputError(
-      `${folder}: no history in it: neither a .log, .txt or .json file nor client-N of a robustness report`,
+      `${folder}: no history in it: neither a .log, .txt, .edn or .json file nor client-N of a robustness report`,
     );
-  return histories.map((name) => join(folder, name));
+  return histories;
+}
+
+/** The histories in store/NAME/TIME, from store or from store/NAME. */
+function jepsenTestsIn(folder: string, depth: number): string[] {
+  return foldersIn(folder, NO_LINK).flatMap((name) => {
+    const path = join(folder, name);
+    const names = namesIn(path);
+    const best = JEPSEN_FILES.find((file) => names.includes(file));
+    if (best !== undefined) return [join(path, best)];
+    return depth > 1 ? jepsenTestsIn(path, depth - 1) : [];
+  });
 }
 
 function oneOf<T extends string>(text: string, choices: readonly T[], option: string): T {

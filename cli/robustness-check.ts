@@ -1,6 +1,7 @@
 // cli/robustness-check.ts: `etcdsim check DIR` for a report of etcd's robustness tests: reads the requests and responses of its clients and the
 // log of its members, and judges them like a run.
 // The log is needed: a report does not say at which revision a key was created, nor its lease, and the checks compare both.
+
 import {join} from 'node:path';
 import {must} from '../base/assert.ts';
 import {describeBytes} from '../base/byte-string.ts';
@@ -13,6 +14,7 @@ import {NOBODY} from '../checkers/kv/lease-ends.ts';
 import {narrowByPersistedOrder} from '../checkers/kv/persisted-order.ts';
 import type {RunEvidence} from '../checkers/run-evidence.ts';
 import {type PersistedWrites, persistedFromSteps} from '../checkers/watch/persisted-writes.ts';
+import {BELOW_START} from '../checkers/watch/stream-order.ts';
 import {requestText} from '../history/applied-writes.ts';
 import type {LoggedCall} from '../history/call-log.ts';
 import type {KeyValue, KvStep, Operation} from '../history/operation.ts';
@@ -22,6 +24,7 @@ import {plainRequest, readClients} from '../history/readers/robustness-report.ts
 import type {Compaction} from '../history/run-record.ts';
 import {ShortValues} from '../history/short-values.ts';
 import {type Finding, verdictOf} from '../history/verdict.ts';
+import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {WalDump} from '../server-core/datadir/wal-dump.ts';
 import {readDataFiles} from './data-dir-files.ts';
 import {foldersIn, namesIn, readText} from './files.ts';
@@ -73,8 +76,19 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
     verdict: verdictOf(findings),
     findings,
     warnings,
+    notes: knownBugNotes(findings),
     coverage: {checked, notChecked: [...rest, ...notChecked]},
   };
+}
+
+/** Explains findings that a report with the verdict "passed" from etcd's checker can have. A report does not name its release. */
+function knownBugNotes(findings: readonly Finding[]): string[] {
+  const count = findings.filter(({message}) => message.includes(BELOW_START)).length;
+  if (count === 0) return [];
+  const id = '20221-progress';
+  const {title, releases} = must(KNOWN_BUGS.get(id), 'the bug is known', {id});
+  const subject = count === 1 ? '1 finding matches' : `${count} findings match`;
+  return [`${subject} known bug ${id} (${releases}): ${title}. etcd's own checker does not have this rule.`];
 }
 
 interface ReportEvidence extends RunEvidence {

@@ -1,9 +1,11 @@
 // checkers/models/kv.ts: Porcupine's key-value store: get, put and append on strings; an absent key reads as ''. Two
 // variants that must agree: partitioned by key (fast), and the whole store as one object (what partitioning is checked
 // against). A value carries its hash, so that an append costs the appended characters.
+
 import {hashText} from '../../base/digest.ts';
 import type {KvInput, KvOutput} from '../../history/readers/porcupine-kv.ts';
-import type {Call, Model, Partition} from '../porcupine/model.ts';
+import type {Call, Model} from '../porcupine/model.ts';
+import {partitionByKey} from './partition-by-key.ts';
 
 /** A value and the FNV hash of its characters. */
 export interface HashedText {
@@ -73,16 +75,6 @@ function stepText(state: HashedText, input: KvInput, output: KvOutput | undefine
     case 'append':
       return {text: state.text + input.value, hash: hashText(input.value, state.hash)};
   }
-}
-
-function partitionByKey(calls: readonly Call<KvInput, KvOutput>[]): Partition<KvInput, KvOutput>[] {
-  const byKey = new Map<string, Call<KvInput, KvOutput>[]>();
-  for (const call of calls) {
-    const list = byKey.get(call.input.key);
-    if (list === undefined) byKey.set(call.input.key, [call]);
-    else list.push(call);
-  }
-  return [...byKey].map(([key, part]) => ({key, calls: part})).sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
 const TEXT_SHOWN_MAX = 60;

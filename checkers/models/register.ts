@@ -1,7 +1,9 @@
-// checkers/models/register.ts: one register with read, write and compare-and-set, as Jepsen drives etcd.
+// checkers/models/register.ts: registers with read, write and compare-and-set, as Jepsen drives etcd.
 // Modelled: nil before the first write; unanswered calls, whose effect follows from the state they meet.
-import type {RegisterInput, RegisterOutput} from '../../history/readers/jepsen-log.ts';
+
+import type {RegisterInput, RegisterOutput} from '../../history/readers/jepsen-register.ts';
 import type {Model} from '../porcupine/model.ts';
+import {partitionByKey} from './partition-by-key.ts';
 
 /** Null: nil, nothing was written yet. */
 export type RegisterState = number | null;
@@ -14,6 +16,30 @@ export const registerModel: Model<RegisterState, RegisterInput, RegisterOutput> 
   describe: describeRegister,
   leavesState: (input, output) => input.kind === 'read' || (output.kind === 'cas' && !output.done),
   twinKey,
+  partition: partitionByKey,
+};
+
+interface VersionedState {
+  readonly value: RegisterState;
+  /** The number of changes. */
+  readonly version: number;
+}
+
+/** For histories whose responses have the version of the key, as those of jepsen.etcd.register. */
+export const versionedRegisterModel: Model<VersionedState, RegisterInput, RegisterOutput> = {
+  ...registerModel,
+  init: () => ({value: null, version: 0}),
+  step(state, input, output) {
+    const value = stepRegister(state.value, input, output);
+    if (value === undefined) return undefined;
+    const isChange = input.kind === 'write' || (input.kind === 'cas' && input.from === state.value);
+    const after = isChange ? {value, version: state.version + 1} : state;
+    return (output?.version ?? after.version) === after.version ? after : undefined;
+  },
+  equal: (a, b) => a.value === b.value && a.version === b.version,
+  hash: ({value, version}) => registerModel.hash(value) ^ (version << 8),
+  describe: (input, output) =>
+    `${describeRegister(input, output)}${output?.version === undefined ? '' : ` at version ${output.version}`}`,
 };
 
 function stepRegister(

@@ -1,7 +1,7 @@
 // The search compared with the definition of linearizability, for every model; then its other guarantees.
 import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
-import type {RegisterInput, RegisterOutput} from '../../history/readers/jepsen-log.ts';
+import type {RegisterInput, RegisterOutput} from '../../history/readers/jepsen-register.ts';
 import type {KvInput, KvOutput} from '../../history/readers/porcupine-kv.ts';
 import {kvByKeyModel, kvWholeModel} from '../models/kv.ts';
 import {registerModel} from '../models/register.ts';

@@ -80,6 +80,9 @@ export function* checkHeaders(attempt: WatchAttempt): Generator<WatchViolation> 
   }
 }
 
+/** Part of the message for a progress notification below the start of a watch. */
+export const BELOW_START = 'a client that resumes there requests less than revision';
+
 /** Bookmarkable: progress notifications never decrease, are not below earlier events or the request, and no event up to one follows it. */
 export function* checkBookmarks(attempt: WatchAttempt): Generator<WatchViolation> {
   const {watch, startRevision} = attempt;
@@ -102,7 +105,7 @@ export function* checkBookmarks(attempt: WatchAttempt): Generator<WatchViolation
       yield {guarantee: 'bookmarkable', watch, atUs, text: `${notification} after ${describeEvent(last)}${place}`};
     } else if (revision < startRevision - 1) {
       // startRevision - 1 is allowed: the client did not request anything up to it. #20221
-      const text = `${notification}; a client that resumes there requests less than revision ${startRevision}${place}`;
+      const text = `${notification}; ${BELOW_START} ${startRevision}${place}`;
       yield {guarantee: 'bookmarkable', watch, atUs, text};
     }
     bookmark = Math.max(bookmark, revision);

@@ -12,7 +12,7 @@ export interface HistoryReader<Result> {
   finish(): Result;
 }
 
-/** Passes each line (without its end) and its number, from 1, to `take`. */
+/** Passes each line that is not blank (without its end) and its number, from 1, to `take`. */
 export class LineSplitter {
   private readonly place: string;
   private readonly take: (line: string, number: number) => void;
@@ -42,16 +42,15 @@ export class LineSplitter {
     }
   }
 
-  /**
-   * The end of the text. A last line without a line end is valid, unless a shorter one would also be valid: then it
-   * might have been cut off, and it is an error.
-   */
-  finish(lastLine: 'needs-end' | 'may-end-open'): void {
+  /** The end of the text. A last line without a line end is valid, unless it matches `mayBeCut`: a longer line would mean something else. */
+  finish(mayBeCut?: RegExp): void {
     if (this.rest.length > 0) {
-      if (lastLine === 'needs-end') {
-        if (this.rest.some(isBinary)) throw this.error(this.number + 1, 'binary content, not text');
-        throw this.error(this.number + 1, `the line is cut: no line end after ${quoteLine(this.rest.join(''))}`);
-      }
+      const line = this.rest.join('');
+      if (mayBeCut?.test(line) === true)
+        throw this.error(
+          this.number + 1,
+          `the line may be cut: no line end after ${quoteLine(line)}; add one if it is complete`,
+        );
       this.emit('');
     }
     if (this.number === 0) throw new InputError(`${this.place}: line 1: empty file`);
@@ -73,15 +72,15 @@ export class LineSplitter {
     this.number++;
     if (line.charCodeAt(line.length - 1) === 13) line = line.slice(0, -1);
     if (isBinary(line)) throw this.error(this.number, 'binary content, not text');
-    this.take(line, this.number);
+    if (line.trim() !== '') this.take(line, this.number);
   }
 }
 
-/** Control characters but tab, or U+FFFD (what a decoder puts for bytes that are not UTF-8). */
-function isBinary(text: string): boolean {
+/** Control characters but tab, CR, and the ESC of colours. */
+export function isBinary(text: string): boolean {
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
-    if (code < 32 ? code !== 9 && code !== 13 : code === 0xfffd) return true;
+    if (code < 32 && code !== 9 && code !== 13 && code !== 27) return true;
   }
   return false;
 }

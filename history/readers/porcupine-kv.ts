@@ -33,7 +33,7 @@ export function createPorcupineKvReader(place: string): HistoryReader<KvCall[]> 
   return {
     push: (chunk) => lines.push(chunk),
     finish() {
-      lines.finish('may-end-open'); // a cut map has no closing brace
+      lines.finish(); // a cut map has no closing brace
       if (calls.count() === 0) throw new InputError(`${place}: line 1: no operation in the whole file`);
       return calls.finish();
     },
@@ -42,11 +42,11 @@ export function createPorcupineKvReader(place: string): HistoryReader<KvCall[]> 
 
 /** Does this line look like one of a Porcupine key-value log? Used to detect the format. */
 export function isPorcupineKvLine(line: string): boolean {
-  return line.startsWith('{:process ');
+  return /^\s*\{:process .*(?::f :(?:get|put|append)\b|, :key )/.test(line);
 }
 
 function takeLine(calls: OpenCalls<KvInput, KvOutput>, keys: Map<string, string>, line: string): string | undefined {
-  const match = LINE.exec(line);
+  const match = LINE.exec(line.trimStart());
   if (match === null) return `not a line of a Porcupine key-value log: ${quoteLine(line)}`;
   const process = Number(match[1]);
   const type = match[2] as string;

@@ -11,7 +11,7 @@ import {registerModel} from '../../checkers/models/register.ts';
 import {checkCalls} from '../../checkers/porcupine/check.ts';
 import {RaftInvariants} from '../../checkers/raft-invariants.ts';
 import {type HistoryOptions, randomHistory} from '../../checkers/testing/random-history.ts';
-import {createJepsenLogReader, type RegisterCall} from '../../history/readers/jepsen-log.ts';
+import {createJepsenLogReader, type RegisterCall} from '../../history/readers/jepsen-register.ts';
 import {createPorcupineKvReader, type KvCall} from '../../history/readers/porcupine-kv.ts';
 
 /** One number. `goal`: at most (better 'lower') or at least ('higher') that. */
