@@ -29,6 +29,8 @@ const FILES: Record<string, (rows: string[][]) => string[]> = {
     ...all.map((row) => `${TIME}{GMT}\tINFO\t[jepsen worker ${row[0]}] jepsen.print: ${columns(row)}`),
     `${TIME}{GMT}\tWARN\t[main] jepsen.db: failed\njava.io.IOException: closed\n\tat a.b(c.clj:3)`,
   ],
+  'the console without times': (all) =>
+    all.map((row) => `INFO\t[jepsen worker ${row[0]}] jepsen.print: ${columns(row)}`),
   'the console': (all) => [
     '$ lein run test',
     ...all.map((row) => `\x1b[34mINFO\x1b[0m [${TIME}] jepsen worker ${row[0]} - jepsen.util ${columns(row)}`),
@@ -102,7 +104,7 @@ describe.each(Object.entries(FILES))('%s', (_name, write) => {
   });
 
   test('a history without any response is not ok', () => {
-    expect(check('0 | :invoke | :write | 1\n0 | :fail | :write | 1 | :refused').verdict).toBe('unknown');
+    expect(check('0 | :invoke | :write | 1\n0 | :fail | :write | 1 | :timeout').verdict).toBe('unknown');
   });
 });
 
@@ -113,6 +115,7 @@ test.each([
   [`${log}\n${log}`, 'a second test begins'],
   [`${log}\n10:11 worker> 0\t:invoke\t:write\t[1 1]\n`, 'not a line of a Jepsen log'],
   [`${log}\n${TIME}{GMT}\tINFO\t[w] jepsen.util: 0\t:inv`, 'not a line of a Jepsen log'],
+  ['0\t:invoke\t:write\t1\n:nemesis\t:info\t:start\tnil\n0\t:o', 'line 3: not a line of a Jepsen log'],
   [edn.slice(0, -1), 'f: line 15: the file is cut: the operation of line 15 has no end'],
   [`[${edn}`, 'the brackets around the operations do not match'],
   [`{:value ${'['.repeat(700)}`, 'nested deeper than the limit'],

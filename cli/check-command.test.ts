@@ -38,3 +38,21 @@ test.each([
 test('--json has the results of the usable inputs', () => {
   expect(JSON.parse(check(['all'], true).out)).toMatchObject([{verdict: 'violation'}, {verdict: 'ok'}]);
 });
+
+test('a store of Jepsen gives one result for each test, from its most exact file', () => {
+  const edn = '{:process 0, :type :invoke, :f :read}\r\n{:process 0, :type :ok, :f :read, :value nil}';
+  const files = {
+    '1/history.edn': Buffer.from(`\ufeff${edn}`, 'utf16le'),
+    '1/history.txt': readOf('3'),
+    '1/results.edn': '{:valid? true}',
+    '2/jepsen.log': readOf('3'),
+  };
+  for (const name of ['1', '2']) mkdirSync(join(folder, 'store/etcd', name), {recursive: true});
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, 'store/etcd', name), text);
+  symlinkSync('etcd/2', join(folder, 'store/latest'));
+  const {out, errorCount} = check(['store', 'store/etcd/1']);
+  expect([out.match(/\d\/[\w.]+: \w+/g), errorCount]).toEqual([
+    ['1/history.edn: ok', '2/jepsen.log: violation', '1/history.edn: ok'],
+    0,
+  ]);
+});

@@ -119,6 +119,19 @@ function without(source: string, client: string): string {
 const eventsOf = ({Responses}: Document): Document[] =>
   Responses.flatMap((response: Document) => response.Events ?? []);
 
+test('a progress notification below the start of a watch names the known bug', () => {
+  const path = changed('watch.json', (document) => {
+    document.Request.Revision = 1_000_000;
+    document.Responses = [{...document.Responses[0], Events: null, IsProgressNotify: true, Revision: 1}];
+    return true;
+  });
+  expect(checkRobustnessReport(path)).toMatchObject({
+    verdict: 'violation',
+    notes: [expect.stringMatching(/^1 finding matches known bug 20221-progress \(.*3\.5\.21/)],
+  });
+  expect(checkRobustnessReport(HEALTHY.path).notes).toEqual([]);
+});
+
 describe('one wrong response in a report', () => {
   test.each<[string, 'operations.json' | 'watch.json', (document: Document) => boolean, string]>([
     [

@@ -1,4 +1,4 @@
-// history/readers/jepsen-files.ts: the files in which Jepsen stores a history (jepsen.store, jepsen.util/op->str):
+// history/readers/jepsen-files.ts: the files in which Jepsen stores a history (jepsen.store, jepsen.print/op->str):
 // - history.edn: a map for each operation, `{:index 0, :type :invoke, :process 0, :f :read, :value nil}`;
 // - history.txt: `<process> :<type> :<f> <value> [<error>]`;
 // - jepsen.log and the console: the same after the head of a log entry, between the entries of other loggers.
@@ -15,8 +15,8 @@ const LOGGER = String.raw`([\w$.-]+)`;
 const HEADS = [
   // Jepsen 0.0: `INFO  jepsen.util - `
   new RegExp(String.raw`^${LEVEL}\s+${LOGGER}\s+-(?:\s+|$)`),
-  // jepsen.log: `2021-02-26 23:39:01,300{GMT} INFO [jepsen worker 1] jepsen.util: `
-  new RegExp(String.raw`^\d{4}-\d\d-\d\d[ T]\S+\s+${LEVEL}\s+\[.*?\]\s+${LOGGER}:(?:\s+|$)`),
+  // jepsen.log: `2021-02-26 23:39:01,300{GMT} INFO [jepsen worker 1] jepsen.util: `; a console can have it without the time
+  new RegExp(String.raw`^(?:\d{4}-\d\d-\d\d[ T]\S+\s+)?${LEVEL}\s+\[(?!\d{4}-).*?\]\s+${LOGGER}:(?:\s+|$)`),
   // The console: `INFO [2019-04-17 17:38:16,855] jepsen worker 0 - jepsen.util `
   new RegExp(String.raw`^${LEVEL}\s+\[\d{4}-[^\]]*\]\s.*?\s-\s${LOGGER}(?:\s+|$)`),
 ];
@@ -24,8 +24,8 @@ const OPERATION = /^(\d{1,9})\s+:(invoke|ok|fail|info)\s+:(\S+)\s+(\S.*)$/;
 const NEMESIS = /^:nemesis\s+:/;
 /** An operation after a head of another layout, or of a process that is neither a number nor the nemesis. */
 const LIKE_OPERATION = /(?:^\S+|\s\d+)\s+:(?:invoke|ok|fail|info)\s+:[\w-]+\s/;
-/** The start of an operation, from a logger that writes them. */
-const CUT_OPERATION = /^jepsen\.(?:util|print) \d+(?:\s+:|\s*$)/;
+/** The start of an operation, from a logger that writes them or in history.txt. */
+const CUT_OPERATION = /^(?:jepsen\.(?:util|print) \d+(?:\s+:|\s*$)| \d+\t:)/;
 /** With more text, the last line would have another meaning: more digits, or an error. */
 const MAY_BE_CUT = /:ok\s+:read\s+-?\d+$|:fail\s+:cas\s+\[[^:]*\]$/;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colours of a console
@@ -104,7 +104,7 @@ class Columns implements Syntax {
       const value = parseEdn(rest.slice(0, end));
       return this.calls.take({process: Number(process), type: type as JepsenOperation['type'], f, value, error});
     }
-    const entry = `${head?.[1]} ${message}`;
+    const entry = `${head?.[1] ?? ''} ${message}`;
     if (NEMESIS.test(message)) this.calls.takeNemesis();
     else if (LIKE_OPERATION.test(message) || CUT_OPERATION.test(entry) || (head === null && !this.mayContinue))
       return `not a line of a Jepsen log: ${quoteLine(line)}`;

@@ -11,7 +11,8 @@ import {registerModel} from '../../checkers/models/register.ts';
 import {checkCalls} from '../../checkers/porcupine/check.ts';
 import {RaftInvariants} from '../../checkers/raft-invariants.ts';
 import {type HistoryOptions, randomHistory} from '../../checkers/testing/random-history.ts';
-import {createJepsenLogReader, type RegisterCall} from '../../history/readers/jepsen-register.ts';
+import {createJepsenReader} from '../../history/readers/jepsen-files.ts';
+import type {RegisterCall} from '../../history/readers/jepsen-register.ts';
 import {createPorcupineKvReader, type KvCall} from '../../history/readers/porcupine-kv.ts';
 
 /** One number. `goal`: at most (better 'lower') or at least ('higher') that. */
@@ -61,9 +62,9 @@ function jepsenBenches(folder: string, rounds: number): BenchResult[] {
 }
 
 function parseJepsen(name: string, text: string): RegisterCall[] {
-  const reader = createJepsenLogReader(name);
+  const reader = createJepsenReader(name);
   reader.push(text);
-  return reader.finish();
+  return [...reader.finish().calls];
 }
 
 function kvBenches(folder: string, rounds: number): BenchResult[] {
