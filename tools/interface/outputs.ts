@@ -1,0 +1,102 @@
+// tools/interface/outputs.ts: the part of the interface that only runs show: the fields of each JSON output, and values that options accept.
+// The runs use the stored files in inputs/ and the case of a known bug, so that their fields do not depend on what a seed draws.
+import {readFileSync} from 'node:fs';
+import type {Entry, Sections} from './list.ts';
+
+/** Runs etcdsim in a folder with the files of inputs/, and returns what it printed. Rejects if it refuses the arguments or fails. */
+export type Etcdsim = (args: readonly string[]) => Promise<string>;
+
+export interface Probe {
+  /** The arguments, separated by spaces. They are also the title of the section. */
+  readonly line: string;
+  /** The last line of this file is the document, in place of the output. */
+  readonly file?: string;
+  /** The values of this field, in a list, are names that users type. */
+  readonly names?: string;
+}
+
+const lines = (...all: readonly string[]): Probe[] => all.map((line) => ({line}));
+const HISTORIES = ['fresh', 'promoted-learner', 'replaced-member', 'restored', 'forced-new', 'came-from:3.4.23'];
+const UPGRADE = 'upgrade --from 3.5.16 --use plain --json';
+
+/** In order: later ones read what earlier ones wrote. */
+export const PROBES: readonly Probe[] = [
+  {line: 'scenarios --json', names: 'name'},
+  ...lines('scenarios show healthy --json'),
+  ...HISTORIES.map((name) => ({line: `scenarios show rolling-upgrade --path 3.5.16,3.6.14 --history ${name}`})),
+  {line: 'errata --json', names: 'id'},
+  ...lines(
+    'errata show 18667 --json',
+    'errata find 18667 --json',
+    'errata find 18667 --seeds 1..2 --json',
+    'errata verify 18667 --releases 3.6.0,3.7.0 --json',
+    'run --plan plan.json --seed 1 --out one --json',
+    'run --plan plan.json --seeds 1..2 --digests --json',
+    'run healthy --seeds 1..2 --for 1s --members 1 --guided --json',
+  ),
+  {line: 'run --plan plan.json --seeds 1..2 --out many', file: 'many/results.jsonl'},
+  {line: 'run BUG --release 3.5.16 --seeds 1..2 --no-explain --out failed', file: 'failed/results.jsonl'},
+  ...lines(
+    'replay one/healthy-1/run.json --json',
+    'check one/healthy-1/run.json --format etcdsim --model etcd --json',
+    'check jepsen.txt --format jepsen --model register --json',
+    'check kv.txt --format porcupine-kv --model kv',
+    'check kv.txt --format auto --model kv-whole',
+    'errata cause failed/txn-future-revision-18667-1/run.json --json',
+    'explain failed/txn-future-revision-18667-1/run.json --json',
+    'bisect put.case.yaml --releases 3.5.16 --json',
+    'compare --rules --json',
+    'data-dir export one/healthy-1/run.json killed --crash kill',
+    'data-dir export one/healthy-1/run.json power --crash power',
+    'run --plan plan.json --seed 1 --members 1 --out single',
+    'data-dir export single/healthy-1/run.json data',
+    'data-dir inspect data --json',
+    'data-dir import data --json',
+    `${UPGRADE} --to 3.5.33 --members 1 --history fresh --by in-place --plan`,
+    `${UPGRADE} --to 3.6.4 --members 3 --history promoted-learner`,
+    'upgrade --from 3.5.16 --to 3.5.33 --data-dir data --json',
+  ),
+];
+
+/** `ETCD/` is the folder with real releases. They follow PROBES. */
+export const REAL_PROBES: readonly Probe[] = lines(
+  'compare --etcd ETCD/3.5.16 --seed 1 --ops 20 --json',
+  'run put.case.yaml --etcd 3.5.16=ETCD/3.5.16 --compare --json',
+  'run --plan plan.json --seed 1 --etcd 3.5.16=ETCD/3.5.16 --compare --json',
+  'real run --plan plan.json --seed 1 --etcd 3.5.16=ETCD/3.5.16 --json',
+  'real rolling-upgrade --members 1 --seed 1 --etcd 3.4.23=ETCD/3.4.23 --etcd 3.5.16=ETCD/3.5.16 --json',
+);
+
+/** Their content is in a schema, or has keys and kinds that differ from run to run. */
+const NOT_ENTERED = new Set(
+  'marks explanations flags operations timeline watches calls leases applied events finalStates faults drawn linearizations'.split(
+    ' ',
+  ),
+);
+
+/** The entries of one probe. */
+export async function outputOf({line, file, names}: Probe, etcdsim: Etcdsim): Promise<Sections> {
+  const printed = await etcdsim(line.split(' '));
+  if (file === undefined && !line.includes('--json')) return new Map([['accepted values', [['etcdsim', line]]]]);
+  const document = JSON.parse(
+    file === undefined ? printed : (readFileSync(file, 'utf8').trim().split('\n').at(-1) ?? ''),
+  );
+  const values =
+    names === undefined ? [] : document.map((one: Record<string, string>) => [`values of ${names}`, one[names]]);
+  return new Map([[file === undefined ? line : `${file}, after ${line}`, [...fieldsOf(document, '$', ''), ...values]]]);
+}
+
+/** null says nothing about the type that a field has otherwise, so it is no entry. */
+export function fieldsOf(value: unknown, owner: string, name: string): Entry[] {
+  if (value === null) return [];
+  const own: Entry = [owner, `${name} ${Array.isArray(value) ? 'array' : typeof value}`.trim()];
+  if (typeof value !== 'object' || NOT_ENTERED.has(name)) return [own];
+  if (Array.isArray(value)) return [own, ...value.flatMap((one) => fieldsOf(one, owner, `${name}[]`))];
+  // A whole plan is in its schema; which of its settings appear depends on the seed.
+  if ('planVersion' in value) return [own];
+  const inner = name === '' ? owner : `${owner}${name.startsWith('[') ? '' : '.'}${name}`;
+  return [
+    own,
+    ...Object.entries(value).flatMap(([key, one]) => fieldsOf(one, inner, /^[a-z]\w*$/i.test(key) ? key : '*')),
+  ];
+}
