@@ -58,7 +58,7 @@ interface Schema {
 }
 
 /** Every field with each type and each fixed text that it can have. A definition that contains itself is followed once. */
-export function schemaEntries(path: string): Entry[] {
+function schemaEntries(path: string): Entry[] {
   const top: Schema = JSON.parse(readFileSync(path, 'utf8'));
   const entries: Entry[] = [];
   const visit = (schema: Schema | boolean | undefined, owner: string, name: string, open: readonly string[]): void => {

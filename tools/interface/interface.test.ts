@@ -10,7 +10,7 @@ import {fieldsOf, PROBES, REAL_PROBES} from './outputs.ts';
 const promised = readList();
 const declared = declaredIn(ROOT, makeProgram(), PLANTS);
 
-test('nothing that a release declared is gone', () => {
+test('nothing that a release declared was removed', () => {
   expect(missingEntries(promised, declared), ADVICE).toEqual([]);
 });
 
@@ -30,7 +30,7 @@ test('a removed option is noticed, and an added one is not', () => {
   ]);
 });
 
-test('a field that is gone or has another type is noticed, and an added one is not', () => {
+test('a field that was removed or has another type is noticed, and an added one is not', () => {
   const listOf = (document) => new Map([['x', fieldsOf(document, '$', '')]]);
   expect(missingEntries(listOf({runs: [{id: 1, gone: true}]}), listOf({runs: [{id: '1', added: 2}]}))).toEqual([
     'x | $.runs[]: id number',

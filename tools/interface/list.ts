@@ -1,4 +1,4 @@
-// tools/interface/list.ts: reads and writes released.txt, the list of what etcdsim has promised to keep.
+// tools/interface/list.ts: reads and writes released.txt, the list of what released versions offer.
 import {readFileSync, writeFileSync} from 'node:fs';
 
 /** One thing that users rely on, such as the item `--seed <>` of the owner `etcdsim run`. */
@@ -10,7 +10,7 @@ export type Sections = ReadonlyMap<string, readonly Entry[]>;
 const PATH = new URL('./released.txt', import.meta.url);
 const LINE_WIDTH = 150;
 
-const HEAD = `# What released versions of etcdsim offer. A test fails if one of these entries is gone or has another type; additions do not fail it.
+const HEAD = `# What released versions of etcdsim offer. A test fails if one of these entries was removed or has another type; additions do not fail it.
 # Each line is \`owner: item; item; …\`. In JSON, \`$\` is the document, \`[]\` an element of a list, and \`*\` any key.
 # Before a release, run \`node tools/interface/main.ts --add\` and review the new entries. Do not remove or change an entry.
 `;
@@ -55,7 +55,7 @@ function linesOf(owner: string, items: Iterable<string>): string[] {
   return lines;
 }
 
-/** The promised entries that are not offered, of the sections in `offered`. */
+/** The listed entries that are not offered, of the sections in `offered`. */
 export function missingEntries(promised: Sections, offered: Sections): string[] {
   return [...offered].flatMap(([title, entries]) => {
     const present = new Set(entries.map(keyOf));
@@ -67,5 +67,5 @@ export function missingEntries(promised: Sections, offered: Sections): string[] 
 
 /** What a failed test says. */
 export const ADVICE =
-  'These entries of tools/interface/released.txt are gone or have another type. Programs of users rely on them: bring them back (see cli/compat/). ' +
+  'These entries of tools/interface/released.txt were removed or have another type. Programs of users rely on them: bring them back (see cli/compat/). ' +
   'New entries need nothing now; `node tools/interface/main.ts --add` lists them before a release';

@@ -3,7 +3,7 @@
 import {readFileSync} from 'node:fs';
 import type {Entry, Sections} from './list.ts';
 
-/** Runs etcdsim in a folder with the files of inputs/, and returns what it printed. Rejects if it refuses the arguments or fails. */
+/** Runs etcdsim in a folder with the files of inputs/, and returns what it printed. Throws for invalid arguments and for a failure of etcdsim. */
 export type Etcdsim = (args: readonly string[]) => Promise<string>;
 
 export interface Probe {
@@ -24,12 +24,12 @@ export const PROBES: readonly Probe[] = [
   {line: 'scenarios --json', names: 'name'},
   ...lines('scenarios show healthy --json'),
   ...HISTORIES.map((name) => ({line: `scenarios show rolling-upgrade --path 3.5.16,3.6.14 --history ${name}`})),
-  {line: 'errata --json', names: 'id'},
+  {line: 'known-bugs --json', names: 'id'},
   ...lines(
-    'errata show 18667 --json',
-    'errata find 18667 --json',
-    'errata find 18667 --seeds 1..2 --json',
-    'errata verify 18667 --releases 3.6.0,3.7.0 --json',
+    'known-bugs show 18667 --json',
+    'known-bugs find 18667 --json',
+    'known-bugs find 18667 --seeds 1..2 --json',
+    'known-bugs verify 18667 --releases 3.6.0,3.7.0 --json',
     'run --plan plan.json --seed 1 --out one --json',
     'run --plan plan.json --seeds 1..2 --digests --json',
     'run healthy --seeds 1..2 --for 1s --members 1 --guided --json',
@@ -42,7 +42,7 @@ export const PROBES: readonly Probe[] = [
     'check jepsen.txt --format jepsen --model register --json',
     'check kv.txt --format porcupine-kv --model kv',
     'check kv.txt --format auto --model kv-whole',
-    'errata cause failed/txn-future-revision-18667-1/run.json --json',
+    'known-bugs cause failed/txn-future-revision-18667-1/run.json --json',
     'explain failed/txn-future-revision-18667-1/run.json --json',
     'bisect put.case.yaml --releases 3.5.16 --json',
     'compare --rules --json',
