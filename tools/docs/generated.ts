@@ -8,6 +8,7 @@ import {catalogueSections} from './catalogues.ts';
 import {commandSections} from './commands.ts';
 import {figureSections} from './figures.ts';
 import {formatSections} from './formats.ts';
+import {jsonSections} from './json-fields.ts';
 import {withSections} from './markdown.ts';
 import {planSections} from './plan-tables.ts';
 import {schemaFiles} from './schemas.ts';
@@ -31,6 +32,7 @@ export async function generatedFiles(): Promise<SourceFile[]> {
     ...planSections(),
     ...commandSections(),
     ...formatSections(readFromRoot),
+    ...jsonSections(),
     ...figureSections(readFromRoot),
     ...(await catalogueSections()),
   };
