@@ -25,7 +25,8 @@ function nameOf([command = '', ...rest]: readonly string[]): string {
 }
 
 function linesOf(entries: readonly Entry[]): string[] {
-  if (entries.some(([owner, item]) => owner === '$' && item.startsWith('formatVersion '))) return ['A [record](#record).'];
+  if (entries.some(([owner, item]) => owner === '$' && item.startsWith('formatVersion ')))
+    return ['A [record](#record).'];
   const rows = [...new Set(entries.map(([owner]) => owner))].map((owner) => {
     const items = new Set(entries.filter(([one]) => one === owner).map(([, item]) => item));
     // The type of the elements says that their owner is a list.
