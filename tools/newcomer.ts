@@ -98,7 +98,7 @@ function run(example: Example, {label, cwd, bin}: Shell): Promise<boolean> {
 
 /** Without what `npm run` added for this checkout: the user must not find its Node or its tools. */
 function usersEnvironment(bin: string): NodeJS.ProcessEnv {
-  const isOfCheckout = /^(?:npm_(?!config_)|npm_config_(?:local_prefix|user_agent|node_gyp)$|INIT_CWD$|NODE$)/;
+  const isOfCheckout = /^(?:npm_(?!config_)|npm_config_(?:local_prefix|loglevel|user_agent|node_gyp)$|INIT_CWD$|NODE$)/;
   const kept = Object.entries(process.env).filter(([name]) => !isOfCheckout.test(name));
   const path = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => !folder.includes('node_modules'));
   return {...Object.fromEntries(kept), PATH: [bin, ...path].join(delimiter), NO_COLOR: '1'};
