@@ -1,4 +1,4 @@
-// `etcdsim upgrade`: its exit codes, messages and plan. The answers themselves are tested in campaign/upgrade/upgrade.test.ts.
+// `etcdsim upgrade`: its exit codes, messages and plan. The answers themselves are tested in campaign/upgrade/upgrade.long.test.ts.
 
 import {spawnSync} from 'node:child_process';
 import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
