@@ -118,7 +118,7 @@ async function answered(given: UpgradeGiven): Promise<number> {
   const real = check ? await checkLines(answer, etcd) : undefined;
   if (json) printJson(answer, {seeds, ...(real === undefined ? {} : {real}), ...(plan ? {plan: planOf(answer)} : {})});
   else {
-    for (const line of upgradeLines(answer)) console.log(line);
+    for (const line of upgradeLines(answer, from === undefined)) console.log(line);
     if (given.seeds !== undefined) console.log(`Each setting was tried with ${seedsText(seeds)}.`);
     for (const line of data?.notes ?? []) console.log(line);
     for (const line of real === undefined ? [] : ['', ...real.lines]) console.log(line);

@@ -20,7 +20,11 @@ export function addUpgrade(program: Command, exits: Exits): void {
       listedOption('--by <way>', 'how members get a release', Object.keys(WAYS), ways.join('; ')).default('in-place'),
     )
     .optionsGroup('Your cluster:')
-    .option('--data-dir <dir,…>', 'data directories of your members; they are only read')
+    .option(
+      '--data-dir <dir,…>',
+      'data directories of your members; they are only read. You can repeat the option',
+      (dirs: string, before?: string) => (before === undefined ? dirs : `${before},${dirs}`),
+    )
     .option('--was <a,b,…>', 'earlier releases of the cluster, the oldest first')
     .addOption(listedOption('--members <n,…>', 'sizes of the cluster', [...PROPERTIES.members].sort(), 'default: all'))
     .addOption(

@@ -18,11 +18,11 @@ const WIDTH = 120;
 const NO_WORKAROUND = 'None of the changes that were tried helps';
 
 /** The whole answer, in lines. */
-export function upgradeLines(answer: UpgradeAnswer): string[] {
+export function upgradeLines(answer: UpgradeAnswer, isReleaseAssumed: boolean): string[] {
   const {upgrade} = answer;
   const flagged = answer.problems.filter(({flags}) => flags !== undefined);
   const [first, ...others] = answer.problems.filter(({flags}) => flags === undefined);
-  const end = upgrade.data === undefined ? footer(answer) : footerForData(answer);
+  const end = upgrade.data === undefined ? footer(answer) : footerForData(answer, isReleaseAssumed);
   const start = flagLines(flagged, upgrade);
   if (first === undefined) return [...start, ...withoutProblem(answer, start.length > 0), '', ...end];
   const lines = [...start, ...(start.length > 0 ? ['With these flags:'] : []), headline(first)];
@@ -210,10 +210,12 @@ function footer({upgrade, settings, runCount, safety, allowed}: UpgradeAnswer): 
 }
 
 /** The user's own data: its past is known, and everything happened to copies. */
-function footerForData({upgrade, runCount, allowed}: UpgradeAnswer): string[] {
+function footerForData({upgrade, runCount, allowed}: UpgradeAnswer, isReleaseAssumed: boolean): string[] {
   return [
     `Tried: ${counted(runCount, 'simulated upgrade')} of copies of your data directories, ${valuesIn(allowed, 'first').length > 1 ? 'in both orders, with and without a crash' : 'the leader last (they are large)'}.`,
-    `Assumed: your members run ${upgrade.route[0]?.release}. If they do not, add --from.`,
+    ...(isReleaseAssumed
+      ? [`Assumed: your members run ${upgrade.route[0]?.release}. If they do not, add --from.`]
+      : []),
     ...flagNotes(upgrade),
     'The directories were only read, not changed.',
   ];

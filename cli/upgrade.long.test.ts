@@ -1,7 +1,7 @@
 // `etcdsim upgrade`: its exit codes, messages and plan. The answers themselves are tested in campaign/upgrade/upgrade.long.test.ts.
 
 import {spawnSync} from 'node:child_process';
-import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {expect, test} from 'vitest';
@@ -9,6 +9,7 @@ import {findRealBinaries} from '../base/testing/outside.ts';
 import type {UpgradeAnswer} from '../campaign/upgrade/answer.ts';
 import type {Context} from '../cluster/case/simulate.ts';
 import {runCase} from '../cluster/case/simulate.ts';
+import {etcdsim, unpackStored} from './testing/stored.ts';
 import {checkLines} from './upgrade-check.ts';
 import {planLines} from './upgrade-plan.ts';
 
@@ -110,4 +111,18 @@ test('the plan contains what was found to help', () => {
     order.map((part) => text.indexOf(part)).toSorted((a, b) => a - b),
   );
   expect(text).toContain('etcdctl member add NEW --learner');
+});
+
+test('each --data-dir counts, and only a release that was not given is assumed', async () => {
+  const at = unpackStored();
+  mkdirSync(at('data'));
+  expect(spawnSync('tar', ['-xf', at('format-1/data-directories.tar'), '-C', at('data')]).status).toBe(0);
+  const dirs = readdirSync(at('data')).flatMap((name) => ['--data-dir', at(`data/${name}`)]);
+  const args = ['upgrade', ...dirs, '--to', '3.6.14', '--jobs', '1'];
+  const {stdout} = await etcdsim(...args);
+  expect(stdout).not.toContain('has no directory here');
+  const [, release] = /Assumed: your members run (\S+)\. /.exec(stdout);
+  const given = await etcdsim(...args, '--from', release);
+  expect(given.stdout).toContain('The directories were only read');
+  expect(given.stdout).not.toContain('Assumed');
 });
