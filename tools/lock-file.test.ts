@@ -98,23 +98,24 @@ test.each(PLATFORMS)('each package with native code has a build for $os $cpu $li
 });
 
 test('no package requires a newer Node than this one, so npm prints no warning', () => {
-  const [, major = 0, minor = 0] = /^>=(\d+)\.(\d+)$/.exec(packages['']?.engines?.['node'] ?? '')?.map(Number) ?? [];
-  expect(major).toBeGreaterThan(0);
+  const own = [...(packages['']?.engines?.['node'] ?? '').matchAll(/(\d+)\.(\d+)/g)].map((one) =>
+    one.slice(1).map(Number),
+  );
+  // Node 22 can require() an ES module from 22.12 on.
+  expect(own).toContainEqual([22, 12]);
   /** As npm reads the ranges that packages write: `^20.19.0 || >=22.12`, `> 18`, `6.*`. */
-  const allows = (range: string) =>
+  const allows = (range: string, [major = 0, minor = 0]: number[]) =>
     range.split('||').some((part) => {
       const [, operator, from = 0, above = 0] = /^(\^|>=?|) ?(\d+)(?:\.(\d+))?[.\d*]*$/.exec(part.trim()) ?? [range];
       const isAbove = major > Number(from) || (major === Number(from) && minor >= Number(above));
       return isAbove && (operator?.startsWith('>') === true || major === Number(from));
     });
-  expect(['>=20', '^20.19.0 || >=22.12.0', '>=22', '^18 || ^22', '6.*'].map(allows)).toEqual([
-    true,
-    true,
-    false,
-    false,
-    false,
-  ]);
-  const refused = entries.filter(([, {engines}]) => engines?.['node'] !== undefined && !allows(engines['node']));
+  expect(
+    ['>=20', '^20.19.0 || >=22.12.0', '>=22', '^18 || ^22', '6.*'].map((range) => allows(range, [20, 19])),
+  ).toEqual([true, true, false, false, false]);
+  // The fallback to WebAssembly is installed only on platforms without a native build.
+  const installed = entries.filter(([path]) => !/wasm-runtime$|wasm32-wasi$/.test(path));
+  const refused = installed.filter(([, {engines}]) => !own.every((node) => allows(engines?.['node'] ?? '>=0', node)));
   expect(refused.map(([path, {engines}]) => `${path}: ${engines?.['node']}`)).toEqual([]);
 });
 
