@@ -44,3 +44,12 @@ test('both formats take the deepest value, and JSON names the line of a mistake'
   expect(() => parseJson(deep(601), 'f')).toThrow('f: nested deeper than the limit of 600 levels');
   expect(() => parseJson('{\n"a": 1,\n}', 'f')).toThrow(/^f: not JSON: line 3: /);
 });
+
+test.each([
+  ['// a plan\n{}', 1],
+  ['{\n"a": "NaN // x",\n"b": NaN,\n"c": 1\n}', 3],
+  ['{"a": [\n1,\n\n/* two */ 2]}', 4],
+  ['[true,\n1,\n]', 3],
+])('JSON names the line of an unexpected token: %j', (text, line) => {
+  expect(() => parseJson(text, 'f')).toThrow(`f: not JSON: line ${line}: `);
+});

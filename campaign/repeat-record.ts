@@ -126,7 +126,7 @@ const withPlanFile = (run: RunRecord, place: string): RunRecord => ({
 /** The file of a case has its expectations. Without it, the general checks judge the recorded inputs. */
 async function caseRunner(recorded: RunRecord, place: string, {runsCode = false}: RepeatOptions): Promise<Runner> {
   const file = recorded.scenario.replace(/#\d+$/, '');
-  const first = existsSync(file) && (runsCode || /\.(ya?ml|json)$/.test(file)) ? await fromFile(recorded) : undefined;
+  const first = existsSync(file) && (runsCode || /\.(ya?ml|json)$/i.test(file)) ? await fromFile(recorded) : undefined;
   if (first !== undefined) {
     const run = async (seed: number) => (seed === recorded.seed ? first : runCaseAgain(recorded, {seed}));
     return {run, canFail: true, note: `The case was run from ${file}.`};

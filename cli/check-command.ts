@@ -113,7 +113,7 @@ function historiesIn(folder: string, names: readonly string[]): string[] {
   const isHistory = (name: string): boolean =>
     JEPSEN_FILES.includes(name)
       ? name === best
-      : /\.(log|txt|json|edn)$/.test(name) && !/^(expected\.json|(results|test)\.edn)$/.test(name);
+      : /\.(log|txt|json|edn)$/i.test(name) && !/^(expected\.json|(results|test)\.edn)$/.test(name);
   const own = names.filter(isHistory).map((name) => join(folder, name));
   const histories = own.length > 0 ? own : jepsenTestsIn(folder, 2);
   if (histories.length === 0)

@@ -9,7 +9,7 @@ import {PLAN_FILE} from '../scenarios/overrides.ts';
 import {parsePlan} from '../scenarios/plan.ts';
 import {readText} from './files.ts';
 
-const DATA = /\.(json|ya?ml)$/;
+const DATA = /\.(json|ya?ml)$/i;
 
 /** What a file given to `etcdsim run` is; undefined: a case, or nothing that can be read. */
 export function planOrRecord(
@@ -28,7 +28,7 @@ export function planOrRecord(
 }
 
 const parseText = (file: string, text: string): unknown =>
-  (extname(file) === '.json' ? parseJson : parseYaml)(text, file);
+  (extname(file).toLowerCase() === '.json' ? parseJson : parseYaml)(text, file);
 
 /** The plan in a file, alone or as `plan` of a larger document, as an override that replaces the whole plan. Throws InputError. */
 export function readPlan(file: string): {readonly scenario: string; readonly override: PlanOverride} {

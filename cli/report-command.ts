@@ -21,10 +21,10 @@ export async function reportCommand(
   given: {readonly out?: string; readonly open?: boolean},
 ): Promise<number> {
   const record = decodeRunRecord(readText(path), path);
-  const out = given.out ?? `${path.replace(/\.json$/, '')}.html`;
+  const out = given.out ?? `${path.replace(/\.json$/i, '')}.html`;
   const folder = dirname(out);
   const holds = folderHolds(folder, record);
-  if (resolve(out) === resolve(path) || (out.endsWith('.json') && existsSync(out)))
+  if (resolve(out) === resolve(path) || (out.toLowerCase().endsWith('.json') && existsSync(out)))
     throw new InputError(`--out ${out}: the page would replace this file; name another one, such as page.html`);
   // A file with such a name is replaced only in a folder that etcdsim did not make for a run.
   if (holds === 'another run' && RUN_FILES.includes(basename(out)) && existsSync(join(folder, 'run.json')))

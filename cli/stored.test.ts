@@ -86,3 +86,9 @@ test('stored data directories start with their data', async () => {
   const {status, stdout} = await etcdsim('data-dir', 'import', ...members, '--json');
   expect([status, members.length, stdout]).toEqual([0, 3, expect.stringContaining('2336483546')]);
 });
+
+test('a plan may have its extension in upper case', async () => {
+  const at = unpackStored();
+  writeFileSync(at('PLAN.JSON'), '{"planVersion": 1,\n"seed": NaN}');
+  expect((await etcdsim('run', at('PLAN.JSON'))).stderr).toContain('PLAN.JSON: not JSON: line 2: ');
+});

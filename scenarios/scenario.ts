@@ -60,7 +60,7 @@ export function findScenario(scenarios: readonly Scenario[], name: string): Scen
   if (found !== undefined) return found;
   const names = scenarios.map((candidate) => candidate.name);
   const near = similarNames(name, names, 3);
-  const hint = name.endsWith('.json')
+  const hint = name.toLowerCase().endsWith('.json')
     ? '; --plan takes a file, --json does not'
     : near.length === 0
       ? ''

@@ -77,3 +77,8 @@ test.each([
 ])('an endless case file is stopped at its step: %s', async (steps, message) => {
   await expect(run(file('endless.yaml', yaml(steps)))).rejects.toThrow(message);
 });
+
+test('the extension of a case file may be in upper case; that of code gets a hint', async () => {
+  expect((await run(file('Case.YAML', yaml('  - put: {key: a, value: b}')))).verdict).toBe('ok');
+  await expect(run(code('Code.MJS', ''))).rejects.toThrow('Code.MJS: write the extension in lower case');
+});

@@ -12,7 +12,7 @@ import {importCase} from './import-case.ts';
 import {play} from './play.ts';
 
 const CODE = /^\.(ts|mts|js|mjs)$/;
-const DATA = /^\.(yaml|yml|json)$/;
+const DATA = /^\.(yaml|yml|json)$/i;
 
 /** The cases in a file; a YAML file may hold several, separated by `---`. Throws InputError. */
 export async function loadCases(path: string): Promise<Case[]> {
@@ -27,6 +27,8 @@ async function loadFrom(path: string): Promise<Case[]> {
   const ending = extname(path);
   if (CODE.test(ending)) return loadCode(path);
   if (DATA.test(ending)) return loadData(path, readText(path));
+  // Node loads code only by its exact extension.
+  if (CODE.test(ending.toLowerCase())) throw new InputError(`${path}: write the extension in lower case`);
   throw new InputError(`${path}: a case is a .ts, .js, .yaml or .json file`);
 }
 

@@ -16,7 +16,7 @@ import {runCase} from './simulate.ts';
 
 /** Does this name a case file, and not a scenario? */
 export const isCasePath = (name: string): boolean =>
-  /\.(ts|mts|js|mjs|ya?ml|json)(#\d+)?$/.test(name) || /[/\\]/.test(name);
+  /\.(ts|mts|js|mjs|ya?ml|json)(#\d+)?$/i.test(name) || /[/\\]/.test(name);
 
 /** The names of all cases in a file: its path, or `path#2` for the second of several. */
 export async function caseNames(path: string): Promise<string[]> {
