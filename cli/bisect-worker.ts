@@ -1,4 +1,4 @@
-// cli/bisect-worker.ts: a thread that runs cases for case-command.ts, each on one release.
+// cli/bisect-worker.ts: a thread that runs cases for `bisect` and `known-bugs verify`, each on one release.
 import {must} from '../base/assert.ts';
 import {serve} from '../campaign/serve.ts';
 import type {Case} from '../cluster/api/case.ts';
@@ -11,12 +11,15 @@ export interface BisectJob {
   readonly path: string;
   readonly index: number;
   readonly release: string;
+  /** Default: that of the case. */
+  readonly seed?: number;
 }
 
 const loaded = new Map<string, Case[]>();
 
-serve(async ({path, index, release}: BisectJob): Promise<BisectRow[]> => {
+serve(async ({path, index, release, seed}: BisectJob): Promise<BisectRow[]> => {
   const cases = loaded.get(path) ?? (await loadCases(path));
   loaded.set(path, cases);
-  return bisect(must(cases[index], 'the case is in its file', {path}), release);
+  const one = must(cases[index], 'the case is in its file', {path});
+  return bisect(seed === undefined ? one : {...one, options: {...one.options, seed}}, release);
 });

@@ -22,7 +22,7 @@ export interface BisectResult {
   readonly rows: readonly BisectRow[];
 }
 
-interface BisectGiven {
+export interface BisectGiven {
   readonly releases?: string;
   readonly jobs?: string;
   readonly json?: boolean;
@@ -32,6 +32,10 @@ interface BisectGiven {
 export async function bisectCommand(paths: readonly string[], given: BisectGiven): Promise<number> {
   return exitCodeOfBisect(await bisectCases(withShippedCases(paths), given));
 }
+
+/** Threads that run one case on one release each. */
+export const bisectPool = (threadCount: number): Pool<BisectJob, BisectRow[]> =>
+  new Pool({program: workerNamed('bisect-worker', import.meta.url), threadCount});
 
 /** Runs the cases in these files on every release, several at once, and prints the results in the order of the files. */
 export async function bisectCases(paths: readonly string[], given: BisectGiven): Promise<BisectResult[]> {
@@ -43,7 +47,7 @@ export async function bisectCases(paths: readonly string[], given: BisectGiven):
   );
   const cases = loaded.flat();
   const jobs = cases.flatMap(({path, index, releases}) => releases.map((release) => ({path, index, release})));
-  const pool = new Pool<BisectJob, BisectRow[]>({program: workerNamed('bisect-worker', import.meta.url), threadCount});
+  const pool = bisectPool(threadCount);
   const progress = new Progress(jobs.length);
   const results: BisectResult[] = [];
   try {

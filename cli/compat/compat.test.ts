@@ -47,7 +47,8 @@ test('`find --json` finds nothing in a fixed release', async () => {
 });
 
 test('`verify --seeds` stops at the first seed with the bug, and tries the others in the fixed release', async () => {
-  const given = {json: true, seeds: '5..7', releases: '3.6-3.7'};
+  const given = {json: true, seeds: '5..7', releases: '3.6-3.7', jobs: '2'};
+  await expect(errataVerifyCommand(['18667'], {...given, jobs: '0'})).rejects.toThrow('--jobs 0: ');
   const {code, json} = await printed(() => errataVerifyCommand(['18667'], given));
   expect(code).toBe(0);
   expect(json[0].rows).toMatchObject([

@@ -1,16 +1,22 @@
 // cli/compat/verify-seeds.ts: `known-bugs verify --seeds`, as in etcdsim 0.1: searches seeds where a bug begins and ends. All seeds on all
 // releases would take hours.
+
+import {must} from '../../base/assert.ts';
 import type {Case} from '../../cluster/api/case.ts';
 import type {BisectRow} from '../../cluster/case/bisect.ts';
 import {isAsExpected} from '../../cluster/case/bisect.ts';
 import {releasesFor, whyNotSimulated} from '../../cluster/case/define-case.ts';
 import {releasesIn} from '../../cluster/case/release-range.ts';
 import {namedCase} from '../../cluster/case/run-file.ts';
-import {sweep} from '../../cluster/case/sweep.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import type {BisectResult} from '../case-command.ts';
+import type {BisectJob} from '../bisect-worker.ts';
+import type {BisectGiven, BisectResult} from '../case-command.ts';
+import {bisectPool} from '../case-command.ts';
 import {caseOf, knownBug} from '../errata-cases.ts';
+import {parseJobs} from '../jobs.ts';
 import type {SeedRange} from '../values.ts';
+
+type BisectPool = ReturnType<typeof bisectPool>;
 
 /** A release without the bug gets at least this number of seeds. */
 const SEEDS_MIN = 20;
@@ -27,7 +33,21 @@ interface SearchedRow extends BisectRow {
 export async function verifyWithSeeds(
   ids: readonly string[],
   seeds: SeedRange,
-  {releases, json = false}: {readonly releases?: string; readonly json?: boolean},
+  given: BisectGiven,
+): Promise<BisectResult[]> {
+  const pool = bisectPool(parseJobs(given.jobs));
+  try {
+    return await searchAll(pool, ids, seeds, given);
+  } finally {
+    await pool.close();
+  }
+}
+
+async function searchAll(
+  pool: BisectPool,
+  ids: readonly string[],
+  seeds: SeedRange,
+  {releases, json = false}: BisectGiven,
 ): Promise<BisectResult[]> {
   const results: BisectResult[] = [];
   for (const [id, path] of ids.map((one) => [one, caseOf(one)] as const)) {
@@ -35,10 +55,9 @@ export async function verifyWithSeeds(
     const {affected, fixed} = boundariesOf(id, one, releases);
     const rows: SearchedRow[] = [];
     const search = async (release: string, last: number): Promise<void> => {
-      for await (const row of resultIn(one, release, {...seeds, last})) {
-        rows.push(row);
-        if (!json) console.log(lineOf(row));
-      }
+      const row = await resultIn(pool, path, release, {...seeds, last});
+      rows.push(row);
+      if (!json) console.log(lineOf(row));
     };
     if (!json) console.log(`${id}: ${one.title}`);
     for (const release of affected) await search(release, seeds.last);
@@ -63,15 +82,23 @@ function boundariesOf(id: string, one: Case, range: string | undefined): {affect
   return {affected, fixed};
 }
 
-async function* resultIn(one: Case, release: string, {first, last}: SeedRange): AsyncGenerator<SearchedRow> {
-  for await (const {seed, verdict, reason, accepted, isAnnounced} of sweep(one, {
-    releases: release,
-    seeds: [first, last],
-  })) {
-    if (verdict === 'ok' && seed < last) continue;
-    yield {releases: [release], outcome: {verdict, reason, accepted}, isAnnounced, seed, tries: seed - first + 1};
-    return;
+/** The results come in the order of the seeds, so the row does not depend on the number of threads. */
+async function resultIn(
+  pool: BisectPool,
+  path: string,
+  release: string,
+  {first, last}: SeedRange,
+): Promise<SearchedRow> {
+  function* jobs(): Generator<BisectJob> {
+    for (let seed = first; seed <= last; seed++) yield {path, index: 0, release, seed};
   }
+  let row: SearchedRow | undefined;
+  let tries = 0;
+  for await (const {output} of pool.inOrder(jobs())) {
+    row = {...must(output[0], 'a row for the release', {release}), seed: first + tries, tries: ++tries};
+    if (row.outcome.verdict !== 'ok') break;
+  }
+  return must(row, 'a range has a seed', {first, last});
 }
 
 function lineOf(row: SearchedRow): string {
