@@ -34,7 +34,11 @@ export const LIMITS = {
     what: 'the estimated memory of a plan: about 200,000 operations with small values',
   },
   planTicks: {value: 10_000_000, unit: 'count', what: 'heartbeat intervals in a plan'},
-  caseCalls: {value: 200_000, unit: 'count', what: 'requests and other actions of a case, without those of `traffic`'},
+  caseCalls: {
+    value: 200_000,
+    unit: 'count',
+    what: 'requests and other actions of a case, including the operations of `traffic`',
+  },
   caseTime: {value: 24 * HOUR, unit: 'seconds', what: 'the virtual time of a case'},
   caseBusyTime: {value: 10, unit: 'seconds', what: 'the CPU time for which the code of a case runs without waiting'},
 } as const satisfies Record<string, Limit>;

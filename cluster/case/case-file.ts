@@ -315,7 +315,7 @@ function problemsIn(json: unknown, place: string): string[] {
     callCount += callCountMinOf(one as Step);
     if (callCount > LIMITS.caseCalls.value)
       return [
-        `${place}: step ${index + 1}: more than the limit of ${limitText('caseCalls')} actions in a case; repeat less, or use traffic`,
+        `${place}: step ${index + 1}: more than the limit of ${limitText('caseCalls')} actions in a case; repeat less`,
       ];
   }
   return problems;

@@ -4,6 +4,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, expect, test} from 'vitest';
 import {LIMITS} from '../../base/limits.ts';
+import {decodeRunRecord, encodeRunRecord} from '../../history/record-text.ts';
 import {loadCases, loadData} from './load-case.ts';
 import {runCaseFile} from './run-file.ts';
 
@@ -60,6 +61,11 @@ test.each([
   ['requests.mjs', "for (;;) await client.get('a');", 'requests.mjs:2: more than the limit of 200 actions'],
   ['catches.mjs', "for (;;) try { await client.get('a'); } catch {}", 'catches.mjs:2: more than the limit'],
   [
+    'traffic.mjs',
+    "cluster.traffic();\nawait cluster.sleep('1h');",
+    'traffic.mjs:2: more than the limit of 200 actions',
+  ],
+  [
     'sleeps.mjs',
     "for (;;) await cluster.sleep('7s');",
     'sleeps.mjs:2: the case takes more than the limit of 100 seconds',
@@ -81,4 +87,20 @@ test.each([
 test('the extension of a case file may be in upper case; that of code gets a hint', async () => {
   expect((await run(file('Case.YAML', yaml('  - put: {key: a, value: b}')))).verdict).toBe('ok');
   await expect(run(code('Code.MJS', ''))).rejects.toThrow('Code.MJS: write the extension in lower case');
+});
+
+test('the deepest transaction has a record that can be read; a deeper one is rejected at its line', async () => {
+  const nested = (count: number) =>
+    code(
+      `nested-${count}.mjs`,
+      `let txn = {if: [{key: 'a', version: 0}], then: [{put: {key: 'a', value: 'b'}}]};
+      for (let i = 1; i < ${count}; i++) txn = {then: [{txn}]};
+      await client.txn(txn).catch((error) => { if (error.name === 'InputError') throw error; });`,
+    );
+  const record = await run(nested(194));
+  expect(decodeRunRecord(encodeRunRecord(record), 'f').verdict).toBe('ok');
+  for (const count of [195, 10_000])
+    await expect(run(nested(count))).rejects.toThrow(
+      `nested-${count}.mjs:4: the record of this request would be nested`,
+    );
 });

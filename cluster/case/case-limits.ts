@@ -1,7 +1,8 @@
-// cluster/case/case-limits.ts: the errors of a case that does not end, with the user's line.
+// cluster/case/case-limits.ts: the errors of a case that exceeds a limit, with the user's line.
 import {fileURLToPath} from 'node:url';
 import {InputError} from '../../base/input-error.ts';
-import {limitText} from '../../base/limits.ts';
+import {LIMITS, limitText} from '../../base/limits.ts';
+import {isDeeper, TOO_DEEP} from '../../base/parse-json.ts';
 
 /** The folder of the library: cluster/ in a checkout, the bundle in a package. */
 const OWN_FOLDER = fileURLToPath(new URL(import.meta.url.endsWith('.ts') ? '..' : '.', import.meta.url));
@@ -24,11 +25,20 @@ export function userLine(): string | undefined {
   return undefined;
 }
 
+/** Levels of a run record around a request. */
+const RECORD_LEVELS = 16;
+
+/** Throws InputError if a run record with this request could not be read. */
+export function requireShallow(request: object): void {
+  if (isDeeper(request, LIMITS.nesting.value - RECORD_LEVELS))
+    throw new InputError(`${at(userLine())}the record of this request would be ${TOO_DEEP}; nest fewer transactions`);
+}
+
 const at = (place: string | undefined): string => (place === undefined ? '' : `${place}: `);
 
 export const tooManyCalls = (place: string | undefined): InputError =>
   new InputError(
-    `${at(place)}more than the limit of ${limitText('caseCalls')} actions in a case; end the loop earlier, or use traffic for load`,
+    `${at(place)}more than the limit of ${limitText('caseCalls')} actions in a case; end the loop earlier, or give traffic a lower rate or less time`,
   );
 
 export const tooLong = (place: string | undefined): InputError =>

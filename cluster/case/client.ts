@@ -29,6 +29,7 @@ import type {
   WatchOptions,
   WatchResponse,
 } from '../api/kv.ts';
+import {requireShallow} from './case-limits.ts';
 import type {ConnectionOptions} from './connection.ts';
 import type {Driver} from './driver.ts';
 import type {RecipeStep} from './inputs.ts';
@@ -151,6 +152,7 @@ class CaseClient {
   }
 
   private async call<T extends object>(method: Method, request: object): Promise<T> {
+    requireShallow(request);
     const {driver, index: client, member} = this;
     const response = await driver.log.made({client, member, method, request}, () =>
       driver.perform({do: 'call', client, method, request}),
@@ -171,6 +173,8 @@ class CaseClient {
   }
 
   txn(options: TxnOptions): Promise<TxnResponse> {
+    // Also before the conversion, which is recursive.
+    requireShallow(options);
     return this.call('/etcdserverpb.KV/Txn', txnOf(options));
   }
 

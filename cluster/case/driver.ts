@@ -124,6 +124,7 @@ export class Driver {
   step: string | undefined;
   /** Is called when the case exceeds its limit. An error thrown to the case would not end a loop that catches errors. */
   onLimit: ((error: InputError) => void) | undefined;
+  private actionCount = 0;
   private recipeCount = 0;
   private tools: Host | undefined;
 
@@ -139,11 +140,21 @@ export class Driver {
   perform<K extends Kind>(input: Of<K> & {readonly do: K}): Results[K] {
     this.time.enter();
     return this.unlessOmitted(input, () => {
-      const count = this.journal.push({...this.time.moment(), input});
-      if (count === LIMITS.caseCalls.value + SETUP_COUNT) this.onLimit?.(tooManyCalls(this.step ?? userLine()));
+      this.journal.push({...this.time.moment(), input});
+      if (this.exceedsLimit()) this.onLimit?.(tooManyCalls(this.step ?? userLine()));
       const handler = this.handlers[input.do as K] as (input: Of<K>) => Results[K];
       return handler(input);
     });
+  }
+
+  /** Counts one action; true for the first one above the limit. */
+  private exceedsLimit(): boolean {
+    return ++this.actionCount === LIMITS.caseCalls.value + SETUP_COUNT;
+  }
+
+  /** An operation of traffic takes as much memory as a request of the case. */
+  private countTraffic(place: string | undefined): void {
+    if (this.exceedsLimit()) this.onLimit?.(tooManyCalls(place));
   }
 
   /** Calls `act`, unless a smaller run of the case is tried without this action. */
@@ -215,7 +226,8 @@ export class Driver {
       return this.client(client).run(recipe.step, (parts, env) => held.run(parts, env, recipe));
     },
     'start-traffic': ({spec}) => {
-      const {hosts, setMode} = startTraffic(this.port, this.traffic.length, spec);
+      const place = this.step ?? userLine();
+      const {hosts, setMode} = startTraffic(this.port, this.traffic.length, spec, () => this.countTraffic(place));
       this.trafficHosts.push(...hosts);
       return this.traffic.push(setMode) - 1;
     },

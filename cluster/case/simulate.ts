@@ -205,13 +205,18 @@ async function runBody(cluster: Cluster, body: () => Promise<void>): Promise<voi
   const inputCount = driver.journal.length;
   try {
     await new Promise<void>((done, fail) => {
-      driver.onLimit = fail;
+      driver.onLimit = (error) => {
+        fail(error);
+        // Traffic would continue until the end of the case's wait.
+        if (time instanceof Turns) time.interrupt();
+      };
       // A smaller run of the case has a shorter time, which is no mistake of the user.
       if (time instanceof Turns && driver.omissions?.untilUs === undefined)
         time.onLimit = (line) => fail(tooLong(driver.step ?? line));
       Promise.resolve(body()).then(done, fail);
     });
   } finally {
+    driver.onLimit = undefined;
     if (time instanceof Turns) time.onLimit = undefined;
   }
   const isWaiting = port.nowUs() === startUs && driver.journal.slice(inputCount).some(({input}) => input.do === 'call');

@@ -45,8 +45,8 @@ export interface StartedTraffic {
   setMode(mode: TrafficMode): void;
 }
 
-/** Starts the clients. */
-export function startTraffic(port: ClusterPort, id: number, spec: TrafficSpec): StartedTraffic {
+/** Starts the clients. `onCall` is called for each operation. */
+export function startTraffic(port: ClusterPort, id: number, spec: TrafficSpec, onCall: () => void): StartedTraffic {
   const {clients, keys, rate, valueSize, endpoints, release, firstIndex} = spec;
   let mode: TrafficMode = 'draw';
   const plan: TrafficPlan = {
@@ -65,7 +65,7 @@ export function startTraffic(port: ClusterPort, id: number, spec: TrafficSpec): 
   for (const [i, host] of hosts.entries()) {
     port.host(host).spawn('traffic', (env) => {
       const client = new Client(env, {endpoints, requestTimeoutUs: REQUEST_TIMEOUT_US});
-      const options = {index: firstIndex + i, plan, client, recorder, switch: {mode: () => mode}};
+      const options = {index: firstIndex + i, plan, client, recorder, onCall, switch: {mode: () => mode}};
       return trafficClient(env, {...options, known: knownFieldsOf(release)});
     });
   }

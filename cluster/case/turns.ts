@@ -90,6 +90,11 @@ export class Turns implements CaseTime {
     return {promise: asSeenByProgram(promise), resolve: (value) => settle(() => resolve(value)), reject: fail};
   }
 
+  /** Gives the case a turn after the current event, for a promise that is not from defer(). */
+  interrupt(): void {
+    this.hasSettled = true;
+  }
+
   /** Calls `act` at that virtual time, with the clock at exactly that time. Returns what cancels it. */
   at(timeUs: number, act: () => void): () => void {
     const deferred = this.defer<void>();

@@ -27,6 +27,8 @@ export interface TrafficClientOptions {
   readonly client: Client;
   readonly recorder: Recorder;
   readonly switch: TrafficSwitch;
+  /** Is called for each operation. */
+  readonly onCall?: () => void;
   /** The request features of the oldest release in the run; undefined: all. Clients use no others. */
   readonly known: KnownFields | undefined;
 }
@@ -49,6 +51,7 @@ export function* trafficClient(env: Env, options: TrafficClientOptions): Fiber<v
     if (mode === 'pause' || now === 'pause') continue;
     if (now !== 'probe' && generator.omitsRequest()) continue;
     const request = now === 'probe' ? generator.probe() : generator.next();
+    options.onCall?.();
     const id = recorder.call(index, request, recorder.now(), client.options.user?.name);
     const outcome = outcomeOf(request, yield* client.call(callOf(request)));
     recorder.returned(id, outcome);
