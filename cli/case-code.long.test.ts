@@ -30,3 +30,14 @@ test.each([
   expect(stdout + stderr).toContain(text);
   expect(status).toBe(exitCode);
 });
+
+test.each([
+  ['utf16le', 0, 'seed 1'],
+  ['latin1', 2, 'UTF-8'],
+] as const)('a case that is saved as %s', (encoding, exitCode, text) => {
+  const file = `${encoding}.case.ts`;
+  writeFileSync(join(cwd, file), caseWith('', "assert.notEqual('café', 'cafè')"), encoding);
+  const {status, stdout, stderr} = spawnSync(PROGRAM, ['run', file, '--no-explain'], {cwd, encoding: 'utf8'});
+  expect(stdout + stderr).toContain(text);
+  expect(status).toBe(exitCode);
+});

@@ -23,7 +23,7 @@ export function addRun(program: Command, exits: Exits): void {
 
 function addSeeds(run: Command): void {
   run
-    .option('--seed <n>', 'run one seed (default: random, and printed)')
+    .option('--seed <n>', 'run one seed (default: random, and printed; for a case, its own seed or 1)')
     .option('--seeds <a..b>', 'run many seeds, as in 1..500; one number is that seed alone')
     .option('--time <duration>', 'stop after this time, as in 20m; without --seeds: run all seeds from 1')
     .option('--max-failures <n>', 'stop after this number of failed runs (violation or error)')

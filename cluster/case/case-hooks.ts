@@ -1,10 +1,11 @@
 // cluster/case/case-hooks.ts: Node's module hooks for the code of cases. With them a case loads in the same way on every Node, in
 // projects of every module type, inside node_modules, and where etcdsim is not installed next to it.
 // They never wait for `next`, so they serve both module.register and module.registerHooks.
-import {existsSync, readFileSync} from 'node:fs';
+import {existsSync} from 'node:fs';
 import type {LoadHook, ResolveHook} from 'node:module';
 import {createRequire} from 'node:module';
 import {fileURLToPath} from 'node:url';
+import {readText} from '../text-file.ts';
 
 const IS_CHECKOUT = import.meta.url.endsWith('.ts');
 const LIBRARY = new URL(IS_CHECKOUT ? '../index.ts' : './index.js', import.meta.url).href;
@@ -29,7 +30,7 @@ export const load: LoadHook = (url, context, next) => {
   const isTypeScript = TYPESCRIPT.test(url);
   if (url.startsWith(OWN) || !(isTypeScript || USERS_JAVASCRIPT.test(url))) return next(url, context);
   const path = fileURLToPath(url);
-  const text = readFileSync(path, 'utf8');
+  const text = readText(path);
   if (!isTypeScript && !MODULE_SYNTAX.test(text)) return next(url, context);
   return {format: 'module', source: isTypeScript ? withoutTypes(text, path) : text, shortCircuit: true};
 };
