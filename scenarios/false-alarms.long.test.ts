@@ -86,6 +86,15 @@ describe('the operator', () => {
     ],
   });
 
+  test('the error of a mistake that was repeated is compared, too', () => {
+    const steps = [HEALTHY, add('m2', '3.6.14', {through: 'm1', refused: 'another error'})];
+    const {findings} = runUntil(
+      {cluster: {release: '3.6.14'}, traffic: FEW, steps, safetyUs: S},
+      reaches(`operator: mistake repeated after ${ERR_UNHEALTHY.message}`),
+    );
+    expect(findings[0]?.message).toContain("Peer URLs already exists'; expected 'another error'");
+  });
+
   noFindingIf([
     [
       'a mistake of the operator is first rejected as "unhealthy cluster"',

@@ -166,7 +166,8 @@ export class ClusterChanges {
         const members = yield* list(env, endpoints);
         if (typeof members === 'string') return members;
         const listed = members.find(({peerUrls}) => peerUrls[0] === peerUrl);
-        if (hasTried && isDone(listed)) {
+        // A mistake is made again until it gets its error: a member that is added twice was listed all along.
+        if (refused === undefined && hasTried && isDone(listed)) {
           env.trace.mark(`operator: ${kind} took effect without a response`);
           return undefined;
         }
