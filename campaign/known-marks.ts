@@ -60,6 +60,7 @@ export const KNOWN_MARKS: readonly string[] = [
   'rafthttp: stream timed out',
   'rafthttp: unknown sender',
   'read loop: stale response ignored',
+  'run: busy again after the wait for watches',
   'server: proposal waits for a leader',
   'server: publish retried',
   'snap: broken file renamed',

@@ -6,6 +6,7 @@ import {basename, dirname, join, resolve} from 'node:path';
 import {describe, expect, test} from 'vitest';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
+import {LAGGING_FOLLOWERS, planText, seedThatFinds} from '../scenarios/test-plans.ts';
 import {nameIn} from './program-name.ts';
 
 const PROGRAM = resolve(import.meta.dirname, '../bin/etcdsim');
@@ -200,27 +201,21 @@ describe('runs', () => {
   });
 
   test('a deliberate defect is found: exit code 1, the command that reproduces it, record and page', () => {
-    const {status, stdout} = etcdsim([
-      'run',
-      'healthy',
-      '--seed',
-      '3',
-      '--plant',
-      'stale-read',
-      '--no-explain',
-      '--out',
-      'found',
-    ]);
+    const seed = seedThatFinds('stale-read', 'healthy');
+    const command = `run healthy --seed ${seed} --plant stale-read`;
+    const {status, stdout} = etcdsim([...command.split(' '), '--no-explain', '--out', 'found']);
     expect(status).toBe(1);
-    expect(stdout).toContain(`reproduce: ${PRINTED} run healthy --seed 3 --plant stale-read`);
-    const record = decodeRunRecord(readFileSync(join(folder, 'found/healthy-3-stale-read/run.json'), 'utf8'), 'record');
+    expect(stdout).toContain(`reproduce: ${PRINTED} ${command}`);
+    const run = join(folder, `found/healthy-${seed}-stale-read`);
+    const record = decodeRunRecord(readFileSync(join(run, 'run.json'), 'utf8'), 'record');
     expect(record.findings[0]?.check).toBe('linearizability');
-    expect(readFileSync(join(folder, 'found/healthy-3-stale-read/run.html'), 'utf8')).toContain('<!doctype html>');
-    expect(etcdsim(['check', 'found/healthy-3-stale-read/run.json']).status).toBe(1);
-    const changed = ['--plant', 'stale-read', '--set', 'traffic.keyCount=2', '--no-explain', '--out', 'changed'];
-    const line = `${PRINTED} run healthy --seed 3 --plant stale-read --set traffic.keyCount=2`;
-    expect(etcdsim(['run', 'healthy', '--seed', '3', ...changed]).stdout).toContain(`reproduce: ${line}`);
-    expect(readFileSync(join(folder, 'changed/healthy-3-stale-read/run.html'), 'utf8')).toContain(line);
+    expect(readFileSync(join(run, 'run.html'), 'utf8')).toContain('<!doctype html>');
+    expect(etcdsim(['check', join(run, 'run.json')]).status).toBe(1);
+    const other = seedThatFinds('stale-read', 'healthy', [{path: 'traffic.keyCount', value: 2}]);
+    const changed = `run healthy --seed ${other} --plant stale-read --set traffic.keyCount=2`;
+    const line = `${PRINTED} ${changed}`;
+    expect(etcdsim([...changed.split(' '), '--no-explain', '--out', 'changed']).stdout).toContain(`reproduce: ${line}`);
+    expect(readFileSync(join(folder, `changed/healthy-${other}-stale-read/run.html`), 'utf8')).toContain(line);
   });
 
   test('one and two threads give the same digests, from any directory and through a link', () => {
@@ -235,9 +230,10 @@ describe('runs', () => {
 
   test('JUnit has suites, failures and the command to reproduce them', () => {
     const junit = join(folder, 'deep/junit.xml');
+    writeFileSync(join(folder, 'lagging.json'), planText(LAGGING_FOLLOWERS));
     const {status} = etcdsim([
       'run',
-      'healthy',
+      'lagging.json',
       '--seeds',
       '2..3',
       '--plant',
@@ -250,7 +246,7 @@ describe('runs', () => {
     const xml = readFileSync(junit, 'utf8');
     expect(status).toBe(1);
     expect(xml).toMatch(/<testsuite name="healthy" tests="\d+" failures="[12]"/);
-    expect(xml).toContain('--plant stale-read</failure>');
+    expect(xml).toContain('--plant stale-read --plan lagging.json</failure>');
   });
 
   test('a folder that cannot be written is a mistake of the user, and is named', () => {

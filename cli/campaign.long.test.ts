@@ -7,13 +7,19 @@ import {setTimeout as sleep} from 'node:timers/promises';
 import {expect, test, vi} from 'vitest';
 import {Stopper} from '../campaign/stopper.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
+import {LAGGING_FOLLOWERS, LOST_WRITE, planText} from '../scenarios/test-plans.ts';
 import {nameIn} from './program-name.ts';
 import {runSeed} from './run-seed.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
 const PROGRAM = join(ROOT, 'bin/etcdsim');
 const env = {...process.env, NO_COLOR: '1'};
-const newFolder = () => realpathSync(mkdtempSync(join(tmpdir(), 'etcdsim-')));
+function newFolder() {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'etcdsim-')));
+  writeFileSync(join(folder, 'lagging.json'), planText(LAGGING_FOLLOWERS));
+  writeFileSync(join(folder, 'lost.json'), planText(LOST_WRITE));
+  return folder;
+}
 /** The program in commands that are printed in this folder. */
 const printedIn = (folder: string) => nameIn({checkout: ROOT, folder, env});
 
@@ -37,18 +43,8 @@ function start(program: string, args: readonly string[], cwd: string) {
   return {child, until, end: async () => ({...(await ended), ...output})};
 }
 
-/** A defect that seed 12 finds in a short run. */
-const DEFECT = [
-  'run',
-  'healthy',
-  '--plant',
-  'stale-read',
-  '--set',
-  'safetyUs=2000000',
-  '--set',
-  'cluster.flags={}',
-  '--no-explain',
-];
+/** A defect that each seed finds in a short run. */
+const DEFECT = ['run', 'lagging.json', '--plant', 'stale-read', '--no-explain'];
 
 const contains = (path: string, text: string) => existsSync(path) && readFileSync(path, 'utf8').includes(text);
 
@@ -67,7 +63,7 @@ test('findings are on disk while the campaign runs; Ctrl-C prints the rest', asy
   const {code, stdout, stderr} = await end();
   expect([code, stderr]).toEqual([1, '']);
   expect(stdout).toMatch(/^Stopped by SIGINT after .* All results so far are saved in o\.\nscenario +runs/);
-  expect(stdout).toContain(`reproduce: ${printedIn(cwd)} run healthy --seed 12 --plant stale-read`);
+  expect(stdout).toContain(`reproduce: ${printedIn(cwd)} run --seed 12 --plant stale-read --plan lagging.json`);
   expect(readFileSync(join(cwd, 'j.xml'), 'utf8')).toContain('<failure type="linearizability"');
   expect(readFileSync(join(cwd, 'o/campaign.html'), 'utf8')).toContain('healthy-12-stale-read/run.html');
 });
@@ -109,7 +105,7 @@ test('with a full disk the findings are printed, and the exit code is theirs', (
   const {status, stdout, stderr} = spawnSync('sh', ['-c', command], {cwd, env, encoding: 'utf8'});
   expect(stderr).toBe('warning: the file would be larger than the limit for files: the results in o are incomplete\n');
   expect([status, readdirSync(join(cwd, 'o/healthy-12-stale-read'))]).toEqual([1, ['.run']]);
-  expect(stdout).toContain(`reproduce: ${printedIn(cwd)} run healthy --seed 12 --plant stale-read`);
+  expect(stdout).toContain(`reproduce: ${printedIn(cwd)} run --seed 12 --plant stale-read --plan lagging.json`);
 });
 
 test('--max-failures ends a campaign, and --junit works with one seed', () => {
@@ -125,7 +121,7 @@ test('--accept does not count listed failures, and a list has only hashes', () =
   const cwd = newFolder();
   const run = (...args: string[]) => spawnSync(PROGRAM, args, {cwd, env, encoding: 'utf8'});
   // A real release with a known bug: deliberate defects are never accepted.
-  const campaign = ['run', 'power-loss', '--release', '3.4.10', '--seeds', '11..18', '--no-explain', '--json'];
+  const campaign = ['run', 'lost.json', '--seeds', '1..4', '--no-explain', '--json'];
   const all = JSON.parse(run(...campaign).stdout);
   const failed: {saved: {record: string}}[] = all.failures;
   expect(failed.length).toBeGreaterThan(1);
@@ -143,6 +139,7 @@ test('--accept does not count listed failures, and a list has only hashes', () =
     expect.stringContaining(`${failed.length} runs failed in a way that is accepted`),
   ]);
   const other = run(...campaign.slice(0, -1), '--release', '3.3.27', '--accept', 'all.txt');
+  expect(other.status).toBe(1);
   expect(other.stdout).not.toContain('accepted');
 });
 

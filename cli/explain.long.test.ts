@@ -4,6 +4,7 @@ import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test, vi} from 'vitest';
+import {LAGGING_FOLLOWERS, planText} from '../scenarios/test-plans.ts';
 
 // One explanation may need 45 s of CPU time.
 vi.setConfig({testTimeout: 600_000});
@@ -13,16 +14,7 @@ const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-explain-'));
 afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 
 const etcdsim = (...args: string[]) => spawnSync(PROGRAM, args, {cwd, encoding: 'utf8'});
-/** Followers lag so far that each seed finds the defect. */
-const PLAN = {
-  planVersion: 1,
-  scenario: 'healthy',
-  cluster: {memberCount: 3, release: '3.6.0'},
-  world: {linkLatencyUsMin: 100, linkLatencyUsSpread: 100, fsyncUsSpread: 50_000},
-  traffic: {clientCount: 6, keyCount: 1, operationsPerSecond: 200},
-  safetyUs: 3_000_000,
-};
-writeFileSync(join(cwd, 'healthy.json'), JSON.stringify(PLAN));
+writeFileSync(join(cwd, 'healthy.json'), planText(LAGGING_FOLLOWERS));
 const DEFECT = ['run', 'healthy.json', '--plant', 'stale-read'];
 
 test('a failed run: cause, events, page, and a small case that fails again', () => {

@@ -13,6 +13,7 @@ import {
 import {tmpdir} from 'node:os';
 import {delimiter, dirname, join} from 'node:path';
 import {beforeAll, describe, expect, test} from 'vitest';
+import {LAGGING_FOLLOWERS, planText, seedThatFinds} from '../scenarios/test-plans.ts';
 import {nameIn, withProgramName} from './program-name.ts';
 
 const ROOT = dirname(import.meta.dirname);
@@ -47,25 +48,30 @@ const digestOf = (text: string) => /^digest (\w+)/m.exec(text)?.[1];
 
 describe('in a checkout', () => {
   const odd = join(folder, "it's a folder");
-  const plan = join(odd, 'own plan.json');
 
   beforeAll(() => {
     mkdirSync(odd);
-    const shown = sh(`${PROGRAM} scenarios show healthy --seed 3 --json`, {cwd: odd});
-    writeFileSync(plan, JSON.stringify(JSON.parse(shown.stdout).plan));
+    writeFileSync(join(odd, 'own plan.json'), planText(LAGGING_FOLLOWERS));
   });
 
+  const overrides = [
+    {path: 'cluster.flags', value: {}},
+    {path: 'traffic.keyCount', value: 2},
+  ];
   test.each([
-    ['a value in JSON', `healthy --plant stale-read --set 'cluster.flags={}' --set traffic.keyCount=2`],
-    ['a path with spaces', `--plant stale-read --plan 'own plan.json'`],
-    ['a replay of the record', 'power-loss --plant ack-before-fsync'],
-  ])('%s', (_name, command) => {
-    const first = sh(
-      `${PROGRAM} run ${command} --seed ${command.includes('fsync') ? 2 : 3} --no-explain --out 'my runs'`,
-      {
-        cwd: odd,
-      },
-    );
+    [
+      'a value in JSON',
+      `healthy --plant stale-read --set 'cluster.flags={}' --set traffic.keyCount=2`,
+      () => seedThatFinds('stale-read', 'healthy', overrides),
+    ],
+    ['a path with spaces', `--plant stale-read --plan 'own plan.json'`, () => 1],
+    [
+      'a replay of the record',
+      'power-loss --plant ack-before-fsync',
+      () => seedThatFinds('ack-before-fsync', 'power-loss'),
+    ],
+  ])('%s', (_name, command, seed) => {
+    const first = sh(`${PROGRAM} run ${command} --seed ${seed()} --no-explain --out 'my runs'`, {cwd: odd});
     expect([first.status, first.stderr]).toEqual([1, '']);
     const printed = printedCommands(first.stdout, PROGRAM);
     expect(printed.length).toBe(command.includes('fsync') ? 2 : 1);
@@ -97,6 +103,7 @@ describe('with an installed package', () => {
   const user = join(folder, 'user');
   const modules = join(user, 'node_modules');
   const bin = join(modules, '.bin');
+  let seed = 0;
 
   beforeAll(() => {
     // As npm installs it, without the network: the packed files, and links to the dependencies that package.json names.
@@ -112,25 +119,26 @@ describe('with an installed package', () => {
       symlinkSync(realpathSync(join(ROOT, 'node_modules', name)), join(modules, name));
     }
     symlinkSync('../etcdsim/bin/etcdsim.js', join(bin, 'etcdsim'));
+    seed = seedThatFinds('stale-read', 'healthy');
   });
 
   test.each([
     ['npx etcdsim', ENV],
     ['etcdsim', {...ENV, PATH: `${bin}${delimiter}${ENV['PATH']}`}],
   ])('%s', (program, env) => {
-    const first = sh(`${program} run healthy --seed 3 --plant stale-read --no-explain`, {cwd: user, env});
+    const first = sh(`${program} run healthy --seed ${seed} --plant stale-read --no-explain`, {cwd: user, env});
     expect([first.status, first.stderr]).toEqual([1, '']);
     const printed = printedCommands(first.stdout, program);
-    expect(printed).toEqual([`${program} run healthy --seed 3 --plant stale-read`]);
+    expect(printed).toEqual([`${program} run healthy --seed ${seed} --plant stale-read`]);
     const again = sh(withoutExplanation(printed[0] ?? ''), {cwd: user, env});
     expect(digestOf(again.stdout)).toBe(digestOf(first.stdout));
     expect(sh(`${program} run --help`, {cwd: user, env}).stdout).toContain(`Example: ${program} run swarm`);
   });
 
   test('the explanation of a failed run has its page, and its commands work', () => {
-    const {status, stdout} = sh('npx etcdsim explain etcdsim-out/healthy-3-stale-read/run.json', {cwd: user});
+    const {status, stdout} = sh(`npx etcdsim explain etcdsim-out/healthy-${seed}-stale-read/run.json`, {cwd: user});
     expect([status, stdout.startsWith('FAILED  ')]).toEqual([1, true]);
-    expect(readFileSync(join(user, 'etcdsim-out/healthy-3-stale-read/index.html'), 'utf8')).toContain('</html>');
+    expect(readFileSync(join(user, `etcdsim-out/healthy-${seed}-stale-read/index.html`), 'utf8')).toContain('</html>');
     const [replay = '', original = ''] = printedCommands(stdout, 'npx etcdsim');
     expect([replay, original]).toEqual([expect.stringContaining('replay '), expect.stringContaining(' run healthy ')]);
     expect([sh(replay, {cwd: user}).status, sh(withoutExplanation(original), {cwd: user}).status]).toEqual([1, 1]);

@@ -19,6 +19,7 @@ import {readJsonDocuments} from '../history/readers/json-documents.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {runScenario} from '../scenarios/run-scenario.ts';
+import {LAGGING_FOLLOWERS} from '../scenarios/test-plans.ts';
 import {checkRobustnessReport} from './robustness-check.ts';
 import {readWal} from './robustness-log.ts';
 import {reportableOverrides, writeRobustnessReport} from './robustness-write.ts';
@@ -70,7 +71,12 @@ test.each([
 });
 
 test('a stale read of a run is a violation in its report', () => {
-  const {record, path} = written('healthy', {seed: 3, plant: 'stale-read'});
+  const {cluster, world, traffic} = LAGGING_FOLLOWERS;
+  // One by one: the weights of requests must stay those that a report can have.
+  const set = Object.entries({cluster, world, traffic}).flatMap(([part, settings]) =>
+    Object.entries(settings).map(([name, value]) => ({path: `${part}.${name}`, value})),
+  );
+  const {record, path} = written('healthy', {seed: 1, plant: 'stale-read', set});
   expect(record.findings[0]?.check).toBe('linearizability');
   expect(checkRobustnessReport(path).findings[0]).toMatchObject({check: 'linearizability', kind: 'violation'});
 });

@@ -4,6 +4,50 @@ import {decodeRunRecord, encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {runPlan} from './run-plan.ts';
 import {planOf, runScenario} from './run-scenario.ts';
+import {passUntil, runStored, runUntil} from './test-plans.ts';
+
+const HEALTHY = {kind: 'wait-healthy'};
+const FOUNDERS = ['m1', 'm2', 'm3'];
+
+/** Three members of the first release go through `before`; those that are left are then upgraded to each other release. */
+function upgrade(path: string, before: readonly object[] = [], members = FOUNDERS) {
+  const [first, ...later] = path.split(',');
+  const swaps = later.flatMap((release) =>
+    members.flatMap((member) => [
+      {kind: 'stop', member},
+      {kind: 'replace-binary', member, release},
+      {kind: 'start', member},
+      HEALTHY,
+    ]),
+  );
+  return {
+    cluster: {release: first, memberCount: 3},
+    traffic: {clientCount: 2, operationsPerSecond: 20},
+    steps: [HEALTHY, ...before, {kind: 'wait', us: 2_000_000}, ...swaps],
+    safetyUs: 5_000_000,
+  };
+}
+
+/** m4 and m5 join as learners, are promoted, and replace m1 and m2. */
+function afterPromotions(path: string) {
+  const [release] = path.split(',');
+  const replace = (old: string, member: string) => [
+    {kind: 'add', member, release, learner: true},
+    {kind: 'start', member},
+    HEALTHY,
+    {kind: 'promote', member},
+    HEALTHY,
+    {kind: 'move-leader', to: member},
+    {kind: 'remove', member: old},
+    HEALTHY,
+  ];
+  return upgrade(path, [...replace('m1', 'm4'), ...replace('m2', 'm5')], ['m5', 'm4', 'm3']);
+}
+
+function afterReplacement(path: string) {
+  const [release] = path.split(',');
+  return upgrade(path, [{kind: 'replace-member', member: 'm1', by: 'm4', release}, HEALTHY], ['m2', 'm4', 'm3']);
+}
 
 const lifeOf = (scenario: string, seed: number, path?: string, history = 'fresh') => {
   const overrides = [...(path === undefined ? [] : [{path: 'path', value: path}]), {path: 'history', value: history}];
@@ -11,7 +55,7 @@ const lifeOf = (scenario: string, seed: number, path?: string, history = 'fresh'
 };
 
 test('an upgrade: who is there, who runs what, how the version rises, and what each member holds', () => {
-  const record = lifeOf('rolling-upgrade', 3, '3.4.45,3.5.33,3.6.14');
+  const record = runStored(upgrade('3.4.45,3.5.33,3.6.14'), {seed: 1});
   expect(record.findings).toEqual([]);
   const {events = [], snapshots = []} = record.cluster ?? {};
   const memberCount = record.members.length;
@@ -68,26 +112,21 @@ describe('outdated copies of the member list', () => {
   });
 
   test('3.5 does not read the backend: a note', () => {
-    const record = lifeOf('rolling-upgrade', 2, '3.5.19,3.5.30');
-    expect(record.findings).toEqual([]);
-    expect(notesOf(record)).toMatch(/ in its backend that is outdated: .*; no release on this path reads it$/m);
+    passUntil(upgrade('3.5.19,3.5.30'), (record) =>
+      / in its backend that is outdated: .*; no release on this path reads it$/m.test(notesOf(record)),
+    );
   });
 
   test.each([
-    ['promoted-learner', 1],
-    ['replaced-member', 2],
-  ])('%s: 3.5.33 writes the backend again before 3.6 reads it', (history, seed) => {
-    const record = lifeOf('rolling-upgrade', seed, '3.5.9,3.5.33,3.6.14', history);
-    expect(record.findings).toEqual([]);
-    expect(notesOf(record)).toContain('3.6.14 will read it');
+    ['promoted-learner', afterPromotions],
+    ['replaced-member', afterReplacement],
+  ])('%s: 3.5.33 writes the backend again before 3.6 reads it', (_history, planFor) => {
+    passUntil(planFor('3.5.9,3.5.33,3.6.14'), (record) => notesOf(record).includes('3.6.14 will read it'));
   });
 
-  test.each([
-    ['3.5.15,3.6.4', 1],
-    ['3.5.19,3.6.14', 3],
-  ])('%s, seed %i: without that, 3.6 takes voters for learners', (path, seed) => {
-    const {verdict, findings} = lifeOf('rolling-upgrade', seed, path, 'promoted-learner');
-    expect([verdict, findings.length > 0]).toEqual(['violation', true]);
+  test.each(['3.5.15,3.6.4', '3.5.19,3.6.14'])('%s: without that, 3.6 takes voters for learners', (path) => {
+    const {findings} = runUntil(afterPromotions(path), ({verdict}) => verdict === 'violation');
+    expect(findings[0]?.message).toMatch(/learner/);
   });
 
   test('new 3.5.33 members inherit the copy, and 3.6 misses a name in it; a restart before the upgrade helps', () => {

@@ -11,7 +11,7 @@ import type {WatchLog, WatchLogEntry} from '../history/watch-log.ts';
 import {audits} from './catalog/audits.ts';
 import {SCENARIOS} from './catalog.ts';
 import {planOf, runScenario} from './run-scenario.ts';
-import {passUntil, runUntil} from './test-plans.ts';
+import {passUntil, reaches, runUntil} from './test-plans.ts';
 
 const checksOf = (record: RunRecord) => checkHistory(encodeRunRecord(record), {place: 'run.json'});
 
@@ -55,13 +55,17 @@ test('a watch whose member lost power receives the last events all the same', ()
   expect(checksOf({...record, watches}).findings.map(({check}) => check)).toContain('watch-delivery');
 });
 
-test.each([17, 19, 39])(
-  'swarm %i has final states, although a client sends a request while the run waits for watches',
-  (seed) => {
-    const {verdict, finalStates, cluster} = runScenario('swarm', {seed});
-    expect([verdict, finalStates?.length, cluster?.isSettled]).toEqual(['ok', 1, true]);
-  },
-);
+test('a run has final states, although a client sends a request while the run waits for watches', () => {
+  // Slow links keep the watches late and the requests open.
+  const plan = {
+    cluster: {release: '3.6.0'},
+    world: {linkLatencyUsMin: 10_000, linkLatencyUsSpread: 20_000},
+    traffic: {clientCount: 2, operationsPerSecond: 20, watcherCount: 3, workloads: {leaseHolders: 3, watchCrowds: 2}},
+    safetyUs: 3_000_000,
+  };
+  const {verdict, finalStates, cluster} = passUntil(plan, reaches('run: busy again after the wait for watches'));
+  expect([verdict, finalStates?.length, cluster?.isSettled]).toEqual(['ok', 1, true]);
+});
 
 test('the write that a member was storing when it lost power for good is in the record: watchers have seen it', () => {
   const target = {who: 'all'};

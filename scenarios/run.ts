@@ -265,7 +265,9 @@ export class Run {
     }
     this.mode = 'stop';
     // Clients finish their work while watches catch up. Only an idle cluster has final states that can be checked.
-    if ((yield* this.waitUntilIdle()) && (yield* this.awaitWatches())) yield* this.waitUntilIdle();
+    if (!(yield* this.waitUntilIdle()) || !(yield* this.awaitWatches())) return;
+    if (!this.liveness.isIdle()) port.trace.mark('run: busy again after the wait for watches');
+    yield* this.waitUntilIdle();
   }
 
   /** A finding of what is watched ends the run. */

@@ -5,19 +5,34 @@ import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {parsePlan} from './plan.ts';
 import {runPlan} from './run-plan.ts';
-import {runScenario} from './run-scenario.ts';
+import {passUntil} from './test-plans.ts';
 
-const run = (seed: number, overrides: Readonly<Record<string, unknown>>): RunRecord =>
-  runScenario('v2-data', {seed, overrides: Object.entries(overrides).map(([path, value]) => ({path, value}))});
+const HEALTHY = {kind: 'wait-healthy'};
+const RESUME = [HEALTHY, {kind: 'traffic', flow: 'resume'}];
+const on = (kind: string, member: string, more = {}) => ({kind, member, ...more});
+/** Clients of the v2 API write, and pause for these steps. */
+const planWith = (release: string, memberCount: number, steps: readonly object[]) => ({
+  cluster: {release, memberCount},
+  traffic: {watcherCount: 0, leaseHolderCount: 0, workloads: {v2Users: 2}},
+  steps: [HEALTHY, {kind: 'wait', us: 2_000_000}, {kind: 'traffic', flow: 'pause'}, HEALTHY, ...steps],
+  safetyUs: 5_000_000,
+});
 const checked = (record: RunRecord) =>
   checkHistory(encodeRunRecord(record), {place: 'run.json'}).findings.map(({message}) => message);
 
 test('after migrate, the v3 store has the keys of the v2 API; a store that lacks one is reported', () => {
-  const record = run(3, {path: '2.3.8,3.0.17', history: 'fresh'});
-  expect(record.findings).toEqual([]);
+  const plan = planWith('2.3.8', 1, [
+    on('kill', 'm1'),
+    on('replace-binary', 'm1', {release: '3.0.17'}),
+    on('start', 'm1'),
+    HEALTHY,
+    on('stop', 'm1'),
+    {kind: 'migrate', members: ['m1']},
+    on('start', 'm1'),
+    ...RESUME,
+  ]);
+  const record = passUntil(plan, (run) => run.initial?.kvs.some(({key}) => key.startsWith('/sim/')) ?? false);
   const {initial} = record;
-  const moved = initial?.kvs.filter(({key}) => key.startsWith('/sim/')) ?? [];
-  expect(moved.length).toBeGreaterThan(0);
   expect(checked(record)).toEqual([]);
   const kvs = initial?.kvs.filter(({key}) => !key.startsWith('/sim/')) ?? [];
   expect(checked({...record, initial: {revision: initial?.revision ?? 0, kvs}})).toContainEqual(
@@ -26,10 +41,15 @@ test('after migrate, the v3 store has the keys of the v2 API; a store that lacks
 });
 
 test.each(['2.0.13', '2.3.8'])('%s: a cluster from a backup has the data, and grows again', (release) => {
-  const {findings, timeline} = run(1, {'cluster.release': release, 'cluster.memberCount': 3});
-  expect(findings).toEqual([]);
-  const steps = timeline.flatMap((event) => (event.kind === 'note' ? [event.text] : []));
-  expect(steps).toContainEqual(expect.stringMatching(/^backup-restore into m\d+ /));
+  const plan = planWith(release, 3, [
+    // 2.0 reads no log that is in use.
+    ...(release === '2.0.13' ? [on('stop', 'm1')] : []),
+    on('backup-save', 'm1'),
+    on('backup-restore', 'm4', {release}),
+    ...RESUME,
+    ...['m5', 'm6'].flatMap((member) => [on('add', member, {release, learner: false}), on('start', member), HEALTHY]),
+  ]);
+  passUntil(plan, ({timeline}) => timeline.some((event) => event.kind === 'start' && event.member === 'm6'));
 });
 
 test('a backup of a running member of 2.0 and a migration of a running cluster are rejected', () => {

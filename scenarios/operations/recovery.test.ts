@@ -5,6 +5,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {parsePlan} from '../plan.ts';
 import {runPlan} from '../run-plan.ts';
 import {planOf, runScenario} from '../run-scenario.ts';
+import {passUntil} from '../test-plans.ts';
 import {saveSteps} from './histories.ts';
 
 const RESTORED = ['m4', 'm5', 'm6'];
@@ -59,9 +60,31 @@ describe('a snapshot under an older release', () => {
 describe('older binaries where newer ones have been', () => {
   test('3.4 on files of 3.5 is excluded: it would leave members without client URLs in the backend', () => {
     const overrides = [{path: 'path', value: '3.4.23,3.5.26'}];
-    const plan = planOf('upgrade-then-rollback', {seed: 71, overrides});
-    expect(JSON.stringify(plan.steps)).not.toContain('refused');
-    expect(runPlan(plan, {seed: 71}).record.findings).toEqual([]);
+    // No draw decides this.
+    for (const seed of [1, 2, 3]) {
+      expect(JSON.stringify(planOf('upgrade-then-rollback', {seed, overrides}).steps)).not.toContain('refused');
+    }
+  });
+
+  test('members go back from 3.5 to 3.4 while one of 3.4 is left, and are upgraded again', () => {
+    const swap = (release: string, members: string[]) =>
+      members.flatMap((member) => [
+        {kind: 'stop', member},
+        {kind: 'replace-binary', member, release},
+        {kind: 'start', member},
+        {kind: 'wait-healthy'},
+      ]);
+    const plan = {
+      cluster: {release: '3.4.23', snapshotCount: 200, snapshotCatchUpEntries: 20, backendBatchLimit: 10},
+      traffic: {clientCount: 2, operationsPerSecond: 50},
+      steps: [
+        {kind: 'wait-healthy'},
+        ...swap('3.5.26', ['m2', 'm3']),
+        ...swap('3.4.23', ['m2', 'm3']),
+        ...swap('3.5.26', ['m2', 'm3', 'm1']),
+      ],
+    };
+    passUntil(plan, ({cluster}) => cluster?.snapshots.at(-1)?.clusterVersion === '3.5.0');
   });
 
   test.each([
