@@ -48,9 +48,9 @@ test.each([
   expect(withShippedCases([text]).map((path) => basename(path))).toEqual(files);
 });
 
-test('every number in the table of public reports finds its case', () => {
-  const page = readFileSync(new URL('../docs/public-reports.md', import.meta.url), 'utf8');
-  const rows = [...page.matchAll(/^\| #(\d+).*scenarios\/cases\/(.*?)\)/gm)];
+test('every number in the tables of known bugs and public reports finds its case', () => {
+  const page = readFileSync(new URL('../docs/known-bugs.md', import.meta.url), 'utf8');
+  const rows = [...page.matchAll(/^\| [`#]*(\d+)[` ].*scenarios\/cases\/(.*?)\)/gm)];
   expect(rows.length).toBeGreaterThan(100);
   const lost = rows.filter(([, number, file]) => !withShippedCases([number]).some((path) => path.endsWith(file)));
   expect(lost.map(([, number]) => number)).toEqual([]);

@@ -26,7 +26,7 @@ export const LAGGING_FOLLOWERS = {
   safetyUs: 3_000_000,
 } as const;
 
-/** A single member of this release responds before its fsync (#14370). The disk is so slow that each seed loses a write. */
+/** A single member of this release responds before its fsync (#14370). The disk is so slow that nearly every seed loses a write. */
 export const LOST_WRITE = {
   scenario: 'power-loss',
   cluster: {memberCount: 1, release: '3.4.20'},
