@@ -50,7 +50,7 @@ test.each([
 
 test('every number in the tables of known bugs and public reports finds its case', () => {
   const page = readFileSync(new URL('../docs/known-bugs.md', import.meta.url), 'utf8');
-  const rows = [...page.matchAll(/^\| [`#]*(\d+)[` ].*scenarios\/cases\/(.*?)\)/gm)];
+  const rows = [...page.matchAll(/^\| (?:`|\[#)(\d+)[`:,].*scenarios\/cases\/(.*?)\)/gm)];
   expect(rows.length).toBeGreaterThan(100);
   const lost = rows.filter(([, number, file]) => !withShippedCases([number]).some((path) => path.endsWith(file)));
   expect(lost.map(([, number]) => number)).toEqual([]);
