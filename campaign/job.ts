@@ -4,8 +4,6 @@
 import {join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {LIMITS, limitText} from '../base/limits.ts';
-import {readCasePlan} from '../cluster/case/record.ts';
-import {isCasePath, runCaseFile} from '../cluster/case/run-file.ts';
 import {idleFaults} from '../cluster/faults/idle-faults.ts';
 import {findPlant} from '../cluster/plants.ts';
 import type {Availability} from '../history/availability.ts';
@@ -13,6 +11,8 @@ import {encodeRunRecord} from '../history/record-text.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
 import type {Finding, VerdictKind} from '../history/verdict.ts';
 import {verdictOf} from '../history/verdict.ts';
+import {readCasePlan} from '../library/case/record.ts';
+import {isCasePath, runCaseFile} from '../library/case/run-file.ts';
 import {renderRunPage} from '../reports/bundle.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {binariesIn} from '../scenarios/overrides.ts';

@@ -2,22 +2,22 @@
 // Guarantee: a recorded failure never becomes `ok`. If it does not recur, other seeds are tried, and without success the verdict is `unknown`.
 import {existsSync} from 'node:fs';
 import {InputError} from '../base/input-error.ts';
-import {isCasePlan, readCasePlan} from '../cluster/case/record.ts';
-import type {ReplayOptions} from '../cluster/case/replay.ts';
-import {replayCase} from '../cluster/case/replay.ts';
-import {runCaseAgain} from '../cluster/case/run-file.ts';
-import {runInputsAgain} from '../cluster/case/small-case.ts';
 import {findPlant} from '../cluster/plants.ts';
+import {findingLike} from '../explain/failure.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
 import type {Finding} from '../history/verdict.ts';
 import {verdictOf} from '../history/verdict.ts';
+import {isCasePlan, readCasePlan} from '../library/case/record.ts';
+import type {ReplayOptions} from '../library/case/replay.ts';
+import {replayCase} from '../library/case/replay.ts';
+import {runCaseAgain} from '../library/case/run-file.ts';
+import {runInputsAgain} from '../library/case/small-case.ts';
 import {counted} from '../reports/format.ts';
 import {binariesIn, ETCD_BINARY, PLAN_FILE} from '../scenarios/overrides.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import type {RunOptions, RunOutcome} from '../scenarios/run-plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
 import {codeName, isChanged, isOfThisCode, withCommit} from './code-commit.ts';
-import {findingLike} from './explain/failure.ts';
 
 /** Limits of the search. They count work and not time, so that each machine gives the same answer. */
 const SEEDS_MAX = 200;

@@ -4,12 +4,12 @@
 
 import {appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
-import {reasonOf} from '../cluster/file-failure.ts';
+import {reasonOf} from '../cluster/files/file-failure.ts';
+import {makeFolder, writeWhole} from '../cluster/files/write-file.ts';
 import {errorReport} from './error-report.ts';
 import type {JobResult} from './job.ts';
 import {decidingFinding} from './job.ts';
 import {claimFolder, releaseFolder, runFolder} from './run-folder.ts';
-import {makeFolder, writeWhole} from './write-file.ts';
 
 /** Files of one run. */
 export interface SavedRun {

@@ -2,12 +2,12 @@
 // Guarantee: different runs never get the same folder, also not from two processes at once, and the same run gets its folder again.
 import {existsSync, readFileSync, rmdirSync, rmSync, writeFileSync} from 'node:fs';
 import {basename, join, normalize} from 'node:path';
-import {isCasePath} from '../cluster/case/run-file.ts';
+import {makeFolder} from '../cluster/files/write-file.ts';
 import type {RunRecord} from '../history/run-record.ts';
+import {isCasePath} from '../library/case/run-file.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {binariesIn, PLAN_FILE} from '../scenarios/overrides.ts';
 import {fingerprintOf} from './fingerprint.ts';
-import {makeFolder} from './write-file.ts';
 
 /** What etcdsim writes to the folder of a run. */
 export const RUN_FILES = ['run.json', 'run.html', 'error.txt', 'small.json', 'small.case.yaml', 'index.html'];

@@ -1,8 +1,8 @@
 // campaign/run-on-binaries.ts: runs a plan on real etcd binaries in real time: the phases, clients, faults and checks of a simulated run.
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../base/input-error.ts';
-import {withKeyFile} from '../cluster/compare/key-file.ts';
-import {RealCluster} from '../cluster/real.ts';
+import {withKeyFile} from '../cluster/real/key-file.ts';
+import {RealCluster} from '../cluster/real/real-cluster.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
 import {Run} from '../scenarios/run.ts';

@@ -2,16 +2,16 @@
 import pc from 'picocolors';
 import {must} from '../base/assert.ts';
 import {Pool, workerNamed} from '../campaign/pool.ts';
-import type {Case} from '../cluster/api/case.ts';
-import type {BisectRow} from '../cluster/case/bisect.ts';
-import {isAsExpected, joinRows} from '../cluster/case/bisect.ts';
-import {releasesFor} from '../cluster/case/define-case.ts';
-import {loadCases} from '../cluster/case/load-case.ts';
-import {describeReleases} from '../cluster/case/release-range.ts';
+import type {Case} from '../library/api/case.ts';
+import type {BisectRow} from '../library/case/bisect.ts';
+import {isAsExpected, joinRows} from '../library/case/bisect.ts';
+import {releasesFor} from '../library/case/define-case.ts';
+import {loadCases} from '../library/case/load-case.ts';
+import {describeReleases} from '../library/case/release-range.ts';
 import type {BisectJob} from './bisect-worker.ts';
-import {withShippedCases} from './errata-cases.ts';
 import {EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
+import {withShippedCases} from './known-bugs-cases.ts';
 import {Progress} from './progress.ts';
 
 /** In which releases a case fails. */

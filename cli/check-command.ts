@@ -6,12 +6,12 @@ import {InputError} from '../base/input-error.ts';
 import {printable} from '../base/printable.ts';
 import type {CheckedHistory, HistoryFormat, HistoryModel} from '../checkers/check-history.ts';
 import {createHistoryChecker} from '../checkers/check-history.ts';
+import {foldersIn, isFolder, namesIn, readTextChunks} from '../cluster/files/files.ts';
+import {checkRobustnessReport, isRobustnessReport} from '../etcd-files/robustness-check.ts';
 import {verdictOfAll} from '../history/verdict.ts';
 import {FORMATS, MODELS} from './check-names.ts';
 import {EXIT_INPUT, exitCodeOf} from './exit-code.ts';
-import {foldersIn, isFolder, namesIn, readTextChunks} from './files.ts';
 import {withProgramName} from './program-name.ts';
-import {checkRobustnessReport, isRobustnessReport} from './robustness-check.ts';
 import {parseCount} from './values.ts';
 
 export interface CheckArguments {

@@ -2,11 +2,11 @@
 // differences as a table.
 import {InputError} from '../base/input-error.ts';
 import {Pool, threadsOfMachine, workerNamed} from '../campaign/pool.ts';
-import {type CompareOptions, type Comparison, compareSeed, type WrittenCase} from '../cluster/compare/compare.ts';
-import {type Difference, show, showOp} from '../cluster/compare/difference.ts';
-import {RULES, rulesLines} from '../cluster/compare/rules.ts';
-import type {Setting} from '../cluster/generator/settings.ts';
 import {type EtcdBinary, findEtcd} from '../cluster/real/etcd-binary.ts';
+import {type CompareOptions, type Comparison, compareSeed, type WrittenCase} from '../fidelity/compare/compare.ts';
+import {type Difference, show, showOp} from '../fidelity/compare/difference.ts';
+import {RULES, rulesLines} from '../fidelity/compare/rules.ts';
+import type {Setting} from '../fidelity/generator/settings.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {checkRelease} from '../server-core/release/released.ts';
 import {pauseBusy, showsProgress} from './busy.ts';

@@ -4,11 +4,11 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterEach, beforeEach, expect, test, vi} from 'vitest';
+import {readDataFiles} from '../etcd-files/data-dir-files.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import {runScenario} from '../scenarios/run-scenario.ts';
 import {inspectFiles} from '../server-core/datadir/inspect.ts';
 import {dataDirExportCommand} from './data-dir-export.ts';
-import {readDataFiles} from './data-dir-files.ts';
 
 let folder = '';
 beforeEach(() => {

@@ -5,13 +5,13 @@
 import {InputError} from '../base/input-error.ts';
 import type {Observers, Played} from '../campaign/repeat-record.ts';
 import {playRecord} from '../campaign/repeat-record.ts';
+import {readText} from '../cluster/files/files.ts';
+import {DATA_DIR, memberFiles, requireEmpty, writeDataFiles} from '../etcd-files/data-dir-files.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import type {DataFiles} from '../server-core/datadir/memory-disk.ts';
 import type {World} from '../sim/world.ts';
-import {DATA_DIR, memberFiles, requireEmpty, writeDataFiles} from './data-dir-files.ts';
-import {readText} from './files.ts';
 import {exitCodeAfter, repeatAndTell} from './repeat.ts';
 import {parseDurationUs} from './values.ts';
 

@@ -7,8 +7,12 @@
 import {join} from 'node:path';
 import {must} from '../base/assert.ts';
 import {InputError} from '../base/input-error.ts';
-import type {MemberAddresses} from '../cluster/simulated.ts';
-import {SimulatedCluster} from '../cluster/simulated.ts';
+import type {MemberAddresses} from '../cluster/simulated/simulated-cluster.ts';
+import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
+import {DamagedDir, damagedLines, startsOn} from '../etcd-files/damaged-dir.ts';
+import type {NamedFiles} from '../etcd-files/data-dir-files.ts';
+import {memberFiles, readDataFiles, requireEmpty, stepsWith, writeDataFiles} from '../etcd-files/data-dir-files.ts';
+import {KIND_TEXT, NO_FILES, notDataDir} from '../etcd-files/data-dir-place.ts';
 import {BackendError} from '../server-core/backend/backend-error.ts';
 import type {ImportedDir} from '../server-core/datadir/import-dir.ts';
 import {ImportError, importDataDir} from '../server-core/datadir/import-dir.ts';
@@ -16,10 +20,6 @@ import type {DbReport, Survey} from '../server-core/datadir/inspect.ts';
 import {inspectFiles, kindOf, surveyFiles} from '../server-core/datadir/inspect.ts';
 import {purged} from '../server-core/datadir/purged.ts';
 import {rangeRequest} from '../server-core/etcdserverpb/types.ts';
-import {DamagedDir, damagedLines, startsOn} from './damaged-dir.ts';
-import type {NamedFiles} from './data-dir-files.ts';
-import {memberFiles, readDataFiles, requireEmpty, stepsWith, writeDataFiles} from './data-dir-files.ts';
-import {KIND_TEXT, NO_FILES, notDataDir} from './data-dir-place.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
 import {parseCount, parseRelease, parseSeed} from './values.ts';
 

@@ -1,14 +1,15 @@
 // cli/data-dir-inspect.ts: `etcdsim data-dir inspect <dir>`: prints the same facts as `etcdutl snapshot status` and
 // etcd-dump-logs. Standard error gets the damage (file, offset, reason) and what etcd will do on such a directory; then the exit code is 1.
+
+import {DamagedDir, damagedLines, damageText, startsOn} from '../etcd-files/damaged-dir.ts';
+import {readDataFiles, stepsWith} from '../etcd-files/data-dir-files.ts';
+import {KIND_TEXT, NO_FILES, notDataDir} from '../etcd-files/data-dir-place.ts';
 import {shortId} from '../server-core/datadir/db-content.ts';
 import type {DbReport, Inspection} from '../server-core/datadir/inspect.ts';
 import {inspectFiles, kindOf} from '../server-core/datadir/inspect.ts';
 import {describeEntry} from '../server-core/datadir/request-text.ts';
 import type {WalDump} from '../server-core/datadir/wal-dump.ts';
-import {DamagedDir, damagedLines, damageText, startsOn} from './damaged-dir.ts';
-import {readDataFiles, stepsWith} from './data-dir-files.ts';
 import {PLAYED, releaseOfDir} from './data-dir-import.ts';
-import {KIND_TEXT, NO_FILES, notDataDir} from './data-dir-place.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
 import {tableLines} from './table.ts';
 

@@ -5,17 +5,17 @@ import {fileURLToPath} from 'node:url';
 import {InputError} from '../base/input-error.ts';
 import {Pool, workerNamed} from '../campaign/pool.ts';
 import {SECTOR_DAMAGES} from '../cluster/faults/file-roles.ts';
-import type {DataFiles, Written} from './disk-bench.ts';
-import type {DiskFailure, Phase, Prepared} from './disk-cells.ts';
-import {PHASES, prepareCells, runCell} from './disk-cells.ts';
-import {runChecks} from './disk-checks.ts';
-import {diskFaultPage, endOf} from './disk-faults-page.ts';
-import type {DiskPart} from './disk-places.ts';
-import {DISK_PARTS} from './disk-places.ts';
+import type {DataFiles, Written} from '../fidelity/disk/bench.ts';
+import type {DiskFailure, Phase, Prepared} from '../fidelity/disk/cells.ts';
+import {PHASES, prepareCells, runCell} from '../fidelity/disk/cells.ts';
+import {runChecks} from '../fidelity/disk/checks.ts';
+import {diskFaultPage, endOf} from '../fidelity/disk/faults-page.ts';
+import type {DiskPart} from '../fidelity/disk/places.ts';
+import {DISK_PARTS} from '../fidelity/disk/places.ts';
+import type {RealDisk} from '../fidelity/disk/real-member.ts';
 import {EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
-import type {RealDisk} from './real-disk.ts';
 import {parseBinary, parseRelease} from './values.ts';
 
 /** Options as typed by the user. */

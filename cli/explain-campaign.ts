@@ -1,8 +1,8 @@
 // cli/explain-campaign.ts: the failed runs of a campaign by cause, the largest group first. Each cause is explained, as long as there is time.
 import {join} from 'node:path';
-import type {FailureCause, RunsStarted} from '../campaign/explain/causes.ts';
-import {causesOf, slugOf, titleOf} from '../campaign/explain/causes.ts';
-import {conditionOf} from '../campaign/explain/condition.ts';
+import type {FailureCause, RunsStarted} from '../campaign/causes/causes.ts';
+import {causesOf, slugOf, titleOf} from '../campaign/causes/causes.ts';
+import {conditionOf} from '../campaign/causes/condition.ts';
 import {decidingFinding} from '../campaign/job.ts';
 import {runFolder} from '../campaign/run-folder.ts';
 import type {CampaignSummary, CauseOf, Failure, LinesOf} from '../campaign/summary.ts';

@@ -1,11 +1,11 @@
 // cli/logs-command.ts: `etcdsim logs <run.json>`: what each simulated member logged. The run is replayed for it, because a record holds no logs.
 import {InputError} from '../base/input-error.ts';
 import {playRecord} from '../campaign/repeat-record.ts';
-import type {LoggedLine} from '../cluster/simulated.ts';
+import {readText} from '../cluster/files/files.ts';
+import type {LoggedLine} from '../cluster/simulated/simulated-cluster.ts';
+import {formatLogLine} from '../etcd-files/log-format.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import {readText} from './files.ts';
-import {formatLogLine} from './log-format.ts';
 import {exitCodeAfter, repeatAndTell} from './repeat.ts';
 import {parseDurationUs} from './values.ts';
 

@@ -4,14 +4,14 @@
 import {readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {expect, test} from 'vitest';
-import {replayCase} from '../cluster/case/replay.ts';
-import {runCaseFile} from '../cluster/case/run-file.ts';
-import type {LoggedLine} from '../cluster/simulated.ts';
-import {SimulatedCluster} from '../cluster/simulated.ts';
+import type {LoggedLine} from '../cluster/simulated/simulated-cluster.ts';
+import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
 import {DiskFault} from '../env/disk.ts';
 import {NIL_POINTER, ProgramPanic} from '../env/program-panic.ts';
+import {formatLogLine} from '../etcd-files/log-format.ts';
+import {replayCase} from '../library/case/replay.ts';
+import {runCaseFile} from '../library/case/run-file.ts';
 import {lastLines} from '../server-core/server/last-lines.ts';
-import {formatLogLine} from './log-format.ts';
 
 const pathOf = (name: string): string => fileURLToPath(new URL(`testdata/logs/${name}`, import.meta.url));
 

@@ -2,12 +2,12 @@
 import {basename, extname} from 'node:path';
 import {parseJson} from '../base/parse-json.ts';
 import {parseYaml} from '../base/parse-yaml.ts';
+import {readText} from '../cluster/files/files.ts';
 import {parseRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {PLAN_FILE} from '../scenarios/overrides.ts';
 import {parsePlan} from '../scenarios/plan.ts';
-import {readText} from './files.ts';
 
 const DATA = /\.(json|ya?ml)$/i;
 

@@ -1,13 +1,13 @@
 // cli/program.ts: the tree of commands and options. Each command loads its code when it runs, so that `--help` is quick.
 import {Argument, Command, Option} from 'commander';
 import {CODE_VERSION} from '../base/code-version.ts';
-import {SETTING_NAMES} from '../cluster/generator/setting-names.ts';
+import {DISK_PARTS} from '../fidelity/disk/places.ts';
+import {SETTING_NAMES} from '../fidelity/generator/setting-names.ts';
 import {addCases} from './case-program.ts';
 import {FORMATS, MODELS} from './check-names.ts';
 import {addReal} from './compat/real-program.ts';
 import {addDataDir} from './data-dir-program.ts';
-import {DISK_PARTS} from './disk-places.ts';
-import {addErrata} from './errata-program.ts';
+import {addErrata} from './known-bugs-program.ts';
 import {jobsOption, listedOption, pathOptions} from './options.ts';
 import {withProgramName} from './program-name.ts';
 import {addRun} from './run-program.ts';

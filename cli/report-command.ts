@@ -8,10 +8,10 @@ import {isOfThisCode} from '../campaign/code-commit.ts';
 import {differenceText} from '../campaign/repeat-record.ts';
 import {folderHolds, RUN_FILES} from '../campaign/run-folder.ts';
 import {recordedSteps} from '../campaign/run-steps.ts';
+import {readText, writeText} from '../cluster/files/files.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {linkExplanation, renderRunPage} from '../reports/bundle.ts';
 import {EXIT_ERROR, EXIT_OK} from './exit-code.ts';
-import {readText, writeText} from './files.ts';
 import {programName} from './program-name.ts';
 import {printNotice} from './repeat.ts';
 

@@ -4,11 +4,13 @@ import {must} from '../base/assert.ts';
 import {DEFAULTS} from '../base/defaults.ts';
 import {InputError} from '../base/input-error.ts';
 import type {Job} from '../campaign/job.ts';
-import {replayCase} from '../cluster/case/replay.ts';
-import {isCasePath} from '../cluster/case/run-file.ts';
 import type {FileData} from '../env/file-image.ts';
+import {DATA_DIR, memberFiles, writeDataFiles} from '../etcd-files/data-dir-files.ts';
+import {readLogs, readWal} from '../etcd-files/robustness-log.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
+import {replayCase} from '../library/case/replay.ts';
+import {isCasePath} from '../library/case/run-file.ts';
 import type {RobustnessReport} from '../reports/robustness-report.ts';
 import {requireModelled, robustnessReport} from '../reports/robustness-report.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
@@ -17,8 +19,6 @@ import {runPlan} from '../scenarios/run-plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {isSince} from '../server-core/release/release.ts';
 import type {World} from '../sim/world.ts';
-import {DATA_DIR, memberFiles, writeDataFiles} from './data-dir-files.ts';
-import {readLogs, readWal} from './robustness-log.ts';
 
 /**
  * Settings that a drawn plan needs for a report: clients send only writes that etcd's checker has a model for, and members keep their whole

@@ -14,14 +14,14 @@ import {
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
-import {runCaseFile} from '../cluster/case/run-file.ts';
+import {checkRobustnessReport} from '../etcd-files/robustness-check.ts';
+import {readWal} from '../etcd-files/robustness-log.ts';
 import {readJsonDocuments} from '../history/readers/json-documents.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
+import {runCaseFile} from '../library/case/run-file.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {runScenario} from '../scenarios/run-scenario.ts';
 import {LAGGING_FOLLOWERS} from '../scenarios/test-plans.ts';
-import {checkRobustnessReport} from './robustness-check.ts';
-import {readWal} from './robustness-log.ts';
 import {reportableOverrides, writeRobustnessReport} from './robustness-write.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-robustness-'));

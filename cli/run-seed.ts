@@ -3,15 +3,15 @@
 import {InputError} from '../base/input-error.ts';
 import type {CampaignOutcome} from '../campaign/campaign.ts';
 import {runCampaign} from '../campaign/campaign.ts';
-import {titleOf} from '../campaign/explain/causes.ts';
-import {failedRunIn} from '../campaign/explain/failure.ts';
+import {titleOf} from '../campaign/causes/causes.ts';
 import type {Job, JobResult} from '../campaign/job.ts';
 import type {SavedRun} from '../campaign/result-store.ts';
 import {ResultStore} from '../campaign/result-store.ts';
 import {runFolder} from '../campaign/run-folder.ts';
 import type {Stopper} from '../campaign/stopper.ts';
-import {isCasePlan} from '../cluster/case/record.ts';
+import {failedRunIn} from '../explain/failure.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
+import {isCasePlan} from '../library/case/record.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {exitCodeOf} from './exit-code.ts';

@@ -11,11 +11,11 @@ import {KNOWN_MARKS} from '../campaign/known-marks.ts';
 import type {SavedRun} from '../campaign/result-store.ts';
 import {ResultStore} from '../campaign/result-store.ts';
 import type {CampaignSummary, CauseOf, Failure, LinesOf} from '../campaign/summary.ts';
-import {makeFolder} from '../campaign/write-file.ts';
-import {reasonOf} from '../cluster/file-failure.ts';
+import {reasonOf} from '../cluster/files/file-failure.ts';
+import {writeText} from '../cluster/files/files.ts';
+import {makeFolder} from '../cluster/files/write-file.ts';
 import {renderCampaignPage} from '../reports/bundle.ts';
 import type {ExplainedGroup} from '../reports/campaign-page.ts';
-import {writeText} from './files.ts';
 import {programName} from './program-name.ts';
 import {reproduceLine} from './reproduce.ts';
 

@@ -1,14 +1,14 @@
 // cli/upgrade-check.ts: `etcdsim upgrade --check`: the same upgrade on real servers.
 import {InputError} from '../base/input-error.ts';
-import type {UpgradeAnswer} from '../campaign/upgrade/answer.ts';
-import type {Upgrade} from '../campaign/upgrade/runs.ts';
-import {unchanged} from '../campaign/upgrade/runs.ts';
-import type {Setting} from '../campaign/upgrade/setting.ts';
-import {usualIn} from '../campaign/upgrade/setting.ts';
-import type {Stage} from '../campaign/upgrade/walk.ts';
-import {failureOf} from '../campaign/upgrade/walk.ts';
-import {conditionOf} from '../campaign/upgrade/words.ts';
 import {counted} from '../reports/format.ts';
+import type {UpgradeAnswer} from '../upgrade/answer.ts';
+import type {Upgrade} from '../upgrade/runs.ts';
+import {unchanged} from '../upgrade/runs.ts';
+import type {Setting} from '../upgrade/setting.ts';
+import {usualIn} from '../upgrade/setting.ts';
+import type {Stage} from '../upgrade/walk.ts';
+import {failureOf} from '../upgrade/walk.ts';
+import {conditionOf} from '../upgrade/words.ts';
 import {parseBinary} from './values.ts';
 
 /** Real binaries by release. */

@@ -1,4 +1,4 @@
-// `etcdsim upgrade`: its exit codes, messages and plan. The answers themselves are tested in campaign/upgrade/upgrade.long.test.ts.
+// `etcdsim upgrade`: its exit codes, messages and plan. The answers themselves are tested in upgrade/upgrade.long.test.ts.
 
 import {spawnSync} from 'node:child_process';
 import {mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
@@ -6,12 +6,12 @@ import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {expect, test} from 'vitest';
 import {findRealBinaries} from '../base/testing/outside.ts';
-import type {UpgradeAnswer} from '../campaign/upgrade/answer.ts';
-import type {Context} from '../cluster/case/simulate.ts';
-import {runCase} from '../cluster/case/simulate.ts';
+import type {Context} from '../library/case/simulate.ts';
+import {runCase} from '../library/case/simulate.ts';
+import type {UpgradeAnswer} from '../upgrade/answer.ts';
+import {planLines} from '../upgrade/instructions.ts';
 import {etcdsim, unpackStored} from './testing/stored.ts';
 import {checkLines} from './upgrade-check.ts';
-import {planLines} from './upgrade-plan.ts';
 
 const PROGRAM = join(import.meta.dirname, '../bin/etcdsim');
 const SMALL = ['--members', '1', '--history', 'fresh', '--use', 'plain'];

@@ -12,14 +12,13 @@ import type {DiscoveryOptions} from '../server-core/discovery/discovery.ts';
 import type {EtcdServer} from '../server-core/server/server.ts';
 import type {Machine} from '../sim/machine.ts';
 import type {SimNetwork} from '../sim/network.ts';
-import type {DiscoveryState} from './api/cluster.ts';
-import type {MemberState} from './api/member.ts';
+import type {AwaitedStates} from './evidence/awaited-states.ts';
 import type {ClusterRecording} from './evidence/cluster-recording.ts';
 import type {PendingWatches} from './evidence/late-watches.ts';
 import type {LogLineages} from './evidence/log-lineages.ts';
 import type {WatchRecording} from './evidence/record-watch.ts';
 import type {Recorder} from './evidence/recorder.ts';
-import type {AwaitedStates} from './faults/awaited-states.ts';
+import type {DiscoveryState, MemberState} from './setup/states.ts';
 
 /** A machine outside the cluster on which fibers run: clients, tools. */
 export interface Host {
@@ -146,6 +145,8 @@ export interface ClusterHistory {
 }
 
 export interface ClusterPort extends ClusterHistory {
+  /** False for real members outside Linux, where the relays cannot see which process opened a connection. */
+  readonly hasNetworkFaults: boolean;
   readonly world: 'simulated' | 'real';
   /** Where a client of this member is recorded. The argument may be its address, such as 'm1:2379'. */
   readonly historyOf: (member: string | undefined) => ClusterHistory;
@@ -166,7 +167,7 @@ export interface ClusterPort extends ClusterHistory {
    * Lets that much time pass, or less if `until` is ready before. For code that drives the cluster on its own, from outside of every
    * machine; what runs on a host waits in its own fibers.
    */
-  passTime(us: number, until?: Waitable<unknown>): Promise<void>;
+  passTime(us: number, until?: Waitable<unknown>): Promise<void> | undefined;
   /** A new machine outside the cluster whose only process is this program. */
   program(host: string, label: string, program: (env: Env) => Fiber<void>): ProgramHandle;
   /** A new machine outside the cluster for any number of fibers. */

@@ -1,4 +1,4 @@
-// reports/case-steps.ts: what a case did to its members, from the journal in its record. cluster/case/inputs.ts declares the entries.
+// reports/case-steps.ts: what a case did to its members, from the journal in its record. library/case/inputs.ts declares the entries.
 
 import type {NotedStep} from './view-types.ts';
 

@@ -8,7 +8,7 @@ import type {NotedStep} from './view-types.ts';
 
 /**
  * The steps that were started, in order. They are the notes that describe the steps of the plan in the plan's order; describeStep in
- * cluster/operator/steps.ts begins each text with the kind of the step.
+ * cluster/steps/steps.ts begins each text with the kind of the step.
  */
 export function operatorSteps({plan, timeline}: Pick<RunRecord, 'plan' | 'timeline'>): NotedStep[] {
   if (Array.isArray(plan['journal'])) return caseSteps(plan['journal'] as readonly CaseEntry[]);

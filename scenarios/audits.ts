@@ -1,8 +1,8 @@
 // scenarios/audits.ts: what the step `audit` needs of its plan: a healthy cluster without other clients, and the settings that decide what is right.
-import {foreignTokenFor} from '../cluster/operator/audit/foreign-tokens.ts';
-import {type AuditSettings, firstAuditedOf} from '../cluster/operator/audit/settings.ts';
-import type {Problem} from '../cluster/problems.ts';
-import {KEY_FILES} from '../cluster/token-key.ts';
+import {foreignTokenFor} from '../cluster/audit/foreign-tokens.ts';
+import type {Problem} from '../cluster/setup/problems.ts';
+import {KEY_FILES} from '../cluster/setup/token-key.ts';
+import {type AuditSettings, firstAuditedOf} from '../cluster/steps/audit-settings.ts';
 import {parseGoDuration} from '../server-core/auth/go-duration.ts';
 import {isSince, minorOf} from '../server-core/release/release.ts';
 import {qualifyFlags} from '../server-core/server/qualify-flags.ts';

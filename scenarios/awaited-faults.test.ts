@@ -1,7 +1,7 @@
 // Faults that wait for a state of a member or for a step of the operator begin at that moment, and what failpoints do besides crashes.
 import {expect, test} from 'vitest';
-import type {AwaitedState} from '../cluster/faults/awaited-states.ts';
-import {AWAITED_STATE_NAMES} from '../cluster/faults/awaited-states.ts';
+import type {AwaitedState} from '../cluster/evidence/awaited-states.ts';
+import {AWAITED_STATE_NAMES} from '../cluster/evidence/awaited-states.ts';
 import type {Fault} from '../cluster/faults/fault-schema.ts';
 import {idleFaults} from '../cluster/faults/idle-faults.ts';
 import type {RunRecord} from '../history/run-record.ts';

@@ -1,7 +1,7 @@
 // scenarios/change-plan.ts: small changes of a plan that has reached something new, for guided campaigns.
 import {InputError} from '../base/input-error.ts';
 import type {Random} from '../base/random.ts';
-import {AWAITED_STATE_NAMES} from '../cluster/faults/awaited-states.ts';
+import {AWAITED_STATE_NAMES} from '../cluster/evidence/awaited-states.ts';
 import type {Fault} from '../cluster/faults/fault-schema.ts';
 import type {Plan} from './plan.ts';
 import {parsePlan} from './plan.ts';

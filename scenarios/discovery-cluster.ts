@@ -2,11 +2,11 @@
 // one member without faults, and an operator who registers the size of the new cluster.
 // Not modelled: faults of that cluster.
 import {assert} from '../base/assert.ts';
-import {clientAddress} from '../cluster/operator/operator-tools.ts';
-import {askV2} from '../cluster/operator/v2-tools.ts';
-import {startRegistry, V2_REGISTRY} from '../cluster/public-discovery.ts';
-import type {SimulatedCluster} from '../cluster/simulated.ts';
-import {SimulatedEtcd} from '../cluster/simulated-etcd.ts';
+import {clientAddress} from '../cluster/etcdctl/commands.ts';
+import {askV2} from '../cluster/etcdctl/v2-commands.ts';
+import {startRegistry, V2_REGISTRY} from '../cluster/simulated/public-discovery.ts';
+import type {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
+import {SimulatedEtcd} from '../cluster/simulated/simulated-etcd.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber} from '../env/fiber.ts';
 import {sleepUs} from '../env/fiber.ts';

@@ -3,8 +3,8 @@
 // snapshot. Each is drawn from a stream of its own, so that all other seeds keep their plans.
 import {Random} from '../base/random.ts';
 import type {Fault} from '../cluster/faults/fault-schema.ts';
-import type {Step, StepOf} from '../cluster/operator/steps.ts';
-import {joiningNames} from '../cluster/operator/steps.ts';
+import type {Step, StepOf} from '../cluster/steps/steps.ts';
+import {joiningNames} from '../cluster/steps/steps.ts';
 import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {switchesOf} from '../server-core/release/ledger/change.ts';
 import {MEMBERSHIP_CHANGES} from '../server-core/release/ledger/membership.ts';

@@ -1,7 +1,7 @@
 // scenarios/draw-workloads.ts: which parts of the API a run uses in addition to keys and watches. Drawn apart from the rest of the plan, and each
 // workload on its own, so that a new one leaves what the seeds of all others draw as it was.
 import {Random} from '../base/random.ts';
-import {JWT_FLAG, JWT_FLAGS} from '../cluster/token-key.ts';
+import {JWT_FLAG, JWT_FLAGS} from '../cluster/setup/token-key.ts';
 import type {WorkloadName} from '../cluster/traffic/traffic-schema.ts';
 import {WORKLOAD_NAMES} from '../cluster/traffic/traffic-schema.ts';
 import {canHaveUsers} from '../cluster/traffic/users.ts';

@@ -1,7 +1,7 @@
 // Plans with which no cluster can make progress are rejected with the place and the way out; plans next to them are accepted.
 import {describe, expect, test} from 'vitest';
 import {InputError} from '../base/input-error.ts';
-import type {Step} from '../cluster/operator/steps.ts';
+import type {Step} from '../cluster/steps/steps.ts';
 import {ALL_SCENARIOS} from './catalog.ts';
 import {slowSettings} from './feasibility.ts';
 import type {Plan} from './plan.ts';

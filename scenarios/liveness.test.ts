@@ -1,8 +1,8 @@
 // Without progress a run is a violation, unless etcd documents the errors and had a reason for them. Next to each excused plan stands one in
 // which clients receive the same errors without a reason.
 import {describe, expect, test} from 'vitest';
-import type {Step} from '../cluster/operator/steps.ts';
-import {SimulatedCluster} from '../cluster/simulated.ts';
+import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
+import type {Step} from '../cluster/steps/steps.ts';
 import type {Finding} from '../history/verdict.ts';
 import {DOCUMENTED_ERRORS} from './documented-errors.ts';
 import type {Plan} from './plan.ts';

@@ -2,7 +2,7 @@
 // A cluster without progress is a violation, unless etcd documents the errors that the clients received and had a reason for them, or a
 // setting of the plan may keep a correct cluster from making progress. Timeouts, lost leaders and closed connections alone prove neither.
 
-import type {Members} from '../cluster/members.ts';
+import type {Members} from '../cluster/members/members.ts';
 import type {ClusterPort} from '../cluster/port.ts';
 import {hasUsers} from '../cluster/traffic/users.ts';
 import {LEASE_COUNT} from '../cluster/traffic/workloads/lease-crowd.ts';

@@ -3,8 +3,8 @@
 
 import {InputError} from '../base/input-error.ts';
 import {faultProblems} from '../cluster/faults/fault-problems.ts';
-import type {StepKind} from '../cluster/operator/steps.ts';
-import type {Problem} from '../cluster/problems.ts';
+import type {Problem} from '../cluster/setup/problems.ts';
+import type {StepKind} from '../cluster/steps/steps.ts';
 import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {isV2Only} from '../server-core/release/released.ts';
 import type {FlagOutcome, Flags} from '../server-core/server/qualify-flags.ts';

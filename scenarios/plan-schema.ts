@@ -1,15 +1,15 @@
 // scenarios/plan-schema.ts: a run as data: what happens, when, and to which members. Drawn once from a seed, then executed; a saved plan
 // outlives changes to the generators. The zod definition is the only one: type, checks, docs/plan.schema.json and the tables of
 // docs/plans.md come from it. Times are whole microseconds of virtual time from the start of the run; odds are "one in N".
-// cluster/limits.ts limits single numbers; plan-size.ts limits products of numbers.
+// cluster/setup/limits.ts limits single numbers; plan-size.ts limits products of numbers.
 
 import {z} from 'zod';
 import {DEFAULTS} from '../base/defaults.ts';
 import {LIMITS} from '../base/limits.ts';
-import {withCloudConfig} from '../cluster/cloud-config.ts';
 import {faultSchema} from '../cluster/faults/fault-schema.ts';
-import {DRAWN_US_MAX, HOUR_US, MEMBERS_MAX, oneIn, TIME_US_MAX, whole} from '../cluster/limits.ts';
-import {releaseSchema, stepSchema} from '../cluster/operator/steps.ts';
+import {withCloudConfig} from '../cluster/setup/cloud-config.ts';
+import {DRAWN_US_MAX, HOUR_US, MEMBERS_MAX, oneIn, TIME_US_MAX, whole} from '../cluster/setup/limits.ts';
+import {releaseSchema, stepSchema} from '../cluster/steps/steps.ts';
 import {trafficSchema} from '../cluster/traffic/traffic-schema.ts';
 import {compareReleases, releaseOf} from '../server-core/release/release.ts';
 import {normalizeHistory} from './operations/histories.ts';

@@ -3,7 +3,7 @@
 // together, and each byte of a value is kept about twelve times.
 
 import {LIMITS} from '../base/limits.ts';
-import type {Problem} from '../cluster/problems.ts';
+import type {Problem} from '../cluster/setup/problems.ts';
 import type {Plan} from './plan-schema.ts';
 
 const OPERATION_BYTES = 10_000;

@@ -1,7 +1,7 @@
 // scenarios/plan.ts: reads a plan. Defaults are filled in, and all mistakes are reported at once, each with its place.
 import {InputError} from '../base/input-error.ts';
-import type {Problem} from '../cluster/problems.ts';
-import {inputSchemaOf, problemsOf} from '../cluster/problems.ts';
+import type {Problem} from '../cluster/setup/problems.ts';
+import {inputSchemaOf, problemsOf} from '../cluster/setup/problems.ts';
 import {newPlanProblems, settingProblems} from './plan-checks.ts';
 import type {Plan} from './plan-schema.ts';
 import {PLAN_VERSION, planSchema} from './plan-schema.ts';

@@ -1,8 +1,8 @@
 // A mistake of this project is an error wherever it happens: never a violation of etcd, and never a pass.
 import {afterEach, expect, test, vi} from 'vitest';
-import {TesterPrograms} from '../cluster/evidence/process-failure.ts';
+import {TesterPrograms} from '../cluster/members/process-failure.ts';
 import {Operator} from '../cluster/operator/operator.ts';
-import {SimulatedCluster} from '../cluster/simulated.ts';
+import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
 import {RequestGenerator} from '../cluster/traffic/traffic-client.ts';
 import {sleepUs} from '../env/fiber.ts';
 import {ProgramPanic} from '../env/program-panic.ts';

@@ -1,16 +1,16 @@
 // scenarios/run.ts: what happens in the run of a plan: a phase with faults, a phase without faults in which clients must make progress, then
 // a wait until the cluster is idle. Both worlds run it; how time passes is the matter of scenarios/run-plan.ts.
 
+import {clientAddress} from '../cluster/etcdctl/commands.ts';
 import {findLostWrites} from '../cluster/evidence/lost-writes.ts';
-import {TesterPrograms} from '../cluster/evidence/process-failure.ts';
 import {Nemesis} from '../cluster/faults/nemesis.ts';
-import type {Member} from '../cluster/members.ts';
-import {Members} from '../cluster/members.ts';
+import type {Member} from '../cluster/members/members.ts';
+import {Members} from '../cluster/members/members.ts';
+import {TesterPrograms} from '../cluster/members/process-failure.ts';
 import {Operator} from '../cluster/operator/operator.ts';
 import type {StepComparison} from '../cluster/operator/operator-options.ts';
-import {clientAddress} from '../cluster/operator/operator-tools.ts';
-import {joiningNames} from '../cluster/operator/steps.ts';
 import type {ClusterPort, ProgramHandle, StartSpec} from '../cluster/port.ts';
+import {joiningNames} from '../cluster/steps/steps.ts';
 import {startBackground} from '../cluster/traffic/background-traffic.ts';
 import {trafficClient} from '../cluster/traffic/traffic-client.ts';
 import {userOfClient} from '../cluster/traffic/users.ts';

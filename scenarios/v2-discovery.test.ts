@@ -1,9 +1,9 @@
 // --discovery in cases: the public service and its end, a service of one's own, and the fallback to a proxy. What members do when the service
 // fails is what real 2.0.13, 2.3.8 and 3.4.23 did.
 import {expect, test} from 'vitest';
-import type {Cluster} from '../cluster/api/cluster.ts';
-import type {Member} from '../cluster/api/member.ts';
-import {runCase} from '../cluster/case/simulate.ts';
+import type {Cluster} from '../library/api/cluster.ts';
+import type {Member} from '../library/api/member.ts';
+import {runCase} from '../library/case/simulate.ts';
 import {V2_FLAGS} from './cases/v2-keys.ts';
 
 const discovery = 'https://discovery.etcd.io/3e86b599';

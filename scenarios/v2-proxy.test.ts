@@ -1,9 +1,9 @@
 // A proxy for the v2 API (--proxy), and the ports of 0.4 that members of 2.x have, too.
 import {expect, test} from 'vitest';
-import type {Cluster} from '../cluster/api/cluster.ts';
-import type {Member} from '../cluster/api/member.ts';
-import {outcomeOf} from '../cluster/case/outcome.ts';
-import {runCase} from '../cluster/case/simulate.ts';
+import type {Cluster} from '../library/api/cluster.ts';
+import type {Member} from '../library/api/member.ts';
+import {outcomeOf} from '../library/case/outcome.ts';
+import {runCase} from '../library/case/simulate.ts';
 
 async function findingsOf(
   release: string,

@@ -13,7 +13,7 @@ const DIST = join(ROOT, 'dist');
 
 /** The programs of threads, see workerNamed() in campaign/pool.ts. */
 const workers = Object.fromEntries(
-  ['campaign', 'campaign/upgrade', 'cli'].flatMap((folder) =>
+  ['campaign', 'upgrade', 'fidelity', 'cli'].flatMap((folder) =>
     readdirSync(join(ROOT, folder))
       .filter((name) => name.endsWith('worker.ts'))
       .map((name) => [basename(name, '.ts'), `${folder}/${name}`]),
@@ -26,8 +26,8 @@ await build({
   input: {
     main: 'cli/main.ts',
     ...workers,
-    index: 'cluster/index.ts',
-    'case-hooks': 'cluster/case/case-hooks.ts',
+    index: 'library/index.ts',
+    'case-hooks': 'library/case/case-hooks.ts',
   },
   platform: 'node',
   // Dependencies are installed with the package.

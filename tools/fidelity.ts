@@ -12,10 +12,10 @@ import {realEtcdFolder} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {tableLines} from '../cli/table.ts';
 import {parseCount} from '../cli/values.ts';
-import {compareSeed} from '../cluster/compare/compare.ts';
-import {show} from '../cluster/compare/difference.ts';
 import {type EtcdBinary, findEtcd} from '../cluster/real/etcd-binary.ts';
-import {ClusterStopped} from '../cluster/wire/compared-cluster.ts';
+import {compareSeed} from '../fidelity/compare/compare.ts';
+import {show} from '../fidelity/compare/difference.ts';
+import {ClusterStopped} from '../fidelity/wire/compared-cluster.ts';
 import {compareReleases, releaseOf} from '../server-core/release/release.ts';
 import {runTool} from './run-tool.ts';
 

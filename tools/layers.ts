@@ -1,6 +1,10 @@
 // tools/layers.ts: the architecture as a table: what each folder may import, except for itself. layers.test.ts reads
 // every import, types included. Test files may import anything below their own layer's users: see TEST_EXTRA.
 
+const ENGINE = ['base', 'env', 'history', 'sim', 'server-core', 'checkers'] as const;
+const RUNS = ['server-core', 'cluster', 'library', 'scenarios', 'reports'] as const;
+const JOBS = ['etcd-files', 'explain', 'campaign', 'upgrade', 'fidelity'] as const;
+
 const LAYERS = {
   base: [],
   env: ['base'],
@@ -8,25 +12,17 @@ const LAYERS = {
   sim: ['base', 'env'],
   'server-core': ['base', 'env'],
   checkers: ['base', 'history'],
-  cluster: ['base', 'env', 'history', 'sim', 'server-core', 'checkers'],
-  scenarios: ['base', 'env', 'history', 'sim', 'server-core', 'checkers', 'cluster'],
+  cluster: ENGINE,
+  library: [...ENGINE, 'cluster'],
+  scenarios: [...ENGINE, 'cluster', 'library'],
   reports: ['base', 'history'],
-  campaign: ['base', 'history', 'server-core', 'cluster', 'scenarios', 'reports'],
-  // data-dir reads and writes etcd's files, which only server-core can do.
-  cli: ['base', 'env', 'history', 'sim', 'server-core', 'checkers', 'scenarios', 'reports', 'campaign', 'cluster'],
-  tools: [
-    'base',
-    'env',
-    'history',
-    'sim',
-    'server-core',
-    'checkers',
-    'scenarios',
-    'reports',
-    'campaign',
-    'cluster',
-    'cli',
-  ],
+  'etcd-files': [...ENGINE, ...RUNS],
+  explain: ['base', 'history', ...RUNS],
+  campaign: ['base', 'history', ...RUNS, 'explain'],
+  upgrade: ['base', 'history', ...RUNS, 'etcd-files', 'explain', 'campaign'],
+  fidelity: [...ENGINE, ...RUNS, 'etcd-files', 'campaign'],
+  cli: [...ENGINE, ...RUNS, ...JOBS],
+  tools: [...ENGINE, ...RUNS, ...JOBS, 'cli'],
 } as const satisfies Record<string, readonly string[]>;
 
 export type Layer = keyof typeof LAYERS;
@@ -34,8 +30,30 @@ export type Layer = keyof typeof LAYERS;
 /** Tests may drive a part with its real neighbours: server-core's tests run on sim's disk, kernel and network. */
 const TEST_EXTRA: Readonly<Record<string, readonly string[]>> = {
   'server-core': ['sim'],
-  sim: [],
+  cluster: ['library', 'fidelity'],
+  scenarios: ['fidelity'],
+  'etcd-files': ['cli'],
+  explain: ['campaign'],
 };
+
+/** Inside cluster/: a part may import only the parts before it, so there is no circle. */
+const CLUSTER_PARTS: readonly string[] = [
+  'setup',
+  'files',
+  'steps',
+  'wire',
+  'etcdctl',
+  'evidence',
+  'port.ts',
+  'plants.ts',
+  'faults',
+  'members',
+  'traffic',
+  'audit',
+  'operator',
+  'simulated',
+  'real',
+];
 
 /** Inside server-core: which part may import which. Parts not named here may be imported by none but `server`. */
 const SERVER_CORE_PARTS: Readonly<Record<string, readonly string[]>> = {
@@ -184,6 +202,7 @@ export function layerBreaches(file: string, text: string): LayerBreach[] {
       breach(`${layer}/ must not import ${other}/`);
     }
     if (layer === 'server-core' && other === layer && !isTest) checkPart(file, resolved, breach);
+    if (layer === 'cluster' && other === layer && !isTest) checkClusterPart(file, resolved, breach);
   }
   return breaches;
 }
@@ -194,4 +213,11 @@ function checkPart(file: string, resolved: string, breach: (reason: string) => v
   const allowed = SERVER_CORE_PARTS[from];
   if (allowed === undefined) breach(`server-core/${from} is missing in tools/layers.ts`);
   else if (from !== to && !allowed.includes(to)) breach(`server-core/${from} must not import server-core/${to}`);
+}
+
+function checkClusterPart(file: string, resolved: string, breach: (reason: string) => void): void {
+  const [from = '', to = ''] = [file, resolved].map((path) => path.split('/')[1]);
+  if (!CLUSTER_PARTS.includes(from)) breach(`cluster/${from} is missing in tools/layers.ts`);
+  else if (CLUSTER_PARTS.indexOf(to) > CLUSTER_PARTS.indexOf(from))
+    breach(`cluster/${from} must not import cluster/${to}`);
 }

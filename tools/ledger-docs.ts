@@ -2,7 +2,7 @@
 // new minor to every set of releases in the code; LEDGER_MINORS must not have the minor yet.
 import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {describeReleases} from '../cluster/case/release-range.ts';
+import {describeReleases} from '../library/case/release-range.ts';
 import type {Change} from '../server-core/release/ledger/change.ts';
 import {releasesOfChange} from '../server-core/release/ledger/change.ts';
 import {isIn, LEDGER_MINORS, V2_MINORS} from '../server-core/release/ledger/columns.ts';

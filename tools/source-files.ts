@@ -53,7 +53,7 @@ const TEST_HELPERS = [
   'sim/disk-bench.ts',
   'sim/disk-laws.ts',
   'scenarios/cases/',
-  'scenarios/conformance/',
+  'fidelity/conformance/',
 ];
 
 /** Not a test and not a helper of tests. */

@@ -8,8 +8,8 @@ import type {SourceFile, TidyFinding} from './source-files.ts';
 
 /** Layers in which a run must be a pure function of plan, seed and code. */
 const DETERMINISTIC = ['base', 'env', 'history', 'sim', 'server-core', 'checkers', 'scenarios'];
-/** The parts of cluster/ that simulated and real clusters share run on fibers; promises exist only for the code of a case. */
-const DETERMINISTIC_IN_CLUSTER = /^cluster\/(evidence|faults|operator|traffic|members\.ts)/;
+/** All of cluster/ runs on fibers, except for what reads users' files and starts real processes. */
+const DETERMINISTIC_IN_CLUSTER = /^cluster\/(?!files\/|real\/)|^fidelity\/conformance\//;
 
 /** A name, and what to use in its place. */
 const BANNED: readonly {readonly pattern: RegExp; readonly instead: string; readonly except?: string}[] = [
@@ -24,7 +24,8 @@ const BANNED: readonly {readonly pattern: RegExp; readonly instead: string; read
     instead: 'sleepUs() or after() of env/fiber.ts',
   },
   {pattern: /\b(async|await)\b/, instead: 'a fiber'},
-  {pattern: /\bPromise\b/, instead: '`Promised` of env/sync.ts'},
+  // The port only declares that real time passes with a promise.
+  {pattern: /\bPromise\b/, instead: '`Promised` of env/sync.ts', except: 'cluster/port.ts'},
   {
     pattern: /\bprocess\.(env|argv|exit|hrtime|nextTick|cwd|memoryUsage|stdout|stderr|platform|on)\b/,
     instead: 'an option of the caller',
@@ -48,7 +49,7 @@ export function tidy(files: readonly SourceFile[]): TidyFinding[] {
 function checkFile({path, text}: SourceFile): TidyFinding[] {
   const findings: TidyFinding[] = [];
   // Cases and probes are written as users write cases: plain async code.
-  const isTest = /\.(test|case)\.ts$|^scenarios\/(cases|boundaries)\//.test(path);
+  const isTest = /\.(test|case)\.ts$|^(scenarios\/cases|fidelity\/boundaries)\//.test(path);
   const add = (line: number, message: string) => findings.push({file: path, line, message});
   for (const breach of layerBreaches(path, text)) add(breach.line, `imports ${breach.imports}: ${breach.reason}`);
   const lines = text.split('\n');

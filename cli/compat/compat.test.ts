@@ -3,9 +3,9 @@ import {afterEach, expect, test, vi} from 'vitest';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {parsePlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
-import {errataFindCommand} from '../errata-find.ts';
-import {errataShowCommand} from '../errata-list.ts';
-import {errataVerifyCommand} from '../errata-verify.ts';
+import {errataFindCommand} from '../known-bugs-find.ts';
+import {errataShowCommand} from '../known-bugs-list.ts';
+import {errataVerifyCommand} from '../known-bugs-verify.ts';
 import {realRolling, realRun} from './real-command.ts';
 import {rollingPlan, withKillsAsSteps} from './real-plans.ts';
 

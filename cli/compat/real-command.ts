@@ -1,9 +1,9 @@
 // cli/compat/real-command.ts: `etcdsim real …`: the comparison of `run … --compare`, with the options and the JSON document of etcdsim 0.1.
 import {randomInt} from 'node:crypto';
 import {InputError} from '../../base/input-error.ts';
-import type {BothWorlds, WorldRun} from '../../campaign/compare-worlds.ts';
-import {comparisonOf, runInBothWorlds} from '../../campaign/compare-worlds.ts';
-import {joiningNames} from '../../cluster/operator/steps.ts';
+import {joiningNames} from '../../cluster/steps/steps.ts';
+import type {BothWorlds, WorldRun} from '../../fidelity/compare-worlds.ts';
+import {comparisonOf, runInBothWorlds} from '../../fidelity/compare-worlds.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {initialNames, releasesOf} from '../../scenarios/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';

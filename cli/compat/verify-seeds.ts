@@ -2,18 +2,18 @@
 // releases would take hours.
 
 import {must} from '../../base/assert.ts';
-import type {Case} from '../../cluster/api/case.ts';
-import type {BisectRow} from '../../cluster/case/bisect.ts';
-import {isAsExpected} from '../../cluster/case/bisect.ts';
-import {releasesFor, whyNotSimulated} from '../../cluster/case/define-case.ts';
-import {releasesIn} from '../../cluster/case/release-range.ts';
-import {namedCase} from '../../cluster/case/run-file.ts';
+import type {Case} from '../../library/api/case.ts';
+import type {BisectRow} from '../../library/case/bisect.ts';
+import {isAsExpected} from '../../library/case/bisect.ts';
+import {releasesFor, whyNotSimulated} from '../../library/case/define-case.ts';
+import {releasesIn} from '../../library/case/release-range.ts';
+import {namedCase} from '../../library/case/run-file.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {BisectJob} from '../bisect-worker.ts';
 import type {BisectGiven, BisectResult} from '../case-command.ts';
 import {bisectPool} from '../case-command.ts';
-import {caseOf, knownBug} from '../errata-cases.ts';
 import {parseJobs} from '../jobs.ts';
+import {caseOf, knownBug} from '../known-bugs-cases.ts';
 import type {SeedRange} from '../values.ts';
 
 type BisectPool = ReturnType<typeof bisectPool>;

@@ -24,7 +24,7 @@ import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import {NO_LEASE} from '../../server-core/etcdserverpb/types.ts';
 import {asReadBy} from '../../server-core/mvcc/known-fields.ts';
 import type {RpcError} from '../../server-core/rpctypes/error.ts';
-import {readSnapshot} from '../operator/operator-tools.ts';
+import {readSnapshot} from '../etcdctl/commands.ts';
 import {loggedFields} from './auth-calls.ts';
 import {seenInSnapshot} from './received-snapshot.ts';
 import type {Recorder} from './recorder.ts';

@@ -2,7 +2,7 @@
 import {expect, test} from 'vitest';
 import {Leadership} from '../../checkers/lease/leadership.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
-import {runCase} from '../case/simulate.ts';
+import {runCase} from '../../library/case/simulate.ts';
 
 const RENEW = 'beforeCheckpointInLeaseRenew';
 const delaysRenewals = (timeline: readonly TimelineEvent[]) =>

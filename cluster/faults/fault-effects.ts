@@ -5,7 +5,6 @@ import type {DiskFaultRule, DiskPlace, FaultHandle} from '../../sim/disk-faults.
 import type {FailpointAction} from '../../sim/failpoints.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ClusterPort} from '../port.ts';
-import {canFindOwners} from '../real/socket-owners.ts';
 import type {Fault} from './fault-schema.ts';
 import {type FileRole, operationOf, roleOf, ruleOf} from './file-roles.ts';
 import {noteIdleFault} from './idle-faults.ts';
@@ -45,10 +44,13 @@ export interface FaultScene {
 type Targets = readonly string[];
 
 /** Why this kind of fault cannot be caused in this world, in one line; undefined if it can. */
-export function obstacleTo(kind: Fault['kind'], {machines}: Pick<ClusterPort, 'machines'>): string | undefined {
+export function obstacleTo(
+  kind: Fault['kind'],
+  {machines, hasNetworkFaults}: Pick<ClusterPort, 'machines' | 'hasNetworkFaults'>,
+): string | undefined {
   if (machines !== undefined) return undefined;
   if (FAULT_FAMILIES[kind] === 'network')
-    return canFindOwners ? undefined : `fault ${kind} needs the simulation, or Linux`;
+    return hasNetworkFaults ? undefined : `fault ${kind} needs the simulation, or Linux`;
   return kind === 'kill' || kind === 'pause' ? undefined : `fault ${kind} needs the simulation`;
 }
 

@@ -1,6 +1,6 @@
 // cluster/faults/fault-problems.ts: settings of faults that do not go together, which a schema cannot see.
 import {FAILPOINTS_WITH_ERROR} from '../../server-core/release/failpoints.ts';
-import type {Problem} from '../problems.ts';
+import type {Problem} from '../setup/problems.ts';
 import type {Fault} from './fault-schema.ts';
 
 /** The mistakes in a list of faults. */

@@ -2,9 +2,9 @@
 // the start of the run.
 import {z} from 'zod';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
-import {DRAWN_US_MAX, HOUR_US, oneIn, TIME_US_MAX, whole} from '../limits.ts';
-import {STEP_KINDS} from '../operator/steps.ts';
-import {AWAITED_STATE_NAMES} from './awaited-states.ts';
+import {AWAITED_STATE_NAMES} from '../evidence/awaited-states.ts';
+import {DRAWN_US_MAX, HOUR_US, oneIn, TIME_US_MAX, whole} from '../setup/limits.ts';
+import {STEP_KINDS} from '../steps/steps.ts';
 import {DATA_ROLES, DISK_CALLS, FILE_ROLES, SECTOR_DAMAGES} from './file-roles.ts';
 
 const YEAR_US = 365 * 24 * HOUR_US;

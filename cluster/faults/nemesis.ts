@@ -5,7 +5,7 @@
 import {must, unreachable} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
-import type {CurrentStep, StepKind} from '../operator/steps.ts';
+import type {CurrentStep, StepKind} from '../steps/steps.ts';
 import type {FaultScene} from './fault-effects.ts';
 import {applyFault, obstacleTo} from './fault-effects.ts';
 import type {Fault, Target, When} from './fault-schema.ts';

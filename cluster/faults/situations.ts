@@ -1,8 +1,8 @@
 // cluster/faults/situations.ts: what a fault met: the role of the member, what its store was doing, and which call was in progress. Campaigns count
 // the combinations that they have reached.
 import type {EtcdServer} from '../../server-core/server/server.ts';
-import type {CurrentStep} from '../operator/steps.ts';
 import type {ClusterPort} from '../port.ts';
+import type {CurrentStep} from '../steps/steps.ts';
 
 /** `partition: leader, appending, put`; undefined with real members, which do not show it. */
 export function situationOf(port: ClusterPort, fault: string, member: string): string | undefined {

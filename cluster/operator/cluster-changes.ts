@@ -44,12 +44,12 @@ import {
   ERR_UNHEALTHY,
 } from '../../server-core/rpctypes/errors.ts';
 import {DEADLINE_EXCEEDED} from '../../server-core/rpctypes/grpc-errors.ts';
-import type {Member, Members} from '../members.ts';
-import {versionsOf} from './expectations.ts';
-import {command, listMembers} from './operator-tools.ts';
-import type {StepOf} from './steps.ts';
-import type {V2Outcome} from './v2-tools.ts';
-import {changeV2Members, leadsV2, listV2Members} from './v2-tools.ts';
+import {command, listMembers} from '../etcdctl/commands.ts';
+import type {V2Outcome} from '../etcdctl/v2-commands.ts';
+import {changeV2Members, leadsV2, listV2Members} from '../etcdctl/v2-commands.ts';
+import {versionsOf} from '../members/expectations.ts';
+import type {Member, Members} from '../members/members.ts';
+import type {StepOf} from '../steps/steps.ts';
 
 /** Pause of the operator before it repeats a call. */
 const AGAIN_US = 500_000;

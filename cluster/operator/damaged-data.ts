@@ -7,10 +7,10 @@ import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {AlarmMember, AlarmResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {alarmRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
-import type {Member} from '../members.ts';
+import {command} from '../etcdctl/commands.ts';
+import {missingHealth, untilMet} from '../members/expectations.ts';
+import type {Member} from '../members/members.ts';
 import type {ClusterPort} from '../port.ts';
-import {missingHealth, untilMet} from './expectations.ts';
-import {command} from './operator-tools.ts';
 import type {WriteOptions} from './operator-writes.ts';
 import {putOwnValue} from './operator-writes.ts';
 

@@ -8,11 +8,11 @@ import type {Promised} from '../../env/sync.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {V2_TOOL_CHANGES} from '../../server-core/release/ledger/v2-tools.ts';
 import {isOf0} from '../../server-core/release/release.ts';
-import type {Members} from '../members.ts';
+import {LOOK_EVERY_US} from '../members/expectations.ts';
+import type {Members} from '../members/members.ts';
 import type {ClusterPort, RestoreSpec} from '../port.ts';
 import {TOOL_INTERRUPTED} from '../port.ts';
-import {LOOK_EVERY_US} from './expectations.ts';
-import type {StepOf} from './steps.ts';
+import type {StepOf} from '../steps/steps.ts';
 
 export interface Machines {
   readonly port: ClusterPort;

@@ -1,9 +1,9 @@
 // cluster/operator/operator-options.ts: what the operator gets from its run, and what it notes for a comparison with another run.
-import type {Members} from '../members.ts';
+import type {Members} from '../members/members.ts';
 import type {ClusterPort} from '../port.ts';
-import type {AuditSettings} from './audit/settings.ts';
+import type {AuditSettings} from '../steps/audit-settings.ts';
+import type {CurrentStep, Step} from '../steps/steps.ts';
 import type {MemberLook} from './look.ts';
-import type {CurrentStep, Step} from './steps.ts';
 
 export interface OperatorOptions {
   readonly port: ClusterPort;

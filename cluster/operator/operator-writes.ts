@@ -4,9 +4,9 @@ import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
 import type {KvRequest} from '../../history/operation.ts';
 import {Client} from '../../server-core/client/client.ts';
+import {clientAddress} from '../etcdctl/commands.ts';
 import type {Recorder} from '../evidence/recorder.ts';
 import {callOf, outcomeOf} from '../evidence/translate.ts';
-import {clientAddress} from './operator-tools.ts';
 
 /** A key that differs from those of the traffic, k1, k2, …, and is outside the ranges that it reads. */
 const KEY = 'operator';

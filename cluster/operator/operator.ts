@@ -10,11 +10,8 @@ import {after, condition, select, sleepUs} from '../../env/fiber.ts';
 import {INNER_STEP} from '../../history/timeline.ts';
 import type {Finding} from '../../history/verdict.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
-import type {Member} from '../members.ts';
-import type {ListedMember} from '../port.ts';
-import {runAudit} from './audit/run-audit.ts';
-import {ClusterChanges} from './cluster-changes.ts';
-import {damageValue, disarmAlarms, waitForCorruptAlarm} from './damaged-data.ts';
+import {runAudit} from '../audit/run-audit.ts';
+import {saveSnapshot} from '../etcdctl/commands.ts';
 import {
   clusterVersionWanted,
   describeMember,
@@ -25,16 +22,19 @@ import {
   missingReleases,
   missingStorageVersion,
   untilMet,
-} from './expectations.ts';
+} from '../members/expectations.ts';
+import type {Member} from '../members/members.ts';
+import type {ListedMember} from '../port.ts';
+import type {Step, StepOf} from '../steps/steps.ts';
+import {describeStep, joinersOf, nameInStep} from '../steps/steps.ts';
+import {ClusterChanges} from './cluster-changes.ts';
+import {damageValue, disarmAlarms, waitForCorruptAlarm} from './damaged-data.ts';
 import {settledLook} from './look.ts';
 import type {Backup, Machines} from './offline-steps.ts';
 import {migrate, restoreOnMachine, saveBackup} from './offline-steps.ts';
 import type {OperatorOptions, SeenStep} from './operator-options.ts';
-import {saveSnapshot} from './operator-tools.ts';
 import type {WriteOptions} from './operator-writes.ts';
 import {spendRevisions} from './operator-writes.ts';
-import type {Step, StepOf} from './steps.ts';
-import {describeStep, joinersOf, nameInStep} from './steps.ts';
 
 /** How long a step may take, without and with faults around it. */
 const STEP_US_MAX = 20_000_000;

@@ -3,9 +3,9 @@ import type {Env} from '../../env/env.ts';
 import {type Fiber, until} from '../../env/fiber.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import {type RangeResponse, rangeRequest} from '../../server-core/etcdserverpb/types.ts';
+import {command} from '../etcdctl/commands.ts';
 import type {FinalState} from '../evidence/final-state.ts';
 import {keyValueOf} from '../evidence/translate.ts';
-import {command} from '../operator/operator-tools.ts';
 
 /** The newest state of each member, as the user root if there is one. A member that does not show everything is omitted. */
 export function* readFinalStates(env: Env, members: readonly string[], root: User | undefined): Fiber<FinalState[]> {

@@ -1,8 +1,6 @@
 // cluster/real/last-words.ts: why an etcd process exited, according to its log: one sentence without the logger's
 // decoration, so that it can be compared with the message of a simulated member. Loggers: capnslog (3.3 and the default
 // of 3.4) and zap's JSON (3.5 on).
-import {fieldsOf, textOf} from '../compare/bindings.ts';
-import type {Plain} from '../rpc/codec.ts';
 
 const ENDING =
   /^flag provided but not defined:|^invalid value |^panic:|^fatal error:|"level":"(panic|fatal)"| [CF] \| |etcdmain: failed to join discovery/;
@@ -37,8 +35,8 @@ export function reasonIn(line: string): string {
 function zapFields(line: string): string | undefined {
   const whole = line.endsWith('}') ? line : line.replace(/,"stacktrace":.*$/, '}');
   try {
-    const {msg = '', error = '', panic = ''} = fieldsOf(JSON.parse(whole) as Plain) ?? {};
-    return textOf(error) || textOf(panic) || textOf(msg);
+    const {msg, error, panic} = JSON.parse(whole) as Readonly<Record<string, unknown>>;
+    return [error, panic, msg].find((one): one is string => typeof one === 'string' && one !== '') ?? '';
   } catch {
     return undefined;
   }

@@ -1,9 +1,9 @@
 // cluster/real/real-flags.ts: the command line of a real etcd: the one table of flags that every release needs or must not get.
 import {addressOf} from '../../base/address.ts';
 import {isOf0, minorOf} from '../../server-core/release/release.ts';
-import {splitEnvironment} from '../environment.ts';
+import {peersOf0} from '../members/start-of-0-4.ts';
 import type {MemberUrls, StartSpec} from '../port.ts';
-import {peersOf0} from '../start-of-0-4.ts';
+import {splitEnvironment} from '../setup/environment.ts';
 
 export interface RealStart extends MemberUrls {
   readonly name: string;

@@ -6,9 +6,8 @@ import {existsSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {promisify} from 'node:util';
 import {InputError} from '../../base/input-error.ts';
-import type {RestoreSpec} from '../port.ts';
+import type {ListedMember, RestoreSpec} from '../port.ts';
 import {RESTORED_TOKEN} from '../port.ts';
-import type {MemberAddress} from '../wire/compared-cluster.ts';
 import {childEnvironment} from './direct.ts';
 import type {EtcdBinary} from './etcd-binary.ts';
 
@@ -100,7 +99,7 @@ export async function runTool(
 
 /** Creates `<folder>/<name of the member>`. Returns the tool's last line on failure. */
 export async function restoreReal(
-  {name, peerUrl}: MemberAddress,
+  {name, peerUrl}: ListedMember,
   folder: string,
   {release, snapshot, initialCluster, bumpRevision = 0, markCompacted = false}: RestoreRequest,
   binaries: ReadonlyMap<string, EtcdBinary>,

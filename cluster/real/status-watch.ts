@@ -7,7 +7,7 @@ import type {MemberRole} from '../../history/timeline.ts';
 import {Client} from '../../server-core/client/client.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {statusRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
-import {v2StatusOf} from '../operator/v2-tools.ts';
+import {v2StatusOf} from '../etcdctl/v2-commands.ts';
 import type {ClusterPort, Host} from '../port.ts';
 
 const INTERVAL_US = 100_000;

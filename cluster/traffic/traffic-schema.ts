@@ -1,7 +1,7 @@
 // cluster/traffic/traffic-schema.ts: what random clients send, as data.
 import {z} from 'zod';
 import {DEFAULTS} from '../../base/defaults.ts';
-import {HOUR_US, whole} from '../limits.ts';
+import {HOUR_US, whole} from '../setup/limits.ts';
 
 const WEIGHT_MAX = 1_000_000;
 

@@ -2,7 +2,7 @@
 // and the cluster grows again. In some runs more writes follow after the snapshot, and the restored cluster starts
 // above their revisions (--bump-revision), so that no revision is used twice.
 import * as fc from 'fast-check';
-import type {Step} from '../../cluster/operator/steps.ts';
+import type {Step} from '../../cluster/steps/steps.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {RESTORE_CHANGES} from '../../server-core/release/ledger/restore.ts';
 import {SINGLE_RELEASES} from '../operations/default-paths.ts';

@@ -2,7 +2,7 @@
 // downgrade job or a snapshot is in progress. In other scenarios with steps, faults have times of their own and mostly miss them.
 import * as fc from 'fast-check';
 import type {Fault, Target} from '../../cluster/faults/fault-schema.ts';
-import type {Step, StepKind} from '../../cluster/operator/steps.ts';
+import type {Step, StepKind} from '../../cluster/steps/steps.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {between, leader, SECOND_US} from '../draw.ts';
 import {DOWNGRADE_PATHS, LEARNER_RELEASES} from '../operations/default-paths.ts';

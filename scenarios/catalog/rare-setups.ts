@@ -3,8 +3,8 @@
 import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {FIRST_AUDITED} from '../../cluster/operator/audit/settings.ts';
-import type {Step} from '../../cluster/operator/steps.ts';
+import {FIRST_AUDITED} from '../../cluster/steps/audit-settings.ts';
+import type {Step} from '../../cluster/steps/steps.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {between, leader, NO_WEIGHTS, SECOND_US} from '../draw.ts';

@@ -3,7 +3,7 @@
 // database from the leader, so it inherits the gap although its own release is fixed. 3.6 reads the backend: there the member has no name,
 // which means "not started", and etcd adds no members while too few are started. Confirmed with real 3.5.16, 3.5.33 and 3.6.14.
 import * as fc from 'fast-check';
-import type {Step} from '../../cluster/operator/steps.ts';
+import type {Step} from '../../cluster/steps/steps.ts';
 import type {LifeDraw, LifeParts} from '../operations/draw-life.ts';
 import {lifeArbitrary} from '../operations/draw-life.ts';
 import {checkReplaceThenUpgradePath} from '../operations/paths.ts';

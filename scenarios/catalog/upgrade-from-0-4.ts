@@ -2,7 +2,7 @@
 // `etcdsim upgrade --from 0.4.9 --to 2.0.13` shows which keys this loses.
 import * as fc from 'fast-check';
 import {InputError} from '../../base/input-error.ts';
-import type {Step} from '../../cluster/operator/steps.ts';
+import type {Step} from '../../cluster/steps/steps.ts';
 import {isOf0} from '../../server-core/release/release.ts';
 import {SECOND_US} from '../draw.ts';
 import type {LifeParts} from '../operations/draw-life.ts';

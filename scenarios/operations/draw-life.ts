@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import {InputError} from '../../base/input-error.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import type {Step} from '../../cluster/operator/steps.ts';
+import type {Step} from '../../cluster/steps/steps.ts';
 import type {Named} from '../draw.ts';
 import {between, faultArbitraries, planArbitrary, SECOND_US, trafficArbitrary, watcherCount} from '../draw.ts';
 import type {Plan} from '../plan-schema.ts';

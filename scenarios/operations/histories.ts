@@ -2,8 +2,8 @@
 // cluster does not have. Each history is a list of steps after which the cluster has its initial size again, and all members are healthy.
 import * as fc from 'fast-check';
 import {InputError} from '../../base/input-error.ts';
-import {releaseNamed} from '../../cluster/case/release-range.ts';
-import type {Step} from '../../cluster/operator/steps.ts';
+import type {Step} from '../../cluster/steps/steps.ts';
+import {releaseNamed} from '../../library/case/release-range.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 import {isV2Only, newestOf, normalizeRelease, releasesBetween} from '../../server-core/release/released.ts';
 import {CAME_FROM, HISTORY_NAMES} from './history-names.ts';

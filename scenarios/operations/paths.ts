@@ -1,7 +1,7 @@
 // scenarios/operations/paths.ts: upgrade and downgrade paths: which are possible, and their steps as in etcd's guides: one member after the other,
 // with a health check after each.
 import {InputError} from '../../base/input-error.ts';
-import type {Step} from '../../cluster/operator/steps.ts';
+import type {Step} from '../../cluster/steps/steps.ts';
 import {compareReleases, minorOf, releaseOf} from '../../server-core/release/release.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
 import {checkRelease, minorsBetween} from '../../server-core/release/released.ts';

@@ -1,7 +1,7 @@
 // server-core/api/metrics.ts: /metrics in Prometheus' text form: the gauges and counters of the simulation, with the
 // names of the release. etcd: etcdserver/metrics.go, mvcc/metrics.go, membership/metrics.go, etcdhttp/metrics.go.
 // Not modelled: histograms, the v2 store, the gRPC proxy, bytes on the wire, the file system, Go's runtime and version,
-// counters of leases and of failed or pending proposals and read indexes (scenarios/conformance/metrics.test.ts names
+// counters of leases and of failed or pending proposals and read indexes (fidelity/conformance/metrics.test.ts names
 // them all).
 import {formatId} from '../../base/ids.ts';
 import type {Switches} from '../release/ledger/change.ts';

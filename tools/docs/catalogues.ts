@@ -2,11 +2,11 @@
 import {readdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
-import type {Case} from '../../cluster/api/case.ts';
-import {releasesFor} from '../../cluster/case/define-case.ts';
-import {loadCases} from '../../cluster/case/load-case.ts';
-import {describeReleases, releasesIn} from '../../cluster/case/release-range.ts';
 import {PLANTS} from '../../cluster/plants.ts';
+import type {Case} from '../../library/api/case.ts';
+import {releasesFor} from '../../library/case/define-case.ts';
+import {loadCases} from '../../library/case/load-case.ts';
+import {describeReleases, releasesIn} from '../../library/case/release-range.ts';
 import {GUARANTEES} from '../../reports/guarantees.ts';
 import {ALL_SCENARIOS, KNOWN_PROBLEMS, SCENARIOS} from '../../scenarios/catalog.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';

@@ -1,9 +1,9 @@
 // tools/docs/plan-tables.ts: the tables of docs/plans.md, made from the schema of plans, the table of defaults in it, and the lists of states and failpoints.
 
-import {describeReleases} from '../../cluster/case/release-range.ts';
-import {AWAITED_STATES} from '../../cluster/faults/awaited-states.ts';
-import type {SchemaNode} from '../../cluster/problems.ts';
-import {allowedBy, inputSchemaOf} from '../../cluster/problems.ts';
+import {AWAITED_STATES} from '../../cluster/evidence/awaited-states.ts';
+import type {SchemaNode} from '../../cluster/setup/problems.ts';
+import {allowedBy, inputSchemaOf} from '../../cluster/setup/problems.ts';
+import {describeReleases} from '../../library/case/release-range.ts';
 import {planSchema} from '../../scenarios/plan.ts';
 import {FAILPOINTS} from '../../server-core/release/failpoints.ts';
 import {isIn} from '../../server-core/release/ledger/columns.ts';

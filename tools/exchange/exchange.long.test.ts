@@ -3,9 +3,9 @@
 import {describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {findEtcd} from '../../cluster/real/etcd-binary.ts';
-import {loadCodec} from '../../cluster/rpc/codec.ts';
-import {startCompared} from '../../cluster/wire/compared-cluster.ts';
-import {simulatedLike} from '../../cluster/wire/fresh-clusters.ts';
+import {loadCodec} from '../../fidelity/rpc/codec.ts';
+import {startCompared} from '../../fidelity/wire/compared-cluster.ts';
+import {simulatedLike} from '../../fidelity/wire/fresh-clusters.ts';
 import type {DataDirs} from './data-dirs.ts';
 import {readDataDirs, writeDataDirs} from './data-dirs.ts';
 import {beginRounds, drive, learnMembers, startDriving} from './drive.ts';

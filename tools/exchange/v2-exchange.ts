@@ -1,11 +1,11 @@
 // tools/exchange/v2-exchange.ts: the exchange of data directories through the v2 API, the only one of 2.0 to 2.3. A cluster of one kind writes
 // keys and is killed; no write is in progress then. Guarantee: equal means that every member of both kinds serves what the first cluster served.
 import {Random} from '../../base/random.ts';
-import {firstMismatch} from '../../cluster/compare/comparison-rules.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
-import type {Plain} from '../../cluster/rpc/codec.ts';
-import {ClusterStopped, type ComparedCluster, startCompared} from '../../cluster/wire/compared-cluster.ts';
-import {memberNames, simulatedLike, withRealCluster} from '../../cluster/wire/fresh-clusters.ts';
+import {firstMismatch} from '../../fidelity/compare/comparison-rules.ts';
+import type {Plain} from '../../fidelity/rpc/codec.ts';
+import {ClusterStopped, type ComparedCluster, startCompared} from '../../fidelity/wire/compared-cluster.ts';
+import {memberNames, simulatedLike, withRealCluster} from '../../fidelity/wire/fresh-clusters.ts';
 import {readDataDirs, writeDataDirs} from './data-dirs.ts';
 import {type ExchangeDifference, type ExchangeOptions, type ExchangeResult, killAll} from './exchange.ts';
 

@@ -1,10 +1,10 @@
 // tools/mutations/leases.ts: clean runs of clients that use leases, and changes to them: keys that outlive their lease, or disappear without it.
 
-import {recordOf} from '../../cluster/case/record.ts';
-import type {Context} from '../../cluster/case/simulate.ts';
-import {runCase} from '../../cluster/case/simulate.ts';
 import type {Operation, PutRequest} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {recordOf} from '../../library/case/record.ts';
+import type {Context} from '../../library/case/simulate.ts';
+import {runCase} from '../../library/case/simulate.ts';
 import type {Answered, EventsEntry, Mutation, Subject} from './mutation.ts';
 import {answeredIn, changeOne, illegal, legal} from './mutation.ts';
 

@@ -1,9 +1,10 @@
 // tools/mutations/users.ts: clean runs of users with different permissions, and changes to them: responses for users that must not have them,
 // and rejections of those that may.
-import {recordOf} from '../../cluster/case/record.ts';
-import type {Context} from '../../cluster/case/simulate.ts';
-import {runCase} from '../../cluster/case/simulate.ts';
+
 import type {RunRecord} from '../../history/run-record.ts';
+import {recordOf} from '../../library/case/record.ts';
+import type {Context} from '../../library/case/simulate.ts';
+import {runCase} from '../../library/case/simulate.ts';
 import {
   ERR_DUPLICATE_KEY,
   ERR_EMPTY_KEY,

@@ -1,0 +1,33 @@
+// campaign/causes/case-failure.ts: the cause of the failed run of a case, for the groups of a campaign. The code of the case runs again without it.
+
+import {existsSync} from 'node:fs';
+import {InputError} from '../../base/input-error.ts';
+import {readText} from '../../cluster/files/text-file.ts';
+import type {Failure} from '../../explain/failure.ts';
+import {mainFinding} from '../../explain/failure.ts';
+import {knownCauseOf} from '../../explain/known-cause.ts';
+import {decodeRunRecord} from '../../history/record-text.ts';
+import {isCasePath, runCaseAgain} from '../../library/case/run-file.ts';
+import {binariesIn} from '../../scenarios/overrides.ts';
+import type {Failure as FailedSeed} from '../summary.ts';
+
+/** Undefined: it is not the run of a case, it cannot be repeated, or no known bug or deliberate defect is the cause. */
+export async function caseFailure({scenario, saved}: FailedSeed, hasTime: () => boolean): Promise<Failure | undefined> {
+  const path = saved?.record;
+  if (!isCasePath(scenario) || path === undefined || !existsSync(path) || !hasTime()) return undefined;
+  const record = decodeRunRecord(readText(path), path);
+  const {plant, overrides = []} = record;
+  if (binariesIn(overrides) !== undefined) return undefined;
+  try {
+    if (plant !== undefined) {
+      const passes = mainFinding(await runCaseAgain(record, {plant: undefined})) === undefined;
+      return passes ? {plant, cure: {kind: 'no-defect'}} : undefined;
+    }
+    const known = await knownCauseOf(record, path, hasTime);
+    return known && {cure: {kind: 'fixes', ids: known.ids, needs: [], evidence: 'likely'}, isConfirmed: known.isProven};
+  } catch (error) {
+    // A case that depends on something outside of the simulation does not fail again.
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
+}

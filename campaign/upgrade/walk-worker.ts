@@ -1,6 +1,0 @@
-// campaign/upgrade/walk-worker.ts: a thread that runs simulated upgrades for runs.ts.
-import {serve} from '../serve.ts';
-import type {WalkJob} from './runs.ts';
-import {failureOf} from './walk.ts';
-
-serve(({walk, options}: WalkJob) => failureOf(walk, options));

@@ -1,0 +1,33 @@
+// cli/known-bugs-cause.ts: `etcdsim known-bugs cause run.json`: which known bug made a run fail.
+import {InputError} from '../base/input-error.ts';
+import {readText} from '../cluster/files/files.ts';
+import {knownCauseOf} from '../explain/known-cause.ts';
+import {decodeRunRecord} from '../history/record-text.ts';
+import {counted} from '../reports/format.ts';
+import {EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
+import {knownBug} from './known-bugs-cases.ts';
+import {repeatAndTell} from './repeat.ts';
+
+/** Runs the command: 0 if a known bug explains the failure, 1 if none does, 3 if the failure is not found again. */
+export async function errataCauseCommand(path: string, {json = false}: {readonly json?: boolean}): Promise<number> {
+  const recorded = decodeRunRecord(readText(path), path);
+  if (recorded.verdict !== 'violation') throw new InputError(`${path}: this run did not fail`);
+  const {record, repeated} = await repeatAndTell(recorded, path, {runsCode: true});
+  const {verdict} = record;
+  if (verdict !== 'violation') {
+    if (json) console.log(JSON.stringify({ids: [], variations: 0, failing: 0, isProven: false, verdict, repeated}));
+    else console.log(`${verdict}: the recorded failure was not found again, so its cause cannot be tested`);
+    return exitCodeOf(verdict);
+  }
+  const cause = await knownCauseOf(record, path);
+  if (json) console.log(JSON.stringify(cause === undefined ? null : {...cause, repeated}));
+  else if (cause === undefined) console.log('no known bug explains this failure: it remains with all of them fixed');
+  else {
+    const {ids, variations, failing, isProven} = cause;
+    for (const id of ids) console.log(`${isProven ? 'known bug' : 'possibly'} ${id}: ${knownBug(id).title}`);
+    console.log(
+      `${counted(variations, 'run')} with other seeds: ${failing} fail in this way${isProven ? ', none with the fix' : ''}`,
+    );
+  }
+  return cause === undefined ? EXIT_VIOLATION : EXIT_OK;
+}

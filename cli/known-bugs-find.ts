@@ -1,0 +1,22 @@
+// cli/known-bugs-find.ts: `etcdsim known-bugs find <id>`: runs the case of a known bug in a release that has it.
+import {releaseNamed} from '../library/case/release-range.ts';
+import {namedCase} from '../library/case/run-file.ts';
+import {Search} from './compat/known-bug-fields.ts';
+import {bugId, caseOf, knownBug, newestAffected} from './known-bugs-cases.ts';
+import {newestFailing, reportWithCase} from './known-bugs-report.ts';
+import type {RunArguments} from './run-command.ts';
+import {runCommand} from './run-command.ts';
+
+/** Runs the command, with the output and the exit codes of `etcdsim run`. */
+export async function errataFindCommand(
+  text: string,
+  given: Pick<RunArguments, 'release' | 'seeds' | 'jobs' | 'json'>,
+): Promise<number> {
+  const report = await reportWithCase(text);
+  if (report !== undefined) return runCommand([report.path], {...newestFailing(report), ...given, set: []});
+  const id = bugId(text);
+  const path = caseOf(id);
+  const release = releaseNamed(given.release ?? newestAffected(id), '--release', 'v2-and-v3');
+  const search = new Search(id, knownBug(id), release, (await namedCase(path)).options);
+  return runCommand([path], {...given, release, search, set: []});
+}

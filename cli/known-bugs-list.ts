@@ -1,0 +1,75 @@
+// cli/known-bugs-list.ts: `etcdsim known-bugs` and `etcdsim known-bugs show <id>`: lists the known bugs of etcd, and explains them.
+import {releaseNamed, releasesIn} from '../library/case/release-range.ts';
+import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
+import type {KnownBug} from '../scenarios/known-bugs/known-bug.ts';
+import {bugFields} from './compat/known-bug-fields.ts';
+import {EXIT_OK} from './exit-code.ts';
+import {bugId, caseOf, knownBug} from './known-bugs-cases.ts';
+import {reportWithCase, showReport} from './known-bugs-report.ts';
+import {programName} from './program-name.ts';
+
+const LINE_WIDTH = 100;
+const LABEL_WIDTH = 12;
+
+/** Lists the bugs: all, or those of one release. */
+export function errataCommand({json = false, release}: {readonly json?: boolean; readonly release?: string}): number {
+  const wanted = release === undefined ? undefined : releaseNamed(release, '--release', 'v2-and-v3');
+  const bugs = [...KNOWN_BUGS].filter(
+    ([id, {releases}]) => wanted === undefined || releasesIn(releases, id).includes(wanted),
+  );
+  if (json) console.log(JSON.stringify(bugs.map(([id, bug]) => ({id, ...bug, ...bugFields(id, bug)}))));
+  else {
+    const width = Math.max(...bugs.map(([id]) => id.length)) + 2;
+    for (const [id, bug] of bugs) {
+      console.log(`${id.padEnd(width)}${bug.title}`);
+      console.log(`${' '.repeat(width)}${releasesText(bug)}`);
+    }
+  }
+  return EXIT_OK;
+}
+
+function releasesText({releases, isOpen, isByDesign}: KnownBug): string {
+  if (isByDesign === true) return `${releases}; by design`;
+  return isOpen === true ? `${releases}; not fixed yet` : releases;
+}
+
+/** Explains one bug. */
+export async function errataShowCommand(text: string, {json = false}: {readonly json?: boolean}): Promise<number> {
+  const report = await reportWithCase(text);
+  if (report !== undefined) return showReport(report, json);
+  const id = bugId(text);
+  const bug = knownBug(id);
+  if (json) console.log(JSON.stringify({id, ...bug, ...bugFields(id, bug)}));
+  else for (const line of showLines(id, bug)) console.log(line);
+  return EXIT_OK;
+}
+
+function showLines(id: string, bug: KnownBug): string[] {
+  const {title, affects, workaround, story, sources, notShown} = bug;
+  const shown = notShown === undefined ? caseOf(id) : `none: ${notShown}`;
+  return [
+    `${id}: ${title}`,
+    '',
+    ...field('releases', releasesText(bug)),
+    ...field('affects', affects),
+    ...field('what to do', workaround),
+    ...field('cause', story),
+    ...field('sources', sources),
+    ...field('case', shown),
+    ...(notShown === undefined ? ['', `Reproduce: ${programName()} known-bugs find ${id}`] : []),
+  ];
+}
+
+/** The text in lines, with its label before the first one. */
+function field(label: string, text: string): string[] {
+  const lines: string[] = [];
+  let line = label.padEnd(LABEL_WIDTH);
+  for (const word of text.split(' ')) {
+    if (line.length + 1 + word.length > LINE_WIDTH) {
+      lines.push(line.trimEnd());
+      line = ' '.repeat(LABEL_WIDTH);
+    }
+    line += line.endsWith(' ') ? word : ` ${word}`;
+  }
+  return [...lines, line];
+}

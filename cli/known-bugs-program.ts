@@ -1,0 +1,73 @@
+// cli/known-bugs-program.ts: `etcdsim known-bugs` (alias `errata`) and its subcommands on the command line.
+import type {Command} from 'commander';
+import type {Exits} from './data-dir-program.ts';
+import {jobsOption} from './options.ts';
+
+/** Adds the command. */
+export function addErrata(program: Command, exits: Exits): void {
+  const knownBugs = program
+    .command('known-bugs')
+    .alias('errata')
+    .description('known etcd bugs: list, explain, reproduce, verify')
+    .option('--release <x.y.z>', 'only those of this release')
+    .option('--json', 'print one JSON document')
+    .addHelpText('after', '\nExample: etcdsim known-bugs find 15271 --release 3.5.7')
+    .action(exits(async (given) => (await import('./known-bugs-list.ts')).errataCommand(given)));
+  knownBugs
+    .command('show')
+    .description('explain one bug')
+    .argument('<id>')
+    .option('--json', 'print one JSON document')
+    .action(
+      exits(async (id: string, _given, command: Command) =>
+        (await import('./known-bugs-list.ts')).errataShowCommand(id, command.optsWithGlobals()),
+      ),
+    );
+  knownBugs
+    .command('find')
+    .description('run the case that shows a bug; exit code 1 if the bug appears')
+    .argument('<id>')
+    .option('--release <x.y.z>', 'release to run (default: the newest one with the bug)')
+    .option('--seeds <a..b>', 'seeds to run, as in 1..20; one number is that seed alone (default: that of the case)')
+    .addOption(jobsOption())
+    .option('--json', 'print one JSON document')
+    .action(
+      exits(async (id: string, _given, command: Command) =>
+        (await import('./known-bugs-find.ts')).errataFindCommand(id, command.optsWithGlobals()),
+      ),
+    );
+  knownBugs
+    .command('cause')
+    .description(
+      'find the known bug that made a run fail: repeats it with single bugs fixed; exit code 1 if there is none',
+    )
+    .argument('<run.json>')
+    .option('--json', 'print one JSON document')
+    .action(
+      exits(async (path: string, _given, command: Command) =>
+        (await import('./known-bugs-cause.ts')).errataCauseCommand(path, command.optsWithGlobals()),
+      ),
+    );
+  knownBugs
+    .command('accept')
+    .description(
+      'print the lines that make `run --accept FILE` accept the failure of a run: hashes, which show nothing',
+    )
+    .argument('<run.json>')
+    .action(exits(async (path: string) => (await import('./known-bugs-accept.ts')).errataAcceptCommand(path)));
+  knownBugs
+    .command('verify')
+    .description('run the cases on every release and check that each fails exactly where etcd has the bug')
+    .argument('[id...]')
+    .option('--all', 'verify every known bug')
+    .option('--releases <range>', "releases to run, as in '3.4-3.7' or '3.5.16+' (default: all)")
+    .addOption(jobsOption())
+    .option('--seeds <a..b>', 'search these seeds, only in the last release with the bug and the first one without it')
+    .option('--write', 'write the results to docs/track-record.md')
+    .option('--json', 'print one JSON document')
+    .action(
+      exits(async (ids: string[], _given, command: Command) =>
+        (await import('./known-bugs-verify.ts')).errataVerifyCommand(ids, command.optsWithGlobals()),
+      ),
+    );
+}

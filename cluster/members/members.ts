@@ -1,0 +1,315 @@
+// cluster/members/members.ts: the members of a cluster while a plan runs. A supervisor (systemd, kubelet) restarts a member if nothing keeps it
+// down. An exit that no fault and no step explains is a finding. An operator (cluster/operator) replaces binaries and stops members; each
+// member has its own release over time.
+
+import {assert, must} from '../../base/assert.ts';
+import {Signal} from '../../env/fiber.ts';
+import type {Finding} from '../../history/verdict.ts';
+import {isOf0, versionOf} from '../../server-core/release/release.ts';
+import type {EtcdServer} from '../../server-core/server/server.ts';
+import type {FaultedMembers, Release} from '../faults/fault-effects.ts';
+import type {ClusterPort, MemberEnd, StartSpec} from '../port.ts';
+import {REMOVED_DURING_STATUS} from './process-failure.ts';
+
+/** How long the supervisor waits before it restarts a crashed member. */
+const RESTART_US = 500_000;
+
+/**
+ * A member's relation to its cluster, according to the operator's steps: outside before it is added and after it is
+ * removed.
+ */
+export type Membership = 'voter' | 'learner' | 'outside';
+
+/** Something that is done to a member as long as there is a cause for it: several faults may want the same at a time. */
+class Hold {
+  private count = 0;
+
+  get isActive(): boolean {
+    return this.count > 0;
+  }
+
+  /** Adds a cause. The result ends it; `onLastEnd` runs when no other cause is left. */
+  add(onLastEnd: () => void): Release {
+    let hasEnded = false;
+    this.count++;
+    return () => {
+      assert(!hasEnded, 'a hold ends once');
+      hasEnded = true;
+      this.count--;
+      if (this.count === 0) onLastEnd();
+    };
+  }
+}
+
+/** One member over all its incarnations. */
+export class Member {
+  readonly name: string;
+  private readonly port: ClusterPort;
+  /** The binary of the next start. */
+  release: string;
+  /** The binary of the previous start. */
+  ranBefore: string | undefined;
+  membership: Membership;
+  /** It is an initial member, or has a data directory from the beginning; otherwise it joins a running cluster. */
+  isInitial: boolean;
+  /** From this time on, starts have --force-new-cluster, until the member has led. */
+  forcedAtUs: number | undefined;
+  /** Clients do not use it, because its data may be wrong. */
+  isDistrusted = false;
+  /** The one in the member list. */
+  peerUrl: string;
+  /** Faults during which the supervisor does not start it. */
+  readonly down = new Hold();
+  readonly paused = new Hold();
+  private isHeldDown = false;
+  /** The expected message if its process exits on its own; undefined: it must not exit. */
+  expectedEnd: string | undefined;
+  /** The last line of a process that exited on its own as expected. */
+  endedWith: string | undefined;
+  startCount = 0;
+  /** Its last message, if its process exited last because of its disk. */
+  private diskError: string | undefined;
+
+  constructor(port: ClusterPort, name: string, release: string, membership: Membership) {
+    this.port = port;
+    this.name = name;
+    this.release = release;
+    this.membership = membership;
+    this.isInitial = membership !== 'outside';
+    this.peerUrl = port.urls(name).peerUrl;
+  }
+
+  get isUp(): boolean {
+    const {kind} = this.port.stateOf(this.name);
+    return kind === 'starting' || kind === 'serving';
+  }
+
+  /** What its binary reports in /version. */
+  get version(): string {
+    return this.port.versionOf(versionOf(this.release));
+  }
+
+  /** What `update-peer-url` replaces the present URL by. */
+  get nextPeerUrl(): string {
+    const {peerUrl} = this.port.urls(this.name);
+    return this.peerUrl === peerUrl ? this.port.otherPeerUrl(this.name) : peerUrl;
+  }
+
+  /** The simulated server from inside; undefined while it is down or still reads its files, and in the real world. */
+  get server(): EtcdServer | undefined {
+    return this.port.machines?.server(this.name);
+  }
+
+  /** Why it does not serve, if its disk is the reason: it exits at each start. */
+  get brokenBy(): string | undefined {
+    return this.port.stateOf(this.name).kind === 'serving' ? undefined : this.diskError;
+  }
+
+  exited({cause}: MemberEnd): void {
+    const state = this.port.stateOf(this.name);
+    this.diskError = cause === 'disk' && state.kind === 'exited' ? state.message : undefined;
+  }
+
+  /** The operator wants it down: the supervisor does not start it. */
+  get isHeld(): boolean {
+    return this.isHeldDown;
+  }
+
+  hold(): void {
+    this.isHeldDown = true;
+  }
+
+  free(): void {
+    this.isHeldDown = false;
+  }
+
+  /** A voter whose data is trusted: clients and etcdctl may use it. */
+  get isForClients(): boolean {
+    return this.membership === 'voter' && !this.isDistrusted;
+  }
+
+  /** Part of the cluster, and not stopped on purpose. */
+  get isWanted(): boolean {
+    return this.membership !== 'outside' && !this.isHeld;
+  }
+}
+
+export interface MembersOptions {
+  readonly port: ClusterPort;
+  /** The initial members. */
+  readonly names: readonly string[];
+  /** Members that may be added later; their machines exist. */
+  readonly joining: readonly string[];
+  readonly release: string;
+  /** How the next process of a member is started. */
+  readonly specOf: (member: Member) => StartSpec;
+  /** A process has ended; `isExplained`: because of a fault or the plan. */
+  readonly ended: (member: Member, end: MemberEnd, isExplained: boolean) => void;
+}
+
+export class Members implements FaultedMembers {
+  /** Initial members first; includes those that are not yet or no longer part of the cluster. */
+  readonly everyone: readonly Member[];
+  /** Unexplained exits. */
+  readonly findings: Finding[] = [];
+  /** Notified when a process ends. */
+  readonly ended = new Signal();
+  private readonly options: MembersOptions;
+  private hasConverted = false;
+
+  constructor(options: MembersOptions) {
+    this.options = options;
+    const {port, names, joining, release} = options;
+    const make = (name: string, membership: Membership): Member => {
+      port.urls(name);
+      return new Member(port, name, release, membership);
+    };
+    const initial = names.map((name) => make(name, 'voter'));
+    const others = joining.map((name) => make(name, 'outside'));
+    for (const member of others) member.hold();
+    this.everyone = [...initial, ...others];
+    port.onMemberEnd((name, end) => this.onEnd(this.named(name), end));
+  }
+
+  /** The current members of the cluster, according to the operator's steps. */
+  get all(): readonly Member[] {
+    return this.everyone.filter(({membership}) => membership !== 'outside');
+  }
+
+  named(name: string): Member {
+    return must(
+      this.everyone.find((member) => member.name === name),
+      'no member of that name',
+      {name},
+    );
+  }
+
+  /** Starts all initial members. */
+  startAll(): void {
+    for (const member of this.all) this.start(member);
+  }
+
+  start(member: Member): void {
+    if (member.isUp) return;
+    const {port, specOf} = this.options;
+    if (!this.hasConverted && isOf0(member.ranBefore ?? member.release) && !isOf0(member.release)) {
+      // Indexes of the v2 API begin again with the converted data.
+      this.hasConverted = true;
+      port.startLineage();
+    }
+    member.startCount++;
+    port.start(member.name, specOf(member));
+    member.ranBefore = member.release;
+    if (member.paused.isActive) port.signal(member.name, 'SIGSTOP');
+  }
+
+  /** The names of the current members, for faults. */
+  get names(): readonly string[] {
+    return this.all.map(({name}) => name);
+  }
+
+  takeDown(name: string, how: 'kill' | 'power-off'): Release {
+    const {port} = this.options;
+    const release = this.keepDown(name);
+    if (how === 'kill') port.signal(name, 'SIGKILL');
+    else port.machines?.machine(name).powerOff();
+    return release;
+  }
+
+  pause(name: string): Release {
+    const {port} = this.options;
+    port.signal(name, 'SIGSTOP');
+    return this.named(name).paused.add(() => port.signal(name, 'SIGCONT'));
+  }
+
+  keepDown(name: string): Release {
+    const member = this.named(name);
+    return member.down.add(() => this.startIfFree(member));
+  }
+
+  bringBack(name: string): Release {
+    return () => this.startIfFree(this.named(name));
+  }
+
+  /** Starts it if it is down and nothing keeps it down. */
+  startIfFree(member: Member): void {
+    if (!member.down.isActive && !member.isHeld) this.start(member);
+  }
+
+  /** The operator wants it up again. */
+  letRun(member: Member): void {
+    member.free();
+    this.startIfFree(member);
+  }
+
+  /** SIGTERM: a running server stops in order, one that is still starting exits immediately. */
+  stop(member: Member): void {
+    this.options.port.signal(member.name, 'SIGTERM');
+  }
+
+  kill(member: Member): void {
+    this.options.port.signal(member.name, 'SIGKILL');
+  }
+
+  /** The leader of the highest term that any member reports. */
+  leader(): Member | undefined {
+    const name = this.options.port.leader();
+    return name === undefined ? undefined : this.named(name);
+  }
+
+  private onEnd(member: Member, end: MemberEnd): void {
+    const {port, ended} = this.options;
+    this.ended.notify();
+    member.exited(end);
+    const {cause, message = ''} = end;
+    const isTooEarly = cause !== undefined && isJoinTooEarly(member, end);
+    const isPlanned = cause === 'refusal' && isExpected(member, message);
+    const isRemoved = !member.isWanted && message.includes(REMOVED_DURING_STATUS);
+    ended(member, end, isPlanned || isRemoved || isTooEarly || cause === 'disk' || cause === 'tester');
+    if (isRemoved) {
+      const text = 'known bug, etcd #21966: the removed member exited with a panic instead of stopping';
+      port.recorder.event({kind: 'note', atUs: port.nowUs(), member: member.name, text});
+      return;
+    }
+    if (isPlanned) {
+      port.trace.mark('member exited with the expected error of its release');
+      member.endedWith = message;
+      member.hold();
+      return;
+    }
+    if (isTooEarly) {
+      port.trace.mark('join retried: the contacted member had not applied the addition yet');
+      this.restartLater(member);
+      return;
+    }
+    if (end.finding !== undefined && cause !== 'disk') {
+      this.findings.push(end.finding);
+      return;
+    }
+    if (cause === 'disk') port.trace.mark('member stopped by a disk fault');
+    this.restartLater(member);
+  }
+
+  /** Starts it after a while unless something keeps it down then. */
+  private restartLater(member: Member): void {
+    const {port} = this.options;
+    port.at(port.nowUs() + RESTART_US, () => this.startIfFree(member));
+  }
+}
+
+/**
+ * A joining member requests the member list from any member, and one that lags does not have it yet; or none responds.
+ * etcd exits, and is started again.
+ * etcd: GetClusterFromRemotePeers, ValidateClusterAndAssignIDs. In 0.4, initial members join, too: FindCluster.
+ */
+function isJoinTooEarly({isInitial}: Member, {message = '', hadStarted}: MemberEnd): boolean {
+  if (hadStarted) return false;
+  if (message.includes('fail joining the cluster via given peers')) return true;
+  return (
+    !isInitial &&
+    (message.includes('error validating peerURLs') || message.includes('cannot fetch cluster info from peer urls'))
+  );
+}
+
+const isExpected = ({expectedEnd}: Member, message: string): boolean =>
+  expectedEnd !== undefined && message.includes(expectedEnd);

@@ -1,0 +1,35 @@
+// cluster/steps/audit-settings.ts: the parts of the API that have an audit, and the settings of a cluster that decide what is right.
+
+export const AUDIT_PARTS = ['keys', 'watches', 'leases', 'users', 'members'] as const;
+export type AuditPart = (typeof AUDIT_PARTS)[number];
+
+/** Older releases lack calls that audits use. */
+export const FIRST_AUDITED = '3.3.0';
+
+/** The oldest release that has an audit of the part. Keys have a small one before FIRST_AUDITED. */
+export const firstAuditedOf = (part: AuditPart): string => (part === 'keys' ? '3.0.0' : FIRST_AUDITED);
+
+/** Flags of the members, with etcd's defaults. Times are in microseconds. */
+export interface AuditSettings {
+  readonly electionUs: number;
+  readonly maxTxnOps: number;
+  readonly maxRequestBytes: number;
+  readonly maxLearners: number;
+  readonly progressIntervalUs: number;
+  readonly signsTokens: boolean;
+  /** A JWT that another program has signed with the key of the members. */
+  readonly foreignToken: string | undefined;
+  /** The file with which members sign JWTs, if it is one of etcdsim. */
+  readonly signingKey: Uint8Array | undefined;
+  readonly tokenTtlUs: number;
+  /** Members store the remaining time of leases. */
+  readonly hasCheckpoints: boolean;
+  /** What links, disks and processors of a healthy cluster add at most to a time that etcd promises. */
+  readonly delayUsMax: number;
+  /** What most requests need at most: a few round trips and fsyncs, but no heartbeat. */
+  readonly usualUsMax: number;
+  /** Rules that need a longer wait are not tested: on real members, it takes real time. */
+  readonly waitUsMax: number;
+  /** False: the members can be built with any Go, which may sort equal values in a new way. */
+  readonly hasKnownSort: boolean;
+}

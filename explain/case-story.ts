@@ -1,0 +1,80 @@
+// explain/case-story.ts: explains the failed run of a case. Its small case file is made by library/case/small-case.ts.
+
+import {StepRecording} from '../cluster/evidence/step-recording.ts';
+import type {RunRecord} from '../history/run-record.ts';
+import type {CasePlan} from '../library/case/record.ts';
+import {readCasePlan} from '../library/case/record.ts';
+import {replayCase} from '../library/case/replay.ts';
+import {operatorSteps} from '../reports/operator-steps.ts';
+import type {Cause, RunSize, Story} from '../reports/story.ts';
+import {mainFinding} from './failure.ts';
+import type {KnownCause} from './prove-cause.ts';
+import {MANY_OPERATIONS} from './shrink-plan.ts';
+import {bugCause, defectCause, storyOf} from './tell.ts';
+import {confirmingRuns} from './variants.ts';
+
+export interface CaseToExplain {
+  /** The run that the user made. */
+  readonly original: RunRecord;
+  /** A smaller run that fails in the same way, or the original one if there is none. */
+  readonly small: RunRecord;
+  /** Undefined: no known bug makes it fail. */
+  readonly known: KnownCause | undefined;
+  /** The file of the case, if it is missing: then no cause was searched. */
+  readonly missingFile?: string | undefined;
+  /** None of its steps can be removed. */
+  readonly isMinimal: boolean;
+  /** How often the case was run to make it small. */
+  readonly trials: number;
+  /** The command that makes the original run again. */
+  readonly command: string;
+  /** The record of the small run, for messages. */
+  readonly place: string;
+}
+
+/** The story; undefined: the run has no violation. */
+export function caseStory(given: CaseToExplain): Story | undefined {
+  const {original, small, known, missingFile, isMinimal, trials, command, place} = given;
+  const finding = mainFinding(small);
+  if (finding === undefined) return undefined;
+  const {plant} = small;
+  const steps = new StepRecording();
+  replayCase(small, place, {steps});
+  const unknown: Cause = missingFile === undefined ? {kind: 'new'} : {kind: 'undecided', missingFile};
+  const cause: Cause =
+    plant !== undefined ? defectCause(plant) : known === undefined ? unknown : bugCause(known.ids, false);
+  // Cases restore a snapshot to get data of an older release, which is no condition of the failure.
+  const isRestored = operatorSteps(small).some(({text}) => text.startsWith('restore'));
+  return storyOf(
+    {record: small, steps, finding},
+    {
+      cause,
+      variants: known === undefined ? [] : confirmingRuns(known),
+      harmsClients: true,
+      originalRun: original,
+      // The flags of a case are a part of it, and no run was made without them.
+      needed: {flags: {}, steps: isMinimal && finding.check !== 'expectation' && !isRestored},
+      command,
+      title: finding.check === 'expectation' ? `The case "${caseTitle(original)}" failed` : undefined,
+      original: sizeOf(original),
+      small: {
+        ...sizeOf(small),
+        trials,
+        cpuSeconds: 0,
+        isUnfinished: trials > 0 && !isMinimal && small.statistics.operationCount > MANY_OPERATIONS,
+      },
+    },
+  );
+}
+
+const caseTitle = (record: RunRecord): string => readCasePlan(record.plan, 'the record').title;
+
+function sizeOf(record: RunRecord): RunSize {
+  const {journal}: CasePlan = readCasePlan(record.plan, 'the record');
+  return {
+    faults: journal.filter(({input}) => input.do === 'begin-fault').length,
+    steps: operatorSteps(record).filter(({isWait}) => !isWait).length,
+    members: record.members.length,
+    operations: record.statistics.operationCount,
+  };
+}

@@ -1,0 +1,340 @@
+// Failures are explained: the right cause, a smaller run, events from that run, and what makes it pass.
+import {fileURLToPath} from 'node:url';
+import {expect, test, vi} from 'vitest';
+import {causesOf, failedRunOf, titleOf} from '../campaign/causes/causes.ts';
+import {StepRecording} from '../cluster/evidence/step-recording.ts';
+import {runCaseFile} from '../library/case/run-file.ts';
+import type {Story} from '../reports/story.ts';
+import {plain} from '../reports/story.ts';
+import {storyLines} from '../reports/story-text.ts';
+import {parsePlan, parseRecordedPlan} from '../scenarios/plan.ts';
+import {runPlan} from '../scenarios/run-plan.ts';
+import {caseStory} from './case-story.ts';
+import {eventsOf} from './events.ts';
+import {explainRun} from './explain.ts';
+import {failedRunIn, findFailure, signatureOf, symptomOf} from './failure.ts';
+import {withMissedRead} from './harm.ts';
+import {lostWriteIn} from './lost-write.ts';
+import {pictureOf} from './picture.ts';
+import {untilFailure} from './variants.ts';
+
+// Hundreds of runs in one test need minutes on a busy machine.
+vi.setConfig({testTimeout: 600_000});
+
+/** A fixed number of trials, so that the result does not depend on the machine. */
+const limits = {trialsMax: 120, cpuSecondsMax: 1_000, cpuSeconds: () => 0};
+
+const SEEDS = Array.from({length: 60}, (_, at) => at + 1);
+const POWER_CUTS = [3, 5, 7].map((second) => ({
+  kind: 'power-off',
+  atUs: second * 1_000_000,
+  durationUs: 100_000,
+  target: {who: 'all'},
+}));
+
+const LOST_INDEX = {
+  cluster: {
+    memberCount: 3,
+    release: '0.4.9',
+    tickMs: 50,
+    electionTicks: 20,
+    snapshotCount: 50,
+    snapshotCatchUpEntries: 5,
+  },
+  world: {
+    schedulingDelayUsMax: 8,
+    starvedOneIn: 500,
+    starvedUsMax: 20000,
+    linkLatencyUsMin: 1000,
+    linkLatencyUsSpread: 50,
+    linkLossOneIn: 0,
+    fsyncUsMin: 100,
+    fsyncUsSpread: 20000,
+  },
+  traffic: {
+    clientCount: 6,
+    keyCount: 5,
+    operationsPerSecond: 200,
+    valueSizeBytes: 8,
+    requestTimeoutUs: 1000000,
+    weights: {
+      put: 41,
+      get: 46,
+      serializableGet: 0,
+      range: 5,
+      pastRange: 0,
+      delete: 6,
+      deleteRange: 1,
+      compareAndSwap: 4,
+      multiTxn: 4,
+      readOnlyTxn: 2,
+    },
+    watcherCount: 0,
+    leaseHolderCount: 0,
+    workloads: {v2Users: 2},
+  },
+  faults: [
+    {
+      kind: 'bad-sectors',
+      atUs: 2000000,
+      durationUs: 13638722,
+      target: {who: 'named', names: ['m1', 'm2', 'm3']},
+      file: 'wal',
+      damage: 'corrupt',
+      oneIn: 3,
+    },
+    {kind: 'power-off', atUs: 6638722, durationUs: 8000000, target: {who: 'named', names: ['m1', 'm2', 'm3']}},
+  ],
+  safetyUs: 18000000,
+};
+
+/** The first run of the plan that fails. */
+function firstFailed(fields: object, plant?: string) {
+  const plan = parsePlan({planVersion: 1, ...fields}, 'test');
+  for (const seed of SEEDS) {
+    const run = failedRunIn(runPlan(plan, {seed, plant}).record, plan);
+    if (run !== undefined) return run;
+  }
+  throw new Error('no run fails');
+}
+
+const eventsText = ({events}: Story): string => events.map(({text}) => plain(text)).join('\n');
+
+async function explained(fields: object, plant?: string) {
+  const run = firstFailed(fields, plant);
+  const explanation = await explainRun(run, {command: 'etcdsim run …', limits});
+  if (explanation === undefined) throw new Error('no explanation');
+  return explanation;
+}
+
+test('a deliberate defect: the write that was lost, and the power cut that it needs', async () => {
+  // The run stops at the first vote, before any write and any fault.
+  const plan = {
+    cluster: {memberCount: 3, release: '3.6.0'},
+    traffic: {clientCount: 80, operationsPerSecond: 400},
+    faults: POWER_CUTS,
+    safetyUs: 8_000_000,
+  };
+  const {story, small} = await explained(plan, 'ack-before-fsync');
+  expect(story.title).toBe('An acknowledged write was lost');
+  expect(eventsText(story)).toMatch(/loses? power\n.*\nclient \d reads k0.*: (not found|the old value).*$/);
+  expect(story.cause).toMatchObject({kind: 'defect', name: 'ack-before-fsync'});
+  expect(story.harmsClients).toBe(true);
+  expect(story.small.faults).toBe(1);
+  expect(story.small.operations).toBeLessThan(story.original.operations / 2);
+  expect(story.variants.find(({note}) => note === 'the cause')?.failed).toBe(0);
+  expect(story.events.length).toBeGreaterThanOrEqual(3);
+  expect(story.events.length).toBeLessThanOrEqual(7);
+  expect(story.events.map(({text}) => plain(text)).join('\n')).toMatch(/before it is on disk|restart.* without entr/);
+  expect(story.picture.messages).toContainEqual(
+    expect.objectContaining({to: expect.stringMatching(/^client/), text: 'ok'}),
+  );
+  const again = runPlan(parseRecordedPlan(small.plan, 'small'), {seed: small.seed, plant: small.plant});
+  expect(again.record.digest).toBe(small.digest);
+});
+
+test('a known bug is named, with proof, those affected and the workaround', async () => {
+  const {story} = await explained({
+    cluster: {memberCount: 1, release: '3.4.20'},
+    world: {fsyncUsMin: 20_000},
+    traffic: {clientCount: 2, operationsPerSecond: 30},
+    faults: POWER_CUTS,
+    safetyUs: 8_000_000,
+  });
+  expect(story.title).toBe('An acknowledged write was lost');
+  expect(story.cause).toMatchObject({kind: 'known-bug', ids: ['14370']});
+  expect(story.small.members).toBe(1);
+  const lines = storyLines(story, {reproduce: 'etcdsim replay small.json'}).join('\n');
+  expect(lines).toMatch(
+    /^FAILED {2}\S.*\.\nKnown bug: etcd #14370: .*\nProof: with only this bug fixed, \d+ of \d+ runs pass\./,
+  );
+  expect(lines).toContain('What to do: Upgrade to 3.4.21, 3.5.5 or newer');
+  // One failed seed against none can be chance.
+  const variants = story.variants.map((row, at) => (at === 0 ? {...row, failed: 1} : row));
+  const rare = {...story, variants, cause: {...story.cause, isExact: false}};
+  expect(storyLines(rare, {reproduce: ''})[1]).toMatch(/^Possibly/);
+  // No ids, digests or names of checks.
+  expect(lines).not.toMatch(/[0-9a-f]{16}|leader-completeness|acknowledged-append/);
+});
+
+test('the steps of an upgrade are sentences, and the picture has the member lists', () => {
+  const add = (member: string) => ({kind: 'add', member, release: '3.5.19', learner: true});
+  const of = (kind: string) => ({kind, member: 'm2'});
+  const upgrade = [of('stop'), {...of('replace-binary'), release: '3.6.14'}, of('start')];
+  const {plan, seed, finding} = firstFailed({
+    cluster: {memberCount: 1, release: '3.5.19'},
+    traffic: {clientCount: 1, operationsPerSecond: 1},
+    steps: [add('m2'), of('start'), of('promote'), add('m3'), {kind: 'wait', us: 500_000}, ...upgrade],
+    faults: [
+      {
+        kind: 'partition',
+        shape: 'isolate',
+        clientsToo: false,
+        target: {who: 'all'},
+        atUs: 0,
+        durationUs: 60_000_000,
+        when: {step: 'stop'},
+      },
+    ],
+    safetyUs: 60_000_000,
+  });
+  const steps = new StepRecording();
+  const seen = {record: runPlan(plan, {seed, steps}).record, steps, finding};
+  const events = eventsOf(seen);
+  const texts = events.map(({text}) => plain(text));
+  expect(texts.slice(0, 2)).toEqual([
+    'm2, added as a learner, is promoted; in the databases it remains a learner',
+    'm3 is added as a learner',
+  ]);
+  expect(texts.slice(-2).join('; ')).toMatch(/^m2 is (re)?started with 3.6.14; m2 .* exits: membership: too many/);
+  // The run stops during this fault.
+  expect(texts.join()).toContain('cut off');
+  const {lanes, states} = pictureOf(seen, events);
+  expect(lanes.at(-1)?.spans.at(-1)?.role).toBe('exited');
+  expect(states.flatMap(({otherMembers}) => otherMembers)).toContain('m2 learner');
+});
+
+test('the picture links an event to its own request and to its snapshot', async () => {
+  const file = fileURLToPath(new URL('../scenarios/cases/watch-after-snapshot-8411.case.ts', import.meta.url));
+  const run = await runCaseFile(file, {seed: 1, release: '3.3.0', overrides: undefined});
+  const story = caseStory({
+    original: run,
+    small: run,
+    known: undefined,
+    isMinimal: false,
+    trials: 0,
+    command: '',
+    place: '',
+  });
+  const of = (parts: Story['picture']['operations' | 'messages'] = [], words: string) => {
+    const at = story?.events.findIndex(({text}) => plain(text).includes(words));
+    return parts.filter(({event}) => event === at).map(({text}) => text);
+  };
+  expect(of(story?.picture.messages, 'receives a snapshot')).toEqual(['snapshot']);
+  expect(of(story?.picture.operations, 'ok, revision 2')).toEqual([expect.stringMatching(/ok, revision 2$/)]);
+});
+
+test('requests after the failure are removed, and a search that a limit ended says so', async () => {
+  const run = firstFailed(
+    {
+      cluster: {memberCount: 3, release: '3.6.0'},
+      world: {linkLatencyUsMin: 100, linkLatencyUsSpread: 100, fsyncUsSpread: 50_000},
+      traffic: {clientCount: 2, keyCount: 1, operationsPerSecond: 200},
+      safetyUs: 20_000_000,
+    },
+    'stale-read',
+  );
+  const failure = {plant: 'stale-read', cure: {kind: 'no-defect'}} as const;
+  const short = untilFailure(run, failure, () => true);
+  expect(short.finding.atUs).toBe(run.finding.atUs);
+  expect(short.record.operations.length).toBeLessThan(run.record.operations.length / 2);
+  let seconds = 0;
+  // The time is over before the first trial.
+  const cpuSeconds = () => (seconds += 1_000);
+  const {story} = (await explainRun(run, {command: '', limits: {...limits, cpuSeconds}})) ?? {};
+  expect(story && storyLines(story, {reproduce: '', shrink: 'again'}).at(-1)).toBe(
+    'A limit ended the search for a smaller case. To continue: again',
+  );
+});
+
+test('a read that misses a lost write is not added if it costs hundreds of requests', () => {
+  // After its restart, this release rejects all writes, and clients repeat them.
+  const plan = parsePlan(
+    {
+      planVersion: 1,
+      cluster: {memberCount: 1, release: '3.4.20'},
+      traffic: {clientCount: 1, keyCount: 1, operationsPerSecond: 1, workloads: {users: 1}},
+      faults: [{kind: 'kill', atUs: 1_399_000, durationUs: 100_000, target: {who: 'all'}}],
+      safetyUs: 1_600_000,
+      continues: true,
+    },
+    'test',
+  );
+  const runs = SEEDS.flatMap((seed) => failedRunIn(runPlan(plan, {seed}).record, plan) ?? []);
+  const run = runs.find(({record, finding}) => {
+    const lost = lostWriteIn(record, finding);
+    return lost !== undefined && lost.read === undefined && record.operations.length < 25;
+  });
+  const failure = {cure: {kind: 'fixes', ids: ['14355'], needs: [], evidence: 'likely'}} as const;
+  expect(run && withMissedRead(run, failure, () => true).record.operations.length).toBeLessThanOrEqual(50);
+});
+
+test('a watch that is rejected for its token belongs to #12385, not to the other fix of the same release', async () => {
+  const file = fileURLToPath(new URL('../scenarios/cases/watch-with-expired-token-12385.case.ts', import.meta.url));
+  const verdictWith = async (fix: string) =>
+    (await runCaseFile(file, {seed: 1, release: '3.5.5', fixes: [fix], overrides: undefined})).verdict;
+  expect([await verdictWith('12385'), await verdictWith('14296')]).toEqual(['ok', 'violation']);
+});
+
+test('clients that stay without a valid token on 3.3 belong to #12165', async () => {
+  const run = firstFailed({
+    cluster: {memberCount: 1, release: '3.3.27'},
+    traffic: {clientCount: 1, workloads: {users: 1}},
+    faults: [{kind: 'kill', atUs: 4_000_000, durationUs: 100_000, target: {who: 'all'}}],
+    safetyUs: 5_000_000,
+  });
+  expect(run.finding.message).toContain('invalid auth token');
+  expect((await findFailure(run, () => true)).cure).toMatchObject({ids: ['12165']});
+});
+
+test('wrong data of the v2 API is one symptom, whichever request shows it', () => {
+  const symptoms = [
+    'index 47 is of the removal of /k2, and also of /k1 = "0.47"',
+    'index 19 is of /k2 = "1.27", and also of /k0 = "0.23"',
+    'did not exist at index 41, but /k2 = "0.1" was written at index 40',
+    'had the value of index 45 at index 47, but index 46 is /k1 = "0.2"',
+    'was executed at index 1, but index 20 had been returned before it was sent',
+    'returned index 5 to a watch from index 6',
+  ].map((message) => symptomOf({check: 'v2-api', message}));
+  expect(symptoms.map((symptom) => symptom === symptoms[0])).toEqual([true, true, true, true, true, false]);
+});
+
+test('failures with different symptoms and one cause are one group', async () => {
+  const overrides = [
+    {path: 'safetyUs', value: 2_000_000},
+    {path: 'cluster.flags', value: {}},
+    {path: 'cluster.memberCount', value: 3},
+    {path: 'traffic.workloads', value: {}},
+  ];
+  const failure = {scenario: 'healthy', verdict: 'violation' as const, digest: undefined, seconds: 1, saved: undefined};
+  const startOf = () => ({plant: 'stale-read', overrides});
+  const next = (after: number) => SEEDS.find((seed) => seed > after && failedRunOf({...failure, seed}, startOf())) ?? 0;
+  const first = next(0);
+  const runs = [
+    {...failure, seed: first, check: 'linearizability', message: 'one'},
+    {...failure, seed: next(first), check: 'revision-monotonic', message: 'another'},
+  ];
+  const causes = await causesOf(runs, {startOf, hasTime: () => true});
+  expect(causes.map((cause) => [titleOf(cause), cause.runs.length])).toEqual([['deliberate defect stale-read', 2]]);
+  // Without time for experiments the signature decides.
+  const apart = await causesOf(runs, {startOf, hasTime: () => false});
+  expect(apart.map(({runs: own}) => own.length)).toEqual([1, 1]);
+});
+
+test('a signature has no names, numbers and keys', () => {
+  const one = signatureOf({check: 'panic', message: 'm3 exited: tocommit(12) is out of range (put k0=1 (x))'});
+  expect(one).toBe(signatureOf({check: 'panic', message: 'm1 exited: tocommit(7) is out of range (put k9=5 (y))'}));
+  expect(one).not.toBe(signatureOf({check: 'panic', message: 'm1 exited: no space left'}));
+  const listed = (message: string) => signatureOf({check: 'cluster-life', message});
+  expect(listed('m4 lists  http://m5:2380 voter, m4 http://m4:2380 voter')).toBe(
+    listed('m3 lists m4 http://m4:2380 voter,  http://m5:2380 voter'),
+  );
+});
+
+test('the bug of a smaller run is not blamed if its fix helps the original run only by chance', async () => {
+  // Reduced to one member, this run also fails because 0.4 does not sync its log then.
+  const plan = parsePlan({planVersion: 1, ...LOST_INDEX}, 'test');
+  const {record} = runPlan(plan, {seed: 2});
+  // The fix changes responses of the v2 API, but no event.
+  const fixed = runPlan(plan, {seed: 2, fixes: ['2245']}).record;
+  expect(fixed.statistics.eventCount).toBe(record.statistics.eventCount);
+  expect(fixed.digest).not.toBe(record.digest);
+  const run = failedRunIn(record, plan);
+  const explanation = run && (await explainRun(run, {command: '', limits: {...limits, trialsMax: 300}}));
+  expect(explanation?.story.cause).toMatchObject({ids: ['2245']});
+});
+
+test('a lease that ends too early is a symptom of its own', () => {
+  const early = {check: 'linearizability', message: 'end of lease 1 took place before the lease can have ended'};
+  expect(symptomOf(early)).not.toBe(symptomOf({check: 'durability', message: 'revision 20 has no write'}));
+});

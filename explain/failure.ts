@@ -1,0 +1,322 @@
+// explain/failure.ts: why a run failed, as an experiment: the change that makes it pass. Only known bugs and deliberate defects can be
+// removed from a simulated release; everything else is a new failure, and is recognized by its signature.
+import type {RunRecord} from '../history/run-record.ts';
+import type {Finding} from '../history/verdict.ts';
+import {guaranteeOf} from '../reports/guarantees.ts';
+import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
+import type {Plan} from '../scenarios/plan.ts';
+import {releasesOf} from '../scenarios/plan.ts';
+import type {RunOptions} from '../scenarios/run-plan.ts';
+import {runPlan} from '../scenarios/run-plan.ts';
+import type {IsSameBefore, KnownCause, Repeat} from './prove-cause.ts';
+import {causeAmong, confirmCause} from './prove-cause.ts';
+
+/** A failed run of a plan. */
+export interface FailedRun {
+  readonly plan: Plan;
+  readonly seed: number;
+  readonly plant?: string | undefined;
+  readonly record: RunRecord;
+  /** What is explained. A run of an old release can have findings of several bugs. */
+  readonly finding: Finding;
+}
+
+/** The change that makes the run pass. */
+export type Cure =
+  | {
+      readonly kind: 'fixes';
+      readonly ids: readonly string[];
+      /** See FoundCause, also for `evidence`. */
+      readonly needs: readonly string[];
+      readonly evidence: 'exact' | 'likely';
+    }
+  | {readonly kind: 'no-defect'};
+
+/** Why a run failed. */
+export interface Failure {
+  readonly plant?: string | undefined;
+  /** Undefined: no known bug or defect explains it. */
+  readonly cure: Cure | undefined;
+  /** The run passes without some known bugs, but it is not clear which of them matters, or the time ended before all were tried. */
+  readonly isUndecided?: boolean;
+  /** Many seeds fail with the cause, and none without it. */
+  readonly isConfirmed?: boolean;
+}
+
+/** Ends a search for a cause whose time is over. */
+class TimeIsUp extends Error {}
+
+/** Wrong data first, then other failures that clients notice. */
+const RANKS: Readonly<Record<string, number>> = {
+  durability: 0,
+  panic: 2,
+  'member-death': 3,
+  liveness: 3,
+  'cluster-life': 3,
+  // What the code of a case noticed; the checks say more.
+  expectation: 3.5,
+};
+
+/** A broken rule that only members notice. */
+const HIDDEN = 4;
+
+/** From 0, wrong data, to HIDDEN. */
+const severityOf = (finding: Finding): number =>
+  guaranteeOf(finding).isForClients ? (RANKS[finding.check] ?? 1) : HIDDEN;
+
+/** The finding that users care about most: wrong data, then a cluster that does not serve them, then a broken rule between members. */
+export function mainFinding({findings}: Pick<RunRecord, 'findings'>): Finding | undefined {
+  return findings.filter(({kind}) => kind === 'violation').toSorted((a, b) => severityOf(a) - severityOf(b))[0];
+}
+
+/** The same failure with other names, numbers, keys and times has the same signature. */
+export function signatureOf({check, message}: Pick<Finding, 'check' | 'message'>): string {
+  const masked = message
+    // How often it happened in that run.
+    .replace(/; and \d+ more$/, '')
+    .replaceAll(/\b[0-9a-f]{12,16}\b/g, '#')
+    .replaceAll(/\([^()]*(\([^()]*\)[^()]*)*\)/g, '(…)')
+    .replaceAll(/\bm\d+\b/g, 'member')
+    .replaceAll(/\d+/g, '#')
+    // Lists of members: which of them is wrong, and its place in the list, differ.
+    .replaceAll(/(?:\w* ?http:\/\/\S+ (?:voter|learner)(?:, )?)+/g, '(members)');
+  return `${check}: ${masked.slice(0, 160)}`;
+}
+
+/** Which of these checks notices wrong data depends on what clients happen to send next. */
+const DATA_CHECKS = new Set(['durability', 'linearizability', 'revision-monotonic', 'serializable-read']);
+/** The name of these checks says little: what failed is in the message. */
+const MESSAGE_CHECKS = new Set(['panic', 'member-death', 'cluster-life', 'audit', 'expectation', 'v2-api']);
+
+/** The same holds for these messages of the check of the v2 API. */
+const V2_DATA = /, and also of |(?:did not exist|was executed) at index|had the value of index/;
+
+/** Did a client receive wrong data from the KV service? */
+export const isWrongData = ({check}: Pick<Finding, 'check'>): boolean => DATA_CHECKS.has(check);
+
+/** What went wrong. Unlike a signature, it stays the same if clients send other requests. */
+export function symptomOf(finding: Pick<Finding, 'check' | 'message'>): string {
+  const {check, message} = finding;
+  // A smaller run must still show the lease: its deleted keys alone look like any other wrong data.
+  if (message.includes('before the lease can have ended')) return 'a lease ended too early';
+  if (isWrongData(finding)) return 'wrong data';
+  if (check === 'v2-api' && V2_DATA.test(message)) return 'wrong data of the v2 API';
+  if (MESSAGE_CHECKS.has(check)) return signatureOf(finding);
+  const error = /(?:error was|rejected with) "([^"\d]*)/.exec(message)?.[1] ?? '';
+  return [check, guaranteeOf(finding).title, message.startsWith('watch ') ? 'watch' : '', error].join(': ');
+}
+
+/** The finding of a run that has the symptom of `like`, whatever else went wrong in it. */
+export function findingLike(like: Finding, {findings}: Pick<RunRecord, 'findings'>): Finding | undefined {
+  const symptom = symptomOf(like);
+  return mainFinding({findings: findings.filter((finding) => symptomOf(finding) === symptom)});
+}
+
+/** The run of a record with its main finding; undefined: it did not fail. */
+export function failedRunIn(record: RunRecord, plan: Plan): FailedRun | undefined {
+  const {seed, plant, verdict} = record;
+  const finding = mainFinding(record);
+  return verdict === 'violation' && finding !== undefined ? {plan, seed, plant, record, finding} : undefined;
+}
+
+type Changes = Pick<RunOptions, 'plant' | 'fixes'>;
+
+/** Without the cause. */
+export const without = ({plant, cure}: Failure): Changes => {
+  if (cure === undefined) return {plant};
+  return cure.kind === 'no-defect' ? {} : {plant, fixes: cure.ids};
+};
+
+/** With the cause alone, and what it needs: without all other known bugs. */
+const withOnly = ({plant, cure}: Failure, releases: readonly string[]): Changes => {
+  const ids = cure?.kind === 'fixes' ? [...cure.ids, ...cure.needs] : [];
+  return {plant, fixes: fixableBugsIn(releases).filter((id) => !ids.includes(id))};
+};
+
+/** A run that passes lasts longer than one that fails, because clients must prove afterwards that the cluster works. */
+const PATIENCE = 2;
+
+/** Search, proof and variants need many of the same runs. */
+const KNOWN_RUNS = new WeakMap<Plan, Map<string, Pick<RunRecord, 'findings'>>>();
+
+/** What a run of the plan finds. Each run is made once. */
+export function findingsOf(
+  plan: Plan,
+  options: Changes & Pick<RunOptions, 'seed' | 'untilEvent'>,
+): Pick<RunRecord, 'findings'> {
+  const {seed, plant, fixes = [], untilEvent} = options;
+  const known = KNOWN_RUNS.get(plan) ?? new Map<string, Pick<RunRecord, 'findings'>>();
+  KNOWN_RUNS.set(plan, known);
+  const whole = [seed, plant, ...fixes].join();
+  const part = `${whole} until ${untilEvent}`;
+  const found = known.get(whole) ?? known.get(part);
+  if (found !== undefined) return found;
+  const {findings, statistics} = runPlan(plan, options).record;
+  known.set(statistics.eventCount === untilEvent ? part : whole, {findings});
+  return {findings};
+}
+
+/**
+ * Does the run fail in the same way if its only bug is the cause of that failure, and not without it? Then it has the same cause. A run that only passes
+ * without that cause proves less: see prove-cause.ts. One that fails in both ways has another reason, such as a step that cannot work.
+ */
+export const hasSameCause = (run: FailedRun, failure: Failure): boolean =>
+  failure.cure !== undefined &&
+  isExplainedBy(run, failure) &&
+  (failure.cure.kind === 'no-defect' || failsWith(run, withOnly(failure, releasesOf(run.plan))));
+
+/** Does the run fail in the same way with this change? A history is checked at the end, so only a run that stopped at its failure can be cut short. */
+function failsWith(run: FailedRun, changes: Changes): boolean {
+  const {plan, seed, record, finding} = run;
+  const untilEvent = stopsAtFailure(run) && !isWrongData(finding) ? PATIENCE * record.statistics.eventCount : undefined;
+  return findingLike(finding, findingsOf(plan, {seed, ...changes, untilEvent})) !== undefined;
+}
+
+/** True: no known bug is the cause. */
+export const isNew = (run: FailedRun): boolean =>
+  failsWith(run, withOnly({plant: run.plant, cure: undefined}, releasesOf(run.plan)));
+
+/** Does the failure of the run disappear without that cause? */
+export const isExplainedBy = (run: FailedRun, failure: Failure): boolean =>
+  failure.cure !== undefined && !failsWith(run, without(failure));
+
+/** Is that known bug alone enough for the failure? Its fix then does not help if a second bug has the same effect later in the run. */
+export const isEnoughFor = (run: FailedRun, failure: Failure): boolean =>
+  failure.cure?.kind === 'fixes' && failsWith(run, withOnly(failure, releasesOf(run.plan))) && !isNew(run);
+
+/** Of a cause that consists of several bugs, one whose fix is enough for this run; undefined: there is none. */
+export function singleCause(run: FailedRun, {plant, cure}: Failure): Failure | undefined {
+  if (cure?.kind !== 'fixes' || cure.ids.length === 1) return undefined;
+  return cure.ids
+    .map((id): Failure => ({plant, cure: {...cure, ids: [id], evidence: 'likely'}}))
+    .find((one) => isExplainedBy(run, one));
+}
+
+/** Names the cause of a failed run by repeating it a dozen times or more. Without time the cause remains undecided. */
+export async function findFailure(run: FailedRun, hasTime: () => boolean): Promise<Failure> {
+  const {plan, plant, finding} = run;
+  if (plant !== undefined && !failsWith(run, {})) return {plant, cure: {kind: 'no-defect'}};
+  try {
+    const candidates = fixableBugsIn(releasesOf(plan));
+    const found = await causeAmong(candidates, symptomOf(finding), repeatOf(run, hasTime), sameBeforeOf(run));
+    if (found?.evidence === 'open') return {plant, cure: undefined, isUndecided: true};
+    return {plant, cure: found && {kind: 'fixes', ...found, evidence: found.evidence}};
+  } catch (error) {
+    if (!(error instanceof TimeIsUp)) throw error;
+    return {plant, cure: undefined, isUndecided: true};
+  }
+}
+
+/** Variations have other seeds. Throws TimeIsUp. */
+const repeatOf =
+  (run: FailedRun, hasTime: () => boolean): Repeat =>
+  async (fixes, variation) => {
+    if (!hasTime()) throw new TimeIsUp();
+    const seed = variation === 0 ? run.seed : variation;
+    return failsWith({...run, seed}, {plant: run.plant, fixes}) ? symptomOf(run.finding) : undefined;
+  };
+
+/** False: the failure was found in the history after the run. */
+const stopsAtFailure = ({record, finding}: FailedRun): boolean => finding.atEvent === record.statistics.eventCount;
+
+/** Undefined: the failure was found in the history after the run, so there is no event to compare with. */
+function sameBeforeOf(run: FailedRun): IsSameBefore | undefined {
+  if (!stopsAtFailure(run)) return undefined;
+  const {plan, seed, plant, record} = run;
+  const before = {seed, plant, untilEvent: record.statistics.eventCount - 1};
+  let digest: string | undefined;
+  return async (fixes) => {
+    digest ??= runPlan(plan, before).record.digest;
+    return runPlan(plan, {...before, fixes}).record.digest === digest;
+  };
+}
+
+/**
+ * The failure, if its cause holds for many seeds; else as a new one. `known`: the runs that confirmed it. `run` is a small run that fails for the same
+ * reason.
+ */
+export async function confirmFailure(
+  failure: Failure,
+  run: FailedRun,
+  hasTime: () => boolean,
+): Promise<{readonly failure: Failure; readonly known?: KnownCause}> {
+  const {cure} = failure;
+  if (cure?.kind !== 'fixes' || cure.evidence === 'exact') return {failure};
+  const own = {candidates: fixableBugsIn(releasesOf(run.plan)), failure: symptomOf(run.finding)};
+  try {
+    const confirmed = await confirmCause(cure.ids, own, repeatOf(run, hasTime));
+    return confirmed === undefined ? {failure: {...failure, cure: undefined}} : {failure, known: confirmed};
+  } catch (error) {
+    if (!(error instanceof TimeIsUp)) throw error;
+    return {failure};
+  }
+}
+
+/** Did only members notice it? */
+export const isHidden = (finding: Finding): boolean => severityOf(finding) === HIDDEN;
+
+const SLOW_DISK_SEEDS = 20;
+
+/** Runs changed plans, and recognizes the failure. */
+export class FailureTrials {
+  private readonly original: FailedRun;
+  private readonly failure: Failure | undefined;
+  /** Plans with a symptom whose cause was checked: their other seeds need no second run. */
+  private readonly checked = new Set<string>();
+  private isSlowDiskSafe: boolean | undefined;
+
+  /** Without `failure`, the cause is not known yet. It must then be checked with the original run later. */
+  constructor(original: FailedRun, failure?: Failure) {
+    this.original = original;
+    this.failure = failure;
+  }
+
+  /** The finding of a trial that stands for the original one. */
+  findingIn(record: RunRecord): Finding | undefined {
+    const {finding, plan} = this.original;
+    // No experiment can show the cause of a new failure, so its message must stay the same.
+    if (this.isUnexplained) return record.findings.find((one) => signatureOf(one) === signatureOf(finding));
+    const same = findingLike(finding, record);
+    // One problem of an upgrade shows in several ways, and some of them need far fewer steps.
+    if (same !== undefined || plan.steps.length === 0) return same;
+    const other = mainFinding(record);
+    return other !== undefined && !isHidden(other) && severityOf(other) <= severityOf(finding) ? other : undefined;
+  }
+
+  private get isUnexplained(): boolean {
+    return this.failure !== undefined && this.failure.cure === undefined;
+  }
+
+  /** Runs the plan; returns the record if it fails for the same reason. */
+  readonly repeat = (plan: Plan, seed: number, eventCountMax?: number): RunRecord | undefined => {
+    const {original} = this;
+    const {plant} = original;
+    if (plan === original.plan && seed === original.seed) return original.record;
+    // With too little time to recover, a cluster fails without any bug.
+    if (this.isUnexplained && plan.livenessUs < original.plan.livenessUs) return undefined;
+    if (plan.world.fsyncUsMin > original.plan.world.fsyncUsMin && !this.allowsSlowDisk(plan)) return undefined;
+    const {record} = runPlan(plan, {seed, plant, untilEvent: eventCountMax});
+    const finding = record.verdict === 'violation' ? this.findingIn(record) : undefined;
+    if (finding === undefined || record.statistics.eventCount === eventCountMax) return undefined;
+    const key = JSON.stringify([plan, symptomOf(finding)]);
+    if (!this.checked.has(key) && !this.hasCause({plan, seed, plant, record, finding})) return undefined;
+    this.checked.add(key);
+    return record;
+  };
+
+  /** A slower disk can show another bug with the same symptom, which has no part in the original run. */
+  private allowsSlowDisk(plan: Plan): boolean {
+    const {failure, original} = this;
+    if (failure?.cure === undefined) return false;
+    const isOther = (seed: number) => findingLike(original.finding, findingsOf(plan, {seed, ...without(failure)}));
+    this.isSlowDiskSafe ??= !Array.from({length: SLOW_DISK_SEEDS}, (_, at) => at + 1).some(isOther);
+    return this.isSlowDiskSafe;
+  }
+
+  private hasCause(run: FailedRun): boolean {
+    const {failure, original} = this;
+    const isSame = symptomOf(run.finding) === symptomOf(original.finding);
+    if (failure === undefined) return isSame || !isNew(run);
+    return this.isUnexplained || (isSame ? isExplainedBy(run, failure) : hasSameCause(run, failure));
+  }
+}

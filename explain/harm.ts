@@ -1,0 +1,111 @@
+// explain/harm.ts: a broken rule of raft means little to a user. The small run continues until a client notices something: a lost write, a
+// stale read, a member that exited.
+import type {Finding} from '../history/verdict.ts';
+import {NO_WEIGHTS} from '../scenarios/draw.ts';
+import type {Plan} from '../scenarios/plan.ts';
+import {runPlan} from '../scenarios/run-plan.ts';
+import type {FailedRun, Failure} from './failure.ts';
+import {FailureTrials, failedRunIn, findingLike, hasSameCause, isHidden, isNew} from './failure.ts';
+import {lostWriteIn} from './lost-write.ts';
+import {MANY_OPERATIONS, withLittleTraffic, withSlowFsync} from './shrink-plan.ts';
+
+/** Requests per second, with reads, so that clients can notice what is missing. */
+const RATE = 20;
+const HARM_SEEDS = 5;
+const CRASH_SEEDS = 12;
+const READ_SEEDS = 16;
+/** A fault waits until clients have written something. */
+const FAULTS_AT_US = [3_000_000, 6_000_000, 9_000_000];
+const FAULT_US = 100_000;
+const AFTER_US = 1_000_000;
+
+/** Members that exit or a cluster that does not recover are bad, but wrong data is worse. */
+const UNAVAILABLE: ReadonlySet<Finding['check']> = new Set(['panic', 'member-death', 'liveness', 'cluster-life']);
+
+const seedsTo = (last: number): number[] => Array.from({length: last}, (_, at) => at + 1);
+
+/**
+ * A run that continues after a broken rule, and harms a client for the same reason; undefined: none that was tried does. Wrong data is preferred.
+ * `original`: it has the faults that `run` no longer needs to break the rule.
+ */
+export function findHarm(
+  run: FailedRun,
+  original: FailedRun,
+  failure: Failure,
+  hasTime: () => boolean,
+): FailedRun | undefined {
+  let found: FailedRun | undefined;
+  for (const [changed, seed] of harmfulPlans(run, original)) {
+    if (!hasTime()) break;
+    const plan = {...changed, continues: true};
+    const next = failedRunIn(runPlan(plan, {seed, plant: run.plant}).record, plan);
+    if (next === undefined || isHidden(next.finding)) continue;
+    const isWorst = !UNAVAILABLE.has(next.finding.check);
+    if (found !== undefined && !isWorst) continue;
+    const isSame =
+      failure.cure === undefined
+        ? findingLike(run.finding, next.record) !== undefined && isNew(next)
+        : hasSameCause(next, failure);
+    if (!isSame) continue;
+    if (isWorst) return next;
+    found = next;
+  }
+  return found;
+}
+
+/** The cheapest first: crashes of all members, the plan as it is, the plan with reads and writes, the original one. */
+function* harmfulPlans({plan, seed}: FailedRun, original: FailedRun): Generator<readonly [Plan, seed: number]> {
+  const reading = withLittleTraffic(plan, RATE);
+  for (const kind of ['power-off', 'kill'] as const) {
+    const isUsed = original.plan.faults.some((fault) => ('how' in fault ? fault.how : fault.kind).startsWith(kind));
+    if (!isUsed || plan.steps.length > 0) continue;
+    const faults = FAULTS_AT_US.map((atUs) => ({kind, atUs, durationUs: FAULT_US, target: {who: 'all' as const}}));
+    const crash = {...reading, faults, safetyUs: Math.max(...FAULTS_AT_US) + AFTER_US};
+    for (const other of seedsTo(CRASH_SEEDS)) yield [withSlowFsync(crash) ?? crash, other];
+  }
+  yield [plan, seed];
+  for (const other of seedsTo(HARM_SEEDS)) yield [{...reading, safetyUs: plan.safetyUs + AFTER_US}, other];
+  if (original.plan !== plan) yield [original.plan, original.seed];
+}
+
+/** If a write is lost, a run like this one in which a client then reads its key. Else, or if there is none, the run itself. */
+export function withMissedRead(run: FailedRun, failure: Failure, hasTime: () => boolean): FailedRun {
+  const lost = lostWriteIn(run.record, run.finding);
+  if (lost === undefined || lost.read !== undefined) return run;
+  const trials = new FailureTrials(run, failure);
+  const {traffic} = run.plan;
+  // After the safety phase, clients write before they read. So it must last until the members serve again.
+  const faults = run.plan.faults.map((fault) =>
+    fault.kind === 'power-off' ? {...fault, durationUs: Math.min(fault.durationUs, FAULT_US)} : fault,
+  );
+  const safetyUs = Math.max(run.plan.safetyUs, ...faults.map(({atUs}) => atUs + AFTER_US));
+  const weights = {...NO_WEIGHTS, put: 1, get: 1};
+  for (const factor of [1, 2, 4, 8]) {
+    const reading = {...traffic, weights, keyCount: 1, operationsPerSecond: traffic.operationsPerSecond * factor};
+    const plan = {...run.plan, continues: true, faults, safetyUs: safetyUs + AFTER_US, traffic: reading};
+    const found: FailedRun[] = [];
+    for (const seed of seedsTo(READ_SEEDS)) {
+      const record = hasTime() ? trials.repeat(plan, seed) : undefined;
+      const finding = record && trials.findingIn(record);
+      if (record === undefined || finding === undefined) continue;
+      if (lostWriteIn(record, finding)?.read !== undefined) found.push({...run, plan, seed, record, finding});
+    }
+    const [shortest] = found.toSorted((a, b) => a.record.operations.length - b.record.operations.length);
+    if (shortest === undefined) continue;
+    const withRead = untilRead(shortest, trials);
+    // Clients of a member that rejects all writes repeat them until the run ends. One read is not worth hundreds of requests.
+    const operationsMax = Math.max(MANY_OPERATIONS, 2 * run.record.operations.length);
+    return withRead.record.operations.length <= operationsMax ? withRead : run;
+  }
+  return run;
+}
+
+/** Without the traffic after the read that misses the write. */
+function untilRead(run: FailedRun, trials: FailureTrials): FailedRun {
+  const readUs = lostWriteIn(run.record, run.finding)?.read?.callUs ?? run.plan.safetyUs;
+  const faults = run.plan.faults.filter(({atUs}) => atUs < readUs);
+  const plan = {...run.plan, faults, safetyUs: Math.min(run.plan.safetyUs, readUs + FAULT_US)};
+  const record = trials.repeat(plan, run.seed);
+  const finding = record && trials.findingIn(record);
+  return record && finding && lostWriteIn(record, finding)?.read ? {...run, plan, record, finding} : run;
+}

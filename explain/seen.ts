@@ -1,0 +1,30 @@
+// explain/seen.ts: what the events of a failure are taken from, and words that several kinds of them share.
+import {describeBytes} from '../base/byte-string.ts';
+import type {StepRecording} from '../cluster/evidence/step-recording.ts';
+import type {RunRecord} from '../history/run-record.ts';
+import type {Finding} from '../history/verdict.ts';
+import type {StoryEvent} from '../reports/story.ts';
+
+/** Padding that the traffic adds to values. */
+const PADDING = /\.{4,}$/;
+
+/** An event with its importance: 0 is always shown. */
+export interface Candidate extends StoryEvent {
+  readonly rank: number;
+}
+
+export interface Seen {
+  readonly record: RunRecord;
+  readonly steps: Pick<StepRecording, 'messages' | 'states' | 'nameOf'>;
+  readonly finding: Finding;
+}
+
+/** A value without the padding that the traffic adds. */
+export const shortValue = (value: string): string => describeBytes(value.replace(PADDING, '')).slice(0, 40);
+
+/** The name of a client in texts and lanes. */
+export const clientName = (client: number): string => `client ${client}`;
+
+/** Until then, something can have caused the failure. A lost write is found at its own time, and lost later. */
+export const endOf = ({record: {statistics}, finding: {check, atUs}}: Seen): number =>
+  check === 'durability' ? statistics.simulatedUs : (atUs ?? statistics.simulatedUs);

@@ -1,0 +1,100 @@
+// explain/tell.ts: makes the document of a failure (reports/story.ts) from the run that shows it.
+
+import {findPlant} from '../cluster/plants.ts';
+import type {RunRecord} from '../history/run-record.ts';
+import {guaranteeOf} from '../reports/guarantees.ts';
+import type {Cause, Story, Text} from '../reports/story.ts';
+import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
+import {eventsOf, startFailure} from './events.ts';
+import {isOutdated, lostWriteIn} from './lost-write.ts';
+import type {Needed} from './needs.ts';
+import {needsText} from './needs.ts';
+import {pictureOf} from './picture.ts';
+import type {Seen} from './seen.ts';
+
+/** The part of a title that says what is wrong. */
+const BAD_WORDS =
+  /does not start|did not work|exited on its own|lost|old data|same revision|missed an event|without permission|contradict each other|did not recover|different \w+|rejected|wrong \w+|twice|too early|too late|in parts|damaged|went back|ignored|failed$/;
+
+/** What the run alone does not say. */
+export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' | 'original' | 'small'> {
+  readonly originalRun: RunRecord;
+  /** The command that makes the original run again. */
+  readonly command: string;
+  /** In place of the title that the check gives. */
+  readonly title?: string | undefined;
+  /** Becomes a part of the title. */
+  readonly needed: Needed;
+}
+
+/** `seen`: the small run. */
+export function storyOf(found: Seen, {originalRun, command, title: given, needed, ...rest}: Told): Story {
+  const seen = {...found, finding: asLostWrite(found)};
+  const {record, finding} = seen;
+  const events = eventsOf(seen);
+  const guarantee = guaranteeOf(finding);
+  const failedStart = startFailure(record, finding);
+  const title = given ?? failedStart ?? oldDataTitle(seen) ?? guarantee.title;
+  const {rule, source} = failedStart === undefined ? guarantee : UPGRADE;
+  const {scenario, seed, releases, codeVersion, digest} = originalRun;
+  return {
+    ...rest,
+    title: `${title}${needsText(title, record, needed)}`,
+    emphasis: BAD_WORDS.exec(title)?.[0],
+    why: whyOf(rest.cause, finding.message),
+    run: {scenario, seed, releases, command, codeVersion, digest},
+    events,
+    guarantee: {text: rule, source, check: found.finding.check},
+    picture: pictureOf(seen, events),
+  };
+}
+
+const UPGRADE = {
+  rule: 'a healthy cluster can change its release in the documented way, one member at a time',
+  source: 'etcd documentation, "Upgrading etcd clusters"',
+};
+
+/** Undefined: the finding is not about a read that misses the last write. */
+function oldDataTitle({record, finding: {check, operations = []}}: Seen): string | undefined {
+  const isOld = record.operations.some((one) => one.id === operations[0] && isOutdated(one, record));
+  return check === 'linearizability' && isOld ? 'A read returned old data' : undefined;
+}
+
+/** A lost write is explained as one, whichever check noticed it. */
+function asLostWrite({record, finding}: Seen): Seen['finding'] {
+  const lost = lostWriteIn(record, finding);
+  if (lost === undefined) return finding;
+  // A compacted deletion leaves nothing in the store, so a lower revision does not show that data is lost.
+  const isCompacted =
+    record.calls?.some(({method}) => method === 'KV/Compact') === true &&
+    record.operations.findLast(({request}) => request.kind !== 'range')?.request.kind === 'delete-range';
+  if (isCompacted && finding.message.includes('ended at revision'))
+    return {...finding, check: 'revision-monotonic', atUs: record.statistics.simulatedUs};
+  return {...finding, check: 'durability', operations: [lost.write.id, ...(finding.operations ?? [])]};
+}
+
+function whyOf(cause: Cause, message: string): Text {
+  if (cause.kind === 'defect') return [`Deliberate defect: ${cause.summary}.`];
+  return cause.kind === 'known-bug' ? [`${cause.title}.`] : [message];
+}
+
+export const defectCause = (plant: string): Cause => ({
+  kind: 'defect',
+  name: plant,
+  summary: findPlant(plant).summary,
+});
+
+/** `isExact`: see reports/story.ts. */
+export function bugCause(ids: readonly string[], isExact: boolean): Cause {
+  const bugs = ids.flatMap((id) => KNOWN_BUGS.get(id) ?? []);
+  const [first] = bugs;
+  return {
+    kind: 'known-bug',
+    ids,
+    title: bugs.map(({title}) => title).join('; '),
+    affects: first?.affects ?? '',
+    workaround: first?.workaround ?? '',
+    isExact,
+    ...(bugs.every(({isByDesign}) => isByDesign === true) ? {isByDesign: true} : {}),
+  };
+}

@@ -1,0 +1,98 @@
+// library/api/case.ts: cases, their options and their results.
+import type {Context} from './cluster.ts';
+import type {Flags} from './member.ts';
+
+/** The cluster of a case. */
+export interface ClusterOptions {
+  /** Number of initial members: m1, m2, …, from 1 to 9. Default: 3. */
+  readonly members?: number;
+  /** Release of all members ('3.5.33', or '3.5' for its newest patch), or by member. Default: the newest release. */
+  readonly release?: string | Readonly<Record<string, string>>;
+  readonly flags?: Flags;
+  /** The same seed gives the same run; another seed changes the timing. Default: 1. */
+  readonly seed?: number;
+  /** Folder of the files that flags name, such as the keys of --auth-token. Default: the current one. */
+  readonly directory?: string;
+  /** Run on these real binaries instead: `{'3.5.33': '/usr/bin/etcd'}`. */
+  readonly etcd?: Readonly<Record<string, string>>;
+}
+
+/** Options of a case. Ranges of releases are written as in bug reports: '3.4.34+, 3.5.16+, 3.6', '3.0.0-3.0.4', '3.4-3.7'. */
+export interface CaseOptions extends ClusterOptions {
+  /** The releases in which the case makes sense, for example '3.4-3.7' for learners. It is skipped in others. */
+  readonly appliesTo?: string;
+  /** The case must fail in exactly these releases. Default: in none. */
+  readonly brokenIn?: string;
+  /** Part of the failure in those releases. Any other failure is treated as another bug. */
+  readonly brokenAs?: string | RegExp;
+  /** Releases that are not simulated correctly yet. `brokenIn` says what real etcd does. */
+  readonly notSimulated?: {readonly releases: string; readonly why: string};
+  /** Findings that the case accepts. They are printed and do not fail the case. */
+  readonly accept?: readonly {readonly check: string; readonly why: string}[];
+}
+
+/** The code of a case. */
+export type CaseBody = (context: Context) => Promise<void>;
+
+/** A case, made with defineCase(). */
+export interface Case {
+  readonly kind: 'etcdsim-case';
+  readonly title: string;
+  readonly options: CaseOptions;
+  readonly run: CaseBody;
+}
+
+/**
+ * `ok`: all checks passed. `violation`: the case failed, or etcd broke a guarantee. `unknown`: a check has no result. `error`: etcdsim itself
+ * failed, which says nothing about etcd.
+ */
+export type Verdict = 'ok' | 'violation' | 'unknown' | 'error';
+
+/** What a general check found. */
+export interface Finding {
+  /** The name of the check, for example 'linearizability' or 'durability'. */
+  readonly check: string;
+  readonly kind: 'violation' | 'unknown' | 'error';
+  /** What was expected, what was observed, and where. */
+  readonly message: string;
+  /** Microseconds since the start of the run. */
+  readonly atUs?: number | undefined;
+}
+
+/** One run of a case. */
+export interface CaseRun {
+  readonly verdict: Verdict;
+  readonly findings: readonly Finding[];
+  /** The error that the code of the case threw. */
+  readonly failure: unknown;
+  /** Equal for equal runs. Empty for real etcd. */
+  readonly digest: string;
+  /** How long the run took in virtual time, in microseconds. */
+  readonly virtualUs: number;
+}
+
+export interface SweepOptions {
+  /** Default: all releases in which the case makes sense. */
+  readonly releases?: string;
+  /** The first and the last seed. Default: the seed of the case. */
+  readonly seeds?: readonly [number, number];
+}
+
+/** One run of a sweep. */
+export interface SweptRun {
+  readonly release: string;
+  readonly seed: number;
+  readonly verdict: Verdict;
+  /** Why the case failed, in one line. Empty if it passed. */
+  readonly reason: string;
+  /** The findings that the case accepts. */
+  readonly accepted: readonly string[];
+  /** The result is as `brokenIn` and `brokenAs` say. */
+  readonly isAnnounced: boolean;
+  /** The case says that this release is not simulated correctly yet, and why. */
+  readonly notSimulated?: string;
+  readonly run: CaseRun;
+}
+
+/** One step of a case file, for play(): `{put: {key: 'a', value: '1'}}`. */
+export type Step = Readonly<Record<string, unknown>>;

@@ -1,0 +1,203 @@
+// library/api/faults.ts: the faults that a case can cause. They hit members, last for a time, and end at the end of the case at the latest.
+import type {Duration} from './duration.ts';
+import type {Member} from './member.ts';
+
+/** A fault, the members that it hits, and how long it lasts. */
+export type FaultSpec = FaultKind & {
+  /** 'm2', 'leader', 'follower', 'follower 2', 'all', or members. Default: the leader. */
+  readonly on?: Member | string | readonly (Member | string)[];
+  /** For partition, bad-link and clog: only the links to these members, instead of those to all others. */
+  readonly from?: Member | string | readonly (Member | string)[];
+  /** Default: until stop() or the end of the case. */
+  readonly for?: Duration;
+};
+
+export type FaultKind =
+  | SimpleFault
+  | PartitionFault
+  | BadLinkFault
+  | SlowDiskFault
+  | BadSectorsFault
+  | DiskErrorFault
+  | PowerCutAtWriteFault
+  | ClockFault
+  | FailpointFault;
+
+/** Faults without settings. Members that they stop start again when they end. */
+export interface SimpleFault {
+  /**
+   * - `kill`: SIGKILL.
+   * - `power-off`: the machine loses power; data that was not synced is lost. Simulation only.
+   * - `pause`: SIGSTOP, and SIGCONT at the end.
+   * - `clog`: messages to the member are held and arrive in one burst.
+   * - `reset-connections`: all connections of the member are reset once.
+   * - `stall-disk`: disk operations wait until the end. Simulation only.
+   * - `fsync-error`: fsync fails with EIO, so etcd exits. Simulation only.
+   * - `disk-full`: writes fail with ENOSPC, so etcd exits. Simulation only.
+   * - `ignored-directory-fsync`: fsync of a directory succeeds but does nothing, so a power cut may remove new names. Simulation only.
+   */
+  readonly kind:
+    | 'kill'
+    | 'power-off'
+    | 'pause'
+    | 'clog'
+    | 'reset-connections'
+    | 'stall-disk'
+    | 'fsync-error'
+    | 'disk-full'
+    | 'ignored-directory-fsync';
+}
+
+/** The members cannot reach their peers. */
+export interface PartitionFault {
+  readonly kind: 'partition';
+  /** Default: isolate. */
+  readonly shape?: 'isolate' | 'one-way-in' | 'one-way-out' | 'halves' | 'bridge' | 'ring';
+  /** Cuts them off from clients as well. */
+  readonly clientsToo?: boolean;
+}
+
+/** The links between the members and their peers are slow or lose messages. */
+export interface BadLinkFault {
+  readonly kind: 'bad-link';
+  /** Added to the latency. Default: 50 ms. */
+  readonly latency?: Duration;
+  /** One message in this number is lost. Default: 0, none. */
+  readonly lossOneIn?: number;
+}
+
+/** Disk operations take longer. Simulation only. */
+export interface SlowDiskFault {
+  readonly kind: 'slow-disk';
+  /** How many times as long. Default: 100. */
+  readonly factor?: number;
+}
+
+/**
+ * Files that are damaged one by one: segments of the WAL, raft's snapshots (.snap), databases that a member received (.snap.db), and its
+ * database.
+ */
+export type DataFile = 'wal' | 'snap' | 'snap.db' | 'db';
+
+/**
+ * Sectors of 512 bytes are damaged although the call succeeds. The member sees it when it reads the file again after the fault or after a
+ * power cut. Simulation only.
+ */
+export interface BadSectorsFault {
+  readonly kind: 'bad-sectors';
+  /** Default: wal. */
+  readonly file?: DataFile;
+  /**
+   * Default: corrupt.
+   * - `torn`: only the first bytes of the sector are written.
+   * - `lost`: the sector keeps its old content.
+   * - `misdirected`: it is written over another sector of the file.
+   * - `corrupt`: it is written with flipped bits.
+   * - `corrupt-read`, `stale-read`: what is read has flipped bits, or is older.
+   */
+  readonly damage?: 'torn' | 'lost' | 'misdirected' | 'corrupt' | 'corrupt-read' | 'stale-read';
+  /** One sector in this number. Default: 1, each. */
+  readonly oneIn?: number;
+}
+
+/** System calls fail with EIO. Simulation only. */
+export interface DiskErrorFault {
+  readonly kind: 'disk-error';
+  /** Default: wal. */
+  readonly file?: DataFile | 'directory';
+  /** Default: write. */
+  readonly call?:
+    | 'open'
+    | 'read'
+    | 'write'
+    | 'fsync'
+    | 'truncate'
+    | 'fallocate'
+    | 'mkdir'
+    | 'readdir'
+    | 'stat'
+    | 'rename'
+    | 'unlink'
+    | 'fsync-directory';
+  /** One call in this number. Default: 1, each. */
+  readonly oneIn?: number;
+}
+
+/** The machine loses power between a write and its fsync. Simulation only. */
+export interface PowerCutAtWriteFault {
+  readonly kind: 'power-off-before-fsync';
+  /** Default: wal. */
+  readonly file?: DataFile;
+  /** The write after which it happens. Default: 1, the next. */
+  readonly afterWrites?: number;
+}
+
+/** The wall clock is wrong. Simulation only. */
+export interface ClockFault {
+  readonly kind: 'clock';
+  /** Moves the clock at the start, for example by '1h' or '-10s'. It stays so after the fault. */
+  readonly step?: Duration;
+  /** The clock runs too fast, or too slow if negative: parts per million, until the end of the fault. */
+  readonly driftPpm?: number;
+}
+
+/** Something happens when the member reaches a failpoint of etcd. Simulation only. */
+export interface FailpointFault {
+  readonly kind: 'failpoint';
+  readonly name: FailpointName;
+  /**
+   * `kill` and `power-off` crash the member; `delay` makes it wait each time; `error` returns an error, which only defragOpenFileError and
+   * defragdbFail have. Default: kill.
+   */
+  readonly how?: 'kill' | 'power-off' | 'delay' | 'error';
+  /** For `delay`. Default: 100 ms. */
+  readonly delay?: Duration;
+  /** From this hit on. Default: 1. */
+  readonly afterHits?: number;
+}
+
+/** Failpoints of etcd. They work in every simulated release. */
+export type FailpointName =
+  | 'raftBeforeLeaderSend'
+  | 'raftBeforeSaveSnap'
+  | 'raftAfterSaveSnap'
+  | 'raftBeforeSave'
+  | 'raftAfterSave'
+  | 'raftBeforeApplySnap'
+  | 'raftAfterApplySnap'
+  | 'raftAfterWALRelease'
+  | 'raftBeforeFollowerSend'
+  | 'raftBeforeAdvance'
+  | 'raftBeforeWALSaveSnaphot'
+  | 'walBeforeSync'
+  | 'walAfterSync'
+  | 'beforeApplyOneEntryNormal'
+  | 'beforeApplyOneConfChange'
+  | 'applyBeforeOpenSnapshot'
+  | 'applyAfterOpenSnapshot'
+  | 'beforePublishing'
+  | 'beforeStartDBTxn'
+  | 'afterStartDBTxn'
+  | 'commitBeforePreCommitHook'
+  | 'commitAfterPreCommitHook'
+  | 'beforeCommit'
+  | 'afterCommit'
+  | 'beforeWritebackBuf'
+  | 'afterWritebackBuf'
+  | 'defragOpenFileError'
+  | 'defragBeforeCopy'
+  | 'defragdbFail'
+  | 'defragBeforeRename'
+  | 'compactBeforeCommitScheduledCompact'
+  | 'compactAfterCommitScheduledCompact'
+  | 'compactAfterAcquiredBatchTxLock'
+  | 'compactBeforeSetFinishedCompact'
+  | 'compactAfterSetFinishedCompact'
+  | 'compactBeforeCommitBatch'
+  | 'compactAfterCommitBatch'
+  | 'beforeCheckpointInLeaseRenew'
+  | 'beforeLookupWhenLeaseTimeToLive'
+  | 'beforeServeHTTPLeaseRenew'
+  | 'beforeLookupWhenForwardLeaseTimeToLive'
+  | 'beforeSendWatchResponse'
+  | 'beforeRangeStreamChunk';

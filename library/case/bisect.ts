@@ -1,0 +1,45 @@
+// library/case/bisect.ts: the table of `etcdsim bisect`: which releases pass, and which fail in the same way.
+import type {Case, SweepOptions} from '../api/case.ts';
+import type {CaseOutcome} from './outcome.ts';
+import {sweep} from './sweep.ts';
+
+type ShownOutcome = Omit<CaseOutcome, 'findings'>;
+
+/** Releases with the same outcome. */
+export interface BisectRow {
+  readonly releases: readonly string[];
+  readonly outcome: ShownOutcome;
+  readonly isAnnounced: boolean;
+  /** Why the simulation is known to behave differently in these releases. */
+  readonly notSimulated?: string;
+}
+
+/** Does the outcome agree with the case? Where the simulation is known to be wrong, it must differ from `brokenIn`. */
+export const isAsExpected = ({isAnnounced: isRight, notSimulated}: Pick<BisectRow, 'isAnnounced' | 'notSimulated'>) =>
+  isRight === (notSimulated === undefined);
+
+/** The table of `etcdsim bisect`: one row for all releases that pass, and one for those that fail in the same way. */
+export async function bisect(what: Case, releases: string | undefined): Promise<BisectRow[]> {
+  const rows: BisectRow[] = [];
+  for await (const {release, verdict, reason, accepted, isAnnounced, notSimulated} of sweep(what, pick(releases))) {
+    const known = notSimulated === undefined ? {} : {notSimulated};
+    rows.push({releases: [release], outcome: {verdict, reason, accepted}, isAnnounced, ...known});
+  }
+  return joinRows(rows);
+}
+
+/** Rows with the same outcome become one, in the place of the first. */
+export function joinRows(rows: readonly BisectRow[]): BisectRow[] {
+  const joined = new Map<string, BisectRow>();
+  for (const row of rows) {
+    const key = JSON.stringify([row.outcome.verdict, masked(row.outcome.reason), row.isAnnounced, row.notSimulated]);
+    const same = joined.get(key);
+    joined.set(key, same === undefined ? row : {...same, releases: [...same.releases, ...row.releases]});
+  }
+  return [...joined.values()];
+}
+
+const pick = (releases: string | undefined): SweepOptions => (releases === undefined ? {} : {releases});
+
+/** Numbers, ids and releases differ between runs of one failure. */
+export const masked = (reason: string): string => reason.replaceAll(/[0-9a-f]{8,}|\d+(\.\d+)*/g, '#');

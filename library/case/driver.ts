@@ -1,0 +1,384 @@
+// library/case/driver.ts: executes the inputs of a case. Each is written to the journal first, so a replay can do the same again; nothing else
+// may touch the world.
+
+import {assert, must} from '../../base/assert.ts';
+import {InputError} from '../../base/input-error.ts';
+import {LIMITS} from '../../base/limits.ts';
+import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
+import {curl, saveSnapshot} from '../../cluster/etcdctl/commands.ts';
+import {askV2} from '../../cluster/etcdctl/v2-commands.ts';
+import {missingClusterVersion, missingMembers, untilMet} from '../../cluster/members/expectations.ts';
+import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
+import type {ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
+import type {Env} from '../../env/env.ts';
+import type {Fiber} from '../../env/fiber.ts';
+import {until} from '../../env/fiber.ts';
+import type {FileData} from '../../env/file-image.ts';
+import type {Promised} from '../../env/sync.ts';
+import {resolved} from '../../env/sync.ts';
+import type {KeepAliveEnd} from '../../server-core/client/lease-keeper.ts';
+import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
+import {isV2Only} from '../../server-core/release/released.ts';
+import type {WatchResponse} from '../api/kv.ts';
+import {CallLog} from './call-log.ts';
+import {tooManyCalls, userLine} from './case-limits.ts';
+import {Connection} from './connection.ts';
+import {EtcdError} from './etcd-error.ts';
+import {CaseFaults} from './faults.ts';
+import type {Inbox} from './inbox.ts';
+import {currentProgram} from './incarnation.ts';
+import type {Input, JournalEntry} from './inputs.ts';
+import type {Action, Omissions} from './omissions.ts';
+import {HeldRecipe} from './recipe.ts';
+import type {CaseTime, Stage} from './time.ts';
+import type {TrafficMode} from './traffic.ts';
+import {startTraffic} from './traffic.ts';
+import {Watch} from './watch.ts';
+import {openWatchStream} from './watch-responses.ts';
+
+/** What each input gives the case. */
+interface Results {
+  'open-client': Connection;
+  'signal-client': undefined;
+  call: Promise<object>;
+  watch: Watch;
+  'cancel-watch': undefined;
+  'request-progress': Promise<void>;
+  'watch-stream': Inbox<WatchResponse>;
+  'keep-alive': {readonly id: number; readonly ended: Promise<KeepAliveEnd>};
+  'cancel-keep-alive': undefined;
+  recipe: Promise<string>;
+  /** The number of the traffic. */
+  'start-traffic': number;
+  'set-traffic': undefined;
+  http: Promise<HttpAnswer>;
+  /** The name of the leader. */
+  'find-leader': Promise<string>;
+  'wait-healthy': Promise<void>;
+  'list-members': Promise<readonly MemberMessage[]>;
+  'change-member': Promise<void>;
+  /** The number of the snapshot. */
+  'save-snapshot': Promise<number>;
+  /** The number of the copy. */
+  backup: Promise<number>;
+  migrate: Promise<void>;
+  'give-address': Promise<void>;
+  'load-snapshot': number;
+  restore: Promise<void>;
+  'add-machine': undefined;
+  start: undefined;
+  signal: undefined;
+  'power-off': undefined;
+  'step-clock': undefined;
+  'set-discovery': undefined;
+  /** The number of the fault. */
+  'begin-fault': number;
+  'end-fault': undefined;
+  'write-file': undefined;
+  'remove-file': undefined;
+  'set-permissions': undefined;
+  /** The number of the copy. */
+  'copy-data': number;
+  'put-data': undefined;
+  'new-lineage': undefined;
+}
+
+/** How often the operator of a case looks again. */
+const LOOK_EVERY_US = 20_000;
+/** How long a change of the member list is repeated: a cluster that has just changed rejects the next one. */
+const CHANGE_US_MAX = 30_000_000;
+/** How long an offline tool may take. */
+const TOOL_US_MAX = 60_000_000;
+/** Room for the inputs that start the cluster and open clients: a case with as many requests as the limit says must run. */
+const SETUP_COUNT = 100;
+const NOTHING = new Uint8Array();
+
+/** What an offline tool returns: files of a copy, nothing, its message if it failed, or that it is missing. */
+type ToolResult = ReadonlyMap<string, FileData> | string | InputError | undefined;
+
+type Kind = Input['do'];
+type Of<K extends Kind> = Extract<Input, {do: K}>;
+type Handlers = {readonly [K in Kind]: (input: Of<K>) => Results[K] extends undefined ? void : Results[K]};
+
+/** Without `omissions`, everything that the case does is executed. */
+export type DrivenStage = Stage & {readonly omissions?: Omissions | undefined};
+
+export class Driver {
+  readonly port: ClusterPort;
+  readonly time: CaseTime;
+  readonly omissions: Omissions | undefined;
+  readonly journal: JournalEntry[] = [];
+  readonly connections: Connection[] = [];
+  readonly watches: Watch[] = [];
+  private readonly keepAlives: (() => void)[] = [];
+  private readonly recipes = new Map<number, HeldRecipe>();
+  private readonly snapshots: (Uint8Array | undefined)[] = [];
+  /** Copied data directories. */
+  private readonly copies: Promised<ToolResult>[] = [];
+  private readonly traffic: ((mode: TrafficMode) => void)[] = [];
+  private readonly trafficHosts: string[] = [];
+  private readonly specs = new Map<string, StartSpec>();
+  readonly faults: CaseFaults;
+  readonly log: CallLog;
+  /** The step of a case file that runs; code has none. */
+  step: string | undefined;
+  /** Is called when the case exceeds its limit. An error thrown to the case would not end a loop that catches errors. */
+  onLimit: ((error: InputError) => void) | undefined;
+  private actionCount = 0;
+  private recipeCount = 0;
+  private tools: Host | undefined;
+
+  constructor({port, time, omissions}: DrivenStage) {
+    this.omissions = omissions;
+    this.port = port;
+    this.time = time;
+    this.faults = new CaseFaults(port, this.specs);
+    this.log = new CallLog(() => port.nowUs());
+  }
+
+  /** Writes the input to the journal and executes it. */
+  perform<K extends Kind>(input: Of<K> & {readonly do: K}): Results[K] {
+    this.time.enter();
+    return this.unlessOmitted(input, () => {
+      this.journal.push({...this.time.moment(), input});
+      if (this.exceedsLimit()) this.onLimit?.(tooManyCalls(this.step ?? userLine()));
+      const handler = this.handlers[input.do as K] as (input: Of<K>) => Results[K];
+      return handler(input);
+    });
+  }
+
+  /** Counts one action; true for the first one above the limit. */
+  private exceedsLimit(): boolean {
+    return ++this.actionCount === LIMITS.caseCalls.value + SETUP_COUNT;
+  }
+
+  /** An operation of traffic takes as much memory as a request of the case. */
+  private countTraffic(place: string | undefined): void {
+    if (this.exceedsLimit()) this.onLimit?.(tooManyCalls(place));
+  }
+
+  /** Calls `act`, unless a smaller run of the case is tried without this action. */
+  unlessOmitted<T>(action: Action, act: () => T): T {
+    return this.omissions === undefined ? act() : this.omissions.perform(action, act);
+  }
+
+  /** Hosts of the case's clients and of its traffic. */
+  get clientHosts(): readonly string[] {
+    const tools = this.tools === undefined ? [] : [this.tools.name];
+    return [...this.connections.map(({host}) => host.name), ...this.trafficHosts, ...tools];
+  }
+
+  /** A number for another lock or election. */
+  newRecipe(): number {
+    return this.recipeCount++;
+  }
+
+  /** The bytes of a snapshot by its number. */
+  snapshot(id: number): Uint8Array {
+    return must(this.snapshots[id], 'the snapshot is not complete', {id});
+  }
+
+  private client(index: number): Connection {
+    return must(this.connections[index], 'no such client', {index});
+  }
+
+  private readonly handlers: Handlers = {
+    'open-client': ({options}) => {
+      const connection = new Connection(this, this.connections.length, options);
+      currentProgram()?.clients.push(this.connections.length);
+      this.connections.push(connection);
+      return connection;
+    },
+    'signal-client': ({client, signal}) => this.client(client).signal(signal),
+    call: ({client, method, request}) => this.client(client).call(method, request),
+    watch: ({client, request}) => {
+      const id = this.watches.length;
+      const watch = new Watch(this.client(client), this, request, () => this.perform({do: 'cancel-watch', id}));
+      this.watches.push(watch);
+      return watch;
+    },
+    'cancel-watch': ({id}) => must(this.watches[id], 'no such watch', {id}).close(),
+    'request-progress': ({client}) =>
+      // biome-ignore lint/correctness/useYield: nothing to wait for
+      this.client(client).run('request progress', function* ({watcher}) {
+        watcher.requestProgress();
+      }),
+    'watch-stream': ({client, create}) => openWatchStream(this.client(client), this.time, create),
+    'keep-alive': ({client, lease}) => {
+      const id = this.keepAlives.length;
+      this.keepAlives.push(() => undefined);
+      const ended = this.client(client).run('keep-alive', ({leases}) => {
+        const handle = leases.keepAlive(lease as Parameters<typeof leases.keepAlive>[0]);
+        this.keepAlives[id] = handle.cancel;
+        return (function* () {
+          for (;;) {
+            const event = yield* until(handle.receive);
+            if (event.kind === 'ended') return event.reason;
+          }
+        })();
+      });
+      return {id, ended};
+    },
+    'cancel-keep-alive': ({id}) => this.keepAlives[id]?.(),
+    recipe: ({client, id, recipe}) => {
+      const held = this.recipes.get(id) ?? new HeldRecipe();
+      this.recipes.set(id, held);
+      return this.client(client).run(recipe.step, (parts, env) => held.run(parts, env, recipe));
+    },
+    'start-traffic': ({spec}) => {
+      const place = this.step ?? userLine();
+      const {hosts, setMode} = startTraffic(this.port, this.traffic.length, spec, () => this.countTraffic(place));
+      this.trafficHosts.push(...hosts);
+      return this.traffic.push(setMode) - 1;
+    },
+    'set-traffic': ({id, mode}) => this.traffic[id]?.(mode),
+    http: ({member, path, method, body = '', user}) =>
+      this.operate(function* (env) {
+        const answer =
+          method === undefined && user === undefined
+            ? yield* curl(env, member, path)
+            : yield* askV2(env, member, {method: method ?? 'GET', target: path, body, user});
+        return answer ?? `${method ?? 'GET'} ${path}: ${member} does not answer`;
+      }),
+    'find-leader': ({members, withinUs}) => {
+      const changes = this.changesThrough(() => this.servingOf(members));
+      return this.operate(function* (env) {
+        let leader = '';
+        const look = function* () {
+          leader = (yield* changes.leaderName(env)) ?? '';
+          return leader === '' ? 'no member leads' : undefined;
+        };
+        const missing = yield* untilMet(env, look, withinUs, LOOK_EVERY_US);
+        return missing === undefined ? {leader} : missing;
+      }).then(({leader}) => leader);
+    },
+    'wait-healthy': ({members, version, withinUs}) => {
+      const running = members.map((name) => ({name}));
+      const {list} = this.changesThrough(() => members);
+      return this.operate(function* (env) {
+        const look = function* () {
+          return (
+            (yield* missingMembers(env, running, running.length, list)) ??
+            (version === '' ? undefined : yield* missingClusterVersion(env, running, version))
+          );
+        };
+        return yield* untilMet(env, look, withinUs, LOOK_EVERY_US);
+      });
+    },
+    'list-members': ({members}) => {
+      const [first] = this.servingOf(members);
+      const {list} = this.changesThrough(() => members);
+      return this.operate(function* (env) {
+        return first === undefined ? 'no member runs' : yield* list(env, [first]);
+      });
+    },
+    'change-member': ({members, change}) => {
+      // One endpoint: a learner rejects these calls, and new members are the last ones.
+      const changes = this.changesThrough(() => this.servingOf(members).slice(0, 1));
+      return this.operate((env) => changes.member(env, change));
+    },
+    backup: ({member, spec}) => {
+      const done = this.port.backup(member, spec);
+      const id = this.copies.push(done) - 1;
+      return this.ended(done).then(() => id);
+    },
+    migrate: ({member, spec}) => this.ended(this.port.migrate(member, spec)),
+    'give-address': ({member, peerUrl}) => {
+      const changes = this.changesThrough(() => this.servingOf([member]));
+      return this.operate((env) => changes.giveAddress(env, peerUrl));
+    },
+    'save-snapshot': ({member}) => {
+      const {snapshots} = this;
+      const {root} = this.port.recorder;
+      const id = snapshots.push(undefined) - 1;
+      return this.operate(function* (env) {
+        const saved = yield* saveSnapshot(env, member, root);
+        // Here and not in then(): a replay does not wait for promises.
+        if (typeof saved !== 'string') snapshots[id] = saved;
+        return saved;
+      }).then(() => id);
+    },
+    'load-snapshot': ({base64}) => this.snapshots.push(fromBase64(base64)) - 1,
+    restore: ({member, snapshot, spec}) => this.ended(this.port.restore(member, this.snapshot(snapshot), spec)),
+    'add-machine': ({member}) => void this.port.urls(member),
+    start: ({member, spec}) => {
+      this.specs.set(member, spec);
+      this.port.start(member, spec);
+    },
+    signal: ({member, signal}) => this.port.signal(member, signal),
+    'power-off': ({member}) => this.machine(member).powerOff(),
+    'step-clock': ({member, us}) => this.machine(member).clock.stepWall(us),
+    'set-discovery': ({state}) => must(this.port.machines, 'the service is simulated').setDiscovery(state),
+    'begin-fault': (start) => this.faults.begin(start),
+    'end-fault': ({id}) => this.faults.end(id),
+    'write-file': ({member, path, base64, zeroCount = 0}) => {
+      const start = fromBase64(base64);
+      const bytes = new Uint8Array(start.length + zeroCount);
+      bytes.set(start);
+      this.port.files.write(member, path, bytes);
+    },
+    'remove-file': ({member, path}) => this.port.files.remove(member, path),
+    'set-permissions': ({member, permissions}) => this.port.files.setPermissions(member, permissions),
+    'copy-data': ({member}) => {
+      const {files} = this.port;
+      const copied = files.list(member).map((path) => [path, files.read(member, path) ?? NOTHING] as const);
+      return this.copies.push(resolved(new Map(copied))) - 1;
+    },
+    'put-data': ({member, copy}) => {
+      const {files} = this.port;
+      files.remove(member, '');
+      const copied = must(this.copies[copy], 'no such copy', {copy}).take();
+      assert(copied instanceof Map, 'the copy is complete', {copy});
+      for (const [path, data] of copied) files.write(member, path, data);
+    },
+    'new-lineage': ({isSame}) => this.port.startLineage(isSame),
+  };
+
+  /** Executes a step of the operator on a machine of its own. A string is the reason why it failed. */
+  private operate<T extends object | undefined>(program: (env: Env) => Fiber<T | string>): Promise<T> {
+    this.tools ??= this.port.host('tools');
+    const {promise, resolve, reject} = this.time.defer<T>();
+    this.tools.spawn('operator', function* (env) {
+      const result = yield* program(env);
+      if (typeof result === 'string') reject(errorOf(result));
+      else resolve(result);
+    });
+    return promise;
+  }
+
+  private changesThrough(endpoints: () => readonly string[]): ClusterChanges {
+    return new ClusterChanges({
+      endpoints,
+      user: () => this.port.recorder.root,
+      speaksV2: () =>
+        [...this.specs].some(([name, {release}]) => isV2Only(release) && this.port.stateOf(name).kind === 'serving'),
+      stepUsMax: CHANGE_US_MAX,
+    });
+  }
+
+  private servingOf(members: readonly string[]): readonly string[] {
+    return members.filter((name) => this.port.stateOf(name).kind === 'serving');
+  }
+
+  /** Waits for an offline tool of etcd. Throws what it reports, or that it is missing. */
+  private async ended(done: Promised<ToolResult>): Promise<void> {
+    await this.time.until(() => done.ready(), TOOL_US_MAX);
+    const result = done.ready() ? done.take() : 'the tool did not end';
+    if (result instanceof InputError) throw result;
+    if (typeof result === 'string') throw new EtcdError('Unknown', result, 'none');
+  }
+
+  private machine(member: string) {
+    return must(this.port.machines, 'only simulated machines can do this').machine(member);
+  }
+}
+
+/** What etcd rejected has the name of its code in front. */
+function errorOf(text: string): Error {
+  const [, code, message] = /^([A-Z][A-Za-z]+): (.*)$/s.exec(text) ?? [];
+  return code === undefined || message === undefined ? new Error(text) : new EtcdError(code, message, 'unknown');
+}
+
+/** Bytes of an input in JSON. */
+export const toBase64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
+export const fromBase64 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'base64'));

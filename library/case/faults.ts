@@ -1,0 +1,263 @@
+// library/case/faults.ts: faults that a case causes: those of plans, with the units and names of cases. They end after their time, with
+// stop(), or at the end of the case. Members that a fault has taken down start again when it ends.
+import {z} from 'zod';
+import {InputError} from '../../base/input-error.ts';
+import type {Random} from '../../base/random.ts';
+import type {Effect, FaultedMembers, Release} from '../../cluster/faults/fault-effects.ts';
+import {applyFault, obstacleTo} from '../../cluster/faults/fault-effects.ts';
+import {failpointProblems} from '../../cluster/faults/fault-problems.ts';
+import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import {FAILPOINT_ACTIONS} from '../../cluster/faults/fault-schema.ts';
+import {DATA_ROLES, DISK_CALLS, FILE_ROLES, SECTOR_DAMAGES} from '../../cluster/faults/file-roles.ts';
+import type {ClusterPort, StartSpec} from '../../cluster/port.ts';
+import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
+import type {Duration} from '../api/duration.ts';
+import type {FaultKind} from '../api/faults.ts';
+import {toUs} from './duration.ts';
+import {NeedsSimulation} from './errors.ts';
+import {checkName, checkNames} from './names.ts';
+
+const duration = z.union([z.int().min(0), z.string().regex(/^-?\d+(\.\d+)?(us|ms|s|m|h)$/)]);
+const odds = z.int().min(0).max(1_000_000_000);
+const oneIn = z.int().min(1).max(1_000_000_000);
+const count = z.int().min(1).max(1_000_000);
+
+/** What is particular to each kind of fault. The verbs of case files and the type of cluster.fault() come from this table. */
+export const FAULT_KINDS = {
+  kill: {},
+  'power-off': {},
+  pause: {},
+  partition: {
+    shape: z.enum(['isolate', 'one-way-in', 'one-way-out', 'halves', 'bridge', 'ring']).optional(),
+    clientsToo: z.boolean().optional(),
+  },
+  'bad-link': {latency: duration.optional(), lossOneIn: odds.optional()},
+  clog: {},
+  'reset-connections': {},
+  'slow-disk': {factor: z.int().min(1).max(10_000).optional()},
+  'stall-disk': {},
+  'fsync-error': {},
+  'disk-full': {},
+  'bad-sectors': {
+    file: z.enum(DATA_ROLES).optional(),
+    damage: z.enum(SECTOR_DAMAGES).optional(),
+    oneIn: oneIn.optional(),
+  },
+  'disk-error': {file: z.enum(FILE_ROLES).optional(), call: z.enum(DISK_CALLS).optional(), oneIn: oneIn.optional()},
+  'ignored-directory-fsync': {},
+  'power-off-before-fsync': {file: z.enum(DATA_ROLES).optional(), afterWrites: count.optional()},
+  clock: {step: duration.optional(), driftPpm: z.int().min(-100_000).max(100_000).optional()},
+  failpoint: {
+    name: z.enum(FAILPOINT_NAMES),
+    how: z.enum(FAILPOINT_ACTIONS).optional(),
+    delay: duration.optional(),
+    afterHits: count.optional(),
+  },
+} as const satisfies Record<Fault['kind'], z.ZodRawShape>;
+
+type Kind = keyof typeof FAULT_KINDS;
+
+/** Throws InputError for a fault or a setting that does not exist. */
+export function checkFault({kind, ...settings}: FaultKind): void {
+  checkName(kind, Object.keys(FAULT_KINDS), 'there is no fault');
+  checkNames(settings, Object.keys(FAULT_KINDS[kind]), `fault ${kind}`);
+  if ('name' in settings) checkName(settings.name, FAILPOINT_NAMES, 'there is no failpoint');
+  const [issue] = z.object(FAULT_KINDS[kind]).safeParse(settings).error?.issues ?? [];
+  if (issue !== undefined) throw new InputError(`fault ${kind}: ${issue.path.join('.')}: ${issue.message}`);
+}
+
+/** Faults of links, which may be limited to those between two groups of members. */
+export const LINK_FAULTS: readonly string[] = ['partition', 'bad-link', 'clog'];
+
+const FAR_US = 3_600_000_000;
+
+/** The fault in the form that plans have. Throws InputError for times that cannot be read. */
+export function faultOf(given: FaultKind): Fault {
+  const lasting = {atUs: 0, durationUs: 0, target: {who: 'all'}} as const;
+  const us = (time: Duration | undefined, otherwise: number, place: string) =>
+    time === undefined ? otherwise : toUs(time, `fault ${place}`);
+  switch (given.kind) {
+    case 'partition':
+      return {...lasting, kind: 'partition', shape: given.shape ?? 'isolate', clientsToo: given.clientsToo ?? false};
+    case 'bad-link': {
+      const latencyUs = Math.min(us(given.latency, 50_000, 'latency'), FAR_US);
+      return {...lasting, kind: 'bad-link', latencyUs, lossOneIn: given.lossOneIn ?? 0};
+    }
+    case 'slow-disk':
+      return {...lasting, kind: 'slow-disk', factor: given.factor ?? 100};
+    case 'bad-sectors': {
+      const {file = 'wal', damage = 'corrupt', oneIn = 1} = given;
+      return {...lasting, kind: 'bad-sectors', file, damage, oneIn};
+    }
+    case 'disk-error': {
+      const {file = 'wal', call = 'write', oneIn = 1} = given;
+      return {...lasting, kind: 'disk-error', file, call, oneIn};
+    }
+    case 'power-off-before-fsync':
+      return {
+        ...lasting,
+        kind: 'power-off-before-fsync',
+        file: given.file ?? 'wal',
+        afterWrites: given.afterWrites ?? 1,
+      };
+    case 'clock':
+      return {...lasting, kind: 'clock', stepUs: us(given.step, 0, 'step'), driftPpm: given.driftPpm ?? 0};
+    case 'failpoint': {
+      const {name, how = 'kill', afterHits = 1} = given;
+      const hasDelay = how === 'delay' || given.delay !== undefined;
+      const delayUs = hasDelay ? us(given.delay, 100_000, 'delay') : undefined;
+      const [problem] = failpointProblems({name, how, delayUs});
+      if (problem !== undefined) throw new InputError(`fault failpoint: ${problem.at}: ${problem.message}`);
+      return {...lasting, kind: 'failpoint', name, how, afterHits, ...(delayUs === undefined ? {} : {delayUs})};
+    }
+    default:
+      return {...lasting, kind: given.kind};
+  }
+}
+
+/** The members of a case, as faults see them. Nothing restarts them but the end of a fault. */
+class CaseMembers implements FaultedMembers {
+  names: readonly string[] = [];
+  private readonly port: ClusterPort;
+  private readonly specs: ReadonlyMap<string, StartSpec>;
+  private readonly pauses = new Map<string, number>();
+
+  /** `specs`: how each member was started last. */
+  constructor(port: ClusterPort, specs: ReadonlyMap<string, StartSpec>) {
+    this.port = port;
+    this.specs = specs;
+  }
+
+  takeDown(member: string, how: 'kill' | 'power-off'): Release {
+    const wasUp = this.isUp(member);
+    if (how === 'kill') this.port.signal(member, 'SIGKILL');
+    else this.port.machines?.machine(member).powerOff();
+    return () => {
+      if (wasUp) this.startAgain(member);
+    };
+  }
+
+  pause(member: string): Release {
+    this.pauses.set(member, (this.pauses.get(member) ?? 0) + 1);
+    this.port.signal(member, 'SIGSTOP');
+    return () => {
+      const left = (this.pauses.get(member) ?? 1) - 1;
+      this.pauses.set(member, left);
+      if (left === 0) this.port.signal(member, 'SIGCONT');
+    };
+  }
+
+  keepDown(member: string): Release {
+    const wasUp = this.isUp(member);
+    return () => {
+      if (wasUp) this.startAgain(member);
+    };
+  }
+
+  /** Nothing else starts members of a case, so this is the same. */
+  bringBack(member: string): Release {
+    return this.keepDown(member);
+  }
+
+  isUp(member: string): boolean {
+    const {kind} = this.port.stateOf(member);
+    return kind === 'starting' || kind === 'serving';
+  }
+
+  private startAgain(member: string): void {
+    const spec = this.specs.get(member);
+    if (spec !== undefined && !this.isUp(member)) this.port.start(member, {...spec, forceNewCluster: false});
+  }
+}
+
+/** Faults that are active, by number. */
+export class CaseFaults {
+  private readonly port: ClusterPort;
+  private readonly members: CaseMembers;
+  private readonly active = new Map<number, () => void>();
+  private count = 0;
+
+  constructor(port: ClusterPort, specs: ReadonlyMap<string, StartSpec>) {
+    this.port = port;
+    this.members = new CaseMembers(port, specs);
+  }
+
+  /** Begins a fault and returns its number. `durationUs` absent: it lasts until end(). `members`: those between which links exist for the fault, usually all. */
+  begin({kind, targets, members, clientHosts, durationUs}: FaultStart): number {
+    const {port} = this;
+    checkFaults([kind.kind], port);
+    const down = targets.find((name) => !this.members.isUp(name));
+    if (kind.kind === 'failpoint' && down !== undefined) {
+      throw new InputError(`fault failpoint: ${down} is down; start it with {wait: false} first`);
+    }
+    this.members.names = members;
+    const atUs = port.nowUs();
+    const effect: Effect = applyFault(faultOf(kind), targets, {port, members: this.members, clientHosts});
+    const id = this.count++;
+    this.active.set(id, () => {
+      effect.lift();
+      const {detail} = effect;
+      const event = {atUs, untilUs: port.nowUs(), fault: kind.kind, members: [...targets], detail};
+      port.recorder.event({kind: 'fault', ...event});
+    });
+    if (durationUs !== undefined) port.at(atUs + durationUs, () => this.end(id));
+    return id;
+  }
+
+  /** Ends a fault; nothing happens if it has ended. */
+  end(id: number): void {
+    const lift = this.active.get(id);
+    if (!this.active.delete(id)) return;
+    lift?.();
+  }
+
+  /** Numbers of the active ones. */
+  get ids(): readonly number[] {
+    return [...this.active.keys()];
+  }
+}
+
+/** Throws NeedsSimulation if one of these faults cannot be caused in this world. */
+export function checkFaults(kinds: readonly Kind[], port: ClusterPort): void {
+  for (const kind of kinds) {
+    const obstacle = obstacleTo(kind, port);
+    if (obstacle !== undefined) throw new NeedsSimulation(obstacle);
+  }
+}
+
+export interface FaultStart {
+  readonly kind: FaultKind;
+  readonly targets: readonly string[];
+  readonly members: readonly string[];
+  readonly clientHosts: readonly string[];
+  readonly durationUs?: number;
+}
+
+/** The faults that chaos() draws if the case names none: those that a cluster must survive. */
+export const CHAOS_KINDS: readonly Kind[] = ['kill', 'pause', 'partition', 'bad-link', 'reset-connections'];
+
+/** A fault of one of these kinds, its number of targets, and how long it lasts. */
+export function drawFault(
+  random: Random,
+  kinds: readonly Kind[],
+  memberCount: number,
+): {readonly kind: FaultKind; readonly durationUs: number; readonly targetCount: number} {
+  const kind = drawSettings(random, random.pick(kinds));
+  const durationUs = random.between(100, 3_000) * 1_000;
+  return {kind, durationUs, targetCount: random.between(1, Math.max(1, Math.floor((memberCount - 1) / 2)))};
+}
+
+function drawSettings(random: Random, kind: Kind): FaultKind {
+  switch (kind) {
+    case 'partition': {
+      const shape = random.pick(['isolate', 'one-way-in', 'one-way-out', 'bridge'] as const);
+      return {kind, shape, clientsToo: random.below(2) === 0};
+    }
+    case 'bad-link':
+      return {kind, latency: `${random.between(10, 300)}ms`, lossOneIn: random.between(5, 100)};
+    case 'failpoint':
+      return {kind, name: random.pick(FAILPOINT_NAMES)};
+    default:
+      return {kind} as FaultKind;
+  }
+}

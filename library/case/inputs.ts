@@ -1,0 +1,92 @@
+// library/case/inputs.ts: everything that a case can do to its world, as data. A run of a case is its seed, its cluster and these inputs with
+// the moments at which they came; library/case/driver.ts executes them, for the case itself and for a replay.
+
+import type {MemberChange} from '../../cluster/operator/cluster-changes.ts';
+import type {BackupSpec, MigrateSpec, RestoreSpec, Signal, StartSpec} from '../../cluster/port.ts';
+import type {WatchLogRequest} from '../../history/watch-log.ts';
+import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
+import type {WatchCreateRequest} from '../../server-core/etcdserverpb/watch-messages.ts';
+import type {DiscoveryState} from '../api/cluster.ts';
+import type {ConnectionOptions} from './connection.ts';
+import type {FaultStart} from './faults.ts';
+import type {TrafficMode, TrafficSpec} from './traffic.ts';
+
+/** A step of a lock or an election of clientv3/concurrency. */
+export type RecipeStep =
+  | {readonly step: 'lock'; readonly name: string; readonly ttl?: number}
+  | {readonly step: 'campaign'; readonly name: string; readonly value: string; readonly ttl?: number}
+  | {readonly step: 'proclaim'; readonly value: string}
+  | {readonly step: 'leader'; readonly name: string}
+  | {readonly step: 'unlock' | 'resign'};
+
+/**
+ * One input. `client` counts the clients of the case from 0. `id` counts what the case holds (watches, keep-alives, sessions, snapshots, copies),
+ * each kind from 0. Keys and values are byte strings.
+ */
+export type Input =
+  | {readonly do: 'open-client'; readonly options: ConnectionOptions}
+  | {readonly do: 'signal-client'; readonly client: number; readonly signal: Signal}
+  | {readonly do: 'call'; readonly client: number; readonly method: Method; readonly request: object}
+  | {readonly do: 'watch'; readonly client: number; readonly request: WatchLogRequest}
+  | {readonly do: 'cancel-watch'; readonly id: number}
+  | {readonly do: 'request-progress'; readonly client: number}
+  | {readonly do: 'watch-stream'; readonly client: number; readonly create: WatchCreateRequest}
+  | {readonly do: 'keep-alive'; readonly client: number; readonly lease: string}
+  | {readonly do: 'cancel-keep-alive'; readonly id: number}
+  | {readonly do: 'recipe'; readonly client: number; readonly id: number; readonly recipe: RecipeStep}
+  | {readonly do: 'start-traffic'; readonly spec: TrafficSpec}
+  | {readonly do: 'set-traffic'; readonly id: number; readonly mode: TrafficMode}
+  | {
+      readonly do: 'http';
+      readonly member: string;
+      readonly path: string;
+      /** Absent: GET. */
+      readonly method?: string;
+      readonly body?: string;
+      /** `name:password` of a user of the v2 API. */
+      readonly user?: string;
+    }
+  | {readonly do: 'find-leader'; readonly members: readonly string[]; readonly withinUs: number}
+  | {
+      readonly do: 'wait-healthy';
+      readonly members: readonly string[];
+      readonly version: string;
+      readonly withinUs: number;
+    }
+  | {readonly do: 'list-members'; readonly members: readonly string[]}
+  | {readonly do: 'change-member'; readonly members: readonly string[]; readonly change: MemberChange}
+  | {readonly do: 'save-snapshot'; readonly member: string}
+  | {readonly do: 'backup'; readonly member: string; readonly spec: BackupSpec}
+  | {readonly do: 'migrate'; readonly member: string; readonly spec: MigrateSpec}
+  /** The only member of a cluster that began with a backup gets its address. */
+  | {readonly do: 'give-address'; readonly member: string; readonly peerUrl: string}
+  | {readonly do: 'load-snapshot'; readonly base64: string}
+  | {readonly do: 'restore'; readonly member: string; readonly snapshot: number; readonly spec: RestoreSpec}
+  | {readonly do: 'add-machine'; readonly member: string}
+  | {readonly do: 'start'; readonly member: string; readonly spec: StartSpec}
+  | {readonly do: 'signal'; readonly member: string; readonly signal: Signal}
+  | {readonly do: 'power-off'; readonly member: string}
+  | {readonly do: 'step-clock'; readonly member: string; readonly us: number}
+  | {readonly do: 'set-discovery'; readonly state: DiscoveryState}
+  | ({readonly do: 'begin-fault'} & FaultStart)
+  | {readonly do: 'end-fault'; readonly id: number}
+  | {
+      readonly do: 'write-file';
+      readonly member: string;
+      readonly path: string;
+      readonly base64: string;
+      /** Number of zero bytes after these. Most of a WAL file and much of a database are preallocated. */
+      readonly zeroCount?: number;
+    }
+  | {readonly do: 'remove-file'; readonly member: string; readonly path: string}
+  | {readonly do: 'set-permissions'; readonly member: string; readonly permissions: number}
+  | {readonly do: 'copy-data'; readonly member: string}
+  | {readonly do: 'put-data'; readonly member: string; readonly copy: number}
+  | {readonly do: 'new-lineage'; readonly isSame?: boolean};
+
+/** An input and when it came: after so many kernel events, at that virtual time. */
+export interface JournalEntry {
+  readonly event: number;
+  readonly atUs: number;
+  readonly input: Input;
+}

@@ -1,0 +1,192 @@
+// library/case/shrink-journal.ts: removes inputs of a recorded case as long as the general checks still report the same failure.
+// Guarantee: the result fails in the same way. It is the smallest journal that was tried, not the smallest possible one.
+import {InputError} from '../../base/input-error.ts';
+import type {SimulatedOptions} from '../../cluster/simulated/simulated-cluster.ts';
+import type {Finding} from '../../history/verdict.ts';
+import type {Input, JournalEntry} from './inputs.ts';
+import type {JudgedJournal, KeptEntry} from './judge-journal.ts';
+import {ANY_EVENT, judgeJournal, RecordedAnswers} from './judge-journal.ts';
+
+/** What inputs number, each kind from 0. */
+type Counted = 'client' | 'watch' | 'keepAlive' | 'traffic' | 'snapshot' | 'copy' | 'fault';
+
+/** Inputs that make something with a number. */
+const MAKERS: Partial<Record<Input['do'], Counted>> = {
+  'open-client': 'client',
+  watch: 'watch',
+  'keep-alive': 'keepAlive',
+  'start-traffic': 'traffic',
+  'save-snapshot': 'snapshot',
+  'load-snapshot': 'snapshot',
+  'copy-data': 'copy',
+  backup: 'copy',
+  'begin-fault': 'fault',
+};
+
+/** What ends something. It stays as long as that does, because the case ends all of it. */
+export const ENDINGS: readonly Input['do'][] = ['end-fault', 'set-traffic', 'cancel-watch', 'cancel-keep-alive'];
+
+/** The fields that name such a number, by input. */
+const USES: Partial<Record<Input['do'], readonly (readonly [field: string, of: Counted])[]>> = {
+  'signal-client': [['client', 'client']],
+  call: [['client', 'client']],
+  watch: [['client', 'client']],
+  'request-progress': [['client', 'client']],
+  'watch-stream': [['client', 'client']],
+  'keep-alive': [['client', 'client']],
+  recipe: [['client', 'client']],
+  'cancel-watch': [['id', 'watch']],
+  'cancel-keep-alive': [['id', 'keepAlive']],
+  'set-traffic': [['id', 'traffic']],
+  restore: [['snapshot', 'snapshot']],
+  'put-data': [['copy', 'copy']],
+  'end-fault': [['id', 'fault']],
+};
+
+/** The entries at these places. Inputs that use something whose maker was removed are removed too, and the rest gets new numbers. */
+export function keepEntries(entries: readonly JournalEntry[], places: ReadonlySet<number>): KeptEntry[] {
+  const numbers: Record<Counted, Map<number, number>> = {
+    client: new Map(),
+    watch: new Map(),
+    keepAlive: new Map(),
+    traffic: new Map(),
+    snapshot: new Map(),
+    copy: new Map(),
+    fault: new Map(),
+  };
+  const counts: Record<Counted, number> = {
+    client: 0,
+    watch: 0,
+    keepAlive: 0,
+    traffic: 0,
+    snapshot: 0,
+    copy: 0,
+    fault: 0,
+  };
+  const kept: KeptEntry[] = [];
+  for (const [place, {event, atUs, input}] of entries.entries()) {
+    const made = MAKERS[input.do];
+    const old = made === undefined ? 0 : counts[made]++;
+    if (!places.has(place)) continue;
+    const renamed: Record<string, unknown> = {...input};
+    const isWhole = (USES[input.do] ?? []).every(([field, of]) => {
+      renamed[field] = numbers[of].get(Number(renamed[field]));
+      return renamed[field] !== undefined;
+    });
+    if (!isWhole) continue;
+    if (made !== undefined) numbers[made].set(old, numbers[made].size);
+    const isExact = kept.length === place;
+    kept.push({event: isExact ? event : ANY_EVENT, atUs, input: renamed as Input, place});
+  }
+  return kept;
+}
+
+export interface ShrinkLimits {
+  readonly triesMax: number;
+  /** Real time; `now` measures it. */
+  readonly msMax: number;
+  readonly now: () => number;
+  /** The known bugs that are the cause: a smaller journal must not fail without them. */
+  readonly causes?: readonly string[];
+  /** Called before each try. */
+  readonly onTry?: (tries: number) => void;
+}
+
+export interface ShrunkJournal {
+  readonly entries: readonly KeptEntry[];
+  /** The failure that stayed. */
+  readonly finding: Finding;
+  /** The run of these entries. */
+  readonly judged: JudgedJournal;
+  /** What the recorded run got. */
+  readonly answers: RecordedAnswers;
+  readonly tries: number;
+  /** A limit ended the search. */
+  readonly isEarly: boolean;
+}
+
+/** Removes as much as possible. Throws InputError if the general checks find nothing in the whole journal. */
+export async function shrinkJournal(
+  options: SimulatedOptions,
+  {entries, endUs}: {readonly entries: readonly JournalEntry[]; readonly endUs: number},
+  {triesMax, msMax, now, causes = [], onTry}: ShrinkLimits,
+): Promise<ShrunkJournal> {
+  let best: readonly KeptEntry[] = keepEntries(entries, new Set(entries.keys()));
+  const answers = new RecordedAnswers();
+  let judged = await judgeJournal(options, {entries: best, endUs}, answers);
+  const finding = judged.findings.find(({kind}) => kind === 'violation');
+  if (finding === undefined) {
+    throw new InputError(
+      'the general checks find nothing in this run, so it failed because of an expectation in the code of its case; ' +
+        'a record does not have that code: shrink the case by hand, or let `explain` run it with fewer steps',
+    );
+  }
+  const wanted = signatureOf(finding);
+  const endMs = now() + msMax;
+  let [tries, isEarly] = [1, false];
+  const failedRun = async (
+    candidate: readonly KeptEntry[],
+    fixes: readonly string[],
+  ): Promise<JudgedJournal | undefined> => {
+    if (tries >= triesMax || now() >= endMs) isEarly = true;
+    if (isEarly) return undefined;
+    tries++;
+    onTry?.(tries);
+    try {
+      const again = await judgeJournal({...options, fixes}, {entries: candidate, endUs}, new RecordedAnswers(answers));
+      return again.findings.some((one) => signatureOf(one) === wanted) ? again : undefined;
+    } catch {
+      // An input without what it needs, such as a second start of a running process.
+      return undefined;
+    }
+  };
+  const isSmaller = async (candidate: readonly KeptEntry[]): Promise<boolean> => {
+    const again = candidate.length < best.length ? await failedRun(candidate, []) : undefined;
+    if (again === undefined || (causes.length > 0 && (await failedRun(candidate, causes)) !== undefined)) return false;
+    // The limit can have prevented the run without the cause.
+    if (isEarly) return false;
+    [best, judged] = [candidate, again];
+    return true;
+  };
+  // Faults and steps first: a reader needs more time for them than for one more write.
+  for (const isRemovable of [isStep, () => true]) {
+    const left = () => best.filter((entry) => isRemovable(entry.input) && !isNeeded(entry));
+    const remove = (part: readonly KeptEntry[]) => {
+      const removed = new Set(part);
+      return isSmaller(
+        keepEntries(entries, new Set(best.filter((entry) => !removed.has(entry)).map(({place}) => place))),
+      );
+    };
+    await removeParts(left, remove, () => isEarly);
+  }
+  const last = judged.findings.find((one) => signatureOf(one) === wanted) ?? finding;
+  return {entries: best, judged, finding: last, answers, tries, isEarly};
+}
+
+/** Tries to remove halves of what is left, then quarters, and at last each item alone until nothing more can be removed. */
+export async function removeParts<T>(
+  left: () => readonly T[],
+  remove: (part: readonly T[]) => Promise<boolean>,
+  isOver: () => boolean,
+): Promise<void> {
+  for (let size = Math.ceil(left().length / 2); size >= 1 && !isOver(); size = Math.ceil(size / 2)) {
+    let hasRemoved = false;
+    for (let end = left().length; end > 0 && !isOver(); end -= size) {
+      if (!(await remove(left().slice(Math.max(0, end - size), end)))) continue;
+      hasRemoved = true;
+      end = Math.min(end, left().length + size);
+    }
+    if (size === 1 && !hasRemoved) return;
+  }
+}
+
+/** Ends and initial members: a cluster of which one member never starts is no simpler. */
+const isNeeded = ({atUs, input}: JournalEntry): boolean =>
+  ENDINGS.includes(input.do) || (input.do === 'start' && atUs === 0);
+
+/** Anything but reads and writes of clients. */
+const isStep = (input: Input): boolean => input.do !== 'call' || !input.method.startsWith('/etcdserverpb.KV/');
+
+/** The same failure with other numbers, ids and times is the same failure. */
+const signatureOf = ({check, kind, message}: Finding): string =>
+  `${check} ${kind} ${message.replaceAll(/[0-9a-f]{8,}|\d+/g, '#').slice(0, 120)}`;

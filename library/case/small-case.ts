@@ -1,0 +1,151 @@
+// library/case/small-case.ts: from the record of a failing case to a small run that fails in the same way, and to a small case file if case files have a
+// verb for each of its steps. The file is run before it is given to anybody.
+
+import {stringify} from 'yaml';
+import {InputError} from '../../base/input-error.ts';
+import {findPlant} from '../../cluster/plants.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import type {Finding} from '../../history/verdict.ts';
+import type {CaseOptions} from '../api/case.ts';
+import {asCaseFile} from './as-case.ts';
+import {fromBase64} from './driver.ts';
+import type {JudgedJournal} from './judge-journal.ts';
+import {ANY_EVENT, judgeJournal, ownersIn, RecordedAnswers} from './judge-journal.ts';
+import {loadData} from './load-case.ts';
+import {outcomeOf} from './outcome.ts';
+import type {CasePlan} from './record.ts';
+import {readCasePlan, recordOf} from './record.ts';
+import type {ShrinkLimits, ShrunkJournal} from './shrink-journal.ts';
+import {shrinkJournal} from './shrink-journal.ts';
+import {runCase} from './simulate.ts';
+
+/** A small run, and how it came about. */
+export interface SmallCase {
+  /** Its run. A replay shows the failure. */
+  readonly record: RunRecord;
+  /** The small case file. */
+  readonly file: SmallFile;
+  readonly finding: Finding;
+  /** Inputs before and after. */
+  readonly inputCounts: readonly [number, number];
+  readonly tries: number;
+  readonly isEarly: boolean;
+}
+
+/** YAML; `isVerified`: the file fails as the record does. Without `text`, `why` says what case files cannot express. */
+export type SmallFile =
+  | {readonly text: string; readonly isVerified: boolean; readonly why?: never}
+  | {readonly why: string; readonly text?: never; readonly isVerified?: false};
+
+/** Shrinks the record of a case and writes the rest down. Throws InputError for a record that cannot be shrunk. */
+export async function smallCaseOf(record: RunRecord, place: string, limits: ShrinkLimits): Promise<SmallCase> {
+  const {seed, statistics} = record;
+  const plan = readCasePlan(record.plan, place);
+  if (plan.eventCount === 0)
+    throw new InputError(`${place}: a run on real binaries cannot be shrunk: run the case in the simulation`);
+  const keyFiles = keyFilesOf(plan);
+  const defects = defectsOf(record);
+  const recorded = {entries: plan.journal, endUs: statistics.simulatedUs};
+  const shrunk = await shrinkJournal({seed, keyFiles, ...defects}, recorded, limits);
+  const {finding, entries, tries, isEarly} = shrunk;
+  const inputCounts = [plan.journal.length, entries.length] as const;
+  const file = await fileOf(shrunk, {plan, seed, place, defects});
+  return {record: journalRecord(record, plan, shrunk.judged), file, finding, inputCounts, tries, isEarly};
+}
+
+const keyFilesOf = ({keyFiles}: CasePlan): Map<string, Uint8Array> =>
+  new Map(Object.entries(keyFiles).map(([path, base64]) => [path, fromBase64(base64)]));
+
+const defectsOf = ({plant}: RunRecord) => (plant === undefined ? {} : {defects: findPlant(plant).defects});
+
+/** The run of all recorded inputs with any seed: each comes at its time. Undefined: one of them makes no sense in this run. */
+export async function runInputsAgain(record: RunRecord, place: string, seed: number): Promise<RunRecord | undefined> {
+  const plan = readCasePlan(record.plan, place);
+  const entries = plan.journal.map((entry, at) => ({...entry, event: ANY_EVENT, place: at}));
+  const options = {seed, keyFiles: keyFilesOf(plan), ...defectsOf(record)};
+  const answers = new RecordedAnswers({owners: ownersIn(entries, record.calls ?? [])});
+  try {
+    const judged = await judgeJournal(
+      options,
+      {entries, endUs: record.statistics.simulatedUs, awaitsIds: true},
+      answers,
+    );
+    return journalRecord({...record, seed}, plan, judged, record.accept === undefined ? {} : {accept: record.accept});
+  } catch {
+    return undefined;
+  }
+}
+
+/** The run of a journal, as a record that can be replayed. */
+function journalRecord(
+  original: RunRecord,
+  plan: CasePlan,
+  judged: JudgedJournal,
+  options: CaseOptions = {},
+): RunRecord {
+  const {findings, evidence, journal, port} = judged;
+  const {kernel, trace} = port.sim;
+  const started = new Set(journal.flatMap(({input}) => (input.do === 'start' ? [input.member] : [])));
+  const run = {
+    findings,
+    evidence,
+    failure: undefined,
+    members: original.members.filter((name) => started.has(name)),
+    releases: plan.cluster,
+    keyFiles: keyFilesOf(plan),
+    marks: trace.marks(),
+    journal,
+    eventCount: kernel.eventCount,
+    digest: port.sim.digest(),
+    virtualUs: port.nowUs(),
+  };
+  const {scenario: name, seed, plant, overrides} = original;
+  return recordOf(run, {title: plan.title, name, options, seed, plant, overrides, isBroken: false});
+}
+
+interface FileToWrite {
+  readonly plan: CasePlan;
+  readonly seed: number;
+  readonly place: string;
+  readonly defects: object;
+}
+
+/** Units of the times of steps, the one that is easiest to read first. Steps that follow each other have no times, but do not always fail. */
+const UNITS_US = [undefined, 1_000, 1];
+
+async function fileOf(shrunk: ShrunkJournal, {place, defects, ...given}: FileToWrite): Promise<SmallFile> {
+  const {finding} = shrunk;
+  try {
+    const texts = UNITS_US.map((unitUs) => textOf(shrunk, {...given, unitUs}));
+    for (const text of texts) if (await failsAlike(text, place, {finding, defects})) return {text, isVerified: true};
+    return {text: texts.at(-1) ?? '', isVerified: false};
+  } catch (error) {
+    if (error instanceof InputError) return {why: error.message};
+    throw error;
+  }
+}
+
+const textOf = (
+  {entries, judged: {journal}, finding, answers}: ShrunkJournal,
+  given: Omit<Parameters<typeof asCaseFile>[1], 'owners'>,
+): string => {
+  const timed = entries.map((entry, at) => ({...entry, atUs: journal[at]?.atUs ?? entry.atUs}));
+  const file = asCaseFile(timed, {...given, owners: answers.owners});
+  return `# ${finding.check}: ${finding.message}\n${stringify(file, {lineWidth: 140})}`;
+};
+
+/** Runs the file. An expectation that fails may report the same exit of a member before the general checks do. */
+async function failsAlike(
+  text: string,
+  place: string,
+  {finding, defects}: {readonly finding: Finding; readonly defects: object},
+): Promise<boolean> {
+  const [one] = loadData(place, text);
+  if (one === undefined) return false;
+  const run = await runCase({...one.options, ...defects}, one.run);
+  const {findings} = outcomeOf(run, one.options);
+  const reason = finding.message.split(': ').at(-1) ?? finding.message;
+  return findings.some(
+    ({check, message}) => (check === finding.check && check !== 'panic') || message.includes(reason),
+  );
+}

@@ -1,0 +1,19 @@
+// library/index.ts: the package's library: `import {defineCase, simulate, sweep} from 'etcdsim'`.
+// Its declarations are published. The exported functions therefore use only types of library/api/.
+
+export {InputError} from '../base/input-error.ts';
+export type * from './api/case.ts';
+export type * from './api/client.ts';
+export type * from './api/cluster.ts';
+export type * from './api/duration.ts';
+export type * from './api/faults.ts';
+export type * from './api/kv.ts';
+export type * from './api/member.ts';
+export type * from './api/random.ts';
+export type * from './api/rpcs.ts';
+export {defineCase} from './case/define-case.ts';
+export {ForeignCall, MemberExited, NeedsSimulation} from './case/errors.ts';
+export {EtcdError} from './case/etcd-error.ts';
+export {play} from './case/play.ts';
+export {CaseFailed, simulate} from './case/simulate-case.ts';
+export {sweep} from './case/sweep.ts';

@@ -1,0 +1,142 @@
+// upgrade/runs.ts: the simulated upgrades of one answer. None is run twice.
+import {Pool, workerNamed} from '../campaign/pool.ts';
+import type {FlagStep} from './flags.ts';
+import type {Allowed, Setting} from './setting.ts';
+import type {Failure, Walk, WalkOptions} from './walk.ts';
+import {failureOf} from './walk.ts';
+
+/** An upgrade whose setting is still open. */
+export type Upgrade = Omit<Walk, 'setting'>;
+
+/** The upgrade to the release that rejects flags, by an operator who does not change them. */
+export const unchanged = (upgrade: Upgrade, {from, release}: FlagStep): Upgrade => ({
+  ...upgrade,
+  route: [{release: from}, {release}],
+  keepsFlags: true,
+});
+
+export interface RunsOptions {
+  /** What the user wants to know about. */
+  readonly allowed: Allowed;
+  /** How many seeds each setting is tried with; some problems need a coincidence. */
+  readonly seeds: number;
+  /** Default: 1. */
+  readonly firstSeed?: number;
+  /** With more than 1, the upgrades run in threads. */
+  readonly threadCount?: number;
+  /** Called after each run. */
+  readonly onRun: (hasFailed: boolean) => void;
+}
+
+/** One run of an upgrade. */
+export interface Attempt extends Pick<WalkOptions, 'seed' | 'fixes'> {
+  readonly setting: Setting;
+}
+
+/** What a thread needs for it. */
+export interface WalkJob {
+  readonly walk: Walk;
+  readonly options: WalkOptions;
+}
+
+/**
+ * Runs upgrades and keeps what went wrong in each. The search requests one run after the other. Free threads make the runs that it expects to need,
+ * but a run counts only when it is requested. So the answer does not depend on the number of threads. Call close() at the end.
+ */
+export class Runs {
+  readonly allowed: Allowed;
+  readonly seeds: number;
+  readonly firstSeed: number;
+  /** Why some runs have no result. */
+  readonly undecided: string[] = [];
+  private readonly onRun: RunsOptions['onRun'];
+  private readonly known = new Map<string, Failure | undefined>();
+  private readonly started = new Map<string, Promise<Failure | undefined>>();
+  private readonly pool: Pool<WalkJob, Failure | undefined> | undefined;
+  /** The last ones are needed first. */
+  private readonly expected: {readonly upgrade: Upgrade; readonly attempts: Iterator<Attempt>}[] = [];
+
+  constructor({allowed, seeds, firstSeed = 1, threadCount = 1, onRun}: RunsOptions) {
+    this.allowed = allowed;
+    this.seeds = seeds;
+    this.firstSeed = firstSeed;
+    this.onRun = onRun;
+    if (threadCount > 1) this.pool = new Pool({program: workerNamed('walk-worker', import.meta.url), threadCount});
+  }
+
+  get count(): number {
+    return this.known.size;
+  }
+
+  /** The first thing that goes wrong; undefined if nothing does, or if the run has no result. */
+  async failureOf(upgrade: Upgrade, setting: Setting, options: WalkOptions = {}): Promise<Failure | undefined> {
+    const {key, run} = this.start(upgrade, {...options, setting});
+    if (!this.known.has(key)) {
+      this.useFreeThreads();
+      const failure = await run;
+      if (failure?.isUndecided) this.undecided.push(failure.message);
+      const seen = failure?.isUndecided ? undefined : failure;
+      this.onRun(seen !== undefined && (options.fixes ?? []).length === 0);
+      this.known.set(key, seen);
+    }
+    return this.known.get(key);
+  }
+
+  /** Does `search`, which will probably request these runs, in this order. */
+  async expecting<T>(upgrade: Upgrade, attempts: Iterable<Attempt>, search: () => Promise<T>): Promise<T> {
+    this.expected.push({upgrade, attempts: attempts[Symbol.iterator]()});
+    try {
+      return await search();
+    } finally {
+      this.expected.pop();
+    }
+  }
+
+  /** Does none of these runs fail? Ends at the first one that does. */
+  allPass(upgrade: Upgrade, attempts: readonly Attempt[]): Promise<boolean> {
+    return this.expecting(upgrade, attempts, async () => {
+      for (const {setting, ...options} of attempts)
+        if ((await this.failureOf(upgrade, setting, options)) !== undefined) return false;
+      return true;
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.pool?.close();
+  }
+
+  private start(upgrade: Upgrade, {setting, fixes = [], seed = this.firstSeed}: Attempt) {
+    const key = JSON.stringify([
+      upgrade.route,
+      upgrade.by,
+      upgrade.keepsFlags,
+      upgrade.data?.length,
+      setting,
+      fixes,
+      seed,
+    ]);
+    let run = this.started.get(key);
+    if (run === undefined) {
+      const [walk, options] = [
+        {...upgrade, setting},
+        {fixes, seed},
+      ];
+      run = this.pool?.run({walk, options}) ?? failureOf(walk, options);
+      this.started.set(key, run);
+      // The search gets the free thread first. An error counts only if it requests this run.
+      const next = (): void => void setImmediate(() => this.useFreeThreads());
+      if (this.pool !== undefined) run.then(next, next);
+    }
+    return {key, run};
+  }
+
+  private useFreeThreads(): void {
+    for (const {upgrade, attempts} of [...this.expected].reverse()) {
+      while (this.pool?.hasRoom === true) {
+        const next = attempts.next();
+        if (next.done === true) break;
+        this.start(upgrade, next.value);
+      }
+    }
+  }
+}
