@@ -62,4 +62,6 @@ test('accepted failures do not count, but are no success either', () => {
   expect(summary).toMatchObject({verdict: 'ok', failureCount: 0, failures: []});
   expect(summary.scenarios[0]).toMatchObject({runCount: 2, okCount: 1, violationCount: 0, acceptedCount: 1});
   expect(junitXml(summary, () => '')).toMatch(/tests="2" failures="0" errors="0" skipped="1"/);
+  for (const seed of [10, 0]) summary.add(result('swarm', seed, 'violation'), {isAccepted: true});
+  expect(summary.scenarios[0]?.acceptedSeeds).toEqual([0, 2, 10]);
 });

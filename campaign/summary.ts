@@ -19,6 +19,8 @@ export interface ScenarioSummary extends Mutable<Availability> {
   violationCount: number;
   /** Violations that the user accepts. They are not in `violationCount`. */
   acceptedCount: number;
+  /** The lowest seeds of these runs. */
+  acceptedSeeds: readonly number[];
   errorCount: number;
   unknownCount: number;
   /** Runs whose second run had another digest. */
@@ -75,6 +77,7 @@ export class CampaignSummary {
         okCount: 0,
         violationCount: 0,
         acceptedCount: 0,
+        acceptedSeeds: [],
         errorCount: 0,
         unknownCount: 0,
         mismatchCount: 0,
@@ -95,8 +98,10 @@ export class CampaignSummary {
     if (row === undefined) return;
     row.runCount++;
     row.releases = inOrder([...row.releases, ...(result.releases ?? [])]);
-    if (isAccepted) row.acceptedCount++;
-    else row[`${result.verdict}Count`]++;
+    if (isAccepted) {
+      row.acceptedCount++;
+      row.acceptedSeeds = [...row.acceptedSeeds, result.seed].sort((a, b) => a - b).slice(0, KEPT_MAX);
+    } else row[`${result.verdict}Count`]++;
     if (result.otherDigest !== undefined) row.mismatchCount++;
     row.simulatedUs += result.simulatedUs;
     row.operationCount += result.operationCount;

@@ -138,6 +138,8 @@ test('--accept does not count listed failures, and a list has only hashes', () =
     0,
     expect.stringContaining(`${failed.length} runs failed in a way that is accepted`),
   ]);
+  expect(quiet.stdout).toMatch(/violation +accepted +error/);
+  expect(quiet.stdout).toContain(`seeds ${all.failures.map(({seed}) => seed).join(', ')}`);
   const other = run(...campaign.slice(0, -1), '--release', '3.3.27', '--accept', 'all.txt');
   expect(other.status).toBe(1);
   expect(other.stdout).not.toContain('accepted');

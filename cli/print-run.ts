@@ -4,7 +4,7 @@ import type {CampaignOutcome} from '../campaign/campaign.ts';
 import type {Job, JobResult} from '../campaign/job.ts';
 import {decidingFinding} from '../campaign/job.ts';
 import type {ResultStore, SavedRun} from '../campaign/result-store.ts';
-import type {CampaignSummary, Failure} from '../campaign/summary.ts';
+import type {CampaignSummary, Failure, ScenarioSummary} from '../campaign/summary.ts';
 import type {VerdictKind} from '../history/verdict.ts';
 import {isCasePath} from '../library/case/run-file.ts';
 import {availabilityText, counted, longDuration} from '../reports/format.ts';
@@ -113,11 +113,7 @@ export function campaignLines(
     `${counted(summary.runCount, 'run')}, ${seconds(simulatedUs)} of virtual time in ${outcome.seconds.toFixed(1)} s: ${verdictText(summary.verdict)}`,
   );
   lines.push(availabilityText(summary.availability));
-  const accepted = summary.scenarios.reduce((sum, {acceptedCount}) => sum + acceptedCount, 0);
-  if (accepted > 0)
-    lines.push(
-      `${counted(accepted, 'run')} failed in a way that is accepted, and not counted as a violation (listed by --accept, or a problem of etcd that is not public yet); see results.jsonl`,
-    );
+  lines.push(...summary.scenarios.flatMap(acceptedLines));
   if (page !== undefined) lines.push(`page ${page}`);
   const mismatches = summary.scenarios.reduce((sum, {mismatchCount}) => sum + mismatchCount, 0);
   if (mismatches > 0) lines.push(pc.red(`${counted(mismatches, 'digest')} differed in the second run`));
@@ -134,12 +130,22 @@ export function campaignLines(
   return lines;
 }
 
+function acceptedLines({scenario, acceptedCount, acceptedSeeds}: ScenarioSummary): string[] {
+  if (acceptedCount === 0) return [];
+  const shown = acceptedSeeds.slice(0, FAILURES_SHOWN);
+  const more = acceptedCount > shown.length ? ', … (all in results.jsonl)' : '';
+  const seeds = `${acceptedCount === 1 ? 'seed' : 'seeds'} ${shown.join(', ')}${more}`;
+  return [`${scenario}: ${counted(acceptedCount, 'run')} failed in a way that is accepted by --accept: ${seeds}`];
+}
+
 function scenarioTable({scenarios}: CampaignSummary): string[] {
+  const ifAccepted = (cell: string): string[] => (scenarios.some((row) => row.acceptedCount > 0) ? [cell] : []);
   const rows = scenarios.map((row) => [
     row.scenario,
     String(row.runCount),
     String(row.okCount),
     String(row.violationCount),
+    ...ifAccepted(String(row.acceptedCount)),
     String(row.errorCount),
     String(row.unknownCount),
     String(row.operationCount),
@@ -147,7 +153,18 @@ function scenarioTable({scenarios}: CampaignSummary): string[] {
     releasesText(row.releases),
   ]);
   return tableLines(
-    ['scenario', 'runs', 'ok', 'violation', 'error', 'unknown', 'operations', 'virtual time', 'etcd'],
+    [
+      'scenario',
+      'runs',
+      'ok',
+      'violation',
+      ...ifAccepted('accepted'),
+      'error',
+      'unknown',
+      'operations',
+      'virtual time',
+      'etcd',
+    ],
     rows,
   );
 }

@@ -64,7 +64,10 @@ function causeLines(cause: Cause, variants: readonly Variant[]): string[] {
       'Cause: not found. It can be a known bug, but the runs that there was time for do not show which. `known-bugs cause` tries longer.',
     ];
   if (cause.kind === 'new')
-    return ['Cause: new, or not fixed in any release. No fix of a known bug makes the run pass.'];
+    return [
+      'Cause: new, or not fixed in any release. No fix of a known bug makes the run pass.',
+      'Confirm it on a real server (--etcd). If it could harm a cluster, report it to etcd privately: see its SECURITY.md.',
+    ];
   const labels = cause.ids.flatMap((id) => bugLabel(id) ?? []);
   const name = labels.length === 0 ? '' : `${listed(labels)}: `;
   const proof = proofOf(cause, variants);
