@@ -110,7 +110,15 @@ test('the plan contains what was found to help', () => {
   expect(order.map((part) => text.indexOf(part))).toEqual(
     order.map((part) => text.indexOf(part)).toSorted((a, b) => a - b),
   );
-  expect(text).toContain('etcdctl member add NEW --learner');
+  expect(text).toContain('etcdctl member add NEW --peer-urls');
+  expect(text.indexOf('move-leader')).toBeLessThan(text.indexOf('member remove'));
+});
+
+test('the plan has no step that was not simulated, and no way back of another release', () => {
+  const plan = (from, to) => planLines([{release: from}, {release: to}], {by: 'replacing', flags: {}}).join('\n');
+  expect(plan('3.2.32', '3.3.27')).not.toMatch(/learner|promote|move-leader|3\.4\.32/);
+  expect(plan('3.4.45', '3.5.33')).not.toMatch(/learner|promote/);
+  expect(plan('3.4.45', '3.5.33')).toMatch(/move-leader.*3\.4\.32/s);
 });
 
 test('each --data-dir counts, and only a release that was not given is assumed', async () => {

@@ -1,8 +1,10 @@
 // upgrade/clients.ts: what clients and monitoring do with a cluster while it is upgraded.
+
 import type {Client} from '../library/api/client.ts';
 import type {Cluster} from '../library/case/cluster.ts';
 import type {Member} from '../library/case/member.ts';
 import {enableAuth} from '../scenarios/cases/users.ts';
+import {isSince} from '../server-core/release/release.ts';
 import {isV2Only} from '../server-core/release/released.ts';
 import type {ValueOf} from './setting.ts';
 
@@ -131,7 +133,7 @@ export class Clients {
   async use(member: Member): Promise<void> {
     const {use_} = this;
     await this.usePast();
-    if (use_ === 'auth-status' && member.release >= '3.5') await this.of(member).authStatus();
+    if (use_ === 'auth-status' && isSince(member.release, '3.5.0')) await this.of(member).authStatus();
     if (use_ === 'leases') await this.renewLease();
     if (use_ === 'users') await this.changePassword(member);
     if (use_ === 'tokens') await this.useTokens(member);

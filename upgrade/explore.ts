@@ -5,7 +5,7 @@ import type {Repeat} from '../explain/prove-cause.ts';
 import {causeAmong, confirmCause} from '../explain/prove-cause.ts';
 import {masked} from '../library/case/bisect.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
-import {isOf0, minorOf} from '../server-core/release/release.ts';
+import {isOf0, isSince} from '../server-core/release/release.ts';
 import {isV2Only} from '../server-core/release/released.ts';
 import type {Attempt, Runs, Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
@@ -58,7 +58,7 @@ export function isPossible({members, past, use, trouble}: Setting, {route, by}: 
   const {release} = must(first, 'a route has a stage');
   if (isV2Only(release) && !(OF_2.past.includes(past) && OF_2.use.includes(use))) return false;
   if (isOf0(release) && (past !== 'fresh' || use !== 'plain' || trouble === 'back')) return false;
-  if (past === 'promoted-learner' && minorOf(release) < '3.4') return false;
+  if (past === 'promoted-learner' && !isSince(release, '3.4.0')) return false;
   // With the last member the cluster version rises, and then no member can go back.
   return trouble !== 'back' || (by === 'in-place' && members !== '1');
 }

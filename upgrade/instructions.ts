@@ -4,6 +4,7 @@ import {hopOf} from '../scenarios/operations/paths.ts';
 import {minorOf, releaseOf} from '../server-core/release/release.ts';
 import {newestOf} from '../server-core/release/released.ts';
 import {flagStep} from './flags.ts';
+import {canMoveLeader} from './operator.ts';
 import type {Upgrade} from './runs.ts';
 import type {Stage} from './walk.ts';
 import {stagesFrom} from './walk.ts';
@@ -64,7 +65,7 @@ function moveStep(from: string, to: string, {by, flags}: Members): PlanStep {
     title: `${from} -> ${to}, one member after the other, the leader last`,
     lines: [
       ...start,
-      ...(by === 'replacing' ? replacing(to, change) : inPlace(to, change)),
+      ...(by === 'replacing' ? replacing(from, to, change) : inPlace(to, change)),
       ...wayBack(from, to, `start etcd ${from}${step === undefined ? '' : ' with its old flags'}`),
     ],
   };
@@ -82,19 +83,21 @@ const inPlace = (to: string, change: readonly string[]): string[] => [
   `   Continue with the next member when all are healthy, and the VERSION of this one is ${to}.`,
 ];
 
-const replacing = (to: string, change: readonly string[]): string[] => [
+/** As Operator.replace(): the new member joins as a voter. A promoted learner is another upgrade, see #19557. */
+const replacing = (from: string, to: string, change: readonly string[]): string[] => [
   `   For each member, prepare a new machine with etcd ${to} and an empty data directory:`,
   ...commands([
-    'etcdctl member add NEW --learner --peer-urls=https://NEW:2380',
+    'etcdctl member add NEW --peer-urls=https://NEW:2380',
     ...change,
     '# start etcd there with --initial-cluster-state=existing and the printed --initial-cluster',
-    'etcdctl member promote ID-OF-NEW',
     ...HEALTH,
-    'etcdctl member remove ID-OF-OLD',
   ]),
-  '   Continue with the next member when `etcdctl member list` shows every member as started. If the old one leads, run',
-  ...commands(['etcdctl move-leader ID-OF-NEW --endpoints=LEADER']),
-  '   before you remove it.',
+  ...(canMoveLeader(from, to)
+    ? ['   If the old member leads:', ...commands(['etcdctl move-leader ID-OF-NEW --endpoints=LEADER'])]
+    : []),
+  '   Remove the old member:',
+  ...commands(['etcdctl member remove ID-OF-OLD']),
+  '   Continue with the next member when `etcdctl member list` shows every member as started.',
 ];
 
 function downgradeStart(from: string, to: string): string[] {
@@ -123,7 +126,7 @@ function wayBack(from: string, to: string, start: string): string[] {
   const after =
     releaseOf(to).minor >= 6
       ? `   Afterwards: a downgrade, see etcdsim upgrade --from ${to} --to ${from} --plan`
-      : '   Afterwards: restore the backup, or 3.4.32 and newer with --next-cluster-version-compatible.';
+      : `   Afterwards: restore the backup${minorOf(to) === '3.5' ? ', or 3.4.32 and newer with --next-cluster-version-compatible' : ''}.`;
   return [
     `   Way back, until the last member runs ${to}: ${start} on the same data.`,
     `   Point of no return: when the last member runs ${to}, the cluster version becomes ${minorOf(to)}, and ${from} no longer starts.`,

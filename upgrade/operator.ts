@@ -4,12 +4,15 @@ import type {Cluster} from '../library/case/cluster.ts';
 import type {Member} from '../library/case/member.ts';
 import {hopOf} from '../scenarios/operations/paths.ts';
 import type {MemberMessage} from '../server-core/etcdserverpb/cluster-messages.ts';
-import {isOf0, minorOf, releaseOf} from '../server-core/release/release.ts';
+import {isOf0, isSince, minorOf, releaseOf} from '../server-core/release/release.ts';
 import {Clients} from './clients.ts';
 import type {Setting, WAYS} from './setting.ts';
 
 /** How members get the next release: a new binary on the old data, or new machines. */
 export type Way = keyof typeof WAYS;
+
+/** MoveLeader exists from 3.3 on. */
+export const canMoveLeader = (from: string, to: string): boolean => isSince(from, '3.3.0') && isSince(to, '3.3.0');
 
 /** How many keys are written after each step. */
 const WRITES = {many: 30, few: 2};
@@ -109,8 +112,7 @@ export class Operator {
     const joined = await cluster.addMember(this.newName(), {release, learner, flags: this.flags});
     if (learner) await joined.promote();
     // A careful operator moves the leadership before the leader is removed.
-    const canMove = minorOf(release) >= '3.3' && minorOf(member.release) >= '3.3';
-    if (canMove && (await cluster.leader()) === member)
+    if (canMoveLeader(member.release, release) && (await cluster.leader()) === member)
       await this.clients.of(member).moveLeader({targetId: await joined.id()});
     await member.remove();
     return joined;
@@ -197,7 +199,7 @@ export class Operator {
   private async join(member: Member): Promise<void> {
     const {cluster} = this;
     const {release} = member;
-    if (minorOf(release) >= '3.4') {
+    if (isSince(release, '3.4.0')) {
       const client = this.clients.of(member);
       const {peerUrl} = cluster.member(this.newName());
       const {member: added} = await cluster.eventually(() => client.memberAdd({peerUrls: [peerUrl], isLearner: true}));

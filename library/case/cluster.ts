@@ -11,7 +11,7 @@ import type {MemberData} from '../../cluster/simulated/simulated-cluster.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {V2_TOOL_CHANGES} from '../../server-core/release/ledger/v2-tools.ts';
-import {compareReleases, minorOf, releaseOf} from '../../server-core/release/release.ts';
+import {compareReleases, isSince, releaseOf} from '../../server-core/release/release.ts';
 import type {Client} from '../api/client.ts';
 import type * as api from '../api/cluster.ts';
 import type {Duration} from '../api/duration.ts';
@@ -388,7 +388,7 @@ export class Cluster implements api.Cluster {
 
   /** Older releases ignore isLearner: the new member becomes a voter, and a lone member loses its quorum. */
   private checkLearners(): void {
-    const old = this.members.find(({release}) => minorOf(release) < '3.4');
+    const old = this.members.find(({release}) => !isSince(release, '3.4.0'));
     if (old === undefined) return;
     throw new InputError(`learner: etcd ${old.release} has no learners; limit the case with appliesTo: '3.4-3.7'`);
   }
