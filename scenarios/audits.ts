@@ -1,4 +1,5 @@
 // scenarios/audits.ts: what the step `audit` needs of its plan: a healthy cluster without other clients, and the settings that decide what is right.
+import {SECOND_US} from '../base/time-units.ts';
 import {foreignTokenFor} from '../cluster/audit/foreign-tokens.ts';
 import type {Problem} from '../cluster/setup/problems.ts';
 import {KEY_FILES} from '../cluster/setup/token-key.ts';
@@ -10,7 +11,6 @@ import {checkpointsOf} from './lease-checkpoints.ts';
 import type {Plan} from './plan-schema.ts';
 import {releasesOf} from './plan-schema.ts';
 
-const SECOND_US = 1_000_000;
 /** A simulated disk has a slow fsync now and then. */
 const SLOW_SYNCS_US = 150_000;
 /** Messages and fsyncs from a request to its last effect, with a margin. */

@@ -1,5 +1,7 @@
 // Faults that wait for a state of a member or for a step of the operator begin at that moment, and what failpoints do besides crashes.
+
 import {expect, test} from 'vitest';
+import {SECOND_US} from '../base/time-units.ts';
 import type {AwaitedState} from '../cluster/evidence/awaited-states.ts';
 import {AWAITED_STATE_NAMES} from '../cluster/evidence/awaited-states.ts';
 import type {Fault} from '../cluster/faults/fault-schema.ts';
@@ -10,7 +12,6 @@ import {parsePlan} from './plan.ts';
 import {runPlan} from './run-plan.ts';
 import {planOf} from './run-scenario.ts';
 
-const SECOND_US = 1_000_000;
 const same = {who: 'same'} as const;
 
 function run(faults: readonly unknown[], more: object = {}): RunRecord {

@@ -1,8 +1,10 @@
 // scenarios/bursts.ts: faults that follow each other so quickly that elections overlap. Single faults are too far apart for that: the cluster
 // has recovered before the next one, and the last term of a log never decides a vote.
+
 import * as fc from 'fast-check';
+import {SECOND_US} from '../base/time-units.ts';
 import type {Fault, Target} from '../cluster/faults/fault-schema.ts';
-import {allMembers, between, SECOND_US} from './draw.ts';
+import {allMembers, between} from './draw.ts';
 
 /** Election timeouts are one to two seconds: a partition of this length ends before, during or after an election. */
 const isolationUs = between(SECOND_US, 3 * SECOND_US);

@@ -8,16 +8,18 @@
 // A member that has lost the end of its WAL starts without noticing it (etcd: wal.Repair takes it for a write that a crash has cut off), and
 // forgets votes and entries that others count on. Raft rules this out: "cannot safely rejoin the cluster with its prior identity" (thesis,
 // 3.8). So the power stays off until the others have elected a leader and all have every acknowledged entry. No other fault disturbs them.
+
 import * as fc from 'fast-check';
 import {InputError} from '../base/input-error.ts';
 import {Random} from '../base/random.ts';
+import {SECOND_US} from '../base/time-units.ts';
 import type {Fault, Target} from '../cluster/faults/fault-schema.ts';
 import type {SectorDamage} from '../cluster/faults/file-roles.ts';
 import {minorOf} from '../server-core/release/release.ts';
 import type {AtlasMode} from '../sim/fault-atlas.ts';
 import {FaultAtlas} from '../sim/fault-atlas.ts';
 import type {Named} from './draw.ts';
-import {between, planArbitrary, SECOND_US} from './draw.ts';
+import {between, planArbitrary} from './draw.ts';
 import type {Plan} from './plan-schema.ts';
 import {initialNames} from './plan-schema.ts';
 import type {Scenario} from './scenario.ts';

@@ -1,7 +1,9 @@
 // scenarios/draw-situations.ts: what few runs have, but some must: many keys, initial members that find each other by discovery, members that get other
 // peer URLs, snapshots that arrive in part, votes just before a power failure, leases that outlive a stalled leader, clients of a member that receives a
 // snapshot. Each is drawn from a stream of its own, so that all other seeds keep their plans.
+
 import {Random} from '../base/random.ts';
+import {SECOND_US} from '../base/time-units.ts';
 import type {Fault} from '../cluster/faults/fault-schema.ts';
 import type {Step, StepOf} from '../cluster/steps/steps.ts';
 import {joiningNames} from '../cluster/steps/steps.ts';
@@ -16,7 +18,7 @@ import {
   ERR_PEER_URL_EXISTS,
   ERR_UNHEALTHY,
 } from '../server-core/rpctypes/errors.ts';
-import {SECOND_US, withinMemory} from './draw.ts';
+import {withinMemory} from './draw.ts';
 import {runningVoters} from './operations/step-problems.ts';
 import type {Plan} from './plan.ts';
 import {initialNames, REGISTRY_READY_US, releasesOf} from './plan.ts';

@@ -1,9 +1,11 @@
 // scenarios/draw.ts: arbitraries (fast-check) for the parts of a plan. One seed and one arbitrary give one plan, for one version of
 // fast-check. Values are drawn around those of base/defaults.ts, so that short runs see snapshots, WAL cuts, and slow links and disks.
+
 import * as fc from 'fast-check';
 import {DEFAULTS} from '../base/defaults.ts';
 import {hashText} from '../base/digest.ts';
 import {InputError} from '../base/input-error.ts';
+import {SECOND_US} from '../base/time-units.ts';
 import type {Fault, Target} from '../cluster/faults/fault-schema.ts';
 import type {FailpointName} from '../server-core/release/failpoints.ts';
 import type {Plan} from './plan-schema.ts';
@@ -11,8 +13,6 @@ import {PLAN_VERSION} from './plan-schema.ts';
 import {operationsPerSecondMax} from './plan-size.ts';
 import type {DrawChoice, Scenario} from './scenario.ts';
 import {scenario} from './scenario.ts';
-
-export const SECOND_US = 1_000_000;
 
 /** The release of scenarios without a path of releases. */
 const NEWEST_DRAWN = '3.6.0';

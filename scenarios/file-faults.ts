@@ -1,7 +1,9 @@
 // scenarios/file-faults.ts: arbitraries for faults of single kinds of files.
+
 import * as fc from 'fast-check';
+import {SECOND_US} from '../base/time-units.ts';
 import type {Fault, Target} from '../cluster/faults/fault-schema.ts';
-import {between, SECOND_US} from './draw.ts';
+import {between} from './draw.ts';
 
 type PowerCut = Extract<Fault, {kind: 'power-off-before-fsync'}>;
 

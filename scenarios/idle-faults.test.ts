@@ -1,13 +1,13 @@
 // Failpoints in a plan: those of compactions crash a member that recovers, and whatever did nothing is in the timeline.
+
 import {expect, test} from 'vitest';
+import {SECOND_US} from '../base/time-units.ts';
 import type {Fault} from '../cluster/faults/fault-schema.ts';
 import {idleFaults} from '../cluster/faults/idle-faults.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {FAILPOINT_NAMES} from '../server-core/release/failpoints.ts';
 import {parsePlan} from './plan.ts';
 import {runPlan} from './run-plan.ts';
-
-const SECOND_US = 1_000_000;
 
 function run(faults: readonly unknown[], more: object = {}): RunRecord {
   const plan = {planVersion: 1, cluster: {release: '3.6.14'}, traffic: {operationsPerSecond: 20}, faults, ...more};

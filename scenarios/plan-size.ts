@@ -3,6 +3,7 @@
 // together, and each byte of a value is kept about twelve times.
 
 import {LIMITS} from '../base/limits.ts';
+import {SECOND_US} from '../base/time-units.ts';
 import type {Problem} from '../cluster/setup/problems.ts';
 import type {Plan} from './plan-schema.ts';
 
@@ -12,7 +13,6 @@ const COPIES_OF_VALUES = 12;
 const MEMORY_BYTES_MAX = LIMITS.planMemory.value;
 /** Heartbeat intervals that one member counts in a run: about a minute of computing time. */
 const TICKS_MAX = LIMITS.planTicks.value;
-const SECOND_US = 1_000_000;
 
 /** Every product of settings that is too large. */
 export function sizeProblems(plan: Plan): Problem[] {

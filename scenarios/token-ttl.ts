@@ -1,4 +1,5 @@
 // scenarios/token-ttl.ts: how long the members of a plan keep a token that is not used.
+import {SECOND_US} from '../base/time-units.ts';
 import {hasUsers} from '../cluster/traffic/users.ts';
 import {switchesOf} from '../server-core/release/ledger/change.ts';
 import {TOKEN_CHANGES} from '../server-core/release/ledger/tokens.ts';
@@ -6,7 +7,6 @@ import {qualifyFlags} from '../server-core/server/qualify-flags.ts';
 import type {Plan} from './plan-schema.ts';
 import {releasesOf} from './plan-schema.ts';
 
-const SECOND_US = 1_000_000;
 /** etcd: simpleTokenTTLDefault. */
 const DEFAULT_S = 300;
 

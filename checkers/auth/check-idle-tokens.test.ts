@@ -1,5 +1,7 @@
 // Tokens that were not used for their TTL: one deliberate violation, and the legal histories next to it.
+
 import {expect, test} from 'vitest';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
@@ -7,7 +9,6 @@ import type {RunEvidence} from '../run-evidence.ts';
 import {AuthTimeline} from './auth-timeline.ts';
 import {checkIdleTokens} from './check-idle-tokens.ts';
 
-const SECOND_US = 1_000_000;
 const by = {client: 1, user: 'alice'};
 
 const login = (atS: number): LoggedCall => ({

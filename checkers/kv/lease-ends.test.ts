@@ -1,12 +1,13 @@
 // Keys of leases disappear when their lease ends: all of them, no others, and not before. Each history is judged with the members' log of
 // applied writes, and with nothing but what clients know.
+
 import {describe, expect, test} from 'vitest';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {LeaseLog} from '../../history/lease-log.ts';
 import type {KeyValue, KvRequest, KvStep, Operation, StepResponse} from '../../history/operation.ts';
 import {checkRun} from '../check-run.ts';
 
 const LEASE = '0000000000000064';
-const SECOND_US = 1_000_000;
 
 const grant: LeaseLog = {lease: LEASE, calledUs: 0, ttl: 5, renewals: []};
 const put = (key: string, value: string, lease?: string): KvStep => ({

@@ -1,6 +1,8 @@
 // checkers/lease/check-leases.ts: what members answer about leases: they last as long as they are renewed, and end soon after that, with their keys.
 // Each check applies only where the history proves what the answering member knew. See etcd's rpc.proto, service Lease.
+
 import {z} from 'zod';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import type {LeaseCheckpoints, LeaseLog} from '../../history/lease-log.ts';
 import type {KeyValue, Operation} from '../../history/operation.ts';
@@ -9,7 +11,7 @@ import type {Finding} from '../../history/verdict.ts';
 import type {FinalState} from '../kv/etcd-history.ts';
 import {describeOperation} from '../models/describe-operation.ts';
 import {stepsMade} from '../models/steps-made.ts';
-import {LeaseTimes, SECOND_US} from './lease-times.ts';
+import {LeaseTimes} from './lease-times.ts';
 
 export interface LeaseCallEvidence {
   /** Of clients, in order of ids. */

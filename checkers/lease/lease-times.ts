@@ -1,13 +1,12 @@
 // checkers/lease/lease-times.ts: when a lease can have ended at the earliest, and when it must have ended at the latest.
 // etcd: lessor.go. The leader counts the TTL from the grant, from each renewal and from its own election (Promote, which adds an election
 // timeout). It looks for expired leases every 500 ms and proposes their revocation, at most 500 at a time (runLoop, revokeExpiredLeases).
+import {SECOND_US} from '../../base/time-units.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import type {LeaseCheckpoints, LeaseLog} from '../../history/lease-log.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {Leadership} from './leadership.ts';
-
-export const SECOND_US = 1_000_000;
 
 /**
  * The part of its TTL that a lease lasts at least, as the clock of the whole run shows it. Clocks of members may be 10 % fast, and a leader

@@ -3,6 +3,7 @@
 // Members restart between the rounds of an audit, or miss one: what they read from disk or get from the leader must give the same results.
 
 import type {Random} from '../../base/random.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import {describeRequest} from '../../checkers/models/describe-operation.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
@@ -25,7 +26,6 @@ import {untilMet} from '../members/expectations.ts';
 import type {AuditSettings} from '../steps/audit-settings.ts';
 import type {Step} from '../steps/steps.ts';
 
-export const SECOND_US = 1_000_000;
 /** The expected result of a request that must succeed. All others are parts of error messages. */
 export const OK = 'ok';
 /** What receive() returns when a stream ends without an error. */

@@ -1,7 +1,9 @@
 // cluster/audit/hashes.ts: HashKV in the audit of keys. The audit computes each hash itself, from the events of a watch of all keys. So a
 // mistake that all members make is found too. etcd: mvcc/hash.go (unsafeHashByRev, hashStorage).
+
 import {bigEndian, concatBytes, toBytes} from '../../base/byte-string.ts';
 import {crc32c} from '../../base/crc32c.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {encodeKeyValue} from '../../server-core/etcdserverpb/kv-codec.ts';
 import type {HashKvResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
@@ -11,7 +13,7 @@ import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {COMPACTION_CHANGES} from '../../server-core/release/ledger/compaction.ts';
 import {ERR_COMPACTED, ERR_FUTURE_REVISION} from '../../server-core/rpctypes/errors.ts';
 import type {Auditor} from './auditor.ts';
-import {expectEqual, OK, SECOND_US, WrongResult} from './auditor.ts';
+import {expectEqual, OK, WrongResult} from './auditor.ts';
 
 const COMPACTED = ERR_COMPACTED.message;
 /** With more keys of other clients, hashes are only compared with each other. */

@@ -1,5 +1,6 @@
 // cluster/audit/lease-races.ts: requests about a lease, in the audit of leases, that the leader must not answer from its memory at once.
 // etcd: EtcdServer.LeaseRenew, leaseTimeToLive, leaseHandler.ServeHTTP.
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {
   LeaseGrantResponse,
@@ -10,7 +11,7 @@ import {leaseTimeToLiveRequest} from '../../server-core/etcdserverpb/lease-messa
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {LEASE_CHANGES} from '../../server-core/release/ledger/lease.ts';
 import type {Auditor} from './auditor.ts';
-import {expectBetween, expectEqual, SECOND_US} from './auditor.ts';
+import {expectBetween, expectEqual} from './auditor.ts';
 
 const TTL = 200;
 const TRIES = 8;

@@ -1,6 +1,7 @@
 // cluster/audit/leases.ts: the audit of the Lease service: each lease has its keys and its remaining time, and ends within half a second of it.
 // etcd documentation: "etcd API", Lease API. etcd: lessor.go, for what a new leader does.
 
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {until} from '../../env/fiber.ts';
 import type {
@@ -14,7 +15,7 @@ import {isSince} from '../../server-core/release/release.ts';
 import {ERR_LEASE_EXISTS, ERR_LEASE_NOT_FOUND, ERR_LEASE_TTL_TOO_LARGE} from '../../server-core/rpctypes/errors.ts';
 import {keepsNegativeIds} from '../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor, Route} from './auditor.ts';
-import {expectBetween, expectEqual, OK, SECOND_US, WrongResult} from './auditor.ts';
+import {expectBetween, expectEqual, OK, WrongResult} from './auditor.ts';
 import {askBusyLeader, askWithoutQuorum} from './lease-races.ts';
 import {auditLocks} from './locks.ts';
 

@@ -1,6 +1,7 @@
 // cluster/audit/logins.ts: passwords and tokens in the audit of users: which are accepted, and when they end.
 // etcd documentation: "etcd v3 authentication design"; --auth-token and --auth-token-ttl.
 
+import {SECOND_US} from '../../base/time-units.ts';
 import {ROOT} from '../../checkers/auth/auth-state.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {LoggedFields} from '../../history/call-log.ts';
@@ -15,7 +16,7 @@ import {
   ownText,
 } from '../../server-core/rpctypes/errors.ts';
 import type {Auditor, Expected, Route, Rpc} from './auditor.ts';
-import {expectBetween, expectEqual, OK, SECOND_US} from './auditor.ts';
+import {expectBetween, expectEqual, OK} from './auditor.ts';
 import {partsOfToken, variantsOf} from './signed-tokens.ts';
 
 const INVALID = ERR_INVALID_AUTH_TOKEN.message;

@@ -1,6 +1,7 @@
 // cluster/audit/members.ts: the audit of the Cluster service. It adds, changes and removes members that never start. All members must list
 // the result, and must reject changes that endanger the quorum. etcd documentation: "Runtime reconfiguration" and "Learner".
 
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {Call} from '../../server-core/client/client.ts';
 import type {MemberAddResponse, MembersResponse} from '../../server-core/etcdserverpb/cluster-messages.ts';
@@ -19,7 +20,7 @@ import {
   ERR_UNHEALTHY,
 } from '../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Expected, Rpc} from './auditor.ts';
-import {expectEqual, expectResult, OK, SECOND_US, WrongResult} from './auditor.ts';
+import {expectEqual, expectResult, OK, WrongResult} from './auditor.ts';
 
 type Listed = MembersResponse['members'][number];
 

@@ -2,6 +2,7 @@
 // kind of request. etcd documentation: "Role-based access control". The model of users and roles is that of checkers/auth/.
 
 import {compareByteStrings} from '../../base/byte-string.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {AuthState} from '../../checkers/auth/auth-state.ts';
 import {afterEntry, isRoot, ROOT, WITHOUT_AUTH} from '../../checkers/auth/auth-state.ts';
 import {authErrorOf} from '../../checkers/auth/check-answers.ts';
@@ -28,7 +29,7 @@ import {
   ownText,
 } from '../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Rpc} from './auditor.ts';
-import {expectBetween, expectEqual, expectResult, OK, SECOND_US, WrongResult} from './auditor.ts';
+import {expectBetween, expectEqual, expectResult, OK, WrongResult} from './auditor.ts';
 import {Logins, OUTDATED} from './logins.ts';
 
 /** Some have no other key between them and the one before. */

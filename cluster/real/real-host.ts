@@ -1,4 +1,4 @@
-// cluster/real/real-host.ts: fibers in real time. With the frames of real-connection.ts, the simulation's model of clientv3 talks to real etcd
+// cluster/real/real-host.ts: fibers in real time. With the frames of grpc-connection.ts, the simulation's model of clientv3 talks to real etcd
 // servers unchanged: retries, balancing, resumed watches and kept leases included.
 
 import {assert} from '../../base/assert.ts';

@@ -2,8 +2,8 @@
 
 import {z} from 'zod';
 import {LIMITS} from '../../base/limits.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 
-export const SECOND_US = 1_000_000;
 export const HOUR_US = 3_600 * SECOND_US;
 /** The highest time in a plan, in microseconds. */
 export const TIME_US_MAX = LIMITS.planTime.value * SECOND_US;

@@ -1,5 +1,5 @@
 // fidelity/compare/compare-case.ts: runs a case on real and on simulated members, and compares the responses to its calls, one by one, with the
-// rules of unequal.ts. The worlds run independently of each other. What a server chooses (ids, tokens) is matched when it first appears.
+// rules of comparison-rules.ts. The worlds run independently of each other. What a server chooses (ids, tokens) is matched when it first appears.
 // Calls that were open at the same time reach the members in another order in each world. From the first of them on, only the outcome of
 // writes is compared: success or the error.
 

@@ -1,7 +1,9 @@
 // A member that is killed and started again keeps everything it has acknowledged: terms, votes, entries, responses to
 // clients.
+
 import * as fc from 'fast-check';
-import {faultArbitraries, faultScenario, SECOND_US} from '../draw.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import {faultArbitraries, faultScenario} from '../draw.ts';
 
 const safetyUs = 12 * SECOND_US;
 const {kill, failpoint} = faultArbitraries(safetyUs);

@@ -2,11 +2,12 @@
 // leases, watches. In other scenarios, a failpoint is one fault of many.
 
 import * as fc from 'fast-check';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {FAILPOINT_ACTIONS} from '../../cluster/faults/fault-schema.ts';
 import type {FailpointName} from '../../server-core/release/failpoints.ts';
 import {FAILPOINT_NAMES, FAILPOINTS_WITH_ERROR} from '../../server-core/release/failpoints.ts';
-import {faultScenario, leader, SECOND_US, trafficArbitrary} from '../draw.ts';
+import {faultScenario, leader, trafficArbitrary} from '../draw.ts';
 import {forReleases} from '../draw-flags.ts';
 import {scenario} from '../scenario.ts';
 

@@ -1,10 +1,12 @@
 // What an operator does is interrupted: the leader fails, or the member that a step is about, while a membership change, a defragmentation, a
 // downgrade job or a snapshot is in progress. In other scenarios with steps, faults have times of their own and mostly miss them.
+
 import * as fc from 'fast-check';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault, Target} from '../../cluster/faults/fault-schema.ts';
 import type {Step, StepKind} from '../../cluster/steps/steps.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import {between, leader, SECOND_US} from '../draw.ts';
+import {between, leader} from '../draw.ts';
 import {DOWNGRADE_PATHS, LEARNER_RELEASES} from '../operations/default-paths.ts';
 import type {LifeDraw} from '../operations/draw-life.ts';
 import {lifeScenario} from '../operations/draw-life.ts';

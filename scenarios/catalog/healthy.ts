@@ -1,6 +1,8 @@
 // Without faults: every request succeeds, the leader does not change, reads and writes are linearizable.
+
 import * as fc from 'fast-check';
-import {faultScenario, SECOND_US} from '../draw.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import {faultScenario} from '../draw.ts';
 
 export const healthy = faultScenario({
   name: 'healthy',

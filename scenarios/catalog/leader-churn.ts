@@ -1,7 +1,9 @@
 // Leaders change every second or two while clients write, in some runs so much that a new leader needs several messages for its log.
+
 import * as fc from 'fast-check';
+import {SECOND_US} from '../../base/time-units.ts';
 import {electionBursts, electionStorm, shortPartitions} from '../bursts.ts';
-import {planArbitrary, SECOND_US, withinMemory} from '../draw.ts';
+import {planArbitrary, withinMemory} from '../draw.ts';
 import {scenario} from '../scenario.ts';
 
 const name = 'leader-churn';

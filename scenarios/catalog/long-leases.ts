@@ -1,8 +1,10 @@
 // Leases of several minutes in a cluster that elects new leaders. It lasts a quarter of an hour, because leaders store the remaining time of leases
 // only every 5 minutes (lease checkpoints).
+
 import * as fc from 'fast-check';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {allMembers, between, faultArbitraries, faultScenario, leader, SECOND_US, trafficArbitrary} from '../draw.ts';
+import {allMembers, between, faultArbitraries, faultScenario, leader, trafficArbitrary} from '../draw.ts';
 import {checkpointFlags} from '../lease-checkpoints.ts';
 import {scenario} from '../scenario.ts';
 

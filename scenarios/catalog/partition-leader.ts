@@ -1,7 +1,9 @@
 // A partitioned leader must not answer linearizable reads from its own state, nor acknowledge writes.
+
 import * as fc from 'fast-check';
+import {SECOND_US} from '../../base/time-units.ts';
 import {electionBursts} from '../bursts.ts';
-import {faultArbitraries, faultScenario, leader, SECOND_US} from '../draw.ts';
+import {faultArbitraries, faultScenario, leader} from '../draw.ts';
 
 const safetyUs = 14 * SECOND_US;
 const {partition} = faultArbitraries(safetyUs, fc.constant(leader));

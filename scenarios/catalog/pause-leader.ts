@@ -1,7 +1,9 @@
 // A leader that was paused beyond its term must not answer a linearizable read from before the pause, nor rely on its
 // lease.
+
 import * as fc from 'fast-check';
-import {faultArbitraries, faultScenario, leader, SECOND_US} from '../draw.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import {faultArbitraries, faultScenario, leader} from '../draw.ts';
 
 const safetyUs = 14 * SECOND_US;
 const {pause} = faultArbitraries(safetyUs, fc.constant(leader));

@@ -1,7 +1,9 @@
 // The power fails between a write and its fsync. Cuts at random times mostly hit an idle disk: in `power-loss`, 19 of 20 lose nothing.
+
 import * as fc from 'fast-check';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Target} from '../../cluster/faults/fault-schema.ts';
-import {allMembers, faultScenario, leader, SECOND_US} from '../draw.ts';
+import {allMembers, faultScenario, leader} from '../draw.ts';
 import {powerCutInWrite} from '../file-faults.ts';
 
 const safetyUs = 12 * SECOND_US;

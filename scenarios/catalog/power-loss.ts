@@ -1,6 +1,8 @@
 // The power fails for one member or for all: data that was not fsynced is lost, acknowledged data is not.
+
 import * as fc from 'fast-check';
-import {allMembers, faultArbitraries, faultScenario, SECOND_US} from '../draw.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import {allMembers, faultArbitraries, faultScenario} from '../draw.ts';
 
 const safetyUs = 12 * SECOND_US;
 const {'power-off': ofSome, failpoint} = faultArbitraries(safetyUs);

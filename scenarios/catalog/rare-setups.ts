@@ -2,12 +2,13 @@
 
 import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {FIRST_AUDITED} from '../../cluster/steps/audit-settings.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {between, leader, NO_WEIGHTS, SECOND_US} from '../draw.ts';
+import {between, leader, NO_WEIGHTS} from '../draw.ts';
 import {type Story, storyScenario} from '../stories.ts';
 import {flagsForV2} from './v2-clients.ts';
 

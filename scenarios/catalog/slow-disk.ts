@@ -1,7 +1,9 @@
 // A slow, stalled, full or failing disk delays a member or stops it; the member never acknowledges data that is not
 // stored.
+
 import * as fc from 'fast-check';
-import {faultArbitraries, faultScenario, SECOND_US} from '../draw.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import {faultArbitraries, faultScenario} from '../draw.ts';
 
 const safetyUs = 14 * SECOND_US;
 const faults = faultArbitraries(safetyUs);

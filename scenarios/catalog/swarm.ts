@@ -1,10 +1,12 @@
 // Each seed enables a random subset of all faults; no combination may violate a guarantee. Swarm testing (Groce and
 // others, ISSTA 2012): omitting some kinds finds more than always using all of them.
+
 import * as fc from 'fast-check';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {electionBursts} from '../bursts.ts';
 import type {FaultKind} from '../draw.ts';
-import {faultArbitraries, faultScenario, SECOND_US} from '../draw.ts';
+import {faultArbitraries, faultScenario} from '../draw.ts';
 
 const safetyUs = 15 * SECOND_US;
 const arbitraries = faultArbitraries(safetyUs);

@@ -1,10 +1,11 @@
 // The upgrade from etcd 0.4 to 2.0, which converts the data: all members stop, and start again with the new binary.
 // `etcdsim upgrade --from 0.4.9 --to 2.0.13` shows which keys this loses.
+
 import * as fc from 'fast-check';
 import {InputError} from '../../base/input-error.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {isOf0} from '../../server-core/release/release.ts';
-import {SECOND_US} from '../draw.ts';
 import type {LifeParts} from '../operations/draw-life.ts';
 import {lifeArbitrary} from '../operations/draw-life.ts';
 import {checkUpgradePath, rollingSteps} from '../operations/paths.ts';

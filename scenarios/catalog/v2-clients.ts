@@ -1,8 +1,10 @@
 // Clients of the v2 API, which releases up to 3.5 have, while members fail.
+
 import * as fc from 'fast-check';
 import {InputError} from '../../base/input-error.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {planArbitrary, SECOND_US} from '../draw.ts';
+import {planArbitrary} from '../draw.ts';
 import {scenario} from '../scenario.ts';
 import {mixedFaults} from './swarm.ts';
 

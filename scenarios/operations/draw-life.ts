@@ -1,10 +1,12 @@
 // scenarios/operations/draw-life.ts: arbitraries for plans with steps: the path of releases, the order of the members, faults during the steps.
+
 import * as fc from 'fast-check';
 import {InputError} from '../../base/input-error.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import type {Named} from '../draw.ts';
-import {between, faultArbitraries, planArbitrary, SECOND_US, trafficArbitrary, watcherCount} from '../draw.ts';
+import {between, faultArbitraries, planArbitrary, trafficArbitrary, watcherCount} from '../draw.ts';
 import type {Plan} from '../plan-schema.ts';
 import {initialNames} from '../plan-schema.ts';
 import type {DrawChoice, Scenario} from '../scenario.ts';

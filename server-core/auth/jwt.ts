@@ -2,8 +2,10 @@
 // nothing: a token is valid until its `exp` on the wall clock of the checking member, or until the auth revision has
 // changed, which permission checks see by the `revision` in it. Invalidating users or disabling and enabling auth does
 // not affect them.
+
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromUtf8Text, toBytes} from '../../base/byte-string.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import {panic} from '../../env/program-panic.ts';
 import {unmapped} from '../rpctypes/error.ts';
 import {ERR_VERIFY_ONLY} from '../rpctypes/errors.ts';
@@ -27,7 +29,6 @@ export interface JwtOptions {
 /** The second part of a token: what it says. */
 type Claims = Readonly<Record<string, unknown>>;
 
-const SECOND_US = 1_000_000;
 const VERIFIED_MAX = 1_000;
 
 export class JwtTokens implements TokenProvider {

@@ -2,7 +2,9 @@
 // etcd: client/v3 lease.go. The stream always requires a leader. It is opened again 500 ms after it breaks, without a
 // limit: no error of a server ends the loop, only closing the client does. A lease without a response within its TTL is
 // treated as expired.
+
 import type {LeaseId} from '../../base/ids.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {after, select} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
@@ -34,7 +36,6 @@ import {KeepAliveListener, LeaseKeeper} from './lease-keeper.ts';
 
 /** retryConnWait: between two streams, and between two looks at what is due. */
 const RETRY_US = 500_000;
-const SECOND_US = 1_000_000;
 /** defaultTTL: how long the first answer may take when there is no dial timeout. */
 const DEFAULT_FIRST_TIMEOUT_US = 5_000_000;
 const KEEP_ALIVE: Method = '/etcdserverpb.Lease/LeaseKeepAlive';

@@ -1,14 +1,15 @@
 // server-core/client/lease-keeper.ts: one lease that is kept alive, and those who want to hear of it. etcd: client/v3 lease.go
 // (keepAlive). Several users of one lease share its keep-alives; each has a buffer of its own.
+
 import {must} from '../../base/assert.ts';
 import type {LeaseId} from '../../base/ids.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Waitable} from '../../env/fiber.ts';
 import {Signal} from '../../env/fiber.ts';
 import type {LeaseKeepAliveResponse} from '../etcdserverpb/lease-messages.ts';
 
 /** Answers that a listener may leave unread; more are dropped. LeaseResponseChSize. */
 const BUFFER_MAX = 16;
-const SECOND_US = 1_000_000;
 /** A lease is renewed when a third of its time has passed. */
 const RENEWALS_PER_TTL = 3;
 

@@ -1,5 +1,7 @@
 // server-core/client/session.ts: a lease that lives as long as its client looks after it. etcd: client/v3/concurrency session.go.
+
 import type {LeaseId} from '../../base/ids.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {until} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
@@ -9,8 +11,6 @@ import type {CallContext} from './call-context.ts';
 import type {Failure, Success} from './client.ts';
 import type {KeepAliveEnd, KeepAliveHandle} from './lease-keeper.ts';
 import type {RecipeClient} from './recipe-calls.ts';
-
-const SECOND_US = 1_000_000;
 
 export interface SessionOptions {
   /** Whole seconds, above 0; 60 without. */

@@ -1,14 +1,15 @@
 // server-core/lease/lease.ts: one lease in memory. etcd: lease/lease.go.
 // Times are microseconds of the machine's monotonic clock, TTLs whole seconds.
+
 import type {ByteString} from '../../base/byte-string.ts';
 import {compareByteStrings} from '../../base/byte-string.ts';
 import type {LeaseId} from '../../base/ids.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import {Signal} from '../../env/fiber.ts';
 import {compareLeaseIds} from './lease-id.ts';
 
 /** The expiry of a lease whose end is another member's business. */
 const FOREVER = Number.POSITIVE_INFINITY;
-export const SECOND_US = 1_000_000;
 /** Whole seconds in Go's longest duration, 2^63-1 ns: what a lease without an expiry shows as its TTL. */
 export const FOREVER_TTL = 9_223_372_036;
 

@@ -8,9 +8,11 @@
 // wait for the backend, during which renewals continue as in etcd.
 // Guarantee: a lease of the primary is not reported before its TTL, counted from its last grant, renewal or promotion,
 // has passed.
+
 import {assert, must} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import type {LeaseId} from '../../base/ids.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {condition, Signal, select} from '../../env/fiber.ts';
@@ -22,7 +24,7 @@ import type {Lessor as StoreLessor} from '../mvcc/store-state.ts';
 import {type Answer, ok, type RpcError} from '../rpctypes/error.ts';
 import {ERR_LEASE_EXISTS, ERR_LEASE_NOT_FOUND, ERR_LEASE_TTL_TOO_LARGE, ERR_NOT_PRIMARY} from '../rpctypes/errors.ts';
 import type {LeaseBehaviours} from './behaviours.ts';
-import {compareLeases, Lease, SECOND_US} from './lease.ts';
+import {compareLeases, Lease} from './lease.ts';
 import {createLeaseBucket, deleteLease, putLease, readLeases} from './lease-bucket.ts';
 import {LeaseDigest} from './lease-digest.ts';
 import {spreadExpiries} from './promotion.ts';

@@ -1,8 +1,8 @@
 // server-core/lease/promotion.ts: how a new leader spreads the expiries of its leases. etcd: lessor.Promote.
 // All leases begin a new term at once; when there are more of them than can be revoked in a second, those that would expire in
 // one window are delayed so that a window holds three quarters of the rate.
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Lease} from './lease.ts';
-import {SECOND_US} from './lease.ts';
 
 /** A lease that is to begin its term later than the others. */
 export interface Delay {

@@ -1,7 +1,9 @@
 // The heap against a sorted list, and the spread of a new leader's leases.
+
 import fc from 'fast-check';
 import {expect, test} from 'vitest';
-import {Lease, SECOND_US} from './lease.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import {Lease} from './lease.ts';
 import {compareLeaseIds} from './lease-id.ts';
 import {spreadExpiries} from './promotion.ts';
 import {leaseId} from './test-cluster.ts';

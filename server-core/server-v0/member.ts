@@ -1,7 +1,9 @@
 // server-core/server-v0/member.ts: a voting member of etcd 0.4: raft, the store, and the loops that expire keys, take snapshots, and remove members that are silent
 // or too many. etcd 0.4: server/peer_server.go, join_command.go, remove_command.go.
+
 import {addressOf} from '../../base/address.ts';
 import type {ByteString} from '../../base/byte-string.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {select} from '../../env/fiber.ts';
@@ -31,7 +33,6 @@ import {Registry} from './registry.ts';
 import {Etcd0Stats} from './stats.ts';
 import {storeOptionsOf0} from './store-options.ts';
 
-const SECOND_US = 1_000_000;
 const SYNC_US = 500_000;
 const SNAPSHOT_CHECK_US = 3 * SECOND_US;
 const NO_BODY = new Uint8Array(0);

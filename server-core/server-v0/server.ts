@@ -1,5 +1,6 @@
 // server-core/server-v0/server.ts: one process of etcd 0.4: a voting member, or a standby that sends clients to the leader and waits for a free place.
 // etcd 0.4: etcd/etcd.go, server/standby_server.go.
+import {SECOND_US} from '../../base/time-units.ts';
 import {readWholeFile} from '../../env/disk.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber, Waitable} from '../../env/fiber.ts';
@@ -26,8 +27,6 @@ interface StandbyInfo {
   /** Seconds. */
   readonly SyncInterval: number;
 }
-
-const SECOND_US = 1_000_000;
 
 export class Etcd0Server {
   readonly config: Etcd0Config;

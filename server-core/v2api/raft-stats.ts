@@ -1,15 +1,16 @@
 // server-core/v2api/raft-stats.ts: what a member counts of raft's appends, for /v2/stats/self and /v2/stats/leader. etcd: api/v2stats
 // (stats/ up to 3.3). Sizes are those of the entries; sending takes no time here, so all latencies are zero.
+
 import {fromUtf8Text} from '../../base/byte-string.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {formatId, NO_MEMBER} from '../../base/ids.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {Clock} from '../../env/env.ts';
 import type {Message} from '../raftpb/types.ts';
 import {goJsonString, goTime} from '../v2store/go-json.ts';
 
 /** Appends that a rate is computed from. queueCapacity. */
 const SAMPLES_MAX = 200;
-const SECOND_US = 1_000_000;
 /** The smallest latency of a follower that has received nothing: 1 << 63. */
 const NO_MINIMUM = 2 ** 63;
 

@@ -1,10 +1,10 @@
 // tools/mutations/maintenance.ts: clean runs of clients that maintain the cluster, and changes to what members answered them.
+import {SECOND_US} from '../../base/time-units.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 import type {Mutation, Subject, WritableRecord} from './mutation.ts';
 import {answeredIn, changeOne, illegal, legal} from './mutation.ts';
 
-const SECOND_US = 1_000_000;
 const NO_SPACE = 'ResourceExhausted: etcdserver: mvcc: database space exceeded';
 
 /** The clean run of a seed. */

@@ -1,12 +1,12 @@
 // tools/mutations/sessions.ts: clean runs of clients with leases, locks and elections, and changes to what members answered them.
+
 import type {ByteString} from '../../base/byte-string.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {LeaseLog} from '../../history/lease-log.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 import type {Mutation, Subject, WritableRecord} from './mutation.ts';
 import {changeOne, illegal, legal} from './mutation.ts';
-
-const SECOND_US = 1_000_000;
 
 /** The clean run of a seed. */
 export function recordSessions(seed: number): RunRecord {

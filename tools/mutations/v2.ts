@@ -1,10 +1,9 @@
 // tools/mutations/v2.ts: clean runs with clients of the v2 API, and changes to what members answered them.
+import {SECOND_US} from '../../base/time-units.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 import type {Mutation, Subject, WritableRecord} from './mutation.ts';
 import {changeOne, illegal, legal} from './mutation.ts';
-
-const SECOND_US = 1_000_000;
 
 /** The clean run of a seed. */
 export function recordV2(seed: number): RunRecord {

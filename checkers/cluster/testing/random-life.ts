@@ -1,12 +1,13 @@
 // checkers/cluster/testing/random-life.ts: draws the log of a correct cluster, for tests: a simple model, second by second, of rolling upgrades,
 // rollbacks, downgrade jobs, added and removed members, leaders of every minor, and snapshots at the end. Deterministic for each seed.
+
 import {Random} from '../../../base/random.ts';
+import {SECOND_US} from '../../../base/time-units.ts';
 import type {ClusterEvent, ClusterLog, ListedMember, MemberSnapshot} from '../../../history/cluster-log.ts';
 
 /** One patch release for each minor. */
 const RELEASES = ['3.3.25', '3.4.23', '3.5.16', '3.6.4', '3.7.1'] as const;
 const FIRST_MINOR = 3;
-const SECOND_US = 1_000_000;
 
 interface Member {
   readonly name: string;

@@ -3,6 +3,7 @@
 
 import type {LeaseId} from '../../../base/ids.ts';
 import {toId64} from '../../../base/ids.ts';
+import {SECOND_US} from '../../../base/time-units.ts';
 import type {Env} from '../../../env/env.ts';
 import type {Fiber} from '../../../env/fiber.ts';
 import {isServed} from '../../../server-core/api/methods.ts';
@@ -11,7 +12,6 @@ import {deleteRangeRequest, putRequest, rangeRequest} from '../../../server-core
 import type {Workplace} from '../workload.ts';
 import {keepsNegativeIds} from './known-defects.ts';
 
-const SECOND_US = 1_000_000;
 const TTL_SECONDS_MIN = 2;
 const TTL_SECONDS_MAX = 4;
 /** Of leases that are left alone. They outlive an election, and some would not if the new leader gave them only a part of their time. */

@@ -1,6 +1,8 @@
 // cluster/traffic/workloads/locker.ts: clients that compete for a lock and for the leadership of an election, with sessions of a few seconds. Half of them
 // use the recipes of clientv3/concurrency, the others the Lock and Election services. Some sessions end while their client waits.
+
 import type {LeaseId} from '../../../base/ids.ts';
+import {SECOND_US} from '../../../base/time-units.ts';
 import type {Env} from '../../../env/env.ts';
 import type {Fiber} from '../../../env/fiber.ts';
 import {sleepUs} from '../../../env/fiber.ts';
@@ -20,7 +22,6 @@ import {LEASE_CHANGES} from '../../../server-core/release/ledger/lease.ts';
 import {recordedCampaign, recordedLock} from '../../evidence/recorded-recipes.ts';
 import type {Workplace} from '../workload.ts';
 
-const SECOND_US = 1_000_000;
 const TTL_SECONDS_MIN = 2;
 const TTL_SECONDS_MAX = 4;
 const PAUSE_US_MAX = 500_000;

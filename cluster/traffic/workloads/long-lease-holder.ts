@@ -1,13 +1,14 @@
 // cluster/traffic/workloads/long-lease-holder.ts: a few leases of several minutes with a key each. Some are renewed once, at any time. No client revokes
 // them. So in a short run they must not end, whatever happens to the leader; in a run of a quarter of an hour they must.
+
 import type {LeaseId} from '../../../base/ids.ts';
+import {SECOND_US} from '../../../base/time-units.ts';
 import type {Env} from '../../../env/env.ts';
 import type {Fiber} from '../../../env/fiber.ts';
 import {LeaseClient} from '../../../server-core/client/lease-client.ts';
 import {putRequest, rangeRequest} from '../../../server-core/etcdserverpb/types.ts';
 import type {Workplace} from '../workload.ts';
 
-const SECOND_US = 1_000_000;
 /** Leaders store the remaining time only of leases of more than 5 minutes. */
 const TTL_SECONDS_MIN = 310;
 const TTL_SECONDS_MAX = 600;

@@ -1,0 +1,3 @@
+// base/time-units.ts: units of time, in the microseconds of the clocks.
+
+export const SECOND_US = 1_000_000;
