@@ -66,7 +66,7 @@ function causeLines(cause: Cause, variants: readonly Variant[]): string[] {
   if (cause.kind === 'new')
     return [
       'Cause: new, or not fixed in any release. No fix of a known bug makes the run pass.',
-      'Confirm it on a real server (--etcd). If it could harm a cluster, report it to etcd privately: see its SECURITY.md.',
+      'Confirm it on a real server (--etcd). If it could harm a cluster, report it to etcd privately: see its security policy.',
     ];
   const labels = cause.ids.flatMap((id) => bugLabel(id) ?? []);
   const name = labels.length === 0 ? '' : `${listed(labels)}: `;

@@ -1,5 +1,5 @@
-// tools/bench/main.ts: `npm run bench`: how fast the simulator and the checkers are. Figures are of one process on one core; goals are
-// those of the issue in work. Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
+// tools/bench/main.ts: `npm run bench`: how fast the simulator and the checkers are. Figures are of one process on one core.
+// Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
 
 import {execFileSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
