@@ -21,6 +21,7 @@ export default defineCase('a', {members: 1}, async () => {
 test.each([
   ['a.case.ts', "import {one} from './one';", 'assert.equal(one, 2)', 1, 'received 1 (a.case.ts:5)'],
   ['b.case.ts', "import {one} from './one.js';\nenum E {A, B}", 'assert.equal(E.A, one)', 1, '0 (b.case.ts:6)'],
+  ['f.case.ts', '', 'assert.ok(Number(0))', 1, '(f.case.ts:5)'],
   ['c.case.js', '', 'assert.ok(true)', 0, 'seed 1'],
   ['d.case.ts', 'const a: = 1;', '', 2, 'd.case.ts:3)'],
   ['e.case.ts', "import {Client} from 'etcdsim';", '', 2, '(e.case.ts:3); if it is a type, write `import type`'],

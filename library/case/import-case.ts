@@ -9,22 +9,29 @@ const HOOKS = new URL(import.meta.url.endsWith('.ts') ? './case-hooks.ts' : './c
 const REGISTER_HOOKS_FROM = 25;
 
 let registered: Promise<void> | undefined;
+let importCount = 0;
+let needsSourceMaps = process.sourceMapsEnabled;
 
 /** The default export of the file. Throws InputError. */
 export async function importCase(path: string): Promise<unknown> {
   registered ??= registerHooks();
   await registered;
   const url = pathToFileURL(resolve(path)).href;
+  importCount++;
+  process.setSourceMapsEnabled(true);
   try {
     return ((await import(url)) as {default?: unknown}).default;
   } catch (error) {
     if (error instanceof InputError) throw error;
     throw new InputError(`${path}: cannot be loaded: ${reasonOf(error, basename(path))}`);
+  } finally {
+    // With source maps, assert.ok() of Node 26 throws a TypeError in each file that has none. Only cases with enums and the like need them.
+    needsSourceMaps ||= module.findSourceMap(url) !== undefined;
+    if (--importCount === 0) process.setSourceMapsEnabled(needsSourceMaps);
   }
 }
 
 async function registerHooks(): Promise<void> {
-  process.setSourceMapsEnabled(true);
   if (Number.parseInt(process.versions.node, 10) < REGISTER_HOOKS_FROM) return module.register(HOOKS);
   (module as unknown as {registerHooks(hooks: unknown): void}).registerHooks(await import(HOOKS));
 }
