@@ -1,7 +1,8 @@
 // library/index.ts: the package's library: `import {defineCase, simulate, sweep} from 'etcdsim'`.
-// Its declarations are published. The exported functions therefore use only types of library/api/.
+// Its declarations are published. The exported functions therefore use only types of library/api/ and states.ts.
 
 export {InputError} from '../base/input-error.ts';
+export type * from '../cluster/setup/states.ts';
 export type * from './api/case.ts';
 export type * from './api/client.ts';
 export type * from './api/cluster.ts';

@@ -78,8 +78,6 @@ export interface Cluster {
   real<T>(io: () => Promise<T>): Promise<T>;
 }
 
-export type {DiscoveryState};
-
 export interface AnotherOptions {
   /** Number of initial members. Default: 3. */
   readonly members?: number;

@@ -23,8 +23,6 @@ export interface StartOptions {
   readonly wait?: boolean;
 }
 
-export type {MemberState};
-
 /**
  * A machine with its disk and its address, and the process of etcd on it. The member of the cluster is what the data directory says: putData()
  * moves it to another machine, and after wipe() the machine can join as a new member.

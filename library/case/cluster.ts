@@ -1,5 +1,6 @@
 // library/case/cluster.ts: a cluster in a case's hands: members that are started, stopped and replaced, and clients. The same code drives
 // simulated and real members; what only a simulation can do throws NeedsSimulation in the real world.
+
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Random} from '../../base/random.ts';
@@ -7,6 +8,7 @@ import {clientAddress} from '../../cluster/etcdctl/commands.ts';
 import {Exits} from '../../cluster/members/exits.ts';
 import {clusterVersionWanted, nextLookUs} from '../../cluster/members/expectations.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
+import type {DiscoveryState} from '../../cluster/setup/states.ts';
 import type {MemberData} from '../../cluster/simulated/simulated-cluster.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
@@ -195,7 +197,7 @@ export class Cluster implements api.Cluster {
   }
 
   /** Changes what the public discovery service does. */
-  async discoveryService(state: api.DiscoveryState): Promise<void> {
+  async discoveryService(state: DiscoveryState): Promise<void> {
     if (!['up', 'down', 'hanging', 'ended'].includes(state))
       throw new InputError(`discoveryService: ${state} is no state; use up, down, hanging or ended`);
     if (this.port.machines === undefined) throw new NeedsSimulation('discoveryService needs the simulation');

@@ -3,10 +3,10 @@
 
 import type {MemberChange} from '../../cluster/operator/cluster-changes.ts';
 import type {BackupSpec, MigrateSpec, RestoreSpec, Signal, StartSpec} from '../../cluster/port.ts';
+import type {DiscoveryState} from '../../cluster/setup/states.ts';
 import type {WatchLogRequest} from '../../history/watch-log.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import type {WatchCreateRequest} from '../../server-core/etcdserverpb/watch-messages.ts';
-import type {DiscoveryState} from '../api/cluster.ts';
 import type {ConnectionOptions} from './connection.ts';
 import type {FaultStart} from './faults.ts';
 import type {TrafficMode, TrafficSpec} from './traffic.ts';

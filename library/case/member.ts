@@ -1,9 +1,11 @@
 // library/case/member.ts: one member in a case's hands: its process, its binary, its flags and its files, over all restarts.
+
 import {sizeWithoutZeros} from '../../base/byte-string.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Exits} from '../../cluster/members/exits.ts';
 import {backupProblem} from '../../cluster/operator/offline-steps.ts';
 import type {ClusterPort, ListedMember, Signal} from '../../cluster/port.ts';
+import type {MemberState} from '../../cluster/setup/states.ts';
 import type {Client} from '../api/client.ts';
 import type {Duration} from '../api/duration.ts';
 import type * as api from '../api/member.ts';
@@ -77,7 +79,7 @@ export class Member implements api.Member, ListedMember {
     return client;
   }
 
-  get state(): api.MemberState {
+  get state(): MemberState {
     return this.cluster.port.stateOf(this.name);
   }
 
