@@ -20,6 +20,7 @@ const COMMANDS = [
   'errata',
   'explain',
   'completion',
+  'demo',
 ];
 /** `etcdsim COMMAND` in a message, not as a part of a path or a longer name, and not in 'an etcdsim run record'. */
 const MENTION = new RegExp(

@@ -53,6 +53,7 @@ export function makeProgram(): Command {
     .command('demo')
     .description('a first look: finds and explains a deliberate defect, then makes a few healthy runs')
     .addOption(jobsOption())
+    .addHelpText('after', '\nExample: etcdsim demo --jobs 1')
     .action(exits(async (given) => (await import('./demo-command.ts')).demoCommand(given)));
   addCompletion(program);
   for (const command of program.commands) {
@@ -74,7 +75,7 @@ function addCompletion(program: Command): void {
     .command('completion')
     .description('print a script that lets your shell complete commands, options and values')
     .addArgument(new Argument('<shell>').choices(['bash', 'zsh', 'fish']))
-    .addHelpText('after', '\nExample: source <(etcdsim completion bash)')
+    .addHelpText('after', '\nExample: etcdsim completion bash >> ~/.bashrc')
     .action(exits(async (shell) => (await import('./completion.ts')).completionCommand(program, shell)));
 }
 
