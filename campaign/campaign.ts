@@ -65,6 +65,7 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignOut
     if (!(error instanceof InputError)) throw error;
     invalid = error;
   }
+  if (!isComplete) store?.dropUnsaved();
   const seconds = (performance.now() - startedMs) / 1000;
   return {summary, seconds, stoppedBy: isComplete ? undefined : stopper.reason, abandonedCount, invalid};
 }

@@ -39,7 +39,7 @@ test('an exception in the simulator is the verdict error, with the stack trace',
     throw new TypeError('x is not a function');
   });
   const {verdict, findings} = await runJob(job);
-  const stack = expect.stringContaining('job.test.ts');
+  const stack = expect.stringContaining('job.long.test.ts');
   const message = 'TypeError: x is not a function';
   expect([verdict, findings]).toEqual(['error', [{check: 'simulator', kind: 'error', message, stack}]]);
 });

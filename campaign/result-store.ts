@@ -9,7 +9,7 @@ import {makeFolder, writeWhole} from '../cluster/files/write-file.ts';
 import {errorReport} from './error-report.ts';
 import type {JobResult} from './job.ts';
 import {decidingFinding} from './job.ts';
-import {claimFolder, releaseFolder, runFolder} from './run-folder.ts';
+import {claimFolder, releaseFolder, releaseOwnFolders, runFolder} from './run-folder.ts';
 
 /** Files of one run. */
 export interface SavedRun {
@@ -76,6 +76,11 @@ export class ResultStore {
       if (result.verdict !== 'ok') this.options.warn(`not saved: ${line.run} ${line.verdict}: ${line.message}`);
     }
     return saved;
+  }
+
+  /** After an early end: threads have claimed folders for runs whose results are not saved. */
+  dropUnsaved(): void {
+    this.attempt(() => releaseOwnFolders(this.out));
   }
 
   /** Writes something; false if that failed. The first failure is reported. */

@@ -1,6 +1,6 @@
 // campaign/run-folder.ts: gives each run a folder of its own.
 // Guarantee: different runs never get the same folder, also not from two processes at once, and the same run gets its folder again.
-import {existsSync, readFileSync, rmdirSync, rmSync, writeFileSync} from 'node:fs';
+import {existsSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync} from 'node:fs';
 import {basename, join, normalize} from 'node:path';
 import {makeFolder} from '../cluster/files/write-file.ts';
 import type {RunRecord} from '../history/run-record.ts';
@@ -12,7 +12,7 @@ import {fingerprintOf} from './fingerprint.ts';
 /** What etcdsim writes to the folder of a run. */
 export const RUN_FILES = ['run.json', 'run.html', 'error.txt', 'small.json', 'small.case.yaml', 'index.html'];
 
-/** Has the key of the run, from before the first of its files is written. */
+/** Has the key of the run and the id of the process, from before the first of its files is written. */
 const CLAIM_FILE = '.run';
 
 /** File systems allow 255 bytes, and seed, defect and key follow the name. */
@@ -74,7 +74,7 @@ function claim(folder: string, key: string): boolean {
   if (owner !== undefined) return owner === key;
   makeFolder(folder);
   try {
-    writeFileSync(join(folder, CLAIM_FILE), key, {flag: 'wx'});
+    writeFileSync(join(folder, CLAIM_FILE), `${key} ${process.pid}`, {flag: 'wx'});
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
@@ -90,6 +90,15 @@ export function releaseFolder(folder: string): void {
     rmdirSync(folder);
   } catch {
     // It has files of the user.
+  }
+}
+
+/** Removes the folders that this process claimed in `out` and that got no files. Those of other campaigns may still get theirs. */
+export function releaseOwnFolders(out: string): void {
+  for (const name of existsSync(out) ? readdirSync(out) : []) {
+    const claimed = join(out, name, CLAIM_FILE);
+    if (existsSync(claimed) && readFileSync(claimed, 'utf8').endsWith(` ${process.pid}`))
+      releaseFolder(join(out, name));
   }
 }
 
@@ -115,7 +124,7 @@ function ownerOf(folder: string): string | undefined {
       return run.verdict === 'ok' && existsSync(join(folder, 'small.json')) ? SOMEBODY : keyOf(run);
     }
     const hasFiles = hasRunFiles(folder);
-    if (existsSync(claimed)) return readFileSync(claimed, 'utf8');
+    if (existsSync(claimed)) return readFileSync(claimed, 'utf8').split(' ')[0];
     return hasFiles ? SOMEBODY : undefined;
   } catch {
     return SOMEBODY;
