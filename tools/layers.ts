@@ -1,5 +1,5 @@
-// tools/layers.ts: the architecture as a table: what each folder may import, except for itself. layers.test.ts reads
-// every import, types included. Test files may import anything below their own layer's users: see TEST_EXTRA.
+// tools/layers.ts: the architecture as a table: what each folder may import, except for itself. `npm run tidy` reads
+// every import, types included. What tests may import in addition is in TEST_EXTRA.
 
 const ENGINE = ['base', 'env', 'history', 'sim', 'server-core', 'checkers'] as const;
 const RUNS = ['server-core', 'cluster', 'library', 'scenarios', 'reports'] as const;
