@@ -1,6 +1,6 @@
 // A line of the list accepts the violations of one run, and no part of them.
 import {expect, test} from 'vitest';
-import type {Finding} from '../history/verdict.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import {AcceptedFailures, acceptedLines} from './accepted-failures.ts';
 
 const TIMEOUT: Finding = {check: 'liveness', kind: 'violation', message: 'm1 does not respond'};

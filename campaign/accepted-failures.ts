@@ -3,8 +3,8 @@
 import {createHash} from 'node:crypto';
 import {InputError} from '../base/input-error.ts';
 import {signatureOf} from '../explain/failure.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import type {Finding} from '../history/verdict.ts';
 import {minorOf} from '../server-core/release/release.ts';
 import type {JobResult} from './job.ts';
 

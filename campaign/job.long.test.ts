@@ -1,9 +1,9 @@
 // A job has a result whatever the simulator does.
 import {afterEach, expect, test, vi} from 'vitest';
 import {InputError} from '../base/input-error.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import * as recordText from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import type {Finding} from '../history/verdict.ts';
 import {verdictOf} from '../history/verdict.ts';
 import {runScenario} from '../scenarios/run-scenario.ts';
 import type {Job} from './job.ts';

@@ -1,6 +1,7 @@
 // Totals and first failures do not depend on the order of the results, and their size not on the number of runs.
 import {expect, test} from 'vitest';
-import type {Finding, VerdictKind} from '../history/verdict.ts';
+import type {Finding} from '../history/findings/finding.ts';
+import type {VerdictKind} from '../history/verdict.ts';
 import type {JobResult} from './job.ts';
 import {junitXml} from './junit.ts';
 import {CampaignSummary} from './summary.ts';

@@ -3,10 +3,10 @@
 import {describe, expect, test} from 'vitest';
 import {InputError} from '../base/input-error.ts';
 import {LIMITS} from '../base/limits.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import type {KvRequest, Operation} from '../history/operation.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import type {Finding} from '../history/verdict.ts';
 import type {WatchLog} from '../history/watch-log.ts';
 import {checkHistory, createHistoryChecker} from './check-history.ts';
 

@@ -7,13 +7,14 @@
 import {InputError} from '../base/input-error.ts';
 import {LIMITS, limitText} from '../base/limits.ts';
 import {operationCounts} from '../history/call-log.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import {createJepsenReader, isJepsenEdn, isJepsenLine} from '../history/readers/jepsen-files.ts';
 import type {RegisterHistory} from '../history/readers/jepsen-register.ts';
 import {type HistoryReader, isBinary, quoteLine} from '../history/readers/lines.ts';
 import {createPorcupineKvReader, isPorcupineKvLine, type KvCall} from '../history/readers/porcupine-kv.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import {type Finding, type VerdictKind, verdictOf, withoutAccepted} from '../history/verdict.ts';
+import {type VerdictKind, verdictOf, withoutAccepted} from '../history/verdict.ts';
 import {AuthTimeline} from './auth/auth-timeline.ts';
 import {checkRun} from './check-run.ts';
 import {SWEEP_STEPS_MAX_DEFAULT} from './kv/etcd-history.ts';

@@ -1,7 +1,7 @@
 // checkers/check-run.ts: everything that a finished run is checked for as a whole: linearizability, serializable reads, durability,
 // revisions, watches, and the cluster's life (hashes, schemas, member lists, versions, downgrades).
 // A run that has just ended and a run record from a file are judged by this one function, so they get the same findings.
-import type {Finding} from '../history/verdict.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import type {WatchLog} from '../history/watch-log.ts';
 import {checkAuthAnswers} from './auth/check-answers.ts';
 import {checkPermissions} from './auth/check-permissions.ts';

@@ -2,10 +2,11 @@
 // --force-new-cluster, another cluster begins with a part of the data. Writes that it does not have are lost on purpose, and it may start
 // at a higher revision. So each generation is judged for itself, with the store that it began with.
 // What remains a finding is a revision that clients have seen before and that means something else afterwards (Kubernetes #107457).
+
+import type {Finding} from '../history/findings/finding.ts';
 import type {LeaseLog} from '../history/lease-log.ts';
 import type {Operation} from '../history/operation.ts';
 import {isReadOnly, revisionOf} from '../history/operation.ts';
-import type {Finding} from '../history/verdict.ts';
 import type {WatchLog, WatchLogEntry} from '../history/watch-log.ts';
 import {describeOperation} from './models/describe-operation.ts';
 import {isEffective} from './models/etcd-kv.ts';

@@ -10,8 +10,8 @@
 // (#14370); the write that is lost then is a finding about the history.
 // Memory: 17 bytes for each log index of the run (all members together) and 4 for each entry of a member.
 import {NO_MEMBER} from '../base/ids.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import type {MemberRole} from '../history/timeline.ts';
-import type {Finding} from '../history/verdict.ts';
 import {ElectionRules} from './election-rules.ts';
 import {RaftLedger} from './raft-ledger.ts';
 

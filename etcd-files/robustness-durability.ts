@@ -5,10 +5,10 @@ import {lostWrites} from '../checkers/kv/etcd-history.ts';
 import {isEffective} from '../checkers/models/etcd-kv.ts';
 import {stepsMade} from '../checkers/models/steps-made.ts';
 import type {PersistedWrites} from '../checkers/watch/persisted-writes.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import type {KvStep, Operation} from '../history/operation.ts';
 import {isReadOnly, revisionOf} from '../history/operation.ts';
 import type {ReportedHistory} from '../history/readers/robustness-report.ts';
-import type {Finding} from '../history/verdict.ts';
 import type {WatchLogEntry} from '../history/watch-log.ts';
 
 /** The first revision that clients received and that the log does not have. */

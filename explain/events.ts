@@ -3,9 +3,9 @@
 
 import {describeBytes} from '../base/byte-string.ts';
 import type {HeldState} from '../cluster/evidence/step-recording.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import type {KvRequest, Operation} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import type {Finding} from '../history/verdict.ts';
 import {isCasePlan} from '../library/case/record.ts';
 import {describeRequest} from '../reports/describe.ts';
 import {listed} from '../reports/format.ts';

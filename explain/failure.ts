@@ -1,7 +1,8 @@
 // explain/failure.ts: why a run failed, as an experiment: the change that makes it pass. Only known bugs and deliberate defects can be
 // removed from a simulated release; everything else is a new failure, and is recognized by its signature.
+
+import type {Finding} from '../history/findings/finding.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import type {Finding} from '../history/verdict.ts';
 import {guaranteeOf} from '../reports/guarantees.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../scenarios/plan.ts';

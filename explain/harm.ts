@@ -1,6 +1,6 @@
 // explain/harm.ts: a broken rule of raft means little to a user. The small run continues until a client notices something: a lost write, a
 // stale read, a member that exited.
-import type {Finding} from '../history/verdict.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import {NO_WEIGHTS} from '../scenarios/draw.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';

@@ -1,9 +1,9 @@
 // explain/lost-write.ts: several checks can notice a lost write: as an old value, as a revision that goes back, or as two writes with one
 // revision. For a user it is one failure. This finds the write, and the clients that notice its loss.
 import {groupBy} from '../base/group-by.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import {isReadOnly, type Operation} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import type {Finding} from '../history/verdict.ts';
 import {operatorSteps} from '../reports/operator-steps.ts';
 import {isWrongData} from './failure.ts';
 

@@ -1,8 +1,8 @@
 // explain/seen.ts: what the events of a failure are taken from, and words that several kinds of them share.
 import {describeBytes} from '../base/byte-string.ts';
 import type {StepRecording} from '../cluster/evidence/step-recording.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import type {Finding} from '../history/verdict.ts';
 import type {StoryEvent} from '../reports/story.ts';
 
 /** Padding that the traffic adds to values. */

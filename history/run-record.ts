@@ -1,15 +1,17 @@
 // history/run-record.ts: one JSON document with everything about a run; it is enough to replay the run and to judge it again.
 // The zod definition below is the only one: the type, the check of a file and the published JSON Schema are derived from it.
+
 import {z} from 'zod';
 import type {AppliedWrite} from './applied-writes.ts';
 import {type AuthEntry, authEntrySchema} from './auth-log.ts';
 import {type LoggedCall, loggedCallSchema} from './call-log.ts';
 import {type ClusterLog, clusterLogSchema} from './cluster-log.ts';
+import type {Finding} from './findings/finding.ts';
+import {RULES, type RuleName} from './findings/rules.ts';
 import {type LeaseLog, leaseCheckpointsSchema, leaseIdSchema as leaseId, leaseLogSchema} from './lease-log.ts';
 import type {KeyValue, KvStep, Operation, StepResponse} from './operation.ts';
 import {type AlarmChange, alarmChangeSchema, type DatabaseRoom, databaseRoomSchema} from './space-log.ts';
 import type {TimelineEvent} from './timeline.ts';
-import type {Finding} from './verdict.ts';
 import {keyValueSchema as keyValue, type WatchLog, watchLogSchema} from './watch-log.ts';
 
 export const RUN_RECORD_FORMAT = 'etcdsim-run';
@@ -119,7 +121,14 @@ const finding = z.strictObject({
   atUs: optional(timeUs),
   atEvent: optional(count),
   operations: optional(z.array(count)),
+  rule: optional(z.enum(Object.keys(RULES) as RuleName[])),
+  member: optional(z.string()),
   key: optional(z.string()),
+  watch: optional(count),
+  lease: optional(z.string()),
+  revision: optional(z.int()),
+  step: optional(z.string()),
+  error: optional(z.string()),
   linearizations: optional(z.array(z.array(count))),
   stack: optional(z.string()),
 });

@@ -1,5 +1,6 @@
 // history/verdict.ts: what a checker says, and what findings add up to. Four verdicts that are never mixed: a check without a result
 // is not a pass, and a failure of the tester is not a bug of etcd.
+import type {Finding} from './findings/finding.ts';
 
 /** A check whose findings do not count in a run, and why. */
 export interface Accepted {
@@ -20,26 +21,6 @@ export function withoutAccepted(
       return why === undefined ? [] : [`accepted: ${finding.check}: ${finding.message} (${why})`];
     }),
   };
-}
-
-/** A broken guarantee with its evidence, a check without a result, or a failure of the simulator or the tester itself. */
-export interface Finding {
-  /** The name of the check, kebab-case: 'linearizability', 'election-safety', 'durability', … */
-  readonly check: string;
-  readonly kind: 'violation' | 'unknown' | 'error';
-  /** One sentence for the user: what was expected, what was observed, where. */
-  readonly message: string;
-  /** When it shows first, in microseconds of virtual time. */
-  readonly atUs?: number | undefined;
-  /** The kernel event after which it shows, for `replay --until-event`. */
-  readonly atEvent?: number | undefined;
-  /** Ids of the operations that show it, the one that cannot be placed first. */
-  readonly operations?: readonly number[] | undefined;
-  /** For linearizability: the key of the partition, and the longest partial linearizations as operation ids in order. */
-  readonly key?: string | undefined;
-  readonly linearizations?: readonly (readonly number[])[] | undefined;
-  /** For kind 'error': the stack trace. */
-  readonly stack?: string | undefined;
 }
 
 /** Where a finding was made. */

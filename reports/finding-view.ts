@@ -1,8 +1,8 @@
 // reports/finding-view.ts: a finding with its evidence: its operations, the orders around it, and the time range to
 // show.
 import {type ByteString, describeBytes} from '../base/byte-string.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import type {Operation} from '../history/operation.ts';
-import type {Finding} from '../history/verdict.ts';
 import type {TextLimits} from './describe.ts';
 import {isCovered, KnownStore, namedRanges} from './known-store.ts';
 import type {Band, FindingView, OrderStep, OrderView} from './view-types.ts';

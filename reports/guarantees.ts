@@ -1,6 +1,6 @@
 // reports/guarantees.ts: what each check stands for: the failure as a user sees it, what etcd guarantees, and the source of the rule.
 // A test compares the table with the checks that exist.
-import type {Finding} from '../history/verdict.ts';
+import type {Finding} from '../history/findings/finding.ts';
 
 export interface Guarantee {
   /** The failure, without a full stop. */

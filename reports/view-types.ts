@@ -1,7 +1,9 @@
 // reports/view-types.ts: the data of a run's page: computed once from the record, then only drawn. Times are
 // microseconds of virtual time. Operations are columns (one array per property), because there may be 100,000.
+
+import type {Finding} from '../history/findings/finding.ts';
 import type {FaultFamily} from '../history/timeline.ts';
-import type {Finding, VerdictKind} from '../history/verdict.ts';
+import type {VerdictKind} from '../history/verdict.ts';
 
 export const ROLES = ['down', 'starting', 'follower', 'pre-candidate', 'candidate', 'leader', 'learner'] as const;
 export type LaneRole = (typeof ROLES)[number];

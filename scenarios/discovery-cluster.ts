@@ -10,7 +10,7 @@ import {SimulatedEtcd} from '../cluster/simulated/simulated-etcd.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber} from '../env/fiber.ts';
 import {sleepUs} from '../env/fiber.ts';
-import type {Finding} from '../history/verdict.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import {Client} from '../server-core/client/client.ts';
 import type {DiscoveryOptions} from '../server-core/discovery/discovery.ts';
 import {putRequest} from '../server-core/etcdserverpb/types.ts';

@@ -3,7 +3,7 @@
 import {describe, expect, test} from 'vitest';
 import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
 import type {Step} from '../cluster/steps/steps.ts';
-import type {Finding} from '../history/verdict.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import {DOCUMENTED_ERRORS} from './documented-errors.ts';
 import type {Plan} from './plan.ts';
 import {parsePlan} from './plan.ts';

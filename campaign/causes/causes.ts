@@ -17,8 +17,8 @@ import {
   symptomOf,
   without,
 } from '../../explain/failure.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
-import type {Finding} from '../../history/verdict.ts';
 import {isCasePath} from '../../library/case/run-file.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';

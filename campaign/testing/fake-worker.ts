@@ -2,7 +2,7 @@
 import {parentPort, workerData} from 'node:worker_threads';
 import {must} from '../../base/assert.ts';
 import {showEvent, showEventsIn} from '../../base/current-event.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {Job, JobResult} from '../job.ts';
 import type {WorkerAnswer} from '../serve.ts';
 

@@ -1,7 +1,7 @@
 // checkers/auth/check-answers.ts: what the Auth service answers fits the users and roles at some moment of the call: lists and entries, and errors such as
 // "user name not found". Written from etcd's documentation (Role-based access control, api_reference_v3) and its errors (api/v3rpc/rpctypes).
 import {type LoggedCall, type LoggedFields, TOKEN_OWNER} from '../../history/call-log.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import {type AuthState, ROOT} from './auth-state.ts';
 import {AuthTimeline, revisionOf} from './auth-timeline.ts';

@@ -1,6 +1,6 @@
 // checkers/cluster/check-cluster.ts: everything a cluster's recorded life can be judged by. Pure: plain data in, findings out.
 import type {ClusterLog} from '../../history/cluster-log.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {checkClusterVersion} from './cluster-version.ts';
 import {checkMemberDeaths} from './member-deaths.ts';
 import {judgeMemberLists} from './member-lists.ts';

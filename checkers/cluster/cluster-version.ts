@@ -3,7 +3,7 @@
 // can pass between the leader's decision and the application of the entry. So every release counts that a member has run since the last change of
 // the version. Guarantee: no finding in a correct cluster, at the price of missing some wrong changes during rollbacks.
 import type {ClusterEvent, ClusterLog, MemberSnapshot} from '../../history/cluster-log.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {ClusterLife, type MemberLife} from './cluster-life.ts';
 import {describeMinor, MINOR_2_3, MINOR_3_0, MINOR_3_5, type Minor, minorOf} from './versions.ts';
 

@@ -2,7 +2,7 @@
 // together: adjacent minors, any patches (etcd.io, upgrade guides). Some exits are by design and no finding: a member below the cluster version
 // does not run (mustDetectDowngrade), 3.5 does not run during a downgrade to another version, and 3.3 and older have no learners.
 import type {ClusterLog} from '../../history/cluster-log.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {ClusterLife} from './cluster-life.ts';
 import {describeMinor, MINOR_3_3, MINOR_3_5, minorOf} from './versions.ts';
 

@@ -15,7 +15,7 @@ import type {
   MembershipSource,
 } from '../../history/cluster-log.ts';
 import {differingCopies} from '../../history/cluster-log.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 
 /** A difference without harm: it went away, or no release reads it. */
 export interface MemberListNote {

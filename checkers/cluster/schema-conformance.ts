@@ -3,7 +3,7 @@
 // Not checked: which of the old keys are there yet (a young store lacks some), and term and raft's configuration in stores of members up
 // to 3.4, which bring them along from a snapshot of 3.5 and do not look at them.
 import type {MemberSnapshot, StorageSnapshot} from '../../history/cluster-log.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {describeMinor, isMinorVersion, MINOR_3_5, MINOR_3_6, minorOf} from './versions.ts';
 
 const BUCKETS = [

@@ -3,7 +3,7 @@
 // - membership-agreement, cluster-version-agreement, downgrade-agreement: after the same entries, the same list, version and job.
 
 import type {MemberSnapshot} from '../../history/cluster-log.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {describeList, differenceOf} from './member-lists.ts';
 
 /** One finding for each pair of members that differ. */

@@ -4,7 +4,7 @@
 // - downgrade-progress: a job whose target all members run is over two checks later.
 // etcd: monitorVersions, monitorStorageVersion, monitorDowngrade. Nothing is demanded of a run that does not stay calm for that long.
 import type {ClusterEvent, ClusterLog, MemberSnapshot} from '../../history/cluster-log.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {ClusterLife} from './cluster-life.ts';
 import {describeMinor, isMinorVersion, MINOR_3_5, MINOR_3_6, type Minor, minorOf} from './versions.ts';
 

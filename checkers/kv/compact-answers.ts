@@ -3,9 +3,9 @@
 // A client that repeats a call can receive "compacted" for its own compaction. The rules allow that.
 import {z} from 'zod';
 import type {LoggedCall} from '../../history/call-log.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {Compaction} from '../../history/run-record.ts';
-import type {Finding} from '../../history/verdict.ts';
 import {RequestTimes} from '../watch/causality.ts';
 import {FUTURE, revisionBefore} from './check-rejections.ts';
 import {COMPACTED} from './compacted-reads.ts';

@@ -5,9 +5,11 @@
 // - revision-monotonic: revisions never decrease, neither for a client nor for a member.
 // One sweep checks the first three together: a final state is a read of all keys after everything else, and a serializable read has a
 // place in the order, but no lower bound in time. Only if that fails, sweeps over less find out which guarantee is broken.
+
+import type {Finding} from '../../history/findings/finding.ts';
 import {type KeyValue, type KvStep, type Operation, revisionOf} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
-import {type Finding, type VerdictKind, verdictOf} from '../../history/verdict.ts';
+import {type VerdictKind, verdictOf} from '../../history/verdict.ts';
 import {checkByRevision, type SweepOptions, type SweepResult} from '../linearizable/revision.ts';
 import {describeOperation} from '../models/describe-operation.ts';
 import {isEffective} from '../models/etcd-kv.ts';

@@ -1,7 +1,7 @@
 // checkers/kv/hash-answers.ts: members that hash the same revisions return the same hash. Operators compare these answers to find members whose
 // data differs. Source: etcd API, Maintenance.HashKV; etcd: corruption checks, `etcdctl endpoint hashkv`.
 import type {LoggedCall} from '../../history/call-log.ts';
-import type {Finding} from '../../history/verdict.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 
 interface HashAnswer {
   readonly member: string;
@@ -22,8 +22,7 @@ export function* checkHashAnswers(calls: readonly LoggedCall[]): Generator<Findi
     firsts.set(place, first);
     if (first.hash === answer.hash || reported.has(place)) continue;
     reported.add(place);
-    const message = `HashKV for ${place}: ${answer.member} returned ${answer.hash}, but ${first.member} ${first.hash}`;
-    yield {check: 'hash-answers', kind: 'violation', message, atUs: call.returnUs};
+    yield finding('hash-answers-differ', {...answer, first, atUs: call.returnUs});
   }
 }
 

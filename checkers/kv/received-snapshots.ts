@@ -3,7 +3,7 @@
 // Source: etcd API, Maintenance.Snapshot; etcd documentation, Disaster recovery; etcd: maintenance.go (Snapshot).
 import type {LoggedCall} from '../../history/call-log.ts';
 import {contentsHash} from '../../history/contents-hash.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {ReplayStore} from '../models/replay-store.ts';
 
 /** `store`: the store at all its revisions; undefined: what clients saw does not decide it, so only checksums are compared. */

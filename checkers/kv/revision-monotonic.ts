@@ -2,9 +2,10 @@
 // This holds for the linearizable operations of one client, and for all responses of one member between two starts. (A member that is
 // restarted may have lost entries that it had applied but not stored, and applies them again.)
 // Only operations that real time orders strictly are compared: the first returned before the second was called.
+
+import type {Finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
-import type {Finding} from '../../history/verdict.ts';
 import {describeOperation} from '../models/describe-operation.ts';
 import {isSerializableRead} from '../models/etcd-search.ts';
 

@@ -2,7 +2,7 @@
 // Incremental: members report a digest of their keys with the applied index, and the other parts of their state as one object that they
 // replace when a part changes. Memory is bounded by INDEX_COUNT_MAX.
 import {NewestMap} from '../../base/newest-map.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 
 /** Indexes kept at most. The oldest is dropped, and members that reach it later are not compared there. */
 export const INDEX_COUNT_MAX = 4096;

@@ -6,8 +6,8 @@
 import {z} from 'zod';
 import {type ByteString, prefixEnd} from '../../base/byte-string.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {KeyValue} from '../../history/operation.ts';
-import type {Finding} from '../../history/verdict.ts';
 import type {ReplayStore} from '../models/replay-store.ts';
 import type {RequestTimes} from '../watch/causality.ts';
 

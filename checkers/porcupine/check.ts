@@ -1,7 +1,8 @@
 // checkers/porcupine/check.ts: checks a whole history partition by partition, and returns findings. The budget is one
 // number of steps for the whole history. A partition that uses it up is a finding of kind unknown: it is not a pass.
 // Once a violation is found, partitions that were too hard so far stay unknown.
-import {type Finding, type VerdictKind, verdictOf} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {type VerdictKind, verdictOf} from '../../history/verdict.ts';
 import type {Call, Model, Partition} from './model.ts';
 import {Search, type SearchResult} from './search.ts';
 

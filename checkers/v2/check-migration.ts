@@ -1,7 +1,8 @@
 // checkers/v2/check-migration.ts: what `etcdctl migrate` promises: the v3 store has every key of the v2 API with its last value.
 // Source: https://github.com/etcd-io/etcd/blob/v3.4.45/Documentation/op-guide/v2-migration.md ("Offline migration").
+
+import type {Finding} from '../../history/findings/finding.ts';
 import type {StoreState} from '../../history/run-record.ts';
-import type {Finding} from '../../history/verdict.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import type {V2Change} from './v2-history.ts';
 import {answeredCalls, changesIn, unresolvedCalls} from './v2-history.ts';

@@ -1,7 +1,7 @@
 // checkers/v2/check-v2.ts: what the v2 API guarantees: one order of all changes, linearizable writes and quorum reads, local reads of a state that
 // existed, and watches that omit no event, as far as the 1000 events that a member keeps.
 // Source: https://github.com/etcd-io/etcd/blob/v2.3.8/Documentation/api.md ("Waiting for a change", "Read Linearization").
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import type {AnsweredCall, V2Change, V2State} from './v2-history.ts';
 import {

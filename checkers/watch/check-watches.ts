@@ -2,7 +2,7 @@
 // With the writes of the run, all of them are checked; without, only what the responses of the watches prove.
 // Guarantee: a correct etcd causes no finding, whatever clients, faults, compactions and resumed watches do.
 // Cost: n log n in received and written events, plus, once for each watched range of keys, the events in it.
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {WatchLog, WatchLogEvent} from '../../history/watch-log.ts';
 import {attemptsOf, type WatchAttempt} from './attempts.ts';
 import {checkCausality, type RequestTimes} from './causality.ts';

@@ -3,8 +3,8 @@
 import {lostWrites} from '../../checkers/kv/etcd-history.ts';
 import {isEffective} from '../../checkers/models/etcd-kv.ts';
 import {type PersistedRevision, persistedFromSteps} from '../../checkers/watch/persisted-writes.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {type KeyValue, type Operation, revisionOf} from '../../history/operation.ts';
-import type {Finding} from '../../history/verdict.ts';
 import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {AppliedLog} from './applied-log.ts';

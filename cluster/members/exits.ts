@@ -1,6 +1,6 @@
 // cluster/members/exits.ts: members that exited on their own, and programs of the tester that failed. A case that expected an exit
 // acknowledges it; every other one is a finding.
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {ClusterPort} from '../port.ts';
 
 export class Exits {

@@ -4,7 +4,7 @@
 
 import {assert, must} from '../../base/assert.ts';
 import {Signal} from '../../env/fiber.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {isOf0, versionOf} from '../../server-core/release/release.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {FaultedMembers, Release} from '../faults/fault-effects.ts';

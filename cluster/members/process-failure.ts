@@ -1,6 +1,7 @@
 // cluster/members/process-failure.ts: what it means that a process ended on its own: a finding about etcd, or a failure of this project.
 import {isSimulatedFailure} from '../../env/program-panic.ts';
-import type {Finding, FindingPlace} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import type {FindingPlace} from '../../history/verdict.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import type {ClusterPort} from '../port.ts';
 

@@ -8,7 +8,7 @@ import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {Signal as Idle, until} from '../../env/fiber.ts';
 import type {FileData} from '../../env/file-image.ts';
 import {Promised} from '../../env/sync.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {isOf0} from '../../server-core/release/release.ts';
 import type {ServerDefects} from '../../server-core/server/config.ts';
 import {qualifyServerConfig} from '../../server-core/server/config.ts';

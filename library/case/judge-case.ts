@@ -5,7 +5,7 @@ import {evidenceOf} from '../../checkers/run-evidence.ts';
 import type {Settled} from '../../checkers/watch/completeness.ts';
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
 import type {Exits} from '../../cluster/members/exits.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {Connection} from './connection.ts';
 import type {Stage} from './time.ts';
 

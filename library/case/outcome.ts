@@ -3,7 +3,8 @@
 import {AssertionError} from 'node:assert';
 import {inspect, stripVTControlCharacters} from 'node:util';
 import {printable} from '../../base/printable.ts';
-import type {Finding, VerdictKind} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import type {VerdictKind} from '../../history/verdict.ts';
 import {verdictOf, withoutAccepted} from '../../history/verdict.ts';
 import type {CaseOptions, CaseRun} from '../api/case.ts';
 import {NeedsSimulation} from './errors.ts';

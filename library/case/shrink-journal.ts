@@ -2,7 +2,7 @@
 // Guarantee: the result fails in the same way. It is the smallest journal that was tried, not the smallest possible one.
 import {InputError} from '../../base/input-error.ts';
 import type {SimulatedOptions} from '../../cluster/simulated/simulated-cluster.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {Input, JournalEntry} from './inputs.ts';
 import type {JudgedJournal, KeptEntry} from './judge-journal.ts';
 import {ANY_EVENT, judgeJournal, RecordedAnswers} from './judge-journal.ts';

@@ -11,7 +11,7 @@ import type {MemberUrls} from '../../cluster/port.ts';
 import {RealCluster} from '../../cluster/real/real-cluster.ts';
 import type {MemberData} from '../../cluster/simulated/simulated-cluster.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
-import type {Finding} from '../../history/verdict.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {verdictOf} from '../../history/verdict.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import type {ServerDefects} from '../../server-core/server/config.ts';

@@ -4,8 +4,8 @@
 import {stringify} from 'yaml';
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {Finding} from '../../history/verdict.ts';
 import type {CaseOptions} from '../api/case.ts';
 import {asCaseFile} from './as-case.ts';
 import {fromBase64} from './driver.ts';

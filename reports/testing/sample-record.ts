@@ -3,10 +3,11 @@
 // except for injected errors.
 import {must} from '../../base/assert.ts';
 import {Random} from '../../base/random.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {KeyValue, KvRequest, KvResponse, KvStep, Operation, StepResponse} from '../../history/operation.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION, type RunRecord} from '../../history/run-record.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
-import {type Finding, verdictOf} from '../../history/verdict.ts';
+import {verdictOf} from '../../history/verdict.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 

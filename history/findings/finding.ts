@@ -1,0 +1,39 @@
+// history/findings/finding.ts: what a check reports: a rule and its fields. The sentence is made from them, and only people read it.
+import type {Evidence, FindingKind, Rule, Subject} from './rule.ts';
+import {type FactsOf, RULES, type RuleName} from './rules.ts';
+import {sentenceOf} from './sentence.ts';
+
+export interface Finding extends Subject, Evidence {
+  readonly rule?: RuleName | undefined;
+  readonly check: string;
+  readonly kind: FindingKind;
+  readonly message: string;
+}
+
+const KEPT = [
+  'atUs',
+  'atEvent',
+  'operations',
+  'member',
+  'key',
+  'watch',
+  'lease',
+  'revision',
+  'step',
+  'error',
+  'linearizations',
+  'stack',
+] as const satisfies readonly (keyof (Subject & Evidence))[];
+
+/** The only way to make a finding. */
+export function finding<Name extends RuleName>(name: Name, facts: FactsOf<Name> & Subject & Evidence): Finding {
+  const rule = RULES[name] as Rule<FactsOf<Name>>;
+  const kept = KEPT.flatMap((field) => (facts[field] === undefined ? [] : [[field, facts[field]] as const]));
+  return {
+    check: rule.check,
+    kind: rule.kind,
+    message: sentenceOf(rule, facts),
+    rule: name,
+    ...Object.fromEntries(kept),
+  };
+}

@@ -1,0 +1,52 @@
+// history/findings/rule.ts: what a rule is: one way in which a check can fail, with the facts that show it and the sentence for them.
+
+/** What a finding is about. Code reads these fields and the name of the rule, never the sentence. */
+export interface Subject {
+  readonly member?: string | undefined;
+  readonly key?: string | undefined;
+  /** The id of a watch of the record. */
+  readonly watch?: number | undefined;
+  /** 16 hexadecimal digits. */
+  readonly lease?: string | undefined;
+  readonly revision?: number | undefined;
+  /** The kind of the operator's step. */
+  readonly step?: string | undefined;
+  /** What etcd itself said: the error of a request, or the last words of a member. */
+  readonly error?: string | undefined;
+}
+
+/** Where a finding shows in its run. */
+export interface Evidence {
+  /** When it shows first, in microseconds of virtual time. */
+  readonly atUs?: number | undefined;
+  /** The kernel event after which it shows, for `replay --until-event`. */
+  readonly atEvent?: number | undefined;
+  /** Ids of the operations that show it, the one that cannot be placed first. */
+  readonly operations?: readonly number[] | undefined;
+  /** For linearizability: the longest partial linearizations, as operation ids in order. */
+  readonly linearizations?: readonly (readonly number[])[] | undefined;
+  /** For kind 'error': the stack trace. */
+  readonly stack?: string | undefined;
+}
+
+/** A broken guarantee, a check without a result, or a failure of the simulator or the tester itself. */
+export type FindingKind = 'violation' | 'unknown' | 'error';
+
+export interface Rule<Facts> {
+  /** The name of the check, kebab-case: 'linearizability', 'election-safety', 'durability', … Users' files name it. */
+  readonly check: string;
+  readonly kind: FindingKind;
+  /** One sentence for the user: what was expected, what was observed, where. */
+  readonly say: (facts: Facts) => string;
+}
+
+/** `say` names the facts that a check must give. Those of Subject and Evidence are kept in the finding; the others are only for the sentence. */
+export const rule = <Facts>(
+  check: string,
+  say: (facts: Facts) => string,
+  kind: FindingKind = 'violation',
+): Rule<Facts> => ({
+  check,
+  kind,
+  say,
+});

@@ -1,0 +1,12 @@
+// history/findings/rules.ts: every rule by its name. Records and accept files contain the names, so a released one never changes.
+import type {Rule} from './rule.ts';
+import {MAINTENANCE_RULES} from './rules/maintenance.ts';
+
+export const RULES = {
+  ...MAINTENANCE_RULES,
+};
+
+export type RuleName = keyof typeof RULES;
+
+/** What a check must know to report the rule. */
+export type FactsOf<Name extends RuleName> = (typeof RULES)[Name] extends Rule<infer Facts> ? Facts : never;
