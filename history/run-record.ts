@@ -6,6 +6,7 @@ import type {AppliedWrite} from './applied-writes.ts';
 import {type AuthEntry, authEntrySchema} from './auth-log.ts';
 import {type LoggedCall, loggedCallSchema} from './call-log.ts';
 import {type ClusterLog, clusterLogSchema} from './cluster-log.ts';
+import {EXCUSES, type ExcuseName} from './findings/excuses.ts';
 import type {Finding} from './findings/finding.ts';
 import {RULES, type RuleName} from './findings/rules.ts';
 import {type LeaseLog, leaseCheckpointsSchema, leaseIdSchema as leaseId, leaseLogSchema} from './lease-log.ts';
@@ -122,6 +123,7 @@ const finding = z.strictObject({
   atEvent: optional(count),
   operations: optional(z.array(count)),
   rule: optional(z.enum(Object.keys(RULES) as RuleName[])),
+  excuse: optional(z.enum(Object.keys(EXCUSES) as ExcuseName[])),
   member: optional(z.string()),
   key: optional(z.string()),
   watch: optional(count),

@@ -17,6 +17,7 @@ import {userOfClient} from '../cluster/traffic/users.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber} from '../env/fiber.ts';
 import {sleepUs} from '../env/fiber.ts';
+import {excused} from '../history/findings/excuse.ts';
 import type {Finding} from '../history/findings/finding.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {TimelineEvent} from '../history/timeline.ts';
@@ -204,9 +205,7 @@ export class Run {
     const voters = members.all.filter(({membership}) => membership === 'voter');
     const bad = voters.filter(({name, brokenBy}) => forgetful.has(name) || brokenBy !== undefined);
     if (bad.length <= toleratedCount(voters.length)) return finding;
-    const names = bad.map(({name}) => name).join(', ');
-    const reason = `the disks of ${names} have lost or damaged votes or entries, so no quorum of good copies was left`;
-    return {...finding, kind: 'unknown', message: `${finding.message}; ${reason}`};
+    return excused(finding, {name: 'quorum-damaged', members: bad.map(({name}) => name)});
   }
 
   /** Acknowledged writes that are lost, if a finding stopped the run before its end. */

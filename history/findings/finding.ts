@@ -1,4 +1,5 @@
 // history/findings/finding.ts: what a check reports: a rule and its fields. The sentence is made from them, and only people read it.
+import type {ExcuseName} from './excuses.ts';
 import type {Evidence, FindingKind, Rule, Subject} from './rule.ts';
 import {type FactsOf, RULES, type RuleName} from './rules.ts';
 import {sentenceOf} from './sentence.ts';
@@ -8,6 +9,8 @@ export interface Finding extends Subject, Evidence {
   readonly check: string;
   readonly kind: FindingKind;
   readonly message: string;
+  /** Why a correct cluster may do this, which makes the finding `unknown`. */
+  readonly excuse?: ExcuseName | undefined;
 }
 
 const KEPT = [

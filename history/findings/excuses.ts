@@ -1,0 +1,22 @@
+// history/findings/excuses.ts: every reason for which a correct cluster may do what a check has found, with its words.
+
+/** A setting, and how slow the world is, in the words of the part that knows the setting. */
+interface Described {
+  readonly description: string;
+}
+
+/** Records contain the names, so a released one never changes. */
+export const EXCUSES = {
+  'quorum-stopped': ({running, voters}: {readonly running: number; readonly voters: number}) =>
+    `the steps of the plan leave ${running} of ${voters} voters running, which is no quorum`,
+  'quorum-damaged': ({members}: {readonly members: readonly string[]}) =>
+    `the disks of ${members.join(', ')} have lost or damaged votes or entries, so no quorum of good copies was left`,
+  'documented-error': ({source, description}: Described & {readonly source: string}) =>
+    `etcd documents this (${source}): ${description}`,
+  'slow-setting': ({description}: Described) => description,
+  'slow-logins': ({release}: {readonly release: string}) =>
+    `etcd ${release} has no --bcrypt-cost, so the logins of this plan may need more CPU time than this computer has`,
+  'busy-computer': ({description}: Described) => description,
+};
+
+export type ExcuseName = keyof typeof EXCUSES;
