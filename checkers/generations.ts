@@ -3,12 +3,12 @@
 // at a higher revision. So each generation is judged for itself, with the store that it began with.
 // What remains a finding is a revision that clients have seen before and that means something else afterwards (Kubernetes #107457).
 
+import {describeOperation} from '../history/findings/describe-operation.ts';
 import type {Finding} from '../history/findings/finding.ts';
 import type {LeaseLog} from '../history/lease-log.ts';
 import type {Operation} from '../history/operation.ts';
 import {isReadOnly, revisionOf} from '../history/operation.ts';
 import type {WatchLog, WatchLogEntry} from '../history/watch-log.ts';
-import {describeOperation} from './models/describe-operation.ts';
 import {isEffective} from './models/etcd-kv.ts';
 import type {RunEvidence} from './run-evidence.ts';
 

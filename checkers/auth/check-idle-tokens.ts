@@ -1,10 +1,10 @@
 // checkers/auth/check-idle-tokens.ts: a simple token ends when it was not used for its TTL, so its client has to log in again.
 // etcd documentation: --auth-token-ttl; etcd: simple_token.go, simpleTokenTTLKeeper, which looks for such tokens every second.
 import type {LoggedCall} from '../../history/call-log.ts';
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
 import {Leadership} from '../lease/leadership.ts';
-import {describeOperation} from '../models/describe-operation.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import type {AuthTimeline} from './auth-timeline.ts';
 import {needsOf} from './needs.ts';

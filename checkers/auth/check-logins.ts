@@ -1,9 +1,9 @@
 // checkers/auth/check-logins.ts: only the current password of a user gives a token, and a new password or the end of the user ends its tokens.
 // etcd API: Auth.Authenticate; etcd: authStore.UserChangePassword. A record has no passwords, but numbers that distinguish them.
 import type {LoggedCall} from '../../history/call-log.ts';
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
-import {describeOperation} from '../models/describe-operation.ts';
 import type {AuthTimeline} from './auth-timeline.ts';
 import {needsOf} from './needs.ts';
 

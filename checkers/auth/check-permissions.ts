@@ -4,10 +4,10 @@
 // A watch keeps the permission that it had when it was created, as in etcd.
 import {describeBytes} from '../../base/byte-string.ts';
 import {type LoggedCall, TOKEN_OWNER} from '../../history/call-log.ts';
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
 import type {WatchLog} from '../../history/watch-log.ts';
-import {describeOperation} from '../models/describe-operation.ts';
 import {isEffective} from '../models/etcd-kv.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import {persistedFromSteps} from '../watch/persisted-writes.ts';

@@ -2,9 +2,9 @@
 // Alarms are changed and listed through the log, so what one client has seen holds for every request after that, on every member.
 // Source: etcd documentation, Maintenance, space quota; etcd: apply.go, applierV3Capped.
 import type {LoggedCall} from '../../history/call-log.ts';
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
-import {describeOperation} from '../models/describe-operation.ts';
 
 const ALARM = 'Maintenance/Alarm';
 

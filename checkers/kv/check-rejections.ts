@@ -1,10 +1,10 @@
 // checkers/kv/check-rejections.ts: requests that etcd must reject whatever the store holds, and errors that say so. A wrong request never succeeds, and a
 // correct one never gets such an error. etcd: server/etcdserver/api/v3rpc/key.go; documentation: api_reference_v3, rpctypes/error.go.
 
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
 import {isReadOnly} from '../../history/operation.ts';
-import {describeOperation} from '../models/describe-operation.ts';
 
 /** How etcd's error ends. */
 export const FUTURE = 'required revision is a future revision';

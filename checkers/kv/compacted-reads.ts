@@ -1,10 +1,10 @@
 // checkers/kv/compacted-reads.ts: a compaction removes the revisions below the requested one, and no others.
 // Source: etcd API, KV.Compact and RangeRequest.revision; etcd: kvstore.go, checkPrevCompactionCompleted and rangeKeys.
 
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {Compaction} from '../../history/run-record.ts';
-import {describeOperation} from '../models/describe-operation.ts';
 
 /** How etcd's error ends. */
 export const COMPACTED = 'been compacted';

@@ -6,12 +6,12 @@
 // One sweep checks the first three together: a final state is a read of all keys after everything else, and a serializable read has a
 // place in the order, but no lower bound in time. Only if that fails, sweeps over less find out which guarantee is broken.
 
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {type KeyValue, type KvStep, type Operation, revisionOf} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {type VerdictKind, verdictOf} from '../../history/verdict.ts';
 import {checkByRevision, type SweepOptions, type SweepResult} from '../linearizable/revision.ts';
-import {describeOperation} from '../models/describe-operation.ts';
 import {isEffective} from '../models/etcd-kv.ts';
 import {isOpenWrite, narrowByPersistedOrder} from './persisted-order.ts';
 import {checkMemberRevisions, checkSessionRevisions} from './revision-monotonic.ts';

@@ -3,10 +3,10 @@
 // restarted may have lost entries that it had applied but not stored, and applies them again.)
 // Only operations that real time orders strictly are compared: the first returned before the second was called.
 
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
-import {describeOperation} from '../models/describe-operation.ts';
 import {isSerializableRead} from '../models/etcd-search.ts';
 
 /** Each group causes at most one finding: a revision that decreased stays low for a while. */

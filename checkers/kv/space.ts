@@ -3,10 +3,10 @@
 // Source: etcd documentation, Maintenance, space quota; etcd: server/storage/quota.go, apply.go (applierV3Capped).
 import {groupBy} from '../../base/group-by.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
 import {type AlarmChange, type DatabaseRoom, ROOM_STEP_BYTES} from '../../history/space-log.ts';
-import {describeOperation} from '../models/describe-operation.ts';
 
 /** How etcd's error ends. */
 const NO_SPACE = 'space exceeded';

@@ -4,12 +4,12 @@
 import {z} from 'zod';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {LeaseCheckpoints, LeaseLog} from '../../history/lease-log.ts';
 import type {KeyValue, Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {FinalState} from '../kv/etcd-history.ts';
-import {describeOperation} from '../models/describe-operation.ts';
 import {stepsMade} from '../models/steps-made.ts';
 import {LeaseTimes} from './lease-times.ts';
 

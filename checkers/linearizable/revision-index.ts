@@ -3,8 +3,9 @@
 // at the revision in its header. Position of a write of revision r: 2r, of a read at it: 2r + 1. The checks in this
 // file need no replay: a revision belongs to one write, and positions agree with real time (n log n for the sorting,
 // then one pass).
+
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import {isReadOnly, type KvResponse, type Operation} from '../../history/operation.ts';
-import {describeOperation} from '../models/describe-operation.ts';
 import {isEffective} from '../models/etcd-kv.ts';
 import {isSerializableRead} from '../models/etcd-search.ts';
 

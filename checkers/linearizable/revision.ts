@@ -7,8 +7,8 @@
 // with etcdModel gives the same verdict whenever it finishes, but needs much longer.
 import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
+import {describeDifference} from '../../history/findings/describe-difference.ts';
 import type {KeyValue, KvResponse, KvStep, Operation} from '../../history/operation.ts';
-import {describeDifference} from '../models/describe-difference.ts';
 import {equalResponses, evaluate, type KvChange} from '../models/etcd-kv.ts';
 import {etcdModel} from '../models/etcd-search.ts';
 import {ReplayStore} from '../models/replay-store.ts';

@@ -3,9 +3,9 @@
 // are equal if they have the same parent object and equal changes; the past can be read through the parents.
 import type {ByteString} from '../../base/byte-string.ts';
 import {hashText} from '../../base/digest.ts';
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import {isEffectUnknown, isReadOnly, type KeyValue, type KvResponse, type Operation} from '../../history/operation.ts';
 import type {Call, Model} from '../porcupine/model.ts';
-import {describeOperation} from './describe-operation.ts';
 import {equalPairs, equalResponses, evaluate, isEffective, type KvChange, overlay} from './etcd-kv.ts';
 import type {KvSnapshot} from './range-answer.ts';
 import {ReplayStore} from './replay-store.ts';

@@ -1,8 +1,9 @@
 // checkers/watch/causality.ts: no watch receives anything of a revision before the write that made it was requested.
 // A revision exists only after all lower ones, so it also follows every request that made one of those.
+
+import {describeOperation} from '../../history/findings/describe-operation.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {WatchLog} from '../../history/watch-log.ts';
-import {describeOperation} from '../models/describe-operation.ts';
 import {isEffective} from '../models/etcd-kv.ts';
 import {describeEvent, type WatchViolation} from './violation.ts';
 

@@ -1,10 +1,11 @@
 // checkers/watch/event-content.ts: does an event say what was written: content, is-create, prev-kv, agreement.
 // Events are compared with the writes where those are known. Otherwise they are compared with what other watches received for the same
 // event, and with the previous event of the same key, since a watch without filters must not miss any event in between.
+
+import {describePairDifference} from '../../history/findings/describe-difference.ts';
 import type {KeyValue} from '../../history/operation.ts';
 import type {Compaction} from '../../history/run-record.ts';
 import type {WatchLog, WatchLogEvent} from '../../history/watch-log.ts';
-import {describePairDifference} from '../models/describe-difference.ts';
 import {equalPairs} from '../models/etcd-kv.ts';
 import type {WatchAttempt} from './attempts.ts';
 import type {Knowledge, KnownEvent, KnownEvents} from './known-events.ts';

@@ -4,10 +4,10 @@
 
 import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {describeRequest} from '../../checkers/models/describe-operation.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {Deadline, select, sleepUs, until} from '../../env/fiber.ts';
+import {describeRequest} from '../../history/findings/describe-operation.ts';
 import type {KvRequest, KvResponse} from '../../history/operation.ts';
 import {isServed} from '../../server-core/api/methods.ts';
 import type {Call, CallResult} from '../../server-core/client/client.ts';

@@ -2,8 +2,8 @@
 // hashes. etcd documentation: "etcd API" and "Maintenance".
 
 import {mistakesIn} from '../../checkers/kv/request-mistakes.ts';
-import {describeRequest} from '../../checkers/models/describe-operation.ts';
 import type {Fiber} from '../../env/fiber.ts';
+import {describeRequest} from '../../history/findings/describe-operation.ts';
 import type {Compare, KvStep, RangeRequest, TxnRequest} from '../../history/operation.ts';
 import {isReadOnly} from '../../history/operation.ts';
 import type {LeaseGrantResponse} from '../../server-core/etcdserverpb/lease-messages.ts';

@@ -1,7 +1,7 @@
-// checkers/models/describe-difference.ts: the fields in which a response differs from the expected one, for findings.
+// history/findings/describe-difference.ts: the fields in which a response differs from the expected one, for findings.
 // Guarantee: two values that differ are never printed as equal texts, however long they are.
 import {describeBytes} from '../../base/byte-string.ts';
-import type {KeyValue, StepResponse} from '../../history/operation.ts';
+import type {KeyValue, StepResponse} from '../operation.ts';
 
 /** Fields shown at most; the others are counted. */
 const FIELDS_SHOWN_MAX = 4;

@@ -1,8 +1,7 @@
-// checkers/models/describe-operation.ts: an operation on etcd's key-value store in one short line, for findings.
+// history/findings/describe-operation.ts: an operation on etcd's key-value store in one short line, for findings.
 import {type ByteString, describeBytes} from '../../base/byte-string.ts';
-import type {KvStep, Operation, PutRequest, StepResponse} from '../../history/operation.ts';
-import {hasBounds} from '../../history/operation.ts';
-import {hasEnd} from './range-answer.ts';
+import type {KvStep, Operation, PutRequest, StepResponse} from '../operation.ts';
+import {hasBounds} from '../operation.ts';
 
 const TEXT_SHOWN_MAX = 16;
 const PAIRS_SHOWN_MAX = 4;
@@ -83,7 +82,7 @@ function describePut({value, lease, ignoreValue, ignoreLease}: PutRequest): stri
 const shortLease = (lease: string): string => lease.replace(/^0+(?=.)/, '');
 
 function describeKeys(key: ByteString, end: ByteString | undefined): string {
-  if (!hasEnd(end)) return quote(key);
+  if (end === undefined || end === '') return quote(key);
   return end === '\0' ? `all keys from ${quote(key)}` : `${quote(key)} to ${quote(end)}`;
 }
 

@@ -1,6 +1,6 @@
 // A finding shows the fields that differ, and never two equal texts for two values that are not.
 import {expect, test} from 'vitest';
-import type {KeyValue, StepResponse} from '../../history/operation.ts';
+import type {KeyValue, StepResponse} from '../operation.ts';
 import {describeDifference} from './describe-difference.ts';
 
 const pair = (key: string, value: string, version = 1): KeyValue => {
