@@ -28,7 +28,7 @@ export default defineConfig({
       {extends: true, test: {name: 'long', include: [LONG]}},
     ],
     maxWorkers: 2,
-    setupFiles: ['base/test-setup.ts'],
+    setupFiles: ['base/testing/setup.ts'],
     provide: {propertySeed},
     experimental: {fsModuleCache: true},
     // Tests compare the text of commands. Where CI is set, as on most CI servers, commands would colour it.

@@ -6,7 +6,7 @@ import {basename, dirname, join, resolve} from 'node:path';
 import {describe, expect, test} from 'vitest';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
-import {LAGGING_FOLLOWERS, planText, seedThatFinds} from '../scenarios/test-plans.ts';
+import {LAGGING_FOLLOWERS, planText, seedThatFinds} from '../scenarios/testing/plans.ts';
 import {nameIn} from './program-name.ts';
 
 const PROGRAM = resolve(import.meta.dirname, '../bin/etcdsim');

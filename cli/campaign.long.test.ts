@@ -7,7 +7,7 @@ import {setTimeout as sleep} from 'node:timers/promises';
 import {expect, test, vi} from 'vitest';
 import {Stopper} from '../campaign/stopper.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
-import {LAGGING_FOLLOWERS, LOST_WRITE, planText} from '../scenarios/test-plans.ts';
+import {LAGGING_FOLLOWERS, LOST_WRITE, planText} from '../scenarios/testing/plans.ts';
 import {nameIn} from './program-name.ts';
 import {runSeed} from './run-seed.ts';
 

@@ -8,7 +8,7 @@ import {gunzipSync} from 'node:zlib';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {InputError} from '../base/input-error.ts';
 import {restoreSnapshot} from '../server-core/datadir/restore-snapshot.ts';
-import {REAL_FACTS, REAL_RELEASES, realFiles} from '../server-core/datadir/test-files.ts';
+import {REAL_FACTS, REAL_RELEASES, realFiles} from '../server-core/datadir/testing/files.ts';
 import type {ImportArguments} from './data-dir-import.ts';
 import {dataDirImportCommand} from './data-dir-import.ts';
 

@@ -8,7 +8,7 @@ import {gunzipSync} from 'node:zlib';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {InputError} from '../base/input-error.ts';
 import {readDataFiles, writeDataFiles} from '../etcd-files/data-dir-files.ts';
-import {realFiles, SEGMENT_NAME} from '../server-core/datadir/test-files.ts';
+import {realFiles, SEGMENT_NAME} from '../server-core/datadir/testing/files.ts';
 import {dataDirInspectCommand, humanSize} from './data-dir-inspect.ts';
 
 const REAL = realFiles(

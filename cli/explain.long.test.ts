@@ -4,7 +4,7 @@ import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test, vi} from 'vitest';
-import {LAGGING_FOLLOWERS, planText} from '../scenarios/test-plans.ts';
+import {LAGGING_FOLLOWERS, planText} from '../scenarios/testing/plans.ts';
 
 // One explanation may need 45 s of CPU time.
 vi.setConfig({testTimeout: 600_000});

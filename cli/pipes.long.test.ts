@@ -4,7 +4,7 @@ import {mkdtempSync, readFileSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {LAGGING_FOLLOWERS, planText} from '../scenarios/test-plans.ts';
+import {LAGGING_FOLLOWERS, planText} from '../scenarios/testing/plans.ts';
 
 const PROGRAM = join(import.meta.dirname, '../bin/etcdsim');
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'));

@@ -13,7 +13,7 @@ import {
 import {tmpdir} from 'node:os';
 import {delimiter, dirname, join} from 'node:path';
 import {beforeAll, describe, expect, test} from 'vitest';
-import {LAGGING_FOLLOWERS, planText, seedThatFinds} from '../scenarios/test-plans.ts';
+import {LAGGING_FOLLOWERS, planText, seedThatFinds} from '../scenarios/testing/plans.ts';
 import {nameIn, withProgramName} from './program-name.ts';
 
 const ROOT = dirname(import.meta.dirname);

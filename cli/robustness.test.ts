@@ -21,7 +21,7 @@ import {encodeRunRecord} from '../history/record-text.ts';
 import {runCaseFile} from '../library/case/run-file.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {runScenario} from '../scenarios/run-scenario.ts';
-import {LAGGING_FOLLOWERS} from '../scenarios/test-plans.ts';
+import {LAGGING_FOLLOWERS} from '../scenarios/testing/plans.ts';
 import {reportableOverrides, writeRobustnessReport} from './robustness-write.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-robustness-'));

@@ -8,7 +8,7 @@ import {InputError} from '../base/input-error.ts';
 import {dataDirImportCommand} from '../cli/data-dir-import.ts';
 import {dataDirInspectCommand} from '../cli/data-dir-inspect.ts';
 import {readUserData} from '../cli/upgrade-data.ts';
-import {realFiles} from '../server-core/datadir/test-files.ts';
+import {realFiles} from '../server-core/datadir/testing/files.ts';
 
 const REAL = realFiles(
   (name) =>

@@ -4,7 +4,7 @@ import {decodeRunRecord, encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {runPlan} from './run-plan.ts';
 import {planOf, runScenario} from './run-scenario.ts';
-import {passUntil, runStored, runUntil} from './test-plans.ts';
+import {passUntil, runStored, runUntil} from './testing/plans.ts';
 
 const HEALTHY = {kind: 'wait-healthy'};
 const FOUNDERS = ['m1', 'm2', 'm3'];

@@ -2,7 +2,7 @@
 import {expect, test} from 'vitest';
 import {runPlan} from './run-plan.ts';
 import {planOf} from './run-scenario.ts';
-import {runStored} from './test-plans.ts';
+import {runStored} from './testing/plans.ts';
 
 const drawn = (seed: number) => planOf('damaged-database', {seed, overrides: []});
 

@@ -11,7 +11,7 @@ import type {WatchLog, WatchLogEntry} from '../history/watch-log.ts';
 import {audits} from './catalog/audits.ts';
 import {SCENARIOS} from './catalog.ts';
 import {planOf, runScenario} from './run-scenario.ts';
-import {passUntil, reaches, runUntil} from './test-plans.ts';
+import {passUntil, reaches, runUntil} from './testing/plans.ts';
 
 const checksOf = (record: RunRecord) => checkHistory(encodeRunRecord(record), {place: 'run.json'});
 

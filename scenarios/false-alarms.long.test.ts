@@ -11,8 +11,8 @@ import {ERR_PROPOSAL_DROPPED, ERR_TIMEOUT, ERR_UNHEALTHY} from '../server-core/r
 import {DEADLINE_EXCEEDED} from '../server-core/rpctypes/grpc-errors.ts';
 import {NO_WEIGHTS} from './draw.ts';
 import {planOf} from './run-scenario.ts';
-import type {Situation, StoredPlan} from './test-plans.ts';
-import {countOf, passUntil, reaches, runStored, runUntil} from './test-plans.ts';
+import type {Situation, StoredPlan} from './testing/plans.ts';
+import {countOf, passUntil, reaches, runStored, runUntil} from './testing/plans.ts';
 
 type Row = [what: string, plan: StoredPlan, occurred: Situation];
 

@@ -1,7 +1,7 @@
 // etcd's guides warn of members that need up to two minutes to catch up with more than 50 MB of v2 data.
 import {expect, test} from 'vitest';
 import {runCase} from '../library/case/simulate.ts';
-import {alone, Lab} from '../server-core/server/test-lab.ts';
+import {alone, Lab} from '../server-core/server/testing/lab.ts';
 import {v2Keys} from './cases/v2-keys.ts';
 
 const MEGABYTE = 'x'.repeat(1_000_000);

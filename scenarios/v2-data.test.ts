@@ -5,7 +5,7 @@ import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {parsePlan} from './plan.ts';
 import {runPlan} from './run-plan.ts';
-import {passUntil} from './test-plans.ts';
+import {passUntil} from './testing/plans.ts';
 
 const HEALTHY = {kind: 'wait-healthy'};
 const RESUME = [HEALTHY, {kind: 'traffic', flow: 'resume'}];

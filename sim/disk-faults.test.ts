@@ -2,9 +2,9 @@ import {describe, expect, test} from 'vitest';
 import type {Disk, DiskFile} from '../env/disk.ts';
 import {readWholeFile} from '../env/disk.ts';
 import type {Fiber} from '../env/fiber.ts';
-import {SimDiskBench} from './disk-bench.ts';
 import type {DiskOperation} from './disk-faults.ts';
-import {bytesOf, faultOf, filled, textOf} from './disk-laws.ts';
+import {SimDiskBench} from './testing/disk-bench.ts';
+import {bytesOf, faultOf, filled, textOf} from './testing/disk-laws.ts';
 
 /** A file of zeros, 16 sectors, durable with its name. */
 function* durableFile(disk: Disk, path: string, value = 0): Fiber<DiskFile> {

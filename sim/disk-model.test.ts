@@ -7,8 +7,8 @@ import type {Disk, DiskFile} from '../env/disk.ts';
 import {readWholeFile} from '../env/disk.ts';
 import type {Fiber} from '../env/fiber.ts';
 import type {DiskOptions} from './disk.ts';
-import {SimDiskBench} from './disk-bench.ts';
-import {textOf} from './disk-laws.ts';
+import {SimDiskBench} from './testing/disk-bench.ts';
+import {textOf} from './testing/disk-laws.ts';
 
 const SECTOR = 512;
 const ZEROS = '\0'.repeat(SECTOR);

@@ -3,8 +3,8 @@ import {expect, test} from 'vitest';
 import type {Disk, DiskFile} from '../env/disk.ts';
 import type {Fiber} from '../env/fiber.ts';
 import type {DiskOptions} from './disk.ts';
-import {SimDiskBench} from './disk-bench.ts';
-import {filled} from './disk-laws.ts';
+import {SimDiskBench} from './testing/disk-bench.ts';
+import {filled} from './testing/disk-laws.ts';
 
 /** What each of 120 seeds leaves, described; the distinct descriptions, sorted. */
 function outcomes(

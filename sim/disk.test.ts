@@ -5,8 +5,8 @@ import {readWholeFile} from '../env/disk.ts';
 import type {Fiber} from '../env/fiber.ts';
 import type {FileData} from '../env/file-image.ts';
 import type {DiskOptions} from './disk.ts';
-import {SimDiskBench} from './disk-bench.ts';
-import {bytesOf, diskLaws, filled, textOf} from './disk-laws.ts';
+import {SimDiskBench} from './testing/disk-bench.ts';
+import {bytesOf, diskLaws, filled, textOf} from './testing/disk-laws.ts';
 
 diskLaws('names durable with the file', (seed) => new SimDiskBench(seed));
 diskLaws(

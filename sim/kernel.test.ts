@@ -5,7 +5,7 @@ import {Random} from '../base/random.ts';
 import {MachineClock} from './clock.ts';
 import {ProcessFailpoints} from './failpoints.ts';
 import {Kernel} from './kernel.ts';
-import {Bench} from './testing.ts';
+import {Bench} from './testing/run-fibers.ts';
 import {firstDifference, formatTraceLine, TraceRecorder} from './trace.ts';
 
 function fired(seed: number, times: readonly number[]): {readonly order: number[]; readonly digest: string} {

@@ -6,7 +6,7 @@ import type {Fiber} from '../env/fiber.ts';
 import {after, select, sleepUs, until} from '../env/fiber.ts';
 import {Cell, Channel, Mutex, Promised} from '../env/sync.ts';
 import {Ticker} from '../env/ticker.ts';
-import {Bench} from './testing.ts';
+import {Bench} from './testing/run-fibers.ts';
 
 describe('channel', () => {
   test.each([0, 1, 3, 100])(

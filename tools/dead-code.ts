@@ -1,5 +1,5 @@
 // tools/dead-code.ts: files, exports and behaviours that the product does not use. Tests are not a use: code that only they
-// call shows nothing about the product. Helpers of tests are in folders and files named so (see isProductCode).
+// call shows nothing about the product. Helpers of tests are in folders named `testing/`.
 import {importsOf, resolveImport} from './layers.ts';
 import {isProductCode, type SourceFile, type TidyFinding} from './source-files.ts';
 
@@ -20,11 +20,11 @@ const KEPT: Readonly<Record<string, string>> = {
   authHeaderResponse: 'compared with the messages of the library',
   concurrencyHeaderResponse: 'compared with the messages of the library',
   maintenanceHeaderResponse: 'compared with the messages of the library',
-  // raft's own test suites, which server-core/raft/lab runs.
-  describeReady: 'raft/lab',
-  makeConfChangeV2: 'raft/lab',
-  parseConfChanges: 'raft/lab',
-  LOG_FATAL: 'raft/lab',
+  // raft's own test suites, which server-core/raft/testing runs.
+  describeReady: 'raft/testing',
+  makeConfChangeV2: 'raft/testing',
+  parseConfChanges: 'raft/testing',
+  LOG_FATAL: 'raft/testing',
   toCalls: 'the search that the checks are compared with',
 };
 const KEPT_FILES = ['server-core/client/election-observer.ts', 'server-core/client/concurrency.ts'];

@@ -1,5 +1,6 @@
 // tools/layers.ts: the architecture as a table: what each folder may import, except for itself. `npm run tidy` reads
 // every import, types included. What tests may import in addition is in TEST_EXTRA.
+import {isTestCode} from './source-files.ts';
 
 const ENGINE = ['base', 'env', 'history', 'sim', 'server-core', 'checkers'] as const;
 const RUNS = ['server-core', 'cluster', 'library', 'scenarios', 'reports'] as const;
@@ -190,7 +191,7 @@ export function layerBreaches(file: string, text: string): LayerBreach[] {
   const layer = file.split('/')[0] as Layer;
   const allowed: readonly string[] | undefined = LAYERS[layer];
   if (allowed === undefined) return [];
-  const isTest = /\.(test|bench)\.ts$|\/test-[^/]*\.ts$/.test(file);
+  const isTest = isTestCode(file);
   const breaches: LayerBreach[] = [];
   for (const {target, line} of importsOf(text)) {
     if (!target.startsWith('.')) continue;

@@ -1,11 +1,11 @@
 // A small version of `npm run mutate-histories`: every illegal change to a few recorded runs is found, no legal one is reported.
 import {expect, test} from 'vitest';
-import {LEASE_MUTATIONS, recordLeases} from './mutations/leases.ts';
-import {MAINTENANCE_MUTATIONS, recordMaintenance} from './mutations/maintenance.ts';
-import {recordSessions, SESSION_MUTATIONS} from './mutations/sessions.ts';
-import {MUTATIONS, type MutationCount, recordRun, tryMutations} from './mutations/try-mutations.ts';
-import {recordUsers, USER_MUTATIONS} from './mutations/users.ts';
-import {recordV2, V2_MUTATIONS} from './mutations/v2.ts';
+import {LEASE_MUTATIONS, recordLeases} from './mutated-histories/leases.ts';
+import {MAINTENANCE_MUTATIONS, recordMaintenance} from './mutated-histories/maintenance.ts';
+import {recordSessions, SESSION_MUTATIONS} from './mutated-histories/sessions.ts';
+import {MUTATIONS, type MutationCount, recordRun, tryMutations} from './mutated-histories/try-mutations.ts';
+import {recordUsers, USER_MUTATIONS} from './mutated-histories/users.ts';
+import {recordV2, V2_MUTATIONS} from './mutated-histories/v2.ts';
 
 const RUNS_MAX = 8;
 const LEASE_RUNS = 3;

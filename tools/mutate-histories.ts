@@ -6,13 +6,13 @@ import {EXIT_INPUT, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../cli/exit-cod
 import {tableLines} from '../cli/table.ts';
 import {parseSeeds} from '../cli/values.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import {LEASE_MUTATIONS, recordLeases} from './mutations/leases.ts';
-import {MAINTENANCE_MUTATIONS, recordMaintenance} from './mutations/maintenance.ts';
-import type {Mutation} from './mutations/mutation.ts';
-import {recordSessions, SESSION_MUTATIONS} from './mutations/sessions.ts';
-import {type MutationCount, recordRun, tryMutations} from './mutations/try-mutations.ts';
-import {recordUsers, USER_MUTATIONS} from './mutations/users.ts';
-import {recordV2, V2_MUTATIONS} from './mutations/v2.ts';
+import {LEASE_MUTATIONS, recordLeases} from './mutated-histories/leases.ts';
+import {MAINTENANCE_MUTATIONS, recordMaintenance} from './mutated-histories/maintenance.ts';
+import type {Mutation} from './mutated-histories/mutation.ts';
+import {recordSessions, SESSION_MUTATIONS} from './mutated-histories/sessions.ts';
+import {type MutationCount, recordRun, tryMutations} from './mutated-histories/try-mutations.ts';
+import {recordUsers, USER_MUTATIONS} from './mutated-histories/users.ts';
+import {recordV2, V2_MUTATIONS} from './mutated-histories/v2.ts';
 
 const HELP = `npm run mutate-histories -- [--seeds 1..16] [--json]
 

@@ -5,7 +5,7 @@
 import {readdirSync, readFileSync, realpathSync, statSync, writeFileSync} from 'node:fs';
 import {join, resolve, sep} from 'node:path';
 import {InputError} from '../base/input-error.ts';
-import {describeDifference, rewriteSuiteFile, runSuiteFile} from '../server-core/raft/lab/runners.ts';
+import {describeDifference, rewriteSuiteFile, runSuiteFile} from '../server-core/raft/testing/runners.ts';
 
 const USAGE = 'usage: npm run oracle -- raft <dir> [--rewrite]';
 

@@ -47,17 +47,9 @@ function filesEndingWith(ending: RegExp): SourceFile[] {
   return found.sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 
-/** Helpers of tests that other folders' tests import from here. */
-const TEST_HELPERS = [
-  'sim/testing.ts',
-  'sim/disk-bench.ts',
-  'sim/disk-laws.ts',
-  'scenarios/cases/',
-  'fidelity/conformance/',
-];
+/** A test, or what only tests use: that is always in a folder `testing/`. */
+export const isTestCode = (path: string): boolean => /\.(test|bench)\.ts$|(^|\/)testing\//.test(path);
 
-/** Not a test and not a helper of tests. */
+/** No test code, and none of the shipped cases, which are written as users write theirs. */
 export const isProductCode = (path: string): boolean =>
-  path.endsWith('.ts') &&
-  !TEST_HELPERS.some((start) => path.startsWith(start)) &&
-  !/\.(test|bench|case|config)\.ts$|(^|\/)(testing|lab)\/|(^|\/)test-[^/]*\.ts$/.test(path);
+  path.endsWith('.ts') && !isTestCode(path) && !/\.(case|config)\.ts$|^scenarios\/cases\//.test(path);

@@ -1,12 +1,11 @@
 // tools/tidy-main.ts: `npm run tidy` prints one line for each finding; the exit code is 1 if there is any.
-// `npm run tidy -- --words FILE…` shows the wording to change in these files, also if they are in tools/untranslated.txt;
-// without files it lists the untranslated ones with their number of findings.
+// `npm run tidy -- --words FILE…` shows the wording to change in these files.
 import {existsSync} from 'node:fs';
 import {relative, resolve} from 'node:path';
 import {errorCopies} from './error-copies.ts';
 import {proseFiles, ROOT, sourceFiles, type TidyFinding} from './source-files.ts';
 import {tidy} from './tidy.ts';
-import {checkProse, checkWords, QUOTING_FILES, readUntranslated} from './words.ts';
+import {checkProse} from './words.ts';
 
 function print(findings: readonly TidyFinding[]): void {
   for (const {file, line, message} of findings) console.log(`${file}:${line}: ${message}`);
@@ -24,28 +23,13 @@ function checkWordsOf(paths: readonly string[]): void {
     return;
   }
   const isWanted = (path: string) =>
-    !QUOTING_FILES.includes(path) &&
     wanted.some((start) => start === '' || path === start || path.startsWith(`${start}/`));
-  print(
-    proseFiles()
-      .filter(({path}) => isWanted(path))
-      .flatMap((file) => checkWords(file)),
-  );
-}
-
-function printUntranslated(): void {
-  const untranslated = new Set(readUntranslated());
-  for (const file of proseFiles()) {
-    if (untranslated.has(file.path)) console.log(`${String(checkWords(file).length).padStart(4)} ${file.path}`);
-  }
-  console.log(`tidy: ${untranslated.size} files to translate`);
+  print(checkProse(proseFiles().filter(({path}) => isWanted(path))));
 }
 
 const [option, ...paths] = process.argv.slice(2);
-if (option === undefined)
-  print([...tidy(sourceFiles()), ...errorCopies(sourceFiles()), ...checkProse(proseFiles(), readUntranslated())]);
+if (option === undefined) print([...tidy(sourceFiles()), ...errorCopies(sourceFiles()), ...checkProse(proseFiles())]);
 else if (option !== '--words') {
   console.error(`tidy: unknown argument '${option}'; usage: npm run tidy [-- --words [FILE…]]`);
   process.exitCode = 2;
-} else if (paths.length === 0) printUntranslated();
-else checkWordsOf(paths);
+} else checkWordsOf(paths.length === 0 ? [ROOT] : paths);

@@ -45,6 +45,15 @@ test.each([
   expect(messages('cli/a.ts', text)).not.toContain(message);
 });
 
+test('test support is in testing/, and the product does not import it', () => {
+  const convention = 'test support has one convention: a plain name, in a folder testing/';
+  for (const path of ['sim/test-a.ts', 'sim/testing.ts', 'sim/lab/a.ts'])
+    expect(messages(path, '')).toContain(convention);
+  const use = "import {a} from './testing/a.ts';";
+  expect(messages('sim/b.ts', use)).toContain('imports ./testing/a.ts: only tests and tools use test support');
+  expect([...messages('sim/b.test.ts', use), ...messages('sim/testing/a.ts', '')]).toEqual([]);
+});
+
 test('words in comments and texts are not code', () => {
   expect(stripLiterals("a; // Date\nb('Date'); /* await\n */ c(`Date ${d}`);").match(/Date|await/g)).toBeNull();
 });

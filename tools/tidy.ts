@@ -3,8 +3,8 @@
 // tighten.
 import {deadCode} from './dead-code.ts';
 import {importCycles} from './import-cycles.ts';
-import {importsOf, layerBreaches} from './layers.ts';
-import type {SourceFile, TidyFinding} from './source-files.ts';
+import {importsOf, layerBreaches, resolveImport} from './layers.ts';
+import {isProductCode, isTestCode, type SourceFile, type TidyFinding} from './source-files.ts';
 
 /** Layers in which a run must be a pure function of plan, seed and code. */
 const DETERMINISTIC = ['base', 'env', 'history', 'sim', 'server-core', 'checkers', 'scenarios'];
@@ -52,6 +52,7 @@ function checkFile({path, text}: SourceFile): TidyFinding[] {
   const isTest = /\.(test|case)\.ts$|^(scenarios\/cases|fidelity\/boundaries)\//.test(path);
   const add = (line: number, message: string) => findings.push({file: path, line, message});
   for (const breach of layerBreaches(path, text)) add(breach.line, `imports ${breach.imports}: ${breach.reason}`);
+  for (const {line, message} of misplacedTestSupport({path, text})) add(line, message);
   const lines = text.split('\n');
   const linesMax = isTest ? TEST_FILE_LINES_MAX : FILE_LINES_MAX;
   if (lines.length - 1 > linesMax) add(linesMax, `${lines.length - 1} lines; split it: at most ${linesMax}`);
@@ -69,6 +70,16 @@ function checkFile({path, text}: SourceFile): TidyFinding[] {
     }
   }
   return findings;
+}
+
+/** What only tests use is in a folder `testing/`. The product does not import it; tools may. */
+function misplacedTestSupport({path, text}: SourceFile): {line: number; message: string}[] {
+  if (/(^|\/)(test-[^/]*\.ts$|testing\.ts$|lab\/)/.test(path))
+    return [{line: 1, message: 'test support has one convention: a plain name, in a folder testing/'}];
+  if (!isProductCode(path) || path.startsWith('tools/')) return [];
+  return importsOf(text)
+    .filter(({target}) => target.startsWith('.') && isTestCode(resolveImport(path, target)))
+    .map(({line, target}) => ({line, message: `imports ${target}: only tests and tools use test support`}));
 }
 
 /** The text with comments and string contents blanked, line breaks kept. Template holes stay code. */

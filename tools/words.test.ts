@@ -1,15 +1,15 @@
-// The word list finds what it is for, leaves correct English and code alone, and the list of untranslated files is exact.
+// The word list finds what it is for, and leaves correct English and code alone.
 import {describe, expect, test} from 'vitest';
 import {proseOf} from './prose.ts';
 import {proseFiles} from './source-files.ts';
 import {ETCD_MESSAGES, WORD_LIST} from './word-list.ts';
-import {checkProse, checkWords, readUntranslated} from './words.ts';
+import {checkProse, checkWords} from './words.ts';
 
 const found = (text: string, path = 'sim/a.ts', messages: readonly string[] = []) =>
   checkWords({path, text}, messages).map(({line, message}) => `${line} ${message.split("'")[1]}`);
 
-test('every file is translated, or listed as untranslated', () => {
-  const findings = checkProse(proseFiles(), readUntranslated());
+test('no file has a word of the list', () => {
+  const findings = checkProse(proseFiles());
   expect(findings.map(({file, line, message}) => `${file}:${line}: ${message}`)).toEqual([]);
 });
 
@@ -63,19 +63,4 @@ test('every listed message of etcd is quoted somewhere, and needs to be listed',
 
 test('every rule has a replacement that passes itself', () => {
   for (const {words, instead} of WORD_LIST) expect(found(`// ${instead.replace(/"[^"]*"/g, '')}`), words).toEqual([]);
-});
-
-test('the list of untranslated files must be exact', () => {
-  const told = {path: 'a.md', text: 'told'};
-  const clean = {path: 'b.md', text: 'sent'};
-  const messages = (untranslated: readonly string[]) =>
-    checkProse([told, clean], untranslated, 2).map(({message}) => message);
-  expect(messages(['a.md'])).toEqual([]);
-  expect(messages([])).toEqual(["'told': write sent, reported, returned, received"]);
-  expect(messages(['a.md', 'b.md'])).toEqual(['b.md has no findings any more: take it off the list']);
-  expect(messages(['a.md', 'c.md'])).toEqual(['c.md does not exist: take it off the list']);
-  // A new file cannot be added to a full list.
-  expect(checkProse([told], ['a.md'], 0).map(({message}) => message)).toEqual([
-    '1 files, at most 0: new files are never listed',
-  ]);
 });

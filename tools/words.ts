@@ -1,16 +1,10 @@
-// tools/words.ts: checks comments, messages and documentation against tools/word-list.ts. Files that are not translated yet are listed in
-// tools/untranslated.txt. That list only gets shorter: new files are never on it, and a file without findings must be taken off.
-import {readFileSync} from 'node:fs';
-import {join} from 'node:path';
+// tools/words.ts: checks comments, messages and documentation against tools/word-list.ts.
 import {CODE, proseOf} from './prose.ts';
-import {ROOT, type SourceFile, type TidyFinding} from './source-files.ts';
+import type {SourceFile, TidyFinding} from './source-files.ts';
 import {ETCD_MESSAGES, WORD_LIST} from './word-list.ts';
 
-const UNTRANSLATED_PATH = 'tools/untranslated.txt';
-/** All files are translated. Never raise this: a new file must pass. */
-const UNTRANSLATED_COUNT_MAX = 0;
 /** These quote the words, so they are not checked. */
-export const QUOTING_FILES: readonly string[] = ['tools/word-list.ts', 'tools/words.test.ts'];
+const QUOTING_FILES: readonly string[] = ['tools/word-list.ts', 'tools/words.test.ts'];
 
 /** A blank in `words` stands for any white space. The text to search is in lower case. */
 const patternOf = (words: string) => new RegExp(words.replaceAll(' ', '\\s+'), 'g');
@@ -37,30 +31,6 @@ export function checkWords({path, text}: SourceFile, messages: readonly string[]
     });
 }
 
-/** The paths in tools/untranslated.txt. */
-export function readUntranslated(): string[] {
-  const lines = readFileSync(join(ROOT, UNTRANSLATED_PATH), 'utf8').split('\n');
-  return lines.filter((line) => line !== '' && !line.startsWith('#'));
-}
-
-/** Findings in files that are not listed, and listed files that must not be: those without findings and those that do not exist. */
-export function checkProse(
-  files: readonly SourceFile[],
-  untranslated: readonly string[],
-  countMax = UNTRANSLATED_COUNT_MAX,
-): TidyFinding[] {
-  const listed = new Set(untranslated);
-  const findings: TidyFinding[] = [];
-  const onList = (message: string) => findings.push({file: UNTRANSLATED_PATH, line: 1, message});
-  for (const file of files) {
-    if (QUOTING_FILES.includes(file.path)) continue;
-    const found = checkWords(file);
-    if (!listed.delete(file.path)) findings.push(...found);
-    else if (found.length === 0) onList(`${file.path} has no findings any more: take it off the list`);
-  }
-  for (const path of listed) onList(`${path} does not exist: take it off the list`);
-  if (untranslated.length > countMax) {
-    onList(`${untranslated.length} files, at most ${countMax}: new files are never listed`);
-  }
-  return findings;
-}
+/** The findings of all files that are checked. */
+export const checkProse = (files: readonly SourceFile[]): TidyFinding[] =>
+  files.filter(({path}) => !QUOTING_FILES.includes(path)).flatMap((file) => checkWords(file));

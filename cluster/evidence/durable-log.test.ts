@@ -11,7 +11,7 @@ import {
   testOptions,
   testState,
   testWorld,
-} from '../../server-core/wal/test-wal.ts';
+} from '../../server-core/wal/testing/wal.ts';
 import {Wal} from '../../server-core/wal/wal.ts';
 import {DurableLog} from './durable-log.ts';
 

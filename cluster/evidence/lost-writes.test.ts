@@ -5,7 +5,7 @@ import type {Operation} from '../../history/operation.ts';
 import {encodeInternalRaftRequest, raftRequest} from '../../server-core/etcdserverpb/raft-request.ts';
 import {deleteRangeRequest, putRequest} from '../../server-core/etcdserverpb/types.ts';
 import {MvccStore} from '../../server-core/mvcc/store.ts';
-import {TestBatch} from '../../server-core/mvcc/test-batch.ts';
+import {TestBatch} from '../../server-core/mvcc/testing/batch.ts';
 import {makeEntry} from '../../server-core/raftpb/types.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import {AppliedLog} from './applied-log.ts';

@@ -1,6 +1,6 @@
 // Errors of real servers 3.3.25, 3.4.23 and 3.5.16, compared with the simulated ones. 3.6 and 3.7 by their documented differences.
 import {describe, expect, test} from 'vitest';
-import {Talk} from './talk.ts';
+import {Talk} from './testing/talk.ts';
 
 const RELEASES = ['3.3.25', '3.4.23', '3.5.16', '3.6.0', '3.7.0'];
 const OLDER = ['3.3.25', '3.4.23', '3.5.16'];

@@ -1,6 +1,6 @@
 // The responses of the plain HTTP paths on the client port equal those of real servers 3.3.25, 3.4.23, 3.5.16, 3.6.0 and 3.7.0.
 import {describe, expect, test} from 'vitest';
-import {Talk} from './talk.ts';
+import {Talk} from './testing/talk.ts';
 
 const OBSERVED = ['3.3.25', '3.4.23', '3.5.16', '3.6.0', '3.7.0'];
 const NOT_ALLOWED = {status: 405, body: 'Method Not Allowed\n'};

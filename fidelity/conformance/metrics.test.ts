@@ -3,8 +3,8 @@
 import {describe, expect, test} from 'vitest';
 import {simulate} from '../../library/index.ts';
 import {numberText} from '../../server-core/api/metrics.ts';
-import {RECORDED_METRICS} from './recorded-metrics.ts';
-import {Talk} from './talk.ts';
+import {RECORDED_METRICS} from './testing/recorded-metrics.ts';
+import {Talk} from './testing/talk.ts';
 
 /** Metrics of real servers that the simulation does not have. */
 const NOT_SERVED = new Set([

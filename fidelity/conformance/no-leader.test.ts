@@ -1,7 +1,7 @@
 // The responses of a member whose two peers are paused, and their times, as recorded from real servers.
 import {describe, expect, test} from 'vitest';
-import type {Said} from './talk.ts';
-import {Talk} from './talk.ts';
+import type {Said} from './testing/talk.ts';
+import {Talk} from './testing/talk.ts';
 
 const LEASE = '0000000000000700';
 const TIMED_OUT = '14 etcdserver: request timed out';

@@ -1,6 +1,6 @@
 // KV.RangeStream of 3.7 (v3_server.go rangeStream): the chunks together are what Range answers, of one revision.
 import {expect, test} from 'vitest';
-import {Talk} from './talk.ts';
+import {Talk} from './testing/talk.ts';
 
 interface Chunk {
   readonly rangeResponse: {

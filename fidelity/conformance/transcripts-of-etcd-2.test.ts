@@ -4,10 +4,10 @@ import {describe, expect, test} from 'vitest';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs, until} from '../../env/fiber.ts';
-import {exchange, Lab} from '../../server-core/server/test-lab.ts';
-import {OldLab} from '../../server-core/server-v0/test-lab.ts';
-import type {OldExchange, OldRequest, OldResponse} from './old-steps.ts';
-import {OLD_MEMBER, OPEN_MS, requestsOf, STILL_OPEN} from './old-steps.ts';
+import {exchange, Lab} from '../../server-core/server/testing/lab.ts';
+import {OldLab} from '../../server-core/server-v0/testing/lab.ts';
+import type {OldExchange, OldRequest, OldResponse} from './testing/old-steps.ts';
+import {OLD_MEMBER, OPEN_MS, requestsOf, STILL_OPEN} from './testing/old-steps.ts';
 
 const RELEASES = ['0.4.9', '2.0.13', '2.1.3', '2.2.5', '2.3.8'];
 const {name, peerUrl, clientUrl} = OLD_MEMBER;

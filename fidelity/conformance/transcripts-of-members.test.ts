@@ -1,6 +1,6 @@
 // Changes of the membership that were recorded on real servers, with their responses and times.
 import {expect, test} from 'vitest';
-import {Talk} from './talk.ts';
+import {Talk} from './testing/talk.ts';
 
 test.each(['3.4.23', '3.5.16'])(
   '20792 in %s: with authentication a promotion through a follower times out',

@@ -1,6 +1,6 @@
 // Calls that were recorded on real servers, on whole simulated clusters: the same responses and hashes.
 import {describe, expect, test} from 'vitest';
-import {Talk} from './talk.ts';
+import {Talk} from './testing/talk.ts';
 
 const OBSERVED = ['3.3.25', '3.4.23', '3.5.16'];
 const NO_LEASE = '0000000000000000';

@@ -5,7 +5,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {parsePlan} from '../plan.ts';
 import {runPlan} from '../run-plan.ts';
 import {planOf, runScenario} from '../run-scenario.ts';
-import {passUntil} from '../test-plans.ts';
+import {passUntil} from '../testing/plans.ts';
 import {saveSteps} from './histories.ts';
 
 const RESTORED = ['m4', 'm5', 'm6'];

@@ -4,7 +4,7 @@ import {describe, expect, test} from 'vitest';
 import type {RaftRequestBody} from '../etcdserverpb/raft-request.ts';
 import {deleteRangeRequest, putRequest, rangeRequest} from '../etcdserverpb/types.ts';
 import type {AuthBody} from './ports.ts';
-import {outcomeOf, TestServer, userAdd} from './test-auth.ts';
+import {outcomeOf, TestServer, userAdd} from './testing/auth.ts';
 
 const LETTERS = ['\0', 'a', 'b'];
 const KEYS = [...LETTERS, ...LETTERS.flatMap((first) => LETTERS.map((second) => first + second))];

@@ -5,12 +5,12 @@ import {toId64} from '../../base/ids.ts';
 import type {RaftRequestBody} from '../etcdserverpb/raft-request.ts';
 import type {RequestOp, TxnRequest} from '../etcdserverpb/types.ts';
 import {deleteRangeRequest, putRequest, rangeRequest} from '../etcdserverpb/types.ts';
-import type {TestBatch} from '../mvcc/test-batch.ts';
+import type {TestBatch} from '../mvcc/testing/batch.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import type {GuardedCall} from './behaviours.ts';
 import {authBehavioursOf} from './behaviours.ts';
 import {callerOf, checkRead, guardCall, isAuthError, staleRead, watchRefusal} from './call-checks.ts';
-import {expectOk, finish, outcomeOf, REAL_RELEASES, TestServer, userAdd} from './test-auth.ts';
+import {expectOk, finish, outcomeOf, REAL_RELEASES, TestServer, userAdd} from './testing/auth.ts';
 
 const DENIED = 'PermissionDenied etcdserver: permission denied';
 const NOBODY_NAMED = 'InvalidArgument etcdserver: user name is empty';

@@ -3,7 +3,7 @@ import type {Fiber} from '../../env/fiber.ts';
 import {ProgramPanic} from '../../env/program-panic.ts';
 import type {Answer} from '../rpctypes/error.ts';
 import {ERR_PERMISSION_DENIED} from '../rpctypes/errors.ts';
-import {expectOk, finish, outcomeOf, passwordChange, REAL_RELEASES, TestServer, userAdd} from './test-auth.ts';
+import {expectOk, finish, outcomeOf, passwordChange, REAL_RELEASES, TestServer, userAdd} from './testing/auth.ts';
 
 const outcome = (fiber: Fiber<Answer<object>>): string => outcomeOf(finish(fiber));
 const NEWER = ['3.6.0', '3.6.14', '3.7.1'] as const;

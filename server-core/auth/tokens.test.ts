@@ -5,7 +5,7 @@ import {authBehavioursOf} from './behaviours.ts';
 import {callerOf} from './call-checks.ts';
 import {parseGoDuration} from './go-duration.ts';
 import {base64Of, fromBase64, hashPassword, isPasswordOf, usableCost} from './passwords.ts';
-import {expectOk, finish, outcomeOf, passwordChange, TestClock, TestServer} from './test-auth.ts';
+import {expectOk, finish, outcomeOf, passwordChange, TestClock, TestServer} from './testing/auth.ts';
 import {makeTokenProvider} from './token-options.ts';
 
 const NO_FILES: ReadonlyMap<string, Uint8Array> = new Map();

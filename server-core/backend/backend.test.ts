@@ -11,7 +11,7 @@ import {bytesOf} from '../../env/file-image.ts';
 import type {Backend, BackendOptions} from './backend.ts';
 import {openBackend, qualifyBackend, replaceWithSnapshot} from './backend.ts';
 import {checkBoltFile} from './bolt/check.ts';
-import {applyOperation, runFiber, TestDisk, TestRunner, testEnv} from './test-disk.ts';
+import {applyOperation, runFiber, TestDisk, TestRunner, testEnv} from './testing/disk.ts';
 
 const PATH = '/member/snap/db';
 const NOTHING_IGNORED = () => false;

@@ -9,8 +9,8 @@ import {errorsOf} from '../rpctypes/by-release.ts';
 import {type RpcError, rpcError} from '../rpctypes/error.ts';
 import {ERR_EMPTY_KEY, ERR_LEADER_CHANGED, ERR_PROPOSAL_DROPPED} from '../rpctypes/errors.ts';
 import type {Call, CallResult, ClientOptions} from './client.ts';
-import type {ScriptedConnection} from './test-servers.ts';
-import {runClient, ScriptedServer, SECOND, TestMembers} from './test-servers.ts';
+import type {ScriptedConnection} from './testing/servers.ts';
+import {runClient, ScriptedServer, SECOND, TestMembers} from './testing/servers.ts';
 
 /** The reaction of a scripted server to its n-th call: a response, an error, a broken connection, or nothing. */
 type Act = 'ok' | 'break' | 'silence' | RpcError;

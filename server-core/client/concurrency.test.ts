@@ -20,7 +20,7 @@ import {LeaseClient} from './lease-client.ts';
 import type {RecipeClient} from './recipe-calls.ts';
 import type {SessionOptions} from './session.ts';
 import {newSession, Session} from './session.ts';
-import {SECOND, TestMembers} from './test-servers.ts';
+import {SECOND, TestMembers} from './testing/servers.ts';
 import {Watcher} from './watcher.ts';
 
 function clusterOf(release: string, seed = 1): TestMembers {

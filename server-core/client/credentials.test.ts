@@ -24,7 +24,7 @@ import {
 } from '../rpctypes/errors.ts';
 import {Client} from './client.ts';
 import type {User} from './credentials.ts';
-import {runClient, ScriptedServer, SECOND, TestMembers} from './test-servers.ts';
+import {runClient, ScriptedServer, SECOND, TestMembers} from './testing/servers.ts';
 import type {WatchHandle} from './watcher.ts';
 import {Watcher} from './watcher.ts';
 

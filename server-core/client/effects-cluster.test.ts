@@ -7,7 +7,7 @@ import type {Direction} from '../../sim/network.ts';
 import {compare, putRequest, txnRequest} from '../etcdserverpb/types.ts';
 import type {Call} from './client.ts';
 import {Client} from './client.ts';
-import {runClient, SECOND, TestMembers} from './test-servers.ts';
+import {runClient, SECOND, TestMembers} from './testing/servers.ts';
 import {Watcher} from './watcher.ts';
 
 interface Written {

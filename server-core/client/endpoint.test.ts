@@ -5,7 +5,7 @@ import {Signal, sleepUs} from '../../env/fiber.ts';
 import type {Network} from '../../env/network.ts';
 import {World} from '../../sim/world.ts';
 import {Endpoint} from './endpoint.ts';
-import {ScriptedServer, SECOND} from './test-servers.ts';
+import {ScriptedServer, SECOND} from './testing/servers.ts';
 
 /** Runs an endpoint to this server together with a program. */
 function withEndpoint(world: World, address: string, program: (endpoint: Endpoint, env: Env) => Generator): void {

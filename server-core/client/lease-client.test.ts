@@ -13,8 +13,8 @@ import {ERR_NO_LEADER} from '../rpctypes/errors.ts';
 import {Client} from './client.ts';
 import {LeaseClient} from './lease-client.ts';
 import type {KeepAliveHandle} from './lease-keeper.ts';
-import type {ScriptedConnection} from './test-servers.ts';
-import {runClient, ScriptedServer, SECOND, TestMembers} from './test-servers.ts';
+import type {ScriptedConnection} from './testing/servers.ts';
+import {runClient, ScriptedServer, SECOND, TestMembers} from './testing/servers.ts';
 
 const lease = (n: number) => toId64(n) as LeaseId;
 

@@ -5,7 +5,7 @@ import type {Fiber} from '../../env/fiber.ts';
 import {after, select, sleepUs} from '../../env/fiber.ts';
 import {putRequest} from '../etcdserverpb/types.ts';
 import {Client} from './client.ts';
-import {runClient, SECOND, TestMembers} from './test-servers.ts';
+import {runClient, SECOND, TestMembers} from './testing/servers.ts';
 import type {WatchHandle} from './watcher.ts';
 import {Watcher} from './watcher.ts';
 

@@ -6,7 +6,7 @@ import type {Direction} from '../../sim/network.ts';
 import {putRequest} from '../etcdserverpb/types.ts';
 import {Client} from './client.ts';
 import {LeaseClient} from './lease-client.ts';
-import {runClient, SECOND, TestMembers} from './test-servers.ts';
+import {runClient, SECOND, TestMembers} from './testing/servers.ts';
 import type {WatchEvent, WatchHandle} from './watcher.ts';
 import {Watcher} from './watcher.ts';
 

@@ -10,8 +10,8 @@ import type {WatchRequest, WatchResponse} from '../etcdserverpb/watch-messages.t
 import {watchResponse} from '../etcdserverpb/watch-messages.ts';
 import {rpcError} from '../rpctypes/error.ts';
 import type {Client} from './client.ts';
-import type {ScriptedConnection} from './test-servers.ts';
-import {runClient, ScriptedServer, SECOND} from './test-servers.ts';
+import type {ScriptedConnection} from './testing/servers.ts';
+import {runClient, ScriptedServer, SECOND} from './testing/servers.ts';
 import type {WatchEvent, WatchHandle, WatchOptions} from './watcher.ts';
 import {Watcher} from './watcher.ts';
 

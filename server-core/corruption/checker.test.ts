@@ -6,7 +6,7 @@ import {NO_MEMBER} from '../../base/ids.ts';
 import {putRequest, rangeRequest, txnRequest} from '../etcdserverpb/types.ts';
 import {askPeer} from '../rafthttp/peer-http.ts';
 import type {ServerConfigInput} from '../server/config.ts';
-import {Lab, three} from '../server/test-lab.ts';
+import {Lab, three} from '../server/testing/lab.ts';
 import {HASH_KV_PATH} from './peer-hash.ts';
 
 const names = three.map(({name}) => name);

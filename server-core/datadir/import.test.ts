@@ -15,8 +15,8 @@ import {filesOfOtherMember} from './other-member.ts';
 import {describeEntry} from './request-text.ts';
 import type {RestoreOptions} from './restore-snapshot.ts';
 import {restoreSnapshot} from './restore-snapshot.ts';
-import type {RealRelease} from './test-files.ts';
-import {REAL_FACTS, REAL_RELEASES, realFiles, SEGMENT_NAME} from './test-files.ts';
+import type {RealRelease} from './testing/files.ts';
+import {REAL_FACTS, REAL_RELEASES, realFiles, SEGMENT_NAME} from './testing/files.ts';
 import {dumpWal} from './wal-dump.ts';
 
 const REAL = realFiles(

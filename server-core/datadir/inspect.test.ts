@@ -7,8 +7,8 @@ import {describe, expect, test} from 'vitest';
 import {inspectFiles, kindOf} from './inspect.ts';
 import type {DataFiles} from './memory-disk.ts';
 import {describeEntry} from './request-text.ts';
-import type {RealRelease} from './test-files.ts';
-import {REAL_FACTS, REAL_RELEASES, realFiles, SEGMENT_NAME} from './test-files.ts';
+import type {RealRelease} from './testing/files.ts';
+import {REAL_FACTS, REAL_RELEASES, realFiles, SEGMENT_NAME} from './testing/files.ts';
 
 const REAL = realFiles(
   (name) => new Uint8Array(gunzipSync(readFileSync(new URL(`./testdata/${name}.gz`, import.meta.url)))),

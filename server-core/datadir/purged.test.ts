@@ -1,6 +1,6 @@
 // Old WAL segments are no part of an import, but never hide damage: releases that save a snapshot's file first read the whole log at a start.
 import {expect, test} from 'vitest';
-import {Lab, three} from '../server/test-lab.ts';
+import {Lab, three} from '../server/testing/lab.ts';
 import {purged} from './purged.ts';
 
 const ROOT = '/etcd/member';

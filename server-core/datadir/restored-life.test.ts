@@ -7,11 +7,11 @@ import {expect, test} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
 import {rangeRequest} from '../etcdserverpb/types.ts';
 import {askPeer} from '../rafthttp/peer-http.ts';
-import type {MemberOptions} from '../server/test-lab.ts';
-import {Lab, three} from '../server/test-lab.ts';
+import type {MemberOptions} from '../server/testing/lab.ts';
+import {Lab, three} from '../server/testing/lab.ts';
 import type {RestoreOptions} from './restore-snapshot.ts';
 import {restoreSnapshot} from './restore-snapshot.ts';
-import {REAL_RELEASES, realFiles} from './test-files.ts';
+import {REAL_RELEASES, realFiles} from './testing/files.ts';
 
 const REAL = realFiles(
   (name) => new Uint8Array(gunzipSync(readFileSync(new URL(`./testdata/${name}.gz`, import.meta.url)))),

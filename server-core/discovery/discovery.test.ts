@@ -2,8 +2,8 @@
 import {describe, expect, test} from 'vitest';
 import {putRequest, rangeRequest} from '../etcdserverpb/types.ts';
 import type {ServerConfigInput} from '../server/config.ts';
-import type {MemberOptions} from '../server/test-lab.ts';
-import {Lab} from '../server/test-lab.ts';
+import type {MemberOptions} from '../server/testing/lab.ts';
+import {Lab} from '../server/testing/lab.ts';
 
 const member = (name: string, port: number): MemberOptions => ({
   name,

@@ -10,7 +10,7 @@ import {ERR_PERMISSION_DENIED, ERR_TIMEOUT_WAIT_APPLIED, ERR_USER_EMPTY} from '.
 import {leaseBehavioursOf} from './behaviours.ts';
 import {FOREVER_TTL} from './lease.ts';
 import {handlePeerLease} from './peer-lease.ts';
-import {leaseId, SECOND, TestCluster} from './test-cluster.ts';
+import {leaseId, SECOND, TestCluster} from './testing/cluster.ts';
 
 describe('12535: negative ids after a restart', () => {
   test.each([

@@ -8,7 +8,7 @@ import type {ByteString} from '../../base/byte-string.ts';
 import {compareByteStrings} from '../../base/byte-string.ts';
 import {MvccStore} from '../mvcc/store.ts';
 import {Lessor} from './lessor.ts';
-import {ELECTION_US, leaseId, SECOND, TestCluster, type TestMember} from './test-cluster.ts';
+import {ELECTION_US, leaseId, SECOND, TestCluster, type TestMember} from './testing/cluster.ts';
 
 type Op =
   | {readonly kind: 'grant'; readonly id: number; readonly ttl: number; readonly at: number}

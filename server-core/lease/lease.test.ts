@@ -12,7 +12,7 @@ import {leaseBehavioursOf} from './behaviours.ts';
 import {serveKeepAlive} from './lease-api.ts';
 import {compareLeaseIds, leaseKey} from './lease-id.ts';
 import {LEASE_TTL_MAX, minLeaseTtl} from './lessor.ts';
-import {leaseId, SECOND, TestCluster} from './test-cluster.ts';
+import {leaseId, SECOND, TestCluster} from './testing/cluster.ts';
 
 const RELEASES = ['3.3.25', '3.4.23', '3.5.16', '3.6.14', '3.7.1'];
 

@@ -3,14 +3,14 @@ import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
-import {Bench} from '../../sim/testing.ts';
+import {Bench} from '../../sim/testing/run-fibers.ts';
 import type {LeaseCheckpoint, LeaseCheckpointRequest} from '../etcdserverpb/lease-messages.ts';
 import {MvccStore} from '../mvcc/store.ts';
-import {TestBatch} from '../mvcc/test-batch.ts';
+import {TestBatch} from '../mvcc/testing/batch.ts';
 import {leaseBehavioursOf} from './behaviours.ts';
 import {Lessor, LOOK_INTERVAL_US, qualifyLessorOptions} from './lessor.ts';
 import {runLessor} from './lessor-loop.ts';
-import {leaseId, SECOND} from './test-cluster.ts';
+import {leaseId, SECOND} from './testing/cluster.ts';
 
 type Op =
   | {readonly kind: 'grant' | 'renew'; readonly id: number; readonly ttl: number}

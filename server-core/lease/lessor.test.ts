@@ -6,12 +6,12 @@ import {sleepUs} from '../../env/fiber.ts';
 import {Channel} from '../../env/sync.ts';
 import type {LeaseKeepAliveRequest, LeaseKeepAliveResponse} from '../etcdserverpb/lease-messages.ts';
 import {MvccStore} from '../mvcc/store.ts';
-import {TestBatch} from '../mvcc/test-batch.ts';
+import {TestBatch} from '../mvcc/testing/batch.ts';
 import {leaseBehavioursOf} from './behaviours.ts';
 import {serveKeepAlive} from './lease-api.ts';
 import {Lessor, qualifyLessorOptions} from './lessor.ts';
 import {PENDING_REVOKES_MAX} from './revoker.ts';
-import {leaseId, SECOND, TestCluster} from './test-cluster.ts';
+import {leaseId, SECOND, TestCluster} from './testing/cluster.ts';
 
 const checkpointsOf = (cluster: TestCluster, at = 0) =>
   cluster.member(at).proposed.flatMap((entry) => (entry.kind === 'lease-checkpoint' ? entry.request.checkpoints : []));

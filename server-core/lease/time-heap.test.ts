@@ -6,7 +6,7 @@ import {SECOND_US} from '../../base/time-units.ts';
 import {Lease} from './lease.ts';
 import {compareLeaseIds} from './lease-id.ts';
 import {spreadExpiries} from './promotion.ts';
-import {leaseId} from './test-cluster.ts';
+import {leaseId} from './testing/cluster.ts';
 import {ExpiryQueue, TimeHeap} from './time-heap.ts';
 
 test('the queue returns leases in the order of their last times, equal times by id', () => {

@@ -2,7 +2,7 @@
 
 import {expect, test} from 'vitest';
 import {formatId, toMemberId} from '../../base/ids.ts';
-import {TestBatch} from '../mvcc/test-batch.ts';
+import {TestBatch} from '../mvcc/testing/batch.ts';
 import {makeConfChange} from '../raftpb/conf-change.ts';
 import type {ConfChange, ConfChangeType} from '../raftpb/types.ts';
 import {

@@ -10,7 +10,7 @@ import {readCompactionMarks} from './compaction.ts';
 import type {HashKv} from './hash.ts';
 import {revisionKey} from './revision.ts';
 import {MvccStore} from './store.ts';
-import {TestBatch} from './test-batch.ts';
+import {TestBatch} from './testing/batch.ts';
 
 type Change = {readonly put: string} | {readonly delete: string} | {readonly both: readonly [string, string]};
 

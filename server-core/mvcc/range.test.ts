@@ -5,7 +5,7 @@ import {deleteRangeRequest, putRequest, rangeRequest} from '../etcdserverpb/type
 import {isRpcError} from '../rpctypes/error.ts';
 import {ERR_COMPACTED, ERR_FUTURE_REVISION} from '../rpctypes/errors.ts';
 import {MvccStore} from './store.ts';
-import {TestBatch} from './test-batch.ts';
+import {TestBatch} from './testing/batch.ts';
 
 /** Key, create revision, mod revision, version, value: a 2 7 2 z; b 3 3 1 y; c 4 9 3 x; d gone at 10; e 6 6 1 y; f 11 11 1 ''. */
 function makeStore(): MvccStore {

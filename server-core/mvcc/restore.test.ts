@@ -10,7 +10,7 @@ import {restoreState} from './restore.ts';
 import {endOfMain, mainOf, revisionKey} from './revision.ts';
 import {MvccStore} from './store.ts';
 import {emptyState, type StoreState} from './store-state.ts';
-import {TestBatch} from './test-batch.ts';
+import {TestBatch} from './testing/batch.ts';
 import {WriteTxn} from './write-txn.ts';
 
 function generations(state: StoreState): string[] {

@@ -18,8 +18,8 @@ import type {
 import {deleteRangeRequest, NO_LEASE, putRequest, rangeRequest, txnRequest} from '../etcdserverpb/types.ts';
 import {isRpcError, type RpcError} from '../rpctypes/error.ts';
 import {MvccStore} from './store.ts';
-import {TestBatch} from './test-batch.ts';
-import {type PlainAnswer, PlainStore} from './test-model.ts';
+import {TestBatch} from './testing/batch.ts';
+import {type PlainAnswer, PlainStore} from './testing/model.ts';
 import {validateTxn} from './validate.ts';
 
 const KEYS = ['a', 'ab', 'b', 'b\0', 'c', 'd\xff', 'e'];

@@ -8,7 +8,7 @@ import {isRpcError} from '../rpctypes/error.ts';
 import {mvccBehaviours} from './behaviours.ts';
 import {MvccStore} from './store.ts';
 import type {StoreOptions} from './store-state.ts';
-import {TestBatch} from './test-batch.ts';
+import {TestBatch} from './testing/batch.ts';
 import {validateDeleteRange, validatePut, validateRange, validateTxn} from './validate.ts';
 
 const put = (key: string, value = 'v', options = {}): RequestOp => ({

@@ -3,9 +3,9 @@ import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import type {MemberId} from '../../base/ids.ts';
 import {toMemberId} from '../../base/ids.ts';
-import {committedByCounting} from './lab/quorum-lab.ts';
 import type {AckedIndexes} from './quorum.ts';
 import {compareMemberIds, jointCommitted, jointVote, majorityCommitted, majorityVote, unionOfVoters} from './quorum.ts';
+import {committedByCounting} from './testing/quorum-lab.ts';
 
 const member = fc.integer({min: 1, max: 9}).map((value) => toMemberId(value));
 const voters = fc.uniqueArray(member, {maxLength: 9}).map((ids) => ids.sort(compareMemberIds));

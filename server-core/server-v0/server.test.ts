@@ -5,7 +5,7 @@ import {gunzipSync} from 'node:zlib';
 import {expect, test} from 'vitest';
 import type {LogEntry} from './goraft/entry.ts';
 import {decodeRecords, encodeRecord} from './goraft/entry.ts';
-import {OldLab} from './test-lab.ts';
+import {OldLab} from './testing/lab.ts';
 
 /** As the real members were started. */
 const ALONE = [{name: 'm1', peerUrl: 'http://127.0.0.1:27001', clientUrl: 'http://127.0.0.1:24001'}];

@@ -3,8 +3,8 @@ import {createHash} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {gunzipSync} from 'node:zlib';
 import {describe, expect, test} from 'vitest';
-import type {MemberOptions} from '../server/test-lab.ts';
-import {exchange, Lab, three} from '../server/test-lab.ts';
+import type {MemberOptions} from '../server/testing/lab.ts';
+import {exchange, Lab, three} from '../server/testing/lab.ts';
 
 /** As the real members were started. */
 const ALONE: MemberOptions[] = [{name: 'm1', peerUrl: 'http://127.0.0.1:23801', clientUrl: 'http://127.0.0.1:23791'}];

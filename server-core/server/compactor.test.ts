@@ -9,7 +9,7 @@ import {type Answer, rpcError} from '../rpctypes/error.ts';
 import {ERR_COMPACTED} from '../rpctypes/errors.ts';
 import type {AutoCompaction} from './compactor.ts';
 import {compactorBehaviours, runCompactor} from './compactor.ts';
-import {Lab} from './test-lab.ts';
+import {Lab} from './testing/lab.ts';
 
 const MINUTE_US = 60_000_000;
 const OK: Answer<object> = {kind: 'ok', response: {}};

@@ -1,7 +1,7 @@
 // A defragmentation that runs while the member installs a received snapshot (etcd-io/etcd#20271).
 import {expect, test} from 'vitest';
 import type {Direction} from '../../sim/network.ts';
-import {Lab, three} from './test-lab.ts';
+import {Lab, three} from './testing/lab.ts';
 
 const SNAPSHOTS = {snapshotCount: 20, snapshotCatchUpEntries: 5};
 const TO_M3: readonly Direction[] = [

@@ -4,8 +4,8 @@ import {describe, expect, test} from 'vitest';
 import type {MemberId} from '../../base/ids.ts';
 import {toMemberId} from '../../base/ids.ts';
 import type {ServerConfigInput} from './config.ts';
-import type {MemberOptions} from './test-lab.ts';
-import {Lab, three} from './test-lab.ts';
+import type {MemberOptions} from './testing/lab.ts';
+import {Lab, three} from './testing/lab.ts';
 
 const m4: MemberOptions = {name: 'm4', peerUrl: 'http://m4:2380', clientUrl: 'http://m4:2379'};
 const four = [...three, m4];

@@ -5,7 +5,7 @@ import {until} from '../../env/fiber.ts';
 import {clientFrame} from '../api/payloads.ts';
 import {putRequest, rangeRequest} from '../etcdserverpb/types.ts';
 import {watchCreateRequest, watchRequest} from '../etcdserverpb/watch-messages.ts';
-import {Lab, three} from './test-lab.ts';
+import {Lab, three} from './testing/lab.ts';
 
 const RELEASES = ['3.3.25', '3.4.23', '3.5.16', '3.6.0', '3.7.0'];
 

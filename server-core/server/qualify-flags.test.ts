@@ -13,7 +13,7 @@ import {qualifyServerConfig} from './config.ts';
 import type {FlagSettings, Flags} from './qualify-flags.ts';
 import {qualifyFlags} from './qualify-flags.ts';
 import {v2StoreOf} from './raft-start.ts';
-import {Lab, three} from './test-lab.ts';
+import {Lab, three} from './testing/lab.ts';
 
 /** The release's error message for the flags. */
 function refusal(release: string, flags: Flags): string {

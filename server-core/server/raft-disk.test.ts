@@ -7,7 +7,7 @@ import type {Fiber} from '../../env/fiber.ts';
 import {NEVER, sleepUs} from '../../env/fiber.ts';
 import {makeConfState} from '../raftpb/types.ts';
 import {purgeOnce} from '../wal/purge.ts';
-import {runOn, TEST_METADATA, testEntry, testState, testWorld} from '../wal/test-wal.ts';
+import {runOn, TEST_METADATA, testEntry, testState, testWorld} from '../wal/testing/wal.ts';
 import type {ServerConfig} from './config.ts';
 import {qualifyServerConfig} from './config.ts';
 import type {RaftDisk} from './raft-disk.ts';

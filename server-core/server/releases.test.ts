@@ -3,7 +3,7 @@
 import {createHash} from 'node:crypto';
 import {describe, expect, test} from 'vitest';
 import {formatId, toMemberId} from '../../base/ids.ts';
-import {alone, Lab, three} from './test-lab.ts';
+import {alone, Lab, three} from './testing/lab.ts';
 
 const BUCKETS = [
   'alarm',

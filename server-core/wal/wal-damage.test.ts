@@ -11,7 +11,7 @@ import type {WalContent} from './read-all.ts';
 import {understandRecord} from './read-all.ts';
 import {NO_SNAPSHOT} from './record.ts';
 import {repairWal, validSnapshots} from './repair.ts';
-import {runOn, testLogFiles, testOptions, testWorld} from './test-wal.ts';
+import {runOn, testLogFiles, testOptions, testWorld} from './testing/wal.ts';
 import {Wal} from './wal.ts';
 import {WalError} from './wal-error.ts';
 

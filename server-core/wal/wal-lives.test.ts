@@ -9,7 +9,7 @@ import type {Entry} from '../raftpb/types.ts';
 import type {WalContent} from './read-all.ts';
 import {NO_SNAPSHOT} from './record.ts';
 import {repairWal} from './repair.ts';
-import {TEST_METADATA, testEntry, testOptions, testState, testWorld} from './test-wal.ts';
+import {TEST_METADATA, testEntry, testOptions, testState, testWorld} from './testing/wal.ts';
 import {Wal, walExists} from './wal.ts';
 import {WalError} from './wal-error.ts';
 

@@ -18,7 +18,7 @@ import {
   testOptions,
   testState,
   testWorld,
-} from './test-wal.ts';
+} from './testing/wal.ts';
 import {Wal} from './wal.ts';
 import {WalError} from './wal-error.ts';
 

@@ -3,8 +3,8 @@
 import {describe, expect, test} from 'vitest';
 import {putRequest} from '../etcdserverpb/types.ts';
 import {MvccStore} from '../mvcc/store.ts';
-import {TestBatch} from '../mvcc/test-batch.ts';
-import {WatchLab} from './test-lab.ts';
+import {TestBatch} from '../mvcc/testing/batch.ts';
+import {WatchLab} from './testing/lab.ts';
 
 const OLD = ['3.3.25', '3.4.23'];
 const REAL = ['3.3.25', '3.4.23', '3.5.16', '3.5.30'];

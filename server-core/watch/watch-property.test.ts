@@ -8,8 +8,8 @@ import type {WatchCreateRequest, WatchResponse} from '../etcdserverpb/watch-mess
 import {MvccStore} from '../mvcc/store.ts';
 import type {WatchBehaviours} from './behaviours.ts';
 import {GRPC_OVERHEAD_BYTES} from './fragments.ts';
-import type {TestClient} from './test-lab.ts';
-import {describe, WatchLab} from './test-lab.ts';
+import type {TestClient} from './testing/lab.ts';
+import {describe, WatchLab} from './testing/lab.ts';
 
 interface Change {
   readonly revision: number;

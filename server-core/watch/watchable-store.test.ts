@@ -1,7 +1,7 @@
 // Groups, victims, rounds and beats of the watchable store, through whole Watch calls.
 import {describe, expect, test} from 'vitest';
-import type {TestClient} from './test-lab.ts';
-import {WatchLab} from './test-lab.ts';
+import type {TestClient} from './testing/lab.ts';
+import {WatchLab} from './testing/lab.ts';
 
 const revisionsOf = (client: TestClient, watchId = 0): number[] =>
   client.responses

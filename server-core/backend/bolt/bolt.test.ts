@@ -2,7 +2,7 @@ import {expect, test} from 'vitest';
 import {Random} from '../../../base/random.ts';
 import {imageOf} from '../../../env/file-image.ts';
 import {BackendError} from '../backend-error.ts';
-import {applyOperation, runFiber, TestDisk} from '../test-disk.ts';
+import {applyOperation, runFiber, TestDisk} from '../testing/disk.ts';
 import type {BoltFile} from './bolt-file.ts';
 import {BOLT_DEFAULTS} from './bolt-file.ts';
 import {checkBoltFile} from './check.ts';
