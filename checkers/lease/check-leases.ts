@@ -5,7 +5,7 @@ import {z} from 'zod';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import {describeOperation} from '../../history/findings/describe-operation.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {LeaseCheckpoints, LeaseLog} from '../../history/lease-log.ts';
 import type {KeyValue, Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
@@ -29,16 +29,13 @@ const RENEWAL_US_MAX = 1_000_000;
 /** The leader applies an entry at most this much later than a follower, in a cluster without faults. */
 const APPLY_US_MAX = 1_000_000;
 
-type Problem = Pick<Finding, 'message' | 'atUs' | 'operations'>;
-
 /** One finding at most for each rule. */
 export function checkLeases(evidence: LeaseCallEvidence): Finding[] {
   const {leases = []} = evidence;
   if (leases.length === 0) return [];
   const facts = new Facts(evidence);
   const rules = [lateAttachments, remainingKeys, renewals, ...CALL_RULES];
-  const problems = rules.flatMap((rule) => [...rule(facts)].slice(0, 1));
-  return problems.map((problem) => ({check: 'lease', kind: 'violation', ...problem}));
+  return rules.flatMap((rule) => [...rule(facts)].slice(0, 1));
 }
 
 /** The history, and what a member had certainly applied. */
@@ -105,40 +102,42 @@ class Facts {
 }
 
 /** No key is attached to a lease after a client's revocation has returned. */
-function* lateAttachments(facts: Facts): Generator<Problem> {
+function* lateAttachments(facts: Facts): Generator<Finding> {
   for (const operation of facts.evidence.operations) {
     const {id, callUs, returnUs: atUs, outcome, request} = operation;
     if (outcome.kind !== 'ok') continue;
     for (const step of stepsMade(request, outcome.response)) {
-      const revoked = step.kind === 'put' && step.lease !== undefined ? facts.revocationOf(step.lease) : undefined;
+      if (step.kind !== 'put' || step.lease === undefined) continue;
+      const {key, lease} = step;
+      const revoked = facts.revocationOf(lease);
       if (revoked === undefined || revoked.returnUs >= callUs) continue;
-      const message = `operation ${id} (${describeOperation(operation)}) attached a key to a lease that operation ${revoked.id} had revoked`;
-      yield {message, atUs, operations: [id, revoked.id]};
+      const shown = {operation: id, request: describeOperation(operation), revokedBy: revoked.id};
+      yield finding('key-attached-to-revoked-lease', {...shown, key, lease, atUs, operations: [id, revoked.id]});
     }
   }
 }
 
 /** Keys of a lease that must have ended long ago. */
-function* remainingKeys({evidence, times}: Facts): Generator<Problem> {
+function* remainingKeys({evidence, times}: Facts): Generator<Finding> {
   const {operations, finals = [], settled} = evidence;
-  const lateIn = (kvs: readonly KeyValue[], atUs: number) =>
-    kvs.find(({lease}) => lease !== undefined && times.latestEndUs(lease) < atUs);
-  const textOf = ({key, lease = ''}: KeyValue, atUs: number) => {
-    const seconds = Math.round((atUs - times.latestEndUs(lease)) / SECOND_US);
-    return `key "${key}" is still attached to lease ${lease}, which should have expired ${seconds} s earlier at the latest`;
+  const lateIn = (kvs: readonly KeyValue[], atUs: number) => {
+    const kv = kvs.find(({lease}) => lease !== undefined && times.latestEndUs(lease) < atUs);
+    if (kv?.lease === undefined) return undefined;
+    return {key: kv.key, lease: kv.lease, lateUs: atUs - times.latestEndUs(kv.lease)};
   };
   for (const {id, callUs, outcome, request, returnUs} of operations) {
     if (outcome.kind !== 'ok' || request.kind !== 'range' || outcome.response.kind !== 'range') continue;
     if (request.serializable === true || (request.revision ?? 0) > 0) continue;
     const late = lateIn(outcome.response.kvs, callUs);
     if (late !== undefined) {
-      yield {message: `operation ${id}: ${textOf(late, callUs)}`, atUs: returnUs, operations: [id]};
+      const {member} = outcome.response;
+      yield finding('lease-expired-late', {...late, readBy: id, member, atUs: returnUs, operations: [id]});
     }
   }
   if (settled === undefined) return;
   for (const {member, kvs} of finals) {
     const late = lateIn(kvs, settled.atUs);
-    if (late !== undefined) yield {message: `${member} at the end: ${textOf(late, settled.atUs)}`, atUs: settled.atUs};
+    if (late !== undefined) yield finding('lease-expired-late', {...late, member, atUs: settled.atUs});
   }
 }
 
@@ -150,22 +149,22 @@ function sessionOf(method: string, request: unknown): string[] {
 }
 
 /** Keep-alives of leases that certainly existed, or certainly did not. */
-function* renewals(facts: Facts): Generator<Problem> {
+function* renewals(facts: Facts): Generator<Finding> {
   const {evidence, times} = facts;
   for (const log of evidence.leases ?? []) {
     const revoked = facts.revocationOf(log.lease);
     for (const {sentUs, returnUs, ttl} of log.renewals) {
       const leader = times.leadership.soleLeader(sentUs, returnUs);
       if (leader === undefined) continue;
+      const seen = {lease: log.lease, member: leader, atUs: returnUs};
       if (ttl === 0 && facts.isAlive(log, sentUs, returnUs)) {
-        yield {message: `a keep-alive did not find lease ${log.lease}, which had not expired`, atUs: returnUs};
+        yield finding('lease-ended-early', {...seen, missedBy: 'keep-alive'});
       }
       if (ttl > 0 && facts.hasExpired(log, leader, sentUs)) {
-        yield {message: `a keep-alive renewed lease ${log.lease}, which had expired`, atUs: returnUs};
+        yield finding('expired-lease-renewed', seen);
       }
       if (ttl > 0 && revoked !== undefined && facts.hasApplied(leader, revoked.returnUs, sentUs, returnUs)) {
-        const message = `a keep-alive renewed lease ${log.lease}, which operation ${revoked.id} had revoked`;
-        yield {message, atUs: returnUs, operations: [revoked.id]};
+        yield finding('revoked-lease-renewed', {...seen, revokedBy: revoked.id, operations: [revoked.id]});
       }
     }
   }
@@ -189,20 +188,20 @@ interface Answer {
   readonly returnUs: number;
 }
 
-type CallRule = (facts: Facts, answer: Answer) => string | undefined;
+type CallRule = (facts: Facts, answer: Answer) => Finding | undefined;
 
 const forCalls = (method: string, rule: CallRule) =>
-  function* (facts: Facts): Generator<Problem> {
+  function* (facts: Facts): Generator<Finding> {
     for (const {method: called, request, callUs, returnUs, outcome} of facts.evidence.calls ?? []) {
       if (called !== method || outcome.kind !== 'ok' || returnUs === undefined) continue;
       const {response, member} = outcome;
-      const message = rule(facts, {request, response, member, callUs, returnUs});
-      if (message !== undefined) yield {message: `${method}: ${message}`, atUs: returnUs};
+      const found = rule(facts, {request, response, member, callUs, returnUs});
+      if (found !== undefined) yield found;
     }
   };
 
 /** The remaining time of a lease that exists, and nothing else. */
-const timeToLive: CallRule = (facts, {request, response, callUs, returnUs}) => {
+const timeToLive: CallRule = (facts, {request, response, member, callUs, returnUs}) => {
   const asked = timeToLiveRequest.safeParse(request);
   const got = timeToLiveResponse.safeParse(response);
   if (!asked.success || !got.success) return undefined;
@@ -210,36 +209,38 @@ const timeToLive: CallRule = (facts, {request, response, callUs, returnUs}) => {
   const [log, ...others] = facts.times.logsOf(asked.data.id);
   if (log === undefined || others.length > 0 || leadership.soleLeader(callUs, returnUs) === undefined) return undefined;
   const {ttl} = got.data;
-  if (ttl < 0)
-    return facts.isAlive(log, callUs, returnUs) ? `did not find lease ${log.lease}, which had not expired` : undefined;
+  const seen = {lease: log.lease, member, atUs: returnUs};
+  if (ttl < 0) {
+    if (!facts.isAlive(log, callUs, returnUs)) return undefined;
+    return finding('lease-ended-early', {...seen, missedBy: 'time-to-live'});
+  }
   const {lastSentUs} = log;
   if (lastSentUs === undefined || lastSentUs > callUs) return undefined;
   if (leadership.disturbedUntil(lastSentUs, returnUs) !== undefined) return undefined;
   if (callUs + ttl * SECOND_US <= lastSentUs + log.ttl * SECOND_US + RENEWAL_US_MAX) return undefined;
-  const age = Math.round((callUs - lastSentUs) / SECOND_US);
-  return `lease ${log.lease} has ${ttl} s left, but its TTL is ${log.ttl} s and its last renewal was ${age} s before`;
+  return finding('lease-time-too-long', {...seen, leftSeconds: ttl, ttl: log.ttl, renewedAgoUs: callUs - lastSentUs});
 };
 
 /** A member lists the leases that it has applied. */
 const listing: CallRule = (facts, {response, member, callUs, returnUs}) => {
   const got = leasesResponse.safeParse(response);
-  if (!got.success) return undefined;
+  if (!got.success || member === undefined) return undefined;
   const listed = new Set(got.data.leases.map(({id}) => id));
   for (const id of listed) {
     const revoked = facts.revocationOf(id);
     if (revoked !== undefined && facts.hasApplied(member, revoked.returnUs, callUs, returnUs)) {
-      return `${member} lists lease ${id}, which operation ${revoked.id} had revoked`;
+      return finding('revoked-lease-listed', {member, lease: id, revokedBy: revoked.id, atUs: returnUs});
     }
   }
   const missing = facts.evidence.leases?.find((log) => {
     if (listed.has(log.lease) || !facts.isAlive(log, callUs, returnUs)) return false;
     return facts.hasApplied(member, log.grantedUs ?? returnUs, callUs, returnUs);
   });
-  return missing && `${member} does not list lease ${missing.lease}, which had not expired`;
+  return missing && finding('lease-not-listed', {member, lease: missing.lease, atUs: returnUs});
 };
 
 /** An id is not granted while a lease has it. */
-const granting: CallRule = ({times}, {response, callUs, returnUs}) => {
+const granting: CallRule = ({times}, {response, member, callUs, returnUs}) => {
   const got = grantResponse.safeParse(response);
   if (!got.success) return undefined;
   const {id} = got.data;
@@ -247,7 +248,7 @@ const granting: CallRule = ({times}, {response, callUs, returnUs}) => {
     const {calledUs, grantedUs = returnUs} = log;
     return calledUs !== callUs && grantedUs <= callUs && times.earliestEndUs(log) > returnUs;
   });
-  return existing && `lease ${id} was granted, although a lease with this ID had not expired`;
+  return existing && finding('lease-id-granted-twice', {member, lease: id, atUs: returnUs});
 };
 
 const CALL_RULES = [

@@ -6,7 +6,7 @@
 import {z} from 'zod';
 import {type ByteString, prefixEnd} from '../../base/byte-string.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {KeyValue} from '../../history/operation.ts';
 import type {ReplayStore} from '../models/replay-store.ts';
 import type {RequestTimes} from '../watch/causality.ts';
@@ -31,34 +31,43 @@ const leaderResponse = z.object({header, kv: z.object({key: z.string(), createRe
 export function checkLocks(evidence: LockEvidence): Finding[] {
   for (const call of evidence.calls) {
     const problem = problemOf(call, evidence);
-    if (problem === undefined) continue;
-    const message = `client ${call.client} (${call.method}): ${problem}`;
-    return [{check: 'lock', kind: 'violation', message, atUs: call.returnUs ?? call.callUs}];
+    if (problem !== undefined) return [problem];
   }
   return [];
 }
 
-function problemOf(call: LoggedCall, evidence: LockEvidence): string | undefined {
-  const {method, outcome, request, returnUs} = call;
+/** Who made a call, and when it returned. */
+interface Caller {
+  readonly client: number;
+  readonly method: string;
+  readonly member: string | undefined;
+  readonly atUs: number;
+}
+
+function problemOf(call: LoggedCall, evidence: LockEvidence): Finding | undefined {
+  const {client, method, outcome, request, returnUs} = call;
   if (outcome.kind !== 'ok' || returnUs === undefined) return undefined;
   const {store} = evidence;
-  const {response} = outcome;
+  const {response, member} = outcome;
+  const caller = {client, method, member, atUs: returnUs};
   switch (method) {
     case 'Lock/Lock':
     case 'concurrency/Mutex.Lock': {
       const asked = named.safeParse(request);
       const got = lockResponse.safeParse(response);
-      return asked.success && got.success ? lockProblem(store, asked.data.name, got.data) : undefined;
+      return asked.success && got.success ? lockProblem(store, asked.data.name, got.data, caller) : undefined;
     }
     case 'Election/Campaign':
     case 'concurrency/Election.Campaign': {
       const got = campaignResponse.safeParse(response);
-      return got.success ? campaignProblem(evidence, got.data.leader, returnUs) : undefined;
+      return got.success ? campaignProblem(evidence, got.data.leader, caller) : undefined;
     }
     case 'Election/Proclaim': {
       const asked = proclaimRequest.safeParse(request);
       const got = headerResponse.safeParse(response);
-      return asked.success && got.success ? proclaimProblem(store, asked.data, got.data.header.revision) : undefined;
+      return asked.success && got.success
+        ? proclaimProblem(store, asked.data, got.data.header.revision, caller)
+        : undefined;
     }
     case 'Election/Leader': {
       const asked = named.safeParse(request);
@@ -67,7 +76,13 @@ function problemOf(call: LoggedCall, evidence: LockEvidence): string | undefined
       const {revision} = got.data.header;
       const leader = oldestKey(store, asked.data.name, revision);
       if (store.at(revision) === undefined || leader?.key === got.data.kv.key) return undefined;
-      return `returned "${got.data.kv.key}" at revision ${revision}, but ${leader === undefined ? 'there was no leader' : `"${leader.key}" led`}`;
+      return finding('wrong-election-leader', {
+        ...caller,
+        name: asked.data.name,
+        key: got.data.kv.key,
+        revision,
+        leader: leader?.key,
+      });
     }
     default:
       return undefined;
@@ -90,29 +105,30 @@ function lockProblem(
   store: ReplayStore,
   name: ByteString,
   {key, header: {revision}}: z.infer<typeof lockResponse>,
-): string | undefined {
+  caller: Caller,
+): Finding | undefined {
   const state = store.at(revision);
   if (state === undefined) return undefined;
   if (state.get(key) === undefined) {
-    return `got the lock "${name}" at revision ${revision}, although its session had ended: its key "${key}" did not exist`;
+    return finding('lock-without-session', {...caller, name, key, revision});
   }
   const owner = oldestKey(store, name, revision);
   if (owner === undefined || owner.key === key) return undefined;
-  return `got the lock "${name}" at revision ${revision}, but an older key had it: "${owner.key}", created at revision ${owner.createRevision}`;
+  return finding('lock-held-twice', {...caller, name, key, revision, owner});
 }
 
 function campaignProblem(
   {store, times}: LockEvidence,
   {name, key, revision}: z.infer<typeof leaderKey>,
-  returnUs: number,
-): string | undefined {
+  caller: Caller,
+): Finding | undefined {
   for (const older of keysAt(store, name, revision)) {
     if (older.createRevision >= revision) continue;
-    const deleted = deletionOf(store, older, revision);
-    const text = `was elected in "${name}" with "${key}" of revision ${revision}, but an older key existed: "${older.key}", created at revision ${older.createRevision}`;
-    if (deleted === undefined) return text;
-    const request = times.lastRequestFor(deleted);
-    if (request !== undefined && request.callUs > returnUs) return `${text} and deleted later, at revision ${deleted}`;
+    const deletedAt = deletionOf(store, older, revision);
+    const found = () => finding('elected-out-of-turn', {...caller, name, key, revision, owner: older, deletedAt});
+    if (deletedAt === undefined) return found();
+    const request = times.lastRequestFor(deletedAt);
+    if (request !== undefined && request.callUs > caller.atUs) return found();
   }
   return undefined;
 }
@@ -135,9 +151,17 @@ function proclaimProblem(
   store: ReplayStore,
   {leader: {name, key, revision: created}, value}: z.infer<typeof proclaimRequest>,
   revision: number,
-): string | undefined {
+  caller: Caller,
+): Finding | undefined {
   const state = store.at(revision);
   const kv = state?.get(key);
   if (state === undefined || (kv?.createRevision === created && kv.value === value)) return undefined;
-  return `proclaimed a value in "${name}" at revision ${revision}, but its key "${key}" of revision ${created} ${kv === undefined ? 'did not exist' : 'has another value or owner'}`;
+  return finding('proclaimed-without-leading', {
+    ...caller,
+    name,
+    key,
+    revision,
+    createRevision: created,
+    exists: kv !== undefined,
+  });
 }
