@@ -1,6 +1,6 @@
 // cli/scenarios-command.ts: `etcdsim scenarios [show <name>]`: what there is to run, and the plan that a seed draws.
 
-import {describeStep} from '../cluster/steps/steps.ts';
+import {describeStep} from '../history/operator-step.ts';
 import {ALL_SCENARIOS, KNOWN_PROBLEMS, SCENARIOS} from '../scenarios/catalog.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import type {Scenario} from '../scenarios/scenario.ts';

@@ -44,7 +44,7 @@ export function caseStory(given: CaseToExplain): Story | undefined {
   const cause: Cause =
     plant !== undefined ? defectCause(plant) : known === undefined ? unknown : bugCause(known.ids, false);
   // Cases restore a snapshot to get data of an older release, which is no condition of the failure.
-  const isRestored = operatorSteps(small).some(({text}) => text.startsWith('restore'));
+  const isRestored = operatorSteps(small).some(({step}) => step.kind === 'restore');
   return storyOf(
     {record: small, steps, finding},
     {

@@ -33,7 +33,7 @@ export function eventsOf(seen: Seen): StoryEvent[] {
     ...clientFindingEvents(seen, operations),
     ...faultEvents(seen, operations),
     ...exitEvents(seen),
-    ...stepEvents(seen, ({text}) => seen.finding.check === 'permission' && /^(Auth|User|Role)[A-Z]/.test(text)),
+    ...stepEvents(seen, ({step}) => seen.finding.check === 'permission' && step.service === 'Auth'),
     ...compactionEvents(seen),
     ...authEvents(seen, operations.at(-1)?.returnUs ?? endOf(seen)),
     ...lossEvents(seen, operations),
@@ -224,14 +224,13 @@ function faultEvents({record, finding}: Seen, operations: readonly Operation[]):
     );
     const {atUs} = crash ?? event;
     const text =
-      fault === 'failpoint' ? failpointText(members, event.detail, crash !== undefined) : faultText(fault, members);
+      fault === 'failpoint'
+        ? failpointText(members, event.failpoint?.name, crash !== undefined)
+        : faultText(fault, members);
     const [lane = '', ...otherLanes] = members;
     return [{atUs, lane, otherLanes, text: [text], isBad: true, rank: atUs >= fromUs ? 1 : 3}];
   });
 }
-
-/** What the simulation puts before etcd's last message: the name of the fiber and the kind of the error. */
-const GOROUTINE = /^[\w /-]+: (panic|\w*Ended|\w*Error): /;
 
 /** The first exit of each member: a supervisor starts it again, and it exits again. */
 function exitEvents(seen: Seen): Candidate[] {
@@ -239,12 +238,12 @@ function exitEvents(seen: Seen): Candidate[] {
   const exited = new Set<string>();
   return record.timeline.flatMap((event) => {
     if (event.kind !== 'stop' || event.how !== 'panic' || exited.has(event.member)) return [];
-    const {atUs, member, message = ''} = event;
-    // A failpoint is an event already.
-    if (atUs > endOf(seen) || message.includes('failpoint')) return [];
+    const {atUs, member, lastWords = ''} = event;
+    // A failpoint is an event already. The error that it returns has its name.
+    if (atUs > endOf(seen) || lastWords.includes('failpoint')) return [];
     exited.add(member);
     const release = releaseAt(record, member, atUs);
-    const last = message.replace(GOROUTINE, '').slice(0, 160);
+    const last = lastWords.slice(0, 160);
     const text: Text = [`${member}${release === undefined ? '' : ` (${release})`} exits: `, code(last)];
     return [{atUs, lane: member, text, isBad: true, rank: 0}];
   });

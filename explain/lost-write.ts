@@ -1,8 +1,10 @@
 // explain/lost-write.ts: several checks can notice a lost write: as an old value, as a revision that goes back, or as two writes with one
 // revision. For a user it is one failure. This finds the write, and the clients that notice its loss.
+
 import {groupBy} from '../base/group-by.ts';
 import type {Finding} from '../history/findings/finding.ts';
 import {isReadOnly, type Operation} from '../history/operation.ts';
+import type {OperatorStepKind} from '../history/operator-step.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {operatorSteps} from '../reports/operator-steps.ts';
 import {isWrongData} from './failure.ts';
@@ -16,7 +18,13 @@ export interface LostWrite {
 }
 
 /** After these steps, a cluster is expected to lack writes. */
-const GOES_BACK = /restore|force-new-cluster|put-data/;
+const GOES_BACK: readonly OperatorStepKind[] = [
+  'restore',
+  'snapshot-restore',
+  'backup-restore',
+  'force-new-cluster',
+  'put-data',
+];
 
 const revisionOf = ({outcome}: Operation): number | undefined =>
   outcome.kind === 'ok' ? outcome.response.revision : undefined;
@@ -44,7 +52,7 @@ export function lostWriteIn(record: RunRecord, finding: Finding): LostWrite | un
   const named = operations.find(
     ({id, request}) => finding.check === 'durability' && id === finding.operations?.[0] && !isReadOnly(request),
   );
-  if (named === undefined && operatorSteps(record).some(({text}) => GOES_BACK.test(text))) return undefined;
+  if (named === undefined && operatorSteps(record).some(({step}) => GOES_BACK.includes(step.kind))) return undefined;
   const write = named ?? writes.find(reuseOf);
   if (write === undefined) return undefined;
   const read = operations.find((one) => misses(one, write));

@@ -1,5 +1,7 @@
 // The title of a failure names what the run needs: an upgrade, the past of the cluster, flags. Parts that can be removed are not named.
+
 import {expect, test} from 'vitest';
+import {stepNote} from '../history/notes.ts';
 import {recordOf} from '../reports/testing/sample-record.ts';
 import {upgradeRecord} from '../reports/testing/upgrade-record.ts';
 import {needsText} from './needs.ts';
@@ -18,10 +20,9 @@ test.each([
 
 test('a downgrade, and the most particular step', () => {
   const start = (atUs: number, release: string) => ({kind: 'start' as const, atUs, member: 'm1', release});
-  const change = (kind: string) => ({atUs: 5, input: {do: 'change-member', change: {kind, peerUrl: 'http://m4:2380'}}});
+  const steps = (['remove', 'add', 'promote'] as const).map((kind) => stepNote(5, 'm4', {kind, member: 'm4'}));
   const record = recordOf({
-    timeline: [start(0, '3.6.14'), start(9, '3.5.33')],
-    plan: {journal: [change('remove'), change('add-learner'), change('promote')]},
+    timeline: [start(0, '3.6.14'), ...steps, start(9, '3.5.33')],
   });
   expect(needsText(EXIT, record, {flags: {}, steps: true})).toBe(
     ' in a downgrade from 3.6.14 to 3.5.33 if a member joined as a learner',

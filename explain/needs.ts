@@ -1,5 +1,6 @@
 // explain/needs.ts: what a run needs to fail: flags, an upgrade, and what the cluster has been through. The small run decides, because nothing can be
 // removed from it.
+import type {OperatorStepKind} from '../history/operator-step.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {listed} from '../reports/format.ts';
 import {operatorSteps} from '../reports/operator-steps.ts';
@@ -7,11 +8,11 @@ import {PAST_CONDITIONS, type Past} from '../reports/pasts.ts';
 import {compareReleases, releaseOf} from '../server-core/release/release.ts';
 
 /** Steps that show what a cluster has been through, the most particular one first. */
-const PASTS: readonly (readonly [step: RegExp, past: Past])[] = [
-  [/^force-new-cluster\b/, 'forced-new'],
-  [/^(snapshot-)?restore\b/, 'restored'],
-  [/^promote\b/, 'promoted-learner'],
-  [/^(replace-member|remove)\b/, 'replaced-member'],
+const PASTS: readonly (readonly [steps: readonly OperatorStepKind[], past: Past])[] = [
+  [['force-new-cluster'], 'forced-new'],
+  [['snapshot-restore', 'restore'], 'restored'],
+  [['promote'], 'promoted-learner'],
+  [['replace-member', 'remove'], 'replaced-member'],
 ];
 
 /** What cannot be removed from a small run. */
@@ -31,8 +32,8 @@ export function needsText(title: string, record: RunRecord, {flags, steps}: Need
   const withFlags = given.length === 0 ? '' : ` with ${listed(given)}`;
   const releases = new Set(record.timeline.flatMap((event) => (event.kind === 'start' ? [event.release ?? ''] : [])));
   if (releases.size < 2 || !steps) return withFlags;
-  const taken = operatorSteps(record).map(({text}) => text);
-  const past = PASTS.find(([step]) => taken.some((text) => step.test(text)))?.[1];
+  const taken = operatorSteps(record).map(({step}) => step.kind);
+  const past = PASTS.find(([kinds]) => taken.some((kind) => kinds.includes(kind)))?.[1];
   const change = title.includes(' the data of ') ? '' : ` in ${changeText([...releases])}`;
   return `${withFlags}${change}${past === undefined ? '' : ` if ${PAST_CONDITIONS[past]}`}`;
 }

@@ -1,4 +1,5 @@
 // explain/step-events.ts: what the operator did before a failure, in sentences. Steps that belong together are one event.
+import {describeStep, type OperatorStep, type OperatorStepKind} from '../history/operator-step.ts';
 import {operatorSteps} from '../reports/operator-steps.ts';
 import type {Text} from '../reports/story.ts';
 import {strong} from '../reports/story.ts';
@@ -8,57 +9,65 @@ import {endOf} from './seen.ts';
 
 const STEPS_SHOWN = 3;
 
-/** Steps as reports/operator-steps.ts names them, and their sentences. The first pattern that matches counts. */
-const SENTENCES: readonly (readonly [step: RegExp, sentence: string])[] = [
-  [/^stop (\S+)/, '$1 is stopped'],
-  [/^kill (\S+)/, '$1 is killed (SIGKILL)'],
-  [/^pause (\S+)/, '$1 is paused (SIGSTOP)'],
-  [/^continue (\S+)/, '$1 continues (SIGCONT)'],
-  [/^power-off (\S+)/, '$1 loses power'],
-  [/^start (\S+).*/, '$1 is started'],
-  [/^restart (\S+)/, '$1 is restarted'],
-  [/^add-learner (\S+)|^add (\S+) .*learner\)/, '$1$2 is added as a learner'],
-  [/^add\S* (\S+).*/, '$1 is added to the cluster'],
-  [/^promote (\S+)/, '$1 is promoted to a voter'],
-  [/^remove (\S+)/, '$1 is removed from the cluster'],
-  [/^replace-member (\S+)/, '$1 is replaced'],
-  [/^update-peer-url (\S+)/, '$1 gets another peer URL'],
-  [/^move-leader/, 'the leadership is moved'],
-  [/^defragment (\S+)/, '$1 is defragmented'],
-  [/^Defragment$/, 'a defragmentation begins'],
-  [/^compact$/, 'the store is compacted'],
-  [/^(?:snapshot-save|save-snapshot) (\S+)/, 'a snapshot of $1 is saved'],
-  [/^(snapshot|backup)-restore/, 'the $1 is restored'],
-  [/^restore (\S+)/, '$1 is restored from the snapshot'],
-  [/^backup\S* (\S+)/, 'a backup of $1 is made'],
-  [/^put-data (\S+)/, 'the data directory of $1 is replaced by a copy'],
-  [/^migrate/, 'etcdctl migrate runs on'],
-  [/^force-new-cluster (\S+)/, '$1 is started with --force-new-cluster'],
-  [/^damage-value (\S+)/, 'one bit of a value changes in the database of $1'],
-  [/^spend (\d+).*/, 'writes raise the revision by $1'],
-  [/^AuthEnable$/, 'authentication is enabled'],
-  [/^AuthDisable$/, 'authentication is disabled'],
-  [/^[A-Z]\w+$/, 'the operator calls $&'],
-];
+/** A step with the member that `leader`, `follower` or `same` meant. */
+type Named = OperatorStep & {readonly member: string};
 
-function sentenceOf({text, member}: NotedStep): string {
-  const named = text.replace(/\b(?<!-)(leader|follower|same)\b/, member);
-  const found = SENTENCES.find(([step]) => step.test(named));
-  return found === undefined ? `the operator runs "${named}"` : named.replace(...found);
-}
+const CALLS: Readonly<Record<string, string>> = {
+  Defragment: 'a defragmentation begins',
+  AuthEnable: 'authentication is enabled',
+  AuthDisable: 'authentication is disabled',
+};
+
+const into = ({members = [], member, release, bumpRevision}: Named): string =>
+  `into ${members.join(', ') || member} (${release}${bumpRevision === undefined ? '' : `, revision ${bumpRevision} higher`})`;
+
+const SENTENCES: {readonly [Kind in OperatorStepKind]?: (step: Named) => string} = {
+  stop: ({member}) => `${member} is stopped`,
+  kill: ({member}) => `${member} is killed (SIGKILL)`,
+  pause: ({member}) => `${member} is paused (SIGSTOP)`,
+  continue: ({member}) => `${member} continues (SIGCONT)`,
+  'power-off': ({member}) => `${member} loses power`,
+  start: ({member}) => `${member} is started`,
+  restart: ({member}) => `${member} is restarted`,
+  add: ({member, learner}) => `${member} is added ${learner === true ? 'as a learner' : 'to the cluster'}`,
+  promote: ({member}) => `${member} is promoted to a voter`,
+  remove: ({member}) => `${member} is removed from the cluster`,
+  'replace-member': ({member, by, release}) => `${member} is replaced by ${by} (${release})`,
+  'update-peer-url': ({member}) => `${member} gets another peer URL`,
+  'move-leader': ({member}) => `the leadership is moved to ${member}`,
+  defragment: ({member}) => `${member} is defragmented`,
+  compact: () => 'the store is compacted',
+  'snapshot-save': ({member}) => `a snapshot of ${member} is saved`,
+  'snapshot-restore': (step) => `the snapshot is restored ${into(step)}`,
+  'backup-restore': (step) => `the backup is restored ${into(step)}`,
+  restore: ({member}) => `${member} is restored from the snapshot`,
+  'backup-save': ({member}) => `a backup of ${member} is made`,
+  'put-data': ({member}) => `the data directory of ${member} is replaced by a copy`,
+  migrate: ({members = []}) => `etcdctl migrate runs on ${members.join(', ')}`,
+  'force-new-cluster': ({member}) => `${member} is started with --force-new-cluster`,
+  'damage-value': ({member}) => `one bit of a value changes in the database of ${member}`,
+  'spend-revisions': ({count}) => `writes raise the revision by ${count}`,
+  call: ({method = ''}) => CALLS[method] ?? `the operator calls ${method}`,
+};
+
+const sentenceOf = ({step, member}: NotedStep): string =>
+  SENTENCES[step.kind]?.({...step, member}) ?? `the operator runs "${describeStep(step)}"`;
+
+const isOneOf = ({step}: NotedStep, ...kinds: readonly OperatorStepKind[]): boolean => kinds.includes(step.kind);
 
 /** The last steps, and the promotions that the databases do not have. `isShown`: another event is about that step. */
 export function stepEvents(seen: Seen, isShown: (step: NotedStep) => boolean): Candidate[] {
   const all = operatorSteps(seen.record).filter(({atUs, isWait}) => !isWait && atUs <= endOf(seen));
   const promotions = forgottenPromotions(seen);
-  const isPromotion = ({text}: NotedStep): boolean =>
-    promotions.some(({lane}) => /^(?:add\S*|promote) (\S+)/.exec(text)?.[1] === lane);
-  const steps = all.filter((step) => !step.text.startsWith('replace-binary') && !isPromotion(step) && !isShown(step));
+  const isPromotion = (step: NotedStep): boolean =>
+    isOneOf(step, 'add', 'promote') && promotions.some(({lane}) => lane === step.member);
+  const steps = all.filter((step) => !isOneOf(step, 'replace-binary') && !isPromotion(step) && !isShown(step));
   const events = steps.flatMap((step, at): Candidate[] => {
-    const {atUs, member, text} = step;
+    const {atUs, member} = step;
     if (isRestart(step, steps[at + 1])) return [];
-    const sentence = /^(re)?start /.test(text) ? startText(step, steps[at - 1], seen) : sentenceOf(step);
-    const lane = seen.record.members.includes(member) && !/^(add|promote|remove)/.test(text) ? member : 'operator';
+    const sentence = isOneOf(step, 'start', 'restart') ? startText(step, steps[at - 1], seen) : sentenceOf(step);
+    const lane =
+      seen.record.members.includes(member) && !isOneOf(step, 'add', 'promote', 'remove') ? member : 'operator';
     return sentence === undefined ? [] : [{atUs, lane, text: [sentence], isBad: false, rank: 2}];
   });
   return [...promotions, ...withoutRepeats(events).slice(-STEPS_SHOWN)];
@@ -85,8 +94,8 @@ const RESTART_US_MAX = 500_000;
 const isRestart = (stop: NotedStep | undefined, start: NotedStep | undefined): boolean =>
   stop !== undefined &&
   start?.member === stop.member &&
-  /^(stop|kill) /.test(stop.text) &&
-  start.text.startsWith('start ') &&
+  isOneOf(stop, 'stop', 'kill') &&
+  isOneOf(start, 'start') &&
   start.atUs - stop.atUs < RESTART_US_MAX;
 
 /** 'm4 is restarted with 3.6.14'; undefined: it is the first start, which follows from adding the member. */
@@ -98,7 +107,7 @@ function startText(step: NotedStep, before: NotedStep | undefined, {record}: See
   const release = starts[at]?.release;
   const upgraded = release === starts[at - 1]?.release ? '' : ` with ${release}`;
   if (!isRestart(before, step)) return `${sentenceOf(step)}${upgraded}`;
-  return `${member} is ${before?.text.startsWith('kill') === true ? 'killed (SIGKILL) and ' : ''}restarted${upgraded}`;
+  return `${member} is ${before?.step.kind === 'kill' ? 'killed (SIGKILL) and ' : ''}restarted${upgraded}`;
 }
 
 /** Members that the cluster takes for voters, but the member list in a database for learners. Only another release reads that list. */
@@ -133,5 +142,5 @@ function forgottenPromotions(seen: Seen): Candidate[] {
 function promotedUs(name: string, {steps, record}: Seen): number | undefined {
   const own = steps.states.filter(({member}) => member === name);
   const voter = own.find(({role}, at) => role !== 'learner' && own[at - 1]?.role === 'learner');
-  return (voter ?? operatorSteps(record).find(({text}) => text === `promote ${name}`))?.atUs;
+  return (voter ?? operatorSteps(record).find(({step, member}) => step.kind === 'promote' && member === name))?.atUs;
 }

@@ -30,9 +30,8 @@ export const faultWords = (kind: string): string => FAULTS[kind]?.[0] ?? kind;
 export const faultText = (kind: string, members: readonly string[]): string =>
   `${listed(members)} ${FAULTS[kind]?.[members.length === 1 ? 1 : 2] ?? `: ${kind}`}`;
 
-/** 'm1 crashes at the failpoint raftBeforeSave'. `detail`: of the fault in the timeline, with the name in it. */
-export function failpointText(members: readonly string[], detail: string | undefined, isCrash: boolean): string {
-  const name = /\b[a-z]+[A-Z]\w+/.exec(detail ?? '')?.[0];
+/** 'm1 crashes at the failpoint raftBeforeSave'. */
+export function failpointText(members: readonly string[], name: string | undefined, isCrash: boolean): string {
   const failpoint = name === undefined ? 'a failpoint' : `the failpoint ${name}`;
   if (!isCrash) return `${failpoint} is set on ${listed(members)}`;
   return `${listed(members)} ${members.length === 1 ? 'crashes' : 'crash'} at ${failpoint}`;

@@ -4,6 +4,7 @@
 import {InputError} from '../base/input-error.ts';
 import {parseJson} from '../base/parse-json.ts';
 import {checkRecord} from './check-record.ts';
+import {typedTimeline} from './legacy/timeline.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION, type RunRecord, runRecordSchema} from './run-record.ts';
 import {withoutSearchFields} from './search-fields.ts';
 
@@ -34,7 +35,7 @@ export function parseRunRecord(json: unknown, place: string): RunRecord {
   if (result.success) {
     const record = result.data as RunRecord;
     checkRecord(record, place);
-    return record;
+    return record.formatVersion <= 2 ? {...record, timeline: typedTimeline(record)} : record;
   }
   const [issue] = result.error.issues;
   throw new InputError(`${place}: at ${issue?.path.join('.') || 'the top'}: ${issue?.message ?? 'not a run record'}`);

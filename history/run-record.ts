@@ -13,6 +13,7 @@ import {type LeaseLog, leaseCheckpointsSchema, leaseIdSchema as leaseId, leaseLo
 import type {KeyValue, KvStep, Operation, StepResponse} from './operation.ts';
 import {type AlarmChange, alarmChangeSchema, type DatabaseRoom, databaseRoomSchema} from './space-log.ts';
 import type {TimelineEvent} from './timeline.ts';
+import {timelineEventSchema} from './timeline-schema.ts';
 import {keyValueSchema as keyValue, type WatchLog, watchLogSchema} from './watch-log.ts';
 
 export const RUN_RECORD_FORMAT = 'etcdsim-run';
@@ -130,33 +131,12 @@ const finding = z.strictObject({
   lease: optional(z.string()),
   revision: optional(z.int()),
   step: optional(z.string()),
+  release: optional(z.string()),
+  expectation: optional(z.string()),
   error: optional(z.string()),
   linearizations: optional(z.array(z.array(count))),
   stack: optional(z.string()),
 });
-
-const role = z.enum(['follower', 'pre-candidate', 'candidate', 'leader', 'learner']);
-const timelineEvent = z.discriminatedUnion('kind', [
-  z.strictObject({kind: z.literal('start'), atUs: timeUs, member: z.string(), release: z.string()}),
-  z.strictObject({
-    kind: z.literal('stop'),
-    atUs: timeUs,
-    member: z.string(),
-    how: z.enum(['kill', 'power-off', 'panic', 'stop']),
-    message: optional(z.string()),
-  }),
-  z.strictObject({kind: z.literal('role'), atUs: timeUs, member: z.string(), role, term: count}),
-  z.strictObject({
-    kind: z.literal('fault'),
-    atUs: timeUs,
-    untilUs: optional(timeUs),
-    fault: z.string(),
-    members: z.array(z.string()),
-    detail: z.string(),
-  }),
-  z.strictObject({kind: z.literal('phase'), atUs: timeUs, phase: z.enum(['safety', 'heal', 'liveness'])}),
-  z.strictObject({kind: z.literal('note'), atUs: timeUs, member: z.string(), text: z.string()}),
-]);
 
 const storeState = {revision: count, kvs: z.array(keyValue)};
 
@@ -212,7 +192,7 @@ export const runRecordSchema = z.strictObject({
   /** The history: requests on keys, with their times and outcomes. */
   operations: z.array(operation),
   /** Starts, stops and roles of members, faults, and the phases of the run. */
-  timeline: z.array(timelineEvent),
+  timeline: z.array(timelineEventSchema),
   /** Requests and responses of all watches; absent: there were none, or they were not recorded. */
   watches: optional(z.array(watchLogSchema)),
   /** Calls of clients that are no operation on keys; absent: none, or not recorded. */

@@ -1,4 +1,5 @@
 // history/timeline.ts: what happened to members and to the world during a run; few events, kept in every run record.
+import type {OperatorStep} from './operator-step.ts';
 
 export type MemberRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader' | 'learner';
 
@@ -41,6 +42,8 @@ export type TimelineEvent =
       readonly member: string;
       readonly how: 'kill' | 'power-off' | 'panic' | 'stop';
       readonly message?: string | undefined;
+      /** Of a panic: what etcd itself said. `message` has the name of the goroutine before it. */
+      readonly lastWords?: string | undefined;
     }
   | {
       readonly kind: 'role';
@@ -50,27 +53,65 @@ export type TimelineEvent =
       readonly term: number;
     }
   /** A fault of the plan: `untilUs` undefined while it lasts to the end. */
-  | {
+  | (FaultSettings & {
       readonly kind: 'fault';
       readonly atUs: number;
       readonly untilUs?: number | undefined;
       /** partition, clog, pause, slow-disk, … */
       readonly fault: string;
       readonly members: readonly string[];
-      readonly detail: string;
-    }
+    })
   /** A phase of the run begins: safety (faults on), heal, liveness. */
   | {readonly kind: 'phase'; readonly atUs: number; readonly phase: 'safety' | 'heal' | 'liveness'}
-  /** Something else worth a line: a snapshot installed, a log compacted. */
-  | {readonly kind: 'note'; readonly atUs: number; readonly member: string; readonly text: string};
+  | Note;
 
-/** Starts the note about a step of the operator that is part of another one, and so not in the plan. */
-export const INNER_STEP = 'within the step: ';
+/** Something else worth a line. Only people read `text`. */
+export interface Note {
+  readonly kind: 'note';
+  readonly atUs: number;
+  readonly member: string;
+  readonly text: string;
+  /** Absent: a line of etcd's log, or a remark for people. */
+  readonly about?: NoteAbout | undefined;
+}
 
-/** The `detail` of a fault of the kind `failpoint`. Records have the name only in this text, so its form must not change. */
-export const failpointDetail = (how: string, name: string, afterHits: number): string =>
-  `${how} at ${name}, hit ${afterHits}`;
+export type NoteAbout =
+  /** A step of the operator begins. `isInner`: it is a part of another step, and so not in the plan. */
+  | {readonly kind: 'step'; readonly step: OperatorStep; readonly isInner?: boolean | undefined}
+  /** The member has replaced its data by a snapshot of the leader. */
+  | {readonly kind: 'snapshot-installed'; readonly index: number}
+  /** A fault of the plan did nothing. Only people read `reason`. */
+  | {readonly kind: 'idle-fault'; readonly reason: string};
 
-/** Is this event a fault that delays members at the failpoint? Reads the text of failpointDetail(). */
+export interface ArmedFailpoint {
+  readonly name: string;
+  /** What happens there: `delay`, or the way in which the member crashes. */
+  readonly how: string;
+  readonly afterHits: number;
+}
+
+export interface PartitionSettings {
+  readonly shape: string;
+  readonly clientsToo: boolean;
+}
+
+/** What exactly a fault did. Only people read `detail`. */
+export interface FaultSettings {
+  readonly detail: string;
+  readonly failpoint?: ArmedFailpoint | undefined;
+  readonly partition?: PartitionSettings | undefined;
+}
+
+export const failpointSettings = ({name, how, afterHits}: ArmedFailpoint): FaultSettings => ({
+  detail: `${how} at ${name}, hit ${afterHits}`,
+  failpoint: {name, how, afterHits},
+});
+
+export const partitionSettings = ({shape, clientsToo}: PartitionSettings): FaultSettings => ({
+  detail: `${shape}${clientsToo ? ', clients too' : ''}`,
+  partition: {shape, clientsToo},
+});
+
+/** Is this event a fault that delays members at the failpoint? */
 export const isDelayAt = (event: TimelineEvent, name: string): boolean =>
-  event.kind === 'fault' && event.fault === 'failpoint' && event.detail.startsWith(`delay at ${name},`);
+  event.kind === 'fault' && event.failpoint?.how === 'delay' && event.failpoint.name === name;

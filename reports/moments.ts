@@ -1,4 +1,5 @@
 // reports/moments.ts: what is unusual in a run, so that a reader can go from one place to the next: leader changes, restarts, faults, …
+import {isNoteAbout} from '../history/notes.ts';
 import type {Operation} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {TimelineEvent} from '../history/timeline.ts';
@@ -65,7 +66,7 @@ function timelineMoments(
       if (before !== undefined) add('restart', `${member} starts again (${change})`);
     } else if (event.kind === 'stop' && event.how === 'panic') {
       add('unexpected exit', `${member} exits${event.message === undefined ? '' : `: ${event.message}`}`);
-    } else if (event.kind === 'note' && event.text.startsWith('installed a snapshot')) {
+    } else if (isNoteAbout(event, 'snapshot-installed')) {
       add('snapshot installed', `${member} ${event.text}`);
     }
   }
@@ -80,11 +81,10 @@ const isIdle = (
   untilUs !== undefined &&
   timeline.some(
     (event) =>
-      event.kind === 'note' &&
+      isNoteAbout(event, 'idle-fault') &&
       event.atUs >= atUs &&
       event.atUs === untilUs &&
-      members.includes(event.member) &&
-      event.text.startsWith('fault without effect: '),
+      members.includes(event.member),
   );
 
 function clusterMoments(

@@ -2,10 +2,11 @@
 // own.
 // Guarantee: equal records and limits give equal views; a record without operations, members or timeline also gives a
 // view.
+
 import {describeBytes} from '../base/byte-string.ts';
+import {isNoteAbout} from '../history/notes.ts';
 import type {Operation} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import type {TimelineEvent} from '../history/timeline.ts';
 import {describeOutcome, describeRequest, FULL_TEXT, KINDS, kindOf, type TextLimits} from './describe.ts';
 import {findingViews} from './finding-view.ts';
 import {KeyIndex} from './key-index.ts';
@@ -28,7 +29,8 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
   const operations = [...record.operations].sort((a, b) => a.callUs - b.callUs || a.id - b.id);
   const endUs = endOf(record);
   const steps = operatorSteps(record);
-  const timeline = withoutSteps(orderedTimeline(record.timeline), steps);
+  // The operator has a lane of its own.
+  const timeline = orderedTimeline(record.timeline).filter((event) => !isNoteAbout(event, 'step'));
   const {faults, rowCount: faultRowCount} = faultBands(timeline, record.members, endUs);
   const keyIndex = new KeyIndex(operations);
   const {clients, rows, rowCount, clientOf} = clientLanes(operations, endUs);
@@ -85,12 +87,6 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
   const evidence = new Set(findings.flatMap((finding) => finding.operations));
   const texts = operations.map((operation, index) => textOf(operation, evidence.has(index) ? FULL_TEXT : limits));
   return {head, operations: columnsOf(operations, {rows, clientOf, keyIndex, members: record.members}), texts};
-}
-
-/** The timeline for the lanes of members; the operator has a lane too. */
-function withoutSteps(timeline: readonly TimelineEvent[], steps: readonly NotedStep[]): readonly TimelineEvent[] {
-  const own = new Set(steps.map(({atUs, text}) => `${atUs} ${text}`));
-  return timeline.filter((event) => event.kind !== 'note' || !own.has(`${event.atUs} ${event.text}`));
 }
 
 /** Times of unusual moments and of steps, each once and in order. */

@@ -2,6 +2,7 @@
 // microseconds of virtual time. Operations are columns (one array per property), because there may be 100,000.
 
 import type {Finding} from '../history/findings/finding.ts';
+import type {OperatorStep} from '../history/operator-step.ts';
 import type {FaultFamily} from '../history/timeline.ts';
 import type {VerdictKind} from '../history/verdict.ts';
 
@@ -84,6 +85,7 @@ export interface NotedStep {
   readonly atUs: number;
   readonly member: string;
   readonly text: string;
+  readonly step: OperatorStep;
   /** It changes no member: a wait, or a pause of the clients. */
   readonly isWait: boolean;
 }

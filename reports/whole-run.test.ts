@@ -1,5 +1,7 @@
 // What the page of a run shows of an operator's work: steps, releases, member lists, unusual moments, and the time around a failure.
+
 import {expect, test} from 'vitest';
+import {noteOf} from '../history/notes.ts';
 import {topLayout} from './layout.ts';
 import {messageMark} from './marks/messages.ts';
 import {pageDataOf} from './page-data.ts';
@@ -84,7 +86,7 @@ test('a fault that did nothing is no moment; rejections for one reason are one',
       operations: [rejected(0, 100), rejected(1, 500_000), rejected(2, 1_900_000)],
       timeline: [
         {...fault, atUs: 10, untilUs: 20},
-        {kind: 'note', atUs: 20, member: 'm1', text: 'fault without effect: failpoint raftBeforeSave was not reached'},
+        noteOf(20, 'm1', {kind: 'idle-fault', reason: 'failpoint raftBeforeSave was not reached'}),
         {...fault, atUs: 30, untilUs: 40},
       ],
     }),

@@ -2,7 +2,6 @@
 // real servers.
 
 import {must} from '../base/assert.ts';
-import {reasonIn} from '../cluster/real/last-words.ts';
 import type {MemberData} from '../cluster/simulated/simulated-cluster.ts';
 import type {Flags} from '../library/api/member.ts';
 import {outcomeOf} from '../library/case/outcome.ts';
@@ -89,7 +88,6 @@ export async function failureOf(
 ): Promise<Failure | undefined> {
   const position = {stage: 0, done: 0};
   const current = currentStage(route, now);
-  const releases = new Map<string, string>();
   const [first] = route;
   const cluster = {
     members: data.length || Number(setting.members),
@@ -109,26 +107,22 @@ export async function failureOf(
     const operator = new Operator(context.cluster, setting);
     const {length} = context.cluster.members;
     onStep?.(`all members run ${cluster.release}`);
-    try {
-      await operator.makePast();
-      for (const [stage, {release, again, snapshot, emptiesV2, urls}] of route.entries()) {
-        Object.assign(position, {stage, done: 0});
-        const onDone = (): void => {
-          position.done++;
-          onStep?.(`${position.done} of ${length} members run ${release}`);
-        };
-        if (stage > 0) await operator.moveTo(release, {by, isPast: stage <= current, onDone});
-        if (again === true) await operator.restartAll();
-        if (emptiesV2 === true) await operator.emptyV2();
-        if (snapshot === true || emptiesV2 === true) await operator.takeSnapshots();
-        if (urls === true) await operator.repeatUrls();
-      }
-      // The next restart reads what the upgrade has left on the disks.
-      await operator.restartAll();
-      await operator.changeMembers();
-    } finally {
-      for (const name of context.cluster.named) releases.set(name, context.cluster.member(name).release);
+    await operator.makePast();
+    for (const [stage, {release, again, snapshot, emptiesV2, urls}] of route.entries()) {
+      Object.assign(position, {stage, done: 0});
+      const onDone = (): void => {
+        position.done++;
+        onStep?.(`${position.done} of ${length} members run ${release}`);
+      };
+      if (stage > 0) await operator.moveTo(release, {by, isPast: stage <= current, onDone});
+      if (again === true) await operator.restartAll();
+      if (emptiesV2 === true) await operator.emptyV2();
+      if (snapshot === true || emptiesV2 === true) await operator.takeSnapshots();
+      if (urls === true) await operator.repeatUrls();
     }
+    // The next restart reads what the upgrade has left on the disks.
+    await operator.restartAll();
+    await operator.changeMembers();
   });
   const {verdict, findings} = outcomeOf(run, {});
   if (verdict === 'ok') return undefined;
@@ -142,9 +136,6 @@ export async function failureOf(
   );
   if (verdict === 'error') throw new Error(`${finding.check}: ${finding.message}`);
   if (verdict === 'unknown') return {...position, message: finding.message, isUndecided: true};
-  const exited = /^(m\d+) (?:\([^)]*\) )?exited(?: unexpectedly)?: (.*)$/s.exec(finding.message);
-  const {message} = finding;
-  if (exited === null) return {...position, message};
-  const [, name = '', last = ''] = exited;
-  return {...position, message, exit: {release: releases.get(name) ?? cluster.release, message: reasonIn(last)}};
+  const {rule, message, release = cluster.release, error = ''} = finding;
+  return rule === 'member-exited' ? {...position, message, exit: {release, message: error}} : {...position, message};
 }

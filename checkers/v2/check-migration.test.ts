@@ -1,6 +1,8 @@
 // `etcdctl migrate`: a store with every key passes, and one with a single deliberate violation does not.
+
 import {expect, test} from 'vitest';
 import type {LoggedCall} from '../../history/call-log.ts';
+import {stepNote} from '../../history/notes.ts';
 import type {StoreState} from '../../history/run-record.ts';
 import {checkRun} from '../check-run.ts';
 
@@ -47,11 +49,15 @@ const HISTORY = [
   put({key: '/a', value: 'new', modifiedIndex: 7}, OLD),
 ];
 
-const judge = (initial: StoreState, calls: readonly LoggedCall[] = HISTORY, text = 'migrate m1, m2, m3'): string[] =>
+const judge = (
+  initial: StoreState,
+  calls: readonly LoggedCall[] = HISTORY,
+  kind: 'migrate' | 'snapshot-restore' = 'migrate',
+): string[] =>
   checkRun({
     operations: [],
     calls,
-    timeline: [{kind: 'note', atUs: 200, member: 'operator', text}],
+    timeline: [stepNote(200, undefined, {kind, members: ['m1']})],
     earlier: [{untilUs: 300}],
     initial,
   }).map(({message}) => message);
@@ -60,7 +66,7 @@ test.each<[string, string[]]>([
   ['every key', judge(storeOf({'/a': 'new', '/b': 'x'}))],
   ['a write without a response', judge(storeOf({'/a': 'new', '/b': 'later'}), [...HISTORY, open('/b', 'V2/PUT')])],
   ['a removal without a response', judge(storeOf({'/a': 'new'}), [...HISTORY, open('/b', 'V2/DELETE')])],
-  ['a restored snapshot, which has what it has', judge(storeOf({}), HISTORY, 'snapshot-restore into m4')],
+  ['a restored snapshot, which has what it has', judge(storeOf({}), HISTORY, 'snapshot-restore')],
 ])('passes: %s', (_, found) => {
   expect(found).toEqual([]);
 });

@@ -2,13 +2,11 @@
 // Source: https://github.com/etcd-io/etcd/blob/v3.4.45/Documentation/op-guide/v2-migration.md ("Offline migration").
 
 import type {Finding} from '../../history/findings/finding.ts';
+import {notesAbout} from '../../history/notes.ts';
 import type {StoreState} from '../../history/run-record.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import type {V2Change} from './v2-history.ts';
 import {answeredCalls, changesIn, unresolvedCalls} from './v2-history.ts';
-
-/** The step of the operator, as the timeline has it. */
-const MIGRATION = /^migrate /;
 
 /** `generations`: the evidence of each, in order; a migration is between two of them. At most one finding for each migration. */
 export function checkMigrations(
@@ -17,8 +15,8 @@ export function checkMigrations(
 ): Finding[] {
   return earlier.flatMap(({untilUs}, i) => {
     const fromUs = earlier[i - 1]?.untilUs ?? 0;
-    const isMigrated = timeline.some(
-      (event) => event.kind === 'note' && MIGRATION.test(event.text) && event.atUs >= fromUs && event.atUs <= untilUs,
+    const isMigrated = notesAbout(timeline, 'step').some(
+      ({about, atUs}) => about.step.kind === 'migrate' && atUs >= fromUs && atUs <= untilUs,
     );
     const [before, after] = [generations[i], generations[i + 1]?.initial];
     if (!isMigrated || before === undefined || after === undefined) return [];

@@ -1,6 +1,8 @@
 // The v2 API: a correct history passes, and one with a single deliberate violation does not.
+
 import {expect, test} from 'vitest';
 import type {LoggedCall} from '../../history/call-log.ts';
+import {noteOf} from '../../history/notes.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {checkV2} from './check-v2.ts';
 
@@ -103,7 +105,7 @@ test('a key with a time to live may disappear, and a watch misses what its membe
   const written = made('PUT', {value: 'z', ttl: '1'}, {index: 9, action: 'set', node: expiring}, [60, 70]);
   expect(judge([written, missing(10, [80, 90])])).toEqual([]);
   const gap = watch(5, node(7, 'y'), [60, 70]);
-  const installed: TimelineEvent = {kind: 'note', atUs: 65, member: 'm1', text: 'installed a snapshot at index 40'};
+  const installed: TimelineEvent = noteOf(65, 'm1', {kind: 'snapshot-installed', index: 40});
   expect(judge([gap], [installed])).toEqual([]);
   expect(judge([gap], [{...installed, member: 'm2'}])).toHaveLength(1);
 });

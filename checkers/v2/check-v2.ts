@@ -1,7 +1,9 @@
 // checkers/v2/check-v2.ts: what the v2 API guarantees: one order of all changes, linearizable writes and quorum reads, local reads of a state that
 // existed, and watches that omit no event, as far as the 1000 events that a member keeps.
 // Source: https://github.com/etcd-io/etcd/blob/v2.3.8/Documentation/api.md ("Waiting for a change", "Read Linearization").
+
 import type {Finding} from '../../history/findings/finding.ts';
+import {notesAbout} from '../../history/notes.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import type {AnsweredCall, V2Change, V2State} from './v2-history.ts';
 import {
@@ -36,9 +38,7 @@ export function checkV2({calls = [], timeline = []}: Pick<RunEvidence, 'calls' |
   }
   const changes = changesByKey([...byIndex.values()]);
   // Members whose watches missed what they received in a snapshot, and when.
-  const received = timeline.flatMap((event) =>
-    event.kind === 'note' && event.text.startsWith('installed a snapshot') ? [event] : [],
-  );
+  const received = notesAbout(timeline, 'snapshot-installed');
   const wasReplaced = ({call, returnUs}: AnsweredCall): boolean =>
     received.some(({atUs, member}) => atUs >= call.callUs && atUs <= returnUs && member === memberOf(call));
   // A cluster that began with converted data has no earlier events. etcd 2.0: migrate/snapshot.go.

@@ -1,8 +1,10 @@
 // cluster/evidence/raft-watch.ts: lets the checkers look at every raft step of every member, from inside.
 // Translates what a server shows (server-core's types) into the plain numbers that checkers/ takes; the two share no types.
+
 import type {ClusterId} from '../../base/ids.ts';
 import type {StateAgreement} from '../../checkers/kv/state-agreement.ts';
 import type {RaftInvariants} from '../../checkers/raft-invariants.ts';
+import {noteOf} from '../../history/notes.ts';
 import type {MemberRole} from '../../history/timeline.ts';
 import type {RawNode} from '../../server-core/raft/raw-node.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
@@ -126,6 +128,7 @@ export function raftWatch({
       appliedIndex = snapshotIndex;
       compare(snapshotIndex, stateDigest(), true);
     },
+    finishedSnapshot: (index) => recorder.event(noteOf(nowUs(), member, {kind: 'snapshot-installed', index})),
     sendsSnapshot: (to) => rules?.snapshotSent(to),
     noted: (text) => recorder.event({kind: 'note', atUs: nowUs(), member, text}),
   };

@@ -1,7 +1,9 @@
 // The checks of leases recognize the failpoint that delays renewals by the event that its fault records.
+
 import {expect, test} from 'vitest';
 import {Leadership} from '../../checkers/lease/leadership.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
+import {failpointSettings} from '../../history/timeline.ts';
 import {runCase} from '../../library/case/simulate.ts';
 
 const RENEW = 'beforeCheckpointInLeaseRenew';
@@ -21,6 +23,7 @@ test.each([
 });
 
 test('the event in an existing record is recognized', () => {
-  const detail = 'delay at beforeCheckpointInLeaseRenew, hit 1';
-  expect(delaysRenewals([{kind: 'fault', atUs: 1, fault: 'failpoint', members: ['m1'], detail}])).toBe(true);
+  const settings = failpointSettings({how: 'delay', name: 'beforeCheckpointInLeaseRenew', afterHits: 1});
+  expect(settings.detail).toBe('delay at beforeCheckpointInLeaseRenew, hit 1');
+  expect(delaysRenewals([{kind: 'fault', atUs: 1, fault: 'failpoint', members: ['m1'], ...settings}])).toBe(true);
 });

@@ -1,6 +1,6 @@
 // cluster/faults/fault-effects.ts: what each kind of fault does to its targets, and how it ends.
 import {must, unreachable} from '../../base/assert.ts';
-import {FAULT_FAMILIES, failpointDetail} from '../../history/timeline.ts';
+import {FAULT_FAMILIES, type FaultSettings, failpointSettings, partitionSettings} from '../../history/timeline.ts';
 import type {DiskFaultRule, DiskPlace, FaultHandle} from '../../sim/disk-faults.ts';
 import type {FailpointAction} from '../../sim/failpoints.ts';
 import type {Machine} from '../../sim/machine.ts';
@@ -11,9 +11,7 @@ import {noteIdleFault} from './idle-faults.ts';
 import {aroundTargets, directionsOf} from './partitions.ts';
 
 /** An active fault. */
-export interface Effect {
-  /** What exactly was done, for users. */
-  readonly detail: string;
+export interface Effect extends FaultSettings {
   readonly lift: () => void;
 }
 
@@ -76,7 +74,7 @@ export function applyFault(fault: Fault, targets: Targets, scene: FaultScene): E
     }
     case 'partition': {
       const {lift} = port.network.cut(directionsOf(fault, targets, members.names, scene.clientHosts));
-      return {detail: `${fault.shape}${fault.clientsToo ? ', clients too' : ''}`, lift};
+      return {...partitionSettings(fault), lift};
     }
     case 'bad-link':
       return badLink(fault, targets, scene);
@@ -227,7 +225,7 @@ function armFailpoint(
   targets: Targets,
   {port, members}: FaultScene,
 ): Effect {
-  const {name, how, afterHits} = fault;
+  const {name, afterHits} = fault;
   const action = failpointAction(fault);
   const armed = machinesOf(targets, port).map((machine) => {
     const release = action.kind === 'crash' ? members.keepDown(machine.name) : NOTHING;
@@ -245,7 +243,7 @@ function armFailpoint(
       release();
     }
   };
-  return {detail: failpointDetail(how, name, afterHits), lift};
+  return {...failpointSettings(fault), lift};
 }
 
 function failpointAction({how, delayUs = 0}: Extract<Fault, {kind: 'failpoint'}>): FailpointAction {

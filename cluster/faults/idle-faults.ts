@@ -1,27 +1,22 @@
 // cluster/faults/idle-faults.ts: faults of a plan that did nothing: a failpoint that was not reached, no target, a time after the phase with faults.
 // They are no findings, but the run has tested less than its plan says. The timeline has a note for each, and the terminal prints them.
+import {NEMESIS, noteOf, notesAbout} from '../../history/notes.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {ClusterPort} from '../port.ts';
-
-const PREFIX = 'fault without effect: ';
-
-/** The notes that are about no member have this name. */
-const NEMESIS = 'nemesis';
 
 /** Notes in the timeline that a fault did nothing. `member`: the one it was for, if any. */
 export function noteIdleFault(
   {recorder, nowUs}: Pick<ClusterPort, 'recorder' | 'nowUs'>,
-  text: string,
+  reason: string,
   member = NEMESIS,
 ): void {
-  recorder.event({kind: 'note', atUs: nowUs(), member, text: `${PREFIX}${text}`});
+  recorder.event(noteOf(nowUs(), member, {kind: 'idle-fault', reason}));
 }
 
 /** A line for each way in which faults did nothing, with their number if there are several. */
 export function idleFaults(timeline: readonly TimelineEvent[]): string[] {
   const counts = new Map<string, number>();
-  for (const event of timeline) {
-    if (event.kind !== 'note' || !event.text.startsWith(PREFIX)) continue;
+  for (const event of notesAbout(timeline, 'idle-fault')) {
     const line = `${event.text}${event.member === NEMESIS ? '' : ` by ${event.member}`}`;
     counts.set(line, (counts.get(line) ?? 0) + 1);
   }

@@ -121,13 +121,13 @@ export class Nemesis {
       if (situation !== undefined) this.situations.add(situation);
       if (this.step !== undefined) this.situations.add(interruptionOf(port, fault.kind, target, this.step));
     }
-    const effect = applyFault(fault, targets, this.options);
+    const {lift: liftEffect, ...settings} = applyFault(fault, targets, this.options);
     const atUs = port.nowUs();
-    trace.event('nemesis', `${fault.kind} ${targets.join(',')} ${effect.detail}`);
-    const event = {kind: 'fault' as const, atUs, fault: fault.kind, members: [...targets], detail: effect.detail};
+    trace.event('nemesis', `${fault.kind} ${targets.join(',')} ${settings.detail}`);
+    const event = {kind: 'fault' as const, atUs, fault: fault.kind, members: [...targets], ...settings};
     const lift: Lift = () => {
       if (!this.active.delete(lift)) return;
-      effect.lift();
+      liftEffect();
       trace.event('nemesis', `${fault.kind} ${targets.join(',')} has ended`);
       recorder.event({...event, untilUs: port.nowUs()});
     };

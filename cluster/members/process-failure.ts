@@ -1,6 +1,8 @@
 // cluster/members/process-failure.ts: what it means that a process ended on its own: a finding about etcd, or a failure of this project.
+
 import {isSimulatedFailure} from '../../env/program-panic.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
+import type {Evidence} from '../../history/findings/rule.ts';
 import type {FindingPlace} from '../../history/verdict.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import type {ClusterPort} from '../port.ts';
@@ -10,22 +12,23 @@ export const REMOVED_DURING_STATUS = 'failed to find local ID';
 
 type Panic = Extract<ProcessEnd, {how: 'panic'}>;
 
+/** What etcd itself said when a simulated process ended. */
+export const lastWordsOf = ({error, message}: Panic): string => (error instanceof Error ? error.message : message);
+
 /** The finding for a member that exited although no fault and no step of the plan explains it. */
-export function memberFailure(member: string, end: Panic, place: FindingPlace): Finding {
+export function memberFailure(member: string, release: string | undefined, end: Panic, place: FindingPlace): Finding {
   if (!isSimulatedFailure(end.error)) return testerFailure(member, end, place);
-  return {check: 'panic', kind: 'violation', message: `${member} exited unexpectedly: ${end.message}`, ...place};
+  return finding('member-exited', {member, release, error: lastWordsOf(end), said: end.message, ...place});
 }
 
 /** The finding for an error that can never come from etcd: a TypeError, a failed assertion, a client of ours that crashed. */
-export function testerFailure(program: string, {message, error}: Panic, place: FindingPlace): Finding {
+export function testerFailure(
+  host: string,
+  {message, error}: Pick<Panic, 'message' | 'error'>,
+  place: Evidence,
+): Finding {
   const stack = error instanceof Error ? error.stack : undefined;
-  return {
-    check: 'simulator',
-    kind: 'error',
-    message: `the program on ${program} failed: ${message}`,
-    ...place,
-    ...(stack === undefined ? {} : {stack}),
-  };
+  return finding('program-failed', {host, thrown: message, ...place, stack});
 }
 
 export interface TesterProgramsOptions {
@@ -45,10 +48,8 @@ export class TesterPrograms {
   constructor({port, mayEnd}: TesterProgramsOptions) {
     port.onProgramEnd((host, failure) => {
       if (failure !== undefined) this.findings.push(failure);
-      else if (this.clients.has(host) && !mayEnd()) {
-        const message = `the client on ${host} stopped before the end of the run`;
-        this.findings.push({check: 'simulator', kind: 'error', message, ...port.place()});
-      }
+      else if (this.clients.has(host) && !mayEnd())
+        this.findings.push(finding('client-stopped-early', {host, ...port.place()}));
     });
   }
 

@@ -8,7 +8,8 @@ import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {after, condition, select, sleepUs} from '../../env/fiber.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {INNER_STEP} from '../../history/timeline.ts';
+import {stepNote} from '../../history/notes.ts';
+import {describeStep} from '../../history/operator-step.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {runAudit} from '../audit/run-audit.ts';
 import {saveSnapshot} from '../etcdctl/commands.ts';
@@ -26,7 +27,7 @@ import {
 import type {Member} from '../members/members.ts';
 import type {ListedMember} from '../port.ts';
 import type {Step, StepOf} from '../steps/steps.ts';
-import {describeStep, joinersOf, nameInStep} from '../steps/steps.ts';
+import {joinersOf, nameInStep} from '../steps/steps.ts';
 import {ClusterChanges} from './cluster-changes.ts';
 import {damageValue, disarmAlarms, waitForCorruptAlarm} from './damaged-data.ts';
 import {settledLook} from './look.ts';
@@ -246,15 +247,14 @@ export class Operator {
 
   /** A step that is part of another one. */
   private *perform(env: Env, step: Step): Fiber<StepFailure> {
-    return yield* this.carryOut(env, step, yield* this.announce(env, step, INNER_STEP));
+    return yield* this.carryOut(env, step, yield* this.announce(env, step, true));
   }
 
   /** Puts a step into the timeline, and returns the member that it is about. */
-  private *announce(env: Env, step: Step, prefix = ''): Fiber<Member | undefined> {
+  private *announce(env: Env, step: Step, isInner = false): Fiber<Member | undefined> {
     const {port} = this.options;
     const member = yield* this.resolve(env, step);
-    const text = prefix + describeStep(step);
-    port.recorder.event({kind: 'note', atUs: port.nowUs(), member: member?.name ?? 'operator', text});
+    port.recorder.event(stepNote(port.nowUs(), member?.name, step, isInner));
     return member;
   }
 

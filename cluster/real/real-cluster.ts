@@ -14,7 +14,7 @@ import {writesInHistory} from '../../checkers/check-run.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {StoreState} from '../../history/run-record.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {clientAddress} from '../etcdctl/commands.ts';
@@ -24,7 +24,7 @@ import type {WatchRecording} from '../evidence/record-watch.ts';
 import {Recorder} from '../evidence/recorder.ts';
 import {withDiscovery} from '../members/discovery-flag.ts';
 import {OtherClusters} from '../members/other-clusters.ts';
-import {REMOVED_DURING_STATUS} from '../members/process-failure.ts';
+import {REMOVED_DURING_STATUS, testerFailure} from '../members/process-failure.ts';
 import type {
   BackupSpec,
   ClusterPort,
@@ -225,9 +225,7 @@ export class RealCluster implements ClusterPort {
   }
 
   private programFailed(host: string, error: unknown): void {
-    const message = `the program on ${host} failed: ${String(error)}`;
-    const stack = error instanceof Error && error.stack !== undefined ? {stack: error.stack} : {};
-    const failure: Finding = {check: 'simulator', kind: 'error', message, atUs: this.nowUs(), ...stack};
+    const failure = testerFailure(host, {message: String(error), error}, {atUs: this.nowUs()});
     for (const listener of this.programListeners) listener(host, failure);
   }
 
@@ -334,10 +332,11 @@ export class RealCluster implements ClusterPort {
     const {takenDown} = member;
     const end: MemberEnd =
       takenDown === undefined
-        ? {how: 'panic', message, hadStarted: false, ...blameFor(name, message, atUs)}
+        ? {how: 'panic', message, hadStarted: false, ...blameFor(member, message, atUs)}
         : {how: takenDown === 'SIGTERM' ? 'stop' : 'kill', message, hadStarted: true};
     member.exitMessage = takenDown === undefined ? message : undefined;
-    this.historyOf(name).recorder.event({kind: 'stop', atUs, member: name, how: end.how, message});
+    const said = end.how === 'panic' ? {lastWords: message} : {};
+    this.historyOf(name).recorder.event({kind: 'stop', atUs, member: name, how: end.how, message, ...said});
     for (const listener of this.memberListeners) listener(name, end);
   }
 
@@ -480,20 +479,13 @@ function settled<T>(running: Promise<T>): Promised<T | string | InputError> {
 }
 
 /** Who is to blame if a member exits on its own. */
-function blameFor(name: string, message: string, atUs: number): Pick<MemberEnd, 'cause' | 'finding'> {
-  const disturbed = (text: string) =>
-    ({
-      cause: 'tester',
-      finding: {check: 'simulator', kind: 'error', message: `${text}; repeat the run`, atUs},
-    }) as const;
-  if (isPortTaken(message)) return disturbed(`another program has taken a port of ${name} (${message})`);
-  if (FROM_OUTSIDE.includes(message))
-    return disturbed(`${name} got ${message} from another program, or from the kernel for lack of memory`);
-  const finding = {
-    check: 'panic',
-    kind: 'violation',
-    message: `${name} exited unexpectedly: ${message}`,
-    atUs,
-  } as const;
-  return {cause: 'refusal', finding};
+function blameFor(
+  {name: member, release}: RealMember,
+  error: string,
+  atUs: number,
+): Pick<MemberEnd, 'cause' | 'finding'> {
+  if (isPortTaken(error)) return {cause: 'tester', finding: finding('port-taken', {member, error, atUs})};
+  if (FROM_OUTSIDE.includes(error))
+    return {cause: 'tester', finding: finding('signal-from-outside', {member, signal: error, atUs})};
+  return {cause: 'refusal', finding: finding('member-exited', {member, release, error, atUs})};
 }

@@ -34,7 +34,7 @@ import {Recorder} from '../evidence/recorder.ts';
 import type {StepRecording} from '../evidence/step-recording.ts';
 import {withDiscovery} from '../members/discovery-flag.ts';
 import {OtherClusters} from '../members/other-clusters.ts';
-import {testerFailure} from '../members/process-failure.ts';
+import {lastWordsOf, testerFailure} from '../members/process-failure.ts';
 import {configOf0, openOldPorts, recordRoles} from '../members/start-of-0-4.ts';
 import type {
   BackupSpec,
@@ -356,8 +356,16 @@ export class SimulatedCluster implements ClusterPort {
     const told = member.etcd.ended(end, this.place());
     member.logEnd?.(end, told.hadStarted);
     const {recorder} = this.historyOf(member.name);
-    recorder.event({kind: 'stop', atUs: this.sim.nowUs, member: member.name, how: end.how, message: end.message});
-    member.exitMessage = end.how === 'panic' ? exitMessage(end) : undefined;
+    const said = end.how === 'panic' ? {lastWords: lastWordsOf(end)} : {};
+    recorder.event({
+      kind: 'stop',
+      atUs: this.sim.nowUs,
+      member: member.name,
+      how: end.how,
+      message: end.message,
+      ...said,
+    });
+    member.exitMessage = end.how === 'panic' ? lastWordsOf(end) : undefined;
     for (const listener of this.memberListeners) listener(member.name, told);
   }
 
@@ -490,7 +498,3 @@ export class SimulatedCluster implements ClusterPort {
     return must(this.machines.server(name), `${name} is down`);
   }
 }
-
-/** `apply: ServerEnded: text` -> `text`: what the release logs. */
-const exitMessage = ({error, message}: Extract<ProcessEnd, {how: 'panic'}>): string =>
-  error instanceof Error ? error.message : message;

@@ -106,7 +106,7 @@ export class SimulatedEtcd {
       message,
       hadStarted,
       cause: causeOf(end.error, this.machine),
-      finding: memberFailure(this.machine.name, end, place),
+      finding: memberFailure(this.machine.name, this.release, end, place),
     };
   }
 }

@@ -170,37 +170,3 @@ export function joinersOf(step: Step): readonly string[] {
       return [];
   }
 }
-
-/** The step as one line. */
-export function describeStep(step: Step): string {
-  switch (step.kind) {
-    case 'replace-binary':
-      return `replace-binary ${step.member} by ${step.release}`;
-    case 'add':
-      return `add ${step.member} (${step.release}${step.learner ? ', learner' : ''})`;
-    case 'replace-member':
-      return `replace-member ${step.member} by ${step.by} (${step.release})`;
-    case 'move-leader':
-      return `move-leader to ${step.to}`;
-    case 'downgrade':
-      return `downgrade ${step.action} ${step.to}`;
-    case 'traffic':
-      return `traffic: ${step.flow}`;
-    case 'snapshot-restore': {
-      const raised = step.bumpRevision === undefined ? '' : `, revision ${step.bumpRevision} higher`;
-      return `snapshot-restore into ${step.members.join(', ')} (${step.release}${raised})`;
-    }
-    case 'migrate':
-      return `migrate ${step.members.join(', ')}`;
-    case 'backup-restore':
-      return `backup-restore into ${step.member} (${step.release})`;
-    case 'spend-revisions':
-      return `spend ${step.count} revisions`;
-    case 'audit':
-      return `audit of ${step.part}`;
-    case 'wait':
-      return `wait ${step.us / 1000} ms`;
-    default:
-      return 'member' in step ? `${step.kind} ${step.member}` : step.kind;
-  }
-}

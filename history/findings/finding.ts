@@ -23,6 +23,8 @@ const KEPT = [
   'lease',
   'revision',
   'step',
+  'release',
+  'expectation',
   'error',
   'linearizations',
   'stack',

@@ -11,6 +11,10 @@ export interface Subject {
   readonly revision?: number | undefined;
   /** The kind of the operator's step. */
   readonly step?: string | undefined;
+  /** The release of the member. */
+  readonly release?: string | undefined;
+  /** The id of the expectation of an audit. */
+  readonly expectation?: string | undefined;
   /** What etcd itself said: the error of a request, or the last words of a member. */
   readonly error?: string | undefined;
 }

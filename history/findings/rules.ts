@@ -1,9 +1,11 @@
 // history/findings/rules.ts: every rule by its name. Records and accept files contain the names, so a released one never changes.
 import type {Rule} from './rule.ts';
+import {EXIT_RULES} from './rules/exits.ts';
 import {LEASE_RULES} from './rules/lease.ts';
 import {MAINTENANCE_RULES} from './rules/maintenance.ts';
 
 export const RULES = {
+  ...EXIT_RULES,
   ...LEASE_RULES,
   ...MAINTENANCE_RULES,
 };

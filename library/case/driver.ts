@@ -16,6 +16,7 @@ import {until} from '../../env/fiber.ts';
 import type {FileData} from '../../env/file-image.ts';
 import type {Promised} from '../../env/sync.ts';
 import {resolved} from '../../env/sync.ts';
+import {noteOfInput} from '../../history/case-steps.ts';
 import type {KeepAliveEnd} from '../../server-core/client/lease-keeper.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
@@ -141,6 +142,8 @@ export class Driver {
     this.time.enter();
     return this.unlessOmitted(input, () => {
       this.journal.push({...this.time.moment(), input});
+      const note = noteOfInput(this.port.nowUs(), input);
+      if (note !== undefined) this.port.recorder.event(note);
       if (this.exceedsLimit()) this.onLimit?.(tooManyCalls(this.step ?? userLine()));
       const handler = this.handlers[input.do as K] as (input: Of<K>) => Results[K];
       return handler(input);

@@ -195,9 +195,9 @@ export class CaseFaults {
     const effect: Effect = applyFault(faultOf(kind), targets, {port, members: this.members, clientHosts});
     const id = this.count++;
     this.active.set(id, () => {
-      effect.lift();
-      const {detail} = effect;
-      const event = {atUs, untilUs: port.nowUs(), fault: kind.kind, members: [...targets], detail};
+      const {lift, ...settings} = effect;
+      lift();
+      const event = {atUs, untilUs: port.nowUs(), fault: kind.kind, members: [...targets], ...settings};
       port.recorder.event({kind: 'fault', ...event});
     });
     if (durationUs !== undefined) port.at(atUs + durationUs, () => this.end(id));

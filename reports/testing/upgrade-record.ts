@@ -1,5 +1,7 @@
 // reports/testing/upgrade-record.ts: a small record of an operator's work: m3 is upgraded and exits, m1 is removed, m4 joins.
+
 import type {MemberSnapshot} from '../../history/cluster-log.ts';
+import {noteOf, stepNote} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {RecordedSteps} from '../page-steps.ts';
 import {put, recordOf} from './sample-record.ts';
@@ -43,17 +45,17 @@ export const upgradeRecord = (): RunRecord =>
       {kind: 'role', atUs: 500_000, member: 'm2', role: 'leader', term: 2},
       {kind: 'role', atUs: 500_000, member: 'm3', role: 'follower', term: 2},
       {kind: 'note', atUs: 600_000, member: 'm2', text: 'start of a compaction: a note that is no step'},
-      {kind: 'note', atUs: 2_000_000, member: 'm1', text: 'remove m1'},
+      stepNote(2_000_000, 'm1', {kind: 'remove', member: 'm1'}),
       {kind: 'stop', atUs: 2_100_000, member: 'm1', how: 'stop'},
-      {kind: 'note', atUs: 3_000_000, member: 'm4', text: 'add m4 (3.5.19, learner)'},
-      {kind: 'note', atUs: 4_000_000, member: 'm4', text: 'start m4'},
+      stepNote(3_000_000, 'm4', {kind: 'add', member: 'm4', release: '3.5.19', learner: true}),
+      stepNote(4_000_000, 'm4', {kind: 'start', member: 'm4'}),
       {kind: 'start', atUs: 4_000_000, member: 'm4', release: '3.5.19'},
       {kind: 'role', atUs: 4_100_000, member: 'm4', role: 'learner', term: 2},
-      {kind: 'note', atUs: 4_100_000, member: 'm4', text: 'installed a snapshot at index 7'},
-      {kind: 'note', atUs: 5_000_000, member: 'operator', text: 'wait 1000 ms'},
+      noteOf(4_100_000, 'm4', {kind: 'snapshot-installed', index: 7}),
+      stepNote(5_000_000, 'operator', {kind: 'wait', us: 1_000_000}),
       {kind: 'stop', atUs: 8_000_000, member: 'm3', how: 'stop'},
-      {kind: 'note', atUs: 8_000_000, member: 'm3', text: 'replace-binary m3 by 3.6.14'},
-      {kind: 'note', atUs: 8_990_000, member: 'm3', text: 'start m3'},
+      stepNote(8_000_000, 'm3', {kind: 'replace-binary', member: 'm3', release: '3.6.14'}),
+      stepNote(8_990_000, 'm3', {kind: 'start', member: 'm3'}),
       {kind: 'start', atUs: 8_990_000, member: 'm3', release: '3.6.14'},
       {kind: 'stop', atUs: EXIT_US, member: 'm3', how: 'panic', message: 'too many learners'},
     ],

@@ -153,6 +153,6 @@ export class V2ApplyLoop {
     raft.applied(index);
     env.trace.mark('snapshot: installed');
     config.observer?.installed(index, NO_KEYS.digest, NO_KEYS.currentRevision);
-    config.observer?.noted(`installed a snapshot at index ${index}`);
+    config.observer?.finishedSnapshot(index);
   }
 }

@@ -432,6 +432,6 @@ export class ApplyLoop {
     if (consistentIndex.index === index) {
       config.observer?.installed(index, () => applier.store.stateDigest(), applier.store.currentRevision);
     }
-    config.observer?.noted(`installed a snapshot at index ${index}`);
+    config.observer?.finishedSnapshot(index);
   }
 }

@@ -30,6 +30,8 @@ export interface ServerObserver {
   readonly applied: (entry: Entry, stateDigest: () => string, store: ObservedStore) => void;
   /** The store was replaced by a received snapshot. */
   readonly installed: (snapshotIndex: number, stateDigest: () => string, revision: number) => void;
+  /** The member continues after a received snapshot, also if its store has another index. */
+  readonly finishedSnapshot: (snapshotIndex: number) => void;
   /** The leader begins to send a snapshot. */
   readonly sendsSnapshot: (to: MemberId) => void;
   /** Something worth a line in the run's timeline. */

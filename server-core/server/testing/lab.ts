@@ -98,6 +98,7 @@ export class Lab {
         executed: () => undefined,
         applied: () => undefined,
         installed: () => undefined,
+        finishedSnapshot: (index) => this.notes.push(`${name} installed a snapshot at index ${index}`),
         sendsSnapshot: () => undefined,
         noted: (text) => this.notes.push(`${name} ${text}`),
       },

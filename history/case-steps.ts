@@ -1,0 +1,80 @@
+// history/case-steps.ts: the inputs of a case that are steps of the operator. library/case/inputs.ts declares the inputs.
+import {addressOf, hostOf} from '../base/address.ts';
+import {stepNote} from './notes.ts';
+import type {OperatorStep, OperatorStepKind} from './operator-step.ts';
+import type {Note} from './timeline.ts';
+
+/** The parts of an input that are read here. */
+export interface CaseInput {
+  readonly do: string;
+  readonly member?: string;
+  readonly signal?: string;
+  readonly method?: string;
+  readonly spec?: object;
+  readonly change?: {readonly kind: string; readonly peerUrl: string};
+}
+
+const SIGNALS: Readonly<Record<string, OperatorStepKind>> = {
+  SIGTERM: 'stop',
+  SIGKILL: 'kill',
+  SIGSTOP: 'pause',
+  SIGCONT: 'continue',
+};
+
+const CHANGES: Readonly<Record<string, OperatorStep>> = {
+  add: {kind: 'add', learner: false},
+  'add-learner': {kind: 'add', learner: true},
+  promote: {kind: 'promote'},
+  remove: {kind: 'remove'},
+  update: {kind: 'update-peer-url'},
+};
+
+/** Calls that change no member and no user. */
+const READS = new Set(['MemberList', 'Status', 'Hash', 'HashKV', 'Authenticate', 'AuthStatus']);
+const CHANGING_SERVICES = /\.(Cluster|Maintenance|Auth)\/(\w+)$/;
+
+/** Undefined: the input is no step. The start of the initial members is none. */
+export function noteOfInput(atUs: number, input: CaseInput): Note | undefined {
+  const step = atUs === 0 ? undefined : stepOf(input);
+  return step && stepNote(atUs, input.member ?? step.member, step);
+}
+
+function stepOf({
+  do: action,
+  member = '',
+  signal = '',
+  method = '',
+  spec,
+  change,
+}: CaseInput): OperatorStep | undefined {
+  const {release, noTtl, withV3}: Pick<OperatorStep, 'release' | 'noTtl' | 'withV3'> = spec ?? {};
+  switch (action) {
+    case 'start':
+    case 'restore':
+      return {kind: action, member, release};
+    case 'signal':
+      return SIGNALS[signal] && {kind: SIGNALS[signal], member};
+    case 'power-off':
+    case 'put-data':
+      return {kind: action, member};
+    case 'save-snapshot':
+      return {kind: 'snapshot-save', member};
+    case 'backup':
+      return {kind: 'backup-save', member, withV3};
+    case 'migrate':
+      return {kind: action, members: [member], noTtl};
+    case 'change-member': {
+      // The host of a peer URL is the machine, which has the name of its member.
+      const step = CHANGES[change?.kind ?? ''];
+      return step && {...step, member: hostOf(addressOf(change?.peerUrl ?? ''))};
+    }
+    case 'wait-healthy':
+      return {kind: action};
+    case 'call': {
+      const [, service, name] = CHANGING_SERVICES.exec(method) ?? [];
+      return name === undefined || READS.has(name) ? undefined : {kind: action, service, method: name};
+    }
+    default:
+      return undefined;
+  }
+}

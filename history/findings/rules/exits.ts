@@ -1,0 +1,41 @@
+// history/findings/rules/exits.ts: the rules for processes that ended on their own: members, and programs of the tester.
+import {rule} from '../rule.ts';
+
+interface Exit {
+  readonly member: string;
+  readonly error: string;
+}
+
+interface OnHost {
+  readonly host: string;
+}
+
+export const EXIT_RULES = {
+  /** `said`: the last words, with what the simulation puts before them. */
+  'member-exited': rule(
+    'panic',
+    ({member, error, said = error}: Exit & {readonly release: string | undefined; readonly said?: string}) =>
+      `${member} exited unexpectedly: ${said}`,
+  ),
+  'program-failed': rule(
+    'simulator',
+    ({host, thrown}: OnHost & {readonly thrown: string}) => `the program on ${host} failed: ${thrown}`,
+    'error',
+  ),
+  'client-stopped-early': rule(
+    'simulator',
+    ({host}: OnHost) => `the client on ${host} stopped before the end of the run`,
+    'error',
+  ),
+  'port-taken': rule(
+    'simulator',
+    ({member, error}: Exit) => `another program has taken a port of ${member} (${error}); repeat the run`,
+    'error',
+  ),
+  'signal-from-outside': rule(
+    'simulator',
+    ({member, signal}: {readonly member: string; readonly signal: string}) =>
+      `${member} got ${signal} from another program, or from the kernel for lack of memory; repeat the run`,
+    'error',
+  ),
+};

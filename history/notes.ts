@@ -1,0 +1,42 @@
+// history/notes.ts: notes of the timeline that code reads. A writer gives the data, and the text for people is made here.
+import {describeStep, type OperatorStep, recordedStep} from './operator-step.ts';
+import type {Note, NoteAbout, TimelineEvent} from './timeline.ts';
+
+/** The notes that are about no member have one of these names. */
+export const OPERATOR = 'operator';
+export const NEMESIS = 'nemesis';
+
+function textOf(about: NoteAbout): string {
+  switch (about.kind) {
+    case 'step':
+      return `${about.isInner === true ? 'within the step: ' : ''}${describeStep(about.step)}`;
+    case 'snapshot-installed':
+      return `installed a snapshot at index ${about.index}`;
+    case 'idle-fault':
+      return `fault without effect: ${about.reason}`;
+  }
+}
+
+export const noteOf = (atUs: number, member: string, about: NoteAbout): Note => ({
+  kind: 'note',
+  atUs,
+  member,
+  text: textOf(about),
+  about,
+});
+
+/** A step begins. `member`: the one that it is about, if any. `isInner`: it is a part of another step, and so not in the plan. */
+export const stepNote = (atUs: number, member: string | undefined, step: OperatorStep, isInner = false): Note =>
+  noteOf(atUs, member ?? OPERATOR, {kind: 'step', step: recordedStep(step), ...(isInner ? {isInner} : {})});
+
+type NoteOfKind<Kind extends NoteAbout['kind']> = Note & {readonly about: Extract<NoteAbout, {kind: Kind}>};
+
+export const isNoteAbout = <Kind extends NoteAbout['kind']>(
+  event: TimelineEvent,
+  kind: Kind,
+): event is NoteOfKind<Kind> => event.kind === 'note' && event.about?.kind === kind;
+
+export const notesAbout = <Kind extends NoteAbout['kind']>(
+  timeline: readonly TimelineEvent[],
+  kind: Kind,
+): NoteOfKind<Kind>[] => timeline.filter((event) => isNoteAbout(event, kind));

@@ -1,0 +1,39 @@
+// history/timeline-schema.ts: the events of timeline.ts in a run record.
+import {z} from 'zod';
+import {operatorStepSchema} from './operator-step.ts';
+
+const count = z.int().min(0);
+const atUs = z.int().min(0);
+const member = z.string();
+const role = z.enum(['follower', 'pre-candidate', 'candidate', 'leader', 'learner']);
+
+const noteAbout = z.discriminatedUnion('kind', [
+  z.strictObject({kind: z.literal('step'), step: operatorStepSchema, isInner: z.boolean().optional()}),
+  z.strictObject({kind: z.literal('snapshot-installed'), index: count}),
+  z.strictObject({kind: z.literal('idle-fault'), reason: z.string()}),
+]);
+
+export const timelineEventSchema = z.discriminatedUnion('kind', [
+  z.strictObject({kind: z.literal('start'), atUs, member, release: z.string()}),
+  z.strictObject({
+    kind: z.literal('stop'),
+    atUs,
+    member,
+    how: z.enum(['kill', 'power-off', 'panic', 'stop']),
+    message: z.string().optional(),
+    lastWords: z.string().optional(),
+  }),
+  z.strictObject({kind: z.literal('role'), atUs, member, role, term: count}),
+  z.strictObject({
+    kind: z.literal('fault'),
+    atUs,
+    untilUs: atUs.optional(),
+    fault: z.string(),
+    members: z.array(member),
+    detail: z.string(),
+    failpoint: z.strictObject({name: z.string(), how: z.string(), afterHits: count}).optional(),
+    partition: z.strictObject({shape: z.string(), clientsToo: z.boolean()}).optional(),
+  }),
+  z.strictObject({kind: z.literal('phase'), atUs, phase: z.enum(['safety', 'heal', 'liveness'])}),
+  z.strictObject({kind: z.literal('note'), atUs, member, text: z.string(), about: noteAbout.optional()}),
+]);
