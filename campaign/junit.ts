@@ -1,6 +1,6 @@
 // campaign/junit.ts: a campaign as JUnit XML for CI systems: a suite for each scenario, a case for each run that is not ok.
 import {counted} from '../reports/format.ts';
-import type {CampaignSummary, CauseOf, Failure, LinesOf, ScenarioSummary} from './summary.ts';
+import type {CampaignSummary, CauseOf, FailedSeed, LinesOf, ScenarioSummary} from './summary.ts';
 
 /** What is known about causes. */
 export interface Causes {
@@ -11,7 +11,7 @@ export interface Causes {
 /** The XML text. `reproduce` returns the command that repeats a failure. Violations with the same cause are one case, with a name that stays. */
 export function junitXml(
   summary: CampaignSummary,
-  reproduce: (failure: Failure) => string,
+  reproduce: (failure: FailedSeed) => string,
   {causeOf = () => undefined, linesOf = () => undefined}: Causes = {},
 ): string {
   const suites = summary.scenarios.map((row) => {
@@ -38,21 +38,21 @@ export function junitXml(
 const ELEMENTS = {violation: 'failure', error: 'error', unknown: 'skipped'} as const;
 const PLURALS = {violation: 'violations', error: 'errors', unknown: 'unknown verdicts'} as const;
 
-function testCase({scenario, seed, verdict, check, message, seconds}: Failure, reproduce: string): string {
+function testCase({scenario, seed, verdict, check, message, seconds}: FailedSeed, reproduce: string): string {
   const name = `seed ${seed}: ${check}`;
   return caseXml({scenario, name, seconds}, ELEMENTS[verdict], {type: check, message, text: reproduce});
 }
 
 /** One case for each cause. */
 function causeCases(
-  failures: readonly Failure[],
+  failures: readonly FailedSeed[],
   {causeOf, linesOf}: {readonly causeOf: CauseOf; readonly linesOf: LinesOf},
-  reproduce: (failure: Failure) => string,
+  reproduce: (failure: FailedSeed) => string,
 ): string[] {
   const causes = new Set(failures.flatMap((failure) => causeOf(failure) ?? []));
   return [...causes].map((name) => {
     const own = failures.filter((failure) => causeOf(failure) === name);
-    const [{scenario, check, message}] = own as [Failure];
+    const [{scenario, check, message}] = own as [FailedSeed];
     const seconds = own.reduce((sum, one) => sum + one.seconds, 0);
     const lines = linesOf(name) ?? [];
     const text = [...lines, ...own.map(reproduce)].join('\n');
@@ -63,7 +63,7 @@ function causeCases(
 }
 
 /** The summary keeps a limited number of failures; the others are one case for each verdict. */
-function unlistedCases({scenario, ...row}: ScenarioSummary, failures: readonly Failure[]): string[] {
+function unlistedCases({scenario, ...row}: ScenarioSummary, failures: readonly FailedSeed[]): string[] {
   return (['violation', 'error', 'unknown'] as const).flatMap((verdict) => {
     const count = row[`${verdict}Count`] - failures.filter((failure) => failure.verdict === verdict).length;
     if (count <= 0) return [];
@@ -80,7 +80,7 @@ function acceptedCases({scenario, acceptedCount}: ScenarioSummary): string[] {
 }
 
 /** All runs that are ok as one case. Without any run, that is no success. */
-function restCases({scenario, runCount, okCount, seconds}: ScenarioSummary, failures: readonly Failure[]): string[] {
+function restCases({scenario, runCount, okCount, seconds}: ScenarioSummary, failures: readonly FailedSeed[]): string[] {
   if (runCount === 0) {
     const message = 'the campaign ended before the first run of this scenario';
     return [caseXml({scenario, name: 'no seed was run'}, 'skipped', {type: 'not run', message, text: ''})];

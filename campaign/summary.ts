@@ -33,7 +33,7 @@ export interface ScenarioSummary extends Mutable<Availability> {
 }
 
 /** A run that is not ok. */
-export interface Failure {
+export interface FailedSeed {
   readonly scenario: string;
   readonly seed: number;
   /** Absent if the run did not finish. */
@@ -50,7 +50,7 @@ export interface Failure {
 }
 
 /** The cause of a failed run, if experiments found one. */
-export type CauseOf = (failure: Failure) => string | undefined;
+export type CauseOf = (failure: FailedSeed) => string | undefined;
 
 /** The explanation of a cause in lines; undefined: there was no time for it. */
 export type LinesOf = (cause: string) => readonly string[] | undefined;
@@ -62,7 +62,7 @@ const KEPT_MAX = 100;
 
 export class CampaignSummary {
   private readonly byScenario = new Map<string, ScenarioSummary>();
-  private readonly kept = new Map<string, Failure[]>();
+  private readonly kept = new Map<string, FailedSeed[]>();
   private readonly markCounts = new Map<string, number>();
   private readonly digests: Map<string, string> | undefined;
 
@@ -118,7 +118,7 @@ export class CampaignSummary {
     if (verdict !== 'ok' && !isAccepted) this.keep({...headOf(result), verdict, saved});
   }
 
-  private keep(failure: Failure): void {
+  private keep(failure: FailedSeed): void {
     const name = `${failure.scenario} ${failure.verdict}`;
     const list = this.kept.get(name) ?? [];
     this.kept.set(name, list);
@@ -156,7 +156,7 @@ export class CampaignSummary {
   }
 
   /** The first failures by verdict, scenario and seed. */
-  get failures(): readonly Failure[] {
+  get failures(): readonly FailedSeed[] {
     const scenarios = [...this.byScenario.keys()];
     return VERDICTS.flatMap((verdict) => scenarios.flatMap((name) => this.kept.get(`${name} ${verdict}`) ?? []));
   }
@@ -182,7 +182,7 @@ const BY_NUMBER = new Intl.Collator('en', {numeric: true});
 
 const inOrder = (releases: readonly string[]): string[] => [...new Set(releases)].sort(BY_NUMBER.compare);
 
-function headOf(result: JobResult): Omit<Failure, 'verdict' | 'saved'> {
+function headOf(result: JobResult): Omit<FailedSeed, 'verdict' | 'saved'> {
   const {scenario, seed, releases, digest, seconds, eventCount} = result;
   return {scenario, seed, releases, digest, seconds, eventCount, ...decidingFinding(result)};
 }

@@ -1,15 +1,13 @@
 // cli/data-dir-inspect.ts: `etcdsim data-dir inspect <dir>`: prints the same facts as `etcdutl snapshot status` and
 // etcd-dump-logs. Standard error gets the damage (file, offset, reason) and what etcd will do on such a directory; then the exit code is 1.
 
-import {DamagedDir, damagedLines, damageText, startsOn} from '../etcd-files/damaged-dir.ts';
-import {readDataFiles, stepsWith} from '../etcd-files/data-dir-files.ts';
-import {KIND_TEXT, NO_FILES, notDataDir} from '../etcd-files/data-dir-place.ts';
+import {damagedLines, damageText} from '../etcd-files/damaged-dir.ts';
+import {KIND_TEXT} from '../etcd-files/data-dir-place.ts';
+import {inspectData} from '../etcd-files/inspect-data.ts';
 import {shortId} from '../server-core/datadir/db-content.ts';
 import type {DbReport, Inspection} from '../server-core/datadir/inspect.ts';
-import {inspectFiles, kindOf} from '../server-core/datadir/inspect.ts';
 import {describeEntry} from '../server-core/datadir/request-text.ts';
 import type {WalDump} from '../server-core/datadir/wal-dump.ts';
-import {PLAYED, releaseOfDir} from './data-dir-import.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
 import {tableLines} from './table.ts';
 
@@ -22,21 +20,17 @@ export interface InspectArguments {
 /** Prints the contents; returns the exit code. */
 export function dataDirInspectCommand(path: string, {json = false, full = false}: InspectArguments): number {
   const bytesMax = full ? Number.POSITIVE_INFINITY : undefined;
-  const {root, files} = readDataFiles(path);
-  const kind = kindOf(files, root);
-  if (kind === undefined) throw notDataDir(path, NO_FILES);
-  const inspection = inspectFiles(files, kind, root, stepsWith(path, files));
+  const {inspection, damagedDir} = inspectData(path);
   if (json) console.log(JSON.stringify(jsonOf(path, inspection, bytesMax)));
   else for (const line of textLines(path, inspection, bytesMax)) console.log(line);
   const {damages} = inspection;
   if (damages.length === 0) return EXIT_OK;
-  if (kind !== 'data-dir') {
+  const damaged = damagedDir();
+  if (damaged === undefined) {
     for (const damage of damages) console.error(`etcdsim: ${damageText(damage)}`);
     return EXIT_INPUT;
   }
-  const release = releaseOfDir(inspection);
-  const starts = startsOn({root, files}, release === undefined ? Object.values(PLAYED) : [release]);
-  for (const line of damagedLines(new DamagedDir(path, starts, damages))) console.error(line);
+  for (const line of damagedLines(damaged)) console.error(line);
   return EXIT_VIOLATION;
 }
 

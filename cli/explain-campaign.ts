@@ -5,7 +5,7 @@ import {causesOf, slugOf, titleOf} from '../campaign/causes/causes.ts';
 import {conditionOf} from '../campaign/causes/condition.ts';
 import {decidingFinding} from '../campaign/job.ts';
 import {runFolder} from '../campaign/run-folder.ts';
-import type {CampaignSummary, CauseOf, Failure, LinesOf} from '../campaign/summary.ts';
+import type {CampaignSummary, CauseOf, FailedSeed, LinesOf} from '../campaign/summary.ts';
 import type {ExplainedGroup} from '../reports/campaign-page.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
@@ -24,8 +24,8 @@ export interface CampaignToExplain {
   readonly summary: CampaignSummary;
   readonly out: string;
   /** How a run was started. */
-  readonly startOf: (run: Failure) => RunsStarted;
-  readonly reproduce: (run: Failure) => string;
+  readonly startOf: (run: FailedSeed) => RunsStarted;
+  readonly reproduce: (run: FailedSeed) => string;
   /** The seeds of each scenario; undefined: not all of them were run. */
   readonly seeds: {readonly first: number; readonly last: number} | undefined;
   /** The user wants it to end. */
@@ -81,7 +81,7 @@ export function explanations(causes: readonly ExplainedCause[]): LinesOf {
 }
 
 /** The message of each run that belongs to its cause. */
-export function causeMessages(causes: readonly ExplainedCause[]): (failure: Failure) => string {
+export function causeMessages(causes: readonly ExplainedCause[]): (failure: FailedSeed) => string {
   return (failure) => {
     const finding = causes.find(({runs}) => runs.includes(failure))?.findings.get(failure);
     return finding === undefined
@@ -150,13 +150,13 @@ function linesOf(cause: ExplainedCause, campaign: CampaignToExplain): string[] {
 }
 
 /** Runs of another scenario than that of `first` have its name. */
-function seedsText(runs: readonly Failure[], first: Failure): string {
+function seedsText(runs: readonly FailedSeed[], first: FailedSeed): string {
   const names = runs.map(({scenario, seed}) => (scenario === first.scenario ? `${seed}` : `${scenario} ${seed}`));
   return `${names.slice(0, SEEDS_SHOWN).join(' ')}${names.length > SEEDS_SHOWN ? ' …' : ''}`;
 }
 
 /** What the fix of a known bug does to the runs of its group. A run of an old release can have several bugs. */
-function fixedLines({failure, runs, passed, findings}: ExplainedCause, first: Failure): string[] {
+function fixedLines({failure, runs, passed, findings}: ExplainedCause, first: FailedSeed): string[] {
   if (failure?.cure?.kind !== 'fixes' || !findings.has(first)) return [];
   const left = runs.filter((run) => !passed.has(run));
   if (left.length > 0) return [`  these runs can have other failures too: ${seedsText(left, first)}`];

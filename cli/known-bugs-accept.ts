@@ -6,7 +6,7 @@ import {decodeRunRecord} from '../history/record-text.ts';
 import {EXIT_OK} from './exit-code.ts';
 
 /** Runs the command. */
-export function errataAcceptCommand(path: string): number {
+export function knownBugsAcceptCommand(path: string): number {
   const record = decodeRunRecord(readText(path), path);
   if (record.verdict !== 'violation') throw new InputError(`${path}: this run did not fail`);
   if (record.plant !== undefined)

@@ -9,7 +9,7 @@ import {knownBug} from './known-bugs-cases.ts';
 import {repeatAndTell} from './repeat.ts';
 
 /** Runs the command: 0 if a known bug explains the failure, 1 if none does, 3 if the failure is not found again. */
-export async function errataCauseCommand(path: string, {json = false}: {readonly json?: boolean}): Promise<number> {
+export async function knownBugsCauseCommand(path: string, {json = false}: {readonly json?: boolean}): Promise<number> {
   const recorded = decodeRunRecord(readText(path), path);
   if (recorded.verdict !== 'violation') throw new InputError(`${path}: this run did not fail`);
   const {record, repeated} = await repeatAndTell(recorded, path, {runsCode: true});

@@ -8,7 +8,7 @@ import type {RunArguments} from './run-command.ts';
 import {runCommand} from './run-command.ts';
 
 /** Runs the command, with the output and the exit codes of `etcdsim run`. */
-export async function errataFindCommand(
+export async function knownBugsFindCommand(
   text: string,
   given: Pick<RunArguments, 'release' | 'seeds' | 'jobs' | 'json'>,
 ): Promise<number> {

@@ -12,7 +12,13 @@ const LINE_WIDTH = 100;
 const LABEL_WIDTH = 12;
 
 /** Lists the bugs: all, or those of one release. */
-export function errataCommand({json = false, release}: {readonly json?: boolean; readonly release?: string}): number {
+export function knownBugsCommand({
+  json = false,
+  release,
+}: {
+  readonly json?: boolean;
+  readonly release?: string;
+}): number {
   const wanted = release === undefined ? undefined : releaseNamed(release, '--release', 'v2-and-v3');
   const bugs = [...KNOWN_BUGS].filter(
     ([id, {releases}]) => wanted === undefined || releasesIn(releases, id).includes(wanted),
@@ -34,7 +40,7 @@ function releasesText({releases, isOpen, isByDesign}: KnownBug): string {
 }
 
 /** Explains one bug. */
-export async function errataShowCommand(text: string, {json = false}: {readonly json?: boolean}): Promise<number> {
+export async function knownBugsShowCommand(text: string, {json = false}: {readonly json?: boolean}): Promise<number> {
   const report = await reportWithCase(text);
   if (report !== undefined) return showReport(report, json);
   const id = bugId(text);

@@ -4,7 +4,7 @@ import type {Exits} from './data-dir-program.ts';
 import {jobsOption} from './options.ts';
 
 /** Adds the command. */
-export function addErrata(program: Command, exits: Exits): void {
+export function addKnownBugs(program: Command, exits: Exits): void {
   const knownBugs = program
     .command('known-bugs')
     .alias('errata')
@@ -12,7 +12,7 @@ export function addErrata(program: Command, exits: Exits): void {
     .option('--release <x.y.z>', 'only those of this release')
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim known-bugs find 15271 --release 3.5.7')
-    .action(exits(async (given) => (await import('./known-bugs-list.ts')).errataCommand(given)));
+    .action(exits(async (given) => (await import('./known-bugs-list.ts')).knownBugsCommand(given)));
   knownBugs
     .command('show')
     .description('explain one bug')
@@ -20,7 +20,7 @@ export function addErrata(program: Command, exits: Exits): void {
     .option('--json', 'print one JSON document')
     .action(
       exits(async (id: string, _given, command: Command) =>
-        (await import('./known-bugs-list.ts')).errataShowCommand(id, command.optsWithGlobals()),
+        (await import('./known-bugs-list.ts')).knownBugsShowCommand(id, command.optsWithGlobals()),
       ),
     );
   knownBugs
@@ -33,7 +33,7 @@ export function addErrata(program: Command, exits: Exits): void {
     .option('--json', 'print one JSON document')
     .action(
       exits(async (id: string, _given, command: Command) =>
-        (await import('./known-bugs-find.ts')).errataFindCommand(id, command.optsWithGlobals()),
+        (await import('./known-bugs-find.ts')).knownBugsFindCommand(id, command.optsWithGlobals()),
       ),
     );
   knownBugs
@@ -45,7 +45,7 @@ export function addErrata(program: Command, exits: Exits): void {
     .option('--json', 'print one JSON document')
     .action(
       exits(async (path: string, _given, command: Command) =>
-        (await import('./known-bugs-cause.ts')).errataCauseCommand(path, command.optsWithGlobals()),
+        (await import('./known-bugs-cause.ts')).knownBugsCauseCommand(path, command.optsWithGlobals()),
       ),
     );
   knownBugs
@@ -54,7 +54,7 @@ export function addErrata(program: Command, exits: Exits): void {
       'print the lines that make `run --accept FILE` accept the failure of a run: hashes, which show nothing',
     )
     .argument('<run.json>')
-    .action(exits(async (path: string) => (await import('./known-bugs-accept.ts')).errataAcceptCommand(path)));
+    .action(exits(async (path: string) => (await import('./known-bugs-accept.ts')).knownBugsAcceptCommand(path)));
   knownBugs
     .command('verify')
     .description('run the cases on every release and check that each fails exactly where etcd has the bug')
@@ -67,7 +67,7 @@ export function addErrata(program: Command, exits: Exits): void {
     .option('--json', 'print one JSON document')
     .action(
       exits(async (ids: string[], _given, command: Command) =>
-        (await import('./known-bugs-verify.ts')).errataVerifyCommand(ids, command.optsWithGlobals()),
+        (await import('./known-bugs-verify.ts')).knownBugsVerifyCommand(ids, command.optsWithGlobals()),
       ),
     );
 }

@@ -10,7 +10,7 @@ import {trackRecordPage} from './known-bugs-track-record.ts';
 import {parseSeeds} from './values.ts';
 
 /** Options as typed by the user. */
-export interface ErrataVerifyGiven {
+export interface KnownBugsVerifyGiven {
   readonly all?: boolean;
   readonly releases?: string;
   readonly jobs?: string;
@@ -20,7 +20,7 @@ export interface ErrataVerifyGiven {
 }
 
 /** Runs the command: 0 if every case fails in exactly the releases with the bug, else 1. */
-export async function errataVerifyCommand(texts: readonly string[], given: ErrataVerifyGiven): Promise<number> {
+export async function knownBugsVerifyCommand(texts: readonly string[], given: KnownBugsVerifyGiven): Promise<number> {
   const {all = false, write = false, releases} = given;
   if (texts.length === 0 && !all)
     throw new InputError('known-bugs verify: no bug given: pass ids (see `etcdsim known-bugs`) or --all');

@@ -7,11 +7,11 @@ import {InputError} from '../base/input-error.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import {runCaseFile} from '../library/case/run-file.ts';
 import {caseOf} from './known-bugs-cases.ts';
-import {errataCauseCommand} from './known-bugs-cause.ts';
-import {errataFindCommand} from './known-bugs-find.ts';
-import {errataCommand, errataShowCommand} from './known-bugs-list.ts';
+import {knownBugsCauseCommand} from './known-bugs-cause.ts';
+import {knownBugsFindCommand} from './known-bugs-find.ts';
+import {knownBugsCommand, knownBugsShowCommand} from './known-bugs-list.ts';
 import {trackRecordPage} from './known-bugs-track-record.ts';
-import {errataVerifyCommand} from './known-bugs-verify.ts';
+import {knownBugsVerifyCommand} from './known-bugs-verify.ts';
 
 /** Plans and cases take it from the record. */
 const RELEASE = {path: 'cluster.release', value: '3.5.7'};
@@ -43,18 +43,18 @@ afterEach(() => {
 });
 
 test('the list names the bugs with their releases, all or those of one release', async () => {
-  const {code, text} = await run(() => errataCommand({}));
+  const {code, text} = await run(() => knownBugsCommand({}));
   expect(code).toBe(0);
   expect(text).toMatch(/^15271 {2,}A watch repeats old events after its member has received a snapshot$/m);
   expect(text).toContain('3.5.0-3.5.7');
   const idsOf = async (release: string): Promise<string[]> =>
-    JSON.parse((await run(() => errataCommand({json: true, release}))).text).map(({id}: {id: string}) => id);
+    JSON.parse((await run(() => knownBugsCommand({json: true, release}))).text).map(({id}: {id: string}) => id);
   expect(await idsOf('3.5.7')).toContain('15271');
   expect(await idsOf('3.5.8')).not.toContain('15271');
 });
 
 test('an explanation says who is affected, what to do, and which case shows it', async () => {
-  const {code, text} = await run(() => errataShowCommand('20418', {}));
+  const {code, text} = await run(() => knownBugsShowCommand('20418', {}));
   expect(code).toBe(0);
   expect(text).toContain('releases    3.4.20-3.4.41, 3.5.0-3.5.27, 3.6.0-3.6.8');
   expect(text).toContain('what to do  Upgrade to 3.4.42, 3.5.28, 3.6.9 or newer.');
@@ -67,7 +67,7 @@ test('the cause of a failed run is found by repeating it with single bugs fixed'
   const path = join(folder, 'run.json');
   const record = await runCaseFile(caseOf('15271'), {seed: 1, release: '3.5.7', overrides: [RELEASE]});
   writeFileSync(path, encodeRunRecord(record));
-  const {code, text} = await run(() => errataCauseCommand(path, {}));
+  const {code, text} = await run(() => knownBugsCauseCommand(path, {}));
   expect([code, text]).toEqual([
     0,
     expect.stringMatching(/^known bug 15271: .*\n\d+ runs with other seeds: 6 fail in this way, none with the fix$/),
@@ -75,10 +75,10 @@ test('the cause of a failed run is found by repeating it with single bugs fixed'
 });
 
 test('verify shows where a bug is, and writes it into the track record', async () => {
-  const {code, text} = await run(() => errataVerifyCommand(['14370'], {releases: '3.5.4, 3.5.5'}));
+  const {code, text} = await run(() => knownBugsVerifyCommand(['14370'], {releases: '3.5.4, 3.5.5'}));
   expect(code).toBe(0);
   expect(text).toMatch(/ {2}fails {3}3\.5\.4: linearizability: .*\n {2}passes {2}3\.5\.5$/);
-  const {text: json} = await run(() => errataVerifyCommand(['14370'], {releases: '3.5.4, 3.5.5', json: true}));
+  const {text: json} = await run(() => knownBugsVerifyCommand(['14370'], {releases: '3.5.4, 3.5.5', json: true}));
   const page = trackRecordPage(JSON.parse(json));
   expect(page).toMatch(
     /\| \[#14370: .*\]\(\.\.\/scenarios\/cases\/.*-14370\.case\.ts\) \| 3\.5\.4 \| linearizability: /,
@@ -86,17 +86,17 @@ test('verify shows where a bug is, and writes it into the track record', async (
 });
 
 test.each([
-  [() => errataShowCommand('1', {}), "no known bug '1'; similar ids: 10"],
+  [() => knownBugsShowCommand('1', {}), "no known bug '1'; similar ids: 10"],
   [
-    () => errataFindCommand('18089', {release: '3.5.99'}),
+    () => knownBugsFindCommand('18089', {release: '3.5.99'}),
     "--release: this etcdsim has no etcd release '3.5.99'; the nearest is",
   ],
-  [() => errataFindCommand('18089', {release: '2.3.8'}), 'etcd 2.3.8 has no v3 API'],
-  [() => errataFindCommand('18089', {seeds: '9..1'}), '--seeds 9..1: the last seed is below the first'],
-  [() => errataVerifyCommand([], {}), 'no bug given: pass ids (see `etcdsim known-bugs`) or --all'],
-  [() => errataVerifyCommand(['18089'], {all: true}), 'not both'],
-  [() => errataVerifyCommand(['18089'], {write: true}), '--write needs --all'],
-  [() => errataVerifyCommand(['18089'], {releases: '9.9'}), '--releases'],
+  [() => knownBugsFindCommand('18089', {release: '2.3.8'}), 'etcd 2.3.8 has no v3 API'],
+  [() => knownBugsFindCommand('18089', {seeds: '9..1'}), '--seeds 9..1: the last seed is below the first'],
+  [() => knownBugsVerifyCommand([], {}), 'no bug given: pass ids (see `etcdsim known-bugs`) or --all'],
+  [() => knownBugsVerifyCommand(['18089'], {all: true}), 'not both'],
+  [() => knownBugsVerifyCommand(['18089'], {write: true}), '--write needs --all'],
+  [() => knownBugsVerifyCommand(['18089'], {releases: '9.9'}), '--releases'],
 ])('invalid input gives one line (%#)', async (command, text) => {
   expect(await errorOf(command)).toContain(text);
 });

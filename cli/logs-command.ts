@@ -2,7 +2,7 @@
 import {InputError} from '../base/input-error.ts';
 import {playRecord} from '../campaign/repeat-record.ts';
 import {readText} from '../cluster/files/files.ts';
-import type {LoggedLine} from '../cluster/simulated/simulated-cluster.ts';
+import type {LoggedLine} from '../cluster/simulated/simulated-options.ts';
 import {formatLogLine} from '../etcd-files/log-format.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';

@@ -4,8 +4,8 @@
 import {readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {expect, test} from 'vitest';
-import type {LoggedLine} from '../cluster/simulated/simulated-cluster.ts';
 import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
+import type {LoggedLine} from '../cluster/simulated/simulated-options.ts';
 import {DiskFault} from '../env/disk.ts';
 import {NIL_POINTER, ProgramPanic} from '../env/program-panic.ts';
 import {formatLogLine} from '../etcd-files/log-format.ts';

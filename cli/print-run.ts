@@ -4,7 +4,7 @@ import type {CampaignOutcome} from '../campaign/campaign.ts';
 import type {Job, JobResult} from '../campaign/job.ts';
 import {decidingFinding} from '../campaign/job.ts';
 import type {ResultStore, SavedRun} from '../campaign/result-store.ts';
-import type {CampaignSummary, Failure, ScenarioSummary} from '../campaign/summary.ts';
+import type {CampaignSummary, FailedSeed, ScenarioSummary} from '../campaign/summary.ts';
 import type {VerdictKind} from '../history/verdict.ts';
 import {isCasePath} from '../library/case/run-file.ts';
 import {availabilityText, counted, longDuration} from '../reports/format.ts';
@@ -72,7 +72,7 @@ export function runLines(result: JobResult, job: Job, saved: SavedRun | undefine
 
 /** An error of the simulator or the tester: one line with all that a report needs. */
 function errorLine(
-  {scenario, seed, message, saved}: Pick<Failure, 'scenario' | 'seed' | 'message' | 'saved'>,
+  {scenario, seed, message, saved}: Pick<FailedSeed, 'scenario' | 'seed' | 'message' | 'saved'>,
   reproduce: string,
 ): string {
   const trace = saved?.error === undefined ? '' : `; stack trace: ${saved.error}`;
@@ -95,7 +95,7 @@ export function campaignLines(
   outcome: CampaignOutcome,
   options: {
     readonly store: ResultStore;
-    readonly reproduce: (failure: Failure) => string;
+    readonly reproduce: (failure: FailedSeed) => string;
     readonly page: string | undefined;
     /** True: violations are omitted, because they follow by cause. */
     readonly isExplained?: boolean;
@@ -174,7 +174,7 @@ const releasesText = (releases: readonly string[]): string =>
   releases.length <= 2 ? releases.join(', ') : `${releases.length} from ${releases[0]} to ${releases.at(-1)}`;
 
 /** A failure in a list. */
-function failedRunLines(failure: Failure, reproduce: string): string[] {
+function failedRunLines(failure: FailedSeed, reproduce: string): string[] {
   const {scenario, seed, verdict, check, message, saved} = failure;
   if (verdict === 'error') return [errorLine(failure, reproduce)];
   const lines = [`${scenario} seed ${seed}: ${pc.bold(check)}: ${message}`];

@@ -7,7 +7,7 @@ import {addCases} from './case-program.ts';
 import {FORMATS, MODELS} from './check-names.ts';
 import {addReal} from './compat/real-program.ts';
 import {addDataDir} from './data-dir-program.ts';
-import {addErrata} from './known-bugs-program.ts';
+import {addKnownBugs} from './known-bugs-program.ts';
 import {jobsOption, listedOption, pathOptions} from './options.ts';
 import {withProgramName} from './program-name.ts';
 import {addRun} from './run-program.ts';
@@ -45,7 +45,7 @@ export function makeProgram(): Command {
   addReport(program);
   addCompare(program);
   addDataDir(program, exits);
-  addErrata(program, exits);
+  addKnownBugs(program, exits);
   addCases(program, exits);
   addDiskFaults(program);
   addReal(program, exits);

@@ -8,7 +8,7 @@ import {GUIDE_AHEAD, Guide} from '../campaign/guide.ts';
 import type {Job} from '../campaign/job.ts';
 import {ResultStore} from '../campaign/result-store.ts';
 import type {Stopper} from '../campaign/stopper.ts';
-import type {CauseOf, Failure, LinesOf} from '../campaign/summary.ts';
+import type {CauseOf, FailedSeed, LinesOf} from '../campaign/summary.ts';
 import {SCENARIOS} from '../scenarios/catalog.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {cpuSeconds} from './cpu-time.ts';
@@ -97,7 +97,7 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
     summary,
     out: store.out,
     reproduce,
-    startOf: (run: Failure) => ({...base, overrides: guide?.overridesOf(run) ?? base.overrides}),
+    startOf: (run: FailedSeed) => ({...base, overrides: guide?.overridesOf(run) ?? base.overrides}),
     seeds: guide === undefined && outcome.stoppedBy === undefined ? range : undefined,
     isStopped: () => given.stopper.isInterrupted,
   };

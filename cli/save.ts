@@ -10,7 +10,7 @@ import {junitXml} from '../campaign/junit.ts';
 import {KNOWN_MARKS} from '../campaign/known-marks.ts';
 import type {SavedRun} from '../campaign/result-store.ts';
 import {ResultStore} from '../campaign/result-store.ts';
-import type {CampaignSummary, CauseOf, Failure, LinesOf} from '../campaign/summary.ts';
+import type {CampaignSummary, CauseOf, FailedSeed, LinesOf} from '../campaign/summary.ts';
 import {reasonOf} from '../cluster/files/file-failure.ts';
 import {writeText} from '../cluster/files/files.ts';
 import {makeFolder} from '../cluster/files/write-file.ts';
@@ -31,7 +31,7 @@ export interface SaveOptions {
   readonly causeOf?: CauseOf | undefined;
   readonly linesOf?: LinesOf | undefined;
   /** The finding of a run that belongs to its cause. */
-  readonly messageOf?: ((failure: Failure) => string) | undefined;
+  readonly messageOf?: ((failure: FailedSeed) => string) | undefined;
   /** By cause; pages have their path. */
   readonly explained?: Readonly<Record<string, ExplainedGroup>> | undefined;
 }

@@ -1,12 +1,12 @@
 // cli/upgrade-data.ts: `etcdsim upgrade --data-dir`: the data directories of the user's members. They are only read.
 import {InputError} from '../base/input-error.ts';
-import type {MemberData} from '../cluster/simulated/simulated-cluster.ts';
+import type {MemberData} from '../cluster/simulated/simulated-options.ts';
 import {readDataFiles} from '../etcd-files/data-dir-files.ts';
 import {notDataDir} from '../etcd-files/data-dir-place.ts';
+import {addressesOf, importAll, requireOneCluster} from '../etcd-files/import-data.ts';
 import type {ImportedDir, ImportedMember} from '../server-core/datadir/import-dir.ts';
 import {kindOf} from '../server-core/datadir/inspect.ts';
 import {filesOfOtherMember} from '../server-core/datadir/other-member.ts';
-import {addressesOf, importAll, requireOneCluster} from './data-dir-import.ts';
 
 export interface UserData {
   /** Of each voting member of the cluster. */

@@ -8,7 +8,6 @@ const ENTRIES = [/^cli\/main\.ts$/, /^tools\//, /^reports\/page\//, /(worker|-ho
 
 /** Kept without a use, with the reason. Only for what a planned change needs or what tests compare with real etcd. */
 const KEPT: Readonly<Record<string, string>> = {
-  ElectionObserver: 'scenarios of locks and elections will use it',
   // Real messages and real logs in tests, compared byte by byte.
   encodeEntry: 'raftpb',
   encodeMessage: 'raftpb',
@@ -27,7 +26,7 @@ const KEPT: Readonly<Record<string, string>> = {
   LOG_FATAL: 'raft/testing',
   toCalls: 'the search that the checks are compared with',
 };
-const KEPT_FILES = ['server-core/client/election-observer.ts', 'server-core/client/concurrency.ts'];
+const KEPT_FILES = ['server-core/client/concurrency.ts'];
 
 const EXPORT = /^export (?:abstract |async )?(?:function\*?|const|class) ([\w$]+)/gm;
 const BEHAVIOUR = /^ {2}readonly (\w+)\??:/gm;

@@ -19,7 +19,7 @@ const LAYERS = {
   reports: ['base', 'history'],
   'etcd-files': [...ENGINE, ...RUNS],
   explain: ['base', 'history', ...RUNS],
-  campaign: ['base', 'history', ...RUNS, 'explain'],
+  campaign: [...ENGINE, ...RUNS, 'etcd-files', 'explain'],
   upgrade: ['base', 'history', ...RUNS, 'etcd-files', 'explain', 'campaign'],
   fidelity: [...ENGINE, ...RUNS, 'etcd-files', 'campaign'],
   cli: [...ENGINE, ...RUNS, ...JOBS],

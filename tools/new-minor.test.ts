@@ -43,6 +43,6 @@ test.each([
   expect(withNewMinor(code)).toBe(expected);
 });
 
-test.each(['cli/data-dir-import.ts', 'README.md'])('%s names it', (path) => {
+test.each(['etcd-files/import-data.ts', 'README.md'])('%s names it', (path) => {
   expect(readFileSync(join(ROOT, path), 'utf8')).toContain(path.endsWith('.md') ? newest : `'${newest}'`);
 });

@@ -1,6 +1,6 @@
 // Answers to "is this upgrade safe?" that are known from upstream's reports and from real servers. Only a part of the settings, to be quick.
 import {expect, test} from 'vitest';
-import type {MemberData} from '../cluster/simulated/simulated-cluster.ts';
+import type {MemberData} from '../cluster/simulated/simulated-options.ts';
 import {runCase} from '../library/case/simulate.ts';
 import type {UpgradeAnswer} from './answer.ts';
 import {answerUpgrade} from './answer.ts';

@@ -2,7 +2,7 @@
 // real servers.
 
 import {must} from '../base/assert.ts';
-import type {MemberData} from '../cluster/simulated/simulated-cluster.ts';
+import type {MemberData} from '../cluster/simulated/simulated-options.ts';
 import type {Flags} from '../library/api/member.ts';
 import {outcomeOf} from '../library/case/outcome.ts';
 import {runCase} from '../library/case/simulate.ts';

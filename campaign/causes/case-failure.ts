@@ -9,7 +9,7 @@ import {knownCauseOf} from '../../explain/known-cause.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {isCasePath, runCaseAgain} from '../../library/case/run-file.ts';
 import {binariesIn} from '../../scenarios/overrides.ts';
-import type {Failure as FailedSeed} from '../summary.ts';
+import type {FailedSeed} from '../summary.ts';
 
 /** Undefined: it is not the run of a case, it cannot be repeated, or no known bug or deliberate defect is the cause. */
 export async function caseFailure({scenario, saved}: FailedSeed, hasTime: () => boolean): Promise<Failure | undefined> {

@@ -26,7 +26,7 @@ import type {PlanOverride} from '../../scenarios/overrides.ts';
 import {binariesIn} from '../../scenarios/overrides.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
-import type {Failure as FailedSeed} from '../summary.ts';
+import type {FailedSeed} from '../summary.ts';
 import {caseFailure} from './case-failure.ts';
 
 /** How the runs of the campaign were started. */

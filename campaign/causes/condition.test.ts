@@ -1,11 +1,11 @@
 // A property that separates the failed runs from the others is named; chance is not.
 import {expect, test} from 'vitest';
 import {planOf} from '../../scenarios/run-scenario.ts';
-import type {Failure} from '../summary.ts';
+import type {FailedSeed} from '../summary.ts';
 import {conditionOf} from './condition.ts';
 
 const SEEDS = {first: 1, last: 12};
-const failure = (seed: number): Failure => ({
+const failure = (seed: number): FailedSeed => ({
   scenario: 'swarm',
   seed,
   verdict: 'violation',
@@ -16,7 +16,7 @@ const failure = (seed: number): Failure => ({
   saved: undefined,
 });
 
-const conditionFor = (failures: readonly Failure[], isWhole = true) =>
+const conditionFor = (failures: readonly FailedSeed[], isWhole = true) =>
   conditionOf(failures, {
     summary: {failures, failureCount: failures.length},
     startOf: () => ({overrides: []}),

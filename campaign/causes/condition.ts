@@ -3,7 +3,7 @@ import {counted, listed} from '../../reports/format.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {releasesOf} from '../../scenarios/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
-import type {CampaignSummary, Failure as FailedSeed} from '../summary.ts';
+import type {CampaignSummary, FailedSeed} from '../summary.ts';
 import type {RunsStarted} from './causes.ts';
 
 interface Property {

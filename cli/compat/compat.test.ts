@@ -3,9 +3,9 @@ import {afterEach, expect, test, vi} from 'vitest';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {parsePlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
-import {errataFindCommand} from '../known-bugs-find.ts';
-import {errataShowCommand} from '../known-bugs-list.ts';
-import {errataVerifyCommand} from '../known-bugs-verify.ts';
+import {knownBugsFindCommand} from '../known-bugs-find.ts';
+import {knownBugsShowCommand} from '../known-bugs-list.ts';
+import {knownBugsVerifyCommand} from '../known-bugs-verify.ts';
 import {realRolling, realRun} from './real-command.ts';
 import {rollingPlan, withKillsAsSteps} from './real-plans.ts';
 
@@ -27,13 +27,13 @@ test.each([
   ['20221-events', '3.1.16-3.2.0 3.2.21-3.3.0 3.3.6-3.4.38 3.5.0-3.5.22 3.6.0-3.6.2'],
   ['18667', '3.1.0-3.7.0'],
 ])('the ranges of %s end before the first release without it', async (id, ranges) => {
-  const {json} = await printed(() => errataShowCommand(id, {json: true}));
+  const {json} = await printed(() => knownBugsShowCommand(id, {json: true}));
   expect(json.ranges.map(({from, before}) => `${from}-${before}`).join(' ')).toBe(ranges);
   expect(json.seam).toMatch(/^\w+: \w+/);
 });
 
 test('`find --json` says what it found, and is a run record', async () => {
-  const {code, json, text} = await printed(() => errataFindCommand('15271', {json: true}));
+  const {code, json, text} = await printed(() => knownBugsFindCommand('15271', {json: true}));
   expect(code).toBe(1);
   expect(json).toMatchObject({id: '15271', release: '3.5.7', tries: 1, eventCount: json.statistics.eventCount});
   expect(json.found).toMatchObject({seed: json.seed, finding: {check: 'watch-ordered'}, isThisBug: true});
@@ -42,14 +42,16 @@ test('`find --json` says what it found, and is a run record', async () => {
 });
 
 test('`find --json` finds nothing in a fixed release', async () => {
-  const {code, json} = await printed(() => errataFindCommand('15271', {json: true, release: '3.5.8', seeds: '4..5'}));
+  const {code, json} = await printed(() =>
+    knownBugsFindCommand('15271', {json: true, release: '3.5.8', seeds: '4..5'}),
+  );
   expect([code, json.tries, json.found, json.replay]).toEqual([0, 2, undefined, undefined]);
 });
 
 test('`verify --seeds` stops at the first seed with the bug, and tries the others in the fixed release', async () => {
   const given = {json: true, seeds: '5..7', releases: '3.6-3.7', jobs: '2'};
-  await expect(errataVerifyCommand(['18667'], {...given, jobs: '0'})).rejects.toThrow('--jobs 0: ');
-  const {code, json} = await printed(() => errataVerifyCommand(['18667'], given));
+  await expect(knownBugsVerifyCommand(['18667'], {...given, jobs: '0'})).rejects.toThrow('--jobs 0: ');
+  const {code, json} = await printed(() => knownBugsVerifyCommand(['18667'], given));
   expect(code).toBe(0);
   expect(json[0].rows).toMatchObject([
     {releases: [expect.stringMatching(/^3\.6\./)], outcome: {verdict: 'violation'}, seed: 5, tries: 1},

@@ -5,7 +5,7 @@ import type {Env} from '../../env/env.ts';
 import type {Deadline, Fiber} from '../../env/fiber.ts';
 import {after, condition, Signal, select} from '../../env/fiber.ts';
 import type {CallContext} from '../../server-core/client/call-context.ts';
-import type {Failure, Success} from '../../server-core/client/client.ts';
+import type {CallError, Success} from '../../server-core/client/client.ts';
 import {Client} from '../../server-core/client/client.ts';
 import {ClientStream} from '../../server-core/client/client-stream.ts';
 import type {User} from '../../server-core/client/credentials.ts';
@@ -58,7 +58,7 @@ export function* command<T extends object>(
   request: object,
   timeoutUs = CHANGE_TIMEOUT_US,
   user?: User,
-): Fiber<Success<T> | Failure> {
+): Fiber<Success<T> | CallError> {
   const client = yield* etcdctl(env, members, timeoutUs, user);
   const result = yield* client.ask<T>(method, request);
   client.close();

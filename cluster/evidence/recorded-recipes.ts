@@ -3,7 +3,7 @@
 import type {Fiber} from '../../env/fiber.ts';
 import type {LoggedFields} from '../../history/call-log.ts';
 import type {CallContext} from '../../server-core/client/call-context.ts';
-import type {Client, Failure} from '../../server-core/client/client.ts';
+import type {CallError, Client} from '../../server-core/client/client.ts';
 import type {Election, Mutex} from '../../server-core/client/concurrency.ts';
 import type {Session} from '../../server-core/client/session.ts';
 import {callOutcomeOf, RecordedClient} from './recorded-client.ts';
@@ -14,7 +14,7 @@ export function* recordedLock(
   {lease, recipe}: Session,
   name: string,
   context: CallContext,
-): Fiber<Failure | undefined> {
+): Fiber<CallError | undefined> {
   const returned = logOf(recipe.client, 'concurrency/Mutex.Lock', {name, lease});
   const failure = yield* mutex.lock(context);
   returned(failure ?? {key: mutex.key, header: mutex.header});
@@ -27,7 +27,7 @@ export function* recordedCampaign(
   {lease, recipe}: Session,
   {name, value}: {readonly name: string; readonly value: string},
   context: CallContext,
-): Fiber<Failure | undefined> {
+): Fiber<CallError | undefined> {
   const returned = logOf(recipe.client, 'concurrency/Election.Campaign', {name, lease, value});
   const failure = yield* election.campaign(value, context);
   const {key, revision} = election;
@@ -36,9 +36,9 @@ export function* recordedCampaign(
 }
 
 /** A client that is not recorded has no log. */
-function logOf(client: Client, method: string, request: LoggedFields): (result: Failure | LoggedFields) => void {
+function logOf(client: Client, method: string, request: LoggedFields): (result: CallError | LoggedFields) => void {
   const returned = client instanceof RecordedClient ? client.log(method, request) : undefined;
   return (result) => returned?.(isFailure(result) ? callOutcomeOf(result) : {kind: 'ok', response: result});
 }
 
-const isFailure = (result: Failure | LoggedFields): result is Failure => 'effect' in result;
+const isFailure = (result: CallError | LoggedFields): result is CallError => 'effect' in result;

@@ -8,7 +8,7 @@ import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
 import {isServed} from '../../server-core/api/methods.ts';
-import type {Failure, Success} from '../../server-core/client/client.ts';
+import type {CallError, Success} from '../../server-core/client/client.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {
@@ -376,7 +376,7 @@ const UNDECIDED = [
 ].map(({message}) => message);
 
 /** Returns nothing if the call had the expected result. */
-function refusalOr(answer: Success<object> | Failure | V2Outcome, refused?: string): StepFailure {
+function refusalOr(answer: Success<object> | CallError | V2Outcome, refused?: string): StepFailure {
   if (refused === undefined) return answer.kind === 'ok' ? undefined : `${answer.code}: ${answer.message}`;
   if (answer.kind === 'ok') return `was not rejected${EXPECTED}'${refused}'`;
   return answer.message.includes(refused) ? undefined : `was rejected with '${answer.message}'${EXPECTED}'${refused}'`;

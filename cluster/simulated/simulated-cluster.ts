@@ -1,41 +1,31 @@
 // cluster/simulated/simulated-cluster.ts: a cluster on simulated machines, as cluster/port.ts describes it. Scenarios and cases run on it.
 // Modelled: machines that are made when first named and survive their processes; start options that apply to one process only.
+
 import {addressOf} from '../../base/address.ts';
 import {must} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {Signal as Idle, until} from '../../env/fiber.ts';
-import type {FileData} from '../../env/file-image.ts';
 import {Promised} from '../../env/sync.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isOf0} from '../../server-core/release/release.ts';
-import type {ServerDefects} from '../../server-core/server/config.ts';
-import {qualifyServerConfig} from '../../server-core/server/config.ts';
-import {lastLines} from '../../server-core/server/last-lines.ts';
-import type {LogLine, MemberLog} from '../../server-core/server/member-log.ts';
-import type {ServerObserver} from '../../server-core/server/observer.ts';
-import type {DiskOptions} from '../../sim/disk.ts';
 import type {KernelEvent} from '../../sim/kernel.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
-import type {WorldOptions} from '../../sim/world.ts';
 import {World} from '../../sim/world.ts';
 import {AwaitedStates} from '../evidence/awaited-states.ts';
 import {ClusterRecording} from '../evidence/cluster-recording.ts';
-import {DurableLog} from '../evidence/durable-log.ts';
 import {finalStatesOf} from '../evidence/final-state.ts';
 import {type PendingWatches, pendingWatches, writesOf} from '../evidence/late-watches.ts';
-import {type LogLineage, LogLineages} from '../evidence/log-lineages.ts';
-import {raftWatch, type StoreHistory} from '../evidence/raft-watch.ts';
+import {LogLineages} from '../evidence/log-lineages.ts';
 import {recordEnd} from '../evidence/record-end.ts';
 import type {WatchRecording} from '../evidence/record-watch.ts';
 import {Recorder} from '../evidence/recorder.ts';
-import type {StepRecording} from '../evidence/step-recording.ts';
 import {withDiscovery} from '../members/discovery-flag.ts';
 import {OtherClusters} from '../members/other-clusters.ts';
 import {lastWordsOf, testerFailure} from '../members/process-failure.ts';
-import {configOf0, openOldPorts, recordRoles} from '../members/start-of-0-4.ts';
+import {openOldPorts, recordRoles} from '../members/start-of-0-4.ts';
 import type {
   BackupSpec,
   ClusterPort,
@@ -51,85 +41,13 @@ import type {
   SimulatedMachines,
   StartSpec,
 } from '../port.ts';
-import {configOfFlags} from '../setup/start-flags.ts';
 import type {MemberState} from '../setup/states.ts';
 import {OfflineTools} from './offline-tools.ts';
+import {CLIENT_PORT, DATA_DIR, PEER_PORT, processConfig} from './process-config.ts';
 import {PublicDiscovery} from './public-discovery.ts';
-import {SimulatedEtcd} from './simulated-etcd.ts';
-
-const DATA_DIR = '/etcd';
-const WAL_DIR = `${DATA_DIR}/member/wal`;
-/** With this flag, members promise what is not durable. It may be limited to a minor. */
-const UNSAFE_NO_FSYNC = 'unsafe-no-fsync';
-/** Every member listens on these ports of its own machine, whatever its URLs are. */
-const PEER_PORT = 2380;
-const CLIENT_PORT = 2379;
-/** bcrypt with its default cost takes real seconds and changes no answer. */
-const BCRYPT_COST = 4;
-
-export interface SimulatedOptions extends WorldOptions {
-  readonly disk?: Partial<DiskOptions>;
-  /** Files that flags such as --auth-token name, by path. */
-  readonly keyFiles?: ReadonlyMap<string, Uint8Array>;
-  /** Size of a WAL segment; etcd has no flag for it. */
-  readonly walSegmentBytes?: number;
-  /** Deliberate defects of all members. */
-  readonly defects?: ServerDefects;
-  /** Known bugs that no member has, whatever its release is. */
-  readonly fixes?: readonly string[];
-  /** Members whose URLs are those of real ones, because ids are made from URLs. Others get URLs with their name. */
-  readonly addresses?: ReadonlyMap<string, MemberAddresses>;
-  /** False: what members do and store is not recorded for checks, because they start on large data. */
-  readonly isObserved?: boolean;
-  /** Records each step of the members. The run is the same with and without it. */
-  readonly steps?: StepRecording | undefined;
-  /** Receives what the members log. The run is the same with and without it. */
-  readonly log?: ((line: LoggedLine) => void) | undefined;
-}
-
-/** A data directory of a real member. */
-export interface MemberData {
-  /** Its --name. */
-  readonly name: string;
-  readonly addresses: MemberAddresses;
-  /** By path in the data directory. */
-  readonly files: ReadonlyMap<string, FileData>;
-}
-
-/** A line in a member's log, before a logger has written it. */
-export interface LoggedLine {
-  readonly member: string;
-  readonly release: string;
-  /** Of its command line: --logger, --log-level and --log-format. */
-  readonly flags: Readonly<Record<string, string>>;
-  /** Virtual time, and the time on the member's own clock. */
-  readonly atUs: number;
-  readonly wallUs: number;
-  readonly line: LogLine | string;
-}
-
-/** What a member advertises: at least one URL of each kind. */
-export interface MemberAddresses {
-  readonly peerUrls: readonly string[];
-  readonly clientUrls: readonly string[];
-}
-
-/** One member over all its processes. */
-interface SimulatedMember {
-  readonly name: string;
-  readonly etcd: SimulatedEtcd;
-  /** Raft's invariants follow a member by this name; emptying its disk makes it another member. */
-  identity: string;
-  identityCount: number;
-  /** The raft log to which its files belong. After a restore, the files of the other machines still belong to the old one. */
-  lineage: LogLineage | undefined;
-  /** Of the files that it has now. */
-  store: StoreHistory;
-  /** What it logged last, if it exited on its own. */
-  exitMessage: string | undefined;
-  /** Writes the last lines of its process, if its log is read. */
-  logEnd: ((end: ProcessEnd, hadStarted: boolean) => void) | undefined;
-}
+import type {SimulatedEtcd} from './simulated-etcd.ts';
+import {SimulatedMember} from './simulated-member.ts';
+import type {MemberAddresses, SimulatedOptions} from './simulated-options.ts';
 
 export class SimulatedCluster implements ClusterPort {
   readonly hasNetworkFaults: boolean = true;
@@ -238,17 +156,7 @@ export class SimulatedCluster implements ClusterPort {
   private member(name: string): SimulatedMember {
     let member = this.members.get(name);
     if (member === undefined) {
-      const etcd = new SimulatedEtcd(this.sim.addMachine(name, this.options.disk ?? {}));
-      member = {
-        name,
-        etcd,
-        identity: name,
-        identityCount: 1,
-        lineage: undefined,
-        store: {isExact: false, replayedTo: 0},
-        exitMessage: undefined,
-        logEnd: undefined,
-      };
+      member = new SimulatedMember(this.sim.addMachine(name, this.options.disk ?? {}));
       this.members.set(name, member);
       const {peerUrls = [], clientUrls = []} = this.options.addresses?.get(name) ?? {};
       for (const url of [...peerUrls, this.otherPeerUrl(name)])
@@ -262,8 +170,8 @@ export class SimulatedCluster implements ClusterPort {
     const member = this.member(name);
     const spec = withDiscovery(given, name, this.urls(name).peerUrl);
     if (spec.discovery?.isV2 === true) this.discovery.used(spec.discovery.token, given.initialCluster.length);
-    const {keyFiles, walSegmentBytes, defects, fixes = [], isObserved = true} = this.options;
-    const {release, flags, initialCluster, initialClusterState, forceNewCluster, discovery} = spec;
+    const {isObserved = true, steps} = this.options;
+    const {release, forceNewCluster} = spec;
     this.others.started(name, spec);
     openOldPorts(this.network, name, release, {peer: PEER_PORT, client: CLIENT_PORT});
     const isOther = this.others.has(name);
@@ -272,77 +180,19 @@ export class SimulatedCluster implements ClusterPort {
       member.lineage = this.lineages.current;
     this.historyOf(name).recorder.event({kind: 'start', atUs: this.sim.nowUs, member: name, release});
     if (isConverted) member.lineage?.invariants.continueOther();
-    const log = this.logOf(member, spec);
-    const place = {dataDir: DATA_DIR, peerPort: PEER_PORT, clientPort: CLIENT_PORT, log};
     member.exitMessage = undefined;
-    const build = [release, ...fixes].join('+');
-    const config = isOf0(release)
-      ? configOf0(
-          {...spec, release: build},
-          {...place, name, ...this.urls(name), roleChanged: recordRoles(this.recorder, this.nowUs, name)},
-        )
-      : qualifyServerConfig({
-          bcryptCost: BCRYPT_COST,
-          ...(keyFiles === undefined ? {} : {authKeys: keyFiles}),
-          ...(walSegmentBytes === undefined ? {} : {walSegmentBytes}),
-          ...(defects === undefined ? {} : {defects}),
-          name,
-          ...configOfFlags(release, flags),
-          ...place,
-          release: build,
-          discovery,
-          clientUrls: this.addressesOf(name).clientUrls,
-          initialCluster: initialCluster.map((one) => ({name: one.name, peerUrls: [one.peerUrl]})),
-          initialClusterState,
-          forceNewCluster,
-          observer: isObserved && !isOther ? this.observerOf(member, spec) : undefined,
-        });
+    const {recorder, nowUs, recording} = this;
+    const recordings = {recorder, nowUs, recording, states: this.machines.states, steps};
+    const config = processConfig(spec, this.options, {
+      name,
+      urls: this.urls(name),
+      clientUrls: this.addressesOf(name).clientUrls,
+      log: member.log(spec, this.options.log, nowUs),
+      roles: () => recordRoles(recorder, nowUs, name),
+      observer: () => (isObserved && !isOther ? member.observer(spec, recordings) : undefined),
+    });
     member.etcd.start(config);
     this.machines.states.reached('started', name);
-  }
-
-  /** Records what one process does, for the checks. */
-  private observerOf(member: SimulatedMember, {release, flags}: StartSpec): ServerObserver {
-    const {name, identity, etcd, lineage, store} = member;
-    const {disk} = etcd.machine;
-    const isSynced = !Object.keys(flags).some((flag) => flag.endsWith(UNSAFE_NO_FSYNC));
-    const observer = raftWatch({
-      member: name,
-      identity,
-      ...must(lineage, 'a member that starts has a log'),
-      recorder: this.recorder,
-      nowUs: this.nowUs,
-      release,
-      store,
-      hasLyingDisk: () => disk.hasLied,
-      ...(isSynced && {
-        durableLog: ({term, vote, committed: commit, lastIndex}) =>
-          new DurableLog(disk, WAL_DIR, {term, vote, commit, lastIndex}),
-      }),
-      server: () => etcd.server,
-      applied: (index) => this.recording.applied(name, index, etcd.running),
-    });
-    const followed = this.machines.states.follow(name, observer);
-    return this.options.steps?.follow(name, followed, {now: this.nowUs, server: () => etcd.server}) ?? followed;
-  }
-
-  /** The log of one process; undefined if it is not read. */
-  private logOf(member: SimulatedMember, {release, flags}: StartSpec): MemberLog | undefined {
-    const {log} = this.options;
-    if (log === undefined) return undefined;
-    let latest: LogLine | string | undefined;
-    const write = (line: LogLine | string): void => {
-      latest = line;
-      const wallUs = member.etcd.machine.clock.wallUs();
-      log({member: member.name, release, flags, atUs: this.sim.nowUs, wallUs, line});
-    };
-    member.logEnd = (end, hadStarted) => {
-      if (end.how !== 'panic') return;
-      // Settings of a plan are flags here, but not those that the server reads itself.
-      const config = {release, flags: configOfFlags(release, flags).flags ?? {}};
-      for (const line of lastLines(end.error, {config, hadStarted, latest})) write(line);
-    };
-    return write;
   }
 
   private processEnded(machine: Machine, end: ProcessEnd): void {
@@ -354,7 +204,7 @@ export class SimulatedCluster implements ClusterPort {
     }
     if (this.tools.ended(member.name, end)) return;
     const told = member.etcd.ended(end, this.place());
-    member.logEnd?.(end, told.hadStarted);
+    member.ended(end, told.hadStarted);
     const {recorder} = this.historyOf(member.name);
     const said = end.how === 'panic' ? {lastWords: lastWordsOf(end)} : {};
     recorder.event({
@@ -365,7 +215,6 @@ export class SimulatedCluster implements ClusterPort {
       message: end.message,
       ...said,
     });
-    member.exitMessage = end.how === 'panic' ? lastWordsOf(end) : undefined;
     for (const listener of this.memberListeners) listener(member.name, told);
   }
 
@@ -403,30 +252,21 @@ export class SimulatedCluster implements ClusterPort {
     write: (name, path, bytes) => this.machines.machine(name).disk.importFile(`${DATA_DIR}/${path}`, bytes),
     remove: (name, path) => {
       this.machines.machine(name).disk.removePath(path === '' ? DATA_DIR : `${DATA_DIR}/${path}`);
-      if (path === '') this.renew(name);
+      if (path === '') this.member(name).renew();
     },
     setPermissions: (name, permissions) => this.machines.machine(name).disk.setPermissions(DATA_DIR, permissions),
   };
 
   restore(name: string, snapshot: Uint8Array, spec: RestoreSpec): Promised<string | undefined> {
-    return this.tools.restore(name, snapshot, spec, () => this.renew(name));
+    return this.tools.restore(name, snapshot, spec, () => this.member(name).renew());
   }
 
   migrate = (name: string, spec: MigrateSpec) => this.tools.migrate(name, spec);
   backup = (name: string, spec: BackupSpec) => this.tools.backup(name, spec);
 
-  /** The files belong to another member from now on. Terms and votes of the old one do not bind it. */
-  private renew(name: string): void {
-    const member = this.member(name);
-    if (member.lineage === undefined) return;
-    member.identity = `${name}#${++member.identityCount}`;
-    member.store = {isExact: false, replayedTo: 0};
-    member.lineage = undefined;
-  }
-
   startLineage(isSame = false): void {
     const {current} = this.lineages;
-    if (isSame) for (const {name, lineage} of this.members.values()) if (lineage === current) this.renew(name);
+    if (isSame) for (const {name, lineage} of this.members.values()) if (lineage === current) this.member(name).renew();
     this.lineages.start(isSame);
     this.recording.recovered();
   }

@@ -67,7 +67,7 @@ export const LEASE_PROBES: Probes<typeof LEASE_CHANGES> = {
     },
   },
   waitsForApply: {
-    notShown: 'the leader must apply more slowly than a follower; server-core/lease/errata.test.ts does that',
+    notShown: 'the leader must apply more slowly than a follower; server-core/lease/known-bugs.test.ts does that',
   },
   checksTtlKeys: {
     show: async (context) => {
@@ -79,7 +79,7 @@ export const LEASE_PROBES: Probes<typeof LEASE_CHANGES> = {
   },
   confirmsLeadership: {
     notShown:
-      'the raft loop of the leader must stop while its other loops run; server-core/lease/errata.test.ts does that',
+      'the raft loop of the leader must stop while its other loops run; server-core/lease/known-bugs.test.ts does that',
   },
   renewsThroughQuorum: {
     members: 2,
@@ -96,7 +96,7 @@ export const LEASE_PROBES: Probes<typeof LEASE_CHANGES> = {
   },
   refusesDemotedTtl: {notShown: 'a member is in this state for less than a millisecond'},
   renewsRevokedLease: {
-    notShown: 'a revocation must be applied during a renewal; server-core/lease/errata.test.ts does that',
+    notShown: 'a revocation must be applied during a renewal; server-core/lease/known-bugs.test.ts does that',
   },
   locksConfirmTheirKey: {
     show: async ({cluster, raw}) => {
@@ -115,5 +115,5 @@ export const LEASE_PROBES: Probes<typeof LEASE_CHANGES> = {
   pausesBetweenForwards: {notShown: 'the time between two attempts of a member; no response has it'},
   limitsPeerRequests: {notShown: 'members send no such request'},
   checksByTicker: {notShown: 'changes the time of an expiry by less than 500 ms'},
-  hasFastKeepAlive: {notShown: 'the leader must apply slowly; server-core/lease/errata.test.ts does that'},
+  hasFastKeepAlive: {notShown: 'the leader must apply slowly; server-core/lease/known-bugs.test.ts does that'},
 };

@@ -2,7 +2,8 @@
 import type {ClusterPort} from '../../cluster/port.ts';
 import type {EtcdBinary} from '../../cluster/real/etcd-binary.ts';
 import {RealCluster} from '../../cluster/real/real-cluster.ts';
-import {SimulatedCluster, type SimulatedOptions} from '../../cluster/simulated/simulated-cluster.ts';
+import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import type {SimulatedOptions} from '../../cluster/simulated/simulated-options.ts';
 import {PortTaken} from './compared-cluster.ts';
 
 const PORT_TRIES_MAX = 4;

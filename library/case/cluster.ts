@@ -9,7 +9,7 @@ import {Exits} from '../../cluster/members/exits.ts';
 import {clusterVersionWanted, nextLookUs} from '../../cluster/members/expectations.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
-import type {MemberData} from '../../cluster/simulated/simulated-cluster.ts';
+import type {MemberData} from '../../cluster/simulated/simulated-options.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {V2_TOOL_CHANGES} from '../../server-core/release/ledger/v2-tools.ts';

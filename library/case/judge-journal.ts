@@ -2,8 +2,8 @@
 // removed input the run is the recorded one, event by event; after it, inputs come at their times.
 
 import {Exits} from '../../cluster/members/exits.ts';
-import type {SimulatedOptions} from '../../cluster/simulated/simulated-cluster.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import type {SimulatedOptions} from '../../cluster/simulated/simulated-options.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import {Driver} from './driver.ts';
 import type {Input, JournalEntry} from './inputs.ts';

@@ -4,7 +4,7 @@ import {recordedCampaign, recordedLock} from '../../cluster/evidence/recorded-re
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {CallContext} from '../../server-core/client/call-context.ts';
-import type {Failure} from '../../server-core/client/client.ts';
+import type {CallError} from '../../server-core/client/client.ts';
 import {Election, Mutex} from '../../server-core/client/concurrency.ts';
 import type {RecipeClient} from '../../server-core/client/recipe-calls.ts';
 import type {Session} from '../../server-core/client/session.ts';
@@ -64,6 +64,6 @@ export class HeldRecipe {
   }
 }
 
-function throwIf(failure: Failure | undefined): void {
+function throwIf(failure: CallError | undefined): void {
   if (failure !== undefined) throw new EtcdError(failure.code, failure.message, failure.effect);
 }

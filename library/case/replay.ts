@@ -2,8 +2,8 @@
 import {assert} from '../../base/assert.ts';
 import type {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import {findPlant} from '../../cluster/plants.ts';
-import type {LoggedLine, SimulatedOptions} from '../../cluster/simulated/simulated-cluster.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import type {LoggedLine, SimulatedOptions} from '../../cluster/simulated/simulated-options.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {Driver, fromBase64} from './driver.ts';
 import type {JournalEntry} from './inputs.ts';

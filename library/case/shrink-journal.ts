@@ -1,7 +1,7 @@
 // library/case/shrink-journal.ts: removes inputs of a recorded case as long as the general checks still report the same failure.
 // Guarantee: the result fails in the same way. It is the smallest journal that was tried, not the smallest possible one.
 import {InputError} from '../../base/input-error.ts';
-import type {SimulatedOptions} from '../../cluster/simulated/simulated-cluster.ts';
+import type {SimulatedOptions} from '../../cluster/simulated/simulated-options.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {Input, JournalEntry} from './inputs.ts';
 import type {JudgedJournal, KeptEntry} from './judge-journal.ts';

@@ -111,7 +111,7 @@ export const LEASE_BUGS = {
     story:
       'Members that do not lead have no deadlines, and the answer was computed from that. The fixed releases return an error, so the client repeats the request.',
     sources: '#17506; etcdserver/v3_server.go: LeaseTimeToLive',
-    notShown: 'a member is in this state for less than a millisecond; server-core/lease/errata.test.ts shows it',
+    notShown: 'a member is in this state for less than a millisecond; server-core/lease/known-bugs.test.ts shows it',
   },
   '11456': {
     title: 'A client gets a lock although its lease has expired',

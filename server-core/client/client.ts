@@ -81,7 +81,7 @@ export interface Call {
 export type CallOptions = Pick<Call, 'timeoutUs' | 'cancelled' | 'requiresLeader' | 'endpoint' | 'within'>;
 
 /** `effect`: what the call may have changed. */
-export interface Failure extends RpcError {
+export interface CallError extends RpcError {
   readonly effect: Effect;
 }
 
@@ -93,7 +93,7 @@ export interface Success<T extends object> {
 }
 
 /** What the application gets. */
-export type CallResult = Success<object> | Failure;
+export type CallResult = Success<object> | CallError;
 
 export class Client {
   readonly env: Env;
@@ -152,7 +152,7 @@ export class Client {
   }
 
   /** Uses the servers of the member list. etcd: Sync. */
-  *sync(options: CallOptions = {}): Fiber<Failure | undefined> {
+  *sync(options: CallOptions = {}): Fiber<CallError | undefined> {
     const linearizable = this.behaviours.listsMembersLinearizably;
     const request = memberListRequest.make({linearizable});
     const listed = yield* this.ask<MembersResponse>('/etcdserverpb.Cluster/MemberList', request, options);
@@ -175,8 +175,8 @@ export class Client {
   }
 
   /** Makes a call whose response is known to be a T. */
-  ask<T extends object>(method: Method, request: object, options: CallOptions = {}): Fiber<Success<T> | Failure> {
-    return this.call({...options, method, request}) as Fiber<Success<T> | Failure>;
+  ask<T extends object>(method: Method, request: object, options: CallOptions = {}): Fiber<Success<T> | CallError> {
+    return this.call({...options, method, request}) as Fiber<Success<T> | CallError>;
   }
 
   /** Makes one call; it returns within its deadline, whatever the servers do. */
@@ -196,7 +196,7 @@ export class Client {
     const isRepeatable = call.isRepeatable ?? isRepeatableMethod(call.method);
     // An earlier attempt may still take effect although the last one was rejected.
     let effect: Effect = 'none';
-    let last: Failure | undefined;
+    let last: CallError | undefined;
     for (let attempt = 0; attempt < TRIES_MAX; attempt++) {
       if (attempt > 0) {
         const ended = yield* this.backOff(attempt, context);
@@ -239,7 +239,7 @@ export class Client {
     return woken.kind === 'ended' || context.ready() ? context.failure : undefined;
   }
 
-  private told(failure: RpcError, effect: Effect): Failure {
+  private told(failure: RpcError, effect: Effect): CallError {
     return {...asToldToUser(failure, this.behaviours), effect};
   }
 

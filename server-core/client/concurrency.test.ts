@@ -2,7 +2,7 @@
 import {describe, expect, test} from 'vitest';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {after, select, sleepUs, until} from '../../env/fiber.ts';
+import {sleepUs, until} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
 import {
   ERR_ELECTION_NO_LEADER,
@@ -12,10 +12,9 @@ import {
   ERR_SESSION_EXPIRED,
 } from '../rpctypes/errors.ts';
 import {CallContext} from './call-context.ts';
-import type {Failure} from './client.ts';
+import type {CallError} from './client.ts';
 import {Client} from './client.ts';
 import {Election, Mutex} from './concurrency.ts';
-import {ElectionObserver} from './election-observer.ts';
 import {LeaseClient} from './lease-client.ts';
 import type {RecipeClient} from './recipe-calls.ts';
 import type {SessionOptions} from './session.ts';
@@ -56,7 +55,7 @@ function* session(recipe: RecipeClient, options: SessionOptions = {}): Fiber<Ses
   return made;
 }
 
-const told = (failure: Failure | undefined): string => failure?.message ?? 'ok';
+const told = (failure: CallError | undefined): string => failure?.message ?? 'ok';
 
 describe.each(['3.3.25', '3.4.23', '3.5.16', '3.6.0'])('%s', (release) => {
   test('a lock has one holder at a time, and every client gets it, while members crash', () => {
@@ -149,23 +148,14 @@ describe.each(['3.3.25', '3.4.23', '3.5.16', '3.6.0'])('%s', (release) => {
 });
 
 describe('an election', () => {
-  test('is won in the order of standing; the winner proclaims, resigns, and is observed', () => {
+  test('is won in the order of standing; the winner proclaims and resigns', () => {
     const release = '3.6.0';
     const members = clusterOf(release);
     const log: string[] = [];
-    const observed: string[] = [];
-    start(members, 'observer', release, function* (recipe, env) {
-      const observer = new ElectionObserver(recipe, 'e', forEver(recipe));
-      for (;;) {
-        const next = yield* select(env, {leader: observer.receive, over: after(env.clock, 60 * SECOND)});
-        if (next.kind === 'over' || next.value === undefined) return;
-        observed.push(next.value.kv.value);
-      }
-    });
     const run = start(members, 'c', release, function* (recipe, env) {
       const [one, two] = [yield* session(recipe), yield* session(recipe)];
       const [first, second] = [new Election(one, 'e'), new Election(two, 'e')];
-      log.push(told((yield* first.leader(forEver(recipe))) as Failure));
+      log.push(told((yield* first.leader(forEver(recipe))) as CallError));
       log.push(told(yield* first.proclaim('nothing', forEver(recipe))));
       log.push(told(yield* first.campaign('one', forEver(recipe))));
       const waiting = env.spawn('waiter', second.campaign('two', forEver(recipe)));
@@ -193,7 +183,6 @@ describe('an election', () => {
       'two, true',
       'ok',
     ]);
-    expect(observed).toEqual(['one', 'one, again', 'two', 'two, again']);
   });
 
   test('a candidate that gives up stands no more', () => {
@@ -212,7 +201,7 @@ describe('an election', () => {
       const end = yield* until(waiting.ended);
       log.push(end.kind === 'returned' ? told(end.value) : end.kind);
       yield* first.resign(forEver(recipe));
-      log.push(told((yield* first.leader(forEver(recipe))) as Failure));
+      log.push(told((yield* first.leader(forEver(recipe))) as CallError));
     });
     members.world.runUntil(members.world.nowUs + 20 * SECOND);
     expect(run.isOver).toBe(true);

@@ -23,7 +23,7 @@ import {
   ERR_SESSION_EXPIRED,
 } from '../rpctypes/errors.ts';
 import {CallContext} from './call-context.ts';
-import type {Failure} from './client.ts';
+import type {CallError} from './client.ts';
 import {deleteKey, get, pairsOf, recipeFailure, transact, waitDeletes} from './recipe-calls.ts';
 import type {Session} from './session.ts';
 
@@ -62,7 +62,7 @@ export class Mutex {
   }
 
   /** Takes the lock if it is free. */
-  *tryLock(context: CallContext): Fiber<Failure | undefined> {
+  *tryLock(context: CallContext): Fiber<CallError | undefined> {
     const acquired = yield* this.acquire(context);
     if ('kind' in acquired) return acquired;
     if (this.isFirst(acquired)) return undefined;
@@ -73,7 +73,7 @@ export class Mutex {
   }
 
   /** Waits for the lock; a waiter that gives up takes its key away. */
-  *lock(context: CallContext): Fiber<Failure | undefined> {
+  *lock(context: CallContext): Fiber<CallError | undefined> {
     const {recipe} = this.session;
     const acquired = yield* this.acquire(context);
     if ('kind' in acquired) return acquired;
@@ -92,7 +92,7 @@ export class Mutex {
   }
 
   /** Releases the lock, or takes a waiting key away. */
-  *unlock(context: CallContext): Fiber<Failure | undefined> {
+  *unlock(context: CallContext): Fiber<CallError | undefined> {
     const {recipe} = this.session;
     const isHeld = this.myKey !== '' && this.myKey !== NO_KEY && this.myRevision > 0;
     if (!isHeld && recipe.client.behaviours.refusesSecondUnlock) return recipeFailure(ERR_LOCK_RELEASED);
@@ -103,7 +103,7 @@ export class Mutex {
   }
 
   /** Puts this session's key there and reads whose is first, in one transaction. etcd: tryAcquire. */
-  private *acquire(context: CallContext): Fiber<TxnResponse | Failure> {
+  private *acquire(context: CallContext): Fiber<TxnResponse | CallError> {
     const {recipe, lease} = this.session;
     this.myKey = sessionKey(this.prefix, lease);
     const answer = yield* transact(recipe, enterLock(this.prefix, this.myKey, lease), context);
@@ -120,7 +120,7 @@ export class Mutex {
     return true;
   }
 
-  private *giveUp(failure: Failure): Fiber<Failure> {
+  private *giveUp(failure: CallError): Fiber<CallError> {
     yield* this.unlock(background(this.session));
     return failure;
   }
@@ -176,7 +176,7 @@ export class Election {
   }
 
   /** Stands with this value and waits to lead. */
-  *campaign(value: ByteString, context: CallContext): Fiber<Failure | undefined> {
+  *campaign(value: ByteString, context: CallContext): Fiber<CallError | undefined> {
     const {session} = this;
     const {recipe, lease} = session;
     const key = sessionKey(this.prefix, lease);
@@ -207,7 +207,7 @@ export class Election {
   }
 
   /** Publishes a new value while leading. */
-  *proclaim(value: ByteString, context: CallContext): Fiber<Failure | undefined> {
+  *proclaim(value: ByteString, context: CallContext): Fiber<CallError | undefined> {
     const {candidacy} = this;
     if (candidacy === undefined) return recipeFailure(ERR_ELECTION_NOT_LEADER);
     const {session} = candidacy;
@@ -222,7 +222,7 @@ export class Election {
   }
 
   /** Stands no more, leading or not. */
-  *resign(context: CallContext): Fiber<Failure | undefined> {
+  *resign(context: CallContext): Fiber<CallError | undefined> {
     const {candidacy} = this;
     if (candidacy === undefined) return undefined;
     const answer = yield* transact(candidacy.session.recipe, resign(candidacy), context);
@@ -233,7 +233,7 @@ export class Election {
   }
 
   /** Who leads now. */
-  *leader(context: CallContext): Fiber<Leadership | Failure> {
+  *leader(context: CallContext): Fiber<Leadership | CallError> {
     const found = yield* get(this.session.recipe, byCreation(this.prefix, 'ascend'), context);
     if (found.kind === 'error') return found;
     const {header, kvs} = found.response;

@@ -28,7 +28,7 @@ import {ERR_LEASE_NOT_FOUND, ERR_NO_LEADER} from '../rpctypes/errors.ts';
 import {CONNECTION_BROKEN, END_OF_STREAM} from '../rpctypes/grpc-errors.ts';
 import {CallContext} from './call-context.ts';
 import {asToldToUser, isHalting} from './call-errors.ts';
-import type {CallOptions, Client, Failure, Success} from './client.ts';
+import type {CallError, CallOptions, Client, Success} from './client.ts';
 import {ClientStream} from './client-stream.ts';
 import {effectOf} from './effects.ts';
 import type {KeepAliveHandle} from './lease-keeper.ts';
@@ -54,23 +54,27 @@ export class LeaseClient {
   *grant(
     ttl: number,
     options: CallOptions & {readonly id?: LeaseId} = {},
-  ): Fiber<Success<LeaseGrantResponse> | Failure> {
+  ): Fiber<Success<LeaseGrantResponse> | CallError> {
     const {id, ...callOptions} = options;
     const request = leaseGrantRequest.make(id === undefined ? {ttl} : {ttl, id});
     return yield* this.client.ask<LeaseGrantResponse>('/etcdserverpb.Lease/LeaseGrant', request, callOptions);
   }
 
-  *revoke(id: LeaseId, options: CallOptions = {}): Fiber<Success<LeaseRevokeResponse> | Failure> {
+  *revoke(id: LeaseId, options: CallOptions = {}): Fiber<Success<LeaseRevokeResponse> | CallError> {
     const request = leaseRevokeRequest.make({id});
     return yield* this.client.ask<LeaseRevokeResponse>('/etcdserverpb.Lease/LeaseRevoke', request, options);
   }
 
-  *timeToLive(id: LeaseId, keys = false, options: CallOptions = {}): Fiber<Success<LeaseTimeToLiveResponse> | Failure> {
+  *timeToLive(
+    id: LeaseId,
+    keys = false,
+    options: CallOptions = {},
+  ): Fiber<Success<LeaseTimeToLiveResponse> | CallError> {
     const request = leaseTimeToLiveRequest.make({id, keys});
     return yield* this.client.ask<LeaseTimeToLiveResponse>('/etcdserverpb.Lease/LeaseTimeToLive', request, options);
   }
 
-  *leases(options: CallOptions = {}): Fiber<Success<LeaseLeasesResponse> | Failure> {
+  *leases(options: CallOptions = {}): Fiber<Success<LeaseLeasesResponse> | CallError> {
     const request = leaseLeasesRequest.make();
     return yield* this.client.ask<LeaseLeasesResponse>('/etcdserverpb.Lease/LeaseLeases', request, options);
   }
@@ -95,7 +99,7 @@ export class LeaseClient {
   }
 
   /** Renews a lease once; tries again at once, without a pause, while the error is one that may pass. */
-  *keepAliveOnce(id: LeaseId, options: CallOptions = {}): Fiber<Success<LeaseKeepAliveResponse> | Failure> {
+  *keepAliveOnce(id: LeaseId, options: CallOptions = {}): Fiber<Success<LeaseKeepAliveResponse> | CallError> {
     const {requiresLeader = false} = options;
     const context = this.client.contextOf(options);
     for (;;) {

@@ -16,7 +16,7 @@ import {deleteRangeRequest} from '../etcdserverpb/types.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import {ERR_COMPACTED, ERR_LOST_WATCHER} from '../rpctypes/errors.ts';
 import type {CallContext} from './call-context.ts';
-import type {Client, Failure, Success} from './client.ts';
+import type {CallError, Client, Success} from './client.ts';
 import type {LeaseClient} from './lease-client.ts';
 import type {WatchEvent, Watcher} from './watcher.ts';
 
@@ -28,13 +28,13 @@ export interface RecipeClient {
 }
 
 /** A failure of the recipe itself, which no server gave. */
-export const recipeFailure = (error: RpcError): Failure => ({...error, effect: 'none'});
+export const recipeFailure = (error: RpcError): CallError => ({...error, effect: 'none'});
 
 export function* get(
   {client}: RecipeClient,
   request: RangeRequest,
   context: CallContext,
-): Fiber<Success<RangeResponse> | Failure> {
+): Fiber<Success<RangeResponse> | CallError> {
   return yield* client.ask<RangeResponse>('/etcdserverpb.KV/Range', request, {within: context});
 }
 
@@ -42,7 +42,7 @@ export function* deleteKey(
   {client}: RecipeClient,
   key: ByteString,
   context: CallContext,
-): Fiber<Success<DeleteRangeResponse> | Failure> {
+): Fiber<Success<DeleteRangeResponse> | CallError> {
   return yield* client.ask<DeleteRangeResponse>('/etcdserverpb.KV/DeleteRange', deleteRangeRequest(key), {
     within: context,
   });
@@ -52,7 +52,7 @@ export function* transact(
   {client}: RecipeClient,
   request: TxnRequest,
   context: CallContext,
-): Fiber<Success<TxnResponse> | Failure> {
+): Fiber<Success<TxnResponse> | CallError> {
   return yield* client.ask<TxnResponse>('/etcdserverpb.KV/Txn', request, {within: context});
 }
 
@@ -66,7 +66,7 @@ export function* waitDeletes(
   prefix: ByteString,
   maxCreateRevision: number,
   context: CallContext,
-): Fiber<Success<RangeResponse> | Failure> {
+): Fiber<Success<RangeResponse> | CallError> {
   const request = byCreation(prefix, 'descend', maxCreateRevision);
   for (;;) {
     const found = yield* get(recipe, request, context);
@@ -84,7 +84,7 @@ function* waitDelete(
   key: ByteString,
   startRevision: number,
   context: CallContext,
-): Fiber<Failure | undefined> {
+): Fiber<CallError | undefined> {
   const watch = watcher.watch({key, startRevision});
   try {
     for (;;) {
@@ -99,7 +99,7 @@ function* waitDelete(
   }
 }
 
-function lostWatch({end}: Extract<WatchEvent, {kind: 'ended'}>): Failure {
+function lostWatch({end}: Extract<WatchEvent, {kind: 'ended'}>): CallError {
   if (end.kind === 'failed') return {kind: 'error', code: end.code, message: end.message, effect: 'none'};
   if (end.kind === 'compacted') return recipeFailure(ERR_COMPACTED);
   return recipeFailure(ERR_LOST_WATCHER);

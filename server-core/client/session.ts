@@ -8,7 +8,7 @@ import {Promised} from '../../env/sync.ts';
 import {SESSION_TTL_S} from '../etcdserverpb/concurrency-requests.ts';
 import type {LeaseRevokeResponse} from '../etcdserverpb/lease-messages.ts';
 import type {CallContext} from './call-context.ts';
-import type {Failure, Success} from './client.ts';
+import type {CallError, Success} from './client.ts';
 import type {KeepAliveEnd, KeepAliveHandle} from './lease-keeper.ts';
 import type {RecipeClient} from './recipe-calls.ts';
 
@@ -45,7 +45,7 @@ export class Session {
   }
 
   /** Orphans the session and revokes its lease. */
-  *close(): Fiber<Success<LeaseRevokeResponse> | Failure> {
+  *close(): Fiber<Success<LeaseRevokeResponse> | CallError> {
     this.orphan();
     return yield* this.recipe.leases.revoke(this.lease, {timeoutUs: this.ttl * SECOND_US});
   }
@@ -65,7 +65,7 @@ export function* newSession(
   recipe: RecipeClient,
   context: CallContext,
   options: SessionOptions = {},
-): Fiber<Session | Failure> {
+): Fiber<Session | CallError> {
   const {ttl = SESSION_TTL_S, lease} = options;
   if (lease !== undefined) return new Session(recipe, lease, ttl);
   const granted = yield* recipe.leases.grant(ttl, {within: context});

@@ -30,6 +30,9 @@ export function versionOf(build: string): string {
   return end < 0 ? build : build.slice(0, end);
 }
 
+/** The build of a release with the fixes of these known bugs. */
+export const buildOf = (release: string, fixes: readonly string[]): string => [release, ...fixes].join('+');
+
 /** The known bugs that a build fixes, by their ids; none for a release. */
 export const fixesOf = (build: string): readonly string[] => build.split('+').slice(1);
 

@@ -1,0 +1,238 @@
+// cluster/real/member-processes.ts: the etcd processes of a real cluster: their ports and files, their start, and how they end. Nothing else starts a real etcd.
+// They bind to 127.0.0.1 only, are ended by process id, and never outlive this process (cluster/real/watchdog.ts).
+
+import {type ChildProcess, spawn} from 'node:child_process';
+import {closeSync, openSync, readFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {setTimeout as sleepMs} from 'node:timers/promises';
+import {must} from '../../base/assert.ts';
+import {InputError} from '../../base/input-error.ts';
+import {finding} from '../../history/findings/finding.ts';
+import {withDiscovery} from '../members/discovery-flag.ts';
+import type {OtherClusters} from '../members/other-clusters.ts';
+import {REMOVED_DURING_STATUS} from '../members/process-failure.ts';
+import type {MemberEnd, MemberUrls, Signal, StartSpec} from '../port.ts';
+import {splitEnvironment} from '../setup/environment.ts';
+import type {MemberState} from '../setup/states.ts';
+import {childEnvironment, requestDirectly} from './direct.ts';
+import type {EtcdBinary} from './etcd-binary.ts';
+import {isPortTaken, type ReservedPorts} from './free-ports.ts';
+import {lastWordsIn, reasonIn} from './last-words.ts';
+import type {MemberNetwork} from './member-network.ts';
+import {realFlags} from './real-flags.ts';
+import type {Watchdog} from './watchdog.ts';
+
+export const LOOPBACK = '127.0.0.1';
+/** Machines that a run can name. */
+export const MACHINES_MAX = 16;
+const LOOK_AGAIN_MS = 10;
+const ANSWER_MS_MAX = 1_000;
+/** Signals that only another process or the kernel sends. A Go program that crashes has exit code 2, or ends with SIGABRT or SIGSEGV. */
+const FROM_OUTSIDE = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGHUP'];
+
+interface RealMember extends MemberUrls {
+  readonly name: string;
+  /** peerUrl is that of a relay in front of it. */
+  readonly listenPeerUrl: string;
+  process: ChildProcess | undefined;
+  /** Of the last process. */
+  release: string;
+  logPath: string;
+  startCount: number;
+  isServing: boolean;
+  /** The signal that ended it on purpose. */
+  takenDown: 'SIGTERM' | 'SIGKILL' | undefined;
+  /** What it logged last, if it exited on its own. */
+  exitMessage: string | undefined;
+}
+
+/** What the processes run in, and who hears of them. */
+export interface ProcessSetup {
+  readonly binaries: ReadonlyMap<string, EtcdBinary>;
+  /** Those for peers, then those for clients. */
+  readonly reserved: ReservedPorts;
+  readonly network: MemberNetwork;
+  /** The working directory of the processes. */
+  readonly directory: string;
+  /** For data directories and logs. */
+  readonly folder: string;
+  readonly watchdog: Watchdog;
+  readonly others: OtherClusters;
+  nowUs(): number;
+  started(member: string, isRunning: () => boolean): void;
+  serves(member: string): void;
+  ended(member: string, end: MemberEnd): void;
+}
+
+export class MemberProcesses {
+  private readonly setup: ProcessSetup;
+  private readonly members = new Map<string, RealMember>();
+  private isClosed = false;
+
+  constructor(setup: ProcessSetup) {
+    this.setup = setup;
+  }
+
+  /** Of its last process; '' if it has had none. */
+  releaseOf(name: string): string {
+    return this.members.get(name)?.release ?? '';
+  }
+
+  get serving(): readonly string[] {
+    return [...this.members.values()].filter(({isServing}) => isServing).map(({name}) => name);
+  }
+
+  member(name: string): RealMember {
+    let member = this.members.get(name);
+    if (member === undefined) {
+      const index = this.members.size;
+      if (index === MACHINES_MAX) throw new InputError(`${name}: a real cluster has at most ${MACHINES_MAX} machines`);
+      const {ports} = this.setup.reserved;
+      const [peerPort = 0, clientPort = 0] = [ports[index], ports[index + MACHINES_MAX]];
+      member = {
+        name,
+        peerUrl: this.setup.network.addMember(name, peerPort),
+        listenPeerUrl: `http://${LOOPBACK}:${peerPort}`,
+        clientUrl: `http://${LOOPBACK}:${clientPort}`,
+        process: undefined,
+        release: '',
+        logPath: '',
+        startCount: 0,
+        isServing: false,
+        takenDown: undefined,
+        exitMessage: undefined,
+      };
+      this.members.set(name, member);
+    }
+    return member;
+  }
+
+  /** Real members stay on this computer: their discovery service must be another member. */
+  private withLocalDiscovery(spec: StartSpec): StartSpec {
+    if (spec.discovery === undefined) return spec;
+    const {hostname, pathname} = new URL(spec.discovery.token);
+    const service = this.members.get(hostname);
+    if (service === undefined)
+      throw new InputError(
+        `--discovery: real members do not use ${hostname}; name a member, as in http://m1:2379/v2/keys/token`,
+      );
+    return {...spec, discovery: {...spec.discovery, token: service.clientUrl + pathname}};
+  }
+
+  start(name: string, given: StartSpec): void {
+    const member = this.member(name);
+    const spec = this.withLocalDiscovery(withDiscovery(given, name, member.peerUrl));
+    const binary = this.setup.binaries.get(spec.release);
+    if (binary === undefined) {
+      throw new InputError(`no binary of etcd ${spec.release}: add --etcd ${spec.release}=PATH`);
+    }
+    const flags = realFlags({...member, dataDir: this.directoryOf(name), spec});
+    member.release = spec.release;
+    member.logPath = join(this.setup.folder, `${name}.${++member.startCount}.log`);
+    const log = openSync(member.logPath, 'w');
+    const env = {...childEnvironment(), ...splitEnvironment(spec.flags).variables};
+    const child = spawn(binary.path, flags, {stdio: ['ignore', log, log], cwd: this.setup.directory, env});
+    closeSync(log);
+    this.setup.watchdog.guard(child);
+    this.setup.network.processIs(name, child.pid);
+    member.process = child;
+    member.isServing = false;
+    member.takenDown = undefined;
+    member.exitMessage = undefined;
+    this.setup.others.started(name, spec);
+    this.setup.others
+      .historyOf(name)
+      .recorder.event({kind: 'start', atUs: this.setup.nowUs(), member: name, release: spec.release});
+    child.once('error', (error) => this.processEnded(member, child, error.message));
+    child.once('exit', (code, signal) => {
+      // etcd exits in order when it notices that it was removed from the cluster. main.startEtcdOrProxyV2, EtcdServer.Stop.
+      if (code === 0) member.takenDown ??= 'SIGTERM';
+      this.processEnded(member, child, signal ?? `exit code ${code}`);
+    });
+    this.setup.started(name, () => member.process === child && !this.isClosed);
+    void this.watchStart(member, child);
+  }
+
+  private processEnded(member: RealMember, child: ChildProcess, how: string): void {
+    if (member.process !== child || this.isClosed) return;
+    const {name, logPath} = member;
+    member.process = undefined;
+    member.isServing = false;
+    this.setup.network.processIs(name, undefined);
+    const atUs = this.setup.nowUs();
+    // The last line of its log has nothing to do with such a signal.
+    const isFromOutside = FROM_OUTSIDE.includes(how);
+    const reason = () => (isFromOutside ? how : reasonIn(lastWordsIn(readFileSync(logPath, 'utf8'))) || how);
+    const message = member.takenDown ?? reason();
+    // etcd #21966: a member that is just being removed panics at a request for its status, and StatusWatch sends them all the time.
+    if (message.includes(REMOVED_DURING_STATUS)) member.takenDown = 'SIGTERM';
+    const {takenDown} = member;
+    const end: MemberEnd =
+      takenDown === undefined
+        ? {how: 'panic', message, hadStarted: false, ...blameFor(member, message, atUs)}
+        : {how: takenDown === 'SIGTERM' ? 'stop' : 'kill', message, hadStarted: true};
+    member.exitMessage = takenDown === undefined ? message : undefined;
+    const said = end.how === 'panic' ? {lastWords: message} : {};
+    this.setup.others
+      .historyOf(name)
+      .recorder.event({kind: 'stop', atUs, member: name, how: end.how, message, ...said});
+    this.setup.ended(name, end);
+  }
+
+  /** The client port answers once the member has published itself. Not with /health: a member with an alarm is never healthy. */
+  private async watchStart(member: RealMember, child: ChildProcess): Promise<void> {
+    while (member.process === child && !this.isClosed) {
+      try {
+        const answer = await requestDirectly(`${member.clientUrl}/version`, 'GET', ANSWER_MS_MAX);
+        if (answer.status === 200) {
+          member.isServing = member.process === child;
+          if (member.isServing) this.setup.serves(member.name);
+          return;
+        }
+      } catch {
+        // not listening yet
+      }
+      await sleepMs(LOOK_AGAIN_MS);
+    }
+  }
+
+  signal(name: string, signal: Signal): void {
+    const member = this.member(name);
+    if (signal === 'SIGTERM' || signal === 'SIGKILL') member.takenDown = signal;
+    member.process?.kill(signal);
+  }
+
+  stateOf(name: string): MemberState {
+    const {process: child, isServing, exitMessage} = this.member(name);
+    if (child !== undefined) return {kind: isServing ? 'serving' : 'starting'};
+    return exitMessage === undefined ? {kind: 'down'} : {kind: 'exited', message: exitMessage};
+  }
+
+  directoryOf(name: string): string {
+    return join(this.setup.folder, name);
+  }
+
+  /** The log of the process that a member runs or ran last. */
+  logOf(name: string): string {
+    return readFileSync(must(this.members.get(name), 'no such member', {name}).logPath, 'utf8');
+  }
+
+  /** Ends all processes and removes their files. */
+  close(): void {
+    this.isClosed = true;
+    this.setup.watchdog.close();
+    this.setup.reserved.release();
+  }
+}
+
+/** Who is to blame if a member exits on its own. */
+function blameFor(
+  {name: member, release}: RealMember,
+  error: string,
+  atUs: number,
+): Pick<MemberEnd, 'cause' | 'finding'> {
+  if (isPortTaken(error)) return {cause: 'tester', finding: finding('port-taken', {member, error, atUs})};
+  if (FROM_OUTSIDE.includes(error))
+    return {cause: 'tester', finding: finding('signal-from-outside', {member, signal: error, atUs})};
+  return {cause: 'refusal', finding: finding('member-exited', {member, release, error, atUs})};
+}
