@@ -1,6 +1,7 @@
 // What the page of a run shows of an operator's work: steps, releases, member lists, unusual moments, and the time around a failure.
 
 import {expect, test} from 'vitest';
+import {noteOfInput} from '../history/case-steps.ts';
 import {noteOf} from '../history/notes.ts';
 import {topLayout} from './layout.ts';
 import {messageMark} from './marks/messages.ts';
@@ -26,7 +27,7 @@ test('steps of the operator are those of the plan, in order, and no notes of mem
   expect(notes).toEqual(['start of a compaction: a note that is no step', 'installed a snapshot at index 7']);
 });
 
-test('steps of a case come from its journal; starts of the initial members are none', () => {
+test('steps of a case come from its inputs; starts of the initial members are none', () => {
   const journal = [
     {atUs: 0, input: {do: 'start', member: 'm1', spec: {release: '3.5.19'}}},
     {atUs: 10, input: {do: 'call', method: '/etcdserverpb.KV/Put'}},
@@ -36,7 +37,8 @@ test('steps of a case come from its journal; starts of the initial members are n
     {atUs: 40, input: {do: 'change-member', change: {kind: 'remove', peerUrl: 'http://m2:2380'}}},
     {atUs: 50, input: {do: 'wait-healthy'}},
   ];
-  const {steps} = runView(recordOf({plan: {caseVersion: 1, journal}})).head;
+  const timeline = journal.flatMap(({atUs, input}) => noteOfInput(atUs, input) ?? []);
+  const {steps} = runView(recordOf({timeline})).head;
   expect(steps.map(({text}) => text)).toEqual([
     'Defragment',
     'kill m1',

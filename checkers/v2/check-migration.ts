@@ -1,7 +1,7 @@
 // checkers/v2/check-migration.ts: what `etcdctl migrate` promises: the v3 store has every key of the v2 API with its last value.
 // Source: https://github.com/etcd-io/etcd/blob/v3.4.45/Documentation/op-guide/v2-migration.md ("Offline migration").
 
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {StoreState} from '../../history/run-record.ts';
 import type {RunEvidence} from '../run-evidence.ts';
@@ -20,12 +20,11 @@ export function checkMigrations(
     );
     const [before, after] = [generations[i], generations[i + 1]?.initial];
     if (!isMigrated || before === undefined || after === undefined) return [];
-    const problem = missingIn(after, before);
-    return problem === undefined ? [] : [{check: 'v2-api', kind: 'violation', message: problem, atUs: untilUs}];
+    return missingIn(after, before, untilUs) ?? [];
   });
 }
 
-function missingIn({kvs}: StoreState, {calls = []}: RunEvidence): string | undefined {
+function missingIn({kvs}: StoreState, {calls = []}: RunEvidence, atUs: number): Finding | undefined {
   const last = new Map<string, V2Change>();
   for (const change of answeredCalls(calls).flatMap(changesIn)) {
     if (change.index >= (last.get(change.key)?.index ?? 0)) last.set(change.key, change);
@@ -36,8 +35,10 @@ function missingIn({kvs}: StoreState, {calls = []}: RunEvidence): string | undef
     if (value === undefined || expires || isOpen.has(key)) continue;
     const found = kvs.find((kv) => kv.key === key)?.value;
     if (found === value) continue;
-    const is = found === undefined ? 'lacks it' : `has "${found}"`;
-    return `after etcdctl migrate, the v3 store ${is}: ${key} = "${value}" was written at index ${index} of the v2 API`;
+    const facts = {key, value, index, atUs};
+    return found === undefined
+      ? finding('migration-lost-key', facts)
+      : finding('migration-wrong-value', {...facts, found});
   }
   return undefined;
 }

@@ -8,6 +8,7 @@ import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {Deadline, select, sleepUs, until} from '../../env/fiber.ts';
 import {describeRequest} from '../../history/findings/describe-operation.ts';
+import {show} from '../../history/findings/rules/audit.ts';
 import type {KvRequest, KvResponse} from '../../history/operation.ts';
 import {isServed} from '../../server-core/api/methods.ts';
 import type {Call, CallResult} from '../../server-core/client/client.ts';
@@ -25,14 +26,19 @@ import {callOf, outcomeOf} from '../evidence/translate.ts';
 import {untilMet} from '../members/expectations.ts';
 import type {AuditSettings} from '../steps/audit-settings.ts';
 import type {Step} from '../steps/steps.ts';
+import {
+  type Expected,
+  expectBetween,
+  expectEqual,
+  expectResult,
+  forbidden,
+  OK,
+  WrongResult,
+  wrongResult,
+} from './expect.ts';
 
-/** The expected result of a request that must succeed. All others are parts of error messages. */
-export const OK = 'ok';
 /** What receive() returns when a stream ends without an error. */
 export const ENDED = 'the stream has ended';
-
-/** One result, or several of which each is right: a request with two mistakes can get either error. */
-export type Expected = string | readonly string[];
 
 /** Service and method: `Lease/LeaseGrant`. */
 export type Rpc = AfterLastDot<Method>;
@@ -42,9 +48,6 @@ const METHODS = Object.fromEntries(Object.keys(RPCS).map((method) => [method.spl
   Rpc,
   Method
 >;
-
-/** etcd gave a wrong result. It ends the audit. What was drawn is in brackets in the message, so that signatures omit it. */
-export class WrongResult extends Error {}
 
 /** The cluster of an audit. */
 export interface AuditedCluster {
@@ -72,33 +75,7 @@ export interface Audit {
 const CLIENT_RELEASE = '3.4.18';
 const TIMEOUT_US = 10 * SECOND_US;
 const ELECTIONS_MAX = 20;
-const TEXT_LENGTH_MAX = 300;
 const PUTS_MAX = 100;
-
-/** A value for a message. */
-function show(value: unknown): string {
-  const text = JSON.stringify(value) ?? 'nothing';
-  return text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX)}…` : text;
-}
-
-/** Throws WrongResult unless both values have the same JSON. */
-export function expectEqual(what: string, got: unknown, expected: unknown): void {
-  if (JSON.stringify(got) === JSON.stringify(expected)) return;
-  throw new WrongResult(`wrong: ${what} (got ${show(got)}, expected ${show(expected)})`);
-}
-
-/** Throws WrongResult unless the number is within the bounds, which are included. */
-export function expectBetween(what: string, got: number, min: number, max: number): void {
-  if (!(got >= min && got <= max)) throw new WrongResult(`wrong: ${what} (got ${got}, expected ${min} to ${max})`);
-}
-
-/** Throws WrongResult unless the result is expected. `error`: undefined if the request succeeded. */
-export function expectResult(what: string, error: string | undefined, expected: Expected): void {
-  const results = typeof expected === 'string' ? [expected] : expected;
-  if (results.some((one) => (one === OK ? error === undefined : error?.includes(one)))) return;
-  const right = results.map((one) => (one === OK ? 'success' : `"${one}"`)).join(' or ');
-  throw new WrongResult(`${what} ${error === undefined ? 'succeeded' : `failed with "${error}"`}; expected ${right}`);
-}
 
 /** Who sends a request, and to whom. */
 export interface Route {
@@ -166,7 +143,7 @@ export class Auditor {
   *call<T>(rpc: Rpc, fields: object, expected: Expected, route: Route = {}): Fiber<T | undefined> {
     const method = METHODS[rpc];
     const what = `a request (${rpc} ${show(loggedFields(fields))})`;
-    const result = yield* this.send(what, {method, request: RPCS[method].request.make(fields)}, expected, route);
+    const result = yield* this.send(rpc, what, {method, request: RPCS[method].request.make(fields)}, expected, route);
     return result.kind === 'ok' ? (result.response as T) : undefined;
   }
 
@@ -179,7 +156,7 @@ export class Auditor {
   *operate(request: KvRequest, expected: Expected = OK, route: Route = {}): Fiber<KvResponse | undefined> {
     const outcome = outcomeOf(
       request,
-      yield* this.send(`a request (${describeRequest(request)})`, callOf(request), expected, route),
+      yield* this.send(request.kind, `a request (${describeRequest(request)})`, callOf(request), expected, route),
     );
     return outcome.kind === 'ok' ? outcome.response : undefined;
   }
@@ -211,7 +188,7 @@ export class Auditor {
     const client = this.clientOf(route);
     const stream = yield* client.openStream(METHODS[rpc], false, client.contextOf({}));
     if (stream instanceof ClientStream) return stream;
-    throw new WrongResult(`${rpc} failed with "${stream.message}"`);
+    throw wrongResult(rpc, 'audit-request-failed', {what: rpc, error: stream.message});
   }
 
   /** Makes a call that has one request and several responses. */
@@ -228,13 +205,13 @@ export class Auditor {
   }
 
   /** The next message of a stream, or the error that ended it. It must arrive within `us` and the delays of the cluster, counted from `sinceUs`. */
-  *receive<T>(stream: ClientStream, what: string, us = 0, sinceUs = this.nowUs): Fiber<T | string> {
+  *receive<T>(stream: ClientStream, id: string, what: string, us = 0, sinceUs = this.nowUs): Fiber<T | string> {
     const limitUs = Math.ceil(us + this.cluster.settings.delayUsMax);
     const next = yield* select(this.env, {
       event: stream.receive,
       late: new Deadline(this.env.clock, sinceUs + limitUs),
     });
-    if (next.kind === 'late') throw new WrongResult(`after ${limitUs / SECOND_US} s: ${what} has not arrived`);
+    if (next.kind === 'late') throw wrongResult(id, 'audit-response-late', {what, limitUs});
     const event = next.value;
     if (event.kind === 'message') return event.message as T;
     return (event.kind === 'end' ? event.failure?.message : undefined) ?? ENDED;
@@ -245,7 +222,7 @@ export class Auditor {
     const {running, settings} = this.cluster;
     for (const member of running()) {
       const failure = yield* untilMet(this.env, () => this.missingRead(member), ELECTIONS_MAX * settings.electionUs);
-      if (failure !== undefined) throw new WrongResult(failure);
+      if (failure !== undefined) throw wrongResult('member-reads', 'audit-step-failed', {what: failure, member});
     }
   }
 
@@ -255,7 +232,7 @@ export class Auditor {
       const {header, leader} = yield* this.ask<StatusResponse>('Maintenance/Status', {}, {member});
       if (header?.memberId === leader) return member;
     }
-    throw new WrongResult('no member is the leader');
+    throw forbidden('leader-exists', 'no member is the leader');
   }
 
   /** Sends requests while these members are down. They start again also after a wrong result, which a missing quorum would excuse otherwise. */
@@ -271,11 +248,12 @@ export class Auditor {
     yield* start();
   }
 
-  private *execute(steps: readonly Step[]): Fiber<void> {
+  /** Executes steps of the operator. */
+  *execute(steps: readonly Step[]): Fiber<void> {
     this.term = 0;
     for (const step of steps) {
       const failure = yield* this.cluster.perform(step);
-      if (failure !== undefined) throw new WrongResult(failure);
+      if (failure !== undefined) throw wrongResult(step.kind, 'audit-step-failed', {what: failure});
     }
   }
 
@@ -305,7 +283,7 @@ export class Auditor {
     const {usualUsMax} = this.cluster.settings;
     const slowCount = this.durationsUs.filter((us) => us > usualUsMax).length;
     const what = `requests, of ${this.durationsUs.length}, that took more than ${usualUsMax / 1_000} ms`;
-    expectBetween(what, slowCount, 0, Math.ceil(this.durationsUs.length / 5));
+    expectBetween('request-speed', what, slowCount, 0, Math.ceil(this.durationsUs.length / 5));
   }
 
   /** Ends all connections and streams. */
@@ -327,19 +305,19 @@ export class Auditor {
     return `${member} answers reads with "${result.message}"`;
   }
 
-  private *send(what: string, call: Call, expected: Expected, route: Route): Fiber<CallResult> {
+  private *send(id: string, what: string, call: Call, expected: Expected, route: Route): Fiber<CallResult> {
     const sentUs = this.nowUs;
     const result = yield* this.clientOf(route).call({...call, isRepeatable: false});
     this.durationsUs.push(this.nowUs - sentUs);
     if (result.kind === 'ok') this.checkTerm(result.response);
-    expectResult(what, result.kind === 'ok' ? undefined : result.message, expected);
+    expectResult(id, what, result.kind === 'ok' ? undefined : result.message, expected);
     return result;
   }
 
   /** A healthy cluster keeps its leader. */
   private checkTerm({header}: {readonly header?: {readonly raftTerm: number}}): void {
     this.term ||= header?.raftTerm ?? 0;
-    expectEqual('the term in a cluster without faults', header?.raftTerm || this.term, this.term);
+    expectEqual('stable-term', 'the term in a cluster without faults', header?.raftTerm || this.term, this.term);
   }
 
   private clientOf({token, member = this.random.pick(this.cluster.running())}: Route): Client {

@@ -1,12 +1,13 @@
 // cluster/audit/equal-values.ts: the order of keys with equal values in a sorted range. etcd does not promise one, but uses Go's sort.Sort,
 // which is a pure function of its input. So fixed requests have one right result for each sort that Go has had. etcd: txn.executeRange.
+
 import {toBytes} from '../../base/byte-string.ts';
 import {crc32c} from '../../base/crc32c.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {RangeResponse} from '../../server-core/etcdserverpb/types.ts';
 import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import type {Auditor} from './auditor.ts';
-import {expectEqual, WrongResult} from './auditor.ts';
+import {expectEqual, wrongResult} from './expect.ts';
 
 const KEY_COUNT = 130;
 /** Go sorts in other ways from 13, 41 and 50 elements on. */
@@ -48,11 +49,12 @@ export function* auditEqualValues(auditor: Auditor, prefix: string): Fiber<void>
           keysOnly: true,
         });
         const result = yield* client.ask<RangeResponse>('/etcdserverpb.KV/Range', request);
-        if (result.kind !== 'ok') throw new WrongResult(`a sorted range failed with "${result.message}"`);
+        if (result.kind !== 'ok')
+          throw wrongResult('sorted-range', 'audit-request-failed', {what: 'a sorted range', error: result.message});
         checksum = crc32c(checksum, toBytes(result.response.kvs.map(({key}) => key.slice(prefix.length)).join()));
       }
     }
   }
   if (!CHECKSUMS.includes(checksum))
-    expectEqual('the checksum of sorted ranges with equal values', checksum, CHECKSUMS);
+    expectEqual('order-of-equal-values', 'the checksum of sorted ranges with equal values', checksum, CHECKSUMS);
 }

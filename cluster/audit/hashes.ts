@@ -13,7 +13,7 @@ import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {COMPACTION_CHANGES} from '../../server-core/release/ledger/compaction.ts';
 import {ERR_COMPACTED, ERR_FUTURE_REVISION} from '../../server-core/rpctypes/errors.ts';
 import type {Auditor} from './auditor.ts';
-import {expectEqual, OK, WrongResult} from './auditor.ts';
+import {expectEqual, forbidden, OK, wrongResult} from './expect.ts';
 
 const COMPACTED = ERR_COMPACTED.message;
 /** With more keys of other clients, hashes are only compared with each other. */
@@ -72,8 +72,9 @@ export class Hashes {
     stream.send(watchRequest.make({create}));
     for (let place = 0; this.followedTo < current; ) {
       const what = `an event of revision ${this.followedTo + 1}`;
-      const response = yield* auditor.receive<WatchResponse>(stream, what, SECOND_US);
-      if (typeof response === 'string') throw new WrongResult(`${what} has not arrived: ${response}`);
+      const response = yield* auditor.receive<WatchResponse>(stream, 'event-for-hash', what, SECOND_US);
+      if (typeof response === 'string')
+        throw wrongResult('event-for-hash', 'audit-response-lost', {what, error: response});
       for (const event of response.events) {
         place = event.kv.modRevision === this.followedTo ? place + 1 : 0;
         this.followedTo = event.kv.modRevision;
@@ -115,8 +116,9 @@ export class Hashes {
       const revision = asked || current;
       if (revision <= compacted) continue;
       const hash = yield* this.compare(asked, revision, compacted);
-      expectEqual(`the hash of revision ${revision}`, hash, seen.get(revision) ?? hash);
-      if (seen.get(revision - 1) === hash) throw new WrongResult(`revision ${revision} has not changed the hash`);
+      expectEqual('hash-repeats', `the hash of revision ${revision}`, hash, seen.get(revision) ?? hash);
+      if (seen.get(revision - 1) === hash)
+        throw forbidden('hash-changes', `revision ${revision} has not changed the hash`);
       seen.set(revision, hash);
     }
   }
@@ -133,7 +135,12 @@ export class Hashes {
   /** `asked`: the revision, or 0 for the current one. Returns the hash. */
   private *compare(asked: number, revision: number, compacted: number): Fiber<number> {
     const got = yield* this.auditor.ask<HashKvResponse>('Maintenance/HashKV', {revision: asked});
-    expectEqual(`the compact revision in the hash of revision ${revision}`, got.compactRevision, compacted);
+    expectEqual(
+      'hash-compact-revision',
+      `the compact revision in the hash of revision ${revision}`,
+      got.compactRevision,
+      compacted,
+    );
     this.compareHash(got.hash, revision, compacted);
     return got.hash;
   }
@@ -149,6 +156,6 @@ export class Hashes {
       const isShown = change.isPut && newest.get(change.key) === change;
       if (isShown || change.revision > compacted) hash = crc32c(hash, change.bytes);
     }
-    expectEqual(`the hash of revision ${revision}, compared with its changes`, got, hash);
+    expectEqual('hash-of-changes', `the hash of revision ${revision}, compared with its changes`, got, hash);
   }
 }

@@ -21,9 +21,10 @@ import {
 } from '../../server-core/rpctypes/errors.ts';
 import {callOf} from '../evidence/translate.ts';
 import {checksReadsOfAllTxns} from '../traffic/workloads/known-defects.ts';
-import type {Audit, Auditor, Expected, Route} from './auditor.ts';
-import {ENDED, expectBetween, expectEqual, OK, WrongResult} from './auditor.ts';
+import type {Audit, Auditor, Route} from './auditor.ts';
+import {ENDED} from './auditor.ts';
 import {auditEqualValues} from './equal-values.ts';
+import {type Expected, expectBetween, expectEqual, forbidden, OK, wrongResult} from './expect.ts';
 import {Hashes} from './hashes.ts';
 import {auditOddRequests} from './odd-requests.ts';
 
@@ -126,7 +127,8 @@ export class KeyAudit implements Audit {
       for (const request of [range, txn, {...txn, compare: [{key: ALL.key, ...EXISTS}]}]) {
         const result = yield* auditor.unrecorded(member).call({...callOf(request), timeoutUs: settings.electionUs});
         if (result.kind === 'ok')
-          throw new WrongResult(
+          throw forbidden(
+            'read-needs-quorum',
             `a member without a quorum has answered a linearizable read (${describeRequest(request)})`,
           );
       }
@@ -152,7 +154,7 @@ export class KeyAudit implements Audit {
     for (const sortTarget of ['key', 'value']) {
       const {kvs} = yield* this.auditor.ask<RangeResponse>('KV/Range', {key: KEYS[0], keysOnly: true, sortTarget});
       const expected = readsKeysFromIndex && sortTarget === 'key' ? NO_LEASE : this.leases[0];
-      expectEqual('the lease in a range with keys_only', kvs[0]?.lease, expected);
+      expectEqual('keys-only-lease', 'the lease in a range with keys_only', kvs[0]?.lease, expected);
     }
   }
 
@@ -241,11 +243,17 @@ export class KeyAudit implements Audit {
     yield* auditor.operate({kind: 'delete-range', ...SORTED});
     const growth = (yield* this.smallestSize(member)) - sizeBefore;
     const what = 'the growth of the database by keys that are deleted and compacted';
-    expectBetween(what, growth, -sizeBefore, (MANY_PUTS * LARGE_VALUE.length) / 8);
+    expectBetween('database-growth', what, growth, -sizeBefore, (MANY_PUTS * LARGE_VALUE.length) / 8);
     const {countsCompactedKeys, countsNoCompactedKeys} = switchesOf(METRICS_CHANGES, auditor.cluster.release);
     if (!countsCompactedKeys || countsNoCompactedKeys) return;
     const [count = 0] = yield* removed();
-    expectBetween('the metric of compacted revisions', count - countBefore, MANY_PUTS, 2 * MANY_PUTS);
+    expectBetween(
+      'compacted-keys-metric',
+      'the metric of compacted revisions',
+      count - countBefore,
+      MANY_PUTS,
+      2 * MANY_PUTS,
+    );
   }
 
   /** Of the database, after a compaction of everything and a defragmentation. */
@@ -255,7 +263,12 @@ export class KeyAudit implements Audit {
     yield* this.compact(this.revision, {physical: true, member});
     yield* auditor.ask('Maintenance/Defragment', {}, {member});
     const [count] = yield* auditor.metrics(member, ['etcd_debugging_mvcc_keys_total']);
-    expectEqual('the metric of the number of keys', count, (yield* auditor.list('\0', '\0')).keys.length);
+    expectEqual(
+      'key-count-metric',
+      'the metric of the number of keys',
+      count,
+      (yield* auditor.list('\0', '\0')).keys.length,
+    );
     return (yield* auditor.ask<{dbSize: number}>('Maintenance/Status', {}, {member})).dbSize;
   }
 
@@ -302,14 +315,15 @@ export class KeyAudit implements Audit {
     const stream = yield* auditor.subscribe('KV/RangeStream', request);
     const chunks: RangeResponse[] = [];
     for (;;) {
-      const next = yield* auditor.receive<{rangeResponse: RangeResponse}>(stream, 'a chunk of a range');
+      const next = yield* auditor.receive<{rangeResponse: RangeResponse}>(stream, 'range-chunk', 'a chunk of a range');
       if (next === ENDED) break;
-      if (typeof next === 'string') throw new WrongResult(`KV/RangeStream failed with "${next}"`);
+      if (typeof next === 'string')
+        throw wrongResult('range-chunk', 'audit-request-failed', {what: 'KV/RangeStream', error: next});
       chunks.push(next.rangeResponse);
     }
     const {count, more, kvs} = yield* auditor.ask<RangeResponse>('KV/Range', request);
     const got = {count: chunks.at(-1)?.count, more: chunks.at(-1)?.more, kvs: chunks.flatMap((chunk) => chunk.kvs)};
-    expectEqual('the chunks of a range', got, {count, more, kvs});
+    expectEqual('range-chunks', 'the chunks of a range', got, {count, more, kvs});
   }
 
   private maybe<T extends object>(oneIn: number, fields: T): Partial<T> {

@@ -1,5 +1,6 @@
 // cluster/audit/lease-races.ts: requests about a lease, in the audit of leases, that the leader must not answer from its memory at once.
 // etcd: EtcdServer.LeaseRenew, leaseTimeToLive, leaseHandler.ServeHTTP.
+
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {
@@ -11,7 +12,7 @@ import {leaseTimeToLiveRequest} from '../../server-core/etcdserverpb/lease-messa
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {LEASE_CHANGES} from '../../server-core/release/ledger/lease.ts';
 import type {Auditor} from './auditor.ts';
-import {expectBetween, expectEqual} from './auditor.ts';
+import {expectBetween, expectEqual} from './expect.ts';
 
 const TTL = 200;
 const TRIES = 8;
@@ -30,11 +31,11 @@ export function* askBusyLeader(auditor: Auditor): Fiber<void> {
     if (count % 2 === 0) {
       stream.send({id});
       const what = 'the response to a keep-alive of a new lease';
-      const got = yield* auditor.receive<LeaseKeepAliveResponse>(stream, what, SECOND_US);
-      expectEqual(`the TTL in ${what}`, typeof got === 'string' ? got : got.ttl, TTL);
+      const got = yield* auditor.receive<LeaseKeepAliveResponse>(stream, 'new-lease-keep-alive', what, SECOND_US);
+      expectEqual('new-lease-keep-alive-ttl', `the TTL in ${what}`, typeof got === 'string' ? got : got.ttl, TTL);
     } else {
       const {grantedTtl} = yield* auditor.ask<LeaseTimeToLiveResponse>('Lease/LeaseTimeToLive', {id}, {member});
-      expectEqual('the granted TTL of a new lease', grantedTtl, TTL);
+      expectEqual('new-lease-granted-ttl', 'the granted TTL of a new lease', grantedTtl, TTL);
     }
     stream.cancel();
     yield* defragmented();
@@ -51,5 +52,11 @@ export function* askWithoutQuorum(auditor: Auditor, member: string, {id, ttl}: L
     .call({method: '/etcdserverpb.Lease/LeaseTimeToLive', request, timeoutUs, isRepeatable: false});
   if (got.kind !== 'ok') return;
   const what = 'the remaining seconds of a lease at a member without a quorum';
-  expectBetween(what, (got.response as LeaseTimeToLiveResponse).ttl, ttl / 2, Number.POSITIVE_INFINITY);
+  expectBetween(
+    'ttl-without-quorum',
+    what,
+    (got.response as LeaseTimeToLiveResponse).ttl,
+    ttl / 2,
+    Number.POSITIVE_INFINITY,
+  );
 }

@@ -15,7 +15,7 @@ import {isSince} from '../../server-core/release/release.ts';
 import {ERR_LEASE_EXISTS, ERR_LEASE_NOT_FOUND, ERR_LEASE_TTL_TOO_LARGE} from '../../server-core/rpctypes/errors.ts';
 import {keepsNegativeIds} from '../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor, Route} from './auditor.ts';
-import {expectBetween, expectEqual, OK, WrongResult} from './auditor.ts';
+import {expectBetween, expectEqual, forbidden, OK} from './expect.ts';
 import {askBusyLeader, askWithoutQuorum} from './lease-races.ts';
 import {auditLocks} from './locks.ts';
 
@@ -149,7 +149,12 @@ export class LeaseAudit implements Audit {
     const request = id === undefined ? {ttl} : {ttl, id};
     const granted = yield* auditor.call<LeaseGrantResponse>('Lease/LeaseGrant', request, expected);
     if (granted === undefined) return;
-    expectEqual('id and TTL of a new lease', [granted.id, granted.ttl], [id ?? granted.id, Math.max(ttl, this.ttlMin)]);
+    expectEqual(
+      'grant-response',
+      'id and TTL of a new lease',
+      [granted.id, granted.ttl],
+      [id ?? granted.id, Math.max(ttl, this.ttlMin)],
+    );
     this.begin(granted.id, granted.ttl, nowUs);
     yield* auditor.sync();
     // A lease with the id of an earlier one takes keys like any other.
@@ -158,7 +163,7 @@ export class LeaseAudit implements Audit {
 
   private *grantLongest(): Fiber<void> {
     const {id, ttl} = yield* this.auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: TTL_MAX});
-    expectEqual('the longest TTL', ttl, TTL_MAX);
+    expectEqual('longest-ttl', 'the longest TTL', ttl, TTL_MAX);
     yield* this.auditor.operate({kind: 'lease-revoke', lease: id});
   }
 
@@ -184,11 +189,22 @@ export class LeaseAudit implements Audit {
     const [sentUs, keys] = [auditor.nowUs, !auditor.oneIn(4)];
     const got = yield* auditor.ask<LeaseTimeToLiveResponse>('Lease/LeaseTimeToLive', {id, keys});
     const what = `the remaining seconds of lease ${id}`;
-    if (lease === undefined) return expectEqual(`${what}, which does not exist`, got.ttl, -1);
+    if (lease === undefined) return expectEqual('missing-lease-ttl', `${what}, which does not exist`, got.ttl, -1);
     const seconds = (us: number) => Math.floor(us / SECOND_US);
-    expectBetween(what, got.ttl, seconds(lease.earliestUs - auditor.nowUs), seconds(lease.latestUs - sentUs));
+    expectBetween(
+      'remaining-ttl',
+      what,
+      got.ttl,
+      seconds(lease.earliestUs - auditor.nowUs),
+      seconds(lease.latestUs - sentUs),
+    );
     const expected = [id, lease.ttl, keys ? this.keysOf(id) : []];
-    expectEqual(`id, TTL and keys of lease ${id}`, [got.id, got.grantedTtl, got.keys.toSorted()], expected);
+    expectEqual(
+      'lease-contents',
+      `id, TTL and keys of lease ${id}`,
+      [got.id, got.grantedTtl, got.keys.toSorted()],
+      expected,
+    );
   }
 
   /** `ttl`: what the response must have; 0: the lease does not exist, or has expired. */
@@ -200,8 +216,8 @@ export class LeaseAudit implements Audit {
     // A stream lasts after a response, also if the lease does not exist.
     for (let count = auditor.random.between(1, 2); count > 0; count--) {
       stream.send({id});
-      const got = yield* auditor.receive<LeaseKeepAliveResponse>(stream, what, LOOK_US);
-      expectEqual(what, typeof got === 'string' ? got : {id: got.id, ttl: got.ttl}, {id, ttl});
+      const got = yield* auditor.receive<LeaseKeepAliveResponse>(stream, 'keep-alive', what, LOOK_US);
+      expectEqual('keep-alive', what, typeof got === 'string' ? got : {id: got.id, ttl: got.ttl}, {id, ttl});
     }
     stream.cancel();
     if (ttl > 0) this.begin(id, ttl, sentUs);
@@ -228,7 +244,13 @@ export class LeaseAudit implements Audit {
     yield* auditor.sleep(latestUs + LOOK_US + delayUsMax - auditor.nowUs);
     const entryCount = (yield* this.lastIndex()) - indexBefore;
     yield* this.compare();
-    expectBetween('new entries in the log while leases expired', entryCount, 0, countBefore - this.leases.size);
+    expectBetween(
+      'entries-for-expiry',
+      'new entries in the log while leases expired',
+      entryCount,
+      0,
+      countBefore - this.leases.size,
+    );
   }
 
   /** Of the committed entries. */
@@ -243,17 +265,19 @@ export class LeaseAudit implements Audit {
     const overUs = auditor.nowUs - LOOK_US - auditor.cluster.settings.delayUsMax;
     const listed = yield* this.listed(route);
     const revived = [...this.ended].find((id) => listed.has(id));
-    if (revived !== undefined) throw new WrongResult(`lease ${revived} is listed after its end`);
+    if (revived !== undefined) throw forbidden('ended-lease-unlisted', `lease ${revived} is listed after its end`);
     for (const [id, {earliestUs, latestUs}] of this.leases) {
-      if (listed.has(id) && latestUs <= overUs) throw new WrongResult(`lease ${id} has expired, but is not revoked`);
+      if (listed.has(id) && latestUs <= overUs)
+        throw forbidden('expired-lease-revoked', `lease ${id} has expired, but is not revoked`);
       if (listed.has(id)) continue;
-      if (earliestUs > auditor.nowUs) throw new WrongResult(`lease ${id} has ended before its TTL was over`);
+      if (earliestUs > auditor.nowUs)
+        throw forbidden('lease-lasts-its-ttl', `lease ${id} has ended before its TTL was over`);
       this.end(id);
     }
     const {keys} = yield* auditor.list('al', 'am', route);
     const isCertain = (key: string, id = this.keys.get(key)) => id === undefined || this.isAlive(id);
     const certain = (all: Iterable<string>) => [...all].filter((key) => isCertain(key)).sort();
-    expectEqual('the keys of the leases', certain(keys), certain(this.keys.keys()));
+    expectEqual('keys-of-leases', 'the keys of the leases', certain(keys), certain(this.keys.keys()));
   }
 
   private *listed(route: Route = {}): Fiber<Set<string>> {
@@ -271,8 +295,8 @@ export class LeaseAudit implements Audit {
       const {id: lease} = yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 60});
       yield* auditor.ask('Election/Campaign', {name, lease, value});
       const what = 'the leader of an election for its observer';
-      const got = yield* auditor.receive<{kv?: {value: string}}>(stream, what, LOOK_US);
-      expectEqual(what, typeof got === 'string' ? got : got.kv?.value, value);
+      const got = yield* auditor.receive<{kv?: {value: string}}>(stream, 'observed-leader', what, LOOK_US);
+      expectEqual('observed-leader', what, typeof got === 'string' ? got : got.kv?.value, value);
       yield* auditor.operate({kind: 'lease-revoke', lease});
     }
     stream.cancel();
@@ -284,7 +308,12 @@ export class LeaseAudit implements Audit {
     const ids = yield* this.grantMany(GROUP_SIZE, this.ttlMin);
     yield* auditor.sleep(this.ttlMin * SECOND_US + LOOK_US + 4 * auditor.cluster.settings.delayUsMax);
     const listed = yield* this.listed();
-    expectEqual('the number of expired leases that are not revoked', ids.filter((id) => listed.has(id)).length, 0);
+    expectEqual(
+      'expired-leases-unlisted',
+      'the number of expired leases that are not revoked',
+      ids.filter((id) => listed.has(id)).length,
+      0,
+    );
   }
 
   /** The leader lists first the lease that ends first. etcd: lessor.Leases. */
@@ -296,7 +325,7 @@ export class LeaseAudit implements Audit {
       granted.push(yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl}, {member}));
     const ids: string[] = granted.sort((a, b) => a.ttl - b.ttl).map(({id}) => id);
     const listed = [...(yield* this.listed({member}))].filter((id) => ids.includes(id));
-    expectEqual('the order of the leases', listed, ids);
+    expectEqual('order-of-leases', 'the order of the leases', listed, ids);
     for (const lease of ids) yield* auditor.operate({kind: 'lease-revoke', lease});
   }
 
@@ -312,7 +341,9 @@ export class LeaseAudit implements Audit {
     // The database has both then.
     yield* auditor.sleep(SECOND_US);
     yield* auditor.restartAll();
-    expectEqual('the key of a lease with a negative id', (yield* auditor.list(key, 'ao')).keys, [key]);
+    expectEqual('negative-lease-id', 'the key of a lease with a negative id', (yield* auditor.list(key, 'ao')).keys, [
+      key,
+    ]);
     yield* auditor.operate({kind: 'delete-range', key});
   }
 
@@ -334,10 +365,11 @@ export class LeaseAudit implements Audit {
       // Two election timeouts until the leader steps down; then it waits for another one. etcd: LeaseRenew.
       const got = yield* auditor.receive<LeaseKeepAliveResponse>(
         stream,
+        'expired-keep-alive',
         what,
         REQUEST_TIMEOUT_US + 4 * settings.electionUs,
       );
-      if (typeof got !== 'string') expectEqual(`the TTL in ${what}`, got.ttl, 0);
+      if (typeof got !== 'string') expectEqual('expired-keep-alive-ttl', `the TTL in ${what}`, got.ttl, 0);
       yield* askWithoutQuorum(auditor, member, long);
     });
     yield* auditor.operate({kind: 'lease-revoke', lease: long.id});
@@ -359,7 +391,7 @@ export class LeaseAudit implements Audit {
     };
     for (const {ended} of Array.from({length: 100}, () => auditor.env.spawn('grants', grantSome())))
       yield* until(ended);
-    expectEqual('the number of granted leases', new Set(ids).size, count);
+    expectEqual('granted-lease-count', 'the number of granted leases', new Set(ids).size, count);
     return ids;
   }
 
@@ -384,7 +416,12 @@ export class LeaseAudit implements Audit {
     const [left, renewed] = [yield* grant(), yield* grant()];
     const indexBefore = yield* this.lastIndex();
     yield* this.renew(renewed.id, renewed.ttl);
-    expectEqual('new entries in the log for a renewal before a checkpoint', (yield* this.lastIndex()) - indexBefore, 0);
+    expectEqual(
+      'entries-for-renewal',
+      'new entries in the log for a renewal before a checkpoint',
+      (yield* this.lastIndex()) - indexBefore,
+      0,
+    );
     if (auditor.oneIn(2)) yield* this.changeLeader();
     const passedS = auditor.random.between(1, 2) * CHECKPOINT_S;
     yield* auditor.sleep((passedS + 20) * SECOND_US);
@@ -392,7 +429,7 @@ export class LeaseAudit implements Audit {
     const margin = 2 + (yield* this.changeLeader({mayRestart: true}));
     for (const [id, kept] of [[left.id, left.ttl - passedS] as const, [renewed.id, renewed.ttl] as const]) {
       const what = `the remaining seconds of lease ${id} after a checkpoint and an election`;
-      expectBetween(what, yield* this.secondsOf(id), kept - margin, kept + margin);
+      expectBetween('ttl-after-checkpoint', what, yield* this.secondsOf(id), kept - margin, kept + margin);
       yield* auditor.operate({kind: 'lease-revoke', lease: id});
     }
   }
@@ -406,10 +443,17 @@ export class LeaseAudit implements Audit {
     yield* this.changeLeader();
     const indexBefore = yield* this.lastIndex();
     yield* auditor.sleep((CHECKPOINT_S + 20) * SECOND_US);
-    expectBetween('new entries in the log for many checkpoints', (yield* this.lastIndex()) - indexBefore, 2, 8);
+    expectBetween(
+      'entries-for-checkpoints',
+      'new entries in the log for many checkpoints',
+      (yield* this.lastIndex()) - indexBefore,
+      2,
+      8,
+    );
     const margin = 5 + (yield* this.changeLeader());
     for (const id of auditor.random.shuffle(ids).slice(0, 60)) {
       expectBetween(
+        'ttl-after-many-checkpoints',
         'the remaining seconds of one of many leases after a checkpoint',
         yield* this.secondsOf(id),
         100 - margin,
@@ -432,8 +476,20 @@ export class LeaseAudit implements Audit {
     const seconds: number[] = [];
     for (const id of auditor.random.shuffle(ids).slice(0, 40)) seconds.push(yield* this.secondsOf(id));
     const [first, last] = [Math.min(...seconds), Math.max(...seconds)];
-    expectBetween('the remaining seconds of the first of many leases', first, ttl - margin, ttl + margin);
-    expectBetween('the seconds between the first and the last of many leases', last - first, 1, 3 + margin);
+    expectBetween(
+      'first-of-many-ttl',
+      'the remaining seconds of the first of many leases',
+      first,
+      ttl - margin,
+      ttl + margin,
+    );
+    expectBetween(
+      'many-leases-spread',
+      'the seconds between the first and the last of many leases',
+      last - first,
+      1,
+      3 + margin,
+    );
     yield* auditor.sleep(last * SECOND_US);
     yield* this.awaitRevocations(ids);
   }
@@ -445,6 +501,7 @@ export class LeaseAudit implements Audit {
     for (const id of ids) seconds.push(yield* this.secondsOf(id));
     const spreadMax = Math.ceil((this.auditor.nowUs - sinceUs) / SECOND_US + 0.5);
     expectBetween(
+      'equal-leases-spread',
       'the seconds between the ends of three equal leases',
       Math.max(...seconds) - Math.min(...seconds),
       0,
@@ -461,7 +518,7 @@ export class LeaseAudit implements Audit {
       yield* auditor.sleep(2 * SECOND_US + settings.delayUsMax);
       const [before, listed] = [left, yield* this.listed()];
       left = ids.filter((id) => listed.has(id)).length;
-      if (left === before) throw new WrongResult(`${left} leases have expired, but are not revoked`);
+      if (left === before) throw forbidden('many-leases-revoked', `${left} leases have expired, but are not revoked`);
     }
   }
 }

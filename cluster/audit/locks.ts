@@ -8,7 +8,7 @@ import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {LEASE_CHANGES} from '../../server-core/release/ledger/lease.ts';
 import {ERR_SESSION_EXPIRED} from '../../server-core/rpctypes/errors.ts';
 import type {Auditor} from './auditor.ts';
-import {OK, WrongResult} from './auditor.ts';
+import {forbidden, OK} from './expect.ts';
 
 const NAME = 'ak-lock';
 
@@ -28,7 +28,7 @@ function* waitForLock(auditor: Auditor, {losesLease}: {readonly losesLease: bool
   let isReleased = false;
   const wait = function* (): Fiber<void> {
     yield* auditor.call('Lock/Lock', {name: NAME, lease: second.id}, losesLease ? ERR_SESSION_EXPIRED.message : OK);
-    if (!isReleased && !losesLease) throw new WrongResult('two clients hold the same lock');
+    if (!isReleased && !losesLease) throw forbidden('lock-exclusive', 'two clients hold the same lock');
   };
   const end = auditor.beside(wait());
   yield* auditor.sleep(auditor.cluster.settings.delayUsMax);

@@ -15,8 +15,8 @@ import {
   ERR_PASSWORD_TOO_LONG,
   ownText,
 } from '../../server-core/rpctypes/errors.ts';
-import type {Auditor, Expected, Route, Rpc} from './auditor.ts';
-import {expectBetween, expectEqual, OK} from './auditor.ts';
+import type {Auditor, Route, Rpc} from './auditor.ts';
+import {type Expected, expectBetween, expectEqual, OK} from './expect.ts';
 import {partsOfToken, variantsOf} from './signed-tokens.ts';
 
 const INVALID = ERR_INVALID_AUTH_TOKEN.message;
@@ -69,10 +69,11 @@ export class Logins {
   /** etcd: tokenSimple.assign, tokenJWT.assign. */
   private checkForm(token: string, name: string): void {
     const {release, settings} = this.auditor.cluster;
-    if (!settings.signsTokens) return expectEqual(`the form of the token "${token}"`, SIMPLE_TOKEN.test(token), true);
+    if (!settings.signsTokens)
+      return expectEqual('simple-token-form', `the form of the token "${token}"`, SIMPLE_TOKEN.test(token), true);
     const [{typ} = {}, {username, exp} = {}] = partsOfToken(token);
     const expected = {typ: 'JWT', username: name, ends: switchesOf(TOKEN_CHANGES, release).hasJwtTtl};
-    expectEqual('the contents of a JWT', {typ, username, ends: Number.isInteger(exp)}, expected);
+    expectEqual('jwt-contents', 'the contents of a JWT', {typ, username, ends: Number.isInteger(exp)}, expected);
   }
 
   /** Members that have restarted may have lost simple tokens. */
@@ -170,6 +171,7 @@ export class Logins {
     const {raftIndex} = yield* auditor.ask<{raftIndex: number}>('Maintenance/Status', {}, {token});
     // The search for a cause also runs these releases without the earlier index.
     expectBetween(
+      'token-index',
       'the index in a new token',
       Number(token.split('.')[1]),
       raftIndex - (tokenNamesEarlierIndex ? 1 : 0),

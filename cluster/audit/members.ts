@@ -19,8 +19,8 @@ import {
   ERR_TOO_MANY_LEARNERS,
   ERR_UNHEALTHY,
 } from '../../server-core/rpctypes/errors.ts';
-import type {Audit, Auditor, Expected, Rpc} from './auditor.ts';
-import {expectEqual, expectResult, OK, WrongResult} from './auditor.ts';
+import type {Audit, Auditor, Rpc} from './auditor.ts';
+import {type Expected, expectEqual, expectResult, forbidden, OK} from './expect.ts';
 
 type Listed = MembersResponse['members'][number];
 
@@ -58,7 +58,7 @@ export class MemberAudit implements Audit {
       this.members = (yield* auditor.ask<MembersResponse>('Cluster/MemberList', {})).members;
     yield* auditor.sleep(CONNECTED_US);
     const {status} = yield* auditor.ask<{status: string}>('Health/Check', {});
-    expectEqual('the gRPC health of a member', status, 'serving');
+    expectEqual('grpc-health', 'the gRPC health of a member', status, 'serving');
     yield* this.moveLeaderToStopped();
     yield* this.updateTogether();
     yield* auditor.draw(ACTIONS, [
@@ -80,7 +80,7 @@ export class MemberAudit implements Audit {
     yield* auditor.sync();
     for (const member of auditor.cluster.running()) {
       const {members} = yield* auditor.ask<MembersResponse>('Cluster/MemberList', {}, {member});
-      this.compare(`the member list of ${member}`, members);
+      this.compare('member-list', `the member list of ${member}`, members);
     }
   }
 
@@ -108,7 +108,8 @@ export class MemberAudit implements Audit {
     const others = this.voters.filter(({name}) => name !== member && running().includes(name));
     if (others.length > 0 && auditor.oneIn(2)) return yield* this.moveTwice(member, call, auditor.random.pick(others));
     const moved = yield* auditor.unrecorded(member).call(call);
-    if (moved.kind === 'ok') throw new WrongResult('the leadership was moved to a member that does not run');
+    if (moved.kind === 'ok')
+      throw forbidden('move-to-stopped-member', 'the leadership was moved to a member that does not run');
     yield* auditor.operate({kind: 'delete-range', key: 'am'}, OK, {member});
   }
 
@@ -119,11 +120,16 @@ export class MemberAudit implements Audit {
     const awaitFirst = auditor.beside(client.call(first));
     yield* auditor.sleep(auditor.cluster.settings.electionUs / 4);
     const result = yield* client.call({...first, request: moveLeaderRequest.make({targetId: id})});
-    expectResult('a transfer of leadership during another one', result.kind === 'ok' ? undefined : result.message, OK);
+    expectResult(
+      'concurrent-move',
+      'a transfer of leadership during another one',
+      result.kind === 'ok' ? undefined : result.message,
+      OK,
+    );
     yield* awaitFirst();
     // No step, but the term may change.
     yield* auditor.perform();
-    expectEqual('the leader after two transfers', yield* auditor.leader(), name);
+    expectEqual('leader-after-two-moves', 'the leader after two transfers', yield* auditor.leader(), name);
   }
 
   /** A leader drops a change while another one is not applied, so any answer is right; the rules of raft judge what it does. Raft thesis 4.1. */
@@ -141,11 +147,11 @@ export class MemberAudit implements Audit {
     yield* auditor.sleep(SECOND_US);
   }
 
-  private compare(what: string, members: readonly Listed[]): void {
+  private compare(id: string, what: string, members: readonly Listed[]): void {
     const [got, expected] = [textsOf(members), textsOf(this.members).sort()];
     const only = (these: string[], others: string[]) => these.filter((text) => !others.includes(text));
-    expectEqual(`what differs in ${what}`, only(got, expected), only(expected, got));
-    expectEqual(what, got, expected);
+    expectEqual(`${id}-entries`, `what differs in ${what}`, only(got, expected), only(expected, got));
+    expectEqual(`${id}-order`, what, got, expected);
   }
 
   private pickId(): string {
@@ -176,7 +182,7 @@ export class MemberAudit implements Audit {
     const response = yield* this.auditor.call<T>(rpc, fields, expected);
     if (response !== undefined) {
       this.members = changed(response);
-      this.compare(`the response to ${rpc}`, response.members);
+      this.compare(rpc, `the response to ${rpc}`, response.members);
     }
     // The id of a new member depends on its URLs and the second. And a leader drops a change until it has finished the last one.
     yield* this.auditor.sleep(SECOND_US);

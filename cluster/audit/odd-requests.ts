@@ -1,5 +1,6 @@
 // cluster/audit/odd-requests.ts: requests of the KV service that are rarely drawn, or that clientv3 cannot make, in the audit of keys. They change
 // nothing, and are not in the history. etcd: v3rpc/key.go, txn.compareKV.
+
 import {type LeaseId, toId64} from '../../base/ids.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {Compare, RangeResponse, RequestOp, TxnRequest, TxnResponse} from '../../server-core/etcdserverpb/types.ts';
@@ -14,7 +15,7 @@ import {
   ERR_LEASE_NOT_FOUND,
 } from '../../server-core/rpctypes/errors.ts';
 import type {Auditor} from './auditor.ts';
-import {expectEqual, expectResult, OK} from './auditor.ts';
+import {expectEqual, expectResult, OK} from './expect.ts';
 
 const UNKNOWN = 99;
 const NEGATIVE_LEASE = toId64('fffffffffffff5ff') as LeaseId;
@@ -25,6 +26,7 @@ export function* auditOddRequests(auditor: Auditor, key: string): Fiber<void> {
   const send = function* (lists: Partial<TxnRequest>, expected: string): Fiber<boolean> {
     const result = yield* client.ask<TxnResponse>('/etcdserverpb.KV/Txn', txnRequest(lists));
     expectResult(
+      'odd-txn',
       `a request (txn ${JSON.stringify(lists)})`,
       result.kind === 'ok' ? undefined : result.message,
       expected,
@@ -43,7 +45,7 @@ export function* auditOddRequests(auditor: Auditor, key: string): Fiber<void> {
   ];
   for (const [fields, holds] of comparisons) {
     const succeeded = yield* send({compare: [{...plain, ...fields}]}, OK);
-    expectEqual(`the result of a comparison (${JSON.stringify(fields)})`, succeeded, holds);
+    expectEqual('odd-comparison', `the result of a comparison (${JSON.stringify(fields)})`, succeeded, holds);
   }
   const {checksLeaseFirst, checksOpsInOrder, refusesUnknownSort} = switchesOf(KV_CHANGES, auditor.cluster.release);
   const noLease = ERR_LEASE_NOT_FOUND.message;
@@ -55,7 +57,12 @@ export function* auditOddRequests(auditor: Auditor, key: string): Fiber<void> {
   const byValue = rangeRequest(key, {rangeEnd: `${key.slice(0, -2)}9`, sortTarget: 'value'});
   const sorted = yield* client.ask<RangeResponse>('/etcdserverpb.KV/Range', byValue);
   const values = sorted.kind === 'ok' ? sorted.response.kvs.map(({value}) => value) : [];
-  expectEqual('a range with a sort target and no order', values.length > 0 && values, values.toSorted());
+  expectEqual(
+    'sort-without-order',
+    'a range with a sort target and no order',
+    values.length > 0 && values,
+    values.toSorted(),
+  );
   yield* send({compare: [{...plain, key: ''}]}, ERR_EMPTY_KEY.message);
   yield* send({failure: [{kind: 'none'}]}, ERR_KEY_NOT_FOUND.message);
   if (!refusesUnknownSort) return;

@@ -1,5 +1,6 @@
 // cluster/audit/old-keys.ts: the audit of the KV service of 3.0 to 3.2. These releases ignore fields that came later, and find keys that are
 // changed twice in another way. etcd: rpc.proto and v3rpc/key.go of the tags v3.0.0 to v3.2.0.
+
 import {type LeaseId, toId64} from '../../base/ids.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {
@@ -21,8 +22,8 @@ import {
   ERR_TOO_MANY_OPS,
 } from '../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor} from './auditor.ts';
-import {expectEqual, expectResult, OK} from './auditor.ts';
 import {auditEqualValues} from './equal-values.ts';
+import {expectEqual, expectResult, OK} from './expect.ts';
 
 const [A, B, C, END] = ['ak1', 'ak2', 'ak3', 'al'];
 const PAIRS = [
@@ -66,7 +67,7 @@ export class OldKeyAudit implements Audit {
       const got = [alone, inTxn?.kind === 'range' ? inTxn.response : undefined].map((one) =>
         one?.kvs.map(({key}) => key),
       );
-      expectEqual(`the keys of a range (${JSON.stringify(request)})`, got, [keys, keys]);
+      expectEqual('old-range-keys', `the keys of a range (${JSON.stringify(request)})`, got, [keys, keys]);
     }
     const equal: Compare = {
       key: A,
@@ -85,7 +86,7 @@ export class OldKeyAudit implements Audit {
     ];
     for (const [fields, holds] of comparisons) {
       const got = yield* this.txn({compare: [{...equal, ...fields}]});
-      expectEqual(`the result of a comparison (${JSON.stringify(fields)})`, got?.succeeded, holds);
+      expectEqual('old-comparison', `the result of a comparison (${JSON.stringify(fields)})`, got?.succeeded, holds);
     }
   }
 
@@ -100,11 +101,26 @@ export class OldKeyAudit implements Audit {
     const {returnsPrevKv, knowsIgnoredParts} = this.known;
     const prevKv = auditor.oneIn(2);
     const first = yield* auditor.ask<PutResponse>('KV/Put', putRequest(A, '', {ignoreValue: true, prevKv}));
-    expectEqual('the previous value of a put', first.prevKv?.value, prevKv && returnsPrevKv ? '2' : undefined);
+    expectEqual(
+      'old-put-prev-kv',
+      'the previous value of a put',
+      first.prevKv?.value,
+      prevKv && returnsPrevKv ? '2' : undefined,
+    );
     const {kvs} = yield* auditor.ask<RangeResponse>('KV/Range', rangeRequest(A));
-    expectEqual('the value after a put with ignore_value', kvs[0]?.value, knowsIgnoredParts ? '2' : '');
+    expectEqual(
+      'old-ignore-value',
+      'the value after a put with ignore_value',
+      kvs[0]?.value,
+      knowsIgnoredParts ? '2' : '',
+    );
     const {prevKvs} = yield* auditor.ask<DeleteRangeResponse>('KV/DeleteRange', deleteRangeRequest(A, {prevKv: true}));
-    expectEqual('the number of previous values of a deletion', prevKvs.length, returnsPrevKv ? 1 : 0);
+    expectEqual(
+      'old-delete-prev-kvs',
+      'the number of previous values of a deletion',
+      prevKvs.length,
+      returnsPrevKv ? 1 : 0,
+    );
     yield* auditor.call(
       'KV/Put',
       putRequest(A, '', {ignoreLease: true}),
@@ -147,6 +163,7 @@ export class OldKeyAudit implements Audit {
     const client = auditor.unrecorded(auditor.random.pick(auditor.cluster.running()));
     const result = yield* client.ask<T>(`/etcdserverpb.KV/${method}`, request);
     expectResult(
+      method,
       `a request (${method} ${JSON.stringify(request).slice(0, 300)})`,
       result.kind === 'ok' ? undefined : result.message,
       expected,

@@ -1,11 +1,13 @@
 // cluster/audit/run-audit.ts: the step `audit`: rounds of requests, and what happens to the members between them.
+
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {type AuditPart, FIRST_AUDITED} from '../steps/audit-settings.ts';
 import type {StepOf} from '../steps/steps.ts';
 import type {Audit, AuditedCluster} from './auditor.ts';
-import {Auditor, WrongResult} from './auditor.ts';
+import {Auditor} from './auditor.ts';
+import {WrongResult} from './expect.ts';
 import {KeyAudit} from './keys.ts';
 import {LeaseAudit} from './leases.ts';
 import {MemberAudit} from './members.ts';
@@ -26,7 +28,7 @@ export function* runAudit(
   env: Env,
   {part, rounds}: StepOf<'audit'>,
   cluster: AuditedCluster,
-): Fiber<string | undefined> {
+): Fiber<WrongResult | undefined> {
   const auditor = new Auditor(env, env.random.stream(`audit of ${part} in ${cluster.release}`), cluster);
   const isOld = !isSince(cluster.release, FIRST_AUDITED);
   const audit = isOld ? new OldKeyAudit(auditor) : new AUDITS[part](auditor);
@@ -40,9 +42,10 @@ export function* runAudit(
     yield* audit.finish();
     auditor.checkSpeed();
     yield* auditor.sync();
-    return yield* cluster.perform({kind: 'traffic', flow: 'resume'});
+    yield* auditor.execute([{kind: 'traffic', flow: 'resume'}]);
+    return undefined;
   } catch (error) {
-    if (error instanceof WrongResult) return error.message;
+    if (error instanceof WrongResult) return error;
     throw error;
   } finally {
     auditor.close();

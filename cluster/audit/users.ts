@@ -29,7 +29,7 @@ import {
   ownText,
 } from '../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Rpc} from './auditor.ts';
-import {expectBetween, expectEqual, expectResult, OK, WrongResult} from './auditor.ts';
+import {expectBetween, expectEqual, expectResult, OK, wrongResult} from './expect.ts';
 import {Logins, OUTDATED} from './logins.ts';
 
 /** Some have no other key between them and the one before. */
@@ -106,7 +106,7 @@ export class UserAudit implements Audit {
     yield* this.operate(ROOT, {kind: 'put', key: END, value: '', lease: id});
     yield* auditor.sleep((ttl + 1) * SECOND_US + auditor.cluster.settings.delayUsMax);
     const {keys} = yield* auditor.list(END, `${END}0`, yield* logins.of(ROOT));
-    expectEqual('the keys of an expired lease', keys, []);
+    expectEqual('keys-of-expired-lease', 'the keys of an expired lease', keys, []);
     yield* logins.awaitExpiry();
     yield* this.change(['Auth/AuthDisable', {}]);
     for (const name of this.state.users.keys()) yield* this.change(['Auth/UserDelete', {name}]);
@@ -173,8 +173,14 @@ export class UserAudit implements Audit {
     const {isEnabled} = this.state;
     const as = isEnabled ? yield* this.logins.of(ROOT) : {};
     const status = yield* this.auditor.ask<{enabled: boolean; authRevision: number}>('Auth/AuthStatus', {}, as);
-    expectEqual('the field enabled of Auth/AuthStatus', status.enabled, isEnabled);
-    expectBetween('the auth revision', status.authRevision, this.revision + (isSame ? 0 : 1), Number.POSITIVE_INFINITY);
+    expectEqual('auth-status-enabled', 'the field enabled of Auth/AuthStatus', status.enabled, isEnabled);
+    expectBetween(
+      'auth-revision',
+      'the auth revision',
+      status.authRevision,
+      this.revision + (isSame ? 0 : 1),
+      Number.POSITIVE_INFINITY,
+    );
     this.revision = status.authRevision;
   }
 
@@ -268,10 +274,10 @@ export class UserAudit implements Audit {
     const stream = yield* auditor.open('Watch/Watch', yield* this.logins.of(user));
     stream.send(watchRequest.make({create: watchCreateRequest.make({key, rangeEnd: end})}));
     const what = `a request (watch of ${JSON.stringify({key, end})} by user ${user})`;
-    const got = yield* auditor.receive<WatchResponse>(stream, `the response to ${what}`);
+    const got = yield* auditor.receive<WatchResponse>(stream, 'watch-of-user', `the response to ${what}`);
     stream.cancel();
     const error = typeof got === 'string' ? got : got.canceled ? got.cancelReason : undefined;
-    expectResult(what, error, this.resultOf(user, {kind: 'range', key, end}));
+    expectResult('watch-of-user', what, error, this.resultOf(user, {kind: 'range', key, end}));
   }
 
   /** Only root manages the cluster. Users can read their own entry and roles. */
@@ -312,12 +318,14 @@ export class UserAudit implements Audit {
     yield* auditor.call('Lease/LeaseLeases', {}, [reads, ...unguarded], as);
     const stream = yield* auditor.open('Lease/LeaseKeepAlive', as);
     stream.send({id});
-    const got = yield* auditor.receive<object>(stream, 'the response to a keep-alive');
+    const got = yield* auditor.receive<object>(stream, 'keep-alive-of-user', 'the response to a keep-alive');
     stream.cancel();
-    expectResult(`a request (keep-alive by user ${user})`, typeof got === 'string' ? got : undefined, [
-      writes,
-      ...unguarded,
-    ]);
+    expectResult(
+      'keep-alive-of-user',
+      `a request (keep-alive by user ${user})`,
+      typeof got === 'string' ? got : undefined,
+      [writes, ...unguarded],
+    );
     const revocation: KvStep = {kind: 'lease-revoke', lease: id};
     const request = auditor.oneIn(2) ? revocation : {...put, key: other};
     yield* this.operate(user, request, [key]);
@@ -348,11 +356,11 @@ export class UserAudit implements Audit {
     const what = 'a request (watch without a valid token)';
     for (let count = readsAfterDenial ? 2 : 1; count > 0; count--) {
       stream.send(watchRequest.make({create: watchCreateRequest.make({key: END})}));
-      const got = yield* auditor.receive<WatchResponse>(stream, `the response to ${what}`);
-      if (typeof got === 'string') throw new WrongResult(`${what} has ended its stream: ${got}`);
+      const got = yield* auditor.receive<WatchResponse>(stream, 'watch-without-token', `the response to ${what}`);
+      if (typeof got === 'string') throw wrongResult('watch-without-token', 'audit-stream-ended', {what, error: got});
       const expected = this.switches.watchDenialHasReason ? reason : [DENIED, reason].flat();
-      expectResult(what, got.canceled ? got.cancelReason : undefined, expected);
-      if (!denialTakesId) expectEqual(`the id in the response to ${what}`, got.watchId, -1);
+      expectResult('watch-without-token', what, got.canceled ? got.cancelReason : undefined, expected);
+      if (!denialTakesId) expectEqual('denied-watch-id', `the id in the response to ${what}`, got.watchId, -1);
     }
     stream.cancel();
   }
@@ -362,6 +370,7 @@ export class UserAudit implements Audit {
     if (grants === undefined) return;
     const {perm} = yield* this.auditor.ask<{perm: Permission[]}>('Auth/RoleGet', {role}, yield* this.logins.of(ROOT));
     expectEqual(
+      'role-permissions',
       `the permissions of role ${role}`,
       perm.map(({key, rangeEnd, type}) => `${key} ${rangeEnd} ${type}`),
       grants

@@ -1,5 +1,6 @@
 // cluster/audit/watch-stream.ts: one Watch stream of an audit. It compares each response with the writes of the audit.
 // Source: rpc.proto, WatchCreateRequest and WatchResponse.
+
 import type {Fiber} from '../../env/fiber.ts';
 import type {KvStep} from '../../history/operation.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
@@ -9,7 +10,7 @@ import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {WATCH_CHANGES} from '../../server-core/release/ledger/watch.ts';
 import {ERR_COMPACTED} from '../../server-core/rpctypes/errors.ts';
 import type {Auditor, Route} from './auditor.ts';
-import {expectBetween, expectEqual, WrongResult} from './auditor.ts';
+import {expectBetween, expectEqual, forbidden, wrongResult} from './expect.ts';
 
 /** A response is split at --max-request-bytes and this size. etcd: grpcOverheadBytes. */
 export const FRAGMENT_OVERHEAD_BYTES = 512 * 1024;
@@ -108,11 +109,16 @@ export class AuditedStream {
     yield* this.auditor.sync();
     for (let sent = 0; sent < count; sent++) this.stream.send(watchRequest.make({create: request}));
     for (let answered = 0; answered < count; answered++) {
-      const {created, canceled, watchId, header, cancelReason} = yield* this.answer(what);
+      const {created, canceled, watchId, header, cancelReason} = yield* this.answer('watch-created', what);
       const expected = {created: true, canceled: isRejected, revision: written.revision};
-      expectEqual(what, {created, canceled, revision: header?.revision}, expected);
-      expectEqual(`the id in ${what}`, watchId, isRejected ? NO_WATCH : chosen || this.freeId());
-      expectEqual(`the reason in ${what}`, cancelReason, isRejected ? this.reasonOf(startRevision, isEmpty) : '');
+      expectEqual('watch-created', what, {created, canceled, revision: header?.revision}, expected);
+      expectEqual('watch-id', `the id in ${what}`, watchId, isRejected ? NO_WATCH : chosen || this.freeId());
+      expectEqual(
+        'watch-cancel-reason',
+        `the reason in ${what}`,
+        cancelReason,
+        isRejected ? this.reasonOf(startRevision, isEmpty) : '',
+      );
       if (isRejected) continue;
       const from = startRevision || written.revision + 1;
       const isCompacted = from < written.compacted;
@@ -126,8 +132,8 @@ export class AuditedStream {
     this.stream.send(watchRequest.make({cancel: {watchId: id}}));
     if (!this.watches.has(id)) return void this.stream.send(watchRequest.make({}));
     const what = 'the response to the cancellation of a watch';
-    const {canceled, watchId} = yield* this.answer(what);
-    expectEqual(what, {canceled, watchId}, {canceled: true, watchId: id});
+    const {canceled, watchId} = yield* this.answer('watch-canceled', what);
+    expectEqual('watch-canceled', what, {canceled, watchId}, {canceled: true, watchId: id});
     this.watches.delete(id);
   }
 
@@ -136,7 +142,7 @@ export class AuditedStream {
     for (const [id, watch] of this.watches) {
       const sinceUs = this.auditor.nowUs;
       for (let due = this.due(watch); due !== undefined; due = this.due(watch)) {
-        this.take(yield* this.next(`revision ${due.revision} of ${due.key} for watch ${id}`, sinceUs));
+        this.take(yield* this.next('due-event', `revision ${due.revision} of ${due.key} for watch ${id}`, sinceUs));
       }
     }
   }
@@ -160,8 +166,13 @@ export class AuditedStream {
     const watches = [...this.watches.values()];
     if (watches.length > 0 && watches.every((watch) => this.hasBegun(watch))) {
       const what = 'the response to a progress request';
-      const {watchId, header} = yield* this.answer(what);
-      expectEqual(what, {watchId, revision: header?.revision}, {watchId: NO_WATCH, revision: this.written.revision});
+      const {watchId, header} = yield* this.answer('progress-response', what);
+      expectEqual(
+        'progress-response',
+        what,
+        {watchId, revision: header?.revision},
+        {watchId: NO_WATCH, revision: this.written.revision},
+      );
     } else yield* this.idle(0);
   }
 
@@ -183,30 +194,30 @@ export class AuditedStream {
 
   private *expectCompacted(id: number): Fiber<void> {
     const what = 'the end of a watch from a compacted revision';
-    const {watchId, canceled, compactRevision} = yield* this.answer(what);
+    const {watchId, canceled, compactRevision} = yield* this.answer('compacted-watch', what);
     const expected = {watchId: id, canceled: true, compactRevision: this.written.compacted};
-    expectEqual(what, {watchId, canceled, compactRevision}, expected);
+    expectEqual('compacted-watch', what, {watchId, canceled, compactRevision}, expected);
     // The member says this once. The id is in use until the client cancels the watch.
     if (this.auditor.oneIn(2)) yield* this.idle(0);
     yield* this.cancel(id);
   }
 
   private *takeArrived(): Fiber<void> {
-    while (this.stream.receive.ready()) this.take(yield* this.next('a response', this.auditor.nowUs));
+    while (this.stream.receive.ready()) this.take(yield* this.next('ready-response', 'a response', this.auditor.nowUs));
   }
 
   /** The next response that is no event and no periodic notification. */
-  private *answer(what: string): Fiber<WatchResponse> {
+  private *answer(id: string, what: string): Fiber<WatchResponse> {
     for (const sinceUs = this.auditor.nowUs; ; ) {
-      const response = yield* this.next(what, sinceUs);
+      const response = yield* this.next(id, what, sinceUs);
       if (response.created || response.canceled || response.watchId === NO_WATCH) return response;
       this.take(response);
     }
   }
 
-  private *next(what: string, sinceUs: number): Fiber<WatchResponse> {
-    const response = yield* this.auditor.receive<WatchResponse>(this.stream, what, CATCH_UP_US, sinceUs);
-    if (typeof response === 'string') throw new WrongResult(`${what} has not arrived: ${response}`);
+  private *next(id: string, what: string, sinceUs: number): Fiber<WatchResponse> {
+    const response = yield* this.auditor.receive<WatchResponse>(this.stream, id, what, CATCH_UP_US, sinceUs);
+    if (typeof response === 'string') throw wrongResult(id, 'audit-response-lost', {what, error: response});
     return response;
   }
 
@@ -229,7 +240,7 @@ export class AuditedStream {
     const watch = this.watches.get(watchId);
     if (watch === undefined || created || canceled || (events.length === 0 && !watch.request.progressNotify)) {
       const fields = JSON.stringify({watchId, created, canceled, events: events.length});
-      throw new WrongResult(`a watch stream received a response that nothing had requested: ${fields}`);
+      throw forbidden('requested-response', `a watch stream received a response that nothing had requested: ${fields}`);
     }
     for (const {type, kv, prevKv} of events) {
       const due = this.due(watch);
@@ -237,6 +248,7 @@ export class AuditedStream {
       const value = type === 'put' ? kv.value : undefined;
       const got: Change = {revision: kv.modRevision, key: kv.key, value, previous: prevKv?.value};
       expectEqual(
+        'watch-event',
         `an event of watch ${watchId}`,
         got,
         due && {...due, previous: hasPrevious ? due.previous : undefined},
@@ -244,11 +256,23 @@ export class AuditedStream {
       watch.next++;
     }
     const revisionCount = new Set(events.map(({kv}) => kv.modRevision)).size;
-    expectBetween(`the revisions in one response for watch ${watchId}`, revisionCount, 0, REVISIONS_MAX);
+    expectBetween(
+      'revisions-per-response',
+      `the revisions in one response for watch ${watchId}`,
+      revisionCount,
+      0,
+      REVISIONS_MAX,
+    );
     const last = events.at(-1)?.kv.modRevision;
     const dueRevision = this.due(watch)?.revision ?? written.revision + 1;
     const what = `the revision in a response for watch ${watchId}`;
-    expectBetween(what, header?.revision ?? 0, last ?? 1, last === undefined ? dueRevision - 1 : written.revision);
+    expectBetween(
+      'response-revision',
+      what,
+      header?.revision ?? 0,
+      last ?? 1,
+      last === undefined ? dueRevision - 1 : written.revision,
+    );
     if (last === undefined) watch.progressCount++;
     else this.checkSize(watch, response, dueRevision === last);
   }
@@ -256,11 +280,12 @@ export class AuditedStream {
   /** `isPartial`: more events of its last revision follow. */
   private checkSize(watch: Watch, {watchId, events, fragment}: WatchResponse, isPartial: boolean): void {
     const what = `a response for watch ${watchId}`;
-    expectEqual(`the field fragment of ${what}`, fragment, isPartial);
-    if (fragment && !watch.request.fragment) throw new WrongResult(`${what} is a fragment, which was not requested`);
+    expectEqual('fragment-field', `the field fragment of ${what}`, fragment, isPartial);
+    if (fragment && !watch.request.fragment)
+      throw forbidden('fragment-requested', `${what} is a fragment, which was not requested`);
     if (!watch.request.fragment) return;
     const limit = this.auditor.cluster.settings.maxRequestBytes + FRAGMENT_OVERHEAD_BYTES;
     const size = events.reduce((sum, {kv, prevKv}) => sum + kv.value.length + (prevKv?.value.length ?? 0), 0);
-    expectBetween(`the bytes of values in ${what}`, size, fragment ? limit / 2 : 0, limit);
+    expectBetween('fragment-size', `the bytes of values in ${what}`, size, fragment ? limit / 2 : 0, limit);
   }
 }

@@ -1,12 +1,13 @@
 // cluster/audit/watches.ts: the audit of the Watch service, on a stream without clientv3: ids, cancellations, fragments, progress
 // notifications, and that each event arrives soon. etcd documentation: "etcd API", Watch API; rpc.proto.
+
 import type {Fiber} from '../../env/fiber.ts';
 import type {KvStep} from '../../history/operation.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {WATCH_CHANGES} from '../../server-core/release/ledger/watch.ts';
 import {keepsLastDeletion, sendsProgressInOrder} from '../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor} from './auditor.ts';
-import {expectBetween, expectEqual} from './auditor.ts';
+import {expectBetween, expectEqual} from './expect.ts';
 import {AuditedStream, FRAGMENT_OVERHEAD_BYTES, WrittenKeys} from './watch-stream.ts';
 
 const KEYS = Array.from({length: 10}, (_, place) => `aw${place}`);
@@ -90,7 +91,13 @@ export class WatchAudit implements Audit {
       yield* auditor.sleep(progressIntervalUs / 5);
     }
     // A slow fsync can make a pause.
-    expectBetween('progress notifications of a busy watch', stream.progressCount, 0, BUSY_INTERVALS / 2);
+    expectBetween(
+      'progress-of-busy-watch',
+      'progress notifications of a busy watch',
+      stream.progressCount,
+      0,
+      BUSY_INTERVALS / 2,
+    );
     stream.close();
   }
 
@@ -106,7 +113,7 @@ export class WatchAudit implements Audit {
     const before = yield* gauges();
     const expectMore = function* (...counts: number[]): Fiber<void> {
       const more = (yield* gauges()).map((value, at) => value - (before[at] ?? 0));
-      expectEqual('the metrics of streams, watches and slow watches', more, counts);
+      expectEqual('watch-metrics', 'the metrics of streams, watches and slow watches', more, counts);
     };
     const stream = yield* AuditedStream.open(auditor, this.written, {member});
     for (let count = 0; count < 2 * RANGE_COUNT; count++) {
@@ -201,7 +208,8 @@ export class WatchAudit implements Audit {
     const sinceUs = this.auditor.nowUs;
     const counts = yield* stream.idle(3.3 * progressIntervalUs);
     const countMax = Math.ceil((this.auditor.nowUs - sinceUs + delayUsMax) / progressIntervalUs);
-    for (const count of counts) expectBetween('progress notifications of an idle watch', count, 2, countMax);
+    for (const count of counts)
+      expectBetween('progress-of-idle-watch', 'progress notifications of an idle watch', count, 2, countMax);
   }
 
   /** So many watches that the member must keep events back. */

@@ -11,6 +11,7 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {stepNote} from '../../history/notes.ts';
 import {describeStep} from '../../history/operator-step.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
+import type {WrongResult} from '../audit/expect.ts';
 import {runAudit} from '../audit/run-audit.ts';
 import {saveSnapshot} from '../etcdctl/commands.ts';
 import {
@@ -66,6 +67,7 @@ export class Operator {
   private readonly changes: ClusterChanges;
   /** Member of the step before. */
   private same: Member | undefined;
+  private wrongResult: WrongResult | undefined;
   private snapshot: Uint8Array | undefined;
   private backup: Backup | undefined;
   /** The cluster's version as it was seen everywhere last. */
@@ -95,7 +97,10 @@ export class Operator {
       if (trouble === undefined) continue;
       const message = `step ${index} (${describeStep(step)}): ${trouble}`;
       const check = step.kind === 'audit' ? 'audit' : 'cluster-life';
-      this.findings.push({check, kind: trouble === NOT_AUDITABLE ? 'unknown' : 'violation', message, ...port.place()});
+      const wrong = this.wrongResult?.findingAt({index, line: describeStep(step), ...port.place()});
+      this.findings.push(
+        wrong ?? {check, kind: trouble === NOT_AUDITABLE ? 'unknown' : 'violation', message, ...port.place()},
+      );
       return;
     }
   }
@@ -236,13 +241,14 @@ export class Operator {
     const {port, members, auditSettings} = this.options;
     const {release = ''} = this.running[0] ?? {};
     if (!members.all.every((one) => one.isWanted && one.isForClients && one.release === release)) return NOT_AUDITABLE;
-    return yield* runAudit(env, step, {
+    this.wrongResult = yield* runAudit(env, step, {
       recorder: port.recorder,
       release,
       settings: auditSettings(release),
       running: () => this.endpoints,
       perform: (inner) => this.perform(env, inner),
     });
+    return this.wrongResult?.message;
   }
 
   /** A step that is part of another one. */

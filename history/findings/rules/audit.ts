@@ -1,0 +1,54 @@
+// history/findings/rules/audit.ts: the rules for audits: one for each way in which an expectation can fail. The field `expectation` says which one did.
+import {SECOND_US} from '../../../base/time-units.ts';
+import {rule} from '../rule.ts';
+
+const TEXT_LENGTH_MAX = 300;
+
+/** A value for a message. */
+export function show(value: unknown): string {
+  const text = JSON.stringify(value) ?? 'nothing';
+  return text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX)}…` : text;
+}
+
+/** The audit in its plan. `line`: the step as one line. */
+export interface AuditAt {
+  readonly index: number;
+  readonly line: string;
+}
+
+/** `what`: the request or the value, in words. What was drawn is in brackets there, so that the signatures of accept files omit it. */
+const audit = <Facts>(say: (facts: Facts & {readonly what: string}) => string) =>
+  rule(
+    'audit',
+    (facts: Facts & AuditAt & {readonly what: string}) => `step ${facts.index} (${facts.line}): ${say(facts)}`,
+  );
+
+interface Said {
+  readonly error: string;
+}
+
+export const AUDIT_RULES = {
+  'audit-wrong-value': audit<{readonly got: unknown; readonly expected: unknown}>(
+    ({what, got, expected}) => `wrong: ${what} (got ${show(got)}, expected ${show(expected)})`,
+  ),
+  'audit-out-of-bounds': audit<{readonly got: number; readonly min: number; readonly max: number}>(
+    ({what, got, min, max}) => `wrong: ${what} (got ${got}, expected ${min} to ${max})`,
+  ),
+  /** Undefined stands for success, in `error` and in `expected`. */
+  'audit-wrong-result': audit<{readonly error: string | undefined; readonly expected: readonly (string | undefined)[]}>(
+    ({what, error, expected}) => {
+      const right = expected.map((one) => (one === undefined ? 'success' : `"${one}"`)).join(' or ');
+      return `${what} ${error === undefined ? 'succeeded' : `failed with "${error}"`}; expected ${right}`;
+    },
+  ),
+  'audit-request-failed': audit<Said>(({what, error}) => `${what} failed with "${error}"`),
+  'audit-response-late': audit<{readonly limitUs: number}>(
+    ({what, limitUs}) => `after ${limitUs / SECOND_US} s: ${what} has not arrived`,
+  ),
+  'audit-response-lost': audit<Said>(({what, error}) => `${what} has not arrived: ${error}`),
+  'audit-stream-ended': audit<Said>(({what, error}) => `${what} has ended its stream: ${error}`),
+  /** Something happened that must not; `what` says it. */
+  'audit-forbidden': audit<unknown>(({what}) => what),
+  /** A step between the rounds failed, or members did not serve after it. */
+  'audit-step-failed': audit<unknown>(({what}) => what),
+};
