@@ -1,7 +1,9 @@
 // checkers/answer-rules.ts: what a member must answer to a leader or a candidate, checked at the step that takes the message. The sender repeats it or
 // times out, so a missing or imprecise answer only makes the cluster slower.
 // Sources: Raft thesis, figure 3.1, sections 3.5, 4.2.3 and 9.6. etcd raft: Step, handleAppendEntries, handleSnapshot.
+
 import {NO_MEMBER} from '../base/ids.ts';
+import {finding, type Report} from '../history/findings/finding.ts';
 import type {DutyReader} from './raft-duties.ts';
 
 /** The fields of raftpb.Message that the rules read. */
@@ -32,7 +34,7 @@ export interface AnswerReader extends Omit<DutyReader, 'id' | 'voters'> {
 export class AnswerWatch {
   private readonly member: string;
   private readonly raft: AnswerReader;
-  private readonly report: (check: string, message: string) => void;
+  private readonly report: Report;
   private message: AnsweredMessage | undefined;
   /** The member before the step. */
   private answerCount = 0;
@@ -41,7 +43,7 @@ export class AnswerWatch {
   /** For an append: the index that the member must acknowledge; -1: it must reject it. */
   private acknowledged = 0;
 
-  constructor(member: string, raft: AnswerReader, report: (check: string, message: string) => void) {
+  constructor(member: string, raft: AnswerReader, report: Report) {
     this.member = member;
     this.raft = raft;
     this.report = report;
@@ -71,8 +73,7 @@ export class AnswerWatch {
     const answer = raft.answers.length > this.answerCount ? raft.answers[this.answerCount] : undefined;
     if (this.isRight(message, answer)) return;
     const {type, from, term, index} = message;
-    const what = answer === undefined ? 'no answer' : `a wrong ${answer.reject ? 'rejection' : 'confirmation'}`;
-    this.report('right-answer', `${this.member} gave ${what} to ${type} of ${from} in term ${term} at index ${index}`);
+    this.report(finding('wrong-answer', {member: this.member, type, from, term, index, isRejection: answer?.reject}));
   }
 
   private isRight(message: AnsweredMessage, answer: Answer | undefined): boolean {

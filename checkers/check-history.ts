@@ -7,7 +7,7 @@
 import {InputError} from '../base/input-error.ts';
 import {LIMITS, limitText} from '../base/limits.ts';
 import {operationCounts} from '../history/call-log.ts';
-import type {Finding} from '../history/findings/finding.ts';
+import {type Finding, finding} from '../history/findings/finding.ts';
 import {createJepsenReader, isJepsenEdn, isJepsenLine} from '../history/readers/jepsen-files.ts';
 import type {RegisterHistory} from '../history/readers/jepsen-register.ts';
 import {type HistoryReader, isBinary, quoteLine} from '../history/readers/lines.ts';
@@ -160,7 +160,7 @@ function judgeRegister({calls, hasVersions, omitted}: RegisterHistory, {budget}:
   // Any order explains such a history, so "ok" would say nothing about etcd.
   const all: readonly Finding[] = calls.some(({output}) => output !== undefined)
     ? findings
-    : [{check: 'linearizability', kind: 'unknown', message: 'no operation has a response'}];
+    : [finding('history-without-response', {})];
   const counts = [
     [omitted.failed, 'failed operations'],
     [omitted.unanswered, 'reads without a response'],
@@ -222,10 +222,9 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
 /** Findings of the run that the checks did not make again. A record whose run was no success is never "ok". */
 function recordedOnly({findings, verdict}: RunRecord, found: readonly Finding[]): readonly Finding[] {
   if (findings.length === 0 && verdict !== 'ok') {
-    const message = `the verdict of the run was "${verdict}", but the record has no findings`;
-    return [{check: 'verdict', kind: verdict, message}];
+    return [{...finding('verdict-without-finding', {verdict}), kind: verdict}];
   }
-  return findings.filter((finding) => !found.some((other) => isSameFinding(other, finding)));
+  return findings.filter((one) => !found.some((other) => isSameFinding(other, one)));
 }
 
 /** Another version of etcdsim may have worded the message differently. */

@@ -11,7 +11,7 @@ function brokenIn(durable: DurableRaft | undefined, story: Story): string[] {
     new PromiseWatch(
       'a',
       () => durable,
-      (check) => broken.push(check),
+      ({check}) => broken.push(check),
     ),
   );
   return broken;

@@ -1,7 +1,7 @@
 // checkers/durable-promises.ts: what a member promises to others is durable before the promise leaves. A power failure shows a broken rule only if it comes
 // between the promise and the next fsync.
 // Source: Raft thesis 3.8: term, vote and log are persistent, and are updated before a response.
-import {NO_MEMBER} from '../base/ids.ts';
+import {finding, type Report} from '../history/findings/finding.ts';
 
 /** What a member would find after a power failure now. */
 export interface DurableRaft {
@@ -19,14 +19,10 @@ export class PromiseWatch {
   private readonly member: string;
   /** Undefined: unknown, because the disk has lied. */
   private readonly durable: () => DurableRaft | undefined;
-  private readonly report: (check: string, message: string) => void;
+  private readonly report: Report;
   private comparedIndex = 0;
 
-  constructor(
-    member: string,
-    durable: () => DurableRaft | undefined,
-    report: (check: string, message: string) => void,
-  ) {
+  constructor(member: string, durable: () => DurableRaft | undefined, report: Report) {
     this.member = member;
     this.durable = durable;
     this.report = report;
@@ -36,11 +32,7 @@ export class PromiseWatch {
   voteSent(term: number, candidate: string): void {
     const stored = this.durable();
     if (stored === undefined || stored.term > term || (stored.term === term && stored.vote === candidate)) return;
-    this.report(
-      'vote-durable',
-      `${this.member} sent its vote for ${candidate} in term ${term}, but a power failure would leave it with ` +
-        `${stored.vote === NO_MEMBER ? 'no vote' : `the vote ${stored.vote}`} in term ${stored.term}`,
-    );
+    this.report(finding('vote-not-durable', {member: this.member, candidate, term, stored}));
   }
 
   /** An acknowledgement of all entries up to index leaves. `firstIndex`: the log begins there; what is before is in a snapshot. */
@@ -51,9 +43,6 @@ export class PromiseWatch {
     if (stored === undefined) return;
     this.comparedIndex = index;
     if (stored.lastIndex >= index) return;
-    this.report(
-      'append-durable',
-      `${this.member} acknowledged entries up to ${index}, but a power failure would leave it with a log up to ${stored.lastIndex}`,
-    );
+    this.report(finding('ack-not-durable', {member: this.member, index, lastIndex: stored.lastIndex}));
   }
 }

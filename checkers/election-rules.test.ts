@@ -67,7 +67,7 @@ type Story = (a: Puppet, b: Puppet, rules: ElectionRules) => void;
 
 function brokenIn(story: Story): string[] {
   const broken: string[] = [];
-  const rules = new ElectionRules((check) => broken.push(check));
+  const rules = new ElectionRules(({check}) => broken.push(check));
   story(new Puppet(rules, 'a'), new Puppet(rules, 'b'), rules);
   return broken;
 }

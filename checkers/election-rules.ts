@@ -1,7 +1,9 @@
 // checkers/election-rules.ts: when members may campaign, vote, lead and change the members, checked after every step of every member. These rules
 // keep a cluster available and its membership safe; a broken one harms clients only in rare situations, so no history would show it.
 // Sources: Raft thesis, chapters 3, 4, 6 and 9; etcd raft: hup, Step, becomeLeader, stepLeader.
+
 import {NO_MEMBER} from '../base/ids.ts';
+import {finding, type Report} from '../history/findings/finding.ts';
 import type {MemberRole} from '../history/timeline.ts';
 
 /** The raft of one incarnation of a member. Only read when something has changed, except `leader` and `electionElapsed`. */
@@ -25,8 +27,6 @@ export interface ElectionReader {
   /** Does the entry change the members? */
   isChangeAt(index: number): boolean;
 }
-
-type Report = (check: string, message: string) => void;
 
 /** What members of one cluster have shown to each other. */
 interface Shared {
@@ -115,15 +115,12 @@ export class ElectionWatch {
     // Thesis 3.4 and 9.6: only a campaign begins a term; a pre-vote does not.
     if (!shared.begun.has(term)) {
       shared.begun.add(term);
-      this.report('term-without-campaign', `${member} entered term ${term}, in which no member has campaigned`);
+      this.report(finding('term-without-campaign', {member, term}));
     }
     // Thesis 4.2.3. etcd raft: Step, inLease.
     const isInLease = this.leader !== NO_MEMBER && this.elapsed < raft.leaseTicks;
     if (vote === NO_MEMBER || !isInLease || shared.transfers.has(`${vote}/${term}`)) return;
-    this.report(
-      'vote-despite-leader',
-      `${member} voted in term ${term} for ${vote}, although it had heard its leader ${this.leader} ${this.elapsed} ticks before`,
-    );
+    this.report(finding('vote-despite-leader', {member, term, vote, leader: this.leader, elapsed: this.elapsed}));
   }
 
   private observeCampaign(term: number, committed: number): void {
@@ -133,17 +130,14 @@ export class ElectionWatch {
     // etcd raft: hup, hasUnappliedConfChanges.
     const change = this.findChange(raft.applied + 1, committed);
     if (change === 0) return;
-    this.report(
-      'campaign-after-change',
-      `${member} campaigns in term ${term}, but has not applied the committed change of members at index ${change}`,
-    );
+    this.report(finding('campaign-before-change', {member, term, change}));
   }
 
   /** Thesis 4.2.1: learners, and members that were removed, do not campaign, not even for pre-votes. */
   private observeVoter(term: number): void {
     const {member, raft} = this;
     if (raft.voters.includes(raft.id) || raft.votersOutgoing.includes(raft.id)) return;
-    this.report('campaign-of-voter', `${member} campaigns for term ${term}, but is no voter`);
+    this.report(finding('campaign-of-non-voter', {member, term}));
   }
 
   private observeNewLeader(term: number, committed: number, lastIndex: number): void {
@@ -153,10 +147,7 @@ export class ElectionWatch {
     shared.newestLeaderTerm = Math.max(shared.newestLeaderTerm, term);
     // Thesis 6.4, step 1: without it, entries of earlier terms stay uncommitted and reads wait until a client writes.
     if (raft.termAt(lastIndex) === term) return;
-    this.report(
-      'leader-begins-term',
-      `${member} became the leader of term ${term} without adding an entry of that term`,
-    );
+    this.report(finding('term-without-entry', {member, term}));
   }
 
   /** Thesis 6.2: a leader steps down when an election timeout passes without responses of a majority. */
@@ -166,10 +157,7 @@ export class ElectionWatch {
     const hasCounted = raft.electionElapsed < this.elapsed && this.elapsed >= raft.leaseTicks - 1;
     if (!hasCounted || ++this.counts !== COUNTS_MAX + 1) return;
     const newest = shared.newestLeaderTerm;
-    this.report(
-      'leader-without-majority',
-      `${member} still leads term ${term} after ${this.counts} election timeouts in which a majority followed the leader of term ${newest}`,
-    );
+    this.report(finding('leader-without-majority', {member, term, counts: this.counts, newest}));
   }
 
   /** Thesis 4.1: the next change of members begins when the previous one is committed. */
@@ -177,10 +165,7 @@ export class ElectionWatch {
     for (let index = this.lastIndex + 1; index <= lastIndex; index++) {
       if (!this.raft.isChangeAt(index)) continue;
       if (this.lastChange > committed) {
-        this.report(
-          'one-change-at-a-time',
-          `${this.member} added a change of members at index ${index}, but the one at index ${this.lastChange} is not committed`,
-        );
+        this.report(finding('two-changes-at-once', {member: this.member, index, lastChange: this.lastChange}));
       }
       this.lastChange = index;
     }

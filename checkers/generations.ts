@@ -3,8 +3,7 @@
 // at a higher revision. So each generation is judged for itself, with the store that it began with.
 // What remains a finding is a revision that clients have seen before and that means something else afterwards (Kubernetes #107457).
 
-import {describeOperation} from '../history/findings/describe-operation.ts';
-import type {Finding} from '../history/findings/finding.ts';
+import {type Finding, finding} from '../history/findings/finding.ts';
 import type {LeaseLog} from '../history/lease-log.ts';
 import type {Operation} from '../history/operation.ts';
 import {isReadOnly, revisionOf} from '../history/operation.ts';
@@ -100,18 +99,10 @@ export function checkRevisionReuse(generations: readonly RunEvidence[]): Finding
       const revision = revisionOf(first);
       const earlier = generations.slice(0, i).flatMap((one) => one.operations);
       const before = earlier.find((one) => revisionOf(one) === revision) ?? newest;
-      const message = `revision ${revision} has two meanings: ${nameOf(before)} before the cluster began again, ${nameOf(first)} afterwards; clients that still know the old one are misled (etcdutl snapshot restore avoids this with a --bump-revision that is large enough)`;
-      findings.push({
-        check: 'revision-reuse',
-        kind: 'violation',
-        message,
-        atUs: first.returnUs,
-        operations: [first.id, before.id],
-      });
+      const evidence = {atUs: first.returnUs, operations: [first.id, before.id]};
+      findings.push(finding('revision-reused', {revision, operation: first, other: before, ...evidence}));
     }
     for (const operation of operations) if (revisionOf(operation) > revisionOf(newest)) newest = operation;
   }
   return findings;
 }
-
-const nameOf = (operation: Operation): string => `operation ${operation.id} (${describeOperation(operation)})`;

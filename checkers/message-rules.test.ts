@@ -23,7 +23,7 @@ function brokenBy(term: number, append: ReceivedAppend | undefined, change: (sta
     },
     termAt: (index: number) => state.terms[index - 1] ?? 0,
   };
-  const watch = new MessageWatch('a', raft, (check) => broken.push(check));
+  const watch = new MessageWatch('a', raft, ({check}) => broken.push(check));
   watch.received(term, append);
   change(state);
   watch.observe();

@@ -1,6 +1,7 @@
 // checkers/message-rules.ts: what a message of another member may change, checked at the step that takes it. Most broken rules do no harm then: only a
 // later election or a lost message would show them.
 // Sources: Raft thesis, figure 3.1 (AppendEntries, steps 3 to 5), 3.3 and 3.4.
+import {finding, type Report} from '../history/findings/finding.ts';
 
 /** The raft of one incarnation of a member. */
 export interface MessageReader {
@@ -32,10 +33,10 @@ interface Before {
 export class MessageWatch {
   private readonly member: string;
   private readonly raft: MessageReader;
-  private readonly report: (check: string, message: string) => void;
+  private readonly report: Report;
   private before: Before | undefined;
 
-  constructor(member: string, raft: MessageReader, report: (check: string, message: string) => void) {
+  constructor(member: string, raft: MessageReader, report: Report) {
     this.member = member;
     this.raft = raft;
     this.report = report;
@@ -65,26 +66,16 @@ export class MessageWatch {
   private observeOld({committed, lastIndex, voteCount}: Before): void {
     const {raft, member} = this;
     if (raft.committed === committed && raft.lastIndex === lastIndex && raft.voteCount === voteCount) return;
-    const what = raft.voteCount === voteCount ? 'changed its log' : 'counted a vote';
-    this.report(
-      'old-message-ignored',
-      `${member} ${what} in term ${raft.term} because of a message of an earlier term`,
-    );
+    this.report(finding('old-message-taken', {member, term: raft.term, isVote: raft.voteCount !== voteCount}));
   }
 
   private observeAppend({committed, lastIndex}: Before, {to, hasConflict}: NonNullable<Before['append']>): void {
     const {raft, member} = this;
     if (raft.lastIndex < lastIndex && !hasConflict) {
-      this.report(
-        'log-replaced-by-conflict',
-        `${member} removed the entries after ${raft.lastIndex}, but those that it received up to ${to} are the ones that it had`,
-      );
+      this.report(finding('log-cut-without-conflict', {member, lastIndex: raft.lastIndex, to}));
     }
     if (raft.committed <= Math.max(committed, to)) return;
-    this.report(
-      'commit-of-received',
-      `${member} committed ${raft.committed}, but its leader has confirmed its log up to ${to} only`,
-    );
+    this.report(finding('commit-beyond-received', {member, ownCommit: raft.committed, to}));
   }
 
   private hasConflict({index, entries}: ReceivedAppend): boolean {

@@ -19,7 +19,7 @@ function leader(view: View) {
     termAt: (index) => [1, 1, 1, 1, 1, 3, 3, 3, 3][index - 1] ?? 0,
   };
   const broken: string[] = [];
-  return {raft, progress, broken, watch: new ProgressWatch('a', raft, (check) => broken.push(check))};
+  return {raft, progress, broken, watch: new ProgressWatch('a', raft, ({check}) => broken.push(check))};
 }
 
 const rejects = (index: number, rejectHint: number, logTerm: number) => ({index, reject: true, rejectHint, logTerm});

@@ -1,6 +1,7 @@
 // checkers/progress-rules.ts: what a leader must conclude from the responses of a follower, and that it sends heartbeats. A leader with a wrong picture of
 // a follower sends entries twice or late; only the time would show it.
 // Sources: Raft thesis 3.5, 3.10 and 10.2.2. etcd raft: design.md ("Progress", "Flow Control"), stepLeader, tickHeartbeat.
+import {finding, type Report} from '../history/findings/finding.ts';
 import {WINDOW_SIZE} from './replication-rules.ts';
 
 /** A leader's state for a follower. */
@@ -51,7 +52,7 @@ export interface AppendResponse {
 export class ProgressWatch {
   private readonly member: string;
   private readonly raft: ProgressReader;
-  private readonly report: (check: string, message: string) => void;
+  private readonly report: Report;
   private response: AppendResponse | undefined;
   /** The follower of the response, and what the leader had before the step. */
   private progress: FollowerProgress | undefined;
@@ -62,7 +63,7 @@ export class ProgressWatch {
   private elapsed: number;
   private transferee: string;
 
-  constructor(member: string, raft: ProgressReader, report: (check: string, message: string) => void) {
+  constructor(member: string, raft: ProgressReader, report: Report) {
     this.member = member;
     this.raft = raft;
     this.report = report;
@@ -90,11 +91,8 @@ export class ProgressWatch {
     const isWaiting = state === 'replicate' && next > match + 1;
     const isAfterSnapshot = state !== 'snapshot' || this.state === state || next === progress.pendingSnapshot + 1;
     if (isRight && isAfterSnapshot && isWaiting === inflights.count > 0) return;
-    this.report(
-      'follower-progress',
-      `${this.member} took the ${response.reject ? 'rejection' : 'response'} of ${response.from} at index ${response.index} wrongly: ` +
-        `state ${state}, match ${match}, next ${next}, ${inflights.count} appends on the way`,
-    );
+    const after = {state, match, next, inflightCount: inflights.count};
+    this.report(finding('wrong-progress', {member: this.member, response, ...after}));
   }
 
   private took(response: AppendResponse, progress: FollowerProgress): boolean {
@@ -146,7 +144,7 @@ export class ProgressWatch {
     this.transferee = transferee;
     const isSilent = elapsed > before && raft.voters.length > 1 && raft.outbox.at(-1)?.type !== 'MsgHeartbeat';
     const isLate = transfers ? elapsed > 0 : raft.leaseTicks > 0 && elapsed >= raft.leaseTicks;
-    if (isSilent) this.report('leader-timer', `${this.member} sent no heartbeats at a tick`);
-    else if (isLate) this.report('leader-timer', `${this.member} did not restart its election timer`);
+    if (isSilent) this.report(finding('heartbeat-missed', {member: this.member}));
+    else if (isLate) this.report(finding('timer-not-restarted', {member: this.member}));
   }
 }

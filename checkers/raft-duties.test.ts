@@ -14,7 +14,7 @@ function brokenBy(steps: readonly Step[]): string[] {
     termAt: (index: number): number => raft.terms[index - 1] ?? 0,
   };
   const broken: string[] = [];
-  const watch = new DutyWatch('a', raft, (check) => broken.push(check));
+  const watch = new DutyWatch('a', raft, ({check}) => broken.push(check));
   const empty = {type: '', from: 'b', term: 3, index: 4, logTerm: 3, commit: 0, reject: false, entries: []};
   for (const [message, after] of steps) {
     if (message !== undefined) watch.received({...empty, ...message});

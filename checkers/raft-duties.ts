@@ -1,7 +1,9 @@
 // checkers/raft-duties.ts: what a member must do with a message, checked at the step that takes it. A member that does too little breaks no rule of
 // safety, and repeated messages hide it from clients: the cluster is only slower, or elects more leaders.
 // Sources: Raft thesis, figure 3.1 (rules for servers) and section 6.2.
+
 import {NO_MEMBER} from '../base/ids.ts';
+import {finding, type Report} from '../history/findings/finding.ts';
 
 /** The raft of one incarnation of a member. */
 export interface DutyReader {
@@ -47,7 +49,7 @@ interface Answers {
 export class DutyWatch {
   private readonly member: string;
   private readonly raft: DutyReader;
-  private readonly report: (check: string, message: string) => void;
+  private readonly report: Report;
   private message: DutyMessage | undefined;
   /** The message has entries that follow one in the log. */
   private fits = false;
@@ -55,7 +57,7 @@ export class DutyWatch {
   private hearsLeader = false;
   private answers: Answers | undefined;
 
-  constructor(member: string, raft: DutyReader, report: (check: string, message: string) => void) {
+  constructor(member: string, raft: DutyReader, report: Report) {
     this.member = member;
     this.raft = raft;
     this.report = report;
@@ -92,37 +94,28 @@ export class DutyWatch {
   private observeFollower({type, from, term, index, commit, entries}: DutyMessage): void {
     const {raft, member, fits} = this;
     if (raft.term !== term || raft.leader !== from || raft.electionElapsed > 0) {
-      this.report(
-        'follows-leader',
-        `${member} heard the leader of term ${term}, but does not follow it or kept its election timer`,
-      );
+      this.report(finding('leader-not-followed', {member, term}));
       return;
     }
     const last = index + entries.length;
     if (fits && entries.length > 0 && raft.termAt(last) !== entries.at(-1)?.term) {
-      this.report('follows-leader', `${member} did not append the entries up to ${last}, which fit its log`);
+      this.report(finding('entries-not-appended', {member, last}));
     }
     const committed = type === 'MsgHeartbeat' ? commit : fits ? Math.min(commit, last) : 0;
     if (raft.committed >= committed) return;
-    this.report(
-      'follows-leader',
-      `${member} heard that entry ${committed} is committed, but stays at ${raft.committed}`,
-    );
+    this.report(finding('commit-not-followed', {member, committed, ownCommit: raft.committed}));
   }
 
   private observeVoter({from, term, index, logTerm}: DutyMessage): void {
     const {raft, member} = this;
     if (raft.term < term && !this.hearsLeader) {
-      this.report('vote-granted', `${member} hears no leader, but ignored the candidate ${from} of term ${term}`);
+      this.report(finding('candidate-ignored', {member, from, term}));
     }
     const isFree = raft.term === term && raft.vote === NO_MEMBER && raft.leader === NO_MEMBER;
     if (!isFree || !raft.voters.includes(raft.id)) return;
     const lastTerm = raft.termAt(raft.lastIndex);
     if (logTerm < lastTerm || (logTerm === lastTerm && index < raft.lastIndex)) return;
-    this.report(
-      'vote-granted',
-      `${member} has not voted in term ${term}, but rejected ${from}, whose log is as new as its own`,
-    );
+    this.report(finding('candidate-rejected', {member, term, from}));
   }
 
   private observeAnswer({type, from, term, index, reject}: DutyMessage): void {
@@ -135,7 +128,7 @@ export class DutyWatch {
     let count = 0;
     for (const stored of answers.stored.values()) if (stored >= index) count++;
     if (count * 2 <= answers.voters.length || raft.termAt(index) !== term) return;
-    this.report('commit-at-majority', `${this.member} did not commit entry ${index}, which a majority has stored`);
+    this.report(finding('commit-missed', {member: this.member, index}));
   }
 
   private observeLeadership(): void {
@@ -147,7 +140,7 @@ export class DutyWatch {
     if (leader !== id) {
       this.answers = undefined;
       if (!isSame || !voters.includes(id) || (answers.active.size + 1) * 2 <= voters.length) return;
-      this.report('leader-stays', `${this.member} stepped down in term ${term}, although a majority had responded`);
+      this.report(finding('leader-stepped-down', {member: this.member, term}));
     } else if (isSame) {
       if (elapsed < answers.elapsed) answers.active.clear();
       answers.elapsed = elapsed;

@@ -10,7 +10,7 @@
 // (#14370); the write that is lost then is a finding about the history.
 // Memory: 17 bytes for each log index of the run (all members together) and 4 for each entry of a member.
 import {NO_MEMBER} from '../base/ids.ts';
-import type {Finding} from '../history/findings/finding.ts';
+import {type Finding, finding, type Report} from '../history/findings/finding.ts';
 import type {MemberRole} from '../history/timeline.ts';
 import {ElectionRules} from './election-rules.ts';
 import {RaftLedger} from './raft-ledger.ts';
@@ -53,7 +53,7 @@ export const RAFT_FINDINGS_MAX = 100;
 /** Raft's invariants over all members and incarnations of one run. Thesis, figure 3.2. */
 export class RaftInvariants {
   readonly findings: Finding[] = [];
-  readonly elections = new ElectionRules((check, message) => this.report(check, message));
+  readonly elections = new ElectionRules((found) => this.report(found));
   /** Members whose disks lost what they had let others see. Raft allows this to none (thesis 3.8), and no member can notice it alone. */
   readonly forgetful = new Set<string>();
   private readonly place: () => RunPlace;
@@ -98,10 +98,10 @@ export class RaftInvariants {
   }
 
   /** A rule of raft is broken now. */
-  readonly report = (check: string, message: string): void => {
+  readonly report = (found: Finding): void => {
     if (this.findings.length >= RAFT_FINDINGS_MAX) return;
     const {atUs, atEvent} = this.place();
-    this.findings.push({check, kind: 'violation', message, atUs, atEvent});
+    this.findings.push({...found, atUs, atEvent});
   };
 }
 
@@ -122,7 +122,7 @@ export class RaftMemberWatch {
   private readonly watches: ReadonlyMap<string, RaftMemberWatch>;
   private readonly promises: Promises;
   private readonly forgets: (() => void) | undefined;
-  private readonly report: (check: string, message: string) => void;
+  private readonly report: Report;
 
   private started = false;
   private term = 0;
@@ -139,12 +139,7 @@ export class RaftMemberWatch {
   private digests = new Int32Array(64);
   private base = 1;
 
-  constructor(
-    member: string,
-    raft: RaftReader,
-    {ledger, watches, promises, forgets}: Shared,
-    report: (check: string, message: string) => void,
-  ) {
+  constructor(member: string, raft: RaftReader, {ledger, watches, promises, forgets}: Shared, report: Report) {
     this.member = member;
     this.raft = raft;
     this.ledger = ledger;
@@ -203,10 +198,7 @@ export class RaftMemberWatch {
   voteSent(term: number, candidate: string): void {
     const {promises} = this;
     if (term === promises.voteTerm && candidate !== promises.vote) {
-      this.report(
-        'one-vote-per-term',
-        `${this.member} voted for ${candidate} in term ${term} after a vote for ${promises.vote} in it`,
-      );
+      this.report(finding('second-vote', {member: this.member, candidate, term, voteBefore: promises.vote}));
     }
     if (term >= promises.voteTerm) {
       promises.voteTerm = term;
@@ -237,23 +229,13 @@ export class RaftMemberWatch {
       Object.assign(promises, {term, voteTerm: term, vote, ackedIndex: Math.min(promises.ackedIndex, lastIndex)});
     }
     if (term < promises.term) {
-      this.report(
-        'term-monotonic',
-        `${member} restarted in term ${term} after it had sent messages of term ${promises.term}`,
-      );
+      this.report(finding('term-forgotten', {member, term, termBefore: promises.term}));
     }
     if (term === promises.voteTerm && promises.voteTerm > 0 && vote !== promises.vote) {
-      const now = vote === NO_MEMBER ? 'no vote' : `a vote for ${vote}`;
-      this.report(
-        'one-vote-per-term',
-        `${member} restarted in term ${term} with ${now} after it had sent a vote for ${promises.vote}`,
-      );
+      this.report(finding('vote-forgotten', {member, term, vote, voteBefore: promises.vote}));
     }
     if (lastIndex < promises.ackedIndex) {
-      this.report(
-        'acknowledged-append',
-        `${member} restarted with a log up to ${lastIndex} after it had acknowledged entries up to ${promises.ackedIndex}`,
-      );
+      this.report(finding('ack-forgotten', {member, lastIndex, ackedIndex: promises.ackedIndex}));
       promises.ackedIndex = lastIndex;
     }
     this.term = term;
@@ -265,9 +247,9 @@ export class RaftMemberWatch {
 
   private observeTermAndVote(term: number, vote: string): void {
     if (term < this.term) {
-      this.report('term-monotonic', `${this.member} went back from term ${this.term} to ${term}`);
+      this.report(finding('term-went-back', {member: this.member, termBefore: this.term, term}));
     } else if (term === this.term && vote !== this.vote && this.vote !== NO_MEMBER) {
-      this.report('one-vote-per-term', `${this.member} changed its vote of term ${term} from ${this.vote} to ${vote}`);
+      this.report(finding('vote-changed', {member: this.member, term, voteBefore: this.vote, vote}));
     }
     this.term = term;
     this.vote = vote;
@@ -298,17 +280,11 @@ export class RaftMemberWatch {
       index < firstIndex || (index <= lastIndex && this.digestAt(index) === digest);
     // Thesis 3.5: a leader never overwrites or deletes entries in its own log.
     if (role === 'leader' && this.role === 'leader' && isSameTerm && !isKept(lastBefore, digests[0])) {
-      this.report(
-        'leader-append-only',
-        `${this.member}, leader of term ${term}, replaced its log after index ${cutTo}`,
-      );
+      this.report(finding('leader-replaced-log', {member: this.member, term, cutTo}));
     }
     if (!isKept(ackedBefore, digests[1])) promises.ackedIndex = cutTo;
     if (isKept(commitBefore, digests[2])) return;
-    this.report(
-      'state-machine-safety',
-      `${this.member} replaced its log after index ${cutTo} though ${commitBefore} was committed`,
-    );
+    this.report(finding('committed-entry-replaced', {member: this.member, cutTo, commitBefore}));
   }
 
   /** Brings the prefix digests up to date with the log as it is now. */
@@ -358,10 +334,7 @@ export class RaftMemberWatch {
       digest = mixDigest(ledger.comparesPrefixes ? digest : 0, term, raft.contentHashAt(index));
       this.digests[index - this.base] = digest;
       if (!ledger.matches(index, term, digest)) {
-        this.report(
-          'log-matching',
-          `${this.member} holds an entry of term ${term} at index ${index} whose log up to it differs from another member's`,
-        );
+        this.report(finding('logs-do-not-match', {member: this.member, term, index}));
       }
     }
   }
@@ -372,25 +345,16 @@ export class RaftMemberWatch {
     if (!becameLeader) return;
     const leader = this.ledger.claimTerm(term, this.member);
     if (leader !== this.member) {
-      this.report(
-        'election-safety',
-        `${this.member} is leader of term ${term}, which already has the leader ${leader}`,
-      );
+      this.report(finding('two-leaders', {member: this.member, term, leader}));
     }
     // Thesis 3.6: entries committed in earlier terms are in the log of every later leader. What a later term committed
     // says nothing about a leader whose votes arrived late.
     const committed = this.ledger.committedBefore(term);
     if (committed < this.firstIndex) return;
     if (committed > this.lastIndex) {
-      this.report(
-        'leader-completeness',
-        `${this.member}, leader of term ${term}, has a log up to ${this.lastIndex}, but ${committed} was committed before`,
-      );
+      this.report(finding('leader-lacks-entries', {member: this.member, term, lastIndex: this.lastIndex, committed}));
     } else if (!this.ledger.isSame(committed, this.digestAt(committed))) {
-      this.report(
-        'leader-completeness',
-        `${this.member}, leader of term ${term}, has other entries than those committed up to ${committed}`,
-      );
+      this.report(finding('leader-has-other-entries', {member: this.member, term, committed}));
     }
   }
 
@@ -407,9 +371,15 @@ export class RaftMemberWatch {
     if (candidate === undefined) return;
     if (candidate.term > own.term || (candidate.term === own.term && candidate.index >= own.index)) return;
     this.report(
-      'vote-for-newer-log',
-      `${this.member}, whose log ends at ${own.index} in term ${own.term}, voted in term ${term} for ${vote}, ` +
-        `whose log ends at ${candidate.index} in term ${candidate.term}`,
+      finding('vote-for-older-log', {
+        member: this.member,
+        ownIndex: own.index,
+        ownTerm: own.term,
+        term,
+        vote,
+        candidateIndex: candidate.index,
+        candidateTerm: candidate.term,
+      }),
     );
   }
 
@@ -418,19 +388,13 @@ export class RaftMemberWatch {
     const {member, raft} = this;
     const entryTerm = commit < this.firstIndex ? term : raft.termAt(commit);
     if (entryTerm !== term) {
-      this.report(
-        'commit-in-own-term',
-        `${member}, leader of term ${term}, committed ${commit}, an entry of term ${entryTerm}, which a later leader may replace`,
-      );
+      this.report(finding('commit-of-older-term', {member, term, commit, entryTerm}));
     }
     // A step may both commit and change the configuration.
     if (this.isStored(commit, raft.voters, raft.votersOutgoing)) return;
     if (this.isStored(commit, this.voters, this.votersOutgoing)) return;
-    const joint = raft.votersOutgoing.length === 0 ? '' : ` and of ${raft.votersOutgoing.join(', ')}`;
-    this.report(
-      'commit-by-majority',
-      `${member} committed ${commit}, which no majority of the voters ${raft.voters.join(', ')}${joint} has stored`,
-    );
+    const {voters, votersOutgoing} = raft;
+    this.report(finding('commit-without-majority', {member, index: commit, voters, votersOutgoing}));
   }
 
   private isStored(index: number, ...majorities: readonly (readonly string[])[]): boolean {
@@ -448,18 +412,15 @@ export class RaftMemberWatch {
   private observeCommit(term: number, commit: number, applied: number): void {
     if (commit !== this.commit) {
       if (commit < this.commit && this.started) {
-        this.report('commit-monotonic', `${this.member} went back from commit ${this.commit} to ${commit}`);
+        this.report(finding('commit-went-back', {member: this.member, commitBefore: this.commit, commit}));
       }
       if (commit > this.lastIndex) {
-        this.report('commit-within-log', `${this.member} committed ${commit}, but its log ends at ${this.lastIndex}`);
+        this.report(finding('commit-beyond-log', {member: this.member, commit, lastIndex: this.lastIndex}));
       }
       const to = Math.min(commit, this.lastIndex);
       for (let index = Math.max(this.commit + 1, this.firstIndex); index <= to; index++) {
         if (this.ledger.commit(index, this.digestAt(index))) continue;
-        this.report(
-          'state-machine-safety',
-          `${this.member} committed an entry at index ${index} that differs from the one committed there before`,
-        );
+        this.report(finding('other-entry-committed', {member: this.member, index}));
         break;
       }
       this.ledger.noteCommit(term, to);
@@ -468,10 +429,10 @@ export class RaftMemberWatch {
     if (applied === this.applied) return;
     // What was restored may be ahead: a state machine can be saved before the commit that it follows from.
     if (applied > commit && this.started) {
-      this.report('applied-within-commit', `${this.member} applied ${applied}, but only ${commit} is committed`);
+      this.report(finding('applied-beyond-commit', {member: this.member, applied, commit}));
     }
     if (applied < this.applied && this.started) {
-      this.report('applied-monotonic', `${this.member} went back from applied ${this.applied} to ${applied}`);
+      this.report(finding('applied-went-back', {member: this.member, appliedBefore: this.applied, applied}));
     }
     this.applied = applied;
   }

@@ -20,7 +20,7 @@ function brokenIn(story: Story): string[] {
     readAnswers: NONE,
     termAt: () => 2,
   };
-  story(new ReadWatch('m1', raft, (check) => broken.push(check)), raft);
+  story(new ReadWatch('m1', raft, ({check}) => broken.push(check)), raft);
   return broken;
 }
 

@@ -2,7 +2,9 @@
 // another leader has accepted a write in the meantime.
 // Source: Raft thesis 6.4. A majority confirms the leader with responses to heartbeats that were sent after the request had come; the index is at least the
 // commit index of that time. etcd names a heartbeat by the request that caused it.
+
 import {NewestMap} from '../base/newest-map.ts';
+import {finding, type Report} from '../history/findings/finding.ts';
 
 /** The raft of one incarnation of a member. */
 export interface LeaderReader {
@@ -36,7 +38,7 @@ type Majorities = readonly (readonly string[])[];
 export class ReadWatch {
   private readonly member: string;
   private readonly raft: LeaderReader;
-  private readonly report: (check: string, message: string) => void;
+  private readonly report: Report;
   /** The commit index when a request came. */
   private readonly requests = new NewestMap<string, number>(KEPT_MAX);
   private readonly heartbeats = new NewestMap<string, Heartbeat>(KEPT_MAX);
@@ -52,7 +54,7 @@ export class ReadWatch {
   private confirming: string | undefined;
   private isFromVoter = false;
 
-  constructor(member: string, raft: LeaderReader, report: (check: string, message: string) => void) {
+  constructor(member: string, raft: LeaderReader, report: Report) {
     this.member = member;
     this.raft = raft;
     this.report = report;
@@ -98,10 +100,7 @@ export class ReadWatch {
     const responders = this.heartbeats.get(context)?.responders;
     const count = raft.voters.filter((id) => id === raft.id || responders?.includes(id)).length;
     if (count * 2 <= raft.voters.length || raft.votersOutgoing.length > 0) return;
-    this.report(
-      'read-answered',
-      `${this.member} did not answer a read, although a majority has confirmed that it leads`,
-    );
+    this.report(finding('read-not-answered', {member: this.member}));
   }
 
   /** The answer leaves. */
@@ -111,19 +110,13 @@ export class ReadWatch {
     if (committed === undefined) return;
     const {member, majorities, majoritiesBefore} = this;
     if (index < committed) {
-      this.report(
-        'read-index-committed',
-        `${member} answered a read with index ${index}, but had committed ${committed} when the request came`,
-      );
+      this.report(finding('read-index-too-old', {member, index, committed}));
     }
     // raft sends no heartbeat if there is one voter. etcd: IsSingleton.
     if (isSingleton(majorities) || isSingleton(majoritiesBefore)) return;
     this.checkFirstCommit(index);
     if (this.isConfirmed(context, majorities) || this.isConfirmed(context, majoritiesBefore)) return;
-    this.report(
-      'read-by-majority',
-      `${member} answered a read, but no majority of the voters ${majorities.flat().join(', ')} has confirmed since that it leads`,
-    );
+    this.report(finding('read-without-majority', {member, voters: majorities.flat()}));
   }
 
   /** Until then, entries of earlier leaders can be committed without the leader knowing it. */
@@ -131,10 +124,7 @@ export class ReadWatch {
     const {raft} = this;
     const term = raft.termAt(index);
     if (raft.answersEarlyReads || term === 0 || term >= raft.term) return;
-    this.report(
-      'read-after-first-commit',
-      `${this.member} answered a read with index ${index} of term ${term}, before it had committed an entry of its term ${raft.term}`,
-    );
+    this.report(finding('read-before-first-commit', {member: this.member, index, term, ownTerm: raft.term}));
   }
 
   private noteConfiguration(): void {

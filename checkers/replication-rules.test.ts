@@ -47,7 +47,7 @@ test.each<[string, isBroken: boolean, count: number, acknowledged: number, step:
 ])('%s', (_name, isBroken, count, acknowledged, step) => {
   const checks: string[] = [];
   const raft = {lastIndex: 600, voters: ['a', 'b'], outbox: [], isSendingSnapshotTo: () => false};
-  const watch = new ReplicationWatch('a', raft, (check) => checks.push(check));
+  const watch = new ReplicationWatch('a', raft, ({check}) => checks.push(check));
   for (let sent = 0; sent < count; sent++) {
     if (sent === 100) watch.received({type: 'MsgAppResp', from: 'b', index: acknowledged, reject: false});
     watch.appendSent({to: 'b', index: sent * step, entries: {length: 1}});

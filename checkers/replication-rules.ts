@@ -1,6 +1,7 @@
 // checkers/replication-rules.ts: what a leader must send when a follower has responded, checked at the step that takes the response. A leader that
 // sends nothing is correct again at the next write, so in a cluster with traffic clients see only a delay.
 // Sources: Raft thesis, figure 3.1 (rules for leaders) and section 3.5. etcd: stepLeader.
+import {finding, type Report} from '../history/findings/finding.ts';
 
 /** The raft of one incarnation of a member. */
 export interface ReplicationReader {
@@ -34,7 +35,7 @@ export const WINDOW_SIZE = 512;
 export class ReplicationWatch {
   private readonly member: string;
   private readonly raft: ReplicationReader;
-  private readonly report: (check: string, message: string) => void;
+  private readonly report: Report;
   /** The last index that each follower has acknowledged. */
   private readonly stored = new Map<string, number>();
   /** The search for the end of a follower's log goes down, so only a rejection below this index is new. 0: the search is over. */
@@ -44,7 +45,7 @@ export class ReplicationWatch {
   /** The response that the current step must answer, and the length of the outbox before. */
   private due: {readonly response: FollowerResponse; readonly from: number} | undefined;
 
-  constructor(member: string, raft: ReplicationReader, report: (check: string, message: string) => void) {
+  constructor(member: string, raft: ReplicationReader, report: Report) {
     this.member = member;
     this.raft = raft;
     this.report = report;
@@ -72,10 +73,7 @@ export class ReplicationWatch {
     const open = window.filter((last) => last > stored);
     this.windows.set(to, open);
     if (open.length > WINDOW_SIZE)
-      this.report(
-        'flow-control',
-        `${this.member} sent more than ${WINDOW_SIZE} appends that ${to} has not acknowledged`,
-      );
+      this.report(finding('too-many-appends', {member: this.member, windowSize: WINDOW_SIZE, to}));
   }
 
   /** A snapshot leaves. */
@@ -91,8 +89,8 @@ export class ReplicationWatch {
     const {from: follower, index, reject} = due.response;
     const isAnswered = raft.outbox.some(({type, to}, at) => at >= due.from && to === follower && type === 'MsgApp');
     if (isAnswered || raft.isSendingSnapshotTo(follower)) return;
-    const what = reject ? `has rejected the entries after ${index}` : `responds, and may lack entry ${raft.lastIndex}`;
-    this.report('leader-replicates', `${this.member} sent no entries to ${follower}, which ${what}`);
+    const {lastIndex} = raft;
+    this.report(finding('entries-not-sent', {member: this.member, follower, reject, index, lastIndex}));
   }
 
   private needsEntries({type, from, index, reject}: FollowerResponse): boolean {

@@ -4,7 +4,6 @@
 
 import {join} from 'node:path';
 import {must} from '../base/assert.ts';
-import {describeBytes} from '../base/byte-string.ts';
 import {InputError} from '../base/input-error.ts';
 import {type CheckedHistory, coverageFrom} from '../checkers/check-history.ts';
 import {checkRun} from '../checkers/check-run.ts';
@@ -14,11 +13,10 @@ import {NOBODY} from '../checkers/kv/lease-ends.ts';
 import {narrowByPersistedOrder} from '../checkers/kv/persisted-order.ts';
 import type {RunEvidence} from '../checkers/run-evidence.ts';
 import {type PersistedWrites, persistedFromSteps} from '../checkers/watch/persisted-writes.ts';
-import {BELOW_START} from '../checkers/watch/stream-order.ts';
 import {foldersIn, namesIn, readText} from '../cluster/files/files.ts';
 import {requestText} from '../history/applied-writes.ts';
 import type {LoggedCall} from '../history/call-log.ts';
-import type {Finding} from '../history/findings/finding.ts';
+import {type Finding, finding} from '../history/findings/finding.ts';
 import type {KeyValue, KvStep, Operation} from '../history/operation.ts';
 import {isReadOnly} from '../history/operation.ts';
 import type {ClientFiles, ReportedHistory, ReportFile, VersionOf} from '../history/readers/robustness-report.ts';
@@ -57,7 +55,7 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
   const compactions = effective(log.compactions, persisted).map((revision) => timedCompaction(revision, calls));
   const tornNames = [...servers].filter(([, {isTorn}]) => isTorn).map(([name]) => name);
   const {findings, checkedTo} = judge({...history, applied, compactions}, {...log, persisted, tornNames}, budget);
-  const missing = findings.find(({check}) => check === MISSING_CLIENT);
+  const missing = findings.find(({rule}) => rule === 'client-missing');
   if (missing !== undefined && findings.every(({kind}) => kind === 'unknown'))
     throw new InputError(`${folder}: ${missing.message}`);
   const {checked, notChecked} = coverageFrom([
@@ -84,7 +82,7 @@ export function checkRobustnessReport(folder: string, budget: number = SWEEP_STE
 
 /** Explains findings that a report with the verdict "passed" from etcd's checker can have. A report does not name its release. */
 function knownBugNotes(findings: readonly Finding[]): string[] {
-  const count = findings.filter(({message}) => message.includes(BELOW_START)).length;
+  const count = findings.filter(({rule}) => rule === 'progress-below-start').length;
   if (count === 0) return [];
   const id = '20221-progress';
   const {title, releases} = must(KNOWN_BUGS.get(id), 'the bug is known', {id});
@@ -119,11 +117,8 @@ function judge(
   const {baseRevision, revisions} = persisted;
   const committed = baseRevision + revisions.filter(({stepIndex = 0}) => stepIndex < committedCount).length;
   if (loss !== undefined && loss.revision <= committed) return upTo(loss.revision - 1, loss.finding);
-  const message = `the logs of too many members are missing, so the log is certain only up to revision ${committed}; add their server-NAME/member/wal`;
-  return upTo(committed, {check: 'missing-server', kind: 'unknown', message});
+  return upTo(committed, finding('server-logs-missing', {revision: committed}));
 }
-
-const MISSING_CLIENT = 'missing-client';
 
 /**
  * Without one of its clients, a correct history has revisions that no request explains. Then only the findings count that no such client can
@@ -133,15 +128,14 @@ function findingsOf(evidence: ReportEvidence, budget: number): Finding[] {
   const findings = checkRun(evidence, budget);
   const unsent = findings.length === 0 ? undefined : unsentWrite(evidence);
   if (unsent === undefined) return findings;
-  const message = `the log has ${unsent}; add the missing client-N/operations.json`;
-  return [...checkRun(withMissingClient(evidence), budget), {check: MISSING_CLIENT, kind: 'unknown', message}];
+  return [...checkRun(withMissingClient(evidence), budget), unsent];
 }
 
 /**
- * Describes the first write that the log has more often than the clients have sent it; undefined: there is none. Equal requests are counted,
+ * The finding for the first write that the log has more often than the clients have sent it; undefined: there is none. Equal requests are counted,
  * because a missing client can have sent the same one as another client.
  */
-function unsentWrite({applied, operations}: ReportEvidence): string | undefined {
+function unsentWrite({applied, operations}: ReportEvidence): Finding | undefined {
   const values = new ShortValues();
   const unused = new Map<string, number>();
   for (const {request, outcome} of operations) {
@@ -154,9 +148,7 @@ function unsentWrite({applied, operations}: ReportEvidence): string | undefined 
     if (write === undefined) continue;
     const text = requestText(step, values);
     const count = unused.get(text);
-    const name = `a ${write.kind === 'put' ? 'put' : 'deletion'} of ${describeBytes(write.key)}`;
-    if (count === undefined) return `${name} that no client has sent`;
-    if (count === 0) return `${name} more often than the clients have sent it`;
+    if (count === undefined || count === 0) return finding('client-missing', {write, isSent: count === 0});
     unused.set(text, count - 1);
   }
   return undefined;

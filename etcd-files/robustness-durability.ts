@@ -5,7 +5,7 @@ import {lostWrites} from '../checkers/kv/etcd-history.ts';
 import {isEffective} from '../checkers/models/etcd-kv.ts';
 import {stepsMade} from '../checkers/models/steps-made.ts';
 import type {PersistedWrites} from '../checkers/watch/persisted-writes.ts';
-import type {Finding} from '../history/findings/finding.ts';
+import {type Finding, finding} from '../history/findings/finding.ts';
 import type {KvStep, Operation} from '../history/operation.ts';
 import {isReadOnly, revisionOf} from '../history/operation.ts';
 import type {ReportedHistory} from '../history/readers/robustness-report.ts';
@@ -45,15 +45,11 @@ export function lossIn(
   const received = [...operations.map(revisionOf), ...watches.flatMap(({entries}) => entries.map(highestIn))];
   const highest = received.reduce((a, b) => Math.max(a, b), 0);
   if (lost.length === 0 && highest <= last) return undefined;
-  const torn =
-    tornNames.length === 0
-      ? ''
-      : `; the WAL of ${tornNames.join(', ')} ends within a record, so make sure that the files were copied completely`;
-  const message =
-    revision <= last
-      ? `the log has another write at revision ${revision}`
-      : `clients received revision ${highest}, but the log ends at revision ${last}${torn}`;
-  return {revision, finding: lostWrites(lost, message) ?? {check: 'durability', kind: 'violation', message}};
+  const writes = lostWrites(lost);
+  const end = {highest, revision: last, tornNames};
+  if (writes === undefined) return {revision, finding: finding('revision-beyond-log', end)};
+  if (revision <= last) return {revision, finding: finding('write-replaced-in-log', {...writes, revision})};
+  return {revision, finding: finding('write-beyond-log', {...writes, ...end})};
 }
 
 /**

@@ -185,3 +185,6 @@ export function isEffectUnknown(operation: Operation): boolean {
 /** The revision in its response; 0 without a successful one. */
 export const revisionOf = (operation: Operation | undefined): number =>
   operation?.outcome.kind === 'ok' ? operation.outcome.response.revision : 0;
+
+/** Did the lease end without a request of a client (checkers/kv/lease-ends.ts)? */
+export const isLeaseEnd = ({client, request}: Operation): boolean => client < 0 && request.kind === 'lease-revoke';

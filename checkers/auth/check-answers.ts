@@ -1,7 +1,7 @@
 // checkers/auth/check-answers.ts: what the Auth service answers fits the users and roles at some moment of the call: lists and entries, and errors such as
 // "user name not found". Written from etcd's documentation (Role-based access control, api_reference_v3) and its errors (api/v3rpc/rpctypes).
 import {type LoggedCall, type LoggedFields, TOKEN_OWNER} from '../../history/call-log.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import {type AuthState, ROOT} from './auth-state.ts';
 import {AuthTimeline, revisionOf} from './auth-timeline.ts';
@@ -143,9 +143,7 @@ export function checkAuthAnswers({initial, authEntries, calls = []}: RunEvidence
       return answer === undefined || ('fits' in answer && answer.fits(outcome.response));
     };
     if (states.length === 0 || states.some(fits)) continue;
-    const given = error === undefined ? 'a response' : `"${error}"`;
-    const message = `${method} (${describe(call)}) got ${given} that fits the users and roles at no moment of the call`;
-    return [{check: 'auth-answers', kind: 'violation', message, atUs: returnUs}];
+    return [finding('wrong-auth-answer', {call, error, atUs: returnUs})];
   }
   return [];
 }
@@ -157,9 +155,3 @@ function mayLackToken({client, user, callUs}: LoggedCall, calls: readonly Logged
   if (logins.length === 0 || user === TOKEN_OWNER) return false;
   return logins.findLast((one) => one.client === client && one.request.name === user)?.outcome.kind !== 'ok';
 }
-
-const describe = ({request}: LoggedCall): string =>
-  Object.entries(request)
-    .filter(([, value]) => typeof value === 'string' && value !== '')
-    .map(([name, value]) => `${name} ${value}`)
-    .join(', ');

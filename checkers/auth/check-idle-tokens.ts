@@ -1,8 +1,7 @@
 // checkers/auth/check-idle-tokens.ts: a simple token ends when it was not used for its TTL, so its client has to log in again.
 // etcd documentation: --auth-token-ttl; etcd: simple_token.go, simpleTokenTTLKeeper, which looks for such tokens every second.
 import type {LoggedCall} from '../../history/call-log.ts';
-import {describeOperation} from '../../history/findings/describe-operation.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
 import {Leadership} from '../lease/leadership.ts';
 import type {RunEvidence} from '../run-evidence.ts';
@@ -42,9 +41,10 @@ export function checkIdleTokens(evidence: RunEvidence, timeline: AuthTimeline): 
       if (leadership.isDisturbed(by.outcome.response.member, fromUs, returnUs)) continue;
       const states = timeline.statesAt({callUs: fromUs, returnUs, isLocal: false});
       if (states.length === 0 || states.some(({isEnabled}) => !isEnabled)) continue;
-      const idle = Math.floor((callUs - fromUs) / TICK_US);
-      const message = `operation ${by.id} (${describeOperation(by)}) of user ${by.user} succeeded with a token that was not used for ${idle} s, but its TTL is ${tokenTtlUs / TICK_US} s`;
-      return [{check: 'login', kind: 'violation', message, atUs: returnUs, operations: [by.id]}];
+      const times = {idleSeconds: Math.floor((callUs - fromUs) / TICK_US), ttlSeconds: tokenTtlUs / TICK_US};
+      return [
+        finding('idle-token-accepted', {asked: by, user: by.user, ...times, atUs: returnUs, operations: [by.id]}),
+      ];
     }
   }
   return [];

@@ -1,8 +1,7 @@
 // checkers/auth/check-logins.ts: only the current password of a user gives a token, and a new password or the end of the user ends its tokens.
 // etcd API: Auth.Authenticate; etcd: authStore.UserChangePassword. A record has no passwords, but numbers that distinguish them.
 import type {LoggedCall} from '../../history/call-log.ts';
-import {describeOperation} from '../../history/findings/describe-operation.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {AuthTimeline} from './auth-timeline.ts';
 import {needsOf} from './needs.ts';
@@ -29,10 +28,10 @@ export function checkLogins(
 ): Finding[] {
   const changes = calls.filter(({method}) => CHANGES.includes(method)).flatMap(changeOf);
   const logins = calls.filter(({method}) => method === LOGIN);
-  const wrong = logins.map((login) => wrongLogin(login, changes)).find((finding) => finding !== undefined);
+  const wrong = logins.map((login) => wrongLogin(login, changes)).find((found) => found !== undefined);
   const old = operations.map((operation) => withOldToken(operation, {changes, logins, timeline}));
-  const first = old.find((finding) => finding !== undefined);
-  return [wrong, first].filter((finding) => finding !== undefined);
+  const first = old.find((found) => found !== undefined);
+  return [wrong, first].filter((found) => found !== undefined);
 }
 
 function changeOf({method, request, callUs, returnUs, outcome}: LoggedCall): readonly Change[] {
@@ -61,8 +60,7 @@ function wrongLogin({request, callUs, returnUs, outcome}: LoggedCall, changes: r
   const isWrong = outcome.kind === 'ok' && possible.every(({password}) => password !== given);
   const isRight = isDenied && possible.every(({password}) => password === given);
   if (!isWrong && !isRight) return undefined;
-  const what = isWrong ? 'succeeded with a wrong password' : 'was rejected with the current password';
-  return {check: 'login', kind: 'violation', message: `a login of user ${name} ${what}`, atUs: returnUs};
+  return finding(isWrong ? 'wrong-password-accepted' : 'right-password-rejected', {user: name, atUs: returnUs});
 }
 
 interface Tokens {
@@ -83,6 +81,5 @@ function withOldToken(operation: Operation, {changes, logins, timeline}: Tokens)
   const end = changes.find((change) => change.user === user && change.callUs > loginUs && change.returnUs < callUs);
   const states = end === undefined ? [] : timeline.statesAt({callUs, returnUs, isLocal: false});
   if (states.length === 0 || states.some(({isEnabled}) => !isEnabled)) return;
-  const message = `operation ${id} (${describeOperation(operation)}) of user ${user} succeeded with a token from before the last change of the password or the user`;
-  return {check: 'login', kind: 'violation', message, atUs: returnUs, operations: [id]};
+  return finding('old-token-accepted', {asked: operation, user, atUs: returnUs, operations: [id]});
 }

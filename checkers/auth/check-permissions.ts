@@ -2,16 +2,15 @@
 // it is rejected with "permission denied". Permissions change during a run, so a call is compared with every state of users and roles that its
 // member can have used: one that fits is enough.
 // A watch keeps the permission that it had when it was created, as in etcd.
-import {describeBytes} from '../../base/byte-string.ts';
+
 import {type LoggedCall, TOKEN_OWNER} from '../../history/call-log.ts';
-import {describeOperation} from '../../history/findings/describe-operation.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Broken, type Finding, findingOf} from '../../history/findings/finding.ts';
+import type {Asked} from '../../history/findings/rules/auth.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
 import type {WatchLog} from '../../history/watch-log.ts';
 import {isEffective} from '../models/etcd-kv.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import {persistedFromSteps} from '../watch/persisted-writes.ts';
-import {describeWatch} from '../watch/violation.ts';
 import type {AuthState} from './auth-state.ts';
 import {AuthTimeline, type Moment} from './auth-timeline.ts';
 import {ruleOf} from './call-rules.ts';
@@ -22,12 +21,8 @@ import {Attachments, isJudged, missing, type Need, needsOf} from './needs.ts';
 const DENIED = 'permission denied';
 
 /** What a user got without permission, or did not get in spite of it. */
-interface Breach {
-  readonly kind: 'allowed' | 'rejected';
-  readonly message: string;
-  readonly atUs: number | undefined;
-  readonly operations?: readonly number[];
-}
+type Breach = Broken<BreachRule>;
+type BreachRule = 'access-without-permission' | 'call-without-permission' | 'denied-despite-permission';
 
 /** At most one finding for what was permitted wrongly, and one for what was rejected wrongly. */
 export function checkPermissions(evidence: RunEvidence): Finding[] {
@@ -45,13 +40,13 @@ export function checkPermissions(evidence: RunEvidence): Finding[] {
     ...watches.filter(isNamed).flatMap((watch) => judge.watch(watch)),
     ...calls.filter(isNamed).flatMap((call) => judge.call(call)),
   ];
-  const found = (['allowed', 'rejected'] as const).flatMap((kind): Finding[] => {
-    const same = breaches.filter((breach) => breach.kind === kind);
+  const found = [false, true].flatMap((isDenied): Finding[] => {
+    const same = breaches.filter(({rule}) => (rule === 'denied-despite-permission') === isDenied);
     const [first] = same.sort((a, b) => (a.atUs ?? 0) - (b.atUs ?? 0));
     if (first === undefined) return [];
-    const more = same.length > 1 ? `; and ${same.length - 1} more` : '';
-    const {message, atUs, operations: ids} = first;
-    return [{check: 'permission', kind: 'violation', message: `${message}${more}`, atUs, operations: ids}];
+    const {asked} = first;
+    const watch = 'entries' in asked ? asked.id : undefined;
+    return [findingOf<BreachRule>({...first, user: asked.user, watch, more: same.length - 1})];
   });
   return [...found, ...checkLogins(calls, operations, timeline), ...checkIdleTokens(evidence, timeline)];
 }
@@ -68,40 +63,38 @@ class Judge {
   }
 
   operation(operation: Operation): Breach[] {
-    const {id, user, request, callUs, returnUs, outcome} = operation;
+    const {id, request, callUs, returnUs, outcome} = operation;
     if (returnUs === undefined || outcome.kind === 'open') return [];
     const call = {callUs, returnUs, isLocal: request.serializable === true};
-    const what = () => `operation ${id} (${describeOperation(operation)}) of ${nameOf(user)}`;
     const found = {atUs: returnUs, operations: [id]};
     if (outcome.kind === 'error') {
       if (!outcome.error.includes(DENIED)) return [];
       const needs = needsOf(request, (lease) => this.attachments?.ever(lease) ?? []);
       // Without the writes, any key can be attached to the lease.
       const isKnown = this.attachments !== undefined || !usesLease(request);
-      return isKnown ? this.rejected(user, needs, call, what).map((breach) => ({...breach, ...found})) : [];
+      return isKnown ? this.rejected(operation, needs, call).map((breach) => ({...breach, ...found})) : [];
     }
     const {response} = outcome;
     const {revision} = response;
     const isWrite = isEffective(response) || this.isEnd(request, revision);
     const needs = needsOf(request, (lease) => this.attachments?.at(lease, isWrite ? revision - 1 : revision) ?? []);
     const moment = {...call, revision, isBefore: isWrite};
-    return this.allowed(user, needs, moment, what).map((breach) => ({...breach, ...found}));
+    return this.allowed(operation, needs, moment).map((breach) => ({...breach, ...found}));
   }
 
   /** Every request for events, also after the stream broke. */
   watch(watch: WatchLog): Breach[] {
-    const {user, request, openedUs, entries} = watch;
+    const {request, openedUs, entries} = watch;
     const needs: Need[] = [{access: 'read', range: {key: request.key || '\0', end: request.rangeEnd}}];
     let callUs = openedUs;
     const breaches: Breach[] = [];
     for (const entry of entries) {
       const {atUs: returnUs} = entry;
-      const what = () => `${describeWatch(watch)} of ${nameOf(user)}`;
       const moment = {callUs, returnUs, isLocal: true};
       if (entry.kind === 'created') {
-        breaches.push(...this.allowed(user, needs, {...moment, revision: entry.revision}, what));
+        breaches.push(...this.allowed(watch, needs, {...moment, revision: entry.revision}));
       } else if (entry.kind === 'cancelled' && entry.reason.includes(DENIED)) {
-        breaches.push(...this.rejected(user, needs, moment, what));
+        breaches.push(...this.rejected(watch, needs, moment));
       }
       if (entry.kind !== 'resumed') callUs = returnUs;
     }
@@ -109,7 +102,7 @@ class Judge {
   }
 
   call(call: LoggedCall): Breach[] {
-    const {user, method, callUs, returnUs, outcome} = call;
+    const {callUs, returnUs, outcome} = call;
     const rule = ruleOf(call);
     if (rule === undefined || returnUs === undefined) return [];
     const isDenied = outcome.kind === 'error' && outcome.error.includes(DENIED);
@@ -118,11 +111,10 @@ class Judge {
     const isAllowed = (state: AuthState) => !state.isEnabled || rule.allows(state, call);
     if (states.length === 0) return [];
     if (isDenied && states.every(isAllowed)) {
-      const message = `${method} of ${nameOf(user)} was rejected with "${DENIED}", but the user had permission all the time`;
-      return [{kind: 'rejected', message, atUs: returnUs}];
+      return [{rule: 'denied-despite-permission', asked: call, error: DENIED, atUs: returnUs}];
     }
     if (isDenied || states.some(isAllowed)) return [];
-    return [{kind: 'allowed', message: `${method} of ${nameOf(user)} succeeded without permission`, atUs: returnUs}];
+    return [{rule: 'call-without-permission', asked: call, atUs: returnUs}];
   }
 
   /** Is this revision the end of the lease, which deleted its keys? */
@@ -132,28 +124,19 @@ class Judge {
     return request.kind === 'lease-revoke' && step?.kind === 'lease-revoke' && step.lease === request.lease;
   }
 
-  private allowed(user: string | undefined, needs: readonly Need[], moment: Moment, what: () => string): Breach[] {
+  private allowed(asked: Asked, needs: readonly Need[], moment: Moment): Breach[] {
     const states = isJudged(needs) ? this.timeline.statesAt(moment) : [];
-    const lacking = states.map((state) => missing(state, user, needs, false));
+    const lacking = states.map((state) => missing(state, asked.user, needs, false));
     const last = lacking.at(-1);
     if (last === undefined || lacking.includes(undefined)) return [];
-    const message = `${what()} succeeded, but the user had no permission to ${describeNeed(last)}`;
-    return [{kind: 'allowed', message, atUs: moment.returnUs}];
+    return [{rule: 'access-without-permission', asked, need: last, atUs: moment.returnUs}];
   }
 
-  private rejected(user: string | undefined, needs: readonly Need[], moment: Moment, what: () => string): Breach[] {
+  private rejected(asked: Asked, needs: readonly Need[], moment: Moment): Breach[] {
     const states = isJudged(needs) ? this.timeline.statesAt(moment) : [];
-    if (states.length === 0 || states.some((state) => missing(state, user, needs, true) !== undefined)) return [];
-    const message = `${what()} was rejected with "${DENIED}", but the user had permission all the time`;
-    return [{kind: 'rejected', message, atUs: moment.returnUs}];
+    if (states.length === 0 || states.some((state) => missing(state, asked.user, needs, true) !== undefined)) return [];
+    return [{rule: 'denied-despite-permission', asked, error: DENIED, atUs: moment.returnUs}];
   }
-}
-
-const nameOf = (user: string | undefined): string => (user === undefined ? 'a client without a user' : `user ${user}`);
-
-function describeNeed({access, range: {key, end = ''}}: Need): string {
-  const from = describeBytes(key);
-  return `${access} ${end === '' ? from : end === '\0' ? `${from} and all keys after it` : `${from} to before ${describeBytes(end)}`}`;
 }
 
 function usesLease(step: KvStep): boolean {

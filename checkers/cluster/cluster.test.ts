@@ -12,7 +12,7 @@ import {
 import {checkCluster} from './check-cluster.ts';
 import {judgeMemberLists} from './member-lists.ts';
 import {randomLife} from './testing/random-life.ts';
-import {describeMinor, isMinorVersion, parseMinor} from './versions.ts';
+import {isMinorVersion, parseMinor} from './versions.ts';
 
 const lives = Array.from({length: 400}, (_, seed) => randomLife(seed));
 
@@ -343,6 +343,10 @@ describe('unexpected exits', () => {
     expect(checkCluster(lifeOf([...mixed, exited(5, 'b', 'boom', 42)]))).toEqual([
       {
         check: 'member-death',
+        rule: 'member-died',
+        member: 'b',
+        release: '3.6.4',
+        error: 'boom',
         kind: 'violation',
         message: 'b (3.6.4) exited because of the committed entry 42 among 3.5.16, 3.6.4 at cluster version 3.5: boom',
         atUs: 5 * S,
@@ -577,5 +581,4 @@ test('versions are read as etcd writes them', () => {
     undefined,
   ]);
   expect(['3.5.0', '3.5', '3.5.1'].map(isMinorVersion)).toEqual([true, false, false]);
-  expect(describeMinor(310)).toBe('3.10');
 });

@@ -2,9 +2,9 @@
 // together: adjacent minors, any patches (etcd.io, upgrade guides). Some exits are by design and no finding: a member below the cluster version
 // does not run (mustDetectDowngrade), 3.5 does not run during a downgrade to another version, and 3.3 and older have no learners.
 import type {ClusterLog} from '../../history/cluster-log.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {ClusterLife} from './cluster-life.ts';
-import {describeMinor, MINOR_3_3, MINOR_3_5, minorOf} from './versions.ts';
+import {MINOR_3_3, MINOR_3_5, minorOf} from './versions.ts';
 
 /** One finding for each member and message. */
 export function checkMemberDeaths({events, undocumented}: ClusterLog): Finding[] {
@@ -19,9 +19,8 @@ export function checkMemberDeaths({events, undocumented}: ClusterLog): Finding[]
       const key = `${member}/${message}`;
       if (release !== undefined && isSupported(life, release, message) && !reported.has(key)) {
         reported.add(key);
-        const cause = entry === undefined ? 'exited' : `exited because of the committed entry ${entry}`;
-        const text = `${member} (${release}) ${cause} ${describeMix(life)}: ${message}`;
-        findings.push({check: 'member-death', kind: 'violation', message: text, atUs});
+        const mix = {releases: life.listed().map((listed) => listed.release), version: life.version};
+        findings.push(finding('member-died', {member, release, entry, ...mix, error: message, atUs}));
       }
     }
     life.apply(event);
@@ -37,12 +36,4 @@ function isSupported(life: ClusterLife, release: string, message: string): boole
   if (version !== undefined && own < version) return false;
   if (own === MINOR_3_5 && job?.enabled === true && job.target !== own) return false;
   return own > MINOR_3_3 || !message.includes('ConfChange type');
-}
-
-function describeMix(life: ClusterLife): string {
-  const releases = new Set(life.listed().map(({release}) => release ?? 'unstarted'));
-  // A new cluster lists no members until the first one has applied its own addition.
-  if (releases.size === 0) return 'before the cluster listed any member';
-  const version = life.version === undefined ? 'undecided' : describeMinor(life.version);
-  return `among ${[...releases].sort().join(', ')} at cluster version ${version}`;
 }

@@ -15,7 +15,13 @@ import type {
   MembershipSource,
 } from '../../history/cluster-log.ts';
 import {differingCopies} from '../../history/cluster-log.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {
+  describeCopy,
+  type ListDifference,
+  type MissingAttributes,
+  type RoleDifference,
+} from '../../history/findings/describe-members.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 
 /** A difference without harm: it went away, or no release reads it. */
 export interface MemberListNote {
@@ -44,10 +50,11 @@ export function judgeMemberLists({
   for (const snapshot of snapshots) {
     const {member, release, atUs, isCaughtUp} = snapshot;
     if (!isCaughtUp) continue;
-    for (const {check, harms, text} of differencesIn(snapshot, run)) {
-      const message = `${member} (${release}) ${text}`;
+    for (const difference of differencesIn(snapshot, run)) {
+      const {check, message} = difference.found;
+      const {harms} = difference;
       if (harms === 'at-once' || (harms === 'if-it-stays' && isSettled && atUs === endUs)) {
-        setOnce(findings, `${check}/${member}`, {check, kind: 'violation', message, atUs});
+        setOnce(findings, `${check}/${member}`, difference.found);
       } else setOnce(notes, `${check}/${member}/${release}`, {check, atUs, member, text: message});
     }
   }
@@ -65,21 +72,20 @@ interface RunFacts {
   readonly readers: ReadonlyMap<MembershipSource, readonly string[]>;
 }
 
-interface Difference {
-  readonly check: string;
-  readonly harms: 'at-once' | 'if-it-stays' | 'nobody';
-  readonly text: string;
-}
+type Difference =
+  | {readonly harms: 'at-once' | 'if-it-stays'; readonly found: Finding}
+  | {readonly harms: 'nobody'; readonly found: Pick<Finding, 'check' | 'message'>};
 
 function* differencesIn(snapshot: MemberSnapshot, {published, readers}: RunFacts): Generator<Difference> {
-  const {members, membersReadFrom, raft} = snapshot;
+  const {member, release, atUs, members, membersReadFrom, raft} = snapshot;
+  const own = {member, release, atUs};
   const {v2Members, backendMembers} = differingCopies(snapshot);
   if (members === undefined) return;
   const role = raft && raftDifference(members, raft);
-  if (role !== undefined) yield {check: 'raft-membership', harms: 'at-once', text: `has a wrong member list: ${role}`};
+  if (role !== undefined) yield {harms: 'at-once', found: finding('list-differs-from-raft', {...own, role})};
   const missing = published.missingIn(members, snapshot);
   if (missing !== undefined) {
-    yield {check: 'member-attributes', harms: 'if-it-stays', text: `lists ${describeMissing(missing)}`};
+    yield {harms: 'if-it-stays', found: finding('attributes-missing', {...own, missing})};
   }
   for (const [source, copy] of [
     ['v2store', v2Members],
@@ -87,23 +93,21 @@ function* differencesIn(snapshot: MemberSnapshot, {published, readers}: RunFacts
   ] as const) {
     if (copy === undefined) continue;
     const lacking = published.missingIn(copy, snapshot);
-    const difference = differenceOf(members, copy) ?? (lacking && describeMissing(lacking));
+    const difference = differenceOf(members, copy) ?? lacking;
     if (difference === undefined) continue;
-    const text = `has a copy of the member list in its ${PLACES[source]} that is outdated: ${difference}`;
     if (source !== membersReadFrom) {
       const releases = readers.get(source) ?? [];
       const readBy = releases.length === 0 ? 'no release on this path reads it' : `${releases.join(', ')} will read it`;
-      yield {check: `unread-${source}`, harms: 'nobody', text: `${text}; ${readBy}`};
+      const message = `${member} (${release}) ${describeCopy({source, difference})}; ${readBy}`;
+      yield {harms: 'nobody', found: {check: `unread-${source}`, message}};
       continue;
     }
     // Without client URLs only clients that take their endpoints from the member list miss something, until that member starts again.
     const harms =
       lacking?.what === 'client URLs' && differenceOf(members, copy) === undefined ? 'nobody' : 'if-it-stays';
-    yield {check: 'membership-equality', harms, text: `${text}; it reads this copy at its next start`};
+    yield {harms, found: finding('stored-list-outdated', {...own, source, difference})};
   }
 }
-
-const PLACES = {v2store: 'v2 store', backend: 'backend'} as const;
 
 function readersOf(snapshots: readonly MemberSnapshot[]): ReadonlyMap<MembershipSource, readonly string[]> {
   const releases = (source: MembershipSource) =>
@@ -113,15 +117,6 @@ function readersOf(snapshots: readonly MemberSnapshot[]): ReadonlyMap<Membership
     ['backend', [...new Set(releases('backend'))]],
   ]);
 }
-
-interface MissingAttributes {
-  /** The name that others list, or the id. */
-  readonly name: string;
-  readonly what: 'name' | 'client URLs';
-}
-
-const describeMissing = ({name, what}: MissingAttributes): string =>
-  what === 'name' ? `${name} without a name, as if it had never started` : `${name} without client URLs`;
 
 /**
  * Members that have published their name and client URLs. Until then etcd stores only their raft attributes, and lists them without client
@@ -158,66 +153,51 @@ class PublishedMembers {
  * What differs between two lists; undefined if they agree. A name or client URLs that only one of them has are no difference: the member has
  * perhaps not published them yet. Removed ids count only if they are among `known`: a restored cluster may inherit others.
  */
-export function differenceOf(a: MemberList, b: MemberList, known?: ReadonlySet<string>): string | undefined {
+export function differenceOf(a: MemberList, b: MemberList, known?: ReadonlySet<string>): ListDifference | undefined {
   const others = new Map(b.members.map((member) => [member.id, member]));
   for (const member of sorted(a.members)) {
     const other = others.get(member.id);
-    if (other === undefined) return `${nameOf(member)} is in the first only`;
+    if (other === undefined) return {kind: 'only', in: 'first', member};
     others.delete(member.id);
-    const difference = memberDifference(member, other);
-    if (difference !== undefined) return `${nameOf(member)} has ${difference}`;
+    const kind = differingField(member, other);
+    if (kind !== undefined) return {kind, member, other};
   }
-  for (const member of sorted([...others.values()])) return `${nameOf(member)} is in the second only`;
+  for (const member of sorted([...others.values()])) return {kind: 'only', in: 'second', member};
   const [removed, otherRemoved] = [new Set(a.removed), new Set(b.removed)];
   const counts = (id: string) => known === undefined || known.has(id);
   for (const id of [...removed].sort())
-    if (!otherRemoved.has(id) && counts(id)) return `${id} is removed in the first only`;
+    if (!otherRemoved.has(id) && counts(id)) return {kind: 'removed', in: 'first', id};
   for (const id of [...otherRemoved].sort())
-    if (!removed.has(id) && counts(id)) return `${id} is removed in the second only`;
+    if (!removed.has(id) && counts(id)) return {kind: 'removed', in: 'second', id};
   return undefined;
 }
 
-function memberDifference(a: ListedMember, b: ListedMember): string | undefined {
-  if (a.isLearner !== b.isLearner) return `learner ${a.isLearner} and ${b.isLearner}`;
-  if (a.name !== b.name && a.name !== '' && b.name !== '') return `the names "${a.name}" and "${b.name}"`;
-  const [peers, otherPeers] = [urls(a.peerUrls), urls(b.peerUrls)];
-  if (peers !== otherPeers) return `the peer URLs ${peers} and ${otherPeers}`;
+function differingField(a: ListedMember, b: ListedMember) {
+  if (a.isLearner !== b.isLearner) return 'isLearner';
+  if (a.name !== b.name && a.name !== '' && b.name !== '') return 'name';
+  if (!areEqual(a.peerUrls, b.peerUrls)) return 'peerUrls';
   if (a.clientUrls.length === 0 || b.clientUrls.length === 0) return undefined;
-  const [clients, otherClients] = [urls(a.clientUrls), urls(b.clientUrls)];
-  return clients === otherClients ? undefined : `the client URLs ${clients} and ${otherClients}`;
+  return areEqual(a.clientUrls, b.clientUrls) ? undefined : 'clientUrls';
 }
 
-const urls = (list: readonly string[]): string => `[${[...list].sort().join(', ')}]`;
-
-const nameOf = ({id, name, peerUrls}: ListedMember): string => (name === '' ? `${id} (${peerUrls.join(', ')})` : name);
+const areEqual = (a: readonly string[], b: readonly string[]): boolean => [...a].sort().join() === [...b].sort().join();
 
 const sorted = (members: readonly ListedMember[]): readonly ListedMember[] =>
   [...members].sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0));
 
-/** `3 members (1 learner), 1 removed`. */
-export function describeList({members, removed}: MemberList): string {
-  const learners = members.filter(({isLearner}) => isLearner).length;
-  const some = `${members.length} ${members.length === 1 ? 'member' : 'members'}`;
-  return (
-    some + (learners > 0 ? ` (${learners} learner)` : '') + (removed.length > 0 ? `, ${removed.length} removed` : '')
-  );
-}
-
 function raftDifference(
   list: MemberList,
   raft: {readonly voters: readonly string[]; readonly learners: readonly string[]},
-): string | undefined {
+): RoleDifference | undefined {
   const roles = new Map<string, string>();
   for (const id of raft.voters) roles.set(id, 'voter');
   for (const id of raft.learners) roles.set(id, 'learner');
   for (const member of sorted(list.members)) {
     const role = member.isLearner ? 'learner' : 'voter';
     const other = roles.get(member.id);
-    if (other !== role) {
-      return `${nameOf(member)} is listed as a ${role}, but is ${other === undefined ? 'no member' : `a ${other}`} in raft`;
-    }
+    if (other !== role) return {id: member.id, member, role: other};
     roles.delete(member.id);
   }
-  for (const [id, role] of roles) return `raft has the ${role} ${id}, the list does not`;
+  for (const [id, role] of roles) return {id, member: undefined, role};
   return undefined;
 }

@@ -2,9 +2,11 @@
 // etcd: server/storage/schema/schema.go. The buckets are the same from 3.0 on; what grew are keys of `meta` and `cluster`.
 // Not checked: which of the old keys are there yet (a young store lacks some), and term and raft's configuration in stores of members up
 // to 3.4, which bring them along from a snapshot of 3.5 and do not look at them.
+
 import type {MemberSnapshot, StorageSnapshot} from '../../history/cluster-log.ts';
-import type {Finding} from '../../history/findings/finding.ts';
-import {describeMinor, isMinorVersion, MINOR_3_5, MINOR_3_6, minorOf} from './versions.ts';
+import {type Broken, type Finding, findingOf} from '../../history/findings/finding.ts';
+import type {SchemaRule} from '../../history/findings/rules/cluster.ts';
+import {isMinorVersion, MINOR_3_5, MINOR_3_6, minorOf} from './versions.ts';
 
 const BUCKETS = [
   'alarm',
@@ -33,6 +35,9 @@ const CLUSTER_KEYS: ReadonlyMap<string, number> = new Map([
   ['downgrade', 305],
 ]);
 
+/** A rule that a store breaks, without its member. */
+type Fault<Whole = Broken<SchemaRule>> = Whole extends unknown ? Omit<Whole, 'member' | 'release'> : never;
+
 /** Judges each snapshot's store by itself; one finding for each member and fault. */
 export function checkSchemas(snapshots: readonly MemberSnapshot[]): Finding[] {
   const findings: Finding[] = [];
@@ -40,38 +45,38 @@ export function checkSchemas(snapshots: readonly MemberSnapshot[]): Finding[] {
   for (const {member, release, storage, atUs} of snapshots) {
     if (storage === undefined) continue;
     for (const fault of schemaFaults(storage, release)) {
-      if (reported.has(`${member}/${fault}`)) continue;
-      reported.add(`${member}/${fault}`);
-      const message = `the store of ${member} (${release}) ${fault}`;
-      findings.push({check: 'schema-conformance', kind: 'violation', message, atUs});
+      const key = JSON.stringify([member, fault]);
+      if (reported.has(key)) continue;
+      reported.add(key);
+      findings.push(findingOf<SchemaRule>({...fault, member, release, atUs}));
     }
   }
   return findings;
 }
 
-function* schemaFaults(storage: StorageSnapshot, release: string): Generator<string> {
+function* schemaFaults(storage: StorageSnapshot, release: string): Generator<Fault> {
   const buckets = new Set(storage.buckets);
-  for (const name of BUCKETS) if (!buckets.delete(name)) yield `has no bucket ${name}`;
-  for (const name of [...buckets].sort()) yield `has an unknown bucket ${name}`;
+  for (const name of BUCKETS) if (!buckets.delete(name)) yield {rule: 'bucket-missing', bucket: name};
+  for (const name of [...buckets].sort()) yield {rule: 'bucket-unknown', bucket: name};
   const running = minorOf(release);
   yield* unknownKeys('meta', storage.metaKeys, META_KEYS, running);
   yield* unknownKeys('cluster', storage.clusterKeys, CLUSTER_KEYS, running);
   const keys = new Set(storage.metaKeys);
   const {storageVersion, term} = storage;
   if (storageVersion === undefined) {
-    if (keys.has('storageVersion')) yield 'has a storage version that was not read';
+    if (keys.has('storageVersion')) yield {rule: 'storage-version-unread'};
     return;
   }
   if (!isMinorVersion(storageVersion)) {
-    yield `has the storage version "${storageVersion}", which is none`;
+    yield {rule: 'storage-version-invalid', version: storageVersion};
     return;
   }
   const version = minorOf(storageVersion);
-  if (version < MINOR_3_6) yield `has the storage version ${storageVersion}, whose schema does not have that key`;
-  if (version > running) yield `has the storage version ${storageVersion}, newer than the member`;
-  if (!keys.has('storageVersion')) yield `has the storage version ${storageVersion} without its key`;
+  if (version < MINOR_3_6) yield {rule: 'storage-version-too-old', version: storageVersion};
+  if (version > running) yield {rule: 'storage-version-too-new', version: storageVersion};
+  if (!keys.has('storageVersion')) yield {rule: 'storage-version-without-key', version: storageVersion};
   // A store without a term has no version that could have been raised: schema.UnsafeDetectSchemaVersion.
-  if (!keys.has('term') || term === 0) yield `has the storage version ${storageVersion} but no term`;
+  if (!keys.has('term') || term === 0) yield {rule: 'storage-version-without-term', version: storageVersion};
 }
 
 function* unknownKeys(
@@ -79,12 +84,12 @@ function* unknownKeys(
   present: readonly string[],
   known: ReadonlyMap<string, number>,
   running: number,
-): Generator<string> {
+): Generator<Fault> {
   for (const key of [...present].sort()) {
     const since = known.get(key);
-    if (since === undefined) yield `has an unknown key ${key} in ${bucket}`;
+    if (since === undefined) yield {rule: 'field-unknown', field: key, bucket};
     else if (since > running && running >= MINOR_3_5) {
-      yield `has the key ${key} of ${describeMinor(since)} in ${bucket}`;
+      yield {rule: 'field-too-new', field: key, bucket, since};
     }
   }
 }

@@ -3,17 +3,16 @@
 // - membership-agreement, cluster-version-agreement, downgrade-agreement: after the same entries, the same list, version and job.
 
 import type {MemberSnapshot} from '../../history/cluster-log.ts';
-import type {Finding} from '../../history/findings/finding.ts';
-import {describeList, differenceOf} from './member-lists.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
+import {differenceOf} from './member-lists.ts';
 
 /** One finding for each pair of members that differ. */
 export function checkHashes(snapshots: readonly MemberSnapshot[]): Finding[] {
   const at = ({epoch = 0, hash}: MemberSnapshot) => hash && `${epoch}/${hash.revision}/${hash.compactRevision}`;
-  return compareBy('hash-equality', snapshots, at, (a, b) => {
+  return compareBy(snapshots, at, (a, b) => {
     if (a.hash === undefined || b.hash === undefined || a.hash.hash === b.hash.hash) return undefined;
     const {revision, compactRevision, hash} = a.hash;
-    const place = `revision ${revision}, compacted at ${compactRevision}`;
-    return `at ${place}, ${b.member} (${b.release}) has the hash ${b.hash.hash}, but ${a.member} (${a.release}) ${hash}`;
+    return finding('hashes-differ', {...pairOf(a, b), revision, compactRevision, own: b.hash.hash, other: hash});
   });
 }
 
@@ -21,30 +20,24 @@ export function checkHashes(snapshots: readonly MemberSnapshot[]): Finding[] {
 export function checkClusterAgreement(snapshots: readonly MemberSnapshot[]): Finding[] {
   const at = ({epoch = 0, appliedIndex, isCaughtUp}: MemberSnapshot) =>
     isCaughtUp ? `${epoch}/${appliedIndex}` : undefined;
-  const head = (a: MemberSnapshot, b: MemberSnapshot) =>
-    `after entry ${a.appliedIndex}, ${b.member} (${b.release}) has`;
   const listed = listedIds(snapshots);
   return [
-    ...compareBy('membership-agreement', snapshots, at, (a, b) => {
+    ...compareBy(snapshots, at, (a, b) => {
       const [one, other] = [a.members, b.members];
       if (one === undefined || other === undefined) return undefined;
       const difference = differenceOf(one, other, listed.get(a.epoch ?? 0));
-      return (
-        difference &&
-        `${head(a, b)} ${describeList(other)}, but ${a.member} (${a.release}) ${describeList(one)}: ${difference}`
-      );
+      return difference && finding('member-lists-differ', {...pairOf(a, b), own: other, other: one, difference});
     }),
-    ...compareBy('cluster-version-agreement', snapshots, at, (a, b) => {
+    ...compareBy(snapshots, at, (a, b) => {
       if (a.clusterVersion === undefined || b.clusterVersion === undefined || a.clusterVersion === b.clusterVersion)
         return undefined;
-      const name = (version: string | null | undefined) => version ?? 'not decided';
-      return `${head(a, b)} the cluster version ${name(b.clusterVersion)}, but ${a.member} (${a.release}) ${name(a.clusterVersion)}`;
+      return finding('cluster-versions-differ', {...pairOf(a, b), own: b.clusterVersion, other: a.clusterVersion});
     }),
-    ...compareBy('downgrade-agreement', snapshots, at, (a, b) => {
+    ...compareBy(snapshots, at, (a, b) => {
       // Up to 3.4 there are no downgrade jobs, and their entries are not understood.
       if (a.downgrade === undefined || b.downgrade === undefined) return undefined;
-      const [one, other] = [describeJob(a.downgrade), describeJob(b.downgrade)];
-      return one === other ? undefined : `${head(a, b)} ${other}, but ${a.member} (${a.release}) ${one}`;
+      const [own, other] = [b.downgrade, a.downgrade].map(({enabled, target}) => (enabled ? target : undefined));
+      return own === other ? undefined : finding('downgrade-jobs-differ', {...pairOf(a, b), own, other});
     }),
   ];
 }
@@ -60,19 +53,22 @@ function listedIds(snapshots: readonly MemberSnapshot[]): ReadonlyMap<number, Re
   return listed;
 }
 
-function describeJob({enabled, target}: {readonly enabled: boolean; readonly target: string}): string {
-  return enabled ? `a downgrade to ${target} under way` : 'no downgrade under way';
-}
+const pairOf = (first: MemberSnapshot, {member, release, appliedIndex, atUs}: MemberSnapshot) => ({
+  member,
+  release,
+  index: appliedIndex,
+  first,
+  atUs,
+});
 
 /**
  * Compares every snapshot with the first one of the same place (undefined: it has none); once for each pair of members, since what
  * differs once differs ever after.
  */
 function compareBy(
-  check: string,
   snapshots: readonly MemberSnapshot[],
   placeOf: (snapshot: MemberSnapshot) => string | undefined,
-  differenceBetween: (a: MemberSnapshot, b: MemberSnapshot) => string | undefined,
+  differenceBetween: (a: MemberSnapshot, b: MemberSnapshot) => Finding | undefined,
 ): Finding[] {
   const findings: Finding[] = [];
   const firsts = new Map<string, MemberSnapshot>();
@@ -87,10 +83,10 @@ function compareBy(
     }
     const pair = [first.member, snapshot.member].sort().join('/');
     if (reported.has(pair)) continue;
-    const message = differenceBetween(first, snapshot);
-    if (message === undefined) continue;
+    const found = differenceBetween(first, snapshot);
+    if (found === undefined) continue;
     reported.add(pair);
-    findings.push({check, kind: 'violation', message, atUs: snapshot.atUs});
+    findings.push(found);
   }
   return findings;
 }

@@ -4,9 +4,9 @@
 // - downgrade-progress: a job whose target all members run is over two checks later.
 // etcd: monitorVersions, monitorStorageVersion, monitorDowngrade. Nothing is demanded of a run that does not stay calm for that long.
 import type {ClusterEvent, ClusterLog, MemberSnapshot} from '../../history/cluster-log.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {ClusterLife} from './cluster-life.ts';
-import {describeMinor, isMinorVersion, MINOR_3_5, MINOR_3_6, type Minor, minorOf} from './versions.ts';
+import {isMinorVersion, MINOR_3_5, MINOR_3_6, type Minor, minorOf} from './versions.ts';
 
 export interface VersionIntervals {
   /** etcd: monitorVersionInterval. */
@@ -33,13 +33,11 @@ export function checkVersionProgress(log: ClusterLog, intervals: VersionInterval
   const leader = life.leader === undefined ? undefined : life.members.get(life.leader);
   if (listed.length === 0 || leader?.release === undefined || listed.some(({isUp}) => !isUp)) return [];
   const findings: Finding[] = [];
-  const report = (check: string, message: string) => findings.push({check, kind: 'violation', message, atUs: endUs});
-  const calm = `after ${Math.floor((endUs - calmUs) / 1_000_000)} s of calm`;
+  const calm = {calmUs: endUs - calmUs, atUs: endUs};
   if (endUs - calmUs >= 2 * intervals.versionIntervalUs) {
     const wanted = wantedVersion(life, minorOf(leader.release));
     if (wanted !== life.version && wanted !== undefined) {
-      const has = life.version === undefined ? 'not decided' : describeMinor(life.version);
-      report('version-progress', `${calm} the cluster version is ${has}, not ${describeMinor(wanted)}`);
+      findings.push(finding('version-stuck', {...calm, version: life.version, wanted}));
     }
   }
   const {job, version} = life;
@@ -48,19 +46,17 @@ export function checkVersionProgress(log: ClusterLog, intervals: VersionInterval
     version === job.target &&
     listed.every(({release}) => minorOf(release ?? '0.0') === job.target);
   if (isJobDone && intervals.downgradeCheckUs > 0 && endUs - calmUs >= 2 * intervals.downgradeCheckUs) {
-    report(
-      'downgrade-progress',
-      `${calm} the downgrade to ${describeMinor(job.target)} is not over, though all members run it`,
-    );
+    findings.push(finding('downgrade-stuck', {...calm, target: job.target}));
   }
   const storedUs = Math.max(calmUs, versionUs) + 2 * intervals.versionIntervalUs;
   const reported = new Set<string>();
   for (const snapshot of snapshots) {
     if (snapshot.atUs < storedUs || version === undefined || reported.has(snapshot.member)) continue;
-    const fault = storageFault(snapshot, version);
-    if (fault === undefined) continue;
-    reported.add(snapshot.member);
-    findings.push({check: 'storage-progress', kind: 'violation', message: `${calm} ${fault}`, atUs: snapshot.atUs});
+    const storageVersion = wrongStorageVersion(snapshot, version);
+    if (storageVersion === undefined) continue;
+    const {member, release, atUs} = snapshot;
+    reported.add(member);
+    findings.push(finding('storage-version-stuck', {...calm, member, release, storageVersion, version, atUs}));
   }
   return findings;
 }
@@ -80,11 +76,11 @@ function wantedVersion(life: ClusterLife, leader: Minor): Minor | undefined {
   return leader === MINOR_3_5 && lowest === version - 1 ? lowest : undefined;
 }
 
-function storageFault({member, release, storage}: MemberSnapshot, version: Minor): string | undefined {
+function wrongStorageVersion({release, storage}: MemberSnapshot, version: Minor): string | undefined {
   // Below 3.5 there are no steps; a store without a term has no version that could be moved.
   if (storage === undefined || version < MINOR_3_5 || minorOf(release) < MINOR_3_6 || storage.term === 0)
     return undefined;
   const {storageVersion = '3.5.0'} = storage;
   if (isMinorVersion(storageVersion) && minorOf(storageVersion) === version) return undefined;
-  return `the storage version of ${member} (${release}) is ${storageVersion}, the cluster version ${describeMinor(version)}`;
+  return storageVersion;
 }

@@ -22,11 +22,6 @@ export function isMinorVersion(text: string): boolean {
   return /^\d{1,2}\.\d{1,2}\.0$/.test(text);
 }
 
-/** `3.5`. */
-export function describeMinor(minor: Minor): string {
-  return `${Math.floor(minor / 100)}.${minor % 100}`;
-}
-
 export const MINOR_2_3: Minor = 203;
 export const MINOR_3_0: Minor = 300;
 export const MINOR_3_3: Minor = 303;

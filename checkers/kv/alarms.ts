@@ -2,8 +2,7 @@
 // Alarms are changed and listed through the log, so what one client has seen holds for every request after that, on every member.
 // Source: etcd documentation, Maintenance, space quota; etcd: apply.go, applierV3Capped.
 import type {LoggedCall} from '../../history/call-log.ts';
-import {describeOperation} from '../../history/findings/describe-operation.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
 
 const ALARM = 'Maintenance/Alarm';
@@ -20,23 +19,15 @@ export function* checkAlarms(operations: readonly Operation[], calls: readonly L
   const isWithin = ({callUs, returnUs}: {readonly callUs: number; readonly returnUs?: number | undefined}) =>
     returnUs !== undefined && spans.some(({fromUs, untilUs}) => callUs >= fromUs && returnUs <= untilUs);
   for (const operation of operations) {
-    const {id, client, outcome, request, returnUs} = operation;
+    const {id, outcome, request, returnUs} = operation;
     if (outcome.kind !== 'ok' || !needsSpace(request) || !isWithin(operation)) continue;
-    const name = `operation ${id} of client ${client} (${describeOperation(operation)})`;
-    yield {...found(`${name} was accepted during the alarm NOSPACE`, returnUs), operations: [id]};
+    yield finding('write-during-alarm', {operation, atUs: returnUs, operations: [id]});
   }
   for (const call of calls) {
     if (call.method !== 'Lease/LeaseGrant' || call.outcome.kind !== 'ok' || !isWithin(call)) continue;
-    yield found(`a lease of client ${call.client} was granted during the alarm NOSPACE`, call.returnUs);
+    yield finding('lease-during-alarm', {client: call.client, atUs: call.returnUs});
   }
 }
-
-const found = (message: string, atUs: number | undefined): Finding => ({
-  check: 'alarm',
-  kind: 'violation',
-  message,
-  atUs,
-});
 
 /** A transaction counts if one of its branches writes, whichever is executed. etcd: costTxn. */
 function needsSpace(step: KvStep): boolean {

@@ -1,8 +1,7 @@
 // checkers/kv/check-rejections.ts: requests that etcd must reject whatever the store holds, and errors that say so. A wrong request never succeeds, and a
 // correct one never gets such an error. etcd: server/etcdserver/api/v3rpc/key.go; documentation: api_reference_v3, rpctypes/error.go.
 
-import {describeOperation} from '../../history/findings/describe-operation.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
 import {isReadOnly} from '../../history/operation.ts';
 
@@ -75,39 +74,31 @@ export const fieldMistakesIn = (request: KvStep): string[] =>
 
 /** At most one finding. */
 export function checkRejections(operations: readonly Operation[]): Finding[] {
-  const problem = firstProblem(operations);
-  if (problem === undefined) return [];
-  const {operation, message} = problem;
-  const {id, client, returnUs} = operation;
-  const text = `operation ${id} of client ${client} (${describeOperation(operation)}) ${message}`;
-  return [{check: 'rejections', kind: 'violation', message: text, atUs: returnUs, operations: [id]}];
-}
-
-function firstProblem(operations: readonly Operation[]): {operation: Operation; message: string} | undefined {
   for (const operation of operations) {
-    const message = problemOf(operation, operations);
-    if (message !== undefined) return {operation, message};
+    const found = problemOf(operation, operations);
+    if (found !== undefined) return [{...found, atUs: operation.returnUs, operations: [operation.id]}];
   }
-  return undefined;
+  return [];
 }
 
-function problemOf({request, outcome, callUs}: Operation, all: readonly Operation[]): string | undefined {
+function problemOf(operation: Operation, all: readonly Operation[]): Finding | undefined {
+  const {request, outcome, callUs} = operation;
   if (outcome.kind === 'open') return undefined;
   const asked = request.kind === 'range' ? (request.revision ?? 0) : 0;
   if (outcome.kind === 'ok') {
     const {revision} = outcome.response;
     const mistake = MISTAKES.find(({isIn}) => isIn(request));
-    if (mistake !== undefined) return `succeeded; etcd must reject it with "${mistake.error}"`;
-    if (asked > revision) return `returned data of revision ${asked}, but the store had revision ${revision}`;
+    if (mistake !== undefined) return finding('wrong-request-accepted', {operation, expected: mistake.error});
+    if (asked > revision) return finding('future-read-accepted', {operation, asked, revision});
     return undefined;
   }
   const {error} = outcome;
   const mistake = MISTAKES.find((one) => error.endsWith(one.error));
   if (mistake !== undefined && !(mistake.mayBeIn ?? mistake.isIn)(request))
-    return `was rejected with "${mistake.error}", which is not true`;
+    return finding('right-request-rejected', {operation, error: mistake.error});
   // A linearizable read sees every write that was acknowledged before it.
   if (error.endsWith(FUTURE) && asked > 0 && request.serializable !== true && asked <= revisionBefore(all, callUs))
-    return `was rejected with "${FUTURE}", but a client had received that revision before`;
+    return finding('read-rejected-as-future', {operation, error: FUTURE});
   return undefined;
 }
 

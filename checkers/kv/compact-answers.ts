@@ -3,7 +3,7 @@
 // A client that repeats a call can receive "compacted" for its own compaction. The rules allow that.
 import {z} from 'zod';
 import type {LoggedCall} from '../../history/call-log.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {Compaction} from '../../history/run-record.ts';
 import {RequestTimes} from '../watch/causality.ts';
@@ -29,34 +29,32 @@ export function checkCompactAnswers(evidence: CompactEvidence): Finding[] {
   for (const call of calls) {
     const revision = compactRequest.safeParse(call.request).data?.revision;
     const problem = revision === undefined ? undefined : problemOf(call, revision, evidence, times);
-    if (problem === undefined) continue;
-    const message = `Compact of client ${call.client} at revision ${revision} ${problem}`;
-    return [{check: 'compaction', kind: 'violation', message, atUs: call.returnUs}];
+    if (problem !== undefined) return [problem];
   }
   return [];
 }
 
 function problemOf(
-  {outcome, callUs, returnUs}: LoggedCall,
+  {client, outcome, callUs, returnUs}: LoggedCall,
   revision: number,
   {operations, compactions}: CompactEvidence,
   times: RequestTimes,
-): string | undefined {
+): Finding | undefined {
   if (outcome.kind === 'open' || returnUs === undefined) return undefined;
+  const call = {client, revision, atUs: returnUs};
   const canExist = (one: number) => (times.lastRequestFor(one)?.callUs ?? 0) <= returnUs;
   const possible = compactions.filter((one) => one.atUs <= returnUs && canExist(one.revision));
   if (outcome.kind === 'ok') {
     const current = compactResponse.safeParse(outcome.response).data?.header.revision ?? revision;
-    if (current < revision) return `succeeded, but the store had only revision ${current}`;
-    if (!canExist(revision)) return 'succeeded before a write up to that revision was requested';
+    if (current < revision) return finding('compact-beyond-store', {...call, current});
+    if (!canExist(revision)) return finding('compact-before-write', call);
     const before = compactions.find((one) => one.revision >= revision && (one.latestUs ?? one.atUs) < callUs);
-    if (before !== undefined) return `succeeded, although revision ${before.revision} had been compacted`;
-    if (!possible.some((one) => one.revision === revision))
-      return 'succeeded, but the log has no such compaction that took effect';
+    if (before !== undefined) return finding('compact-repeated', {...call, compacted: before.revision});
+    if (!possible.some((one) => one.revision === revision)) return finding('compact-not-in-log', call);
   } else if (outcome.error.endsWith(FUTURE) && revision <= revisionBefore(operations, callUs)) {
-    return `was rejected with "${FUTURE}", but a client had received that revision before`;
+    return finding('compact-rejected-as-future', {...call, error: FUTURE});
   } else if (outcome.error.endsWith(COMPACTED) && !possible.some((one) => one.revision >= revision)) {
-    return 'was rejected as compacted, but there had been no compaction at or above that revision';
+    return finding('compact-rejected-as-compacted', call);
   }
   return undefined;
 }

@@ -1,8 +1,7 @@
 // checkers/kv/compacted-reads.ts: a compaction removes the revisions below the requested one, and no others.
 // Source: etcd API, KV.Compact and RangeRequest.revision; etcd: kvstore.go, checkPrevCompactionCompleted and rangeKeys.
 
-import {describeOperation} from '../../history/findings/describe-operation.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {Compaction} from '../../history/run-record.ts';
 
@@ -22,25 +21,16 @@ export function* checkCompactedReads(
     if (request.kind !== 'range' || request.serializable === true || returnUs === undefined) continue;
     const {revision = 0} = request;
     if (revision === 0) continue;
+    const read = {operation, revision, atUs: returnUs, operations: [operation.id]};
     if (outcome.kind === 'ok') {
       const before = compactions.find((one) => one.revision > revision && (one.latestUs ?? one.atUs) <= callUs);
       if (before === undefined) continue;
-      yield found(operation, `read revision ${revision}, although revision ${before.revision} had been compacted`);
+      yield finding('compacted-read-accepted', {...read, compacted: before.revision});
     } else if (outcome.kind === 'error' && outcome.error.endsWith(COMPACTED)) {
       const effective = compactions.filter(({atUs}) => atUs <= returnUs);
       if (effective.some((one) => one.revision > revision)) continue;
       const highest = Math.max(0, ...effective.map((one) => one.revision));
-      const last =
-        highest === 0 ? 'there had been no compaction' : `only revisions below ${highest} had been compacted`;
-      yield found(operation, `was rejected, because revision ${revision} was compacted, but ${last}`);
+      yield finding('read-rejected-as-compacted', {...read, compacted: highest});
     }
   }
 }
-
-const found = (operation: Operation, text: string): Finding => ({
-  check: 'compaction',
-  kind: 'violation',
-  message: `operation ${operation.id} of client ${operation.client} (${describeOperation(operation)}) ${text}`,
-  atUs: operation.returnUs,
-  operations: [operation.id],
-});

@@ -6,8 +6,8 @@
 // One sweep checks the first three together: a final state is a read of all keys after everything else, and a serializable read has a
 // place in the order, but no lower bound in time. Only if that fails, sweeps over less find out which guarantee is broken.
 
-import {describeOperation} from '../../history/findings/describe-operation.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding, findingOf} from '../../history/findings/finding.ts';
+import type {LostWrites, SweepRule} from '../../history/findings/rules/order.ts';
 import {type KeyValue, type KvStep, type Operation, revisionOf} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {type VerdictKind, verdictOf} from '../../history/verdict.ts';
@@ -77,9 +77,7 @@ export function checkEtcdHistoryWithLog(
 }
 
 function disagreement({findings, steps}: EtcdHistoryResult): EtcdHistoryResult {
-  const message = `the checker contradicts itself, please report it: the applied log explains the history, but: ${findings[0]?.message}`;
-  const finding: Finding = {check: 'checker-disagreement', kind: 'error', message};
-  return {verdict: 'error', findings: [finding], steps, order: undefined};
+  return {verdict: 'error', findings: [finding('checker-disagrees', {other: findings[0]})], steps, order: undefined};
 }
 
 /** Checks a finished history. Each broken guarantee gives one finding, with the operations that show it. */
@@ -145,22 +143,16 @@ function findLost(operations: readonly Operation[], {member, revision}: FinalSta
   const lost = operations.filter(({outcome}) => {
     return outcome.kind === 'ok' && outcome.response.revision > revision && isEffective(outcome.response);
   });
-  const finding = lostWrites(lost, `${member} ended at revision ${revision}`);
-  return finding === undefined ? [] : [finding];
+  const writes = lostWrites(lost);
+  return writes === undefined ? [] : [finding('write-lost-at-end', {...writes, member, revision})];
 }
 
-/** The finding for acknowledged writes that are lost; names the one with the lowest revision. `where` says what shows it. */
-export function lostWrites(lost: readonly Operation[], where: string): Finding | undefined {
+/** The facts about acknowledged writes that are lost; undefined: there are none. */
+export function lostWrites(
+  lost: readonly Operation[],
+): (LostWrites & Pick<Finding, 'atUs' | 'operations'>) | undefined {
   const [first] = [...lost].sort((a, b) => revisionOf(a) - revisionOf(b) || a.id - b.id);
-  if (first === undefined) return undefined;
-  const rest = lost.length > 1 ? ` and ${lost.length - 1} more` : '';
-  return {
-    check: 'durability',
-    kind: 'violation',
-    message: `acknowledged write lost: operation ${first.id} of client ${first.client} (${describeOperation(first)})${rest}; ${where}`,
-    atUs: first.returnUs,
-    operations: [first.id],
-  };
+  return first && {operation: first, more: lost.length - 1, atUs: first.returnUs, operations: [first.id]};
 }
 
 function toFinding(
@@ -169,21 +161,14 @@ function toFinding(
   operations: readonly Operation[],
   final?: FinalState,
 ): Finding {
-  const claim = result.kind === 'unknown' ? 'could not be checked' : 'does not follow from the history';
-  const of = final === undefined ? '' : `the final state of ${final.member} ${claim}: `;
-  if (result.kind === 'unknown') return {check, kind: 'unknown', message: `${of}${result.message}`};
+  const ofFinal = {finalOf: final?.member, member: final?.member};
+  if (result.kind === 'unknown') return {...findingOf<SweepRule>({...result.reason, ...ofFinal}), check};
   const {violation} = result;
   // Final states and the ends of leases are operations that no client sent.
   const sent = new Set(operations.filter(({client}) => client >= 0).map(({id}) => id));
   const real = (ids: readonly number[]) => ids.filter((id) => sent.has(id));
   const shown = real(violation.operations);
   const atUs = operations.find(({id}) => id === shown[0])?.returnUs;
-  return {
-    check,
-    kind: 'violation',
-    message: `${of}${violation.message}`,
-    ...(atUs === undefined ? {} : {atUs}),
-    operations: shown,
-    linearizations: violation.linearizations.map(real),
-  };
+  const evidence = {atUs, operations: shown, linearizations: violation.linearizations.map(real)};
+  return {...findingOf<SweepRule>({...violation.reason, ...ofFinal, ...evidence}), check};
 }

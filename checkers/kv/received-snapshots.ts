@@ -3,7 +3,7 @@
 // Source: etcd API, Maintenance.Snapshot; etcd documentation, Disaster recovery; etcd: maintenance.go (Snapshot).
 import type {LoggedCall} from '../../history/call-log.ts';
 import {contentsHash} from '../../history/contents-hash.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {ReplayStore} from '../models/replay-store.ts';
 
 /** `store`: the store at all its revisions; undefined: what clients saw does not decide it, so only checksums are compared. */
@@ -13,22 +13,21 @@ export function* checkReceivedSnapshots(
 ): Generator<Finding> {
   for (const {client, method, returnUs, outcome} of calls) {
     if (method !== 'Maintenance/Snapshot' || outcome.kind !== 'ok') continue;
-    const problem = problemOf(outcome.response, store);
-    if (problem === undefined) continue;
-    const message = `the snapshot that client ${client} received ${problem}`;
-    yield {check: 'snapshot', kind: 'violation', message, atUs: returnUs};
+    const problem = problemOf(client, outcome.response, store);
+    if (problem !== undefined) yield {...problem, atUs: returnUs};
   }
 }
 
 function problemOf(
+  client: number,
   {databaseBytes, isWhole, damage, revision, contents}: Readonly<Record<string, unknown>>,
   store: ReplayStore | undefined,
-): string | undefined {
-  if (isWhole === false) return `is not complete: the checksum does not fit its ${databaseBytes} bytes`;
-  if (damage !== undefined) return `cannot be read: ${damage}`;
+): Finding | undefined {
+  if (isWhole === false) return finding('snapshot-incomplete', {client, bytes: Number(databaseBytes)});
+  if (damage !== undefined) return finding('snapshot-unreadable', {client, damage: String(damage)});
   if (store === undefined || typeof revision !== 'number') return undefined;
-  if (revision > store.revision) return `has revision ${revision}, which the store never reached`;
+  if (revision > store.revision) return finding('snapshot-from-future', {client, revision});
   const state = store.at(revision);
   if (state === undefined || contentsHash(state.scan('', undefined)) === contents) return undefined;
-  return `does not hold what the store held at revision ${revision}`;
+  return finding('snapshot-of-other-data', {client, revision});
 }

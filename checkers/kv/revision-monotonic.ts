@@ -3,8 +3,7 @@
 // restarted may have lost entries that it had applied but not stored, and applies them again.)
 // Only operations that real time orders strictly are compared: the first returned before the second was called.
 
-import {describeOperation} from '../../history/findings/describe-operation.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {isSerializableRead} from '../models/etcd-search.ts';
@@ -23,7 +22,10 @@ export function checkSessionRevisions(operations: readonly Operation[]): Finding
   for (const operation of operations) {
     if (!isSerializableRead(operation)) add(byClient, operation.client, operation);
   }
-  return checkGroups(new Map([...byClient].map(([client, answers]) => [`client ${client}`, answers])));
+  return [...byClient.values()].flatMap((answers) => {
+    const facts = firstDecrease(answers);
+    return facts === undefined ? [] : [finding('client-revision-went-back', facts)];
+  });
 }
 
 /** Checks the responses of every member between its starts. An operation that overlaps a start is ignored. */
@@ -36,6 +38,7 @@ export function checkMemberRevisions(operations: readonly Operation[], timeline:
     else starts.push(event.atUs);
   }
   for (const starts of startsOf.values()) starts.sort((a, b) => a - b);
+  const lives = new Map<string, {readonly member: string; readonly restart: number}>();
   const byLife = new Map<string, Answer[]>();
   for (const operation of operations) {
     const {outcome, callUs, returnUs} = operation;
@@ -44,10 +47,16 @@ export function checkMemberRevisions(operations: readonly Operation[], timeline:
     if (member === '') continue; // not recorded
     const starts = startsOf.get(member) ?? [];
     const life = countUpTo(starts, callUs);
-    if (countUpTo(starts, returnUs) === life)
-      add(byLife, life <= 1 ? member : `${member} after restart ${life - 1}`, operation);
+    if (countUpTo(starts, returnUs) !== life) continue;
+    const restart = Math.max(0, life - 1);
+    const name = `${member}/${restart}`;
+    if (!lives.has(name)) lives.set(name, {member, restart});
+    add(byLife, name, operation);
   }
-  return checkGroups(byLife);
+  return [...lives].flatMap(([name, life]) => {
+    const facts = firstDecrease(byLife.get(name) ?? []);
+    return facts === undefined ? [] : [finding('member-revision-went-back', {...facts, ...life})];
+  });
 }
 
 function add<Name>(groups: Map<Name, Answer[]>, name: Name, operation: Operation): void {
@@ -59,16 +68,7 @@ function add<Name>(groups: Map<Name, Answer[]>, name: Name, operation: Operation
   else group.push(answer);
 }
 
-function checkGroups(groups: ReadonlyMap<string, readonly Answer[]>): Finding[] {
-  const findings: Finding[] = [];
-  for (const [name, answers] of groups) {
-    const finding = checkGroup(name, answers);
-    if (finding !== undefined) findings.push(finding);
-  }
-  return findings;
-}
-
-function checkGroup(name: string, answers: readonly Answer[]): Finding | undefined {
+function firstDecrease(answers: readonly Answer[]) {
   const byCall = [...answers].sort((a, b) => a.callUs - b.callUs || a.operation.id - b.operation.id);
   const byReturn = [...answers].sort((a, b) => a.returnUs - b.returnUs || a.operation.id - b.operation.id);
   let newest: Answer | undefined;
@@ -81,11 +81,10 @@ function checkGroup(name: string, answers: readonly Answer[]): Finding | undefin
     }
     if (newest === undefined || answer.revision >= newest.revision) continue;
     return {
-      check: 'revision-monotonic',
-      kind: 'violation',
-      message:
-        `${name} went back from revision ${newest.revision} to ${answer.revision}: operation ${answer.operation.id} ` +
-        `(${describeOperation(answer.operation)}) after operation ${newest.operation.id} (${describeOperation(newest.operation)})`,
+      operation: answer.operation,
+      other: newest.operation,
+      revision: answer.revision,
+      before: newest.revision,
       atUs: answer.returnUs,
       operations: [answer.operation.id, newest.operation.id],
     };

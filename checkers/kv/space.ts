@@ -3,8 +3,7 @@
 // Source: etcd documentation, Maintenance, space quota; etcd: server/storage/quota.go, apply.go (applierV3Capped).
 import {groupBy} from '../../base/group-by.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
-import {describeOperation} from '../../history/findings/describe-operation.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
 import {type AlarmChange, type DatabaseRoom, ROOM_STEP_BYTES} from '../../history/space-log.ts';
 
@@ -35,28 +34,26 @@ export function* checkSpace({operations, calls, rooms, alarmChanges}: SpaceEvide
   const alarms = spansOf(alarmChanges);
   const byMember = groupBy(rooms, ({member}) => member);
   /** Undefined: there was a reason. */
-  const findingFor = (rejected: Rejected, name: string): Finding | undefined => {
+  const findingFor = (rejected: Rejected, request: Operation | LoggedCall): Finding | undefined => {
     const {callUs, returnUs} = rejected;
     if (alarms.some(({fromUs, untilUs}) => fromUs <= returnUs && untilUs >= callUs)) return undefined;
     const freeBytes = Math.min(...[...byMember.values()].flatMap((own) => roomsDuring(own, rejected)));
     if (freeBytes <= rejected.bytes) return undefined;
-    const room = `every database could grow by ${freeBytes} bytes, and no alarm NOSPACE was active`;
-    const message = `${name} failed with "${NO_SPACE}", but ${room}`;
-    return {check: 'space', kind: 'violation', message, atUs: returnUs};
+    return finding('rejected-despite-space', {request, error: NO_SPACE, freeBytes, atUs: returnUs});
   };
   for (const operation of operations) {
-    const {id, client, request} = operation;
+    const {id, request} = operation;
     const rejected = rejectionOf(operation, bytesNeededBy(request));
     if (rejected === undefined) continue;
-    const finding = findingFor(rejected, `operation ${id} of client ${client} (${describeOperation(operation)})`);
-    if (finding !== undefined) yield {...finding, operations: [id]};
+    const found = findingFor(rejected, operation);
+    if (found !== undefined) yield {...found, operations: [id]};
   }
   for (const call of calls) {
     const rejected = rejectionOf(call, CALL_BYTES_MAX);
-    const finding = rejected && findingFor(rejected, `${call.method} of client ${call.client}`);
-    if (finding !== undefined) yield finding;
+    const found = rejected && findingFor(rejected, call);
+    if (found !== undefined) yield found;
   }
-  const overflow = operations.map((one) => acceptedWithoutRoom(one, byMember)).find((finding) => finding !== undefined);
+  const overflow = operations.map((one) => acceptedWithoutRoom(one, byMember)).find((found) => found !== undefined);
   if (overflow !== undefined) yield overflow;
 }
 
@@ -71,8 +68,7 @@ function acceptedWithoutRoom(
   if (rooms[0] === undefined || rooms[0].atUs > callUs) return undefined;
   const freeBytes = Math.max(...roomsDuring(rooms, {callUs, returnUs})) + ROOM_STEP_BYTES;
   if (freeBytes > bytesNeededBy(request)) return undefined;
-  const message = `${member} accepted operation ${id} of client ${client}, a put, although its database had reached its quota`;
-  return {check: 'space', kind: 'violation', message, atUs: returnUs, operations: [id]};
+  return finding('put-beyond-quota', {member, id, client, atUs: returnUs, operations: [id]});
 }
 
 interface Rejected {

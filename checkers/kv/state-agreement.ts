@@ -2,7 +2,7 @@
 // Incremental: members report a digest of their keys with the applied index, and the other parts of their state as one object that they
 // replace when a part changes. Memory is bounded by INDEX_COUNT_MAX.
 import {NewestMap} from '../../base/newest-map.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 
 /** Indexes kept at most. The oldest is dropped, and members that reach it later are not compared there. */
 export const INDEX_COUNT_MAX = 4096;
@@ -88,11 +88,7 @@ export class StateAgreement {
     const difference = `${part} of ${first.member}/${member}`;
     if (this.reported.has(difference)) return; // states that differ once stay different
     this.reported.add(difference);
-    this.findings.push({
-      check: 'state-agreement',
-      kind: 'violation',
-      message: `the ${part} differ after index ${appliedIndex}: ${member} has ${own}, ${first.member} had ${other}`,
-      ...this.place(),
-    });
+    const facts = {part, member, index: appliedIndex, own, first: first.member, other, ...this.place()};
+    this.findings.push(finding(part === 'keys' ? 'keys-differ' : 'state-differs', facts));
   }
 }

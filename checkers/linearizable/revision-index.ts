@@ -4,14 +4,15 @@
 // file need no replay: a revision belongs to one write, and positions agree with real time (n log n for the sorting,
 // then one pass).
 
-import {describeOperation} from '../../history/findings/describe-operation.ts';
-import {isReadOnly, type KvResponse, type Operation} from '../../history/operation.ts';
+import type {Broken} from '../../history/findings/finding.ts';
+import type {SweepRule} from '../../history/findings/rules/order.ts';
+import {isLeaseEnd, isReadOnly, type KvResponse, type Operation} from '../../history/operation.ts';
 import {isEffective} from '../models/etcd-kv.ts';
 import {isSerializableRead} from '../models/etcd-search.ts';
 
 /** A violated guarantee, with the operations that show it; the first is the one that does not fit. */
 export interface Violation {
-  readonly message: string;
+  readonly reason: Broken<SweepRule>;
   readonly operations: readonly number[];
   /** Partial linearizations around it, as operation ids. */
   readonly linearizations: readonly (readonly number[])[];
@@ -66,7 +67,7 @@ export function buildIndex(
   let newest: Answered | undefined;
   for (const entry of answered) {
     if (entry.offset < (entry.isWrite ? 1 : 0)) {
-      return violation(`${nameOf(entry)} has a revision below the one before the first write`, [entry]);
+      return violation({rule: 'revision-below-start', operation: entry.operation}, [entry]);
     }
     if (entry.isWrite) writeCount++;
     if (entry.offset > span || newest === undefined) {
@@ -76,7 +77,7 @@ export function buildIndex(
   }
   if (span > writeCount + unknowns.length && newest !== undefined) {
     const possible = options.baseRevision + writeCount + unknowns.length;
-    return violation(`${nameOf(newest)}, but the clients sent writes for at most ${possible} revisions`, [newest]);
+    return violation({rule: 'revision-beyond-writes', operation: newest.operation, possible}, [newest]);
   }
   const writeAt = new Int32Array(span + 1).fill(-1);
   for (const [place, entry] of answered.entries()) {
@@ -84,7 +85,8 @@ export function buildIndex(
     const other = writeAt[entry.offset] as number;
     if (other >= 0) {
       const first = answered[other] as Answered;
-      return violation(`two writes have the same revision: ${nameOf(first)}; ${nameOf(entry)}`, [entry, first]);
+      const facts = {operation: entry.operation, other: first.operation, revision: entry.response.revision};
+      return violation({rule: 'revision-of-two-writes', ...facts}, [entry, first]);
     }
     writeAt[entry.offset] = place;
   }
@@ -145,11 +147,8 @@ function checkRealTime(answered: readonly Answered[]): Violation | undefined {
       latest = returned;
     }
     if (latest === undefined || entry.mayBeOld || positionOf(entry) >= latestPosition) continue;
-    const order = isLeaseEnd(entry.operation)
-      ? 'took place before the lease can have ended: a later operation had returned'
-      : 'was called after a later one had returned';
     return {
-      message: `${nameOf(entry)} ${order}: ${nameOf(latest)}`,
+      reason: outOfOrder(entry.operation, latest.operation),
       operations: [entry.operation.id, latest.operation.id],
       linearizations: [[latest.operation.id]],
     };
@@ -178,7 +177,7 @@ function checkNotFromTheFuture(answered: readonly Answered[], writeAt: Int32Arra
     const write = answered[place] as Answered;
     if (write.callUs <= entry.returnUs) continue;
     return {
-      message: `${nameOf(entry)} returned before a write up to its revision was called: ${nameOf(write)}`,
+      reason: {rule: 'read-from-future', operation: entry.operation, other: write.operation},
       operations: [entry.operation.id, write.operation.id],
       linearizations: [],
     };
@@ -220,17 +219,17 @@ function positionOf(entry: Answered): number {
   return entry.offset * 2 + (entry.isWrite ? 0 : 1);
 }
 
-/** Did the lease end without a request of a client (checkers/kv/lease-ends.ts)? */
-const isLeaseEnd = ({client, request}: Operation): boolean => client < 0 && request.kind === 'lease-revoke';
-
-/** As `operation 7 of client 2 (put a=1 -> ok at revision 9)`. */
-export function nameOf({operation}: {readonly operation: Operation}): string {
-  if (isLeaseEnd(operation)) return describeOperation(operation);
-  return `operation ${operation.id} of client ${operation.client} (${describeOperation(operation)})`;
+/** `operation` was called after `other` had returned, but has an earlier place. */
+function outOfOrder(operation: Operation, other: Operation): Violation['reason'] {
+  const {request} = operation;
+  if (request.kind === 'lease-revoke' && isLeaseEnd(operation))
+    return {rule: 'lease-keys-deleted-early', operation, other, lease: request.lease};
+  const isRead = request.kind === 'range' && request.serializable !== true;
+  return {rule: isRead ? 'stale-read' : 'operation-out-of-order', operation, other};
 }
 
-function violation(message: string, entries: readonly Answered[]): {readonly violation: Violation} {
-  return {violation: {message, operations: entries.map((entry) => entry.operation.id), linearizations: []}};
+function violation(reason: Violation['reason'], entries: readonly Answered[]): {readonly violation: Violation} {
+  return {violation: {reason, operations: entries.map((entry) => entry.operation.id), linearizations: []}};
 }
 
 /** Places sorted by a time, then by place; a list that is already sorted costs one pass. */

@@ -7,7 +7,6 @@
 // with etcdModel gives the same verdict whenever it finishes, but needs much longer.
 import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
-import {describeDifference} from '../../history/findings/describe-difference.ts';
 import type {KeyValue, KvResponse, KvStep, Operation} from '../../history/operation.ts';
 import {equalResponses, evaluate, type KvChange} from '../models/etcd-kv.ts';
 import {etcdModel} from '../models/etcd-search.ts';
@@ -17,7 +16,7 @@ import {searchPartition} from '../porcupine/search.ts';
 import {Choices} from './choices.ts';
 import {Evidence, forEachPut} from './evidence.ts';
 import {areTwins, findCandidates, mayClaim, rankCandidates} from './holes.ts';
-import {type Answered, buildIndex, nameOf, type RevisionIndex, type Violation} from './revision-index.ts';
+import {type Answered, buildIndex, type RevisionIndex, type Violation} from './revision-index.ts';
 import {Taint} from './taint.ts';
 
 export interface SweepOptions {
@@ -43,7 +42,7 @@ export type SweepResult =
       readonly mayContinue: boolean;
     }
   | {readonly kind: 'violation'; readonly steps: number; readonly violation: Violation}
-  | {readonly kind: 'unknown'; readonly steps: number; readonly message: string};
+  | {readonly kind: 'unknown'; readonly steps: number; readonly reason: Violation['reason']};
 
 /** Operation ids of a linearization that a violation shows at most: the last ones before it. */
 const ORDER_SIZE_MAX = 200;
@@ -113,8 +112,12 @@ class Sweep {
         triedCount += candidateCount;
       }
       if (triedCount > CANDIDATES_FREE + this.stepsMax * CANDIDATES_PER_STEP) {
-        const message = `no verdict within ${this.stepsMax} steps: ${this.index.unknowns.length} writes have no response`;
-        return {kind: 'unknown', steps: this.steps, message};
+        const reason = {
+          rule: 'too-many-open-writes',
+          steps: this.stepsMax,
+          writeCount: this.index.unknowns.length,
+        } as const;
+        return {kind: 'unknown', steps: this.steps, reason};
       }
       let misfit = this.visitWrite(offset) ?? this.visitReads(offset);
       while (misfit !== undefined) {
@@ -182,13 +185,13 @@ class Sweep {
       if (!taint.isClean()) taint.clear(request, entry.response);
       return undefined;
     }
-    const difference = effect === undefined ? 'expected an error' : describeDifference(entry.response, effect.response);
-    const where = `${entry.isWrite ? 'the store before it, at' : 'the store at'} revision ${store.revision}`;
+    const {operation, isWrite, response} = entry;
+    const facts = {operation, isWrite, response, expected: effect?.response, revision: store.revision};
     return {
       request,
       isCertain: !taint.touches(request),
       violation: {
-        message: `${nameOf(entry)} does not fit ${where}: ${difference}`,
+        reason: {rule: 'response-does-not-fit', ...facts},
         operations: [entry.operation.id, ...this.lastWritersOf(request)],
         linearizations: [this.orderBefore(entry.offset - (entry.isWrite ? 1 : 0))],
       },
@@ -208,7 +211,7 @@ class Sweep {
         request: undefined,
         isCertain: elsewhere.length === 0,
         violation: {
-          message: `revision ${revision} has no write: none without a response can have made it, but it exists because of ${nameOf(shows)}`,
+          reason: {rule: 'revision-without-write', revision, operation: shows.operation},
           operations: [shows.operation.id],
           linearizations: [this.orderBefore(offset - 1)],
         },
@@ -252,9 +255,9 @@ class Sweep {
       const isWhole = from === this.firstChoice - 1;
       const {result, calls} = this.searchStretch(from, to);
       if (result.kind === 'unknown') {
-        const revisions = `${this.index.baseRevision + from} to ${this.index.baseRevision + to}`;
-        const message = `no verdict on revisions ${revisions} within ${this.steps} steps`;
-        return {kind: 'unknown', steps: this.steps, message};
+        const {steps, index} = this;
+        const revisions = {from: index.baseRevision + from, to: index.baseRevision + to};
+        return {kind: 'unknown', steps, reason: {rule: 'revisions-not-decided', ...revisions, steps}};
       }
       if (result.kind === 'violation') {
         // The start of a short stretch is certain, but its past need not be.
@@ -269,7 +272,7 @@ class Sweep {
           stuck === undefined
             ? misfit.violation
             : {
-                message: `${nameOf({operation: stuck.input})} fits no order, whichever writes without a response took effect`,
+                reason: {rule: 'operation-fits-no-order', operation: stuck.input} as const,
                 operations: [stuck.id],
               };
         return {kind: 'violation', steps: this.steps, violation: {...violation, linearizations}};

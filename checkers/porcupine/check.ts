@@ -1,7 +1,7 @@
 // checkers/porcupine/check.ts: checks a whole history partition by partition, and returns findings. The budget is one
 // number of steps for the whole history. A partition that uses it up is a finding of kind unknown: it is not a pass.
 // Once a violation is found, partitions that were too hard so far stay unknown.
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {type VerdictKind, verdictOf} from '../../history/verdict.ts';
 import type {Call, Model, Partition} from './model.ts';
 import {Search, type SearchResult} from './search.ts';
@@ -80,24 +80,14 @@ function describeResult<State, Input, Output>(
   {key, calls}: Partition<Input, Output>,
   result: SearchResult<State>,
 ): Finding {
-  const where = key === '' ? '' : ` of key ${JSON.stringify(key)}`;
   const idOf = (place: number) => (calls[place] as Call<Input, Output>).id;
   const shared = {
-    check: 'linearizability',
     linearizations: result.partials.map((partial) => partial.slice(-LINEARIZATION_SIZE_MAX).map(idOf)),
     ...(key === '' ? {} : {key}),
   };
-  if (result.kind === 'unknown') {
-    return {...shared, kind: 'unknown', message: `no verdict on the history${where} within ${result.steps} steps`};
-  }
-  const stuck = result.stuckAt === undefined ? undefined : calls[result.stuckAt];
-  const placed = `at most ${result.linearization.length} of ${calls.length} operations${where} can be put in order`;
-  if (stuck === undefined) return {...shared, kind: 'violation', message: `not linearizable: ${placed}`};
-  const what = model.describe(stuck.input, stuck.output);
-  return {
-    ...shared,
-    kind: 'violation',
-    message: `not linearizable: ${placed}, and operation ${stuck.id} of client ${stuck.client}, ${what}, fits none of them`,
-    operations: [stuck.id],
-  };
+  if (result.kind === 'unknown') return finding('history-not-decided', {...shared, steps: result.steps});
+  const call = result.stuckAt === undefined ? undefined : calls[result.stuckAt];
+  const stuck = call && {id: call.id, client: call.client, text: model.describe(call.input, call.output)};
+  const counts = {placedCount: result.linearization.length, count: calls.length};
+  return finding('not-linearizable', {...shared, ...counts, stuck, operations: call && [call.id]});
 }

@@ -2,7 +2,7 @@
 // existed, and watches that omit no event, as far as the 1000 events that a member keeps.
 // Source: https://github.com/etcd-io/etcd/blob/v2.3.8/Documentation/api.md ("Waiting for a change", "Read Linearization").
 
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import type {AnsweredCall, V2Change, V2State} from './v2-history.ts';
@@ -32,7 +32,7 @@ export function checkV2({calls = [], timeline = []}: Pick<RunEvidence, 'calls' |
     for (const change of changesIn(answer)) {
       const known = byIndex.get(change.index);
       if (known !== undefined && (known.key !== change.key || known.value !== change.value))
-        return [violation(answer, `index ${change.index} is of ${text(change)}, and also of ${text(known)}`)];
+        return [finding('v2-index-of-two-changes', {...about(answer), change, other: known})];
       byIndex.set(change.index, change);
     }
   }
@@ -49,9 +49,9 @@ export function checkV2({calls = [], timeline = []}: Pick<RunEvidence, 'calls' |
     const mayBeRemoved = (removedSinceUs.get(state?.key ?? '') ?? Infinity) < answer.returnUs;
     const problem =
       conditionProblem(answer) ??
-      (state === undefined ? undefined : stateProblem(changes, state, mayBeRemoved)) ??
+      (state === undefined ? undefined : stateProblem(answer, changes, state, mayBeRemoved)) ??
       (isWatch(answer) ? watchProblem(changes, answer, wasReplaced(answer), firstIndex) : undefined);
-    if (problem !== undefined) return [violation(answer, problem)];
+    if (problem !== undefined) return [problem];
   }
   return orderViolation(answers);
 }
@@ -59,13 +59,10 @@ export function checkV2({calls = [], timeline = []}: Pick<RunEvidence, 'calls' |
 const memberOf = ({outcome}: AnsweredCall['call']): string | undefined =>
   outcome.kind === 'ok' ? outcome.member : undefined;
 
-const text = ({key, value}: V2Change): string =>
-  value === undefined ? `the removal of ${key}` : `${key} = "${value}"`;
-
-function violation({call, returnUs}: AnsweredCall, problem: string): Finding {
-  const message = `client ${call.client} (${call.method} ${String(call.request['key'])}): ${problem}`;
-  return {check: 'v2-api', kind: 'violation', message, atUs: returnUs};
-}
+const about = ({call: {client, method, request}, returnUs}: AnsweredCall) => ({
+  call: {client, method, key: String(request['key'])},
+  atUs: returnUs,
+});
 
 function changesByKey(all: readonly V2Change[]): Changes {
   const byKey = new Map<string, V2Change[]>();
@@ -78,28 +75,33 @@ function changesByKey(all: readonly V2Change[]): Changes {
 }
 
 /** Did a write take effect although its condition did not hold? */
-function conditionProblem({request, call, errorCode, prevNode}: AnsweredCall): string | undefined {
+function conditionProblem(answer: AnsweredCall): Finding | undefined {
+  const {request, call, errorCode, prevNode} = answer;
   const {prevValue, prevIndex, prevExist} = request;
   if (call.method === 'V2/GET' || errorCode !== undefined) return undefined;
-  if (prevExist === 'false' && prevNode !== undefined) return `created a key that existed`;
+  if (prevExist === 'false' && prevNode !== undefined) return finding('v2-key-created-twice', about(answer));
   const isOther =
     (prevValue !== undefined && prevNode?.value !== prevValue) ||
     (prevIndex !== undefined && prevNode?.modifiedIndex !== Number(prevIndex));
   if (!isOther) return undefined;
-  const wanted = prevValue === undefined ? `index ${prevIndex}` : `"${prevValue}"`;
-  return `replaced "${prevNode?.value}" of index ${prevNode?.modifiedIndex}, though it was to replace ${wanted}`;
+  return finding('v2-condition-ignored', {...about(answer), replaced: prevNode, prevValue, prevIndex});
 }
 
 /** Does another change between the state's own and its index contradict it? */
-function stateProblem(changes: Changes, {key, index, node}: V2State, mayBeRemoved: boolean): string | undefined {
+function stateProblem(
+  answer: AnsweredCall,
+  changes: Changes,
+  {key, index, node}: V2State,
+  mayBeRemoved: boolean,
+): Finding | undefined {
   const last = changes.get(key)?.findLast((change) => change.index <= index);
   if (last === undefined) return undefined;
   if (node === undefined)
     return last.value === undefined || last.expires || mayBeRemoved
       ? undefined
-      : `did not exist at index ${index}, but ${text(last)} was written at index ${last.index}`;
+      : finding('v2-key-missing', {...about(answer), at: index, change: last});
   if (last.index <= node.modifiedIndex) return undefined;
-  return `had the value of index ${node.modifiedIndex} at index ${index}, but index ${last.index} is ${text(last)}`;
+  return finding('v2-old-value', {...about(answer), modified: node.modifiedIndex, at: index, change: last});
 }
 
 /** The first event since the requested index, or since the watch began. */
@@ -108,15 +110,16 @@ function watchProblem(
   answer: AnsweredCall,
   missedSnapshot: boolean,
   firstIndex: number,
-): string | undefined {
+): Finding | undefined {
   const {request, index, errorCode, node} = answer;
   const since = Number(request.waitIndex ?? index + 1);
   if (errorCode === 401) {
     const isKept = since >= firstIndex && index - since < KEPT_EVENTS;
-    return isKept ? `the events since index ${since} were not kept, at index ${index}` : undefined;
+    return isKept ? finding('v2-events-not-kept', {...about(answer), since, at: index}) : undefined;
   }
   if (node === undefined) return undefined;
-  if (node.modifiedIndex < since) return `returned index ${node.modifiedIndex} to a watch from index ${since}`;
+  if (node.modifiedIndex < since)
+    return finding('v2-event-too-old', {...about(answer), modified: node.modifiedIndex, since});
   if (missedSnapshot) return undefined;
   const isWatched = (key: string): boolean =>
     key === request.key || (request.recursive === 'true' && key.startsWith(`${request.key}/`));
@@ -125,7 +128,7 @@ function watchProblem(
       ? ofKey.find((change) => change.index >= since && change.index < node.modifiedIndex)
       : undefined;
     if (omitted !== undefined)
-      return `omitted index ${omitted.index} (${text(omitted)}): it returned index ${node.modifiedIndex} to a watch from index ${since}`;
+      return finding('v2-event-omitted', {...about(answer), change: omitted, modified: node.modifiedIndex, since});
   }
   return undefined;
 }
@@ -136,12 +139,7 @@ function orderViolation(answers: readonly AnsweredCall[]): Finding[] {
     const isWrite = answer.call.method !== 'V2/GET' && answer.errorCode === undefined;
     const least = isWrite ? seenIndex + 1 : seenIndex;
     if (answer.index < least)
-      return [
-        violation(
-          answer,
-          `was executed at index ${answer.index}, but index ${seenIndex} had been returned before it was sent`,
-        ),
-      ];
+      return [finding('v2-out-of-order', {...about(answer), at: answer.index, seen: seenIndex})];
   }
   return [];
 }

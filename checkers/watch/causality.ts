@@ -1,11 +1,10 @@
 // checkers/watch/causality.ts: no watch receives anything of a revision before the write that made it was requested.
 // A revision exists only after all lower ones, so it also follows every request that made one of those.
 
-import {describeOperation} from '../../history/findings/describe-operation.ts';
 import type {Operation} from '../../history/operation.ts';
-import type {WatchLog} from '../../history/watch-log.ts';
+import type {WatchLog, WatchLogEvent} from '../../history/watch-log.ts';
 import {isEffective} from '../models/etcd-kv.ts';
-import {describeEvent, type WatchViolation} from './violation.ts';
+import type {WatchViolation} from './violation.ts';
 
 /** For each revision, the latest call among the writes that made it and the revisions below it. */
 export class RequestTimes {
@@ -54,30 +53,24 @@ export function* checkCausality(
 ): Generator<WatchViolation> {
   for (const entry of watch.entries) {
     if (entry.kind === 'resumed') continue;
-    const {atUs} = entry;
+    const {atUs, kind} = entry;
     let revision = entry.revision ?? 0;
-    let what = () => `received a response (${entry.kind}) whose header has revision ${revision}`;
+    let part: WatchLogEvent | 'compaction' | 'header' = 'header';
     for (const event of entry.kind === 'events' ? entry.events : []) {
       if (event.modRevision < revision) continue;
       revision = event.modRevision;
-      what = () => `received ${describeEvent(event)}`;
+      part = event;
     }
     if (entry.kind === 'compacted' && entry.compactRevision > revision) {
       revision = entry.compactRevision;
-      what = () => `ended as compacted at revision ${revision}`;
+      part = 'compaction';
     }
     if (lastRevision !== undefined && revision > lastRevision) {
-      yield {
-        guarantee: 'causality',
-        watch,
-        atUs,
-        text: `${what()}, but the last revision of the store is ${lastRevision}`,
-      };
+      yield {rule: 'revision-never-reached', log: watch, atUs, kind, part, revision, lastRevision};
       continue;
     }
     const write = times.lastRequestFor(revision);
     if (write === undefined || write.callUs <= atUs) continue;
-    const text = `${what()} before a write up to that revision was requested: operation ${write.id} (${describeOperation(write)})`;
-    yield {guarantee: 'causality', watch, atUs, text};
+    yield {rule: 'revision-before-write', log: watch, atUs, kind, part, revision, write};
   }
 }

@@ -1,8 +1,10 @@
-// checkers/watch/check-watches.ts: checks every watch of a run against etcd's watch guarantees (listed in violation.ts).
+// checkers/watch/check-watches.ts: checks every watch of a run against etcd's watch guarantees (listed in history/findings/rules/watch.ts).
 // With the writes of the run, all of them are checked; without, only what the responses of the watches prove.
 // Guarantee: a correct etcd causes no finding, whatever clients, faults, compactions and resumed watches do.
 // Cost: n log n in received and written events, plus, once for each watched range of keys, the events in it.
-import type {Finding} from '../../history/findings/finding.ts';
+
+import {type Finding, findingOf} from '../../history/findings/finding.ts';
+import {WATCH_RULES, type WatchRule} from '../../history/findings/rules/watch.ts';
 import type {WatchLog, WatchLogEvent} from '../../history/watch-log.ts';
 import {attemptsOf, type WatchAttempt} from './attempts.ts';
 import {checkCausality, type RequestTimes} from './causality.ts';
@@ -22,7 +24,7 @@ import {
   checkUncut,
   checkUnique,
 } from './stream-order.ts';
-import {describeTime, describeWatch, type WatchGuarantee, type WatchViolation} from './violation.ts';
+import type {WatchViolation} from './violation.ts';
 
 /** Findings of one run at most; one for each watch and guarantee. */
 const WATCH_FINDINGS_MAX = 100;
@@ -44,10 +46,11 @@ export function checkWatches(watches: readonly WatchLog[], evidence: WatchEviden
   const findings: Finding[] = [];
   watches.forEach((watch, i) => {
     if (findings.length >= WATCH_FINDINGS_MAX) return;
-    const broken = new Map<WatchGuarantee, WatchViolation[]>();
+    const broken = new Map<string, WatchViolation[]>();
     for (const violation of violationsOf(watch, attempts[i] as WatchAttempt[], knowledge, evidence)) {
-      const same = broken.get(violation.guarantee);
-      if (same === undefined) broken.set(violation.guarantee, [violation]);
+      const {check} = WATCH_RULES[violation.rule];
+      const same = broken.get(check);
+      if (same === undefined) broken.set(check, [violation]);
       else same.push(violation);
     }
     for (const same of broken.values()) findings.push(toFinding(same));
@@ -102,8 +105,6 @@ function* some(violations: Generator<WatchViolation>): Generator<WatchViolation>
 }
 
 function toFinding(same: readonly WatchViolation[]): Finding {
-  const {guarantee, watch, atUs, text} = same.reduce((a, b) => (b.atUs < a.atUs ? b : a));
-  const more = same.length === 1 ? '' : `; and ${same.length - 1} more`;
-  const message = `${describeWatch(watch)} ${text}, at ${describeTime(atUs)}${more}`;
-  return {check: `watch-${guarantee}`, kind: 'violation', message, atUs};
+  const first = same.reduce((a, b) => (b.atUs < a.atUs ? b : a));
+  return findingOf<WatchRule>({...first, watch: first.log.id, member: first.attempt?.endpoint, more: same.length - 1});
 }

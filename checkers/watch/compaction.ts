@@ -19,11 +19,9 @@ export function* checkCompacted(
   const {atUs, compactRevision} = end;
   const needed = neededAtLeast(attempts[attempts.length - 1]);
   if (needed >= compactRevision) {
-    const text = `ended as compacted at revision ${compactRevision}, but needed only revision ${needed} and later`;
-    yield {guarantee: 'compaction', watch, atUs, text};
+    yield {rule: 'watch-compacted-needlessly', log: watch, atUs, revision: compactRevision, needed};
   } else if (compactions?.every(({revision, atUs: sinceUs}) => revision !== compactRevision || sinceUs > atUs)) {
-    const text = `ended as compacted at revision ${compactRevision}, but there had been no compaction at that revision`;
-    yield {guarantee: 'compaction', watch, atUs, text};
+    yield {rule: 'watch-compacted-without-compaction', log: watch, atUs, revision: compactRevision};
   }
 }
 

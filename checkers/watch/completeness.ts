@@ -6,7 +6,7 @@ import type {Compaction} from '../../history/run-record.ts';
 import type {WatchLog, WatchLogEvent} from '../../history/watch-log.ts';
 import {isKindWanted, type WatchAnswer, type WatchAttempt} from './attempts.ts';
 import {compareKnown, type KnownEvent, type KnownEvents} from './known-events.ts';
-import {describeEvent, describePlace, type WatchGuarantee, type WatchViolation} from './violation.ts';
+import type {WatchViolation} from './violation.ts';
 
 /**
  * The cluster was idle at this time, and the run had waited until every open watch was created and had received all events up to this
@@ -86,8 +86,7 @@ export function* checkComplete(
 /** Delivery: once the cluster is idle, every open watch was created. */
 export function* checkCreated(watch: WatchLog, settled: Settled | undefined): Generator<WatchViolation> {
   if (settled === undefined || watch.entries.length > 0) return;
-  const text = 'never received a response, not even that it was created';
-  yield {guarantee: 'delivery', watch, atUs: settled.atUs, text};
+  yield {rule: 'watch-never-created', log: watch, atUs: settled.atUs};
 }
 
 /** The highest revision that the responses have passed; 0: there was none. */
@@ -136,18 +135,12 @@ function missing(
 ): WatchViolation {
   const {watch, answers} = attempt;
   const {modRevision} = event;
-  const source = event.receivedBy === undefined ? '' : ` (watch ${event.receivedBy.id} received it)`;
-  const what = `never received ${describeEvent(event)}${source}`;
-  const place = describePlace(attempt);
+  const facts = {log: watch, attempt, event, by: event.receivedBy, revision: modRevision};
   if (modRevision > passed) {
     const {atUs, revision} = must(settled, 'events after the last response are required only of an idle cluster');
     const compaction = silentCompaction(known.compactions, modRevision, revision);
-    if (compaction !== undefined) {
-      const text = `${what}, nor that it was compacted at revision ${compaction}${place}`;
-      return {guarantee: 'compaction', watch, atUs, text};
-    }
-    const text = `${what}, although the cluster was idle at revision ${revision}${place}`;
-    return {guarantee: 'delivery', watch, atUs, text};
+    if (compaction !== undefined) return {rule: 'compaction-not-reported', ...facts, atUs, compaction};
+    return {rule: 'event-never-delivered', ...facts, atUs, idleRevision: revision};
   }
   let isFirst = true;
   for (const {kind, atUs, revision, events} of answers) {
@@ -156,30 +149,24 @@ function missing(
         isFirst = false;
         continue;
       }
-      const text = `${what}, but received a progress notification at revision ${revision}${place}`;
-      return {guarantee: 'bookmarkable', watch, atUs, text};
+      return {rule: 'event-missed-before-progress', ...facts, atUs, progress: revision};
     }
     const next = events.find((other) => other.modRevision >= modRevision);
     if (next === undefined) {
       isFirst = false;
       continue;
     }
-    if (events.some((other) => other.modRevision === modRevision)) {
-      const text = `${what}, but received ${describeEvent(next)}, the same revision${place}`;
-      return {guarantee: 'atomic', watch, atUs, text};
-    }
+    if (events.some((other) => other.modRevision === modRevision))
+      return {rule: 'event-missed-in-revision', ...facts, atUs, other: next};
     const isStart = isFirst && next === events[0];
     const compaction = silentCompaction(known.compactions, modRevision, next.modRevision);
-    if (compaction !== undefined) {
-      const text = `${what}, nor that it was compacted at revision ${compaction}, and continued with ${describeEvent(next)}${place}`;
-      return {guarantee: 'compaction', watch, atUs, text};
-    }
-    const isResumable = isStart && attempt.startRevision > 0;
-    const guarantee: WatchGuarantee = isResumable ? 'resumable' : 'reliable';
-    const request = isResumable ? ` after requesting revision ${attempt.startRevision} and later` : '';
-    return {guarantee, watch, atUs, text: `${what}, but received ${describeEvent(next)}${request}${place}`};
+    if (compaction !== undefined) return {rule: 'compaction-skipped', ...facts, atUs, compaction, other: next};
+    const {startRevision} = attempt;
+    if (isStart && startRevision > 0)
+      return {rule: 'event-missed-at-start', ...facts, atUs, other: next, startRevision};
+    return {rule: 'event-missed', ...facts, atUs, other: next};
   }
-  return {guarantee: 'reliable', watch, atUs: attempt.fromUs, text: what + place};
+  return {rule: 'event-missed', ...facts, atUs: attempt.fromUs};
 }
 
 /** A compaction that removed the event and was finished when the watch continued after it (#17529). */

@@ -360,6 +360,10 @@ describe('findings', () => {
     );
     expect(finding).toEqual({
       check: 'watch-start-revision',
+      rule: 'event-below-start',
+      watch: 0,
+      member: 'm1',
+      brief: 'requested revision 3 and later, but received put a=1 at revision 2',
       kind: 'violation',
       message:
         'watch 0 of client 0 (key a, from revision 2) requested revision 3 and later, but received put a=1 at revision 2 at m1 (resumed once), at 0.003000 s; and 1 more',

@@ -3,7 +3,7 @@
 // Each check reads the responses of one attempt once, so responses are compared with the request that they belong to.
 import type {WatchLog, WatchLogEvent} from '../../history/watch-log.ts';
 import {isKindWanted, isWatched, type WatchAttempt} from './attempts.ts';
-import {describeEvent, describePlace, type WatchViolation} from './violation.ts';
+import type {WatchViolation} from './violation.ts';
 
 /** Ordered: an event never follows one with a higher revision. */
 export function* checkOrdered(attempt: WatchAttempt): Generator<WatchViolation> {
@@ -12,8 +12,7 @@ export function* checkOrdered(attempt: WatchAttempt): Generator<WatchViolation> 
   for (const {atUs, events} of attempt.answers) {
     for (const event of events) {
       if (last !== undefined && event.modRevision < last.modRevision) {
-        const text = `received ${describeEvent(event)} after ${describeEvent(last)}${describePlace(attempt)}`;
-        yield {guarantee: 'ordered', watch, atUs, text};
+        yield {rule: 'event-out-of-order', log: watch, attempt, atUs, event, other: last};
       }
       last = event;
     }
@@ -32,8 +31,7 @@ export function* checkUnique(attempt: WatchAttempt): Generator<WatchViolation> {
       if (keys === undefined) {
         seen.set(modRevision, key);
       } else if (typeof keys === 'string' ? keys === key : keys.has(key)) {
-        const text = `received ${describeEvent(event)} twice${describePlace(attempt)}`;
-        yield {guarantee: 'unique', watch, atUs, text};
+        yield {rule: 'event-repeated', log: watch, attempt, atUs, event};
       } else if (typeof keys === 'string') {
         seen.set(modRevision, new Set([keys, key]));
       } else {
@@ -52,8 +50,7 @@ export function* checkUncut(attempt: WatchAttempt): Generator<WatchViolation> {
     if (first === undefined) continue;
     // The same key again is a duplicate, not a split revision.
     if (last !== undefined && first.modRevision === last.modRevision && first.key !== last.key) {
-      const text = `received ${describeEvent(last)} in one response and ${describeEvent(first)} in the next${describePlace(attempt)}`;
-      yield {guarantee: 'atomic', watch, atUs, text};
+      yield {rule: 'revision-split', log: watch, attempt, atUs, event: first, other: last};
     }
     last = events[events.length - 1];
   }
@@ -64,7 +61,7 @@ export function* checkFragments(watch: WatchLog): Generator<WatchViolation> {
   if (watch.request.fragment === true) return;
   for (const entry of watch.entries) {
     if (entry.kind !== 'events' || entry.fragment !== true) continue;
-    yield {guarantee: 'atomic', watch, atUs: entry.atUs, text: 'received a fragment, but had not requested fragments'};
+    yield {rule: 'fragment-not-requested', log: watch, atUs: entry.atUs};
     return;
   }
 }
@@ -75,38 +72,30 @@ export function* checkHeaders(attempt: WatchAttempt): Generator<WatchViolation> 
   for (const {atUs, revision, events} of attempt.answers) {
     const newer = events.find(({modRevision}) => modRevision > revision);
     if (newer === undefined) continue;
-    const text = `received ${describeEvent(newer)} in a response whose header has revision ${revision}${describePlace(attempt)}`;
-    yield {guarantee: 'header', watch, atUs, text};
+    yield {rule: 'header-below-event', log: watch, attempt, atUs, event: newer, header: revision};
   }
 }
-
-/** Part of the message for a progress notification below the start of a watch. */
-export const BELOW_START = 'a client that resumes there requests less than revision';
 
 /** Bookmarkable: progress notifications never decrease, are not below earlier events or the request, and no event up to one follows it. */
 export function* checkBookmarks(attempt: WatchAttempt): Generator<WatchViolation> {
   const {watch, startRevision} = attempt;
-  const place = describePlace(attempt);
   let bookmark = 0;
   let last: WatchLogEvent | undefined;
   for (const {kind, atUs, revision, events} of attempt.answers) {
     for (const event of events) {
       if (event.modRevision <= bookmark) {
-        const text = `received ${describeEvent(event)} after a progress notification at revision ${bookmark}${place}`;
-        yield {guarantee: 'bookmarkable', watch, atUs, text};
+        yield {rule: 'event-after-progress', log: watch, attempt, atUs, event, progress: bookmark};
       }
       if (last === undefined || event.modRevision > last.modRevision) last = event;
     }
     if (kind === 'events') continue;
-    const notification = `received a progress notification at revision ${revision}`;
     if (revision < bookmark) {
-      yield {guarantee: 'bookmarkable', watch, atUs, text: `${notification} after one at ${bookmark}${place}`};
+      yield {rule: 'progress-went-back', log: watch, attempt, atUs, revision, before: bookmark};
     } else if (last !== undefined && revision < last.modRevision) {
-      yield {guarantee: 'bookmarkable', watch, atUs, text: `${notification} after ${describeEvent(last)}${place}`};
+      yield {rule: 'progress-below-event', log: watch, attempt, atUs, revision, event: last};
     } else if (revision < startRevision - 1) {
       // startRevision - 1 is allowed: the client did not request anything up to it. #20221
-      const text = `${notification}; ${BELOW_START} ${startRevision}${place}`;
-      yield {guarantee: 'bookmarkable', watch, atUs, text};
+      yield {rule: 'progress-below-start', log: watch, attempt, atUs, revision, startRevision};
     }
     bookmark = Math.max(bookmark, revision);
   }
@@ -120,9 +109,7 @@ export function* checkFilter(attempt: WatchAttempt): Generator<WatchViolation> {
     for (const event of events) {
       const isKey = isWatched(watch, event.key);
       if (isKey && (filters.length === 0 || isKindWanted(watch, event.type))) continue;
-      const why = isKey ? `despite its filter ${filters.join(', ')}` : 'which is outside its keys';
-      const text = `received ${describeEvent(event)}, ${why}${describePlace(attempt)}`;
-      yield {guarantee: 'filter', watch, atUs, text};
+      yield {rule: isKey ? 'event-despite-filter' : 'event-of-other-key', log: watch, attempt, atUs, event, filters};
     }
   }
 }
@@ -136,8 +123,7 @@ export function* checkStart(attempt: WatchAttempt): Generator<WatchViolation> {
   for (const {atUs, events} of attempt.answers) {
     for (const event of events) {
       if (event.modRevision >= startRevision) continue;
-      const text = `requested revision ${startRevision} and later, but received ${describeEvent(event)}${describePlace(attempt)}`;
-      yield {guarantee: 'start-revision', watch, atUs, text};
+      yield {rule: 'event-below-start', log: watch, attempt, atUs, event, startRevision};
     }
   }
 }
@@ -146,8 +132,7 @@ export function* checkStart(attempt: WatchAttempt): Generator<WatchViolation> {
 export function* checkNothingAfterEnd(watch: WatchLog): Generator<WatchViolation> {
   const {entries} = watch;
   const at = entries.findIndex(({kind}) => kind === 'compacted' || kind === 'cancelled');
-  const next = at < 0 ? undefined : entries[at + 1];
-  if (next === undefined) return;
-  const text = `ended (${entries[at]?.kind}), but then received another response (${next.kind})`;
-  yield {guarantee: 'end', watch, atUs: next.atUs, text};
+  const [end, next] = [entries[at], entries[at + 1]];
+  if (end === undefined || next === undefined) return;
+  yield {rule: 'response-after-end', log: watch, atUs: next.atUs, end: end.kind, next: next.kind};
 }

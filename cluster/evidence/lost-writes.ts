@@ -3,7 +3,7 @@
 import {lostWrites} from '../../checkers/kv/etcd-history.ts';
 import {isEffective} from '../../checkers/models/etcd-kv.ts';
 import {type PersistedRevision, persistedFromSteps} from '../../checkers/watch/persisted-writes.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {type KeyValue, type Operation, revisionOf} from '../../history/operation.ts';
 import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
@@ -39,10 +39,9 @@ export function findLostWrites({operations, log, members}: StoppedRun): Finding[
       return revision > currentRevision || overwritten.has(revision);
     });
     const unlogged = isLeader ? acknowledged.filter((write) => !hasEntry(server, log, indexOfWrite(write))) : [];
-    const finding =
-      lostWrites(missing, `${name} has applied index ${appliedIndex}, but does not have it`) ??
-      lostWrites(unlogged, `${name} is the leader, but its log does not have it`);
-    if (finding !== undefined) return [finding];
+    const [lost, notLogged] = [lostWrites(missing), lostWrites(unlogged)];
+    if (lost !== undefined) return [finding('write-lost-by-member', {...lost, member: name, index: appliedIndex})];
+    if (notLogged !== undefined) return [finding('write-lost-by-leader', {...notLogged, member: name})];
   }
   return [];
 }

@@ -19,6 +19,10 @@ export function describeOperation({request, outcome}: Operation): string {
   }
 }
 
+/** As `operation 7 of client 2 (put a=1 -> ok at revision 9)`. */
+export const nameOperation = (operation: Operation): string =>
+  `operation ${operation.id} of client ${operation.client} (${describeOperation(operation)})`;
+
 /** The request only. */
 export function describeRequest(request: KvStep): string {
   switch (request.kind) {

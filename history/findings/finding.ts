@@ -9,6 +9,8 @@ export interface Finding extends Subject, Evidence {
   readonly check: string;
   readonly kind: FindingKind;
   readonly message: string;
+  /** For watches and permissions: what went wrong, without who, where and when. Only people read it. */
+  readonly brief?: string | undefined;
   /** Why a correct cluster may do this, which makes the finding `unknown`. */
   readonly excuse?: ExcuseName | undefined;
 }
@@ -22,6 +24,8 @@ const KEPT = [
   'watch',
   'lease',
   'revision',
+  'index',
+  'user',
   'step',
   'release',
   'expectation',
@@ -39,6 +43,19 @@ export function finding<Name extends RuleName>(name: Name, facts: FactsOf<Name> 
     kind: rule.kind,
     message: sentenceOf(rule, facts),
     rule: name,
+    ...(rule.brief === undefined ? {} : {brief: sentenceOf({say: rule.brief}, facts)}),
     ...Object.fromEntries(kept),
   };
 }
+
+/** One of some rules with its facts, for a check that chooses among what it has found before it reports it. */
+export type Broken<Names extends RuleName> = {
+  [Name in Names]: {readonly rule: Name} & FactsOf<Name> & Subject & Evidence;
+}[Names];
+
+/** The finding for a rule that comes with its facts. */
+export const findingOf = <Names extends RuleName>(broken: Broken<Names>): Finding =>
+  finding<Names>(broken.rule, broken as FactsOf<Names> & Subject & Evidence);
+
+/** Takes a finding of a check that runs after every step. */
+export type Report = (found: Finding) => void;

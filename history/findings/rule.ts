@@ -9,6 +9,9 @@ export interface Subject {
   /** 16 hexadecimal digits. */
   readonly lease?: string | undefined;
   readonly revision?: number | undefined;
+  /** An index of the raft log. */
+  readonly index?: number | undefined;
+  readonly user?: string | undefined;
   /** The kind of the operator's step. */
   readonly step?: string | undefined;
   /** The release of the member. */
@@ -18,6 +21,10 @@ export interface Subject {
   /** What etcd itself said: the error of a request, or the last words of a member. */
   readonly error?: string | undefined;
 }
+
+/** Facts that are numbers, and facts that are names. */
+export type Numbers<Keys extends string> = Readonly<Record<Keys, number>>;
+export type Names<Keys extends string> = Readonly<Record<Keys, string>>;
 
 /** Where a finding shows in its run. */
 export interface Evidence {
@@ -42,6 +49,8 @@ export interface Rule<Facts> {
   readonly kind: FindingKind;
   /** One sentence for the user: what was expected, what was observed, where. */
   readonly say: (facts: Facts) => string;
+  /** What went wrong, without who, where and when: a story tells those by itself. */
+  readonly brief?: (facts: Facts) => string;
 }
 
 /** `say` names the facts that a check must give. Those of Subject and Evidence are kept in the finding; the others are only for the sentence. */

@@ -1,16 +1,33 @@
 // history/findings/rules.ts: every rule by its name. Records and accept files contain the names, so a released one never changes.
+
 import type {Rule} from './rule.ts';
 import {AUDIT_RULES} from './rules/audit.ts';
+import {AUTH_RULES} from './rules/auth.ts';
+import {CLUSTER_RULES} from './rules/cluster.ts';
 import {EXIT_RULES} from './rules/exits.ts';
+import {HISTORY_RULES} from './rules/history.ts';
+import {KEY_RULES} from './rules/keys.ts';
 import {LEASE_RULES} from './rules/lease.ts';
 import {MAINTENANCE_RULES} from './rules/maintenance.ts';
 import {MIGRATION_RULES} from './rules/migration.ts';
+import {ORDER_RULES} from './rules/order.ts';
+import {RAFT_RULES} from './rules/raft.ts';
+import {V2_RULES} from './rules/v2.ts';
+import {WATCH_RULES} from './rules/watch.ts';
 
 export const RULES = {
   ...AUDIT_RULES,
   ...EXIT_RULES,
   ...LEASE_RULES,
   ...MAINTENANCE_RULES,
+  ...HISTORY_RULES,
+  ...V2_RULES,
+  ...CLUSTER_RULES,
+  ...AUTH_RULES,
+  ...WATCH_RULES,
+  ...ORDER_RULES,
+  ...KEY_RULES,
+  ...RAFT_RULES,
   ...MIGRATION_RULES,
 };
 

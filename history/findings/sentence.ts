@@ -1,4 +1,4 @@
 // history/findings/sentence.ts: the one place at which a finding gets its words.
 import type {Rule} from './rule.ts';
 
-export const sentenceOf = <Facts>({say}: Rule<Facts>, facts: Facts): string => say(facts);
+export const sentenceOf = <Facts>({say}: Pick<Rule<Facts>, 'say'>, facts: Facts): string => say(facts);

@@ -1,4 +1,4 @@
-// tools/mutated-histories/watch.ts: illegal changes to watches: every guarantee in checkers/watch/violation.ts is broken in each way that it can be.
+// tools/mutated-histories/watch.ts: illegal changes to watches: every guarantee in history/findings/rules/watch.ts is broken in each way that it can be.
 import {isKindWanted, isWatched} from '../../checkers/watch/attempts.ts';
 import type {WatchLog} from '../../history/watch-log.ts';
 import type {EventsEntry, Mutation, Subject, WritableEntry, WritableEvent, WritableWatch} from './mutation.ts';

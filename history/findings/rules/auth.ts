@@ -1,0 +1,86 @@
+// history/findings/rules/auth.ts: the rules for users, roles, logins and permissions.
+import {describeBytes} from '../../../base/byte-string.ts';
+import type {LoggedCall} from '../../call-log.ts';
+import type {Operation} from '../../operation.ts';
+import type {WatchLog} from '../../watch-log.ts';
+import {describeOperation} from '../describe-operation.ts';
+import {describeWatch} from '../describe-watch.ts';
+import {type Names, type Numbers, rule} from '../rule.ts';
+
+/** What a user asked for. */
+export type Asked = Operation | WatchLog | LoggedCall;
+
+interface Need {
+  readonly access: string;
+  readonly range: {readonly key: string; readonly end?: string | undefined};
+}
+
+interface Breach {
+  readonly asked: Asked;
+  /** How many more of this kind the run has. */
+  readonly more?: number | undefined;
+}
+
+function describeAsked(asked: Asked): string {
+  const who = asked.user === undefined ? 'a client without a user' : `user ${asked.user}`;
+  if ('method' in asked) return `${asked.method} of ${who}`;
+  return `${'entries' in asked ? describeWatch(asked) : `operation ${asked.id} (${describeOperation(asked)})`} of ${who}`;
+}
+
+function describeNeed({access, range: {key, end = ''}}: Need): string {
+  const from = describeBytes(key);
+  return `${access} ${end === '' ? from : end === '\0' ? `${from} and all keys after it` : `${from} to before ${describeBytes(end)}`}`;
+}
+
+const describeFields = ({request}: LoggedCall): string =>
+  Object.entries(request)
+    .filter(([, value]) => typeof value === 'string' && value !== '')
+    .map(([name, value]) => `${name} ${value}`)
+    .join(', ');
+
+const breach = <Facts>(what: (facts: Facts) => string) =>
+  rule('permission', (facts: Facts & Breach) => {
+    const {asked, more = 0} = facts;
+    return `${describeAsked(asked)} ${what(facts)}${more > 0 ? `; and ${more} more` : ''}`;
+  });
+
+/** The story of a watch tells what happened to it, and that of an operation what its user had. */
+const breachOfUser = <Facts>(outcome: (facts: Facts) => string, had: (facts: Facts) => string) => {
+  const what = (facts: Facts): string => `${outcome(facts)}, but the user ${had(facts)}`;
+  return {...breach(what), brief: (facts: Facts & Breach) => ('entries' in facts.asked ? what(facts) : had(facts))};
+};
+
+export const AUTH_RULES = {
+  'access-without-permission': breachOfUser<{readonly need: Need}>(
+    () => 'succeeded',
+    ({need}) => `had no permission to ${describeNeed(need)}`,
+  ),
+  'call-without-permission': breach(() => 'succeeded without permission'),
+  'denied-despite-permission': breachOfUser<Names<'error'>>(
+    ({error}) => `was rejected with "${error}"`,
+    () => 'had permission all the time',
+  ),
+  'wrong-auth-answer': rule(
+    'auth-answers',
+    ({call, error}: {readonly call: LoggedCall; readonly error: string | undefined}) =>
+      `${call.method} (${describeFields(call)}) got ${error === undefined ? 'a response' : `"${error}"`} that fits the users and roles at no moment of the call`,
+  ),
+  'wrong-password-accepted': rule(
+    'login',
+    ({user}: Names<'user'>) => `a login of user ${user} succeeded with a wrong password`,
+  ),
+  'right-password-rejected': rule(
+    'login',
+    ({user}: Names<'user'>) => `a login of user ${user} was rejected with the current password`,
+  ),
+  'old-token-accepted': rule(
+    'login',
+    ({asked}: {readonly asked: Operation}) =>
+      `${describeAsked(asked)} succeeded with a token from before the last change of the password or the user`,
+  ),
+  'idle-token-accepted': rule(
+    'login',
+    ({asked, idleSeconds, ttlSeconds}: {readonly asked: Operation} & Numbers<'idleSeconds' | 'ttlSeconds'>) =>
+      `${describeAsked(asked)} succeeded with a token that was not used for ${idleSeconds} s, but its TTL is ${ttlSeconds} s`,
+  ),
+};
