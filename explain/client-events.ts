@@ -60,7 +60,9 @@ function snapshotEvents({finding, record, steps}: Seen, member: string | undefin
   );
   if (last === undefined) return [];
   const text = `${member} receives a snapshot, because it lacks too many entries`;
-  return [{atUs: last.receivedUs ?? last.sentUs, lane: member, text: [text], isBad: false, rank: 0}];
+  return [
+    {atUs: last.receivedUs ?? last.sentUs, lane: member, text: [text], messages: 'snapshot', isBad: false, rank: 0},
+  ];
 }
 
 /** The request, the write that the finding names, the last new stream before it, and what went wrong. */

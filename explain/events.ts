@@ -194,7 +194,17 @@ function unsyncedEvents(entry: number, operation: Operation, seen: Seen): Candid
     const verb = names.length === 1 ? 'acknowledges' : 'acknowledge';
     const text: Text = [`${listed(names)} ${verb} entry ${entry} `, strong('before it is on disk')];
     const lane = nameOf(first.from);
-    return [{atUs: first.sentUs, lane, otherLanes: names.filter((name) => name !== lane), text, isBad: true, rank: 0}];
+    return [
+      {
+        atUs: first.sentUs,
+        lane,
+        otherLanes: names.filter((name) => name !== lane),
+        text,
+        messages: 'sent',
+        isBad: true,
+        rank: 0,
+      },
+    ];
   }
   const member = outcome.kind === 'ok' ? outcome.response.member : '';
   // It answers as soon as it has applied the entry.
@@ -370,6 +380,9 @@ function electionEvents(seen: Seen): Candidate[] {
   });
 }
 
+/** Checks that find a wrong message. */
+const ABOUT_MESSAGES = ['vote-granted', 'one-vote-per-term', 'term-monotonic', 'vote-for-newer-log'];
+
 /** What the check found, if nothing else shows the failure. */
 function findingEvent({finding, record, steps}: Seen): Candidate {
   const {message, atUs = record.statistics.simulatedUs} = finding;
@@ -393,6 +406,7 @@ function findingEvent({finding, record, steps}: Seen): Candidate {
     atUs,
     lane,
     text: finding.check === 'expectation' ? ['the case fails: ', strong(text)] : [text],
+    ...(ABOUT_MESSAGES.includes(finding.check) ? {messages: 'sent'} : {}),
     isBad: true,
     rank: 0,
   };

@@ -19,7 +19,6 @@ import type {
   RoleSpan,
   StoryEvent,
 } from '../reports/story.ts';
-import {plain} from '../reports/story.ts';
 import {memberLane, orderedTimeline} from '../reports/timeline-view.ts';
 import {entryOfStory, outcomeText, releaseAt} from './events.ts';
 import type {Seen} from './seen.ts';
@@ -147,11 +146,11 @@ function messagesIn(
     const text = isInside(sentUs, receivedUs) ? messageText(message) : undefined;
     if (text === undefined) continue;
     const [from, to] = [steps.nameOf(message.from), steps.nameOf(message.to)];
-    const distances = events.map(({atUs, lane, otherLanes = [], isBad, text: said}) => {
-      if (plain(said).includes('receives a snapshot'))
+    const distances = events.map(({atUs, lane, otherLanes = [], isBad, messages}) => {
+      if (messages === 'snapshot')
         return message.type === 'MsgSnap' && lane === to ? Math.abs(atUs - receivedUs) : Number.POSITIVE_INFINITY;
       // A message of a bad event is drawn as a wrong one, so it is not enough that it was sent at the same time.
-      const isAboutMessages = !isBad || /acknowledges? entry|\b(sent|voted)\b/.test(plain(said));
+      const isAboutMessages = !isBad || messages === 'sent';
       const isThere = isAboutMessages && [lane, ...otherLanes].some((one) => one === from);
       return isThere ? Math.abs(atUs - sentUs) : Number.POSITIVE_INFINITY;
     });

@@ -29,6 +29,29 @@ test.each(['3.0.17', '3.4.45'])('after migrate, %s has the keys of the v2 API in
   expect(replayCase(record, 'migrate', {}).sim.digest()).toBe(done.digest);
 });
 
+// Up to 3.0.12, the tool changes values with a percent sign (#6690). The case itself expects nothing.
+test.each([
+  ['3.0.12', [{rule: 'migration-wrong-value', key: '/a'}]],
+  ['3.0.17', []],
+])('the migration of a case is checked: %s', async (release, expected) => {
+  const {failure, findings} = await runCase({release, flags: V2_FLAGS}, async ({cluster}) => {
+    const keys = v2Keys(cluster);
+    for (const key of ['/gone/x', '/ends/x', '/_hidden', '/deleted', '/%C3%A9']) await keys.put(key, 'é<');
+    await keys.put('/ends', '', {dir: true, ttl: 1, prevExist: true});
+    await keys.put('/empty', '', {dir: true});
+    await keys.delete('/deleted');
+    await cluster.member('m1').http('/v2/keys/gone?recursive=true', {method: 'DELETE'});
+    await keys.put('/a', 'user%name');
+    await cluster.sleep('3s');
+    for (const member of cluster.members) await member.stop();
+    await cluster.migrate();
+    for (const member of cluster.members) member.launch();
+    await cluster.healthy();
+  });
+  expect(failure).toBeUndefined();
+  expect(findings).toMatchObject(expected);
+});
+
 test.each(['2.0.13', '2.3.8', '3.4.45'])(
   'a new cluster of %s starts from a backup, and others join',
   async (release) => {

@@ -5,6 +5,7 @@ import {type Finding, finding} from '../../history/findings/finding.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {StoreState} from '../../history/run-record.ts';
 import type {RunEvidence} from '../run-evidence.ts';
+import {keysLeftBy} from './case-writes.ts';
 import type {V2Change} from './v2-history.ts';
 import {answeredCalls, changesIn, unresolvedCalls} from './v2-history.ts';
 
@@ -24,6 +25,9 @@ export function checkMigrations(
   });
 }
 
+/** The tool lists the keys, and no list has a name that begins with `_`. etcd: readKeys in migrate_command.go. */
+const isHidden = (key: string): boolean => key.includes('/_');
+
 function missingIn({kvs}: StoreState, {calls = []}: RunEvidence, atUs: number): Finding | undefined {
   const last = new Map<string, V2Change>();
   for (const change of answeredCalls(calls).flatMap(changesIn)) {
@@ -31,8 +35,8 @@ function missingIn({kvs}: StoreState, {calls = []}: RunEvidence, atUs: number): 
   }
   // A write without a response may have come later, and a time to live may have ended.
   const isOpen = unresolvedCalls(calls, ['V2/PUT', 'V2/POST', 'V2/DELETE']);
-  for (const {key, value, expires, index} of last.values()) {
-    if (value === undefined || expires || isOpen.has(key)) continue;
+  for (const {key, value, expires, index} of [...last.values(), ...keysLeftBy(calls)]) {
+    if (value === undefined || expires || isOpen.has(key) || isHidden(key)) continue;
     const found = kvs.find((kv) => kv.key === key)?.value;
     if (found === value) continue;
     const facts = {key, value, index, atUs};

@@ -7,6 +7,7 @@ import {LIMITS} from '../../base/limits.ts';
 import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
 import {curl, saveSnapshot} from '../../cluster/etcdctl/commands.ts';
 import {askV2} from '../../cluster/etcdctl/v2-commands.ts';
+import {recordV2Write} from '../../cluster/evidence/v2-writes.ts';
 import {missingClusterVersion, missingMembers, untilMet} from '../../cluster/members/expectations.ts';
 import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
 import type {ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
@@ -235,14 +236,20 @@ export class Driver {
       return this.traffic.push(setMode) - 1;
     },
     'set-traffic': ({id, mode}) => this.traffic[id]?.(mode),
-    http: ({member, path, method, body = '', user}) =>
-      this.operate(function* (env) {
+    http: ({member, path, method, body = '', user}) => {
+      const returned = recordV2Write(this.port.historyOf(member).recorder, member, {
+        method: method ?? 'GET',
+        target: path,
+      });
+      return this.operate(function* (env) {
         const answer =
           method === undefined && user === undefined
             ? yield* curl(env, member, path)
             : yield* askV2(env, member, {method: method ?? 'GET', target: path, body, user});
+        returned(answer);
         return answer ?? `${method ?? 'GET'} ${path}: ${member} does not answer`;
-      }),
+      });
+    },
     'find-leader': ({members, withinUs}) => {
       const changes = this.changesThrough(() => this.servingOf(members));
       return this.operate(function* (env) {
