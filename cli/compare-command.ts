@@ -1,11 +1,13 @@
 // cli/compare-command.ts: `etcdsim compare`: compares the simulated cluster with a real etcd, and prints the
 // differences as a table.
+
 import {InputError} from '../base/input-error.ts';
-import {Pool, threadsOfMachine, workerNamed} from '../campaign/pool.ts';
+import {threadsOfMachine} from '../campaign/pool.ts';
 import {type EtcdBinary, findEtcd} from '../cluster/real/etcd-binary.ts';
-import {type CompareOptions, type Comparison, compareSeed, type WrittenCase} from '../fidelity/compare/compare.ts';
+import {type Comparison, compareSeed, type WrittenCase} from '../fidelity/compare/compare.ts';
 import {type Difference, show, showOp} from '../fidelity/compare/difference.ts';
 import {RULES, rulesLines} from '../fidelity/compare/rules.ts';
+import {type CompareJob, equalAmong} from '../fidelity/compare-seeds.ts';
 import type {Setting} from '../fidelity/generator/settings.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {checkRelease} from '../server-core/release/released.ts';
@@ -74,7 +76,7 @@ export async function compareCommand(given: CompareGiven): Promise<number> {
   );
   const note = oneSeedNote(given.seeds);
   if (note !== undefined && !given.json) console.log(note);
-  const equal = threadCount > 1 && jobs.length > 1 ? await equalAmong(jobs, threadCount) : undefined;
+  const equal = threadCount > 1 && jobs.length > 1 ? await comparedAtOnce(jobs, threadCount) : undefined;
   const comparisons: Comparison[] = [];
   for (const job of jobs) {
     const comparison = equal?.get(job.seed) ?? (await comparedAlone(job));
@@ -87,29 +89,9 @@ export async function compareCommand(given: CompareGiven): Promise<number> {
   return isEqual ? EXIT_OK : EXIT_VIOLATION;
 }
 
-/** What a process needs for one sequence. */
-export type CompareJob = Omit<CompareOptions, 'progress'>;
-
-/**
- * Compares several sequences at once, and returns those without a difference, by seed. Real members under load can miss a timeout, so all others must be
- * compared again, alone.
- */
-async function equalAmong(jobs: readonly CompareJob[], threadCount: number): Promise<Map<number, Comparison>> {
-  const program = workerNamed('compare-worker', import.meta.url);
-  const pool = new Pool<CompareJob, Comparison>({program, threadCount, needsProcess: () => true});
+function comparedAtOnce(jobs: readonly CompareJob[], threadCount: number): Promise<Map<number, Comparison>> {
   const progress = new Progress(jobs.length);
-  const equal = new Map<number, Comparison>();
-  try {
-    const quick = jobs.map((job) => ({...job, shrink: false}));
-    for await (const {input, output} of pool.inOrder(quick, undefined, () => undefined)) {
-      if (output?.differences.length === 0) equal.set(input.seed, output);
-      progress.add(!equal.has(input.seed));
-    }
-  } finally {
-    progress.stop();
-    await pool.close();
-  }
-  return equal;
+  return equalAmong(jobs, threadCount, progress).finally(() => progress.stop());
 }
 
 async function comparedAlone(job: CompareJob): Promise<Comparison> {

@@ -4,7 +4,7 @@ import {expect, test} from 'vitest';
 import {prepareCells} from '../fidelity/disk/cells.ts';
 import {runChecks} from '../fidelity/disk/checks.ts';
 import {diskFaultPage} from '../fidelity/disk/faults-page.ts';
-import {runRow} from './disk-faults.ts';
+import {runRow} from '../fidelity/disk-rows.ts';
 
 const release = '3.5.16';
 const prepared = prepareCells(release);

@@ -1,11 +1,11 @@
 // cli/known-bugs-cause.ts: `etcdsim known-bugs cause run.json`: which known bug made a run fail.
 import {InputError} from '../base/input-error.ts';
+import {knownBug} from '../campaign/shipped-cases.ts';
 import {readText} from '../cluster/files/files.ts';
 import {knownCauseOf} from '../explain/known-cause.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {counted} from '../reports/format.ts';
 import {EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
-import {knownBug} from './known-bugs-cases.ts';
 import {repeatAndTell} from './repeat.ts';
 
 /** Runs the command: 0 if a known bug explains the failure, 1 if none does, 3 if the failure is not found again. */

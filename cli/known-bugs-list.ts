@@ -1,11 +1,12 @@
 // cli/known-bugs-list.ts: `etcdsim known-bugs` and `etcdsim known-bugs show <id>`: lists the known bugs of etcd, and explains them.
+
+import {bugId, caseOf, knownBug, reportWithCase} from '../campaign/shipped-cases.ts';
 import {releaseNamed, releasesIn} from '../library/case/release-range.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../scenarios/known-bugs/known-bug.ts';
 import {bugFields} from './compat/known-bug-fields.ts';
 import {EXIT_OK} from './exit-code.ts';
-import {bugId, caseOf, knownBug} from './known-bugs-cases.ts';
-import {reportWithCase, showReport} from './known-bugs-report.ts';
+import {showReport} from './known-bugs-report.ts';
 import {programName} from './program-name.ts';
 
 const LINE_WIDTH = 100;

@@ -2,11 +2,11 @@
 import {writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {InputError} from '../base/input-error.ts';
+import {casesOf} from '../campaign/shipped-cases.ts';
+import {trackRecordPage} from '../campaign/track-record.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {bisectCases, exitCodeOfBisect} from './case-command.ts';
 import {verifyWithSeeds} from './compat/verify-seeds.ts';
-import {casesOf} from './known-bugs-cases.ts';
-import {trackRecordPage} from './known-bugs-track-record.ts';
 import {parseSeeds} from './values.ts';
 
 /** Options as typed by the user. */

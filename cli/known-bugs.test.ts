@@ -4,13 +4,13 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterEach, expect, test, vi} from 'vitest';
 import {InputError} from '../base/input-error.ts';
+import {caseOf} from '../campaign/shipped-cases.ts';
+import {trackRecordPage} from '../campaign/track-record.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import {runCaseFile} from '../library/case/run-file.ts';
-import {caseOf} from './known-bugs-cases.ts';
 import {knownBugsCauseCommand} from './known-bugs-cause.ts';
 import {knownBugsFindCommand} from './known-bugs-find.ts';
 import {knownBugsCommand, knownBugsShowCommand} from './known-bugs-list.ts';
-import {trackRecordPage} from './known-bugs-track-record.ts';
 import {knownBugsVerifyCommand} from './known-bugs-verify.ts';
 
 /** Plans and cases take it from the record. */

@@ -14,6 +14,7 @@ import {
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
+import {reportableOverrides, writeRobustnessReport} from '../campaign/robustness-write.ts';
 import {checkRobustnessReport} from '../etcd-files/robustness-check.ts';
 import {readWal} from '../etcd-files/robustness-log.ts';
 import {readJsonDocuments} from '../history/readers/json-documents.ts';
@@ -22,7 +23,6 @@ import {runCaseFile} from '../library/case/run-file.ts';
 import type {PlanOverride} from '../scenarios/overrides.ts';
 import {runScenario} from '../scenarios/run-scenario.ts';
 import {LAGGING_FOLLOWERS} from '../scenarios/testing/plans.ts';
-import {reportableOverrides, writeRobustnessReport} from './robustness-write.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-robustness-'));
 afterAll(() => rmSync(folder, {recursive: true}));

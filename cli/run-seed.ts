@@ -7,7 +7,10 @@ import {titleOf} from '../campaign/causes/causes.ts';
 import type {Job, JobResult} from '../campaign/job.ts';
 import type {SavedRun} from '../campaign/result-store.ts';
 import {ResultStore} from '../campaign/result-store.ts';
+import {writeRobustnessReport} from '../campaign/robustness-write.ts';
 import {runFolder} from '../campaign/run-folder.ts';
+import type {ExplainedRun} from '../campaign/save-explanation.ts';
+import {explainAndSave, obstacleToExplain} from '../campaign/save-explanation.ts';
 import type {Stopper} from '../campaign/stopper.ts';
 import {failedRunIn} from '../explain/failure.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
@@ -15,13 +18,11 @@ import {isCasePlan} from '../library/case/record.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {exitCodeOf} from './exit-code.ts';
-import type {ExplainedRun} from './explain.ts';
-import {explainAndSave, obstacleToExplain} from './explain.ts';
+import {explainOutput} from './explain.ts';
 import {runLines, stopLine} from './print-run.ts';
 import {programName} from './program-name.ts';
 import {differenceLines, printTrace} from './replay-command.ts';
 import {reproduceLine} from './reproduce.ts';
-import {writeRobustnessReport} from './robustness-write.ts';
 import {DEFAULT_OUT, saveJunit} from './save.ts';
 
 /** Options of `run` that concern the output. */
@@ -105,7 +106,7 @@ async function explanationOf(result: JobResult, out: string): Promise<ExplainedR
   // The author of a case reads its own message first, and may explain it later.
   if (isCasePlan(record.plan) || obstacleToExplain(record) !== undefined) return undefined;
   const run = failedRunIn(record, parseRecordedPlan(record.plan, 'the plan of this run'));
-  return run && explainAndSave(run, () => ({wanted: runFolder(out, result)}));
+  return run && explainAndSave(run, () => ({wanted: runFolder(out, result)}), explainOutput());
 }
 
 /** The document of --json for a run that has no record: it was stopped, it threw an exception, or its record is too large. */

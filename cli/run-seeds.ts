@@ -1,8 +1,18 @@
 // cli/run-seeds.ts: `etcdsim run` with many seeds: a campaign. Results are saved while it runs; at the end, also after Ctrl-C, SIGTERM or
 // a limit, come the table, the page and the JUnit file.
+
 import type {AcceptedFailures} from '../campaign/accepted-failures.ts';
 import type {CampaignOutcome} from '../campaign/campaign.ts';
 import {runCampaign} from '../campaign/campaign.ts';
+import {
+  causeDocuments,
+  causeMessages,
+  causeNames,
+  explainCampaign,
+  explainedGroups,
+  explanations,
+} from '../campaign/causes/explain-causes.ts';
+import {cpuSeconds} from '../campaign/cpu-time.ts';
 import type {Growth} from '../campaign/guide.ts';
 import {GUIDE_AHEAD, Guide} from '../campaign/guide.ts';
 import type {Job} from '../campaign/job.ts';
@@ -11,17 +21,9 @@ import type {Stopper} from '../campaign/stopper.ts';
 import type {CauseOf, FailedSeed, LinesOf} from '../campaign/summary.ts';
 import {SCENARIOS} from '../scenarios/catalog.ts';
 import type {Search} from './compat/known-bug-fields.ts';
-import {cpuSeconds} from './cpu-time.ts';
 import {exitCodeOf} from './exit-code.ts';
-import {
-  causeDocuments,
-  causeLines,
-  causeMessages,
-  causeNames,
-  explainCampaign,
-  explainedGroups,
-  explanations,
-} from './explain-campaign.ts';
+import {explainOutput} from './explain.ts';
+import {causeLines} from './explain-campaign.ts';
 import {campaignLines} from './print-run.ts';
 import {programName} from './program-name.ts';
 import {Progress} from './progress.ts';
@@ -109,7 +111,7 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
   };
   // The search for causes takes a while. If etcdsim is killed during it, the results exist already.
   let page = await save();
-  const causes = isExplained ? await explainCampaign(campaign) : [];
+  const causes = isExplained ? await explainCampaign(campaign, explainOutput()) : [];
   const causeOf = causeNames(causes);
   const linesOf = explanations(causes);
   if (causes.length > 0)

@@ -1,6 +1,7 @@
 // cli/compat/real-command.ts: `etcdsim real …`: the comparison of `run … --compare`, with the options and the JSON document of etcdsim 0.1.
 import {randomInt} from 'node:crypto';
 import {InputError} from '../../base/input-error.ts';
+import {readPlan} from '../../campaign/plan-file.ts';
 import {joiningNames} from '../../cluster/steps/steps.ts';
 import type {BothWorlds, WorldRun} from '../../fidelity/compare-worlds.ts';
 import {comparisonOf, runInBothWorlds} from '../../fidelity/compare-worlds.ts';
@@ -8,7 +9,6 @@ import type {Plan} from '../../scenarios/plan.ts';
 import {initialNames, releasesOf} from '../../scenarios/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {comparisonLines, exitCodeOfComparison} from '../compare-run.ts';
-import {readPlan} from '../plan-file.ts';
 import {parseBinary, parseSeed} from '../values.ts';
 import type {Direction} from './real-plans.ts';
 import {rollingPlan, withKillsAsSteps} from './real-plans.ts';

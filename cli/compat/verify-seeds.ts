@@ -2,6 +2,10 @@
 // releases would take hours.
 
 import {must} from '../../base/assert.ts';
+import type {BisectResult} from '../../campaign/bisect-cases.ts';
+import {bisectPool} from '../../campaign/bisect-cases.ts';
+import type {BisectJob} from '../../campaign/bisect-worker.ts';
+import {caseOf, knownBug} from '../../campaign/shipped-cases.ts';
 import type {Case} from '../../library/api/case.ts';
 import type {BisectRow} from '../../library/case/bisect.ts';
 import {isAsExpected} from '../../library/case/bisect.ts';
@@ -9,11 +13,8 @@ import {releasesFor, whyNotSimulated} from '../../library/case/define-case.ts';
 import {releasesIn} from '../../library/case/release-range.ts';
 import {namedCase} from '../../library/case/run-file.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import type {BisectJob} from '../bisect-worker.ts';
-import type {BisectGiven, BisectResult} from '../case-command.ts';
-import {bisectPool} from '../case-command.ts';
+import type {BisectGiven} from '../case-command.ts';
 import {parseJobs} from '../jobs.ts';
-import {caseOf, knownBug} from '../known-bugs-cases.ts';
 import type {SeedRange} from '../values.ts';
 
 type BisectPool = ReturnType<typeof bisectPool>;

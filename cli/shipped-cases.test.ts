@@ -4,12 +4,11 @@ import {readFileSync} from 'node:fs';
 import {basename} from 'node:path';
 import {expect, test} from 'vitest';
 import {must} from '../base/assert.ts';
+import {bugId, caseOf, newestAffected, reportWithCase, withShippedCases} from '../campaign/shipped-cases.ts';
 import {releasesFor} from '../library/case/define-case.ts';
 import {loadCases} from '../library/case/load-case.ts';
 import {describeReleases, releasesIn} from '../library/case/release-range.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
-import {bugId, caseOf, newestAffected, withShippedCases} from './known-bugs-cases.ts';
-import {reportWithCase} from './known-bugs-report.ts';
 
 const SHOWN = [...KNOWN_BUGS].flatMap(([id, bug]) => (bug.case === undefined ? [] : [[id, bug] as const]));
 

@@ -1,10 +1,10 @@
-// cli/disk-worker.ts: a thread or process that runs rows of the table of disk-faults.ts.
+// fidelity/disk-worker.ts: a thread or process that runs rows of the table of disk-rows.ts.
 import {serve} from '../campaign/serve.ts';
-import type {Prepared} from '../fidelity/disk/cells.ts';
-import {prepareCells} from '../fidelity/disk/cells.ts';
-import {RealDisk} from '../fidelity/disk/real-member.ts';
-import type {DiskJob} from './disk-faults.ts';
-import {runRow} from './disk-faults.ts';
+import type {Prepared} from './disk/cells.ts';
+import {prepareCells} from './disk/cells.ts';
+import {RealDisk} from './disk/real-member.ts';
+import type {DiskJob} from './disk-rows.ts';
+import {runRow} from './disk-rows.ts';
 
 /** All rows are of one release. */
 let prepared: Prepared | undefined;

@@ -1,9 +1,8 @@
-// cli/explain-case.ts: explains the failed run of a case for `explain`: writes a small case file, its run, and the page of the failure.
+// campaign/explain-case.ts: explains the failed run of a case for `explain`: writes a small case file, its run, and the page of the failure.
 
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
-import {withCommit} from '../campaign/code-commit.ts';
 import {writeText} from '../cluster/files/files.ts';
 import {findPlant} from '../cluster/plants.ts';
 import {caseStory} from '../explain/case-story.ts';
@@ -15,13 +14,13 @@ import {shrinkCode} from '../library/case/shrink-code.ts';
 import type {ShrinkLimits} from '../library/case/shrink-journal.ts';
 import type {SmallCase} from '../library/case/small-case.ts';
 import {smallCaseOf} from '../library/case/small-case.ts';
-import {replayLine, shellWord} from '../reports/reproduce.ts';
+import {replayLine, reproduceLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story.ts';
 import {renderStoryPage} from '../reports/story-page.ts';
 import {shrinkText, storyLines} from '../reports/story-text.ts';
+import {withCommit} from './code-commit.ts';
 import {cpuSeconds} from './cpu-time.ts';
-import {programName} from './program-name.ts';
-import {reproduceLine} from './reproduce.ts';
+import type {UserOutput} from './user-output.ts';
 
 const TRIES_MAX = 300;
 /** CPU time since the start, after which: only the seeds that a proof needs are run; the cause is no longer confirmed; the case gets no smaller. */
@@ -38,12 +37,12 @@ export async function explainCase(
   record: RunRecord,
   path: string,
   folder: string,
-  onProgress: (text: string) => void,
+  {program, progress}: UserOutput,
 ): Promise<{readonly story: Story; readonly lines: readonly string[]} | undefined> {
   const startedAt = cpuSeconds();
   const hasTime = () => cpuSeconds() - startedAt < CAUSE_SECONDS_MAX;
   const wantsMore = (seeds: number) => seeds < SEEDS && cpuSeconds() - startedAt < ALL_SEEDS_SECONDS_MAX;
-  onProgress('looking for the cause');
+  progress.show('looking for the cause');
   // A record from another machine has no code, but its journal can be made smaller.
   const source = record.scenario.replace(/#\d+$/, '');
   const missingFile = existsSync(source) ? undefined : source;
@@ -54,7 +53,7 @@ export async function explainCase(
     msMax: (startedAt + SHRINK_SECONDS_MAX - cpuSeconds()) * 1_000,
     now: () => cpuSeconds() * 1_000,
     causes: known?.ids ?? [],
-    onTry: (tries) => onProgress(shrinkText(tries, TRIES_MAX)),
+    onTry: (tries) => progress.show(shrinkText(tries, TRIES_MAX)),
   });
   const file = join(folder, SMALL_CASE);
   if (typeof small !== 'string' && small.file.text !== undefined) writeText(file, small.file.text);
@@ -63,8 +62,7 @@ export async function explainCase(
     typeof small === 'string' ? record : isVerified ? await smallRunOf(file, record) : withCommit(small.record);
   const runPath = join(folder, 'small.json');
   writeText(runPath, encodeRunRecord(run));
-  const {scenario, seed, plant, overrides = []} = record;
-  const command = reproduceLine({scenario, seed}, {plant, overrides});
+  const command = reproduceLine(record, program);
   const trials = typeof small === 'string' ? 0 : small.tries;
   const isMinimal = typeof small !== 'string' && !small.isEarly;
   const story = caseStory({
@@ -79,10 +77,10 @@ export async function explainCase(
   });
   if (story === undefined) return undefined;
   const page = join(folder, 'index.html');
-  const replay = replayLine({program: programName(), record: runPath});
+  const replay = replayLine({program, record: runPath});
   const places = isVerified ? [{label: 'small case', href: SMALL_CASE}] : [];
   writeText(page, await renderStoryPage(story, {replay, places, trace: `${replay} --trace`}));
-  const reproduce = isVerified ? `${programName()} run ${shellWord(file)}` : replay;
+  const reproduce = isVerified ? `${program} run ${shellWord(file)}` : replay;
   return {story, lines: [...storyLines(story, {page, reproduce}), ...noteOn(small, file)]};
 }
 

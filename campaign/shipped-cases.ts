@@ -1,9 +1,11 @@
-// cli/known-bugs-cases.ts: known bugs and the cases that come with etcdsim, by the id or number that a user types.
+// campaign/shipped-cases.ts: known bugs and the cases that come with etcdsim, by the id or number that a user types.
+
 import {existsSync, readdirSync, readFileSync} from 'node:fs';
 import {join, relative} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {must} from '../base/assert.ts';
 import {InputError} from '../base/input-error.ts';
+import {loadCases} from '../library/case/load-case.ts';
 import {releasesIn} from '../library/case/release-range.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../scenarios/known-bugs/known-bug.ts';
@@ -50,7 +52,7 @@ export function knownBug(id: string): KnownBug {
 }
 
 /** The paths of the cases of a report that has no entry among the known bugs; none if it has one. */
-export function casesWithoutEntry(text: string): string[] {
+function casesWithoutEntry(text: string): string[] {
   return idsOf(text).length === 0 ? filesNumbered(text).map(pathOf) : [];
 }
 
@@ -80,4 +82,27 @@ export function withShippedCases(names: readonly string[]): string[] {
 /** The newest release that has the bug. */
 export function newestAffected(id: string): string {
   return must(releasesIn(knownBug(id).releases, id).at(-1), 'no release has the bug', {id});
+}
+
+/** A public report that has a case, but no entry among the known bugs. With the names of the fields of a known bug. */
+export interface ReportWithCase {
+  readonly id: string;
+  readonly title: string;
+  /** Where the case fails; '' if nowhere. */
+  readonly releases: string;
+  readonly path: string;
+}
+
+/** Undefined if the text names a known bug, or nothing. */
+export async function reportWithCase(text: string): Promise<ReportWithCase | undefined> {
+  const [path] = casesWithoutEntry(text);
+  const [one] = path === undefined ? [] : await loadCases(path);
+  if (path === undefined || one === undefined) return undefined;
+  return {id: text.replace('#', ''), title: one.title, releases: one.options.brokenIn ?? '', path};
+}
+
+/** The newest release in which the case fails, as an option of `run`. */
+export function newestFailing({id, releases}: ReportWithCase): {readonly release?: string} {
+  const release = releases === '' ? undefined : releasesIn(releases, id).at(-1);
+  return release === undefined ? {} : {release};
 }

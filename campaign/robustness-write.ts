@@ -1,9 +1,8 @@
-// cli/robustness-write.ts: `etcdsim run … --robustness-report DIR`: writes a run as a report of etcd's robustness tests, which etcd's own checker
+// campaign/robustness-write.ts: `etcdsim run … --robustness-report DIR`: writes a run as a report of etcd's robustness tests, which etcd's own checker
 // can judge: what clients requested and received, and the WAL files of the members. A record has no files, so the run is replayed.
 import {must} from '../base/assert.ts';
 import {DEFAULTS} from '../base/defaults.ts';
 import {InputError} from '../base/input-error.ts';
-import type {Job} from '../campaign/job.ts';
 import type {FileData} from '../env/file-image.ts';
 import {DATA_DIR, memberFiles, writeDataFiles} from '../etcd-files/data-dir-files.ts';
 import {readLogs, readWal} from '../etcd-files/robustness-log.ts';
@@ -19,6 +18,7 @@ import {runPlan} from '../scenarios/run-plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {isSince} from '../server-core/release/release.ts';
 import type {World} from '../sim/world.ts';
+import type {Job} from './job.ts';
 
 /**
  * Settings that a drawn plan needs for a report: clients send only writes that etcd's checker has a model for, and members keep their whole

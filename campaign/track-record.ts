@@ -1,8 +1,8 @@
-// cli/known-bugs-track-record.ts: the text of docs/track-record.md: in which releases the case of each known bug fails, and how.
+// campaign/track-record.ts: the text of docs/track-record.md: in which releases the case of each known bug fails, and how.
 import {basename} from 'node:path';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {describeReleases} from '../library/case/release-range.ts';
-import type {BisectResult} from './case-command.ts';
+import type {BisectResult} from './bisect-cases.ts';
 
 /** The page for a complete verification. */
 export function trackRecordPage(results: readonly BisectResult[]): string {

@@ -1,4 +1,4 @@
-// cli/cpu-time.ts: the CPU time that limits are compared with. On a busy machine the real time says little.
+// campaign/cpu-time.ts: the CPU time that limits are compared with. On a busy machine the real time says little.
 
 /** CPU time of all threads since the process began, in seconds. */
 export function cpuSeconds(): number {

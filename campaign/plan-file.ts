@@ -1,4 +1,4 @@
-// cli/plan-file.ts: files that `etcdsim run` takes and that are no cases: plans, and run records.
+// campaign/plan-file.ts: files that `etcdsim run` takes and that are no cases: plans, and run records.
 import {basename, extname} from 'node:path';
 import {parseJson} from '../base/parse-json.ts';
 import {parseYaml} from '../base/parse-yaml.ts';

@@ -1,10 +1,10 @@
-// cli/bisect-worker.ts: a thread that runs cases for `bisect` and `known-bugs verify`, each on one release.
+// campaign/bisect-worker.ts: a thread that runs cases for `bisect` and `known-bugs verify`, each on one release.
 import {must} from '../base/assert.ts';
-import {serve} from '../campaign/serve.ts';
 import type {Case} from '../library/api/case.ts';
 import type {BisectRow} from '../library/case/bisect.ts';
 import {bisect} from '../library/case/bisect.ts';
 import {loadCases} from '../library/case/load-case.ts';
+import {serve} from './serve.ts';
 
 /** A case of a file, by its place there, and a release. */
 export interface BisectJob {

@@ -1,0 +1,68 @@
+// campaign/bisect-cases.ts: runs the cases of files on every release, several at once.
+
+import {must} from '../base/assert.ts';
+import type {Case} from '../library/api/case.ts';
+import type {BisectRow} from '../library/case/bisect.ts';
+import {joinRows} from '../library/case/bisect.ts';
+import {releasesFor} from '../library/case/define-case.ts';
+import {loadCases} from '../library/case/load-case.ts';
+import type {BisectJob} from './bisect-worker.ts';
+import {Pool, workerNamed} from './pool.ts';
+import type {JobCounter} from './user-output.ts';
+
+/** In which releases a case fails. */
+export interface BisectResult {
+  readonly title: string;
+  /** Its file. */
+  readonly path: string;
+  readonly rows: readonly BisectRow[];
+}
+
+/** Threads that run one case on one release each. */
+export const bisectPool = (threadCount: number): Pool<BisectJob, BisectRow[]> =>
+  new Pool({program: workerNamed('bisect-worker', import.meta.url), threadCount});
+
+/** Most runs of cases take milliseconds, and their rows are small. */
+const AHEAD_PER_THREAD = 64;
+
+interface CaseToBisect {
+  readonly one: Case;
+  /** Its file, and its place there. */
+  readonly path: string;
+  readonly index: number;
+  readonly releases: readonly string[];
+}
+
+/** `range`: only these releases. Throws InputError. */
+export async function casesToBisect(paths: readonly string[], range: string | undefined): Promise<CaseToBisect[]> {
+  const loaded = await Promise.all(
+    paths.map(async (path) =>
+      (await loadCases(path)).map((one, index) => ({path, one, index, releases: releasesFor(one, range)})),
+    ),
+  );
+  return loaded.flat();
+}
+
+/** The cases in their order, each as soon as it has run on all its releases. */
+export async function* bisectEach(
+  cases: readonly CaseToBisect[],
+  threadCount: number,
+  progress: JobCounter,
+): AsyncGenerator<CaseToBisect & {readonly rows: readonly BisectRow[]}> {
+  const jobs = cases.flatMap(({path, index, releases}) => releases.map((release) => ({path, index, release})));
+  const pool = bisectPool(threadCount);
+  try {
+    const outputs = pool.inOrder(jobs, threadCount * AHEAD_PER_THREAD);
+    for (const next of cases) {
+      const single: BisectRow[] = [];
+      for (const _ of next.releases) {
+        const {output} = must((await outputs.next()).value ?? undefined, 'an output for each job');
+        single.push(...output);
+        progress.add(output.some(({outcome}) => outcome.verdict !== 'ok'));
+      }
+      yield {...next, rows: joinRows(single)};
+    }
+  } finally {
+    await pool.close();
+  }
+}
