@@ -41,7 +41,10 @@ test('an exception in the simulator is the verdict error, with the stack trace',
   const {verdict, findings} = await runJob(job);
   const stack = expect.stringContaining('job.long.test.ts');
   const message = 'TypeError: x is not a function';
-  expect([verdict, findings]).toEqual(['error', [{check: 'simulator', kind: 'error', message, stack}]]);
+  expect([verdict, findings]).toEqual([
+    'error',
+    [{check: 'simulator', kind: 'error', rule: 'simulator-failed', message, stack}],
+  ]);
 });
 
 test('input that does not fit the plan of this seed is no result', async () => {

@@ -7,7 +7,7 @@ import {LIMITS, limitText} from '../base/limits.ts';
 import {idleFaults} from '../cluster/faults/idle-faults.ts';
 import {findPlant} from '../cluster/plants.ts';
 import type {Availability} from '../history/availability.ts';
-import type {Finding} from '../history/findings/finding.ts';
+import {type Finding, finding} from '../history/findings/finding.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
 import type {VerdictKind} from '../history/verdict.ts';
@@ -172,15 +172,14 @@ async function runOnceOrTwice(job: Job): Promise<{readonly run: RunRecord; reado
   const run = job.repeated === undefined ? made : withRepeated(made, job.repeated);
   const otherDigest = job.twice ? (await runOnce(job)).digest : run.digest;
   if (otherDigest === run.digest) return {run};
-  const message = `two runs of this seed differ: digests ${run.digest} and ${otherDigest}`;
-  const findings: Finding[] = [...run.findings, {check: 'determinism', kind: 'error', message}];
+  const findings = [...run.findings, finding('runs-differ', {digest: run.digest, otherDigest})];
   return {run: {...run, findings, verdict: verdictOf(findings)}, otherDigest};
 }
 
 function failureOf(error: unknown): Finding {
-  const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+  const thrown = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   const stack = error instanceof Error ? error.stack : undefined;
-  return {check: 'simulator', kind: 'error', message, ...(stack === undefined ? {} : {stack})};
+  return finding('simulator-failed', {thrown, stack});
 }
 
 /** The run with its folder. If none can be made, the store reports that. */

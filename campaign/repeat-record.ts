@@ -1,10 +1,12 @@
 // campaign/repeat-record.ts: repeats a recorded run and compares it with its record, for every command that needs more than the record has.
 // Guarantee: a recorded failure never becomes `ok`. If it does not recur, other seeds are tried, and without success the verdict is `unknown`.
+
 import {existsSync} from 'node:fs';
 import {InputError} from '../base/input-error.ts';
 import {findPlant} from '../cluster/plants.ts';
 import {findingLike} from '../explain/failure.ts';
-import type {Finding} from '../history/findings/finding.ts';
+import {type Finding, finding} from '../history/findings/finding.ts';
+import {describeAbsence, describeNotFound} from '../history/findings/rules/end-of-run.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
 import {verdictOf} from '../history/verdict.ts';
 import {isCasePlan, readCasePlan} from '../library/case/record.ts';
@@ -12,7 +14,6 @@ import type {ReplayOptions} from '../library/case/replay.ts';
 import {replayCase} from '../library/case/replay.ts';
 import {runCaseAgain} from '../library/case/run-file.ts';
 import {runInputsAgain} from '../library/case/small-case.ts';
-import {counted} from '../reports/format.ts';
 import {binariesIn, ETCD_BINARY, PLAN_FILE} from '../scenarios/overrides.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import type {RunOptions, RunOutcome} from '../scenarios/run-plan.ts';
@@ -155,7 +156,7 @@ async function fromFile(recorded: RunRecord): Promise<RunRecord | undefined> {
 const unjudged = (record: RunRecord): RunRecord => ({
   ...record,
   verdict: 'unknown',
-  findings: [{check: CHECK, kind: 'unknown', message: 'the recorded inputs cannot be judged without their case'}],
+  findings: [finding('inputs-without-case', {})],
 });
 
 interface Searched {
@@ -220,27 +221,20 @@ function repetitionOf(recorded: RunRecord, run: RunRecord, {note, ...outcome}: O
 }
 
 function failureText(recordedSeed: number, seed: number, {failure, seedsTried}: Outcome): string | undefined {
-  const others = seedsTried === 0 ? '' : ` or ${counted(seedsTried, 'other seed')}`;
-  const absent = `The recorded failure does not recur with seed ${recordedSeed}`;
   if (failure === undefined) return undefined;
   return {
     recurs: `Seed ${seed} still has the recorded failure.`,
-    found: `${absent}, but seed ${seed} has it: violation. What follows is the run of seed ${seed}.`,
-    other: `${absent}${others}, but seed ${seed} fails in another way: violation. What follows is the run of seed ${seed}.`,
-    'not-found': `${absent}${others}: unknown. This does not show that it is fixed.`,
+    found: `${describeAbsence({recordedSeed, seedsTried: 0})}, but seed ${seed} has it: violation. What follows is the run of seed ${seed}.`,
+    other: `${describeAbsence({recordedSeed, seedsTried})}, but seed ${seed} fails in another way: violation. What follows is the run of seed ${seed}.`,
+    'not-found': describeNotFound({recordedSeed, seedsTried}),
   }[failure];
 }
 
-/** The check of what a repetition cannot show. */
-const CHECK = 'recorded-failure';
-
 /** The run with what its repetition has shown: a failure that was not found, or that the simulation is not deterministic. */
 export function withRepeated(run: RunRecord, repeated: Repeated): RunRecord {
-  const {reason, failure, recordedSeed, recordedDigest} = repeated;
+  const {reason, failure} = repeated;
   const findings = [...run.findings];
-  if (reason === 'not-deterministic')
-    findings.push({check: 'determinism', kind: 'error', message: `the record has digest ${recordedDigest}`});
-  if (failure === 'not-found')
-    findings.push({check: CHECK, kind: 'unknown', message: failureText(recordedSeed, run.seed, repeated) ?? ''});
+  if (reason === 'not-deterministic') findings.push(finding('run-differs-from-record', repeated));
+  if (failure === 'not-found') findings.push(finding('recorded-failure-not-found', repeated));
   return {...run, findings, verdict: reason === 'not-deterministic' ? 'error' : verdictOf(findings), repeated};
 }

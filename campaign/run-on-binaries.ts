@@ -1,6 +1,8 @@
 // campaign/run-on-binaries.ts: runs a plan on real etcd binaries in real time: the phases, clients, faults and checks of a simulated run.
+
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../base/input-error.ts';
+import type {Phases} from '../cluster/end/phases.ts';
 import {withKeyFile} from '../cluster/real/key-file.ts';
 import {RealCluster} from '../cluster/real/real-cluster.ts';
 import type {Plan} from '../scenarios/plan.ts';
@@ -11,8 +13,6 @@ import {recordOf} from '../scenarios/run-plan.ts';
 
 /** How often a run looks for findings. */
 const LOOK_EVERY_MS = 5;
-/** What reading the stores of the members may take. */
-const END_MS_MAX = 30_000;
 /** Real runs are never equal. */
 const NO_DIGEST = '0000000000000000';
 
@@ -51,12 +51,9 @@ async function runIn(
   const port = await RealCluster.open(etcd, {seed: origin.seed, directory});
   try {
     const run = new Run(plan, port, origin.comparison);
-    await playReal(run, port);
-    const end = port.endOfRun(run.liveness.isIdle());
-    const deadlineMs = performance.now() + END_MS_MAX;
-    while (!end.ready() && performance.now() < deadlineMs) await sleepMs(LOOK_EVERY_MS);
+    await playReal(run.phases(), port, () => !run.hasFinding());
+    await playReal(run.end.read(), port, () => true);
     const record = recordOf(run, plan, origin, {
-      end: end.ready() ? end.take() : {},
       isWhole: true,
       eventCount: 0,
       marks: Object.fromEntries(port.marks),
@@ -69,12 +66,11 @@ async function runIn(
 }
 
 /** Lets real time pass up to the times that the phases want. */
-async function playReal(run: Run, port: RealCluster): Promise<void> {
-  const phases = run.phases();
-  for (let next = phases.next(); next.done !== true; ) {
-    while (port.nowUs() < next.value && !run.hasFinding()) {
-      await sleepMs(Math.max(0, Math.min(LOOK_EVERY_MS, (next.value - port.nowUs()) / 1000)));
+async function playReal(phases: Phases, port: RealCluster, mayContinue: () => boolean): Promise<void> {
+  for (let next = phases.next(); next.done !== true; next = phases.next(mayContinue())) {
+    const {untilUs} = next.value;
+    while (port.nowUs() < untilUs && mayContinue()) {
+      await sleepMs(Math.max(0, Math.min(LOOK_EVERY_MS, (untilUs - port.nowUs()) / 1000)));
     }
-    next = phases.next(!run.hasFinding());
   }
 }

@@ -110,6 +110,8 @@ export interface SimulatedMachines {
   machine(member: string): Machine;
   /** The running server; undefined while it is down or still reads its files. */
   server(member: string): EtcdServer | undefined;
+  /** False: its files belong to another cluster, or to the one before a restore. */
+  isCurrent(member: string): boolean;
   /** From now on, the data that this member has may differ from that of the others. */
   excuseData(member: string): void;
   /** Changes what https://discovery.etcd.io does. */

@@ -10,7 +10,7 @@ import {SimulatedEtcd} from '../cluster/simulated/simulated-etcd.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber} from '../env/fiber.ts';
 import {sleepUs} from '../env/fiber.ts';
-import type {Finding} from '../history/findings/finding.ts';
+import {type Finding, finding} from '../history/findings/finding.ts';
 import {Client} from '../server-core/client/client.ts';
 import type {DiscoveryOptions} from '../server-core/discovery/discovery.ts';
 import {putRequest} from '../server-core/etcdserverpb/types.ts';
@@ -81,8 +81,7 @@ export function startProxy(port: SimulatedCluster, plan: Plan): () => Finding[] 
   startIfFull();
   return () => {
     if (port.nowUs() < dueUs || (proxy.isServing && proxy.running === undefined)) return [];
-    const message = `${PROXY} has started with the discovery token of a full cluster, but has not become a proxy`;
-    return [{check: 'cluster-life', kind: 'violation', message, atUs: dueUs}];
+    return [finding('no-proxy-fallback', {member: PROXY, atUs: dueUs})];
   };
 }
 

@@ -1,6 +1,8 @@
 // Without progress a run is a violation, unless etcd documents the errors and had a reason for them. Next to each excused plan stands one in
 // which clients receive the same errors without a reason.
+
 import {describe, expect, test} from 'vitest';
+import {notIdle} from '../cluster/end/run-end.ts';
 import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
 import type {Step} from '../cluster/steps/steps.ts';
 import type {Finding} from '../history/findings/finding.ts';
@@ -128,7 +130,7 @@ test.each([
 ])('%s if real members waited for a computer: %s', (kind, slowness) => {
   const port = Object.assign(new SimulatedCluster({seed: 1}), {slowness});
   const {liveness} = new Run(planOf('healthy', {seed: 1}), port);
-  expect([liveness.standstill(30_000_000).kind, liveness.notIdle(45_000_000).kind]).toEqual([kind, kind]);
+  expect([liveness.standstill(30_000_000).kind, notIdle(port, 45_000_000).kind]).toEqual([kind, kind]);
 });
 
 test.each([

@@ -2,11 +2,14 @@
 // A cluster without progress is a violation, unless etcd documents the errors that the clients received and had a reason for them, or a
 // setting of the plan may keep a correct cluster from making progress. Timeouts, lost leaders and closed connections alone prove neither.
 
+import {busyComputer, wholeSeconds} from '../cluster/end/run-end.ts';
 import type {Members} from '../cluster/members/members.ts';
 import type {ClusterPort} from '../cluster/port.ts';
 import {hasUsers} from '../cluster/traffic/users.ts';
 import {LEASE_COUNT} from '../cluster/traffic/workloads/lease-crowd.ts';
-import type {Finding} from '../history/findings/finding.ts';
+import {type Excuse, excused} from '../history/findings/excuse.ts';
+import {type Finding, finding} from '../history/findings/finding.ts';
+import type {FrequentError, RequestKind} from '../history/findings/rules/end-of-run.ts';
 import type {Operation} from '../history/operation.ts';
 import {isReadOnly} from '../history/operation.ts';
 import {hasFlagNamed} from '../server-core/release/flags.ts';
@@ -16,9 +19,6 @@ import type {DocumentedError} from './documented-errors.ts';
 import {documentedError, SPACE_EXCEEDED} from './documented-errors.ts';
 import {slowSettings} from './feasibility.ts';
 import {type Plan, releasesOf} from './plan.ts';
-
-/** After the last operation, members and clients must become idle within this time. A leader needs 30 s to notice that the receiver of a snapshot has lost power. */
-export const IDLE_US_MAX = 45_000_000;
 
 /** The error of a client whose request timed out. */
 const CLIENT_TIMEOUT = `${DEADLINE_EXCEEDED.code}: ${DEADLINE_EXCEEDED.message}`;
@@ -30,12 +30,10 @@ export interface LivenessOptions {
 }
 
 /** What is missing, and the clients that it is missing for. */
-interface MissingProgress {
-  readonly text: string;
-  readonly clients: ReadonlySet<number>;
-  /** The requests without a success; `any`: there is no leader. */
-  readonly requests: 'writes' | 'reads' | 'any';
-}
+type MissingProgress = {readonly clients: ReadonlySet<number>} & (
+  | {readonly rule: 'no-leader'; readonly request?: undefined}
+  | {readonly rule: 'clients-without-progress' | 'v2-client-without-progress'; readonly request: RequestKind}
+);
 
 /** Judges the liveness phase of one run. */
 export class Liveness {
@@ -69,7 +67,7 @@ export class Liveness {
     const {members, plan} = this.options;
     const clients = Array.from({length: plan.traffic.clientCount}, (_, client) => client);
     if (members.leader() === undefined) {
-      return {text: 'the cluster had no leader', clients: new Set(clients), requests: 'any'};
+      return {rule: 'no-leader', clients: new Set(clients)};
     }
     if (members.all.some(({release}) => isV2Only(release))) return this.missingV2Progress();
     const wrote = new Set<number>();
@@ -78,14 +76,12 @@ export class Liveness {
       if (callUs < this.healedUs || outcome.kind !== 'ok') continue;
       (isReadOnly(request) ? read : wrote).add(client);
     }
-    for (const [requests, done] of [
-      ['writes', wrote],
-      ['reads', read],
+    for (const [request, done] of [
+      ['write', wrote],
+      ['read', read],
     ] as const) {
       const waiting = new Set(clients.filter((client) => !done.has(client)));
-      if (waiting.size === 0) continue;
-      const text = `${waiting.size} of ${clients.length} clients had no successful ${requests.slice(0, -1)}`;
-      return {text, clients: waiting, requests};
+      if (waiting.size > 0) return {rule: 'clients-without-progress', clients: waiting, request};
     }
     return undefined;
   }
@@ -94,41 +90,49 @@ export class Liveness {
   private missingV2Progress(): MissingProgress | undefined {
     const {plan, port} = this.options;
     const done = port.recorder.calls.filter(({callUs, outcome}) => callUs >= this.healedUs && outcome.kind === 'ok');
-    for (const [requests, method] of [
-      ['writes', 'V2/PUT'],
-      ['reads', 'V2/GET'],
+    for (const [request, method] of [
+      ['write', 'V2/PUT'],
+      ['read', 'V2/GET'],
     ] as const) {
       const clients = new Set(done.flatMap((call) => (call.method === method ? [call.client] : [])));
       if (clients.size >= (plan.traffic.workloads.v2Users ?? 0)) continue;
-      const text = `a client of the v2 API had no successful ${requests.slice(0, -1)}`;
-      return {text, clients: new Set(), requests};
+      return {rule: 'v2-client-without-progress', clients: new Set(), request};
     }
     return undefined;
   }
 
-  /** The finding for a cluster that made no progress until the deadline. */
+  /** The finding for a cluster that made no progress until the deadline; undefined: etcd has reported that it has no quorum. */
+  missed(deadlineUs: number): Finding | undefined {
+    const {port, members} = this.options;
+    const text = this.lostQuorum();
+    if (text === undefined) return this.standstill(deadlineUs);
+    port.recorder.event({kind: 'note', atUs: port.nowUs(), member: members.everyone[0]?.name ?? '', text});
+    return undefined;
+  }
+
   standstill(deadlineUs: number): Finding {
-    const seconds = Math.floor((deadlineUs - this.healedUs) / 1_000_000);
+    const {port, plan} = this.options;
+    const when = {seconds: wholeSeconds(deadlineUs - this.healedUs), ...port.place()};
     const missing = this.missingProgress();
-    if (missing === undefined) return this.tooLate(`progress took more than ${seconds} s`);
+    if (missing === undefined) return excused(finding('progress-too-late', when), busyComputer(port));
     const errors = this.errorsOf(missing);
-    const text = `${missing.text} in the ${seconds} s after the last fault ended; ${describeMostFrequent(errors)}`;
-    const excuse =
-      this.stoppedByPlan() ??
-      this.documentedReason(errors) ??
-      this.slowReason(missing, errors) ??
-      this.options.port.slowness;
-    return excuse === undefined ? this.finding('violation', text) : this.finding('unknown', `${text}; ${excuse}`);
+    const facts = {...when, ...frequentError(errors), waiting: missing.clients.size, clients: plan.traffic.clientCount};
+    return excused(
+      missing.rule === 'no-leader'
+        ? finding(missing.rule, facts)
+        : finding(missing.rule, {...facts, request: missing.request}),
+      this.stoppedByPlan() ?? this.documentedReason(errors) ?? this.slowReason(missing, errors) ?? busyComputer(port),
+    );
   }
 
   /** Errors of the requests that did not succeed, by client and then by text. */
-  private errorsOf({clients, requests}: MissingProgress): ClientErrors {
+  private errorsOf({clients, request: kind}: MissingProgress): ClientErrors {
     const errors = new Map<number, Map<string, Operation[]>>([...clients].map((client) => [client, new Map()]));
     for (const operation of this.operations) {
       const {client, callUs, request, outcome} = operation;
       const own = errors.get(client);
       if (own === undefined || callUs < this.healedUs || outcome.kind !== 'error') continue;
-      if (requests !== 'any' && isReadOnly(request) !== (requests === 'reads')) continue;
+      if (kind !== undefined && isReadOnly(request) !== (kind === 'read')) continue;
       const same = own.get(outcome.error);
       if (same === undefined) own.set(outcome.error, [operation]);
       else same.push(operation);
@@ -140,7 +144,7 @@ export class Liveness {
    * Damaged disks leave no quorum, and etcd says so: members exit with an error, and the others accept no writes. Nothing else is expected
    * then, until an operator restores a snapshot (https://etcd.io/docs/latest/op-guide/recovery/). Undefined: there is a quorum.
    */
-  lostQuorum(): string | undefined {
+  private lostQuorum(): string | undefined {
     const voters = this.options.members.all.filter(({membership}) => membership === 'voter');
     const broken = voters.filter(({brokenBy}) => brokenBy !== undefined);
     if ((voters.length - broken.length) * 2 > voters.length) return undefined;
@@ -148,29 +152,29 @@ export class Liveness {
   }
 
   /** The steps of the plan have stopped a majority of the voters. */
-  private stoppedByPlan(): string | undefined {
+  private stoppedByPlan(): Excuse | undefined {
     const voters = this.options.members.all.filter(({membership}) => membership === 'voter');
     const running = voters.filter(({isWanted}) => isWanted);
     if (running.length * 2 > voters.length) return undefined;
-    return `the steps of the plan leave ${running.length} of ${voters.length} voters running, which is no quorum`;
+    return {name: 'quorum-stopped', running: running.length, voters: voters.length};
   }
 
   /** For every client, etcd documents the most frequent error, and had a reason for it. */
-  private documentedReason(errors: ClientErrors): string | undefined {
-    let text: string | undefined;
+  private documentedReason(errors: ClientErrors): Excuse | undefined {
+    let first: Excuse | undefined;
     for (const own of errors.values()) {
       const error = mostFrequent(own);
       const documented = error === undefined ? undefined : documentedError(error);
       if (error === undefined || documented === undefined) return undefined;
       const reason = this.reasonFor(documented);
       if (reason === undefined) return undefined;
-      text ??= reason;
+      first ??= reason;
     }
-    return text;
+    return first;
   }
 
   /** Undefined if etcd had no reason to reject the requests of this run. */
-  private reasonFor(documented: DocumentedError): string | undefined {
+  private reasonFor(documented: DocumentedError): Excuse | undefined {
     const {members, port, plan} = this.options;
     const reason = documented.reason({
       flags: plan.cluster.flags,
@@ -181,27 +185,30 @@ export class Liveness {
         outcome.kind === 'error' && documentedError(outcome.error) === documented ? [request] : [],
       ),
     });
-    return reason === undefined ? undefined : `etcd documents this (${documented.source}): ${reason}`;
+    return reason === undefined
+      ? undefined
+      : {name: 'documented-error', source: documented.source, description: reason};
   }
 
   /** A setting of the plan may be too slow for a correct cluster. */
-  private slowReason({requests}: MissingProgress, errors: ClientErrors): string | undefined {
+  private slowReason({rule}: MissingProgress, errors: ClientErrors): Excuse | undefined {
     const slow = slowSettings(this.options.plan);
     const texts = [...errors.values()].map((own) => mostFrequent(own) ?? '');
     // A slow cluster has no reason to reject requests.
     if (texts.some((text) => documentedError(text) !== undefined)) return undefined;
-    if (requests === 'any' || slow.elections !== undefined) return slow.elections;
-    return texts.every((text) => text === CLIENT_TIMEOUT) ? (slow.requests ?? this.slowLogins()) : undefined;
+    if (rule === 'no-leader' || slow.elections !== undefined) return slowSetting(slow.elections);
+    return texts.every((text) => text === CLIENT_TIMEOUT)
+      ? (slowSetting(slow.requests) ?? this.slowLogins())
+      : undefined;
   }
 
   /** Members also check the passwords of logins that have timed out, so a queue of them may never get shorter. */
-  private slowLogins(): string | undefined {
+  private slowLogins(): Excuse | undefined {
     const {plan, port} = this.options;
     if (port.world !== 'real' || !hasUsers(plan.traffic)) return undefined;
     // Real members get the lowest cost if they have the flag: cluster/real/real-flags.ts.
     const release = releasesOf(plan).find((one) => !hasFlagNamed(one, 'bcrypt-cost'));
-    if (release === undefined) return undefined;
-    return `etcd ${release} has no --bcrypt-cost, so the logins of this plan may need more CPU time than this computer has`;
+    return release === undefined ? undefined : {name: 'slow-logins', release};
   }
 
   /**
@@ -214,15 +221,17 @@ export class Liveness {
     const hasWaited = WAITED.test(message);
     // The results of an audit depend on time.
     const excuse =
-      (finding.check === 'audit' ? this.options.port.slowness : undefined) ??
+      (finding.check === 'audit' ? busyComputer(this.options.port) : undefined) ??
       this.spaceReason(message) ??
       (hasWaited
-        ? (this.stoppedByPlan() ?? slowSettings(this.options.plan).elections ?? this.options.port.slowness)
+        ? (this.stoppedByPlan() ??
+          slowSetting(slowSettings(this.options.plan).elections) ??
+          busyComputer(this.options.port))
         : undefined);
-    return excuse === undefined ? finding : {...finding, kind: 'unknown', message: `${message}; ${excuse}`};
+    return excused(finding, excuse);
   }
 
-  private spaceReason(message: string): string | undefined {
+  private spaceReason(message: string): Excuse | undefined {
     if (!message.includes('answers /health with') && !message.includes(SPACE_EXCEEDED.message)) return undefined;
     // The message of a real member is all that can be seen of its alarm.
     const {members, port} = this.options;
@@ -238,25 +247,13 @@ export class Liveness {
     const wanted = members.all.filter(({isWanted, brokenBy}) => isWanted && brokenBy === undefined);
     return port.isCaughtUp(wanted.map(({name}) => name));
   }
-
-  /** The finding for a cluster that did not become idle within this time. */
-  notIdle(limitUs: number): Finding {
-    const seconds = Math.floor(limitUs / 1_000_000);
-    return this.tooLate(`members did not reach the same applied index within ${seconds} s after the last operation`);
-  }
-
-  private tooLate(text: string): Finding {
-    const {slowness} = this.options.port;
-    return slowness === undefined ? this.finding('violation', text) : this.finding('unknown', `${text}; ${slowness}`);
-  }
-
-  private finding(kind: 'violation' | 'unknown', message: string): Finding {
-    return {check: 'liveness', kind, message, ...this.options.port.place()};
-  }
 }
 
 /** How the operator words a wait that took too long. */
 const WAITED = /: after \d+(\.\d+)? s: /;
+
+const slowSetting = (description: string | undefined): Excuse | undefined =>
+  description === undefined ? undefined : {name: 'slow-setting', description};
 
 /** By client and then by text: the requests that were answered with an error. */
 type ClientErrors = ReadonlyMap<number, ReadonlyMap<string, readonly Operation[]>>;
@@ -267,15 +264,14 @@ function mostFrequent(errors: ReadonlyMap<string, readonly unknown[]>): string |
   return first?.[0];
 }
 
-function describeMostFrequent(errors: ClientErrors): string {
+function frequentError(errors: ClientErrors): FrequentError {
   const all = new Map<string, Operation[]>();
   for (const own of errors.values()) {
     for (const [error, operations] of own) all.set(error, [...(all.get(error) ?? []), ...operations]);
   }
   const error = mostFrequent(all);
-  if (error === undefined) return 'these clients received no response';
-  const total = [...all.values()].reduce((count, operations) => count + operations.length, 0);
-  return `the most frequent error was "${error}" (${all.get(error)?.length} of ${total})`;
+  const errorTotal = [...all.values()].reduce((count, operations) => count + operations.length, 0);
+  return {error, errorCount: all.get(error ?? '')?.length ?? 0, errorTotal};
 }
 
 /**

@@ -1,17 +1,16 @@
 // scenarios/run-plan.ts: runs a plan in the simulation, event by event, and judges it. campaign/run-on-binaries.ts runs the same phases
 // (scenarios/run.ts) on real members, and recordOf() judges both.
 // Guarantee: the record of a simulated run is a pure function of plan, seed, plant and code; tracing does not change it.
+
 import {CODE_VERSION} from '../base/code-version.ts';
 import {Digest} from '../base/digest.ts';
-import {checkRun} from '../checkers/check-run.ts';
-import {evidenceOf, type JudgedRecord} from '../checkers/run-evidence.ts';
-import {withNotes, withReason} from '../cluster/evidence/cluster-recording.ts';
+import {judgeRun} from '../cluster/end/judge.ts';
+import type {Phases} from '../cluster/end/phases.ts';
 import type {StepRecording} from '../cluster/evidence/step-recording.ts';
 import type {Member} from '../cluster/members/members.ts';
 import type {Operator} from '../cluster/operator/operator.ts';
 import type {StepComparison} from '../cluster/operator/operator-options.ts';
 import {findPlant} from '../cluster/plants.ts';
-import type {EndOfRun} from '../cluster/port.ts';
 import {KEY_FILES} from '../cluster/setup/token-key.ts';
 import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
 import type {LoggedLine} from '../cluster/simulated/simulated-options.ts';
@@ -69,14 +68,15 @@ export function runPlan(plan: Plan, options: RunOptions): RunOutcome {
   const run = new Run(plan, port, options.comparison);
   if (plan.cluster.bootstrap !== 'static') runDiscoveryCluster(port.sim, plan);
   const proxyFindings = plan.cluster.bootstrap === 'discovery-with-proxy' ? startProxy(port, plan) : undefined;
-  playSimulated(run, port, {continues: plan.continues === true, untilEvent: options.untilEvent});
-  run.lookAtCluster();
-  run.findings.push(...(proxyFindings?.() ?? []));
+  const {continues = false} = plan;
+  const {untilEvent = Number.POSITIVE_INFINITY} = options;
+  playSimulated(run.phases(), port, () => (continues || !run.hasFinding()) && port.sim.kernel.eventCount < untilEvent);
+  playSimulated(run.end.read(), port, () => true);
+  run.end.findings.push(...(proxyFindings?.() ?? []));
   const {sim: world} = port;
   const {kernel, trace} = world;
   const record = recordOf(run, plan, options, {
-    end: port.endOfRun(run.liveness.isIdle()).take(),
-    isWhole: kernel.eventCount < (options.untilEvent ?? Number.POSITIVE_INFINITY),
+    isWhole: kernel.eventCount < untilEvent,
     eventCount: kernel.eventCount,
     marks: trace.marks(),
     digest: digestOf(world, port.recorder),
@@ -87,19 +87,11 @@ export function runPlan(plan: Plan, options: RunOptions): RunOutcome {
 }
 
 /** Runs the events of the simulation up to the times that the phases want. */
-function playSimulated(
-  run: Run,
-  {sim}: SimulatedCluster,
-  {
-    continues,
-    untilEvent = Number.POSITIVE_INFINITY,
-  }: {readonly continues: boolean; readonly untilEvent: number | undefined},
-): void {
-  const phases = run.phases();
+function playSimulated(phases: Phases, {sim}: SimulatedCluster, mayContinue: () => boolean): void {
   for (let next = phases.next(); next.done !== true; ) {
     let goesOn = true;
-    sim.runUntil(next.value, () => {
-      goesOn = (continues || !run.hasFinding()) && sim.kernel.eventCount < untilEvent;
+    sim.runUntil(next.value.untilUs, () => {
+      goesOn = mayContinue();
       return goesOn;
     });
     next = phases.next(goesOn);
@@ -137,7 +129,6 @@ function simulatedClusterOf(
 
 /** What the world shows at the end of a run. */
 export interface SeenEnd {
-  readonly end: EndOfRun;
   /** False: it was stopped early, so its history proves nothing. */
   readonly isWhole: boolean;
   readonly eventCount: number;
@@ -148,33 +139,24 @@ export interface SeenEnd {
 /** Judges a run and makes its record. */
 export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: RunOrigin, seen: SeenEnd): RunRecord {
   const {members, port, calmFromUs, isSettled} = run;
-  const {watches} = port;
   for (const fault of run.nemesis.unfinished) port.recorder.event(fault);
-  const {operations, timeline, calls, leases} = port.recorder;
-  const cluster = port.machines?.recording.log({calmFromUs, isSettled, undocumented: undocumentedIn(plan)});
-  const checkpoints = checkpointsOf(plan);
-  const tokenTtlUs = tokenTtlOf(plan);
-  const evidence = {
-    operations,
-    timeline,
-    ...(watches.length === 0 ? {} : {watches}),
-    ...(calls.length === 0 ? {} : {calls}),
-    ...(leases.length === 0 ? {} : {leases}),
-    ...(leases.length === 0 || checkpoints === undefined ? {} : {leaseCheckpoints: checkpoints}),
-    ...(tokenTtlUs === undefined ? {} : {tokenTtlUs}),
-    ...seen.end,
-    ...(run.settled === undefined ? {} : {settled: run.settled}),
-    ...(cluster === undefined ? {} : {cluster}),
-  } satisfies JudgedRecord;
-  const judge = () => (seen.isWhole ? checkRun(evidenceOf(evidence)) : []);
-  // What a history shows after a failure of the simulator proves nothing.
-  const failures = run.watched.filter(({kind}) => kind === 'error');
-  const all = failures.length > 0 ? failures : [...run.lostWrites(), ...run.watched, ...run.findings, ...judge()];
-  const found = all.map((finding) => run.explainLoss(finding));
-  const {findings: counted, accepted} = withoutAccepted(found, plan.accept);
-  const findings = cluster === undefined ? counted : counted.map((finding) => withReason(finding, cluster));
+  const {operations, timeline, calls} = port.recorder;
+  const voters = members.all.filter(({membership}) => membership === 'voter');
+  const {findings: found, evidence} = judgeRun({
+    port,
+    end: run.end,
+    watched: run.watched,
+    history: seen.isWhole ? 'whole' : 'cut',
+    first: 'watched',
+    cluster: port.machines?.recording.log({calmFromUs, isSettled, undocumented: undocumentedIn(plan)}),
+    running: run.running(),
+    voters: voters.map(({name, brokenBy}) => ({name, isBroken: brokenBy !== undefined})),
+    leaseCheckpoints: checkpointsOf(plan),
+    tokenTtlUs: tokenTtlOf(plan),
+  });
+  const {findings, accepted} = withoutAccepted(found, plan.accept);
   const [{name: member}] = members.everyone as [Member];
-  for (const text of accepted) port.recorder.event({kind: 'note', atUs: port.nowUs(), member, text});
+  const notes = accepted.map((text) => ({kind: 'note', atUs: port.nowUs(), member, text}) as const);
   return {
     format: RUN_RECORD_FORMAT,
     formatVersion: RUN_RECORD_VERSION,
@@ -190,7 +172,7 @@ export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: Ru
     findings,
     ...(plan.accept === undefined ? {} : {accept: plan.accept}),
     ...evidence,
-    timeline: cluster === undefined ? timeline : withNotes(timeline, cluster),
+    timeline: [...evidence.timeline, ...notes],
     statistics: {
       simulatedUs: port.nowUs(),
       eventCount: seen.eventCount,

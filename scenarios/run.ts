@@ -1,8 +1,10 @@
-// scenarios/run.ts: what happens in the run of a plan: a phase with faults, a phase without faults in which clients must make progress, then
-// a wait until the cluster is idle. Both worlds run it; how time passes is the matter of scenarios/run-plan.ts.
+// scenarios/run.ts: what happens in the run of a plan: a phase with faults, then the end of every run (cluster/end/), in which the clients of
+// the plan must make progress. Both worlds run it; how time passes is the matter of scenarios/run-plan.ts.
 
+import {LOOK_EVERY_US, type Phases} from '../cluster/end/phases.ts';
+import {type EndingRun, IDLE_US_MAX, type ProgressDemand, RunEnd} from '../cluster/end/run-end.ts';
 import {clientAddress} from '../cluster/etcdctl/commands.ts';
-import {findLostWrites} from '../cluster/evidence/lost-writes.ts';
+import type {RecordedMember} from '../cluster/evidence/cluster-recording.ts';
 import {Nemesis} from '../cluster/faults/nemesis.ts';
 import type {Member} from '../cluster/members/members.ts';
 import {Members} from '../cluster/members/members.ts';
@@ -17,19 +19,16 @@ import {userOfClient} from '../cluster/traffic/users.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber} from '../env/fiber.ts';
 import {sleepUs} from '../env/fiber.ts';
-import {excused} from '../history/findings/excuse.ts';
 import type {Finding} from '../history/findings/finding.ts';
-import type {RunRecord} from '../history/run-record.ts';
 import type {TimelineEvent} from '../history/timeline.ts';
 import {Client} from '../server-core/client/client.ts';
 import {knownFieldsOf} from '../server-core/mvcc/known-fields.ts';
 import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {isV2Only} from '../server-core/release/released.ts';
-import {toleratedCount} from '../sim/fault-atlas.ts';
 import {auditSettingsOf} from './audits.ts';
 import {discoveryOf, proxyEndpointOf} from './discovery-cluster.ts';
 import {initialCheckUsMax} from './initial-check.ts';
-import {IDLE_US_MAX, Liveness, revocationsUs} from './liveness.ts';
+import {Liveness, revocationsUs} from './liveness.ts';
 import type {Plan} from './plan.ts';
 import {initialNames, oldestReleaseOf, releasesOf} from './plan.ts';
 
@@ -37,27 +36,21 @@ type Mode = 'draw' | 'probe' | 'stop';
 
 /** Once the cluster is idle, open watches receive the last events within this time. A watcher needs less to notice a dead connection. */
 const WATCHES_US = 30_000_000;
-const LOOK_EVERY_US = 50_000;
 
-/** Runs until that time (microseconds of the run) and returns true, or false if the run ends before. */
-export type Phases<T = void> = Generator<number, T, boolean>;
-
-export class Run {
+export class Run implements EndingRun {
   readonly port: ClusterPort;
   readonly members: Members;
   readonly nemesis: Nemesis;
   readonly operator: Operator;
   readonly testers: TesterPrograms;
   readonly liveness: Liveness;
-  readonly findings: Finding[] = [];
+  readonly end: RunEnd;
   mode: Mode = 'draw';
   /** The operator wants no traffic for a while. */
   private isPaused = false;
   private readonly plan: Plan;
   /** Microseconds that the limits for steps, progress and idle members allow for members that start. */
   private readonly startUsMax: number;
-  /** When the cluster was idle and open watches had received everything, or the run gave up waiting for them. */
-  settled: RunRecord['settled'];
 
   constructor(plan: Plan, port: ClusterPort, comparison?: StepComparison) {
     this.plan = plan;
@@ -77,6 +70,7 @@ export class Run {
     this.nemesis = new Nemesis({port, members: this.members, clientHosts, random: port.random('nemesis')});
     this.testers = new TesterPrograms({port, mayEnd: () => this.mode === 'stop'});
     this.liveness = new Liveness({plan, port, members: this.members});
+    this.end = new RunEnd(port, this);
     const clients: Client[] = [];
     for (const [index, host] of clientHosts.entries()) this.startClient(index, host, names, clients);
     startBackground({
@@ -112,7 +106,7 @@ export class Run {
         isQuiet: () => port.recorder.operations.every(({outcome}) => outcome.kind !== 'open'),
       },
       onStep: (step) => this.nemesis.stepChanged(step),
-      onHealthy: () => this.lookAtCluster(),
+      onHealthy: () => port.machines?.recording.look(this.running()),
       onDowngradeCancel: () => port.machines?.recording.onDowngradeCancel(),
       auditSettings: (release) => auditSettingsOf(plan, release, port.world === 'real'),
       comparison,
@@ -168,14 +162,9 @@ export class Run {
     return this.members.everyone.some(({release, membership}) => membership !== 'outside' && isV2Only(release));
   }
 
-  /** What each member that runs holds now; `ranBefore` is the binary that runs. */
-  lookAtCluster(): void {
-    const running = this.members.all.map(({name, release, ranBefore = release, server}) => ({
-      name,
-      release: ranBefore,
-      server,
-    }));
-    this.port.machines?.recording.look(running);
+  /** `ranBefore` is the binary that runs. */
+  running(): RecordedMember[] {
+    return this.members.all.map(({name, release, ranBefore = release, server}) => ({name, release: ranBefore, server}));
   }
 
   private startOperator(): ProgramHandle {
@@ -192,36 +181,6 @@ export class Run {
     const {liveness, members, operator, port, testers} = this;
     const steps = operator.findings.map((finding) => liveness.explainStep(finding));
     return [...testers.findings, ...members.findings, ...port.observed, ...steps];
-  }
-
-  /**
-   * If the disks of more members than a quorum can miss have lost votes or entries, no quorum of good copies is left, and Raft gives no
-   * guarantee (thesis, 3.8). No member can notice it: etcd takes a WAL without its end for one that a crash has cut off. Findings are open then.
-   */
-  explainLoss(finding: Finding): Finding {
-    const {members, port} = this;
-    const forgetful = port.machines?.lineages.current.invariants.forgetful ?? new Set();
-    if (finding.kind !== 'violation' || forgetful.size === 0) return finding;
-    const voters = members.all.filter(({membership}) => membership === 'voter');
-    const bad = voters.filter(({name, brokenBy}) => forgetful.has(name) || brokenBy !== undefined);
-    if (bad.length <= toleratedCount(voters.length)) return finding;
-    return excused(finding, {name: 'quorum-damaged', members: bad.map(({name}) => name)});
-  }
-
-  /** Acknowledged writes that are lost, if a finding stopped the run before its end. */
-  lostWrites(): Finding[] {
-    const {machines} = this.port;
-    if (machines === undefined || this.settled !== undefined || this.watched.length === 0) return [];
-    const leader = this.members.leader();
-    const members = this.members.all.flatMap((member) => {
-      const {name, server} = member;
-      return server === undefined ? [] : [{name, server, isLeader: member === leader}];
-    });
-    const {log, sinceUs} = machines.lineages.current;
-    const {atEvent} = this.port.place();
-    const operations = this.port.recorder.operations.filter(({callUs}) => callUs >= sinceUs);
-    const found = findLostWrites({operations, log, members});
-    return found.map((finding) => ({...finding, ...(atEvent === undefined ? {} : {atEvent})}));
   }
 
   /** Since when there was no fault; undefined: they were not over. What steps do shows in the cluster's log itself. */
@@ -244,30 +203,35 @@ export class Run {
     members.startAll();
     nemesis.schedule(plan.faults);
     const operating = plan.steps.length === 0 ? undefined : this.startOperator();
-    if (!(yield plan.safetyUs)) return;
-    while (operating?.isAlive === true) if (!(yield port.nowUs() + LOOK_EVERY_US)) return;
-    recorder.event({kind: 'phase', atUs: port.nowUs(), phase: 'heal'});
-    this.mode = 'probe';
-    this.liveness.heal();
-    nemesis.heal();
-    recorder.event({kind: 'phase', atUs: port.nowUs(), phase: 'liveness'});
-    const deadlineUs = port.nowUs() + plan.livenessUs + revocationsUs(plan) + this.startUsMax;
-    while (!this.liveness.hasProgress()) {
-      if (port.nowUs() >= deadlineUs) {
-        const reported = this.liveness.lostQuorum();
-        if (reported === undefined) this.findings.push(this.liveness.standstill(deadlineUs));
-        else
-          recorder.event({kind: 'note', atUs: port.nowUs(), member: members.everyone[0]?.name ?? '', text: reported});
-        return;
-      }
-      if (!(yield port.nowUs() + LOOK_EVERY_US)) return;
-    }
-    this.mode = 'stop';
-    // Clients finish their work while watches catch up. Only an idle cluster has final states that can be checked.
-    if (!(yield* this.waitUntilIdle()) || !(yield* this.awaitWatches())) return;
-    if (!this.liveness.isIdle()) port.trace.mark('run: busy again after the wait for watches');
-    yield* this.waitUntilIdle();
+    if (!(yield {untilUs: plan.safetyUs})) return;
+    while (operating?.isAlive === true) if (!(yield {untilUs: port.nowUs() + LOOK_EVERY_US})) return;
+    yield* this.end.phases();
   }
+
+  /** The clients of the plan show the progress. */
+  heal(): ProgressDemand {
+    const {plan, port, liveness} = this;
+    port.recorder.event({kind: 'phase', atUs: port.nowUs(), phase: 'heal'});
+    this.mode = 'probe';
+    liveness.heal();
+    this.nemesis.heal();
+    port.recorder.event({kind: 'phase', atUs: port.nowUs(), phase: 'liveness'});
+    return {
+      limitUs: plan.livenessUs + revocationsUs(plan) + this.startUsMax,
+      isMet: () => liveness.hasProgress(),
+      missed: (deadlineUs) => liveness.missed(deadlineUs),
+    };
+  }
+
+  stopClients(): void {
+    this.mode = 'stop';
+  }
+
+  isIdle = (): boolean => this.liveness.isIdle();
+  mustBeIdle = (): boolean => true;
+  /** A quorum can make progress while other members still start. */
+  idleUsMax = (): number => IDLE_US_MAX + this.startUsMax;
+  expectWatches = (): number => WATCHES_US;
 
   /** A finding of what is watched ends the run. */
   hasFinding(): boolean {
@@ -275,35 +239,6 @@ export class Run {
     // Called after every event.
     if (members.findings.length > 0 || operator.findings.length > 0 || testers.findings.length > 0) return true;
     return port.machines?.lineages.hasFinding === true;
-  }
-
-  /** Clients finish what is open; members apply what is committed. False: that did not happen. */
-  private *waitUntilIdle(): Phases<boolean> {
-    // A quorum can make progress while other members still start.
-    const limitUs = IDLE_US_MAX + this.startUsMax;
-    const deadlineUs = this.port.nowUs() + limitUs;
-    while (this.port.nowUs() < deadlineUs) {
-      if (this.liveness.isIdle()) return true;
-      if (!(yield this.port.nowUs() + LOOK_EVERY_US)) return false;
-    }
-    this.findings.push(this.liveness.notIdle(limitUs));
-    return false;
-  }
-
-  /**
-   * Waits until open watches have received everything. What is missing after the last moment is for the checkers to report.
-   * False: the run has ended before.
-   */
-  private *awaitWatches(): Phases<boolean> {
-    const {port} = this;
-    const pending = port.pendingWatches();
-    if (pending === undefined) return true;
-    const deadlineUs = port.nowUs() + WATCHES_US;
-    while (pending.late().length > 0 && port.nowUs() < deadlineUs) {
-      if (!(yield port.nowUs() + LOOK_EVERY_US)) return false;
-    }
-    this.settled = {atUs: port.nowUs(), revision: pending.revision};
-    return true;
   }
 }
 

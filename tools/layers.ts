@@ -52,6 +52,7 @@ const CLUSTER_PARTS: readonly string[] = [
   'traffic',
   'audit',
   'operator',
+  'end',
   'simulated',
   'real',
 ];

@@ -175,6 +175,11 @@ export class ClusterRecording {
     this.events.push({kind: 'recovered', atUs: this.nowUs()});
   }
 
+  /** A member starts after the files of all members were removed or replaced: the versions and lists before do not bind it. */
+  emptied(): void {
+    if (this.lineage.appliedCount > 0) this.recovered();
+  }
+
   /** Records the state of each member that runs and is not applying an entry. */
   look(members: readonly RecordedMember[]): void {
     for (const {name, release, server} of members) {

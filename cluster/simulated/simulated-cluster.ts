@@ -84,6 +84,7 @@ export class SimulatedCluster implements ClusterPort {
       setDiscovery: (state) => this.discovery.become(state),
       machine: (name) => this.member(name).etcd.machine,
       server: (name) => this.member(name).etcd.server,
+      isCurrent: (name) => this.isCurrent(name),
       excuseData: (name) => {
         this.member(name).store.isDamaged = true;
       },
@@ -176,6 +177,7 @@ export class SimulatedCluster implements ClusterPort {
     openOldPorts(this.network, name, release, {peer: PEER_PORT, client: CLIENT_PORT});
     const isOther = this.others.has(name);
     const isConverted = isOf0(member.etcd.release ?? release) && !isOf0(release);
+    if (!isOther && [...this.members.values()].every(({lineage}) => lineage === undefined)) this.recording.emptied();
     if (!isOther && (forceNewCluster || isConverted || member.lineage === undefined))
       member.lineage = this.lineages.current;
     this.historyOf(name).recorder.event({kind: 'start', atUs: this.sim.nowUs, member: name, release});

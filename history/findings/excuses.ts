@@ -1,6 +1,6 @@
-// history/findings/excuses.ts: every reason for which a correct cluster may do what a check has found, with its words.
+// history/findings/excuses.ts: every reason for which a correct cluster may do what a check has found, with its sentence.
 
-/** A setting, and how slow the world is, in the words of the part that knows the setting. */
+/** A setting, and how slow the world is, as the part that reads the setting describes it. */
 interface Described {
   readonly description: string;
 }

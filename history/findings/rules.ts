@@ -4,6 +4,7 @@ import type {Rule} from './rule.ts';
 import {AUDIT_RULES} from './rules/audit.ts';
 import {AUTH_RULES} from './rules/auth.ts';
 import {CLUSTER_RULES} from './rules/cluster.ts';
+import {END_OF_RUN_RULES} from './rules/end-of-run.ts';
 import {EXIT_RULES} from './rules/exits.ts';
 import {HISTORY_RULES} from './rules/history.ts';
 import {KEY_RULES} from './rules/keys.ts';
@@ -17,6 +18,7 @@ import {WATCH_RULES} from './rules/watch.ts';
 
 export const RULES = {
   ...AUDIT_RULES,
+  ...END_OF_RUN_RULES,
   ...EXIT_RULES,
   ...LEASE_RULES,
   ...MAINTENANCE_RULES,

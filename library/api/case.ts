@@ -27,6 +27,8 @@ export interface CaseOptions extends ClusterOptions {
   readonly brokenAs?: string | RegExp;
   /** Releases that are not simulated correctly yet. `brokenIn` says what real etcd does. */
   readonly notSimulated?: {readonly releases: string; readonly why: string};
+  /** Why the case leaves a cluster that makes no progress although a quorum runs. No write and read are demanded at its end; all other checks apply. */
+  readonly endsBroken?: string;
   /** Findings that the case accepts. They are printed and do not fail the case. */
   readonly accept?: readonly {readonly check: string; readonly why: string}[];
 }

@@ -271,6 +271,7 @@ export const caseFileSchema = z.strictObject({
   brokenIn: text.optional().describe('The case must fail in exactly these releases: 3.4.34+, 3.5.16+, 3.6'),
   brokenAs: text.optional().describe('Part of the failure in those releases'),
   notSimulated: z.strictObject({releases: text, why: text}).optional(),
+  endsBroken: text.optional().describe('Why the cluster makes no progress at the end, although a quorum runs'),
   accept: z.array(z.strictObject({check: text, why: text})).optional(),
   steps: z.array(step).min(1),
 });

@@ -175,7 +175,8 @@ export class Cluster implements api.Cluster {
         const value = await check();
         if (value !== false) return value;
       } catch (error) {
-        if (error instanceof NeedsSimulation || error instanceof InputError) throw error;
+        if (error instanceof NeedsSimulation || error instanceof InputError || this.time.ownFailure !== undefined)
+          throw error;
         failure = error;
       }
       const waitedUs = this.port.nowUs() - startUs;

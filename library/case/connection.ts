@@ -73,6 +73,7 @@ export class Connection {
         yield* self.login(parts.client);
         resolve(yield* program(parts, env));
       } catch (error) {
+        self.stage.time.thrown(error);
         reject(error);
       }
     });

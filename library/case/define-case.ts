@@ -35,6 +35,7 @@ const OPTIONS: Readonly<Record<keyof CaseOptions | 'defects' | 'fixes' | 'data',
   brokenAs: true,
   notSimulated: true,
   accept: true,
+  endsBroken: true,
   defects: true,
   fixes: true,
   data: true,
@@ -43,9 +44,12 @@ const OPTIONS: Readonly<Record<keyof CaseOptions | 'defects' | 'fixes' | 'data',
 /** Rejects options that do not exist or that no cluster can have. */
 export function checkOptions(options: CaseOptions, place: string): void {
   checkNames(options, Object.keys(OPTIONS), place);
-  const {members = 3, appliesTo, brokenIn} = options;
+  const {members = 3, appliesTo, brokenIn, endsBroken} = options;
   if (!Number.isInteger(members) || members < 1 || members > MEMBERS_MAX) {
     throw new InputError(`${place}: members: ${members} is not supported; use 1 to ${MEMBERS_MAX}`);
+  }
+  if (endsBroken !== undefined && (typeof endsBroken !== 'string' || endsBroken.trim() === '')) {
+    throw new InputError(`${place}: endsBroken: write the reason, such as 'm2 runs with the data of another cluster'`);
   }
   if (appliesTo !== undefined) releasesIn(appliesTo, `${place}: appliesTo`);
   if (brokenIn !== undefined) releasesIn(brokenIn, `${place}: brokenIn`);

@@ -1,9 +1,10 @@
 // library/case/driver.ts: executes the inputs of a case. Each is written to the journal first, so a replay can do the same again; nothing else
 // may touch the world.
 
-import {assert, must} from '../../base/assert.ts';
+import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
+import {Probe} from '../../cluster/end/probe.ts';
 import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
 import {curl, saveSnapshot} from '../../cluster/etcdctl/commands.ts';
 import {askV2} from '../../cluster/etcdctl/v2-commands.ts';
@@ -83,6 +84,7 @@ interface Results {
   'copy-data': number;
   'put-data': undefined;
   'new-lineage': undefined;
+  probe: Probe;
 }
 
 /** How often the operator of a case looks again. */
@@ -147,7 +149,12 @@ export class Driver {
       if (note !== undefined) this.port.recorder.event(note);
       if (this.exceedsLimit()) this.onLimit?.(tooManyCalls(this.step ?? userLine()));
       const handler = this.handlers[input.do as K] as (input: Of<K>) => Results[K];
-      return handler(input);
+      try {
+        return handler(input);
+      } catch (error) {
+        this.time.thrown(error);
+        throw error;
+      }
     });
   }
 
@@ -179,7 +186,9 @@ export class Driver {
 
   /** The bytes of a snapshot by its number. */
   snapshot(id: number): Uint8Array {
-    return must(this.snapshots[id], 'the snapshot is not complete', {id});
+    const bytes = this.snapshots[id];
+    if (bytes === undefined) throw new InputError(`restore: there is no snapshot ${id}; use the result of snapshot()`);
+    return bytes;
   }
 
   private client(index: number): Connection {
@@ -337,11 +346,14 @@ export class Driver {
     'put-data': ({member, copy}) => {
       const {files} = this.port;
       files.remove(member, '');
-      const copied = must(this.copies[copy], 'no such copy', {copy}).take();
-      assert(copied instanceof Map, 'the copy is complete', {copy});
+      const done = this.copies[copy];
+      const copied = done?.ready() === true ? done.take() : undefined;
+      if (!(copied instanceof Map))
+        throw new InputError(`putData: there is no copy ${copy}; use the result of copyData() or backup()`);
       for (const [path, data] of copied) files.write(member, path, data);
     },
     'new-lineage': ({isSame}) => this.port.startLineage(isSame),
+    probe: ({spec}) => new Probe(this.port, spec),
   };
 
   /** Executes a step of the operator on a machine of its own. A string is the reason why it failed. */

@@ -1,6 +1,7 @@
 // library/case/inputs.ts: everything that a case can do to its world, as data. A run of a case is its seed, its cluster and these inputs with
 // the moments at which they came; library/case/driver.ts executes them, for the case itself and for a replay.
 
+import type {ProbeSpec} from '../../cluster/end/probe.ts';
 import type {MemberChange} from '../../cluster/operator/cluster-changes.ts';
 import type {BackupSpec, MigrateSpec, RestoreSpec, Signal, StartSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
@@ -82,7 +83,9 @@ export type Input =
   | {readonly do: 'set-permissions'; readonly member: string; readonly permissions: number}
   | {readonly do: 'copy-data'; readonly member: string}
   | {readonly do: 'put-data'; readonly member: string; readonly copy: number}
-  | {readonly do: 'new-lineage'; readonly isSame?: boolean};
+  | {readonly do: 'new-lineage'; readonly isSame?: boolean}
+  /** The demand for progress at the end of the run. */
+  | {readonly do: 'probe'; readonly spec: ProbeSpec};
 
 /** An input and when it came: after so many kernel events, at that virtual time. */
 export interface JournalEntry {

@@ -1,14 +1,15 @@
 // library/case/judge-journal.ts: runs the inputs of a recorded case again and judges what happens, without the user's code. Up to the first
 // removed input the run is the recorded one, event by event; after it, inputs come at their times.
 
+import {InputError} from '../../base/input-error.ts';
+import type {Judgement} from '../../cluster/end/judge.ts';
 import {Exits} from '../../cluster/members/exits.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {SimulatedOptions} from '../../cluster/simulated/simulated-options.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import {Driver} from './driver.ts';
 import type {Input, JournalEntry} from './inputs.ts';
-import type {JudgedCase} from './judge-case.ts';
-import {judgeCase} from './judge-case.ts';
+import {CaseEnd} from './judge-case.ts';
 import {ignoreRejections} from './replay.ts';
 import {mapStrings} from './text.ts';
 import {Turns} from './turns.ts';
@@ -38,13 +39,13 @@ export interface RecordedInputs {
 }
 
 /** What happened when the inputs were run again. */
-export interface JudgedJournal extends JudgedCase {
+export interface JudgedJournal extends Judgement {
   readonly port: SimulatedCluster;
   /** The inputs at the moments at which they came this time: enough to replay this run. */
   readonly journal: readonly JournalEntry[];
 }
 
-/** Runs the inputs and judges what happens. Throws what an input throws that makes no sense without the removed ones. */
+/** Runs the inputs and judges what happens. Throws InputError for an input that makes no sense without the removed ones. */
 export async function judgeJournal(
   options: SimulatedOptions,
   {entries, endUs, awaitsIds = false}: RecordedInputs,
@@ -55,14 +56,25 @@ export async function judgeJournal(
   const {kernel} = port.sim;
   const time = new Turns(kernel, Number.POSITIVE_INFINITY, true);
   const driver = new Driver({port, time});
-  for (const entry of entries) {
+  const inputs = entries.filter(({input}) => input.do !== 'probe');
+  const end = new CaseEnd(driver, exits, {
+    hasHistory: true,
+    calm: () => {
+      for (const id of driver.faults.ids) driver.perform({do: 'end-fault', id});
+    },
+    ...(inputs.length < entries.length ? {} : {endsBroken: 'the recorded run did not demand progress'}),
+  });
+  for (const entry of inputs) {
     const {event, atUs} = entry;
     while (kernel.eventCount < event) kernel.step();
     const timeUs = event === ANY_EVENT && atUs > 0 ? atUs + SLACK_US : atUs;
-    if (event === ANY_EVENT) while ((kernel.nextTimeUs() ?? Number.POSITIVE_INFINITY) <= timeUs) kernel.step();
+    // With a known bug fixed, the run has other events than the recorded one, also before the first removed input.
+    const dueUs = event === ANY_EVENT ? timeUs : timeUs - 1;
+    while ((kernel.nextTimeUs() ?? Number.POSITIVE_INFINITY) <= dueUs) kernel.step();
     if (kernel.nowUs < timeUs) kernel.advanceTo(timeUs);
     const input = await record.inThisRun(entry);
     if (event === ANY_EVENT && input.do === 'start') awaitEnd(port, input.member);
+    checkFits(port, input);
     const result: unknown = driver.perform(input);
     record.learn(entry, result);
     ignoreRejections(result);
@@ -71,9 +83,20 @@ export async function judgeJournal(
   }
   const lastUs = Math.max(endUs, kernel.nowUs) + END_SLACK_US;
   while ((kernel.nextTimeUs() ?? Number.POSITIVE_INFINITY) <= lastUs) kernel.step();
-  const judged = await judgeCase({port, time: new SteppedTime(port)}, exits, driver.connections);
+  const judged = await end.judge(new SteppedTime(port));
   return {...judged, port, journal: driver.journal};
 }
+
+/** Inputs that start a process on the machine of a member, or replace its files. */
+const NEED_IDLE_MACHINE: readonly Input['do'][] = ['start', 'restore', 'migrate', 'put-data'];
+
+function checkFits(port: SimulatedCluster, input: Input): void {
+  if (NEED_IDLE_MACHINE.includes(input.do) && 'member' in input && isUp(port, input.member))
+    throw new InputError(`${input.do}: ${input.member} is running`);
+}
+
+const isUp = (port: SimulatedCluster, member: string): boolean =>
+  ['starting', 'serving'].includes(port.stateOf(member).kind);
 
 /** A change of the member list is repeated until the cluster is ready for it, and the next input of the case came after it. */
 async function untilSettled({sim: {kernel}}: SimulatedCluster, change: Promise<void>): Promise<void> {
@@ -167,8 +190,7 @@ function ownerOf({input, place}: KeptEntry): string | undefined {
 function awaitEnd(port: SimulatedCluster, member: string): void {
   const {kernel} = port.sim;
   const endUs = kernel.nowUs + STOP_US_MAX;
-  const isUp = (): boolean => ['starting', 'serving'].includes(port.stateOf(member).kind);
-  while (isUp() && kernel.nowUs < endUs) kernel.step();
+  while (isUp(port, member) && kernel.nowUs < endUs) kernel.step();
 }
 
 /** The time of the judge: it runs the simulation itself while it waits. */
@@ -183,13 +205,15 @@ class SteppedTime extends Turns {
   override async until(holds: () => boolean, us: number): Promise<boolean> {
     const {kernel} = this.port.sim;
     const endUs = kernel.nowUs + us;
-    while (!holds()) if ((kernel.nextTimeUs() ?? endUs) >= endUs || !kernel.step()) return false;
+    while (!holds()) {
+      if ((kernel.nextTimeUs() ?? endUs) < endUs && kernel.step()) continue;
+      kernel.advanceTo(endUs);
+      return false;
+    }
     return true;
   }
 
   override async sleep(us: number): Promise<void> {
-    const endUs = this.port.nowUs() + us;
     await this.until(() => false, us);
-    this.port.sim.kernel.advanceTo(endUs);
   }
 }

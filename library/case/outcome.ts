@@ -3,7 +3,7 @@
 import {AssertionError} from 'node:assert';
 import {inspect, stripVTControlCharacters} from 'node:util';
 import {printable} from '../../base/printable.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {verdictOf, withoutAccepted} from '../../history/verdict.ts';
 import type {CaseOptions, CaseRun} from '../api/case.ts';
@@ -25,10 +25,12 @@ const OWN_ERRORS: readonly string[] = ['InvariantError', 'CaseStuck'];
 
 /** The outcome, with the findings that the case accepts taken out. */
 export function outcomeOf(
-  run: Pick<CaseRun, 'failure' | 'findings' | 'virtualUs'>,
+  run: Pick<CaseRun, 'failure' | 'virtualUs'> & {readonly findings: readonly Finding[]},
   {accept = []}: CaseOptions,
 ): CaseOutcome {
-  const own = failureFinding(run.failure, run.virtualUs);
+  // After a failure of the simulator, the code of the case may have thrown anything.
+  const hasFailed = run.findings.some(({rule}) => rule === 'simulator-failed');
+  const own = hasFailed ? undefined : failureFinding(run.failure, run.virtualUs);
   const {findings: counted, accepted} = withoutAccepted(run.findings, accept);
   const causes = run.failure instanceof EtcdError ? counted.filter(({check}) => check === 'panic') : [];
   const others = counted.filter((finding) => !causes.includes(finding));
@@ -50,14 +52,21 @@ const EXPECTATION = 'expectation';
 /** What the case's own code threw, in one line: assertions print their values over several. */
 function failureFinding(failure: unknown, atUs: number): Finding | undefined {
   if (failure === undefined) return undefined;
-  const isError = failure instanceof Error;
+  if (failure instanceof Error && OWN_ERRORS.includes(failure.name)) return simulatorFailure(failure, atUs);
+  return finding(failure instanceof NeedsSimulation ? 'case-needs-simulation' : 'case-failed', {
+    thrown: lineOf(failure),
+    atUs,
+  });
+}
+
+/** The finding for an error of this project that was thrown at the code of a case. */
+export const simulatorFailure = (error: Error, atUs: number): Finding =>
+  finding('simulator-failed', {thrown: lineOf(error), atUs, stack: error.stack});
+
+function lineOf(failure: unknown): string {
   const text = failure instanceof AssertionError && failure.generatedMessage ? textOfAssertion(failure) : undefined;
-  const said = stripVTControlCharacters(text ?? (isError ? failure.message : String(failure)));
-  const message = printable(said.replaceAll(/\s+/g, ' ').trim());
-  if (failure instanceof NeedsSimulation) return {check: EXPECTATION, kind: 'unknown', message, atUs};
-  if (!(isError && OWN_ERRORS.includes(failure.name))) return {check: EXPECTATION, kind: 'violation', message, atUs};
-  const {stack} = failure;
-  return {check: 'simulator', kind: 'error', message, atUs, ...(stack === undefined ? {} : {stack})};
+  const said = stripVTControlCharacters(text ?? (failure instanceof Error ? failure.message : String(failure)));
+  return printable(said.replaceAll(/\s+/g, ' ').trim());
 }
 
 /** What node:assert says by itself has neither the line of the case nor, for long values, the values. */

@@ -1,5 +1,6 @@
 // library/case/shrink-journal.ts: removes inputs of a recorded case as long as the general checks still report the same failure.
 // Guarantee: the result fails in the same way. It is the smallest journal that was tried, not the smallest possible one.
+import {assert} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {SimulatedOptions} from '../../cluster/simulated/simulated-options.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -24,7 +25,13 @@ const MAKERS: Partial<Record<Input['do'], Counted>> = {
 };
 
 /** What ends something. It stays as long as that does, because the case ends all of it. */
-export const ENDINGS: readonly Input['do'][] = ['end-fault', 'set-traffic', 'cancel-watch', 'cancel-keep-alive'];
+export const ENDINGS: readonly Input['do'][] = [
+  'end-fault',
+  'set-traffic',
+  'cancel-watch',
+  'cancel-keep-alive',
+  'probe',
+];
 
 /** The fields that name such a number, by input. */
 const USES: Partial<Record<Input['do'], readonly (readonly [field: string, of: Counted])[]>> = {
@@ -134,10 +141,13 @@ export async function shrinkJournal(
     onTry?.(tries);
     try {
       const again = await judgeJournal({...options, fixes}, {entries: candidate, endUs}, new RecordedAnswers(answers));
+      const failure = again.findings.find(({kind}) => kind === 'error');
+      assert(failure === undefined, 'the simulator failed in a smaller run', failure);
       return again.findings.some((one) => signatureOf(one) === wanted) ? again : undefined;
-    } catch {
+    } catch (error) {
       // An input without what it needs, such as a second start of a running process.
-      return undefined;
+      if (error instanceof InputError) return undefined;
+      throw error;
     }
   };
   const isSmaller = async (candidate: readonly KeptEntry[]): Promise<boolean> => {

@@ -19,8 +19,8 @@ export class CaseFailed extends Error {
  */
 export async function simulate(options: CaseOptions, run: CaseBody): Promise<CaseRun> {
   const done = await runCase(options, run);
-  if (done.failure !== undefined) throw done.failure;
   const {verdict, reason} = outcomeOf(done, options);
+  if (done.failure !== undefined && done.verdict !== 'error') throw done.failure;
   if (verdict !== 'ok') throw new CaseFailed(`${verdict}: ${reason}`, done);
   return done;
 }

@@ -25,7 +25,7 @@ import type {DrivenStage} from './driver.ts';
 import {endless} from './endless-code.ts';
 import {MemberExited} from './errors.ts';
 import type {JournalEntry} from './inputs.ts';
-import {judgeCase} from './judge-case.ts';
+import {CaseEnd} from './judge-case.ts';
 import type {Omissions} from './omissions.ts';
 import {rejectionsReported, withRejections} from './rejections.ts';
 import {RealTime} from './time.ts';
@@ -38,14 +38,14 @@ const SEED = 1;
 const NO_DIGEST = '0000000000000000';
 
 /** The cluster of a case, with what only this project needs. */
-export interface ClusterOptions extends api.ClusterOptions {
+export interface ClusterOptions extends api.ClusterOptions, Pick<api.CaseOptions, 'accept' | 'endsBroken'> {
   /** Deliberate defects of all members, to see what the checks find. */
   readonly defects?: ServerDefects;
   /** Known bugs that no member has. */
   readonly fixes?: readonly string[];
   /**
-   * The initial members, m1 and on, start on these data directories. The checks of histories lack what is in them, so only the steps of the
-   * case and the exits of members count.
+   * The initial members, m1 and on, start on these data directories. The checks of histories lack what is in them, so only the other
+   * checks run.
    */
   readonly data?: readonly MemberData[];
 }
@@ -142,13 +142,18 @@ function readKey(path: string): Uint8Array {
 
 async function runIn(
   stage: DrivenStage,
-  {data = [], members = data.length || MEMBERS, release = newestOf(), flags = {}}: ClusterOptions,
+  {data = [], members = data.length || MEMBERS, release = newestOf(), flags = {}, ...options}: ClusterOptions,
   random: Random,
   body: CaseBody,
 ): Promise<Omit<CaseRun, 'digest' | 'eventCount' | 'keyFiles' | 'marks'>> {
   const {port} = stage;
   const names = Array.from({length: members}, (_, index) => nameOf(index));
   const cluster = new Cluster({stage, names, release, flags, random});
+  const end = new CaseEnd(cluster.driver, cluster.exits, {
+    ...options,
+    hasHistory: data.length === 0,
+    calm: () => cluster.calm(),
+  });
   let failure: unknown;
   const rejected: unknown[] = [];
   try {
@@ -171,11 +176,12 @@ async function runIn(
   if (rejected.length > 0) failure ??= unhandled(rejected[0]);
   const failed = cluster.programs.find((program) => program.failure !== undefined);
   if (failed !== undefined) failure ??= new Error(`program ${failed.name}: ${String(failed.failure)}`);
-  cluster.calm();
+  stage.time.thrown(failure);
+  if (stage.time instanceof Turns) stage.time.removeLimit();
   const releases = Object.fromEntries(names.map((name) => [name, cluster.initialRelease(name)]));
-  const {findings, evidence} = await judgeCase(stage, cluster.exits, cluster.driver.connections, data.length === 0);
+  const {findings, evidence} = await end.judge(stage.time);
   return {
-    verdict: failure === undefined ? verdictOf(findings) : 'violation',
+    verdict: failure === undefined || verdictOf(findings) === 'error' ? verdictOf(findings) : 'violation',
     findings,
     failure,
     evidence,

@@ -71,8 +71,9 @@ export async function runInputsAgain(record: RunRecord, place: string, seed: num
       answers,
     );
     return journalRecord({...record, seed}, plan, judged, record.accept === undefined ? {} : {accept: record.accept});
-  } catch {
-    return undefined;
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
   }
 }
 
@@ -129,7 +130,9 @@ const textOf = (
   {entries, judged: {journal}, finding, answers}: ShrunkJournal,
   given: Omit<Parameters<typeof asCaseFile>[1], 'owners'>,
 ): string => {
-  const timed = entries.map((entry, at) => ({...entry, atUs: journal[at]?.atUs ?? entry.atUs}));
+  const timed = entries
+    .filter(({input}) => input.do !== 'probe')
+    .map((entry, at) => ({...entry, atUs: journal[at]?.atUs ?? entry.atUs}));
   const file = asCaseFile(timed, {...given, owners: answers.owners});
   return `# ${finding.check}: ${finding.message}\n${stringify(file, {lineWidth: 140})}`;
 };

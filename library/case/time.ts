@@ -1,4 +1,5 @@
 // library/case/time.ts: promises and time for the code of a case: virtual in a simulated cluster (turns.ts), real for real processes.
+import {InvariantError} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
 import {asSeenByProgram, checkAlive} from './incarnation.ts';
@@ -11,6 +12,10 @@ export interface Deferred<T> {
 }
 
 export interface CaseTime {
+  /** The first failed assertion of this project that was thrown at the case. It decides the verdict, even if the case catches it. */
+  readonly ownFailure: Error | undefined;
+  /** Receives each error on its way from the world to the case. */
+  thrown(error: unknown): void;
   /** Throws ForeignCall if the case must not call now, and ProgramKilled for the code of a killed program. */
   enter(): void;
   /** The moment of an input, for the journal. */
@@ -49,11 +54,16 @@ const LOOK_AGAIN_US = 10_000;
 
 /** Real time, for real processes. */
 export class RealTime implements CaseTime {
+  ownFailure: Error | undefined;
   private readonly port: ClusterPort;
   private readonly timers = new Set<NodeJS.Timeout>();
 
   constructor(port: ClusterPort) {
     this.port = port;
+  }
+
+  thrown(error: unknown): void {
+    if (error instanceof InvariantError) this.ownFailure ??= error;
   }
 
   enter = checkAlive;

@@ -7,6 +7,8 @@
 // moment that no replay could find again; it is rejected with the way to do it.
 
 import {setImmediate as realImmediate} from 'node:timers';
+import {InvariantError} from '../../base/assert.ts';
+import {InputError} from '../../base/input-error.ts';
 import type {Kernel} from '../../sim/kernel.ts';
 import {userLine} from './case-limits.ts';
 import {beat} from './endless-code.ts';
@@ -38,8 +40,9 @@ interface Condition {
 }
 
 export class Turns implements CaseTime {
+  ownFailure: Error | undefined;
   private readonly kernel: Kernel;
-  private readonly limitUs: number;
+  private limitUs: number;
   /** What rejects each promise that the case may be waiting for. */
   private readonly open = new Set<(error: unknown) => void>();
   private readonly timers: Timer[] = [];
@@ -66,6 +69,15 @@ export class Turns implements CaseTime {
   enter(): void {
     checkAlive();
     if (this.isActive && !this.isDoorOpen && this.realCount === 0) throw new ForeignCall();
+  }
+
+  thrown(error: unknown): void {
+    if (error instanceof InvariantError) this.ownFailure ??= error;
+  }
+
+  /** The end of a run has limits of its own. */
+  removeLimit(): void {
+    this.limitUs = Number.POSITIVE_INFINITY;
   }
 
   moment = () => ({event: this.kernel.eventCount, atUs: this.kernel.nowUs});
@@ -190,6 +202,9 @@ export class Turns implements CaseTime {
     try {
       for (let i = 0; i < EVENTS_MAX && !this.hasSettled; i++) this.step();
     } catch (error) {
+      // No code of the case runs in an event.
+      if (error instanceof Error && !(error instanceof CaseStuck || error instanceof InputError))
+        this.ownFailure ??= error;
       this.failAll(error);
     }
     if (this.hasSettled) this.isDoorOpen = true;

@@ -1,0 +1,104 @@
+// cluster/end/judge.ts: the one judge of finished runs. It collects the evidence that a record stores, and runs every check on it.
+import {checkRun} from '../../checkers/check-run.ts';
+import {checkCluster} from '../../checkers/cluster/check-cluster.ts';
+import {evidenceOf, type JudgedRecord} from '../../checkers/run-evidence.ts';
+import type {ClusterLog} from '../../history/cluster-log.ts';
+import {type Excuse, excused} from '../../history/findings/excuse.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import type {LeaseCheckpoints} from '../../history/lease-log.ts';
+import {toleratedCount} from '../../sim/fault-atlas.ts';
+import {type RecordedMember, withNotes, withReason} from '../evidence/cluster-recording.ts';
+import {findLostWrites} from '../evidence/lost-writes.ts';
+import type {ClusterPort} from '../port.ts';
+import type {RunEnd} from './run-end.ts';
+
+/** The facts of a run, besides what its port has recorded. */
+export interface FinishedRun {
+  readonly port: ClusterPort;
+  readonly end: RunEnd;
+  /** What was found while it ran: exits, broken invariants, failed steps. */
+  readonly watched: readonly Finding[];
+  /** `whole`; `partial`: the members started on data that no history contains; `cut`: the run was stopped at an event, so nothing is checked. */
+  readonly history: 'whole' | 'partial' | 'cut';
+  /** Which findings come first. A plan stops at the first one that is watched; a case continues, and shows what its clients saw. */
+  readonly first: 'watched' | 'history';
+  /** Undefined for real members. */
+  readonly cluster: ClusterLog | undefined;
+  readonly running: readonly RecordedMember[];
+  /** `isBroken`: it exits because of its disk. */
+  readonly voters: readonly {readonly name: string; readonly isBroken: boolean}[];
+  readonly leaseCheckpoints: LeaseCheckpoints | undefined;
+  readonly tokenTtlUs: number | undefined;
+}
+
+/** The findings, and what they were made from, as a run record has it. */
+export interface Judgement {
+  readonly findings: readonly Finding[];
+  readonly evidence: JudgedRecord;
+}
+
+export function judgeRun(run: FinishedRun): Judgement {
+  const {cluster} = run;
+  const evidence = evidenceIn(run);
+  // What a history shows after a failure of the simulator proves nothing.
+  const failures = run.watched.filter(({kind}) => kind === 'error');
+  const excuse = damagedQuorum(run);
+  const findings = (failures.length > 0 ? failures : allFindings(run, evidence)).map((one) => excused(one, excuse));
+  if (cluster === undefined) return {findings, evidence};
+  return {
+    findings: findings.map((finding) => withReason(finding, cluster)),
+    evidence: {...evidence, cluster, timeline: withNotes(evidence.timeline, cluster)},
+  };
+}
+
+function evidenceIn({port, end, history, leaseCheckpoints, tokenTtlUs}: FinishedRun): JudgedRecord {
+  const {watches} = port;
+  const {operations, timeline, calls, leases} = port.recorder;
+  const {seen, settled} = end;
+  return {
+    operations,
+    timeline,
+    ...(watches.length === 0 ? {} : {watches}),
+    ...(calls.length === 0 ? {} : {calls}),
+    ...(leases.length === 0 ? {} : {leases}),
+    ...(leases.length === 0 || leaseCheckpoints === undefined ? {} : {leaseCheckpoints}),
+    ...(tokenTtlUs === undefined ? {} : {tokenTtlUs}),
+    ...(history === 'partial' ? {} : {...seen, ...(settled === undefined ? {} : {settled})}),
+  };
+}
+
+function allFindings(run: FinishedRun, evidence: JudgedRecord): Finding[] {
+  const {watched, end, history, cluster} = run;
+  const ofHistory = history === 'whole' ? checkRun(evidenceOf(evidence)) : [];
+  const ofCluster = history === 'cut' || cluster === undefined ? [] : checkCluster(cluster);
+  const lost = lostWrites(run);
+  return run.first === 'watched'
+    ? [...lost, ...watched, ...end.findings, ...ofHistory, ...ofCluster]
+    : [...ofHistory, ...watched, ...lost, ...end.findings, ...ofCluster];
+}
+
+/** Acknowledged writes that are lost, if a run with a finding has not become idle. */
+function lostWrites({port, end, watched, history, running}: FinishedRun): Finding[] {
+  const {machines} = port;
+  if (machines === undefined || history === 'partial' || end.settled !== undefined || watched.length === 0) return [];
+  const leader = port.leader();
+  const members = running.flatMap(({name, server}) =>
+    server === undefined ? [] : [{name, server, isLeader: name === leader}],
+  );
+  const {log, sinceUs} = machines.lineages.current;
+  const {atEvent} = port.place();
+  const operations = port.recorder.operations.filter(({callUs}) => callUs >= sinceUs);
+  const found = findLostWrites({operations, log, members});
+  return found.map((finding) => ({...finding, ...(atEvent === undefined ? {} : {atEvent})}));
+}
+
+/**
+ * If the disks of more members than a quorum can miss have lost votes or entries, no quorum of good copies is left, and Raft gives no
+ * guarantee (thesis, 3.8). No member can notice it: etcd takes a WAL without its end for one that a crash has cut off.
+ */
+function damagedQuorum({port, voters}: FinishedRun): Excuse | undefined {
+  const forgetful = port.machines?.lineages.current.invariants.forgetful ?? new Set();
+  const bad = voters.filter(({name, isBroken}) => forgetful.has(name) || isBroken);
+  if (forgetful.size === 0 || bad.length <= toleratedCount(voters.length)) return undefined;
+  return {name: 'quorum-damaged', members: bad.map(({name}) => name)};
+}

@@ -1,0 +1,102 @@
+// history/findings/rules/end-of-run.ts: the rules for progress at the end of a run, for what a case expects, and for runs that cannot be judged.
+import {rule} from '../rule.ts';
+
+/** The error that clients received most often; absent: they received no response. */
+export interface FrequentError {
+  readonly error?: string | undefined;
+  readonly errorCount: number;
+  readonly errorTotal: number;
+}
+
+interface Standstill extends FrequentError {
+  readonly seconds: number;
+}
+
+export type RequestKind = 'write' | 'read';
+
+const sinceHealed = ({seconds, error, errorCount, errorTotal}: Standstill): string =>
+  `in the ${seconds} s after the last fault ended; ${
+    error === undefined
+      ? 'these clients received no response'
+      : `the most frequent error was "${error}" (${errorCount} of ${errorTotal})`
+  }`;
+
+/** The text of an error that was thrown. */
+interface Thrown {
+  readonly thrown: string;
+}
+
+/** How often a recorded failure was searched for. */
+export interface FailureSearch {
+  readonly recordedSeed: number;
+  readonly seedsTried: number;
+}
+
+/** The start of what is said about a recorded failure that is absent. */
+export const describeAbsence = ({recordedSeed, seedsTried}: FailureSearch): string =>
+  `The recorded failure does not recur with seed ${recordedSeed}${
+    seedsTried === 0 ? '' : ` or ${seedsTried} other ${seedsTried === 1 ? 'seed' : 'seeds'}`
+  }`;
+
+export const describeNotFound = (search: FailureSearch): string =>
+  `${describeAbsence(search)}: unknown. This does not show that it is fixed.`;
+
+export const END_OF_RUN_RULES = {
+  'no-leader': rule('liveness', (facts: Standstill) => `the cluster had no leader ${sinceHealed(facts)}`),
+  'clients-without-progress': rule(
+    'liveness',
+    (facts: Standstill & {readonly request: RequestKind; readonly waiting: number; readonly clients: number}) =>
+      `${facts.waiting} of ${facts.clients} clients had no successful ${facts.request} ${sinceHealed(facts)}`,
+  ),
+  'v2-client-without-progress': rule(
+    'liveness',
+    (facts: Standstill & {readonly request: RequestKind}) =>
+      `a client of the v2 API had no successful ${facts.request} ${sinceHealed(facts)}`,
+  ),
+  'member-without-progress': rule(
+    'liveness',
+    (facts: {
+      readonly member: string;
+      readonly request: RequestKind;
+      readonly seconds: number;
+      readonly error?: string | undefined;
+    }) =>
+      `${facts.member} completed no ${facts.request} in the ${facts.seconds} s after the case and its faults ended, although a quorum was running; ${
+        facts.error === undefined ? 'it did not respond' : `the last error was "${facts.error}"`
+      }`,
+  ),
+  'progress-too-late': rule(
+    'liveness',
+    ({seconds}: {readonly seconds: number}) => `progress took more than ${seconds} s`,
+  ),
+  'members-not-idle': rule(
+    'liveness',
+    ({seconds}: {readonly seconds: number}) =>
+      `members did not reach the same applied index within ${seconds} s after the last operation`,
+  ),
+  'no-proxy-fallback': rule(
+    'cluster-life',
+    ({member}: {readonly member: string}) =>
+      `${member} has started with the discovery token of a full cluster, but has not become a proxy`,
+  ),
+  'case-failed': rule('expectation', ({thrown}: Thrown) => thrown),
+  'case-needs-simulation': rule('expectation', ({thrown}: Thrown) => thrown, 'unknown'),
+  'simulator-failed': rule('simulator', ({thrown}: Thrown) => thrown, 'error'),
+  'runs-differ': rule(
+    'determinism',
+    ({digest, otherDigest}: {readonly digest: string; readonly otherDigest: string}) =>
+      `two runs of this seed differ: digests ${digest} and ${otherDigest}`,
+    'error',
+  ),
+  'run-differs-from-record': rule(
+    'determinism',
+    ({recordedDigest}: {readonly recordedDigest: string}) => `the record has digest ${recordedDigest}`,
+    'error',
+  ),
+  'recorded-failure-not-found': rule('recorded-failure', describeNotFound, 'unknown'),
+  'inputs-without-case': rule(
+    'recorded-failure',
+    (_facts: object) => 'the recorded inputs cannot be judged without their case',
+    'unknown',
+  ),
+};
