@@ -1,38 +1,26 @@
 // explain/client-events.ts: what a client noticed, as events: a watch that missed something, a permission that was not respected, an old value.
+
 import {describeBytes} from '../base/byte-string.ts';
 import type {LoggedCall} from '../history/call-log.ts';
+import {MISSED_EVENT_RULES} from '../history/findings/rules/watch.ts';
 import type {Operation} from '../history/operation.ts';
 import type {WatchLog} from '../history/watch-log.ts';
 import type {Text} from '../reports/story.ts';
 import {code, strong} from '../reports/story.ts';
 import type {Candidate, Seen} from './seen.ts';
-import {clientName, shortValue} from './seen.ts';
-
-/** The watch in the message of a finding, and what happened to it. */
-const WATCH = /^watch (\d+) of client \d+ \((?:keys? .*?), from [^)]*\) (.*)$/s;
-/** Where and when, and how many more there are: the event has its own place and time. */
-const PLACE = /( at m\d+)?( \(resumed [^)]*\))?(, at [\d.]+ s)?(; and \d+ more)?$/;
+import {clientName, shortValue, withoutPadding} from './seen.ts';
 
 /** The events of a finding about clients; none for other findings. `operations`: those that show it. */
 export function clientFindingEvents(seen: Seen, operations: readonly Operation[]): Candidate[] {
   const {finding, record} = seen;
-  const [, id, what = ''] = WATCH.exec(finding.message) ?? [];
-  const watch = record.watches?.find((one) => one.id === Number(id));
+  const watch = record.watches?.find(({id}) => id === finding.watch);
+  const exited = finding.rule === 'member-exited' ? finding.member : undefined;
   return [
-    ...(watch === undefined
-      ? []
-      : watchEvents(
-          watch,
-          what
-            .replace(PLACE, '')
-            .replace(/^of user \S+ /, '')
-            .replaceAll(/\.{4,}…?/g, ''),
-          seen,
-        )),
+    ...(watch === undefined ? [] : watchEvents(watch, seen)),
     ...(finding.check === 'permission' ? permissionEvents(seen, operations) : []),
     ...(finding.check === 'linearizability' ? lagEvents(seen, operations) : []),
     ...(finding.check === 'lease' ? grantEvents(seen) : []),
-    ...snapshotEvents(seen, watch?.endpoint ?? memberOf(operations[0]) ?? /^m\d+/.exec(finding.message)?.[0]),
+    ...snapshotEvents(seen, watch?.endpoint ?? memberOf(operations[0]) ?? exited),
   ];
 }
 
@@ -41,7 +29,7 @@ const memberOf = (operation: Operation | undefined): string | undefined =>
 
 /** The grant of the lease that the finding names. */
 function grantEvents({finding, record}: Seen): Candidate[] {
-  const id = /\blease ([0-9a-f]{16})/.exec(finding.message)?.[1];
+  const id = finding.lease;
   const grant = record.calls?.find(
     ({method, outcome}) => id !== undefined && method === 'Lease/LeaseGrant' && JSON.stringify(outcome).includes(id),
   );
@@ -65,8 +53,10 @@ function snapshotEvents({finding, record, steps}: Seen, member: string | undefin
   ];
 }
 
+export const isMissedEvent = ({rule = ''}: {readonly rule?: string | undefined}): boolean => rule in MISSED_EVENT_RULES;
+
 /** The request, the write that the finding names, the last new stream before it, and what went wrong. */
-function watchEvents(watch: WatchLog, what: string, {finding, record}: Seen): Candidate[] {
+function watchEvents(watch: WatchLog, {finding, record}: Seen): Candidate[] {
   const lane = clientName(watch.client);
   const {request, openedUs, endpoint, entries, user} = watch;
   const {atUs: endUs = record.statistics.simulatedUs} = finding;
@@ -74,7 +64,7 @@ function watchEvents(watch: WatchLog, what: string, {finding, record}: Seen): Ca
   const who = user === undefined ? lane : `${lane} (user ${user})`;
   const opened: Text = [`${who} watches `, code(keysText(request.key, request.rangeEnd)), through(endpoint)];
   const events: Candidate[] = [{atUs: openedUs, lane, text: opened, isBad: false, rank: 1}];
-  const missed = Number(/^never received .*? at revision (\d+)/.exec(what)?.[1]);
+  const missed = isMissedEvent(finding) ? finding.revision : undefined;
   const write = record.operations.find(
     ({request: {kind}, outcome}) => kind !== 'range' && outcome.kind === 'ok' && outcome.response.revision === missed,
   );
@@ -95,6 +85,7 @@ function watchEvents(watch: WatchLog, what: string, {finding, record}: Seen): Ca
     ];
     events.push({atUs: resumed.atUs, lane, text, isBad: false, rank: 1});
   }
+  const what = withoutPadding(finding.brief ?? finding.message);
   return [...events, {atUs: endUs, lane, text: [`the watch of ${lane} `, strong(what)], isBad: true, rank: 0}];
 }
 
@@ -115,8 +106,7 @@ const CHANGES_SHOWN = 2;
 
 /** What was changed last for the user, and what the request did in spite of that. */
 function permissionEvents({finding, record}: Seen, operations: readonly Operation[]): Candidate[] {
-  const {message, atUs: endUs = record.statistics.simulatedUs} = finding;
-  const user = /\bof user (\S+)/.exec(message)?.[1];
+  const {user, brief: why, atUs: endUs = record.statistics.simulatedUs} = finding;
   const [operation] = operations;
   const startUs = operation?.callUs ?? endUs;
   const changes = (record.calls ?? []).filter(
@@ -135,7 +125,6 @@ function permissionEvents({finding, record}: Seen, operations: readonly Operatio
     ];
     return {atUs: call.returnUs ?? call.callUs, lane, text, isBad: false, rank: 0};
   });
-  const why = /, but the user (had .*?)(?:; and \d+ more)?$/.exec(message)?.[1];
   if (operation === undefined || why === undefined) return events;
   const lane = clientName(operation.client);
   const text: Text = [`${lane} is ${user === undefined ? 'no user' : `user ${user}`}, who `, strong(why)];

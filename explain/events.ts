@@ -11,11 +11,11 @@ import {describeRequest} from '../reports/describe.ts';
 import {listed} from '../reports/format.ts';
 import type {Picture, StoryEvent, Text} from '../reports/story.ts';
 import {code, strong} from '../reports/story.ts';
-import {clientFindingEvents} from './client-events.ts';
+import {clientFindingEvents, isMissedEvent} from './client-events.ts';
 import {isHidden, isWrongData} from './failure.ts';
 import {isOutdated, lastWriteBefore, lostWriteIn} from './lost-write.ts';
 import type {Candidate, Seen} from './seen.ts';
-import {clientName, endOf, shortValue} from './seen.ts';
+import {clientName, endOf, shortValue, withoutPadding} from './seen.ts';
 import {stepEvents} from './step-events.ts';
 import {failpointText, faultText} from './words.ts';
 
@@ -63,8 +63,8 @@ function operationsOf({record, finding}: Seen): Operation[] {
 }
 
 /** Of the client that got the error of the finding last: its last request that succeeded, and the first one after it with that error. */
-function firstRejected({operations}: RunRecord, {message}: Finding): Operation[] {
-  const isRejected = ({outcome}: Operation) => outcome.kind === 'error' && message.includes(`"${outcome.error}"`);
+function firstRejected({operations}: RunRecord, {error}: Finding): Operation[] {
+  const isRejected = ({outcome}: Operation) => outcome.kind === 'error' && outcome.error === error;
   const client = operations.findLast(isRejected)?.client;
   const own = operations.filter((one) => one.client === client);
   const good = own.findLastIndex(({outcome}) => outcome.kind === 'ok');
@@ -75,7 +75,7 @@ function firstRejected({operations}: RunRecord, {message}: Finding): Operation[]
 function lastRequests(seen: Seen, named: readonly Operation[]): Candidate[] {
   const {record, finding} = seen;
   const isLoneRead = isWrongData(finding) && named.length === 1 && named[0]?.request.kind === 'range';
-  if ((named.length > 0 && !isLoneRead) || /^watch .* never received/.test(finding.message)) return [];
+  if ((named.length > 0 && !isLoneRead) || isMissedEvent(finding)) return [];
   const isCase = isCasePlan(record.plan);
   const rank = isCase ? 3 : MINOR + 1;
   const endUs = endOf(seen);
@@ -99,7 +99,7 @@ function requestText(request: KvRequest): Text {
   if (request.kind === 'range' && request.end === undefined) return ['reads ', code(describeBytes(request.key))];
   if (request.kind === 'delete-range' && request.end === undefined)
     return ['deletes ', code(describeBytes(request.key))];
-  return ['sends ', code(describeRequest(request, LIMITS).replaceAll(/\.{4,}…?/g, ''))];
+  return ['sends ', code(withoutPadding(describeRequest(request, LIMITS)))];
 }
 
 /** 'ok, revision 2', 'not found, at revision 1' */
@@ -130,7 +130,8 @@ function operationEvents(operation: Operation, all: readonly Operation[], seen: 
   const early = entry === undefined || isKept ? [] : unsyncedEvents(entry, operation, seen);
   const text: Text = [`${lane} `, ...requestText(request), through];
   const said = outcomeText(operation);
-  const isOld = isWrongData(seen.finding) && isOutdated(operation, seen.record) && said.includes(', written at ');
+  const hasValue = outcome.kind === 'ok' && outcome.response.kind === 'range' && outcome.response.kvs.length > 0;
+  const isOld = hasValue && isWrongData(seen.finding) && isOutdated(operation, seen.record);
   const answer = isOld ? `the old value ${said}` : said;
   if (early.length === 0) {
     const isReuse =
@@ -385,22 +386,17 @@ const ABOUT_MESSAGES = ['vote-granted', 'one-vote-per-term', 'term-monotonic', '
 
 /** What the check found, if nothing else shows the failure. */
 function findingEvent({finding, record, steps}: Seen): Candidate {
-  const {message, atUs = record.statistics.simulatedUs} = finding;
-  const lane = /\bm\d+\b/.exec(message)?.[0] ?? record.members[0] ?? '';
-  const [, member, index] = /; (m\d+) has applied index (\d+), but does not have it/.exec(message) ?? [];
-  if (member !== undefined) {
-    const lacks: Text = [`${member} has applied all entries up to ${index}, but `, strong('does not have the write')];
-    return {atUs: record.statistics.simulatedUs, lane: member, text: lacks, isBad: true, rank: 0};
-  }
-  const [, last, revision] = /; (m\d+) ended at revision (\d+)/.exec(message) ?? [];
-  if (last !== undefined) {
-    const lacks: Text = [`${last} is at revision ${revision}, `, strong('below the one that was acknowledged')];
-    return {atUs: record.statistics.simulatedUs, lane: last, text: lacks, isBad: true, rank: 0};
-  }
-  const said = message
-    .replace(/^(step \d+ \([\w-]+\)|operation \d+): /, '')
-    .replace(/; and \d+ more$/, '')
-    .replaceAll(/\b[0-9a-f]{16}\b/g, (id) => (steps.nameOf(id) === id ? `…${id.slice(-4)}` : steps.nameOf(id)));
+  const {rule, member, message, brief = message, atUs = record.statistics.simulatedUs} = finding;
+  const lane = member ?? record.members[0] ?? '';
+  const lacks = (...text: Text): Candidate => ({atUs: record.statistics.simulatedUs, lane, text, isBad: true, rank: 0});
+  if (rule === 'write-lost-by-member')
+    return lacks(`${member} has applied all entries up to ${finding.index}, but `, strong('does not have the write'));
+  if (rule === 'write-lost-at-end')
+    return lacks(`${member} is at revision ${finding.revision}, `, strong('below the one that was acknowledged'));
+  // The step is an event of its own. Ids of members and leases are too long for a story.
+  const said = (finding.step === undefined ? message : brief).replaceAll(/\b[0-9a-f]{16}\b/g, (id) =>
+    steps.nameOf(id) === id ? `…${id.slice(-4)}` : steps.nameOf(id),
+  );
   const text = said.length > 300 ? `${said.slice(0, 300)}…` : said;
   return {
     atUs,

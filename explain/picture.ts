@@ -22,7 +22,7 @@ import type {
 import {memberLane, orderedTimeline} from '../reports/timeline-view.ts';
 import {entryOfStory, outcomeText, releaseAt} from './events.ts';
 import type {Seen} from './seen.ts';
-import {clientName, shortValue} from './seen.ts';
+import {clientName, shortValue, withoutPadding} from './seen.ts';
 import {faultWords, messageText} from './words.ts';
 
 /** Time before the first event and after the last one. */
@@ -115,7 +115,7 @@ function operationsIn(
       lane: clientName(client),
       fromUs: callUs,
       toUs: returnUs,
-      text: `${describeRequest(request, LIMITS).replaceAll(/\.{4,}(…)?/g, '')} → ${outcomeText(operation)}`,
+      text: `${withoutPadding(describeRequest(request, LIMITS))} → ${outcomeText(operation)}`,
       outcome:
         outcome.kind === 'ok' ? 'ok' : outcome.kind === 'error' && outcome.effect === 'none' ? 'rejected' : 'unknown',
       event: eventOf(operation),

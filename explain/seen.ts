@@ -22,6 +22,9 @@ export interface Seen {
 /** A value without the padding that the traffic adds. */
 export const shortValue = (value: string): string => describeBytes(value.replace(PADDING, '')).slice(0, 40);
 
+/** A text without the padding of the values in it. */
+export const withoutPadding = (text: string): string => text.replaceAll(/\.{4,}…?/g, '');
+
 /** The name of a client in texts and lanes. */
 export const clientName = (client: number): string => `client ${client}`;
 

@@ -17,11 +17,13 @@ export interface AuditAt {
 }
 
 /** `what`: the request or the value, in words. What was drawn is in brackets there, so that the signatures of accept files omit it. */
-const audit = <Facts>(say: (facts: Facts & {readonly what: string}) => string) =>
-  rule(
+const audit = <Facts>(brief: (facts: Facts & {readonly what: string}) => string) => ({
+  ...rule(
     'audit',
-    (facts: Facts & AuditAt & {readonly what: string}) => `step ${facts.index} (${facts.line}): ${say(facts)}`,
-  );
+    (facts: Facts & AuditAt & {readonly what: string}) => `step ${facts.index} (${facts.line}): ${brief(facts)}`,
+  ),
+  brief,
+});
 
 interface Said {
   readonly error: string;
