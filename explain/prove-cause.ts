@@ -2,6 +2,7 @@
 // is an experiment and not a resemblance.
 // A fix that changes anything moves the random draws of a run, so a rare failure can disappear by chance. Therefore a run that passes with a fix makes the bug
 // a suspect, and no more. Proof is a run that is the same until the failure, or many variations.
+import {partsByHalves, withoutPart} from '../base/halves.ts';
 
 /** Variations that are tried until one of them fails with a part of the bugs. */
 const SEARCH_MAX = 16;
@@ -137,13 +138,11 @@ async function smallest(
   helps: (some: readonly string[]) => Promise<boolean>,
 ): Promise<string[]> {
   let best = [...all];
-  for (let size = Math.ceil(best.length / 2); ; size = Math.ceil(size / 2)) {
-    for (let end = best.length; end > 0; end -= size) {
-      const rest = best.filter((_, i) => i < end - size || i >= end);
-      if (rest.length > 0 && (await helps(rest))) best = rest;
-    }
-    if (size === 1) return best;
+  for (const part of partsByHalves(() => best.length, {isOnePass: true})) {
+    const rest = withoutPart(best, part);
+    if (rest.length > 0 && (await helps(rest))) best = rest;
   }
+  return best;
 }
 
 /**

@@ -1,7 +1,9 @@
 // explain/shrink-plan.ts: makes the plan of a failed run smaller, as long as the run still fails for the same reason. ddmin for faults and steps
 // (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input"), then simpler values for everything else.
 // Guarantee: the result was run, and failed for the same reason. It is the smallest plan that was tried, not the smallest possible one.
+
 import {DEFAULTS} from '../base/defaults.ts';
+import {partsByHalves, withoutPart} from '../base/halves.ts';
 import {InputError} from '../base/input-error.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {NO_WEIGHTS} from '../scenarios/draw.ts';
@@ -210,20 +212,8 @@ class Shrinker {
 
   /** Halves first, then smaller parts, at last each one alone. */
   private removeFrom(list: 'faults' | 'steps'): void {
-    const lengthOf = () => this.best.plan[list].length;
-    for (let size = Math.max(1, Math.ceil(lengthOf() / 2)); lengthOf() > 0 && !this.isEarly; ) {
-      let hasRemoved = false;
-      for (let end = lengthOf(); end > 0 && !this.isEarly; end -= size) {
-        const start = Math.max(0, end - size);
-        const isRemoved = this.attempt((plan) => ({
-          ...plan,
-          [list]: plan[list].filter((_: unknown, index: number) => index < start || index >= end),
-        }));
-        hasRemoved ||= isRemoved;
-      }
-      if (size === 1 && !hasRemoved) return;
-      size = size === 1 ? 1 : Math.ceil(size / 2);
-    }
+    for (const part of partsByHalves(() => this.best.plan[list].length, {isOver: () => this.isEarly}))
+      this.attempt((plan) => ({...plan, [list]: withoutPart<unknown>(plan[list], part)}));
   }
 
   /** Runs the changed plan. True: it fails in the same way and is the best one now. */

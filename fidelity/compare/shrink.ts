@@ -4,6 +4,7 @@
 // Guarantee: the result shows a difference of the same RPC. It is the smallest plan that was tried, not the smallest
 // possible one.
 
+import {partsByHalves, withoutPart} from '../../base/halves.ts';
 import type {Op} from '../call-sequence.ts';
 import type {DrawnOp} from '../generator/draw-plan.ts';
 
@@ -70,14 +71,9 @@ async function tryTails(search: Search): Promise<void> {
 
 /** Omits smaller and smaller parts, the earliest first; the last operation, which shows the difference, stays. */
 async function leaveOut(search: Search): Promise<void> {
-  for (let size = Math.ceil((search.best.length - 1) / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let at = 0; at < search.best.length - 1 && !search.stopped; ) {
-      const end = Math.min(at + size, search.best.length - 1);
-      const without = [...search.best.slice(0, at), ...search.best.slice(end)];
-      if (!(await search.attempt(without))) at += size;
-    }
-    if (search.stopped) return;
-  }
+  const options = {isEarliestFirst: true, isOnePass: true, isOver: () => search.stopped};
+  for (const part of partsByHalves(() => search.best.length - 1, options))
+    await search.attempt(withoutPart(search.best, part));
 }
 
 /** Groups become single operations, so that some of them can be omitted. */

@@ -2,6 +2,7 @@
 // again, without some of its calls, faults and restarts.
 // Guarantee: the assertion fails with the same message. If the cause is known, the small run passes without it. That matters: "a is missing" also fails
 // if a was never written.
+import {partsByHalves} from '../../base/halves.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Action, Executed} from './omissions.ts';
@@ -9,7 +10,6 @@ import {Omissions} from './omissions.ts';
 import {readCasePlan} from './record.ts';
 import {runCaseAgain} from './run-file.ts';
 import type {ShrinkLimits} from './shrink-journal.ts';
-import {removeParts} from './shrink-journal.ts';
 
 /** A smaller run may last this much longer. */
 const SLACK_US = 10_000_000;
@@ -65,7 +65,8 @@ export async function shrinkCode(
       throw error;
     }
   };
-  await removeParts(() => optional.filter((one) => !omitted.includes(one)), omit, isOver);
+  const left = () => optional.filter((one) => !omitted.includes(one));
+  for (const {start, end} of partsByHalves(() => left().length, {isOver})) await omit(left().slice(start, end));
   return {record, tries, isEarly: isOver()};
 }
 

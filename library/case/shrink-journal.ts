@@ -1,6 +1,7 @@
 // library/case/shrink-journal.ts: removes inputs of a recorded case as long as the general checks still report the same failure.
 // Guarantee: the result fails in the same way. It is the smallest journal that was tried, not the smallest possible one.
 import {assert} from '../../base/assert.ts';
+import {partsByHalves} from '../../base/halves.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {SimulatedOptions} from '../../cluster/simulated/simulated-options.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -167,27 +168,11 @@ export async function shrinkJournal(
         keepEntries(entries, new Set(best.filter((entry) => !removed.has(entry)).map(({place}) => place))),
       );
     };
-    await removeParts(left, remove, () => isEarly);
+    for (const {start, end} of partsByHalves(() => left().length, {isOver: () => isEarly}))
+      await remove(left().slice(start, end));
   }
   const last = judged.findings.find((one) => signatureOf(one) === wanted) ?? finding;
   return {entries: best, judged, finding: last, answers, tries, isEarly};
-}
-
-/** Tries to remove halves of what is left, then quarters, and at last each item alone until nothing more can be removed. */
-export async function removeParts<T>(
-  left: () => readonly T[],
-  remove: (part: readonly T[]) => Promise<boolean>,
-  isOver: () => boolean,
-): Promise<void> {
-  for (let size = Math.ceil(left().length / 2); size >= 1 && !isOver(); size = Math.ceil(size / 2)) {
-    let hasRemoved = false;
-    for (let end = left().length; end > 0 && !isOver(); end -= size) {
-      if (!(await remove(left().slice(Math.max(0, end - size), end)))) continue;
-      hasRemoved = true;
-      end = Math.min(end, left().length + size);
-    }
-    if (size === 1 && !hasRemoved) return;
-  }
 }
 
 /** Ends and initial members: a cluster of which one member never starts is no simpler. */
