@@ -1,5 +1,6 @@
 // library/case/faults.ts: faults that a case causes: those of plans, with the units and names of cases. They end after their time, with
 // stop(), or at the end of the case. Members that a fault has taken down start again when it ends.
+
 import {z} from 'zod';
 import {InputError} from '../../base/input-error.ts';
 import type {Random} from '../../base/random.ts';
@@ -7,8 +8,7 @@ import type {Effect, FaultedMembers, Release} from '../../cluster/faults/fault-e
 import {applyFault, obstacleTo} from '../../cluster/faults/fault-effects.ts';
 import {failpointProblems} from '../../cluster/faults/fault-problems.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {FAILPOINT_ACTIONS} from '../../cluster/faults/fault-schema.ts';
-import {DATA_ROLES, DISK_CALLS, FILE_ROLES, SECTOR_DAMAGES} from '../../cluster/faults/file-roles.ts';
+import {FAULT_SETTINGS, type FaultSetting, type FaultSettings} from '../../cluster/faults/fault-settings.ts';
 import type {ClusterPort, StartSpec} from '../../cluster/port.ts';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import type {Duration} from '../api/duration.ts';
@@ -18,44 +18,25 @@ import {NeedsSimulation} from './errors.ts';
 import {checkName, checkNames} from './names.ts';
 
 const duration = z.union([z.int().min(0), z.string().regex(/^-?\d+(\.\d+)?(us|ms|s|m|h)$/)]);
-const odds = z.int().min(0).max(1_000_000_000);
-const oneIn = z.int().min(1).max(1_000_000_000);
-const count = z.int().min(1).max(1_000_000);
 
-/** What is particular to each kind of fault. The verbs of case files and the type of cluster.fault() come from this table. */
-export const FAULT_KINDS = {
-  kill: {},
-  'power-off': {},
-  pause: {},
-  partition: {
-    shape: z.enum(['isolate', 'one-way-in', 'one-way-out', 'halves', 'bridge', 'ring']).optional(),
-    clientsToo: z.boolean().optional(),
-  },
-  'bad-link': {latency: duration.optional(), lossOneIn: odds.optional()},
-  clog: {},
-  'reset-connections': {},
-  'slow-disk': {factor: z.int().min(1).max(10_000).optional()},
-  'stall-disk': {},
-  'fsync-error': {},
-  'disk-full': {},
-  'bad-sectors': {
-    file: z.enum(DATA_ROLES).optional(),
-    damage: z.enum(SECTOR_DAMAGES).optional(),
-    oneIn: oneIn.optional(),
-  },
-  'disk-error': {file: z.enum(FILE_ROLES).optional(), call: z.enum(DISK_CALLS).optional(), oneIn: oneIn.optional()},
-  'ignored-directory-fsync': {},
-  'power-off-before-fsync': {file: z.enum(DATA_ROLES).optional(), afterWrites: count.optional()},
-  clock: {step: duration.optional(), driftPpm: z.int().min(-100_000).max(100_000).optional()},
-  failpoint: {
-    name: z.enum(FAILPOINT_NAMES),
-    how: z.enum(FAILPOINT_ACTIONS).optional(),
-    delay: duration.optional(),
-    afterHits: count.optional(),
-  },
-} as const satisfies Record<Fault['kind'], z.ZodRawShape>;
+type Kind = keyof FaultSettings;
 
-type Kind = keyof typeof FAULT_KINDS;
+const isTime = (name: string): boolean => name.endsWith('Us');
+const nameInCase = (name: string): string => name.replace(/Us$/, '');
+const settingsOf = (kind: Kind) => Object.entries<FaultSetting>(FAULT_SETTINGS[kind]);
+
+function caseSettings(kind: Kind): z.ZodRawShape {
+  const fields = settingsOf(kind).map(([name, {values, byDefault}]) => {
+    const given = isTime(name) ? duration : values;
+    return [nameInCase(name), byDefault === undefined ? given : given.optional()];
+  });
+  return Object.fromEntries(fields);
+}
+
+/** The settings of each kind of fault, as case files and cluster.fault() take them. faults.test.ts ties the published types to them. */
+export const FAULT_KINDS = Object.fromEntries(
+  (Object.keys(FAULT_SETTINGS) as Kind[]).map((kind) => [kind, caseSettings(kind)]),
+) as Readonly<Record<Fault['kind'], z.ZodRawShape>>;
 
 /** Throws InputError for a fault or a setting that does not exist. */
 export function checkFault({kind, ...settings}: FaultKind): void {
@@ -73,46 +54,26 @@ const FAR_US = 3_600_000_000;
 
 /** The fault in the form that plans have. Throws InputError for times that cannot be read. */
 export function faultOf(given: FaultKind): Fault {
-  const lasting = {atUs: 0, durationUs: 0, target: {who: 'all'}} as const;
-  const us = (time: Duration | undefined, otherwise: number, place: string) =>
-    time === undefined ? otherwise : toUs(time, `fault ${place}`);
-  switch (given.kind) {
-    case 'partition':
-      return {...lasting, kind: 'partition', shape: given.shape ?? 'isolate', clientsToo: given.clientsToo ?? false};
-    case 'bad-link': {
-      const latencyUs = Math.min(us(given.latency, 50_000, 'latency'), FAR_US);
-      return {...lasting, kind: 'bad-link', latencyUs, lossOneIn: given.lossOneIn ?? 0};
-    }
-    case 'slow-disk':
-      return {...lasting, kind: 'slow-disk', factor: given.factor ?? 100};
-    case 'bad-sectors': {
-      const {file = 'wal', damage = 'corrupt', oneIn = 1} = given;
-      return {...lasting, kind: 'bad-sectors', file, damage, oneIn};
-    }
-    case 'disk-error': {
-      const {file = 'wal', call = 'write', oneIn = 1} = given;
-      return {...lasting, kind: 'disk-error', file, call, oneIn};
-    }
-    case 'power-off-before-fsync':
-      return {
-        ...lasting,
-        kind: 'power-off-before-fsync',
-        file: given.file ?? 'wal',
-        afterWrites: given.afterWrites ?? 1,
-      };
-    case 'clock':
-      return {...lasting, kind: 'clock', stepUs: us(given.step, 0, 'step'), driftPpm: given.driftPpm ?? 0};
-    case 'failpoint': {
-      const {name, how = 'kill', afterHits = 1} = given;
-      const hasDelay = how === 'delay' || given.delay !== undefined;
-      const delayUs = hasDelay ? us(given.delay, 100_000, 'delay') : undefined;
-      const [problem] = failpointProblems({name, how, delayUs});
-      if (problem !== undefined) throw new InputError(`fault failpoint: ${problem.at}: ${problem.message}`);
-      return {...lasting, kind: 'failpoint', name, how, afterHits, ...(delayUs === undefined ? {} : {delayUs})};
-    }
-    default:
-      return {...lasting, kind: given.kind};
-  }
+  const named: Readonly<Record<string, unknown>> = {...given};
+  const settings = settingsOf(given.kind).map(([name, {byDefault}]) => {
+    const value = named[nameInCase(name)];
+    if (value === undefined) return [name, byDefault];
+    return [name, isTime(name) ? toUs(value as Duration, `fault ${nameInCase(name)}`) : value];
+  });
+  const fault: Fault = {
+    atUs: 0,
+    durationUs: 0,
+    target: {who: 'all'},
+    kind: given.kind,
+    ...Object.fromEntries(settings),
+  };
+  if (fault.kind === 'bad-link') return {...fault, latencyUs: Math.min(fault.latencyUs, FAR_US)};
+  if (fault.kind !== 'failpoint') return fault;
+  const {delayUs: _, ...withoutDelay} = fault;
+  const failpoint = fault.how === 'delay' || named['delay'] !== undefined ? fault : withoutDelay;
+  const [problem] = failpointProblems(failpoint);
+  if (problem !== undefined) throw new InputError(`fault failpoint: ${problem.at}: ${problem.message}`);
+  return failpoint;
 }
 
 /** The members of a case, as faults see them. Nothing restarts them but the end of a fault. */

@@ -4,7 +4,7 @@
 import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {FAILPOINT_ACTIONS} from '../../cluster/faults/fault-schema.ts';
+import {FAILPOINT_ACTIONS} from '../../cluster/faults/fault-settings.ts';
 import type {FailpointName} from '../../server-core/release/failpoints.ts';
 import {FAILPOINT_NAMES, FAILPOINTS_WITH_ERROR} from '../../server-core/release/failpoints.ts';
 import {faultScenario, leader, trafficArbitrary} from '../draw.ts';

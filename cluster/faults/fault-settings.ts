@@ -1,0 +1,63 @@
+// cluster/faults/fault-settings.ts: the one table of the kinds of faults and their settings, with limits and defaults. A plan gives each setting under
+// its name here (fault-schema.ts). A case may omit those with a default, and writes times as durations, without `Us` (library/case/faults.ts).
+import {z} from 'zod';
+import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
+import {DRAWN_US_MAX, HOUR_US, oneIn, whole} from '../setup/limits.ts';
+import {DATA_ROLES, DISK_CALLS, FILE_ROLES, SECTOR_DAMAGES} from './file-roles.ts';
+
+const YEAR_US = 365 * 24 * HOUR_US;
+/** What a failpoint does: gofail's `panic`, also with a loss of power, its `sleep` and its `return`. */
+export const FAILPOINT_ACTIONS = ['kill', 'power-off', 'delay', 'error'] as const;
+
+export interface FaultSetting {
+  readonly values: z.ZodType;
+  /** Absent: a case must give it too. */
+  readonly byDefault?: unknown;
+}
+
+const setting = <Values extends z.ZodType>(values: Values, byDefault: z.infer<Values>) => ({values, byDefault});
+
+const dataFile = setting(z.enum(DATA_ROLES), 'wal');
+const count = setting(whole(1, 1_000_000), 1);
+const odds = setting(whole(1, 1_000_000_000), 1);
+
+export const FAULT_SETTINGS = {
+  kill: {},
+  'power-off': {},
+  pause: {},
+  partition: {
+    shape: setting(z.enum(['isolate', 'one-way-in', 'one-way-out', 'halves', 'bridge', 'ring']), 'isolate'),
+    clientsToo: setting(z.boolean(), false),
+  },
+  'bad-link': {latencyUs: setting(whole(0, DRAWN_US_MAX), 50_000), lossOneIn: setting(oneIn, 0)},
+  clog: {},
+  'reset-connections': {},
+  'slow-disk': {factor: setting(whole(1, 10_000), 100)},
+  'stall-disk': {},
+  'fsync-error': {},
+  'disk-full': {},
+  'bad-sectors': {file: dataFile, damage: setting(z.enum(SECTOR_DAMAGES), 'corrupt'), oneIn: odds},
+  'disk-error': {file: setting(z.enum(FILE_ROLES), 'wal'), call: setting(z.enum(DISK_CALLS), 'write'), oneIn: odds},
+  'ignored-directory-fsync': {},
+  'power-off-before-fsync': {file: dataFile, afterWrites: count},
+  clock: {stepUs: setting(whole(-10 * YEAR_US, 10 * YEAR_US), 0), driftPpm: setting(whole(-100_000, 100_000), 0)},
+  failpoint: {
+    name: {values: z.enum(FAILPOINT_NAMES)},
+    how: setting(z.enum(FAILPOINT_ACTIONS), 'kill'),
+    afterHits: count,
+    /** Only for `delay`. */
+    delayUs: setting(whole(1, DRAWN_US_MAX).optional(), 100_000),
+  },
+} as const satisfies Record<string, Record<string, FaultSetting>>;
+
+export type FaultSettings = typeof FAULT_SETTINGS;
+
+type ValuesOf<Settings> = {
+  -readonly [Name in keyof Settings]: Settings[Name] extends {readonly values: infer Values} ? Values : never;
+};
+
+/** The settings of a kind, as fields of a plan. */
+export function planSettings<Kind extends keyof FaultSettings>(kind: Kind): ValuesOf<FaultSettings[Kind]> {
+  const settings = Object.entries<FaultSetting>(FAULT_SETTINGS[kind]);
+  return Object.fromEntries(settings.map(([name, {values}]) => [name, values])) as ValuesOf<FaultSettings[Kind]>;
+}

@@ -1,0 +1,65 @@
+// The published types of faults are written by hand, for their comments. They must say what the table of settings says.
+import {readFileSync} from 'node:fs';
+import {expect, expectTypeOf, test} from 'vitest';
+import type {z} from 'zod';
+import {FAULT_SETTINGS, type FaultSetting, type FaultSettings} from '../../cluster/faults/fault-settings.ts';
+import type {Duration} from '../api/duration.ts';
+import type {FaultKind} from '../api/faults.ts';
+import {faultOf} from './faults.ts';
+
+type Field<Setting, Name> = [
+  Name extends `${string}Us` ? Duration : Setting extends {values: infer Values} ? z.infer<Values> : never,
+  Setting extends {byDefault: unknown} ? 'optional' : 'required',
+];
+type FromTable = {
+  -readonly [Kind in keyof FaultSettings]: {
+    -readonly [Name in keyof FaultSettings[Kind] as Name extends `${infer Time}Us` ? Time : Name]: Field<
+      FaultSettings[Kind][Name],
+      Name
+    >;
+  };
+};
+type Published = {
+  [One in FaultKind as One['kind']]: {
+    -readonly [Name in Exclude<keyof One, 'kind'>]: [
+      Exclude<One[Name], undefined>,
+      undefined extends One[Name] ? 'optional' : 'required',
+    ];
+  };
+};
+
+test('the published types have the kinds, settings and values of the table (checked by the compiler), and its defaults', () => {
+  expectTypeOf<Published>().toEqualTypeOf<FromTable>();
+  const blocks = readFileSync(new URL('../api/faults.ts', import.meta.url), 'utf8').split('export interface');
+  for (const [kind, settings] of Object.entries(FAULT_SETTINGS)) {
+    const block = blocks.find((one) => one.includes(`readonly kind: '${kind}';`)) ?? '';
+    for (const [name, {byDefault}] of Object.entries<FaultSetting>(settings)) {
+      if (!byDefault) continue; // absent, 0 and false need no mention
+      const comment = block
+        .split(`readonly ${name.replace(/Us$/, '')}?:`)[0]
+        ?.split('/**')
+        .at(-1);
+      expect(comment, `${kind} ${name}`).toMatch(
+        new RegExp(`Default: ${name.endsWith('Us') ? `${Number(byDefault) / 1000} ms` : byDefault}[.,]`),
+      );
+    }
+  }
+});
+
+test.each<[FaultKind, object]>([
+  [{kind: 'bad-link'}, {latencyUs: 50_000, lossOneIn: 0}],
+  [
+    {kind: 'clock', step: '-10s'},
+    {stepUs: -10_000_000, driftPpm: 0},
+  ],
+  [
+    {kind: 'failpoint', name: 'afterCommit'},
+    {name: 'afterCommit', how: 'kill', afterHits: 1},
+  ],
+  [
+    {kind: 'failpoint', name: 'afterCommit', how: 'delay'},
+    {name: 'afterCommit', how: 'delay', afterHits: 1, delayUs: 100_000},
+  ],
+])('%j gets the names, units and defaults of plans', (given, settings) => {
+  expect(faultOf(given)).toStrictEqual({atUs: 0, durationUs: 0, target: {who: 'all'}, kind: given.kind, ...settings});
+});
