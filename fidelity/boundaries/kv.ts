@@ -3,8 +3,8 @@ import {must} from '../../base/assert.ts';
 import type {RangeResponse, RequestOp, TxnRequest} from '../../server-core/etcdserverpb/types.ts';
 import {deleteRangeRequest, putRequest, rangeRequest, txnRequest} from '../../server-core/etcdserverpb/types.ts';
 import type {KV_CHANGES} from '../../server-core/release/ledger/kv.ts';
+import type {Reply} from '../wire/raw-calls.ts';
 import type {ProbeContext, Probes} from './probe.ts';
-import type {Reply} from './raw.ts';
 
 /** A response without its header, which names the member. */
 function bare(reply: Reply): unknown {

@@ -1,13 +1,10 @@
 // fidelity/boundaries/raw.ts: calls as they are, to one member and without retries, for requests that the client of a case cannot send.
+
 import {must} from '../../base/assert.ts';
 import type {Cluster} from '../../library/case/cluster.ts';
-import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
-import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
-import type {HttpReply, Metadata, WireStream} from '../wire/wire-calls.ts';
+import {beginCall, openStream, type Reply} from '../wire/raw-calls.ts';
+import type {HttpReply, Metadata} from '../wire/wire-calls.ts';
 import {WireCalls} from '../wire/wire-calls.ts';
-
-/** A response with etcd's fields, or `code message` of an error. */
-export type Reply = Readonly<Record<string, unknown>> | string;
 
 /** A stream; heard() returns the messages since the last time, after this number of milliseconds. */
 export interface RawStream {
@@ -38,13 +35,9 @@ export class Raw {
 
   /** Calls `KV/Put` and similar methods; omitted fields are zero. `member`: its position in the cluster. */
   async call(name: string, request: object = {}, metadata: Metadata = {}, member = 0): Promise<Reply> {
-    const method = methodOf(name);
-    const {request: codec, response} = RPCS[method];
-    const pending = this.calls.begin(member, method, codec.encode(codec.make(request)), metadata);
-    await this.cluster.eventually(() => pending.ended.ready());
-    const outcome = must(pending.outcome, 'an ended call has a result');
-    if (outcome.kind === 'error') return `${outcome.code} ${outcome.message}`;
-    return response.decode(outcome.response) as Readonly<Record<string, unknown>>;
+    const reply = beginCall(this.calls, {name, member, metadata}, request);
+    await this.cluster.eventually(() => reply() !== undefined);
+    return must(reply(), 'an ended call has a result');
   }
 
   /** As call(), without the response: `ok`, or `code message`. */
@@ -55,8 +48,12 @@ export class Raw {
 
   /** Opens a stream, for example `Watch/Watch`. */
   stream(name: string, metadata: Metadata = {}, member = 0): RawStream {
-    const method = methodOf(name);
-    return new Heard(this.cluster, method, this.calls.openStream(member, method, metadata));
+    const {send, take, cancel} = openStream(this.calls, {name, member, metadata});
+    const heard = async (afterMs = 300) => {
+      await this.cluster.sleep(`${afterMs}ms`);
+      return take();
+    };
+    return {send, heard, cancel};
   }
 
   /** A request to the v2 API with its response. `PUT /v2/keys/a?value=x`; `body`: JSON. */
@@ -78,43 +75,4 @@ export class Raw {
     await this.cluster.eventually(() => reply.ready());
     return reply.take();
   }
-}
-
-class Heard implements RawStream {
-  private readonly cluster: Cluster;
-  private readonly method: Method;
-  private readonly stream: WireStream;
-  private readCount = 0;
-
-  constructor(cluster: Cluster, method: Method, stream: WireStream) {
-    this.cluster = cluster;
-    this.method = method;
-    this.stream = stream;
-  }
-
-  send(request: object): void {
-    const {request: codec} = RPCS[this.method];
-    this.stream.send(codec.encode(codec.make(request)));
-  }
-
-  cancel(): void {
-    this.stream.cancel();
-  }
-
-  async heard(afterMs = 300): Promise<Reply[]> {
-    await this.cluster.sleep(`${afterMs}ms`);
-    const {received} = this.stream;
-    const fresh = received.slice(this.readCount);
-    this.readCount = received.length;
-    return fresh.map((event) =>
-      event.kind === 'end'
-        ? `${event.code} ${event.message}`
-        : (RPCS[this.method].response.decode(event.response) as Readonly<Record<string, unknown>>),
-    );
-  }
-}
-
-function methodOf(name: string): Method {
-  const found = (Object.keys(RPCS) as Method[]).find((method) => method.endsWith(`.${name}`));
-  return must(found, 'no such RPC', {name});
 }

@@ -3,8 +3,9 @@ import {fileURLToPath} from 'node:url';
 import type {Member} from '../../library/case/member.ts';
 import type {Permission} from '../../server-core/etcdserverpb/auth-messages.ts';
 import {userAddOptions} from '../../server-core/etcdserverpb/auth-messages.ts';
+import type {Reply} from '../wire/raw-calls.ts';
 import type {ProbeContext} from './probe.ts';
-import type {Raw, Reply} from './raw.ts';
+import type {Raw} from './raw.ts';
 
 /** Options of a probe whose members sign their tokens. */
 export const SIGNED = {

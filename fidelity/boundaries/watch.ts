@@ -1,8 +1,9 @@
 // fidelity/boundaries/watch.ts: what shows the changes of watches.
 import {watchCreateRequest} from '../../server-core/etcdserverpb/watch-messages.ts';
 import type {WATCH_CHANGES} from '../../server-core/release/ledger/watch.ts';
+import type {Reply} from '../wire/raw-calls.ts';
 import type {ProbeContext, Probes} from './probe.ts';
-import type {RawStream, Reply} from './raw.ts';
+import type {RawStream} from './raw.ts';
 import {withUsers} from './users.ts';
 
 /** What a probe compares of watch responses: everything but the header. */

@@ -1,6 +1,6 @@
 // The responses of a member whose two peers are paused, and their times, as recorded from real servers.
 import {describe, expect, test} from 'vitest';
-import type {Said} from './testing/talk.ts';
+import type {Reply} from '../wire/raw-calls.ts';
 import {Talk} from './testing/talk.ts';
 
 const LEASE = '0000000000000700';
@@ -30,7 +30,7 @@ function bereaved(release: string): Talk {
 }
 
 /** The response, and after how many tenths of a second it arrived. */
-function timed(talk: Talk, name: string, request: object = {}): [Said, number] {
+function timed(talk: Talk, name: string, request: object = {}): [Reply, number] {
   const startUs = talk.port.nowUs();
   const said = talk.say(name, request);
   return [said, Math.round((talk.port.nowUs() - startUs) / 100_000) / 10];

@@ -1,15 +1,12 @@
 // fidelity/conformance/testing/talk.ts: calls to a simulated cluster with typed requests, for transcripts of real servers.
-import {assert, must} from '../../../base/assert.ts';
+
+import {assert} from '../../../base/assert.ts';
 import type {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
-import type {Method} from '../../../server-core/etcdserverpb/rpc.ts';
-import {RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
 import {startMembers} from '../../wire/compared-cluster.ts';
 import {memberNames, simulatedLike} from '../../wire/fresh-clusters.ts';
-import type {HttpReply, WireStream} from '../../wire/wire-calls.ts';
+import {beginCall, openStream, type Reply} from '../../wire/raw-calls.ts';
+import type {HttpReply} from '../../wire/wire-calls.ts';
 import {WireCalls} from '../../wire/wire-calls.ts';
-
-/** A response, or `code message` of an error, as transcripts write it. */
-export type Said = Readonly<Record<string, unknown>> | string;
 
 export interface TalkOptions {
   readonly release: string;
@@ -81,15 +78,10 @@ export class Talk {
   }
 
   /** Calls `KV/Put` and similar methods; omitted fields are zero. */
-  say(name: string, request: object = {}, member = 0): Said {
-    const method = methodOf(name);
-    const {request: codec, response} = RPCS[method];
-    const pending = this.calls.begin(member, method, codec.encode(codec.make(request)), this.metadata());
-    this.until(() => pending.ended.ready(), CALL_US_MAX);
-    const reply = pending.outcome;
-    if (reply === undefined) return 'no answer';
-    if (reply.kind === 'error') return `${reply.code} ${reply.message}`;
-    return response.decode(reply.response) as Readonly<Record<string, unknown>>;
+  say(name: string, request: object = {}, member = 0): Reply {
+    const reply = this.begin(name, request, member);
+    this.until(() => reply() !== undefined, CALL_US_MAX);
+    return reply() ?? 'no answer';
   }
 
   /** As say(); an error is a failure of the test. */
@@ -100,61 +92,22 @@ export class Talk {
   }
 
   /** Starts a call that may stay open; the returned function gives the response, undefined while there is none. */
-  begin(name: string, request: object = {}, member = 0): () => Said | undefined {
-    const method = methodOf(name);
-    const {request: codec, response} = RPCS[method];
-    const pending = this.calls.begin(member, method, codec.encode(codec.make(request)), this.metadata());
-    return () => {
-      const {outcome} = pending;
-      if (outcome === undefined) return undefined;
-      if (outcome.kind === 'error') return `${outcome.code} ${outcome.message}`;
-      return response.decode(outcome.response) as Readonly<Record<string, unknown>>;
-    };
+  begin(name: string, request: object = {}, member = 0): () => Reply | undefined {
+    return beginCall(this.calls, {name, member, metadata: this.metadata()}, request);
   }
 
-  /** Opens a stream. */
-  stream(name: string, member = 0): TalkStream {
-    const method = methodOf(name);
-    return new TalkStream(this, method, this.calls.openStream(member, method, this.metadata()));
+  /** Opens a stream; heard() returns the messages since the last time, after this amount of virtual time. */
+  stream(name: string, member = 0): {send(request: object): void; heard(afterMs?: number): Reply[]} {
+    const {send, take} = openStream(this.calls, {name, member, metadata: this.metadata()});
+    const heard = (afterMs = 300) => {
+      this.advance(afterMs * 1000);
+      return take();
+    };
+    return {send, heard};
   }
 
   private metadata(): Record<string, string> {
     const token = this.token === undefined ? {} : {token: this.token};
     return this.requiresLeader ? {...token, hasleader: 'true'} : token;
   }
-}
-
-class TalkStream {
-  private readonly talk: Talk;
-  private readonly method: Method;
-  private readonly stream: WireStream;
-  private readCount = 0;
-
-  constructor(talk: Talk, method: Method, stream: WireStream) {
-    this.talk = talk;
-    this.method = method;
-    this.stream = stream;
-  }
-
-  send(request: object): void {
-    const {request: codec} = RPCS[this.method];
-    this.stream.send(codec.encode(codec.make(request)));
-  }
-
-  /** The messages since the last call, after this amount of virtual time. */
-  heard(afterMs = 300): Said[] {
-    this.talk.advance(afterMs * 1000);
-    const fresh = this.stream.received.slice(this.readCount);
-    this.readCount = this.stream.received.length;
-    return fresh.map((event) =>
-      event.kind === 'end'
-        ? `${event.code} ${event.message}`
-        : (RPCS[this.method].response.decode(event.response) as Readonly<Record<string, unknown>>),
-    );
-  }
-}
-
-function methodOf(name: string): Method {
-  const found = (Object.keys(RPCS) as Method[]).find((method) => method.endsWith(`.${name}`));
-  return must(found, 'no such RPC', {name});
 }
