@@ -15,6 +15,7 @@ export type * from './api/rpcs.ts';
 export {defineCase} from './case/define-case.ts';
 export {ForeignCall, MemberExited, NeedsSimulation} from './case/errors.ts';
 export {EtcdError} from './case/etcd-error.ts';
+export {isAtLeast} from './case/is-at-least.ts';
 export {play} from './case/play.ts';
 export {CaseFailed, simulate} from './case/simulate-case.ts';
 export {sweep} from './case/sweep.ts';

@@ -54,6 +54,16 @@ test('test support is in testing/, and the product does not import it', () => {
   expect([...messages('sim/b.test.ts', use), ...messages('sim/testing/a.ts', '')]).toEqual([]);
 });
 
+test.each([
+  ['m1.release', '<', "'3.4'"],
+  ["'3.5.9'", '>=', 'next'],
+  ['m1.release', '>', 'm2.release'],
+])('releases that are compared as strings are found, also in cases: %s %s %s', (...parts) => {
+  expect(messages('scenarios/cases/a.case.ts', parts.join(' '))).toEqual([
+    'compares releases as strings; use isSince(), or isAtLeast() in cases',
+  ]);
+});
+
 test('words in comments and texts are not code', () => {
   expect(stripLiterals("a; // Date\nb('Date'); /* await\n */ c(`Date ${d}`);").match(/Date|await/g)).toBeNull();
 });

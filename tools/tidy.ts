@@ -38,6 +38,9 @@ const BANNED: readonly {readonly pattern: RegExp; readonly instead: string; read
   {pattern: /\bconsole\b/, instead: 'env.trace'},
 ];
 
+/** An order between a release in quotes and anything, or between two things named so: it is wrong from patch 10 or minor 10 on. */
+const RELEASE_AS_STRING = / [<>]=? ['"`]\d+\.\d|\d\.\d+['"`] [<>]=? |[rR]elease [<>]=? [\w.]*[rR]elease\b(?!\.)/;
+
 const FILE_LINES_MAX = 500;
 const TEST_FILE_LINES_MAX = 800;
 
@@ -54,6 +57,9 @@ function checkFile({path, text}: SourceFile): TidyFinding[] {
   for (const breach of layerBreaches(path, text)) add(breach.line, `imports ${breach.imports}: ${breach.reason}`);
   for (const {line, message} of misplacedTestSupport({path, text})) add(line, message);
   const lines = text.split('\n');
+  for (const [index, line] of lines.entries())
+    if (RELEASE_AS_STRING.test(line))
+      add(index + 1, 'compares releases as strings; use isSince(), or isAtLeast() in cases');
   const linesMax = isTest ? TEST_FILE_LINES_MAX : FILE_LINES_MAX;
   if (lines.length - 1 > linesMax) add(linesMax, `${lines.length - 1} lines; split it: at most ${linesMax}`);
   if (!isTest && !/^(\/\/|#!|\/\*)/.test(text)) add(1, 'the first line does not say what the file is for');

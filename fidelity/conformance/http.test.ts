@@ -1,5 +1,7 @@
 // The responses of the plain HTTP paths on the client port equal those of real servers 3.3.25, 3.4.23, 3.5.16, 3.6.0 and 3.7.0.
+
 import {describe, expect, test} from 'vitest';
+import {isAtLeast} from '../../library/case/is-at-least.ts';
 import {Talk} from './testing/talk.ts';
 
 const OBSERVED = ['3.3.25', '3.4.23', '3.5.16', '3.6.0', '3.7.0'];
@@ -14,7 +16,7 @@ describe.each(OBSERVED)('methods, %s', (release) => {
     expect(ask(method, '/version')).toEqual(NOT_ALLOWED);
     expect(ask(method, '/health')).toEqual(NOT_ALLOWED);
     expect(ask(method, '/metrics').status).toBe(200);
-    expect(ask(method, '/readyz')).toEqual(release < '3.5' ? NOT_FOUND : NOT_ALLOWED);
+    expect(ask(method, '/readyz')).toEqual(isAtLeast(release, '3.5') ? NOT_ALLOWED : NOT_FOUND);
   });
 
   test('GET finds them by their whole names', () => {

@@ -1,6 +1,8 @@
 // /metrics compared with recorded pages of real servers: names, types and help of all served metrics, the names of the
 // others, and the values after the same session.
+
 import {describe, expect, test} from 'vitest';
+import {isAtLeast} from '../../library/case/is-at-least.ts';
 import {simulate} from '../../library/index.ts';
 import {numberText} from '../../server-core/api/metrics.ts';
 import {RECORDED_METRICS} from './testing/recorded-metrics.ts';
@@ -102,14 +104,14 @@ describe.each(['3.3.25', '3.4.23', '3.5.16', '3.6.0', '3.7.0'])('/metrics of %s'
     const of = (...names: string[]) => names.map((name) => values.get(name));
     const totals = ['put', 'range', 'delete', 'txn'];
     // From 3.5 on a health check reads a v3 key.
-    const ranges = minor < '3.5' ? '4' : '6';
+    const ranges = isAtLeast(minor, '3.5') ? '6' : '4';
     const stable = of(...totals.map((what) => `etcd_mvcc_${what}_total`));
     const debugging = of(...totals.map((what) => `etcd_debugging_mvcc_${what}_total`));
     const all = ['5', ranges, '1', '1'];
     const none = [undefined, undefined, undefined, undefined];
     expect(stable).toEqual(minor === '3.3' ? none : all);
     const rangeOnly = [undefined, ranges, undefined, undefined];
-    expect(debugging).toEqual(minor < '3.5' ? all : minor === '3.5' ? rangeOnly : none);
+    expect(debugging).toEqual(!isAtLeast(minor, '3.5') ? all : minor === '3.5' ? rangeOnly : none);
     expect(
       of(
         'etcd_debugging_mvcc_keys_total',

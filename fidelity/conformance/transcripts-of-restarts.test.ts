@@ -1,8 +1,10 @@
 // Members that are killed and started again, as recorded on real servers: the same revisions and errors.
+
 import {describe, expect, test} from 'vitest';
 import type {Client} from '../../library/api/client.ts';
 import type {Context} from '../../library/api/cluster.ts';
 import type {Member} from '../../library/api/member.ts';
+import {isAtLeast} from '../../library/case/is-at-least.ts';
 import {runCase} from '../../library/case/simulate.ts';
 
 /** Runs the steps on a simulated cluster. Its findings are those of the known bug, and not of interest here. */
@@ -13,7 +15,7 @@ async function lab(release: string, members: number, steps: (context: Context) =
 
 /** Records that a compaction removes in one batch, and the milliseconds until the next one. */
 const compactionOf = (release: string) =>
-  release < '3.4' ? {batch: 10_000, pauseMs: 100} : {batch: 1_000, pauseMs: 10};
+  isAtLeast(release, '3.4') ? {batch: 1_000, pauseMs: 10} : {batch: 10_000, pauseMs: 100};
 
 /** That many puts, in transactions. */
 async function fill(client: Client, count: number): Promise<void> {

@@ -32,7 +32,7 @@ export interface Member {
   readonly name: string;
   /** The address for other members, as memberAdd() and memberUpdate() need it. */
   readonly peerUrl: string;
-  /** The release of its binary. */
+  /** The release of its binary. Compare it with isAtLeast(), never as a string. */
   readonly release: string;
   /** A client of this member only. */
   readonly client: Client;

@@ -1,4 +1,4 @@
-import {defineCase} from 'etcdsim';
+import {defineCase, isAtLeast} from 'etcdsim';
 
 export default defineCase(
   '#17780: a crash in the compaction of a deletion takes the revision back',
@@ -6,7 +6,7 @@ export default defineCase(
   async ({cluster, client}) => {
     const [m1] = cluster.members;
     // The deletion is the last record of a full batch of the compaction, which is committed before the crash.
-    const batch = m1.release < '3.4' ? 10_000 : 1_000;
+    const batch = isAtLeast(m1.release, '3.4') ? 1_000 : 10_000;
     for (let left = batch - 1; left > 0; left -= 128) {
       const puts = Array.from({length: Math.min(left, 128)}, (_, i) => ({put: {key: `k${i}`, value: ''}}));
       await client.txn({then: puts});

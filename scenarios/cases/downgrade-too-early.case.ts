@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import {defineCase} from 'etcdsim';
+import {defineCase, isAtLeast} from 'etcdsim';
 
 export default defineCase(
   '#14588: a downgrade does not continue if the first member is replaced too early',
@@ -7,7 +7,7 @@ export default defineCase(
   async ({cluster, client}) => {
     const leader = await cluster.leader();
     const [follower = leader] = await cluster.followers();
-    const release = leader.release < '3.7' ? '3.5.33' : '3.6.14';
+    const release = isAtLeast(leader.release, '3.7') ? '3.6.14' : '3.5.33';
     await cluster.healthy();
     await client.downgrade({action: 'enable', version: `${release.slice(0, 3)}.0`});
     await follower.restart({release});

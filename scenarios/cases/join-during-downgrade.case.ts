@@ -1,4 +1,4 @@
-import {defineCase} from 'etcdsim';
+import {defineCase, isAtLeast} from 'etcdsim';
 
 export default defineCase(
   'during a downgrade, no new member of the older release can join',
@@ -6,7 +6,7 @@ export default defineCase(
   async ({cluster, client}) => {
     const [m1] = cluster.members;
     await cluster.healthy();
-    const [older, release] = m1.release < '3.7' ? ['3.5', '3.5.33'] : ['3.6', '3.6.14'];
+    const [older, release] = isAtLeast(m1.release, '3.7') ? ['3.6', '3.6.14'] : ['3.5', '3.5.33'];
     await client.downgrade({action: 'enable', version: older});
     await cluster.eventually(async () => (await m1.client.status()).storageVersion.startsWith(older));
     await cluster.sleep('10s');

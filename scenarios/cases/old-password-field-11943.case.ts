@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import {defineCase} from 'etcdsim';
+import {defineCase, isAtLeast} from 'etcdsim';
 import {enableAuth} from './users.ts';
 
 export default defineCase(
@@ -8,7 +8,7 @@ export default defineCase(
   async ({cluster}) => {
     const [m1] = cluster.members;
     const {release} = m1;
-    await m1.restart({release: release < '3.5' ? '3.5.33' : release});
+    await m1.restart({release: isAtLeast(release, '3.5') ? release : '3.5.33'});
     await enableAuth({cluster, client: m1.client});
     await cluster.sleep('1s');
     await assert.rejects(cluster.member('m2').client.authenticate({name: 'root', password: ''}));

@@ -1,4 +1,4 @@
-import {defineCase} from 'etcdsim';
+import {defineCase, isAtLeast} from 'etcdsim';
 
 export default defineCase(
   '#21263: two upgrades in a short time stop 3.7 from starting',
@@ -8,7 +8,7 @@ export default defineCase(
     const snapshot = await cluster.members[0].snapshot();
     await cluster.restore(snapshot, {members: ['m2'], release: '3.5.33'});
     const [m2] = cluster.members;
-    for (const next of release < '3.7' ? [release, '3.7.1'] : ['3.6.14', release]) {
+    for (const next of isAtLeast(release, '3.7') ? ['3.6.14', release] : [release, '3.7.1']) {
       await m2.restart({release: next});
       await cluster.healthy();
     }

@@ -1,5 +1,7 @@
 // The random paths without --path: every minor occurs in a campaign of a few seeds, including the old ones.
+
 import {describe, expect, test} from 'vitest';
+import {isAtLeast} from '../../library/case/is-at-least.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {releasesOf} from '../plan.ts';
 import {planOf} from '../run-scenario.ts';
@@ -25,7 +27,7 @@ describe('twenty seeds of every scenario', () => {
   });
 
   test('are mostly of releases that are in use', () => {
-    const old = all.filter((minors) => minors.some((minor) => minor < '3.3'));
+    const old = all.filter((minors) => minors.some((minor) => !isAtLeast(minor, '3.3')));
     expect(old.length).toBeLessThan(all.length / 3);
   });
 });
