@@ -86,7 +86,7 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
   };
   const evidence = new Set(findings.flatMap((finding) => finding.operations));
   const texts = operations.map((operation, index) => textOf(operation, evidence.has(index) ? FULL_TEXT : limits));
-  return {head, operations: columnsOf(operations, {rows, clientOf, keyIndex, members: record.members}), texts};
+  return {head, operations: patchesByMinor(operations, {rows, clientOf, keyIndex, members: record.members}), texts};
 }
 
 /** Times of unusual moments and of steps, each once and in order. */
@@ -146,7 +146,7 @@ interface ColumnSources {
   readonly members: readonly string[];
 }
 
-function columnsOf(operations: readonly Operation[], sources: ColumnSources): OperationColumns {
+function patchesByMinor(operations: readonly Operation[], sources: ColumnSources): OperationColumns {
   const {rows, clientOf, keyIndex, members} = sources;
   return {
     count: operations.length,

@@ -1,12 +1,12 @@
-// tools/ledger-docs.ts: `npm run ledger` writes docs/releases.md, made from the ledger of changes. With `-- --add-minor` it adds a column for a
-// new minor to every set of releases in the code; LEDGER_MINORS must not have the minor yet.
+// tools/ledger-docs.ts: `npm run ledger` writes docs/releases.md, made from the ledger of changes. With `-- --add-minor` it adds the next
+// minor to the sets of releases that reach the newest one; LEDGER_MINORS must not have the minor yet.
 import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {describeReleases} from '../library/case/release-range.ts';
 import type {Change} from '../server-core/release/ledger/change.ts';
 import {releasesOfChange} from '../server-core/release/ledger/change.ts';
-import {isIn, LEDGER_MINORS, V2_MINORS} from '../server-core/release/ledger/columns.ts';
 import {LEDGER} from '../server-core/release/ledger/ledger.ts';
+import {isIn, LEDGER_MINORS, V2_MINORS} from '../server-core/release/ledger/release-set.ts';
 import {releasesOf} from '../server-core/release/released.ts';
 import {ROOT, sourceFiles} from './source-files.ts';
 
@@ -56,19 +56,23 @@ function lineOf(name: string, change: Change): string {
   return `- **${kind}${describeReleases(releases)}**: ${what} (${ids}; ${where}; ${state})`;
 }
 
-/** The code with one more column in every set of releases: the state of the last patch so far. */
+/** The files that have sets of releases. */
+const HAS_SETS =
+  /^server-core\/(release\/(ledger\/(?!release-set).*|flags|failpoints|feature-gates)|api\/methods)\.ts$/;
+
+/** The code with the next minor in every set of releases that has the last patches of the newest one. */
 export function withNewMinor(code: string): string {
-  const columns = new RegExp(`'((?:(?:[-\\d,]+ ){4}\\| )?(?:[-\\d,]+ ){${LEDGER_MINORS.length - 1}})([-\\d,]+)'`, 'g');
-  // An open range, such as 14 or 2-5,9, contains the last patch.
-  return code.replace(columns, (_all, before: string, last: string) => {
-    const isOpen = /(?:^|,)\d+$/.test(last);
-    return `'${before}${last} ${isOpen ? '0' : '-'}'`;
+  const newest = LEDGER_MINORS.at(-1) ?? '';
+  const next = newest.replace(/\d+$/, (minor) => String(Number(minor) + 1));
+  return code.replace(/'((?:\d+\.[\d.+-]+, )*)(\d+\.[\d.+-]+)'/g, (all, before: string, last: string) => {
+    if (last.startsWith(`${newest}.`) && last.endsWith('+')) return `'${before}${last}, ${next}'`;
+    return last.split('-').at(-1) === newest ? `'${before}${last.split('-')[0]}-${next}'` : all;
   });
 }
 
 if (process.argv[1] === import.meta.filename) {
   if (process.argv.includes('--add-minor')) {
-    for (const {path} of sourceFiles().filter((file) => /^server-core\/(release|api)\//.test(file.path))) {
+    for (const {path} of sourceFiles().filter((file) => HAS_SETS.test(file.path))) {
       if (path.endsWith('.test.ts')) continue;
       const code = readFileSync(join(ROOT, path), 'utf8');
       if (withNewMinor(code) !== code) writeFileSync(join(ROOT, path), withNewMinor(code));

@@ -1,17 +1,19 @@
 // docs/new-minor.md as a test: it fails until everything that depends on the list of minors contains the newest one.
+
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
+import {releasesIn} from '../library/case/release-range.ts';
 import {DOWNGRADE_PATHS, SINGLE_RELEASES, UPGRADE_PATHS} from '../scenarios/operations/default-paths.ts';
 import {FAILPOINTS} from '../server-core/release/failpoints.ts';
 import {flagsOf} from '../server-core/release/flags.ts';
 import type {Change} from '../server-core/release/ledger/change.ts';
 import {releasesOfChange} from '../server-core/release/ledger/change.ts';
-import {columnsOf, LEDGER_MINORS} from '../server-core/release/ledger/columns.ts';
 import {LEDGER} from '../server-core/release/ledger/ledger.ts';
+import {isIn, LEDGER_MINORS} from '../server-core/release/ledger/release-set.ts';
 import {minorOf} from '../server-core/release/release.ts';
-import {newestOf, RELEASED} from '../server-core/release/released.ts';
+import {newestOf, RELEASED, SIMULATED} from '../server-core/release/released.ts';
 import {withNewMinor} from './ledger-docs.ts';
 import {ROOT} from './source-files.ts';
 
@@ -22,10 +24,13 @@ test('every released minor from 3.0 on is supported', () => {
   expect([...minors]).toEqual(LEDGER_MINORS);
 });
 
-test('every set of releases has a column for it', () => {
+test('the sets of releases were extended to it, and cases read them in the same way', () => {
   const changes = Object.values(LEDGER).flatMap((table) => Object.values<Change>(table));
-  for (const columns of [...changes.map(releasesOfChange), ...Object.values(FAILPOINTS)]) columnsOf(columns);
+  const sets = [...changes.map(releasesOfChange), ...Object.values(FAILPOINTS)];
+  expect(sets.filter((set) => isIn(set, newestOf())).length).toBeGreaterThan(sets.length / 2);
   expect(flagsOf(newestOf()).length).toBeGreaterThan(50);
+  const all = [...SIMULATED.values()].flat();
+  for (const set of new Set(sets)) expect(releasesIn(set, set)).toEqual(all.filter((release) => isIn(set, release)));
 });
 
 test('scenarios draw it, upgrades end with it, and downgrades start from it', () => {
@@ -36,10 +41,12 @@ test('scenarios draw it, upgrades end with it, and downgrades start from it', ()
 });
 
 test.each([
-  ["since: '- - - 14 0-24 2-5,9 0 0',", "since: '- - - 14 0-24 2-5,9 0 0 0',"],
-  ["bugIn: '0 0 0 0 0-24 2-5,9 0 0-1',", "bugIn: '0 0 0 0 0-24 2-5,9 0 0-1 -',"],
-  ["['bool', 'version', '- - - - - - - -'] // 3.7", "['bool', 'version', '- - - - - - - - -'] // 3.7"],
-])('%s gets a column for the next minor', (code, expected) => {
+  ["since: '3.3.14+, 3.4-3.7',", "since: '3.3.14+, 3.4-3.8',"],
+  ["since: '3.7',", "since: '3.7-3.8',"],
+  ["since: '3.6.14+, 3.7.1+',", "since: '3.6.14+, 3.7.1+, 3.8',"],
+  ["bugIn: '3.0-3.6, 3.7.0-3.7.1',", "bugIn: '3.0-3.6, 3.7.0-3.7.1',"],
+  ["bugIn: '3.5.2+'", "bugIn: '3.5.2+'"],
+])('with the next minor, %s becomes %s', (code, expected) => {
   expect(withNewMinor(code)).toBe(expected);
 });
 

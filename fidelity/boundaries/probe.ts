@@ -8,7 +8,7 @@ import type {Context} from '../../library/case/simulate.ts';
 import {runCase} from '../../library/case/simulate.ts';
 import type {Change, Changes, Switches} from '../../server-core/release/ledger/change.ts';
 import {isOn} from '../../server-core/release/ledger/change.ts';
-import {LEDGER_MINORS} from '../../server-core/release/ledger/columns.ts';
+import {LEDGER_MINORS} from '../../server-core/release/ledger/release-set.ts';
 import {releasesOf} from '../../server-core/release/released.ts';
 import {Raw} from './raw.ts';
 

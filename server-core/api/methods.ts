@@ -3,29 +3,29 @@
 // api/v3election.
 import {isMethod, type Method} from '../etcdserverpb/rpc.ts';
 import {switchesOf} from '../release/ledger/change.ts';
-import {isIn} from '../release/ledger/columns.ts';
 import {GRPC_CHANGES} from '../release/ledger/grpc.ts';
+import {isIn} from '../release/ledger/release-set.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import {unknownMethod, unknownService} from '../rpctypes/grpc-errors.ts';
 
-/** The releases that have a method, unless all do: see ledger/columns.ts. */
+/** The releases that have a method, unless all do: see ledger/release-set.ts. */
 const RELEASES: Readonly<Partial<Record<Method, string>>> = Object.freeze({
-  '/etcdserverpb.Lease/LeaseTimeToLive': '- 0 0 0 0 0 0 0',
-  '/v3lockpb.Lock/Lock': '- - 0 0 0 0 0 0',
-  '/v3lockpb.Lock/Unlock': '- - 0 0 0 0 0 0',
-  '/v3electionpb.Election/Campaign': '- - 0 0 0 0 0 0',
-  '/v3electionpb.Election/Proclaim': '- - 0 0 0 0 0 0',
-  '/v3electionpb.Election/Leader': '- - 0 0 0 0 0 0',
-  '/v3electionpb.Election/Observe': '- - 0 0 0 0 0 0',
-  '/v3electionpb.Election/Resign': '- - 0 0 0 0 0 0',
-  '/grpc.health.v1.Health/Check': '- - - 0 0 0 0 0',
-  '/etcdserverpb.Lease/LeaseLeases': '- - - 0 0 0 0 0',
-  '/etcdserverpb.Maintenance/HashKV': '- - - 0 0 0 0 0',
-  '/etcdserverpb.Maintenance/MoveLeader': '- - - 0 0 0 0 0',
-  '/etcdserverpb.Cluster/MemberPromote': '- - - - 0 0 0 0',
-  '/etcdserverpb.Auth/AuthStatus': '- - - - - 0 0 0',
-  '/etcdserverpb.Maintenance/Downgrade': '- - - - - 0 0 0',
-  '/etcdserverpb.KV/RangeStream': '- - - - - - - 0',
+  '/etcdserverpb.Lease/LeaseTimeToLive': '3.1-3.7',
+  '/v3lockpb.Lock/Lock': '3.2-3.7',
+  '/v3lockpb.Lock/Unlock': '3.2-3.7',
+  '/v3electionpb.Election/Campaign': '3.2-3.7',
+  '/v3electionpb.Election/Proclaim': '3.2-3.7',
+  '/v3electionpb.Election/Leader': '3.2-3.7',
+  '/v3electionpb.Election/Observe': '3.2-3.7',
+  '/v3electionpb.Election/Resign': '3.2-3.7',
+  '/grpc.health.v1.Health/Check': '3.3-3.7',
+  '/etcdserverpb.Lease/LeaseLeases': '3.3-3.7',
+  '/etcdserverpb.Maintenance/HashKV': '3.3-3.7',
+  '/etcdserverpb.Maintenance/MoveLeader': '3.3-3.7',
+  '/etcdserverpb.Cluster/MemberPromote': '3.4-3.7',
+  '/etcdserverpb.Auth/AuthStatus': '3.5-3.7',
+  '/etcdserverpb.Maintenance/Downgrade': '3.5-3.7',
+  '/etcdserverpb.KV/RangeStream': '3.7',
 });
 
 /** Does the release serve that method? */

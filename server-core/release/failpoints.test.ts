@@ -3,7 +3,7 @@ import {readdirSync, readFileSync} from 'node:fs';
 import {join, resolve} from 'node:path';
 import {expect, test} from 'vitest';
 import {FAILPOINT_NAMES, FAILPOINTS} from './failpoints.ts';
-import {columnsOf} from './ledger/columns.ts';
+import {patchesByMinor} from './ledger/release-set.ts';
 import {isReleased} from './released.ts';
 
 const SERVER_CORE = resolve(import.meta.dirname, '..');
@@ -23,7 +23,7 @@ test('every failpoint in the code is in the list, and the other way round', () =
 });
 
 test.each(Object.entries(FAILPOINTS))('%s names releases that exist', (_name, releases) => {
-  for (const [minor, patches] of columnsOf(releases)) {
+  for (const [minor, patches] of patchesByMinor(releases)) {
     for (const patch of patches.flat().filter(Number.isFinite)) expect(isReleased(`${minor}.${patch}`)).toBe(true);
   }
 });

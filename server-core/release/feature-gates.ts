@@ -3,7 +3,7 @@
 import {must} from '../../base/assert.ts';
 import {FlagRefusal} from './flag-refusal.ts';
 import {flagNamed, hasFlag} from './flags.ts';
-import {isIn} from './ledger/columns.ts';
+import {isIn} from './ledger/release-set.ts';
 
 export type GateStage = 'alpha' | 'beta';
 
@@ -12,7 +12,7 @@ export interface FeatureGate {
   readonly name: string;
   readonly stage: GateStage;
   readonly isOnByDefault: boolean;
-  /** The releases that have it: see ledger/columns.ts. */
+  /** The releases that have it: see ledger/release-set.ts. */
   readonly releases: string;
   /** Documented as deprecated: only there to make the way from 3.5 smooth. */
   readonly isDeprecated: boolean;
@@ -25,7 +25,7 @@ function gate(name: string, partial: Partial<FeatureGate> = {}): FeatureGate {
     name,
     stage: 'alpha',
     isOnByDefault: false,
-    releases: '- - - - - - 0 0',
+    releases: '3.6-3.7',
     isDeprecated: false,
     oldFlag: undefined,
   };
@@ -44,8 +44,8 @@ const GATES: readonly FeatureGate[] = Object.freeze([
   gate('LeaseCheckpoint', {oldFlag: 'experimental-enable-lease-checkpoint'}),
   gate('LeaseCheckpointPersist', {isDeprecated: true, oldFlag: 'experimental-enable-lease-checkpoint-persist'}),
   gate('SetMemberLocalAddr'),
-  gate('FastLeaseKeepAlive', {stage: 'beta', isOnByDefault: true, releases: '- - - - - - - 0'}),
-  gate('PriorityRequest', {releases: '- - - - - - - 0'}),
+  gate('FastLeaseKeepAlive', {stage: 'beta', isOnByDefault: true, releases: '3.7'}),
+  gate('PriorityRequest', {releases: '3.7'}),
 ]);
 
 /** How the old names of flags begin. */

@@ -4,9 +4,9 @@
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {idsOf} from './ledger/change.ts';
-import {LEDGER_MINORS, V2_MINORS} from './ledger/columns.ts';
 import {ERA_CHANGES} from './ledger/era.ts';
 import {LEDGER} from './ledger/ledger.ts';
+import {ALL_MINORS, LEDGER_MINORS, V2_MINORS} from './ledger/release-set.ts';
 import {compareReleases, fixesOf, minorOf, parseRelease, releaseOf, versionOf} from './release.ts';
 import {RELEASED_DAYS} from './released-table.ts';
 
@@ -38,9 +38,6 @@ const BY_MINOR: ReadonlyMap<string, readonly string[]> = new Map(
 
 /** The supported minors with the v3 API, oldest first. */
 export const PLAYABLE_MINORS: readonly string[] = LEDGER_MINORS;
-
-/** Each can be upgraded to the next one. */
-const ALL_MINORS: readonly string[] = ['0.4', ...V2_MINORS, ...LEDGER_MINORS];
 
 /** The only release of 0.4 that is simulated. */
 const LAST_OF_0_4 = '0.4.9';

@@ -6,7 +6,7 @@ import {allowedBy, inputSchemaOf} from '../../cluster/setup/problems.ts';
 import {describeReleases} from '../../library/case/release-range.ts';
 import {planSchema} from '../../scenarios/plan.ts';
 import {FAILPOINTS} from '../../server-core/release/failpoints.ts';
-import {isIn} from '../../server-core/release/ledger/columns.ts';
+import {isIn} from '../../server-core/release/ledger/release-set.ts';
 import {PLAYABLE_MINORS, releasesOf} from '../../server-core/release/released.ts';
 import {type Sections, tableOf} from './markdown.ts';
 
@@ -62,8 +62,8 @@ function kindsTable(list: SchemaNode | undefined): string[] {
 const failpointsTable = (): string[] =>
   tableOf(
     ['failpoint', 'in the binaries of'],
-    Object.entries(FAILPOINTS).map(([name, columns]) => {
-      const releases = PLAYABLE_MINORS.flatMap(releasesOf).filter((release) => isIn(columns, release));
+    Object.entries(FAILPOINTS).map(([name, set]) => {
+      const releases = PLAYABLE_MINORS.flatMap(releasesOf).filter((release) => isIn(set, release));
       return [`\`${name}\``, describeReleases(releases)];
     }),
   );

@@ -31,7 +31,7 @@ export function memberTable(view: View): HTMLElement | undefined {
   const {story} = view;
   if (story.picture.states.length === 0) return undefined;
   const members = story.picture.lanes.filter(({kind}) => kind === 'member');
-  const columns = columnsOf(story).filter(({isUsed}) => isUsed);
+  const columns = patchesByMinor(story).filter(({isUsed}) => isUsed);
   const decimals = decimalsFor(story.events.map(({atUs}) => atUs));
   const time = h('span', {class: 'now'});
   const body = h('tbody');
@@ -90,7 +90,7 @@ function memberRow(
   return h('tr', {class: state.role}, head, ...cells);
 }
 
-function columnsOf({picture, run}: Story): Column[] {
+function patchesByMinor({picture, run}: Story): Column[] {
   const {states} = picture;
   // If member lists differ, the story is about them, and they need the room.
   const isAboutLists = picture.entry === undefined && states.some(({otherMembers}) => otherMembers.length > 0);

@@ -2,7 +2,7 @@
 // it, and the switches that the code reads.
 import {must} from '../../../base/assert.ts';
 import {fixesOf} from '../release.ts';
-import {isIn} from './columns.ts';
+import {isIn} from './release-set.ts';
 
 interface Facts {
   /** The behaviour before and after. */
@@ -18,7 +18,7 @@ interface Facts {
 }
 
 /**
- * A change, with its releases as columns.ts describes them: `since` lists those with the new behaviour, `bugIn` those with a defect.
+ * A change, with its releases as release-set.ts describes them: `since` lists those with the new behaviour, `bugIn` those with a defect.
  */
 export type Change = Facts &
   ({readonly since: string; readonly bugIn?: never} | {readonly bugIn: string; readonly since?: never});

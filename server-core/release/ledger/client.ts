@@ -1,4 +1,4 @@
-// server-core/release/ledger/client.ts: changes of clientv3, by the release of the client. Columns: 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7.
+// server-core/release/ledger/client.ts: changes of clientv3, by the release of the client.
 import type {Changes} from './change.ts';
 
 export const CLIENT_CHANGES = {
@@ -7,105 +7,105 @@ export const CLIENT_CHANGES = {
     see: 'watch after the token has expired',
     where: 'clientv3/client.go: getToken',
     ids: '#11954 40b71074e',
-    since: '- - - 26 14 0 0 0',
+    since: '3.3.26+, 3.4.14+, 3.5-3.7',
   },
   cancelsWatchAtOnce: {
     what: 'A watch whose context ends is cancelled at the server immediately. Before, with its next event.',
     see: 'two watches, end one, count the watches of the server',
     where: 'clientv3/watch.go: watchGrpcStream.run',
     ids: '#11850',
-    since: '- - - - 10 0 0 0',
+    since: '3.4.10+, 3.5-3.7',
   },
   refreshesOldToken: {
     what: 'The client gets a new token and repeats the call if users have changed since it got the old one.',
     see: 'with JWT: put, add a user, put',
     where: 'client/v3/retry_interceptor.go: shouldRefreshToken',
     ids: '#13262 dec6f72d6',
-    since: '- - - - 19 2 0 0',
+    since: '3.4.19+, 3.5.2+, 3.6-3.7',
   },
   dropsTokenBeforeRefresh: {
     what: 'The old token is not sent with the request for a new one.',
     see: 'capture the requests after a token has expired',
     where: 'client/v3/client.go: refreshToken',
     ids: '79bbc8fdb',
-    since: '- - - - 19 0 - -',
+    since: '3.4.19+, 3.5',
   },
   syncSkipsLearners: {
     what: 'Endpoints from the member list exclude learners and members that have not started.',
     see: 'Client.Sync with a learner',
     where: 'client/v3/client.go: Sync',
     ids: '125f3c3f9 #13837',
-    since: '- - - - 20 3 0 0',
+    since: '3.4.20+, 3.5.3+, 3.6-3.7',
   },
   pausesBeforeWatchResume: {
     what: 'A broken watch stream is opened again after a pause of up to 100 ms.',
     see: 'stop the server of a watch',
     where: 'client/v3/watch.go: openWatchClient',
     ids: 'd3da22fb1',
-    since: '- - - - 22 6 0 0',
+    since: '3.4.22+, 3.5.6+, 3.6-3.7',
   },
   repeatsWatchOnBadToken: {
     what: 'A watch that was denied because of its token was requested again. This was reverted.',
     see: 'watch, disable and enable auth, watch again',
     where: 'client/v3/watch.go: watchGrpcStream.run',
     ids: '#14547 7b568f23a 1fdfb4292',
-    since: '- - - - 22-24 6-6 - -',
+    since: '3.4.22-3.4.24, 3.5.6',
   },
   resumeRepeatsEvents: {
     what: 'After a progress notification, a resumed watch received the events of its revision again.',
     see: 'watch with progress_notify, break the connection',
     where: 'client/v3/watch.go: serveSubstream',
     ids: '#15237',
-    bugIn: '0 0 0 0 0-23 0-7 - -',
+    bugIn: '3.0-3.3, 3.4.0-3.4.23, 3.5.0-3.5.7',
   },
   triesAfterLearner: {
     what: 'A call that a learner has rejected is sent to the next endpoint.',
     see: 'put with the endpoints of a learner and a voter',
     where: 'client/v3/retry_interceptor.go: isSafeRetry',
     ids: '0c2f20835 #17641',
-    since: '- - - - 32 14 0 0',
+    since: '3.4.32+, 3.5.14+, 3.6-3.7',
   },
   needsAuthAtStart: {
     what: 'A login had a connection of its own, without a token, and was repeated at every endpoint if it failed. A client that was created while auth was disabled never sent a token.',
     see: 'create a client with a user, enable auth, put',
     where: 'clientv3/client.go: dialWithBalancer',
     ids: '#12165-client',
-    bugIn: '0 0 0 0 0-27 - - -',
+    bugIn: '3.0-3.3, 3.4.0-3.4.27',
   },
   listsMembersLinearizably: {
     what: 'The member list is requested as a linearizable read.',
     see: 'MemberList at a partitioned member',
     where: 'client/v3/cluster.go: MemberList',
     ids: '#11639',
-    since: '- - - - - 0 0 0',
+    since: '3.5-3.7',
   },
   mutexConfirmsItsKey: {
     what: 'A mutex that waited returns an error if its own key was deleted. Before, it was locked.',
     see: 'Mutex.Lock waits, its lease is revoked, the owner unlocks',
     where: 'client/v3/concurrency/mutex.go: Lock',
     ids: '#11456-client #11456',
-    since: '- - - - - 0 0 0',
+    since: '3.5-3.7',
   },
   forgetsTokenWhenAuthIsOff: {
     what: 'The client forgets its token if auth is disabled.',
     see: 'disable auth, capture the requests',
     where: 'client/v3/client.go: getToken',
     ids: '960cd26be #13577',
-    since: '- - - - - 10 0 0',
+    since: '3.5.10+, 3.6-3.7',
   },
   refusesSecondUnlock: {
     what: 'Unlocking a mutex that is not locked returns an error. Before, it deleted the key "\\0".',
     see: 'Mutex.Unlock twice',
     where: 'client/v3/concurrency/mutex.go: Unlock',
     ids: '5b8c6b548',
-    since: '- - - - - - 0 0',
+    since: '3.6-3.7',
   },
   comparesContexts: {
     what: 'KeepAlive crashed the client program if the type of its context cannot be compared.',
     see: 'a context of your own type that contains a map',
     where: 'client/v3/lease.go: KeepAlive',
     ids: '#18937 #18936',
-    bugIn: '0 0 0 0 0-35 0-17 - -',
+    bugIn: '3.0-3.3, 3.4.0-3.4.35, 3.5.0-3.5.17',
     notSimulated: 'a property of types in Go',
   },
   losesMetadata: {
@@ -113,7 +113,7 @@ export const CLIENT_CHANGES = {
     see: 'a context with metadata of your own, WithRequireLeader, capture the request',
     where: 'clientv3/ctx.go: WithRequireLeader',
     ids: '#11687-client #11687',
-    bugIn: '0 0 0 0-18 0-4 - - -',
+    bugIn: '3.0-3.2, 3.3.0-3.3.18, 3.4.0-3.4.4',
     notSimulated: 'clients send no metadata of their own',
   },
   trimsSrvTargets: {
@@ -121,7 +121,7 @@ export const CLIENT_CHANGES = {
     see: 'etcdctl --discovery-srv',
     where: 'client/pkg/srv/srv.go: GetClient',
     ids: '#13714 #13950',
-    since: '- - - - - 3-3 - -',
+    since: '3.5.3',
     notSimulated: 'clients receive the addresses of the members, not a DNS name',
   },
   renewsTooOften: {
@@ -129,7 +129,7 @@ export const CLIENT_CHANGES = {
     see: 'KeepAlive, do not read the channel, capture the requests',
     where: 'clientv3/lease.go: recvKeepAlive',
     ids: '#9952 #9911',
-    bugIn: '0 0 0-23 0-8 - - - -',
+    bugIn: '3.0-3.1, 3.2.0-3.2.23, 3.3.0-3.3.8',
     notSimulated: 'the simulated client reads every response',
   },
   cancelsWhileDisconnected: {
@@ -137,7 +137,7 @@ export const CLIENT_CHANGES = {
     see: 'stop the server of a watch, end the context of the watch',
     where: 'clientv3/watch.go: watchGrpcStream',
     ids: '83b493f94',
-    since: '15 0 0 0 0 0 0 0',
+    since: '3.0.15+, 3.1-3.7',
     notSimulated: 'the simulated client can always cancel',
   },
   readsAllKeysByPrefix: {
@@ -145,7 +145,7 @@ export const CLIENT_CHANGES = {
     see: 'client.Get("", WithPrefix())',
     where: 'clientv3/op.go: WithPrefix',
     ids: 'f92c11e1f',
-    since: '- - 0 0 0 0 0 0',
+    since: '3.2-3.7',
     notSimulated: 'a case names its range itself',
   },
   rejectsOldClusters: {
@@ -153,7 +153,7 @@ export const CLIENT_CHANGES = {
     see: 'clientv3.Config{RejectOldCluster: true}',
     where: 'clientv3/client.go: checkVersion',
     ids: '4d2aa80ec #7342',
-    since: '- - 0 0 0 0 0 0',
+    since: '3.2-3.7',
     notSimulated: 'the simulated client accepts every release',
   },
   limitsResponses: {
@@ -161,7 +161,7 @@ export const CLIENT_CHANGES = {
     see: 'read 5 MB at once',
     where: 'clientv3/options.go',
     ids: '#9047 #9043',
-    bugIn: '- - 10-11 - - - - -',
+    bugIn: '3.2.10-3.2.11',
     notSimulated: 'the simulated client has no limit',
   },
   leavesSilentEndpoints: {
@@ -169,7 +169,7 @@ export const CLIENT_CHANGES = {
     see: 'partition the member of a client',
     where: 'clientv3/health_balancer.go',
     ids: '#8711',
-    since: '- - 10 0 0 0 0 0',
+    since: '3.2.10+, 3.3-3.7',
     notSimulated: 'the simulated client has the balancer of 3.4, which replaced this one',
   },
   usesEveryEndpoint: {
@@ -177,7 +177,7 @@ export const CLIENT_CHANGES = {
     see: 'count the connections of a client with three endpoints',
     where: 'clientv3/balancer',
     ids: '#9860 #9106',
-    since: '- - - 14 0 0 0 0',
+    since: '3.3.14+, 3.4-3.7',
     notSimulated: 'the simulated client has this balancer in all releases',
   },
   misreadsIpv6Endpoints: {
@@ -185,7 +185,7 @@ export const CLIENT_CHANGES = {
     see: 'a client with the endpoint http://[::1]:2379',
     where: 'clientv3/client.go',
     ids: '#11211',
-    bugIn: '- - - 14-15 0-1 - - -',
+    bugIn: '3.3.14-3.3.15, 3.4.0-3.4.1',
     notSimulated: 'simulated clients connect to names of machines',
   },
   checksFirstNameOnly: {
@@ -193,7 +193,7 @@ export const CLIENT_CHANGES = {
     see: 'TLS cluster, stop the first member',
     where: 'clientv3/client.go',
     ids: '#11184',
-    bugIn: '- - - 14-15 0-1 - - -',
+    bugIn: '3.3.14-3.3.15, 3.4.0-3.4.1',
     notSimulated: 'TLS is not simulated',
   },
   pausesBeforeWatchRetry: {
@@ -201,7 +201,7 @@ export const CLIENT_CHANGES = {
     see: 'a watch while no member has a leader',
     where: 'clientv3/watch.go: openWatchClient',
     ids: '#9840',
-    since: '- - 23 8 0 0 0 0',
+    since: '3.2.23+, 3.3.8+, 3.4-3.7',
     notSimulated: 'costs CPU time only',
   },
   returnsFromFailedLock: {
@@ -209,7 +209,7 @@ export const CLIENT_CHANGES = {
     see: 'end the context in the moment in which the lock becomes free',
     where: 'clientv3/concurrency/mutex.go: Lock',
     ids: '#10153 #10111',
-    bugIn: '0 0-19 0-24 0-9 - - - -',
+    bugIn: '3.0, 3.1.0-3.1.19, 3.2.0-3.2.24, 3.3.0-3.3.9',
     notSimulated: 'both must happen between two instructions of the client',
   },
   missesStmConflicts: {
@@ -217,7 +217,7 @@ export const CLIENT_CHANGES = {
     see: 'two programs change the keys that both read',
     where: 'clientv3/concurrency/stm.go',
     ids: '#8439',
-    bugIn: '0 0 0-6 - - - - -',
+    bugIn: '3.0-3.1, 3.2.0-3.2.6',
     notSimulated: 'the simulated client has no STM',
   },
 } as const satisfies Changes;

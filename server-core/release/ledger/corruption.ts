@@ -1,4 +1,4 @@
-// server-core/release/ledger/corruption.ts: changes of the checks that compare the data of members. Columns: 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7.
+// server-core/release/ledger/corruption.ts: changes of the checks that compare the data of members.
 import type {Changes} from './change.ts';
 
 export const CORRUPTION_CHANGES = {
@@ -7,69 +7,69 @@ export const CORRUPTION_CHANGES = {
     see: '--experimental-corrupt-check-time',
     where: 'etcdserver/corrupt.go',
     ids: '#8554 #8313',
-    since: '- - - 0 0 0 0 0',
+    since: '3.3-3.7',
   },
   requestsHashByHttp: {
     what: 'Members request the hashes of others by HTTP. Before, they used gRPC on the peer port, which failed with TLS.',
     see: 'GET /members/hashkv on the peer port',
     where: 'etcdserver/corrupt.go: getPeerHashKVHTTP',
     ids: '#11636 770674e4a',
-    since: '- - - - 4 0 0 0',
+    since: '3.4.4+, 3.5-3.7',
   },
   alarmLosesMember: {
     what: 'The CORRUPT alarm of the periodic check named member 0 instead of the one that differs: the HTTP response does not contain it.',
     see: 'two members with different data, --experimental-corrupt-check-time=1s, alarm list',
     where: 'etcdserver/corrupt.go: checkHashKV',
     ids: '#14272',
-    bugIn: '- - - - 4-21 0-4 - -',
+    bugIn: '3.4.4-3.4.21, 3.5.0-3.5.4',
   },
   checksCompactions: {
     what: 'The leader can compare the hashes that compactions leave.',
     see: '--experimental-compact-hash-check-enabled',
     where: 'etcdserver/corrupt.go: CompactHashCheck',
     ids: '#14120 21fb173f7',
-    since: '- - - - - 5 0 0',
+    since: '3.5.5+, 3.6-3.7',
   },
   alarmNamesNoMember: {
     what: 'The CORRUPT alarm always names member 0, because it is unknown which data is wrong.',
     see: 'two members with different data, --experimental-corrupt-check-time=1s, alarm list',
     where: 'etcdserver/corrupt.go: PeriodicCheck',
     ids: '#14828',
-    since: '- - - - 23 7 - -',
+    since: '3.4.23+, 3.5.7+',
   },
   checksClusterOfHash: {
     what: 'A request for hashes from another cluster is rejected.',
     see: 'two clusters that had the same address',
     where: 'etcdserver/corrupt.go: hashKVHandler',
     ids: 'c750e01e3 04cfb4c66',
-    since: '- - - - 28 10 0 0',
+    since: '3.4.28+, 3.5.10+, 3.6-3.7',
   },
   alarmNamesMinority: {
     what: 'The CORRUPT alarm after a compaction names all members but the majority that agrees.',
     see: '3 members, one with different data, compact, alarm list',
     where: 'etcdserver/corrupt.go: CompactHashCheck',
     ids: '#14828-minority #14828',
-    since: '- - - - - - 0 0',
+    since: '3.6-3.7',
   },
   servesNoGrpcToPeers: {
     what: 'The peer port no longer serves gRPC.',
     see: 'Maintenance/HashKV on the peer port',
     where: 'embed/etcd.go: servePeers',
     ids: 'a879ccf15',
-    since: '- - - - - - 0 0',
+    since: '3.6-3.7',
   },
   returnsHashRevision: {
     what: 'The response to HashKV contains the revision of the hash.',
     see: 'GET /members/hashkv on the peer port',
     where: 'etcdserver/corrupt.go: ServeHTTP',
     ids: 'f77b8a735',
-    since: '- - - - - - 0 0',
+    since: '3.6-3.7',
   },
   keepsCheckInterval: {
     what: 'The time between two periodic checks includes the check itself.',
     see: '--corrupt-check-time=1s with a large database',
     where: 'etcdserver/server.go: monitorKVHash',
     ids: 'de8d6b379',
-    since: '- - - - - - 0 0',
+    since: '3.6-3.7',
   },
 } as const satisfies Changes;

@@ -1,5 +1,4 @@
 // server-core/release/ledger/flags.ts: flags whose meaning changed. Which release has which flag: ../flags.ts, ../feature-gates.ts.
-// Columns: 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7.
 import type {Changes} from './change.ts';
 
 export const FLAG_CHANGES = {
@@ -8,56 +7,56 @@ export const FLAG_CHANGES = {
     see: 'one member, MemberAdd twice',
     where: 'embed/config.go: NewConfig',
     ids: 'CHANGELOG-3.1.0-strict',
-    since: '- 0 0 0 0 0 0 0',
+    since: '3.1-3.7',
   },
   enablesPreVote: {
     what: '--pre-vote is on by default: a member without a connection does not raise the term.',
     see: 'partition a follower, check the term',
     where: 'embed/config.go: NewConfig',
     ids: '#12770',
-    since: '- - - - - 0 0 0',
+    since: '3.5-3.7',
   },
   retentionIsDuration: {
     what: '--auto-compaction-retention takes a duration, and --auto-compaction-mode exists. Before, it was a number of hours.',
     see: '--auto-compaction-retention=30m',
     where: 'embed/config.go: parseCompactionRetention',
     ids: '#8123 #8098',
-    since: '- - - 0 0 0 0 0',
+    since: '3.3-3.7',
   },
   retentionCountsRevisions: {
     what: 'In mode revision, --auto-compaction-retention is a number of revisions. Before, it was treated as hours, so nothing was ever compacted.',
     see: '--auto-compaction-mode=revision --auto-compaction-retention=1000',
     where: 'embed/etcd.go: parseCompactionRetention',
     ids: '#9339',
-    since: '- - - 2 0 0 0 0',
+    since: '3.3.2+, 3.4-3.7',
   },
   rejectsNegativeRetention: {
     what: 'A negative number as --auto-compaction-retention prevents the start. Before, every new revision was compacted immediately.',
     see: '--auto-compaction-retention=-1',
     where: 'embed/etcd.go: parseCompactionRetention',
     ids: '05c441f92 64f8b86e0',
-    since: '- - - 23 10 0 0 0',
+    since: '3.3.23+, 3.4.10+, 3.5-3.7',
   },
   requiresCompactionMode: {
     what: 'An empty --auto-compaction-mode is an error.',
     see: "--auto-compaction-mode=''",
     where: 'embed/config.go: Validate',
     ids: 'a7344da7d',
-    since: '- - - - - - 0 0',
+    since: '3.6-3.7',
   },
   exitsAtCheckpointWarning: {
     what: 'With --experimental-enable-lease-checkpoint, but without --experimental-enable-lease-checkpoint-persist and --logger=zap, the member exits at its start.',
     see: '--experimental-enable-lease-checkpoint',
     where: 'embed/config.go: Validate',
     ids: '8f4735dfd #14253',
-    bugIn: '- - - - 20 - - -',
+    bugIn: '3.4.20+',
   },
   advancesFirstElection: {
     what: '--initial-election-tick-advance decides whether a member that starts shortens its first election timeout. Before, it always did.',
     see: 'start with =false',
     where: 'etcdserver/server.go: adjustTicks',
     ids: '#9591 097a65394 d549256dd 758203bd8',
-    since: '- 14 19 4 0 0 0 0',
+    since: '3.1.14+, 3.2.19+, 3.3.4+, 3.4-3.7',
     notSimulated: 'it changes only how soon the first election begins',
   },
   limitsStreams: {
@@ -65,7 +64,7 @@ export const FLAG_CHANGES = {
     see: '--max-concurrent-streams=1',
     where: 'embed/config.go',
     ids: '#14219 6071b1c52',
-    since: '- - - - 20 5 0 0',
+    since: '3.4.20+, 3.5.5+, 3.6-3.7',
     notSimulated: 'the flag is rejected with a message that says so',
   },
   separatesHttp: {
@@ -73,7 +72,7 @@ export const FLAG_CHANGES = {
     see: '--listen-client-http-urls',
     where: 'embed/etcd.go: configureClientListeners',
     ids: '#15402 #15589',
-    since: '- - - - 25 8 0 0',
+    since: '3.4.25+, 3.5.8+, 3.6-3.7',
     notSimulated: 'a simulated member has one client port',
   },
   setsTlsVersions: {
@@ -81,7 +80,7 @@ export const FLAG_CHANGES = {
     see: '--tls-min-version=TLS1.3',
     where: 'embed/config.go',
     ids: '#15483',
-    since: '- - - - 25 8 0 0',
+    since: '3.4.25+, 3.5.8+, 3.6-3.7',
     notSimulated: 'TLS is not simulated',
   },
   allowsSeveralNames: {
@@ -89,7 +88,7 @@ export const FLAG_CHANGES = {
     see: '--peer-cert-allowed-cn=a,b',
     where: 'client/pkg/transport/listener.go',
     ids: '#18160 #18015',
-    since: '- - - - - 15 0 0',
+    since: '3.5.15+, 3.6-3.7',
     notSimulated: 'TLS is not simulated',
   },
   reusesPortsByFile: {
@@ -97,7 +96,7 @@ export const FLAG_CHANGES = {
     see: 'socket-options in a configuration file',
     where: 'embed/config.go',
     ids: '#16435',
-    since: '- - - - - 10 0 0',
+    since: '3.5.10+, 3.6-3.7',
     notSimulated: 'configuration files are not read',
   },
   helpIsComplete: {
@@ -105,7 +104,7 @@ export const FLAG_CHANGES = {
     see: '--help',
     where: 'etcdmain/help.go',
     ids: '#20379',
-    since: '- - - - 38 22 3 0',
+    since: '3.4.38+, 3.5.22+, 3.6.3+, 3.7',
     notSimulated: 'simulated members print no help',
   },
   rejectsRevokedCertificates: {
@@ -113,7 +112,7 @@ export const FLAG_CHANGES = {
     see: '--client-crl-file',
     where: 'pkg/transport/listener_tls.go',
     ids: '#8124 #4034',
-    since: '- - - 0 0 0 0 0',
+    since: '3.3-3.7',
     notSimulated: 'TLS is not simulated',
   },
   allowsPeerNames: {
@@ -121,7 +120,7 @@ export const FLAG_CHANGES = {
     see: '--peer-cert-allowed-cn=etcd',
     where: 'pkg/transport/listener.go',
     ids: '#8616',
-    since: '- - - 0 0 0 0 0',
+    since: '3.3-3.7',
     notSimulated: 'TLS is not simulated',
   },
   setsCipherSuites: {
@@ -129,7 +128,7 @@ export const FLAG_CHANGES = {
     see: '--cipher-suites',
     where: 'pkg/tlsutil/cipher_suites.go',
     ids: '#9801',
-    since: '- - 22 7 0 0 0 0',
+    since: '3.2.22+, 3.3.7+, 3.4-3.7',
     notSimulated: 'TLS is not simulated',
   },
   skipsPeerAddressCheck: {
@@ -137,7 +136,7 @@ export const FLAG_CHANGES = {
     see: 'a peer whose address is translated',
     where: 'pkg/transport/listener_tls.go',
     ids: '#11195 #11196',
-    since: '- - 28 16 0 0 0 0',
+    since: '3.2.28+, 3.3.16+, 3.4-3.7',
     notSimulated: 'TLS is not simulated',
   },
 } as const satisfies Changes;

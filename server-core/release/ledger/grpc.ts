@@ -1,4 +1,4 @@
-// server-core/release/ledger/grpc.ts: changes of the gRPC server and of its errors. Columns: 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7.
+// server-core/release/ledger/grpc.ts: changes of the gRPC server and of its errors.
 import type {Changes} from './change.ts';
 
 export const GRPC_CHANGES = {
@@ -7,63 +7,63 @@ export const GRPC_CHANGES = {
     see: 'put with an unknown token',
     where: 'v3rpc/util.go: togRPCError',
     ids: 'CHANGELOG-3.1',
-    since: '- 0 0 0 0 0 0 0',
+    since: '3.1-3.7',
   },
   timeoutsAreUnavailable: {
     what: 'Timeouts, a missing leader and a stopped server are Unavailable, so clients retry. Before, they were Internal.',
     see: '3 members, kill two, put',
     where: 'v3rpc/util.go: togRPCError',
     ids: '3d050630f',
-    since: '16 0 0 0 0 0 0 0',
+    since: '3.0.16+, 3.1-3.7',
   },
   limitsMessages: {
     what: 'The limit of a message is --max-request-bytes plus 512 KiB. Before, it was the 4 MiB of gRPC.',
     see: 'put of 3 MB',
     where: 'v3rpc/grpc.go: Server',
     ids: '939337f45',
-    since: '- - 10 0 0 0 0 0',
+    since: '3.2.10+, 3.3-3.7',
   },
   namesUnknownService: {
     what: 'The error for an unknown method also names the service: a newer grpc-go.',
     see: 'Maintenance/Downgrade',
     where: 'go.mod: google.golang.org/grpc',
     ids: '#9956',
-    since: '- - - 14 0 0 0 0',
+    since: '3.3.14+, 3.4-3.7',
   },
   mapsOldAuthRevision: {
     what: 'The error "revision of auth store is old" has a code, so clients can get a new token.',
     see: 'change a role, put with an older JWT',
     where: 'v3rpc/util.go: toGRPCErrorMap',
     ids: '#13308 #13477',
-    since: '- - - - 19 2 0 0',
+    since: '3.4.19+, 3.5.2+, 3.6-3.7',
   },
   refusalsAreFailedPrecondition: {
     what: 'Three errors (not capable, learner, unknown version) are FailedPrecondition instead of Unavailable, so old clients do not retry.',
     see: 'linearizable Range on a learner',
     where: 'rpctypes/error.go',
     ids: '#12985 16d51d8c2',
-    since: '- - - - - - 0 0',
+    since: '3.6-3.7',
   },
   waitsForCalls: {
     what: 'A member that stops waits for running calls, as long as a request may take. Before, it cut them.',
     see: 'open a watch, SIGTERM',
     where: 'embed/serve.go: serve',
     ids: '86a31702c 3527b3b22 0c8e7b19b',
-    since: '- - - - - 18 0 0',
+    since: '3.5.18+, 3.6-3.7',
   },
   requiresUtf8: {
     what: 'A request with a string that is not UTF-8 is rejected, and a member exits on such an entry from a 3.6 peer. Before, it was stored.',
     see: 'Auth/UserAdd with the bytes ff fe as name',
     where: 'go.mod: google.golang.org/protobuf',
     ids: '#21751',
-    since: '- - - - - - - 0',
+    since: '3.7',
   },
   skipsWrongWireType: {
     what: 'A known field with another wire type is skipped. Before, the message was rejected.',
     see: 'Put with a number as key',
     where: 'go.mod: google.golang.org/protobuf',
     ids: '#21751',
-    since: '- - - - - - - 0',
+    since: '3.7',
     notSimulated: 'clients of the simulator send correct messages',
   },
   checksRevokedCertificates: {
@@ -71,7 +71,7 @@ export const GRPC_CHANGES = {
     see: '--client-crl-file, --listen-client-http-urls',
     where: 'embed/etcd.go',
     ids: '#22021 #22025 #22024',
-    bugIn: '- - - - 25 8-31 0-12 -',
+    bugIn: '3.4.25+, 3.5.8-3.5.31, 3.6.0-3.6.12',
     notSimulated: 'TLS is not simulated',
   },
   usesLocalAddress: {
@@ -79,7 +79,7 @@ export const GRPC_CHANGES = {
     see: '--feature-gates=SetMemberLocalAddr=true',
     where: 'embed/config.go: inferLocalAddr',
     ids: '#17661 #19413',
-    since: '- - - - - - 0 0',
+    since: '3.6-3.7',
     notSimulated: 'a simulated machine has one address',
   },
   starvesWatches: {
@@ -87,7 +87,7 @@ export const GRPC_CHANGES = {
     see: 'TLS; a watch and many large ranges on one connection',
     where: 'embed/serve.go: configureHttpServer',
     ids: '#15402-scheduler #15452 #15478 #15402',
-    bugIn: '0 0 0 0 0-24 0-7 - -',
+    bugIn: '3.0-3.3, 3.4.0-3.4.24, 3.5.0-3.5.7',
     notSimulated: 'TLS is not simulated',
   },
   exitsAtClosedTlsStream: {
@@ -95,7 +95,7 @@ export const GRPC_CHANGES = {
     see: 'TLS; many cancelled calls, over days',
     where: 'google.golang.org/grpc/transport: serverHandlerTransport',
     ids: '#9956 #8904 #8595',
-    bugIn: '- - 0 0-13 - - - -',
+    bugIn: '3.2, 3.3.0-3.3.13',
     notSimulated: 'TLS is not simulated',
   },
 } as const satisfies Changes;

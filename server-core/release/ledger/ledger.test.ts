@@ -5,9 +5,9 @@ import {describe, expect, test} from 'vitest';
 import {isReleased, newestOf} from '../released.ts';
 import type {Change} from './change.ts';
 import {isOn, releasesOfChange, switchesOf} from './change.ts';
-import {columnsOf, LEDGER_MINORS} from './columns.ts';
 import {ERA_CHANGES} from './era.ts';
 import {LEDGER} from './ledger.ts';
+import {LEDGER_MINORS, patchesByMinor} from './release-set.ts';
 import {WATCH_CHANGES} from './watch.ts';
 
 /** The newest release of each minor whose changes are in the ledger. A newer release: docs/new-minor.md. */
@@ -24,7 +24,7 @@ test('names of switches are unique', () => {
 });
 
 test.each(ENTRIES)('%s names releases that exist', (_name, change) => {
-  for (const [minor, patches] of columnsOf(releasesOfChange(change))) {
+  for (const [minor, patches] of patchesByMinor(releasesOfChange(change))) {
     for (const patch of patches.flat().filter(Number.isFinite)) expect(isReleased(`${minor}.${patch}`)).toBe(true);
   }
 });
@@ -69,6 +69,13 @@ test.each([
 
 test('a fix enables a change, and disables a bug', () => {
   const change = {what: '', see: '', where: '', ids: '#7 #8'};
-  expect(isOn({...change, since: '- - - - - - - 1'}, '3.4.0+8')).toBe(true);
-  expect(isOn({...change, bugIn: '0 0 0 0 0 0 0 0'}, '3.4.0+7')).toBe(false);
+  expect(isOn({...change, since: '3.7.1+'}, '3.4.0+8')).toBe(true);
+  expect(isOn({...change, bugIn: '3.0-3.7'}, '3.4.0+7')).toBe(false);
 });
+
+test.each(['', '3.8', '3.6-3.4', '3.5.9-3.5.2', '3.4.1-3.5.2', '3.5+', '3.5,3.6'])(
+  "'%s' is no set of releases",
+  (set) => {
+    expect(() => patchesByMinor(set)).toThrow();
+  },
+);

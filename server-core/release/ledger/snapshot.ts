@@ -1,4 +1,4 @@
-// server-core/release/ledger/snapshot.ts: changes of snapshots, on disk and between members. Columns: 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7.
+// server-core/release/ledger/snapshot.ts: changes of snapshots, on disk and between members.
 import type {Changes} from './change.ts';
 
 export const SNAPSHOT_CHANGES = {
@@ -7,7 +7,7 @@ export const SNAPSHOT_CHANGES = {
     see: 'partition a follower, write immediately before it reconnects',
     where: 'etcdserver/snapshot_merge.go: createMergedSnapshotMessage',
     ids: '7f1940e5e',
-    since: '2 0 0 0 0 0 0 0',
+    since: '3.0.2+, 3.1-3.7',
     notSimulated: 'only 3.0.0 and 3.0.1 lack it',
   },
   sendsLargeV2Stores: {
@@ -15,7 +15,7 @@ export const SNAPSHOT_CHANGES = {
     see: 'v2 store above 512 MB, one slow member',
     where: 'rafthttp/snapshot_receiver.go',
     ids: 'c765bef48',
-    since: '- 9 0 0 0 0 0 0',
+    since: '3.1.9+, 3.2-3.7',
     notSimulated: 'needs a v2 store of 512 MB',
   },
   purgesReceivedDatabases: {
@@ -23,42 +23,42 @@ export const SNAPSHOT_CHANGES = {
     see: 'eight such files, wait 30 s, list member/snap',
     where: 'etcdserver/server.go: purgeFile',
     ids: '#7967',
-    since: '- 15 20 0 0 0 0 0',
+    since: '3.1.15+, 3.2.20+, 3.3-3.7',
   },
   installsReceivedSnapshot: {
     what: 'A received database that was not yet in place when the process ended is installed at the next start. Before, the member did not start.',
     see: 'kill a follower while it receives a snapshot',
     where: 'etcdserver/backend.go: recoverSnapshotBackend',
     ids: '#7628',
-    since: '- 17 0 0 0 0 0 0',
+    since: '3.1.17+, 3.2-3.7',
   },
   exitsAfterInstalling: {
     what: 'A start that put a received database in place ended the process. The next start worked.',
     see: 'kill a follower while it receives a snapshot',
     where: 'etcdserver/server.go: NewServer',
     ids: '#13494 #13501',
-    bugIn: '- - - - - 0-1 - -',
+    bugIn: '3.5.0-3.5.1',
   },
   snapshotsRarely: {
     what: 'A snapshot is written to disk every 100,000 entries instead of 10,000. 3.6 returns to 10,000.',
     see: 'count .snap files',
     where: 'etcdserver/server.go: DefaultSnapshotCount',
     ids: '#7160 #15408',
-    since: '- - 0 0 0 0 - -',
+    since: '3.2-3.5',
   },
   deletesTemporaryFiles: {
     what: 'Incompletely received snapshots (member/snap/tmp*) are deleted at the start.',
     see: 'kill while a snapshot is received, start, list files',
     where: 'etcdserver/server.go: NewServer',
     ids: '#14246',
-    since: '- - - - 20 0 0 0',
+    since: '3.4.20+, 3.5-3.7',
   },
   purgesLockedFiles: {
     what: 'The purge ignores that files are locked by other processes (network disks).',
     see: 'a .snap file that another process has locked',
     where: 'pkg/fileutil/purge.go',
     ids: '#17208',
-    since: '- - - - 29 12 0 0',
+    since: '3.4.29+, 3.5.12+, 3.6-3.7',
     notSimulated: 'no other process uses the disk',
   },
   overwritesSnapshotIndex: {
@@ -66,21 +66,21 @@ export const SNAPSHOT_CHANGES = {
     see: 'a 3.5.2 follower receives a snapshot from 3.4 and is killed before it applies the next entry',
     where: 'etcdserver/server.go: applySnapshot',
     ids: '#13922 #13933',
-    bugIn: '- - - - - 0-2 - -',
+    bugIn: '3.5.0-3.5.2',
   },
   snapshotsInMemory: {
     what: 'Raft has a snapshot in memory every 100 entries, and its log is truncated as often. Slow followers receive a snapshot earlier.',
     see: 'partition a follower for 6,000 entries',
     where: 'etcdserver/server.go: snapshotIfNeededAndCompactRaftLog',
     ids: '#18459',
-    since: '- - - - - - 0 0',
+    since: '3.6-3.7',
   },
   limitsSnapshotHeader: {
     what: 'The message before a received database is limited to 64 MiB instead of 1 TiB.',
     see: 'a forged length on /raft/snapshot',
     where: 'rafthttp/http.go',
     ids: '#22146 #22145',
-    since: '- - - - - - 14 1',
+    since: '3.6.14+, 3.7.1+',
     notSimulated: 'members send no forged messages',
   },
 } as const satisfies Changes;

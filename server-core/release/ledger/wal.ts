@@ -1,4 +1,4 @@
-// server-core/release/ledger/wal.ts: changes of the log on disk and of snapshot files. Columns: 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7.
+// server-core/release/ledger/wal.ts: changes of the log on disk and of snapshot files.
 import type {Changes} from './change.ts';
 
 export const WAL_CHANGES = {
@@ -7,70 +7,70 @@ export const WAL_CHANGES = {
     see: '--max-request-bytes=15000000, put of 11 MB, restart',
     where: 'wal/decoder.go: decodeRecord',
     ids: '#11793 #14127 b14255c0b bccb40b7d 4571e528f',
-    bugIn: '- - 32 23 10 0-4 - -',
+    bugIn: '3.2.32+, 3.3.23+, 3.4.10+, 3.5.0-3.5.4',
   },
   exitsAtCutRecord: {
     what: 'A last record that was cut off by a crash prevented the start.',
     see: 'truncate the WAL inside its last record',
     where: 'wal/decoder.go: decodeRecord',
     ids: '#15069',
-    bugIn: '- - - - - 5-6 - -',
+    bugIn: '3.5.5-3.5.6',
   },
   exitsAfterPurge: {
     what: 'A member did not start once its first WAL file had been purged, which happens after about 320 MB.',
     see: 'write until there are six WAL files, restart',
     where: 'wal/wal.go: ValidSnapshotEntries',
     ids: 'ed231df7c 8ce10ea4a',
-    bugIn: '- - - 21-21 8-8 - - -',
+    bugIn: '3.3.21, 3.4.8',
   },
   savesSnapshotFirst: {
     what: 'A snapshot file is written before its record in the WAL, and a member starts only from files with a record. Before, a crash between both prevented the start.',
     see: 'kill -9 while a snapshot is saved',
     where: 'etcdserver/storage.go: SaveSnap',
     ids: '#10219 #11888',
-    since: '0 - - - | - - - 21 8 0 0 0',
+    since: '2.0, 3.3.21+, 3.4.8+, 3.5-3.7',
   },
   reusesDefragmentationFile: {
     what: 'A killed defragmentation leaves db.tmp, and the next one wrote into this file, so deleted keys reappeared on that member. Now it creates a new file, and db.tmp is deleted at the start.',
     see: 'kill -9 during a defragmentation, delete a key, compact, defragment, restart, get',
     where: 'mvcc/backend/backend.go: defrag',
     ids: '#11613',
-    bugIn: '0 0 0 0 | 0 0 0-28 0-18 0-3 - - -',
+    bugIn: '2.0-3.1, 3.2.0-3.2.28, 3.3.0-3.3.18, 3.4.0-3.4.3',
   },
   purgesWhileStopping: {
     what: 'A member that stopped could still delete old WAL files, also one that it needed, and did not start again.',
     see: 'SIGTERM during a purge',
     where: 'etcdserver/server.go: purgeFile',
     ids: '#11308',
-    bugIn: '0 0 0 0 | 0 0 0-27 0-17 0-3 - - -',
+    bugIn: '2.0-3.1, 3.2.0-3.2.27, 3.3.0-3.3.17, 3.4.0-3.4.3',
   },
   namesMissingDatabase: {
     what: 'A member that does not find the database of its snapshot exits with "failed to find database snapshot file". 3.2 and 3.3 say "database snapshot file path error".',
     see: 'remove the .snap.db file of a received snapshot before it is installed',
     where: 'etcdserver/backend.go: openSnapshotBackend',
     ids: '47ab4e22d',
-    since: '- 17 - - 0 0 0 0',
+    since: '3.1.17+, 3.4-3.7',
   },
   writesJointConfState: {
     what: 'The configuration in a .snap file has the fields of joint consensus.',
     see: 'dump a snapshot file',
     where: 'raft/raftpb/raft.proto: ConfState',
     ids: '#10850',
-    since: '- - - - 0 0 0 0',
+    since: '3.4-3.7',
   },
   recordsConfState: {
     what: 'The record of a snapshot in the WAL contains the configuration of raft.',
     see: 'etcd-dump-logs',
     where: 'wal/walpb/record.proto: Snapshot',
     ids: '#12735',
-    since: '- - - - - 0 0 0',
+    since: '3.5-3.7',
   },
   keepsBytesAfterEnd: {
     what: 'Bytes after the first empty record of the WAL were kept, and could be read as records after later writes.',
     see: 'power loss during a write, restart, write, restart',
     where: 'wal/wal.go: ReadAll',
     ids: 'bd7581ac5',
-    bugIn: '0-6 - - - - - - -',
+    bugIn: '3.0.0-3.0.6',
     notSimulated: 'releases of 2016',
   },
   skipsIndexOfMemberChanges: {
@@ -78,7 +78,7 @@ export const WAL_CHANGES = {
     see: 'change only members, snapshot, restart',
     where: 'etcdserver/server.go: apply',
     ids: 'be171fa42',
-    bugIn: '0 0-7 - - - - - -',
+    bugIn: '3.0, 3.1.0-3.1.7',
     notSimulated: 'releases of 2017',
   },
   panicsWithoutSpace: {
@@ -86,7 +86,7 @@ export const WAL_CHANGES = {
     see: 'first start with a full disk',
     where: 'etcdserver/raft.go: startNode',
     ids: '7814718c7',
-    since: '- - - 13 0 0 0 0',
+    since: '3.3.13+, 3.4-3.7',
     notSimulated: 'the member ends in both cases',
   },
   losesUnsyncedRecords: {
@@ -94,14 +94,14 @@ export const WAL_CHANGES = {
     see: '--unsafe-no-fsync, put, kill -9, start',
     where: 'wal/wal.go: sync',
     ids: '94634fc25 #11946',
-    bugIn: '- - - - 10-15 - - -',
+    bugIn: '3.4.10-3.4.15',
   },
   checksPageSize: {
     what: 'The page size of the WAL writer must be greater than zero.',
     see: 'only visible to programs that use the package',
     where: 'pkg/ioutil/pagewriter.go: NewPageWriter',
     ids: '7b8de8194',
-    since: '- - - - - 10 0 0',
+    since: '3.5.10+, 3.6-3.7',
     notSimulated: 'etcd always uses 4096',
   },
 } as const satisfies Changes;

@@ -39,7 +39,7 @@ export interface GoraftCommand {
   readonly joins?: ByteString;
 }
 
-/** What no build with the fix does. */
+/** The known bugs of 0.4's raft. Each is on in 0.4.9, and off in a build that has its fix. */
 type Mistakes = Pick<
   Switches<typeof ERA_CHANGES>,
   'commitsWithoutSync' | 'storesNoVote' | 'cutsEqualEntries' | 'ignoresFailedSync' | 'keepsTornEntries'

@@ -1,0 +1,56 @@
+// server-core/release/ledger/release-set.ts: sets of releases, written as in cases: '3.3.14+, 3.4.0-3.4.24, 3.6-3.7'. '3.6' is every patch of that minor,
+// and '+' includes the later patches of the same minor only. No set is open towards later minors: `npm run ledger -- --add-minor` extends them, for
+// review. Most changes are to parts that 2.x does not have, and 0.4 is another program (server-core/server-v0), so few sets name those.
+import {assert, must} from '../../../base/assert.ts';
+import {minorOf, releaseOf} from '../release.ts';
+
+/** The minors with the v3 API. */
+export const LEDGER_MINORS = ['3.0', '3.1', '3.2', '3.3', '3.4', '3.5', '3.6', '3.7'] as const;
+
+/** The minors before them: etcd with the v2 API only. */
+export const V2_MINORS = ['2.0', '2.1', '2.2', '2.3'] as const;
+
+/** Each can be upgraded to the next one. */
+export const ALL_MINORS: readonly string[] = ['0.4', ...V2_MINORS, ...LEDGER_MINORS];
+
+/** First and last patch; the last may be infinite. */
+type Patches = (readonly [first: number, last: number])[];
+
+const MINORS = /^(\d+\.\d+)(?:-(\d+\.\d+))?$/;
+const PATCHES = /^(\d+\.\d+)\.(\d+)(?:(\+)|-\1\.(\d+))?$/;
+const parsed = new Map<string, ReadonlyMap<string, Patches>>();
+
+/** The patches that the set has of each minor. */
+export function patchesByMinor(set: string): ReadonlyMap<string, Readonly<Patches>> {
+  const known = parsed.get(set);
+  if (known !== undefined) return known;
+  const byMinor = new Map(ALL_MINORS.map((minor): [string, Patches] => [minor, []]));
+  const add = (minor: string, first: number, last: number): void => {
+    assert(first <= last, 'a range of patches ascends', {set});
+    must(byMinor.get(minor), 'the ledger has the minor', {set}).push([first, last]);
+  };
+  for (const part of set.split(', ')) {
+    const patches = PATCHES.exec(part);
+    if (patches === null) for (const minor of minorsIn(part)) add(minor, 0, Number.POSITIVE_INFINITY);
+    else {
+      const [, minor = '', first, plus, last = first] = patches;
+      add(minor, Number(first), plus === undefined ? Number(last) : Number.POSITIVE_INFINITY);
+    }
+  }
+  parsed.set(set, byMinor);
+  return byMinor;
+}
+
+function minorsIn(part: string): readonly string[] {
+  const [, first = '', last = first] = MINORS.exec(part) ?? [];
+  const [from, to] = [ALL_MINORS.indexOf(first), ALL_MINORS.indexOf(last)];
+  assert(from >= 0 && from <= to, 'a part of a set is like 3.6, 3.4-3.7, 3.5.9, 3.5.9+ or 3.5.0-3.5.8', {part});
+  return ALL_MINORS.slice(from, to + 1);
+}
+
+/** Is the release in the set? */
+export function isIn(set: string, release: string): boolean {
+  const {patch} = releaseOf(release);
+  const patches = must(patchesByMinor(set).get(minorOf(release)), 'the ledger has the minor', {release});
+  return patches.some(([first, last]) => first <= patch && patch <= last);
+}
