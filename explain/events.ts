@@ -393,8 +393,8 @@ function findingEvent({finding, record, steps}: Seen): Candidate {
     return lacks(`${member} has applied all entries up to ${finding.index}, but `, strong('does not have the write'));
   if (rule === 'write-lost-at-end')
     return lacks(`${member} is at revision ${finding.revision}, `, strong('below the one that was acknowledged'));
-  // The step is an event of its own. Ids of members and leases are too long for a story.
-  const said = (finding.step === undefined ? message : brief).replaceAll(/\b[0-9a-f]{16}\b/g, (id) =>
+  // The brief of a permission continues a sentence about its user. Ids of members and leases are too long for a story.
+  const said = (finding.check === 'permission' ? message : brief).replaceAll(/\b[0-9a-f]{16}\b/g, (id) =>
     steps.nameOf(id) === id ? `…${id.slice(-4)}` : steps.nameOf(id),
   );
   const text = said.length > 300 ? `${said.slice(0, 300)}…` : said;

@@ -136,6 +136,7 @@ const finding = z.strictObject({
   step: optional(z.string()),
   release: optional(z.string()),
   expectation: optional(z.string()),
+  because: optional(z.string()),
   error: optional(z.string()),
   linearizations: optional(z.array(z.array(count))),
   stack: optional(z.string()),
@@ -194,7 +195,7 @@ export const runRecordSchema = z.strictObject({
   accept: optional(z.array(z.strictObject({check: z.string(), why: z.string()}))),
   /** The history: requests on keys, with their times and outcomes. */
   operations: z.array(operation),
-  /** Starts, stops and roles of members, faults, and the phases of the run. */
+  /** Starts, stops and roles of members, faults, the phases of the run, and notes: see below. */
   timeline: z.array(timelineEventSchema),
   /** Requests and responses of all watches; absent: there were none, or they were not recorded. */
   watches: optional(z.array(watchLogSchema)),

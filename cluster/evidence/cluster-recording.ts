@@ -6,6 +6,7 @@ import type {MemberId} from '../../base/ids.ts';
 import {judgeMemberLists} from '../../checkers/cluster/member-lists.ts';
 import type {ClusterEvent, ClusterLog, MemberList, MemberSnapshot, StorageSnapshot} from '../../history/cluster-log.ts';
 import {differingCopies} from '../../history/cluster-log.ts';
+import {because} from '../../history/findings/because.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {type DatabaseRoom, ROOM_BYTES_MAX, ROOM_STEP_BYTES} from '../../history/space-log.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
@@ -214,9 +215,9 @@ export function withNotes(timeline: readonly TimelineEvent[], log: ClusterLog): 
  * name is treated as not started. membership.Member.IsStarted.
  */
 export function withReason(finding: Finding, log: ClusterLog): Finding {
-  if (!finding.message.includes(ERR_NOT_ENOUGH_STARTED.message)) return finding;
+  if (finding.error?.includes(ERR_NOT_ENOUGH_STARTED.message) !== true) return finding;
   const note = judgeMemberLists(log).notes.findLast(({check}) => check === 'member-attributes');
-  return note === undefined ? finding : {...finding, message: `${finding.message}; ${note.text}`};
+  return note === undefined ? finding : because(finding, {rule: 'attributes-missing', message: note.text});
 }
 
 function snapshotOf(

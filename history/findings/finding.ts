@@ -11,6 +11,8 @@ export interface Finding extends Subject, Evidence {
   readonly message: string;
   /** For watches and permissions: what went wrong, without who, where and when. Only people read it. */
   readonly brief?: string | undefined;
+  /** The rule of the harmless difference that has led to it. */
+  readonly because?: RuleName | undefined;
   /** Why a correct cluster may do this, which makes the finding `unknown`. */
   readonly excuse?: ExcuseName | undefined;
 }

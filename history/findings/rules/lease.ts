@@ -32,17 +32,25 @@ const seconds = (us: number): number => Math.round(us / SECOND_US);
 const caller = ({client, method}: Asked): string => `client ${client} (${method})`;
 const older = ({key, createRevision}: OlderKey): string => `"${key}", created at revision ${createRevision}`;
 
+type Overdue = OfLease & {readonly key: string; readonly lateUs: number};
+const stillAttached = (facts: Overdue): string =>
+  `key "${facts.key}" is still attached to lease ${facts.lease}, which should have expired ${seconds(facts.lateUs)} s earlier at the latest`;
+
 export const LEASE_RULES = {
   'key-attached-to-revoked-lease': rule(
     'lease',
     (facts: Revoked & {readonly operation: number; readonly request: string}) =>
       `operation ${facts.operation} (${facts.request}) attached a key to a lease that operation ${facts.revokedBy} had revoked`,
   ),
-  'lease-expired-late': rule(
-    'lease',
-    (facts: OfLease & Sighting & {readonly key: string; readonly lateUs: number}) =>
-      `${'readBy' in facts ? `operation ${facts.readBy}` : `${facts.member} at the end`}: key "${facts.key}" is still attached to lease ${facts.lease}, which should have expired ${seconds(facts.lateUs)} s earlier at the latest`,
-  ),
+  'lease-expired-late': {
+    ...rule(
+      'lease',
+      (facts: Overdue & Sighting) =>
+        `${'readBy' in facts ? `operation ${facts.readBy}` : `${facts.member} at the end`}: ${stillAttached(facts)}`,
+    ),
+    brief: (facts: Overdue & Sighting) =>
+      'readBy' in facts ? stillAttached(facts) : `${facts.member} at the end: ${stillAttached(facts)}`,
+  },
   'lease-ended-early': rule(
     'lease',
     (facts: OfLease & {readonly missedBy: 'keep-alive' | 'time-to-live'}) =>
