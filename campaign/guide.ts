@@ -2,8 +2,8 @@
 // new: a marked place in the code, or a fault in a situation in which there was none before.
 import {join} from 'node:path';
 import {Random} from '../base/random.ts';
+import {planFileOverride} from '../history/overrides.ts';
 import {changedPlan} from '../scenarios/change-plan.ts';
-import {PLAN_FILE} from '../scenarios/overrides.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import type {Job, JobResult} from './job.ts';
@@ -55,7 +55,7 @@ export class Guide {
     const isChanged = kept.length > 0 && random.below(2) === 0;
     const plan = isChanged ? changedPlan(random.pick(kept), random.pick(kept), random) : undefined;
     const record = join(runFolder(this.out, job), 'run.json');
-    const chosen = plan === undefined ? job : {...job, overrides: [{path: `${PLAN_FILE}${record}`, value: plan}]};
+    const chosen = plan === undefined ? job : {...job, overrides: [planFileOverride(record, plan)]};
     this.chosen.set(nameOf(job), chosen);
     return chosen;
   }

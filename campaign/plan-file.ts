@@ -3,10 +3,10 @@ import {basename, extname} from 'node:path';
 import {parseJson} from '../base/parse-json.ts';
 import {parseYaml} from '../base/parse-yaml.ts';
 import {readText} from '../cluster/files/files.ts';
+import type {PlanOverride} from '../history/overrides.ts';
+import {planFileOverride} from '../history/overrides.ts';
 import {parseRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import type {PlanOverride} from '../scenarios/overrides.ts';
-import {PLAN_FILE} from '../scenarios/overrides.ts';
 import {parsePlan} from '../scenarios/plan.ts';
 
 const DATA = /\.(json|ya?ml)$/i;
@@ -35,7 +35,7 @@ export function readPlan(file: string): {readonly scenario: string; readonly ove
   const json = parseText(file, readText(file));
   const wrapped = typeof json === 'object' && json !== null && 'plan' in json ? json.plan : undefined;
   const plan = parsePlan(named(wrapped ?? json, file), file);
-  return {scenario: plan.scenario, override: {path: `${PLAN_FILE}${file}`, value: plan}};
+  return {scenario: plan.scenario, override: planFileOverride(file, plan)};
 }
 
 /** A plan without a name has that of its file. */

@@ -7,6 +7,7 @@ import {findPlant} from '../cluster/plants.ts';
 import {findingLike} from '../explain/failure.ts';
 import {type Finding, finding} from '../history/findings/finding.ts';
 import {describeAbsence, describeNotFound} from '../history/findings/rules/end-of-run.ts';
+import {binariesIn, planFileOverride, withoutBinaries} from '../history/overrides.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
 import {verdictOf} from '../history/verdict.ts';
 import {isCasePlan, readCasePlan} from '../library/case/record.ts';
@@ -14,7 +15,6 @@ import type {ReplayOptions} from '../library/case/replay.ts';
 import {replayCase} from '../library/case/replay.ts';
 import {runCaseAgain} from '../library/case/run-file.ts';
 import {runInputsAgain} from '../library/case/small-case.ts';
-import {binariesIn, ETCD_BINARY, PLAN_FILE} from '../scenarios/overrides.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import type {RunOptions, RunOutcome} from '../scenarios/run-plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
@@ -57,7 +57,7 @@ export function playRecord(record: RunRecord, place: string, observers: Observer
   const {seed, plant} = record;
   if (plant !== undefined) findPlant(plant);
   if (!isCasePlan(record.plan)) {
-    const overrides = record.overrides?.filter(({path}) => !path.startsWith(ETCD_BINARY));
+    const overrides = record.overrides && withoutBinaries(record.overrides);
     const outcome = runPlan(parseRecordedPlan(record.plan, place), {...observers, seed, plant, overrides});
     return {record: outcome.record, digest: outcome.record.digest, trace: outcome.trace};
   }
@@ -121,7 +121,7 @@ const planRunner = (recorded: RunRecord, place: string): Runner => ({
 /** Another seed or version draws another plan, so commands that repeat this run must name the file. */
 const withPlanFile = (run: RunRecord, place: string): RunRecord => ({
   ...run,
-  overrides: [{path: `${PLAN_FILE}${place}`, value: run.plan}],
+  overrides: [planFileOverride(place, run.plan)],
 });
 
 /** The file of a case has its expectations. Without it, the general checks judge the recorded inputs. */

@@ -3,10 +3,10 @@
 import {existsSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync} from 'node:fs';
 import {basename, join, normalize} from 'node:path';
 import {makeFolder} from '../cluster/files/write-file.ts';
+import type {PlanOverride} from '../history/overrides.ts';
+import {binariesIn, planFileOverride} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {isCasePath} from '../library/case/run-file.ts';
-import type {PlanOverride} from '../scenarios/overrides.ts';
-import {binariesIn, PLAN_FILE} from '../scenarios/overrides.ts';
 import {fingerprintOf} from './fingerprint.ts';
 
 /** What etcdsim writes to the folder of a run. */
@@ -133,6 +133,6 @@ function ownerOf(folder: string): string | undefined {
 
 /** A guided run names its own record as its plan file, before its folder is known. */
 export function withOwnPlanFile(overrides: readonly PlanOverride[], wanted: string, folder: string): PlanOverride[] {
-  const pathIn = (place: string) => `${PLAN_FILE}${join(place, 'run.json')}`;
+  const pathIn = (place: string) => planFileOverride(join(place, 'run.json'), undefined).path;
   return overrides.map((one) => (one.path === pathIn(wanted) ? {...one, path: pathIn(folder)} : one));
 }

@@ -1,7 +1,7 @@
 // campaign/run-jobs.ts: runs jobs in the threads of a pool, and reports the results in the order of the jobs, whatever the number of threads is.
 // Guarantee: every job has exactly one result, also if its thread crashes, runs out of memory, or loops in one event. The other jobs continue.
 // The main thread runs no job, so it can react to signals at any time.
-import {binariesIn} from '../scenarios/overrides.ts';
+import {binariesIn} from '../history/overrides.ts';
 import type {Job, JobResult} from './job.ts';
 import {failedResult} from './job.ts';
 import type {PoolOptions} from './pool.ts';

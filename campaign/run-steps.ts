@@ -3,9 +3,9 @@
 import {InputError} from '../base/input-error.ts';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import {messageText} from '../explain/words.ts';
+import {binariesIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {LogState, MemberMessage, RecordedSteps} from '../reports/page-steps.ts';
-import {binariesIn} from '../scenarios/overrides.ts';
 import {playRecord} from './repeat-record.ts';
 
 /** Longer runs are not replayed for a page: this takes about a minute. */

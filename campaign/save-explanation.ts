@@ -9,6 +9,7 @@ import type {Explanation} from '../explain/explain.ts';
 import {explainRun} from '../explain/explain.ts';
 import type {FailedRun, Failure} from '../explain/failure.ts';
 import {failedRunIn} from '../explain/failure.ts';
+import {binariesIn, planFileOverride} from '../history/overrides.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {isCasePlan} from '../library/case/record.ts';
@@ -17,7 +18,6 @@ import {replayLine, reproduceLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story.ts';
 import {renderStoryPage} from '../reports/story-page.ts';
 import {storyLines} from '../reports/story-text.ts';
-import {binariesIn, PLAN_FILE} from '../scenarios/overrides.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import {withCommit} from './code-commit.ts';
 import {cpuSeconds} from './cpu-time.ts';
@@ -66,7 +66,7 @@ export async function explainAndSave(
       const page = join(folder, 'index.html');
       const reproduce = replayLine({program, record});
       // Its seed alone draws another plan, so commands that repeat it must name the file.
-      const own = {path: `${PLAN_FILE}${record}`, value: small.plan};
+      const own = planFileOverride(record, small.plan);
       writeText(record, encodeRunRecord(withCommit({...small, overrides: [own]})));
       const places = [
         {label: 'small case', href: 'small.json'},

@@ -14,12 +14,13 @@ import {readText, requireFolder} from '../cluster/files/files.ts';
 import {findPlant} from '../cluster/plants.ts';
 import {MEMBERS_MAX} from '../cluster/setup/limits.ts';
 import {requireEmpty} from '../etcd-files/data-dir-files.ts';
+import type {PlanOverride} from '../history/overrides.ts';
+import {binariesIn, binaryOverride, planFileIn} from '../history/overrides.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
 import {isCasePlan} from '../library/case/record.ts';
 import {releaseNamed} from '../library/case/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../library/case/run-file.ts';
-import type {PlanOverride} from '../scenarios/overrides.ts';
-import {binariesIn, ETCD_BINARY, parseOverride, planFileIn} from '../scenarios/overrides.ts';
+import {parseOverride} from '../scenarios/overrides.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
@@ -148,7 +149,7 @@ async function runNamed(names: readonly string[], given: RunArguments): Promise<
     throw new InputError('--path and --history draw steps; the steps of --plan are those of its file');
   if (own === undefined && names.length === 0)
     throw new InputError('no scenario given: pass a name (see `etcdsim scenarios`), `all`, or `--plan FILE`');
-  const binaries = (given.etcd ?? []).map(binaryOverride);
+  const binaries = (given.etcd ?? []).map(parseBinaryOverride);
   const chosen = [...(own === undefined ? [] : [own.override]), ...overridesOf(given), ...binaries];
   if (given.plant !== undefined) findPlant(given.plant);
   const range = rangeOf(given);
@@ -185,7 +186,7 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
     throw new InputError(`--${option} is for scenarios; a case has its own cluster and steps`);
   }
   const names = (await Promise.all(paths.map(caseNames))).flat();
-  const overrides = [...releaseOverride(given.release), ...(given.etcd ?? []).map(binaryOverride)];
+  const overrides = [...releaseOverride(given.release), ...(given.etcd ?? []).map(parseBinaryOverride)];
   const hasRange = (given.seed ?? given.seeds ?? given.time) !== undefined;
   const own = hasRange ? undefined : (await namedCase(names[0] ?? '')).options.seed;
   const range = hasRange ? rangeOf(given) : {first: own ?? 1, last: own ?? 1};
@@ -228,9 +229,9 @@ const NOT_FOR_CASES = [
 const releaseOverride = (release: string | undefined): PlanOverride[] =>
   release === undefined ? [] : [{path: 'cluster.release', value: release}];
 
-function binaryOverride(text: string): PlanOverride {
+function parseBinaryOverride(text: string): PlanOverride {
   const {release, path} = parseBinary(text);
-  return {path: `${ETCD_BINARY}${release}`, value: path};
+  return binaryOverride(release, path);
 }
 
 /** Runs scenarios or cases with these seeds. */

@@ -3,6 +3,7 @@
 import {InputError} from '../base/input-error.ts';
 import type {CampaignOutcome} from '../campaign/campaign.ts';
 import {runCampaign} from '../campaign/campaign.ts';
+import {saveJunit} from '../campaign/campaign-files.ts';
 import {titleOf} from '../campaign/causes/causes.ts';
 import type {Job, JobResult} from '../campaign/job.ts';
 import type {SavedRun} from '../campaign/result-store.ts';
@@ -23,7 +24,7 @@ import {runLines, stopLine} from './print-run.ts';
 import {programName} from './program-name.ts';
 import {differenceLines, printTrace} from './replay-command.ts';
 import {reproduceLine} from './reproduce.ts';
-import {DEFAULT_OUT, saveJunit} from './save.ts';
+import {DEFAULT_OUT} from './save.ts';
 
 /** Options of `run` that concern the output. */
 export interface SeedOutput {

@@ -4,6 +4,8 @@
 import type {AcceptedFailures} from '../campaign/accepted-failures.ts';
 import type {CampaignOutcome} from '../campaign/campaign.ts';
 import {runCampaign} from '../campaign/campaign.ts';
+import type {SaveOptions} from '../campaign/campaign-files.ts';
+import {saveCampaign, saveJunit} from '../campaign/campaign-files.ts';
 import {
   causeDocuments,
   causeMessages,
@@ -28,8 +30,7 @@ import {campaignLines} from './print-run.ts';
 import {programName} from './program-name.ts';
 import {Progress} from './progress.ts';
 import {optionsLine, reproduceLine} from './reproduce.ts';
-import type {SaveOptions} from './save.ts';
-import {DEFAULT_OUT, saveCampaign, saveJunit} from './save.ts';
+import {DEFAULT_OUT} from './save.ts';
 import type {SeedRange} from './values.ts';
 
 /** What the search for causes found. */

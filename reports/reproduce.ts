@@ -1,4 +1,5 @@
 // reports/reproduce.ts: commands that reproduce a run, quoted for a shell.
+import {type Choice, choiceOf, planFileIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 
 /** What the commands on a page depend on, as the user's shell takes it. */
@@ -28,23 +29,20 @@ export function reproduceLine(
   program: string = ANYWHERE.program,
 ): string {
   // A plan file contains the name of its scenario.
-  const isOwn = overrides.some(({path}) => path.startsWith('plan:'));
+  const isOwn = planFileIn(overrides) !== undefined;
   const parts = [`${program} run`, ...(isOwn ? [] : [shellWord(scenario)]), `--seed ${seed}`];
   if (plant !== undefined) parts.push(`--plant ${shellWord(plant)}`);
-  for (const {path, value} of overrides) {
-    if (path.startsWith('plan:')) {
-      parts.push(`--plan ${shellWord(path.slice('plan:'.length))}`);
-      continue;
-    }
-    if (path.startsWith('etcd:')) {
-      parts.push(`--etcd ${shellWord(`${path.slice('etcd:'.length)}=${String(value)}`)}`);
-      continue;
-    }
-    const option = typeof value === 'string' ? OWN_OPTIONS[path] : undefined;
-    if (option !== undefined) parts.push(`${option} ${shellWord(String(value))}`);
-    else parts.push(`--set ${shellWord(`${path}=${JSON.stringify(value)}`)}`);
-  }
-  return parts.join(' ');
+  return [...parts, ...overrides.map(choiceOf).map(optionFor)].join(' ');
+}
+
+function optionFor(choice: Choice): string {
+  if (choice.kind === 'plan-file') return `--plan ${shellWord(choice.file)}`;
+  if (choice.kind === 'binary') return `--etcd ${shellWord(`${choice.release}=${choice.file}`)}`;
+  const {path, value} = choice;
+  const option = typeof value === 'string' ? OWN_OPTIONS[path] : undefined;
+  return option === undefined
+    ? `--set ${shellWord(`${path}=${JSON.stringify(value)}`)}`
+    : `${option} ${shellWord(String(value))}`;
 }
 
 /** The command that replays the record of a run. */

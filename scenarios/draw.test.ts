@@ -1,8 +1,8 @@
 // What a user fixes takes part in the drawing: faults last as long as the phase, hit members that exist, and are as dense as usual.
 import {describe, expect, test} from 'vitest';
 import {InputError} from '../base/input-error.ts';
+import type {PlanOverride} from '../history/overrides.ts';
 import {SCENARIOS} from './catalog.ts';
-import type {PlanOverride} from './overrides.ts';
 import type {Plan} from './plan.ts';
 import {parsePlan} from './plan.ts';
 import {planOf, runScenario} from './run-scenario.ts';

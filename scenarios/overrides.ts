@@ -1,30 +1,9 @@
 // scenarios/overrides.ts: changes to a drawn plan by place, as `--set traffic.clientCount=4` gives them.
+
 import {InputError} from '../base/input-error.ts';
+import type {PlanOverride} from '../history/overrides.ts';
 import type {Plan} from './plan.ts';
 import {parsePlan, parseRecordedPlan} from './plan.ts';
-
-/** A place in the plan, dots between the names, and the JSON value to put there. */
-export interface PlanOverride {
-  readonly path: string;
-  readonly value: unknown;
-}
-
-/** The path of an override that replaces the whole plan starts with this; the name of its file follows. */
-export const PLAN_FILE = 'plan:';
-
-/** The path of an override that names a real binary starts with this; its release follows, and the value is the file. */
-export const ETCD_BINARY = 'etcd:';
-
-/** Paths of the real binaries that the overrides name, by release; undefined: the run is simulated. */
-export function binariesIn(overrides: readonly PlanOverride[]): Readonly<Record<string, string>> | undefined {
-  const given = overrides.filter(({path}) => path.startsWith(ETCD_BINARY));
-  if (given.length === 0) return undefined;
-  return Object.fromEntries(given.map(({path, value}) => [path.slice(ETCD_BINARY.length), String(value)]));
-}
-
-/** The plan of the user that the overrides contain; undefined: the plan is drawn. */
-export const planFileIn = (overrides: readonly PlanOverride[]): PlanOverride | undefined =>
-  overrides.find(({path}) => path.startsWith(PLAN_FILE));
 
 /** Reads `path=value`; a value that is not JSON is a string. */
 export function parseOverride(text: string): PlanOverride {

@@ -3,6 +3,8 @@
 import type * as fc from 'fast-check';
 import {hashText} from '../base/digest.ts';
 import {InputError} from '../base/input-error.ts';
+import type {PlanOverride} from '../history/overrides.ts';
+import {binariesIn, planFileIn, settingsIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {normalizeRelease} from '../server-core/release/released.ts';
 import {hasAudit} from './audits.ts';
@@ -12,8 +14,7 @@ import {withFlags} from './draw-flags.ts';
 import {withSituations} from './draw-situations.ts';
 import {withOwnClients, withWorkloads} from './draw-workloads.ts';
 import {normalizeHistory} from './operations/histories.ts';
-import type {PlanOverride} from './overrides.ts';
-import {applyOverrides, binariesIn, ETCD_BINARY, PLAN_FILE, planFileIn} from './overrides.ts';
+import {applyOverrides} from './overrides.ts';
 import type {Plan} from './plan.ts';
 import {parsePlan, planSchema, releasesOf} from './plan.ts';
 import {runPlan} from './run-plan.ts';
@@ -31,15 +32,9 @@ export interface RunScenarioOptions {
  * for overrides that do not fit.
  */
 export function planOf(scenarioName: string, {seed, overrides: given = []}: RunScenarioOptions): Plan {
-  const overrides = given.filter(({path}) => !path.startsWith(ETCD_BINARY));
-  const own = planFileIn(overrides);
-  if (own !== undefined) {
-    const plan = parsePlan(own.value, own.path.slice(PLAN_FILE.length));
-    return applyOverrides(
-      plan,
-      overrides.filter((override) => override !== own),
-    );
-  }
+  const overrides = settingsIn(given);
+  const own = planFileIn(given);
+  if (own !== undefined) return applyOverrides(parsePlan(own.plan, own.file), overrides);
   const scenario = findScenario(ALL_SCENARIOS, scenarioName);
   const {choice: chosen, rest} = splitOverrides(overrides);
   const binaries = Object.keys(binariesIn(given) ?? {});

@@ -6,9 +6,9 @@ import {readText} from '../../cluster/files/text-file.ts';
 import type {Failure} from '../../explain/failure.ts';
 import {mainFinding} from '../../explain/failure.ts';
 import {knownCauseOf} from '../../explain/known-cause.ts';
+import {binariesIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {isCasePath, runCaseAgain} from '../../library/case/run-file.ts';
-import {binariesIn} from '../../scenarios/overrides.ts';
 import type {FailedSeed} from '../summary.ts';
 
 /** Undefined: it is not the run of a case, it cannot be repeated, or no known bug or deliberate defect is the cause. */

@@ -18,12 +18,12 @@ import {
   without,
 } from '../../explain/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import type {PlanOverride} from '../../history/overrides.ts';
+import {binariesIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {isCasePath} from '../../library/case/run-file.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
-import type {PlanOverride} from '../../scenarios/overrides.ts';
-import {binariesIn} from '../../scenarios/overrides.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import type {FailedSeed} from '../summary.ts';

@@ -1,5 +1,7 @@
 // fidelity/boundaries/steps.ts: steps that several probes share.
+
 import type {Member} from '../../library/case/member.ts';
+import {minorOf} from '../../server-core/release/release.ts';
 import type {ProbeContext} from './probe.ts';
 
 /** For exit messages of 3.4: real members run with `--logger=zap` if a case does not set the flag. */
@@ -19,7 +21,7 @@ export async function upgraded({cluster}: ProbeContext, ...releases: readonly st
   await member.start(first === undefined ? options : {...options, release: first});
   for (const release of later) {
     // Each release must have written what the next one reads.
-    await cluster.eventually(async () => (await clusterVersionOf(member)).startsWith(member.release.slice(0, 3)));
+    await cluster.eventually(async () => (await clusterVersionOf(member)).startsWith(minorOf(member.release)));
     await member.restart({release});
   }
   return member;

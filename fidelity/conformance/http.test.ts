@@ -2,6 +2,7 @@
 
 import {describe, expect, test} from 'vitest';
 import {isAtLeast} from '../../library/case/is-at-least.ts';
+import {minorOf} from '../../server-core/release/release.ts';
 import {Talk} from './testing/talk.ts';
 
 const OBSERVED = ['3.3.25', '3.4.23', '3.5.16', '3.6.0', '3.7.0'];
@@ -20,7 +21,7 @@ describe.each(OBSERVED)('methods, %s', (release) => {
   });
 
   test('GET finds them by their whole names', () => {
-    const minor = `${release.slice(0, 3)}.0`;
+    const minor = `${minorOf(release)}.0`;
     const version = ask('GET', '/version');
     expect(version.status).toBe(200);
     expect(JSON.parse(version.body)).toMatchObject({etcdserver: release, etcdcluster: minor});

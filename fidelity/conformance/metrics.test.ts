@@ -5,6 +5,7 @@ import {describe, expect, test} from 'vitest';
 import {isAtLeast} from '../../library/case/is-at-least.ts';
 import {simulate} from '../../library/index.ts';
 import {numberText} from '../../server-core/api/metrics.ts';
+import {minorOf} from '../../server-core/release/release.ts';
 import {RECORDED_METRICS} from './testing/recorded-metrics.ts';
 import {Talk} from './testing/talk.ts';
 
@@ -83,7 +84,7 @@ const RANGE_K2 = {
 describe.each(['3.3.25', '3.4.23', '3.5.16', '3.6.0', '3.7.0'])('/metrics of %s', (release) => {
   const talk = new Talk({release});
   talk.advance(5_000_000); // until the cluster has a version
-  const minor = release.slice(0, 3);
+  const minor = minorOf(release);
   const recorded = RECORDED_METRICS.filter(({minors}) => minors.includes(minor));
 
   test('every name, type and help is that of the real page, and what is not there is known', () => {

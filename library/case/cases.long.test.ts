@@ -1,9 +1,11 @@
 // Every case in scenarios/cases/ behaves as its `brokenIn` says, at both sides of each boundary. Where the simulation is known to be wrong, the
 // case says so with `notSimulated`, and this test fails as soon as that is no longer true.
+
 import {readdirSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {describe, expect, test} from 'vitest';
 import {decodeRunRecord, encodeRunRecord} from '../../history/record-text.ts';
+import {minorOf} from '../../server-core/release/release.ts';
 import type {Case} from '../api/case.ts';
 import {isAsExpected} from './bisect.ts';
 import {defaultRelease, releasesFor} from './define-case.ts';
@@ -28,7 +30,7 @@ function boundariesOf(one: Case): string[] {
   const wrong = new Set(notSimulated === undefined ? [] : releasesIn(notSimulated.releases, one.title));
   const all = releasesFor(one);
   const kindOf = (release: string | undefined) =>
-    release === undefined ? '' : `${release.slice(0, 3)} ${broken.has(release)} ${wrong.has(release)}`;
+    release === undefined ? '' : `${minorOf(release)} ${broken.has(release)} ${wrong.has(release)}`;
   return all.filter((release, i) => kindOf(all[i - 1]) !== kindOf(release) || kindOf(all[i + 1]) !== kindOf(release));
 }
 

@@ -7,11 +7,11 @@ export default defineCase(
   async ({cluster, client}) => {
     const leader = await cluster.leader();
     const [follower = leader] = await cluster.followers();
-    const release = isAtLeast(leader.release, '3.7') ? '3.6.14' : '3.5.33';
+    const [older, release] = isAtLeast(leader.release, '3.7') ? ['3.6', '3.6.14'] : ['3.5', '3.5.33'];
     await cluster.healthy();
-    await client.downgrade({action: 'enable', version: `${release.slice(0, 3)}.0`});
+    await client.downgrade({action: 'enable', version: `${older}.0`});
     await follower.restart({release});
     await cluster.sleep('30s');
-    assert.match((await leader.http('/version')).body, new RegExp(`"etcdcluster":"${release.slice(0, 3)}`));
+    assert.match((await leader.http('/version')).body, new RegExp(`"etcdcluster":"${older}`));
   },
 );

@@ -28,7 +28,7 @@ export default defineCase(
     await lost.kill();
     await lost.wipe();
     await reached();
-    wanted.release = NEXT[release.slice(0, 3)] ?? release;
+    wanted.release = NEXT[release.replace(/\.\d+$/, '')] ?? release;
     await reached();
     for (wanted.size of [5, 1, 3]) await reached();
   },

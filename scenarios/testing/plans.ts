@@ -1,8 +1,8 @@
 // scenarios/testing/plans.ts: for tests that need a certain situation. The test stores a plan that aims at it, and says how a record shows it.
 // A seed then decides only the timing, and the next one is tried if a change of the simulation has moved that.
 import {expect} from 'vitest';
+import type {PlanOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {PlanOverride} from '../overrides.ts';
 import {PLAN_VERSION, parsePlan} from '../plan.ts';
 import type {RunOptions} from '../run-plan.ts';
 import {runPlan} from '../run-plan.ts';

@@ -1,5 +1,6 @@
 // A restored directory equals the output of etcd's own tool, byte for byte where possible; an imported one contains the
 // data of the original.
+
 import {readFileSync} from 'node:fs';
 import {gunzipSync} from 'node:zlib';
 import * as fc from 'fast-check';
@@ -7,6 +8,7 @@ import {describe, expect, test} from 'vitest';
 import {formatId} from '../../base/ids.ts';
 import {bytesOf} from '../../env/file-image.ts';
 import {BackendError} from '../backend/backend-error.ts';
+import {minorOf} from '../release/release.ts';
 import {decodeSnapFile} from '../snap/snapshotter.ts';
 import {dbStatus, readDb} from './db-file.ts';
 import {ImportError, importDataDir} from './import-dir.ts';
@@ -69,7 +71,7 @@ describe.each(REAL_RELEASES)('%s', (release) => {
     expect(imported.self).toMatchObject({name: 'm2', peerUrls: ['http://127.0.0.2:2380'], isLearner: false});
     expect(imported.members.map(({name}) => name).sort()).toEqual(['m1', 'm2', 'm3']);
     expect(imported.revision).toBe(36);
-    expect(imported.minor).toBe(release.slice(0, 3));
+    expect(imported.minor).toBe(minorOf(release));
     expect(inspectFiles(imported.files, 'data-dir', '/etcd').damages).toEqual([]);
   });
 

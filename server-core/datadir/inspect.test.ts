@@ -1,9 +1,11 @@
 // The reported facts about files of real etcd equal the output of etcd's own tools; damage is reported with file,
 // offset and reason.
+
 import {readFileSync} from 'node:fs';
 import {gunzipSync} from 'node:zlib';
 import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
+import {minorOf} from '../release/release.ts';
 import {inspectFiles, kindOf} from './inspect.ts';
 import type {DataFiles} from './memory-disk.ts';
 import {describeEntry} from './request-text.ts';
@@ -49,7 +51,7 @@ describe.each(REAL_RELEASES)('%s', (release) => {
       confState: isNew ? `{"voters":[${BigInt(`0x${id}`)}],"auto_leave":false}` : undefined,
       scheduledCompactRevision: 12,
       finishedCompactRevision: 12,
-      clusterVersion: `${release.slice(0, 3)}.0`,
+      clusterVersion: `${minorOf(release)}.0`,
       alarms: [],
       auth: {enabled: true, revision: 7, users: ['alice', 'root'], roles: ['reader']},
     });
@@ -72,7 +74,7 @@ describe.each(REAL_RELEASES)('%s', (release) => {
     expect(wal?.entries.at(-1)?.entry.index).toBe(wal?.hardState.commit);
     const published = publishesByV2 ? ['v2', 'v2'] : ['cluster-member-attr-set', 'cluster-version-set'];
     expect(told.slice(0, 4).map(({request}) => request)).toEqual(['ConfChangeAddNode', 'noop', ...published]);
-    const version = `${release.slice(0, 3)}.0`;
+    const version = `${minorOf(release)}.0`;
     expect(told[3]?.text.replace(/^header:<.*?> /, '')).toBe(
       publishesByV2 ? `method=PUT path="/0/version" val="${version}"` : `cluster_version_set:<ver:"${version}" >`,
     );

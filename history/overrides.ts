@@ -1,0 +1,54 @@
+// history/overrides.ts: what the user chose for a run besides scenario and seed: settings, a plan file, real binaries. Records keep all three in one
+// list of paths and values. Only this file reads and writes the prefixes that distinguish them there.
+
+/** As it is stored. For a setting: a place in the plan, dots between the names, and the JSON value to put there. */
+export interface PlanOverride {
+  readonly path: string;
+  readonly value: unknown;
+}
+
+/** What an override means. */
+export type Choice =
+  | ({readonly kind: 'setting'} & PlanOverride)
+  | {readonly kind: 'plan-file'; readonly file: string; readonly plan: unknown}
+  | {readonly kind: 'binary'; readonly release: string; readonly file: string};
+
+const PLAN_FILE = 'plan:';
+const ETCD_BINARY = 'etcd:';
+
+/** Replaces the whole plan. */
+export const planFileOverride = (file: string, plan: unknown): PlanOverride => ({
+  path: `${PLAN_FILE}${file}`,
+  value: plan,
+});
+
+/** Members of this release are real processes. */
+export const binaryOverride = (release: string, file: string): PlanOverride => ({
+  path: `${ETCD_BINARY}${release}`,
+  value: file,
+});
+
+export function choiceOf({path, value}: PlanOverride): Choice {
+  if (path.startsWith(PLAN_FILE)) return {kind: 'plan-file', file: path.slice(PLAN_FILE.length), plan: value};
+  if (path.startsWith(ETCD_BINARY))
+    return {kind: 'binary', release: path.slice(ETCD_BINARY.length), file: String(value)};
+  return {kind: 'setting', path, value};
+}
+
+/** Paths of the real binaries that the overrides name, by release; undefined: the run is simulated. */
+export function binariesIn(overrides: readonly PlanOverride[]): Readonly<Record<string, string>> | undefined {
+  const given = overrides.map(choiceOf).filter((choice) => choice.kind === 'binary');
+  return given.length === 0 ? undefined : Object.fromEntries(given.map(({release, file}) => [release, file]));
+}
+
+/** The plan of the user that the overrides contain; undefined: the plan is drawn. */
+export const planFileIn = (overrides: readonly PlanOverride[]): Extract<Choice, {kind: 'plan-file'}> | undefined =>
+  overrides.map(choiceOf).find((choice) => choice.kind === 'plan-file');
+
+/** The same run in the simulation. */
+export const withoutBinaries = (overrides: readonly PlanOverride[]): PlanOverride[] =>
+  overrides.filter((override) => choiceOf(override).kind !== 'binary');
+
+/** Those that change one place of a plan. */
+export const settingsIn = (overrides: readonly PlanOverride[]): PlanOverride[] =>
+  overrides.filter((override) => choiceOf(override).kind === 'setting');
