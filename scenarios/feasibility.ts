@@ -2,9 +2,8 @@
 // impossibleSettings() is strict: it names settings with which no run can succeed, and plans with them are rejected before the run.
 // slowSettings() is not: with these settings a correct cluster is perhaps too slow, so a run that made no progress is `unknown`.
 
+import {requestBytesMax} from '../cluster/end/documented-errors.ts';
 import type {Problem} from '../cluster/setup/problems.ts';
-import type {Flags} from '../server-core/server/qualify-flags.ts';
-import {qualifyFlags} from '../server-core/server/qualify-flags.ts';
 import {quorumIsStopped} from './operations/step-problems.ts';
 import type {Plan} from './plan-schema.ts';
 import {initialNames} from './plan-schema.ts';
@@ -16,8 +15,6 @@ const ELECTION_TICKS_MIN = 5;
 export const ELECTIONS_MIN = 10;
 /** etcd's tuning guide: an election timeout is at least ten round trips. */
 const ROUND_TRIPS_MIN = 10;
-/** --max-request-bytes. */
-const REQUEST_BYTES_DEFAULT = 1.5 * 1024 * 1024;
 /** A lost frame is sent again after this time; sim/link.ts. */
 const RETRANSMIT_US = 200_000;
 /** Losses that are rarer than this do not decide how long a round trip takes. */
@@ -84,12 +81,6 @@ function* electionProblems({cluster, world, livenessUs}: Plan): Generator<Proble
     const message = `votes take at least ${time(voteUsMin)} on the links and disks of this plan, so an election timeout of ${time(electionMs * 1_000)} elects no leader`;
     yield {at: 'cluster.tickMs', message: `${message}; use faster links and disks or raise it`};
   }
-}
-
-/** The largest request that a release accepts with these flags. */
-export function requestBytesMax(release: string, flags: Flags): number {
-  const outcome = qualifyFlags(release, flags);
-  return (outcome.kind === 'ok' ? outcome.settings.maxRequestBytes : undefined) ?? REQUEST_BYTES_DEFAULT;
 }
 
 /** How long a message, its answer and the waits of the processes may take without any fault. */

@@ -2,11 +2,11 @@
 // which clients receive the same errors without a reason.
 
 import {describe, expect, test} from 'vitest';
+import {DOCUMENTED_ERRORS} from '../cluster/end/documented-errors.ts';
 import {notIdle} from '../cluster/end/run-end.ts';
 import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
 import type {Step} from '../cluster/steps/steps.ts';
 import type {Finding} from '../history/findings/finding.ts';
-import {DOCUMENTED_ERRORS} from './documented-errors.ts';
 import type {Plan} from './plan.ts';
 import {parsePlan} from './plan.ts';
 import {Run} from './run.ts';

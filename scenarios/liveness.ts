@@ -2,6 +2,8 @@
 // A cluster without progress is a violation, unless etcd documents the errors that the clients received and had a reason for them, or a
 // setting of the plan may keep a correct cluster from making progress. Timeouts, lost leaders and closed connections alone prove neither.
 
+import type {DocumentedError} from '../cluster/end/documented-errors.ts';
+import {documentedError, SPACE_EXCEEDED} from '../cluster/end/documented-errors.ts';
 import {busyComputer, wholeSeconds} from '../cluster/end/run-end.ts';
 import type {Members} from '../cluster/members/members.ts';
 import type {ClusterPort} from '../cluster/port.ts';
@@ -15,8 +17,6 @@ import {isReadOnly} from '../history/operation.ts';
 import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {isV2Only} from '../server-core/release/released.ts';
 import {DEADLINE_EXCEEDED} from '../server-core/rpctypes/grpc-errors.ts';
-import type {DocumentedError} from './documented-errors.ts';
-import {documentedError, SPACE_EXCEEDED} from './documented-errors.ts';
 import {slowSettings} from './feasibility.ts';
 import {type Plan, releasesOf} from './plan.ts';
 
@@ -177,10 +177,14 @@ export class Liveness {
   private reasonFor(documented: DocumentedError): Excuse | undefined {
     const {members, port, plan} = this.options;
     const reason = documented.reason({
-      flags: plan.cluster.flags,
       members: members.everyone
         .filter(({startCount}) => startCount > 0)
-        .map(({name, release}) => ({name, release, databaseBytesMax: port.databaseBytesMax(name)})),
+        .map(({name, release}) => ({
+          name,
+          release,
+          flags: plan.cluster.flags,
+          databaseBytesMax: port.databaseBytesMax(name),
+        })),
       requests: this.operations.flatMap(({request, outcome}) =>
         outcome.kind === 'error' && documentedError(outcome.error) === documented ? [request] : [],
       ),

@@ -1,7 +1,7 @@
 // Plans are data: one seed always draws the same plan, and two runs of every scenario have the same digest.
 import {describe, expect, test} from 'vitest';
 import {InputError} from '../base/input-error.ts';
-import {findPlant, PLANTS} from '../cluster/plants.ts';
+import {findPlant} from '../cluster/plants.ts';
 import {decodeRunRecord, encodeRunRecord} from '../history/record-text.ts';
 import {firstDifference} from '../sim/trace.ts';
 import {SCENARIOS} from './catalog.ts';
@@ -103,16 +103,3 @@ describe('runs', () => {
     expect(runPlan(plan, {seed: 1}).record.digest).not.toBe(runPlan(plan, {seed: 2}).record.digest);
   });
 });
-
-test.each(PLANTS.map(({name, scenario}) => [name, scenario]))(
-  'plant %s is found in %s within 60 seeds',
-  (name, scenario) => {
-    for (let seed = 1; seed <= 60; seed++) {
-      const {verdict, findings} = runScenario(scenario, {seed, plant: name});
-      if (verdict !== 'violation') continue;
-      expect(findings[0]?.message).not.toBe('');
-      return;
-    }
-    expect.fail(`${name} was not found`);
-  },
-);

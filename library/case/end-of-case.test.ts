@@ -34,6 +34,16 @@ const raise =
   async ({cluster, client}) =>
     client.alarm({action: 'activate', memberId: await cluster.members[0].id(), alarm});
 
+const putUntilRejected =
+  (size: number): Body =>
+  ({cluster, client}) =>
+    cluster.eventually(() =>
+      client.put('a', 'x'.repeat(size)).then(
+        () => false,
+        () => true,
+      ),
+    );
+
 describe('a cluster that commits nothing more', () => {
   test('fails, also if the case has stopped a minority', async () => {
     expect(await rulesOf(LOSES, fill)).toEqual(['member-without-progress']);
@@ -85,7 +95,9 @@ test.each<[string, ClusterOptions, Body]>([
   ['adds a voter that never starts', {members: 1}, ({client}) => client.memberAdd({peerUrls: ['http://nowhere:2380']})],
   ['adds a learner', {}, ({cluster}) => cluster.addMember('m4', {learner: true})],
   ['leaves a partition', {}, ({cluster}) => cluster.fault({kind: 'partition', on: 'all'})],
-  ['raises NOSPACE', {}, raise('nospace')],
+  ['raises NOSPACE', {}, (context) => raise('nospace')(context).then(() => putUntilRejected(1)(context))],
+  ['fills the quota', {flags: {'quota-backend-bytes': 200_000}}, putUntilRejected(20_000)],
+  ['sends a request above the limit', {flags: {'max-request-bytes': 1_000}}, putUntilRejected(1_000)],
   ['raises CORRUPT', {}, raise('corrupt')],
   ...['3.0.17', '3.2.32', '3.5.16', '3.7.1'].map((release): [string, ClusterOptions, Body] => [
     `enables authentication in ${release}`,

@@ -64,6 +64,7 @@ export class CaseEnd implements EndingRun {
       await play(end.read(), port, time);
     }
     const {facts} = this;
+    if (this.probe !== undefined) end.findings.push(...facts.rejections(this.options.hasHistory));
     const failures = [driver.time.ownFailure ?? time.ownFailure].filter((error) => error !== undefined);
     const watched = [
       ...failures.map((error) => simulatorFailure(error, port.nowUs())),

@@ -65,6 +65,11 @@ export const END_OF_RUN_RULES = {
         facts.error === undefined ? 'it did not respond' : `the last error was "${facts.error}"`
       }`,
   ),
+  'rejected-without-reason': rule(
+    'liveness',
+    ({error, count}: {readonly error: string; readonly count: number}) =>
+      `${count} ${count === 1 ? 'request was' : 'requests were'} rejected with "${error}", although the limit that the flags set was not reached`,
+  ),
   'progress-too-late': rule(
     'liveness',
     ({seconds}: {readonly seconds: number}) => `progress took more than ${seconds} s`,

@@ -1,27 +1,26 @@
-// scenarios/documented-errors.ts: errors with which etcd rejects writes by design, and where its documentation says so.
+// cluster/end/documented-errors.ts: errors with which etcd rejects writes by design, and where its documentation says so.
 // An entry excuses a cluster only if the error was justified in this run: a server that rejects writes without a reason is broken.
 
-import {bytesNeededBy} from '../checkers/kv/space.ts';
-import {callOf} from '../cluster/evidence/translate.ts';
-import type {KvRequest} from '../history/operation.ts';
-import {RPCS} from '../server-core/etcdserverpb/rpc.ts';
-import {ERR_NO_SPACE, ERR_REQUEST_TOO_LARGE} from '../server-core/rpctypes/errors.ts';
-import type {Flags} from '../server-core/server/qualify-flags.ts';
-import {qualifyFlags} from '../server-core/server/qualify-flags.ts';
-import {QUOTA_DEFAULT_BYTES} from '../server-core/server/quota.ts';
-import {requestBytesMax} from './feasibility.ts';
+import {bytesNeededBy} from '../../checkers/kv/space.ts';
+import type {KvRequest} from '../../history/operation.ts';
+import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
+import {ERR_NO_SPACE, ERR_REQUEST_TOO_LARGE} from '../../server-core/rpctypes/errors.ts';
+import type {Flags} from '../../server-core/server/qualify-flags.ts';
+import {qualifyFlags} from '../../server-core/server/qualify-flags.ts';
+import {QUOTA_DEFAULT_BYTES} from '../../server-core/server/quota.ts';
+import {callOf} from '../evidence/translate.ts';
 
 /** A member as far as it decides whether an error was justified. */
 export interface RejectingMember {
   readonly name: string;
   readonly release: string;
+  readonly flags: Flags;
   /** The largest size that its database file has had. */
   readonly databaseBytesMax: number;
 }
 
 /** What is known about the rejected requests of a run. */
 export interface ErrorEvidence {
-  readonly flags: Flags;
   readonly members: readonly RejectingMember[];
   /** All requests that were answered with this error. */
   readonly requests: readonly KvRequest[];
@@ -59,9 +58,9 @@ export function documentedError(error: string): DocumentedError | undefined {
 }
 
 /** One member whose database has reached its quota raises the alarm for the whole cluster. */
-function quotaReason({flags, members, requests}: ErrorEvidence): string | undefined {
-  const costMax = Math.max(0, ...requests.map(bytesNeededBy));
-  for (const {name, release, databaseBytesMax} of members) {
+function quotaReason({members, requests}: ErrorEvidence): string | undefined {
+  const costMax = requests.reduce((most, request) => Math.max(most, bytesNeededBy(request)), 0);
+  for (const {name, release, flags, databaseBytesMax} of members) {
     const quota = quotaBytesOf(release, flags);
     if (quota === undefined || databaseBytesMax + costMax < quota) continue;
     return `the database of ${name} reached ${databaseBytesMax} bytes and the quota is ${quota} bytes; raise quota-backend-bytes in cluster.flags`;
@@ -77,12 +76,21 @@ function quotaBytesOf(release: string, flags: Flags): number | undefined {
   return bytes === 0 ? QUOTA_DEFAULT_BYTES : bytes;
 }
 
+/** --max-request-bytes. */
+const REQUEST_BYTES_DEFAULT = 1.5 * 1024 * 1024;
+
+/** The largest request that a release accepts with these flags. */
+export function requestBytesMax(release: string, flags: Flags): number {
+  const outcome = qualifyFlags(release, flags);
+  return (outcome.kind === 'ok' ? outcome.settings.maxRequestBytes : undefined) ?? REQUEST_BYTES_DEFAULT;
+}
+
 /** What etcd adds to a request before it compares its size: header, user and the kind of the request. InternalRaftRequest. */
 const ENVELOPE_BYTES_MAX = 64;
 
 /** Every rejected request must be above the limit of some member. */
-function sizeReason({flags, members, requests}: ErrorEvidence): string | undefined {
-  const limit = Math.min(...members.map(({release}) => requestBytesMax(release, flags)));
+function sizeReason({members, requests}: ErrorEvidence): string | undefined {
+  const limit = Math.min(...members.map(({release, flags}) => requestBytesMax(release, flags)));
   const sizes = requests.map(callOf).map(({method, request}) => RPCS[method].request.size(request));
   if (sizes.some((size) => size + ENVELOPE_BYTES_MAX <= limit)) return undefined;
   return `the requests had up to ${Math.max(...sizes)} bytes and the limit is ${limit} bytes; send smaller values or raise max-request-bytes in cluster.flags`;
