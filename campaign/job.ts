@@ -8,6 +8,7 @@ import {idleFaults} from '../cluster/faults/idle-faults.ts';
 import {findPlant} from '../cluster/plants.ts';
 import type {Availability} from '../history/availability.ts';
 import {type Finding, finding} from '../history/findings/finding.ts';
+import type {LeftOut} from '../history/left-out.ts';
 import type {PlanOverride} from '../history/overrides.ts';
 import {binariesIn} from '../history/overrides.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
@@ -67,6 +68,8 @@ export interface JobResult {
   readonly availability?: Availability | undefined;
   /** What faults met; absent if the run did not finish. */
   readonly situations?: readonly string[] | undefined;
+  /** What the verdict does not cover; absent if the run did not finish. */
+  readonly leftOut?: readonly LeftOut[] | undefined;
   /** Faults of the plan that did nothing; absent: none. */
   readonly idleFaults?: readonly string[] | undefined;
   /** Of a case: what it accepted, what was not judged, and whether it expected the failure. */
@@ -105,6 +108,7 @@ export async function runJob(job: Job): Promise<JobResult> {
       marks,
       availability,
       situations,
+      leftOut: run.leftOut,
       idleFaults: idleFaults(run.timeline),
       notes: isCasePath(scenario) ? readCasePlan(run.plan, scenario).notes : [],
     };

@@ -1,6 +1,8 @@
 // campaign/summary.ts: the totals of many runs by scenario, and the first failures. Independent of the order in which results arrive.
 // Its size does not grow with the number of runs: records are on disk, and only the failures with the lowest seeds are kept.
+
 import type {Availability} from '../history/availability.ts';
+import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../history/left-out.ts';
 import type {VerdictKind} from '../history/verdict.ts';
 import {verdictOfAll} from '../history/verdict.ts';
 import type {JobResult} from './job.ts';
@@ -64,6 +66,7 @@ export class CampaignSummary {
   private readonly byScenario = new Map<string, ScenarioSummary>();
   private readonly kept = new Map<string, FailedSeed[]>();
   private readonly markCounts = new Map<string, number>();
+  private readonly leftOutCounts = new Map<LeftOutName, number>();
   private readonly digests: Map<string, string> | undefined;
 
   /** Lists the scenarios in this order, also those without a run. Digests need memory for each run, so they are kept on request only. */
@@ -115,6 +118,8 @@ export class CampaignSummary {
     }
     if (result.digest !== undefined) this.digests?.set(`${result.scenario} ${result.seed}`, result.digest);
     const {verdict} = result;
+    for (const {name} of verdict === 'ok' ? (result.leftOut ?? []) : [])
+      this.leftOutCounts.set(name, (this.leftOutCounts.get(name) ?? 0) + 1);
     if (verdict !== 'ok' && !isAccepted) this.keep({...headOf(result), verdict, saved});
   }
 
@@ -159,6 +164,12 @@ export class CampaignSummary {
   get failures(): readonly FailedSeed[] {
     const scenarios = [...this.byScenario.keys()];
     return VERDICTS.flatMap((verdict) => scenarios.flatMap((name) => this.kept.get(`${name} ${verdict}`) ?? []));
+  }
+
+  /** What the runs that are ok do not cover. */
+  get leftOut(): CountedLeftOut[] {
+    const counts = this.leftOutCounts;
+    return leftOutOf(counts.keys()).map((part) => ({...part, runCount: counts.get(part.name) ?? 0}));
   }
 
   /** How often each mark was reached in all runs, by name. */

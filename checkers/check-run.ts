@@ -1,7 +1,9 @@
 // checkers/check-run.ts: everything that a finished run is checked for as a whole: linearizability, serializable reads, durability,
 // revisions, watches, and the cluster's life (hashes, schemas, member lists, versions, downgrades).
 // A run that has just ended and a run record from a file are judged by this one function, so they get the same findings.
+
 import type {Finding} from '../history/findings/finding.ts';
+import type {LeftOutName} from '../history/left-out.ts';
 import type {WatchLog} from '../history/watch-log.ts';
 import {checkAuthAnswers} from './auth/check-answers.ts';
 import {checkPermissions} from './auth/check-permissions.ts';
@@ -23,6 +25,7 @@ import {checkReceivedSnapshots} from './kv/received-snapshots.ts';
 import {checkSpace} from './kv/space.ts';
 import {checkLeases} from './lease/check-leases.ts';
 import {checkLocks} from './lease/check-locks.ts';
+import {excusesInEffect} from './lease/lease-times.ts';
 import type {RunEvidence} from './run-evidence.ts';
 import {checkMigrations} from './v2/check-migration.ts';
 import {checkV2} from './v2/check-v2.ts';
@@ -33,29 +36,65 @@ import {type PersistedWrites, persistedFromOrder, persistedFromSteps} from './wa
 
 /** Checks a finished run. `stepsMax`: steps of the search for an order of the operations of one generation. */
 export function checkRun(evidence: RunEvidence, stepsMax: number = SWEEP_STEPS_MAX_DEFAULT): Finding[] {
-  const {cluster} = evidence;
+  return checkGenerations(evidence, splitByGeneration(evidence), stepsMax, new Set());
+}
+
+/** The same, and adds to `leftOut` the checks that did not apply, and the known bugs without whose excuse the run would have failed. */
+export function checkRunWithGaps(evidence: RunEvidence, leftOut: Set<LeftOutName>): Finding[] {
   const generations = splitByGeneration(evidence);
-  const findings = generations.flatMap((generation) => checkGeneration(generation, stepsMax));
+  const findings = checkGenerations(evidence, generations, SWEEP_STEPS_MAX_DEFAULT, leftOut);
+  for (const generation of findings.length === 0 ? generations : []) {
+    const {leases = []} = generation;
+    for (const withoutExcuse of leases.length === 0 ? [] : excusesInEffect({...generation, leases})) {
+      const strict = checkGeneration({...generation, withoutExcuse}, SWEEP_STEPS_MAX_DEFAULT, new Set());
+      if (strict.some(({kind}) => kind === 'violation')) leftOut.add(withoutExcuse);
+    }
+  }
+  return findings;
+}
+
+function checkGenerations(
+  evidence: RunEvidence,
+  generations: readonly RunEvidence[],
+  stepsMax: number,
+  leftOut: Set<LeftOutName>,
+): Finding[] {
+  const {cluster} = evidence;
+  const checked = generations.map((generation) => {
+    const skipped = new Set<LeftOutName>();
+    return {found: checkGeneration(generation, stepsMax, skipped), skipped};
+  });
+  // Only the last generation has an end. Watches and leases of any generation were checked.
+  for (const name of checked.at(-1)?.skipped ?? []) {
+    if ((name !== 'watches' && name !== 'leases') || checked.every(({skipped}) => skipped.has(name))) leftOut.add(name);
+  }
+  const findings = checked.flatMap(({found}) => found);
   if (generations.length > 1)
     findings.push(...checkRevisionReuse(generations), ...checkMigrations(generations, evidence));
   if (cluster !== undefined) findings.push(...checkCluster(cluster));
   return findings;
 }
 
-function checkGeneration(evidence: RunEvidence, stepsMax: number): Finding[] {
+function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<LeftOutName>): Finding[] {
+  const skip = (name: LeftOutName): Finding[] => {
+    skipped.add(name);
+    return [];
+  };
   const {timeline, finals, initial, applied, compactions, watches = [], calls = [], databaseRooms: rooms} = evidence;
   const operations = withLeaseEnds(evidence);
   const history = {operations, timeline, finals, initial};
   const result =
     applied === undefined ? checkEtcdHistory(history, stepsMax) : checkEtcdHistoryWithLog(history, applied, stepsMax);
+  if (applied === undefined) skip('applied-log');
+  if (finals === undefined) skip('final-states');
   const findings = [
-    ...checkLeases(evidence),
+    ...((evidence.leases ?? []).length === 0 ? skip('leases') : checkLeases(evidence)),
     ...result.findings,
     ...checkPermissions(evidence),
     ...checkAuthAnswers(evidence),
     ...checkRejections(evidence.operations),
     ...checkV2(evidence),
-    ...(compactions === undefined ? [] : checkCompactedReads(operations, compactions)),
+    ...(compactions === undefined ? skip('compactions') : checkCompactedReads(operations, compactions)),
     ...(compactions === undefined ? [] : checkCompactAnswers({calls, operations, compactions})),
     ...checkAlarms(evidence.operations, calls),
     ...checkHashAnswers(calls),
@@ -65,10 +104,13 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number): Finding[] {
   if (rooms !== undefined && initial === undefined) {
     const {operations: sent, alarmChanges = []} = evidence;
     findings.push(...checkSpace({operations: sent, calls, rooms, alarmChanges}));
-  }
+  } else skip(rooms === undefined ? 'space' : 'space-of-old-data');
   if (watches.length > 0) findings.push(...checkWatchesOf({...evidence, operations}, watches, result));
+  else skip('watches');
+  if (watches.length > 0 && evidence.settled === undefined) skip('last-events');
   // Without the log, too little is known about the writes that members make for locks.
-  if (applied !== undefined && calls.length > 0 && result.order !== undefined) {
+  if (applied === undefined) skip('locks');
+  else if (calls.length > 0 && result.order !== undefined) {
     const times = new RequestTimes(result.completed ?? operations);
     findings.push(...checkLocks({calls, store: result.order.store, times}));
   }

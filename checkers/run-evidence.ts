@@ -1,10 +1,12 @@
 // checkers/run-evidence.ts: what the checks of a finished run are given, and how a run record stores it.
+
 import type {AppliedWrite} from '../history/applied-writes.ts';
 import {fromAppliedWrites} from '../history/applied-writes.ts';
 import type {AuthEntry} from '../history/auth-log.ts';
 import type {LoggedCall} from '../history/call-log.ts';
 import type {ClusterLog} from '../history/cluster-log.ts';
 import type {LeaseCheckpoints, LeaseLog} from '../history/lease-log.ts';
+import type {LeaseExcuse} from '../history/left-out.ts';
 import type {KvStep, Operation} from '../history/operation.ts';
 import type {Compaction, EarlierGeneration, RunRecord, StoreState} from '../history/run-record.ts';
 import type {AlarmChange, DatabaseRoom} from '../history/space-log.ts';
@@ -46,6 +48,8 @@ export interface RunEvidence {
   /** Of members that had applied everything. */
   readonly finals?: readonly FinalState[] | undefined;
   readonly settled?: Settled | undefined;
+  /** This known bug is not let pass, to see whether the run shows it. */
+  readonly withoutExcuse?: LeaseExcuse | undefined;
 }
 
 /** The parts of a run record that the checks use. */

@@ -41,11 +41,13 @@ export async function bisectCases(paths: readonly string[], given: BisectGiven):
   return results;
 }
 
-/** 1 if a case disagrees with its `brokenIn`. */
+/** 1 if a case disagrees with its `brokenIn`; 3 if it only has no result. */
 export function exitCodeOfBisect(results: readonly BisectResult[]): number {
   const rows = results.flatMap((one) => one.rows);
   if (rows.some(({outcome}) => outcome.verdict === 'error')) return exitCodeOf('error');
-  return rows.every(isAsExpected) ? EXIT_OK : EXIT_VIOLATION;
+  const unexpected = rows.filter((row) => !isAsExpected(row));
+  if (unexpected.length === 0) return EXIT_OK;
+  return unexpected.every(({outcome}) => outcome.verdict === 'unknown') ? exitCodeOf('unknown') : EXIT_VIOLATION;
 }
 
 /** `etcdsim run` prints all of it. */
@@ -70,8 +72,8 @@ function suggestion({brokenIn}: Case['options'], rows: readonly BisectRow[]): st
 }
 
 /** What is not as the case announces, and where the simulation is known to be wrong. */
-function noteOn({isAnnounced, notSimulated}: BisectRow, brokenIn: string | undefined): string {
-  if (brokenIn === undefined) return '';
+function noteOn({outcome, isAnnounced, notSimulated}: BisectRow, brokenIn: string | undefined): string {
+  if (brokenIn === undefined || (outcome.verdict === 'unknown' && notSimulated === undefined)) return '';
   const said = `brokenIn says ${brokenIn}`;
   if (notSimulated === undefined) return isAnnounced ? '' : pc.red(`   <- ${said}`);
   return isAnnounced

@@ -1,10 +1,12 @@
 // cli/print-run.ts: the text output of a run and of a campaign.
+
 import pc from 'picocolors';
 import type {CampaignOutcome} from '../campaign/campaign.ts';
 import type {Job, JobResult} from '../campaign/job.ts';
 import {decidingFinding} from '../campaign/job.ts';
 import type {ResultStore, SavedRun} from '../campaign/result-store.ts';
 import type {CampaignSummary, FailedSeed, ScenarioSummary} from '../campaign/summary.ts';
+import {leftOutLines} from '../history/left-out.ts';
 import type {VerdictKind} from '../history/verdict.ts';
 import {isCasePath} from '../library/case/run-file.ts';
 import {availabilityText, counted, longDuration} from '../reports/format.ts';
@@ -44,6 +46,7 @@ export function runLines(result: JobResult, job: Job, saved: SavedRun | undefine
   // The cluster of a small case has nothing to say here.
   if (availability !== undefined && availability.leaderChangeCount + availability.rejectedCount > 0)
     lines.push(availabilityText(availability));
+  if (verdict === 'ok') lines.push(...leftOutLines(result.leftOut));
   for (const {check, message, atUs} of result.findings.slice(0, FAILURES_SHOWN)) {
     lines.push(`${pc.bold(check)}${atUs === undefined ? '' : ` at ${seconds(atUs)}`}: ${message}`);
   }
@@ -113,6 +116,7 @@ export function campaignLines(
     `${counted(summary.runCount, 'run')}, ${seconds(simulatedUs)} of virtual time in ${outcome.seconds.toFixed(1)} s: ${verdictText(summary.verdict)}`,
   );
   lines.push(availabilityText(summary.availability));
+  lines.push(...leftOutLines(summary.leftOut));
   lines.push(...summary.scenarios.flatMap(acceptedLines));
   if (page !== undefined) lines.push(`page ${page}`);
   const mismatches = summary.scenarios.reduce((sum, {mismatchCount}) => sum + mismatchCount, 0);

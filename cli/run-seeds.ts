@@ -184,6 +184,7 @@ function documentOf(
     explanations: Object.fromEntries(
       [...new Set(summary.failures.flatMap((failure) => causeOf(failure) ?? []))].map((name) => [name, linesOf(name)]),
     ),
+    leftOut: summary.leftOut,
     marks: summary.marks,
     ...(guide === undefined ? {} : {guided: guide.growth}),
     ...(digests === true ? {digests: summary.digestLines()} : {}),

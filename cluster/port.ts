@@ -114,6 +114,8 @@ export interface SimulatedMachines {
   isCurrent(member: string): boolean;
   /** From now on, the data that this member has may differ from that of the others. */
   excuseData(member: string): void;
+  /** The member got a request for something that real etcd serves and the model does not. The run then has no result. */
+  notSimulated(member: string, request: string, part: string): void;
   /** Changes what https://discovery.etcd.io does. */
   setDiscovery(state: DiscoveryState): void;
   /** How the state of the cluster changes. */

@@ -10,6 +10,7 @@ import {EXCUSES, type ExcuseName} from './findings/excuses.ts';
 import type {Finding} from './findings/finding.ts';
 import {RULES, type RuleName} from './findings/rules.ts';
 import {type LeaseLog, leaseCheckpointsSchema, leaseIdSchema as leaseId, leaseLogSchema} from './lease-log.ts';
+import {leftOutSchema} from './left-out.ts';
 import type {KeyValue, KvStep, Operation, StepResponse} from './operation.ts';
 import {type AlarmChange, alarmChangeSchema, type DatabaseRoom, databaseRoomSchema} from './space-log.ts';
 import type {TimelineEvent} from './timeline.ts';
@@ -193,6 +194,8 @@ export const runRecordSchema = z.strictObject({
   findings: z.array(finding),
   /** Checks whose findings do not count, each with the reason; absent: none. */
   accept: optional(z.array(z.strictObject({check: z.string(), why: z.string()}))),
+  /** What the verdict does not cover: checks that did not apply, traffic that avoids known bugs, known bugs that passed. Absent in older records. */
+  leftOut: optional(z.array(leftOutSchema)),
   /** The history: requests on keys, with their times and outcomes. */
   operations: z.array(operation),
   /** Starts, stops and roles of members, faults, the phases of the run, and notes: see below. */

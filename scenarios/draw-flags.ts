@@ -3,7 +3,7 @@
 import {DEFAULTS} from '../base/defaults.ts';
 import {Random} from '../base/random.ts';
 import type {Fault} from '../cluster/faults/fault-schema.ts';
-import {keepsLastDeletion} from '../cluster/traffic/workloads/known-defects.ts';
+import {maySend} from '../cluster/traffic/workloads/known-defects.ts';
 import {featureGatesOf, gateNamed} from '../server-core/release/feature-gates.ts';
 import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {versionOf} from '../server-core/release/release.ts';
@@ -69,7 +69,7 @@ const CHOICES: Readonly<Record<string, FlagChoice>> = {
       {'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '5s'},
       {'auto-compaction-mode': 'revision', 'auto-compaction-retention': '100'},
     ],
-    fits: (_, releases) => keepsLastDeletion(releases),
+    fits: (_, releases) => maySend('compacted-deletions', releases),
   },
   'corrupt-check-time': {values: flag('corrupt-check-time', '1s', '5s'), fits: hasOneRelease},
   'initial-corrupt-check': {values: flag(`${GATE}InitialCorruptCheck`, 'true'), fits: hasOneRelease},

@@ -1,10 +1,12 @@
 // scenarios/draw-workloads.ts: which parts of the API a run uses in addition to keys and watches. Drawn apart from the rest of the plan, and each
 // workload on its own, so that a new one leaves what the seeds of all others draw as it was.
+
 import {Random} from '../base/random.ts';
 import {JWT_FLAG, JWT_FLAGS} from '../cluster/setup/token-key.ts';
 import type {WorkloadName} from '../cluster/traffic/traffic-schema.ts';
 import {WORKLOAD_NAMES} from '../cluster/traffic/traffic-schema.ts';
 import {canHaveUsers} from '../cluster/traffic/users.ts';
+import type {TrafficName} from '../history/left-out.ts';
 import {switchesOf} from '../server-core/release/ledger/change.ts';
 import {MAINTENANCE_CHANGES} from '../server-core/release/ledger/maintenance.ts';
 import {TOKEN_CHANGES} from '../server-core/release/ledger/tokens.ts';
@@ -31,7 +33,7 @@ const CLIENTS_MIN: Partial<Record<WorkloadName, number>> = {lockers: 2, memberUp
  * after a restore or an upgrade, clients get no valid token from members up to 3.4.27 (#12165).
  */
 const CONDITIONS: Partial<Record<WorkloadName, (plan: Plan, releases: readonly string[]) => boolean>> = {
-  users: ({steps}, releases) => steps.length === 0 && canHaveUsers(releases),
+  users: (plan, releases) => obstacleToUsers(plan, releases) === undefined,
   // The scenario v2-clients has them, with releases and flags that serve the v2 API.
   v2Users: () => false,
   // The scenario rare-faults has them, with releases that have fixed #20221.
@@ -47,6 +49,23 @@ const CONDITIONS: Partial<Record<WorkloadName, (plan: Plan, releases: readonly s
     world.linkLossOneIn === 0,
 };
 
+function obstacleToUsers({steps}: Plan, releases: readonly string[]): TrafficName | undefined {
+  if (steps.length > 0) return 'users-with-steps';
+  return canHaveUsers(releases) ? undefined : 'users';
+}
+
+/** Workloads that no seed draws for a plan like this one, because of known bugs. */
+export function undrawnWorkloads(plan: Plan): TrafficName[] {
+  const releases = releasesOf(plan);
+  const {users, quotaFillers} = plan.traffic.workloads;
+  const obstacle = obstacleToUsers(plan, releases);
+  if (users === undefined) return obstacle === undefined ? [] : [obstacle];
+  return quotaFillers === undefined && alarmEndsPermissions(releases) ? ['users-without-space'] : [];
+}
+
+const alarmEndsPermissions = (releases: readonly string[]): boolean =>
+  releases.some((release) => switchesOf(MAINTENANCE_CHANGES, release).bypassesAuthDuringAlarm);
+
 /** Small enough for a run of seconds. */
 const QUOTA = {'quota-backend-bytes': '1000000'};
 
@@ -55,8 +74,7 @@ const QUOTA = {'quota-backend-bytes': '1000000'};
  * permissions.
  */
 const canFill = ({steps}: Plan, releases: readonly string[], hasUsers: boolean): boolean =>
-  steps.length === 0 &&
-  !(hasUsers && releases.some((release) => switchesOf(MAINTENANCE_CHANGES, release).bypassesAuthDuringAlarm));
+  steps.length === 0 && !(hasUsers && alarmEndsPermissions(releases));
 
 /** Adds the workloads that this seed draws. */
 export function withWorkloads(plan: Plan, seed: number): Plan {

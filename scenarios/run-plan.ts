@@ -28,6 +28,7 @@ import type {Plan} from './plan.ts';
 import {releasesOf} from './plan.ts';
 import {Run} from './run.ts';
 import {tokenTtlOf} from './token-ttl.ts';
+import {undrawnTraffic} from './undrawn.ts';
 
 /** How a run was started; its record says so. */
 export interface RunOrigin {
@@ -142,7 +143,12 @@ export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: Ru
   for (const fault of run.nemesis.unfinished) port.recorder.event(fault);
   const {operations, timeline, calls} = port.recorder;
   const voters = members.all.filter(({membership}) => membership === 'voter');
-  const {findings: found, evidence} = judgeRun({
+  for (const name of undrawnTraffic(plan)) port.recorder.leftOut.add(name);
+  const {
+    findings: found,
+    evidence,
+    leftOut,
+  } = judgeRun({
     port,
     end: run.end,
     watched: run.watched,
@@ -171,6 +177,7 @@ export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: Ru
     verdict: verdictOf(findings),
     findings,
     ...(plan.accept === undefined ? {} : {accept: plan.accept}),
+    leftOut,
     ...evidence,
     timeline: [...evidence.timeline, ...notes],
     statistics: {

@@ -40,8 +40,15 @@ function flagLines([first, ...others]: readonly Problem[], upgrade: Upgrade): st
   return lines;
 }
 
-function withoutProblem({undecided, upgrade}: UpgradeAnswer, hasOther: boolean): string[] {
+function withoutProblem({undecided, unsimulatedFlags = [], upgrade}: UpgradeAnswer, hasOther: boolean): string[] {
   const [reason] = undecided;
+  if (reason === undefined && unsimulatedFlags.length > 0)
+    return [
+      `UNDECIDED  ${pathText(upgrade.route)}`,
+      ...wrapped(
+        `etcdsim does not simulate ${unsimulatedFlags.join(' ')}, which can change the result. The runs without found no ${hasOther ? 'other ' : ''}problem.`,
+      ),
+    ];
   if (reason === undefined)
     return [hasOther ? 'With these flags, no problem was found.' : `NO PROBLEM FOUND  ${pathText(upgrade.route)}`];
   return [

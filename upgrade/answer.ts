@@ -2,7 +2,7 @@
 import type {Cause, Deciding, Exploration, Failed} from './explore.ts';
 import {explore, possibleSettings} from './explore.ts';
 import type {FlagStep} from './flags.ts';
-import {flagStep} from './flags.ts';
+import {decisiveFlags, flagStep} from './flags.ts';
 import type {Alternative} from './route.ts';
 import {mergedRoute} from './route.ts';
 import type {RunsOptions, Upgrade} from './runs.ts';
@@ -14,7 +14,7 @@ import {stagesFrom} from './walk.ts';
 import {avoidanceOf, conditionOf, flagAdvice, problemOf} from './words.ts';
 import {passes, workaroundFor} from './workaround.ts';
 
-/** `not-safe-if`: only clusters with a certain property have the problem. `undecided`: no problem was found, but some runs have no result. */
+/** `not-safe-if`: only clusters with a certain property have the problem. `undecided`: no problem was found, but some runs have no result, or a flag is not simulated. */
 export type Safety = 'no-problem-found' | 'not-safe-if' | 'not-safe' | 'undecided';
 
 export interface Problem {
@@ -41,6 +41,8 @@ export interface UpgradeAnswer {
   readonly settings: Exploration['settings'];
   /** Why some runs have no result. */
   readonly undecided: readonly string[];
+  /** Flags of the user that change what clients or members observe, and that no run had. */
+  readonly unsimulatedFlags?: readonly string[];
   readonly runCount: number;
 }
 
@@ -78,8 +80,10 @@ async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> 
     problems.push(...byAdvice.values());
   }
   const recommended = await recommendedRoute(upgrade, problems, runs);
-  const safety = safetyOf(problems, undecided);
-  return {safety, upgrade, allowed, problems, recommended, settings, undecided, runCount: runs.count};
+  const [first] = stagesFrom(upgrade.route, upgrade.now);
+  const unsimulatedFlags = first === undefined ? [] : decisiveFlags(first.release, upgrade.flags);
+  const safety = safetyOf(problems, [...undecided, ...unsimulatedFlags]);
+  return {safety, upgrade, allowed, problems, recommended, settings, undecided, unsimulatedFlags, runCount: runs.count};
 }
 
 /** Flags that a release rejects. All other runs change them on the way, so that they show what else is wrong. */

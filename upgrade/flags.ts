@@ -134,3 +134,27 @@ export function uncheckedFlags(release: string, flags: UserFlags): string[] {
   const forms = formsOf(flags).filter((form) => !ALWAYS_GIVEN.includes(form.name) && !isSimulated(release, form));
   return [...new Set(forms.map(({name}) => `--${name}`))];
 }
+
+/** Certificates, addresses, logs, profiles, the first start, and old files: they change nothing that the clients and members of a run observe. */
+const WITHOUT_EFFECT =
+  /cert|key-file|ca-file|crl|tls|cipher|-san-|log|tracing|warning-|pprof|metrics|socket-|mlock|discovery|^proxy|^(wal-dir|max-snapshots|max-wals|cors|enable-grpc-gateway)$/;
+
+/** Values that a member has without the flag, too. */
+const DEFAULT_VALUES: UserFlags = {
+  'force-new-cluster': 'false',
+  'grpc-keepalive-interval': '2h',
+  'grpc-keepalive-min-time': '5s',
+  'grpc-keepalive-timeout': '20s',
+  'host-whitelist': '*',
+  'initial-election-tick-advance': 'true',
+  'raft-read-timeout': '5s',
+  'raft-write-timeout': '5s',
+};
+
+/** Those of `uncheckedFlags` that change what clients or members observe. Runs without them say nothing certain about the user's cluster. */
+export function decisiveFlags(release: string, flags: UserFlags): string[] {
+  const matters = Object.entries(flags).filter(
+    ([name, text]) => !WITHOUT_EFFECT.test(name) && DEFAULT_VALUES[name] !== text,
+  );
+  return uncheckedFlags(release, Object.fromEntries(matters));
+}

@@ -2,9 +2,11 @@
 // For each granted lease the history gets one write without a response, "the end of the lease", which may take effect at any time from
 // `earliestEndUs` on. The end by a client's LeaseRevoke is the same one: the response to that call is then a read that finds no key of
 // the lease. So a lease ends once, its keys never disappear before their time, and none of them survives a successful revocation.
+
 import {compareByteStrings} from '../../base/byte-string.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import type {LeaseLog} from '../../history/lease-log.ts';
+import type {LeaseExcuse} from '../../history/left-out.ts';
 import type {KeyValue, KvStep, Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {LeaseTimes} from '../lease/lease-times.ts';
@@ -21,6 +23,7 @@ export interface LeaseEvidence {
   readonly initial?: {readonly kvs: readonly KeyValue[]} | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly calls?: readonly LoggedCall[] | undefined;
+  readonly withoutExcuse?: LeaseExcuse | undefined;
 }
 
 /** The operations together with the ends of all leases. Without leases, the same list. */
@@ -30,10 +33,11 @@ export function withLeaseEnds({
   initial,
   timeline,
   calls,
+  withoutExcuse,
 }: LeaseEvidence): readonly Operation[] {
   const keys = keysByLease(operations, initial?.kvs ?? []);
   if (keys.size === 0 && operations.every(({request}) => request.kind !== 'lease-revoke')) return operations;
-  const times = new LeaseTimes({operations, leases, timeline, calls});
+  const times = new LeaseTimes({operations, leases, timeline, calls, withoutExcuse});
   const kept: Operation[] = [];
   for (const operation of operations) {
     const {request, outcome} = operation;

@@ -4,9 +4,9 @@
 import {z} from 'zod';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
-import {describeOperation} from '../../history/findings/describe-operation.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {LeaseCheckpoints, LeaseLog} from '../../history/lease-log.ts';
+import type {LeaseExcuse} from '../../history/left-out.ts';
 import type {KeyValue, Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {FinalState} from '../kv/etcd-history.ts';
@@ -22,6 +22,7 @@ export interface LeaseCallEvidence {
   readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly finals?: readonly FinalState[] | undefined;
   readonly settled?: {readonly atUs: number} | undefined;
+  readonly withoutExcuse?: LeaseExcuse | undefined;
 }
 
 /** A keep-alive reaches the leader within this time, in a cluster without faults. */
@@ -111,7 +112,7 @@ function* lateAttachments(facts: Facts): Generator<Finding> {
       const {key, lease} = step;
       const revoked = facts.revocationOf(lease);
       if (revoked === undefined || revoked.returnUs >= callUs) continue;
-      const shown = {operation: id, request: describeOperation(operation), revokedBy: revoked.id};
+      const shown = {operation, revokedBy: revoked.id};
       yield finding('key-attached-to-revoked-lease', {...shown, key, lease, atUs, operations: [id, revoked.id]});
     }
   }

@@ -1,16 +1,25 @@
 // checkers/lease/leadership.ts: who led when, and when something happened that can delay the leader. Leases depend on both: only the leader lets
 // them expire, and a new leader gives all of them their time again. etcd: lessor.Promote.
+
 import type {LoggedCall} from '../../history/call-log.ts';
 import {isDelayAt, type TimelineEvent} from '../../history/timeline.ts';
+import {actsAfterPause, expiresByWallClock} from './lease-bugs.ts';
 
 /** Times in microseconds; `untilUs` is infinite for what lasts to the end. */
-interface Span {
+export interface Span {
   readonly fromUs: number;
   readonly untilUs: number;
 }
 
 interface Term extends Span {
   readonly member: string;
+}
+
+/** A leader that was replaced while it was paused. It acts as the leader again from `fromUs`, when it continues, until it steps down. */
+export interface ResumedLeader extends Span {
+  readonly pausedUs: number;
+  /** It knows of renewals that had returned by this time. Later ones may have gone to its successor. */
+  readonly informedUntilUs: number;
 }
 
 /** Clients and members need this time to reconnect after a fault, and to repeat what was lost. */
@@ -21,8 +30,12 @@ export class Leadership {
   private readonly disturbances: readonly (Span & {readonly members: readonly string[]})[];
   /** Faults of members, each with the time that these need to recover. */
   private readonly faults: readonly (Span & {readonly members: readonly string[]})[];
-  /** While a leader was paused. */
-  private readonly pauses: readonly Span[];
+  /** Those of `disturbances` that can delay an expiry by more than the drift of a clock. */
+  private readonly delays: readonly Span[];
+  /** In releases with #15247. */
+  readonly resumedLeaders: readonly ResumedLeader[];
+  /** In releases with #12291: from a step of a leader's clock to the end of its term. The next leader counts anew. */
+  readonly clockSteps: readonly Span[];
   /** While a failpoint delayed renewals. */
   private readonly slowRenewals: readonly Span[];
 
@@ -34,15 +47,12 @@ export class Leadership {
     });
     const ofCluster = [...gapsBetween(this.terms), ...calls.flatMap(droppedChangeOf)];
     this.disturbances = [...ofEvents, ...ofCluster.map((span) => ({...span, members: []}))];
+    this.delays = [...timeline.flatMap((event) => (isClockFault(event) ? [] : disturbanceOf(event))), ...ofCluster];
     this.faults = timeline.flatMap((event) =>
       event.kind === 'fault' ? disturbanceOf(event).map((span) => ({...span, members: event.members})) : [],
     );
-    this.pauses = timeline.flatMap((event) => {
-      if (event.kind !== 'fault' || event.fault !== 'pause') return [];
-      const span = {fromUs: event.atUs, untilUs: event.untilUs ?? Number.POSITIVE_INFINITY};
-      const ledBefore = this.terms.some((term) => event.members.includes(term.member) && overlaps(term, span));
-      return ledBefore ? [span] : [];
-    });
+    this.resumedLeaders = resumedLeadersIn(timeline, this.terms);
+    this.clockSteps = clockStepsIn(timeline, this.terms);
     this.slowRenewals = timeline.flatMap((event) =>
       isDelayAt(event, 'beforeCheckpointInLeaseRenew') ? disturbanceOf(event) : [],
     );
@@ -89,25 +99,67 @@ export class Leadership {
     return this.disturbances.some((span) => span.members.includes(member) && overlaps(span, {fromUs, untilUs}));
   }
 
-  /** The first disturbance that overlaps this time and ends after its start; without an end if nothing is known. */
-  nextDisturbance(fromUs: number, untilUs: number): Span | undefined {
+  /** The first delay that overlaps this time and ends after its start, also among `more`; without an end if nothing is known. */
+  nextDelay(fromUs: number, untilUs: number, more: readonly Span[] = []): Span | undefined {
     if (this.terms.length === 0) return {fromUs, untilUs: Number.POSITIVE_INFINITY};
     let first: Span | undefined;
-    for (const span of this.disturbances) {
+    for (const span of [...this.delays, ...more]) {
       if (span.untilUs <= fromUs || span.fromUs > untilUs) continue;
       if (first === undefined || span.fromUs < first.fromUs) first = span;
     }
     return first;
   }
 
-  /** When the first leader continued that had been paused since then; infinite: there was none. */
-  firstResumedUs(fromUs: number): number {
-    const ends = this.pauses.filter(({untilUs}) => untilUs >= fromUs).map(({untilUs}) => untilUs);
-    return Math.min(Number.POSITIVE_INFINITY, ...ends);
+  /** The end of the first time of this length without a delay, from `fromUs` on; infinite: there is none. */
+  calmUntil(fromUs: number, us: number): number {
+    let startUs = fromUs;
+    while (startUs < Number.POSITIVE_INFINITY) {
+      const next = this.nextDelay(startUs, startUs + us);
+      if (next === undefined) break;
+      startUs = next.untilUs;
+    }
+    return startUs + us;
   }
 }
 
 const overlaps = (a: Span, b: Span): boolean => a.fromUs <= b.untilUs && a.untilUs >= b.fromUs;
+
+const isClockFault = (event: TimelineEvent): boolean => event.kind === 'fault' && event.fault === 'clock';
+
+function releaseAt(timeline: readonly TimelineEvent[], member: string, atUs: number): string | undefined {
+  const start = timeline.findLast((event) => event.kind === 'start' && event.member === member && event.atUs <= atUs);
+  return start?.kind === 'start' ? start.release : undefined;
+}
+
+function resumedLeadersIn(timeline: readonly TimelineEvent[], terms: readonly Term[]): ResumedLeader[] {
+  return timeline.flatMap((event) => {
+    if (event.kind !== 'fault' || event.fault !== 'pause' || event.untilUs === undefined) return [];
+    const pause = {fromUs: event.atUs, untilUs: event.untilUs};
+    return terms.flatMap((term) => {
+      const {member} = term;
+      if (!event.members.includes(member) || !overlaps(term, pause)) return [];
+      if (!actsAfterPause(releaseAt(timeline, member, pause.fromUs))) return [];
+      const isKilled = timeline.some(
+        (one) => one.kind === 'stop' && one.member === member && one.atUs === term.untilUs && one.atUs < pause.untilUs,
+      );
+      const successorUs = Math.min(...terms.filter(({fromUs}) => fromUs > term.fromUs).map(({fromUs}) => fromUs));
+      if (isKilled || successorUs > pause.untilUs + RECOVERY_US) return [];
+      const acts = {fromUs: pause.untilUs, untilUs: Math.max(term.untilUs, pause.untilUs)};
+      return [{...acts, pausedUs: pause.fromUs, informedUntilUs: Math.min(pause.fromUs, successorUs)}];
+    });
+  });
+}
+
+function clockStepsIn(timeline: readonly TimelineEvent[], terms: readonly Term[]): Span[] {
+  return timeline.flatMap((event) => {
+    if (event.kind !== 'fault' || !isClockFault(event)) return [];
+    const {atUs, members} = event;
+    return terms
+      .filter((term) => members.includes(term.member) && overlaps(term, {fromUs: atUs, untilUs: atUs}))
+      .filter(({member}) => expiresByWallClock(releaseAt(timeline, member, atUs)))
+      .map(({untilUs}) => ({fromUs: atUs, untilUs}));
+  });
+}
 
 function termsIn(timeline: readonly TimelineEvent[]): Term[] {
   const terms: Term[] = [];
@@ -149,8 +201,6 @@ function droppedChangeOf({method, callUs, returnUs = callUs, outcome}: LoggedCal
 function disturbanceOf(event: TimelineEvent): Span[] {
   const {kind, atUs} = event;
   if (kind === 'phase' || kind === 'note') return [];
-  // Up to 3.4, leases last longer after the clock of the leader went back: #12291.
-  if (kind === 'fault' && event.fault === 'clock') return [{fromUs: atUs, untilUs: Number.POSITIVE_INFINITY}];
   const endUs = kind === 'fault' ? (event.untilUs ?? Number.POSITIVE_INFINITY) : atUs;
   return [{fromUs: atUs, untilUs: endUs + RECOVERY_US}];
 }

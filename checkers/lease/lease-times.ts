@@ -1,12 +1,14 @@
 // checkers/lease/lease-times.ts: when a lease can have ended at the earliest, and when it must have ended at the latest.
 // etcd: lessor.go. The leader counts the TTL from the grant, from each renewal and from its own election (Promote, which adds an election
 // timeout). It looks for expired leases every 500 ms and proposes their revocation, at most 500 at a time (runLoop, revokeExpiredLeases).
+
 import {SECOND_US} from '../../base/time-units.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
-import type {LeaseCheckpoints, LeaseLog} from '../../history/lease-log.ts';
+import type {LeaseCheckpoints, LeaseLog, LeaseRenewal} from '../../history/lease-log.ts';
+import type {LeaseExcuse} from '../../history/left-out.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
-import {Leadership} from './leadership.ts';
+import {Leadership, type ResumedLeader, type Span} from './leadership.ts';
 
 /**
  * The part of its TTL that a lease lasts at least, as the clock of the whole run shows it. Clocks of members may be 10 % fast, and a leader
@@ -33,6 +35,7 @@ export interface LeaseEvents {
   readonly leaseCheckpoints?: LeaseCheckpoints | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly calls?: readonly LoggedCall[] | undefined;
+  readonly withoutExcuse?: LeaseExcuse | undefined;
 }
 
 /** What one leader gave to a lease, in seconds. */
@@ -47,12 +50,18 @@ export class LeaseTimes {
   readonly leadership: Leadership;
   private readonly logs = new Map<string, LeaseLog[]>();
   private readonly revocations = new Map<string, Operation[]>();
-  private readonly leaseCount: number;
+  /** From the end of a TTL until the revocation is applied, without faults. */
+  private readonly revocationUs: number;
+  private readonly resumedLeaders: readonly ResumedLeader[];
+  private readonly clockSteps: readonly Span[];
   private readonly checkpoints: LeaseCheckpoints | undefined;
 
-  constructor({operations, leases, leaseCheckpoints, timeline = [], calls}: LeaseEvents) {
+  constructor({operations, leases, leaseCheckpoints, timeline = [], calls, withoutExcuse}: LeaseEvents) {
     this.leadership = new Leadership(timeline, calls);
-    this.leaseCount = leases.length;
+    this.resumedLeaders = withoutExcuse === 'paused-leader' ? [] : this.leadership.resumedLeaders;
+    this.clockSteps = withoutExcuse === 'clock-step' ? [] : this.leadership.clockSteps;
+    const rate = leases.length < CROWD_SIZE ? REVOCATIONS_PER_SECOND : COMMITS_PER_SECOND;
+    this.revocationUs = REVOCATION_US + (leases.length / rate) * SECOND_US;
     this.checkpoints = leaseCheckpoints;
     for (const log of leases) append(this.logs, log.lease, log);
     for (const operation of operations) {
@@ -71,7 +80,24 @@ export class LeaseTimes {
   }
 
   /** The first time at which the lease can end: when a client sends LeaseRevoke, or when its TTL is over. */
-  earliestEndUs({lease, calledUs, ttl, renewals}: LeaseLog): number {
+  earliestEndUs(log: LeaseLog): number {
+    const {lease, calledUs} = log;
+    // A leader that was paused also answers renewals, of which its successor learns nothing.
+    const renewals = log.renewals.filter(
+      ({sentUs, returnUs}) => !this.resumedLeaders.some(({fromUs, untilUs}) => sentUs <= untilUs && returnUs >= fromUs),
+    );
+    let endUs = this.ttlEndUs(log, renewals);
+    for (const leader of this.resumedLeaders) endUs = Math.min(endUs, this.revokedAfterPauseUs(log, leader));
+    for (const {callUs, returnUs, outcome} of this.revocationsOf(lease)) {
+      if (outcome.kind === 'error' && outcome.effect === 'none') continue;
+      const latestUs = outcome.kind === 'ok' && returnUs !== undefined ? returnUs : Number.POSITIVE_INFINITY;
+      if (latestUs >= calledUs) endUs = Math.min(endUs, Math.max(callUs, calledUs));
+    }
+    return Math.floor(endUs);
+  }
+
+  /** The first time at which the TTL can be over, if these renewals have reached the leader. */
+  private ttlEndUs({lease, calledUs, ttl}: LeaseLog, renewals: readonly LeaseRenewal[]): number {
     let endUs = calledUs + ttl * SECOND_US * TTL_SHARE_MIN;
     for (const {sentUs, returnUs, ttl: renewedTtl} of renewals) {
       if (renewedTtl === 0) continue;
@@ -80,14 +106,33 @@ export class LeaseTimes {
       if (returnUs > endUs && (!isSame || this.leadership.delaysRenewals(sentUs, returnUs))) break;
       endUs = Math.max(endUs, sentUs + renewedTtl * SECOND_US * TTL_SHARE_MIN);
     }
-    // A leader that was paused revokes leases that its successor renews: #15247, which later releases fix only for a slow leader (#18439).
-    endUs = Math.min(endUs, this.leadership.firstResumedUs(calledUs));
-    for (const {callUs, returnUs, outcome} of this.revocationsOf(lease)) {
-      if (outcome.kind === 'error' && outcome.effect === 'none') continue;
-      const latestUs = outcome.kind === 'ok' && returnUs !== undefined ? returnUs : Number.POSITIVE_INFINITY;
-      if (latestUs >= calledUs) endUs = Math.min(endUs, Math.max(callUs, calledUs));
-    }
-    return Math.floor(endUs);
+    return endUs;
+  }
+
+  /**
+   * When a leader that was paused can revoke the lease although its successor renews it (#15247); infinite: never. It must know the id, its own count of
+   * the TTL must end before it steps down, and no renewal may show that the lease has outlived its revocations.
+   */
+  private revokedAfterPauseUs(log: LeaseLog, leader: ResumedLeader): number {
+    const ends = this.logsOf(log.lease)
+      .filter(({calledUs}) => calledUs <= leader.pausedUs)
+      .map((known) =>
+        this.ttlEndUs(
+          known,
+          known.renewals.filter(({returnUs}) => returnUs <= leader.informedUntilUs),
+        ),
+      );
+    const expiredUs = Math.min(...ends);
+    if (ends.length === 0 || expiredUs > leader.untilUs) return Number.POSITIVE_INFINITY;
+    const appliedUs = this.leadership.calmUntil(leader.untilUs, this.revocationUs);
+    const hasSurvived =
+      log.calledUs > appliedUs ||
+      (this.logsOf(log.lease).length === 1 &&
+        log.renewals.some(
+          ({sentUs, returnUs, ttl}) =>
+            ttl > 0 && sentUs > appliedUs && this.leadership.soleLeader(sentUs, returnUs) !== undefined,
+        ));
+    return hasSurvived ? Number.POSITIVE_INFINITY : Math.max(leader.fromUs, expiredUs, log.calledUs);
   }
 
   /** After this time no key is attached to a lease with this id. Infinite: nothing is known about that. */
@@ -97,17 +142,18 @@ export class LeaseTimes {
     return Math.max(...logs.map((log) => this.latestEndOf(log)));
   }
 
-  private latestEndOf({ttl, grantedUs, lastSentUs}: LeaseLog): number {
+  private latestEndOf({ttl, calledUs, grantedUs, lastSentUs, renewals}: LeaseLog): number {
     if (lastSentUs === undefined) return Number.POSITIVE_INFINITY;
     const isRenewed = lastSentUs !== grantedUs;
-    const rate = this.leaseCount < CROWD_SIZE ? REVOCATIONS_PER_SECOND : COMMITS_PER_SECOND;
-    const revocationUs = REVOCATION_US + (this.leaseCount / rate) * SECOND_US;
+    // A step of the clock moves only the ends that were set before it.
+    const setUs = renewals.findLast((renewal) => renewal.ttl > 0)?.sentUs ?? calledUs;
+    const steps = this.clockSteps.filter(({fromUs}) => fromUs >= setUs);
     let startUs = lastSentUs;
     let keptS = ttl;
     let extendedS = 0;
     for (;;) {
-      const endUs = startUs + (keptS + extendedS) * SECOND_US * TTL_SHARE_MAX + revocationUs;
-      const next = this.leadership.nextDisturbance(startUs, endUs);
+      const endUs = startUs + (keptS + extendedS) * SECOND_US * TTL_SHARE_MAX + this.revocationUs;
+      const next = this.leadership.nextDelay(startUs, endUs, steps);
       if (next === undefined) return endUs;
       if (next.untilUs === Number.POSITIVE_INFINITY) return next.untilUs;
       keptS = this.keptAfter(next.fromUs - startUs, {keptS, extendedS, isRenewed});
@@ -138,4 +184,18 @@ function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
   const list = lists.get(key);
   if (list === undefined) lists.set(key, [item]);
   else list.push(item);
+}
+
+/** The excuses that move the earliest or the latest end of a lease in this run. */
+export function excusesInEffect(events: LeaseEvents): LeaseExcuse[] {
+  const times = new LeaseTimes(events);
+  const moves = (withoutExcuse: LeaseExcuse, endOf: (of: LeaseTimes, log: LeaseLog) => number): LeaseExcuse[] => {
+    const strict = new LeaseTimes({...events, withoutExcuse});
+    return events.leases.some((log) => endOf(strict, log) !== endOf(times, log)) ? [withoutExcuse] : [];
+  };
+  const {resumedLeaders, clockSteps} = times.leadership;
+  return [
+    ...(resumedLeaders.length === 0 ? [] : moves('paused-leader', (of, log) => of.earliestEndUs(log))),
+    ...(clockSteps.length === 0 ? [] : moves('clock-step', (of, log) => of.latestEndUs(log.lease))),
+  ];
 }

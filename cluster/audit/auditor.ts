@@ -26,6 +26,7 @@ import {callOf, outcomeOf} from '../evidence/translate.ts';
 import {untilMet} from '../members/expectations.ts';
 import type {AuditSettings} from '../steps/audit-settings.ts';
 import type {Step} from '../steps/steps.ts';
+import {type AvoidedTraffic, maySend} from '../traffic/workloads/known-defects.ts';
 import {
   type Expected,
   expectBetween,
@@ -109,6 +110,11 @@ export class Auditor {
 
   sleep(us: number): Fiber<void> {
     return sleepUs(this.env.clock, Math.max(0, Math.ceil(us)));
+  }
+
+  /** False: the release has a known bug that this would show. The record then lists it as not sent. */
+  maySend(traffic: AvoidedTraffic): boolean {
+    return maySend(traffic, [this.cluster.release], this.cluster.recorder.leftOut);
   }
 
   oneIn(count: number): boolean {

@@ -20,7 +20,6 @@ import {
   ERR_LEASE_NOT_FOUND,
 } from '../../server-core/rpctypes/errors.ts';
 import {callOf} from '../evidence/translate.ts';
-import {checksReadsOfAllTxns} from '../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor, Route} from './auditor.ts';
 import {ENDED} from './auditor.ts';
 import {auditEqualValues} from './equal-values.ts';
@@ -160,12 +159,12 @@ export class KeyAudit implements Audit {
 
   private *send(request: KvStep): Fiber<void> {
     const {auditor} = this;
-    const {release, settings} = auditor.cluster;
+    const {settings} = auditor.cluster;
     const mistakes = mistakesIn(request, settings.maxTxnOps);
     if (mistakes === undefined) return;
     const errors = mistakes.length > 0 ? mistakes : yield* this.errorsOf(request);
     const readsNowhere = errors.includes(FUTURE) || errors.includes(COMPACTED);
-    if (readsNowhere && !isReadOnly(request) && !checksReadsOfAllTxns([release])) return;
+    if (readsNowhere && !isReadOnly(request) && !auditor.maySend('past-reads-in-txns')) return;
     yield* auditor.operate(request, mistakes.length > 0 ? mistakes : this.firstOf(errors, request));
     if (!isReadOnly(request) && mistakes.length === 0) yield* this.look();
   }

@@ -13,7 +13,6 @@ import type {
 import {leaseGrantRequest} from '../../server-core/etcdserverpb/lease-messages.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {ERR_LEASE_EXISTS, ERR_LEASE_NOT_FOUND, ERR_LEASE_TTL_TOO_LARGE} from '../../server-core/rpctypes/errors.ts';
-import {keepsNegativeIds} from '../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor, Route} from './auditor.ts';
 import {expectBetween, expectEqual, forbidden, OK} from './expect.ts';
 import {askBusyLeader, askWithoutQuorum} from './lease-races.ts';
@@ -58,7 +57,7 @@ export class LeaseAudit implements Audit {
 
   constructor(auditor: Auditor) {
     this.auditor = auditor;
-    if (keepsNegativeIds([auditor.cluster.release])) this.ended.add(NEGATIVE_ID);
+    if (auditor.maySend('negative-lease-ids')) this.ended.add(NEGATIVE_ID);
   }
 
   *round(): Fiber<void> {

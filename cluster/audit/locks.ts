@@ -4,8 +4,6 @@
 import type {Fiber} from '../../env/fiber.ts';
 import type {LockResponse} from '../../server-core/etcdserverpb/concurrency-messages.ts';
 import type {LeaseGrantResponse} from '../../server-core/etcdserverpb/lease-messages.ts';
-import {switchesOf} from '../../server-core/release/ledger/change.ts';
-import {LEASE_CHANGES} from '../../server-core/release/ledger/lease.ts';
 import {ERR_SESSION_EXPIRED} from '../../server-core/rpctypes/errors.ts';
 import type {Auditor} from './auditor.ts';
 import {forbidden, OK} from './expect.ts';
@@ -16,8 +14,7 @@ const NAME = 'ak-lock';
 export function* auditLocks(auditor: Auditor): Fiber<void> {
   yield* waitForLock(auditor, {losesLease: false});
   // Older releases give the lock to such a client: #11456.
-  const {locksConfirmTheirKey} = switchesOf(LEASE_CHANGES, auditor.cluster.release);
-  if (locksConfirmTheirKey) yield* waitForLock(auditor, {losesLease: true});
+  if (auditor.maySend('locks-of-ended-sessions')) yield* waitForLock(auditor, {losesLease: true});
 }
 
 function* waitForLock(auditor: Auditor, {losesLease}: {readonly losesLease: boolean}): Fiber<void> {

@@ -5,7 +5,6 @@ import type {Fiber} from '../../env/fiber.ts';
 import type {KvStep} from '../../history/operation.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {WATCH_CHANGES} from '../../server-core/release/ledger/watch.ts';
-import {keepsLastDeletion, sendsProgressInOrder} from '../traffic/workloads/known-defects.ts';
 import type {Audit, Auditor} from './auditor.ts';
 import {expectBetween, expectEqual} from './expect.ts';
 import {AuditedStream, FRAGMENT_OVERHEAD_BYTES, WrittenKeys} from './watch-stream.ts';
@@ -162,7 +161,7 @@ export class WatchAudit implements Audit {
     const {random, cluster} = auditor;
     const {revision, compacted} = this.written;
     const [key = '', later = ''] = [random.pick(KEYS), random.pick(KEYS)].sort();
-    const oldest = keepsLastDeletion([cluster.release]) ? compacted : compacted + 1;
+    const oldest = auditor.maySend('compacted-deletions') ? compacted : compacted + 1;
     const {takesWatchId, refusesNegativeStart} = switchesOf(WATCH_CHANGES, cluster.release);
     if (refusesNegativeStart && auditor.oneIn(20)) return yield* stream.create({key, startRevision: -1});
     const past = random.between(oldest, revision + 1);
@@ -198,7 +197,7 @@ export class WatchAudit implements Audit {
   }
 
   private *requestProgress(stream: AuditedStream): Fiber<void> {
-    if (sendsProgressInOrder([this.auditor.cluster.release])) yield* stream.requestProgress();
+    if (this.auditor.maySend('progress-requests')) yield* stream.requestProgress();
   }
 
   /** The first notification after an event is omitted, and an interval is up to a tenth longer. */

@@ -1,11 +1,13 @@
 // cluster/end/judge.ts: the one judge of finished runs. It collects the evidence that a record stores, and runs every check on it.
-import {checkRun} from '../../checkers/check-run.ts';
+
+import {checkRunWithGaps} from '../../checkers/check-run.ts';
 import {checkCluster} from '../../checkers/cluster/check-cluster.ts';
 import {evidenceOf, type JudgedRecord} from '../../checkers/run-evidence.ts';
 import type {ClusterLog} from '../../history/cluster-log.ts';
 import {type Excuse, excused} from '../../history/findings/excuse.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {LeaseCheckpoints} from '../../history/lease-log.ts';
+import {type LeftOut, leftOutOf} from '../../history/left-out.ts';
 import {toleratedCount} from '../../sim/fault-atlas.ts';
 import {type RecordedMember, withNotes, withReason} from '../evidence/cluster-recording.ts';
 import {findLostWrites} from '../evidence/lost-writes.ts';
@@ -35,6 +37,8 @@ export interface FinishedRun {
 export interface Judgement {
   readonly findings: readonly Finding[];
   readonly evidence: JudgedRecord;
+  /** What the findings do not cover. Code that skips something adds its name to `port.recorder.leftOut`. */
+  readonly leftOut: LeftOut[];
 }
 
 export function judgeRun(run: FinishedRun): Judgement {
@@ -44,8 +48,10 @@ export function judgeRun(run: FinishedRun): Judgement {
   const failures = run.watched.filter(({kind}) => kind === 'error');
   const excuse = damagedQuorum(run);
   const findings = (failures.length > 0 ? failures : allFindings(run, evidence)).map((one) => excused(one, excuse));
-  if (cluster === undefined) return {findings, evidence};
+  const leftOut = leftOutOf(run.port.recorder.leftOut);
+  if (cluster === undefined) return {findings, evidence, leftOut};
   return {
+    leftOut,
     findings: findings.map((finding) => withReason(finding, cluster)),
     evidence: {...evidence, cluster, timeline: withNotes(evidence.timeline, cluster)},
   };
@@ -69,7 +75,10 @@ function evidenceIn({port, end, history, leaseCheckpoints, tokenTtlUs}: Finished
 
 function allFindings(run: FinishedRun, evidence: JudgedRecord): Finding[] {
   const {watched, end, history, cluster} = run;
-  const ofHistory = history === 'whole' ? checkRun(evidenceOf(evidence)) : [];
+  const {leftOut} = run.port.recorder;
+  if (history === 'partial') leftOut.add('history');
+  if (cluster === undefined) leftOut.add('cluster');
+  const ofHistory = history === 'whole' ? checkRunWithGaps(evidenceOf(evidence), leftOut) : [];
   const ofCluster = history === 'cut' || cluster === undefined ? [] : checkCluster(cluster);
   const lost = lostWrites(run);
   return run.first === 'watched'

@@ -1,7 +1,9 @@
 // cluster/evidence/recorder.ts: records the history: calls, responses, and events of members.
+
 import {must} from '../../base/assert.ts';
 import type {CallOutcome, LoggedCall} from '../../history/call-log.ts';
 import type {LeaseLog, LeaseRenewal} from '../../history/lease-log.ts';
+import type {LeftOutName} from '../../history/left-out.ts';
 import type {KvRequest, Operation, Outcome} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {User} from '../../server-core/client/credentials.ts';
@@ -41,6 +43,8 @@ export class Recorder {
   oldestRelease: string | undefined;
   /** The user root, once a call has shown its password. With authentication enabled, only root may do what an operator does. */
   root: User | undefined;
+  /** What the run has skipped. Code that skips something adds it; the record lists it. */
+  readonly leftOut = new Set<LeftOutName>();
   private readonly passwords: string[] = [];
   private readonly made: OpenOperation[] = [];
   private readonly events: TimelineEvent[] = [];

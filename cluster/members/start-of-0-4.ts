@@ -18,7 +18,7 @@ export function configOf0(
   spec: StartSpec,
   place: Pick<
     Etcd0Config,
-    'name' | 'dataDir' | 'clientUrl' | 'peerUrl' | 'clientPort' | 'peerPort' | 'log' | 'roleChanged'
+    'name' | 'dataDir' | 'clientUrl' | 'peerUrl' | 'clientPort' | 'peerPort' | 'log' | 'notSimulated' | 'roleChanged'
   >,
 ): Etcd0Config {
   const {release, flags: given} = spec;

@@ -22,6 +22,7 @@ interface ProcessPlace {
   readonly urls: MemberUrls;
   readonly clientUrls: readonly string[];
   readonly log: MemberLog | undefined;
+  readonly notSimulated: (request: string, part: string) => void;
   /** Only one of them is called: 0.4 reports its roles, and newer releases have an observer. */
   roles(): ReturnType<typeof recordRoles>;
   observer(): ServerObserver | undefined;
@@ -34,8 +35,8 @@ export function processConfig(
 ): Parameters<SimulatedEtcd['start']>[0] {
   const {keyFiles, walSegmentBytes, defects, fixes = []} = options;
   const {release, flags, initialCluster, initialClusterState, forceNewCluster, discovery} = spec;
-  const {name, log, clientUrls} = member;
-  const place = {dataDir: DATA_DIR, peerPort: PEER_PORT, clientPort: CLIENT_PORT, log};
+  const {name, log, notSimulated, clientUrls} = member;
+  const place = {dataDir: DATA_DIR, peerPort: PEER_PORT, clientPort: CLIENT_PORT, log, notSimulated};
   const build = buildOf(release, fixes);
   if (isOf0(release))
     return configOf0({...spec, release: build}, {...place, name, ...member.urls, roleChanged: member.roles()});

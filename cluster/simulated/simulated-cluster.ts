@@ -8,7 +8,7 @@ import type {Env} from '../../env/env.ts';
 import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {Signal as Idle, until} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {isOf0} from '../../server-core/release/release.ts';
 import type {KernelEvent} from '../../sim/kernel.ts';
 import type {Machine} from '../../sim/machine.ts';
@@ -65,6 +65,8 @@ export class SimulatedCluster implements ClusterPort {
   private readonly tools: OfflineTools;
   readonly historyOf: ClusterPort['historyOf'];
   private readonly members = new Map<string, SimulatedMember>();
+  /** One finding for each request. */
+  private readonly unsimulated = new Map<string, Finding>();
   private readonly memberListeners: ((member: string, end: MemberEnd) => void)[] = [];
   private readonly programListeners: ((host: string, failure: Finding | undefined) => void)[] = [];
 
@@ -87,6 +89,11 @@ export class SimulatedCluster implements ClusterPort {
       isCurrent: (name) => this.isCurrent(name),
       excuseData: (name) => {
         this.member(name).store.isDamaged = true;
+      },
+      notSimulated: (member, request, part) => {
+        const key = `${request} ${part}`;
+        if (!this.unsimulated.has(key))
+          this.unsimulated.set(key, finding('not-simulated', {member, request, part, ...this.place()}));
       },
       recording,
       lineages: this.lineages,
@@ -190,6 +197,7 @@ export class SimulatedCluster implements ClusterPort {
       urls: this.urls(name),
       clientUrls: this.addressesOf(name).clientUrls,
       log: member.log(spec, this.options.log, nowUs),
+      notSimulated: (request, part) => this.machines.notSimulated(name, request, part),
       roles: () => recordRoles(recorder, nowUs, name),
       observer: () => (isObserved && !isOther ? member.observer(spec, recordings) : undefined),
     });
@@ -276,7 +284,8 @@ export class SimulatedCluster implements ClusterPort {
   readonly hasInitialState = true;
 
   get observed(): readonly Finding[] {
-    return this.lineages.findings;
+    const {findings} = this.lineages;
+    return this.unsimulated.size === 0 ? findings : [...findings, ...this.unsimulated.values()];
   }
 
   endOfRun(isIdle: boolean): Promised<EndOfRun> {

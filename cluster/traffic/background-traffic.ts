@@ -20,7 +20,7 @@ import type {ClusterPort} from '../port.ts';
 import {type TrafficPlan, WORKLOAD_NAMES} from './traffic-schema.ts';
 import {hasUsers, ROOT, userOfClient} from './users.ts';
 import type {Workplace} from './workload.ts';
-import {notifiesFromStart} from './workloads/known-defects.ts';
+import {maySend} from './workloads/known-defects.ts';
 import {PROGRAMS} from './workloads.ts';
 
 /** Pause between two watches, or two leases, of one client. */
@@ -66,7 +66,9 @@ export function startBackground(options: BackgroundOptions): void {
   for (let index = 0; index < watcherCount; index++) {
     const user = userOfClient(traffic, index);
     const open = (drawn: WatchLogRequest): WatchRecording => {
-      const progressNotify = drawn.progressNotify && (drawn.startRevision === 0 || notifiesFromStart(releases));
+      const progressNotify =
+        drawn.progressNotify &&
+        (drawn.startRevision === 0 || maySend('progress-from-revision', releases, port.recorder.leftOut));
       return startRecording(port, index, user?.name, {...drawn, progressNotify});
     };
     startClient(`w${index + 1}`, (env, endpoints, clients) => {
@@ -139,7 +141,8 @@ function startWorkloads(options: BackgroundOptions, known: KnownFields | undefin
         };
         const random = env.random.stream(name);
         const given = {index, count, traffic, oldestRelease, releases, v2Proxy, known, random};
-        const place = {...given, pause, isOver, connect, beside, watch, watchOn, client: connect({})};
+        const may: Workplace['maySend'] = (avoided) => maySend(avoided, releases, port.recorder.leftOut);
+        const place = {...given, maySend: may, pause, isOver, connect, beside, watch, watchOn, client: connect({})};
         const program = function* (): Fiber<void> {
           yield* PROGRAMS[name](env, place);
           // The process ends with its first program.

@@ -1,6 +1,7 @@
 // cluster/traffic/workload.ts: clients that use one part of etcd's API, in addition to those that read and write. What their calls do to keys
 // becomes part of the history (RecordedClient); all other calls are in the record too.
 // A new workload: a file in workloads/, a line in WORKLOADS (traffic-schema.ts) and one in PROGRAMS (workloads.ts).
+
 import type {Random} from '../../base/random.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
@@ -10,6 +11,7 @@ import type {Watcher} from '../../server-core/client/watcher.ts';
 import type {KnownFields} from '../../server-core/mvcc/known-fields.ts';
 import type {RecordedClient} from '../evidence/recorded-client.ts';
 import type {TrafficPlan} from './traffic-schema.ts';
+import type {AvoidedTraffic} from './workloads/known-defects.ts';
 
 /** Whose client it is. Absent: root, if the cluster has authentication. */
 export interface ClientUser {
@@ -39,6 +41,8 @@ export interface Workplace {
   readonly oldestRelease: string;
   /** All releases of the run. */
   readonly releases: readonly string[];
+  /** False: a release of the run has a known bug that this would show. The record then lists it as not sent. */
+  readonly maySend: (traffic: AvoidedTraffic) => boolean;
   /** Clients of the v2 API use this endpoint instead of the members. */
   readonly v2Proxy?: string | undefined;
   /** Request fields that the oldest release of the run has; undefined: all. */

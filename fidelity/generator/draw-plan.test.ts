@@ -39,15 +39,6 @@ describe('excluded operations are never sent', () => {
       for (const op of adds) expect(fieldsOf(op)['isLearner'], release).toBe(true);
     }
   });
-  test('an open-ended delete together with a put', () => {
-    for (const {ops} of many) {
-      for (const op of ops) {
-        const text = JSON.stringify(fieldsOf(op));
-        if (!text.includes('request_put')) continue;
-        expect(text).not.toMatch(/"request_delete_range":\{[^}]*"range_end":"\\u0000"/);
-      }
-    }
-  });
   test('3.3: a role without a name', () => {
     for (const {release, ops} of many) {
       if (release !== '3.3.25') continue;
@@ -106,4 +97,10 @@ describe('a leader is required', () => {
       expect(first?.op).toEqual(rest);
     }
   });
+});
+
+test('a transaction can have a delete without an end and a put, which etcd accepts (#22376)', () => {
+  const texts = flatten(planOf(1, 2_000)).map((op) => JSON.stringify(op));
+  const openDelete = /"request_delete_range":\{[^}]*"range_end":"\\u0000"/;
+  expect(texts.some((text) => text.includes('request_put') && openDelete.test(text))).toBe(true);
 });

@@ -8,11 +8,6 @@ export interface LeftOut {
 
 export const EXCLUSIONS: readonly LeftOut[] = [
   {
-    what: 'a transaction with a delete of [a, \\0) and a put',
-    reason:
-      'the check for overlaps creates an interval that ends before it starts, and panics while merging (applier checks)',
-  },
-  {
     what: 'a range with an unknown sort_target',
     reason: 'the server panics: applyV3 executeRange has no sorter for it',
   },
@@ -62,7 +57,7 @@ export const EXCLUSIONS: readonly LeftOut[] = [
   {
     what: 'GET /debug/vars',
     reason:
-      'it returns 200 with the command line, the memory and the raft status of the process; the simulation does not have this page and returns 404',
+      'it returns 200 with the command line, the memory and the raft status of the process; the simulation does not have this page, so a case that requests it is unknown',
   },
   {
     what: 'with periodic compaction, HashKV of a given revision',

@@ -100,24 +100,6 @@ function txnRequest(depth: number): fc.Arbitrary<Plain> {
     .map((drawn) => compact(drawn as Record<string, Plain>));
 }
 
-/** See EXCLUSIONS: a delete of [a, \0) together with a put gets an end that a server survives. */
-function withoutOpenDeletes(request: Plain): Plain {
-  if (!JSON.stringify(request).includes('"request_put"')) return request;
-  return closeDeletes(request);
-}
-
-function closeDeletes(given: Plain): Plain {
-  if (given === null || typeof given !== 'object') return given;
-  if (Array.isArray(given)) return given.map(closeDeletes);
-  return Object.fromEntries(
-    Object.entries(given).map(([name, inner]) => {
-      if (name !== 'request_delete_range') return [name, closeDeletes(inner)];
-      const fields = inner as {readonly [field: string]: Plain};
-      return [name, fields['range_end'] === '\0' ? {...fields, range_end: '\xff'} : fields];
-    }),
-  );
-}
-
 /** See EXCLUSIONS: where empty or nested operations would crash the server, a read replaces them. */
 function withoutEmptyOps(request: Plain): Plain {
   const fields = request as {readonly [field: string]: Plain};
@@ -161,7 +143,7 @@ const compaction = message({revision: odds<Plain>([4, revision], [1, one<Plain>(
 export function kvOp(features: Features): fc.Arbitrary<Op> {
   const survived = (request: Plain): Plain => (features.refusesEmptyOps ? request : withoutEmptyOps(request));
   const steady = (request: Plain): Plain => (features.compactsItself ? withoutRevisions(request) : request);
-  const txn = txnRequest(2).map(withoutOpenDeletes).map(survived).map(steady);
+  const txn = txnRequest(2).map(survived).map(steady);
   return odds<Op>(
     [300, call(features, 'KV/Put', putRequest)],
     [20, call(features, 'KV/Put', oddPut)],

@@ -13,6 +13,7 @@ import {MAINTENANCE_RULES} from './rules/maintenance.ts';
 import {MIGRATION_RULES} from './rules/migration.ts';
 import {ORDER_RULES} from './rules/order.ts';
 import {RAFT_RULES} from './rules/raft.ts';
+import {UNSIMULATED_RULES} from './rules/unsimulated.ts';
 import {V2_RULES} from './rules/v2.ts';
 import {WATCH_RULES} from './rules/watch.ts';
 
@@ -21,6 +22,7 @@ export const RULES = {
   ...END_OF_RUN_RULES,
   ...EXIT_RULES,
   ...LEASE_RULES,
+  ...UNSIMULATED_RULES,
   ...MAINTENANCE_RULES,
   ...HISTORY_RULES,
   ...V2_RULES,

@@ -36,6 +36,7 @@ import {HeldRecipe} from './recipe.ts';
 import type {CaseTime, Stage} from './time.ts';
 import type {TrafficMode} from './traffic.ts';
 import {startTraffic} from './traffic.ts';
+import {peerRequest} from './unsimulated.ts';
 import {Watch} from './watch.ts';
 import {openWatchStream} from './watch-responses.ts';
 
@@ -250,11 +251,14 @@ export class Driver {
         method: method ?? 'GET',
         target: path,
       });
+      const ofPeer = peerRequest(this.port, {member, path, method});
       return this.operate(function* (env) {
         const answer =
-          method === undefined && user === undefined
-            ? yield* curl(env, member, path)
-            : yield* askV2(env, member, {method: method ?? 'GET', target: path, body, user});
+          ofPeer !== undefined
+            ? yield* ofPeer(env)
+            : method === undefined && user === undefined
+              ? yield* curl(env, member, path)
+              : yield* askV2(env, member, {method: method ?? 'GET', target: path, body, user});
         returned(answer);
         return answer ?? `${method ?? 'GET'} ${path}: ${member} does not answer`;
       });

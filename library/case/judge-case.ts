@@ -73,6 +73,7 @@ export class CaseEnd implements EndingRun {
     ];
     const isBroken = (name: string): boolean =>
       port.stateOf(name).kind === 'exited' && this.ends.findLast(({member}) => member === name)?.cause === 'disk';
+    if ((this.probe?.proven.length ?? 0) === 0) port.recorder.leftOut.add('progress');
     const voters = this.probe?.voters ?? [];
     const names = [...facts.started.keys()].filter(
       (name) => voters.length === 0 || voters.includes(name) || isBroken(name),

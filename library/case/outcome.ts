@@ -23,15 +23,19 @@ export interface CaseOutcome {
 /** Errors that only a mistake of this project throws. */
 const OWN_ERRORS: readonly string[] = ['InvariantError', 'CaseStuck'];
 
+/** The case has received an answer that is not etcd's, so what its code has thrown says nothing about etcd. */
+export const voidsFailure = (findings: readonly Finding[]): boolean =>
+  findings.some(({rule}) => rule === 'not-simulated');
+
 /** The outcome, with the findings that the case accepts taken out. */
 export function outcomeOf(
   run: Pick<CaseRun, 'failure' | 'virtualUs'> & {readonly findings: readonly Finding[]},
   {accept = []}: CaseOptions,
 ): CaseOutcome {
+  const {findings: counted, accepted} = withoutAccepted(run.findings, accept);
   // After a failure of the simulator, the code of the case may have thrown anything.
   const hasFailed = run.findings.some(({rule}) => rule === 'simulator-failed');
-  const own = hasFailed ? undefined : failureFinding(run.failure, run.virtualUs);
-  const {findings: counted, accepted} = withoutAccepted(run.findings, accept);
+  const own = hasFailed || voidsFailure(counted) ? undefined : failureFinding(run.failure, run.virtualUs);
   const causes = run.failure instanceof EtcdError ? counted.filter(({check}) => check === 'panic') : [];
   const others = counted.filter((finding) => !causes.includes(finding));
   const findings = [...causes, ...(own === undefined ? [] : [own]), ...others];

@@ -96,6 +96,7 @@ export function recordOf(run: RecordedRun, given: RecordedCase): RunRecord {
     verdict,
     findings,
     ...(options.accept === undefined ? {} : {accept: [...options.accept]}),
+    leftOut: run.leftOut,
     ...run.evidence,
     statistics: {
       simulatedUs: run.virtualUs,

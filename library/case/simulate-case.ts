@@ -1,6 +1,6 @@
 // library/case/simulate-case.ts: one run inside a test of vitest, jest or node:test: it passes, or throws what failed.
 import type {CaseBody, CaseOptions, CaseRun} from '../api/case.ts';
-import {outcomeOf} from './outcome.ts';
+import {outcomeOf, voidsFailure} from './outcome.ts';
 import {runCase} from './simulate.ts';
 
 /** A general check found something, or the simulator failed. */
@@ -19,8 +19,8 @@ export class CaseFailed extends Error {
  */
 export async function simulate(options: CaseOptions, run: CaseBody): Promise<CaseRun> {
   const done = await runCase(options, run);
-  const {verdict, reason} = outcomeOf(done, options);
-  if (done.failure !== undefined && done.verdict !== 'error') throw done.failure;
+  const {verdict, reason, findings} = outcomeOf(done, options);
+  if (done.failure !== undefined && done.verdict !== 'error' && !voidsFailure(findings)) throw done.failure;
   if (verdict !== 'ok') throw new CaseFailed(`${verdict}: ${reason}`, done);
   return done;
 }

@@ -12,6 +12,7 @@ import {RealCluster} from '../../cluster/real/real-cluster.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {MemberData} from '../../cluster/simulated/simulated-options.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import type {LeftOut} from '../../history/left-out.ts';
 import {verdictOf} from '../../history/verdict.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import type {ServerDefects} from '../../server-core/server/config.ts';
@@ -27,9 +28,11 @@ import {MemberExited} from './errors.ts';
 import type {JournalEntry} from './inputs.ts';
 import {CaseEnd} from './judge-case.ts';
 import type {Omissions} from './omissions.ts';
+import {voidsFailure} from './outcome.ts';
 import {rejectionsReported, withRejections} from './rejections.ts';
 import {RealTime} from './time.ts';
 import {Turns} from './turns.ts';
+import {reportUnsimulatedMetrics} from './unsimulated.ts';
 import {withVirtualTime} from './virtual-globals.ts';
 
 const KEY_FILE = /(?:priv-key|pub-key)=([^,]+)/g;
@@ -61,6 +64,8 @@ export interface CaseRun extends api.CaseRun {
   readonly findings: readonly Finding[];
   /** What the findings were made from. */
   readonly evidence: JudgedRecord;
+  /** What they do not cover. */
+  readonly leftOut: LeftOut[];
   /** Every member that the case named, in order. */
   readonly members: readonly string[];
   /** Releases of the initial members. */
@@ -179,12 +184,17 @@ async function runIn(
   stage.time.thrown(failure);
   if (stage.time instanceof Turns) stage.time.removeLimit();
   const releases = Object.fromEntries(names.map((name) => [name, cluster.initialRelease(name)]));
-  const {findings, evidence} = await end.judge(stage.time);
+  reportUnsimulatedMetrics(port, cluster.driver.journal, String(body));
+  const {findings, evidence, leftOut} = await end.judge(stage.time);
   return {
-    verdict: failure === undefined || verdictOf(findings) === 'error' ? verdictOf(findings) : 'violation',
+    verdict:
+      failure === undefined || voidsFailure(findings) || verdictOf(findings) === 'error'
+        ? verdictOf(findings)
+        : 'violation',
     findings,
     failure,
     evidence,
+    leftOut,
     members: cluster.named,
     releases,
     virtualUs: port.nowUs(),

@@ -84,12 +84,13 @@ function journalRecord(
   judged: JudgedJournal,
   options: CaseOptions = {},
 ): RunRecord {
-  const {findings, evidence, journal, port} = judged;
+  const {findings, evidence, leftOut, journal, port} = judged;
   const {kernel, trace} = port.sim;
   const started = new Set(journal.flatMap(({input}) => (input.do === 'start' ? [input.member] : [])));
   const run = {
     findings,
     evidence,
+    leftOut,
     failure: undefined,
     members: original.members.filter((name) => started.has(name)),
     releases: plan.cluster,

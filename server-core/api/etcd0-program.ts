@@ -1,4 +1,5 @@
 // server-core/api/etcd0-program.ts: the process of etcd 0.4, with its two ports. etcd 0.4: etcd/etcd.go: Run.
+
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {until} from '../../env/fiber.ts';
@@ -9,13 +10,14 @@ import {servePeers} from '../server-v0/peer-api.ts';
 import {Etcd0Server} from '../server-v0/server.ts';
 import type {ClientServices} from './client-port.ts';
 import {ClientPort} from './client-port.ts';
+import {withUnsimulatedPaths} from './unsimulated-paths.ts';
 
 /** Runs one member or standby; `onStarted` hears of the server once it has read its files and found its cluster. */
 export function* etcd0Program(env: Env, config: Etcd0Config, onStarted: (server: Etcd0Server) => void): Fiber<void> {
   const server = yield* Etcd0Server.start(env, config);
   onStarted(server);
   const listeners = [env.network.listen(config.clientPort), env.network.listen(config.peerPort)] as const;
-  const port = new ClientPort(env, servicesOf(server), {bytesMax: 0, refusal: () => CONNECTION_ERROR});
+  const port = new ClientPort(env, servicesOf(config, server), {bytesMax: 0, refusal: () => CONNECTION_ERROR});
   env.spawn('ports', serve(env, server, port, listeners));
   yield* server.run();
   for (const listener of listeners) listener.close();
@@ -37,7 +39,7 @@ function* serve(
 }
 
 /** A client of the v3 API gets no connection that it understands. */
-const servicesOf = (server: Etcd0Server): ClientServices => ({
+const servicesOf = (config: Etcd0Config, server: Etcd0Server): ClientServices => ({
   // biome-ignore lint/correctness/useYield: a service is a fiber.
   *call() {
     return CONNECTION_ERROR;
@@ -46,7 +48,5 @@ const servicesOf = (server: Etcd0Server): ClientServices => ({
   *stream() {
     return CONNECTION_ERROR;
   },
-  *http(request) {
-    return yield* server.http(request);
-  },
+  http: withUnsimulatedPaths(config, (request) => server.http(request)),
 });

@@ -1,5 +1,6 @@
 // server-core/api/etcd2-services.ts: the client port of etcd 2.0 to 2.3: plain HTTP, and nothing that speaks gRPC.
 // etcd 2.3: etcdserver/etcdhttp/client.go: NewClientHandler.
+
 import type {Env} from '../../env/env.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {V2_CHANGES} from '../release/ledger/v2.ts';
@@ -12,6 +13,7 @@ import {jsonResponse, methodRefusal, NOT_FOUND, plainResponse} from '../v2api/ht
 import {V2Api} from '../v2api/v2-api.ts';
 import type {ClientServices} from './client-port.ts';
 import {earlyHealth} from './health.ts';
+import {withUnsimulatedPaths} from './unsimulated-paths.ts';
 import {EtcdV2Server} from './v2-server.ts';
 
 /** What the port of one member answers. */
@@ -26,7 +28,7 @@ export function etcd2Services(env: Env, config: ServerConfig, server: Etcd2Serve
     *stream() {
       return CONNECTION_ERROR;
     },
-    *http(request) {
+    http: withUnsimulatedPaths(config, function* (request) {
       const {method, target} = request;
       const path = target.split('?')[0] ?? '';
       if (path.startsWith('/v2/')) return yield* v2.serve(request);
@@ -36,7 +38,7 @@ export function etcd2Services(env: Env, config: ServerConfig, server: Etcd2Serve
       if (path === '/version') return versionOfMember(config, server);
       const {status, body} = yield* earlyHealth(env, server);
       return plainResponse(status, body);
-    },
+    }),
   };
 }
 

@@ -1,5 +1,6 @@
 // server-core/api/make-services.ts: registers a server's services on its client port, each with its gRPC name.
 // etcd: api/v3rpc/grpc.go (Server), embed/serve.go for the Election and Lock services and the plain paths.
+
 import type {Env} from '../../env/env.ts';
 import {until} from '../../env/fiber.ts';
 import {AuthApi} from '../auth/auth-api.ts';
@@ -35,6 +36,7 @@ import {metricsText} from './metrics.ts';
 import type {Method} from './payloads.ts';
 import type {StreamHandler, UnaryHandler} from './services.ts';
 import {Services} from './services.ts';
+import {withUnsimulatedPaths} from './unsimulated-paths.ts';
 import {EtcdV2Server} from './v2-server.ts';
 
 type Unary = Partial<Record<Method, UnaryHandler>>;
@@ -58,7 +60,7 @@ export function makeServices(env: Env, config: ServerConfig, server: EtcdServer)
       '/grpc.health.v1.Health/Check': checkHealth,
     }),
     streams: servedOf<StreamHandler>(config.release, streamMethods(env, config, server, concurrency)),
-    http: httpHandler(env, server, config),
+    http: withUnsimulatedPaths(config, httpHandler(env, server, config)),
     hasLeader: () => server.hasLeader,
     isLearner: () => behaviours.hasLearners && server.isLearner,
     learnerServesSnapshots: switchesOf(MEMBERSHIP_CHANGES, config.release).learnerServesSnapshots,

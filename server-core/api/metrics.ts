@@ -11,6 +11,43 @@ import {versionOf} from '../release/release.ts';
 import type {ServerConfig} from '../server/config.ts';
 import type {EtcdServer} from '../server/server.ts';
 
+/** Every metric that the page has in some release. */
+export const SIMULATED_METRICS: readonly string[] = [
+  'etcd_cluster_version',
+  'etcd_debugging_auth_revision',
+  'etcd_debugging_mvcc_compact_revision',
+  'etcd_debugging_mvcc_current_revision',
+  'etcd_debugging_mvcc_db_compaction_keys_total',
+  'etcd_debugging_mvcc_db_total_size_in_bytes',
+  'etcd_debugging_mvcc_delete_total',
+  'etcd_debugging_mvcc_keys_total',
+  'etcd_debugging_mvcc_put_total',
+  'etcd_debugging_mvcc_range_total',
+  'etcd_debugging_mvcc_slow_watcher_total',
+  'etcd_debugging_mvcc_total_put_size_in_bytes',
+  'etcd_debugging_mvcc_txn_total',
+  'etcd_debugging_mvcc_watch_stream_total',
+  'etcd_debugging_mvcc_watcher_total',
+  'etcd_disk_defrag_inflight',
+  'etcd_mvcc_db_total_size_in_bytes',
+  'etcd_mvcc_db_total_size_in_use_in_bytes',
+  'etcd_mvcc_delete_total',
+  'etcd_mvcc_put_total',
+  'etcd_mvcc_range_total',
+  'etcd_mvcc_txn_total',
+  'etcd_server_has_leader',
+  'etcd_server_health_failures',
+  'etcd_server_health_success',
+  'etcd_server_id',
+  'etcd_server_is_leader',
+  'etcd_server_is_learner',
+  'etcd_server_leader_changes_seen_total',
+  'etcd_server_proposals_applied_total',
+  'etcd_server_proposals_committed_total',
+  'etcd_server_quota_backend_bytes',
+  'etcd_server_version',
+];
+
 /** Answers of /health so far. */
 export interface HealthCounts {
   readonly successes: number;

@@ -139,6 +139,10 @@ class V2Proxy {
   /** Answers a client with the response of the first member that gives one. etcd: reverseProxy.ServeHTTP. */
   *serve(request: HttpRequest): Fiber<HttpReply> {
     const {method, target} = request;
+    if (target.split('?', 1)[0] === '/metrics') {
+      this.config.notSimulated?.(`${method} /metrics`, 'the metrics of a proxy');
+      return {status: 501, body: 'etcdsim does not simulate the metrics of a proxy\n'};
+    }
     if (this.config.proxy === 'readonly' && method !== 'GET') return {status: 501, body: ''};
     const {available} = this;
     if (target.split('?', 1)[0] === OWN_PATH && switchesOf(ERA_CHANGES, this.config.release).showsProxyEndpoints) {

@@ -27,6 +27,8 @@ export interface Etcd0Config {
   /** What the first member writes into the store. */
   readonly cluster: ClusterSettings;
   readonly log: MemberLog | undefined;
+  /** Receives a request that real etcd serves and the model does not, and the part of etcd that serves it. */
+  readonly notSimulated?: ((request: string, part: string) => void) | undefined;
   /** Notified when role or term change. Never part of a decision. */
   readonly roleChanged: ((role: GoraftRole, term: number) => void) | undefined;
 }

@@ -147,6 +147,8 @@ export interface ServerConfig {
   readonly observer: ServerObserver | undefined;
   /** Receives what the member logs; undefined: its log is not read. */
   readonly log: MemberLog | undefined;
+  /** Receives a request that real etcd serves and the model does not, and the part of etcd that serves it. */
+  readonly notSimulated: ((request: string, part: string) => void) | undefined;
 }
 
 export type ServerConfigInput = Partial<ServerConfig> & Pick<ServerConfig, 'name' | 'release' | 'initialCluster'>;
@@ -207,6 +209,7 @@ export function qualifyServerConfig(input: ServerConfigInput): ServerConfig {
     defects: {},
     observer: undefined,
     log: undefined,
+    notSimulated: undefined,
     ...settings,
     ...input,
     clientUrls: settings.clientUrls ?? input.clientUrls ?? [`http://${input.name}:2379`],

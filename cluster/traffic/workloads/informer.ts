@@ -7,7 +7,6 @@ import {Watcher} from '../../../server-core/client/watcher.ts';
 import type {RangeResponse, TxnResponse} from '../../../server-core/etcdserverpb/types.ts';
 import {compare, putRequest, rangeRequest, txnRequest} from '../../../server-core/etcdserverpb/types.ts';
 import type {Workplace} from '../workload.ts';
-import {notifiesFromStart, sendsProgressInOrder} from './known-defects.ts';
 
 const PAGE_SIZE_MAX = 3;
 const WRITE_US_MAX = 400_000;
@@ -31,7 +30,7 @@ export function* informer(env: Env, place: Workplace): Fiber<void> {
       rangeEnd: 'l',
       startRevision: revision + 1,
       prevKv: true,
-      progressNotify: notifiesFromStart(place.releases),
+      progressNotify: place.maySend('progress-from-revision'),
     };
     yield* watchOn(watcher, request, random.between(WATCH_US_MIN, WATCH_US_MAX));
   }
@@ -73,7 +72,7 @@ function* updates({client, index, pause, random, traffic}: Workplace): Fiber<voi
   }
 }
 
-function* requestProgress(watcher: Watcher, {releases, pause, random}: Workplace): Fiber<void> {
-  if (!sendsProgressInOrder(releases)) return;
+function* requestProgress(watcher: Watcher, {maySend, pause, random}: Workplace): Fiber<void> {
+  if (!maySend('progress-requests')) return;
   while (yield* pause(random.below(PROGRESS_US_MAX))) watcher.requestProgress();
 }

@@ -1,35 +1,45 @@
 // cluster/traffic/workloads/known-defects.ts: requests that fail without any fault in some releases, because of known bugs of etcd. Almost every
-// run would end with the same finding, so clients do not send them there. Each bug has a case of its own: scenarios/cases/.
+// run would end with the same finding, so clients do not send them there, and the record says so. history/left-out.ts names the bugs; each has a case
+// of its own in scenarios/cases/.
+import type {LeftOutName, TrafficName} from '../../../history/left-out.ts';
+import {isServed} from '../../../server-core/api/methods.ts';
 import {leaseBehavioursOf} from '../../../server-core/lease/behaviours.ts';
 import {mvccBehaviours} from '../../../server-core/mvcc/behaviours.ts';
 import {watchBehaviours} from '../../../server-core/watch/behaviours.ts';
+import {checkedBy} from '../users.ts';
 
-/** Do all releases send a requested progress notification only after earlier events? #15220, #20221. Releases before 3.3.14 have no such request. */
-export const sendsProgressInOrder = (releases: readonly string[]): boolean =>
-  releases.map(watchBehaviours).every((watches) => {
-    return watches.knowsProgressRequest && !watches.progressBeforeEvents && !watches.progressBeforeStart;
-  });
+/** Does the release have a bug that this traffic would show? */
+const HAS_BUG = {
+  'progress-requests': (release) => {
+    const {progressBeforeEvents, progressBeforeStart} = watchBehaviours(release);
+    return progressBeforeEvents || progressBeforeStart;
+  },
+  'progress-from-revision': (release) => watchBehaviours(release).progressBeforeStart,
+  'deletes-in-txns': (release) => mvccBehaviours(release).announcesNextRevision,
+  'past-reads-in-txns': (release) => mvccBehaviours(release).stripsRangesOfForeignTxns,
+  'negative-lease-ids': (release) => leaseBehavioursOf(release).forgetsNegativeIds,
+  'compacted-deletions': (release) => !mvccBehaviours(release).keepsTombstoneAtCompaction,
+  'nested-puts-at-quota': (release) => mvccBehaviours(release).ignoresNestedPuts,
+  'locks-of-ended-sessions': (release) => !leaseBehavioursOf(release).locksConfirmTheirKey,
+  'forbidden-requests': (release) => {
+    const {nestedTxns, putsInTxns, openWatches, otherCalls} = checkedBy([release]);
+    return !(nestedTxns && putsInTxns && openWatches && otherCalls);
+  },
+  'changed-permissions': (release) => !checkedBy([release]).changedPermissions,
+} satisfies Partial<Record<TrafficName, (release: string) => boolean>>;
 
-/** Does a watch from a revision that its member does not have yet get no progress notification before it? #20221 */
-export const notifiesFromStart = (releases: readonly string[]): boolean =>
-  releases.every((release) => !watchBehaviours(release).progressBeforeStart);
+export type AvoidedTraffic = keyof typeof HAS_BUG;
 
-/** Does a transaction that deletes nothing return the present revision? 92a0f08 */
-export const returnsOwnRevision = (releases: readonly string[]): boolean =>
-  releases.every((release) => !mvccBehaviours(release).announcesNextRevision);
+/** Traffic that a release cannot have, with or without a bug. */
+const EXISTS: Partial<Record<AvoidedTraffic, (release: string) => boolean>> = {
+  'progress-requests': (release) => watchBehaviours(release).knowsProgressRequest,
+  'locks-of-ended-sessions': (release) => isServed(release, '/v3lockpb.Lock/Lock'),
+};
 
-/** Do all members reject a transaction that writes and reads at an invalid revision? #18667 */
-export const checksReadsOfAllTxns = (releases: readonly string[]): boolean =>
-  releases.every((release) => !mvccBehaviours(release).stripsRangesOfForeignTxns);
-
-/** Do leases with negative ids survive a restart? #12535 */
-export const keepsNegativeIds = (releases: readonly string[]): boolean =>
-  releases.every((release) => !leaseBehavioursOf(release).forgetsNegativeIds);
-
-/** Does a watch from the compacted revision receive a deletion at that revision? #18089 */
-export const keepsLastDeletion = (releases: readonly string[]): boolean =>
-  releases.every((release) => mvccBehaviours(release).keepsTombstoneAtCompaction);
-
-/** Do puts in nested transactions count for the quota? #22140 */
-export const countsNestedPuts = (releases: readonly string[]): boolean =>
-  releases.every((release) => !mvccBehaviours(release).ignoresNestedPuts);
+/** May clients send this to members of these releases? If a bug forbids it, its name is added to `leftOut`. */
+export function maySend(traffic: AvoidedTraffic, releases: readonly string[], leftOut?: Set<LeftOutName>): boolean {
+  if (!releases.every((release) => EXISTS[traffic]?.(release) !== false)) return false;
+  if (!releases.some(HAS_BUG[traffic])) return true;
+  leftOut?.add(traffic);
+  return false;
+}

@@ -9,7 +9,6 @@ import type {LeaseGrantResponse} from '../../../server-core/etcdserverpb/lease-m
 import {leaseGrantRequest} from '../../../server-core/etcdserverpb/lease-messages.ts';
 import {callOf, outcomeOf} from '../../evidence/translate.ts';
 import type {Workplace} from '../workload.ts';
-import {checksReadsOfAllTxns, countsNestedPuts, returnsOwnRevision} from './known-defects.ts';
 
 const PAUSE_US_MAX = 200_000;
 /** The lease outlives usual runs: its keys disappear only with a release that ends leases early. */
@@ -21,7 +20,7 @@ const DUPLICATE_ONE_IN = 8;
 const DUPLICATE_KEY = 'k0';
 
 export function* kvOptionsUser(_env: Env, place: Workplace): Fiber<void> {
-  const {client, traffic, known, random, pause, index, releases} = place;
+  const {client, traffic, known, random, pause, index, maySend} = place;
   const granted = yield* client.ask<LeaseGrantResponse>(
     '/etcdserverpb.Lease/LeaseGrant',
     leaseGrantRequest.make({ttl: TTL_SECONDS}),
@@ -33,9 +32,9 @@ export function* kvOptionsUser(_env: Env, place: Workplace): Fiber<void> {
     lease,
     keyCount: traffic.keyCount,
     name: `o${index}`,
-    nestsWrites: countsNestedPuts(releases) || (traffic.workloads.quotaFillers ?? 0) === 0,
-    readsPastInTxns: checksReadsOfAllTxns(releases),
-    deletesInTxns: returnsOwnRevision(releases),
+    nestsWrites: (traffic.workloads.quotaFillers ?? 0) === 0 || maySend('nested-puts-at-quota'),
+    readsPastInTxns: maySend('past-reads-in-txns'),
+    deletesInTxns: maySend('deletes-in-txns'),
   });
   while (yield* pause(random.below(PAUSE_US_MAX))) {
     const request = requests.next();

@@ -10,7 +10,6 @@ import {isServed} from '../../../server-core/api/methods.ts';
 import {LeaseClient} from '../../../server-core/client/lease-client.ts';
 import {deleteRangeRequest, putRequest, rangeRequest} from '../../../server-core/etcdserverpb/types.ts';
 import type {Workplace} from '../workload.ts';
-import {keepsNegativeIds} from './known-defects.ts';
 
 const TTL_SECONDS_MIN = 2;
 const TTL_SECONDS_MAX = 4;
@@ -37,7 +36,7 @@ export function* leaseHolder(env: Env, place: Workplace): Fiber<void> {
   const {client, pause, random} = place;
   const leases = new LeaseClient(client);
   const user = new LeaseUser(place, leases);
-  const ids = keepsNegativeIds(place.releases) ? [...CHOSEN_IDS, NEGATIVE_ID] : CHOSEN_IDS;
+  const ids = place.maySend('negative-lease-ids') ? [...CHOSEN_IDS, NEGATIVE_ID] : CHOSEN_IDS;
   while (yield* pause(random.below(PAUSE_US_MAX))) {
     const ttl = random.between(TTL_SECONDS_MIN, TTL_SECONDS_MAX);
     const chosen = random.below(2) === 0 ? random.pick(ids) : undefined;

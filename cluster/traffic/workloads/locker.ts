@@ -17,8 +17,6 @@ import type {
   LeaderKey,
   LockResponse,
 } from '../../../server-core/etcdserverpb/concurrency-messages.ts';
-import {switchesOf} from '../../../server-core/release/ledger/change.ts';
-import {LEASE_CHANGES} from '../../../server-core/release/ledger/lease.ts';
 import {recordedCampaign, recordedLock} from '../../evidence/recorded-recipes.ts';
 import type {Workplace} from '../workload.ts';
 
@@ -38,7 +36,7 @@ export function* locker(env: Env, place: Workplace): Fiber<void> {
   const recipe = {client, watcher: new Watcher(client), leases: new LeaseClient(client)};
   const user = new RecipeUser(env, place);
   // Up to 3.4, the service grants a lock to a client whose session has ended: #11456.
-  const hasLocks = switchesOf(LEASE_CHANGES, oldestRelease).locksConfirmTheirKey;
+  const hasLocks = place.maySend('locks-of-ended-sessions');
   const hasElections = isServed(oldestRelease, '/v3electionpb.Election/Campaign');
   while (yield* pause(random.below(PAUSE_US_MAX))) {
     const session = yield* newSession(recipe, user.deadline(), {ttl: random.between(TTL_SECONDS_MIN, TTL_SECONDS_MAX)});

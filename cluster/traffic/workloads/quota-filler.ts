@@ -7,7 +7,6 @@ import {leaseGrantRequest} from '../../../server-core/etcdserverpb/lease-message
 import {ERR_NO_SPACE} from '../../../server-core/rpctypes/errors.ts';
 import {callOf} from '../../evidence/translate.ts';
 import type {Workplace} from '../workload.ts';
-import {countsNestedPuts} from './known-defects.ts';
 import {listAlarms, recoverSpace} from './space.ts';
 
 /** Other clients need space too, so a run has few such times. */
@@ -42,7 +41,7 @@ function* fill({client, index, pause}: Workplace, round: number): Fiber<void> {
 }
 
 /** With the alarm, writes and leases are rejected; reads, deletions and compactions are not. */
-function* useFull({client, index, known, releases, pause, random}: Workplace): Fiber<void> {
+function* useFull({client, index, known, maySend, pause, random}: Workplace): Fiber<void> {
   const key = `big${index}`;
   const put: KvStep = {kind: 'put', key, value: 'small'};
   const remove: KvStep = {kind: 'delete-range', key, end: 'bih'};
@@ -52,7 +51,7 @@ function* useFull({client, index, known, releases, pause, random}: Workplace): F
     {kind: 'txn', compare: [], success: [put], failure: []},
     {kind: 'txn', compare: [], success: [{kind: 'range', key}, remove], failure: []},
     remove,
-    ...(known === undefined && countsNestedPuts(releases) ? [nested(put)] : []),
+    ...(known === undefined && maySend('nested-puts-at-quota') ? [nested(put)] : []),
   ];
   // Every member has a quota of its own, and raises an alarm of its own.
   for (const _ of client.endpoints) yield* client.call(callOf(put));

@@ -34,6 +34,8 @@ export function* user(env: Env, place: Workplace): Fiber<void> {
   const shared = Array.from({length: Math.min(KEYS_MAX, traffic.keyCount)}, (_, i) => `k${i}`);
   const keys = [...shared, ...OWN_KEYS];
   const checked = checkedBy(releases);
+  // `checked` selects the requests; this puts into the record that some are missing.
+  for (const avoided of ['forbidden-requests', 'changed-permissions'] as const) place.maySend(avoided);
   if (place.index === 0) {
     const admin = {client: connect({user: ROOT}), random: random.stream('admin'), pause, keys, checked};
     beside('admin', administer(env, admin));

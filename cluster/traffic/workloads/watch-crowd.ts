@@ -7,7 +7,6 @@ import {sleepUs, until} from '../../../env/fiber.ts';
 import type {WatchLog, WatchLogRequest} from '../../../history/watch-log.ts';
 import {Watcher} from '../../../server-core/client/watcher.ts';
 import type {Workplace} from '../workload.ts';
-import {keepsLastDeletion, notifiesFromStart, sendsProgressInOrder} from './known-defects.ts';
 
 /** Watches of one stream. */
 const CROWD_SIZE = 24;
@@ -62,11 +61,11 @@ function* watchTogether(
  */
 function* requestProgress(
   env: Env,
-  {isOver, releases, random}: Workplace,
+  {isOver, maySend, random}: Workplace,
   watcher: Watcher,
   crowd: {readonly opened: number; readonly ended: number},
 ): Fiber<void> {
-  while (sendsProgressInOrder(releases) && crowd.ended < CROWD_SIZE && !isOver()) {
+  while (maySend('progress-requests') && crowd.ended < CROWD_SIZE && !isOver()) {
     yield* sleepUs(env.clock, random.between(1, PROGRESS_US_MAX));
     if (crowd.opened === CROWD_SIZE && watcher.isComplete()) watcher.requestProgress();
   }
@@ -75,7 +74,7 @@ function* requestProgress(
 const drawFilters = (random: Random): WatchLogRequest['filters'] =>
   random.below(4) === 0 ? [random.pick(['no-put', 'no-delete'] as const)] : [];
 
-function drawWatch({random, traffic, releases}: Workplace, seenRevision: number): WatchLogRequest {
+function drawWatch({random, traffic, maySend}: Workplace, seenRevision: number): WatchLogRequest {
   const key = `k${random.below(traffic.keyCount)}`;
   return {
     key,
@@ -83,9 +82,9 @@ function drawWatch({random, traffic, releases}: Workplace, seenRevision: number)
     ...(random.below(8) === 0 ? {rangeEnd: random.pick(['l', 'k3', '\0'])} : {}),
     startRevision: Math.max(0, seenRevision - random.below(REVISIONS_BACK_MAX)),
     prevKv: random.below(2) === 0,
-    progressNotify: random.below(2) === 0 && notifiesFromStart(releases),
+    progressNotify: random.below(2) === 0 && maySend('progress-from-revision'),
     fragment: random.below(4) === 0,
-    filters: keepsLastDeletion(releases) ? drawFilters(random) : ['no-delete'],
+    filters: maySend('compacted-deletions') ? drawFilters(random) : ['no-delete'],
   };
 }
 

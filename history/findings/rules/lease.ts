@@ -1,5 +1,8 @@
 // history/findings/rules/lease.ts: the rules for leases, locks and elections.
+
 import {SECOND_US} from '../../../base/time-units.ts';
+import type {Operation} from '../../operation.ts';
+import {describeOperation} from '../describe-operation.ts';
 import {rule} from '../rule.ts';
 
 interface OfLease {
@@ -39,8 +42,8 @@ const stillAttached = (facts: Overdue): string =>
 export const LEASE_RULES = {
   'key-attached-to-revoked-lease': rule(
     'lease',
-    (facts: Revoked & {readonly operation: number; readonly request: string}) =>
-      `operation ${facts.operation} (${facts.request}) attached a key to a lease that operation ${facts.revokedBy} had revoked`,
+    (facts: Revoked & {readonly operation: Operation}) =>
+      `operation ${facts.operation.id} (${describeOperation(facts.operation)}) attached a key to a lease that operation ${facts.revokedBy} had revoked`,
   ),
   'lease-expired-late': {
     ...rule(

@@ -97,7 +97,7 @@ export const HTTP_CHANGES = {
     notSimulated: 'simulated clients send no Host header; the default allows all hosts',
   },
   gatewayPaths: {
-    what: 'The JSON gateway answers under /v3beta from 3.3, /v3 from 3.4, and under /v3 only from 3.5. 3.0 to 3.3 have /v3alpha.',
+    what: 'The JSON gateway answers under /v3beta from 3.3, and also under /v3 from 3.4. 3.0 to 3.3 have /v3alpha.',
     see: 'POST /v3beta/kv/put',
     where: 'embed/serve.go: registerGateway',
     ids: '#9298',

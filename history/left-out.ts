@@ -1,0 +1,115 @@
+// history/left-out.ts: what a verdict does not cover: checks that did not apply, traffic that was not sent because of a known bug of etcd, and known
+// bugs that a check let pass. The code that skips something gives its name; this file has the words.
+import {z} from 'zod';
+
+type Kind = 'check' | 'traffic' | 'excuse';
+
+interface Entry {
+  readonly kind: Kind;
+  readonly what: string;
+  /** For a check: why it did not apply. */
+  readonly why?: string;
+  /** Issues, advisories or commits of etcd. */
+  readonly bugs?: readonly string[];
+}
+
+const check = (what: string, why: string): Entry => ({kind: 'check', what, why});
+const traffic = (what: string, ...bugs: string[]): Entry => ({kind: 'traffic', what, bugs});
+const excuse = (what: string, ...bugs: string[]): Entry => ({kind: 'excuse', what, bugs});
+
+const NOT_SEEN = 'not visible in these members';
+const NOT_IDLE = 'the cluster was not idle at the end';
+
+const CHECKS = {
+  history: check('the history', 'the members began with data'),
+  progress: check('progress at the end', 'not demanded'),
+  'applied-log': check('applied entries', NOT_SEEN),
+  cluster: check('hashes, schemas and versions', NOT_SEEN),
+  compactions: check('reads of compacted revisions', NOT_SEEN),
+  space: check('the quota', NOT_SEEN),
+  'space-of-old-data': check('the quota', 'the members began with data'),
+  locks: check('locks', NOT_SEEN),
+  'final-states': check('final states', NOT_IDLE),
+  'last-events': check('the last events of watches', NOT_IDLE),
+  watches: check('watches', 'none in the run'),
+  leases: check('leases', 'none in the run'),
+};
+
+const TRAFFIC = {
+  users: traffic('clients with users', '#11651', '#11943'),
+  'users-with-steps': traffic('clients with users during steps', '#20792', '#12165'),
+  'users-without-space': traffic('a full quota with users', '0da0cf479'),
+  'forbidden-requests': traffic(
+    'some requests without permission',
+    'CVE-2023-32082',
+    'CVE-2026-33343',
+    'CVE-2026-33413',
+    'CVE-2026-44283',
+    'GHSA-xg4h',
+  ),
+  'changed-permissions': traffic('changes of permissions', '#13883'),
+  'progress-requests': traffic('progress requests', '#15220', '#20221'),
+  'progress-from-revision': traffic('progress notifications of watches from a revision', '#20221'),
+  'deletes-in-txns': traffic('deletes of nothing in transactions', '92a0f08'),
+  'past-reads-in-txns': traffic('reads of invalid revisions in writing transactions', '#18667'),
+  'nested-puts-at-quota': traffic('nested puts at the quota', '#22140'),
+  'negative-lease-ids': traffic('negative lease ids', '#12535'),
+  'compacted-deletions': traffic('watches of a deletion at the compacted revision', '#18089'),
+  'locks-of-ended-sessions': traffic('Lock calls whose session can end', '#11456'),
+};
+
+const EXCUSES = {
+  'paused-leader': excuse('a lease ended early after its leader was paused', '#15247'),
+  'clock-step': excuse('a lease expired late after a step of the clock', '#12291'),
+};
+
+const ENTRIES = {...CHECKS, ...TRAFFIC, ...EXCUSES};
+
+export type TrafficName = keyof typeof TRAFFIC;
+export type LeaseExcuse = keyof typeof EXCUSES;
+/** Records contain the names, so a released one never changes. */
+export type LeftOutName = keyof typeof ENTRIES;
+
+const NAMES = Object.keys(ENTRIES) as LeftOutName[];
+
+export const leftOutSchema = z.strictObject({
+  kind: z.enum(['check', 'traffic', 'excuse']),
+  name: z.enum(NAMES),
+  /** Issues, advisories or commits of etcd; absent for a check. */
+  bugs: z.array(z.string()).optional(),
+});
+
+export type LeftOut = Readonly<z.infer<typeof leftOutSchema>>;
+
+/** With the number of passed runs of a campaign for which it holds. */
+export type CountedLeftOut = LeftOut & {readonly runCount: number};
+
+/** As a record has them: each once, in a fixed order. */
+export function leftOutOf(names: Iterable<LeftOutName>): LeftOut[] {
+  const given = new Set(names);
+  return NAMES.filter((name) => given.has(name)).map((name) => {
+    const {kind, bugs} = ENTRIES[name];
+    return {kind, name, ...(bugs === undefined ? {} : {bugs: [...bugs]})};
+  });
+}
+
+const HEADS: readonly (readonly [Kind, string])[] = [
+  ['check', 'not checked'],
+  ['traffic', 'not sent, to avoid known bugs'],
+  ['excuse', 'passed as a known bug'],
+];
+
+/** One line, or none if nothing was omitted. */
+export function leftOutLines(parts: readonly (LeftOut & {readonly runCount?: number})[] = []): string[] {
+  const sections = HEADS.flatMap(([kind, head]) => {
+    const own = parts.filter((part) => part.kind === kind);
+    const notes = own.map(({name, bugs = [], runCount}) => {
+      const runs = runCount === undefined ? '' : `; ${runCount} ${runCount === 1 ? 'run' : 'runs'}`;
+      return ` (${ENTRIES[name].why ?? bugs.join(' ')}${runs})`;
+    });
+    // Neighbours share a note.
+    const texts = own.map(({name}, at) => ENTRIES[name].what + (notes[at] === notes[at + 1] ? '' : notes[at]));
+    return own.length === 0 ? [] : [`${head}: ${texts.join(', ')}`];
+  });
+  return sections.length === 0 ? [] : [sections.join(' | ')];
+}
