@@ -16,7 +16,7 @@ export function rejectedWithoutReason(
     const rejected = operations.filter((one) => documentedError(errorOf(one) ?? '') === documented);
     const [first] = rejected;
     if (first === undefined || (documented === SPACE_EXCEEDED && mayHaveAlarm)) return [];
-    // Any write can have raised the alarm, also one whose client has given up.
+    // Any write can have raised the alarm, also one whose request has timed out.
     const causes = documented === SPACE_EXCEEDED ? operations.filter(({request}) => !isReadOnly(request)) : rejected;
     if (documented.reason({members, requests: causes.map(({request}) => request)}) !== undefined) return [];
     const facts = {error: documented.message, count: rejected.length, atUs: first.returnUs, operations: [first.id]};
