@@ -1,14 +1,16 @@
 // Pages and stories of stored records have the events that those records have only as sentences.
+
 import {readFileSync} from 'node:fs';
+import {gunzipSync} from 'node:zlib';
 import {expect, test} from 'vitest';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import {eventsOf} from '../explain/events.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {plain} from '../reports/story.ts';
 import {runView} from '../reports/view-model.ts';
-import {unpackStored} from './testing/stored.ts';
 
-const opened = (name: string) => decodeRunRecord(readFileSync(unpackStored()(name), 'utf8'), name);
+const opened = (name: string) =>
+  decodeRunRecord(gunzipSync(readFileSync(new URL(`testing/stored/${name}.gz`, import.meta.url))).toString(), name);
 
 test('the page of a case has its steps', () => {
   const {steps} = runView(opened('format-2/case-run.json')).head;

@@ -22,7 +22,7 @@ export interface Seen {
 /** A value without the padding that the traffic adds. */
 export const shortValue = (value: string): string => describeBytes(value.replace(PADDING, '')).slice(0, 40);
 
-/** A text without the padding of the values in it. */
+/** A message without the padding of the values in it. */
 export const withoutPadding = (text: string): string => text.replaceAll(/\.{4,}…?/g, '');
 
 /** The name of a client in texts and lanes. */

@@ -3,7 +3,7 @@ import {describeStep, type OperatorStep, recordedStep} from './operator-step.ts'
 import type {Note, NoteAbout, TimelineEvent} from './timeline.ts';
 
 /** The notes that are about no member have one of these names. */
-export const OPERATOR = 'operator';
+const OPERATOR = 'operator';
 export const NEMESIS = 'nemesis';
 
 function textOf(about: NoteAbout): string {

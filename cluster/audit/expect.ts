@@ -1,4 +1,4 @@
-// cluster/audit/expect.ts: the expectations of audits. Each has an id, which findings contain: an id does not change with the words.
+// cluster/audit/expect.ts: the expectations of audits. Each has an id, which findings contain: an id does not change with its sentence.
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {Evidence, Subject} from '../../history/findings/rule.ts';
 import type {AUDIT_RULES, AuditAt} from '../../history/findings/rules/audit.ts';

@@ -3,20 +3,27 @@
 
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
 import type {
   LeaseGrantResponse,
   LeaseKeepAliveResponse,
-  LeaseLeasesResponse,
   LeaseTimeToLiveResponse,
 } from '../../server-core/etcdserverpb/lease-messages.ts';
-import {leaseGrantRequest} from '../../server-core/etcdserverpb/lease-messages.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {ERR_LEASE_EXISTS, ERR_LEASE_NOT_FOUND, ERR_LEASE_TTL_TOO_LARGE} from '../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Route} from './auditor.ts';
 import {expectBetween, expectEqual, forbidden, OK} from './expect.ts';
 import {askBusyLeader, askWithoutQuorum} from './lease-races.ts';
 import {auditLocks} from './locks.ts';
+import {
+  auditCrowd,
+  auditManyCheckpoints,
+  CHECKPOINT_S,
+  changeLeader,
+  grantMany,
+  lastIndex,
+  listedLeases,
+  secondsOf,
+} from './many-leases.ts';
 
 const KEYS = Array.from({length: 8}, (_, place) => `al${place}`);
 const CHOSEN_IDS = ['0000000000000a01', '0000000000000a02', '7ffffffffffffffe'];
@@ -28,14 +35,6 @@ const TTL_MAX = 9_000_000_000;
 const LOOK_US = 500_000;
 /** A request also gets two election timeouts. etcd: ServerConfig.ReqTimeout. */
 const REQUEST_TIMEOUT_US = 5 * SECOND_US;
-/** etcd: defaultLeaseCheckpointInterval. */
-const CHECKPOINT_S = 300;
-/** A new leader lets 750 leases expire in a second, if there are 1000 or more. etcd: lessor.Promote. */
-const CROWD_SIZE = 1_600;
-/** Checkpoints in one entry of the log. etcd: maxLeaseCheckpointBatchSize. */
-const CHECKPOINT_BATCH = 1_000;
-const LATER_S = 20;
-const CROWD_TTL = 15;
 /** More than twice the 16 revocations that a leader proposes at a time. etcd: maxPendingRevokes. */
 const GROUP_SIZE = 48;
 const ACTIONS = 70;
@@ -97,8 +96,8 @@ export class LeaseAudit implements Audit {
     if (running().length >= 3) yield* askBusyLeader(auditor);
     if (running().length >= 3) yield* this.renewWithoutQuorum();
     if (settings.hasCheckpoints && settings.waitUsMax > 2 * CHECKPOINT_S * SECOND_US)
-      yield* auditor.oneIn(3) ? this.manyCheckpoints() : this.checkpoints();
-    else if (running().length > 1 && auditor.oneIn(4)) yield* this.crowd();
+      yield* auditor.oneIn(3) ? auditManyCheckpoints(this.auditor) : this.checkpoints();
+    else if (running().length > 1 && auditor.oneIn(4)) yield* auditCrowd(this.auditor);
   }
 
   /** Shorter leases get this TTL. etcd: NewServer, minTTL. */
@@ -235,13 +234,13 @@ export class LeaseAudit implements Audit {
     const [first] = [...this.leases].sort(([, a], [, b]) => a.latestUs - b.latestUs);
     if (first === undefined || first[1].latestUs > auditor.nowUs + 4 * SECOND_US + delayUsMax) return;
     const [id, {earliestUs, latestUs}] = first;
-    const [countBefore, indexBefore] = [this.leases.size, yield* this.lastIndex()];
+    const [countBefore, indexBefore] = [this.leases.size, yield* lastIndex(this.auditor)];
     yield* auditor.sleep(earliestUs - delayUsMax - auditor.nowUs);
     yield* this.compare();
     yield* auditor.sleep(latestUs - auditor.nowUs);
     if (auditor.oneIn(2)) yield* this.renew(id, 0);
     yield* auditor.sleep(latestUs + LOOK_US + delayUsMax - auditor.nowUs);
-    const entryCount = (yield* this.lastIndex()) - indexBefore;
+    const entryCount = (yield* lastIndex(this.auditor)) - indexBefore;
     yield* this.compare();
     expectBetween(
       'entries-for-expiry',
@@ -252,17 +251,11 @@ export class LeaseAudit implements Audit {
     );
   }
 
-  /** Of the committed entries. */
-  private *lastIndex(): Fiber<number> {
-    yield* this.auditor.sync();
-    return (yield* this.auditor.ask<{raftIndex: number}>('Maintenance/Status', {})).raftIndex;
-  }
-
   /** Compares the leases and keys of a member with those that must exist, and learns which have expired. */
   private *compare(route: Route = {}): Fiber<void> {
     const {auditor} = this;
     const overUs = auditor.nowUs - LOOK_US - auditor.cluster.settings.delayUsMax;
-    const listed = yield* this.listed(route);
+    const listed = yield* listedLeases(this.auditor, route);
     const revived = [...this.ended].find((id) => listed.has(id));
     if (revived !== undefined) throw forbidden('ended-lease-unlisted', `lease ${revived} is listed after its end`);
     for (const [id, {earliestUs, latestUs}] of this.leases) {
@@ -277,12 +270,6 @@ export class LeaseAudit implements Audit {
     const isCertain = (key: string, id = this.keys.get(key)) => id === undefined || this.isAlive(id);
     const certain = (all: Iterable<string>) => [...all].filter((key) => isCertain(key)).sort();
     expectEqual('keys-of-leases', 'the keys of the leases', certain(keys), certain(this.keys.keys()));
-  }
-
-  private *listed(route: Route = {}): Fiber<Set<string>> {
-    yield* this.auditor.sync();
-    const {leases} = yield* this.auditor.ask<LeaseLeasesResponse>('Lease/LeaseLeases', {}, route);
-    return new Set(leases.map(({id}) => id));
   }
 
   /** An observer hears of each leader of an election. The next candidate wins when the lease of the leader ends. */
@@ -304,9 +291,9 @@ export class LeaseAudit implements Audit {
   /** Leases that expire at the same time are all revoked at the next look of the leader. */
   private *expireTogether(): Fiber<void> {
     const {auditor} = this;
-    const ids = yield* this.grantMany(GROUP_SIZE, this.ttlMin);
+    const ids = yield* grantMany(this.auditor, GROUP_SIZE, this.ttlMin);
     yield* auditor.sleep(this.ttlMin * SECOND_US + LOOK_US + 4 * auditor.cluster.settings.delayUsMax);
-    const listed = yield* this.listed();
+    const listed = yield* listedLeases(this.auditor);
     expectEqual(
       'expired-leases-unlisted',
       'the number of expired leases that are not revoked',
@@ -323,7 +310,7 @@ export class LeaseAudit implements Audit {
     for (const ttl of auditor.random.shuffle([100, 200, 300, 400, 500]))
       granted.push(yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl}, {member}));
     const ids: string[] = granted.sort((a, b) => a.ttl - b.ttl).map(({id}) => id);
-    const listed = [...(yield* this.listed({member}))].filter((id) => ids.includes(id));
+    const listed = [...(yield* listedLeases(this.auditor, {member}))].filter((id) => ids.includes(id));
     expectEqual('order-of-leases', 'the order of the leases', listed, ids);
     for (const lease of ids) yield* auditor.operate({kind: 'lease-revoke', lease});
   }
@@ -375,149 +362,28 @@ export class LeaseAudit implements Audit {
     yield* auditor.operate({kind: 'lease-revoke', lease: id}, [OK, NOT_FOUND]);
   }
 
-  /** Up to 100 clients request leases at the same time. Returns their ids. */
-  private *grantMany(count: number, ttl: number): Fiber<string[]> {
-    const {auditor} = this;
-    const client = auditor.unrecorded(auditor.random.pick(auditor.cluster.running()));
-    const ids: string[] = [];
-    let left = count;
-    const grantSome = function* (): Fiber<void> {
-      while (left-- > 0) {
-        const request = leaseGrantRequest.make({ttl});
-        const granted = yield* client.ask<LeaseGrantResponse>('/etcdserverpb.Lease/LeaseGrant', request);
-        if (granted.kind === 'ok') ids.push(granted.response.id);
-      }
-    };
-    for (const {ended} of Array.from({length: 100}, () => auditor.env.spawn('grants', grantSome())))
-      yield* until(ended);
-    expectEqual('granted-lease-count', 'the number of granted leases', new Set(ids).size, count);
-    return ids;
-  }
-
-  /** Returns the seconds that it took, with the election timeout that the new leader adds to all leases. */
-  private *changeLeader({mayRestart = false} = {}): Fiber<number> {
-    const {auditor} = this;
-    const {running, settings} = auditor.cluster;
-    const sinceUs = auditor.nowUs;
-    if (running().length === 1 || (mayRestart && auditor.oneIn(2))) yield* auditor.restartAll();
-    else yield* auditor.perform({kind: 'move-leader', to: 'follower'});
-    return Math.ceil((auditor.nowUs - sinceUs + settings.electionUs + settings.delayUsMax) / SECOND_US);
-  }
-
-  private *secondsOf(id: string): Fiber<number> {
-    return (yield* this.auditor.ask<LeaseTimeToLiveResponse>('Lease/LeaseTimeToLive', {id})).ttl;
-  }
-
   /** A new leader continues with the time that a lease had at its last checkpoint, unless it was renewed since. */
   private *checkpoints(): Fiber<void> {
     const {auditor} = this;
     const grant = () => auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: auditor.random.between(700, 999)});
     const [left, renewed] = [yield* grant(), yield* grant()];
-    const indexBefore = yield* this.lastIndex();
+    const indexBefore = yield* lastIndex(this.auditor);
     yield* this.renew(renewed.id, renewed.ttl);
     expectEqual(
       'entries-for-renewal',
       'new entries in the log for a renewal before a checkpoint',
-      (yield* this.lastIndex()) - indexBefore,
+      (yield* lastIndex(this.auditor)) - indexBefore,
       0,
     );
-    if (auditor.oneIn(2)) yield* this.changeLeader();
+    if (auditor.oneIn(2)) yield* changeLeader(this.auditor);
     const passedS = auditor.random.between(1, 2) * CHECKPOINT_S;
     yield* auditor.sleep((passedS + 20) * SECOND_US);
     yield* this.renew(renewed.id, renewed.ttl);
-    const margin = 2 + (yield* this.changeLeader({mayRestart: true}));
+    const margin = 2 + (yield* changeLeader(this.auditor, {mayRestart: true}));
     for (const [id, kept] of [[left.id, left.ttl - passedS] as const, [renewed.id, renewed.ttl] as const]) {
       const what = `the remaining seconds of lease ${id} after a checkpoint and an election`;
-      expectBetween('ttl-after-checkpoint', what, yield* this.secondsOf(id), kept - margin, kept + margin);
+      expectBetween('ttl-after-checkpoint', what, yield* secondsOf(this.auditor, id), kept - margin, kept + margin);
       yield* auditor.operate({kind: 'lease-revoke', lease: id});
-    }
-  }
-
-  /** The checkpoints that are due together share entries of the log, and a new leader has all of them. etcd: checkpointScheduledLeases. */
-  private *manyCheckpoints(): Fiber<void> {
-    const {auditor} = this;
-    const ttl = CHECKPOINT_S + 100;
-    const ids = yield* this.grantMany(CHECKPOINT_BATCH + 100, ttl);
-    // The new leader schedules all checkpoints for the same time.
-    yield* this.changeLeader();
-    const indexBefore = yield* this.lastIndex();
-    yield* auditor.sleep((CHECKPOINT_S + 20) * SECOND_US);
-    expectBetween(
-      'entries-for-checkpoints',
-      'new entries in the log for many checkpoints',
-      (yield* this.lastIndex()) - indexBefore,
-      2,
-      8,
-    );
-    const margin = 5 + (yield* this.changeLeader());
-    for (const id of auditor.random.shuffle(ids).slice(0, 60)) {
-      expectBetween(
-        'ttl-after-many-checkpoints',
-        'the remaining seconds of one of many leases after a checkpoint',
-        yield* this.secondsOf(id),
-        100 - margin,
-        100 + margin,
-      );
-    }
-    yield* auditor.sleep((100 + margin) * SECOND_US);
-    yield* this.awaitRevocations(ids);
-  }
-
-  /** Leases that would expire together after an election are spread over time, and all are revoked. */
-  private *crowd(): Fiber<void> {
-    const {auditor} = this;
-    const {settings} = auditor.cluster;
-    const ttl = CROWD_TTL + Math.ceil((4 * settings.electionUs + 4 * settings.delayUsMax) / SECOND_US);
-    const ids = yield* this.grantMany(CROWD_SIZE, ttl);
-    const later = yield* this.grantMany(3, ttl + LATER_S);
-    const margin = yield* this.changeLeader();
-    yield* this.expectTogether(later);
-    const seconds: number[] = [];
-    for (const id of auditor.random.shuffle(ids).slice(0, 40)) seconds.push(yield* this.secondsOf(id));
-    const [first, last] = [Math.min(...seconds), Math.max(...seconds)];
-    expectBetween(
-      'first-of-many-ttl',
-      'the remaining seconds of the first of many leases',
-      first,
-      ttl - margin,
-      ttl + margin,
-    );
-    expectBetween(
-      'many-leases-spread',
-      'the seconds between the first and the last of many leases',
-      last - first,
-      1,
-      3 + margin,
-    );
-    yield* auditor.sleep(last * SECOND_US);
-    yield* this.awaitRevocations(ids);
-  }
-
-  /** A few leases that end long after a crowd are not spread. Revokes them. */
-  private *expectTogether(ids: readonly string[]): Fiber<void> {
-    const sinceUs = this.auditor.nowUs;
-    const seconds: number[] = [];
-    for (const id of ids) seconds.push(yield* this.secondsOf(id));
-    const spreadMax = Math.ceil((this.auditor.nowUs - sinceUs) / SECOND_US + 0.5);
-    expectBetween(
-      'equal-leases-spread',
-      'the seconds between the ends of three equal leases',
-      Math.max(...seconds) - Math.min(...seconds),
-      0,
-      spreadMax,
-    );
-    for (const lease of ids) yield* this.auditor.operate({kind: 'lease-revoke', lease});
-  }
-
-  /** Each revocation can need a commit of the database, so the disks decide how long all of them take. */
-  private *awaitRevocations(ids: readonly string[]): Fiber<void> {
-    const {auditor} = this;
-    const {settings} = auditor.cluster;
-    for (let left = ids.length; left > 0; ) {
-      yield* auditor.sleep(2 * SECOND_US + settings.delayUsMax);
-      const [before, listed] = [left, yield* this.listed()];
-      left = ids.filter((id) => listed.has(id)).length;
-      if (left === before) throw forbidden('many-leases-revoked', `${left} leases have expired, but are not revoked`);
     }
   }
 }

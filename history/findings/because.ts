@@ -1,7 +1,7 @@
 // history/findings/because.ts: a finding whose reason is another one, which is no violation by itself.
 import type {Finding} from './finding.ts';
 
-/** The finding with the rule of its reason, and with the words of both. */
+/** The finding with the rule of its reason, and with both messages. */
 export const because = (finding: Finding, reason: Pick<Finding, 'rule' | 'message'>): Finding => ({
   ...finding,
   because: reason.rule,

@@ -18,7 +18,7 @@ export interface Subject {
   readonly release?: string | undefined;
   /** The id of the expectation of an audit. */
   readonly expectation?: string | undefined;
-  /** What etcd itself said: the error of a request, or the last words of a member. */
+  /** What etcd itself said: the error of a request, or the last message of a member. */
   readonly error?: string | undefined;
 }
 

@@ -52,7 +52,7 @@ test('failpoints, partitions and exits', () => {
   ]);
 });
 
-test('the steps of a case come from its journal, once; entries that are none are left out', () => {
+test('the steps of a case come from its journal, once; entries that are none are skipped', () => {
   const plan = {journal: [null, {atUs: 1}, {atUs: 5, input: {do: 'signal', member: 'm2', signal: 'SIGSTOP'}}]};
   const timeline = typedTimeline({plan, timeline: []});
   expect(timeline).toEqual([stepNote(5, 'm2', {kind: 'pause', member: 'm2'})]);

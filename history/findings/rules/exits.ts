@@ -11,7 +11,7 @@ interface OnHost {
 }
 
 export const EXIT_RULES = {
-  /** `said`: the last words, with what the simulation puts before them. */
+  /** `said`: the last message, with what the simulation puts before them. */
   'member-exited': rule(
     'panic',
     ({member, error, said = error}: Exit & {readonly release: string | undefined; readonly said?: string}) =>
