@@ -1,6 +1,6 @@
 // cli/compare-run.ts: `etcdsim run SCENARIO --etcd RELEASE=PATH --compare`: the same steps on real and on simulated members, in one table.
 
-import type {SeenStep} from '../cluster/operator/operator-options.ts';
+import type {SeenStep} from '../cluster/operator/look.ts';
 import type {WorldComparison} from '../fidelity/compare-worlds.ts';
 import {compareWorlds} from '../fidelity/compare-worlds.ts';
 import type {RunRecord} from '../history/run-record.ts';

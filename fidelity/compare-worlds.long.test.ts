@@ -5,7 +5,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test, vi} from 'vitest';
 import {findRealBinaries} from '../base/testing/outside.ts';
-import type {SeenStep} from '../cluster/operator/operator-options.ts';
+import type {SeenStep} from '../cluster/operator/look.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {compareWorlds, differencesOf} from './compare-worlds.ts';
 

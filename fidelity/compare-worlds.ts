@@ -2,8 +2,8 @@
 // step. Faults are left to each world's own run: their moments would never be the same.
 import {InputError} from '../base/input-error.ts';
 import {runPlanOnBinaries} from '../campaign/run-on-binaries.ts';
+import type {SeenStep} from '../cluster/operator/look.ts';
 import {LOOK_FIELDS} from '../cluster/operator/look.ts';
-import type {SeenStep} from '../cluster/operator/operator-options.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import type {RunOutcome} from '../scenarios/run-plan.ts';

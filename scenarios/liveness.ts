@@ -12,6 +12,7 @@ import {LEASE_COUNT} from '../cluster/traffic/workloads/lease-crowd.ts';
 import {type Excuse, excused} from '../history/findings/excuse.ts';
 import {type Finding, finding} from '../history/findings/finding.ts';
 import type {FrequentError, RequestKind} from '../history/findings/rules/end-of-run.ts';
+import {isWait} from '../history/findings/rules/operator.ts';
 import type {Operation} from '../history/operation.ts';
 import {isReadOnly} from '../history/operation.ts';
 import {hasFlagNamed} from '../server-core/release/flags.ts';
@@ -221,12 +222,11 @@ export class Liveness {
    */
   explainStep(finding: Finding): Finding {
     if (finding.kind !== 'violation') return finding;
-    const {message} = finding;
-    const hasWaited = WAITED.test(message);
+    const hasWaited = isWait(finding.rule);
     // The results of an audit depend on time.
     const excuse =
       (finding.check === 'audit' ? busyComputer(this.options.port) : undefined) ??
-      this.spaceReason(message) ??
+      this.spaceReason(finding) ??
       (hasWaited
         ? (this.stoppedByPlan() ??
           slowSetting(slowSettings(this.options.plan).elections) ??
@@ -235,8 +235,8 @@ export class Liveness {
     return excused(finding, excuse);
   }
 
-  private spaceReason(message: string): Excuse | undefined {
-    if (!message.includes('answers /health with') && !message.includes(SPACE_EXCEEDED.message)) return undefined;
+  private spaceReason({rule, error}: Finding): Excuse | undefined {
+    if (rule !== 'unhealthy-too-long' && error?.includes(SPACE_EXCEEDED.message) !== true) return undefined;
     // The message of a real member is all that can be seen of its alarm.
     const {members, port} = this.options;
     const hasAlarm =
@@ -252,9 +252,6 @@ export class Liveness {
     return port.isCaughtUp(wanted.map(({name}) => name));
   }
 }
-
-/** How the operator words a wait that took too long. */
-const WAITED = /: after \d+(\.\d+)? s: /;
 
 const slowSetting = (description: string | undefined): Excuse | undefined =>
   description === undefined ? undefined : {name: 'slow-setting', description};

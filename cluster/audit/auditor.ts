@@ -9,6 +9,8 @@ import type {Fiber} from '../../env/fiber.ts';
 import {Deadline, select, sleepUs, until} from '../../env/fiber.ts';
 import {describeRequest} from '../../history/findings/describe-operation.ts';
 import {show} from '../../history/findings/rules/audit.ts';
+import type {StepFailure} from '../../history/findings/step-failure.ts';
+import {describeStepFailure, subjectOf} from '../../history/findings/step-failure.ts';
 import type {KvRequest, KvResponse} from '../../history/operation.ts';
 import {isServed} from '../../server-core/api/methods.ts';
 import type {Call, CallResult} from '../../server-core/client/client.ts';
@@ -59,7 +61,7 @@ export interface AuditedCluster {
   /** Names of the voters that run. */
   readonly running: () => readonly string[];
   /** Executes a step of the operator; returns what went wrong. */
-  readonly perform: (step: Step) => Fiber<string | undefined>;
+  readonly perform: (step: Step) => Fiber<StepFailure | undefined>;
 }
 
 /** An audit of one part of the API. Each function throws WrongResult. */
@@ -228,7 +230,8 @@ export class Auditor {
     const {running, settings} = this.cluster;
     for (const member of running()) {
       const failure = yield* untilMet(this.env, () => this.missingRead(member), ELECTIONS_MAX * settings.electionUs);
-      if (failure !== undefined) throw wrongResult('member-reads', 'audit-step-failed', {what: failure, member});
+      if (failure === undefined) continue;
+      throw wrongResult('member-reads', 'audit-members-late', {what: failure.cause, limitUs: failure.limitUs, member});
     }
   }
 
@@ -259,7 +262,8 @@ export class Auditor {
     this.term = 0;
     for (const step of steps) {
       const failure = yield* this.cluster.perform(step);
-      if (failure !== undefined) throw wrongResult(step.kind, 'audit-step-failed', {what: failure});
+      if (failure === undefined) continue;
+      throw wrongResult(step.kind, 'audit-step-failed', {what: describeStepFailure(failure), ...subjectOf(failure)});
     }
   }
 

@@ -88,5 +88,5 @@ export function* ownListOf(
     if (answer.message !== NOT_CAPABLE) return undefined;
   }
   const listed = yield* listV2Members(env, [name]);
-  return typeof listed === 'string' ? undefined : listed;
+  return 'kind' in listed ? undefined : listed;
 }

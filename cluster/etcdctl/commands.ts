@@ -1,9 +1,11 @@
 // cluster/etcdctl/commands.ts: the tools of an operator: etcdctl and curl. Each command is a separate client, like
 // etcdctl, so that a broken connection does not affect the next command. Everything goes over the simulated network.
+
 import {concatBytes} from '../../base/byte-string.ts';
 import type {Env} from '../../env/env.ts';
 import type {Deadline, Fiber} from '../../env/fiber.ts';
 import {after, condition, Signal, select} from '../../env/fiber.ts';
+import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {CallContext} from '../../server-core/client/call-context.ts';
 import type {CallError, Success} from '../../server-core/client/client.ts';
 import {Client} from '../../server-core/client/client.ts';
@@ -17,7 +19,7 @@ import {snapshotRequest} from '../../server-core/etcdserverpb/maintenance-messag
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 
 /** --command-timeout of etcdctl. */
-const COMMAND_TIMEOUT_US = 5_000_000;
+export const COMMAND_TIMEOUT_US = 5_000_000;
 /** Longer than the server takes for a request, so that its own response arrives. */
 const CHANGE_TIMEOUT_US = 12_000_000;
 /** A health check by curl. */
@@ -65,12 +67,19 @@ export function* command<T extends object>(
   return result;
 }
 
-/** The member list as returned by these members; an error message if none responds. */
+/** etcd's error as the failure of a step. */
+export const rejection = ({code, message}: {readonly code: string; readonly message: string}): StepFailure => ({
+  kind: 'step-rejected',
+  code,
+  error: message,
+});
+
+/** The member list as returned by these members. */
 export function* listMembers(
   env: Env,
   members: readonly string[],
   user?: User,
-): Fiber<readonly MemberMessage[] | string> {
+): Fiber<readonly MemberMessage[] | StepFailure> {
   const request = memberListRequest.make({linearizable: true});
   const listed = yield* command<MembersResponse>(
     env,
@@ -80,7 +89,7 @@ export function* listMembers(
     COMMAND_TIMEOUT_US,
     user,
   );
-  return listed.kind === 'ok' ? listed.response.members : `${listed.code}: ${listed.message}`;
+  return listed.kind === 'ok' ? listed.response.members : rejection(listed);
 }
 
 /** A new connection to a member, when it is ready or has failed, or at the deadline. */
@@ -108,11 +117,8 @@ export function* curl(env: Env, member: string, path: string): Fiber<HttpAnswer 
   return {status: answered.value.status, body: answered.value.body};
 }
 
-/**
- * etcdctl snapshot save: the whole database of one member as received over the stream. Returns an error message on
- * failure.
- */
-export function* saveSnapshot(env: Env, member: string, user?: User): Fiber<Uint8Array | string> {
+/** etcdctl snapshot save: the whole database of one member as received over the stream. */
+export function* saveSnapshot(env: Env, member: string, user?: User): Fiber<Uint8Array | StepFailure> {
   const client = yield* etcdctl(env, [member], CHANGE_TIMEOUT_US, user);
   const context = client.contextOf({});
   const saved = yield* readSnapshot(env, client, context);
@@ -120,19 +126,19 @@ export function* saveSnapshot(env: Env, member: string, user?: User): Fiber<Uint
   return saved;
 }
 
-/** The whole database of a member that the client chooses. Returns an error message on failure. */
-export function* readSnapshot(env: Env, client: Client, context: CallContext): Fiber<Uint8Array | string> {
+/** The whole database of a member that the client chooses. */
+export function* readSnapshot(env: Env, client: Client, context: CallContext): Fiber<Uint8Array | StepFailure> {
   const stream = yield* client.openStream('/etcdserverpb.Maintenance/Snapshot', false, context);
-  if (!(stream instanceof ClientStream)) return `${stream.code}: ${stream.message}`;
+  if (!(stream instanceof ClientStream)) return rejection(stream);
   stream.send(snapshotRequest.make());
   stream.halfClose();
   const chunks: Uint8Array[] = [];
   for (;;) {
     const next = yield* select(env, {event: stream.receive, ended: context});
-    if (next.kind === 'ended') return context.failure.message;
+    if (next.kind === 'ended') return {kind: 'tool-failed', error: context.failure.message};
     const event = next.value;
-    if (event.kind === 'broken') return 'the connection broke';
+    if (event.kind === 'broken') return {kind: 'connection-broke'};
     if (event.kind === 'message') chunks.push((event.message as SnapshotResponse).blob);
-    else return event.failure === undefined ? concatBytes(chunks) : `${event.failure.code}: ${event.failure.message}`;
+    else return event.failure === undefined ? concatBytes(chunks) : rejection(event.failure);
   }
 }

@@ -1,9 +1,11 @@
 // cluster/etcdctl/v2-commands.ts: the operator's requests to clusters with members of 2.x: `etcdctl member` and `curl` on the v2 API, which is
 // the only one until all members are 3.0.
+
 import {NO_MEMBER, toMemberId} from '../../base/ids.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {after, select} from '../../env/fiber.ts';
+import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {HttpExchange} from '../wire/http-exchange.ts';
 import type {HttpAnswer} from './commands.ts';
@@ -67,8 +69,8 @@ interface ListedV2Member {
   readonly clientURLs: readonly string[];
 }
 
-/** The member list as returned by the first of these members that responds; an error message if none does. */
-export function* listV2Members(env: Env, members: readonly string[]): Fiber<readonly MemberMessage[] | string> {
+/** The member list as returned by the first of these members that responds. */
+export function* listV2Members(env: Env, members: readonly string[]): Fiber<readonly MemberMessage[] | StepFailure> {
   for (const name of members) {
     const answer = yield* askV2(env, name, {method: 'GET', target: '/v2/members'});
     if (answer?.status === 404) return yield* listMembersOf0(env, name);
@@ -82,16 +84,16 @@ export function* listV2Members(env: Env, members: readonly string[]): Fiber<read
       isLearner: false,
     }));
   }
-  return 'no member answers GET /v2/members';
+  return {kind: 'path-unanswered', path: 'GET /v2/members'};
 }
 
 /** 0.4 has its members among the keys, and they have no ids. */
-function* listMembersOf0(env: Env, member: string): Fiber<readonly MemberMessage[] | string> {
+function* listMembersOf0(env: Env, member: string): Fiber<readonly MemberMessage[] | StepFailure> {
   const answer = yield* askV2(env, member, {method: 'GET', target: '/v2/keys/_etcd/machines'});
   const {node} = (jsonOf(answer) ?? {}) as {
     readonly node?: {readonly nodes?: readonly {readonly key: string; readonly value: string}[]};
   };
-  if (node?.nodes === undefined) return `${member} does not answer GET /v2/keys/_etcd/machines`;
+  if (node?.nodes === undefined) return {kind: 'path-unanswered', member, path: 'GET /v2/keys/_etcd/machines'};
   return node.nodes.map(({key, value}) => {
     const urls = new URLSearchParams(value);
     return {

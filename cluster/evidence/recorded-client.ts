@@ -1,10 +1,12 @@
 // cluster/evidence/recorded-client.ts: a client whose calls that concern the key-value store become operations of the history: those of a case,
 // and those of the locks and elections that it uses. Leases and their renewals are recorded too.
+
 import type {LeaseId} from '../../base/ids.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
 import {type CallOutcome, TOKEN_OWNER} from '../../history/call-log.ts';
+import {describeStepFailure} from '../../history/findings/step-failure.ts';
 import type {Outcome} from '../../history/operation.ts';
 import type {CallContext} from '../../server-core/client/call-context.ts';
 import type {Call, CallResult, ClientOptions} from '../../server-core/client/client.ts';
@@ -139,7 +141,7 @@ export class RecordedClient extends Client {
   *saveSnapshot(): Fiber<void> {
     const logged = this.log('Maintenance/Snapshot', {});
     const saved = yield* readSnapshot(this.env, this, this.contextOf({}));
-    if (typeof saved === 'string') return logged({kind: 'error', error: saved, effect: 'none'});
+    if ('kind' in saved) return logged({kind: 'error', error: describeStepFailure(saved), effect: 'none'});
     logged({kind: 'ok', response: seenInSnapshot(saved)});
   }
 

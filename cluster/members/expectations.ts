@@ -1,10 +1,12 @@
 // cluster/members/expectations.ts: the checks of an operator between two steps, as in the upgrade guides: first the
 // health of each endpoint, then versions and the cluster version, then whether all members return the same member list.
-// All requests use the network, not internal state. Each check returns the first problem as a message; undefined if
+// All requests use the network, not internal state. Each check returns the first failure; undefined if
 // there is none.
+
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
+import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 import {curl} from '../etcdctl/commands.ts';
@@ -20,8 +22,8 @@ export interface Versions {
   readonly storage: string | undefined;
 }
 
-/** The member list as returned by these members; an error message if none responds. */
-export type MemberLister = (env: Env, members: readonly string[]) => Fiber<readonly MemberMessage[] | string>;
+/** The member list as returned by these members. */
+export type MemberLister = (env: Env, members: readonly string[]) => Fiber<readonly MemberMessage[] | StepFailure>;
 
 /** Members that should run. */
 type Running = readonly Pick<Member, 'name'>[];
@@ -37,18 +39,18 @@ export const nextLookUs = (waitedUs: number, everyUs: number): number =>
   Math.max(everyUs, Math.min(Math.floor(waitedUs / WAITED_PARTS), LOOK_EVERY_US));
 
 /** Looks again until nothing is missing; returns what is still missing at the time limit. */
-export function* untilMet(
+export function* untilMet<Missing>(
   env: Env,
-  look: () => Fiber<string | undefined>,
+  look: () => Fiber<Missing | undefined>,
   limitUs: number,
   everyUs = LOOK_EVERY_US,
-): Fiber<string | undefined> {
+): Fiber<{readonly kind: 'late'; readonly limitUs: number; readonly cause: Missing} | undefined> {
   const startUs = env.clock.monotonicUs();
   for (;;) {
     const missing = yield* look();
     if (missing === undefined) return undefined;
     const waitedUs = env.clock.monotonicUs() - startUs;
-    if (waitedUs >= limitUs) return `after ${limitUs / 1_000_000} s: ${missing}`;
+    if (waitedUs >= limitUs) return {kind: 'late', limitUs, cause: missing};
     yield* sleepUs(env.clock, nextLookUs(waitedUs, everyUs));
   }
 }
@@ -75,51 +77,55 @@ export function* versionsOf(env: Env, member: string): Fiber<Versions | undefine
 }
 
 /** etcdctl endpoint health, for voters: a learner does not serve linearizable reads. */
-export function* missingHealth(env: Env, voters: Running): Fiber<string | undefined> {
+export function* missingHealth(env: Env, voters: Running): Fiber<StepFailure | undefined> {
   for (const {name} of voters) {
     const health = yield* curl(env, name, '/health');
-    if (health === undefined) return `${name} does not answer /health`;
+    if (health === undefined) return {kind: 'path-unanswered', member: name, path: '/health'};
     if (health.status === 404) {
       // 0.4 has no such path. A member that is well has a leader.
-      if ((yield* curl(env, name, '/v2/leader'))?.status !== 200) return `${name} has no leader`;
+      if ((yield* curl(env, name, '/v2/leader'))?.status !== 200) return {kind: 'member-without-leader', member: name};
       continue;
     }
     if (health.status !== 200 || !/"health": ?"true"/.test(health.body)) {
-      return `${name} answers /health with ${health.status} ${health.body.trim()}`;
+      return {kind: 'member-unhealthy', member: name, status: health.status, error: health.body.trim()};
     }
   }
   return undefined;
 }
 
 /** Does every member have the expected binary? */
-export function* missingReleases(env: Env, running: readonly Member[]): Fiber<string | undefined> {
+export function* missingReleases(
+  env: Env,
+  running: readonly Pick<Member, 'name' | 'version'>[],
+): Fiber<StepFailure | undefined> {
   for (const {name, version} of running) {
     const versions = yield* versionsOf(env, name);
-    if (versions === undefined) return `${name} does not answer /version`;
-    if (versions.server !== version) return `${name} reports release ${versions.server}, but ${version} was started`;
+    if (versions === undefined) return {kind: 'path-unanswered', member: name, path: '/version'};
+    if (versions.server !== version)
+      return {kind: 'other-release', member: name, seen: versions.server, wanted: version};
   }
   return undefined;
 }
 
 /** Is the cluster version the same on all members, and correct for their releases? */
-export function* missingClusterVersion(env: Env, running: Running, wanted: string): Fiber<string | undefined> {
+export function* missingClusterVersion(env: Env, running: Running, wanted: string): Fiber<StepFailure | undefined> {
   for (const {name} of running) {
     const versions = yield* versionsOf(env, name);
     if (versions?.cluster !== wanted) {
-      return `${name} reports cluster version ${versions?.cluster ?? 'unknown'}, expected ${wanted}`;
+      return {kind: 'other-cluster-version', member: name, seen: versions?.cluster, wanted};
     }
   }
   return undefined;
 }
 
 /** Has every member converted its store to this version, so that the older binary can be started on it? */
-export function* missingStorageVersion(env: Env, running: Running, wanted: string): Fiber<string | undefined> {
+export function* missingStorageVersion(env: Env, running: Running, wanted: string): Fiber<StepFailure | undefined> {
   for (const {name} of running) {
     const versions = yield* versionsOf(env, name);
-    if (versions === undefined) return `${name} does not answer /version`;
+    if (versions === undefined) return {kind: 'path-unanswered', member: name, path: '/version'};
     // An older binary reports none: it was already replaced.
     if (versions.storage !== undefined && versions.storage !== wanted) {
-      return `${name} reports storage version ${versions.storage}, expected ${wanted}`;
+      return {kind: 'other-storage-version', member: name, seen: versions.storage, wanted};
     }
   }
   return undefined;
@@ -131,22 +137,19 @@ export function* missingMembers(
   voters: Running,
   expected: readonly string[] | number,
   list: MemberLister,
-): Fiber<string | undefined> {
+): Fiber<StepFailure | undefined> {
   let first: {readonly name: string; readonly text: string} | undefined;
   for (const {name} of voters) {
     const listed = yield* list(env, [name]);
-    if (typeof listed === 'string') return `${name} does not list the members: ${listed}`;
+    if ('kind' in listed) return {kind: 'no-member-list', member: name, cause: listed};
     const seen = listed.map(describeMember).sort();
     const isExpected = typeof expected === 'number' ? seen.length === expected : seen.join() === expected.join();
-    if (!isExpected) {
-      const wanted = typeof expected === 'number' ? `${expected} members` : expected.join(', ');
-      return `${name} lists ${seen.join(', ')}, expected ${wanted}`;
-    }
+    if (!isExpected) return {kind: 'other-members', member: name, seen, wanted: expected};
     const text = listed
       .map((one) => `${one.id} ${describeMember(one)}`)
       .sort()
       .join();
-    if (first !== undefined && first.text !== text) return `${name} and ${first.name} list different members`;
+    if (first !== undefined && first.text !== text) return {kind: 'lists-differ', member: name, other: first.name};
     first ??= {name, text};
   }
   return undefined;

@@ -7,6 +7,7 @@ import {formatId} from '../../base/ids.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
+import type {StepFailure} from '../../history/findings/step-failure.ts';
 import {isServed} from '../../server-core/api/methods.ts';
 import type {CallError, Success} from '../../server-core/client/client.ts';
 import type {User} from '../../server-core/client/credentials.ts';
@@ -44,11 +45,10 @@ import {
   ERR_UNHEALTHY,
 } from '../../server-core/rpctypes/errors.ts';
 import {DEADLINE_EXCEEDED} from '../../server-core/rpctypes/grpc-errors.ts';
-import {command, listMembers} from '../etcdctl/commands.ts';
+import {command, listMembers, rejection} from '../etcdctl/commands.ts';
 import type {V2Outcome} from '../etcdctl/v2-commands.ts';
 import {changeV2Members, leadsV2, listV2Members} from '../etcdctl/v2-commands.ts';
 import {versionsOf} from '../members/expectations.ts';
-import type {Member, Members} from '../members/members.ts';
 import type {StepOf} from '../steps/steps.ts';
 
 /** Pause of the operator before it repeats a call. */
@@ -60,12 +60,9 @@ const STATUS_TIMEOUT_US = 2_000_000;
 
 const MOVE_LEADER: Method = '/etcdserverpb.Maintenance/MoveLeader';
 
-const NOT_LISTED = 'a member that was added is not listed';
+const NOT_LISTED: StepFailure = {kind: 'added-member-unlisted'};
 
-/** Between what a mistake got and what it should get. */
-const EXPECTED = '; expected ';
-
-type StepFailure = string | undefined;
+type Outcome = StepFailure | undefined;
 
 export interface ClusterChangesOptions {
   /** Names of the members that etcdctl gets as endpoints. */
@@ -91,6 +88,8 @@ export interface MemberChange {
   /** The expected error. */
   readonly refused?: string | undefined;
 }
+
+export type DowngradeRequest = Pick<StepOf<'downgrade'>, 'action' | 'to' | 'refused'>;
 
 /** The error for an action that has taken effect before: the response to an earlier attempt was lost. */
 const DOWNGRADE_ERRORS_WHEN_DONE: Readonly<Record<StepOf<'downgrade'>['action'], string | undefined>> = {
@@ -144,7 +143,7 @@ export class ClusterChanges {
   /** The target of the enabled downgrade job, `3.5`; undefined: none, or it has ended. */
   job: string | undefined;
   /** A list that lacked a change which had succeeded before; undefined: there was none. */
-  outdatedList: string | undefined;
+  outdatedList: StepFailure | undefined;
   private readonly options: ClusterChangesOptions;
   /** By peer URL: is the member in the cluster, according to the changes that have succeeded? */
   private readonly changed = new Map<string, boolean>();
@@ -154,7 +153,7 @@ export class ClusterChanges {
   }
 
   /** Adds, promotes, updates or removes a member. `begins` is called before each request. */
-  *member(env: Env, change: MemberChange, begins: () => void = () => undefined): Fiber<StepFailure> {
+  *member(env: Env, change: MemberChange, begins: () => void = () => undefined): Fiber<Outcome> {
     const {kind, peerUrl, through, refused} = change;
     const {method, request, isDone} = MEMBER_CHANGES[kind];
     const {user, speaksV2} = this.options;
@@ -164,7 +163,7 @@ export class ClusterChanges {
       env,
       function* (endpoints) {
         const members = yield* list(env, endpoints);
-        if (typeof members === 'string') return members;
+        if ('kind' in members) return members;
         const listed = members.find(({peerUrls}) => peerUrls[0] === peerUrl);
         // A mistake is made again until it gets its error: a member that is added twice was listed all along.
         if (refused === undefined && hasTried && isDone(listed)) {
@@ -198,7 +197,7 @@ export class ClusterChanges {
     this.changed.set(peerUrl, kind !== 'remove' && kind !== 'update');
     if (newPeerUrl !== undefined) this.changed.set(newPeerUrl, true);
     if (!this.comparesLists) return;
-    for (const name of this.options.endpoints()) if (typeof (yield* this.list(env, [name])) === 'string') return;
+    for (const name of this.options.endpoints()) if ('kind' in (yield* this.list(env, [name]))) return;
   }
 
   /** Does every member answer with the list of that time, and not with what it has applied? */
@@ -214,34 +213,39 @@ export class ClusterChanges {
   }
 
   /** The only member gets its address: --force-new-cluster lists a member of a backup as http://localhost:2380. */
-  *giveAddress(env: Env, peerUrl: string): Fiber<StepFailure> {
+  *giveAddress(env: Env, peerUrl: string): Fiber<Outcome> {
     const {list} = this;
     let listed = '';
     const failure = yield* this.again(env, function* (endpoints) {
       const members = yield* list(env, endpoints);
-      if (typeof members === 'string') return members;
+      if ('kind' in members) return members;
       listed = members[0]?.peerUrls[0] ?? '';
-      return members.length === 1 ? undefined : `${members.length} members are listed instead of one`;
+      return members.length === 1 ? undefined : {kind: 'not-the-only-member', count: members.length};
     });
     if (failure !== undefined || listed === peerUrl) return failure;
     return yield* this.member(env, {kind: 'update', peerUrl: listed, newPeerUrl: peerUrl});
   }
 
-  /** `refused`: the expected error. */
-  *moveLeader(env: Env, to: Member, members: Members, refused: string | undefined): Fiber<StepFailure> {
+  /** `releaseOf`: of a member, by name. `refused`: the expected error. */
+  *moveLeader(
+    env: Env,
+    to: {readonly name: string; readonly peerUrl: string},
+    releaseOf: (name: string) => string,
+    refused?: string,
+  ): Fiber<Outcome> {
     const operator = this;
     const {user} = this.options;
     const {list} = this;
-    const move = function* (endpoints: readonly string[]): Fiber<StepFailure> {
+    const move = function* (endpoints: readonly string[]): Fiber<Outcome> {
       const leader = yield* operator.leaderName(env);
       if (leader === to.name) return undefined;
-      if (leader === undefined) return 'there is no leader';
+      if (leader === undefined) return {kind: 'no-leader-to-move'};
       // Before 3.3 leadership cannot be moved by a command: the step is skipped, and a stop transfers it.
-      if (!isServed(members.named(leader).release, MOVE_LEADER)) return undefined;
+      if (!isServed(releaseOf(leader), MOVE_LEADER)) return undefined;
       const listed = yield* list(env, endpoints);
       // A member that has not started yet is listed without a name.
       const isTarget = ({name, peerUrls}: MemberMessage) => name === to.name || peerUrls[0] === to.peerUrl;
-      const target = typeof listed === 'string' ? undefined : listed.find(isTarget);
+      const target = 'kind' in listed ? undefined : listed.find(isTarget);
       if (target === undefined) return NOT_LISTED;
       const request = moveLeaderRequest.make({targetId: target.id});
       return refusalOr(yield* command(env, [leader], MOVE_LEADER, request, undefined, user()), refused);
@@ -249,7 +253,7 @@ export class ClusterChanges {
     return yield* this.again(env, move, refused !== undefined);
   }
 
-  *defragment(env: Env, {name}: Member): Fiber<StepFailure> {
+  *defragment(env: Env, name: string): Fiber<Outcome> {
     const {user} = this.options;
     const method = '/etcdserverpb.Maintenance/Defragment';
     return yield* this.again(env, function* () {
@@ -257,7 +261,7 @@ export class ClusterChanges {
     });
   }
 
-  *compact(env: Env, physical: boolean): Fiber<StepFailure> {
+  *compact(env: Env, physical: boolean): Fiber<Outcome> {
     const {user} = this.options;
     return yield* this.again(env, function* (endpoints) {
       const ask = (method: Method, asked: object) => command(env, endpoints, method, asked, undefined, user());
@@ -271,7 +275,7 @@ export class ClusterChanges {
     });
   }
 
-  *downgrade(env: Env, {action, to, refused}: StepOf<'downgrade'>): Fiber<StepFailure> {
+  *downgrade(env: Env, {action, to, refused}: DowngradeRequest): Fiber<Outcome> {
     const request = downgradeRequest.make({action, version: action === 'cancel' ? '' : to});
     const target = parseRelease(to) === undefined ? to : minorOf(to);
     const {user} = this.options;
@@ -304,16 +308,15 @@ export class ClusterChanges {
     this: ClusterChanges,
     env: Env,
     members: readonly string[],
-  ): Fiber<readonly MemberMessage[] | string> {
+  ): Fiber<readonly MemberMessage[] | StepFailure> {
     const {speaksV2, user} = this.options;
     if (speaksV2()) return yield* listV2Members(env, members);
     const listed = yield* listMembers(env, members, user());
-    if (typeof listed === 'string' || !this.comparesLists) return listed;
+    if ('kind' in listed || !this.comparesLists) return listed;
     const urls = new Set(listed.flatMap(({peerUrls}) => peerUrls));
     for (const [url, isMember] of this.changed) {
       if (urls.has(url) === isMember) continue;
-      const what = isMember ? 'lacks a member that was added' : 'has a member that was removed';
-      this.outdatedList ??= `the linearizable member list of ${members.join(', ')} ${what} before the request: ${url}`;
+      this.outdatedList ??= {kind: 'list-outdated', asked: members, peerUrl: url, lacks: isMember};
     }
     return listed;
   }.bind(this);
@@ -339,19 +342,14 @@ export class ClusterChanges {
     return undefined;
   }
 
-  private *again(
-    env: Env,
-    act: (endpoints: readonly string[]) => Fiber<StepFailure>,
-    isOnce = false,
-  ): Fiber<StepFailure> {
+  private *again(env: Env, act: (endpoints: readonly string[]) => Fiber<Outcome>, isOnce = false): Fiber<Outcome> {
     const endUs = env.clock.monotonicUs() + this.options.stepUsMax;
     for (let attempt = 1; ; attempt++) {
       const endpoints = this.options.endpoints();
-      const failure = endpoints.length === 0 ? 'no member runs' : yield* act(endpoints);
+      const failure: Outcome = endpoints.length === 0 ? {kind: 'no-member-runs'} : yield* act(endpoints);
       if (failure === undefined) return undefined;
       // The member list that comes before a mistake can time out, too.
-      const [received = ''] = failure.split(EXPECTED);
-      const cause = [NOT_LISTED, ...UNDECIDED].find((text) => received.includes(text));
+      const cause = undecidedBy(failure);
       const isLate = attempt >= ATTEMPTS_MIN && env.clock.monotonicUs() >= endUs;
       if ((isOnce && cause === undefined) || isLate) return failure;
       if (cause !== undefined) env.trace.mark(`operator: ${isOnce ? 'mistake' : 'request'} repeated after ${cause}`);
@@ -375,9 +373,20 @@ const UNDECIDED = [
   DEADLINE_EXCEEDED,
 ].map(({message}) => message);
 
+/** Why a failure says nothing about the change itself, for the name of a mark; undefined: it does. */
+function undecidedBy(failure: StepFailure): string | undefined {
+  if (failure.kind === 'added-member-unlisted') return 'a member that was added is not listed';
+  return 'error' in failure ? UNDECIDED.find((text) => failure.error.includes(text)) : undefined;
+}
+
 /** Returns nothing if the call had the expected result. */
-function refusalOr(answer: Success<object> | CallError | V2Outcome, refused?: string): StepFailure {
-  if (refused === undefined) return answer.kind === 'ok' ? undefined : `${answer.code}: ${answer.message}`;
-  if (answer.kind === 'ok') return `was not rejected${EXPECTED}'${refused}'`;
-  return answer.message.includes(refused) ? undefined : `was rejected with '${answer.message}'${EXPECTED}'${refused}'`;
+function refusalOr(answer: Success<object> | CallError | V2Outcome, refused?: string): Outcome {
+  if (refused === undefined) return answer.kind === 'ok' ? undefined : rejection(answer);
+  return refusalOf(answer.kind === 'ok' ? undefined : answer.message, refused);
+}
+
+/** Returns nothing if there is an error, and it is the expected one. */
+export function refusalOf(error: string | undefined, expected: string): Outcome {
+  if (error === undefined) return {kind: 'step-not-rejected', expected};
+  return error.includes(expected) ? undefined : {kind: 'step-rejected-otherwise', error, expected};
 }

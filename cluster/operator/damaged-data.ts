@@ -1,13 +1,15 @@
 // cluster/operator/damaged-data.ts: a value in the database of one member changes, as a disk or memory without error correction does it. Pages of bbolt
 // have no checksum, so etcd notices it only by the comparison of hashes. Then the operator replaces the member and disarms the alarm.
 // Source: https://etcd.io/docs/latest/op-guide/data_corruption/
+
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromBytes, fromUtf8Text} from '../../base/byte-string.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
+import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {AlarmMember, AlarmResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {alarmRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
-import {command} from '../etcdctl/commands.ts';
+import {command, rejection} from '../etcdctl/commands.ts';
 import {missingHealth, untilMet} from '../members/expectations.ts';
 import type {Member} from '../members/members.ts';
 import type {ClusterPort} from '../port.ts';
@@ -28,8 +30,8 @@ export function* damageValue(
     port: {files, machines, nowUs},
     writing,
     stop,
-  }: {readonly port: ClusterPort; readonly writing: WriteOptions; readonly stop: () => Fiber<string | undefined>},
-): Fiber<string | undefined> {
+  }: {readonly port: ClusterPort; readonly writing: WriteOptions; readonly stop: () => Fiber<StepFailure | undefined>},
+): Fiber<StepFailure | undefined> {
   const {name} = member;
   const value = `written for ${name} at ${nowUs()} us`;
   // /health reads with a quorum, so the member has applied the write.
@@ -42,7 +44,7 @@ export function* damageValue(
   const bytes = files.read(name, DATABASE)?.slice() ?? new Uint8Array(0);
   // Pages that are free still have older copies.
   const places = placesOf(fromUtf8Text(value), fromBytes(bytes));
-  if (places.length === 0) return `the database of ${name} does not have the value`;
+  if (places.length === 0) return {kind: 'value-not-in-database', member: name};
   for (const at of places) bytes[at] = (bytes[at] ?? 0) ^ 1;
   files.write(name, DATABASE, bytes);
   machines?.excuseData(name);
@@ -59,8 +61,8 @@ function placesOf(wanted: ByteString, text: ByteString): number[] {
 const withAlarms = (
   env: Env,
   {endpoints, recorder, limitUs}: WriteOptions,
-  look: (raised: readonly AlarmMember[]) => Fiber<string | undefined>,
-): Fiber<string | undefined> =>
+  look: (raised: readonly AlarmMember[]) => Fiber<StepFailure | undefined>,
+): Fiber<StepFailure | undefined> =>
   untilMet(
     env,
     function* () {
@@ -72,24 +74,24 @@ const withAlarms = (
         undefined,
         recorder.root,
       );
-      return answer.kind === 'ok' ? yield* look(answer.response.alarms) : `${answer.code}: ${answer.message}`;
+      return answer.kind === 'ok' ? yield* look(answer.response.alarms) : rejection(answer);
     },
     limitUs,
   );
 
 /** Waits until the members have found that their data differs. */
-export const waitForCorruptAlarm = (env: Env, calls: WriteOptions): Fiber<string | undefined> =>
+export const waitForCorruptAlarm = (env: Env, calls: WriteOptions): Fiber<StepFailure | undefined> =>
   withAlarms(env, calls, function* (raised) {
-    return raised.some(({alarm}) => alarm === 'corrupt') ? undefined : 'no member has raised the CORRUPT alarm';
+    return raised.some(({alarm}) => alarm === 'corrupt') ? undefined : {kind: 'no-corrupt-alarm'};
   });
 
 /** `etcdctl alarm disarm`: all of them. */
-export const disarmAlarms = (env: Env, calls: WriteOptions): Fiber<string | undefined> =>
+export const disarmAlarms = (env: Env, calls: WriteOptions): Fiber<StepFailure | undefined> =>
   withAlarms(env, calls, function* (raised) {
     for (const {memberId, alarm} of raised) {
       const request = alarmRequest.make({action: 'deactivate', memberId, alarm});
       const answer = yield* command(env, calls.endpoints, ALARM, request, undefined, calls.recorder.root);
-      if (answer.kind === 'error') return `${answer.code}: ${answer.message}`;
+      if (answer.kind === 'error') return rejection(answer);
     }
     return undefined;
   });

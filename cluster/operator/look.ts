@@ -1,8 +1,10 @@
 // cluster/operator/look.ts: what the members of a cluster report between two steps, over their own ports: versions, health, member list, and
 // why a member exited. A comparison of the two worlds reads nothing else, so it needs no access to the inside of either.
+
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
+import {describeStepFailure} from '../../history/findings/step-failure.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {statusRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
@@ -28,6 +30,21 @@ export interface MemberLook {
   readonly status: string;
   /** Names and roles in its member list. Ids depend on the addresses, which are not those of the other world. */
   readonly members: string;
+}
+
+/** For a run that is compared with another one. */
+export interface StepComparison {
+  /** Members that the other run found for `leader` and `follower`: this one takes the same. Undefined: it is the first. */
+  readonly targets?: readonly string[] | undefined;
+}
+
+/** The result of one step. */
+export interface SeenStep {
+  readonly text: string;
+  /** `done`, or what went wrong. */
+  readonly outcome: string;
+  /** Empty in the middle of a change, when the moment decides what is seen. */
+  readonly members: readonly MemberLook[];
 }
 
 /** The fields that are compared. */
@@ -103,7 +120,7 @@ function* statusOf(env: Env, name: string, user: User | undefined): Fiber<string
 
 function* membersOf(env: Env, name: string, list: MemberLister): Fiber<string> {
   const listed = yield* list(env, [name]);
-  if (typeof listed === 'string') return listed;
+  if ('kind' in listed) return describeStepFailure(listed);
   return listed
     .map((one) => `${one.name || '(not started)'}${one.isLearner ? ' learner' : ''}`)
     .sort()

@@ -1,7 +1,9 @@
 // cluster/operator/operator-writes.ts: the operator's own writes. They are part of the history, like those of clients.
+
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
+import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {KvRequest} from '../../history/operation.ts';
 import {Client} from '../../server-core/client/client.ts';
 import {clientAddress} from '../etcdctl/commands.ts';
@@ -27,10 +29,10 @@ export interface SpendOptions extends WriteOptions {
 }
 
 /**
- * Puts a key and deletes it until the revision has advanced by `count`; only the revisions remain. Returns an error
- * message on failure. A write with an unknown effect ends it, because the revision is unknown then.
+ * Puts a key and deletes it until the revision has advanced by `count`; only the revisions remain.
+ * A write with an unknown effect ends it, because the revision is unknown then.
  */
-export function* spendRevisions(env: Env, options: SpendOptions): Fiber<string | undefined> {
+export function* spendRevisions(env: Env, options: SpendOptions): Fiber<StepFailure | undefined> {
   const {count} = options;
   const requests = Array.from(
     {length: count},
@@ -39,8 +41,8 @@ export function* spendRevisions(env: Env, options: SpendOptions): Fiber<string |
   return yield* execute(env, requests, options);
 }
 
-/** Puts the key with this value. Returns an error message on failure. */
-export const putOwnValue = (env: Env, value: string, options: WriteOptions): Fiber<string | undefined> =>
+/** Puts the key with this value. */
+export const putOwnValue = (env: Env, value: string, options: WriteOptions): Fiber<StepFailure | undefined> =>
   execute(env, [{kind: 'put', key: KEY, value}], options);
 
 /** Makes the writes one after the other. A write with an unknown effect ends them. */
@@ -48,7 +50,7 @@ function* execute(
   env: Env,
   requests: readonly KvRequest[],
   {recorder, endpoints, limitUs}: WriteOptions,
-): Fiber<string | undefined> {
+): Fiber<StepFailure | undefined> {
   const endUs = env.clock.monotonicUs() + limitUs;
   const number = 1 + recorder.operations.reduce((max, {client}) => Math.max(max, client), -1);
   const {root} = recorder;
@@ -58,17 +60,18 @@ function* execute(
     ...(root === undefined ? {} : {user: root}),
   });
   client.start();
-  let trouble: string | undefined;
-  for (let done = 0; done < requests.length && trouble === undefined; ) {
+  let failure: StepFailure | undefined;
+  for (let done = 0; done < requests.length && failure === undefined; ) {
     const request = requests[done] as KvRequest;
     const id = recorder.call(number, request, recorder.now(), root?.name);
     const outcome = outcomeOf(request, yield* client.call(callOf(request)));
     recorder.returned(id, outcome);
     if (outcome.kind === 'ok') done++;
-    else if (outcome.kind === 'open') trouble = 'a write has no response';
-    else if (outcome.effect === 'unknown' || env.clock.monotonicUs() >= endUs) trouble = outcome.error;
+    else if (outcome.kind === 'open') failure = {kind: 'write-unanswered'};
+    else if (outcome.effect === 'unknown' || env.clock.monotonicUs() >= endUs)
+      failure = {kind: 'tool-failed', error: outcome.error};
     else yield* sleepUs(env.clock, AGAIN_US);
   }
   client.close();
-  return trouble;
+  return failure;
 }

@@ -3,58 +3,82 @@
 // members' machines. A step that does not succeed in time, or that succeeds although an error is expected, is a finding
 // and ends the run.
 
-import {InputError} from '../../base/input-error.ts';
+import {InvariantError} from '../../base/assert.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {after, condition, select, sleepUs} from '../../env/fiber.ts';
+import {sleepUs} from '../../env/fiber.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {finding} from '../../history/findings/finding.ts';
+import {NOT_AUDITABLE, ruleOfStepFailure} from '../../history/findings/rules/operator.ts';
+import type {StepFailure} from '../../history/findings/step-failure.ts';
+import {describeStepFailure, subjectOf} from '../../history/findings/step-failure.ts';
 import {stepNote} from '../../history/notes.ts';
 import {describeStep} from '../../history/operator-step.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import type {WrongResult} from '../audit/expect.ts';
 import {runAudit} from '../audit/run-audit.ts';
 import {saveSnapshot} from '../etcdctl/commands.ts';
-import {
-  clusterVersionWanted,
-  describeMember,
-  LOOK_EVERY_US,
-  missingClusterVersion,
-  missingHealth,
-  missingMembers,
-  missingReleases,
-  missingStorageVersion,
-  untilMet,
-} from '../members/expectations.ts';
-import type {Member} from '../members/members.ts';
-import type {ListedMember} from '../port.ts';
-import type {Step, StepOf} from '../steps/steps.ts';
+import {clusterVersionWanted, describeMember, LOOK_EVERY_US, missingHealth, untilMet} from '../members/expectations.ts';
+import type {Members} from '../members/members.ts';
+import {Member} from '../members/members.ts';
+import type {ClusterPort} from '../port.ts';
+import type {AuditSettings} from '../steps/audit-settings.ts';
+import type {CurrentStep, Step, StepOf} from '../steps/steps.ts';
 import {joinersOf, nameInStep} from '../steps/steps.ts';
 import {ClusterChanges} from './cluster-changes.ts';
 import {damageValue, disarmAlarms, waitForCorruptAlarm} from './damaged-data.ts';
+import {waitDowngradeReady, waitHealthy} from './health.ts';
+import type {SeenStep, StepComparison} from './look.ts';
 import {settledLook} from './look.ts';
-import type {Backup, Machines} from './offline-steps.ts';
-import {migrate, restoreOnMachine, saveBackup} from './offline-steps.ts';
-import type {OperatorOptions, SeenStep} from './operator-options.ts';
+import type {Backup, Machines} from './offline-tools.ts';
+import {restoreOnMachine, saveBackup} from './offline-tools.ts';
 import type {WriteOptions} from './operator-writes.ts';
 import {spendRevisions} from './operator-writes.ts';
+import {
+  addMember,
+  forceNewCluster,
+  migrateData,
+  promoteMember,
+  removeMember,
+  restoreSnapshot,
+  startOnBackup,
+  updatePeerUrl,
+} from './procedures.ts';
+import {Supervised} from './supervised.ts';
 
 /** How long a step may take, without and with faults around it. */
 const STEP_US_MAX = 20_000_000;
 const STEP_US_MAX_WITH_FAULTS = 90_000_000;
-/** How long an operator waits for a member to stop in order, before SIGKILL. */
-const STOP_US_MAX = 15_000_000;
 /** The leader checks every 4 s (monitorVersionInterval); contacting all members and agreeing takes additional time. */
 const VERSION_RISE_US_MAX = 6_500_000;
 
-const NOT_AUDITABLE = 'not executed: all members must run, vote, and have the same release';
-
 /** What went wrong with a step; undefined: nothing. */
-type StepFailure = string | undefined;
+type Outcome = StepFailure | undefined;
 
-/** A member that should exit on its own, and its expected message. */
-interface Ending {
-  readonly one: Member;
-  readonly text: string;
+/** How an audit can end, too. */
+type AuditFailure = {readonly kind: 'not-auditable'} | {readonly kind: 'wrong-result'; readonly wrong: WrongResult};
+
+export interface OperatorOptions {
+  readonly port: ClusterPort;
+  readonly members: Members;
+  readonly steps: readonly Step[];
+  /** There are faults in the meantime: everything may take longer, and limits for the cluster version do not hold. */
+  readonly hasFaults: boolean;
+  /** Microseconds that members may need to start, in addition to the usual time of a step. */
+  readonly startUsMax: number;
+  /** Who serves clients now, by name. */
+  readonly setClientEndpoints: (members: readonly string[]) => void;
+  readonly traffic: {readonly pause: () => void; readonly resume: () => void; readonly isQuiet: () => boolean};
+  /** A step begins, for faults that wait for it; undefined: it has ended. */
+  readonly onStep: (step: CurrentStep | undefined) => void;
+  /** The cluster is well: a good moment to look at what members hold. */
+  readonly onHealthy: () => void;
+  /** The end of the downgrade job is about to be requested. */
+  readonly onDowngradeCancel: () => void;
+  /** The settings of members of a release, for audits. */
+  readonly auditSettings: (release: string) => AuditSettings;
+  /** Notes after each step what the members report, to compare it with another run. */
+  readonly comparison?: StepComparison | undefined;
 }
 
 export class Operator {
@@ -67,7 +91,6 @@ export class Operator {
   private readonly changes: ClusterChanges;
   /** Member of the step before. */
   private same: Member | undefined;
-  private wrongResult: WrongResult | undefined;
   private snapshot: Uint8Array | undefined;
   private backup: Backup | undefined;
   /** The cluster's version as it was seen everywhere last. */
@@ -91,31 +114,46 @@ export class Operator {
       const member = yield* this.announce(env, step);
       env.trace.mark(`step: ${step.kind}`);
       this.options.onStep({kind: step.kind, member: member?.name ?? joinersOf(step)[0]});
-      const trouble = (yield* this.carryOut(env, step, member)) ?? this.changes.outdatedList;
+      const own = yield* step.kind === 'audit' ? this.audit(env, step) : this.carryOut(env, step, member);
+      const failure = own ?? this.changes.outdatedList;
       this.options.onStep(undefined);
-      yield* this.note(env, step, trouble);
-      if (trouble === undefined) continue;
-      const message = `step ${index} (${describeStep(step)}): ${trouble}`;
-      const check = step.kind === 'audit' ? 'audit' : 'cluster-life';
-      const wrong = this.wrongResult?.findingAt({index, line: describeStep(step), ...port.place()});
-      this.findings.push(
-        wrong ?? {check, kind: trouble === NOT_AUDITABLE ? 'unknown' : 'violation', message, ...port.place()},
-      );
+      yield* this.note(env, step, failure);
+      if (failure === undefined) continue;
+      this.findings.push(this.findingOf(failure, {index, step, member}));
       return;
     }
   }
 
-  private *note(env: Env, step: Step, trouble: StepFailure): Fiber<void> {
+  private findingOf(
+    failure: StepFailure | AuditFailure,
+    {index, step, member}: {readonly index: number; readonly step: Step; readonly member: Member | undefined},
+  ): Finding {
+    const place = this.options.port.place();
+    const at = {index, line: describeStep(step), step: step.kind, member: member?.name, ...place};
+    if (failure.kind === 'not-auditable') return finding('audit-not-executed', at);
+    if (failure.kind === 'wrong-result') return failure.wrong.findingAt({index, line: at.line, ...place});
+    return finding(ruleOfStepFailure(failure), {...at, ...subjectOf(failure), failure});
+  }
+
+  private *note(env: Env, step: Step, failure: Outcome | AuditFailure): Fiber<void> {
     const {comparison, members, port} = this.options;
     if (comparison === undefined) return;
-    const isCalm = trouble !== undefined || step.kind === 'wait-healthy' || step.kind === 'wait-downgrade-ready';
+    const isCalm = failure !== undefined || step.kind === 'wait-healthy' || step.kind === 'wait-downgrade-ready';
     const looks = isCalm ? yield* settledLook(env, members.all, port, this.changes.list) : [];
-    this.seen.push({text: describeStep(step), outcome: trouble ?? 'done', members: looks});
+    this.seen.push({text: describeStep(step), outcome: outcomeOf(failure), members: looks});
   }
 
   private get machines(): Machines {
     const {port, members} = this.options;
     return {port, members, limitUs: this.stepUsMax};
+  }
+
+  private hands(env: Env): Supervised {
+    return new Supervised(env, {
+      ...this.machines,
+      changes: this.changes,
+      setClientEndpoints: this.options.setClientEndpoints,
+    });
   }
 
   private get stepUsMax(): number {
@@ -139,7 +177,7 @@ export class Operator {
     return this.same;
   }
 
-  private *carryOut(env: Env, step: Step, member: Member | undefined): Fiber<StepFailure> {
+  private *carryOut(env: Env, step: Step, member: Member | undefined): Fiber<Outcome> {
     switch (step.kind) {
       case 'compact':
         return yield* this.changes.compact(env, step.physical);
@@ -158,7 +196,7 @@ export class Operator {
       case 'snapshot-restore':
         return yield* this.restore(env, step);
       case 'migrate':
-        return yield* migrate(env, this.machines, step);
+        return yield* migrateData(this.hands(env), this.named(step.members), step.noTtl ?? false);
       case 'spend-revisions':
         return yield* spendRevisions(env, {...this.writing, count: step.count});
       case 'wait-corrupt-alarm':
@@ -166,9 +204,9 @@ export class Operator {
       case 'disarm-alarms':
         return yield* disarmAlarms(env, this.writing);
       case 'audit':
-        return yield* this.audit(env, step);
+        throw new InvariantError('an audit is no part of another step');
       default:
-        if (member === undefined) return 'the cluster has no leader';
+        if (member === undefined) return {kind: 'cluster-without-leader'};
         return yield* this.withMember(env, step, member);
     }
   }
@@ -177,82 +215,88 @@ export class Operator {
     env: Env,
     step: Extract<Step, {member: string} | {to: string; kind: 'move-leader'}>,
     member: Member,
-  ): Fiber<StepFailure> {
-    const {members} = this.options;
+  ): Fiber<Outcome> {
+    const {members, port} = this.options;
+    const hands = this.hands(env);
     switch (step.kind) {
       case 'stop':
       case 'kill':
-        return yield* this.takeDown(env, step.kind, member);
+        return yield* hands.takeDown(step.kind, member);
       case 'replace-binary':
-        if (member.isUp) return `${member.name} runs; its binary cannot be replaced`;
+        if (member.isUp) return {kind: 'binary-in-use', member: member.name};
         member.release = step.release;
         return undefined;
       case 'start':
-        return yield* this.start(env, step, member);
+        return yield* hands.start(member, step);
       case 'restart':
-        yield* this.takeDown(env, 'stop', member);
+        yield* hands.takeDown('stop', member);
         members.letRun(member);
         return undefined;
       case 'snapshot-save':
         return (yield* this.save(env, member)) === undefined ? undefined : yield* this.saveAgain(env, member);
       case 'damage-value':
         return yield* damageValue(env, member, {
-          port: this.options.port,
+          port,
           writing: this.writing,
-          stop: () => this.takeDown(env, 'stop', member),
+          stop: () => hands.takeDown('stop', member),
         });
       case 'backup-save': {
         const saved = yield* saveBackup(this.machines, member.name, step);
-        if (typeof saved === 'string') return saved;
+        if ('kind' in saved) return saved;
         this.backup = saved;
         return undefined;
       }
       case 'backup-restore':
-        return yield* this.restoreBackup(env, step, member);
+        if (this.backup === undefined) return {kind: 'nothing-saved', what: 'backup'};
+        for (const [path, data] of this.backup) port.files.write(member.name, path, data);
+        return yield* startOnBackup(hands, member, step.release);
       case 'force-new-cluster':
-        return this.forceNewCluster(member);
+        return yield* forceNewCluster(hands, member);
       case 'add': {
-        const endings = this.expectEnds(step.ends);
-        const trouble = yield* this.add(env, member, step);
-        this.setClientEndpoints();
-        return trouble ?? (yield* this.waitForEnds(env, endings));
+        const endings = hands.expectEnds(step.ends);
+        const failure = yield* this.add(hands, member, step);
+        hands.tellClients();
+        return failure ?? (yield* hands.waitForEnds(endings));
       }
       case 'promote': {
-        const {refused} = step;
-        const trouble = yield* this.changes.member(env, {kind: 'promote', peerUrl: member.peerUrl, refused});
-        if (trouble === undefined && refused === undefined) member.membership = 'voter';
-        this.setClientEndpoints();
-        return trouble;
+        const failure = yield* promoteMember(hands, member, {refused: step.refused});
+        hands.tellClients();
+        return failure;
       }
-      case 'update-peer-url':
-        return yield* this.updatePeerUrl(env, member);
+      case 'update-peer-url': {
+        const {nextPeerUrl} = member;
+        const failure = yield* updatePeerUrl(hands, member, nextPeerUrl);
+        if (failure === undefined) member.peerUrl = nextPeerUrl;
+        return failure;
+      }
       case 'remove':
-        return yield* this.remove(env, member, step.refused);
+        return yield* removeMember(hands, member, {refused: step.refused});
       case 'replace-member':
-        return yield* this.replace(env, member, members.named(step.by), step);
+        return yield* this.replace(hands, member, step);
       case 'move-leader':
-        return yield* this.changes.moveLeader(env, member, members, step.refused);
+        return yield* this.changes.moveLeader(env, member, (name) => members.named(name).release, step.refused);
       case 'defragment':
-        return yield* this.changes.defragment(env, member);
+        return yield* this.changes.defragment(env, member.name);
     }
   }
 
-  private *audit(env: Env, step: StepOf<'audit'>): Fiber<StepFailure> {
+  private *audit(env: Env, step: StepOf<'audit'>): Fiber<AuditFailure | undefined> {
     const {port, members, auditSettings} = this.options;
     const {release = ''} = this.running[0] ?? {};
-    if (!members.all.every((one) => one.isWanted && one.isForClients && one.release === release)) return NOT_AUDITABLE;
-    this.wrongResult = yield* runAudit(env, step, {
+    if (!members.all.every((one) => one.isWanted && one.isForClients && one.release === release))
+      return {kind: 'not-auditable'};
+    const wrong = yield* runAudit(env, step, {
       recorder: port.recorder,
       release,
       settings: auditSettings(release),
       running: () => this.endpoints,
       perform: (inner) => this.perform(env, inner),
     });
-    return this.wrongResult?.message;
+    return wrong === undefined ? undefined : {kind: 'wrong-result', wrong};
   }
 
   /** A step that is part of another one. */
-  private *perform(env: Env, step: Step): Fiber<StepFailure> {
+  private *perform(env: Env, step: Step): Fiber<Outcome> {
     return yield* this.carryOut(env, step, yield* this.announce(env, step, true));
   }
 
@@ -264,190 +308,78 @@ export class Operator {
     return member;
   }
 
-  private *takeDown(env: Env, how: 'stop' | 'kill', member: Member): Fiber<StepFailure> {
-    const {members} = this.options;
-    member.hold();
-    const gone = condition(members.ended, () => !member.isUp);
-    if (how === 'stop' && member.isUp) {
-      members.stop(member);
-      yield* select(env, {gone, deadline: after(env.clock, STOP_US_MAX)});
-    }
-    members.kill(member);
-    // A real process ends a moment later.
-    if (member.isUp) yield* select(env, {gone, deadline: after(env.clock, STOP_US_MAX)});
-    return undefined;
-  }
-
   private get writing(): WriteOptions {
     return {recorder: this.options.port.recorder, endpoints: this.endpoints, limitUs: this.stepUsMax};
   }
 
   /** Keeps a snapshot of the member for a later step. */
-  private *save(env: Env, {name}: Member): Fiber<StepFailure> {
+  private *save(env: Env, {name}: Member): Fiber<Outcome> {
     const saved = yield* saveSnapshot(env, name, this.options.port.recorder.root);
-    if (typeof saved === 'string') return saved;
+    if ('kind' in saved) return saved;
     this.snapshot = saved;
     return undefined;
   }
 
   /** A member that has restarted may lack the last writes until /health, which reads with a quorum, succeeds. */
-  private *saveAgain(env: Env, member: Member): Fiber<StepFailure> {
-    const attempt = function* (operator: Operator): Fiber<StepFailure> {
+  private *saveAgain(env: Env, member: Member): Fiber<Outcome> {
+    const attempt = function* (operator: Operator): Fiber<Outcome> {
       return (yield* missingHealth(env, [member])) ?? (yield* operator.save(env, member));
     };
     return yield* untilMet(env, () => attempt(this), this.stepUsMax);
   }
 
-  private *turnTraffic(env: Env, flow: 'pause' | 'resume'): Fiber<StepFailure> {
+  private *turnTraffic(env: Env, flow: 'pause' | 'resume'): Fiber<Outcome> {
     const {traffic} = this.options;
     traffic[flow]();
     if (flow === 'resume') return undefined;
     const endUs = env.clock.monotonicUs() + this.stepUsMax;
     while (!traffic.isQuiet()) {
-      if (env.clock.monotonicUs() >= endUs) return 'clients still wait for answers';
+      if (env.clock.monotonicUs() >= endUs) return {kind: 'clients-unanswered'};
       yield* sleepUs(env.clock, LOOK_EVERY_US);
     }
     return undefined;
   }
 
-  /** etcdutl snapshot restore on every new machine, and the new cluster is started. */
-  private *restore(env: Env, step: StepOf<'snapshot-restore'>): Fiber<StepFailure> {
-    const {members: names, release, bumpRevision = 0, markCompacted = false, refused} = step;
-    const {members, port} = this.options;
-    const {snapshot} = this;
-    if (snapshot === undefined) return 'no snapshot was saved';
-    const initialCluster = names.map((name): ListedMember => ({name, peerUrl: port.urls(name).peerUrl}));
-    const spec = {release, initialCluster, bumpRevision, markCompacted, snapshot};
-    let problem: string | undefined;
-    for (const name of names) {
-      const failure = yield* restoreOnMachine(env, this.machines, name, spec);
-      problem ??= failure instanceof InputError ? failure.message : failure;
-    }
-    if (refused !== undefined) {
-      if (problem === undefined) return `was not rejected; expected '${refused}'`;
-      return problem.includes(refused) ? undefined : `was rejected with '${problem}'; expected '${refused}'`;
-    }
-    if (problem !== undefined) return problem;
-    for (const old of members.all) this.retire(old);
-    port.startLineage();
-    for (const name of names) {
-      const member = members.named(name);
-      [member.release, member.membership, member.isInitial] = [release, 'voter', true];
-    }
-    const endings = this.expectEnds(step.ends);
-    for (const name of names) members.letRun(members.named(name));
-    this.setClientEndpoints();
-    return yield* this.waitForEnds(env, endings);
-  }
-
-  private retire(member: Member): void {
-    this.changes.forget(member.peerUrl);
-    member.hold();
-    this.options.members.kill(member);
-    member.membership = 'outside';
-  }
-
-  private forceNewCluster(member: Member): StepFailure {
-    const {members, port} = this.options;
-    if (member.isUp) return `${member.name} runs already`;
-    for (const other of members.all) if (other !== member) this.retire(other);
-    port.startLineage();
-    member.forcedAtUs = port.nowUs();
-    members.letRun(member);
-    this.setClientEndpoints();
-    return undefined;
-  }
-
-  /** A new cluster of one member from the last backup. It has another address than the one that --force-new-cluster gives it. */
-  private *restoreBackup(env: Env, {release}: StepOf<'backup-restore'>, member: Member): Fiber<StepFailure> {
-    const {files} = this.options.port;
-    if (this.backup === undefined) return 'no backup was saved';
-    for (const [path, data] of this.backup) files.write(member.name, path, data);
-    [member.release, member.membership, member.isInitial] = [release, 'voter', true];
-    const failure = this.forceNewCluster(member);
-    return failure ?? (yield* this.changes.giveAddress(env, member.peerUrl));
-  }
-
-  /** --force-new-cluster is for one start. It stays until that start has succeeded, and must be gone before others join. */
-  private takeForceAway(): void {
-    for (const member of this.options.members.all) member.forcedAtUs = undefined;
-  }
-
-  /** Starts a member. If etcd should reject this, or others should exit because of it, waits for that. */
-  private *start(env: Env, {refused, ends = [], endsCountMin}: StepOf<'start'>, member: Member): Fiber<StepFailure> {
-    if (member.isUp) return `${member.name} runs already`;
-    [member.expectedEnd, member.endedWith] = [undefined, undefined];
-    const own = refused === undefined ? [] : [{member: member.name, text: refused}];
-    const endings = this.expectEnds([...ends, ...own]);
-    this.options.members.letRun(member);
-    return yield* this.waitForEnds(env, endings, endsCountMin);
-  }
-
-  /** From here on these members may exit on their own, with this message. */
-  private expectEnds(ends: readonly {readonly member: string; readonly text: string}[] = []): readonly Ending[] {
-    const endings = ends.map(({member, text}) => ({one: this.options.members.named(member), text}));
-    for (const {one, text} of endings) [one.expectedEnd, one.endedWith] = [text, undefined];
-    return endings;
-  }
-
-  /** Waits until this number of them has exited; default: all. */
-  private *waitForEnds(env: Env, endings: readonly Ending[], countMin = endings.length): Fiber<StepFailure> {
-    const hasEnded = ({one}: Ending) => one.endedWith !== undefined;
-    const deadline = after(env.clock, this.stepUsMax);
-    const ended = condition(this.options.members.ended, () => endings.filter(hasEnded).length >= countMin);
-    yield* select(env, {ended, deadline});
-    if (endings.filter(hasEnded).length >= countMin) return undefined;
-    const alive = endings.find((one) => !hasEnded(one));
-    return `${alive?.one.name} (${alive?.one.release}) did not end with '${alive?.text}'`;
-  }
-
-  private *add(env: Env, member: Member, step: Omit<StepOf<'add'>, 'kind' | 'member'>): Fiber<StepFailure> {
-    const {release, learner, refused, through} = step;
-    this.takeForceAway();
-    const kind = learner ? 'add-learner' : 'add';
-    const trouble = yield* this.changes.member(env, {kind, peerUrl: member.peerUrl, refused, through});
-    if (trouble !== undefined || refused !== undefined) return trouble;
-    [member.release, member.membership] = [release, learner ? 'learner' : 'voter'];
-    return undefined;
-  }
-
-  private *updatePeerUrl(env: Env, member: Member): Fiber<StepFailure> {
-    const {peerUrl, nextPeerUrl} = member;
-    const trouble = yield* this.changes.member(env, {kind: 'update', peerUrl, newPeerUrl: nextPeerUrl});
-    if (trouble === undefined) member.peerUrl = nextPeerUrl;
-    return trouble;
-  }
-
-  private *remove(env: Env, member: Member, refused: string | undefined): Fiber<StepFailure> {
-    const {members} = this.options;
-    const trouble = yield* this.changes.member(env, {kind: 'remove', peerUrl: member.peerUrl, refused}, () => {
-      // From here on the supervisor must not restart it: it would only get the error that it was removed.
-      if (refused === undefined) member.hold();
+  private *restore(env: Env, step: StepOf<'snapshot-restore'>): Fiber<Outcome> {
+    const {release, bumpRevision = 0, markCompacted = false, refused} = step;
+    const {snapshot, machines} = this;
+    if (snapshot === undefined) return {kind: 'nothing-saved', what: 'snapshot'};
+    const hands = this.hands(env);
+    // The machines of a restore that must fail never become members.
+    const first = step.members.map((name) =>
+      refused === undefined ? machines.members.named(name) : new Member(machines.port, name, release, 'outside'),
+    );
+    const endings = refused === undefined ? hands.expectEnds(step.ends) : undefined;
+    const failure = yield* restoreSnapshot(hands, first, {
+      release,
+      bumpRevision,
+      markCompacted,
+      refused,
+      tool: ({name}, spec) => restoreOnMachine(env, machines, name, {...spec, snapshot}),
     });
-    if (trouble !== undefined || refused !== undefined) return trouble;
-    member.membership = 'outside';
-    this.setClientEndpoints();
-    // It exits on its own once it notices its removal; an operator does not wait long for that.
-    const gone = condition(members.ended, () => !member.isUp);
-    yield* select(env, {gone, deadline: after(env.clock, 5_000_000)});
-    if (member.isUp) members.kill(member);
+    return failure !== undefined || endings === undefined ? failure : yield* hands.waitForEnds(endings);
+  }
+
+  private *add(hands: Supervised, member: Member, step: Omit<StepOf<'add'>, 'kind' | 'member'>): Fiber<Outcome> {
+    const {release, learner, refused, through} = step;
+    hands.takeForceAway();
+    const failure = yield* addMember(hands, member, {learner, refused, through});
+    if (failure === undefined && refused === undefined) member.release = release;
+    return failure;
+  }
+
+  private *replace(hands: Supervised, old: Member, {by, release}: StepOf<'replace-member'>): Fiber<Outcome> {
+    const {members} = this.options;
+    const joining = members.named(by);
+    const failure = (yield* removeMember(hands, old)) ?? (yield* this.add(hands, joining, {release, learner: false}));
+    if (failure !== undefined) return failure;
+    members.letRun(joining);
+    hands.tellClients();
     return undefined;
   }
 
-  private *replace(env: Env, old: Member, by: Member, step: StepOf<'replace-member'>): Fiber<StepFailure> {
-    const {release} = step;
-    const removed = yield* this.remove(env, old, undefined);
-    if (removed !== undefined) return removed;
-    const added = yield* this.add(env, by, {release, learner: false});
-    if (added !== undefined) return added;
-    this.options.members.letRun(by);
-    this.setClientEndpoints();
-    return undefined;
-  }
-
-  private setClientEndpoints(): void {
-    const serving = this.options.members.all.filter(({isForClients}) => isForClients);
-    this.options.setClientEndpoints(serving.map(({name}) => name));
+  private named(names: readonly string[]): readonly Member[] {
+    return names.map((name) => this.options.members.named(name));
   }
 
   /** Voters that should run: the endpoints for etcdctl. */
@@ -459,48 +391,52 @@ export class Operator {
     return this.options.members.all.filter(({isWanted}) => isWanted);
   }
 
-  private *waitHealthy(env: Env): Fiber<StepFailure> {
+  private *waitHealthy(env: Env): Fiber<Outcome> {
     const {members, hasFaults, onHealthy} = this.options;
-    const trouble = yield* untilMet(env, () => this.missingHealth(env), this.stepUsMax);
-    if (trouble !== undefined) return trouble;
-    this.takeForceAway();
+    const {running, stepUsMax, changes} = this;
+    const endpoints = running.map(({name, release, version, membership}) => ({
+      name,
+      release,
+      version,
+      isVoter: membership === 'voter',
+    }));
     // The version rises only while every member of the list answers.
     const isComplete = members.all.every(({isWanted}) => isWanted);
-    const wanted = isComplete ? clusterVersionWanted(members.all, this.changes.job) : this.seenVersion;
-    if (wanted !== undefined) {
-      const boundUs = hasFaults ? this.stepUsMax : VERSION_RISE_US_MAX;
-      const late = yield* untilMet(env, () => missingClusterVersion(env, this.running, wanted), boundUs);
-      if (late !== undefined) return late;
-      this.seenVersion = wanted;
-    }
+    const clusterVersion = isComplete ? clusterVersionWanted(members.all, changes.job) : this.seenVersion;
+    const failure = yield* waitHealthy(env, {
+      endpoints,
+      isGuest: false,
+      voters: endpoints.filter(({isVoter}) => isVoter),
+      running,
+      listed: members.all
+        .map(({name, peerUrl, membership}) =>
+          describeMember({name, peerUrls: [peerUrl], isLearner: membership === 'learner'}),
+        )
+        .sort(),
+      list: changes.list,
+      clusterVersion,
+      limitUs: stepUsMax,
+      versionRise: {
+        limitUs: hasFaults ? stepUsMax : VERSION_RISE_US_MAX,
+        begins: () => this.hands(env).takeForceAway(),
+      },
+    });
+    if (failure !== undefined) return failure;
+    this.seenVersion = clusterVersion ?? this.seenVersion;
     onHealthy();
     return undefined;
   }
 
-  private *missingHealth(env: Env): Fiber<StepFailure> {
-    const voters = this.running.filter(({membership}) => membership === 'voter');
-    const expected = this.options.members.all
-      .map(({name, peerUrl, membership}) =>
-        describeMember({name, peerUrls: [peerUrl], isLearner: membership === 'learner'}),
-      )
-      .sort();
-    return (
-      (yield* missingHealth(env, voters)) ??
-      (yield* missingReleases(env, this.running)) ??
-      (yield* missingMembers(env, voters, expected, this.changes.list))
-    );
-  }
-
-  private *waitDowngradeReady(env: Env): Fiber<StepFailure> {
+  private *waitDowngradeReady(env: Env): Fiber<Outcome> {
     const {job} = this.changes;
-    if (job === undefined) return 'no downgrade was enabled';
-    return yield* untilMet(env, () => this.missingDowngrade(env, `${job}.0`), this.stepUsMax);
+    if (job === undefined) return {kind: 'no-downgrade-enabled'};
+    return yield* waitDowngradeReady(env, this.running, job, {limitUs: this.stepUsMax});
   }
+}
 
-  private *missingDowngrade(env: Env, version: string): Fiber<StepFailure> {
-    return (
-      (yield* missingClusterVersion(env, this.running, version)) ??
-      (yield* missingStorageVersion(env, this.running, version))
-    );
-  }
+/** For the comparison of two runs. */
+function outcomeOf(failure: Outcome | AuditFailure): string {
+  if (failure === undefined) return 'done';
+  if (failure.kind === 'not-auditable') return NOT_AUDITABLE;
+  return failure.kind === 'wrong-result' ? failure.wrong.message : describeStepFailure(failure);
 }

@@ -11,6 +11,7 @@ import {KEY_RULES} from './rules/keys.ts';
 import {LEASE_RULES} from './rules/lease.ts';
 import {MAINTENANCE_RULES} from './rules/maintenance.ts';
 import {MIGRATION_RULES} from './rules/migration.ts';
+import {OPERATOR_RULES} from './rules/operator.ts';
 import {ORDER_RULES} from './rules/order.ts';
 import {RAFT_RULES} from './rules/raft.ts';
 import {UNSIMULATED_RULES} from './rules/unsimulated.ts';
@@ -32,6 +33,7 @@ export const RULES = {
   ...ORDER_RULES,
   ...KEY_RULES,
   ...RAFT_RULES,
+  ...OPERATOR_RULES,
   ...MIGRATION_RULES,
 };
 

@@ -7,7 +7,9 @@ import type {Random} from '../../base/random.ts';
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
 import {Exits} from '../../cluster/members/exits.ts';
 import {clusterVersionWanted, nextLookUs} from '../../cluster/members/expectations.ts';
-import type {ClusterPort} from '../../cluster/port.ts';
+import type {Hands, NewCluster} from '../../cluster/operator/procedures.ts';
+import {addMember, migrateData, restoreSnapshot, startOnBackup} from '../../cluster/operator/procedures.ts';
+import type {ClusterPort, ListedMember, RestoreSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
 import type {MemberData} from '../../cluster/simulated/simulated-options.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
@@ -26,6 +28,8 @@ import {toUs} from './duration.ts';
 import {NeedsSimulation} from './errors.ts';
 import {CHAOS_KINDS, checkFault, checkFaults, drawFault, LINK_FAULTS} from './faults.ts';
 import {flagsOf} from './flags.ts';
+import {awaited, carryOut, handsOf} from './hands.ts';
+import type {Releases} from './inputs.ts';
 import {Member, START_OPTIONS} from './member.ts';
 import {checkNames} from './names.ts';
 import type {ProgramBody} from './program.ts';
@@ -61,6 +65,7 @@ export class Cluster implements api.Cluster {
   readonly time: CaseTime;
   readonly exits: Exits;
   readonly driver: Driver;
+  readonly hands: Hands<Member, Promise<unknown>>;
   private readonly setup: ClusterSetup;
   private readonly known = new Map<string, Member>();
   private listed: readonly string[];
@@ -80,6 +85,7 @@ export class Cluster implements api.Cluster {
     this.programs = tested?.programs ?? [];
     this.running = tested?.running ?? [];
     this.listed = setup.names;
+    this.hands = handsOf<Member>(this);
   }
 
   get world(): 'simulated' | 'real' {
@@ -356,12 +362,18 @@ export class Cluster implements api.Cluster {
     return this.members.filter((member) => member !== leader && member.isServing);
   }
 
-  /** Waits until every member serves, all list the same members, and the cluster version is that of the oldest release. */
+  /** Waits until every member passes its health check, all list the same members, and the cluster version is that of the oldest release. */
   async healthy({within = WITHIN, ...rest}: {readonly within?: Duration} = {}): Promise<void> {
     checkNames(rest, ['within'], 'healthy');
     const members = this.members.map(({name}) => name);
     const version = clusterVersionWanted(this.members) ?? '';
-    await this.driver.perform({do: 'wait-healthy', members, version, withinUs: toUs(within, 'within')});
+    const {releases} = this;
+    await this.driver.perform({do: 'wait-healthy', members, version, withinUs: toUs(within, 'within'), releases});
+  }
+
+  /** The release of each member. */
+  get releases(): Releases {
+    return Object.fromEntries(this.members.map(({name, release}) => [name, release]));
   }
 
   /** The member list of this member. Clusters with members of etcd 2 have it, too. */
@@ -377,16 +389,21 @@ export class Cluster implements api.Cluster {
     const member = this.member(name);
     checkNames(options, [...START_OPTIONS, 'learner', 'through'], 'addMember');
     if (learner) this.checkLearners();
-    const {peerUrl} = this.port.urls(name);
-    const etcdName = String(options.flags?.['name'] ?? name);
-    const members = (through === undefined ? this.members : [through]).map((one) => one.name);
-    const listed = await this.driver.perform({do: 'list-members', members});
-    const kind = learner ? 'add-learner' : 'add';
-    await this.driver.perform({do: 'change-member', members, change: {kind, peerUrl}});
-    const others = listed.map((one) => ({name: one.name, peerUrl: one.peerUrls[0] ?? ''}));
-    const initialCluster = [...others, {name: etcdName, peerUrl}];
+    const others = await this.announce(member, {learner, through: through?.name});
+    const initialCluster = [...others, {name: String(options.flags?.['name'] ?? name), peerUrl: member.peerUrl}];
     await member.start({initialCluster, initialClusterState: 'existing', ...options});
     return member;
+  }
+
+  /** MemberAdd alone. Returns the other members for --initial-cluster. */
+  async announce(
+    member: Member,
+    {learner, through}: {readonly learner: boolean; readonly through?: string | undefined},
+  ): Promise<ListedMember[]> {
+    const members = through === undefined ? this.listed : [through];
+    const listed = await this.driver.perform({do: 'list-members', members});
+    await carryOut(addMember(this.hands, member, {learner, through}));
+    return listed.map((one) => ({name: one.name, peerUrl: one.peerUrls[0] ?? ''}));
   }
 
   /** Older releases ignore isLearner: the new member becomes a voter, and a lone member loses its quorum. */
@@ -408,31 +425,46 @@ export class Cluster implements api.Cluster {
     if (!Number.isSafeInteger(bumpRevision) || bumpRevision < 0)
       throw new InputError(`restore: bumpRevision is ${bumpRevision}; use a whole number above 0`);
     const {driver} = this;
-    for (const member of this.members) if (member.state.kind !== 'down') await member.kill();
+    await this.killAll();
     const members = names.map((name) => this.member(name));
-    const initialCluster = members.map(({name, peerUrl}) => ({name, peerUrl}));
-    for (const member of members) {
+    const restoreOn = async (member: Member, spec: RestoreSpec): Promise<void> => {
       const own = 'id' in snapshot ? (snapshot as Snapshot) : (snapshot as Record<string, Snapshot>)[member.name];
       if (own === undefined) throw new InputError(`restore: no snapshot for ${member.name}`);
-      const tool = release === undefined ? member.release : releaseNamed(release, 'release');
       // The tool needs an empty folder.
       if (this.port.files.list(member.name).length > 0) await member.wipe();
-      const spec = {release: tool, initialCluster, bumpRevision, markCompacted};
       await driver.perform({do: 'restore', member: member.name, snapshot: own.id, spec});
-    }
-    this.newLineage();
-    this.listed = names;
-    const options = {initialCluster, initialClusterState: 'new', ...(release === undefined ? {} : {release})} as const;
-    for (const member of members) member.launch(options);
-    for (const member of members) await member.served(WITHIN);
+    };
+    await carryOut(
+      restoreSnapshot(this.hands, members, {
+        release: release === undefined ? undefined : releaseNamed(release, 'release'),
+        bumpRevision,
+        markCompacted,
+        tool: (member, spec) => awaited(restoreOn(member, spec)),
+      }),
+    );
     this.time.enter();
     return this.client();
+  }
+
+  /** A case may use the same machines for the new cluster. */
+  private async killAll(): Promise<void> {
+    for (const member of this.members) if (member.state.kind !== 'down') await member.kill();
+  }
+
+  /** These members begin a new cluster with the data that they have. Resolves when they serve clients. */
+  async startAnew(members: readonly Member[], {release, isForced}: NewCluster): Promise<void> {
+    // A forced start begins the lineage itself.
+    if (!isForced) this.newLineage();
+    this.listed = members.map(({name}) => name);
+    const options = {initialCluster: members, initialClusterState: 'new', forceNewCluster: isForced} as const;
+    for (const member of members) member.launch({...options, ...(release === undefined ? {} : {release})});
+    for (const member of members) await member.served(WITHIN);
   }
 
   /** `etcdctl migrate` on each member, with the tool of its release. */
   async migrate({noTtl = false, ...rest}: {readonly noTtl?: boolean} = {}): Promise<void> {
     checkNames(rest, ['noTtl'], 'migrate');
-    const {driver, members} = this;
+    const {members} = this;
     const running = members.find(({isRunning}) => isRunning);
     if (running !== undefined) throw new InputError(`migrate: ${running.name} is running; stop all members before`);
     const old = members.find(({release}) => !switchesOf(V2_TOOL_CHANGES, release).hasMigrate);
@@ -440,25 +472,16 @@ export class Cluster implements api.Cluster {
       throw new InputError(
         `migrate: etcdctl ${old.release} has no such command; limit the case with appliesTo: '3.0-3.4'`,
       );
-    for (const {name, release} of members) await driver.perform({do: 'migrate', member: name, spec: {release, noTtl}});
-    if (!this.isOther) driver.perform({do: 'new-lineage', isSame: true});
+    await carryOut(migrateData(this.hands, members, noTtl));
   }
 
   /** A new cluster of one member from a backup. */
   async restoreBackup(backup: DataCopy, {member: name, release, ...rest}: api.RestoreBackupOptions): Promise<Member> {
     checkNames(rest, ['member', 'release'], 'restoreBackup');
-    for (const member of this.members) if (member.state.kind !== 'down') await member.kill();
+    await this.killAll();
     const member = this.member(name);
     await member.putData(backup);
-    this.listed = [name];
-    await member.start({
-      initialCluster: [member],
-      initialClusterState: 'new',
-      forceNewCluster: true,
-      ...(release === undefined ? {} : {release}),
-    });
-    // It lists itself as http://localhost:2380.
-    await this.driver.perform({do: 'give-address', member: name, peerUrl: member.peerUrl});
+    await carryOut(startOnBackup(this.hands, member, release));
     return member;
   }
 

@@ -9,8 +9,10 @@ import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
 import {curl, saveSnapshot} from '../../cluster/etcdctl/commands.ts';
 import {askV2} from '../../cluster/etcdctl/v2-commands.ts';
 import {recordV2Write} from '../../cluster/evidence/v2-writes.ts';
-import {missingClusterVersion, missingMembers, untilMet} from '../../cluster/members/expectations.ts';
+import {untilMet} from '../../cluster/members/expectations.ts';
 import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
+import type {Endpoint} from '../../cluster/operator/health.ts';
+import {waitDowngradeReady, waitHealthy, waitServing} from '../../cluster/operator/health.ts';
 import type {ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
@@ -19,18 +21,21 @@ import type {FileData} from '../../env/file-image.ts';
 import type {Promised} from '../../env/sync.ts';
 import {resolved} from '../../env/sync.ts';
 import {noteOfInput} from '../../history/case-steps.ts';
+import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {KeepAliveEnd} from '../../server-core/client/lease-keeper.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
+import {versionOf} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import type {WatchResponse} from '../api/kv.ts';
 import {CallLog} from './call-log.ts';
 import {tooManyCalls, userLine} from './case-limits.ts';
 import {Connection} from './connection.ts';
+import {errorOf} from './errors.ts';
 import {EtcdError} from './etcd-error.ts';
 import {CaseFaults} from './faults.ts';
 import type {Inbox} from './inbox.ts';
 import {currentProgram} from './incarnation.ts';
-import type {Input, JournalEntry} from './inputs.ts';
+import type {Input, JournalEntry, Releases} from './inputs.ts';
 import type {Action, Omissions} from './omissions.ts';
 import {HeldRecipe} from './recipe.ts';
 import type {CaseTime, Stage} from './time.ts';
@@ -59,6 +64,10 @@ interface Results {
   /** The name of the leader. */
   'find-leader': Promise<string>;
   'wait-healthy': Promise<void>;
+  'wait-serving': Promise<void>;
+  'move-leader': Promise<void>;
+  downgrade: Promise<void>;
+  'wait-downgrade-ready': Promise<void>;
   'list-members': Promise<readonly MemberMessage[]>;
   'change-member': Promise<void>;
   /** The number of the snapshot. */
@@ -252,7 +261,7 @@ export class Driver {
         target: path,
       });
       const ofPeer = peerRequest(this.port, {member, path, method});
-      return this.operate(function* (env) {
+      return this.operate<HttpAnswer>(function* (env) {
         const answer =
           ofPeer !== undefined
             ? yield* ofPeer(env)
@@ -260,45 +269,62 @@ export class Driver {
               ? yield* curl(env, member, path)
               : yield* askV2(env, member, {method: method ?? 'GET', target: path, body, user});
         returned(answer);
-        return answer ?? `${method ?? 'GET'} ${path}: ${member} does not answer`;
+        return answer ?? {kind: 'request-unanswered', member, method: method ?? 'GET', path};
       });
     },
     'find-leader': ({members, withinUs}) => {
       const changes = this.changesThrough(() => this.servingOf(members));
-      return this.operate(function* (env) {
+      return this.operate<{leader: string}>(function* (env) {
         let leader = '';
-        const look = function* () {
+        const look = function* (): Fiber<StepFailure | undefined> {
           leader = (yield* changes.leaderName(env)) ?? '';
-          return leader === '' ? 'no member leads' : undefined;
+          return leader === '' ? {kind: 'no-member-leads'} : undefined;
         };
         const missing = yield* untilMet(env, look, withinUs, LOOK_EVERY_US);
         return missing === undefined ? {leader} : missing;
       }).then(({leader}) => leader);
     },
-    'wait-healthy': ({members, version, withinUs}) => {
+    'wait-healthy': ({members, version, withinUs, releases = {}}) => {
       const running = members.map((name) => ({name}));
-      const {list} = this.changesThrough(() => members);
-      return this.operate(function* (env) {
-        const look = function* () {
-          return (
-            (yield* missingMembers(env, running, running.length, list)) ??
-            (version === '' ? undefined : yield* missingClusterVersion(env, running, version))
-          );
-        };
-        return yield* untilMet(env, look, withinUs, LOOK_EVERY_US);
-      });
+      const healthy = {
+        ...this.serving(releases, withinUs),
+        voters: running,
+        running,
+        listed: running.length,
+        list: this.changesThrough(() => members).list,
+        clusterVersion: version === '' ? undefined : version,
+      };
+      return this.operate<undefined>((env) => waitHealthy(env, healthy));
+    },
+    'wait-serving': ({releases, withinUs}) =>
+      this.operate<undefined>((env) => waitServing(env, this.serving(releases, withinUs))),
+    'move-leader': ({members, to}) => {
+      const changes = this.changesThrough(() => this.servingOf(members));
+      const target = {name: to, peerUrl: this.port.urls(to).peerUrl};
+      const releaseOf = (name: string) => must(this.specs.get(name), 'a leader was started', {name}).release;
+      return this.operate<undefined>((env) => changes.moveLeader(env, target, releaseOf));
+    },
+    downgrade: ({members, request}) => {
+      const changes = this.changesThrough(() => this.servingOf(members));
+      return this.operate<undefined>((env) => changes.downgrade(env, request));
+    },
+    'wait-downgrade-ready': ({members, target, withinUs}) => {
+      const running = members.map((name) => ({name}));
+      return this.operate<undefined>((env) =>
+        waitDowngradeReady(env, running, target, {limitUs: withinUs, everyUs: LOOK_EVERY_US}),
+      );
     },
     'list-members': ({members}) => {
       const [first] = this.servingOf(members);
       const {list} = this.changesThrough(() => members);
-      return this.operate(function* (env) {
-        return first === undefined ? 'no member runs' : yield* list(env, [first]);
+      return this.operate<readonly MemberMessage[]>(function* (env) {
+        return first === undefined ? {kind: 'no-member-runs'} : yield* list(env, [first]);
       });
     },
     'change-member': ({members, change}) => {
       // One endpoint: a learner rejects these calls, and new members are the last ones.
       const changes = this.changesThrough(() => this.servingOf(members).slice(0, 1));
-      return this.operate((env) => changes.member(env, change));
+      return this.operate<undefined>((env) => changes.member(env, change));
     },
     backup: ({member, spec}) => {
       const done = this.port.backup(member, spec);
@@ -308,16 +334,16 @@ export class Driver {
     migrate: ({member, spec}) => this.ended(this.port.migrate(member, spec)),
     'give-address': ({member, peerUrl}) => {
       const changes = this.changesThrough(() => this.servingOf([member]));
-      return this.operate((env) => changes.giveAddress(env, peerUrl));
+      return this.operate<undefined>((env) => changes.giveAddress(env, peerUrl));
     },
     'save-snapshot': ({member}) => {
       const {snapshots} = this;
       const {root} = this.port.recorder;
       const id = snapshots.push(undefined) - 1;
-      return this.operate(function* (env) {
+      return this.operate<Uint8Array>(function* (env) {
         const saved = yield* saveSnapshot(env, member, root);
         // Here and not in then(): a replay does not wait for promises.
-        if (typeof saved !== 'string') snapshots[id] = saved;
+        if (saved instanceof Uint8Array) snapshots[id] = saved;
         return saved;
       }).then(() => id);
     },
@@ -360,14 +386,14 @@ export class Driver {
     probe: ({spec}) => new Probe(this.port, spec),
   };
 
-  /** Executes a step of the operator on a machine of its own. A string is the reason why it failed. */
-  private operate<T extends object | undefined>(program: (env: Env) => Fiber<T | string>): Promise<T> {
+  /** Executes a step of the operator on a machine of its own. A result with a `kind` is its failure. */
+  private operate<T extends object | undefined>(program: (env: Env) => Fiber<T | StepFailure>): Promise<T> {
     this.tools ??= this.port.host('tools');
     const {promise, resolve, reject} = this.time.defer<T>();
     this.tools.spawn('operator', function* (env) {
       const result = yield* program(env);
-      if (typeof result === 'string') reject(errorOf(result));
-      else resolve(result);
+      if (result !== undefined && 'kind' in result) reject(errorOf(result as StepFailure));
+      else resolve(result as T);
     });
     return promise;
   }
@@ -380,6 +406,13 @@ export class Driver {
         [...this.specs].some(([name, {release}]) => isV2Only(release) && this.port.stateOf(name).kind === 'serving'),
       stepUsMax: CHANGE_US_MAX,
     });
+  }
+
+  private serving(releases: Releases, limitUs: number) {
+    const endpoints = Object.entries(releases).map(
+      ([name, release]): Endpoint => ({name, release, version: this.port.versionOf(versionOf(release)), isVoter: true}),
+    );
+    return {endpoints, isGuest: true, limitUs, everyUs: LOOK_EVERY_US};
   }
 
   private servingOf(members: readonly string[]): readonly string[] {
@@ -397,12 +430,6 @@ export class Driver {
   private machine(member: string) {
     return must(this.port.machines, 'only simulated machines can do this').machine(member);
   }
-}
-
-/** What etcd rejected has the name of its code in front. */
-function errorOf(text: string): Error {
-  const [, code, message] = /^([A-Z][A-Za-z]+): (.*)$/s.exec(text) ?? [];
-  return code === undefined || message === undefined ? new Error(text) : new EtcdError(code, message, 'unknown');
 }
 
 /** Bytes of an input in JSON. */

@@ -2,7 +2,7 @@
 // the moments at which they came; library/case/driver.ts executes them, for the case itself and for a replay.
 
 import type {ProbeSpec} from '../../cluster/end/probe.ts';
-import type {MemberChange} from '../../cluster/operator/cluster-changes.ts';
+import type {DowngradeRequest, MemberChange} from '../../cluster/operator/cluster-changes.ts';
 import type {BackupSpec, MigrateSpec, RestoreSpec, Signal, StartSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
 import type {WatchLogRequest} from '../../history/watch-log.ts';
@@ -19,6 +19,9 @@ export type RecipeStep =
   | {readonly step: 'proclaim'; readonly value: string}
   | {readonly step: 'leader'; readonly name: string}
   | {readonly step: 'unlock' | 'resign'};
+
+/** The release of each member, by name. */
+export type Releases = Readonly<Record<string, string>>;
 
 /**
  * One input. `client` counts the clients of the case from 0. `id` counts what the case holds (watches, keep-alives, sessions, snapshots, copies),
@@ -52,6 +55,17 @@ export type Input =
       readonly do: 'wait-healthy';
       readonly members: readonly string[];
       readonly version: string;
+      readonly withinUs: number;
+      /** Of the members. Absent in journals of format 2, whose cases compared only lists and the cluster version. */
+      readonly releases?: Releases;
+    }
+  | {readonly do: 'wait-serving'; readonly releases: Releases; readonly withinUs: number}
+  | {readonly do: 'move-leader'; readonly members: readonly string[]; readonly to: string}
+  | {readonly do: 'downgrade'; readonly members: readonly string[]; readonly request: DowngradeRequest}
+  | {
+      readonly do: 'wait-downgrade-ready';
+      readonly members: readonly string[];
+      readonly target: string;
       readonly withinUs: number;
     }
   | {readonly do: 'list-members'; readonly members: readonly string[]}

@@ -3,17 +3,21 @@
 import {sizeWithoutZeros} from '../../base/byte-string.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Exits} from '../../cluster/members/exits.ts';
-import {backupProblem} from '../../cluster/operator/offline-steps.ts';
+import {backupProblem} from '../../cluster/operator/offline-tools.ts';
+import type {Hands} from '../../cluster/operator/procedures.ts';
+import {promoteMember, removeMember} from '../../cluster/operator/procedures.ts';
 import type {ClusterPort, ListedMember, Signal} from '../../cluster/port.ts';
 import type {MemberState} from '../../cluster/setup/states.ts';
+import {describeStepFailure} from '../../history/findings/step-failure.ts';
 import type {Client} from '../api/client.ts';
 import type {Duration} from '../api/duration.ts';
 import type * as api from '../api/member.ts';
 import type {Driver} from './driver.ts';
 import {toBase64} from './driver.ts';
 import {toUs} from './duration.ts';
-import {MemberExited, NeedsSimulation} from './errors.ts';
+import {MemberExited, NeedsSimulation, StepFailed} from './errors.ts';
 import {flagsOf} from './flags.ts';
+import {carryOut} from './hands.ts';
 import {currentProgram, type Incarnation} from './incarnation.ts';
 import {checkNames} from './names.ts';
 import {releaseNamed} from './release-range.ts';
@@ -29,7 +33,7 @@ interface MemberCluster {
   readonly time: CaseTime;
   readonly exits: Exits;
   readonly members: readonly Member[];
-  setMembers(names: readonly string[]): void;
+  readonly hands: Hands<Member, Promise<unknown>>;
   join(name: string): void;
   newLineage(): void;
   readonly isOther: boolean;
@@ -50,7 +54,8 @@ export class Member implements api.Member, ListedMember {
   readonly name: string;
   private readonly cluster: MemberCluster;
   private binary: string;
-  private flags: Readonly<Record<string, string>>;
+  /** Of the next start. */
+  flags: Readonly<Record<string, string>>;
   private initialCluster: readonly ListedMember[] = [];
   private initialClusterState: 'new' | 'existing' = 'existing';
   /** By program: a client ends with the program that opened it. */
@@ -92,7 +97,7 @@ export class Member implements api.Member, ListedMember {
     const {cluster} = this;
     const members = await cluster.driver.perform({do: 'list-members', members: cluster.members.map(({name}) => name)});
     const found = members.find(({peerUrls}) => peerUrls.includes(this.peerUrl));
-    if (found === undefined) throw new Error(`${this.name} is not in the member list`);
+    if (found === undefined) throw new StepFailed({kind: 'member-unlisted', member: this.name});
     return found.id;
   }
 
@@ -150,7 +155,10 @@ export class Member implements api.Member, ListedMember {
       this.cluster.exits.acknowledge(this.name);
       throw new MemberExited(`${this.name} (${this.release}) exited: ${state.message}`);
     }
-    throw new Error(isInTime ? `${this.name} is down` : `${this.name} does not serve clients within ${within}`);
+    const member = this.name;
+    throw new StepFailed(
+      isInTime ? {kind: 'member-is-down', member} : {kind: 'member-did-not-serve', member, within: `${within}`},
+    );
   }
 
   /** SIGTERM, and waits for the end. */
@@ -158,7 +166,7 @@ export class Member implements api.Member, ListedMember {
     return this.cluster.driver.unlessOmitted({do: 'stop', member: this.name}, async () => {
       this.signal('SIGTERM');
       if (await this.cluster.time.until(() => !this.isRunning, toUs(STOP_WITHIN, 'within'))) return;
-      throw new Error(`${this.name} did not stop within ${STOP_WITHIN} after SIGTERM`);
+      throw new StepFailed({kind: 'member-did-not-stop', member: this.name, within: `${STOP_WITHIN}`});
     });
   }
 
@@ -227,30 +235,14 @@ export class Member implements api.Member, ListedMember {
 
   /** MemberPromote; waits until the learner is ready for it. */
   async promote(): Promise<void> {
-    await this.change('promote');
+    await this.id(); // throws if it is not in the list
+    await carryOut(promoteMember(this.cluster.hands, this));
   }
 
   /** MemberRemove through another member. The process ends on its own. */
   async remove(): Promise<void> {
-    await this.change('remove');
-    const {cluster} = this;
-    cluster.setMembers(cluster.members.map(({name}) => name).filter((name) => name !== this.name));
-    await cluster.time.until(() => !this.isRunning, toUs('5s', 'within'));
-    if (this.isRunning) await this.kill();
-  }
-
-  /** Through another member, if there is one. */
-  private async change(kind: 'promote' | 'remove'): Promise<void> {
     await this.id(); // throws if it is not in the list
-    const {driver, members} = this.cluster;
-    const names = members.map(({name}) => name);
-    const others = names.filter((name) => name !== this.name);
-    const {peerUrl} = this;
-    await driver.perform({
-      do: 'change-member',
-      members: others.length === 0 ? names : others,
-      change: {kind, peerUrl},
-    });
+    await carryOut(removeMember(this.cluster.hands, this));
   }
 
   /** `etcdctl snapshot save` from this member. */
@@ -263,7 +255,7 @@ export class Member implements api.Member, ListedMember {
     checkNames(rest, ['withV3'], 'backup');
     const {release} = this;
     const problem = backupProblem(release, withV3, this.isRunning);
-    if (problem !== undefined) throw new InputError(`backup: ${this.name}: ${problem}`);
+    if (problem !== undefined) throw new InputError(`backup: ${this.name}: ${describeStepFailure(problem)}`);
     return {copy: await this.cluster.driver.perform({do: 'backup', member: this.name, spec: {release, withV3}})};
   }
 

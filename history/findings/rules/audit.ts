@@ -51,6 +51,10 @@ export const AUDIT_RULES = {
   'audit-stream-ended': audit<Said>(({what, error}) => `${what} has ended its stream: ${error}`),
   /** Something happened that must not; `what` says it. */
   'audit-forbidden': audit<unknown>(({what}) => what),
-  /** A step between the rounds failed, or members did not serve after it. */
+  /** A member did not serve after a step. */
+  'audit-members-late': audit<{readonly limitUs: number}>(
+    ({what, limitUs}) => `after ${limitUs / SECOND_US} s: ${what}`,
+  ),
+  /** A step between the rounds failed. */
   'audit-step-failed': audit<unknown>(({what}) => what),
 };

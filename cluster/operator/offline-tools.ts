@@ -1,16 +1,18 @@
-// cluster/operator/offline-steps.ts: steps of an operator with files of members: offline tools of etcd, repeated when a fault interrupts them.
+// cluster/operator/offline-tools.ts: etcd's tools for the files of members, repeated when a fault interrupts them.
+
 import type {InputError} from '../../base/input-error.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs, until} from '../../env/fiber.ts';
 import type {FileData} from '../../env/file-image.ts';
 import type {Promised} from '../../env/sync.ts';
+import type {BackupLack, StepFailure} from '../../history/findings/step-failure.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {V2_TOOL_CHANGES} from '../../server-core/release/ledger/v2-tools.ts';
 import {isOf0} from '../../server-core/release/release.ts';
 import {LOOK_EVERY_US} from '../members/expectations.ts';
 import type {Members} from '../members/members.ts';
-import type {ClusterPort, RestoreSpec} from '../port.ts';
+import type {ClusterPort, MigrateSpec, RestoreSpec} from '../port.ts';
 import {TOOL_INTERRUPTED} from '../port.ts';
 import type {StepOf} from '../steps/steps.ts';
 
@@ -42,58 +44,56 @@ function* repeated(
   }
 }
 
+const textOf = (failure: string | Error): string => (typeof failure === 'string' ? failure : failure.message);
+
 /** etcdutl snapshot restore on a new machine. It begins again with an empty folder if a fault interrupts it. */
-export const restoreOnMachine = (
+export function* restoreOnMachine(
   env: Env,
   machines: Machines,
   name: string,
   {snapshot, ...spec}: RestoreSpec & {readonly snapshot: Uint8Array},
-): Fiber<Failure> =>
-  repeated(env, machines, name, {
+): Fiber<StepFailure | undefined> {
+  const failure = yield* repeated(env, machines, name, {
     run: () => machines.port.restore(name, snapshot, spec),
     clean: () => machines.port.files.remove(name, ''),
   });
+  return failure === undefined ? undefined : {kind: 'tool-failed', error: textOf(failure)};
+}
 
-/** `etcdctl migrate` for each of these members, with the tool of its release. All members must be down. */
-export function* migrate(env: Env, machines: Machines, step: StepOf<'migrate'>): Fiber<string | undefined> {
-  const {port, members} = machines;
-  const running = members.all.find(({isUp}) => isUp);
-  if (running !== undefined) return `${running.name} runs; stop all members first`;
-  const {noTtl = false} = step;
-  for (const name of step.members) {
-    const {release} = members.named(name);
-    if (isOf0(release)) return `${name}: etcd ${release} has no v3 store`;
-    const failure = yield* repeated(env, machines, name, {run: () => port.migrate(name, {release, noTtl})});
-    if (failure !== undefined) return `${name}: ${typeof failure === 'string' ? failure : failure.message}`;
-  }
-  port.startLineage(true);
-  return undefined;
+/** `etcdctl migrate` on the files of a member. */
+export function* migrateOnMachine(
+  env: Env,
+  machines: Machines,
+  member: string,
+  spec: MigrateSpec,
+): Fiber<StepFailure | undefined> {
+  const failure = yield* repeated(env, machines, member, {run: () => machines.port.migrate(member, spec)});
+  return failure === undefined ? undefined : {kind: 'tool-failed', member, error: textOf(failure)};
 }
 
 /** The files of a backup. */
 export type Backup = ReadonlyMap<string, FileData>;
 
 /** Why etcdctl of that release cannot back a member up; undefined: it can. */
-export function backupProblem(release: string, withV3: boolean, isUp: boolean): string | undefined {
-  if (isOf0(release)) return `etcd ${release} has no backup; 2.0 brought it`;
+export function backupProblem(release: string, withV3: boolean, isUp: boolean): StepFailure | undefined {
+  const without = (lacks: BackupLack): StepFailure => ({kind: 'backup-impossible', release, lacks});
+  if (isOf0(release)) return without('tool');
   const {hasV2Backup, backsUpLockedSegments, backsUpWithV3} = switchesOf(V2_TOOL_CHANGES, release);
-  if (!hasV2Backup) return `etcd ${release} has no backup of its own for the v2 API; save a snapshot`;
-  if (withV3 && !backsUpWithV3) return `etcdctl ${release} has no --with-v3; 3.3 brought it`;
-  if (isUp && withV3) return 'the member runs; stop it first: --with-v3 waits until the database is free';
-  if (isUp && !backsUpLockedSegments)
-    return `the member runs; stop it first: etcdctl ${release} does not read a log in use`;
-  return undefined;
+  if (!hasV2Backup) return without('v2-backup');
+  if (withV3 && !backsUpWithV3) return without('with-v3');
+  if (isUp && withV3) return without('free-database');
+  return isUp && !backsUpLockedSegments ? without('free-log') : undefined;
 }
 
-/** `etcdctl backup` of a member, which may run. Returns the tool's message if it fails. */
+/** `etcdctl backup` of a member, which may run. */
 export function* saveBackup(
   {port, members}: Machines,
   name: string,
   {withV3 = false}: StepOf<'backup-save'>,
-): Fiber<Backup | string> {
+): Fiber<Backup | StepFailure> {
   const {release, isUp} = members.named(name);
   const problem = backupProblem(release, withV3, isUp);
   if (problem !== undefined) return problem;
   const saved = yield* until(port.backup(name, {release, withV3}));
-  return saved instanceof Error ? saved.message : saved;
+  return saved instanceof Error || typeof saved === 'string' ? {kind: 'tool-failed', error: textOf(saved)} : saved;
 }
