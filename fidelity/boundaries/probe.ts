@@ -56,8 +56,8 @@ export async function answerOf(
     shown = await show({...context, raw: () => Raw.open(context.cluster, `raw${++rawCount}`)});
   });
   const exits = run.findings
-    .filter(({check}) => check === 'panic')
-    .map(({message}) => message.replace(/(?<=exited unexpectedly: ).*/s, reasonIn));
+    .filter(({rule}) => rule === 'member-exited')
+    .map(({member, error = ''}) => `${member} exited unexpectedly: ${reasonIn(error)}`);
   const isAnswer = run.failure instanceof EtcdError || run.failure instanceof MemberExited;
   // A mistake in the probe is no answer of etcd.
   if (run.failure !== undefined && !isAnswer && exits.length === 0) throw run.failure;
