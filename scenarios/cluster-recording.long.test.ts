@@ -134,6 +134,7 @@ describe('outdated copies of the member list', () => {
     expect(findings).toMatchObject([
       {
         check: 'cluster-life',
+        because: 'attributes-missing',
         message: expect.stringMatching(/not enough started members; m7 \(3\.6\.14\) lists m4 without a name/),
       },
     ]);

@@ -50,9 +50,9 @@ export const isWait = (name: string | undefined): boolean =>
 
 export const NOT_AUDITABLE = 'not executed: all members must run, vote, and have the same release';
 
-const failed = rule('cluster-life', (facts: StepAt & {readonly failure: StepFailure}) =>
-  about(facts, describeStepFailure(facts.failure)),
-);
+type Failed = StepAt & {readonly failure: StepFailure};
+const brief = ({failure}: Failed): string => describeStepFailure(failure);
+const failed = {...rule('cluster-life', (facts: Failed) => about(facts, brief(facts))), brief};
 
 const names = [...Object.keys(STEP_FAILURES), 'no-member-list', ...WAIT_RULES];
 
