@@ -11,6 +11,8 @@ export interface CaseInput {
   readonly signal?: string;
   readonly method?: string;
   readonly spec?: object;
+  readonly request?: object;
+  readonly to?: string;
   readonly change?: {readonly kind: string; readonly peerUrl: string};
 }
 
@@ -36,17 +38,11 @@ const CHANGING_SERVICES = /\.(Cluster|Maintenance|Auth)\/(\w+)$/;
 /** Undefined: the input is no step. The start of the initial members is none. */
 export function noteOfInput(atUs: number, input: CaseInput): Note | undefined {
   const step = atUs === 0 ? undefined : stepOf(input);
-  return step && stepNote(atUs, input.member ?? step.member, step);
+  return step && stepNote(atUs, input.member ?? input.to ?? step.member, step);
 }
 
-function stepOf({
-  do: action,
-  member = '',
-  signal = '',
-  method = '',
-  spec,
-  change,
-}: CaseInput): OperatorStep | undefined {
+function stepOf(input: CaseInput): OperatorStep | undefined {
+  const {do: action, member = '', signal = '', method = '', spec, change} = input;
   const {release, noTtl, withV3}: Pick<OperatorStep, 'release' | 'noTtl' | 'withV3'> = spec ?? {};
   switch (action) {
     case 'start':
@@ -68,6 +64,11 @@ function stepOf({
       const step = CHANGES[change?.kind ?? ''];
       return step && {...step, member: hostOf(addressOf(change?.peerUrl ?? ''))};
     }
+    case 'move-leader':
+      return {kind: action, to: input.to};
+    case 'downgrade':
+      return {...input.request, kind: action};
+    case 'wait-downgrade-ready':
     case 'wait-healthy':
       return {kind: action};
     case 'call': {

@@ -35,6 +35,8 @@ test('steps of a case come from its inputs; starts of the initial members are no
     {atUs: 20, input: {do: 'signal', member: 'm1', signal: 'SIGKILL'}},
     {atUs: 30, input: {do: 'start', member: 'm1', spec: {release: '3.6.14'}}},
     {atUs: 40, input: {do: 'change-member', change: {kind: 'remove', peerUrl: 'http://m2:2380'}}},
+    {atUs: 44, input: {do: 'move-leader', to: 'm3'}},
+    {atUs: 46, input: {do: 'downgrade', request: {action: 'enable', to: '3.5'}}},
     {atUs: 50, input: {do: 'wait-healthy'}},
   ];
   const timeline = journal.flatMap(({atUs, input}) => noteOfInput(atUs, input) ?? []);
@@ -44,6 +46,8 @@ test('steps of a case come from its inputs; starts of the initial members are no
     'kill m1',
     'start m1 (3.6.14)',
     'remove m2',
+    'move-leader to m3',
+    'downgrade enable 3.5',
     'wait-healthy',
   ]);
 });
