@@ -1,19 +1,21 @@
 // campaign/accepted-failures.ts: failures that a campaign does not count, because the user lists them with --accept. The list has only hashes,
 // so it can be in a public repository.
+
 import {createHash} from 'node:crypto';
 import {InputError} from '../base/input-error.ts';
-import {signatureOf} from '../explain/failure.ts';
 import type {Finding} from '../history/findings/finding.ts';
+import {assertionOf, signatureOf} from '../history/findings/same-failure.ts';
+import {oldAcceptedText} from '../history/legacy/findings.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {minorOf} from '../server-core/release/release.ts';
 import type {JobResult} from './job.ts';
 
 /** Without their numbers and their place in the file, all failed assertions of cases would be equal. */
-const textOf = (finding: Finding): string => (finding.check === 'expectation' ? finding.message : signatureOf(finding));
+const textOf = (finding: Finding): string => assertionOf(finding) ?? signatureOf(finding);
 
 /** The same failure in another release is another one: a fix may be missing there. */
-function hashOf(findings: readonly Finding[], minor: string): string {
-  const signatures = [...new Set(findings.map(textOf))].sort();
+function hashOf(findings: readonly Finding[], minor: string, text: typeof textOf): string {
+  const signatures = [...new Set(findings.map(text))].sort();
   return createHash('sha256')
     .update(`${minor} ${signatures.join('\n')}`)
     .digest('hex');
@@ -24,12 +26,15 @@ const violationsIn = ({findings}: Pick<RunRecord, 'findings'>): readonly Finding
 
 /**
  * The lines that accept the failure of a run, one for each minor release. A line stands for all violations together: one of them alone, such as
- * a timeout, can have many other causes.
+ * a timeout, can have many other causes. A record of format 1 or 2 lacks some fields of a signature, so it gives the lines of its time.
  */
-export function acceptedLines(record: Pick<RunRecord, 'findings' | 'releases'>): string[] {
+export function acceptedLines(
+  record: Pick<RunRecord, 'findings' | 'releases'> & Partial<Pick<RunRecord, 'formatVersion'>>,
+): string[] {
   const minors = [...new Set(record.releases.map(minorOf))];
   const violations = violationsIn(record);
-  return violations.length === 0 ? [] : minors.map((minor) => hashOf(violations, minor));
+  const text = record.formatVersion !== undefined && record.formatVersion <= 2 ? oldAcceptedText : textOf;
+  return violations.length === 0 ? [] : minors.map((minor) => hashOf(violations, minor, text));
 }
 
 export class AcceptedFailures {
@@ -48,7 +53,9 @@ export class AcceptedFailures {
   }: Pick<JobResult, 'verdict' | 'findings' | 'releases' | 'plant'>): boolean {
     if (verdict !== 'violation' || plant !== undefined) return false;
     const isListed = (some: readonly Finding[]) =>
-      releases.some((release) => this.hashes.has(hashOf(some, minorOf(release))));
+      releases.some((release) =>
+        [textOf, oldAcceptedText].some((text) => this.hashes.has(hashOf(some, minorOf(release), text))),
+      );
     const violations = violationsIn({findings});
     return isListed(violations) || violations.every((finding) => isListed([finding]));
   }

@@ -11,6 +11,7 @@ import {type Finding, finding} from '../history/findings/finding.ts';
 import type {LeftOut} from '../history/left-out.ts';
 import type {PlanOverride} from '../history/overrides.ts';
 import {binariesIn} from '../history/overrides.ts';
+import {type Identity, identityOf} from '../history/findings/same-failure.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
 import type {VerdictKind} from '../history/verdict.ts';
@@ -150,6 +151,12 @@ export function decidingFinding({verdict, findings}: Pick<JobResult, 'verdict' |
   const {check, message} = findings.find(({kind}) => kind === verdict) ?? {check: verdict, message: 'no finding'};
   const isLong = message.length > MESSAGE_LENGTH_MAX;
   return {check, message: isLong ? `${message.slice(0, MESSAGE_LENGTH_MAX)}…` : message};
+}
+
+/** Which failure that finding is, to group runs. */
+export function decidingIdentity(result: Pick<JobResult, 'verdict' | 'findings'>): Identity {
+  const first = result.findings.find(({kind}) => kind === result.verdict);
+  return identityOf({rule: 'verdict-without-finding', ...first, ...decidingFinding(result)});
 }
 
 /** One run of a scenario or of a case. */

@@ -3,10 +3,11 @@
 
 import type {Availability} from '../history/availability.ts';
 import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../history/left-out.ts';
+import type {Identity} from '../history/findings/same-failure.ts';
 import type {VerdictKind} from '../history/verdict.ts';
 import {verdictOfAll} from '../history/verdict.ts';
 import type {JobResult} from './job.ts';
-import {decidingFinding} from './job.ts';
+import {decidingIdentity} from './job.ts';
 import type {SavedRun} from './result-store.ts';
 
 type Mutable<T> = {-readonly [Name in keyof T]: T[Name]};
@@ -35,14 +36,12 @@ export interface ScenarioSummary extends Mutable<Availability> {
 }
 
 /** A run that is not ok. */
-export interface FailedSeed {
+export interface FailedSeed extends Identity {
   readonly scenario: string;
   readonly seed: number;
   /** Absent if the run did not finish. */
   readonly releases?: readonly string[] | undefined;
   readonly verdict: Exclude<VerdictKind, 'ok'>;
-  readonly check: string;
-  readonly message: string;
   readonly digest: string | undefined;
   readonly seconds: number;
   /** What it costs to repeat the run. */
@@ -195,5 +194,5 @@ const inOrder = (releases: readonly string[]): string[] => [...new Set(releases)
 
 function headOf(result: JobResult): Omit<FailedSeed, 'verdict' | 'saved'> {
   const {scenario, seed, releases, digest, seconds, eventCount} = result;
-  return {scenario, seed, releases, digest, seconds, eventCount, ...decidingFinding(result)};
+  return {scenario, seed, releases, digest, seconds, eventCount, ...decidingIdentity(result)};
 }

@@ -4,6 +4,7 @@
 import {describeBytes} from '../base/byte-string.ts';
 import type {HeldState} from '../cluster/evidence/step-recording.ts';
 import type {Finding} from '../history/findings/finding.ts';
+import {isWrongData} from '../history/findings/same-failure.ts';
 import type {KvRequest, Operation} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {isCasePlan} from '../library/case/record.ts';
@@ -12,7 +13,7 @@ import {listed} from '../reports/format.ts';
 import type {Picture, StoryEvent, Text} from '../reports/story.ts';
 import {code, strong} from '../reports/story.ts';
 import {clientFindingEvents, isMissedEvent} from './client-events.ts';
-import {isHidden, isWrongData} from './failure.ts';
+import {isHidden} from './failure.ts';
 import {isOutdated, lastWriteBefore, lostWriteIn} from './lost-write.ts';
 import type {Candidate, Seen} from './seen.ts';
 import {clientName, endOf, shortValue, withoutPadding} from './seen.ts';

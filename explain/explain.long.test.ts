@@ -1,8 +1,10 @@
 // Failures are explained: the right cause, a smaller run, events from that run, and what makes it pass.
+
 import {fileURLToPath} from 'node:url';
 import {expect, test, vi} from 'vitest';
 import {causesOf, failedRunOf, titleOf} from '../campaign/causes/causes.ts';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
+import {signatureOf, symptomOf} from '../history/findings/same-failure.ts';
 import {runCaseFile} from '../library/case/run-file.ts';
 import type {Story} from '../reports/story.ts';
 import {plain} from '../reports/story.ts';
@@ -12,7 +14,7 @@ import {runPlan} from '../scenarios/run-plan.ts';
 import {caseStory} from './case-story.ts';
 import {eventsOf} from './events.ts';
 import {explainRun} from './explain.ts';
-import {failedRunIn, findFailure, signatureOf, symptomOf} from './failure.ts';
+import {failedRunIn, findFailure} from './failure.ts';
 import {withMissedRead} from './harm.ts';
 import {lostWriteIn} from './lost-write.ts';
 import {pictureOf} from './picture.ts';

@@ -2,6 +2,7 @@
 // removed from a simulated release; everything else is a new failure, and is recognized by its signature.
 
 import type {Finding} from '../history/findings/finding.ts';
+import {isAlike, isWrongData, signatureOf, symptomOf} from '../history/findings/same-failure.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {guaranteeOf} from '../reports/guarantees.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
@@ -70,47 +71,9 @@ export function mainFinding({findings}: Pick<RunRecord, 'findings'>): Finding | 
   return findings.filter(({kind}) => kind === 'violation').toSorted((a, b) => severityOf(a) - severityOf(b))[0];
 }
 
-/** The same failure with other names, numbers, keys and times has the same signature. */
-export function signatureOf({check, message}: Pick<Finding, 'check' | 'message'>): string {
-  const masked = message
-    // How often it happened in that run.
-    .replace(/; and \d+ more$/, '')
-    .replaceAll(/\b[0-9a-f]{12,16}\b/g, '#')
-    .replaceAll(/\([^()]*(\([^()]*\)[^()]*)*\)/g, '(…)')
-    .replaceAll(/\bm\d+\b/g, 'member')
-    .replaceAll(/\d+/g, '#')
-    // Lists of members: which of them is wrong, and its place in the list, differ.
-    .replaceAll(/(?:\w* ?http:\/\/\S+ (?:voter|learner)(?:, )?)+/g, '(members)');
-  return `${check}: ${masked.slice(0, 160)}`;
-}
-
-/** Which of these checks notices wrong data depends on what clients happen to send next. */
-const DATA_CHECKS = new Set(['durability', 'linearizability', 'revision-monotonic', 'serializable-read']);
-/** The name of these checks says little: what failed is in the message. */
-const MESSAGE_CHECKS = new Set(['panic', 'member-death', 'cluster-life', 'audit', 'expectation', 'v2-api']);
-
-/** The same holds for these messages of the check of the v2 API. */
-const V2_DATA = /, and also of |(?:did not exist|was executed) at index|had the value of index/;
-
-/** Did a client receive wrong data from the KV service? */
-export const isWrongData = ({check}: Pick<Finding, 'check'>): boolean => DATA_CHECKS.has(check);
-
-/** What went wrong. Unlike a signature, it stays the same if clients send other requests. */
-export function symptomOf(finding: Pick<Finding, 'check' | 'message'>): string {
-  const {check, message} = finding;
-  // A smaller run must still show the lease: its deleted keys alone look like any other wrong data.
-  if (message.includes('before the lease can have ended')) return 'a lease ended too early';
-  if (isWrongData(finding)) return 'wrong data';
-  if (check === 'v2-api' && V2_DATA.test(message)) return 'wrong data of the v2 API';
-  if (MESSAGE_CHECKS.has(check)) return signatureOf(finding);
-  const error = /(?:error was|rejected with) "([^"\d]*)/.exec(message)?.[1] ?? '';
-  return [check, guaranteeOf(finding).title, message.startsWith('watch ') ? 'watch' : '', error].join(': ');
-}
-
 /** The finding of a run that has the symptom of `like`, whatever else went wrong in it. */
 export function findingLike(like: Finding, {findings}: Pick<RunRecord, 'findings'>): Finding | undefined {
-  const symptom = symptomOf(like);
-  return mainFinding({findings: findings.filter((finding) => symptomOf(finding) === symptom)});
+  return mainFinding({findings: findings.filter((finding) => isAlike(like, finding))});
 }
 
 /** The run of a record with its main finding; undefined: it did not fail. */
@@ -253,6 +216,10 @@ export async function confirmFailure(
   }
 }
 
+/** Is it about a user, or does an error of etcd speak of one? */
+export const isAboutUsers = ({check, user, error = ''}: Finding): boolean =>
+  user !== undefined || ['permission', 'login', 'auth-answers'].includes(check) || /\b(user|auth)\b/.test(error);
+
 /** Did only members notice it? */
 export const isHidden = (finding: Finding): boolean => severityOf(finding) === HIDDEN;
 
@@ -275,7 +242,7 @@ export class FailureTrials {
   /** The finding of a trial that stands for the original one. */
   findingIn(record: RunRecord): Finding | undefined {
     const {finding, plan} = this.original;
-    // No experiment can show the cause of a new failure, so its message must stay the same.
+    // No experiment can show the cause of a new failure, so its signature must stay the same.
     if (this.isUnexplained) return record.findings.find((one) => signatureOf(one) === signatureOf(finding));
     const same = findingLike(finding, record);
     // One problem of an upgrade shows in several ways, and some of them need far fewer steps.

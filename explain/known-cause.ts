@@ -1,12 +1,14 @@
 // explain/known-cause.ts: which known bug of etcd made a recorded run fail.
+
 import {InputError} from '../base/input-error.ts';
+import {symptomOf} from '../history/findings/same-failure.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {isCasePlan} from '../library/case/record.ts';
 import {runCaseAgain} from '../library/case/run-file.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
-import {findingLike, mainFinding, symptomOf} from './failure.ts';
+import {findingLike, mainFinding} from './failure.ts';
 import type {KnownCause, Repeat, WantsMore} from './prove-cause.ts';
 import {causeAmong, confirmCause} from './prove-cause.ts';
 

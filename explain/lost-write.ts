@@ -3,11 +3,11 @@
 
 import {groupBy} from '../base/group-by.ts';
 import type {Finding} from '../history/findings/finding.ts';
+import {isWrongData} from '../history/findings/same-failure.ts';
 import {isReadOnly, type Operation} from '../history/operation.ts';
 import type {OperatorStepKind} from '../history/operator-step.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {operatorSteps} from '../reports/operator-steps.ts';
-import {isWrongData} from './failure.ts';
 
 export interface LostWrite {
   readonly write: Operation;
@@ -34,7 +34,7 @@ export function lostWriteIn(record: RunRecord, finding: Finding): LostWrite | un
   if (!isWrongData(finding)) return undefined;
   const {operations, timeline} = record;
   // A transaction or a deletion can change nothing; those that this finding names have changed something.
-  const others = finding.message.startsWith('two writes') ? (finding.operations ?? []) : [];
+  const others = finding.rule === 'revision-of-two-writes' ? (finding.operations ?? []) : [];
   const writes = operations.filter(
     (one) => (one.request.kind === 'put' || others.includes(one.id)) && one.outcome.kind === 'ok',
   );

@@ -9,6 +9,7 @@ import type {RunRecord} from '../history/run-record.ts';
 import {NO_WEIGHTS} from '../scenarios/draw.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
+import {isAboutUsers} from './failure.ts';
 
 /** Runs the plan with the seed. Returns the record if it fails for the same reason. A run with more events than `eventCountMax` does not count. */
 export type Trial = (plan: Plan, seed: number, eventCountMax?: number) => RunRecord | undefined;
@@ -135,7 +136,7 @@ class Shrinker {
     if (clientCount <= 2 && operationsPerSecond <= rate && Object.keys(workloads).length <= 1) return;
     const little = withLittleTraffic(plan, rate);
     const watcherCount = Math.min(1, plan.traffic.watcherCount);
-    const isOfUsers = record.findings.some(({message}) => /\b(user|auth)\b/.test(message));
+    const isOfUsers = record.findings.some(isAboutUsers);
     const names = Object.keys(workloads).toSorted((a, b) => Number(b === 'users') - Number(a === 'users'));
     const single = names.map((name) =>
       set('traffic', {

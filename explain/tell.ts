@@ -68,7 +68,7 @@ function asLostWrite({record, finding}: Seen): Seen['finding'] {
   const isCompacted =
     record.calls?.some(({method}) => method === 'KV/Compact') === true &&
     record.operations.findLast(({request}) => request.kind !== 'range')?.request.kind === 'delete-range';
-  if (isCompacted && finding.message.includes('ended at revision'))
+  if (isCompacted && finding.rule === 'write-lost-at-end')
     return {...finding, check: 'revision-monotonic', atUs: record.statistics.simulatedUs};
   return {...finding, check: 'durability', operations: [lost.write.id, ...(finding.operations ?? [])]};
 }

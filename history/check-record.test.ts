@@ -67,7 +67,7 @@ test('a possible record is accepted, also with what an unknown member returned',
 test('records of version 1 are still read', () => {
   const {applied, compactions, finalStates, settled, ...old} = record;
   expect(parseRunRecord({...JSON.parse(JSON.stringify(old)), formatVersion: 1}, 'run.json').formatVersion).toBe(1);
-  expect(() => parsed({formatVersion: 3})).toThrow('run record of format version 3; this etcdsim reads 1 and 2');
+  expect(() => parsed({formatVersion: 4})).toThrow('run record of format version 4; this etcdsim reads 1 to 3');
 });
 
 const withWatch = (changed: object) => ({watches: [{...watch, ...changed}]});

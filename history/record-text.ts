@@ -4,11 +4,14 @@
 import {InputError} from '../base/input-error.ts';
 import {parseJson} from '../base/parse-json.ts';
 import {checkRecord} from './check-record.ts';
+import type {Finding} from './findings/finding.ts';
+import {RULES} from './findings/rules.ts';
+import {typedFinding} from './legacy/findings.ts';
 import {typedTimeline} from './legacy/timeline.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION, type RunRecord, runRecordSchema} from './run-record.ts';
 import {withoutSearchFields} from './search-fields.ts';
 
-const READABLE_VERSIONS: readonly unknown[] = [1, RUN_RECORD_VERSION];
+const READABLE_VERSIONS: readonly unknown[] = [1, 2, RUN_RECORD_VERSION];
 
 /** The record as JSON text that ends with a newline. */
 export function encodeRunRecord(record: RunRecord): string {
@@ -28,15 +31,20 @@ export function parseRunRecord(json: unknown, place: string): RunRecord {
   }
   if (!READABLE_VERSIONS.includes(head.formatVersion)) {
     throw new InputError(
-      `${place}: run record of format version ${String(head.formatVersion)}; this etcdsim reads ${READABLE_VERSIONS.join(' and ')}`,
+      `${place}: run record of format version ${String(head.formatVersion)}; this etcdsim reads 1 to ${RUN_RECORD_VERSION}`,
     );
   }
   const result = runRecordSchema.safeParse(withoutSearchFields(head));
   if (result.success) {
     const record = result.data as RunRecord;
     checkRecord(record, place);
-    return record.formatVersion <= 2 ? {...record, timeline: typedTimeline(record)} : record;
+    if (record.formatVersion > 2) return {...record, findings: record.findings.map(withKnownRule)};
+    return {...record, findings: record.findings.map(typedFinding), timeline: typedTimeline(record)};
   }
   const [issue] = result.error.issues;
   throw new InputError(`${place}: at ${issue?.path.join('.') || 'the top'}: ${issue?.message ?? 'not a run record'}`);
 }
+
+/** The record of a later version can have rules that this one lacks. Such a finding counts with its check, kind and message. */
+const withKnownRule = (found: Finding): Finding =>
+  Object.hasOwn(RULES, found.rule ?? '') ? found : {...found, rule: 'unrecognized'};

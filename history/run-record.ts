@@ -8,7 +8,6 @@ import {type LoggedCall, loggedCallSchema} from './call-log.ts';
 import {type ClusterLog, clusterLogSchema} from './cluster-log.ts';
 import {EXCUSES, type ExcuseName} from './findings/excuses.ts';
 import type {Finding} from './findings/finding.ts';
-import {RULES, type RuleName} from './findings/rules.ts';
 import {type LeaseLog, leaseCheckpointsSchema, leaseIdSchema as leaseId, leaseLogSchema} from './lease-log.ts';
 import {leftOutSchema} from './left-out.ts';
 import type {KeyValue, KvStep, Operation, StepResponse} from './operation.ts';
@@ -19,9 +18,10 @@ import {keyValueSchema as keyValue, type WatchLog, watchLogSchema} from './watch
 
 export const RUN_RECORD_FORMAT = 'etcdsim-run';
 /**
- * The version that is written. Version 1 lacks `initial`, `applied`, `compactions`, `finalStates` and `settled`; it is still read.
+ * The version that is written. In version 2, findings and events have only sentences (history/legacy reads them). Version 1 also lacks `initial`,
+ * `applied`, `compactions`, `finalStates` and `settled`. Both are still read.
  */
-export const RUN_RECORD_VERSION = 2;
+export const RUN_RECORD_VERSION = 3;
 
 const timeUs = z.int().min(0);
 const count = z.int().min(0);
@@ -124,7 +124,8 @@ const finding = z.strictObject({
   atUs: optional(timeUs),
   atEvent: optional(count),
   operations: optional(z.array(count)),
-  rule: optional(z.enum(Object.keys(RULES) as RuleName[])),
+  /** Any name: a later version can have more rules. */
+  rule: optional(z.string()),
   excuse: optional(z.enum(Object.keys(EXCUSES) as ExcuseName[])),
   member: optional(z.string()),
   key: optional(z.string()),
@@ -173,7 +174,7 @@ export type Repeated = Readonly<z.infer<typeof repeated>>;
 /** The schema of a run record; `z.toJSONSchema(runRecordSchema)` is what docs/run-record.schema.json holds. */
 export const runRecordSchema = z.strictObject({
   format: z.literal(RUN_RECORD_FORMAT),
-  formatVersion: z.union([z.literal(1), z.literal(RUN_RECORD_VERSION)]),
+  formatVersion: z.union([z.literal(1), z.literal(2), z.literal(RUN_RECORD_VERSION)]),
   /** The version of etcdsim that wrote it. */
   codeVersion: z.string(),
   scenario: z.string(),
@@ -190,7 +191,7 @@ export const runRecordSchema = z.strictObject({
   /** The complete plan as drawn from the seed and changed; its schema is in scenarios/plan.ts, which checks it on replay. */
   plan: z.record(z.string(), z.unknown()),
   verdict: z.enum(['ok', 'violation', 'unknown', 'error']),
-  /** What the checks found, each with `check`, `kind` and `message`. */
+  /** What the checks found, each with `check`, `rule`, `kind`, `message`, and what it is about: `member`, `key`, `watch`, `lease`, `revision`, `step` and so on. */
   findings: z.array(finding),
   /** Checks whose findings do not count, each with the reason; absent: none. */
   accept: optional(z.array(z.strictObject({check: z.string(), why: z.string()}))),

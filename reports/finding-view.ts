@@ -58,7 +58,7 @@ export function findingViews(
       key: finding.key === undefined ? undefined : describeBytes(finding.key),
       operations: own,
       orders,
-      member: memberIn(finding.message, context.members),
+      member: memberOf(finding, context.members),
       focus: focusOf(own.slice(0, 8), orders[0], atUs, {...context, operations}),
     };
   });
@@ -74,13 +74,9 @@ export function findingViews(
     .map(({view}) => view);
 }
 
-/** The position of the member that a message names first. */
-function memberIn(message: string, members: readonly string[]): number | undefined {
-  const found = members
-    .map((name, position) => ({position, at: ` ${message} `.search(new RegExp(`[^\\w-]${name}[^\\w-]`))}))
-    .filter(({at}) => at !== -1)
-    .toSorted((a, b) => a.at - b.at);
-  return found[0]?.position;
+/** The position of the member that a finding is about. */
+function memberOf({member}: Finding, members: readonly string[]): number | undefined {
+  return member !== undefined && members.includes(member) ? members.indexOf(member) : undefined;
 }
 
 function positions(ids: readonly number[], position: ReadonlyMap<number, number>): number[] {

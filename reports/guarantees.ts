@@ -1,6 +1,8 @@
 // reports/guarantees.ts: what each check stands for: the failure as a user sees it, what etcd guarantees, and the source of the rule.
 // A test compares the table with the checks that exist.
+
 import type {Finding} from '../history/findings/finding.ts';
+import type {RuleName} from '../history/findings/rules.ts';
 
 export interface Guarantee {
   /** The failure, without a full stop. */
@@ -443,30 +445,42 @@ export const GUARANTEES: Readonly<Record<string, Guarantee>> = {
 };
 
 /** Failures of one check that users name differently. */
-const BY_MESSAGE: readonly (readonly [check: string, pattern: RegExp, title: string])[] = [
-  ['linearizability', /two writes have the same revision/, 'Two writes received the same revision'],
+const BY_RULE: readonly (readonly [check: string, rules: readonly RuleName[], title: string])[] = [
+  ['linearizability', ['revision-of-two-writes'], 'Two writes received the same revision'],
+  ['linearizability', ['stale-read'], 'A read returned old data'],
+  ['linearizability', ['lease-keys-deleted-early'], 'A lease ended too early'],
+  ['linearizability', ['revision-without-write'], 'The store changed without a request'],
+  ['durability', ['revision-without-write'], 'The store changed without a request'],
   [
-    'linearizability',
-    /^[^(]*\((get|count|range) .* was called after a later one had returned/,
-    'A read returned old data',
+    'compaction',
+    [
+      'compact-beyond-store',
+      'compact-before-write',
+      'compact-repeated',
+      'compact-not-in-log',
+      'compact-rejected-as-future',
+      'compact-rejected-as-compacted',
+    ],
+    'A compaction was answered in a wrong way',
   ],
-  ['linearizability', /before the lease can have ended/, 'A lease ended too early'],
-  ['linearizability', /revision \d+ has no write/, 'The store changed without a request'],
-  ['durability', /revision \d+ has no write/, 'The store changed without a request'],
-  ['compaction', /^Compact of client/, 'A compaction was answered in a wrong way'],
-  ['lease', /should have expired/, 'A lease expired too late'],
-  ['liveness', /most frequent error was "Unauthenticated/, 'Clients with a correct password were rejected'],
-  ['v2-api', /omitted index|to a watch from|were not kept/, 'A watch of the v2 API omitted an event'],
-  ['v2-api', /after etcdctl migrate/, 'etcdctl migrate did not copy a key of the v2 API'],
-  ['permission', /but the user had permission/, 'A user was rejected although its roles allow the request'],
-  ['permission', /without permission|had no permission/, 'A user received or changed data without permission'],
+  ['lease', ['lease-expired-late'], 'A lease expired too late'],
+  ['v2-api', ['v2-event-omitted', 'v2-event-too-old', 'v2-events-not-kept'], 'A watch of the v2 API omitted an event'],
+  ['v2-api', ['migration-lost-key', 'migration-wrong-value'], 'etcdctl migrate did not copy a key of the v2 API'],
+  ['permission', ['denied-despite-permission'], 'A user was rejected although its roles allow the request'],
+  [
+    'permission',
+    ['access-without-permission', 'call-without-permission'],
+    'A user received or changed data without permission',
+  ],
 ];
 
 const UNKNOWN: Guarantee = ofClients('A check failed', 'see the message of the check', 'this version of etcdsim');
 
 /** What the check of a finding stands for. Records of other versions can have checks that this one lacks. */
-export function guaranteeOf({check, message}: Pick<Finding, 'check' | 'message'>): Guarantee {
+export function guaranteeOf({check, rule, error}: Pick<Finding, 'check' | 'rule' | 'error'>): Guarantee {
   const guarantee = GUARANTEES[check] ?? UNKNOWN;
-  const exact = BY_MESSAGE.find(([of, pattern]) => of === check && pattern.test(message));
+  if (check === 'liveness' && error?.startsWith('Unauthenticated') === true)
+    return {...guarantee, title: 'Clients with a correct password were rejected'};
+  const exact = BY_RULE.find(([of, rules]) => of === check && rules.some((one) => one === rule));
   return exact === undefined ? guarantee : {...guarantee, title: exact[2]};
 }

@@ -3,7 +3,7 @@
 import {must} from '../base/assert.ts';
 import type {Repeat} from '../explain/prove-cause.ts';
 import {causeAmong, confirmCause} from '../explain/prove-cause.ts';
-import {masked} from '../library/case/bisect.ts';
+import {masked} from '../history/findings/same-failure.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import {isOf0, isSince} from '../server-core/release/release.ts';
 import {isV2Only} from '../server-core/release/released.ts';

@@ -1,6 +1,6 @@
 // upgrade/words.ts: the properties and problems of an upgrade as an operator would say them.
 import {must} from '../base/assert.ts';
-import {masked} from '../library/case/bisect.ts';
+import {masked} from '../history/findings/same-failure.ts';
 import {listed} from '../reports/format.ts';
 import {PAST_CONDITIONS} from '../reports/pasts.ts';
 import {releaseOf} from '../server-core/release/release.ts';

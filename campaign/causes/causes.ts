@@ -13,13 +13,13 @@ import {
   isEnoughFor,
   isExplainedBy,
   mainFinding,
-  signatureOf,
-  symptomOf,
   without,
 } from '../../explain/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
 import {binariesIn} from '../../history/overrides.ts';
+import {signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
+import {oldSignatureOf} from '../../history/legacy/findings.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {isCasePath} from '../../library/case/run-file.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
@@ -172,8 +172,8 @@ export function titleOf({failure, runs}: Pick<FailureCause, 'failure' | 'runs'>)
   if (cure?.kind === 'fixes') return cure.ids.map((id) => `known bug ${id}: ${KNOWN_BUGS.get(id)?.title}`).join('; ');
   const [first] = runs;
   if (first === undefined) return '';
-  // Two new failures with one title are two causes.
-  return `${guaranteeOf(first).title} (${signatureOf(first).slice(0, NAME_LENGTH_MAX)})`;
+  // Two new failures with one title are two causes. The name is in users' JSON and JUnit files, so it keeps its form.
+  return `${guaranteeOf(first).title} (${oldSignatureOf(first).slice(0, NAME_LENGTH_MAX)})`;
 }
 
 const NAME_LENGTH_MAX = 120;

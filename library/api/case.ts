@@ -54,9 +54,27 @@ export type Verdict = 'ok' | 'violation' | 'unknown' | 'error';
 export interface Finding {
   /** The name of the check, for example 'linearizability' or 'durability'. */
   readonly check: string;
+  /** The way in which the check failed, for example 'stale-read'. Programs read this and the fields below, because the message can change. */
+  readonly rule?: string | undefined;
   readonly kind: 'violation' | 'unknown' | 'error';
   /** What was expected, what was observed, and where. */
   readonly message: string;
+  /** This and the following fields are absent if the rule is not about such a thing. */
+  readonly member?: string | undefined;
+  readonly release?: string | undefined;
+  readonly key?: string | undefined;
+  /** The id of a watch in the record of the run. */
+  readonly watch?: number | undefined;
+  /** 16 hexadecimal digits. */
+  readonly lease?: string | undefined;
+  readonly revision?: number | undefined;
+  /** An index of the raft log. */
+  readonly index?: number | undefined;
+  readonly user?: string | undefined;
+  /** The kind of the operator's step. */
+  readonly step?: string | undefined;
+  /** What etcd itself said: the error of a request, or the last words of a member. */
+  readonly error?: string | undefined;
   /** Microseconds since the start of the run. */
   readonly atUs?: number | undefined;
 }

@@ -1,4 +1,5 @@
 // library/case/bisect.ts: the table of `etcdsim bisect`: which releases pass, and which fail in the same way.
+import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {Case, SweepOptions} from '../api/case.ts';
 import type {CaseOutcome} from './outcome.ts';
 import {sweep} from './sweep.ts';
@@ -9,6 +10,8 @@ type ShownOutcome = Omit<CaseOutcome, 'findings'>;
 export interface BisectRow {
   readonly releases: readonly string[];
   readonly outcome: ShownOutcome;
+  /** Equal for releases that fail in the same way; absent if they pass. */
+  readonly signature?: string;
   readonly isAnnounced: boolean;
   /** Why the simulation is known to behave differently in these releases. */
   readonly notSimulated?: string;
@@ -21,9 +24,14 @@ export const isAsExpected = ({isAnnounced: isRight, notSimulated}: Pick<BisectRo
 /** The table of `etcdsim bisect`: one row for all releases that pass, and one for those that fail in the same way. */
 export async function bisect(what: Case, releases: string | undefined): Promise<BisectRow[]> {
   const rows: BisectRow[] = [];
-  for await (const {release, verdict, reason, accepted, isAnnounced, notSimulated} of sweep(what, pick(releases))) {
+  for await (const {release, verdict, findings, reason, accepted, isAnnounced, notSimulated} of sweep(
+    what,
+    pick(releases),
+  )) {
     const known = notSimulated === undefined ? {} : {notSimulated};
-    rows.push({releases: [release], outcome: {verdict, reason, accepted}, isAnnounced, ...known});
+    const first = findings.find(({kind}) => kind === verdict);
+    const failure = first === undefined ? {} : {signature: signatureOf(first)};
+    rows.push({releases: [release], outcome: {verdict, reason, accepted}, isAnnounced, ...failure, ...known});
   }
   return joinRows(rows);
 }
@@ -32,7 +40,7 @@ export async function bisect(what: Case, releases: string | undefined): Promise<
 export function joinRows(rows: readonly BisectRow[]): BisectRow[] {
   const joined = new Map<string, BisectRow>();
   for (const row of rows) {
-    const key = JSON.stringify([row.outcome.verdict, masked(row.outcome.reason), row.isAnnounced, row.notSimulated]);
+    const key = JSON.stringify([row.outcome.verdict, row.signature, row.isAnnounced, row.notSimulated]);
     const same = joined.get(key);
     joined.set(key, same === undefined ? row : {...same, releases: [...same.releases, ...row.releases]});
   }
@@ -40,6 +48,3 @@ export function joinRows(rows: readonly BisectRow[]): BisectRow[] {
 }
 
 const pick = (releases: string | undefined): SweepOptions => (releases === undefined ? {} : {releases});
-
-/** Numbers, ids and releases differ between runs of one failure. */
-export const masked = (reason: string): string => reason.replaceAll(/[0-9a-f]{8,}|\d+(\.\d+)*/g, '#');

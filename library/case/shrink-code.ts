@@ -2,8 +2,11 @@
 // again, without some of its calls, faults and restarts.
 // Guarantee: the assertion fails with the same message. If the cause is known, the small run passes without it. That matters: "a is missing" also fails
 // if a was never written.
+
 import {partsByHalves} from '../../base/halves.ts';
 import {InputError} from '../../base/input-error.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {assertionOf, signatureOf} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Action, Executed} from './omissions.ts';
 import {Omissions} from './omissions.ts';
@@ -21,8 +24,13 @@ export interface ShrunkCode {
   readonly isEarly: boolean;
 }
 
-const assertionIn = ({findings}: RunRecord): string | undefined =>
-  findings.find(({check, kind}) => check === 'expectation' && kind === 'violation')?.message;
+const failedAssertion = ({findings}: RunRecord): Finding | undefined =>
+  findings.find((one) => one.kind === 'violation' && assertionOf(one) !== undefined);
+
+function assertionIn(record: RunRecord, level: (one: Finding) => string | undefined = assertionOf): string | undefined {
+  const failed = failedAssertion(record);
+  return failed && level(failed);
+}
 
 const inputCountOf = ({plan}: RunRecord): number => readCasePlan(plan, 'the record').journal.length;
 
@@ -42,8 +50,7 @@ export async function shrinkCode(
     (causes.length > 0 || original.plant !== undefined) &&
     assertionIn(await runCaseAgain(original, cure)) === undefined;
   // Revisions and counts change with the number of writes. Without a cure, nothing else shows that it is the same failure.
-  const failureOf = (run: RunRecord) =>
-    hasCure ? assertionIn(run)?.replaceAll(/(?<![:\d])\d+/g, '#') : assertionIn(run);
+  const failureOf = (run: RunRecord) => assertionIn(run, hasCure ? signatureOf : assertionOf);
   const optional = hasCure ? whole.executed : unrelated(whole.executed, record);
   let omitted: readonly Executed[] = [];
   let tries = 1;

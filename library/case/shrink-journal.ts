@@ -1,10 +1,12 @@
 // library/case/shrink-journal.ts: removes inputs of a recorded case as long as the general checks still report the same failure.
 // Guarantee: the result fails in the same way. It is the smallest journal that was tried, not the smallest possible one.
+
 import {assert} from '../../base/assert.ts';
 import {partsByHalves} from '../../base/halves.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {SimulatedOptions} from '../../cluster/simulated/simulated-options.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {Input, JournalEntry} from './inputs.ts';
 import type {JudgedJournal, KeptEntry} from './judge-journal.ts';
 import {ANY_EVENT, judgeJournal, RecordedAnswers} from './judge-journal.ts';
@@ -181,7 +183,3 @@ const isNeeded = ({atUs, input}: JournalEntry): boolean =>
 
 /** Anything but reads and writes of clients. */
 const isStep = (input: Input): boolean => input.do !== 'call' || !input.method.startsWith('/etcdserverpb.KV/');
-
-/** The same failure with other numbers, ids and times is the same failure. */
-const signatureOf = ({check, kind, message}: Finding): string =>
-  `${check} ${kind} ${message.replaceAll(/[0-9a-f]{8,}|\d+/g, '#').slice(0, 120)}`;

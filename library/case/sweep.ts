@@ -1,12 +1,15 @@
 // library/case/sweep.ts: one case over many releases or seeds: "since which release does it fail?" without a bisection.
 import type {Case, SweepOptions, SweptRun} from '../api/case.ts';
 import {releasesFor, whyNotSimulated} from './define-case.ts';
-import {isAnnounced, outcomeOf} from './outcome.ts';
+import {type CaseOutcome, isAnnounced, outcomeOf} from './outcome.ts';
 import {releasesIn} from './release-range.ts';
 import {runCase} from './simulate.ts';
 
 /** Runs the case for each release and seed, in order. */
-export async function* sweep(what: Case, {releases, seeds}: SweepOptions = {}): AsyncGenerator<SweptRun, void, void> {
+export async function* sweep(
+  what: Case,
+  {releases, seeds}: SweepOptions = {},
+): AsyncGenerator<SweptRun & CaseOutcome, void, void> {
   const {options, title} = what;
   const broken = new Set(options.brokenIn === undefined ? [] : releasesIn(options.brokenIn, `${title}: brokenIn`));
   const [first, last] = seeds ?? [options.seed ?? 1, options.seed ?? 1];

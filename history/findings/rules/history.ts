@@ -13,6 +13,8 @@ const where = ({key}: OfKey): string => (key === undefined ? '' : ` of key ${JSO
 type Stuck = Numbers<'id' | 'client'> & Names<'text'>;
 
 export const HISTORY_RULES = {
+  /** A finding in the record of another version of etcdsim, whose rule this one does not know. It keeps its check, kind and message. */
+  unrecognized: rule('verdict', ({said}: Names<'said'>) => said),
   'not-linearizable': rule(
     'linearizability',
     (facts: OfKey & Numbers<'placedCount' | 'count'> & {readonly stuck: Stuck | undefined}) => {

@@ -1,0 +1,88 @@
+// history/findings/same-failure.ts: when two findings are the same failure. Both levels read the rule and a few fields, and no sentence of ours.
+// - signature: the same failure with other members, numbers, keys and times. It groups runs, and is what an accept file lists.
+// - symptom: also the same if clients send other requests, as they do in a run that is shrunk or has a fix.
+import type {Finding} from './finding.ts';
+import type {RuleName} from './rules.ts';
+
+/** The part of a finding that says which failure it is. */
+export type Identity = Pick<
+  Finding,
+  'rule' | 'check' | 'message' | 'step' | 'expectation' | 'error' | 'watch' | 'excuse'
+>;
+
+/** For lists of many runs, which do not keep the evidence. */
+export function identityOf({rule, check, message, step, expectation, error, watch, excuse}: Identity): Identity {
+  const known = Object.entries({step, expectation, error, watch, excuse}).filter(([, value]) => value !== undefined);
+  return {rule, check, message, ...Object.fromEntries(known)};
+}
+
+/** What the code of a case threw: the user's own text, with its place. Undefined: the finding is one of a general check. */
+export const assertionOf = ({check, message}: Pick<Finding, 'check' | 'message'>): string | undefined =>
+  check === 'expectation' ? message : undefined;
+
+/** A text of etcd or of a user without what differs between runs of one failure: ids, members, releases, and numbers other than the line of a case. */
+export const masked = (text: string): string =>
+  text
+    .replaceAll(/\b[0-9a-f]{8,}\b/g, '#')
+    .replaceAll(/\bm\d+\b/g, 'member')
+    .replaceAll(/(\.case\.\w+:\d+)|\d+(?:\.\d+)*/g, (_, place: string | undefined) => place ?? '#');
+
+/** The rest of a longer error is a dump of some state. */
+const ERROR_LENGTH_MAX = 120;
+
+/** etcd has keys, values and lists in brackets. */
+const errorOf = ({error = ''}: Identity): string =>
+  masked(error.replaceAll(/\([^()]*(\([^()]*\)[^()]*)*\)/g, '(…)')).slice(0, ERROR_LENGTH_MAX);
+
+const joined = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(': ');
+
+/** Users' accept files have hashes of signatures, so the signature of a released rule never changes. */
+export function signatureOf(finding: Identity): string {
+  const {check, rule, step, expectation, excuse} = finding;
+  // The message of a failed simulator is the error that it threw.
+  const thrown = check === 'simulator' ? finding.message : assertionOf(finding);
+  if (thrown !== undefined) return joined(check, masked(thrown));
+  return joined(check, rule, step, expectation, excuse, errorOf(finding));
+}
+
+/** Which of these checks notices wrong data depends on what clients happen to send next. */
+const DATA_CHECKS = new Set(['durability', 'linearizability', 'revision-monotonic', 'serializable-read']);
+
+/** Did a client receive wrong data from the KV service? */
+export const isWrongData = ({check}: Pick<Finding, 'check'>): boolean => DATA_CHECKS.has(check);
+
+/** The name of these checks says little, so each of their rules is a symptom. */
+const BROAD_CHECKS = new Set(['panic', 'member-death', 'cluster-life', 'audit', 'expectation', 'v2-api']);
+
+/** Rules that are a symptom together, apart from the other rules of their check. */
+const SYMPTOMS: Readonly<Record<string, readonly RuleName[]>> = {
+  // A smaller run must still show the lease: its deleted keys alone look like any other wrong data.
+  'a lease ended too early': ['lease-keys-deleted-early'],
+  'a lease expired too late': ['lease-expired-late'],
+  'wrong data of the v2 API': ['v2-index-of-two-changes', 'v2-key-missing', 'v2-old-value', 'v2-out-of-order'],
+  'a compaction succeeded or failed wrongly': [
+    'compact-beyond-store',
+    'compact-before-write',
+    'compact-repeated',
+    'compact-not-in-log',
+    'compact-rejected-as-compacted',
+  ],
+  'a compaction was rejected as one of the future': ['compact-rejected-as-future'],
+};
+
+/** What went wrong, whichever requests show it. */
+export function symptomOf(finding: Identity): string {
+  const {check, rule, watch, error = ''} = finding;
+  const named = Object.entries(SYMPTOMS).find(([, rules]) => rules.some((one) => one === rule));
+  if (named !== undefined) return named[0];
+  if (isWrongData(finding)) return 'wrong data';
+  // A plan with fewer steps can show the same trouble in another one.
+  if (BROAD_CHECKS.has(check)) return signatureOf({...finding, step: undefined, excuse: undefined});
+  return joined(check, watch === undefined ? undefined : 'watch', /^\D*/.exec(error)?.[0]);
+}
+
+/** Has `other` the symptom of `like`? What the record of another version does not say about `like` can be anything. */
+export function isAlike(like: Identity, other: Identity): boolean {
+  if (like.rule === 'unrecognized' && BROAD_CHECKS.has(like.check)) return like.check === other.check;
+  return symptomOf(like) === symptomOf(like.expectation === undefined ? {...other, expectation: undefined} : other);
+}
