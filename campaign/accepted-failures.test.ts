@@ -3,10 +3,15 @@ import {expect, test} from 'vitest';
 import type {Finding} from '../history/findings/finding.ts';
 import {AcceptedFailures, acceptedLines} from './accepted-failures.ts';
 
-const TIMEOUT: Finding = {check: 'liveness', kind: 'violation', message: 'm1 does not respond'};
-const EXIT: Finding = {check: 'panic', kind: 'violation', message: 'm2 exited'};
+const TIMEOUT: Finding = {check: 'liveness', rule: 'no-leader', kind: 'violation', message: 'm1 does not respond'};
+const EXIT: Finding = {check: 'panic', rule: 'member-exited', kind: 'violation', message: 'm2 exited'};
 const OTHER_EXIT: Finding = {...EXIT, message: 'm3 exited'};
-const ASSERTION: Finding = {check: 'expectation', kind: 'violation', message: 'expected 2, received 1 (a.case.ts:4)'};
+const ASSERTION: Finding = {
+  check: 'expectation',
+  rule: 'case-failed',
+  kind: 'violation',
+  message: 'expected 2, received 1 (a.case.ts:4)',
+};
 const OTHER_ASSERTION: Finding = {...ASSERTION, message: 'expected 5, received 1 (b.case.ts:9)'};
 
 test.each<[what: string, listed: Finding[][], findings: Finding[], release: string, isAccepted: boolean]>([

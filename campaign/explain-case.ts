@@ -7,6 +7,7 @@ import {writeText} from '../cluster/files/files.ts';
 import {findPlant} from '../cluster/plants.ts';
 import {caseStory} from '../explain/case-story.ts';
 import {knownCauseOf} from '../explain/known-cause.ts';
+import {isExit} from '../history/findings/same-failure.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {runCaseFile} from '../library/case/run-file.ts';
@@ -94,12 +95,7 @@ async function smallRunOf(file: string, {plant}: RunRecord): Promise<RunRecord> 
 async function smallCase(record: RunRecord, path: string, limits: ShrinkLimits): Promise<Small | string> {
   try {
     // Without the code of the case, the general checks report a member that exits at its start.
-    if (
-      record.findings.some(
-        ({check, kind, message}) =>
-          kind === 'violation' && (check !== 'expectation' || /^m\d+ \S+ exited: /.test(message)),
-      )
-    )
+    if (record.findings.some((one) => one.kind === 'violation' && (one.check !== 'expectation' || isExit(one))))
       return await smallCaseOf(record, path, limits);
     return {...(await shrinkCode(record, limits)), file: {why: `the assertion is in the code of ${record.scenario}`}};
   } catch (error) {

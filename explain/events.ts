@@ -391,7 +391,10 @@ function findingEvent({finding, record, steps}: Seen): Candidate {
   const lane = member ?? record.members[0] ?? '';
   const lacks = (...text: Text): Candidate => ({atUs: record.statistics.simulatedUs, lane, text, isBad: true, rank: 0});
   if (rule === 'write-lost-by-member')
-    return lacks(`${member} has applied all entries up to ${finding.index}, but `, strong('does not have the write'));
+    return lacks(
+      `${member} has applied all entries up to ${finding.appliedIndex}, but `,
+      strong('does not have the write'),
+    );
   if (rule === 'write-lost-at-end')
     return lacks(`${member} is at revision ${finding.revision}, `, strong('below the one that was acknowledged'));
   // The brief of a permission continues a sentence about its user. Ids of members and leases are too long for a story.

@@ -4,7 +4,6 @@ import {fileURLToPath} from 'node:url';
 import {expect, test, vi} from 'vitest';
 import {causesOf, failedRunOf, titleOf} from '../campaign/causes/causes.ts';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
-import {signatureOf, symptomOf} from '../history/findings/same-failure.ts';
 import {runCaseFile} from '../library/case/run-file.ts';
 import type {Story} from '../reports/story.ts';
 import {plain} from '../reports/story.ts';
@@ -279,18 +278,6 @@ test('clients that stay without a valid token on 3.3 belong to #12165', async ()
   expect((await findFailure(run, () => true)).cure).toMatchObject({ids: ['12165']});
 });
 
-test('wrong data of the v2 API is one symptom, whichever request shows it', () => {
-  const symptoms = [
-    'index 47 is of the removal of /k2, and also of /k1 = "0.47"',
-    'index 19 is of /k2 = "1.27", and also of /k0 = "0.23"',
-    'did not exist at index 41, but /k2 = "0.1" was written at index 40',
-    'had the value of index 45 at index 47, but index 46 is /k1 = "0.2"',
-    'was executed at index 1, but index 20 had been returned before it was sent',
-    'returned index 5 to a watch from index 6',
-  ].map((message) => symptomOf({check: 'v2-api', message}));
-  expect(symptoms.map((symptom) => symptom === symptoms[0])).toEqual([true, true, true, true, true, false]);
-});
-
 test('failures with different symptoms and one cause are one group', async () => {
   const overrides = [
     {path: 'safetyUs', value: 2_000_000},
@@ -303,24 +290,20 @@ test('failures with different symptoms and one cause are one group', async () =>
   const next = (after: number) => SEEDS.find((seed) => seed > after && failedRunOf({...failure, seed}, startOf())) ?? 0;
   const first = next(0);
   const runs = [
-    {...failure, seed: first, check: 'linearizability', message: 'one'},
-    {...failure, seed: next(first), check: 'revision-monotonic', message: 'another'},
+    {...failure, seed: first, check: 'linearizability', rule: 'stale-read' as const, message: ''},
+    {
+      ...failure,
+      seed: next(first),
+      check: 'revision-monotonic',
+      rule: 'client-revision-went-back' as const,
+      message: '',
+    },
   ];
   const causes = await causesOf(runs, {startOf, hasTime: () => true});
   expect(causes.map((cause) => [titleOf(cause), cause.runs.length])).toEqual([['deliberate defect stale-read', 2]]);
   // Without time for experiments the signature decides.
   const apart = await causesOf(runs, {startOf, hasTime: () => false});
   expect(apart.map(({runs: own}) => own.length)).toEqual([1, 1]);
-});
-
-test('a signature has no names, numbers and keys', () => {
-  const one = signatureOf({check: 'panic', message: 'm3 exited: tocommit(12) is out of range (put k0=1 (x))'});
-  expect(one).toBe(signatureOf({check: 'panic', message: 'm1 exited: tocommit(7) is out of range (put k9=5 (y))'}));
-  expect(one).not.toBe(signatureOf({check: 'panic', message: 'm1 exited: no space left'}));
-  const listed = (message: string) => signatureOf({check: 'cluster-life', message});
-  expect(listed('m4 lists  http://m5:2380 voter, m4 http://m4:2380 voter')).toBe(
-    listed('m3 lists m4 http://m4:2380 voter,  http://m5:2380 voter'),
-  );
 });
 
 test('the bug of a smaller run is not blamed if its fix helps the original run only by chance', async () => {
@@ -334,9 +317,4 @@ test('the bug of a smaller run is not blamed if its fix helps the original run o
   const run = failedRunIn(record, plan);
   const explanation = run && (await explainRun(run, {command: '', limits: {...limits, trialsMax: 300}}));
   expect(explanation?.story.cause).toMatchObject({ids: ['2245']});
-});
-
-test('a lease that ends too early is a symptom of its own', () => {
-  const early = {check: 'linearizability', message: 'end of lease 1 took place before the lease can have ended'};
-  expect(symptomOf(early)).not.toBe(symptomOf({check: 'durability', message: 'revision 20 has no write'}));
 });

@@ -47,4 +47,4 @@ export function parseRunRecord(json: unknown, place: string): RunRecord {
 
 /** The record of a later version can have rules that this one lacks. Such a finding counts with its check, kind and message. */
 const withKnownRule = (found: Finding): Finding =>
-  Object.hasOwn(RULES, found.rule ?? '') ? found : {...found, rule: 'unrecognized'};
+  Object.hasOwn(RULES, found.rule) ? found : {...found, rule: 'unrecognized'};

@@ -132,7 +132,7 @@ const finding = z.strictObject({
   watch: optional(count),
   lease: optional(z.string()),
   revision: optional(z.int()),
-  index: optional(count),
+  appliedIndex: optional(count),
   user: optional(z.string()),
   brief: optional(z.string()),
   step: optional(z.string()),

@@ -1,9 +1,11 @@
 // tools/tidy.ts: checks that no formatter or type checker has: names that are banned where determinism is required,
 // files that are too large, unused code. Function sizes are biome's (noExcessiveLinesPerFunction). Limits only
 // tighten.
+
 import {deadCode} from './dead-code.ts';
 import {importCycles} from './import-cycles.ts';
 import {importsOf, layerBreaches, resolveImport} from './layers.ts';
+import {sentenceReaders} from './sentence-readers.ts';
 import {isProductCode, isTestCode, type SourceFile, type TidyFinding} from './source-files.ts';
 
 /** Layers in which a run must be a pure function of plan, seed and code. */
@@ -46,7 +48,7 @@ const TEST_FILE_LINES_MAX = 800;
 
 /** Every finding in these files. */
 export function tidy(files: readonly SourceFile[]): TidyFinding[] {
-  return [...files.flatMap(checkFile), ...deadCode(files), ...importCycles(files)];
+  return [...files.flatMap(checkFile), ...files.flatMap(sentenceReaders), ...deadCode(files), ...importCycles(files)];
 }
 
 function checkFile({path, text}: SourceFile): TidyFinding[] {

@@ -3,6 +3,7 @@
 
 import {must} from '../base/assert.ts';
 import type {MemberData} from '../cluster/simulated/simulated-options.ts';
+import {isExit} from '../history/findings/same-failure.ts';
 import type {Flags} from '../library/api/member.ts';
 import {outcomeOf} from '../library/case/outcome.ts';
 import {runCase} from '../library/case/simulate.ts';
@@ -136,6 +137,6 @@ export async function failureOf(
   );
   if (verdict === 'error') throw new Error(`${finding.check}: ${finding.message}`);
   if (verdict === 'unknown') return {...position, message: finding.message, isUndecided: true};
-  const {rule, message, release = cluster.release, error = ''} = finding;
-  return rule === 'member-exited' ? {...position, message, exit: {release, message: error}} : {...position, message};
+  const {message, release = cluster.release, error = ''} = finding;
+  return isExit(finding) ? {...position, message, exit: {release, message: error}} : {...position, message};
 }

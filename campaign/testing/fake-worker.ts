@@ -19,7 +19,9 @@ function answer(job: Job): WorkerAnswer<JobResult> {
     case 'ok':
       return {kind: 'result', result: resultOf(job, [])};
     case 'violation': {
-      const findings: Finding[] = [{check: 'durability', kind: 'violation', message: `write ${job.seed} was lost`}];
+      const findings: Finding[] = [
+        {check: 'durability', rule: 'write-lost-at-end', kind: 'violation', message: `write ${job.seed} was lost`},
+      ];
       const record = String(job.seed).padEnd(RECORD_LENGTH, '.');
       return {kind: 'result', result: {...resultOf(job, findings), record, page: '<!doctype html>'}};
     }

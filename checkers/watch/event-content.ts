@@ -1,3 +1,6 @@
+// checkers/watch/event-content.ts: does an event say what was written: content, is-create, prev-kv, agreement.
+// Events are compared with the writes where those are known. Otherwise they are compared with what other watches received for the same
+// event, and with the previous event of the same key, since a watch without filters must not miss any event in between.
 import type {Compaction} from '../../history/run-record.ts';
 import type {WatchLog, WatchLogEvent} from '../../history/watch-log.ts';
 import {equalPairs} from '../models/etcd-kv.ts';

@@ -40,7 +40,7 @@ export function findLostWrites({operations, log, members}: StoppedRun): Finding[
     });
     const unlogged = isLeader ? acknowledged.filter((write) => !hasEntry(server, log, indexOfWrite(write))) : [];
     const [lost, notLogged] = [lostWrites(missing), lostWrites(unlogged)];
-    if (lost !== undefined) return [finding('write-lost-by-member', {...lost, member: name, index: appliedIndex})];
+    if (lost !== undefined) return [finding('write-lost-by-member', {...lost, member: name, appliedIndex})];
     if (notLogged !== undefined) return [finding('write-lost-by-leader', {...notLogged, member: name})];
   }
   return [];

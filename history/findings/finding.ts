@@ -5,7 +5,7 @@ import {type FactsOf, RULES, type RuleName} from './rules.ts';
 import {sentenceOf} from './sentence.ts';
 
 export interface Finding extends Subject, Evidence {
-  readonly rule?: RuleName | undefined;
+  readonly rule: RuleName;
   readonly check: string;
   readonly kind: FindingKind;
   readonly message: string;
@@ -26,7 +26,7 @@ const KEPT = [
   'watch',
   'lease',
   'revision',
-  'index',
+  'appliedIndex',
   'user',
   'step',
   'release',

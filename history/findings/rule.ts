@@ -9,8 +9,8 @@ export interface Subject {
   /** 16 hexadecimal digits. */
   readonly lease?: string | undefined;
   readonly revision?: number | undefined;
-  /** An index of the raft log. */
-  readonly index?: number | undefined;
+  /** The last entry that the member had applied. */
+  readonly appliedIndex?: number | undefined;
   readonly user?: string | undefined;
   /** The kind of the operator's step. */
   readonly step?: string | undefined;
@@ -49,7 +49,7 @@ export interface Rule<Facts> {
   readonly kind: FindingKind;
   /** One sentence for the user: what was expected, what was observed, where. */
   readonly say: (facts: Facts) => string;
-  /** What went wrong, without who, where and when: a story tells those by itself. */
+  /** What went wrong, without who, where and when: a story shows those by itself. */
   readonly brief?: (facts: Facts) => string;
 }
 

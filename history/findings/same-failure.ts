@@ -20,7 +20,7 @@ export function identityOf({rule, check, message, step, expectation, error, watc
 export const assertionOf = ({check, message}: Pick<Finding, 'check' | 'message'>): string | undefined =>
   check === 'expectation' ? message : undefined;
 
-/** A text of etcd or of a user without what differs between runs of one failure: ids, members, releases, and numbers other than the line of a case. */
+/** A message of etcd or of a user without what differs between runs of one failure: ids, members, releases, and numbers other than the line of a case. */
 export const masked = (text: string): string =>
   text
     .replaceAll(/\b[0-9a-f]{8,}\b/g, '#')
@@ -44,6 +44,10 @@ export function signatureOf(finding: Identity): string {
   if (thrown !== undefined) return joined(check, masked(thrown));
   return joined(check, rule, step, expectation, excuse, errorOf(finding));
 }
+
+/** Did a member exit, whether a general check or the code of a case noticed it? `error` has its last message. */
+export const isExit = ({rule, error}: Identity): boolean =>
+  rule === 'member-exited' || (rule === 'case-failed' && error !== undefined);
 
 /** Which of these checks notices wrong data depends on what clients happen to send next. */
 const DATA_CHECKS = new Set(['durability', 'linearizability', 'revision-monotonic', 'serializable-read']);
@@ -76,7 +80,7 @@ export function symptomOf(finding: Identity): string {
   const named = Object.entries(SYMPTOMS).find(([, rules]) => rules.some((one) => one === rule));
   if (named !== undefined) return named[0];
   if (isWrongData(finding)) return 'wrong data';
-  // A plan with fewer steps can show the same trouble in another one.
+  // A plan with fewer steps can show the same failure in another one.
   if (BROAD_CHECKS.has(check)) return signatureOf({...finding, step: undefined, excuse: undefined});
   return joined(check, watch === undefined ? undefined : 'watch', /^\D*/.exec(error)?.[0]);
 }

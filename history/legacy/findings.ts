@@ -2,7 +2,7 @@
 // Frozen: the patterns are the wording of those formats, and do not follow today's. No other code reads the sentence of a finding.
 //
 // The lines of old accept files are hashes of sentences, so they match a new run only while its rule has the old wording. If a new wording fails
-// old-wording.test.ts, do not change the stored hashes: keep the old `say` of that rule in this folder, let finding() store its sentence next to
+// campaign/old-wording.test.ts, do not change the stored hashes: keep the old `say` of that rule in this folder, let finding() store its sentence next to
 // the new one, and read that one in oldAcceptedText().
 import type {Finding} from '../findings/finding.ts';
 import type {Subject} from '../findings/rule.ts';
@@ -41,15 +41,15 @@ function fieldsOf({check, message}: OldFinding, rule: RuleName): Subject & Pick<
   const text = (pattern: RegExp) => pattern.exec(message)?.[1];
   const number = (pattern: RegExp) => (pattern.test(message) ? Number(text(pattern)) : undefined);
   if (check === 'expectation') {
-    const [, member, error] = /^(m\d+) \S+ exited: (.*)$/s.exec(message) ?? [];
-    return {member, error};
+    const [, member, release, error] = /^(m\d+) \((\S+)\) exited: (.*)$/s.exec(message) ?? [];
+    return {member, release, error};
   }
   return {
     member: /\bm\d+\b/.exec(message.replace(/^step \d+ \(.*?\): /, ''))?.[0],
     watch: number(WATCH),
     lease: text(/\blease ([0-9a-f]{16})/),
     revision: number(/(?:never received .*?|; \S+ ended) at revision (\d+)/),
-    index: number(/ has applied index (\d+), but does not have it/),
+    appliedIndex: number(/ has applied index (\d+), but does not have it/),
     user: check === 'permission' || check === 'login' ? text(/\bof user (\S+)/) : undefined,
     step: text(STEP),
     error: errorIn(message, check, rule),
@@ -57,8 +57,8 @@ function fieldsOf({check, message}: OldFinding, rule: RuleName): Subject & Pick<
   };
 }
 
-/** What etcd said in the trouble of a step. */
-const TROUBLE_ERRORS: Readonly<Record<string, RegExp>> = {
+/** What etcd said when a step failed. */
+const STEP_ERRORS: Partial<Record<RuleName, RegExp>> = {
   'step-rejected': /^\w+: (.*)$/s,
   'step-rejected-otherwise': /^was rejected with '(.*)'; expected/s,
   'tool-failed': /^(?:m\d+: )?(.*)$/s,
@@ -69,7 +69,7 @@ const TROUBLE_ERRORS: Readonly<Record<string, RegExp>> = {
 function errorIn(message: string, check: string, rule: RuleName): string | undefined {
   if (check === 'panic') return /exited unexpectedly: (.*)$/s.exec(message)?.[1]?.replace(GOROUTINE, '');
   if (check === 'member-death') return /(?:at cluster version \S+|listed any member): (.*)$/s.exec(message)?.[1];
-  const own = TROUBLE_ERRORS[rule];
+  const own = STEP_ERRORS[rule];
   if (own !== undefined) return own.exec(message.replace(STEP, ''))?.[1];
   if (check === 'cluster-life') return /(?:\/health with \d+|a linearizable read:) (.*?)(?:; .*)?$/s.exec(message)?.[1];
   return /(?:error was|rejected with|failed with|\) got) "(.*?)"(?: \(\d+ of \d+\)|[,;]| that fits|$)/s.exec(

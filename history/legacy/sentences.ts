@@ -154,6 +154,7 @@ export const OLD_SENTENCES: Readonly<Record<string, readonly Row[]>> = {
   'membership-equality': [['stored-list-outdated']],
   'missing-client': [['client-missing']],
   'missing-server': [['server-logs-missing']],
+  'not-simulated': [['not-simulated']],
   'old-message-ignored': [['old-message-taken']],
   'one-change-at-a-time': [['two-changes-at-once']],
   'one-vote-per-term': [

@@ -68,12 +68,12 @@ export interface Finding {
   /** 16 hexadecimal digits. */
   readonly lease?: string | undefined;
   readonly revision?: number | undefined;
-  /** An index of the raft log. */
-  readonly index?: number | undefined;
+  /** The last entry that the member had applied. */
+  readonly appliedIndex?: number | undefined;
   readonly user?: string | undefined;
   /** The kind of the operator's step. */
   readonly step?: string | undefined;
-  /** What etcd itself said: the error of a request, or the last words of a member. */
+  /** What etcd itself said: the error of a request, or the last message of a member. */
   readonly error?: string | undefined;
   /** Microseconds since the start of the run. */
   readonly atUs?: number | undefined;

@@ -2,7 +2,7 @@
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {Case, SweepOptions} from '../api/case.ts';
 import type {CaseOutcome} from './outcome.ts';
-import {sweep} from './sweep.ts';
+import {sweepOutcomes} from './sweep.ts';
 
 type ShownOutcome = Omit<CaseOutcome, 'findings'>;
 
@@ -24,10 +24,8 @@ export const isAsExpected = ({isAnnounced: isRight, notSimulated}: Pick<BisectRo
 /** The table of `etcdsim bisect`: one row for all releases that pass, and one for those that fail in the same way. */
 export async function bisect(what: Case, releases: string | undefined): Promise<BisectRow[]> {
   const rows: BisectRow[] = [];
-  for await (const {release, verdict, findings, reason, accepted, isAnnounced, notSimulated} of sweep(
-    what,
-    pick(releases),
-  )) {
+  for await (const swept of sweepOutcomes(what, pick(releases))) {
+    const {release, verdict, findings, reason, accepted, isAnnounced, notSimulated} = swept;
     const known = notSimulated === undefined ? {} : {notSimulated};
     const first = findings.find(({kind}) => kind === verdict);
     const failure = first === undefined ? {} : {signature: signatureOf(first)};

@@ -30,6 +30,16 @@ export const errorOf = (failure: StepFailure): Error =>
     ? new EtcdError(failure.code, failure.error, 'unknown')
     : new StepFailed(failure);
 
+/** A member exited instead of serving clients. `exit` becomes a part of the finding if the case does not catch it. */
+export class ExitedAtStart extends MemberExited {
+  readonly exit: {readonly member: string; readonly release: string; readonly error: string};
+
+  constructor(exit: ExitedAtStart['exit']) {
+    super(`${exit.member} (${exit.release}) exited: ${exit.error}`);
+    this.exit = exit;
+  }
+}
+
 /** A real timer or real I/O called into a simulated cluster while virtual time was passing. `message` says how to do it. */
 export class ForeignCall extends InputError {
   override readonly name = 'ForeignCall';

@@ -15,7 +15,7 @@ import type * as api from '../api/member.ts';
 import type {Driver} from './driver.ts';
 import {toBase64} from './driver.ts';
 import {toUs} from './duration.ts';
-import {MemberExited, NeedsSimulation, StepFailed} from './errors.ts';
+import {ExitedAtStart, MemberExited, NeedsSimulation, StepFailed} from './errors.ts';
 import {flagsOf} from './flags.ts';
 import {carryOut} from './hands.ts';
 import {currentProgram, type Incarnation} from './incarnation.ts';
@@ -153,7 +153,7 @@ export class Member implements api.Member, ListedMember {
     }
     if (state.kind === 'exited') {
       this.cluster.exits.acknowledge(this.name);
-      throw new MemberExited(`${this.name} (${this.release}) exited: ${state.message}`);
+      throw new ExitedAtStart({member: this.name, release: this.release, error: state.message});
     }
     const member = this.name;
     throw new StepFailed(

@@ -7,7 +7,7 @@ import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {verdictOf, withoutAccepted} from '../../history/verdict.ts';
 import type {CaseOptions, CaseRun} from '../api/case.ts';
-import {NeedsSimulation} from './errors.ts';
+import {ExitedAtStart, NeedsSimulation} from './errors.ts';
 import {EtcdError} from './etcd-error.ts';
 
 export interface CaseOutcome {
@@ -59,6 +59,7 @@ function failureFinding(failure: unknown, atUs: number): Finding | undefined {
   if (failure instanceof Error && OWN_ERRORS.includes(failure.name)) return simulatorFailure(failure, atUs);
   return finding(failure instanceof NeedsSimulation ? 'case-needs-simulation' : 'case-failed', {
     thrown: lineOf(failure),
+    ...(failure instanceof ExitedAtStart ? failure.exit : {}),
     atUs,
   });
 }

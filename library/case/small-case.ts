@@ -5,6 +5,7 @@ import {stringify} from 'yaml';
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {assertionOf, isExit} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {CaseOptions} from '../api/case.ts';
 import {asCaseFile} from './as-case.ts';
@@ -148,8 +149,9 @@ async function failsAlike(
   if (one === undefined) return false;
   const run = await runCase({...one.options, ...defects}, one.run);
   const {findings} = outcomeOf(run, one.options);
-  const reason = finding.message.split(': ').at(-1) ?? finding.message;
-  return findings.some(
-    ({check, message}) => (check === finding.check && check !== 'panic') || message.includes(reason),
-  );
+  const {check, error} = finding;
+  // The case can have caught the exit as an error of a request or of a start, with the same last message.
+  const hasError = (one: Finding): boolean =>
+    error !== undefined && (one.error ?? assertionOf(one))?.includes(error) === true;
+  return findings.some((one) => (one.check === check && !isExit(one)) || hasError(one));
 }

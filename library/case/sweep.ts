@@ -6,9 +6,14 @@ import {releasesIn} from './release-range.ts';
 import {runCase} from './simulate.ts';
 
 /** Runs the case for each release and seed, in order. */
-export async function* sweep(
+export async function* sweep(what: Case, options: SweepOptions = {}): AsyncGenerator<SweptRun, void, void> {
+  yield* sweepOutcomes(what, options);
+}
+
+/** As sweep(), with the findings that count. */
+export async function* sweepOutcomes(
   what: Case,
-  {releases, seeds}: SweepOptions = {},
+  {releases, seeds}: SweepOptions,
 ): AsyncGenerator<SweptRun & CaseOutcome, void, void> {
   const {options, title} = what;
   const broken = new Set(options.brokenIn === undefined ? [] : releasesIn(options.brokenIn, `${title}: brokenIn`));

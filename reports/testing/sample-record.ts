@@ -83,6 +83,7 @@ export function staleRead(): RunRecord {
     findings: [
       {
         check: 'linearizability',
+        rule: 'stale-read',
         kind: 'violation',
         message: 'a read of k answers a, although b was stored before it was called',
         atUs: 12_000,
@@ -299,6 +300,7 @@ function plantStaleRead(operations: Operation[], random: Random): Finding[] {
   return [
     {
       check: 'linearizability',
+      rule: 'stale-read',
       kind: 'violation',
       message: `get ${key} of client ${read.client} does not fit: the store at revision ${read.outcome.response.revision} holds a newer value`,
       atUs: read.returnUs,
@@ -308,6 +310,7 @@ function plantStaleRead(operations: Operation[], random: Random): Finding[] {
     },
     {
       check: 'durability',
+      rule: 'write-lost-at-end',
       kind: 'violation',
       message: `the acknowledged put #${writer?.id ?? 0} is missing from every member that survived`,
       atUs: (read.returnUs ?? 0) + 90_000,
@@ -315,6 +318,7 @@ function plantStaleRead(operations: Operation[], random: Random): Finding[] {
     },
     {
       check: 'serializable-reads',
+      rule: 'revisions-not-decided',
       kind: 'unknown',
       message: 'the budget ran out before every serializable read was placed',
     },

@@ -36,7 +36,15 @@ export const upgradeRecord = (): RunRecord =>
     },
     operations: [put(0, 0, [100_000, 200_000], 'k', 'v', 2), put(1, 1, [8_000_000, 8_200_000], 'k', 'w', 3)],
     findings: [
-      {check: 'panic', kind: 'violation', atUs: EXIT_US, message: 'm3 exited unexpectedly: too many learners'},
+      {
+        check: 'panic',
+        rule: 'member-exited',
+        member: 'm3',
+        error: 'too many learners',
+        kind: 'violation',
+        atUs: EXIT_US,
+        message: 'm3 exited unexpectedly: too many learners',
+      },
     ],
     timeline: [
       {kind: 'start', atUs: 0, member: 'm1', release: '3.5.19'},

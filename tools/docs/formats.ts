@@ -27,7 +27,7 @@ const FAILED: JobResult = {
   ...PASSED,
   seed: 2,
   verdict: 'violation',
-  findings: [{check: 'linearizability', kind: 'violation', message: '…'}],
+  findings: [{check: 'linearizability', rule: 'stale-read', kind: 'violation', message: '…'}],
   record: '{}',
 };
 

@@ -7,7 +7,7 @@ import {describeOperation} from '../describe-operation.ts';
 import {describeWatch} from '../describe-watch.ts';
 import {type Names, type Numbers, rule} from '../rule.ts';
 
-/** What a user asked for. */
+/** What a user requested. */
 export type Asked = Operation | WatchLog | LoggedCall;
 
 interface Need {
@@ -44,7 +44,7 @@ const breach = <Facts>(what: (facts: Facts) => string) =>
     return `${describeAsked(asked)} ${what(facts)}${more > 0 ? `; and ${more} more` : ''}`;
   });
 
-/** The story of a watch tells what happened to it, and that of an operation what its user had. */
+/** The story of a watch shows what happened to it, and that of an operation what its user had. */
 const breachOfUser = <Facts>(outcome: (facts: Facts) => string, had: (facts: Facts) => string) => {
   const what = (facts: Facts): string => `${outcome(facts)}, but the user ${had(facts)}`;
   return {...breach(what), brief: (facts: Facts & Breach) => ('entries' in facts.asked ? what(facts) : had(facts))};

@@ -9,11 +9,11 @@ interface OfKey {
 
 const where = ({key}: OfKey): string => (key === undefined ? '' : ` of key ${JSON.stringify(key)}`);
 
-/** `text`: the call in the words of its model. */
+/** `text`: the call as its model describes it. */
 type Stuck = Numbers<'id' | 'client'> & Names<'text'>;
 
 export const HISTORY_RULES = {
-  /** A finding in the record of another version of etcdsim, whose rule this one does not know. It keeps its check, kind and message. */
+  /** A finding in the record of another version of etcdsim, whose rule this one lacks. It keeps its check, kind and message. */
   unrecognized: rule('verdict', ({said}: Names<'said'>) => said),
   'not-linearizable': rule(
     'linearizability',

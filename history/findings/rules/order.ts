@@ -121,8 +121,8 @@ export const ORDER_RULES = {
     ({member, revision}: Names<'member'> & Numbers<'revision'>) => `${member} ended at revision ${revision}`,
   ),
   'write-lost-by-member': lostWrite(
-    ({member, index}: Names<'member'> & Numbers<'index'>) =>
-      `${member} has applied index ${index}, but does not have it`,
+    ({member, appliedIndex}: Names<'member'> & Numbers<'appliedIndex'>) =>
+      `${member} has applied index ${appliedIndex}, but does not have it`,
   ),
   'write-lost-by-leader': lostWrite(
     ({member}: Names<'member'>) => `${member} is the leader, but its log does not have it`,
