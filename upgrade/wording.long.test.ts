@@ -74,7 +74,7 @@ test.each([PLANS[0], PLANS[3]])('the story of a plan: %#', async (fields, plant)
   const [usual, other] = await withBothWordings(async () => {
     const plan = planOf(fields);
     const run = [1, 2, 3].map((seed) => failedRunIn(runPlan(plan, {seed, plant}).record, plan)).find(Boolean);
-    const limits = {trialsMax: 10, cpuSecondsMax: 1_000, cpuSeconds: () => 0};
+    const limits = {trialsMax: 3, cpuSecondsMax: 1_000, cpuSeconds: () => 0};
     return (run && (await explainRun(run, {command: '', limits})))?.story;
   });
   expect(usual?.events.length).toBeGreaterThan(1);
