@@ -7,7 +7,7 @@ import {reasonOf} from '../cluster/files/file-failure.ts';
 import {readText, writeText} from '../cluster/files/files.ts';
 import type {Explanation} from '../explain/explain.ts';
 import {explainRun} from '../explain/explain.ts';
-import type {FailedRun, Failure} from '../explain/failure.ts';
+import type {Diagnosis, FailedRun} from '../explain/failure.ts';
 import {failedRunIn} from '../explain/failure.ts';
 import {binariesIn, planFileOverride} from '../history/overrides.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
@@ -38,7 +38,7 @@ export const CAUSES_FOLDER = 'causes';
 
 export interface ExplainedRun {
   readonly story: Story;
-  readonly failure: Failure;
+  readonly failure: Diagnosis;
   readonly lines: readonly string[];
   /** The page of the failure; undefined: it could not be written. */
   readonly page?: string | undefined;

@@ -8,7 +8,7 @@ import type {Cause, RunSize, Story} from '../reports/story.ts';
 import {shrinkText} from '../reports/story-text.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
-import type {FailedRun, Failure} from './failure.ts';
+import type {Diagnosis, FailedRun} from './failure.ts';
 import {
   confirmFailure,
   FailureTrials,
@@ -41,7 +41,7 @@ export interface ExplainLimits {
 
 export interface Explanation {
   readonly story: Story;
-  readonly failure: Failure;
+  readonly failure: Diagnosis;
   /** The small run; replaying it shows the failure. */
   readonly small: RunRecord;
 }
@@ -75,7 +75,7 @@ function clockOf(limits: ExplainLimits): Clock {
 /** Makes the run smaller until that share of the time is used. */
 function shrunk(
   run: FailedRun,
-  failure: Failure | undefined,
+  failure: Diagnosis | undefined,
   {limits, secondsUntil}: Clock,
   {
     share,
@@ -101,10 +101,10 @@ function shrunk(
 async function findCause(
   run: FailedRun,
   clock: Clock,
-): Promise<{readonly failure: Failure; readonly run: FailedRun; readonly trials: number} | undefined> {
+): Promise<{readonly failure: Diagnosis; readonly run: FailedRun; readonly trials: number} | undefined> {
   const hasTime = () => clock.hasTime(CAUSE);
   const {plant} = run;
-  const defect: Failure = {plant, cure: {kind: 'no-defect'}};
+  const defect: Diagnosis = {plant, cure: {kind: 'no-defect'}};
   const isDefect = plant !== undefined && isExplainedBy(run, defect);
   if (isDefect) return {failure: defect, run, trials: 1};
   if (isNew(run)) return {failure: {plant, cure: undefined}, run, trials: 1};
@@ -188,7 +188,7 @@ const sizeOf = ({statistics, members}: RunRecord, {faults, steps}: Plan): RunSiz
   operations: statistics.operationCount,
 });
 
-function causeOf({plant, cure, isUndecided}: Failure): Cause {
+function causeOf({plant, cure, isUndecided}: Diagnosis): Cause {
   if (cure === undefined) return {kind: isUndecided === true ? 'undecided' : 'new'};
   if (cure.kind === 'no-defect') return defectCause(plant ?? '');
   return bugCause(cure.ids, cure.evidence === 'exact');

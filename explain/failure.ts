@@ -35,7 +35,7 @@ export type Cure =
   | {readonly kind: 'no-defect'};
 
 /** Why a run failed. */
-export interface Failure {
+export interface Diagnosis {
   readonly plant?: string | undefined;
   /** Undefined: no known bug or defect explains it. */
   readonly cure: Cure | undefined;
@@ -86,13 +86,13 @@ export function failedRunIn(record: RunRecord, plan: Plan): FailedRun | undefine
 type Changes = Pick<RunOptions, 'plant' | 'fixes'>;
 
 /** Without the cause. */
-export const without = ({plant, cure}: Failure): Changes => {
+export const without = ({plant, cure}: Diagnosis): Changes => {
   if (cure === undefined) return {plant};
   return cure.kind === 'no-defect' ? {} : {plant, fixes: cure.ids};
 };
 
 /** With the cause alone, and what it needs: without all other known bugs. */
-const withOnly = ({plant, cure}: Failure, releases: readonly string[]): Changes => {
+const withOnly = ({plant, cure}: Diagnosis, releases: readonly string[]): Changes => {
   const ids = cure?.kind === 'fixes' ? [...cure.ids, ...cure.needs] : [];
   return {plant, fixes: fixableBugsIn(releases).filter((id) => !ids.includes(id))};
 };
@@ -124,7 +124,7 @@ export function findingsOf(
  * Does the run fail in the same way if its only bug is the cause of that failure, and not without it? Then it has the same cause. A run that only passes
  * without that cause proves less: see prove-cause.ts. One that fails in both ways has another reason, such as a step that cannot work.
  */
-export const hasSameCause = (run: FailedRun, failure: Failure): boolean =>
+export const hasSameCause = (run: FailedRun, failure: Diagnosis): boolean =>
   failure.cure !== undefined &&
   isExplainedBy(run, failure) &&
   (failure.cure.kind === 'no-defect' || failsWith(run, withOnly(failure, releasesOf(run.plan))));
@@ -141,23 +141,23 @@ export const isNew = (run: FailedRun): boolean =>
   failsWith(run, withOnly({plant: run.plant, cure: undefined}, releasesOf(run.plan)));
 
 /** Does the failure of the run disappear without that cause? */
-export const isExplainedBy = (run: FailedRun, failure: Failure): boolean =>
+export const isExplainedBy = (run: FailedRun, failure: Diagnosis): boolean =>
   failure.cure !== undefined && !failsWith(run, without(failure));
 
 /** Is that known bug alone enough for the failure? Its fix then does not help if a second bug has the same effect later in the run. */
-export const isEnoughFor = (run: FailedRun, failure: Failure): boolean =>
+export const isEnoughFor = (run: FailedRun, failure: Diagnosis): boolean =>
   failure.cure?.kind === 'fixes' && failsWith(run, withOnly(failure, releasesOf(run.plan))) && !isNew(run);
 
 /** Of a cause that consists of several bugs, one whose fix is enough for this run; undefined: there is none. */
-export function singleCause(run: FailedRun, {plant, cure}: Failure): Failure | undefined {
+export function singleCause(run: FailedRun, {plant, cure}: Diagnosis): Diagnosis | undefined {
   if (cure?.kind !== 'fixes' || cure.ids.length === 1) return undefined;
   return cure.ids
-    .map((id): Failure => ({plant, cure: {...cure, ids: [id], evidence: 'likely'}}))
+    .map((id): Diagnosis => ({plant, cure: {...cure, ids: [id], evidence: 'likely'}}))
     .find((one) => isExplainedBy(run, one));
 }
 
 /** Names the cause of a failed run by repeating it a dozen times or more. Without time the cause remains undecided. */
-export async function findFailure(run: FailedRun, hasTime: () => boolean): Promise<Failure> {
+export async function findFailure(run: FailedRun, hasTime: () => boolean): Promise<Diagnosis> {
   const {plan, plant, finding} = run;
   if (plant !== undefined && !failsWith(run, {})) return {plant, cure: {kind: 'no-defect'}};
   try {
@@ -200,10 +200,10 @@ function sameBeforeOf(run: FailedRun): IsSameBefore | undefined {
  * reason.
  */
 export async function confirmFailure(
-  failure: Failure,
+  failure: Diagnosis,
   run: FailedRun,
   hasTime: () => boolean,
-): Promise<{readonly failure: Failure; readonly known?: KnownCause}> {
+): Promise<{readonly failure: Diagnosis; readonly known?: KnownCause}> {
   const {cure} = failure;
   if (cure?.kind !== 'fixes' || cure.evidence === 'exact') return {failure};
   const own = {candidates: fixableBugsIn(releasesOf(run.plan)), failure: symptomOf(run.finding)};
@@ -228,13 +228,13 @@ const SLOW_DISK_SEEDS = 20;
 /** Runs changed plans, and recognizes the failure. */
 export class FailureTrials {
   private readonly original: FailedRun;
-  private readonly failure: Failure | undefined;
+  private readonly failure: Diagnosis | undefined;
   /** Plans with a symptom whose cause was checked: their other seeds need no second run. */
   private readonly checked = new Set<string>();
   private isSlowDiskSafe: boolean | undefined;
 
   /** Without `failure`, the cause is not known yet. It must then be checked with the original run later. */
-  constructor(original: FailedRun, failure?: Failure) {
+  constructor(original: FailedRun, failure?: Diagnosis) {
     this.original = original;
     this.failure = failure;
   }

@@ -4,7 +4,7 @@ import type {Finding} from '../history/findings/finding.ts';
 import {NO_WEIGHTS} from '../scenarios/draw.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
-import type {FailedRun, Failure} from './failure.ts';
+import type {Diagnosis, FailedRun} from './failure.ts';
 import {FailureTrials, failedRunIn, findingLike, hasSameCause, isHidden, isNew} from './failure.ts';
 import {lostWriteIn} from './lost-write.ts';
 import {MANY_OPERATIONS, withLittleTraffic, withSlowFsync} from './shrink-plan.ts';
@@ -31,7 +31,7 @@ const seedsTo = (last: number): number[] => Array.from({length: last}, (_, at) =
 export function findHarm(
   run: FailedRun,
   original: FailedRun,
-  failure: Failure,
+  failure: Diagnosis,
   hasTime: () => boolean,
 ): FailedRun | undefined {
   let found: FailedRun | undefined;
@@ -69,7 +69,7 @@ function* harmfulPlans({plan, seed}: FailedRun, original: FailedRun): Generator<
 }
 
 /** If a write is lost, a run like this one in which a client then reads its key. Else, or if there is none, the run itself. */
-export function withMissedRead(run: FailedRun, failure: Failure, hasTime: () => boolean): FailedRun {
+export function withMissedRead(run: FailedRun, failure: Diagnosis, hasTime: () => boolean): FailedRun {
   const lost = lostWriteIn(run.record, run.finding);
   if (lost === undefined || lost.read !== undefined) return run;
   const trials = new FailureTrials(run, failure);

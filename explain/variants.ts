@@ -5,7 +5,7 @@ import type {Variant} from '../reports/story.ts';
 import {FAILING_MIN} from '../reports/story-text.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../scenarios/plan.ts';
-import type {FailedRun, Failure} from './failure.ts';
+import type {Diagnosis, FailedRun} from './failure.ts';
 import {FailureTrials, findingLike, findingsOf, mainFinding, without} from './failure.ts';
 import type {KnownCause} from './prove-cause.ts';
 import {MANY_OPERATIONS, withKills} from './shrink-plan.ts';
@@ -20,7 +20,7 @@ const FAULTS_MAX = 3;
 type Fails = (seed: number) => boolean;
 
 /** The rows, the unchanged run first. They count this failure, not those of other bugs. Rows that change nothing are omitted. */
-export function variantsOf({plan, seed, finding}: FailedRun, failure: Failure, hasTime: () => boolean): Variant[] {
+export function variantsOf({plan, seed, finding}: FailedRun, failure: Diagnosis, hasTime: () => boolean): Variant[] {
   const run =
     (changed: Plan): Fails =>
     (at) =>
@@ -67,7 +67,7 @@ const RESTS = [0, 0.25];
  * The run without the requests after its failure. The shrinker keeps them, because a longer run fails with more seeds. Returns the run itself if too few
  * seeds of the short one fail for a proof.
  */
-export function untilFailure(run: FailedRun, failure: Failure, hasTime: () => boolean): FailedRun {
+export function untilFailure(run: FailedRun, failure: Diagnosis, hasTime: () => boolean): FailedRun {
   const endUs = (run.finding.atUs ?? run.plan.safetyUs) + REST_US;
   const restUs = run.plan.safetyUs - endUs;
   if (run.record.statistics.operationCount <= MANY_OPERATIONS || restUs <= 0) return run;
@@ -79,7 +79,7 @@ export function untilFailure(run: FailedRun, failure: Failure, hasTime: () => bo
 }
 
 /** Undefined: the shorter run saves little, or it fails too rarely. */
-function endingAt(safetyUs: number, run: FailedRun, failure: Failure, hasTime: () => boolean): FailedRun | undefined {
+function endingAt(safetyUs: number, run: FailedRun, failure: Diagnosis, hasTime: () => boolean): FailedRun | undefined {
   const {record, seed, plant} = run;
   const plan = {...run.plan, safetyUs, faults: run.plan.faults.filter(({atUs}) => atUs < safetyUs)};
   const trials = new FailureTrials(run, failure);

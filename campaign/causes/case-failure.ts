@@ -3,7 +3,7 @@
 import {existsSync} from 'node:fs';
 import {InputError} from '../../base/input-error.ts';
 import {readText} from '../../cluster/files/text-file.ts';
-import type {Failure} from '../../explain/failure.ts';
+import type {Diagnosis} from '../../explain/failure.ts';
 import {mainFinding} from '../../explain/failure.ts';
 import {knownCauseOf} from '../../explain/known-cause.ts';
 import {binariesIn} from '../../history/overrides.ts';
@@ -12,7 +12,10 @@ import {isCasePath, runCaseAgain} from '../../library/case/run-file.ts';
 import type {FailedSeed} from '../summary.ts';
 
 /** Undefined: it is not the run of a case, it cannot be repeated, or no known bug or deliberate defect is the cause. */
-export async function caseFailure({scenario, saved}: FailedSeed, hasTime: () => boolean): Promise<Failure | undefined> {
+export async function caseFailure(
+  {scenario, saved}: FailedSeed,
+  hasTime: () => boolean,
+): Promise<Diagnosis | undefined> {
   const path = saved?.record;
   if (!isCasePath(scenario) || path === undefined || !existsSync(path) || !hasTime()) return undefined;
   const record = decodeRunRecord(readText(path), path);

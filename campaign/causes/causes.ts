@@ -4,7 +4,7 @@
 import {existsSync} from 'node:fs';
 import {groupBy} from '../../base/group-by.ts';
 import {readText} from '../../cluster/files/text-file.ts';
-import type {FailedRun, Failure} from '../../explain/failure.ts';
+import type {Diagnosis, FailedRun} from '../../explain/failure.ts';
 import {
   failedRunIn,
   findFailure,
@@ -16,10 +16,10 @@ import {
   without,
 } from '../../explain/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import type {PlanOverride} from '../../history/overrides.ts';
-import {binariesIn} from '../../history/overrides.ts';
 import {signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
 import {oldSignatureOf} from '../../history/legacy/findings.ts';
+import type {PlanOverride} from '../../history/overrides.ts';
+import {binariesIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {isCasePath} from '../../library/case/run-file.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
@@ -38,7 +38,7 @@ export interface RunsStarted {
 /** `T`: an explanation, which names the cause. */
 export interface FailureCause<T = never> {
   /** Undefined: the runs cannot be repeated in the simulation, so nothing was proven. */
-  readonly failure: Failure | undefined;
+  readonly failure: Diagnosis | undefined;
   /** The first one stands for the group; the others by seed. */
   readonly runs: readonly FailedSeed[];
   /** The runs that were repeated with the cure, and passed. */
@@ -59,7 +59,7 @@ export interface Experiments<T> {
 }
 
 interface Group<T> {
-  failure: Failure | undefined;
+  failure: Diagnosis | undefined;
   readonly runs: FailedSeed[];
   readonly signatures: Set<string>;
   /** Of the findings that its cause was shown to explain. */
@@ -69,7 +69,7 @@ interface Group<T> {
 }
 
 /** Groups the failed runs, the largest group first. */
-export async function causesOf<T extends {readonly failure: Failure}>(
+export async function causesOf<T extends {readonly failure: Diagnosis}>(
   runs: readonly FailedSeed[],
   {startOf, hasTime, explain}: Experiments<T>,
 ): Promise<FailureCause<T>[]> {
@@ -125,7 +125,7 @@ function cheapestFirst(runs: readonly FailedSeed[]): FailedSeed[] {
   return [...new Set([...firsts, ...sorted])];
 }
 
-const passesWithout = ({plan, seed}: FailedRun, failure: Failure): boolean =>
+const passesWithout = ({plan, seed}: FailedRun, failure: Diagnosis): boolean =>
   mainFinding(findingsOf(plan, {seed, ...without(failure)})) === undefined;
 
 /**
@@ -179,7 +179,7 @@ export function titleOf({failure, runs}: Pick<FailureCause, 'failure' | 'runs'>)
 const NAME_LENGTH_MAX = 120;
 
 /** The same name for the same cause in every campaign, for folders: '14370', 'ack-before-fsync'; undefined: a new cause. */
-export function slugOf(failure: Failure | undefined): string | undefined {
+export function slugOf(failure: Diagnosis | undefined): string | undefined {
   const cure = failure?.cure;
   if (cure === undefined) return undefined;
   return cure.kind === 'no-defect' ? failure?.plant : cure.ids.join('-');
