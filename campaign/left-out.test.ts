@@ -36,7 +36,7 @@ test('plans with steps have no users', () => {
   expect(undrawnTraffic(planOf('replace-all-members', {seed: 1}))).toContain('users-with-steps');
 });
 
-test('a case that ends broken was not asked for progress', async () => {
+test('a case that ends broken says that progress was not demanded', async () => {
   const body = async () => undefined;
   expect(namesIn((await runCase({members: 1}, body)).leftOut)).toEqual(['watches', 'leases']);
   expect(namesIn((await runCase({members: 1, endsBroken: 'a test'}, body)).leftOut)).toContain('progress');

@@ -33,6 +33,7 @@ export const timelineEventSchema = z.discriminatedUnion('kind', [
     detail: z.string(),
     failpoint: z.strictObject({name: z.string(), how: z.string(), afterHits: count}).optional(),
     partition: z.strictObject({shape: z.string(), clientsToo: z.boolean()}).optional(),
+    clock: z.strictObject({stepUs: z.int()}).optional(),
   }),
   z.strictObject({kind: z.literal('phase'), atUs, phase: z.enum(['safety', 'heal', 'liveness'])}),
   z.strictObject({kind: z.literal('note'), atUs, member, text: z.string(), about: noteAbout.optional()}),

@@ -100,6 +100,8 @@ export interface FaultSettings {
   readonly detail: string;
   readonly failpoint?: ArmedFailpoint | undefined;
   readonly partition?: PartitionSettings | undefined;
+  /** Of a clock fault. Absent in older records. */
+  readonly clock?: {readonly stepUs: number} | undefined;
 }
 
 export const failpointSettings = ({name, how, afterHits}: ArmedFailpoint): FaultSettings => ({

@@ -18,8 +18,14 @@ interface Term extends Span {
 /** A leader that was replaced while it was paused. It acts as the leader again from `fromUs`, when it continues, until it steps down. */
 export interface ResumedLeader extends Span {
   readonly pausedUs: number;
-  /** It knows of renewals that had returned by this time. Later ones may have gone to its successor. */
+  /** Renewals that had returned by this time have reached it. Later ones may have gone to its successor. */
   readonly informedUntilUs: number;
+}
+
+/** From a step of a leader's wall clock to the end of its term. The next leader sets all ends again. */
+export interface ClockStep extends Span {
+  /** Negative: back. Undefined: the record does not have it. */
+  readonly stepUs: number | undefined;
 }
 
 /** Clients and members need this time to reconnect after a fault, and to repeat what was lost. */
@@ -34,8 +40,8 @@ export class Leadership {
   private readonly delays: readonly Span[];
   /** In releases with #15247. */
   readonly resumedLeaders: readonly ResumedLeader[];
-  /** In releases with #12291: from a step of a leader's clock to the end of its term. The next leader counts anew. */
-  readonly clockSteps: readonly Span[];
+  /** In releases with #12291. */
+  readonly clockSteps: readonly ClockStep[];
   /** While a failpoint delayed renewals. */
   private readonly slowRenewals: readonly Span[];
 
@@ -150,14 +156,14 @@ function resumedLeadersIn(timeline: readonly TimelineEvent[], terms: readonly Te
   });
 }
 
-function clockStepsIn(timeline: readonly TimelineEvent[], terms: readonly Term[]): Span[] {
+function clockStepsIn(timeline: readonly TimelineEvent[], terms: readonly Term[]): ClockStep[] {
   return timeline.flatMap((event) => {
-    if (event.kind !== 'fault' || !isClockFault(event)) return [];
+    if (event.kind !== 'fault' || !isClockFault(event) || event.clock?.stepUs === 0) return [];
     const {atUs, members} = event;
     return terms
       .filter((term) => members.includes(term.member) && overlaps(term, {fromUs: atUs, untilUs: atUs}))
       .filter(({member}) => expiresByWallClock(releaseAt(timeline, member, atUs)))
-      .map(({untilUs}) => ({fromUs: atUs, untilUs}));
+      .map(({untilUs}) => ({fromUs: atUs, untilUs, stepUs: event.clock?.stepUs}));
   });
 }
 

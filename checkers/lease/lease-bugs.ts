@@ -4,7 +4,7 @@ const numbersOf = (release: string): number[] => release.split('.').map((part) =
 
 /**
  * Does a leader that continues after a pause revoke and renew leases, although it was replaced (#15247)? Only 3.4.31 to 3.4.33 and 3.5.13 to 3.5.15
- * always ask a quorum first. Later ones trust a leader whose raft clock has just ticked (#18439).
+ * always contact a quorum first. Later ones trust a leader whose raft clock has just ticked (#18439).
  */
 export function actsAfterPause(release: string | undefined): boolean {
   const [major, minor, patch = 0] = numbersOf(release ?? '');

@@ -83,7 +83,7 @@ describe('a lease ends early', () => {
     expect(judge(paused(), renewed, 44, false)).toEqual([]);
   });
 
-  test.each(['3.4.31', '3.4.33', '3.5.13', '3.5.15'])('not in %s, which asks a quorum', (release) => {
+  test.each(['3.4.31', '3.4.33', '3.5.13', '3.5.15'])('not in %s, which contacts a quorum', (release) => {
     expect(judge(paused(release), renewed, 31, false)).toEqual(EARLY);
   });
 
@@ -98,7 +98,7 @@ describe('a lease ends early', () => {
     expect(judge([...paused().slice(0, -1), killed], renewed, 31, false)).toEqual(EARLY);
   });
 
-  test('not if the old leader did not know the lease, or its TTL was not over there', () => {
+  test('not if the old leader did not have the lease, or its TTL was not over there', () => {
     expect(judge(paused(), leaseOf(13, 15, [20, 28]), 31, false)).toEqual(EARLY);
     expect(judge(paused(), leaseOf(4, 30, [9, 28]), 31, false)).toEqual(EARLY);
   });
@@ -129,6 +129,21 @@ describe('a lease expires late', () => {
 
   test.each(['3.3.25', '3.5.0', '3.7.1'])('not in %s', (release) => {
     expect(judge(stepped(release), lease, 14, true)).toEqual(LATE);
+  });
+
+  test.each([
+    [-20, 30, 45],
+    [3600, 25, 35],
+  ])('after a step of %d s, it passes at %d s, and not at %d s', (step, inside, outside) => {
+    const timeline = [...begin('3.4.23'), {...fault('clock', 6, 7, 'm1'), clock: {stepUs: us(step)}}];
+    expect(judge(timeline, lease, inside, true)).toEqual(['clock-step']);
+    expect(judge(timeline, lease, outside, true)).toEqual(LATE);
+  });
+
+  test('not after a fault that only lets the clock drift', () => {
+    expect(judge([...begin('3.4.23'), {...fault('clock', 6, 7, 'm1'), clock: {stepUs: 0}}], lease, 14, true)).toEqual(
+      LATE,
+    );
   });
 
   test('not after a step at a follower', () => {

@@ -8,7 +8,7 @@ import type {LeaseCheckpoints, LeaseLog, LeaseRenewal} from '../../history/lease
 import type {LeaseExcuse} from '../../history/left-out.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
-import {Leadership, type ResumedLeader, type Span} from './leadership.ts';
+import {type ClockStep, Leadership, type ResumedLeader, type Span} from './leadership.ts';
 
 /**
  * The part of its TTL that a lease lasts at least, as the clock of the whole run shows it. Clocks of members may be 10 % fast, and a leader
@@ -28,6 +28,9 @@ const CROWD_SIZE = 1_000;
 const COMMITS_PER_SECOND = 20;
 /** How often a leader stores the remaining time of a lease that has more than this. etcd: defaultLeaseCheckpointInterval. */
 const CHECKPOINT_S = 300;
+
+/** The request timeout is this and two election timeouts. etcd: ServerConfig.ReqTimeout. */
+const REQUEST_US = 5_000_000;
 
 export interface LeaseEvents {
   readonly operations: readonly Operation[];
@@ -53,7 +56,7 @@ export class LeaseTimes {
   /** From the end of a TTL until the revocation is applied, without faults. */
   private readonly revocationUs: number;
   private readonly resumedLeaders: readonly ResumedLeader[];
-  private readonly clockSteps: readonly Span[];
+  private readonly clockSteps: readonly ClockStep[];
   private readonly checkpoints: LeaseCheckpoints | undefined;
 
   constructor({operations, leases, leaseCheckpoints, timeline = [], calls, withoutExcuse}: LeaseEvents) {
@@ -147,7 +150,10 @@ export class LeaseTimes {
     const isRenewed = lastSentUs !== grantedUs;
     // A step of the clock moves only the ends that were set before it.
     const setUs = renewals.findLast((renewal) => renewal.ttl > 0)?.sentUs ?? calledUs;
-    const steps = this.clockSteps.filter(({fromUs}) => fromUs >= setUs);
+    const steps = delaysBy(
+      this.clockSteps.filter(({fromUs}) => fromUs >= setUs),
+      ttl,
+    );
     let startUs = lastSentUs;
     let keptS = ttl;
     let extendedS = 0;
@@ -178,6 +184,17 @@ export class LeaseTimes {
     }
     return afterS;
   }
+}
+
+/**
+ * How long these steps can delay the end of a lease (#12291). A step back moves it by its length. After a step forward, the leader looks at the lease
+ * too early, and then only once in each request timeout. etcd 3.4: lessor.findExpiredLeases.
+ */
+function delaysBy(steps: readonly ClockStep[], ttl: number): Span[] {
+  const retryUs = REQUEST_US + 2 * TTL_SHARE_OF_ELECTION * ttl * SECOND_US;
+  const delays = steps.map(({stepUs = Number.NEGATIVE_INFINITY}) => (stepUs < 0 ? -stepUs : retryUs));
+  const totalUs = delays.reduce((sum, us) => sum + us, 0) * TTL_SHARE_MAX;
+  return steps.map(({fromUs, untilUs}) => ({fromUs, untilUs: Math.min(untilUs, fromUs + totalUs)}));
 }
 
 function append<T>(lists: Map<string, T[]>, key: string, item: T): void {

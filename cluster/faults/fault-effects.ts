@@ -217,7 +217,7 @@ function shiftClocks({stepUs, driftPpm}: Extract<Fault, {kind: 'clock'}>, target
   const lift = () => {
     for (const {clock} of machines) clock.setDrift(0);
   };
-  return {detail: `wall clock ${stepUs / 1_000_000} s, drift ${driftPpm} ppm`, lift};
+  return {detail: `wall clock ${stepUs / 1_000_000} s, drift ${driftPpm} ppm`, clock: {stepUs}, lift};
 }
 
 function armFailpoint(
