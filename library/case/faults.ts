@@ -33,10 +33,35 @@ function caseSettings(kind: Kind): z.ZodRawShape {
   return Object.fromEntries(fields);
 }
 
-/** The settings of each kind of fault, as case files and cluster.fault() take them. faults.test.ts ties the published types to them. */
+/** The settings of each kind of fault, as case files and cluster.fault() take them. */
 export const FAULT_KINDS = Object.fromEntries(
   (Object.keys(FAULT_SETTINGS) as Kind[]).map((kind) => [kind, caseSettings(kind)]),
 ) as Readonly<Record<Fault['kind'], z.ZodRawShape>>;
+
+type Field<Setting, Name> = [
+  Name extends `${string}Us` ? Duration : Setting extends {values: infer Values} ? z.infer<Values> : never,
+  Setting extends {byDefault: unknown} ? 'optional' : 'required',
+];
+type FromTable = {
+  -readonly [Kind in keyof FaultSettings]: {
+    -readonly [Name in keyof FaultSettings[Kind] as Name extends `${infer Time}Us` ? Time : Name]: Field<
+      FaultSettings[Kind][Name],
+      Name
+    >;
+  };
+};
+type Published = {
+  [One in FaultKind as One['kind']]: {
+    -readonly [Name in Exclude<keyof One, 'kind'>]: [
+      Exclude<One[Name], undefined>,
+      undefined extends One[Name] ? 'optional' : 'required',
+    ];
+  };
+};
+
+type Same<A, B> = [A, B] extends [B, A] ? true : false;
+// The published types are written by hand, for their comments. This compiles only if they have the kinds, settings and values of the table.
+true satisfies Same<Published, FromTable>;
 
 /** Throws InputError for a fault or a setting that does not exist. */
 export function checkFault({kind, ...settings}: FaultKind): void {
