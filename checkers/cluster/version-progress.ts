@@ -6,7 +6,7 @@
 import type {ClusterEvent, ClusterLog, MemberSnapshot} from '../../history/cluster-log.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {ClusterLife} from './cluster-life.ts';
-import {isMinorVersion, MINOR_3_5, MINOR_3_6, type Minor, minorOf} from './versions.ts';
+import {isMinorVersion, MINOR_2_1, MINOR_3_5, MINOR_3_6, type Minor, minorOf} from './versions.ts';
 
 export interface VersionIntervals {
   /** etcd: monitorVersionInterval. */
@@ -67,6 +67,8 @@ const isDisturbance = ({kind}: ClusterEvent): boolean => kind !== 'cluster-versi
 function wantedVersion(life: ClusterLife, leader: Minor): Minor | undefined {
   const lowest = life.lowest();
   const {version, job} = life;
+  // The cluster version came with 2.1: an older leader decides none.
+  if (leader < MINOR_2_1) return undefined;
   if (lowest === undefined || version === undefined) return lowest;
   if (leader >= MINOR_3_6 && job?.enabled === true) {
     const isAllowed = job.target === version - 1 && job.target === lowest - 1;

@@ -22,6 +22,7 @@ export function isMinorVersion(text: string): boolean {
   return /^\d{1,2}\.\d{1,2}\.0$/.test(text);
 }
 
+export const MINOR_2_1: Minor = 201;
 export const MINOR_2_3: Minor = 203;
 export const MINOR_3_0: Minor = 300;
 export const MINOR_3_3: Minor = 303;

@@ -8,6 +8,7 @@ import {Probe} from '../../cluster/end/probe.ts';
 import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
 import {curl, saveSnapshot} from '../../cluster/etcdctl/commands.ts';
 import {askV2} from '../../cluster/etcdctl/v2-commands.ts';
+import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
 import {recordV2Write} from '../../cluster/evidence/v2-writes.ts';
 import {untilMet} from '../../cluster/members/expectations.ts';
 import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
@@ -189,6 +190,14 @@ export class Driver {
     return [...this.connections.map(({host}) => host.name), ...this.trafficHosts, ...tools];
   }
 
+  /** The simulated members that have files of the cluster under test. */
+  running(): RecordedMember[] {
+    const {machines} = this.port;
+    return [...this.specs]
+      .filter(([name]) => machines?.isCurrent(name) === true)
+      .map(([name, {release}]) => ({name, release, server: machines?.server(name)}));
+  }
+
   /** A number for another lock or election. */
   newRecipe(): number {
     return this.recipeCount++;
@@ -294,7 +303,13 @@ export class Driver {
         list: this.changesThrough(() => members).list,
         clusterVersion: version === '' ? undefined : version,
       };
-      return this.operate<undefined>((env) => waitHealthy(env, healthy));
+      const look = () => this.port.machines?.recording.look(this.running());
+      return this.operate<undefined>(function* (env) {
+        const failure = yield* waitHealthy(env, healthy);
+        // As in plans, the checks of hashes, schemas and member lists see each healthy state, also one with two releases.
+        if (failure === undefined) look();
+        return failure;
+      });
     },
     'wait-serving': ({releases, withinUs}) =>
       this.operate<undefined>((env) => waitServing(env, this.serving(releases, withinUs))),
@@ -305,6 +320,7 @@ export class Driver {
       return this.operate<undefined>((env) => changes.moveLeader(env, target, releaseOf));
     },
     downgrade: ({members, request}) => {
+      if (request.action === 'cancel') this.port.machines?.recording.onDowngradeCancel();
       const changes = this.changesThrough(() => this.servingOf(members));
       return this.operate<undefined>((env) => changes.downgrade(env, request));
     },

@@ -125,6 +125,24 @@ test('the demand changes no data, and the checks of the cluster get their eviden
   expect(evidence).toMatchObject({leaseCheckpoints: {electionUs: 1_000_000}, tokenTtlUs: 300_000_000});
 });
 
+test('on data that no history contains, progress is demanded and the members are compared', async () => {
+  const files = new Map<string, Uint8Array>();
+  await run({members: 1}, async ({cluster}) => {
+    const [m1] = cluster.members;
+    await m1.stop();
+    for (const path of m1.files.list()) files.set(path, m1.files.read(path) ?? new Uint8Array());
+  });
+  const data = [{name: 'm1', addresses: {peerUrls: ['http://m1:2380'], clientUrls: ['http://m1:2379']}, files}];
+  const {findings, evidence} = await run({data}, ({cluster}) => cluster.healthy());
+  // One look when the cluster is healthy, and one at the end.
+  expect([findings, evidence.cluster?.snapshots.length]).toEqual([[], 2]);
+  expect(await rulesOf({data, ...LOSES}, fill)).toEqual(['member-without-progress']);
+});
+
+test('a cluster of 2.0 needs no cluster version, however long it is calm', async () => {
+  expect(await rulesOf({members: 1, release: '2.0.13'}, ({cluster}) => cluster.sleep('10s'))).toEqual([]);
+});
+
 describe('a failed assertion of the simulator', () => {
   const fail = () => assert(false, 'a mistake of ours');
   const inEvent: Body = ({cluster}) => {

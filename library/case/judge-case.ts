@@ -139,10 +139,7 @@ export class CaseEnd implements EndingRun {
   }
 
   running(): RecordedMember[] {
-    const {machines} = this.port;
-    return [...this.facts.started]
-      .filter(([name]) => machines?.isCurrent(name) === true)
-      .map(([name, {release}]) => ({name, release, server: machines?.server(name)}));
+    return this.driver.running();
   }
 
   /** Only now is it known which exits the case has expected. */
