@@ -8,7 +8,7 @@ import {reasonOf} from '../cluster/files/file-failure.ts';
 import {makeFolder, writeWhole} from '../cluster/files/write-file.ts';
 import {errorReport} from './error-report.ts';
 import type {JobResult} from './job.ts';
-import {decidingFinding} from './job.ts';
+import {decidingFinding, decidingIdentity} from './job.ts';
 import {claimFolder, releaseFolder, releaseOwnFolders, runFolder} from './run-folder.ts';
 
 /** Files of one run. */
@@ -100,7 +100,7 @@ export class ResultStore {
     return {
       run: `${scenario}/${seed}`,
       verdict,
-      ...(verdict === 'ok' ? {} : {...decidingFinding(result), reproduce: this.options.reproduce(result)}),
+      ...(verdict === 'ok' ? {} : {...decidingFinding(result), rule: decidingIdentity(result).rule, reproduce: this.options.reproduce(result)}),
       releases: result.releases,
       digest,
       seconds: Math.round(seconds * 1000) / 1000,

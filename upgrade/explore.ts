@@ -203,8 +203,8 @@ class Attribution {
 }
 
 /** Equal for the same failure in two runs. */
-const nameOf = (failure: Failure): string => `${failure.stage} ${masked(reasonOf(failure))}`;
+const nameOf = (failure: Failure): string => `${failure.stage} ${reasonOf(failure)}`;
 
 const isSame = (one: Failure, other: Failure): boolean => nameOf(one) === nameOf(other);
 
-const reasonOf = ({exit, message}: Failure): string => exit?.message ?? message;
+const reasonOf = ({exit, signature = 'undecided'}: Failure): string => (exit === undefined ? signature : masked(exit.message));

@@ -3,7 +3,7 @@
 
 import {must} from '../base/assert.ts';
 import type {MemberData} from '../cluster/simulated/simulated-options.ts';
-import {isExit} from '../history/findings/same-failure.ts';
+import {isExit, signatureOf} from '../history/findings/same-failure.ts';
 import type {Flags} from '../library/api/member.ts';
 import {outcomeOf} from '../library/case/outcome.ts';
 import {runCase} from '../library/case/simulate.ts';
@@ -63,6 +63,8 @@ export interface Failure {
   /** If a member exited: its release and the last line of its log. */
   readonly exit?: {readonly release: string; readonly message: string};
   readonly message: string;
+  /** Of the finding, if no member exited. */
+  readonly signature?: string;
   /** A check has no result, or the step does not exist in this world: it says nothing about etcd. */
   readonly isUndecided?: true;
 }
@@ -138,5 +140,5 @@ export async function failureOf(
   if (verdict === 'error') throw new Error(`${finding.check}: ${finding.message}`);
   if (verdict === 'unknown') return {...position, message: finding.message, isUndecided: true};
   const {message, release = cluster.release, error = ''} = finding;
-  return isExit(finding) ? {...position, message, exit: {release, message: error}} : {...position, message};
+  return isExit(finding) ? {...position, message, exit: {release, message: error}} : {...position, message, signature: signatureOf(finding)};
 }

@@ -91,14 +91,14 @@ test('the table of a case', async () => {
 });
 
 test.each([
-  ['a member exits at its start', ['3.6.14', '3.7.1'], 'fresh', {'experimental-corrupt-check-time': '1h'}],
-  ['a member exits later', ['3.5.16', '3.6.14'], 'promoted-learner', {}],
-] as const)('an upgrade in which %s', async (_what, releases, past, flags) => {
+  ['a member exits at its start', ['3.6.14', '3.7.1'], 'fresh', {'experimental-corrupt-check-time': '1h'}, {exit: {release: '3.7.1'}}],
+  ['a member list is wrong', ['3.5.16', '3.6.14'], 'promoted-learner', {}, {stage: 1, done: 3}],
+] as const)('an upgrade in which %s', async (_what, releases, past, flags, expected) => {
   const [usual, other] = await withBothWordings(async () => {
     const route = releases.map((release) => ({release}));
     const failure = await failureOf({route, setting: usualIn({past: [past]}), by: 'in-place', flags, keepsFlags: true});
     return {...failure, message: undefined};
   });
-  expect(usual.exit?.release).toBe(releases[1]);
+  expect(usual).toMatchObject(expected);
   expect(other).toEqual(usual);
 });
