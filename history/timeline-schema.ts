@@ -1,6 +1,6 @@
 // history/timeline-schema.ts: the events of timeline.ts in a run record.
 import {z} from 'zod';
-import {operatorStepSchema} from './operator-step.ts';
+import {operatorStepSchema} from './operator-step-schema.ts';
 
 const count = z.int().min(0);
 const atUs = z.int().min(0);

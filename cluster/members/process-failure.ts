@@ -17,7 +17,7 @@ export const lastWordsOf = ({error, message}: Panic): string => (error instanceo
 
 /** The finding for a member that exited although no fault and no step of the plan explains it. */
 export function memberFailure(member: string, release: string | undefined, end: Panic, place: FindingPlace): Finding {
-  if (!isSimulatedFailure(end.error)) return testerFailure(member, end, place);
+  if (!isSimulatedFailure(end.error)) return {...testerFailure(member, end, place), member};
   return finding('member-exited', {member, release, error: lastWordsOf(end), said: end.message, ...place});
 }
 

@@ -7,12 +7,24 @@ import type {RuleName} from './rules.ts';
 /** The part of a finding that says which failure it is. */
 export type Identity = Pick<
   Finding,
-  'rule' | 'check' | 'message' | 'step' | 'expectation' | 'error' | 'watch' | 'excuse'
+  'rule' | 'check' | 'message' | 'step' | 'expectation' | 'error' | 'watch' | 'excuse' | 'member'
 >;
 
 /** For lists of many runs, which do not keep the evidence. */
-export function identityOf({rule, check, message, step, expectation, error, watch, excuse}: Identity): Identity {
-  const known = Object.entries({step, expectation, error, watch, excuse}).filter(([, value]) => value !== undefined);
+export function identityOf({
+  rule,
+  check,
+  message,
+  step,
+  expectation,
+  error,
+  watch,
+  excuse,
+  member,
+}: Identity): Identity {
+  const known = Object.entries({step, expectation, error, watch, excuse, member}).filter(
+    ([, value]) => value !== undefined,
+  );
   return {rule, check, message, ...Object.fromEntries(known)};
 }
 

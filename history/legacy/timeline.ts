@@ -1,7 +1,9 @@
 // history/legacy/timeline.ts: gives the events of a record of format 1 or 2 their typed fields, from their sentences.
 // Frozen: the patterns are the wording of those formats, and do not follow today's.
+
 import {type CaseInput, noteOfInput} from '../case-steps.ts';
-import {type OperatorStep, operatorStepSchema, recordedStep} from '../operator-step.ts';
+import {type OperatorStep, recordedStep} from '../operator-step.ts';
+import {operatorStepSchema} from '../operator-step-schema.ts';
 import type {RunRecord} from '../run-record.ts';
 import type {FaultSettings, Note, NoteAbout, TimelineEvent} from '../timeline.ts';
 

@@ -43,7 +43,9 @@ const RUN_SECONDS_MAX = 60;
 
 /** The code of a member threw an exception, or loops. Campaigns report it as an error of etcdsim; etcd would panic or hang. */
 export const CRASH = 'a member crashes or hangs';
-const OF_MEMBER = /^(the program on m\d+ failed|EndlessEvent)/;
+/** The message of an event that does not end is the error that was thrown. */
+const isCrash = ({rule, member, message}: Failure): boolean =>
+  rule === 'program-failed' ? member !== undefined : message.startsWith('EndlessEvent');
 
 /** How far the search for a mutant is. */
 export interface Progress {
@@ -86,6 +88,8 @@ interface Campaign {
 
 interface Failure {
   readonly verdict: VerdictKind;
+  readonly rule?: string;
+  readonly member?: string;
   readonly check: string;
   readonly message: string;
   /** Absent: the program did not start. */
@@ -226,7 +230,7 @@ interface Outcome extends Campaign {
 }
 
 function after(progress: Progress, {cpuSeconds, scenarios, failures, problem}: Outcome): Progress {
-  const crash = failures.find(({verdict, message}) => verdict === 'error' && OF_MEMBER.test(message));
+  const crash = failures.find((one) => one.verdict === 'error' && isCrash(one));
   const violation = failures.find(({verdict}) => verdict === 'violation') ?? (crash && {...crash, check: CRASH});
   const message = (violation ?? failures[0])?.message ?? progress.message;
   return {
