@@ -1,71 +1,43 @@
-// cli/upgrade-check.ts: `etcdsim upgrade --check`: the same upgrade on real servers.
+// cli/upgrade-check.ts: `etcdsim upgrade --check`: its options, and a line for each upgrade on real servers.
 import {InputError} from '../base/input-error.ts';
 import {counted} from '../reports/format.ts';
 import type {UpgradeAnswer} from '../upgrade/answer.ts';
-import type {Upgrade} from '../upgrade/runs.ts';
-import {unchanged} from '../upgrade/runs.ts';
-import type {Setting} from '../upgrade/setting.ts';
-import {usualIn} from '../upgrade/setting.ts';
-import type {Stage} from '../upgrade/walk.ts';
-import {failureOf} from '../upgrade/walk.ts';
+import type {Binaries, RealRun} from '../upgrade/check-on-real.ts';
+import {checkOnReal, releasesWithoutBinary} from '../upgrade/check-on-real.ts';
+import type {Stage} from '../upgrade/route.ts';
 import {conditionOf} from '../upgrade/words.ts';
 import {parseBinary} from './values.ts';
-
-/** Real binaries by release. */
-export type Binaries = Readonly<Record<string, string>>;
 
 /** Reads `--etcd RELEASE=PATH`, given several times. */
 export const binariesOf = (texts: readonly string[]): Binaries =>
   Object.fromEntries(texts.map(parseBinary).map(({release, path}) => [release, path]));
 
+const optionsFor = (releases: readonly string[]): string => releases.map((one) => `--etcd ${one}=PATH`).join(' ');
+
 /** Throws InputError if a release of the route has no binary. */
 export function requireBinaries(route: readonly Stage[], etcd: Binaries): void {
-  const missing = binariesMissingFor(route, etcd);
-  if (missing !== '') throw new InputError(`--check runs the upgrade on real servers: add ${missing}`);
+  const missing = releasesWithoutBinary(route, etcd);
+  if (missing.length > 0) throw new InputError(`--check runs the upgrade on real servers: add ${optionsFor(missing)}`);
 }
 
-/** The options that are missing, as they are typed; '' if there is a binary for each release. */
-const binariesMissingFor = (route: readonly Stage[], etcd: Binaries): string =>
-  route
-    .filter(({release}) => etcd[release] === undefined)
-    .map(({release}) => `--etcd ${release}=PATH`)
-    .join(' ');
-
-/** Runs the recommended route, and the original route in each problem, on real servers. Returns one line for each run. */
 export async function checkLines(
   answer: UpgradeAnswer,
   etcd: Binaries,
 ): Promise<{readonly lines: string[]; readonly isAsSimulated: boolean}> {
-  const {upgrade, problems, allowed, recommended} = answer;
-  const lines: string[] = [];
-  let isAsSimulated = true;
-  const run = async (tried: Upgrade, setting: Setting, what: string, fails: boolean): Promise<void> => {
-    const missing = binariesMissingFor(tried.route, etcd);
-    if (missing !== '') {
-      lines.push(`  ${what}: not run, add ${missing}`);
-      return;
-    }
-    const failure = await failureOf({...tried, setting}, {etcd});
-    if (failure?.isUndecided) {
-      lines.push(`  ${what}: no result, ${failure.message}`);
-      return;
-    }
-    const result = failure === undefined ? 'ok' : failure.message;
-    const isEqual = (failure !== undefined) === fails;
-    isAsSimulated &&= isEqual;
-    lines.push(`  ${what}: ${result}${isEqual ? '' : '   <- the simulation says otherwise'}`);
-  };
-  const usual = usualIn(allowed);
-  // Without a recommended route, a problem remains on each: there is nothing that must pass.
-  if (recommended !== undefined) {
-    const path = recommended.map(({release}) => release).join(' -> ');
-    await run({...upgrade, route: recommended}, usual, `${path}, ${counted(Number(usual.members), 'member')}`, false);
-  }
-  for (const {cause, flags} of problems) {
-    const [way] = cause.ways;
-    if (flags !== undefined)
-      await run(unchanged(upgrade, flags), way.setting, `${flags.from} -> ${flags.release} with unchanged flags`, true);
-    else await run(upgrade, way.setting, conditionOf(way, upgrade) ?? 'every cluster', true);
-  }
-  return {lines: ['Real servers:', ...lines], isAsSimulated};
+  const runs = await checkOnReal(answer, etcd);
+  const lines = runs.map((run) => `  ${subjectOf(run)}: ${resultOf(run)}`);
+  return {lines: ['Real servers:', ...lines], isAsSimulated: !runs.some(({differs}) => differs)};
+}
+
+function subjectOf({upgrade, setting, problem}: RealRun): string {
+  const path = upgrade.route.map(({release}) => release).join(' -> ');
+  if (problem === undefined) return `${path}, ${counted(Number(setting.members), 'member')}`;
+  if (problem.flags !== undefined) return `${path} with unchanged flags`;
+  return conditionOf(problem.cause.ways[0], upgrade) ?? 'every cluster';
+}
+
+function resultOf({missing, failure, differs}: RealRun): string {
+  if (missing.length > 0) return `not run, add ${optionsFor(missing)}`;
+  if (failure?.isUndecided) return `no result, ${failure.message}`;
+  return `${failure?.message ?? 'ok'}${differs ? '   <- the simulation says otherwise' : ''}`;
 }

@@ -12,19 +12,17 @@ import {possibleSettings} from '../upgrade/explore.ts';
 import type {UserFlags} from '../upgrade/flags.ts';
 import {requireFlags} from '../upgrade/flags.ts';
 import {planLines} from '../upgrade/instructions.ts';
-import type {Way} from '../upgrade/operator.ts';
 import {pathThrough} from '../upgrade/route.ts';
 import type {Upgrade} from '../upgrade/runs.ts';
-import type {Allowed, Property, Setting} from '../upgrade/setting.ts';
-import {PROPERTIES, WAYS} from '../upgrade/setting.ts';
+import type {Allowed, Method, Property, Setting} from '../upgrade/setting.ts';
+import {METHODS, PROPERTIES} from '../upgrade/setting.ts';
+import {allowedWith, largestDatabase, readUserData, SLOW_BYTES} from '../upgrade/user-data.ts';
 import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
 import type {PathGiven} from './release-path.ts';
 import {withEnds} from './release-path.ts';
 import {binariesOf, checkLines, requireBinaries} from './upgrade-check.ts';
-import type {UserData} from './upgrade-data.ts';
-import {readUserData} from './upgrade-data.ts';
 import type {SeedRange} from './values.ts';
 import {parseSeedsOrCount, seedsText} from './values.ts';
 
@@ -98,7 +96,7 @@ async function answered(given: UpgradeGiven): Promise<number> {
   const upgrade = {
     route: path.map((release) => ({release})),
     now,
-    by: wayOf(given.by),
+    by: methodOf(given.by),
     flags,
     ...(data === undefined ? {} : {data: data.members}),
   };
@@ -130,8 +128,8 @@ async function answered(given: UpgradeGiven): Promise<number> {
 }
 
 /** Never the steps of a route on which a problem remains. */
-function planOf({recommended, upgrade, problems}: UpgradeAnswer): string[] {
-  if (recommended !== undefined) return planLines(recommended, upgrade);
+function planOf({steps, problems}: UpgradeAnswer): string[] {
+  if (steps !== undefined) return planLines(steps);
   const by = problems.find(({workaround}) => workaround?.by !== undefined)?.workaround?.by;
   const isSolved = by !== undefined && problems.every(({workaround}) => workaround !== undefined);
   return [isSolved ? `For the plan, add --by ${by}.` : 'No plan: on every route that was tried, a problem remains.'];
@@ -169,26 +167,6 @@ async function explored(
   }
 }
 
-/** The directories contain the past of the cluster; what can still differ is the upgrade itself. */
-const WITH_DATA: Allowed = {
-  members: ['3'],
-  past: ['fresh'],
-  writes: ['few'],
-  use: ['plain'],
-  trouble: ['none', 'kill'],
-};
-/** One upgrade of large directories takes half a minute, so it is tried in the usual order only. */
-const WITH_LARGE_DATA: Allowed = {...WITH_DATA, first: ['follower'], trouble: ['none']};
-const LARGE_BYTES = 30_000_000;
-/** From this size on, a single step takes so long that it is printed. */
-const SLOW_BYTES = 500_000_000;
-
-const largestDatabase = (members: UserData['members'] = []): number =>
-  Math.max(0, ...members.map(({files}) => files.get('member/snap/db')?.length ?? 0));
-
-const allowedWith = ({members}: UserData): Allowed =>
-  largestDatabase(members) > LARGE_BYTES ? WITH_LARGE_DATA : WITH_DATA;
-
 /** Throws InputError for options that have no effect with data directories. */
 function refuseWithData({was, members, history, use, check}: UpgradeGiven): void {
   if (check)
@@ -210,9 +188,9 @@ function requirePatch(text: string, option: string): void {
 const releases = (text: string | undefined, option: string) =>
   text === undefined ? [] : text.split(',').map((release) => ({release, option}));
 
-function wayOf(text: string): Way {
-  if (Object.hasOwn(WAYS, text)) return text as Way;
-  const ways = Object.entries(WAYS).map(([way, what]) => `${way} (${what})`);
+function methodOf(text: string): Method {
+  if (Object.hasOwn(METHODS, text)) return text as Method;
+  const ways = Object.entries(METHODS).map(([way, what]) => `${way} (${what})`);
   throw new InputError(`--by ${text}: ${ways.join(' or ')}`);
 }
 

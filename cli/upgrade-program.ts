@@ -1,13 +1,13 @@
 // cli/upgrade-program.ts: the command `upgrade`.
 import type {Command} from 'commander';
 import {Option} from 'commander';
-import {PROPERTIES, WAYS} from '../upgrade/setting.ts';
+import {METHODS, PROPERTIES} from '../upgrade/setting.ts';
 import type {Exits} from './data-dir-program.ts';
 import {jobsOption, listedOption} from './options.ts';
 import {collect} from './values.ts';
 
 export function addUpgrade(program: Command, exits: Exits): void {
-  const ways = Object.entries(WAYS).map(([way, what]) => `${way}: ${what}`);
+  const ways = Object.entries(METHODS).map(([way, what]) => `${way}: ${what}`);
   program
     .command('upgrade')
     .description('is this upgrade or downgrade safe? Tries it on many simulated clusters')
@@ -17,7 +17,9 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .option('--via <a,b,…>', 'releases on the way (default: the newest patch of each minor between)')
     .option('--path <a,b,…>', 'in place of --from, --via and --to: the releases in order')
     .addOption(
-      listedOption('--by <way>', 'how members get a release', Object.keys(WAYS), ways.join('; ')).default('in-place'),
+      listedOption('--by <way>', 'how members get a release', Object.keys(METHODS), ways.join('; ')).default(
+        'in-place',
+      ),
     )
     .optionsGroup('Your cluster:')
     .option(

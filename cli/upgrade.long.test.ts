@@ -9,7 +9,6 @@ import {findRealBinaries} from '../base/testing/outside.ts';
 import type {Context} from '../library/case/simulate.ts';
 import {runCase} from '../library/case/simulate.ts';
 import type {UpgradeAnswer} from '../upgrade/answer.ts';
-import {planLines} from '../upgrade/instructions.ts';
 import {etcdsim, unpackStored} from './testing/stored.ts';
 import {checkLines} from './upgrade-check.ts';
 
@@ -87,39 +86,6 @@ test.runIf(REAL !== undefined)(
     rmSync(folder, {recursive: true});
   },
 );
-
-test('the plan of a downgrade announces it, and waits for the storage version', () => {
-  const text = planLines([{release: '3.6.14'}, {release: '3.5.33'}], {by: 'in-place', flags: {}}).join('\n');
-  expect(text.indexOf('etcdctl downgrade enable 3.5')).toBeGreaterThan(0);
-  expect(text.indexOf('storageVersion is 3.5.0')).toBeLessThan(text.indexOf('systemctl stop etcd'));
-});
-
-test('the plan names the flags to change, and not the past of the cluster', () => {
-  const route = ['3.4.23', '3.5.16', '3.6.14'].map((release) => ({release}));
-  const lines = planLines(route, {by: 'in-place', flags: {'enable-v2': 'true'}, now: '3.5.16'});
-  expect(lines.join('\n')).not.toContain('3.4.23');
-  const binary = lines.indexOf('    # replace the binary by etcd 3.6.14');
-  expect(lines[binary + 1]).toBe('    # change its flags: remove --enable-v2');
-  expect(lines.join('\n')).toContain('start etcd 3.5.16 with its old flags on the same data');
-});
-
-test('the plan contains what was found to help', () => {
-  const route = [{release: '3.5.33'}, {release: '3.6.14', again: true, snapshot: true, urls: true}, {release: '3.7.1'}];
-  const text = planLines(route, {by: 'replacing', flags: {}}).join('\n');
-  const order = ['restart every member once more', 'every member takes a snapshot', 'the addresses', '3.6.14 -> 3.7.1'];
-  expect(order.map((part) => text.indexOf(part))).toEqual(
-    order.map((part) => text.indexOf(part)).toSorted((a, b) => a - b),
-  );
-  expect(text).toContain('etcdctl member add NEW --peer-urls');
-  expect(text.indexOf('move-leader')).toBeLessThan(text.indexOf('member remove'));
-});
-
-test('the plan has no step that was not simulated, and no way back of another release', () => {
-  const plan = (from, to) => planLines([{release: from}, {release: to}], {by: 'replacing', flags: {}}).join('\n');
-  expect(plan('3.2.32', '3.3.27')).not.toMatch(/learner|promote|move-leader|3\.4\.32/);
-  expect(plan('3.4.45', '3.5.33')).not.toMatch(/learner|promote/);
-  expect(plan('3.4.45', '3.5.33')).toMatch(/move-leader.*3\.4\.32/s);
-});
 
 test('each --data-dir counts, and only a release that was not given is assumed', async () => {
   const at = unpackStored();

@@ -7,8 +7,8 @@ import {afterAll, expect, test, vi} from 'vitest';
 import {InputError} from '../base/input-error.ts';
 import {dataDirImportCommand} from '../cli/data-dir-import.ts';
 import {dataDirInspectCommand} from '../cli/data-dir-inspect.ts';
-import {readUserData} from '../cli/upgrade-data.ts';
 import {realFiles} from '../server-core/datadir/testing/files.ts';
+import {readUserData} from '../upgrade/user-data.ts';
 
 const REAL = realFiles(
   (name) =>

@@ -33,7 +33,7 @@ const TEST_EXTRA: Readonly<Record<string, readonly string[]>> = {
   'server-core': ['sim'],
   cluster: ['library', 'fidelity'],
   scenarios: ['fidelity'],
-  'etcd-files': ['cli'],
+  'etcd-files': ['cli', 'upgrade'],
   explain: ['campaign'],
 };
 

@@ -5,13 +5,13 @@ import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {hopOf} from '../scenarios/operations/paths.ts';
 import {minorOf} from '../server-core/release/release.ts';
 import type {Problem, UpgradeAnswer} from './answer.ts';
-import type {Cause, Way} from './explore.ts';
+import type {Cause, Occurrence} from './explore.ts';
 import {isPossible} from './explore.ts';
 import {uncheckedFlags} from './flags.ts';
+import {type Stage, stagesFrom} from './route.ts';
 import type {Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
 import {PROPERTIES, PROPERTY_NAMES, usualIn, valuesIn} from './setting.ts';
-import {type Stage, stagesFrom} from './walk.ts';
 import {conditionOf, extentOf, labelOf} from './words.ts';
 
 const WIDTH = 120;
@@ -123,8 +123,9 @@ const routeText = (route: Upgrade['route']): string =>
     .join(' -> ');
 
 /** A value that does not fail alone can fail together with another one. */
-function resultOf(setting: Setting, property: Property, ways: readonly Way[], upgrade: Upgrade): string {
-  const isIn = ({deciding}: Way, name: Property) => (deciding[name] as readonly string[]).includes(setting[name]);
+function resultOf(setting: Setting, property: Property, ways: readonly Occurrence[], upgrade: Upgrade): string {
+  const isIn = ({deciding}: Occurrence, name: Property) =>
+    (deciding[name] as readonly string[]).includes(setting[name]);
   if (ways.some((way) => PROPERTY_NAMES.every((name) => isIn(way, name)))) return 'fails';
   const partly = ways.find(
     (way) => way.setting[property] === setting[property] && way.conditions.includes(property) && !isIn(way, property),

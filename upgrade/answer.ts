@@ -3,14 +3,14 @@ import type {Cause, Deciding, Exploration, Failed} from './explore.ts';
 import {explore, possibleSettings} from './explore.ts';
 import type {FlagStep} from './flags.ts';
 import {decisiveFlags, flagStep} from './flags.ts';
-import type {Alternative} from './route.ts';
-import {mergedRoute} from './route.ts';
+import type {Alternative, Stage} from './route.ts';
+import {mergedRoute, stagesFrom} from './route.ts';
 import type {RunsOptions, Upgrade} from './runs.ts';
 import {Runs, unchanged} from './runs.ts';
 import type {Allowed} from './setting.ts';
 import {PROPERTY_NAMES, usualIn, valuesIn} from './setting.ts';
-import type {Stage} from './walk.ts';
-import {stagesFrom} from './walk.ts';
+import type {Section} from './steps.ts';
+import {stepsOf} from './steps.ts';
 import {avoidanceOf, conditionOf, flagAdvice, problemOf} from './words.ts';
 import {passes, workaroundFor} from './workaround.ts';
 
@@ -38,6 +38,8 @@ export interface UpgradeAnswer {
   readonly problems: readonly Problem[];
   /** The route with all workarounds, if it passes with every problem found; undefined: some problem remains. */
   readonly recommended: readonly Stage[] | undefined;
+  /** What an operator does on the recommended route. */
+  readonly steps: readonly Section[] | undefined;
   readonly settings: Exploration['settings'];
   /** Why some runs have no result. */
   readonly undecided: readonly string[];
@@ -61,7 +63,7 @@ async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> 
   const {allowed, undecided} = runs;
   const problems = await flagProblems(upgrade, runs);
   const {causes, settings} = await explore(upgrade, runs);
-  for (const cause of [...causes].sort((a, b) => severityOf(b, upgrade) - severityOf(a, upgrade))) {
+  for (const cause of [...causes].sort((a, b) => bySeverity(a, b, upgrade))) {
     const byAdvice = new Map<string, Problem>();
     for (const part of partsOf(cause)) {
       const [way] = part.ways;
@@ -83,7 +85,19 @@ async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> 
   const [first] = stagesFrom(upgrade.route, upgrade.now);
   const unsimulatedFlags = first === undefined ? [] : decisiveFlags(first.release, upgrade.flags);
   const safety = safetyOf(problems, [...undecided, ...unsimulatedFlags]);
-  return {safety, upgrade, allowed, problems, recommended, settings, undecided, unsimulatedFlags, runCount: runs.count};
+  const steps = recommended === undefined ? undefined : stepsOf(recommended, upgrade);
+  return {
+    safety,
+    upgrade,
+    allowed,
+    problems,
+    recommended,
+    steps,
+    settings,
+    undecided,
+    unsimulatedFlags,
+    runCount: runs.count,
+  };
 }
 
 /** Flags that a release rejects. All other runs change them on the way, so that they show what else is wrong. */
@@ -176,8 +190,12 @@ function joined(first: Cause | undefined, second: Cause): Cause {
 }
 
 /** What stops members comes first, then what cannot be avoided any more, then what needs fewer properties. */
-function severityOf({ways: [way, ...others]}: Cause, upgrade: Upgrade): number {
-  const stops = [way, ...way.similar, ...others].some(({failure}) => failure.exit !== undefined);
-  const isAvoidable = avoidanceOf(way, upgrade) !== undefined;
-  return (stops ? 100 : 0) - (isAvoidable ? 50 : 0) - way.conditions.length;
+function bySeverity(one: Cause, other: Cause, upgrade: Upgrade): number {
+  const firstIf = (has: (cause: Cause) => boolean): number => Number(has(other)) - Number(has(one));
+  const stopsMembers = ({ways: [way, ...others]}: Cause): boolean =>
+    [way, ...way.similar, ...others].some(({failure}) => failure.exit !== undefined);
+  const isUnavoidable = ({ways: [way]}: Cause): boolean => avoidanceOf(way, upgrade) === undefined;
+  return (
+    firstIf(stopsMembers) || firstIf(isUnavoidable) || one.ways[0].conditions.length - other.ways[0].conditions.length
+  );
 }

@@ -1,11 +1,12 @@
 // upgrade/clients.ts: what clients and monitoring do with a cluster while it is upgraded.
 
+import {finding} from '../history/findings/finding.ts';
 import type {Client} from '../library/api/client.ts';
 import type {Cluster} from '../library/case/cluster.ts';
 import type {Member} from '../library/case/member.ts';
-import {enableAuth} from '../scenarios/cases/users.ts';
 import {isSince} from '../server-core/release/release.ts';
 import {isV2Only} from '../server-core/release/released.ts';
+import {UpgradeFailed} from './failure.ts';
 import type {ValueOf} from './setting.ts';
 
 const TIMEOUT = '5s';
@@ -17,6 +18,9 @@ const TOKENS = 4;
 /** Long enough for lease checkpoints, which are for leases of more than five minutes. */
 const TTL = 600;
 const ROOT = {name: 'root', password: 'pw'};
+
+/** How many keys are written after each step. */
+export const WRITE_COUNTS = {many: 30, few: 2};
 
 export class Clients {
   private readonly cluster: Cluster;
@@ -57,7 +61,7 @@ export class Clients {
   private async putV2(member: Member, key: string, value: string): Promise<void> {
     const {status, body} = await this.requestV2(member, `/v2/keys/${key}`, {method: 'PUT', body: `value=${value}`});
     if (status !== 200 && status !== 201)
-      throw new Error(`${member.name} rejects a write of the v2 API: ${body.trim()}`);
+      throw new UpgradeFailed(finding('v2-write-rejected', {member: member.name, error: body.trim()}));
   }
 
   /** Writes that number of keys. An attempt can fail while members are replaced. */
@@ -71,6 +75,38 @@ export class Clients {
       const value = `${++this.writeCount}`;
       await this.cluster.eventually(() => client.put(`k${this.writeCount % KEYS}`, value));
     }
+  }
+
+  /** One write of the operator, with the API that the cluster has. */
+  async put(key: string, value: string): Promise<void> {
+    const {cluster} = this;
+    await cluster.eventually<unknown>(() =>
+      this.isEarly ? this.putV2(cluster.members[0], key, value) : this.of().put(key, value),
+    );
+  }
+
+  async delete(key: string): Promise<void> {
+    await (this.isEarly ? this.deleteV2(`/${key}`) : this.cluster.eventually(() => this.of().delete(key)));
+  }
+
+  async deleteV2Keys(): Promise<void> {
+    const {body} = await this.cluster.eventually(() => this.cluster.members[0].http('/v2/keys/?quorum=true'));
+    const {node} = JSON.parse(body) as {readonly node: {readonly nodes?: readonly {readonly key: string}[]}};
+    for (const {key} of node.nodes ?? []) await this.deleteV2(key);
+  }
+
+  private async deleteV2(key: string): Promise<void> {
+    const [member] = this.cluster.members;
+    const {status} = await this.requestV2(member, `/v2/keys${key}?recursive=true`, {method: 'DELETE'});
+    if (status !== 200) throw new UpgradeFailed(finding('v2-key-not-removed', {member: member.name, key}));
+  }
+
+  /** `etcdctl alarm list` must print nothing. */
+  async checkAlarms(): Promise<void> {
+    const {alarms} = await this.cluster.eventually(() => this.of().alarm({action: 'get'}));
+    const [first] = alarms;
+    if (first !== undefined)
+      throw new UpgradeFailed(finding('alarm-before-upgrade', {alarm: `${first.alarm}`.toUpperCase()}));
   }
 
   private async writeV2(): Promise<void> {
@@ -89,9 +125,9 @@ export class Clients {
       this.cluster.eventually(() => this.requestV2(member, `/v2/keys/${name}?quorum=true`), {within: SERVED_WITHIN});
     const {body} = await read(key);
     if (!body.includes(`"value":"${value}"`))
-      throw new Error(`${member.name} has lost a write of the v2 API: ${body.trim()}`);
+      throw new UpgradeFailed(finding('last-v2-write-lost', {member: member.name, error: body.trim()}));
     if (this.hasCreated && (await read(CREATED)).status === 404)
-      throw new Error(`${member.name} has lost a key that was created with prevExist=false`);
+      throw new UpgradeFailed(finding('created-v2-key-lost', {member: member.name}));
   }
 
   /** What locks and clients that elect a leader do. */
@@ -112,16 +148,32 @@ export class Clients {
 
   /** Before the first upgrade. */
   async start(): Promise<void> {
-    if (this.use_ === 'users' || this.use_ === 'tokens') {
-      await enableAuth({cluster: this.cluster, client: this.of()}, {type: 'write', key: 'alice', rangeEnd: ''});
-      this.hasUsers = true;
-    }
+    if (this.use_ === 'users' || this.use_ === 'tokens') await this.enableAuth();
     if (this.use_ === 'leases') {
       this.lease = (await this.of().leaseGrant({ttl: TTL})).id;
       await this.of().put('leased', 'x', {lease: this.lease});
     }
     if (this.isEarly) await this.createV2();
     for (const member of this.cluster.members) await this.use(member);
+  }
+
+  /** root, and alice, who may write the key of her name. */
+  private async enableAuth(): Promise<void> {
+    const client = this.of();
+    const permissions = {
+      // Up to 3.0.12, root needs one, too.
+      root: {type: 'readwrite', key: 'a', rangeEnd: 'z'},
+      alice: {type: 'write', key: 'alice', rangeEnd: ''},
+    } as const;
+    for (const [name, perm] of Object.entries(permissions)) {
+      // As clientv3 sends it; 3.4.0 to 3.4.3 need the options.
+      await client.userAdd({name, password: ROOT.password, options: {noPassword: false}});
+      await client.roleAdd({name});
+      await client.userGrantRole({user: name, role: name});
+      await client.roleGrantPermission({name, perm});
+    }
+    await client.authEnable();
+    this.hasUsers = true;
   }
 
   /** During an earlier upgrade: only what leaves something in the log. */
@@ -147,8 +199,8 @@ export class Clients {
       const client = this.cluster.client({timeout: TIMEOUT, members: [member, other], ...ROOT});
       for (let read = 0; read < 2; read++)
         await client.get('k0').catch((error: Error) => {
-          throw new Error(
-            `a client that is logged in cannot read from ${member.name} and ${other.name}: ${error.message}`,
+          throw new UpgradeFailed(
+            finding('token-fails-across-releases', {member: member.name, other: other.name, error: error.message}),
           );
         });
     }
@@ -157,7 +209,7 @@ export class Clients {
   private async renewLease(): Promise<void> {
     for (const member of this.cluster.members) {
       const {ttl} = await this.of(member).leaseTimeToLive({id: this.lease});
-      if (ttl <= 0) throw new Error(`${member.name} has lost a lease`);
+      if (ttl <= 0) throw new UpgradeFailed(finding('long-lease-lost', {member: member.name}));
     }
   }
 
@@ -171,13 +223,13 @@ export class Clients {
       await this.cluster
         .eventually(() => alice.put('alice', password), {within: TIMEOUT})
         .catch(() => {
-          throw new Error(`${one.name} rejects a password that was changed through another member`);
+          throw new UpgradeFailed(finding('new-password-rejected', {member: one.name}));
         });
       const isOpen = await one.client.authenticate({name: 'alice', password: ''}).then(
         () => true,
         () => false,
       );
-      if (isOpen) throw new Error(`${one.name} accepts an empty password`);
+      if (isOpen) throw new UpgradeFailed(finding('empty-password-accepted', {member: one.name}));
     }
   }
 }

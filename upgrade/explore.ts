@@ -3,14 +3,14 @@
 import {must} from '../base/assert.ts';
 import type {Repeat} from '../explain/prove-cause.ts';
 import {causeAmong, confirmCause} from '../explain/prove-cause.ts';
-import {masked} from '../history/findings/same-failure.ts';
+import {symptomOf} from '../history/findings/same-failure.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import {isOf0, isSince} from '../server-core/release/release.ts';
 import {isV2Only} from '../server-core/release/released.ts';
+import type {WalkFailure} from './failure.ts';
 import type {Attempt, Runs, Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
 import {allSettings, neighboursOf, PROPERTIES, PROPERTY_NAMES, usualIn} from './setting.ts';
-import type {Failure} from './walk.ts';
 
 /** The values of each property with which an upgrade fails, if the other properties are as in one failed run. */
 export type Deciding = {readonly [P in Property]: readonly Setting[P][]};
@@ -19,11 +19,11 @@ export type Deciding = {readonly [P in Property]: readonly Setting[P][]};
 export interface Failed {
   readonly setting: Setting;
   readonly seed: number;
-  readonly failure: Failure;
+  readonly failure: WalkFailure;
 }
 
-/** One way to a problem. */
-export interface Way extends Failed {
+/** A failed run, with the properties that decide whether a cluster fails like it. */
+export interface Occurrence extends Failed {
   readonly deciding: Deciding;
   /** Properties whose usual value does not fail. */
   readonly conditions: readonly Property[];
@@ -37,7 +37,7 @@ export interface Cause {
   readonly ids: readonly string[];
   /** False: variations of the run do not confirm the known bugs. */
   readonly isProven: boolean;
-  readonly ways: readonly [Way, ...Way[]];
+  readonly ways: readonly [Occurrence, ...Occurrence[]];
 }
 
 export interface Exploration {
@@ -103,7 +103,7 @@ async function firstFailed(upgrade: Upgrade, setting: Setting, runs: Runs): Prom
   return undefined;
 }
 
-const isExplained = (setting: Setting, {deciding}: Way): boolean =>
+const isExplained = (setting: Setting, {deciding}: Occurrence): boolean =>
   PROPERTY_NAMES.every((name) => (deciding[name] as readonly string[]).includes(setting[name]));
 
 /** This number of similar settings proves a cause without other seeds. */
@@ -124,7 +124,7 @@ class Attribution {
   /** The failure of a run that differs from the failed one. */
   private failureOf(
     changes: Partial<Failed> & {readonly fixes?: readonly string[]} = {},
-  ): Promise<Failure | undefined> {
+  ): Promise<WalkFailure | undefined> {
     const {setting, seed, fixes = []} = {...this.found, ...changes};
     return this.runs.failureOf(this.upgrade, setting, {seed, fixes});
   }
@@ -168,7 +168,7 @@ class Attribution {
   }
 
   /** Settings that differ in one property, and then other seeds, are the variations that prove a cause. */
-  private async isConfirmed({similar}: Way, ids: readonly string[]): Promise<boolean> {
+  private async isConfirmed({similar}: Occurrence, ids: readonly string[]): Promise<boolean> {
     const some = [this.found, ...similar].slice(0, CONFIRMING);
     const fixed = some.map(({setting}) => ({setting, seed: this.found.seed, fixes: ids}));
     if (!(await this.runs.allPass(this.upgrade, fixed))) return false;
@@ -178,7 +178,7 @@ class Attribution {
   }
 
   /** Changes one property of the failed run at a time. */
-  private async way(fixes: readonly string[]): Promise<Way> {
+  private async way(fixes: readonly string[]): Promise<Occurrence> {
     const {found, upgrade} = this;
     const {allowed} = this.runs;
     const similar: Failed[] = [];
@@ -203,8 +203,6 @@ class Attribution {
 }
 
 /** Equal for the same failure in two runs. */
-const nameOf = (failure: Failure): string => `${failure.stage} ${reasonOf(failure)}`;
+const nameOf = (failure: WalkFailure): string => `${failure.stage} ${symptomOf(failure)}`;
 
-const isSame = (one: Failure, other: Failure): boolean => nameOf(one) === nameOf(other);
-
-const reasonOf = ({exit, signature = 'undecided'}: Failure): string => (exit === undefined ? signature : masked(exit.message));
+const isSame = (one: WalkFailure, other: WalkFailure): boolean => nameOf(one) === nameOf(other);

@@ -1,169 +1,183 @@
-// upgrade/instructions.ts: the steps of an upgrade with the commands to copy, the checks between them, and the way back from each one.
-
-import {hopOf} from '../scenarios/operations/paths.ts';
-import {minorOf, releaseOf} from '../server-core/release/release.ts';
-import {newestOf} from '../server-core/release/released.ts';
-import {flagStep} from './flags.ts';
-import {canMoveLeader} from './operator.ts';
-import type {Upgrade} from './runs.ts';
-import type {Stage} from './walk.ts';
-import {stagesFrom} from './walk.ts';
+// upgrade/instructions.ts: the steps of an upgrade (steps.ts) with the commands to copy, and the way back from each move. It adds no step of its own.
+import {unreachable} from '../base/assert.ts';
+import {isSince, minorOf} from '../server-core/release/release.ts';
+import type {
+  AddedFlag,
+  Api,
+  ClusterStep,
+  MemberStep,
+  Move,
+  Precaution,
+  Section,
+  UpgradeStep,
+  WayBack,
+} from './steps.ts';
+import {apiOf} from './steps.ts';
 import {flagChange} from './words.ts';
 
-const HEALTH = ['etcdctl endpoint health --cluster', 'etcdctl endpoint status --cluster -w table'];
+/** The plan as text. Lines of a shell are indented by four spaces. */
+export const planLines = (sections: readonly Section[]): string[] =>
+  sections.flatMap((section, i) => [
+    ...(i === 0 ? [] : ['']),
+    `${i}. ${titleOf(section)}`,
+    ...(i === 0 && sections.some(needsApiVariable)
+      ? [prose('The etcdctl of 3.3 and older needs ETCDCTL_API=3 in its environment for the v3 API.')]
+      : []),
+    ...section.steps.flatMap((step, at) => stepLines(step, section.steps[at - 1])),
+    ...(section.purpose === 'before' ? section.precautions.flatMap(precautionLines) : []),
+    ...(section.purpose === 'move' ? section.waysBack.flatMap((way) => wayBackText(way, section)).map(prose) : []),
+  ]);
 
-interface PlanStep {
-  readonly title: string;
-  readonly lines: readonly string[];
-}
+const prose = (text: string): string => `   ${text}`;
+const shell = (line: string): string => `    ${line}`;
 
-/** The plan as text, from the release that the members run now. Lines with a command are indented by four spaces. */
-export function planLines(whole: readonly Stage[], {by, flags, now}: Pick<Upgrade, 'by' | 'flags' | 'now'>): string[] {
-  const route = stagesFrom(whole, now);
-  const steps = [before(route), ...route.flatMap((stage, i) => stepsOf(route[i - 1], stage, {by, flags}))];
-  return steps.flatMap(({title, lines}, i) => [...(i === 0 ? [] : ['']), `${i}. ${title}`, ...lines]);
-}
+const needsApiVariable = ({release}: Section): boolean => apiOf(release) === 'v3' && !isSince(release, '3.4.0');
 
-const commands = (lines: readonly string[]): string[] => lines.map((line) => `    ${line}`);
-
-function before(route: readonly Stage[]): PlanStep {
-  const passes36 = route.some(
-    ({release}, i) => i > 0 && minorOf(release) === '3.6' && minorOf(route[i - 1]?.release ?? release) === '3.5',
-  );
-  const needsApi = route.some(({release}) => releaseOf(release).minor <= 3);
-  const check = [
-    `   3.6 rejects data of the v2 API. On each member, while it is stopped, with the etcdutl of ${newestOf('3.5')} (older ones cannot do it):`,
-    '    etcdutl check v2store --data-dir DIR',
-  ];
-  return {
-    title: 'Before you start: every member is healthy, no alarm is set, and you have a backup',
-    lines: [
-      ...(needsApi ? ['   The etcdctl of 3.3 and older needs this:', ...commands(['export ETCDCTL_API=3'])] : []),
-      ...commands([
-        ...HEALTH,
-        'etcdctl alarm list',
-        'etcdctl snapshot save backup.db',
-        'etcdutl snapshot status backup.db -w table',
-      ]),
-      ...(passes36 ? check : []),
-    ],
-  };
-}
-
-type Members = Pick<Upgrade, 'by' | 'flags'>;
-
-function stepsOf(from: Stage | undefined, to: Stage, members: Members): PlanStep[] {
-  const move = from === undefined ? [] : [moveStep(from.release, to.release, members)];
-  return [...move, ...preparations(to)];
-}
-
-function moveStep(from: string, to: string, {by, flags}: Members): PlanStep {
-  const step = flagStep(from, to, flags);
-  const change = step === undefined ? [] : [`# change its flags: ${flagChange(step)}`];
-  const start = hopOf(from, to) === 'down' ? downgradeStart(from, to) : [];
-  return {
-    title: `${from} -> ${to}, one member after the other, the leader last`,
-    lines: [
-      ...start,
-      ...(by === 'replacing' ? replacing(from, to, change) : inPlace(to, change)),
-      ...wayBack(from, to, `start etcd ${from}${step === undefined ? '' : ' with its old flags'}`),
-    ],
-  };
-}
-
-const inPlace = (to: string, change: readonly string[]): string[] => [
-  '   For each member:',
-  ...commands([
-    'systemctl stop etcd',
-    `# replace the binary by etcd ${to}`,
-    ...change,
-    'systemctl start etcd',
-    ...HEALTH,
-  ]),
-  `   Continue with the next member when all are healthy, and the VERSION of this one is ${to}.`,
-];
-
-/** As Operator.replace(): the new member joins as a voter. A promoted learner is another upgrade, see #19557. */
-const replacing = (from: string, to: string, change: readonly string[]): string[] => [
-  `   For each member, prepare a new machine with etcd ${to} and an empty data directory:`,
-  ...commands([
-    'etcdctl member add NEW --peer-urls=https://NEW:2380',
-    ...change,
-    '# start etcd there with --initial-cluster-state=existing and the printed --initial-cluster',
-    ...HEALTH,
-  ]),
-  ...(canMoveLeader(from, to)
-    ? ['   If the old member leads:', ...commands(['etcdctl move-leader ID-OF-NEW --endpoints=LEADER'])]
-    : []),
-  '   Remove the old member:',
-  ...commands(['etcdctl member remove ID-OF-OLD']),
-  '   Continue with the next member when `etcdctl member list` shows every member as started.',
-];
-
-function downgradeStart(from: string, to: string): string[] {
-  const target = minorOf(to);
-  if (releaseOf(from).minor < 6) return [`   Add the flag --next-cluster-version-compatible to the members of ${to}.`];
-  return [
-    '   Announce the downgrade:',
-    ...commands([
-      `etcdctl downgrade validate ${target}`,
-      `etcdctl downgrade enable ${target}`,
-      'etcdctl endpoint status --cluster -w json',
-    ]),
-    `   Wait until storageVersion is ${target}.0 for every member. A member that is replaced earlier does not start.`,
-  ];
-}
-
-/** `start`: how a member returns to the release before. */
-function wayBack(from: string, to: string, start: string): string[] {
-  if (minorOf(from) === minorOf(to)) return [`   Way back, at any time: ${start} on the same data.`];
-  if (hopOf(from, to) === 'down') {
-    return [
-      `   Way back, until the last member runs ${to}: etcdctl downgrade cancel, then ${start} again.`,
-      '   Afterwards it is an ordinary upgrade.',
-    ];
+function titleOf(section: Section): string {
+  const {release} = section;
+  switch (section.purpose) {
+    case 'before':
+      return 'Before you start: every member is healthy, no alarm is set, and you have a backup';
+    case 'move': {
+      const isRolling = section.steps.some((step) => step.kind === 'each-member' && step.order === 'leader-last');
+      return `${section.from} -> ${release}, ${isRolling ? 'one member after the other, the leader last' : 'all members at once'}`;
+    }
+    case 'restart':
+      return `On ${release}: restart every member once more`;
+    case 'empty-v2':
+      return `On ${release}: no key of the v2 API is left`;
+    case 'snapshots':
+      return `On ${release}: every member takes a snapshot`;
+    case 'peer-urls':
+      return `On ${release}: write the addresses of all members again`;
   }
-  const after =
-    releaseOf(to).minor >= 6
-      ? `   Afterwards: a downgrade, see etcdsim upgrade --from ${to} --to ${from} --plan`
-      : `   Afterwards: restore the backup${minorOf(to) === '3.5' ? ', or 3.4.32 and newer with --next-cluster-version-compatible' : ''}.`;
-  return [
-    `   Way back, until the last member runs ${to}: ${start} on the same data.`,
-    `   Point of no return: when the last member runs ${to}, the cluster version becomes ${minorOf(to)}, and ${from} no longer starts.`,
-    after,
-  ];
 }
 
-function preparations({release, again, snapshot, emptiesV2, urls}: Stage): PlanStep[] {
-  const steps: PlanStep[] = [];
-  if (again) {
-    const lines = ['   For each member:', ...commands(['systemctl restart etcd', ...HEALTH])];
-    steps.push({title: `On ${release}: restart every member once more`, lines});
+function stepLines(step: UpgradeStep, before: UpgradeStep | undefined): string[] {
+  if (step.kind === 'each-member') return [prose('For each member:'), ...step.steps.flatMap(commandsOf).map(shell)];
+  return [...(before?.kind === 'each-member' ? [prose('After the last member:')] : []), ...commandsOf(step).map(shell)];
+}
+
+const typed = ({name, value}: AddedFlag): string => (value === 'true' ? `--${name}` : `--${name}=${value}`);
+
+const HEALTH: Readonly<Record<Api, readonly string[]>> = {
+  v0: ['curl http://MEMBER:4001/v2/leader   # of each member, until it names a leader'],
+  v2: [
+    'curl http://MEMBER:2379/health   # of each member, until it is true',
+    'curl http://MEMBER:2379/version   # the release that it was started with',
+  ],
+  v3: [
+    'etcdctl endpoint health --cluster   # until all are healthy',
+    'etcdctl endpoint status --cluster -w table   # VERSION is the release that each was started with',
+  ],
+};
+
+function commandsOf(step: MemberStep | ClusterStep): readonly string[] {
+  switch (step.kind) {
+    case 'stop':
+    case 'start':
+    case 'restart':
+      return [`systemctl ${step.kind} etcd`];
+    case 'replace-binary':
+      return [`# replace the binary by etcd ${step.release}`];
+    case 'change-flags':
+      return [`# change its flags: ${flagChange(step.change)}`];
+    case 'add-flag':
+      return [`# add ${typed(step.flag)} to its flags`];
+    case 'remove-flag':
+      return [`# remove ${typed(step.flag)} from its flags, for its next start`];
+    case 'add-member':
+      return [
+        `# prepare a new machine with etcd ${step.release} and an empty data directory`,
+        apiOf(step.release) === 'v3'
+          ? 'etcdctl member add NEW --peer-urls=https://NEW:2380'
+          : 'etcdctl member add NEW https://NEW:2380',
+      ];
+    case 'start-new-member':
+      return ['# start etcd there with --initial-cluster-state=existing and the printed --initial-cluster'];
+    case 'move-leader':
+      return ['etcdctl move-leader ID-OF-NEW --endpoints=LEADER   # if the old member leads'];
+    case 'remove-member':
+      return ['etcdctl member remove ID-OF-OLD'];
+    case 'update-peer-url':
+      return ['etcdctl member update ID --peer-urls=URL   # the peer URL that it has now'];
+    case 'check-endpoints':
+      return HEALTH[step.api];
+    case 'check-alarms':
+      return ['etcdctl alarm list   # prints nothing'];
+    case 'check-members': {
+      const list =
+        step.api === 'v0' ? 'curl http://MEMBER:4001/v2/keys/_etcd/machines' : 'etcdctl --endpoints=MEMBER member list';
+      return [`${list}   # of each member, until it lists all as started voters, and no others`];
+    }
+    case 'check-cluster-version':
+      return [`curl http://MEMBER:2379/version   # of each member, until etcdcluster is ${step.version}`];
+    case 'downgrade':
+      return [`etcdctl downgrade ${step.action} ${step.target}`];
+    case 'check-storage-version':
+      return [
+        `etcdctl endpoint status --cluster -w json   # until storageVersion is ${step.target}.0 for every member`,
+        '# A member that is replaced earlier does not start.',
+      ];
+    case 'wait':
+      return [`sleep ${step.seconds}`];
+    case 'write':
+      return [`for i in $(seq ${step.count}); do etcdctl ${step.api === 'v3' ? 'put' : 'set'} ${step.key} $i; done`];
+    case 'delete':
+      return [`etcdctl ${step.api === 'v3' ? 'del' : 'rm'} ${step.key}`];
+    case 'delete-v2-keys':
+      return [
+        'ETCDCTL_API=2 etcdctl ls /   # copy the keys that you need to the v3 API',
+        'ETCDCTL_API=2 etcdctl rm --recursive KEY   # each directory and key of the list',
+      ];
+    default:
+      return unreachable(step);
   }
-  if (emptiesV2) {
-    const lines = [
-      '   For each member, add --enable-v2 to its flags, and then:',
-      ...commands(['systemctl restart etcd', ...HEALTH]),
-      '   Copy the keys that you need to the v3 API, and remove each directory and key of the list:',
-      ...commands(['ETCDCTL_API=2 etcdctl ls /', 'ETCDCTL_API=2 etcdctl rm --recursive KEY']),
-      '   Remove the flag from each member.',
-    ];
-    steps.push({title: `On ${release}: no key of the v2 API is left`, lines});
+}
+
+function precautionLines(precaution: Precaution): string[] {
+  switch (precaution.kind) {
+    case 'backup': {
+      const {release} = precaution;
+      const commands = {
+        v0: ['cp -a DIR BACKUP'],
+        v2: ['etcdctl backup --data-dir DIR --backup-dir BACKUP'],
+        v3: [
+          'etcdctl snapshot save backup.db',
+          `${isSince(release, '3.5.0') ? 'etcdutl' : 'etcdctl'} snapshot status backup.db -w table`,
+        ],
+      }[apiOf(release)];
+      return [prose('Not simulated, because it only reads: the backup.'), ...commands.map(shell)];
+    }
+    case 'check-v2-store':
+      return [
+        prose('Not simulated, because it only reads: 3.6 rejects data of the v2 API.'),
+        prose(`On each member, while it is stopped, with the etcdutl of ${precaution.tool} (older ones cannot do it):`),
+        shell('etcdutl check v2store --data-dir DIR'),
+      ];
   }
-  if (snapshot || emptiesV2) {
-    const lines = [
-      '   For each member, add --snapshot-count=10 to its flags, and then:',
-      ...commands(['systemctl restart etcd', 'for i in $(seq 15); do etcdctl put etcdsim-upgrade $i; done', ...HEALTH]),
-      '   Remove the flag and the key afterwards.',
-    ];
-    steps.push({title: `On ${release}: every member takes a snapshot`, lines});
+}
+
+function wayBackText(way: WayBack, {from, release: to, changesFlags, waysBack}: Move): string[] {
+  const start = `start etcd ${from}${changesFlags ? ' with its old flags' : ''}`;
+  const noReturn =
+    waysBack.length === 1
+      ? `Point of no return: the first start of ${to}.`
+      : `Point of no return: when the last member runs ${to}, the cluster version becomes ${minorOf(to)}, and ${from} no longer starts.`;
+  switch (way.kind) {
+    case 'old-binary':
+      return [
+        `Way back, ${way.until === 'any-time' ? 'at any time' : `until the last member runs ${to}`}: ${start} on the same data.`,
+      ];
+    case 'cancel-downgrade':
+      return [`Way back, until the last member runs ${to}: etcdctl downgrade cancel, then ${start} again.`];
+    case 'upgrade-again':
+      return ['Afterwards it is an ordinary upgrade.'];
+    case 'downgrade-job':
+      return [noReturn, `Afterwards: a downgrade, see etcdsim upgrade --from ${to} --to ${from} --plan`];
+    case 'restore-backup': {
+      const or = way.or === undefined ? '' : `, or ${way.or} and newer with --next-cluster-version-compatible`;
+      return [noReturn, `Afterwards: restore the backup${or}.`];
+    }
   }
-  if (urls) {
-    const lines = [
-      '   For each member, with the peer URL that it has now:',
-      ...commands(['etcdctl member update ID --peer-urls=URL']),
-    ];
-    steps.push({title: `On ${release}: write the addresses of all members again`, lines});
-  }
-  return steps;
 }

@@ -4,12 +4,37 @@ import {releaseNamed} from '../library/case/release-range.ts';
 import {hopOf} from '../scenarios/operations/paths.ts';
 import {compareReleases, minorOf, releaseOf} from '../server-core/release/release.ts';
 import {isV2Only, newestOf, releasesBetween} from '../server-core/release/released.ts';
-import type {Way} from './operator.ts';
-import type {Stage} from './walk.ts';
-import {currentStage} from './walk.ts';
+import type {Method} from './setting.ts';
+
+/** A release on the way, and what is done on it before the next one. */
+export interface Stage {
+  readonly release: string;
+  /** Restart every member once more. */
+  readonly again?: boolean;
+  /** Start every member once so that it takes a snapshot soon, and write enough for that. */
+  readonly snapshot?: boolean;
+  /** Remove all keys of the v2 API, and take snapshots, so that the log has no request of that API either. */
+  readonly emptiesV2?: boolean;
+  /** Write the peer URLs of all members again. */
+  readonly urls?: boolean;
+}
+
+/** The index of the release that the members run now. */
+export const currentStage = (route: readonly Stage[], now: string | undefined): number =>
+  Math.max(
+    0,
+    route.findIndex(({release}) => release === now),
+  );
+
+/** The stages that are still to come, and the current one in front. */
+export const stagesFrom = (route: readonly Stage[], now: string | undefined): readonly Stage[] =>
+  route.slice(currentStage(route, now));
 
 /** The oldest release that can take over files of a newer minor without a downgrade job (#17330). */
-const FIRST_WAY_BACK = '3.4.32';
+export const FIRST_WAY_BACK = '3.4.32';
+
+/** A member started like this takes a snapshot within this number of writes. */
+export const SNAPSHOT_SOON = {snapshotCount: 10, writeCount: 15};
 
 /** The newest patch of the same minor. */
 const newestPatch = (release: string): string => newestOf(minorOf(release));
@@ -43,8 +68,8 @@ function checkHop(from: string, to: string): void {
 /** A changed route, and how an operator does it. */
 export interface Alternative {
   readonly route: readonly Stage[];
-  /** Another way than that of the upgrade. */
-  readonly by?: Way;
+  /** Another method than that of the upgrade. */
+  readonly by?: Method;
   /** What to do, as an order: 'Upgrade to 3.5.33 first'. */
   readonly advice: string;
 }
@@ -97,7 +122,7 @@ export function alternatives(route: readonly Stage[], stage: number): Alternativ
     found.push({
       route: changed({snapshot: true}),
       advice: capitalized(
-        `${start}on ${release}, start each member once with --snapshot-count=10 and write 15 keys, then continue`,
+        `${start}on ${release}, start each member once with --snapshot-count=${SNAPSHOT_SOON.snapshotCount} and write ${SNAPSHOT_SOON.writeCount} keys, then continue`,
       ),
     });
     // 3.6 does not start on keys of the v2 API.

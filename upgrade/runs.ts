@@ -1,8 +1,9 @@
 // upgrade/runs.ts: the simulated upgrades of one answer. None is run twice.
 import {Pool, workerNamed} from '../campaign/pool.ts';
+import type {WalkFailure} from './failure.ts';
 import type {FlagStep} from './flags.ts';
 import type {Allowed, Setting} from './setting.ts';
-import type {Failure, Walk, WalkOptions} from './walk.ts';
+import type {Walk, WalkOptions} from './walk.ts';
 import {failureOf} from './walk.ts';
 
 /** An upgrade whose setting is still open. */
@@ -50,9 +51,9 @@ export class Runs {
   /** Why some runs have no result. */
   readonly undecided: string[] = [];
   private readonly onRun: RunsOptions['onRun'];
-  private readonly known = new Map<string, Failure | undefined>();
-  private readonly started = new Map<string, Promise<Failure | undefined>>();
-  private readonly pool: Pool<WalkJob, Failure | undefined> | undefined;
+  private readonly known = new Map<string, WalkFailure | undefined>();
+  private readonly started = new Map<string, Promise<WalkFailure | undefined>>();
+  private readonly pool: Pool<WalkJob, WalkFailure | undefined> | undefined;
   /** The last ones are needed first. */
   private readonly expected: {readonly upgrade: Upgrade; readonly attempts: Iterator<Attempt>}[] = [];
 
@@ -69,7 +70,7 @@ export class Runs {
   }
 
   /** The first thing that goes wrong; undefined if nothing does, or if the run has no result. */
-  async failureOf(upgrade: Upgrade, setting: Setting, options: WalkOptions = {}): Promise<Failure | undefined> {
+  async failureOf(upgrade: Upgrade, setting: Setting, options: WalkOptions = {}): Promise<WalkFailure | undefined> {
     const {key, run} = this.start(upgrade, {...options, setting});
     if (!this.known.has(key)) {
       this.useFreeThreads();

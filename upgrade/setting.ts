@@ -18,8 +18,9 @@ export const PROPERTIES = {
 } as const;
 
 /** How the members get a new release. */
-export const WAYS = {'in-place': 'new binaries on the old data', replacing: 'new machines'} as const;
+export const METHODS = {'in-place': 'new binaries on the old data', replacing: 'new machines'} as const;
 
+export type Method = keyof typeof METHODS;
 export type Property = keyof typeof PROPERTIES;
 export type ValueOf<P extends Property> = (typeof PROPERTIES)[P][number];
 export type Setting = {readonly [P in Property]: ValueOf<P>};

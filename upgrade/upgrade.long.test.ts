@@ -4,15 +4,14 @@ import type {MemberData} from '../cluster/simulated/simulated-options.ts';
 import {runCase} from '../library/case/simulate.ts';
 import type {UpgradeAnswer} from './answer.ts';
 import {answerUpgrade} from './answer.ts';
-import type {Way} from './operator.ts';
+import type {Stage} from './route.ts';
 import {alternatives, alternativesFrom, mergedRoute, pathThrough} from './route.ts';
-import type {Allowed} from './setting.ts';
+import type {Allowed, Method} from './setting.ts';
 import {usualIn} from './setting.ts';
-import type {Stage} from './walk.ts';
 import {failureOf} from './walk.ts';
 
 interface Limits {
-  readonly by?: Way;
+  readonly by?: Method;
   readonly only: Allowed;
 }
 

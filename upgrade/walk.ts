@@ -3,70 +3,32 @@
 
 import {must} from '../base/assert.ts';
 import type {MemberData} from '../cluster/simulated/simulated-options.ts';
-import {isExit, signatureOf} from '../history/findings/same-failure.ts';
+import {finding} from '../history/findings/finding.ts';
+import {identityOf} from '../history/findings/same-failure.ts';
 import type {Flags} from '../library/api/member.ts';
 import {outcomeOf} from '../library/case/outcome.ts';
 import {runCase} from '../library/case/simulate.ts';
-import type {UserFlags} from './flags.ts';
+import {Clients} from './clients.ts';
+import {Executor} from './execute.ts';
+import type {WalkFailure} from './failure.ts';
+import {walkFailureOf} from './failure.ts';
 import {flagsOnRoute} from './flags.ts';
-import type {Way} from './operator.ts';
-import {Operator} from './operator.ts';
+import {makePast} from './past.ts';
+import type {Stage} from './route.ts';
+import {currentStage} from './route.ts';
 import type {Setting} from './setting.ts';
+import type {StepOptions} from './steps.ts';
+import {pastStepsOf, stepsOf} from './steps.ts';
+import {Trial} from './trial.ts';
 
-/** A release on the way, and what is done on it before the next one. */
-export interface Stage {
-  readonly release: string;
-  /** Restart every member once more. */
-  readonly again?: boolean;
-  /** Start every member once so that it takes a snapshot soon, and write enough for that. */
-  readonly snapshot?: boolean;
-  /** Remove all keys of the v2 API, and take snapshots, so that the log has no request of that API either. */
-  readonly emptiesV2?: boolean;
-  /** Write the peer URLs of all members again. */
-  readonly urls?: boolean;
-}
-
-/** The index of the release that the members run now. */
-export const currentStage = (route: readonly Stage[], now: string | undefined): number =>
-  Math.max(
-    0,
-    route.findIndex(({release}) => release === now),
-  );
-
-/** The stages that are still to come, and the current one in front. */
-export const stagesFrom = (route: readonly Stage[], now: string | undefined): readonly Stage[] =>
-  route.slice(currentStage(route, now));
-
-export interface Walk {
+export interface Walk extends StepOptions {
   /** The first stage is what the cluster was created with. */
   readonly route: readonly Stage[];
   readonly setting: Setting;
-  readonly by: Way;
-  /** The release that the members run now; those before it are their past. Default: the first one. */
-  readonly now?: string;
-  /** The user's flags. Each release gets what has the same meaning there. */
-  readonly flags: UserFlags;
-  /** The operator does not change the flags. */
-  readonly keepsFlags?: boolean;
   /** The members start on these data directories instead of new ones. */
   readonly data?: readonly MemberData[];
   /** Receives each step, as text. With large data, one takes many seconds. */
   readonly onStep?: (text: string) => void;
-}
-
-/** The first thing that a user notices. */
-export interface Failure {
-  /** The index of the stage to which the members were going. */
-  readonly stage: number;
-  /** How many members had its release already. */
-  readonly done: number;
-  /** If a member exited: its release and the last line of its log. */
-  readonly exit?: {readonly release: string; readonly message: string};
-  readonly message: string;
-  /** Of the finding, if no member exited. */
-  readonly signature?: string;
-  /** A check has no result, or the step does not exist in this world: it says nothing about etcd. */
-  readonly isUndecided?: true;
 }
 
 /**
@@ -85,10 +47,8 @@ export interface WalkOptions {
 }
 
 /** Runs the upgrade. Undefined: nothing went wrong. Throws an Error if etcdsim itself failed. */
-export async function failureOf(
-  {route, now, setting, by, flags, keepsFlags = false, data = [], onStep}: Walk,
-  options: WalkOptions = {},
-): Promise<Failure | undefined> {
+export async function failureOf(walk: Walk, options: WalkOptions = {}): Promise<WalkFailure | undefined> {
+  const {route, now, setting, flags, keepsFlags = false, data = [], onStep} = walk;
   const position = {stage: 0, done: 0};
   const current = currentStage(route, now);
   const [first] = route;
@@ -107,38 +67,31 @@ export async function failureOf(
     ...options,
   };
   const run = await runCase(cluster, async (context) => {
-    const operator = new Operator(context.cluster, setting);
+    const clients = new Clients(context.cluster, setting.use);
+    const executor = new Executor(context.cluster, clients, flags);
+    const trial = new Trial(executor, clients, setting);
     const {length} = context.cluster.members;
     onStep?.(`all members run ${cluster.release}`);
-    await operator.makePast();
-    for (const [stage, {release, again, snapshot, emptiesV2, urls}] of route.entries()) {
+    await makePast(context.cluster, clients, setting);
+    for (const section of [...pastStepsOf(route, walk), ...stepsOf(route, walk)]) {
+      const {stage, release} = section;
+      if (section.purpose !== 'move') {
+        await executor.execute(section.steps);
+        continue;
+      }
       Object.assign(position, {stage, done: 0});
-      const onDone = (): void => {
+      await trial.move(section, stage <= current, () => {
         position.done++;
         onStep?.(`${position.done} of ${length} members run ${release}`);
-      };
-      if (stage > 0) await operator.moveTo(release, {by, isPast: stage <= current, onDone});
-      if (again === true) await operator.restartAll();
-      if (emptiesV2 === true) await operator.emptyV2();
-      if (snapshot === true || emptiesV2 === true) await operator.takeSnapshots();
-      if (urls === true) await operator.repeatUrls();
+      });
     }
-    // The next restart reads what the upgrade has left on the disks.
-    await operator.restartAll();
-    await operator.changeMembers();
+    await trial.examine();
   });
-  const {verdict, findings} = outcomeOf(run, {});
-  if (verdict === 'ok') return undefined;
-  if (position.stage > 0 && position.stage <= current) {
-    const message = `no simulated cluster comes to ${route[current]?.release} on the way of --was, so the next upgrade was not tried`;
-    return {...position, message, isUndecided: true};
+  const outcome = outcomeOf(run, {});
+  if (outcome.verdict === 'ok') return undefined;
+  if (outcome.verdict !== 'error' && position.stage > 0 && position.stage <= current) {
+    const unreached = finding('past-not-reached', {release: route[current]?.release});
+    return {...position, ...identityOf(unreached), isUndecided: true};
   }
-  const finding = must(
-    findings.find(({kind}) => kind === verdict),
-    'a failed run has a finding',
-  );
-  if (verdict === 'error') throw new Error(`${finding.check}: ${finding.message}`);
-  if (verdict === 'unknown') return {...position, message: finding.message, isUndecided: true};
-  const {message, release = cluster.release, error = ''} = finding;
-  return isExit(finding) ? {...position, message, exit: {release, message: error}} : {...position, message, signature: signatureOf(finding)};
+  return walkFailureOf(outcome, run.failure, position);
 }

@@ -1,15 +1,15 @@
 // upgrade/words.ts: the properties and problems of an upgrade as an operator would say them.
 import {must} from '../base/assert.ts';
-import {masked} from '../history/findings/same-failure.ts';
+import {symptomOf} from '../history/findings/same-failure.ts';
 import {listed} from '../reports/format.ts';
 import {PAST_CONDITIONS} from '../reports/pasts.ts';
 import {releaseOf} from '../server-core/release/release.ts';
-import type {Cause, Deciding, Failed, Way} from './explore.ts';
+import type {Cause, Deciding, Failed, Occurrence} from './explore.ts';
 import type {FlagStep, UserFlags} from './flags.ts';
+import type {Stage} from './route.ts';
 import type {Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
 import {valuesIn} from './setting.ts';
-import type {Stage} from './walk.ts';
 
 interface Words {
   /** After "NOT SAFE IF". */
@@ -127,7 +127,7 @@ export function flagChange({removed, replaced, by}: Omit<FlagStep, 'release'>): 
 }
 
 /** When an upgrade fails, after "NOT SAFE IF"; undefined: always. */
-export function conditionOf(way: Way, {route, flags}: Upgrade): string | undefined {
+export function conditionOf(way: Occurrence, {route, flags}: Upgrade): string | undefined {
   const names = way.conditions;
   const {stage} = way.failure;
   const texts = names
@@ -154,7 +154,7 @@ function fewWrites({route, flags}: Pick<Upgrade, 'route' | 'flags'>, stage: numb
 const releaseAt = (route: readonly Stage[], stage: number): string => route[Math.max(0, stage)]?.release ?? '';
 
 /** How to avoid a problem that needs something while members of both releases run; undefined: it is in the past of the cluster. */
-export function avoidanceOf(way: Way, {route}: Upgrade): string | undefined {
+export function avoidanceOf(way: Occurrence, {route}: Upgrade): string | undefined {
   for (const name of way.conditions) {
     const [value = ''] = way.deciding[name];
     const {avoid} = wordsOf(name, value);
@@ -176,8 +176,7 @@ export function problemOf({ways}: Cause, {route}: Upgrade): string {
   const exits = failed.filter(({failure}) => failure.exit !== undefined);
   const [first, ...others] = [...exits, ...failed];
   if (first === undefined) return '';
-  const reasonOf = (one: Failed): string => masked(one.failure.exit?.message ?? eventOf(one, route));
-  const other = others.findLast((one) => reasonOf(one) !== reasonOf(first));
+  const other = others.findLast(({failure}) => symptomOf(failure) !== symptomOf(first.failure));
   return [first, ...(other === undefined ? [] : [other])].map((one) => eventOf(one, route)).join('; or ');
 }
 

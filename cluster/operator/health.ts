@@ -27,6 +27,8 @@ export interface Endpoint {
   readonly version: string;
   /** A learner serves neither linearizable reads nor the member list. */
   readonly isVoter: boolean;
+  /** It has --enable-v2, with which /health reads the v2 store in every release. */
+  readonly servesV2?: boolean;
 }
 
 export interface Patience {
@@ -101,7 +103,8 @@ function* missingService(env: Env, {endpoints, isGuest}: Serving): Fiber<StepFai
 function* missingHealthForGuest(env: Env, voter: Endpoint): Fiber<StepFailure | undefined> {
   if (isV2Only(voter.release)) return yield* missingHealth(env, [voter]);
   const {healthReadsV2, healthReadsV3} = switchesOf(HTTP_CHANGES, voter.release);
-  if (healthReadsV3 || !healthReadsV2) {
+  const leavesEntry = healthReadsV2 && (!healthReadsV3 || voter.servesV2 === true);
+  if (!leavesEntry) {
     const missing = yield* missingHealth(env, [voter]);
     if (missing?.kind !== 'member-unhealthy') return missing;
   }

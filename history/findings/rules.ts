@@ -15,6 +15,7 @@ import {OPERATOR_RULES} from './rules/operator.ts';
 import {ORDER_RULES} from './rules/order.ts';
 import {RAFT_RULES} from './rules/raft.ts';
 import {UNSIMULATED_RULES} from './rules/unsimulated.ts';
+import {UPGRADE_RULES} from './rules/upgrade.ts';
 import {V2_RULES} from './rules/v2.ts';
 import {WATCH_RULES} from './rules/watch.ts';
 
@@ -34,6 +35,7 @@ export const RULES = {
   ...KEY_RULES,
   ...RAFT_RULES,
   ...OPERATOR_RULES,
+  ...UPGRADE_RULES,
   ...MIGRATION_RULES,
 };
 

@@ -35,7 +35,7 @@ export interface Cluster {
   sleep(time: Duration): Promise<void>;
   /** Calls `check` until it neither throws nor returns false, and returns its result. Default limit: 60 s. */
   eventually<T>(check: () => T | Promise<T>, options?: {readonly within?: Duration}): Promise<T>;
-  /** Waits until every member serves clients, all list the same members, and the cluster version is correct. */
+  /** Waits until every member passes its health check, all list the same members, and the cluster version is correct. Alarms do not count. */
   healthy(options?: {readonly within?: Duration}): Promise<void>;
   /** MemberAdd, then the start of the new member. Resolves when it serves clients. */
   addMember(name: string, options?: AddMemberOptions): Promise<Member>;

@@ -106,6 +106,8 @@ const CHANGE_US_MAX = 30_000_000;
 const TOOL_US_MAX = 60_000_000;
 /** Room for the inputs that start the cluster and open clients: a case with as many requests as the limit says must run. */
 const SETUP_COUNT = 100;
+/** As a flag or a variable, for whichever release. */
+const ENABLE_V2 = /enable[-_]v2$/i;
 const NOTHING = new Uint8Array();
 
 /** What an offline tool returns: files of a copy, nothing, its message if it failed, or that it is missing. */
@@ -426,7 +428,13 @@ export class Driver {
 
   private serving(releases: Releases, limitUs: number) {
     const endpoints = Object.entries(releases).map(
-      ([name, release]): Endpoint => ({name, release, version: this.port.versionOf(versionOf(release)), isVoter: true}),
+      ([name, release]): Endpoint => ({
+        name,
+        release,
+        version: this.port.versionOf(versionOf(release)),
+        isVoter: true,
+        servesV2: Object.keys(this.specs.get(name)?.flags ?? {}).some((flag) => ENABLE_V2.test(flag)),
+      }),
     );
     return {endpoints, isGuest: true, limitUs, everyUs: LOOK_EVERY_US};
   }

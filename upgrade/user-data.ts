@@ -1,4 +1,5 @@
-// cli/upgrade-data.ts: `etcdsim upgrade --data-dir`: the data directories of the user's members. They are only read.
+// upgrade/user-data.ts: the data directories of the user's members. They are only read.
+
 import {InputError} from '../base/input-error.ts';
 import type {MemberData} from '../cluster/simulated/simulated-options.ts';
 import {readDataFiles} from '../etcd-files/data-dir-files.ts';
@@ -7,6 +8,7 @@ import {addressesOf, importAll, requireOneCluster} from '../etcd-files/import-da
 import type {ImportedDir, ImportedMember} from '../server-core/datadir/import-dir.ts';
 import {kindOf} from '../server-core/datadir/inspect.ts';
 import {filesOfOtherMember} from '../server-core/datadir/other-member.ts';
+import type {Allowed} from './setting.ts';
 
 export interface UserData {
   /** Of each voting member of the cluster. */
@@ -62,3 +64,24 @@ function dataOf(member: ImportedMember, files: ImportedDir['files']): MemberData
   const relative = [...files].map(([path, bytes]) => [path.slice(ROOT.length + 1), bytes] as const);
   return {name: nameOf(member), addresses: addressesOf(member), files: new Map(relative)};
 }
+
+/** The directories contain the past of the cluster; what can still differ is the upgrade itself. */
+const WITH_DATA: Allowed = {
+  members: ['3'],
+  past: ['fresh'],
+  writes: ['few'],
+  use: ['plain'],
+  trouble: ['none', 'kill'],
+};
+/** One upgrade of large directories takes half a minute, so it is tried in the usual order only. */
+const WITH_LARGE_DATA: Allowed = {...WITH_DATA, first: ['follower'], trouble: ['none']};
+const LARGE_BYTES = 30_000_000;
+/** From this size on, a single step takes so long that it is printed. */
+export const SLOW_BYTES = 500_000_000;
+
+export const largestDatabase = (members: UserData['members'] = []): number =>
+  Math.max(0, ...members.map(({files}) => files.get('member/snap/db')?.length ?? 0));
+
+/** The settings that are tried with the user's data. */
+export const allowedWith = ({members}: UserData): Allowed =>
+  largestDatabase(members) > LARGE_BYTES ? WITH_LARGE_DATA : WITH_DATA;
