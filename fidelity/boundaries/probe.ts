@@ -52,7 +52,8 @@ export async function answerOf(
   let shown: unknown;
   let rawCount = 0;
   const cluster = {members: 1, ...options, release, ...(etcd === undefined ? {} : {etcd})};
-  const run = await runCase(cluster, async (context) => {
+  const endsBroken = 'only the requests of the probe may cause the exits that belong to its answer';
+  const run = await runCase({...cluster, endsBroken}, async (context) => {
     shown = await show({...context, raw: () => Raw.open(context.cluster, `raw${++rawCount}`)});
   });
   const exits = run.findings
