@@ -55,10 +55,7 @@ function* watchTogether(
   return crowd.seenRevision;
 }
 
-/**
- * Requests progress once all watches exist. The notification is for all watches of the stream, and servers may send it after the creation of
- * a watch that they began later.
- */
+/** Requests progress once all watches exist. The notification is for all watches of the stream. */
 function* requestProgress(
   env: Env,
   {isOver, maySend, random}: Workplace,
