@@ -166,3 +166,9 @@ test('the plan has no step that was not simulated, and no way back of another re
   expect(plan('3.4.45', '3.5.33')).not.toMatch(/learner|promote/);
   expect(plan('3.4.45', '3.5.33')).toMatch(/move-leader.*3\.4\.32/s);
 });
+
+test('a member that has moved to another machine is judged by the release that it runs there', async () => {
+  const route = [{release: '3.5.19'}, {release: '3.5.33', again: true}, {release: '3.6.14'}];
+  const setting = {...usualIn({}), members: '1', past: 'moved-member'};
+  expect(await failureOf({route, setting, by: 'in-place', flags: {}}, {seed: 4})).toBeUndefined();
+});

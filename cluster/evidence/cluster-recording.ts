@@ -95,6 +95,7 @@ export class ClusterRecording {
   /** A member has applied an entry. The first member to apply it shows how the entry changes the cluster. */
   applied(member: string, index: number, server: AnyServer | undefined): void {
     const {lineage} = this;
+    if (server !== undefined && !lineage.appliedBy.has(member)) this.noteMove(member, server.id);
     lineage.appliedBy.set(member, Math.max(index, lineage.appliedBy.get(member) ?? 0));
     if (server === undefined) return;
     const {cluster} = server;
@@ -118,6 +119,16 @@ export class ClusterRecording {
     const by = enabled || this.isCancelAsked ? 'request' : 'leader';
     if (!enabled) this.isCancelAsked = false;
     this.events.push({kind: 'downgrade', atUs, enabled, target, by});
+  }
+
+  /** A machine that continues with the data of another one takes its place in the list. */
+  private noteMove(member: string, id: MemberId): void {
+    const {listed, appliedBy} = this.lineage;
+    const before = listed.get(id);
+    if (before === undefined || !appliedBy.has(before)) return;
+    const atUs = this.nowUs();
+    listed.set(id, member);
+    this.events.push({kind: 'removed', atUs, member: before}, {kind: 'added', atUs, member});
   }
 
   private noteVersion({version}: Cluster, atUs: number): void {
