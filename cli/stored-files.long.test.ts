@@ -8,7 +8,7 @@ import {etcdsim, jsonIn, STORED_NAMES, unpackStored} from './testing/stored.ts';
 
 const RECORDS = STORED_NAMES.filter((name) => /run.*\.json$|small\.json$/.test(name));
 
-test('all stored records are tested', () => expect(RECORDS).toHaveLength(7));
+test('all stored records are tested', () => expect(RECORDS).toHaveLength(9));
 
 test.each(RECORDS)('%s is read whole, keeps its verdict, and has a page', async (name) => {
   const at = unpackStored();
@@ -74,10 +74,18 @@ test('a failed expectation of a case is searched with its file, and is unknown w
   }
 });
 
-test('the accept file has the lines that its record gives', async () => {
+test.each(['format-2', 'format-3'])('the accept file of %s has the lines that its record gives', async (format) => {
   const at = unpackStored();
-  const {stdout} = await etcdsim('known-bugs', 'accept', at('format-2/failing-run.json'));
-  expect(parseAccepted(readFileSync(at('format-2/accept.txt'), 'utf8'), 'accept.txt')).toEqual([stdout.trim()]);
+  const {stdout} = await etcdsim('known-bugs', 'accept', at(`${format}/failing-run.json`));
+  expect(parseAccepted(readFileSync(at(`${format}/accept.txt`), 'utf8'), 'accept.txt')).toEqual([stdout.trim()]);
+});
+
+test('a record of format 2 gets the findings that its run has in format 3', () => {
+  const at = unpackStored();
+  const [old, typed] = [2, 3].map((format) =>
+    decodeRunRecord(readFileSync(at(`format-${format}/failing-run.json`), 'utf8'), 'run.json'),
+  );
+  expect(old.findings).toEqual(typed.findings);
 });
 
 test('stored data directories start with their data', async () => {
