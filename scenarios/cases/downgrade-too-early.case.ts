@@ -10,6 +10,7 @@ export default defineCase(
     const [older, release] = isAtLeast(leader.release, '3.7') ? ['3.6', '3.6.14'] : ['3.5', '3.5.33'];
     await cluster.healthy();
     await client.downgrade({action: 'enable', version: `${older}.0`});
+    await follower.client.get('a'); // it has applied the request now
     await follower.restart({release});
     await cluster.sleep('30s');
     assert.match((await leader.http('/version')).body, new RegExp(`"etcdcluster":"${older}`));
