@@ -52,6 +52,7 @@ test('each result is saved before the next run starts', async () => {
       run: 'violation/2',
       verdict: 'violation',
       check: 'durability',
+      rule: 'write-lost-at-end',
       message: 'write 2 was lost',
       reproduce: 'etcdsim run violation --seed 2',
       folder: 'violation-2',
