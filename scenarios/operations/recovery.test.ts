@@ -43,7 +43,13 @@ describe('a snapshot under an older release', () => {
 
   test('ends that do not come are missed', () => {
     expect(run('3.5.33', [restore('3.4.45', {ends: lost('unsupported')})]).findings).toMatchObject([
-      {check: 'cluster-life', message: expect.stringContaining("did not end with 'unsupported'")},
+      {
+        rule: 'member-did-not-end',
+        member: expect.any(String),
+        step: expect.any(String),
+        check: 'cluster-life',
+        message: expect.stringContaining("did not end with 'unsupported'"),
+      },
     ]);
   });
 
@@ -129,7 +135,12 @@ describe('a revision that is raised', () => {
     expect(Math.max(...revisionsOf(record))).toBeGreaterThan(2);
     expect(() => run('3.4.23', [restore('3.4.23', raised)])).toThrow('etcd 3.4.23 has no --bump-revision');
     expect(run('3.5.33', [restore('3.5.33', {refused: 'unknown flag'})]).findings).toMatchObject([
-      {check: 'cluster-life', message: expect.stringContaining("was not rejected; expected 'unknown flag'")},
+      {
+        rule: 'step-not-rejected',
+        step: 'snapshot-restore',
+        check: 'cluster-life',
+        message: expect.stringContaining("was not rejected; expected 'unknown flag'"),
+      },
     ]);
     const alone = restore('3.5.33', {bumpRevision: 20, refused: '--mark-compacted required'});
     expect(run('3.5.33', [alone]).findings).toEqual([]);
