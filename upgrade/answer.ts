@@ -9,6 +9,7 @@ import type {RunsOptions, Upgrade} from './runs.ts';
 import {Runs, unchanged} from './runs.ts';
 import type {Allowed} from './setting.ts';
 import {PROPERTY_NAMES, usualIn, valuesIn} from './setting.ts';
+import type {ClusterState} from './states.ts';
 import type {Section} from './steps.ts';
 import {stepsOf} from './steps.ts';
 import {avoidanceOf, conditionOf, flagAdvice, problemOf} from './words.ts';
@@ -36,6 +37,8 @@ export interface UpgradeAnswer {
   readonly allowed: Allowed;
   /** The most serious one first. */
   readonly problems: readonly Problem[];
+  /** What is wrong before the first member is upgraded. */
+  readonly states?: readonly ClusterState[];
   /** The route with all workarounds, if it passes with every problem found; undefined: some problem remains. */
   readonly recommended: readonly Stage[] | undefined;
   /** What an operator does on the recommended route. */
