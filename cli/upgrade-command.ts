@@ -8,6 +8,7 @@ import {newestOf, releasesOf} from '../server-core/release/released.ts';
 import type {UpgradeAnswer} from '../upgrade/answer.ts';
 import {answerUpgrade} from '../upgrade/answer.ts';
 import {upgradeLines} from '../upgrade/answer-text.ts';
+import {answerDocument} from '../upgrade/document/answer-document.ts';
 import {possibleSettings} from '../upgrade/explore.ts';
 import type {UserFlags} from '../upgrade/flags.ts';
 import {requireFlags} from '../upgrade/flags.ts';
@@ -114,11 +115,14 @@ async function answered(given: UpgradeGiven): Promise<number> {
   else if (given.etcd.length > 0) throw new InputError('--etcd is for --check, which runs the upgrade on real servers');
   const answer = await explored(upgrade, allowed, seeds, threadCount);
   const real = check ? await checkLines(answer, etcd) : undefined;
+  const notes = [
+    ...(given.seeds === undefined ? [] : [`Each setting was tried with ${seedsText(seeds)}.`]),
+    ...(data?.notes ?? []),
+  ];
+  const document = answerDocument(answer, {isReleaseAssumed: from === undefined, hasPlan: plan, notes});
   if (json) printJson(answer, {seeds, ...(real === undefined ? {} : {real}), ...(plan ? {plan: planOf(answer)} : {})});
   else {
-    for (const line of upgradeLines(answer, from === undefined)) console.log(line);
-    if (given.seeds !== undefined) console.log(`Each setting was tried with ${seedsText(seeds)}.`);
-    for (const line of data?.notes ?? []) console.log(line);
+    for (const line of upgradeLines(document)) console.log(line);
     for (const line of real === undefined ? [] : ['', ...real.lines]) console.log(line);
     if (plan) for (const line of ['', ...planOf(answer)]) console.log(line);
   }
