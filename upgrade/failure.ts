@@ -5,9 +5,9 @@ import {ruleOfStepFailure} from '../history/findings/rules/operator.ts';
 import type {Identity} from '../history/findings/same-failure.ts';
 import {identityOf, isExit} from '../history/findings/same-failure.ts';
 import {subjectOf} from '../history/findings/step-failure.ts';
-import {StepFailed} from '../library/case/errors.ts';
 import {EtcdError} from '../library/case/etcd-error.ts';
 import type {CaseOutcome} from '../library/case/outcome.ts';
+import {StepFailed} from '../library/case/step-failed.ts';
 
 /** What the operator or a client of an upgrade throws. */
 export class UpgradeFailed extends Error {

@@ -1,9 +1,6 @@
 // library/case/errors.ts: errors that the code of a case may want to recognise. What etcd rejects is an EtcdError (etcd-error.ts).
 
 import {InputError} from '../../base/input-error.ts';
-import type {StepFailure} from '../../history/findings/step-failure.ts';
-import {describeStepFailure} from '../../history/findings/step-failure.ts';
-import {EtcdError} from './etcd-error.ts';
 
 /** A step that only a simulated cluster can do. */
 export class NeedsSimulation extends Error {
@@ -14,21 +11,6 @@ export class NeedsSimulation extends Error {
 export class MemberExited extends Error {
   override readonly name = 'MemberExited';
 }
-
-/** A step of the operator did not work, and etcd has not said why. */
-export class StepFailed extends Error {
-  readonly failure: StepFailure;
-  constructor(failure: StepFailure) {
-    super(describeStepFailure(failure));
-    this.failure = failure;
-  }
-}
-
-/** How a failure reaches the code of a case. */
-export const errorOf = (failure: StepFailure): Error =>
-  failure.kind === 'step-rejected' && !/^\d/.test(failure.code) // the v2 API has a status of HTTP instead
-    ? new EtcdError(failure.code, failure.error, 'unknown')
-    : new StepFailed(failure);
 
 /** A member exited instead of serving clients. `exit` becomes a part of the finding if the case does not catch it. */
 export class ExitedAtStart extends MemberExited {

@@ -3,7 +3,7 @@ import type {MemberChange} from '../../cluster/operator/cluster-changes.ts';
 import type {Hands, NewCluster, Work} from '../../cluster/operator/procedures.ts';
 import type {MigrateSpec} from '../../cluster/port.ts';
 import type {Driver} from './driver.ts';
-import {errorOf} from './errors.ts';
+import {errorOf} from './step-failed.ts';
 import type {CaseTime} from './time.ts';
 
 type Wait = Promise<unknown>;

@@ -15,12 +15,13 @@ import type * as api from '../api/member.ts';
 import type {Driver} from './driver.ts';
 import {toBase64} from './driver.ts';
 import {toUs} from './duration.ts';
-import {ExitedAtStart, MemberExited, NeedsSimulation, StepFailed} from './errors.ts';
+import {ExitedAtStart, MemberExited, NeedsSimulation} from './errors.ts';
 import {flagsOf} from './flags.ts';
 import {carryOut} from './hands.ts';
 import {currentProgram, type Incarnation} from './incarnation.ts';
 import {checkNames} from './names.ts';
 import {releaseNamed} from './release-range.ts';
+import {StepFailed} from './step-failed.ts';
 import type {CaseTime} from './time.ts';
 
 const SERVE_WITHIN: Duration = '60s';
