@@ -1,14 +1,18 @@
 // campaign/robustness-write.ts: `etcdsim run … --robustness-report DIR`: writes a run as a report of etcd's robustness tests, which etcd's own checker
 // can judge: what clients requested and received, and the WAL files of the members. A record has no files, so the run is replayed.
+
 import {must} from '../base/assert.ts';
 import {DEFAULTS} from '../base/defaults.ts';
 import {InputError} from '../base/input-error.ts';
+import {PROBE_KEY} from '../cluster/end/probe-requests.ts';
 import type {FileData} from '../env/file-image.ts';
 import {DATA_DIR, memberFiles, writeDataFiles} from '../etcd-files/data-dir-files.ts';
 import {readLogs, readWal} from '../etcd-files/robustness-log.ts';
+import type {KvStep, Operation} from '../history/operation.ts';
 import type {PlanOverride} from '../history/overrides.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
+import {readCasePlan} from '../library/case/record.ts';
 import {replayCase} from '../library/case/replay.ts';
 import {isCasePath} from '../library/case/run-file.ts';
 import type {RobustnessReport} from '../reports/robustness-report.ts';
@@ -68,12 +72,29 @@ export function writeRobustnessReport(job: Job, recordText: string | undefined, 
   const {memberIds, writes} = readLogs(new Map([...servers].map(([name, files]) => [name, readWal(files)])));
   // Also what no client sent.
   for (const step of writes) requireModelled(step, 'a write in its log');
-  const report = robustnessReport(record, memberIds);
+  const report = robustnessReport(
+    {...record, operations: [...record.operations, ...probesIn(writes, record)]},
+    memberIds,
+  );
   const files = new Map<string, FileData>();
   for (const [path, text] of report.files) files.set(path, new TextEncoder().encode(text));
   for (const wal of servers.values()) for (const [path, bytes] of wal) files.set(path, bytes);
   writeDataFiles(folder, files);
   return linesOf(report, folder);
+}
+
+/**
+ * The writes with which a case demands progress at its end, as a client whose responses are unknown: etcd's checker rejects a log with a write that
+ * no client has sent. etcd: validatePersistedRequestMatchClientRequests.
+ */
+function probesIn(writes: readonly KvStep[], {plan, scenario, operations, watches = []}: RunRecord): Operation[] {
+  const probes = writes.filter((write) => write.kind === 'delete-range' && write.key === PROBE_KEY);
+  if (probes.length === 0) return [];
+  const callUs = readCasePlan(plan, scenario).journal.find(({input}) => input.do === 'probe')?.atUs;
+  if (callUs === undefined) return [];
+  const client = [...operations, ...watches].reduce((most, one) => Math.max(most, one.client), 0) + 1;
+  const open = {client, callUs, returnUs: undefined, outcome: {kind: 'open'}} as const;
+  return probes.map((request, i) => ({...open, id: operations.length + i, request}));
 }
 
 function replayed({scenario, seed, plant, overrides}: Job, record: RunRecord): World {

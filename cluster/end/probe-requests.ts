@@ -18,7 +18,7 @@ import {
 import {command} from '../etcdctl/commands.ts';
 import {askV2, listV2Members} from '../etcdctl/v2-commands.ts';
 
-const KEY = 'etcdsim-probe-of-progress';
+export const PROBE_KEY = 'etcdsim-probe-of-progress';
 const TIMEOUT_US = 5_000_000;
 const AFTER_COMMIT: readonly string[] = [ERR_USER_EMPTY, ERR_USER_NOT_FOUND, ERR_PERMISSION_DENIED, ERR_CORRUPT].map(
   ({message}) => message,
@@ -40,8 +40,8 @@ export type ProbeAnswer =
 export function* probeMember(env: Env, {name, isV2Only}: ProbedMember): Fiber<ProbeAnswer> {
   if (isV2Only) return yield* probeV2(env, name);
   for (const [request, method, message] of [
-    ['write', '/etcdserverpb.KV/DeleteRange', deleteRangeRequest(KEY)],
-    ['read', '/etcdserverpb.KV/Range', rangeRequest(KEY)],
+    ['write', '/etcdserverpb.KV/DeleteRange', deleteRangeRequest(PROBE_KEY)],
+    ['read', '/etcdserverpb.KV/Range', rangeRequest(PROBE_KEY)],
   ] as const) {
     const answer = yield* command(env, [name], method, message, TIMEOUT_US);
     if (answer.kind === 'ok' || AFTER_COMMIT.includes(answer.message)) continue;
@@ -55,7 +55,7 @@ export function* probeMember(env: Env, {name, isV2Only}: ProbedMember): Fiber<Pr
 
 /** A quorum read of the v2 API is an entry of the log. Followers of 0.4 redirect it to the leader. */
 function* probeV2(env: Env, name: string): Fiber<ProbeAnswer> {
-  const request = {method: 'GET', target: `/v2/keys/${KEY}?quorum=true`};
+  const request = {method: 'GET', target: `/v2/keys/${PROBE_KEY}?quorum=true`};
   let answer = yield* askV2(env, name, request, TIMEOUT_US);
   const location = answer?.status === 307 ? answer.headers['location'] : undefined;
   if (location !== undefined) answer = yield* askV2(env, new URL(location).host, request, TIMEOUT_US);
