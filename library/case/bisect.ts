@@ -2,7 +2,7 @@
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {Case, SweepOptions} from '../api/case.ts';
 import type {CaseOutcome} from './outcome.ts';
-import {sweepOutcomes} from './sweep.ts';
+import {sweepOutcomes} from './sweep-outcomes.ts';
 
 type ShownOutcome = Omit<CaseOutcome, 'findings'>;
 

@@ -1,36 +1,8 @@
 // library/case/sweep.ts: one case over many releases or seeds: "since which release does it fail?" without a bisection.
 import type {Case, SweepOptions, SweptRun} from '../api/case.ts';
-import {releasesFor, whyNotSimulated} from './define-case.ts';
-import {type CaseOutcome, isAnnounced, outcomeOf} from './outcome.ts';
-import {releasesIn} from './release-range.ts';
-import {runCase} from './simulate.ts';
+import {sweepOutcomes} from './sweep-outcomes.ts';
 
 /** Runs the case for each release and seed, in order. */
 export async function* sweep(what: Case, options: SweepOptions = {}): AsyncGenerator<SweptRun, void, void> {
   yield* sweepOutcomes(what, options);
-}
-
-/** As sweep(), with the findings that count. */
-export async function* sweepOutcomes(
-  what: Case,
-  {releases, seeds}: SweepOptions,
-): AsyncGenerator<SweptRun & CaseOutcome, void, void> {
-  const {options, title} = what;
-  const broken = new Set(options.brokenIn === undefined ? [] : releasesIn(options.brokenIn, `${title}: brokenIn`));
-  const [first, last] = seeds ?? [options.seed ?? 1, options.seed ?? 1];
-  for (const release of releasesFor(what, releases)) {
-    for (let seed = first; seed <= last; seed++) {
-      const run = await runCase({...options, release, seed}, what.run);
-      const outcome = outcomeOf(run, options);
-      const why = whyNotSimulated(what, release);
-      yield {
-        ...outcome,
-        release,
-        seed,
-        run,
-        isAnnounced: isAnnounced(outcome, broken.has(release), options),
-        ...(why === undefined ? {} : {notSimulated: why}),
-      };
-    }
-  }
 }
