@@ -99,7 +99,7 @@ async function answered(given: UpgradeGiven): Promise<number> {
     now,
     by: methodOf(given.by),
     flags,
-    ...(data === undefined ? {} : {data: data.members}),
+    ...(data === undefined ? {} : {data: data.members, facts: data.facts}),
   };
   const allowed: Allowed =
     data === undefined
@@ -143,7 +143,7 @@ function planOf({steps, problems}: UpgradeAnswer): string[] {
 const pathOf = (text: string): string => text.trim().replace(/^~(?=\/|$)/, homedir());
 
 /** Without the contents of data directories. */
-function printJson({upgrade: {data: _data, ...upgrade}, ...answer}: UpgradeAnswer, more: object): void {
+function printJson({upgrade: {data: _data, facts: _facts, ...upgrade}, ...answer}: UpgradeAnswer, more: object): void {
   console.log(JSON.stringify({...answer, upgrade, ...more}, undefined, 2));
 }
 

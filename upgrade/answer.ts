@@ -1,4 +1,5 @@
 // upgrade/answer.ts: "is this upgrade safe?": explores an upgrade and finds a workaround for each problem.
+import type {ClusterFacts} from './cluster-facts.ts';
 import type {Cause, Deciding, Exploration, Failed} from './explore.ts';
 import {explore, possibleSettings} from './explore.ts';
 import type {FlagStep} from './flags.ts';
@@ -33,6 +34,8 @@ export interface Problem {
 export interface UpgradeAnswer {
   readonly safety: Safety;
   readonly upgrade: Upgrade;
+  /** What the user's inputs show about the cluster. */
+  readonly facts?: ClusterFacts;
   /** What the user wanted to know about. */
   readonly allowed: Allowed;
   /** The most serious one first. */
@@ -92,6 +95,7 @@ async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> 
   return {
     safety,
     upgrade,
+    ...(upgrade.facts === undefined ? {} : {facts: upgrade.facts}),
     allowed,
     problems,
     recommended,

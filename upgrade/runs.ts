@@ -1,5 +1,6 @@
 // upgrade/runs.ts: the simulated upgrades of one answer. None is run twice.
 import {Pool, workerNamed} from '../campaign/pool.ts';
+import type {ClusterFacts} from './cluster-facts.ts';
 import type {WalkFailure} from './failure.ts';
 import type {FlagStep} from './flags.ts';
 import type {Allowed, Setting} from './setting.ts';
@@ -7,7 +8,10 @@ import type {Walk, WalkOptions} from './walk.ts';
 import {failureOf} from './walk.ts';
 
 /** An upgrade whose setting is still open. */
-export type Upgrade = Omit<Walk, 'setting'>;
+export type Upgrade = Omit<Walk, 'setting'> & {
+  /** What the user's inputs show about the cluster. */
+  readonly facts?: ClusterFacts;
+};
 
 /** The upgrade to the release that rejects flags, by an operator who does not change them. */
 export const unchanged = (upgrade: Upgrade, {from, release}: FlagStep): Upgrade => ({

@@ -8,7 +8,9 @@ import {addressesOf, importAll, requireOneCluster} from '../etcd-files/import-da
 import type {ImportedDir, ImportedMember} from '../server-core/datadir/import-dir.ts';
 import {kindOf} from '../server-core/datadir/inspect.ts';
 import {filesOfOtherMember} from '../server-core/datadir/other-member.ts';
+import type {ClusterFacts} from './cluster-facts.ts';
 import type {Allowed} from './setting.ts';
+import {factsOfDirs} from './stored-facts.ts';
 
 export interface UserData {
   /** Of each voting member of the cluster. */
@@ -17,6 +19,7 @@ export interface UserData {
   readonly release: string;
   /** What the user should know: members that were rebuilt. */
   readonly notes: readonly string[];
+  readonly facts: ClusterFacts;
 }
 
 const ROOT = '/etcd';
@@ -30,7 +33,7 @@ export function readUserData(paths: readonly string[], from: string | undefined,
   const {sources, release} = importAll(paths, from === undefined ? {} : {release: from}, next);
   requireOneCluster(sources);
   const dirs = sources.map(({dir}) => dir);
-  const newest = dirs.reduce((best, dir) => (dir.revision > best.revision ? dir : best));
+  const newest = dirs.reduce((best, dir) => (lastIndexOf(dir) > lastIndexOf(best) ? dir : best));
   const voters = newest.members.filter(({isLearner}) => !isLearner);
   const missing = voters.filter(({id}) => !dirs.some(({self}) => self.id === id));
   const members = voters.map((member) => {
@@ -42,8 +45,10 @@ export function readUserData(paths: readonly string[], from: string | undefined,
     (member) => `${nameOf(member)} has no directory here; it gets the data of ${nameOf(newest.self)}.`,
   );
   if (members.length === 0) throw new InputError(`${paths[0]}: its cluster has no voting members`);
-  return {members, release, notes};
+  return {members, release, notes, facts: factsOfDirs([newest, ...dirs.filter((dir) => dir !== newest)])};
 }
+
+const lastIndexOf = ({state}: ImportedDir): number => state.log?.lastIndex ?? 0;
 
 /** A database or a snapshot file does not have the log, which decides whether the next release starts. */
 function refuseFile(path: string): void {

@@ -4,22 +4,21 @@
 import type {MemberId} from '../../base/ids.ts';
 import {toMemberId} from '../../base/ids.ts';
 import {bytesOf} from '../../env/file-image.ts';
-import type {Member} from '../membership/member.ts';
-import {decodeMember} from '../membership/member.ts';
-import {decodeConfChange} from '../raftpb/conf-change-codec.ts';
 import type {Survey} from './inspect.ts';
 import {inspectFiles, kindOf, pathBelow, surveyFiles} from './inspect.ts';
 import type {DataFiles} from './memory-disk.ts';
 import type {RestoreOptions} from './restore-snapshot.ts';
 import {restoreSnapshot} from './restore-snapshot.ts';
+import type {StoredState} from './stored-state.ts';
+import {storedState} from './stored-state.ts';
 import type {Damage} from './wal-dump.ts';
 
-/** A member of the cluster to which the directory belongs, if its database contains it. */
+/** A member of the cluster to which the directory belongs. */
 export interface ImportedMember {
   readonly id: MemberId;
   readonly name: string;
   readonly peerUrls: readonly string[];
-  /** What it published when it was started last. The databases of 3.5 have none: there they are in the v2 store only. */
+  /** What it published when it was started last. */
   readonly clientUrls: readonly string[];
   readonly isLearner: boolean;
 }
@@ -36,6 +35,7 @@ export interface ImportedDir {
   readonly minor: string | undefined;
   /** The revision of the database; the WAL may hold more. */
   readonly revision: number;
+  readonly state: StoredState;
 }
 
 /** Why files cannot be imported; the first damage says where. */
@@ -68,8 +68,10 @@ function takeOver(files: DataFiles, root: string, dataDir: string): ImportedDir 
   refuseDamage(survey);
   const {db, wal} = survey;
   const owner = wal?.metadata;
-  if (db === undefined || owner === undefined) throw new ImportError('no record says whose WAL it is');
-  const members = membersOf(survey);
+  const state = storedState(survey);
+  if (db === undefined || state === undefined || owner === undefined)
+    throw new ImportError('no record says whose WAL it is');
+  const members = state.members.map(({isStoredAsLearner: _stored, ...member}) => member);
   const id = toMemberId(owner.nodeId);
   const self = members.find((member) => member.id === id);
   if (self === undefined)
@@ -82,6 +84,7 @@ function takeOver(files: DataFiles, root: string, dataDir: string): ImportedDir 
     clusterId: owner.clusterId,
     minor: minor === undefined ? undefined : `${major}.${minor}`,
     revision: db.revision,
+    state,
   };
 }
 
@@ -97,29 +100,4 @@ function refuseDamage({damages, wal}: Survey): void {
   const fatal = damages.filter((damage) => damage !== torn && !damage.file.endsWith('.snap'));
   const [first] = fatal;
   if (first !== undefined) throw new ImportError(`${first.file}: offset ${first.offset}: ${first.reason}`, fatal);
-}
-
-/** The voters and learners of the newest committed configuration, with what the database and their admission say of them. */
-function membersOf({db, snapshots, wal}: Survey): ImportedMember[] {
-  const newest = snapshots.at(-1)?.snapshot.metadata;
-  const voters = new Set<MemberId>(newest?.confState.voters);
-  const learners = new Set<MemberId>(newest?.confState.learners);
-  const admitted = new Map<MemberId, Member>();
-  for (const {entry, isReplaced} of wal?.entries ?? []) {
-    if (entry.type !== 'EntryConfChange' || isReplaced) continue;
-    const {type, nodeId, context} = decodeConfChange(entry.data ?? new Uint8Array(0));
-    if (context !== undefined && context.length > 0)
-      admitted.set(nodeId, decodeMember(new TextDecoder().decode(context)));
-    const isDone = entry.index <= (newest?.index ?? 0);
-    if (isDone || entry.index > (wal?.hardState.commit ?? 0) || type === 'ConfChangeUpdateNode') continue;
-    voters.delete(nodeId);
-    learners.delete(nodeId);
-    if (type === 'ConfChangeAddNode') voters.add(nodeId);
-    else if (type === 'ConfChangeAddLearnerNode') learners.add(nodeId);
-  }
-  const stored = new Map((db?.content.members ?? []).map((member) => [toMemberId(member.id), member]));
-  return [...voters, ...learners].sort().map((id) => {
-    const {name = '', peerUrls = [], clientUrls = []} = stored.get(id) ?? admitted.get(id) ?? {};
-    return {id, name, peerUrls, clientUrls, isLearner: learners.has(id)};
-  });
 }

@@ -31,6 +31,8 @@ export interface DbSurvey {
   readonly file: string;
   readonly content: DbContent;
   readonly revision: number;
+  /** Up to the high-water mark, which is what counts for the quota. */
+  readonly sizeBytes: number;
 }
 
 /** The same, after all pages and keys were checked. */
@@ -166,6 +168,7 @@ const surveyDb = (file: string, db: BoltFile): DbSurvey => ({
   file,
   content: dbContent(file, db),
   revision: mainOf(db.bucket('key')?.lastKey() ?? revisionKey(0, 0)),
+  sizeBytes: db.sizeBytes,
 });
 
 function reportDb(file: string, data: FileData, kind: DataKind, onStep: OnStep): DbReport {
