@@ -37,7 +37,10 @@ export async function checkOnReal(
       ? []
       : [{upgrade: {...upgrade, route: recommended}, setting: usualIn(allowed), problem: undefined}]),
     ...problems.map((problem) => ({
-      upgrade: problem.flags === undefined ? upgrade : unchanged(upgrade, problem.flags),
+      upgrade:
+        problem.flags === undefined
+          ? {...upgrade, route: problem.foundOn ?? upgrade.route}
+          : unchanged(upgrade, problem.flags),
       setting: problem.cause.ways[0].setting,
       problem,
     })),

@@ -6,6 +6,7 @@ import type {ListedMember} from '../cluster/port.ts';
 import type {Cluster} from '../library/case/cluster.ts';
 import {carryOut} from '../library/case/hands.ts';
 import type {Member} from '../library/case/member.ts';
+import {minorOf} from '../server-core/release/release.ts';
 import type {Clients} from './clients.ts';
 import type {UserFlags} from './flags.ts';
 import {flagsOnRoute} from './flags.ts';
@@ -120,6 +121,10 @@ export class Executor {
       ...without(member.flags, (key) => key.startsWith(`${release}:`)),
       ...flagsOnRoute([flagsFor, release], this.flags, true),
     };
+    // A flag of a step takes the place of the user's, which would win because it names the patch.
+    for (const [key, value] of Object.entries(member.flags))
+      if (key in this.addedFlags && key.startsWith(`${minorOf(release)}:`))
+        member.flags = {...member.flags, [key.replace(minorOf(release), release)]: value};
     member.launch({
       release,
       ...(initialCluster === undefined ? {} : {initialCluster, initialClusterState: 'existing'}),

@@ -8,19 +8,14 @@ import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import {isOf0, isSince} from '../server-core/release/release.ts';
 import {isV2Only} from '../server-core/release/released.ts';
 import type {WalkFailure} from './failure.ts';
-import type {Attempt, Runs, Upgrade} from './runs.ts';
+import type {Attempt, Failed, Runs, Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
 import {allSettings, neighboursOf, PROPERTIES, PROPERTY_NAMES, usualIn} from './setting.ts';
 
+export type {Failed};
+
 /** The values of each property with which an upgrade fails, if the other properties are as in one failed run. */
 export type Deciding = {readonly [P in Property]: readonly Setting[P][]};
-
-/** A run that failed. */
-export interface Failed {
-  readonly setting: Setting;
-  readonly seed: number;
-  readonly failure: WalkFailure;
-}
 
 /** A failed run, with the properties that decide whether a cluster fails like it. */
 export interface Occurrence extends Failed {
@@ -86,13 +81,18 @@ export async function explore(upgrade: Upgrade, runs: Runs): Promise<Exploration
         ok++;
         continue;
       }
-      // The search for the cause needs one run after the other. In the meantime, the other threads run the similar settings.
-      const similar = neighboursOf(setting, runs.allowed).filter((other) => isPossible(other.setting, upgrade));
-      const expected = similar.map((other) => ({setting: other.setting, seed: found.seed}));
-      await runs.expecting(upgrade, expected, () => new Attribution(upgrade, found, runs).addTo(causes));
+      await attribute(upgrade, found, runs, causes);
     }
   });
   return {causes, settings: {all: settings.length, run, ok}};
+}
+
+/** Adds a failed run to the cause that it belongs to, or to a new one. */
+export function attribute(upgrade: Upgrade, found: Failed, runs: Runs, causes: Cause[]): Promise<void> {
+  // The search for the cause needs one run after the other. In the meantime, the other threads run the similar settings.
+  const similar = neighboursOf(found.setting, runs.allowed).filter((other) => isPossible(other.setting, upgrade));
+  const expected = similar.map(({setting}) => ({setting, seed: found.seed}));
+  return runs.expecting(upgrade, expected, () => new Attribution(upgrade, found, runs).addTo(causes));
 }
 
 async function firstFailed(upgrade: Upgrade, setting: Setting, runs: Runs): Promise<Failed | undefined> {
@@ -103,7 +103,7 @@ async function firstFailed(upgrade: Upgrade, setting: Setting, runs: Runs): Prom
   return undefined;
 }
 
-const isExplained = (setting: Setting, {deciding}: Occurrence): boolean =>
+export const isExplained = (setting: Setting, {deciding}: Occurrence): boolean =>
   PROPERTY_NAMES.every((name) => (deciding[name] as readonly string[]).includes(setting[name]));
 
 /** This number of similar settings proves a cause without other seeds. */
@@ -171,7 +171,7 @@ class Attribution {
   private async isConfirmed({similar}: Occurrence, ids: readonly string[]): Promise<boolean> {
     const some = [this.found, ...similar].slice(0, CONFIRMING);
     const fixed = some.map(({setting}) => ({setting, seed: this.found.seed, fixes: ids}));
-    if (!(await this.runs.allPass(this.upgrade, fixed))) return false;
+    if ((await this.runs.firstFailed(this.upgrade, fixed)) !== undefined) return false;
     if (some.length >= CONFIRMING) return true;
     const failure = nameOf(this.found.failure);
     return (await confirmCause(ids, {candidates: ids, failure}, this.repeat))?.isProven === true;
@@ -205,4 +205,4 @@ class Attribution {
 /** Equal for the same failure in two runs. */
 const nameOf = (failure: WalkFailure): string => `${failure.stage} ${symptomOf(failure)}`;
 
-const isSame = (one: WalkFailure, other: WalkFailure): boolean => nameOf(one) === nameOf(other);
+export const isSame = (one: WalkFailure, other: WalkFailure): boolean => nameOf(one) === nameOf(other);

@@ -1,5 +1,6 @@
 // upgrade/past.ts: what a simulated cluster has been through before its upgrade, all on its first release.
 import {forceNewCluster, updatePeerUrl} from '../cluster/operator/procedures.ts';
+import type {Flags} from '../library/api/member.ts';
 import type {Cluster} from '../library/case/cluster.ts';
 import {carryOut} from '../library/case/hands.ts';
 import type {Member} from '../library/case/member.ts';
@@ -7,8 +8,32 @@ import {isOf0} from '../server-core/release/release.ts';
 import type {Clients} from './clients.ts';
 import {WRITE_COUNTS} from './clients.ts';
 import {moveLeaderFrom, newMachine} from './execute.ts';
+import type {UserFlags} from './flags.ts';
+import type {Stage} from './route.ts';
 import type {Setting} from './setting.ts';
 import {canMoveLeader, SNAPSHOT_OF_0_SECONDS} from './steps.ts';
+
+/**
+ * With these flags a few writes are enough for a snapshot, as in a cluster that was used for long. Real servers have the second one under different
+ * names, and only from 3.5.14 on. Without it, new members get log entries instead of a snapshot.
+ */
+const SNAPSHOTS: Flags = {'snapshot-count': 20};
+const FEW_ENTRIES: Flags = {...SNAPSHOTS, 'experimental-snapshot-catchup-entries': 5};
+
+/** The flags that stand for many writes, on the releases that have had them. They come after those of the user. */
+export function snapshotFlags({writes}: Setting, [first]: readonly Stage[], isReal: boolean): Flags {
+  if (writes === 'few') return {};
+  const flags = isReal ? SNAPSHOTS : FEW_ENTRIES;
+  if (writes === 'many') return flags;
+  const {'snapshot-count': count = 0, ...others} = flags;
+  return {...others, [`${first?.release}:snapshot-count`]: count};
+}
+
+/** With many writes, members take snapshots whatever the user's --snapshot-count is. */
+export function userFlagsIn({writes}: Setting, flags: UserFlags): UserFlags {
+  const {'snapshot-count': _count, ...others} = flags;
+  return writes === 'many' ? others : flags;
+}
 
 export async function makePast(cluster: Cluster, clients: Clients, {past, writes}: Setting): Promise<void> {
   const [first, ...others] = cluster.members;
@@ -23,8 +48,20 @@ export async function makePast(cluster: Cluster, clients: Clients, {past, writes
   if (past === 'forced-new') await recoverByForce(cluster, first, others);
   if (past === 'moved-member') await moveToNewMachine(cluster, others.at(-1) ?? first);
   await clients.start();
-  await clients.write(WRITE_COUNTS[writes]);
+  await clients.write(writes === 'few' ? WRITE_COUNTS.few : WRITE_COUNTS.many);
   if (isOf0(first.release)) await cluster.sleep(`${SNAPSHOT_OF_0_SECONDS}s`);
+  if (writes === 'many-before') await endSnapshots(cluster, clients);
+}
+
+/** The last snapshot is older than the last start of each member, so the log has the entries with which they have published themselves. */
+async function endSnapshots(cluster: Cluster, clients: Clients): Promise<void> {
+  for (const member of cluster.members) {
+    const {[`${member.release}:snapshot-count`]: _count, ...flags} = member.flags;
+    member.flags = flags;
+  }
+  for (const member of cluster.members) await member.restart();
+  await clients.usePast();
+  await clients.write(WRITE_COUNTS.few);
 }
 
 /** Another machine takes the place of the member. */

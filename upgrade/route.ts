@@ -82,66 +82,84 @@ export function alternativesFrom(now: string | undefined, route: readonly Stage[
 }
 
 /**
- * Changes that can avoid a problem on the way to this stage: newest patches, first of the stage itself; one more restart before it; snapshots before it;
- * peer URLs that are written again.
+ * Changes that can avoid a problem on the way to this stage, the shortest first: the newest patch of the stage itself; newest patches before it;
+ * what can be done on the release before it, without and with these patches.
  */
 export function alternatives(route: readonly Stage[], stage: number): Alternative[] {
-  const found: Alternative[] = [];
   const target = route[stage]?.release ?? '';
-  if (newestPatch(target) !== target) {
-    found.push({
-      route: route.map((one, i) => (i === stage ? {...one, release: newestPatch(target)} : one)),
-      advice: `Upgrade to ${newestPatch(target)} instead of ${target}`,
-    });
-  }
-  const newest = withNewestPatches(route, stage);
-  const inserted = newest
-    .filter(({release}) => !route.some((one) => one.release === release))
-    .map(({release}) => release);
-  const first = inserted.length === 0 ? '' : `upgrade to ${inserted.join(' and ')} first`;
-  if (inserted.length > 0) found.push({route: newest, advice: capitalized(first)});
-  // What is done right before the failing stage is done on the newest patch there, if it has one.
-  const isOutdated = inserted.includes(newestPatch(route[stage - 1]?.release ?? target));
-  const bases = isOutdated ? [newest, route] : inserted.length > 0 ? [route, newest] : [route];
-  for (const base of bases) {
-    const at = base.findIndex(({release}) => release === route[stage]?.release) - 1;
+  const instead = {
+    route: route.map((one, i) => (i === stage ? {...one, release: newestPatch(target)} : one)),
+    advice: `Upgrade to ${newestPatch(target)} instead of ${target}`,
+  };
+  const found = patchChoices(route, stage).flatMap((patches) => {
+    const base = route.flatMap((one, i) => (patches.includes(i) ? [one, {release: newestPatch(one.release)}] : [one]));
+    const names = patches.map((i) => newestPatch(route[i]?.release ?? ''));
+    const first = names.length === 0 ? [] : [`upgrade to ${names.join(' and ')} first`];
+    const at = stage + patches.length - 1;
     const before = base[at];
-    if (before === undefined) continue;
-    const changed = (more: Partial<Stage>): Stage[] => base.map((one, i) => (i === at ? {...one, ...more} : one));
-    const start = base === route ? '' : `${first}; `;
-    const {release} = before;
-    // Of these, only restarts and snapshots are possible in etcd 2.
-    const isOld = isV2Only(release);
-    // A restart of 3.6 hides old entries from 3.7 only in a cluster that has never taken a snapshot: only there does it replay the entry that set
-    // the cluster version, which forces one (etcd: ForceSnapshot in apply.go). It would pass here, and fail in production.
-    if (minorOf(release) !== '3.6' || minorOf(target) !== '3.7')
-      found.push({
-        route: changed({again: true}),
-        advice: capitalized(`${start}on ${release}, restart every member once more before you continue`),
-      });
-    found.push({
-      route: changed({snapshot: true}),
-      advice: capitalized(
-        `${start}on ${release}, start each member once with --snapshot-count=${SNAPSHOT_SOON.snapshotCount} and write ${SNAPSHOT_SOON.writeCount} keys, then continue`,
-      ),
-    });
-    // 3.6 does not start on keys of the v2 API.
-    if (minorOf(release) === '3.5' && minorOf(target) === '3.6')
-      found.push({
-        route: changed({emptiesV2: true}),
-        advice: capitalized(
-          `${start}on ${release}, copy the keys of the v2 API that you need to the v3 API, remove all of them, and take snapshots (see --plan), then continue`,
-        ),
-      });
-    if (!isOld)
-      found.push({
-        route: changed({urls: true}),
-        advice: capitalized(
-          `${start}on ${release}, repeat \`etcdctl member update\` for every member with its current peer URL, then continue`,
-        ),
-      });
-  }
-  return found;
+    const prepared = (before === undefined ? [] : preparationsOn(before, target)).map(({done, advice}) => ({
+      route: base.map((one, i) => (i === at ? {...one, ...done} : one)),
+      advice: capitalized([...first, advice].join('; ')),
+    }));
+    return [...first.map((advice) => ({route: base, advice: capitalized(advice)})), ...prepared];
+  });
+  // Of two that are equally long, the one with more patches comes first: they also have other fixes.
+  found.sort((a, b) => roundsOf(a.route) - roundsOf(b.route) || b.route.length - a.route.length);
+  return [...(newestPatch(target) === target ? [] : [instead]), ...found];
+}
+
+/** How often the operator goes from member to member. A release counts as much as any preparation. */
+const roundsOf = (route: readonly Stage[]): number =>
+  route.reduce((sum, {release: _release, ...done}) => sum + 1 + Object.values(done).filter(Boolean).length, 0);
+
+/** The stages before the failing one after which the newest patch of their minor can be inserted: none, each alone (the last one first), and all. */
+function patchChoices(route: readonly Stage[], failing: number): number[][] {
+  const outdated = route.slice(0, Math.max(0, failing)).flatMap(({release}, i) => {
+    const isLeft = minorOf(route[i + 1]?.release ?? release) !== minorOf(release);
+    return isLeft && newestPatch(release) !== release ? [i] : [];
+  });
+  return [[], ...outdated.map((i) => [i]).reverse(), ...(outdated.length > 1 ? [outdated] : [])];
+}
+
+/** What can be done on a release before the move to `target`, and is not done yet. */
+function preparationsOn(stage: Stage, target: string): {readonly done: Partial<Stage>; readonly advice: string}[] {
+  const {release} = stage;
+  const {snapshotCount, writeCount} = SNAPSHOT_SOON;
+  const all = [
+    ['again', true, 'restart every member once more before you continue'],
+    [
+      'snapshot',
+      true,
+      `start each member once with --snapshot-count=${snapshotCount} and write ${writeCount} keys, then continue`,
+    ],
+    [
+      'emptiesV2',
+      // 3.6 does not start on keys of the v2 API.
+      minorOf(release) === '3.5' && minorOf(target) === '3.6',
+      'copy the keys of the v2 API that you need to the v3 API, remove all of them, and take snapshots (see --plan), then continue',
+    ],
+    [
+      'urls',
+      !isV2Only(release),
+      'repeat `etcdctl member update` for every member with its current peer URL, then continue',
+    ],
+  ] as const;
+  return all
+    .filter(([name, isPossible]) => isPossible && stage[name] !== true)
+    .map(([name, , advice]) => ({done: {[name]: true}, advice: `on ${release}, ${advice}`}));
+}
+
+/** The index in `route` of the move that is, or leads to, this stage of a changed route. */
+export function stageIn(route: readonly Stage[], changed: readonly Stage[], stage: number): number {
+  const movesIn = (stages: readonly Stage[]): number[] =>
+    stages.flatMap(({release}, i) =>
+      i === 0 || minorOf(release) !== minorOf(stages[i - 1]?.release ?? '') ? [i] : [],
+    );
+  // Alternatives change patches only, so both routes have the same minors.
+  const minor = movesIn(changed).findLastIndex((i) => i <= stage);
+  const [start = 0, end = route.length] = movesIn(route).slice(minor);
+  const same = route.slice(start, end).findIndex(({release}) => release === changed[stage]?.release);
+  return same < 0 ? end - 1 : start + same;
 }
 
 /**
@@ -167,13 +185,3 @@ export function mergedRoute(route: readonly Stage[], others: readonly (readonly 
 const isNewer = (one: string, other: string): boolean => compareReleases(releaseOf(one), releaseOf(other)) > 0;
 
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-
-/** Before the failing stage, each minor is left from its newest patch. */
-function withNewestPatches(route: readonly Stage[], failing: number): Stage[] {
-  return route.flatMap((stage, i) => {
-    const newest = newestPatch(stage.release);
-    const next = route[i + 1];
-    const isLeft = next !== undefined && minorOf(next.release) !== minorOf(stage.release);
-    return i < failing && isLeft && newest !== stage.release ? [stage, {release: newest}] : [stage];
-  });
-}

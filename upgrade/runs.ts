@@ -38,6 +38,13 @@ export interface Attempt extends Pick<WalkOptions, 'seed' | 'fixes'> {
   readonly setting: Setting;
 }
 
+/** A run that failed. */
+export interface Failed {
+  readonly setting: Setting;
+  readonly seed: number;
+  readonly failure: WalkFailure;
+}
+
 /** What a thread needs for it. */
 export interface WalkJob {
   readonly walk: Walk;
@@ -97,12 +104,18 @@ export class Runs {
     }
   }
 
-  /** Does none of these runs fail? Ends at the first one that does. */
-  allPass(upgrade: Upgrade, attempts: readonly Attempt[]): Promise<boolean> {
+  /** The first of these runs that fails, and whose failure `counts`. */
+  firstFailed(
+    upgrade: Upgrade,
+    attempts: readonly Attempt[],
+    counts: (failed: Failed) => Promise<boolean> | boolean = () => true,
+  ): Promise<Failed | undefined> {
     return this.expecting(upgrade, attempts, async () => {
-      for (const {setting, ...options} of attempts)
-        if ((await this.failureOf(upgrade, setting, options)) !== undefined) return false;
-      return true;
+      for (const {setting, seed = this.firstSeed, fixes = []} of attempts) {
+        const failure = await this.failureOf(upgrade, setting, {seed, fixes});
+        if (failure !== undefined && (await counts({setting, seed, failure}))) return {setting, seed, failure};
+      }
+      return undefined;
     });
   }
 

@@ -7,8 +7,11 @@ export const PROPERTIES = {
   members: ['3', '1', '5'],
   /** How the members came to the cluster. */
   past: ['fresh', 'replaced-member', 'promoted-learner', 'restored', 'forced-new', 'moved-member'],
-  /** Whether the members take snapshots between two upgrades. If not, the next release reads all older entries of the log. */
-  writes: ['many', 'few'],
+  /**
+   * Whether the members take snapshots between two upgrades. If not, the next release reads all older entries of the log.
+   * `many-before`: they took snapshots on their first release, and take none from then on, as in most clusters in production.
+   */
+  writes: ['many', 'few', 'many-before'],
   /** What clients do in addition to reads and writes. */
   use: ['plain', 'health', 'users', 'tokens', 'auth-status', 'leases'],
   /** Which member gets the new release first. */
@@ -66,7 +69,16 @@ export function allSettings(allowed: Allowed): Setting[] {
   const usual = usualIn(allowed);
   const single = neighboursOf(usual, allowed);
   const pairs = single.flatMap(({property, setting}) =>
-    neighboursOf(setting, allowed).filter((other) => COMBINED[property].includes(other.property)),
+    // What earlier snapshots change is on the disks. With the order and with accidents, it is like few writes.
+    neighboursOf(setting, allowed).filter(
+      (other) =>
+        COMBINED[property].includes(other.property) &&
+        (other.setting.writes !== 'many-before' || isPast(other.setting, usual)),
+    ),
   );
   return [usual, ...[...single, ...pairs].map(({setting}) => setting)];
 }
+
+/** Does the setting differ from the usual one only in what has happened before the upgrade? Calls of /health stay in the log. */
+export const isPast = ({use, first, trouble}: Setting, usual: Setting): boolean =>
+  (use === usual.use || use === 'health') && first === usual.first && trouble === usual.trouble;

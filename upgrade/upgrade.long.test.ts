@@ -132,19 +132,45 @@ test('the way between two releases passes the newest patch of each minor', () =>
   expect(() => through('3.4.23', '3.3.25')).toThrow('3.4.23 -> 3.3.25: no cluster can go this way');
 });
 
-test('each minor is left from its newest patch before something else is tried', () => {
-  const route = ['3.4.23', '3.5.16', '3.6.14'].map((release) => ({release}));
-  const [first, ...others] = alternatives(route, 2);
+test('the shortest change is tried first', () => {
   expect(alternatives([{release: '3.4.45'}, {release: '3.5.2'}], 1)[0]?.advice).toBe(
     'Upgrade to 3.5.33 instead of 3.5.2',
   );
-  expect(first).toEqual({
-    route: ['3.4.23', '3.4.45', '3.5.16', '3.5.33', '3.6.14'].map((release) => ({release})),
-    advice: 'Upgrade to 3.4.45 and 3.5.33 first',
-  });
-  expect(others[0]?.advice).toBe(
-    'Upgrade to 3.4.45 and 3.5.33 first; on 3.5.33, restart every member once more before you continue',
+  const all = alternatives(
+    ['3.3.25', '3.4.23', '3.5.30', '3.6.14'].map((release) => ({release})),
+    3,
   );
+  expect(all[0]?.advice).toBe('Upgrade to 3.5.33 first');
+  const withoutV2 = all.filter(({route}) => route.some(({emptiesV2}) => emptiesV2));
+  expect(withoutV2.map(({route}) => route.length - 1)).toEqual([3, 4, 4, 4, 6]);
+  expect(withoutV2.at(-1)?.advice).toContain('Upgrade to 3.3.27 and 3.4.45 and 3.5.33 first; on 3.5.33, copy the keys');
+});
+
+test('a restart of 3.6 hides old entries only in a cluster that has never taken a snapshot, as on real servers', async () => {
+  const exitOf = async (writes: 'few' | 'many-before', done: Partial<Stage>) => {
+    const route = [{release: '3.5.30'}, {release: '3.6.14', ...done}, {release: '3.7.1'}];
+    // With kubeadm's flag, which must not win against that of the past or of the plan.
+    const flags = {'snapshot-count': '10000'};
+    return (await failureOf({route, setting: {...usualIn(SOLE), writes}, by: 'in-place', flags}))?.exit?.message;
+  };
+  expect(await exitOf('few', {again: true})).toBeUndefined();
+  expect(await exitOf('many-before', {again: true})).toContain('unmarshal should never fail');
+  expect(await exitOf('many-before', {snapshot: true})).toBeUndefined();
+});
+
+test('behind stale learners, old entries stop 3.7: both are named, and one route passes', async () => {
+  const only: Allowed = {...QUIET, members: ['3'], past: ['promoted-learner'], writes: ['many-before']};
+  const {problems, recommended} = await answerTo('3.5.16 3.6.14 3.7.1', {only});
+  expect(problems.map(({cause, foundOn}) => [cause.ids[0], cause.ways[0].failure.stage, foundOn?.length])).toEqual([
+    ['19557', 1, undefined],
+    ['v2-entries-in-3.7', 2, 4],
+  ]);
+  expect(recommended).toEqual([
+    {release: '3.5.16'},
+    {release: '3.5.33'},
+    {release: '3.6.14', snapshot: true},
+    {release: '3.7.1'},
+  ]);
 });
 
 test('a workaround does not change the past of the cluster', () => {

@@ -5,7 +5,6 @@ import {must} from '../base/assert.ts';
 import type {MemberData} from '../cluster/simulated/simulated-options.ts';
 import {finding} from '../history/findings/finding.ts';
 import {identityOf} from '../history/findings/same-failure.ts';
-import type {Flags} from '../library/api/member.ts';
 import {outcomeOf} from '../library/case/outcome.ts';
 import {runCase} from '../library/case/simulate.ts';
 import {Clients} from './clients.ts';
@@ -13,7 +12,7 @@ import {Executor} from './execute.ts';
 import type {WalkFailure} from './failure.ts';
 import {walkFailureOf} from './failure.ts';
 import {flagsOnRoute} from './flags.ts';
-import {makePast} from './past.ts';
+import {makePast, snapshotFlags, userFlagsIn} from './past.ts';
 import type {Stage} from './route.ts';
 import {currentStage} from './route.ts';
 import type {Setting} from './setting.ts';
@@ -31,13 +30,6 @@ export interface Walk extends StepOptions {
   readonly onStep?: (text: string) => void;
 }
 
-/**
- * With these flags a few writes are enough for a snapshot, as in a cluster that was used for long. Real servers have the second one under different
- * names, and only from 3.5.14 on. Without it, new members get log entries instead of a snapshot.
- */
-const SNAPSHOTS: Flags = {'snapshot-count': 20};
-const FEW_ENTRIES: Flags = {...SNAPSHOTS, 'experimental-snapshot-catchup-entries': 5};
-
 export interface WalkOptions {
   readonly seed?: number;
   /** Known bugs that no member has. */
@@ -48,7 +40,8 @@ export interface WalkOptions {
 
 /** Runs the upgrade. Undefined: nothing went wrong. Throws an Error if etcdsim itself failed. */
 export async function failureOf(walk: Walk, options: WalkOptions = {}): Promise<WalkFailure | undefined> {
-  const {route, now, setting, flags, keepsFlags = false, data = [], onStep} = walk;
+  const {route, now, setting, keepsFlags = false, data = [], onStep} = walk;
+  const flags = userFlagsIn(setting, walk.flags);
   const position = {stage: 0, done: 0};
   const current = currentStage(route, now);
   const [first] = route;
@@ -56,12 +49,12 @@ export async function failureOf(walk: Walk, options: WalkOptions = {}): Promise<
     members: data.length || Number(setting.members),
     release: must(first, 'a route has a stage').release,
     flags: {
-      ...(setting.writes === 'few' ? {} : options.etcd === undefined ? FEW_ENTRIES : SNAPSHOTS),
       ...flagsOnRoute(
         route.map(({release}) => release),
         flags,
         keepsFlags,
       ),
+      ...snapshotFlags(setting, route, options.etcd !== undefined),
     },
     ...(data.length === 0 ? {} : {data}),
     ...options,

@@ -50,6 +50,7 @@ const WORDS: Vocabulary = {
   writes: {
     many: {condition: 'the cluster has many writes', label: 'many writes'},
     few: {condition: 'the cluster has few writes', label: 'few writes'},
+    'many-before': {condition: 'the cluster had many writes, and has few now', label: 'many writes before, few now'},
   },
   use: {
     plain: {condition: 'clients only read and write', label: 'reads and writes only'},
@@ -138,7 +139,12 @@ export function conditionOf(way: Occurrence, {route, flags}: Upgrade): string | 
         'or',
       ),
     );
-  if (names.includes('writes')) texts.push(fewWrites({route, flags}, stage, texts.length > 0));
+  if (names.includes('writes'))
+    texts.push(
+      way.deciding.writes.includes('few')
+        ? fewWrites({route, flags}, stage, texts.length > 0)
+        : wordsOf('writes', way.setting.writes).condition,
+    );
   return texts.length === 0 ? undefined : texts.join(' and ').replaceAll('{from}', releaseAt(route, 0));
 }
 
