@@ -13,6 +13,7 @@ import {possibleSettings} from '../upgrade/explore.ts';
 import type {UserFlags} from '../upgrade/flags.ts';
 import {requireFlags} from '../upgrade/flags.ts';
 import {planLines} from '../upgrade/instructions.ts';
+import {siteOf} from '../upgrade/plan/site-of.ts';
 import {pathThrough} from '../upgrade/route.ts';
 import type {Upgrade} from '../upgrade/runs.ts';
 import type {Allowed, Method, Property, Setting} from '../upgrade/setting.ts';
@@ -132,8 +133,8 @@ async function answered(given: UpgradeGiven): Promise<number> {
 }
 
 /** Never the steps of a route on which a problem remains. */
-function planOf({steps, problems}: UpgradeAnswer): string[] {
-  if (steps !== undefined) return planLines(steps);
+function planOf({steps, problems, upgrade, facts}: UpgradeAnswer): string[] {
+  if (steps !== undefined) return planLines(steps, siteOf({flags: upgrade.flags, facts}));
   const by = problems.find(({workaround}) => workaround?.by !== undefined)?.workaround?.by;
   const isSolved = by !== undefined && problems.every(({workaround}) => workaround !== undefined);
   return [isSolved ? `For the plan, add --by ${by}.` : 'No plan: on every route that was tried, a problem remains.'];

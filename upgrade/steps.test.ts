@@ -17,11 +17,11 @@ function followed(lines: string[], memberCount: number, first: string, flags: st
   const blocks = lines.join('\n').split(/\n(?! {4})/);
   return blocks.flatMap((block) => {
     const [head, ...commands] = block.split('\n').map((line) => line.trim());
-    if (/^(Not simulated|On each member, while it is stopped)/.test(head)) return [];
-    return (head === 'For each member:' ? machines : [machines[0]]).flatMap((machine) =>
+    if (/^(Not simulated|On each member's machine)/.test(head)) return [];
+    return (head.startsWith('For each member') ? machines : [machines[0]]).flatMap((machine) =>
       commands.flatMap((line) => {
         const started = () => `start ${machine.release} ${[...machine.flags].sort()}`;
-        const [, release] = /^# (?:replace the binary by|prepare a new machine with) etcd (\S+)/.exec(line) ?? [];
+        const [, release] = /^# (?:replace the binary by|prepare a new machine with) etcd ([\d.]+)/.exec(line) ?? [];
         const [, added] = /^# add --(\S+)/.exec(line) ?? [];
         const [, removed] = /^# (?:change its flags: )?remove --(\S+)/.exec(line) ?? [];
         const [, count] = /seq (\d+)/.exec(line) ?? [];
@@ -31,8 +31,8 @@ function followed(lines: string[], memberCount: number, first: string, flags: st
         if (count !== undefined) return Array(Number(count)).fill('put');
         if (/^(systemctl start|# start etcd)/.test(line)) return [started()];
         if (line === 'systemctl restart etcd') return ['stop', started()];
-        if (line.endsWith('member list') || line.includes('member list ')) return machines.map(() => 'list');
-        if (line.startsWith('#') || /VERSION is|the release that it was started with|^sleep/.test(line)) return [];
+        if (line.includes('member list; done')) return machines.map(() => 'list');
+        if (line.startsWith('#') || /shows the releases|"etcdserver"|^(sleep|export|old=|id=)/.test(line)) return [];
         const [, action] = ACTIONS.find(([pattern]) => pattern.test(line)) ?? [];
         return [action ?? `unknown: ${line}`];
       }),
@@ -43,8 +43,8 @@ function followed(lines: string[], memberCount: number, first: string, flags: st
 const ACTIONS = [
   [/systemctl stop/, 'stop'],
   [/endpoint health|\/health/, 'wait-serving'],
-  [/etcdcluster is/, 'wait-healthy'],
-  [/storageVersion is/, 'wait-downgrade-ready'],
+  [/"etcdcluster"/, 'wait-healthy'],
+  [/"storageVersion"/, 'wait-downgrade-ready'],
   [/alarm list/, 'Alarm'],
   [/downgrade validate/, 'validate'],
   [/downgrade enable/, 'enable'],
@@ -137,7 +137,7 @@ test('all members of 0.4 stop before one of 2.0 starts, and only a backup leads 
 test('the plan of a downgrade announces it, and waits for the storage version', () => {
   const text = linesOf([{release: '3.6.14'}, {release: '3.5.33'}], {by: 'in-place', flags: {}}).join('\n');
   expect(text.indexOf('etcdctl downgrade enable 3.5')).toBeGreaterThan(0);
-  expect(text.indexOf('storageVersion is 3.5.0')).toBeLessThan(text.indexOf('systemctl stop etcd'));
+  expect(text).toMatch(/"storageVersion":"3\.5\.0".*systemctl stop etcd/s);
 });
 
 test('the plan names the flags to change, and not the past of the cluster', () => {
@@ -156,7 +156,7 @@ test('the plan contains what was found to help', () => {
   expect(order.map((part) => text.indexOf(part))).toEqual(
     order.map((part) => text.indexOf(part)).toSorted((a, b) => a - b),
   );
-  expect(text).toContain('etcdctl member add NEW --peer-urls');
+  expect(text).toContain('etcdctl member add <NEW-NAME> --peer-urls');
   expect(text.indexOf('move-leader')).toBeLessThan(text.indexOf('member remove'));
 });
 

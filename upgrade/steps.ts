@@ -88,6 +88,8 @@ export interface Move extends OnStage {
   readonly from: string;
   readonly changesFlags: boolean;
   readonly waysBack: readonly WayBack[];
+  /** Before its steps. */
+  readonly precautions: readonly Precaution[];
 }
 
 /** One numbered part of the plan. */
@@ -140,14 +142,12 @@ const releaseAt = (route: readonly Stage[], index: number): string => route[inde
 function before(route: readonly Stage[], stage: number): Section {
   const release = releaseAt(route, stage);
   const api = apiOf(release);
-  const minors = route.slice(stage).map((one) => minorOf(one.release));
-  const passes36 = minors.some((minor, i) => minor === '3.6' && minors[i - 1] === '3.5');
   return {
     purpose: 'before',
     stage,
     release,
     steps: [{kind: 'check-endpoints', api}, ...when(api === 'v3', {kind: 'check-alarms'})],
-    precautions: [{kind: 'backup', release}, ...when(passes36, {kind: 'check-v2-store', tool: newestOf('3.5')})],
+    precautions: [{kind: 'backup', release}],
   };
 }
 
@@ -177,6 +177,11 @@ function moveTo(route: readonly Stage[], stage: number, {by, flags, keepsFlags =
     steps,
     changesFlags: change !== undefined,
     waysBack: waysBack(from, release),
+    // Not earlier: a section before this one can have emptied the store.
+    precautions: when(minorOf(from) === '3.5' && minorOf(release) === '3.6', {
+      kind: 'check-v2-store',
+      tool: newestOf('3.5'),
+    }),
   };
 }
 

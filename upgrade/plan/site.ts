@@ -1,0 +1,38 @@
+// upgrade/plan/site.ts: how the user's members are run and reached, as far as the inputs show it. The commands of a plan are written for it.
+import type {UserFlags} from '../flags.ts';
+
+/** What starts and stops a member. */
+export type Manager =
+  /** `embeddedIn`: k3s or RKE2, which bring their own etcd. */
+  | {readonly kind: 'systemd'; readonly unit: string; readonly reloads: boolean; readonly embeddedIn?: string}
+  | {readonly kind: 'static-pod'; readonly manifest: string};
+
+/** Files for etcdctl. Undefined: the server needs it, but no input names it. */
+export interface ClientTls {
+  readonly ca: string | undefined;
+  /** Absent: the server requires no certificate. */
+  readonly client?: {readonly cert: string | undefined; readonly key: string | undefined};
+}
+
+/** The configuration of one member. */
+export interface ConfigFile {
+  readonly path: string;
+  readonly text: string;
+  /** Its text for that release, with these flags in addition. */
+  textFor(release: string, added: UserFlags): string;
+}
+
+export interface Site {
+  readonly manager: Manager;
+  readonly members: readonly {readonly name: string; readonly clientUrl: string | undefined}[];
+  /** Only if the cluster is known to have one member. */
+  readonly clientUrl?: string | undefined;
+  /** Undefined here and below: no input shows it. */
+  readonly tls?: ClientTls | 'none' | undefined;
+  readonly hasAuth?: boolean | undefined;
+  readonly dataDir?: string | undefined;
+  readonly walDir?: string | undefined;
+  readonly files: readonly ConfigFile[];
+}
+
+export const UNKNOWN_SITE: Site = {manager: {kind: 'systemd', unit: 'etcd', reloads: false}, members: [], files: []};
