@@ -23,6 +23,12 @@ export interface Meanwhile {
   afterMember(member: Member, index: number): Promise<void>;
 }
 
+/** Starts all members of a stopped cluster with `launch`, and waits until they serve clients. */
+export type StartAll = (launch: (member: Member) => void) => Promise<void>;
+
+/** Steps that change only the next start of a member. */
+const CONFIGURING: readonly string[] = ['replace-binary', 'change-flags', 'add-flag', 'remove-flag'];
+
 /** One member's turn. */
 interface Turn {
   readonly old: Member;
@@ -35,6 +41,7 @@ interface Turn {
   others?: readonly ListedMember[];
 }
 
+const turnOf = (old: Member): Turn => ({old, member: old, release: old.release, flagsFor: old.release});
 const keyOf = ({minor, name}: AddedFlag): string => `${minor}:${name}`;
 
 export class Executor {
@@ -43,6 +50,8 @@ export class Executor {
   readonly cluster: Cluster;
   private readonly clients: Clients;
   private readonly flags: UserFlags;
+  /** Set while no member has been started yet. Their first start is then the first one that the steps contain. */
+  firstStart: StartAll | undefined;
 
   constructor(cluster: Cluster, clients: Clients, flags: UserFlags) {
     this.cluster = cluster;
@@ -51,15 +60,40 @@ export class Executor {
   }
 
   async execute(steps: readonly UpgradeStep[], meanwhile?: Meanwhile): Promise<void> {
-    for (const step of steps)
-      await (step.kind === 'each-member' ? this.forEach(step, meanwhile) : this.onCluster(step));
+    for (const step of steps) {
+      if (this.firstStart !== undefined) await this.onStopped(step, this.firstStart, meanwhile);
+      else await (step.kind === 'each-member' ? this.forEach(step, meanwhile) : this.onCluster(step));
+    }
+  }
+
+  /**
+   * A start with the old release can repair a directory, and a member cannot wait for a quorum without one. So all members take the first start of
+   * the steps together. Only steps that need the old members (a downgrade job, a new machine) get such a start.
+   */
+  private async onStopped(step: UpgradeStep, startAll: StartAll, meanwhile: Meanwhile | undefined): Promise<void> {
+    if (step.kind.startsWith('check-')) return;
+    this.firstStart = undefined;
+    const steps = step.kind === 'each-member' ? step.steps : [];
+    const at = steps.findIndex(({kind}) => kind === 'start' || kind === 'restart');
+    if (at < 0) {
+      await startAll((member) => member.launch());
+      return this.execute([step], meanwhile);
+    }
+    const turns = new Map(this.cluster.members.map((member) => [member, turnOf(member)]));
+    for (const turn of turns.values())
+      for (const one of steps.slice(0, at)) if (CONFIGURING.includes(one.kind)) await this.onMember(one, turn);
+    await startAll((member) => this.start(must(turns.get(member), 'each member has a turn')));
+    for (const [index, turn] of [...turns.values()].entries()) {
+      for (const one of steps.slice(at + 1)) await this.onMember(one, turn);
+      await meanwhile?.afterMember(turn.member, index);
+    }
   }
 
   private async forEach({order, steps}: EachMember, meanwhile: Meanwhile | undefined): Promise<void> {
     const isRolling = order === 'leader-last';
     const members = isRolling ? await this.inOrder(meanwhile?.isLeaderFirst === true) : this.cluster.members;
     for (const [index, old] of members.entries()) {
-      const turn: Turn = {old, member: old, release: old.release, flagsFor: old.release};
+      const turn = turnOf(old);
       for (const step of steps) await this.onMember(step, turn);
       if (isRolling) await meanwhile?.afterMember(turn.member, index);
     }

@@ -47,6 +47,7 @@ export function processConfig(
     ...(defects === undefined ? {} : {defects}),
     name,
     ...configOfFlags(release, flags),
+    ...options.overrides,
     ...place,
     release: build,
     discovery,

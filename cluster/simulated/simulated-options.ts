@@ -1,6 +1,6 @@
 // cluster/simulated/simulated-options.ts: what a caller can choose for a simulated cluster, and what it can receive from it.
 import type {FileData} from '../../env/file-image.ts';
-import type {ServerDefects} from '../../server-core/server/config.ts';
+import type {ServerConfig, ServerDefects} from '../../server-core/server/config.ts';
 import type {LogLine} from '../../server-core/server/member-log.ts';
 import type {DiskOptions} from '../../sim/disk.ts';
 import type {WorldOptions} from '../../sim/world.ts';
@@ -14,6 +14,8 @@ export interface SimulatedOptions extends WorldOptions {
   readonly walSegmentBytes?: number;
   /** Deliberate defects of all members. */
   readonly defects?: ServerDefects;
+  /** For all members, whatever their flags say. */
+  readonly overrides?: Partial<Pick<ServerConfig, 'certificateName' | 'quotaBackendBytes'>>;
   /** Known bugs that no member has, whatever its release is. */
   readonly fixes?: readonly string[];
   /** Members whose URLs are those of real ones, because ids are made from URLs. Others get URLs with their name. */
@@ -33,6 +35,8 @@ export interface MemberData {
   readonly addresses: MemberAddresses;
   /** By path in the data directory. */
   readonly files: ReadonlyMap<string, FileData>;
+  /** Of its log. It differs between copies that were made at different times. */
+  readonly lastIndex?: number;
 }
 
 /** A line in a member's log, before a logger has written it. */

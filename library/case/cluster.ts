@@ -138,14 +138,13 @@ export class Cluster implements api.Cluster {
     for (const member of members) await member.served('60s');
   }
 
-  /** Starts the initial members on data directories of real ones, and waits until all of them serve clients. */
-  async startOn(data: readonly MemberData[]): Promise<void> {
+  /** Gives the initial members the data directories and names of real ones. They are not started. */
+  load(data: readonly MemberData[]): void {
     for (const [i, {name, files}] of data.entries()) {
       const member = must(this.members[i], 'a member for each data directory');
       for (const [path, bytes] of files) this.port.files.write(member.name, path, bytes);
-      member.launch({flags: {name}, initialCluster: [{name, peerUrl: member.peerUrl}], initialClusterState: 'new'});
+      member.configure({flags: {name}, initialCluster: [{name, peerUrl: member.peerUrl}], initialClusterState: 'new'});
     }
-    for (const member of this.members) await member.served('60s');
   }
 
   client(options: api.ClientOptions = {}): Client {

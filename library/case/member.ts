@@ -112,15 +112,20 @@ export class Member implements api.Member, ListedMember {
     return this.cluster.driver.perform({do: 'http', member, path, ...sent});
   }
 
-  /** Starts the process and returns at once. */
-  launch(options: api.StartOptions = {}): void {
-    checkNames(options, START_OPTIONS, 'start');
-    if (this.isRunning) throw new InputError(`start: ${this.name} is running; stop it before, or use restart()`);
-    const {release, flags = {}, initialCluster, initialClusterState, forceNewCluster = false} = options;
+  /** For the next start, and those after it. */
+  configure({release, flags = {}, initialCluster, initialClusterState}: api.StartOptions): void {
     if (release !== undefined) this.binary = releaseNamed(release, 'release', 'v2-and-v3');
     this.flags = {...this.flags, ...flagsOf(flags, this.name)};
     this.initialCluster = initialCluster ?? this.initialCluster;
     this.initialClusterState = initialClusterState ?? this.initialClusterState;
+  }
+
+  /** Starts the process and returns at once. */
+  launch(options: api.StartOptions = {}): void {
+    checkNames(options, START_OPTIONS, 'start');
+    if (this.isRunning) throw new InputError(`start: ${this.name} is running; stop it before, or use restart()`);
+    const {initialClusterState, forceNewCluster = false} = options;
+    this.configure(options);
     const spec = {
       release: this.binary,
       flags: this.flags,

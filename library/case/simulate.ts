@@ -38,6 +38,8 @@ import {withVirtualTime} from './virtual-globals.ts';
 const KEY_FILE = /(?:priv-key|pub-key)=([^,]+)/g;
 const MEMBERS = 3;
 const SEED = 1;
+/** No password of the real cluster is known, and its quota need not be: clients are root by their certificate, and there is no quota. */
+const ON_REAL_DATA = {certificateName: 'root', quotaBackendBytes: -1};
 const NO_DIGEST = '0000000000000000';
 
 /** The cluster of a case, with what only this project needs. */
@@ -47,7 +49,7 @@ export interface ClusterOptions extends api.ClusterOptions, Pick<api.CaseOptions
   /** Known bugs that no member has. */
   readonly fixes?: readonly string[];
   /**
-   * The initial members, m1 and on, start on these data directories. The checks of histories lack what is in them, so only the other
+   * The initial members, m1 and on, get these data directories, and the code starts them. The checks of histories lack what is in them, so only the other
    * checks run.
    */
   readonly data?: readonly MemberData[];
@@ -97,7 +99,7 @@ async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?:
   const addresses = new Map(data.map((one, i) => [nameOf(i), one.addresses]));
   const isObserved = data.length === 0;
   const world = {seed, keyFiles, fixes, addresses, isObserved, ...(defects === undefined ? {} : {defects})};
-  const port = new SimulatedCluster(world);
+  const port = new SimulatedCluster(data.length === 0 ? world : {...world, overrides: ON_REAL_DATA});
   const time = new Turns(port.sim.kernel, omissions?.untilUs ?? LIMITS.caseTime.value * SECOND_US);
   const random = port.random('case');
   return withVirtualTime({nowUs: port.nowUs, after: time.after, random: random.stream('globals')}, async () => {
@@ -163,7 +165,7 @@ async function runIn(
   const rejected: unknown[] = [];
   try {
     if (data.length === 0) await bootstrap(cluster);
-    else await cluster.startOn(data);
+    else cluster.load(data);
     const context = {cluster, client: cluster.client(), random};
     const run = () => runBody(cluster, () => body(context));
     await withRejections(

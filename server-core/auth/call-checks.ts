@@ -23,7 +23,6 @@ export function* callerOf(
   host: TokenHost,
   token: string | undefined,
 ): Fiber<AuthInfo | RpcError | undefined> {
-  if (token === undefined) return undefined;
   const index = store.awaitedIndex(token);
   if (index !== undefined) yield* host.untilApplied(index);
   return store.authInfoFromToken(token);

@@ -1,7 +1,7 @@
 // server-core/auth/store.ts: users, roles, permissions, tokens: who may do what. etcd: auth/store.go.
 // Changes arrive as applied entries (apply.ts) and are the same on every member; permissions are decided here, both where calls
 // come in (call-checks.ts) and again where entries are applied (apply-checks.ts).
-// Not modelled: users named by the common name of a TLS certificate (AuthInfoFromTLS): there is no TLS in this world.
+// There is no TLS in this world: either no client has a certificate, or all have one with the same name.
 // Guarantee: with auth off every decision costs one look at a boolean.
 import type {ByteString} from '../../base/byte-string.ts';
 import {NIL_POINTER, panic} from '../../env/program-panic.ts';
@@ -38,6 +38,8 @@ export interface AuthStoreOptions {
   readonly tokens: TokenProvider;
   /** --bcrypt-cost, 4 to 31; anything else is 10. */
   readonly bcryptCost?: number;
+  /** The common name in the certificate of every client. */
+  readonly certificateName?: string | undefined;
 }
 
 /** What a caller with no token is. */
@@ -48,9 +50,11 @@ export class AuthStore {
   readonly behaviours: AuthBehaviours;
   /** For this folder: users.ts, roles.ts and apply.ts work on it. */
   readonly state: AuthState;
+  private readonly certificateName: string | undefined;
 
   /** Makes the buckets, reads flag and revision. A first start stores revision 1. etcd: NewAuthStore. */
-  constructor({env, host, behaviours, storage, tokens, bcryptCost}: AuthStoreOptions) {
+  constructor({env, host, behaviours, storage, tokens, bcryptCost, certificateName}: AuthStoreOptions) {
+    this.certificateName = certificateName;
     this.behaviours = behaviours;
     const records = new AuthRecords(storage, behaviours);
     records.createBuckets();
@@ -159,8 +163,15 @@ export class AuthStore {
    * be applied first. etcd: AuthInfoFromCtx.
    */
   authInfoFromToken(token: string | undefined): AuthInfo | RpcError | undefined {
-    if (token === undefined || this.ignoresTokens) return undefined;
+    if (token === undefined) return this.authInfoFromCertificate();
+    if (this.ignoresTokens) return undefined;
     return this.state.tokens.infoOf(this.bareToken(token), this.state.revision) ?? ERR_INVALID_AUTH_TOKEN;
+  }
+
+  /** With --client-cert-auth, a call without a token is one of the user whom the certificate names. etcd: AuthInfoFromTLS. */
+  private authInfoFromCertificate(): AuthInfo | undefined {
+    const {certificateName: username, enabled, revision} = this;
+    return username === undefined || !enabled ? undefined : {username, revision};
   }
 
   /** The index that must be applied here before a token can be judged; undefined when it can be at once. */

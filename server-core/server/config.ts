@@ -102,6 +102,8 @@ export interface ServerConfig {
   readonly authTokenTtl: number;
   /** --bcrypt-cost. */
   readonly bcryptCost: number;
+  /** --client-cert-auth, and the common name in the certificate of every client; undefined: clients have none. */
+  readonly certificateName: string | undefined;
   /** Lease checkpoints on, and kept in the database: by flag or feature gate. */
   readonly leaseCheckpoint: boolean;
   readonly leaseCheckpointPersist: boolean;
@@ -185,6 +187,7 @@ export function qualifyServerConfig(input: ServerConfigInput): ServerConfig {
     authKeys: new Map(),
     authTokenTtl: 300,
     bcryptCost: 10,
+    certificateName: undefined,
     leaseCheckpoint: false,
     leaseCheckpointPersist: false,
     watchProgressNotifyUs: 0,

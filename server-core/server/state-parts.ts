@@ -74,6 +74,7 @@ export class StateParts implements LeaseKeys, TokenHost {
       storage: storageOf(backend),
       tokens: tokensOf(authEnv, config, behaviours),
       bcryptCost: config.bcryptCost,
+      certificateName: config.certificateName,
     });
     this.watchable = new WatchableStore(env, watchBehaviours(release));
   }
