@@ -1,5 +1,7 @@
 // upgrade/answer.ts: "is this upgrade safe?": explores an upgrade and finds a workaround for each problem.
 import type {ClusterFacts} from './cluster-facts.ts';
+import type {SearchResult} from './data-search.ts';
+import {searchOnData} from './data-search.ts';
 import type {Cause, Deciding, Exploration} from './explore.ts';
 import {explore, possibleSettings} from './explore.ts';
 import {decisiveFlags, flagStep} from './flags.ts';
@@ -12,6 +14,7 @@ import {PROPERTY_NAMES, usualIn, valuesIn} from './setting.ts';
 import type {Problem} from './solve.ts';
 import {solve} from './solve.ts';
 import type {ClusterState} from './states.ts';
+import {requireRelease, statesOf} from './states.ts';
 import type {Section} from './steps.ts';
 import {stepsOf} from './steps.ts';
 import {flagAdvice, problemOf} from './words.ts';
@@ -56,10 +59,13 @@ export async function answerUpgrade(upgrade: Upgrade, options: RunsOptions): Pro
 }
 
 async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> {
-  const {allowed, undecided} = runs;
+  const {allowed} = runs;
+  const {data, facts, route} = upgrade;
+  if (data !== undefined && facts !== undefined) requireRelease(facts, route[0]?.release ?? '');
   const problems = await flagProblems(upgrade, runs);
-  const {causes, settings} = await explore(upgrade, runs);
-  const solution = await solve(upgrade, causes, runs);
+  const {settings, state, ...solution} = await (data === undefined ? searchInPasts : searchOnData)(upgrade, runs);
+  const states = [...(state === undefined ? [] : [state]), ...statesOf(facts, upgrade.flags)];
+  const undecided = [...(state === undefined ? [] : [state.what]), ...runs.undecided];
   problems.push(...solution.problems);
   const recommended = problems.every(({workaround}) => workaround !== undefined) ? solution.route : undefined;
   const [first] = stagesFrom(upgrade.route, upgrade.now);
@@ -72,6 +78,7 @@ async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> 
     ...(upgrade.facts === undefined ? {} : {facts: upgrade.facts}),
     allowed,
     problems,
+    states,
     recommended,
     steps,
     settings,
@@ -79,6 +86,11 @@ async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> 
     unsimulatedFlags,
     runCount: runs.count,
   };
+}
+
+async function searchInPasts(upgrade: Upgrade, runs: Runs): Promise<SearchResult> {
+  const {causes, settings} = await explore(upgrade, runs);
+  return {...(await solve(upgrade, causes, runs)), settings};
 }
 
 /** Flags that a release rejects. All other runs change them on the way, so that they show what else is wrong. */

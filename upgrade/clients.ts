@@ -143,7 +143,7 @@ export class Clients {
     if (this.isEarly) return this.checkV2(member);
     const client = this.of(member);
     await this.cluster.eventually(() => client.put('k0', member.name), {within: SERVED_WITHIN});
-    await this.cluster.eventually(() => client.get('k', {prefix: true}), {within: SERVED_WITHIN});
+    await this.cluster.eventually(() => client.get('k0', {rangeEnd: `k${KEYS}`, limit: KEYS}), {within: SERVED_WITHIN});
   }
 
   /** Before the first upgrade. */

@@ -15,6 +15,8 @@ export interface Stage {
   readonly snapshot?: boolean;
   /** Remove all keys of the v2 API, and take snapshots, so that the log has no request of that API either. */
   readonly emptiesV2?: boolean;
+  /** The members get this release with --enable-v2. */
+  readonly servesV2?: boolean;
   /** Write the peer URLs of all members again. */
   readonly urls?: boolean;
 }

@@ -161,6 +161,7 @@ function moveTo(route: readonly Stage[], stage: number, {by, flags, keepsFlags =
   const configure: MemberStep[] = [
     ...(change === undefined ? [] : [{kind: 'change-flags', change} as const]),
     ...when(isDown && !hasJob, {kind: 'add-flag', flag}),
+    ...when(route[stage]?.servesV2 === true, {kind: 'add-flag', flag: {...flag, name: 'enable-v2'}}),
   ];
   const version = clusterVersionWanted([{release}]);
   const steps: UpgradeStep[] = [

@@ -17,8 +17,11 @@ export class Trial {
   private readonly cluster: Cluster;
   private readonly clients: Clients;
   private readonly setting: Setting;
+  /** Nothing happens between the steps of the plan. */
+  private readonly isQuiet: boolean;
 
-  constructor(executor: Executor, clients: Clients, setting: Setting) {
+  constructor(executor: Executor, clients: Clients, setting: Setting, isQuiet: boolean) {
+    this.isQuiet = isQuiet;
     this.executor = executor;
     this.cluster = executor.cluster;
     this.clients = clients;
@@ -31,6 +34,7 @@ export class Trial {
     await this.executor.execute(steps, {
       isLeaderFirst: setting.first === 'leader',
       afterMember: async (member, index) => {
+        if (this.isQuiet) return onDone();
         if (isPast) await clients.usePast();
         else {
           await (index === 0 ? this.causeAccident(member, from) : this.crash(member));
@@ -50,6 +54,7 @@ export class Trial {
   /** A restart reads what the upgrade has left on the disks. After it, the cluster can still replace a member. */
   async examine(): Promise<void> {
     const {cluster} = this;
+    if (this.isQuiet) await this.writeAndRead();
     for (const member of cluster.members) await member.restart();
     await checkMemberLists(cluster, this.clients);
     await cluster.healthy();

@@ -218,7 +218,7 @@ test.each([1, 5])(
     });
     expect(saved.failure).toBeUndefined();
     const route = [{release: '3.5.33'}, {release: '3.6.14'}];
-    const setting = {...usualIn({}), writes: 'few'} as const;
+    const setting = {...usualIn({}), writes: 'few', life: 'in-use'} as const;
     const steps: string[] = [];
     const onStep = (text: string): void => void steps.push(text);
     expect(await failureOf({route, setting, by: 'in-place', flags: {}, data, onStep})).toBeUndefined();

@@ -39,7 +39,7 @@ export function readUserData(paths: readonly string[], from: string | undefined,
   const members = voters.map((member) => {
     const own = dirs.find(({self}) => self.id === member.id);
     const files = own?.files ?? filesOfOtherMember(newest.files, member.id);
-    return dataOf(own?.self ?? member, files);
+    return {...dataOf(own?.self ?? member, files), lastIndex: lastIndexOf(own ?? newest)};
   });
   const notes = missing.map(
     (member) => `${nameOf(member)} has no directory here; it gets the data of ${nameOf(newest.self)}.`,

@@ -12,10 +12,11 @@ import {Executor} from './execute.ts';
 import type {WalkFailure} from './failure.ts';
 import {walkFailureOf} from './failure.ts';
 import {flagsOnRoute} from './flags.ts';
+import type {DataSetting} from './on-data.ts';
+import {OnData} from './on-data.ts';
 import {makePast, snapshotFlags, userFlagsIn} from './past.ts';
 import type {Stage} from './route.ts';
 import {currentStage} from './route.ts';
-import type {Setting} from './setting.ts';
 import type {StepOptions} from './steps.ts';
 import {pastStepsOf, stepsOf} from './steps.ts';
 import {Trial} from './trial.ts';
@@ -23,7 +24,7 @@ import {Trial} from './trial.ts';
 export interface Walk extends StepOptions {
   /** The first stage is what the cluster was created with. */
   readonly route: readonly Stage[];
-  readonly setting: Setting;
+  readonly setting: DataSetting;
   /** The members start on these data directories instead of new ones. */
   readonly data?: readonly MemberData[];
   /** Receives each step, as text. With large data, one takes many seconds. */
@@ -62,10 +63,11 @@ export async function failureOf(walk: Walk, options: WalkOptions = {}): Promise<
   const run = await runCase(cluster, async (context) => {
     const clients = new Clients(context.cluster, setting.use);
     const executor = new Executor(context.cluster, clients, flags);
-    const trial = new Trial(executor, clients, setting);
+    const onData = data.length === 0 ? undefined : new OnData(executor, clients, data, setting);
+    const trial = new Trial(executor, clients, setting, onData?.life === 'as-it-is');
     const {length} = context.cluster.members;
-    onStep?.(`all members run ${cluster.release}`);
-    await makePast(context.cluster, clients, setting);
+    await (onData === undefined ? makePast(context.cluster, clients, setting) : onData.begin());
+    if (executor.firstStart === undefined) onStep?.(`all members run ${cluster.release}`);
     for (const section of [...pastStepsOf(route, walk), ...stepsOf(route, walk)]) {
       const {stage, release} = section;
       if (section.purpose !== 'move') {
@@ -77,8 +79,9 @@ export async function failureOf(walk: Walk, options: WalkOptions = {}): Promise<
         position.done++;
         onStep?.(`${position.done} of ${length} members run ${release}`);
       });
+      await onData?.checkV2Keys(route.slice(0, stage));
     }
-    await trial.examine();
+    if (setting.skipsExamination !== true) await trial.examine();
   });
   const outcome = outcomeOf(run, {});
   if (outcome.verdict === 'ok') return undefined;

@@ -61,6 +61,7 @@ const DONE: Readonly<Record<Exclude<keyof Stage, 'release'>, string>> = {
   again: 'one more restart',
   snapshot: 'snapshot',
   emptiesV2: 'without v2 keys',
+  servesV2: '--enable-v2',
   urls: 'member update',
 };
 

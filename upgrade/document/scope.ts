@@ -47,8 +47,8 @@ function tried({settings, runCount, allowed}: UpgradeAnswer): Block[] {
 function triedWithData({runCount, allowed}: UpgradeAnswer): Block[] {
   const how =
     valuesIn(allowed, 'first').length > 1
-      ? 'in both orders, with and without a crash'
-      : 'the leader last (they are large)';
+      ? 'exactly as they are, and after more writes; in both orders, with and without a crash'
+      : 'exactly as they are, and after more writes; the leader last (they are large)';
   const text = `${counted(runCount, 'simulated upgrade')} of copies of your data directories, ${how}. The directories were only read, not changed.`;
   return [paragraph(text, 'Tried')];
 }
