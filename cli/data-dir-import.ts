@@ -2,8 +2,9 @@
 // revision, hashKV, keys, leases, members, auth.
 
 import {DamagedDir, damagedLines} from '../etcd-files/damaged-dir.ts';
-import {requireEmpty} from '../etcd-files/data-dir-files.ts';
+import {readUserFiles, requireEmpty} from '../etcd-files/data-dir-files.ts';
 import {importAll, requireOneCluster} from '../etcd-files/import-data.ts';
+import {withLogs} from '../etcd-files/separate-log.ts';
 import {type Served, startOnData} from '../etcd-files/start-on-data.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
 import {parseCount, parseSeed} from './values.ts';
@@ -13,6 +14,7 @@ export interface ImportArguments {
   /** Of the new cluster for a snapshot, like the token; data directories contain their own. */
   readonly members?: string;
   readonly token?: string;
+  readonly walDir?: readonly string[];
   readonly seed: string;
   readonly skipHashCheck?: boolean;
   readonly json?: boolean;
@@ -35,7 +37,8 @@ function importAndStart(paths: readonly string[], given: ImportArguments): numbe
   const seed = parseSeed(given.seed);
   if (given.out !== undefined) requireEmpty(given.out);
   const members = given.members === undefined ? undefined : parseCount(given.members, '--members', 1, 7);
-  const {sources, release} = importAll(paths, {...given, members});
+  const read = (names: readonly string[] = []) => names.map((name) => readUserFiles(name));
+  const {sources, release} = importAll(withLogs(read(paths), read(given.walDir)), {...given, members});
   requireOneCluster(sources);
   const dirs = sources.map(({dir}) => dir);
   const result = startOnData(dirs, {release, seed, out: given.out});

@@ -38,7 +38,7 @@ function run(path: string, json = false): {code: number; out: string; err: strin
   const log = vi.spyOn(console, 'log').mockImplementation((line: string) => void out.push(line));
   const error = vi.spyOn(console, 'error').mockImplementation((line: string) => void err.push(line));
   try {
-    return {code: dataDirInspectCommand(path, {json}), out: out.join('\n'), err: err.join('\n')};
+    return {code: dataDirInspectCommand(path, {json, list: true}), out: out.join('\n'), err: err.join('\n')};
   } finally {
     log.mockRestore();
     error.mockRestore();

@@ -1,4 +1,4 @@
-// cli/data-dir-inspect.ts: `etcdsim data-dir inspect <dir>`: prints the same facts as `etcdutl snapshot status` and
+// cli/data-dir-inspect.ts: `etcdsim data-dir inspect <dir>`: prints a summary, or with --list the same facts as `etcdutl snapshot status` and
 // etcd-dump-logs. Standard error gets the damage (file, offset, reason) and what etcd will do on such a directory; then the exit code is 1.
 
 import {damagedLines, damageText} from '../etcd-files/damaged-dir.ts';
@@ -8,21 +8,29 @@ import {shortId} from '../server-core/datadir/db-content.ts';
 import type {DbReport, Inspection} from '../server-core/datadir/inspect.ts';
 import {describeEntry} from '../server-core/datadir/request-text.ts';
 import type {WalDump} from '../server-core/datadir/wal-dump.ts';
+import {summaryLines} from './data-dir-summary.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
 import {tableLines} from './table.ts';
 
 export interface InspectArguments {
   readonly json?: boolean;
+  readonly walDir?: string;
+  /** All details and all entries, in place of the summary. */
+  readonly list?: boolean;
   /** Show keys and values of logged requests completely. */
   readonly full?: boolean;
 }
 
 /** Prints the contents; returns the exit code. */
-export function dataDirInspectCommand(path: string, {json = false, full = false}: InspectArguments): number {
+export function dataDirInspectCommand(path: string, given: InspectArguments): number {
+  const {json = false, full = false, list = full, walDir} = given;
   const bytesMax = full ? Number.POSITIVE_INFINITY : undefined;
-  const {inspection, damagedDir} = inspectData(path);
+  const {inspection, damagedDir} = inspectData(path, walDir);
   if (json) console.log(JSON.stringify(jsonOf(path, inspection, bytesMax)));
-  else for (const line of textLines(path, inspection, bytesMax)) console.log(line);
+  else {
+    console.log(`${path}: ${KIND_TEXT[inspection.kind]}`);
+    for (const line of list ? textLines(inspection, bytesMax) : summaryLines(inspection, humanSize)) console.log(line);
+  }
   const {damages} = inspection;
   if (damages.length === 0) return EXIT_OK;
   const damaged = damagedDir();
@@ -58,9 +66,8 @@ function entryJson({entry, place, isReplaced}: WalDump['entries'][number], bytes
   return {term, index, type, request, id, text, sizeBytes, isReplaced, file: place.file, offset: place.offset};
 }
 
-function* textLines(path: string, inspection: Inspection, bytesMax: number | undefined): Generator<string> {
-  const {kind, db, wal, snapshots, otherFiles} = inspection;
-  yield `${path}: ${KIND_TEXT[kind]}`;
+function* textLines(inspection: Inspection, bytesMax: number | undefined): Generator<string> {
+  const {db, wal, snapshots, otherFiles} = inspection;
   if (db !== undefined) yield* dbLines(db);
   for (const {file, snapshot} of snapshots) {
     const {index, term, confState} = snapshot.metadata;

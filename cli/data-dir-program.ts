@@ -4,6 +4,7 @@ import {Option} from 'commander';
 import type {ExportArguments} from './data-dir-export.ts';
 import type {ImportArguments} from './data-dir-import.ts';
 import type {InspectArguments} from './data-dir-inspect.ts';
+import {collect} from './values.ts';
 
 /** Wraps an action so that what it returns becomes the exit code. */
 export type Exits = <A extends unknown[]>(
@@ -15,12 +16,14 @@ export function addDataDir(program: Command, exits: Exits): void {
   const dataDir = program.command('data-dir').description('inspect, write and start on real etcd data directories');
   dataDir
     .command('inspect')
-    .description('print the contents of a data directory, WAL directory, snapshot file, database or .snap file')
+    .description('summarize or list a data directory, WAL directory, snapshot file, database or .snap file')
     .argument(
       '<path>',
       'a data directory, a folder of WAL segments or one of them, a snapshot file, a db file, or a .snap file',
     )
-    .option('--full', 'print long keys and values of logged requests completely')
+    .option('--wal-dir <dir>', 'the log of the data directory, if the member has it in another folder')
+    .option('--list', 'print all details and every entry of the log, with keys and values')
+    .option('--full', 'like --list, with long keys and values of logged requests completely')
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim data-dir inspect /var/lib/etcd')
     .action(
@@ -46,6 +49,12 @@ export function addDataDir(program: Command, exits: Exits): void {
     .command('import')
     .description('start simulated members on real data directories and print their state')
     .argument('<path...>', 'a snapshot file or a database, or the data directories of the members of a cluster')
+    .option(
+      '--wal-dir <dir>',
+      'the log of a member that has it in another folder; repeat it for each directory',
+      collect,
+      [],
+    )
     .option('--release <x.y.z>', 'etcd release to simulate (default: from the cluster version)')
     .option('--members <n>', 'number of members of the new cluster, for a snapshot file (default: 1)')
     .option('--token <text>', 'token of the new cluster, for a snapshot file (default: etcd-cluster)')

@@ -1,5 +1,4 @@
 // cli/upgrade-command.ts: `etcdsim upgrade`: is this upgrade safe for this cluster?
-import {homedir} from 'node:os';
 import {InputError} from '../base/input-error.ts';
 import {DamagedDir, damagedLines, isBroken} from '../etcd-files/damaged-dir.ts';
 import {releaseNamed} from '../library/case/release-range.ts';
@@ -18,20 +17,21 @@ import {pathThrough} from '../upgrade/route.ts';
 import type {Upgrade} from '../upgrade/runs.ts';
 import type {Allowed, Method, Property, Setting} from '../upgrade/setting.ts';
 import {METHODS, PROPERTIES} from '../upgrade/setting.ts';
-import {allowedWith, largestDatabase, readUserData, SLOW_BYTES} from '../upgrade/user-data.ts';
+import {answerFromSnapshot} from '../upgrade/snapshot-answer.ts';
+import {allowedWith, largestDatabase, SLOW_BYTES} from '../upgrade/user-data.ts';
 import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
 import type {PathGiven} from './release-path.ts';
 import {withEnds} from './release-path.ts';
 import {binariesOf, checkLines, requireBinaries} from './upgrade-check.ts';
+import type {DataGiven} from './upgrade-data.ts';
+import {readGivenData} from './upgrade-data.ts';
 import type {SeedRange} from './values.ts';
 import {parseSeedsOrCount, seedsText} from './values.ts';
 
 /** Options as typed by the user. */
-export interface UpgradeGiven extends PathGiven {
-  /** Directories, separated by commas. */
-  readonly dataDir?: string;
+export interface UpgradeGiven extends PathGiven, DataGiven {
   readonly was?: string;
   readonly by: string;
   readonly members?: string;
@@ -74,7 +74,7 @@ async function answered(given: UpgradeGiven): Promise<number> {
   const etcd = binariesOf(given.etcd);
   const seeds = parseSeedsOrCount(given.seeds ?? '1', SEEDS_MAX);
   const threadCount = parseJobs(given.jobs);
-  if (to === undefined || (from === undefined && given.dataDir === undefined))
+  if (to === undefined || (from === undefined && (given.dataDir ?? given.snapshot) === undefined))
     throw new InputError('upgrade: say where the cluster is and where it should go: --from 3.5.9 --to 3.6.14');
   for (const {release, option} of [
     ...releases(from, given.path === undefined ? '--from' : '--path'),
@@ -84,8 +84,8 @@ async function answered(given: UpgradeGiven): Promise<number> {
   const next = [...releases(given.via, '--via'), {release: to, option: '--to'}].map(({release, option}) =>
     releaseNamed(release, option, 'v2-and-v3'),
   );
-  const data = given.dataDir === undefined ? undefined : readUserData(given.dataDir.split(',').map(pathOf), from, next);
-  if (data !== undefined) refuseWithData(given);
+  const data = await readGivenData(given, {from, next, configuredWalDirs: [flagsOf(given.flags)['wal-dir']]});
+  if (given.dataDir !== undefined) refuseWithData(given);
   const path = pathThrough([
     ...releases(given.was, '--was'),
     {release: from ?? data?.release ?? '', option: '--from'},
@@ -103,7 +103,7 @@ async function answered(given: UpgradeGiven): Promise<number> {
     ...(data === undefined ? {} : {data: data.members, facts: data.facts}),
   };
   const allowed: Allowed =
-    data === undefined
+    data === undefined || data.snapshot !== undefined
       ? {
           members: choice('members', given.members, '--members'),
           past: choice('past', given.history, '--history'),
@@ -114,7 +114,10 @@ async function answered(given: UpgradeGiven): Promise<number> {
     throw new InputError(`--history ${given.history}: no cluster that was created on ${path[0]} can have it`);
   if (check) requireBinaries(upgrade.route, etcd);
   else if (given.etcd.length > 0) throw new InputError('--etcd is for --check, which runs the upgrade on real servers');
-  const answer = await explored(upgrade, allowed, seeds, threadCount);
+  const ask = (asked: Upgrade, settings: Allowed) => explored(asked, settings, seeds, threadCount);
+  const answer = await (data?.snapshot === undefined
+    ? ask(upgrade, allowed)
+    : answerFromSnapshot(upgrade, data, allowed, ask));
   const real = check ? await checkLines(answer, etcd) : undefined;
   const notes = [
     ...(given.seeds === undefined ? [] : [`Each setting was tried with ${seedsText(seeds)}.`]),
@@ -139,9 +142,6 @@ function planOf({steps, problems, upgrade, facts}: UpgradeAnswer): string[] {
   const isSolved = by !== undefined && problems.every(({workaround}) => workaround !== undefined);
   return [isSolved ? `For the plan, add --by ${by}.` : 'No plan: on every route that was tried, a problem remains.'];
 }
-
-/** A shell replaces only the first `~` in a list. */
-const pathOf = (text: string): string => text.trim().replace(/^~(?=\/|$)/, homedir());
 
 /** Without the contents of data directories. */
 function printJson({upgrade: {data: _data, facts: _facts, ...upgrade}, ...answer}: UpgradeAnswer, more: object): void {

@@ -6,6 +6,8 @@ import type {Exits} from './data-dir-program.ts';
 import {jobsOption, listedOption} from './options.ts';
 import {collect} from './values.ts';
 
+const appended = (more: string, before?: string): string => (before === undefined ? more : `${before},${more}`);
+
 export function addUpgrade(program: Command, exits: Exits): void {
   const ways = Object.entries(METHODS).map(([way, what]) => `${way}: ${what}`);
   program
@@ -24,8 +26,13 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .optionsGroup('Your cluster:')
     .option(
       '--data-dir <dir,…>',
-      'data directories of your members; they are only read. You can repeat the option',
-      (dirs: string, before?: string) => (before === undefined ? dirs : `${before},${dirs}`),
+      'data directories of your members, or archives of them (tar, tar.gz, zip); they are only read. You can repeat the option',
+      appended,
+    )
+    .option('--wal-dir <dir,…>', 'logs that members keep outside their data directories, in the same order', appended)
+    .option(
+      '--snapshot <file>',
+      'a file of `etcdctl snapshot save`, also compressed; asks about the cluster that it came from',
     )
     .option('--was <a,b,…>', 'earlier releases of the cluster, the oldest first')
     .addOption(listedOption('--members <n,…>', 'sizes of the cluster', [...PROPERTIES.members].sort(), 'default: all'))

@@ -8,9 +8,12 @@ import {makeFolder} from '../cluster/files/write-file.ts';
 import type {FileData, FileImage} from '../env/file-image.ts';
 import {piecesOf} from '../env/file-image.ts';
 import type {OnStep} from '../server-core/datadir/inspect.ts';
+import {pathBelow} from '../server-core/datadir/inspect.ts';
 import type {DataFiles} from '../server-core/datadir/memory-disk.ts';
 import type {Machine} from '../sim/machine.ts';
 import {notDataDir} from './data-dir-place.ts';
+import type {FileFormat} from './file-format.ts';
+import {formatOf} from './file-format.ts';
 
 /** From this size on, a file is read only where it is needed. */
 const LARGE_SIZE = 1_000_000;
@@ -37,6 +40,32 @@ export function readDataFiles(path: string): NamedFiles {
     for (const part of isFolder ? partsOf(path) : [path]) collect(part, 0, files);
     return {root: isFolder ? normalize(path) : path, files};
   });
+}
+
+/** Files, and what the user calls them. */
+export interface UserFiles extends NamedFiles {
+  readonly path: string;
+  /** Where files lie that were added from another folder. */
+  readonly origins?: ReadonlyMap<string, string>;
+}
+
+const ARCHIVE = 'an archive; unpack it, or give it to `etcdsim upgrade`';
+const FOREIGN: Partial<Record<FileFormat, string>> = {
+  gzip: ARCHIVE,
+  zip: ARCHIVE,
+  tar: ARCHIVE,
+  packed: 'compressed in another format than gzip or zip; unpack it',
+  text: 'a text file, not data of etcd; `etcdsim upgrade` takes a manifest or a configuration with --config',
+};
+
+/** `shown`: the name in all messages, if the path is a temporary one. Throws InputError, also for a file that is certainly not etcd's. */
+export function readUserFiles(path: string, shown = path): UserFiles {
+  const foreign = withReadableError(shown, () => (statSync(path).isFile() ? FOREIGN[formatOf(path)] : undefined));
+  if (foreign !== undefined) throw new InputError(`${shown}: ${foreign}`);
+  const {root, files} = readDataFiles(path);
+  if (shown === path) return {path, root, files};
+  const renamed = (file: string): string => (file === root ? shown : `${shown}/${pathBelow(file, root)}`);
+  return {path: shown, root: shown, files: new Map([...files].map(([file, data]) => [renamed(file), data]))};
 }
 
 /** From this size on, the user sees what is done, because it takes many seconds. */

@@ -11,8 +11,8 @@ import type {Survey} from '../server-core/datadir/inspect.ts';
 import {kindOf, surveyFiles} from '../server-core/datadir/inspect.ts';
 import {purged} from '../server-core/datadir/purged.ts';
 import {DamagedDir, startsOn} from './damaged-dir.ts';
-import type {NamedFiles} from './data-dir-files.ts';
-import {DATA_DIR, readDataFiles, stepsWith} from './data-dir-files.ts';
+import type {NamedFiles, UserFiles} from './data-dir-files.ts';
+import {DATA_DIR, stepsWith} from './data-dir-files.ts';
 import {KIND_TEXT, NO_FILES, notDataDir} from './data-dir-place.ts';
 
 const DEFAULT_TOKEN = 'etcd-cluster';
@@ -40,16 +40,15 @@ export interface ImportOptions {
   readonly skipHashCheck?: boolean | undefined;
 }
 
-/** Reads and checks the files. Throws InputError, and DamagedDir with what this release and the `next` ones will do. */
+/** Checks the files. Throws InputError, and DamagedDir with what this release and the `next` ones will do. */
 export function importAll(
-  paths: readonly string[],
+  read: readonly UserFiles[],
   given: ImportOptions,
   next: readonly string[] = [],
 ): {sources: Source[]; release: string} {
-  const named = paths.map((path) => {
-    const {root, files} = readDataFiles(path);
-    stepsWith(path, files);
-    return {path, root, files: purged(files)};
+  const named = read.map((one) => {
+    stepsWith(one.path, one.files);
+    return {...one, files: purged(one.files)};
   });
   const [first] = named;
   if (first === undefined) throw new InputError('nothing to import');
@@ -73,7 +72,7 @@ export function importAll(
     initialCluster: names.map((name) => ({name, peerUrls: [`http://${name}:2380`]})),
     skipHashCheck: given.skipHashCheck === true,
   };
-  const take = (source: NamedFiles & {path: string}, name: string): Source => {
+  const take = (source: UserFiles, name: string): Source => {
     const {path, root, files} = source;
     return {path, dir: imported(source, [release, ...next], () => importDataDir(files, root, {...base, name}))};
   };
@@ -138,13 +137,17 @@ export function releaseOfDir({db, snapshots}: Survey): string | undefined {
   return DEFAULT_RELEASES[version.split('.').slice(0, 2).join('.')];
 }
 
-function imported<T>(source: NamedFiles & {path: string}, releases: readonly string[], act: () => T): T {
-  const {path} = source;
+function imported<T>(source: UserFiles, releases: readonly string[], act: () => T): T {
+  const {path, origins} = source;
   try {
     return act();
   } catch (error) {
     if (error instanceof ImportError && error.damages.length > 0 && !isDatabase(source))
-      throw new DamagedDir(path, startsOn(source, releases), error.damages);
+      throw new DamagedDir(
+        path,
+        startsOn(source, releases),
+        error.damages.map((damage) => ({...damage, file: origins?.get(damage.file) ?? damage.file})),
+      );
     if (error instanceof ImportError) throw new InputError(`${path}: ${error.message}`);
     if (error instanceof BackendError)
       throw new InputError(`${error.file}: offset ${error.offset ?? 0}: ${error.reason}`);

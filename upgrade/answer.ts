@@ -128,7 +128,7 @@ async function flagProblems({data: _data, ...upgrade}: Upgrade, runs: Runs): Pro
   return problems;
 }
 
-function safetyOf(problems: readonly Problem[], undecided: readonly string[]): Safety {
+export function safetyOf(problems: readonly Problem[], undecided: readonly string[]): Safety {
   if (problems.length === 0) return undecided.length === 0 ? 'no-problem-found' : 'undecided';
   return problems.some(({condition}) => condition === undefined) ? 'not-safe' : 'not-safe-if';
 }

@@ -25,6 +25,19 @@ export function factsOfDirs(dirs: readonly [ImportedDir, ...ImportedDir[]]): Clu
   };
 }
 
+export const factsOfSnapshot = (state: StoredState): ClusterFacts => ({
+  sources: ['snapshot'],
+  ...factsOf(state),
+  cannotShow: [
+    'log',
+    'v2-store',
+    ...(state.hasRaftMembers ? [] : ['raft-members' as const]),
+    'other-members',
+    'release',
+    'flags',
+  ],
+});
+
 function factsOf(state: StoredState): Omit<ClusterFacts, 'sources' | 'cannotShow'> {
   const {members, extraMembers, hasRaftMembers, clusterVersion, databaseBytes, hasAuth, alarms} = state;
   return {

@@ -2,8 +2,9 @@
 
 import {InputError} from '../base/input-error.ts';
 import type {MemberData} from '../cluster/simulated/simulated-options.ts';
-import {readDataFiles} from '../etcd-files/data-dir-files.ts';
-import {notDataDir} from '../etcd-files/data-dir-place.ts';
+import type {UserFiles} from '../etcd-files/data-dir-files.ts';
+import {isFolder, notDataDir} from '../etcd-files/data-dir-place.ts';
+import {formatOf} from '../etcd-files/file-format.ts';
 import {addressesOf, importAll, requireOneCluster} from '../etcd-files/import-data.ts';
 import type {ImportedDir, ImportedMember} from '../server-core/datadir/import-dir.ts';
 import {kindOf} from '../server-core/datadir/inspect.ts';
@@ -20,17 +21,22 @@ export interface UserData {
   /** What the user should know: members that were rebuilt. */
   readonly notes: readonly string[];
   readonly facts: ClusterFacts;
+  /** Present if the members have only the database of a snapshot file; their logs are made up. */
+  readonly snapshot?: {
+    /** If voters are stored as learners: the same members with a raft snapshot after the promotions. `members` have none. */
+    readonly withSavedPromotions?: readonly MemberData[];
+  };
 }
 
 const ROOT = '/etcd';
 
 /**
- * Reads the directories. Members without one get the data of another member. Throws InputError, and DamagedDir with what the current release and
+ * Checks the directories. Members without one get the data of another member. Throws InputError, and DamagedDir with what the current release and
  * the `next` ones will do.
  */
-export function readUserData(paths: readonly string[], from: string | undefined, next: readonly string[]): UserData {
-  for (const path of paths) refuseFile(path);
-  const {sources, release} = importAll(paths, from === undefined ? {} : {release: from}, next);
+export function dataOfDirs(given: readonly UserFiles[], from: string | undefined, next: readonly string[]): UserData {
+  for (const one of given) refuseFile(one);
+  const {sources, release} = importAll(given, from === undefined ? {} : {release: from}, next);
   requireOneCluster(sources);
   const dirs = sources.map(({dir}) => dir);
   const newest = dirs.reduce((best, dir) => (lastIndexOf(dir) > lastIndexOf(best) ? dir : best));
@@ -44,23 +50,20 @@ export function readUserData(paths: readonly string[], from: string | undefined,
   const notes = missing.map(
     (member) => `${nameOf(member)} has no directory here; it gets the data of ${nameOf(newest.self)}.`,
   );
-  if (members.length === 0) throw new InputError(`${paths[0]}: its cluster has no voting members`);
+  if (members.length === 0) throw new InputError(`${given[0]?.path}: its cluster has no voting members`);
   return {members, release, notes, facts: factsOfDirs([newest, ...dirs.filter((dir) => dir !== newest)])};
 }
 
 const lastIndexOf = ({state}: ImportedDir): number => state.log?.lastIndex ?? 0;
 
 /** A database or a snapshot file does not have the log, which decides whether the next release starts. */
-function refuseFile(path: string): void {
-  if (path === '') throw new InputError('--data-dir: there is an empty name between the commas');
-  const {root, files} = readDataFiles(path);
+function refuseFile({path, root, files}: UserFiles): void {
   const kind = kindOf(files, root);
+  if (kind !== 'snapshot' && kind !== 'db') return;
+  if (!isFolder(path) && formatOf(path) !== 'bolt') throw notDataDir(path, 'a file that is not from etcd');
   if (kind === 'snapshot')
-    throw new InputError(
-      `${path}: a snapshot file has no log; use the data directory of a member. For a cluster that you restore from this file: ` +
-        `etcdsim data-dir import ${path} --out NEW, then --data-dir NEW`,
-    );
-  if (kind === 'db') throw notDataDir(path, 'a database without the log of the member');
+    throw new InputError(`${path}: a snapshot file, not a data directory; use --snapshot ${path}`);
+  throw notDataDir(path, 'a database without the log of the member');
 }
 
 const nameOf = ({name, id}: ImportedMember): string => name || id;

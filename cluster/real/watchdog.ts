@@ -5,6 +5,7 @@
 
 import {type ChildProcess, spawn} from 'node:child_process';
 import {rmSync} from 'node:fs';
+import type {Writable} from 'node:stream';
 import {assert} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 
@@ -33,24 +34,30 @@ export interface Watchdog {
   close(): void;
 }
 
-/** Guards processes and the folder they work in. Throws InputError where the shell cannot start, as on Windows. */
-export function startWatchdog(folder: string, shellPath = '/bin/sh'): Watchdog {
+/** Starts the shell alone: it removes the folder when this process has ended. Undefined where it cannot start, as on Windows. */
+export function startRemover(folder: string, shellPath = '/bin/sh'): Writable | undefined {
   const shell = spawn(shellPath, ['-c', SCRIPT, 'etcdsim-watchdog', folder], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   });
   shell.on('error', () => undefined); // it comes later; the missing id shows the failure now
-  if (shell.pid === undefined) {
+  if (shell.pid === undefined) return undefined;
+  shell.unref();
+  const pipe = shell.stdin;
+  pipe.on('error', () => undefined); // the shell was killed: our own clean-up remains
+  (pipe as unknown as {unref?: () => void}).unref?.();
+  return pipe;
+}
+
+/** Guards processes and the folder they work in. Throws InputError where the shell cannot start, as on Windows. */
+export function startWatchdog(folder: string, shellPath = '/bin/sh'): Watchdog {
+  const pipe = startRemover(folder, shellPath);
+  if (pipe === undefined) {
     rmSync(folder, {recursive: true, force: true});
     throw new InputError(
       `real etcd binaries need ${shellPath}, which cannot be started; use Linux or WSL, or run without --etcd`,
     );
   }
-  shell.unref();
-  const pipe = shell.stdin;
-  assert(pipe !== null, 'the watchdog has a pipe', {folder});
-  pipe.on('error', () => undefined); // the shell was killed: our own clean-up remains
-  (pipe as unknown as {unref?: () => void}).unref?.();
   const alive = new Set<ChildProcess>();
   const groups = new Set<number>();
   let closed = false;
