@@ -2,15 +2,17 @@
 import {InputError} from '../base/input-error.ts';
 import {DamagedDir, damagedLines, isBroken} from '../etcd-files/damaged-dir.ts';
 import {releaseNamed} from '../library/case/release-range.ts';
-import {flagNamed} from '../server-core/release/flags.ts';
 import {newestOf, releasesOf} from '../server-core/release/released.ts';
 import type {UpgradeAnswer} from '../upgrade/answer.ts';
 import {answerUpgrade} from '../upgrade/answer.ts';
 import {upgradeLines} from '../upgrade/answer-text.ts';
 import {answerDocument} from '../upgrade/document/answer-document.ts';
 import {possibleSettings} from '../upgrade/explore.ts';
-import type {UserFlags} from '../upgrade/flags.ts';
-import {requireFlags} from '../upgrade/flags.ts';
+import {withConfigs} from '../upgrade/config/on-route.ts';
+import type {ConfigGiven} from './upgrade-config.ts';
+import {configsGiven, flagsGiven} from './upgrade-config.ts';
+import type {ReleasesGiven} from './upgrade-releases.ts';
+import {withKnownReleases} from './upgrade-releases.ts';
 import {planLines} from '../upgrade/instructions.ts';
 import {siteOf} from '../upgrade/plan/site-of.ts';
 import {pathThrough} from '../upgrade/route.ts';
@@ -22,7 +24,6 @@ import {allowedWith, largestDatabase, SLOW_BYTES} from '../upgrade/user-data.ts'
 import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
-import type {PathGiven} from './release-path.ts';
 import {withEnds} from './release-path.ts';
 import {binariesOf, checkLines, requireBinaries} from './upgrade-check.ts';
 import type {DataGiven} from './upgrade-data.ts';
@@ -31,7 +32,7 @@ import type {SeedRange} from './values.ts';
 import {parseSeedsOrCount, seedsText} from './values.ts';
 
 /** Options as typed by the user. */
-export interface UpgradeGiven extends PathGiven, DataGiven {
+export interface UpgradeGiven extends ReleasesGiven, ConfigGiven, DataGiven {
   readonly was?: string;
   readonly by: string;
   readonly members?: string;
@@ -69,7 +70,9 @@ function damagedAnswer(dir: DamagedDir, json: boolean): number {
   return safety === 'not-safe' ? EXIT_VIOLATION : EXIT_UNKNOWN;
 }
 
-async function answered(given: UpgradeGiven): Promise<number> {
+async function answered(typed: UpgradeGiven): Promise<number> {
+  const configs = configsGiven(typed);
+  const {given, notes: releaseNotes} = withKnownReleases(typed, configs);
   const {from, to, json = false, plan = false, check = false} = given;
   const etcd = binariesOf(given.etcd);
   const seeds = parseSeedsOrCount(given.seeds ?? '1', SEEDS_MAX);
@@ -93,13 +96,11 @@ async function answered(given: UpgradeGiven): Promise<number> {
     {release: to, option: '--to'},
   ]);
   const now = releaseNamed(from ?? data?.release ?? '', '--from', 'v2-and-v3');
-  const flags = flagsOf(given.flags);
-  requireFlags(now, flags);
   const upgrade = {
     route: path.map((release) => ({release})),
     now,
     by: methodOf(given.by),
-    flags,
+    ...flagsGiven(given, configs, path.slice(path.indexOf(now))),
     ...(data === undefined ? {} : {data: data.members, facts: data.facts}),
   };
   const allowed: Allowed =
@@ -115,11 +116,13 @@ async function answered(given: UpgradeGiven): Promise<number> {
   if (check) requireBinaries(upgrade.route, etcd);
   else if (given.etcd.length > 0) throw new InputError('--etcd is for --check, which runs the upgrade on real servers');
   const ask = (asked: Upgrade, settings: Allowed) => explored(asked, settings, seeds, threadCount);
-  const answer = await (data?.snapshot === undefined
+  const simulated = await (data?.snapshot === undefined
     ? ask(upgrade, allowed)
     : answerFromSnapshot(upgrade, data, allowed, ask));
+  const answer = withConfigs(simulated, configs);
   const real = check ? await checkLines(answer, etcd) : undefined;
   const notes = [
+    ...releaseNotes,
     ...(given.seeds === undefined ? [] : [`Each setting was tried with ${seedsText(seeds)}.`]),
     ...(data?.notes ?? []),
   ];
@@ -209,19 +212,3 @@ function choice<P extends Property>(name: P, text: string | undefined, option: s
   throw new InputError(`${option} ${unknown}: use some of ${all.join(', ')}`);
 }
 
-/** Flags as on etcd's command line: `--quota-backend-bytes=100000000 --name m1 --pre-vote`. */
-function flagsOf(text: string | undefined): UserFlags {
-  const flags: Record<string, string> = {};
-  const words = (text ?? '').split(/\s+/).filter((word) => word !== '' && word !== '\\');
-  for (let word = words.shift(); word !== undefined; word = words.shift()) {
-    const [, name, value] = /^--?(\w[\w-]*)(?:=(.*))?$/.exec(word) ?? [];
-    if (name === undefined) throw new InputError(`--flags ${word}: write each flag as --name=value`);
-    // Only flags that are true or false can be without a value.
-    const isBool = flagNamed(name)?.kind === 'bool';
-    const next = isBool || value !== undefined || words[0]?.startsWith('-') !== false ? undefined : words.shift();
-    if (!isBool && (value ?? next) === undefined && flagNamed(name) !== undefined)
-      throw new InputError(`--flags --${name}: add its value, as in --${name}=VALUE`);
-    flags[name] = value ?? next ?? 'true';
-  }
-  return flags;
-}

@@ -1,4 +1,7 @@
 // upgrade/answer.ts: "is this upgrade safe?": explores an upgrade and finds a workaround for each problem.
+import type {ChangedConfig} from './config/changed-config.ts';
+import type {MemberConfig} from './config/member-config.ts';
+import type {ConfigProblem} from './config/on-route.ts';
 import type {ClusterFacts} from './cluster-facts.ts';
 import type {SearchResult} from './data-search.ts';
 import {searchOnData} from './data-search.ts';
@@ -29,6 +32,10 @@ export interface UpgradeAnswer {
   readonly upgrade: Upgrade;
   /** What the user's inputs show about the cluster. */
   readonly facts?: ClusterFacts;
+  /** The configurations of the user's members, their changes for each release on the way, and what happens without these. */
+  readonly configs?: readonly MemberConfig[];
+  readonly configChanges?: readonly ChangedConfig[];
+  readonly configProblems?: readonly ConfigProblem[];
   /** What the user wanted to know about. */
   readonly allowed: Allowed;
   /** The most serious one first. */
@@ -62,7 +69,7 @@ async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> 
   const {allowed} = runs;
   const {data, facts, route} = upgrade;
   if (data !== undefined && facts !== undefined) requireRelease(facts, route[0]?.release ?? '');
-  const problems = await flagProblems(upgrade, runs);
+  const problems = await flagProblems({...upgrade, flags: upgrade.commandLine ?? upgrade.flags}, runs);
   const {settings, state, ...solution} = await (data === undefined ? searchInPasts : searchOnData)(upgrade, runs);
   const states = [...(state === undefined ? [] : [state]), ...statesOf(facts, upgrade.flags)];
   const undecided = [...(state === undefined ? [] : [state.what]), ...runs.undecided];

@@ -7,10 +7,13 @@ import {configOfFlags} from '../cluster/setup/start-flags.ts';
 import type {FlagForm} from '../server-core/release/flag-forms.ts';
 import {flagsWith, formsIn, formsOf} from '../server-core/release/flag-forms.ts';
 import {flagNamed, hasFlagNamed} from '../server-core/release/flags.ts';
-import {qualifyFlags} from '../server-core/server/qualify-flags.ts';
+import {parseDuration} from '../server-core/server/flag-values.ts';
+import {flagsInScope, qualifyFlags} from '../server-core/server/qualify-flags.ts';
 
-/** Flags by name, without dashes. */
+/** Flags by name, without dashes. `3.6:max-learners`: a setting of a configuration that only this later minor reads. */
 export type UserFlags = Readonly<Record<string, string>>;
+
+const forAll = (flags: UserFlags): UserFlags => Object.fromEntries(Object.entries(flags).filter(([key]) => !key.includes(':')));
 
 /** Each cluster that is tried has its own number of writes between two snapshots. */
 const SET_BY_RUNS: readonly string[] = [
@@ -69,7 +72,7 @@ export function requireFlags(release: string, flags: UserFlags): void {
 
 /** For each of the user's flags, what a member of that release gets in its place. */
 function formsFor(release: string, flags: UserFlags): (readonly FlagForm[])[] {
-  const forms = formsOf(flags).map((form) => formsIn(release, form));
+  const forms = formsOf(forAll(flags)).map((form) => formsIn(release, form));
   // The release has these flags, but it can reject their values.
   for (;;) {
     const used = forms.flat().filter((form) => isSimulated(release, form));
@@ -85,6 +88,30 @@ function formsFor(release: string, flags: UserFlags): (readonly FlagForm[])[] {
     const cause = forms.find((one) => refusal(one) === undefined) ?? forms.find((one) => refusal(one) !== message);
     forms[forms.indexOf(must(cause, 'a release rejects one of the flags', {release, message}))] = [];
   }
+}
+
+/** The same by the name of the user's flag. */
+export function formsByFlag(release: string, flags: UserFlags): Map<string, readonly FlagForm[]> {
+  const forms = formsFor(release, flags);
+  const byName = new Map<string, readonly FlagForm[]>();
+  for (const [i, {name}] of formsOf(flags).entries()) byName.set(name, [...(byName.get(name) ?? []), ...(forms[i] ?? [])]);
+  return byName;
+}
+
+/** A flag with which a member of that release exits, and its message; undefined: it starts. */
+export function refusalOf(release: string, flags: UserFlags): {readonly name: string; readonly message: string} | undefined {
+  const isNumber = ({name, text}: FlagForm): boolean => !/^u?int$/.test(flagNamed(name)?.kind ?? '') || /^[+-]?\d/.test(text);
+  const wrong = formsOf(flags).find((form) => !isNumber(form));
+  if (wrong !== undefined) return {name: wrong.name, message: `invalid value ${JSON.stringify(wrong.text)} for flag -${wrong.name}`};
+  const forms = formsOf(flags).filter((form) => isSimulated(release, form));
+  const messageWithout = (name: string): string | undefined => {
+    const outcome = outcomeOf(release, forms.filter((form) => form.name !== name));
+    return outcome.kind === 'refused' ? outcome.message : undefined;
+  };
+  const message = messageWithout('');
+  if (message === undefined) return undefined;
+  const cause = forms.find(({name}) => messageWithout(name) === undefined) ?? forms.find(({name}) => messageWithout(name) !== message);
+  return {name: must(cause, 'a release rejects one of the flags', {release, message}).name, message};
 }
 
 /** The value matters only if the release has the flag. */
@@ -115,7 +142,11 @@ export function flagStep(from: string, to: string, flags: UserFlags): FlagStep |
 export function flagsOnRoute(releases: readonly string[], flags: UserFlags, keeps: boolean): UserFlags {
   const [first = ''] = releases;
   const own = releases.flatMap((release) => {
-    const forms = formsFor(keeps ? first : release, flags).flat();
+    const later = [...flagsInScope(release, flags)].filter(([name, {scope}]) => scope !== '' && hasFlagNamed(release, name));
+    const forms = [
+      ...formsFor(keeps ? first : release, flags).flat(),
+      ...formsOf(Object.fromEntries(later.map(([name, {text}]) => [name, text]))),
+    ];
     return Object.entries(flagsWith(forms.filter((form) => isGiven(release, form)))).map(
       ([name, text]) => [`${release}:${name}`, text] as const,
     );
@@ -131,13 +162,21 @@ function isGiven(release: string, form: FlagForm): boolean {
 
 /** The user's flags of which only the name and the kind of value were checked, as they are typed. */
 export function uncheckedFlags(release: string, flags: UserFlags): string[] {
-  const forms = formsOf(flags).filter((form) => !ALWAYS_GIVEN.includes(form.name) && !isSimulated(release, form));
+  const forms = formsOf(forAll(flags)).filter((form) => !ALWAYS_GIVEN.includes(form.name) && !isSimulated(release, form));
   return [...new Set(forms.map(({name}) => `--${name}`))];
 }
 
 /** Certificates, addresses, logs, profiles, the first start, and old files: they change nothing that the clients and members of a run observe. */
 const WITHOUT_EFFECT =
   /cert|key-file|ca-file|crl|tls|cipher|-san-|log|tracing|warning-|pprof|metrics|socket-|mlock|discovery|^proxy|^(wal-dir|max-snapshots|max-wals|cors|enable-grpc-gateway)$/;
+
+/**
+ * A second listener, the layout of the database's file and the speed of work on it, and how soon the first election begins: real members differ by
+ * these in the same way before and after an upgrade. The last are flags of 0.4 that etcd ignores.
+ */
+const SAME_ANSWERS =
+  /listen-client-http-urls|freelist-type|bootstrap-defrag|compaction-sleep|-on-defrag|shared-buffer|tick-advance|^(cluster-.*|peer-(election|heartbeat)-.*|snapshot|v|vv)$/;
+const SAME_ANSWERS_GATE = /^(StopGRPCServiceOnDefrag|TxnModeWriteWithSharedBuffer|SetMemberLocalAddr)=/;
 
 /** Values that a member has without the flag, too. */
 const DEFAULT_VALUES: UserFlags = {
@@ -146,15 +185,25 @@ const DEFAULT_VALUES: UserFlags = {
   'grpc-keepalive-min-time': '5s',
   'grpc-keepalive-timeout': '20s',
   'host-whitelist': '*',
-  'initial-election-tick-advance': 'true',
+  'max-concurrent-streams': '4294967295',
   'raft-read-timeout': '5s',
   'raft-write-timeout': '5s',
 };
 
 /** Those of `uncheckedFlags` that change what clients or members observe. Runs without them say nothing certain about the user's cluster. */
 export function decisiveFlags(release: string, flags: UserFlags): string[] {
-  const matters = Object.entries(flags).filter(
-    ([name, text]) => !WITHOUT_EFFECT.test(name) && DEFAULT_VALUES[name] !== text,
+  const matters = formsOf(flags).filter(
+    (form) => !WITHOUT_EFFECT.test(form.name) && !SAME_ANSWERS.test(form.name) && !SAME_ANSWERS_GATE.test(form.text) && !isDefault(form),
   );
-  return uncheckedFlags(release, Object.fromEntries(matters));
+  return uncheckedFlags(release, flagsWith(matters));
+}
+
+/** `2h0m0s` is `2h`, and `False` is `false`. */
+function isDefault({name, text}: FlagForm): boolean {
+  const plain = (value: string): string | number => {
+    const duration = parseDuration(value);
+    return duration.kind === 'ok' ? duration.ns : value.toLowerCase();
+  };
+  const usual = DEFAULT_VALUES[name];
+  return usual !== undefined && plain(usual) === plain(text);
 }

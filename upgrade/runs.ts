@@ -2,13 +2,16 @@
 import {Pool, workerNamed} from '../campaign/pool.ts';
 import type {ClusterFacts} from './cluster-facts.ts';
 import type {WalkFailure} from './failure.ts';
-import type {FlagStep} from './flags.ts';
+import type {FlagStep, UserFlags} from './flags.ts';
 import type {Allowed, Setting} from './setting.ts';
 import type {Walk, WalkOptions} from './walk.ts';
 import {failureOf} from './walk.ts';
 
 /** An upgrade whose setting is still open. */
 export type Upgrade = Omit<Walk, 'setting'> & {
+  /** Those of `flags` that are on a command line. Default: all. */
+  readonly commandLine?: UserFlags;
+} & {
   /** What the user's inputs show about the cluster. */
   readonly facts?: ClusterFacts;
 };
@@ -17,6 +20,7 @@ export type Upgrade = Omit<Walk, 'setting'> & {
 export const unchanged = (upgrade: Upgrade, {from, release}: FlagStep): Upgrade => ({
   ...upgrade,
   route: [{release: from}, {release}],
+  flags: upgrade.commandLine ?? upgrade.flags,
   keepsFlags: true,
 });
 

@@ -4,7 +4,7 @@ import {InputError} from '../../base/input-error.ts';
 import type {Release} from '../../server-core/release/release.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
-import {ALL_RELEASES, checkRelease, SIMULATED} from '../../server-core/release/released.ts';
+import {ALL_RELEASES, checkRelease, normalizeRelease, SIMULATED} from '../../server-core/release/released.ts';
 
 /** One part of a range: from the first to the last release, both included. */
 interface Span {
@@ -21,7 +21,7 @@ const ALL: readonly string[] = [...SIMULATED.values()].flat();
 
 /** '3.5' is the newest patch of that minor. Throws InputError for a release that does not exist, or that is not taken here. */
 export function releaseNamed(text: string, place: string, taken: TakenReleases = 'v3'): string {
-  const [, minor = '', fixes = ''] = /^v?(\d+\.\d+)(\+.+)?$/.exec(text.trim()) ?? [];
+  const [, minor = '', fixes = ''] = /^v?(\d+\.\d+)(\+.+)?$/.exec(normalizeRelease(text)) ?? [];
   const newest = SIMULATED.get(minor)?.at(-1);
   return checkRelease(newest === undefined ? text : `${newest}${fixes}`, place, taken);
 }

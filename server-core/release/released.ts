@@ -135,6 +135,7 @@ export function releaseProblem(build: string, taken: TakenReleases = 'v3'): stri
       ? undefined
       : `'+${unknown}': there is no known bug ${unknown}; '${release}+13766' is ${release} with the fix of #13766`;
   }
+  if (/[/:@]/.test(release)) return `'${release}' is no image of etcd with a release as its tag; write it as in 3.5.16`;
   const nearest = nearestReleased(release);
   if (parseRelease(release) === undefined || !isReleased(release))
     return `this etcdsim has no etcd release '${release}'; the nearest is ${nearest}`;
@@ -145,8 +146,17 @@ export function releaseProblem(build: string, taken: TakenReleases = 'v3'): stri
   return `etcd ${release} is not supported; ${first} to ${last} are, and the nearest release is ${nearest}`;
 }
 
-/** The release or minor as everything here writes it: `v3.5.16`, the name of its tag, is `3.5.16`. */
-export const normalizeRelease = (text: string): string => text.trim().replace(/^v(?=\d)/i, '');
+/** An image of etcd with its tag, and perhaps a digest. */
+const IMAGE = /^(?:\S*\/)?[\w.-]*etcd[\w.-]*:([\w.-]+)(?:@\w+:\w+)?$/;
+
+/** What packagers add: `-0`, `-k3s1`, `-debian-12-r3`, `+dfsg-1`. Not a release candidate, the end of a range, or the fix of a known bug. */
+const PACKAGED = /^(\d+\.\d+\.\d+)(?:-(?!alpha|beta|rc|v?\d+\.\d)|\+(?=dfsg|k3s|rke2))[\w.+~-]+$/;
+
+/** The release or minor as everything here writes it: `v3.5.16`, `3.5.16-0` and `etcd:v3.5.16-k3s1` are `3.5.16`; `latest` is the newest. */
+export function normalizeRelease(text: string): string {
+  const tag = (IMAGE.exec(text.trim())?.[1] ?? text.trim()).replace(/^v(?=\d)/i, '');
+  return tag === 'latest' ? newestOf() : (PACKAGED.exec(tag)?.[1] ?? tag);
+}
 
 /** Returns the supported release that a user named. `place` begins the message of the InputError, which names the nearest release. */
 export function checkRelease(text: string, place: string, taken: TakenReleases = 'v3'): string {

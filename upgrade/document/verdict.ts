@@ -5,12 +5,14 @@ import {isSince} from '../../server-core/release/release.ts';
 import type {Problem, UpgradeAnswer} from '../answer.ts';
 import {stagesFrom} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
+import {configProblemsOf} from './configuration.ts';
 import type {Block, Circumstances, Verdict} from './document.ts';
 import {bullets, paragraph} from './document.ts';
 import {pathText} from './problems.ts';
 
 export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstances): Verdict {
-  const {safety, upgrade, problems} = answer;
+  const {safety, upgrade} = answer;
+  const problems = [...answer.problems, ...configProblemsOf(answer)];
   const need = downgradeNeed(upgrade);
   const downgrade =
     need === undefined
@@ -36,7 +38,7 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstance
   return {safety, headline, blocks: [...bullets([...new Set(others)]), ...downgrade]};
 }
 
-function also({condition, what, workaround}: Problem): string {
+function also({condition, what, workaround}: Pick<Problem, 'condition' | 'what' | 'workaround'>): string {
   const intro = condition === undefined ? 'Also' : `Also if ${condition}`;
   return `${intro}: ${workaround?.advice ?? `${what}. No workaround was found`}.`;
 }
