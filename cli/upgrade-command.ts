@@ -6,13 +6,9 @@ import {newestOf, releasesOf} from '../server-core/release/released.ts';
 import type {UpgradeAnswer} from '../upgrade/answer.ts';
 import {answerUpgrade} from '../upgrade/answer.ts';
 import {upgradeLines} from '../upgrade/answer-text.ts';
+import {withConfigs} from '../upgrade/config/on-route.ts';
 import {answerDocument} from '../upgrade/document/answer-document.ts';
 import {possibleSettings} from '../upgrade/explore.ts';
-import {withConfigs} from '../upgrade/config/on-route.ts';
-import type {ConfigGiven} from './upgrade-config.ts';
-import {configsGiven, flagsGiven} from './upgrade-config.ts';
-import type {ReleasesGiven} from './upgrade-releases.ts';
-import {withKnownReleases} from './upgrade-releases.ts';
 import {planLines} from '../upgrade/instructions.ts';
 import {siteOf} from '../upgrade/plan/site-of.ts';
 import {pathThrough} from '../upgrade/route.ts';
@@ -26,8 +22,12 @@ import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
 import {withEnds} from './release-path.ts';
 import {binariesOf, checkLines, requireBinaries} from './upgrade-check.ts';
+import type {ConfigGiven} from './upgrade-config.ts';
+import {configsGiven, flagsGiven, walDirsGiven} from './upgrade-config.ts';
 import type {DataGiven} from './upgrade-data.ts';
 import {readGivenData} from './upgrade-data.ts';
+import type {ReleasesGiven} from './upgrade-releases.ts';
+import {withKnownReleases} from './upgrade-releases.ts';
 import type {SeedRange} from './values.ts';
 import {parseSeedsOrCount, seedsText} from './values.ts';
 
@@ -87,7 +87,7 @@ async function answered(typed: UpgradeGiven): Promise<number> {
   const next = [...releases(given.via, '--via'), {release: to, option: '--to'}].map(({release, option}) =>
     releaseNamed(release, option, 'v2-and-v3'),
   );
-  const data = await readGivenData(given, {from, next, configuredWalDirs: [flagsOf(given.flags)['wal-dir']]});
+  const data = await readGivenData(given, {from, next, configuredWalDirs: walDirsGiven(given, configs)});
   if (given.dataDir !== undefined) refuseWithData(given);
   const path = pathThrough([
     ...releases(given.was, '--was'),
@@ -211,4 +211,3 @@ function choice<P extends Property>(name: P, text: string | undefined, option: s
   if (unknown === undefined) return all.filter((one) => chosen.includes(one));
   throw new InputError(`${option} ${unknown}: use some of ${all.join(', ')}`);
 }
-

@@ -33,6 +33,12 @@ export function flagsGiven(
   return {flags: {...flags, ...own}, commandLine: {...commandLine, ...own}};
 }
 
+/** Where the members' logs are, on their own machines. */
+export const walDirsGiven = ({flags = ''}: ConfigGiven, configs: readonly MemberConfig[]): string[] =>
+  [namesFile(flags) ? undefined : flagsOf(flags)['wal-dir'], ...configs.map(({walDir}) => walDir)].flatMap(
+    (dir) => dir ?? [],
+  );
+
 /** Flags as on etcd's command line: `etcd --quota-backend-bytes=100000000 --name m1 --pre-vote`. */
 function flagsOf(text: string): UserFlags {
   const flags: Record<string, string> = {};
@@ -41,7 +47,9 @@ function flagsOf(text: string): UserFlags {
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     const [, name, value] = /^--?(\w[\w-]*)(?:=(.*))?$/.exec(word) ?? [];
     if (name === undefined)
-      throw new InputError(`--flags ${word.replace(/=.*/, '=…')}: write each flag as --name=value; for a file, use --config`);
+      throw new InputError(
+        `--flags ${word.replace(/=.*/, '=…')}: write each flag as --name=value; for a file, use --config`,
+      );
     // Only flags that are true or false can be without a value.
     const isBool = flagNamed(name)?.kind === 'bool';
     const next = isBool || value !== undefined || words[0]?.startsWith('-') !== false ? undefined : words.shift();

@@ -14,18 +14,29 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .command('upgrade')
     .description('is this upgrade or downgrade safe? Tries it on many simulated clusters')
     .optionsGroup('The upgrade:')
-    .option('--from <x.y.z>', 'release of the cluster now, also as an image or its tag (default: that of the image in --config)')
+    .option(
+      '--from <x.y.z>',
+      'release of the cluster now, also as an image or its tag (default: that of the image in --config)',
+    )
     .option('--to <x.y.z>', 'release that it should have; 3.6 is the newest patch of 3.6')
     .option('--via <a,b,…>', 'releases on the way (default: the newest patch of each minor between)')
     .option('--path <a,b,…>', 'in place of --from, --via and --to: the releases in order')
-    .option('--kubernetes <a,b,…>', "the target is kubeadm's etcd of this Kubernetes, as in 1.34; 1.33,1.34 also gives the start")
+    .option(
+      '--kubernetes <a,b,…>',
+      "the target is kubeadm's etcd of this Kubernetes, as in 1.34; 1.33,1.34 also gives the start",
+    )
     .addOption(
       listedOption('--by <way>', 'how members get a release', Object.keys(METHODS), ways.join('; ')).default(
         'in-place',
       ),
     )
     .optionsGroup('Your cluster:')
-    .option('--config <file>', "a member's static pod, configuration file, environment file, systemd unit or command line. You can repeat the option", collect, [])
+    .option(
+      '--config <file>',
+      "a member's static pod, configuration file, environment file, systemd unit or command line. You can repeat the option",
+      collect,
+      [],
+    )
     .option(
       '--data-dir <dir,…>',
       'data directories of your members, or archives of them (tar, tar.gz, zip); they are only read. You can repeat the option',

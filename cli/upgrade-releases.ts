@@ -23,10 +23,16 @@ export function withKnownReleases<Given extends ReleasesGiven>(
   const known: Record<string, string> = {};
   for (const [name, list] of Object.entries(named)) {
     const option = given.path === undefined || name === 'was' ? `--${name}` : '--path';
-    if (list !== undefined) known[name] = list.split(',').map((text) => modelled(text, option, notes)).join();
+    if (list !== undefined)
+      known[name] = list
+        .split(',')
+        .map((text) => modelled(text, option, notes))
+        .join();
   }
   if (from !== undefined && known['from'] === known['to'] && wanted.via === undefined && notes.length > 0)
-    throw new InputError(`upgrade: nothing to try, because start and target are both etcd ${known['to']}. ${notes.join(' ')}`);
+    throw new InputError(
+      `upgrade: nothing to try, because start and target are both etcd ${known['to']}. ${notes.join(' ')}`,
+    );
   return {given: {...given, ...known}, notes};
 }
 
@@ -37,7 +43,9 @@ function ofKubernetes({kubernetes, from, via, to}: ReleasesGiven, notes: string[
   const hasStart = versions.length > 1 || to !== undefined;
   const isTwice = versions.length > 1 ? (from ?? via ?? to) !== undefined : from !== undefined && to !== undefined;
   if (isTwice)
-    throw new InputError(`--kubernetes ${kubernetes}: the releases are given twice; use --kubernetes 1.33,1.34 alone, or one version with --from or --to`);
+    throw new InputError(
+      `--kubernetes ${kubernetes}: the releases are given twice; use --kubernetes 1.33,1.34 alone, or one version with --from or --to`,
+    );
   const found = versions.map((text, i) => etcdOfKubernetes(text, hasStart && i === 0));
   notes.push(...found.map(({note}) => note));
   const [first = '', ...others] = found.map(({release}) => release);
@@ -49,20 +57,27 @@ function ofKubernetes({kubernetes, from, via, to}: ReleasesGiven, notes: string[
 
 /** Of members with different images, the oldest one has the whole way before it. */
 function startOf(from: string | undefined, configs: readonly MemberConfig[], notes: string[]): string | undefined {
-  const images = [...new Set(configs.flatMap(({release}) => release ?? []))].sort((a, b) => compareReleases(releaseOf(a), releaseOf(b)));
+  const images = [...new Set(configs.flatMap(({release}) => release ?? []))].sort((a, b) =>
+    compareReleases(releaseOf(a), releaseOf(b)),
+  );
   const start = from ?? images[0];
   const others = images.filter((release) => release !== normalizeRelease(start ?? ''));
-  if (others.length > 0) notes.push(`An image in your configuration has ${others.join(' and ')}; the answer is for members on ${start}.`);
+  if (others.length > 0)
+    notes.push(`An image in your configuration has ${others.join(' and ')}; the answer is for members on ${start}.`);
   return start;
 }
 
 function modelled(text: string, option: string, notes: string[]): string {
   if (isKubernetesVersion(text))
-    throw new InputError(`${option} ${text}: that is a version of Kubernetes; for kubeadm's etcd, use --kubernetes ${text.replace(/[+-].*/, '')}`);
+    throw new InputError(
+      `${option} ${text}: that is a version of Kubernetes; for kubeadm's etcd, use --kubernetes ${text.replace(/[+-].*/, '')}`,
+    );
   const release = normalizeRelease(text);
   if (parseRelease(release) === undefined || releasesOf(minorOf(release)).length === 0) return release;
   const newest = newestOf(minorOf(release));
   if (!isPlayable(newest) || compareReleases(releaseOf(release), releaseOf(newest)) <= 0) return release;
-  notes.push(`${release} is newer than this etcdsim, and was simulated as ${newest}: read ${newest} as ${release}. What changed since was not tried.`);
+  notes.push(
+    `${release} is newer than this etcdsim, and was simulated as ${newest}: read ${newest} as ${release}. What changed since was not tried.`,
+  );
   return newest;
 }

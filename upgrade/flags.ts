@@ -13,7 +13,8 @@ import {flagsInScope, qualifyFlags} from '../server-core/server/qualify-flags.ts
 /** Flags by name, without dashes. `3.6:max-learners`: a setting of a configuration that only this later minor reads. */
 export type UserFlags = Readonly<Record<string, string>>;
 
-const forAll = (flags: UserFlags): UserFlags => Object.fromEntries(Object.entries(flags).filter(([key]) => !key.includes(':')));
+const forAll = (flags: UserFlags): UserFlags =>
+  Object.fromEntries(Object.entries(flags).filter(([key]) => !key.includes(':')));
 
 /** Each cluster that is tried has its own number of writes between two snapshots. */
 const SET_BY_RUNS: readonly string[] = [
@@ -94,23 +95,34 @@ function formsFor(release: string, flags: UserFlags): (readonly FlagForm[])[] {
 export function formsByFlag(release: string, flags: UserFlags): Map<string, readonly FlagForm[]> {
   const forms = formsFor(release, flags);
   const byName = new Map<string, readonly FlagForm[]>();
-  for (const [i, {name}] of formsOf(flags).entries()) byName.set(name, [...(byName.get(name) ?? []), ...(forms[i] ?? [])]);
+  for (const [i, {name}] of formsOf(flags).entries())
+    byName.set(name, [...(byName.get(name) ?? []), ...(forms[i] ?? [])]);
   return byName;
 }
 
 /** A flag with which a member of that release exits, and its message; undefined: it starts. */
-export function refusalOf(release: string, flags: UserFlags): {readonly name: string; readonly message: string} | undefined {
-  const isNumber = ({name, text}: FlagForm): boolean => !/^u?int$/.test(flagNamed(name)?.kind ?? '') || /^[+-]?\d/.test(text);
+export function refusalOf(
+  release: string,
+  flags: UserFlags,
+): {readonly name: string; readonly message: string} | undefined {
+  const isNumber = ({name, text}: FlagForm): boolean =>
+    !/^u?int$/.test(flagNamed(name)?.kind ?? '') || /^[+-]?\d/.test(text);
   const wrong = formsOf(flags).find((form) => !isNumber(form));
-  if (wrong !== undefined) return {name: wrong.name, message: `invalid value ${JSON.stringify(wrong.text)} for flag -${wrong.name}`};
+  if (wrong !== undefined)
+    return {name: wrong.name, message: `invalid value ${JSON.stringify(wrong.text)} for flag -${wrong.name}`};
   const forms = formsOf(flags).filter((form) => isSimulated(release, form));
   const messageWithout = (name: string): string | undefined => {
-    const outcome = outcomeOf(release, forms.filter((form) => form.name !== name));
+    const outcome = outcomeOf(
+      release,
+      forms.filter((form) => form.name !== name),
+    );
     return outcome.kind === 'refused' ? outcome.message : undefined;
   };
   const message = messageWithout('');
   if (message === undefined) return undefined;
-  const cause = forms.find(({name}) => messageWithout(name) === undefined) ?? forms.find(({name}) => messageWithout(name) !== message);
+  const cause =
+    forms.find(({name}) => messageWithout(name) === undefined) ??
+    forms.find(({name}) => messageWithout(name) !== message);
   return {name: must(cause, 'a release rejects one of the flags', {release, message}).name, message};
 }
 
@@ -142,7 +154,9 @@ export function flagStep(from: string, to: string, flags: UserFlags): FlagStep |
 export function flagsOnRoute(releases: readonly string[], flags: UserFlags, keeps: boolean): UserFlags {
   const [first = ''] = releases;
   const own = releases.flatMap((release) => {
-    const later = [...flagsInScope(release, flags)].filter(([name, {scope}]) => scope !== '' && hasFlagNamed(release, name));
+    const later = [...flagsInScope(release, flags)].filter(
+      ([name, {scope}]) => scope !== '' && hasFlagNamed(release, name),
+    );
     const forms = [
       ...formsFor(keeps ? first : release, flags).flat(),
       ...formsOf(Object.fromEntries(later.map(([name, {text}]) => [name, text]))),
@@ -162,7 +176,9 @@ function isGiven(release: string, form: FlagForm): boolean {
 
 /** The user's flags of which only the name and the kind of value were checked, as they are typed. */
 export function uncheckedFlags(release: string, flags: UserFlags): string[] {
-  const forms = formsOf(forAll(flags)).filter((form) => !ALWAYS_GIVEN.includes(form.name) && !isSimulated(release, form));
+  const forms = formsOf(forAll(flags)).filter(
+    (form) => !ALWAYS_GIVEN.includes(form.name) && !isSimulated(release, form),
+  );
   return [...new Set(forms.map(({name}) => `--${name}`))];
 }
 
@@ -193,7 +209,11 @@ const DEFAULT_VALUES: UserFlags = {
 /** Those of `uncheckedFlags` that change what clients or members observe. Runs without them say nothing certain about the user's cluster. */
 export function decisiveFlags(release: string, flags: UserFlags): string[] {
   const matters = formsOf(flags).filter(
-    (form) => !WITHOUT_EFFECT.test(form.name) && !SAME_ANSWERS.test(form.name) && !SAME_ANSWERS_GATE.test(form.text) && !isDefault(form),
+    (form) =>
+      !WITHOUT_EFFECT.test(form.name) &&
+      !SAME_ANSWERS.test(form.name) &&
+      !SAME_ANSWERS_GATE.test(form.text) &&
+      !isDefault(form),
   );
   return uncheckedFlags(release, flagsWith(matters));
 }

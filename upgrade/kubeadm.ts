@@ -24,7 +24,9 @@ export function etcdOfKubernetes(text: string, isStart: boolean): {readonly rele
   const row = Object.hasOwn(KUBEADM, minor) ? KUBEADM[minor] : undefined;
   const option = isStart ? '--from' : '--to';
   if (suffix !== undefined)
-    throw new InputError(`--kubernetes ${text}: only kubeadm's etcd is known; give the etcd of this distribution with ${option}`);
+    throw new InputError(
+      `--kubernetes ${text}: only kubeadm's etcd is known; give the etcd of this distribution with ${option}`,
+    );
   if (row === undefined) {
     const minors = Object.keys(KUBEADM);
     throw new InputError(

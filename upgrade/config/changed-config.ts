@@ -66,36 +66,67 @@ export function changedConfig(config: MemberConfig, {from, to, added = {}, remov
   const {settings} = config;
   const [old, next] = [readingOf(settings, from), readingOf(settings, to)];
   const counting = countingSettings(settings);
-  const isNew = ({setting, effect}: Remark): boolean => !old.remarks.some((one) => one.setting === setting && one.effect === effect);
+  const isNew = ({setting, effect}: Remark): boolean =>
+    !old.remarks.some((one) => one.setting === setting && one.effect === effect);
   const remarks = next.remarks.filter(isNew);
   const forms = formsByFlag(to, {...next.flags, ...old.flags});
   // Releases disagree about an empty mode.
-  if (remarks.some(({setting}) => counting.includes(setting) && (setting.name === MODE ? setting.value === '' : setting.name === 'auto-compaction-retention' && setting.name in old.flags)) && !(MODE in next.flags))
+  if (
+    remarks.some(
+      ({setting}) =>
+        counting.includes(setting) &&
+        (setting.name === MODE
+          ? setting.value === ''
+          : setting.name === 'auto-compaction-retention' && setting.name in old.flags),
+    ) &&
+    !(MODE in next.flags)
+  )
     forms.set(MODE, [{name: MODE, text: 'periodic'}]);
   const kept = [...forms].filter(([name]) => !removed.includes(name));
   const wanted = {...flagsWith(kept.flatMap(([, all]) => all)), ...added};
   const formsFor = (setting: ConfigSetting) => {
     if (!counting.includes(setting) || isShadowed(setting, settings)) return [];
-    return setting.name === 'auto-compaction-retention' && !(MODE in old.flags) ? [...(forms.get(setting.name) ?? []), ...(forms.get(MODE) ?? [])] : (forms.get(setting.name) ?? []);
+    return setting.name === 'auto-compaction-retention' && !(MODE in old.flags)
+      ? [...(forms.get(setting.name) ?? []), ...(forms.get(MODE) ?? [])]
+      : (forms.get(setting.name) ?? []);
   };
   const outdated = settings.filter(
     (setting) =>
       remarks.some((one) => one.setting === setting) ||
-      (counting.includes(setting) && (removed.includes(setting.name) || (setting.name in next.flags && wanted[setting.name] !== next.flags[setting.name]) || (setting.name in added && added[setting.name] !== setting.value))),
+      (counting.includes(setting) &&
+        (removed.includes(setting.name) ||
+          (setting.name in next.flags && wanted[setting.name] !== next.flags[setting.name]) ||
+          (setting.name in added && added[setting.name] !== setting.value))),
   );
   const writer = new Writer(config, to, outdated);
   for (const [name, value] of Object.entries(wanted)) {
-    const isThere = counting.some((one) => one.name === name && !outdated.includes(one)) && (next.flags[name] === value || added[name] === value);
-    const origin = outdated.findLast((one) => one.name === name && counting.includes(one) && !isShadowed(one, settings));
-    if (!isThere) writer.write(name, value, origin ?? outdated.find((one) => formsFor(one).some((form) => form.name === name)));
+    const isThere =
+      counting.some((one) => one.name === name && !outdated.includes(one)) &&
+      (next.flags[name] === value || added[name] === value);
+    const origin = outdated.findLast(
+      (one) => one.name === name && counting.includes(one) && !isShadowed(one, settings),
+    );
+    if (!isThere)
+      writer.write(name, value, origin ?? outdated.find((one) => formsFor(one).some((form) => form.name === name)));
   }
   const texts = writer.finish(from === to ? undefined : imageEdit(config, to));
-  const diffs = config.files.flatMap((file, i) => (texts[i] === file.text ? [] : [diffOf(config, file, texts[i] ?? '')]));
-  const changed = must(configsOf(config.files.map((file, i) => ({...file, text: texts[i] ?? ''})))[0], 'a changed configuration is one');
+  const diffs = config.files.flatMap((file, i) =>
+    texts[i] === file.text ? [] : [diffOf(config, file, texts[i] ?? '')],
+  );
+  const changed = must(
+    configsOf(config.files.map((file, i) => ({...file, text: texts[i] ?? ''})))[0],
+    'a changed configuration is one',
+  );
   const changes = remarks.map((remark): SettingChange => {
     const {source, name, value} = remark.setting;
-    const by = formsFor(remark.setting).flatMap((form) => newSetting(source, to, form.name, form.text) ?? []).map(settingText);
-    const isLost = remark.effect !== 'rejected' && name in old.flags && isOn(value) && !formsFor(remark.setting).some((form) => next.flags[form.name]?.includes(form.text));
+    const by = formsFor(remark.setting)
+      .flatMap((form) => newSetting(source, to, form.name, form.text) ?? [])
+      .map(settingText);
+    const isLost =
+      remark.effect !== 'rejected' &&
+      name in old.flags &&
+      isOn(value) &&
+      !formsFor(remark.setting).some((form) => next.flags[form.name]?.includes(form.text));
     const loses = isLost ? PROTECTIONS.find(([pattern]) => pattern.test(`${name}=${value}`))?.[1] : undefined;
     return {...remark, by, ...(loses === undefined ? {} : {loses})};
   });
@@ -107,7 +138,9 @@ export function changedConfig(config: MemberConfig, {from, to, added = {}, remov
     rejected: changes.filter(({effect}) => effect === 'rejected'),
     warned: changes.filter(({effect}) => effect === 'warned'),
     ignored: changes.filter(({effect}) => effect === 'ignored'),
-    awakened: old.remarks.map(({setting}) => setting).filter((one) => one.name in next.flags && next.remarks.every(({setting}) => setting !== one)),
+    awakened: old.remarks
+      .map(({setting}) => setting)
+      .filter((one) => one.name in next.flags && next.remarks.every(({setting}) => setting !== one)),
     byHand: writer.byHand,
   };
   return {...shown, config: changed, text: changed.text, toJSON: () => ({path: config.path, ...shown})};
@@ -158,15 +191,24 @@ class Writer {
       else this.edits.push({path: setting.path, ...removal(this.textOf(setting), setting.span)});
     }
     if (image !== undefined) this.edits.push({path: this.config.path, ...image});
-    return this.config.files.map(({path, text}) => edited(text, this.edits.filter((edit) => edit.path === path)));
+    return this.config.files.map(({path, text}) =>
+      edited(
+        text,
+        this.edits.filter((edit) => edit.path === path),
+      ),
+    );
   }
 
   private add(setting: NewSetting, origin: ConfigSetting | undefined): void {
     const staying = this.config.settings.filter(
-      (one) => one.source === setting.source && one.span !== undefined && (!this.outdated.includes(one) || this.replaced.has(one)),
+      (one) =>
+        one.source === setting.source &&
+        one.span !== undefined &&
+        (!this.outdated.includes(one) || this.replaced.has(one)),
     );
     const siblings = staying.filter((one) => sectionOf(one) === sectionOf(setting));
-    const other = siblings.find((one) => one === origin) ?? siblings.at(-1) ?? staying.findLast((one) => sectionOf(one) === '');
+    const other =
+      siblings.find((one) => one === origin) ?? siblings.at(-1) ?? staying.findLast((one) => sectionOf(one) === '');
     if (other?.span === undefined) this.byHand.push(`add ${settingText(setting)}`);
     else this.edits.push({path: other.path, ...addition(this.textOf(other), other, other.span, setting)});
   }
@@ -179,6 +221,9 @@ class Writer {
   }
 
   private textOf({path}: ConfigSetting): string {
-    return must(this.config.files.find((file) => file.path === path), 'a setting is in a file').text;
+    return must(
+      this.config.files.find((file) => file.path === path),
+      'a setting is in a file',
+    ).text;
   }
 }

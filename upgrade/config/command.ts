@@ -77,7 +77,10 @@ export function expanded(words: readonly Word[], variables: readonly Variable[],
     const variable = named(alone);
     if (variable?.words !== undefined && /^\s*(-|$)/.test(variable.text)) return variable.words();
     if (alone !== '' && variable === undefined && isComplete && !word.text.includes('{')) return [];
-    const text = word.text.replace(/\$(?:\{(\w+)\}|\((\w+)\)|(\w+))/g, (whole, a, b, c) => named(a ?? b ?? c)?.text ?? whole);
+    const text = word.text.replace(
+      /\$(?:\{(\w+)\}|\((\w+)\)|(\w+))/g,
+      (whole, a, b, c) => named(a ?? b ?? c)?.text ?? whole,
+    );
     return [{...word, text}];
   });
 }
@@ -95,8 +98,8 @@ export function flagsIn(words: readonly Word[]): ConfigSetting[] {
     if (needsValue && next === undefined && kind !== undefined)
       throw new InputError(`${placeOf(word)}: --${name}: add its value, as in --${name}=VALUE`);
     const last = next ?? word;
-    const isInOnePlace = word.span !== undefined && last.span !== undefined && last.path === word.path;
-    const span = isInOnePlace ? {...word.span, end: last.span.end} : undefined;
+    const end = last.path === word.path ? last.span?.end : undefined;
+    const span = word.span === undefined || end === undefined ? undefined : {...word.span, end};
     const value = shownValue(name, given ?? next?.text ?? 'true');
     settings.push({source: 'flag', written: `--${name}`, name, value, path: word.path, line: word.line, span});
   }
@@ -104,8 +107,10 @@ export function flagsIn(words: readonly Word[]): ConfigSetting[] {
 }
 
 function whyNoFlag(text: string, before: ConfigSetting | undefined): string {
-  if (text === 'grpc-proxy' || text === 'gateway') return `etcd ${text} is no member; give the configuration of a member`;
-  if (text.startsWith('$')) return 'the flags come from a variable that is not set here; give the command line as `ps` prints it';
+  if (text === 'grpc-proxy' || text === 'gateway')
+    return `etcd ${text} is no member; give the configuration of a member`;
+  if (text.startsWith('$'))
+    return 'the flags come from a variable that is not set here; give the command line as `ps` prints it';
   return `the word after ${before?.written ?? 'etcd'} is no flag; write each flag as --name=value`;
 }
 

@@ -34,12 +34,16 @@ export function newSetting(source: Source, release: string, name: string, value:
   return {source, written, value: duration.kind === 'ok' ? String(duration.ns) : value};
 }
 
-export const settingText = ({source, written, value}: NewSetting): string => `${written}${source === 'key' ? ': ' : '='}${value}`;
+export const settingText = ({source, written, value}: NewSetting): string =>
+  `${written}${source === 'key' ? ': ' : '='}${value}`;
 
 /** What stands before and after a span on its lines. */
 function around(text: string, {start, end}: Span): {readonly before: string; readonly after: string} {
   const lineEnd = text.indexOf('\n', end);
-  return {before: text.slice(text.lastIndexOf('\n', start - 1) + 1, start), after: text.slice(end, lineEnd < 0 ? undefined : lineEnd)};
+  return {
+    before: text.slice(text.lastIndexOf('\n', start - 1) + 1, start),
+    after: text.slice(end, lineEnd < 0 ? undefined : lineEnd),
+  };
 }
 
 /** Has it its lines to itself, so that they can be removed or repeated? */
@@ -54,13 +58,20 @@ function isAlone(text: string, span: Span): boolean {
 function rendered(text: string, like: Span, setting: NewSetting, isInSection: boolean): string {
   const {source, written, value} = setting;
   const old = text.slice(like.start, like.end);
-  if (like.style === 'line') return `${written}=${/^\w+\s*=\s*["']/.test(old) || quote(value) !== value ? JSON.stringify(value) : value}`;
-  if (like.style === 'word') return old.startsWith('"') ? JSON.stringify(settingText(setting)) : quote(settingText(setting));
+  if (like.style === 'line')
+    return `${written}=${/^\w+\s*=\s*["']/.test(old) || quote(value) !== value ? JSON.stringify(value) : value}`;
+  if (like.style === 'word')
+    return old.startsWith('"') ? JSON.stringify(settingText(setting)) : quote(settingText(setting));
   const isBlock = isAlone(text, like);
-  if (source === 'flag') return isBlock && !/^["']/.test(old) ? stringify(settingText(setting), {lineWidth: 0}).trim() : JSON.stringify(settingText(setting));
+  if (source === 'flag')
+    return isBlock && !/^["']/.test(old)
+      ? stringify(settingText(setting), {lineWidth: 0}).trim()
+      : JSON.stringify(settingText(setting));
   const indent = ' '.repeat(around(text, like).before.length);
   if (source === 'variable')
-    return old.startsWith('{') ? JSON.stringify({name: written, value}) : `name: ${written}\n${indent}value: ${JSON.stringify(value)}`;
+    return old.startsWith('{')
+      ? JSON.stringify({name: written, value})
+      : `name: ${written}\n${indent}value: ${JSON.stringify(value)}`;
   const [section = '', key] = written.split('.');
   const pair = (name: string, content: string): string => `${isBlock ? name : JSON.stringify(name)}: ${content}`;
   if (key === undefined || isInSection) return pair(key ?? section, value);
@@ -77,12 +88,14 @@ export const replacement = (text: string, old: ConfigSetting, span: Span, settin
 });
 
 /** White space, also over continued lines. */
-const gapBefore = (text: string, {start}: Span): string => /(?:[ \t]|\\[ \t]*\n|\n(?=[ \t]*$))*$/.exec(text.slice(Math.max(0, start - 200), start))?.[0] ?? '';
+const gapBefore = (text: string, {start}: Span): string =>
+  /(?:[ \t]|\\[ \t]*\n|\n(?=[ \t]*$))*$/.exec(text.slice(Math.max(0, start - 200), start))?.[0] ?? '';
 
 export function removal(text: string, span: Span): Edit {
   const {start, end, style} = span;
   const {before, after} = around(text, span);
-  if (isAlone(text, span)) return {start: start - before.length, end: Math.min(text.length, end + after.length + 1), text: ''};
+  if (isAlone(text, span))
+    return {start: start - before.length, end: Math.min(text.length, end + after.length + 1), text: ''};
   if (style !== 'item') return {start: start - gapBefore(text, span).length, end, text: ''};
   const comma = /,\s*$/.exec(text.slice(0, start))?.[0];
   if (comma !== undefined) return {start: start - comma.length, end, text: ''};

@@ -12,7 +12,8 @@ export const SECTIONS: readonly string[] = [CLIENT, PEER, SOCKET];
 /** `releases`: those that read the key, if not all with the flag do. */
 type Row = readonly [key: string, flag: string, releases?: string];
 
-const TLS_KEYS = 'ca-file cert-file key-file client-cert-file client-key-file client-cert-auth trusted-ca-file auto-tls';
+const TLS_KEYS =
+  'ca-file cert-file key-file client-cert-file client-key-file client-cert-auth trusted-ca-file auto-tls';
 
 const ROWS: readonly Row[] = [
   ...TLS_KEYS.split(' ').flatMap((key): Row[] => [
@@ -29,7 +30,8 @@ const ROWS: readonly Row[] = [
   ['experimental-peer-skip-client-san-verification', 'experimental-peer-skip-client-san-verification', '3.6'],
 ];
 
-const ONLY_FLAGS = /^(config-file|version|(client|peer)-crl-file|raft-(read|write)-timeout|discovery-(?!srv|proxy|fallback).*)$/;
+const ONLY_FLAGS =
+  /^(config-file|version|(client|peer)-crl-file|raft-(read|write)-timeout|discovery-(?!srv|proxy|fallback).*)$/;
 
 /** The flag that a key stands for, whether or not a release reads the key. */
 export const flagOfKey = (key: string): string => ROWS.find((row) => row[0] === key)?.[1] ?? key;
@@ -46,7 +48,8 @@ export function typeOfKey(release: string, name: string): ValueType {
   const kind = flagNamed(name)?.kind;
   if (kind === 'bool') return 'bool';
   if (kind === 'int' || kind === 'uint' || kind === 'duration') return 'number';
-  const isArray = /^(cipher-suites|log-outputs|.*-allowed-.*)$/.test(name) || (name === 'log-output' && isIn('3.4', release));
+  const isArray =
+    /^(cipher-suites|log-outputs|.*-allowed-.*)$/.test(name) || (name === 'log-output' && isIn('3.4', release));
   return isArray ? 'array' : 'string';
 }
 

@@ -34,7 +34,9 @@ function requireStart({settings}: MemberConfig, release: string): UserFlags {
     flagNamed(setting.name) === undefined
       ? `the nearest flag is --${nearestNames(setting.name, flagsOf(release)).join()}`
       : 'correct it, or give the release that the members run with --from';
-  throw new InputError(`${placeOf(setting)}: etcd ${release} does not start with ${setting.written}: ${message}; ${solution}`);
+  throw new InputError(
+    `${placeOf(setting)}: etcd ${release} does not start with ${setting.written}: ${message}; ${solution}`,
+  );
 }
 
 export interface ConfigFlags {
@@ -77,11 +79,17 @@ export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfi
   const configChanges = configs.flatMap((config) => changesOnRoute(config, releases));
   const isShown = ({setting}: SettingChange, to: string): boolean =>
     setting.source === 'flag' &&
-    problems.some(({flags}) => flags !== undefined && minorOf(flags.release) === minorOf(to) && [...flags.removed, ...flags.replaced].some((one) => one.split('=')[0] === setting.written));
+    problems.some(
+      ({flags}) =>
+        flags !== undefined &&
+        minorOf(flags.release) === minorOf(to) &&
+        [...flags.removed, ...flags.replaced].some((one) => one.split('=')[0] === setting.written),
+    );
   const configProblems = configChanges.flatMap(({to, rejected, warned, ignored}) =>
-    [...rejected.filter((one) => !isShown(one, to)), ...[...warned, ...ignored].filter(({loses}) => loses !== undefined)].map(
-      (change): ConfigProblem => ({...change, release: to}),
-    ),
+    [
+      ...rejected.filter((one) => !isShown(one, to)),
+      ...[...warned, ...ignored].filter(({loses}) => loses !== undefined),
+    ].map((change): ConfigProblem => ({...change, release: to})),
   );
   const isFatal = answer.safety === 'not-safe' || configProblems.some(({effect}) => effect === 'rejected');
   const quotaBytes = Number(upgrade.flags['quota-backend-bytes']);

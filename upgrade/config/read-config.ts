@@ -23,13 +23,17 @@ function readFile(path: string): ConfigFile {
   let bytes: Buffer;
   try {
     const stats = statSync(path);
-    if (stats.isDirectory()) throw new InputError(`--config ${path}: is a folder; give ${FORMS}. For data, use --data-dir`);
-    if (stats.size > BYTES_MAX) throw new InputError(`--config ${path}: is too large for a configuration; give ${FORMS}`);
+    if (stats.isDirectory())
+      throw new InputError(`--config ${path}: is a folder; give ${FORMS}. For data, use --data-dir`);
+    if (stats.size > BYTES_MAX)
+      throw new InputError(`--config ${path}: is too large for a configuration; give ${FORMS}`);
     bytes = readFileSync(path);
   } catch (error) {
     if (error instanceof InputError) throw error;
     const {code} = error as NodeJS.ErrnoException;
-    throw new InputError(`--config ${path}: ${code === 'ENOENT' ? 'no such file; check the path' : `cannot be read (${code}); give a copy that you can read`}`);
+    throw new InputError(
+      `--config ${path}: ${code === 'ENOENT' ? 'no such file; check the path' : `cannot be read (${code}); give a copy that you can read`}`,
+    );
   }
   return {...fileOf(path, [...decodeText([bytes], path)].join('')), hasReturns: bytes.includes('\r\n')};
 }
@@ -39,10 +43,15 @@ export function fileOf(path: string, text: string): ConfigFile {
   const as = (form: ConfigForm): ConfigFile => ({path, form, text});
   const first = /^[ \t]*([^\s#;].*)/m.exec(text)?.[1] ?? '';
   if (/^[ \t]*\[(Unit|Service)\]/m.test(text)) return as('systemd-unit');
-  if (/^(---|%YAML|\{|["']?[\w.-]+["']?\s*:(\s|$))/.test(first)) return as(isManifest(as('static-pod')) ? 'static-pod' : 'config-file');
+  if (/^(---|%YAML|\{|["']?[\w.-]+["']?\s*:(\s|$))/.test(first))
+    return as(isManifest(as('static-pod')) ? 'static-pod' : 'config-file');
   const isEnvironment = /^[ \t#]*(export[ \t]+)?(ETCD_\w+|DAEMON_ARGS)[ \t]*=|^#.*\bETCD_\w+=/m.test(text);
-  if (isEnvironment && !/(^|[\s/])etcd(\s|$)/.test(text.replace(/^[ \t]*[#;].*|=("[^"]*"|'[^']*'|\S*)/gm, ''))) return as('environment');
-  if (/^--?\w/.test(first) || (/\betcd\b/.test(text) && commandsOf(text, as('command-line')).some((words) => argumentsAt(words) >= 0)))
+  if (isEnvironment && !/(^|[\s/])etcd(\s|$)/.test(text.replace(/^[ \t]*[#;].*|=("[^"]*"|'[^']*'|\S*)/gm, '')))
+    return as('environment');
+  if (
+    /^--?\w/.test(first) ||
+    (/\betcd\b/.test(text) && commandsOf(text, as('command-line')).some((words) => argumentsAt(words) >= 0))
+  )
     return as('command-line');
   if (isEnvironment) return as('environment');
   throw new InputError(`${path}: ${first === '' ? 'is empty' : 'is no configuration of etcd'}; give ${FORMS}`);
@@ -67,18 +76,28 @@ function memberOf(main: ConfigFile, free: ConfigFile[], mayRead: boolean): Membe
     const at = free.findIndex(fits);
     return at < 0 ? undefined : free.splice(at, 1)[0];
   };
-  const follow = (form: ConfigForm, path: string, namedAt: Pick<ConfigSetting, 'path' | 'line'>, isOptional: boolean): ConfigFile | undefined => {
+  const follow = (
+    form: ConfigForm,
+    path: string,
+    namedAt: Pick<ConfigSetting, 'path' | 'line'>,
+    isOptional: boolean,
+  ): ConfigFile | undefined => {
     // A copy next to the file that names it comes first: this machine can have another etcd.
     const folder = dirname(namedAt.path);
     const places = [join(folder, isAbsolute(path) ? basename(path) : path), path];
-    const onDisk = mayRead ? places.find((one) => existsSync(one) && statSync(one).isFile() && one !== join(namedAt.path)) : undefined;
+    const onDisk = mayRead
+      ? places.find((one) => existsSync(one) && statSync(one).isFile() && one !== join(namedAt.path))
+      : undefined;
     const found =
       take((one) => one.form === form && basename(one.path) === basename(path)) ??
       take((one) => one.form === form) ??
       (onDisk === undefined ? undefined : {...readFile(onDisk), form});
     if (found !== undefined) files.push(found);
     else if (isOptional) missingFiles.push(path);
-    else throw new InputError(`${placeOf(namedAt)}: etcd's settings are in ${path}, which is not here; add a copy with --config FILE`);
+    else
+      throw new InputError(
+        `${placeOf(namedAt)}: etcd's settings are in ${path}, which is not here; add a copy with --config FILE`,
+      );
     return found;
   };
   const contents = contentsOf(main, (path, namedAt, isOptional) => follow('environment', path, namedAt, isOptional));
@@ -86,7 +105,8 @@ function memberOf(main: ConfigFile, free: ConfigFile[], mayRead: boolean): Membe
   const settings = [...contents.settings];
   // `ps` shows no variables. Those of another member would repeat a setting.
   const completes = (one: ConfigFile): boolean =>
-    one.form === 'environment' && readEnvironmentFile(one).settings.every(({name}) => settings.every((own) => own.name !== name));
+    one.form === 'environment' &&
+    readEnvironmentFile(one).settings.every(({name}) => settings.every((own) => own.name !== name));
   const environment = main.form === 'command-line' ? take(completes) : undefined;
   if (environment !== undefined) {
     files.push(environment);
@@ -124,7 +144,13 @@ function contentsOf(file: ConfigFile, find: Parameters<typeof readUnit>[1]): Con
       return readEnvironmentFile(file);
     case 'command-line': {
       // People paste one flag on each line, without a backslash.
-      const commands = commandsOf(file.text.replace(/\n(?=[ \t]*--\w)/g, ' \\\n').replace(/\\[ \t]* \\\n/g, '\\\n').replace(/(#.*) \\\n/g, '$1\n'), file);
+      const commands = commandsOf(
+        file.text
+          .replace(/\n(?=[ \t]*--\w)/g, ' \\\n')
+          .replace(/\\[ \t]* \\\n/g, '\\\n')
+          .replace(/(#.*) \\\n/g, '$1\n'),
+        file,
+      );
       const onlyFlags = commands[0]?.[0]?.text.startsWith('-') === true;
       return (onlyFlags ? undefined : startIn(commands, file)) ?? {settings: flagsIn(commands.flat())};
     }
@@ -134,23 +160,24 @@ function contentsOf(file: ConfigFile, find: Parameters<typeof readUnit>[1]): Con
 type Places = Pick<MemberConfig, 'name' | 'dataDir' | 'walDir' | 'tls' | 'peerTls' | 'clientUrls'>;
 
 function placesOf(settings: readonly ConfigSetting[], onHost: (path: string) => string): Places {
-  const valueOf = (name: string): string | undefined => settings.findLast((one) => one.name === name)?.value || undefined;
+  const textOf = (name: string): string | undefined =>
+    settings.findLast((one) => one.name === name)?.value || undefined;
   const pathOf = (name: string): string | undefined => {
-    const path = valueOf(name);
+    const path = textOf(name);
     return path === undefined ? undefined : onHost(path);
   };
   const tlsOf = (prefix: string): TlsFiles => {
     const caFile = pathOf(`${prefix}trusted-ca-file`) ?? pathOf(`${prefix}ca-file`);
     // A trusted CA alone makes certificates mandatory. etcd: transport.TLSInfo.ServerConfig.
-    const needsCertificate = caFile !== undefined || isOn(valueOf(`${prefix}client-cert-auth`) ?? '');
+    const needsCertificate = caFile !== undefined || isOn(textOf(`${prefix}client-cert-auth`) ?? '');
     return {caFile, certFile: pathOf(`${prefix}cert-file`), keyFile: pathOf(`${prefix}key-file`), needsCertificate};
   };
   return {
-    name: valueOf('name'),
+    name: textOf('name'),
     dataDir: pathOf('data-dir'),
     walDir: pathOf('wal-dir'),
     tls: tlsOf(''),
     peerTls: tlsOf('peer-'),
-    clientUrls: (valueOf('advertise-client-urls') ?? valueOf('listen-client-urls'))?.split(',') ?? [],
+    clientUrls: (textOf('advertise-client-urls') ?? textOf('listen-client-urls'))?.split(',') ?? [],
   };
 }

@@ -27,7 +27,9 @@ export function environmentOf(file: ConfigFile): Variable[] {
 /** Without its unit. Packages pass flags in a variable: Debian's is DAEMON_ARGS. */
 export function readEnvironmentFile(file: ConfigFile): Contents {
   const variables = environmentOf(file);
-  const flags = variables.filter(({name, text}) => /^(DAEMON|ETCD)_\w*(ARGS|OPTS|OPTIONS)$/.test(name) && text.startsWith('-'));
+  const flags = variables.filter(
+    ({name, text}) => /^(DAEMON|ETCD)_\w*(ARGS|OPTS|OPTIONS)$/.test(name) && text.startsWith('-'),
+  );
   return {settings: [...variablesIn(variables), ...flagsIn(flags.flatMap((one) => one.words?.() ?? []))]};
 }
 
@@ -59,7 +61,9 @@ export function readUnit(file: ConfigFile, find: FindEnvironment): Contents {
   if (program === undefined) return {settings: variablesIn(variables)};
   const script = scriptIn(command);
   const commands =
-    script === undefined ? [expanded([program], variables).concat(command.slice(1))] : commandsOf(script.text, file, script.span?.start, script.span?.end);
+    script === undefined
+      ? [expanded([program], variables).concat(command.slice(1))]
+      : commandsOf(script.text, file, script.span?.start, script.span?.end);
   const contents = startIn(commands, file, variables, true);
   if (contents !== undefined) return contents;
   throw new InputError(
@@ -69,4 +73,6 @@ export function readUnit(file: ConfigFile, find: FindEnvironment): Contents {
 
 /** The script of `sh -c`. */
 export const scriptIn = (words: readonly Word[]): Word | undefined =>
-  /(^|\/)(ba|da|a)?sh$/.test(words[0]?.text ?? '') ? words.find((_, i) => /^-\w*c\w*$/.test(words[i - 1]?.text ?? '')) : undefined;
+  /(^|\/)(ba|da|a)?sh$/.test(words[0]?.text ?? '')
+    ? words.find((_, i) => /^-\w*c\w*$/.test(words[i - 1]?.text ?? ''))
+    : undefined;

@@ -24,7 +24,9 @@ class Tree {
     const [error] = documents.flatMap(({errors}) => errors);
     // The library's message can quote the text.
     if (error !== undefined)
-      throw new InputError(`${file.path}: line ${lineAt(file.text, error.pos[0])}: not YAML; check the indentation and the quotes`);
+      throw new InputError(
+        `${file.path}: line ${lineAt(file.text, error.pos[0])}: not YAML; check the indentation and the quotes`,
+      );
     this.file = file;
     this.document = documents.find((one) => one.get('kind') === 'Pod') ?? documents[0];
     this.root = this.resolved(this.document?.contents);
@@ -89,15 +91,19 @@ function settingsOfContainer(tree: Tree, container: Node): readonly ConfigSettin
     return {...tree.word(node), name, text: tree.text(node, 'value') ?? unknown};
   });
   const script = scriptIn(words);
-  const commands = script === undefined ? [words] : commandsOf(script.text, tree.file, script.span?.start, script.span?.end);
-  const isEntrypoint = command.length === 0 && argumentsAt(words) < 0 && /etcd(:[^/]*|@.*)?$/.test(tree.text(container, 'image') ?? '');
+  const commands =
+    script === undefined ? [words] : commandsOf(script.text, tree.file, script.span?.start, script.span?.end);
+  const isEntrypoint =
+    command.length === 0 && argumentsAt(words) < 0 && /etcd(:[^/]*|@.*)?$/.test(tree.text(container, 'image') ?? '');
   const settings =
     script === undefined && isEntrypoint
       ? [...variablesIn(variables), ...flagsIn(expanded(words, variables))]
       : startIn(commands, tree.file, variables)?.settings;
   const [hidden] = tree.items(container, 'envFrom');
   if (settings === undefined || hidden === undefined) return settings;
-  throw new InputError(`${placeOf(tree.word(hidden))}: envFrom has settings that are not in this file; write them under env`);
+  throw new InputError(
+    `${placeOf(tree.word(hidden))}: envFrom has settings that are not in this file; write them under env`,
+  );
 }
 
 function hostPaths(tree: Tree, container: Node): (path: string) => string {
@@ -131,12 +137,18 @@ function keysOf(tree: Tree, object: Node | undefined, section: string): ConfigSe
     // A key without a value leaves the default.
     if (!isScalar(key) || !isNode(given) || node === undefined || (isScalar(node) && node.value === null)) return [];
     const {path, line, span} = tree.word(key, given);
-    if (key.source === '<<') throw new InputError(`${placeOf({path, line})}: << is not read; write the keys in its place`);
+    if (key.source === '<<')
+      throw new InputError(`${placeOf({path, line})}: << is not read; write the keys in its place`);
     // Go's JSON decoder ignores the case of keys.
     const written = section + String(key.value).toLowerCase();
     if (SECTIONS.includes(written)) return keysOf(tree, node, `${written}.`);
     const [name, type] = [flagOfKey(written), typeOf(node)];
-    const text = tree.text(node) ?? tree.items(node).map((item) => tree.text(item)).join();
+    const text =
+      tree.text(node) ??
+      tree
+        .items(node)
+        .map((item) => tree.text(item))
+        .join();
     const value = type === 'number' && flagNamed(name)?.kind === 'duration' ? textOfNanoseconds(Number(text)) : text;
     return [{source: 'key', written, name, value: shownValue(name, value), type, path, line, span} as const];
   });

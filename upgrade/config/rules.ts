@@ -57,7 +57,9 @@ export function readingOf(settings: readonly ConfigSetting[], release: string): 
   }
   remarks.push(...withoutCompactionMode(taken, release));
   const flagsOf = (): UserFlags =>
-    Object.fromEntries([...taken].flatMap(([name, {value}]) => (value === '0' && ZERO_IS_DEFAULT.test(name) ? [] : [[name, value]])));
+    Object.fromEntries(
+      [...taken].flatMap(([name, {value}]) => (value === '0' && ZERO_IS_DEFAULT.test(name) ? [] : [[name, value]])),
+    );
   for (let refusal = refusalOf(release, flagsOf()); refusal !== undefined; refusal = refusalOf(release, flagsOf())) {
     const {name, message} = refusal;
     const setting = taken.get(name);
@@ -72,14 +74,21 @@ export function readingOf(settings: readonly ConfigSetting[], release: string): 
   return {flags: flagsOf(), remarks};
 }
 
-function remarkOn(setting: ConfigSetting, all: readonly ConfigSetting[], release: string): Omit<Remark, 'setting'> | undefined {
+function remarkOn(
+  setting: ConfigSetting,
+  all: readonly ConfigSetting[],
+  release: string,
+): Omit<Remark, 'setting'> | undefined {
   const {source, written, name, type} = setting;
   if (source === 'key') {
     if (keyOfFlag(release, name) !== written) return {effect: 'ignored'};
-    return type === typeOfKey(release, name) ? undefined : {effect: 'rejected', message: `cannot unmarshal ${type} into Go struct field`};
+    return type === typeOfKey(release, name)
+      ? undefined
+      : {effect: 'rejected', message: `cannot unmarshal ${type} into Go struct field`};
   }
   // The command line is parsed before the file is read.
-  if (source === 'flag' && !hasFlagNamed(release, name)) return {effect: 'rejected', message: `flag provided but not defined: -${name}`};
+  if (source === 'flag' && !hasFlagNamed(release, name))
+    return {effect: 'rejected', message: `flag provided but not defined: -${name}`};
   if (usesFile(all)) {
     const isParsed = source === 'flag' && flagNamed(name)?.kind !== 'string';
     const message = isParsed ? refusalOf(release, {[name]: setting.value})?.message : undefined;
@@ -89,7 +98,10 @@ function remarkOn(setting: ConfigSetting, all: readonly ConfigSetting[], release
   if (!hasFlagNamed(release, name)) return {effect: 'warned', message: 'unrecognized environment variable'};
   if (!all.some((one) => one.source === 'flag' && one.name === name)) return undefined;
   const {rejectsDoubleSetting} = switchesOf(START_CHANGES, release);
-  return {effect: rejectsDoubleSetting ? 'rejected' : 'warned', message: `shadowed by corresponding ${rejectsDoubleSetting ? 'command-line ' : ''}flag`};
+  return {
+    effect: rejectsDoubleSetting ? 'rejected' : 'warned',
+    message: `shadowed by corresponding ${rejectsDoubleSetting ? 'command-line ' : ''}flag`,
+  };
 }
 
 /**

@@ -19,10 +19,14 @@ const FORMS: Readonly<Record<MemberConfig['form'], string>> = {
 };
 
 const fixOf = ({by, setting}: SettingChange): string =>
-  by.length === 0 ? `remove ${setting.written}` : `use ${listed(by.map((one) => `\`${one}\``))} instead of ${setting.written}`;
+  by.length === 0
+    ? `remove ${setting.written}`
+    : `use ${listed(by.map((one) => `\`${one}\``))} instead of ${setting.written}`;
 
 /** For the verdict. Members with the same setting are one problem. */
-export function configProblemsOf({configProblems = []}: UpgradeAnswer): Pick<Problem, 'condition' | 'what' | 'workaround'>[] {
+export function configProblemsOf({
+  configProblems = [],
+}: UpgradeAnswer): Pick<Problem, 'condition' | 'what' | 'workaround'>[] {
   const groups = groupBy(configProblems, ({release, setting}) => `${release} ${setting.written}`);
   return [...groups.values()].flatMap(([first]) => {
     if (first === undefined) return [];
@@ -43,11 +47,16 @@ function effectOf({effect, message, loses, setting, by}: SettingChange, release:
 
 /** Later changes have the lines of a changed text. */
 function placeIn({path, written}: ConfigSetting, configs: readonly MemberConfig[]): string {
-  const original = configs.flatMap(({settings}) => settings).findLast((one) => one.path === path && one.written === written);
+  const original = configs
+    .flatMap(({settings}) => settings)
+    .findLast((one) => one.path === path && one.written === written);
   return `${written} (${path}${original === undefined ? '' : `:${original.line}`})`;
 }
 
-function changeItems({from, to, rejected, warned, ignored, awakened, byHand}: ChangedConfig, configs: readonly MemberConfig[]): string[] {
+function changeItems(
+  {from, to, rejected, warned, ignored, awakened, byHand}: ChangedConfig,
+  configs: readonly MemberConfig[],
+): string[] {
   return [
     ...[...rejected, ...warned, ...ignored].map(
       (change) =>
@@ -66,7 +75,9 @@ function readItems({path, form, files, missingFiles, settings}: MemberConfig, re
   const names = (some: readonly ConfigSetting[]): string => [...new Set(some.map(({written}) => written))].join(' ');
   return [
     `${path} is ${FORMS[form]}${others.length === 0 ? '' : `, with ${listed(others)}`}.`,
-    ...missingFiles.map((missing) => `Not read: ${missing}, which is not here. If the machine has it, add a copy with --config.`),
+    ...missingFiles.map(
+      (missing) => `Not read: ${missing}, which is not here. If the machine has it, add a copy with --config.`,
+    ),
     ...(turnedOff.length === 0 ? [] : [`The configuration file turns off ${names(turnedOff)}.`]),
     ...(unknown.length === 0 ? [] : [`Without effect already on ${release}: ${names(unknown)}.`]),
   ];
@@ -77,14 +88,20 @@ const OWN = /^name$|-urls$|-file$|-dir$|^initial-cluster/;
 
 function differences(configs: readonly MemberConfig[], release: string): string[] {
   const all = configs.map(({settings}) => readingOf(settings, release).flags);
-  const names = [...new Set(all.flatMap(Object.keys))].filter((name) => !OWN.test(name) && new Set(all.map((flags) => flags[name])).size > 1);
-  return names.length === 0 ? [] : [`The members differ in ${listed(names)}. All simulated members have the first value that was given.`];
+  const names = [...new Set(all.flatMap(Object.keys))].filter(
+    (name) => !OWN.test(name) && new Set(all.map((flags) => flags[name])).size > 1,
+  );
+  return names.length === 0
+    ? []
+    : [`The members differ in ${listed(names)}. All simulated members have the first value that was given.`];
 }
 
 export function configurationSection({configs = [], configChanges = [], upgrade}: UpgradeAnswer): AnswerSection {
   const now = upgrade.now ?? upgrade.route[0]?.release ?? '';
   const changes = configChanges.flatMap((change) => changeItems(change, configs));
-  const isChanged = configChanges.some(({rejected, warned, ignored}) => rejected.length + warned.length + ignored.length > 0);
+  const isChanged = configChanges.some(
+    ({rejected, warned, ignored}) => rejected.length + warned.length + ignored.length > 0,
+  );
   const items = [
     ...configs.flatMap((config) => readItems(config, now)),
     ...differences(configs, now),
