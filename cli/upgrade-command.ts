@@ -6,6 +6,7 @@ import {newestOf, releasesOf} from '../server-core/release/released.ts';
 import type {UpgradeAnswer} from '../upgrade/answer.ts';
 import {answerUpgrade} from '../upgrade/answer.ts';
 import {upgradeLines} from '../upgrade/answer-text.ts';
+import {completeAnswer} from '../upgrade/complete-answer.ts';
 import {withConfigs} from '../upgrade/config/on-route.ts';
 import {answerDocument} from '../upgrade/document/answer-document.ts';
 import {possibleSettings} from '../upgrade/explore.ts';
@@ -119,11 +120,11 @@ async function answered(typed: UpgradeGiven): Promise<number> {
   const simulated = await (data?.snapshot === undefined
     ? ask(upgrade, allowed)
     : answerFromSnapshot(upgrade, data, allowed, ask));
-  const answer = withConfigs(simulated, configs);
+  const answer = await completeAnswer(withConfigs(simulated, configs));
   const real = check ? await checkLines(answer, etcd) : undefined;
   const notes = [
     ...releaseNotes,
-    ...(given.seeds === undefined ? [] : [`Each setting was tried with ${seedsText(seeds)}.`]),
+    ...((given.seeds ?? '1') === '1' ? [] : [`Each setting was tried with ${seedsText(seeds)}.`]),
     ...(data?.notes ?? []),
   ];
   const document = answerDocument(answer, {isReleaseAssumed: from === undefined, hasPlan: plan, notes});

@@ -57,3 +57,12 @@ export function bugLabel(id: string): string | undefined {
   if (number !== undefined) return `etcd #${number}`;
   return /^(CVE|GHSA)-/.test(id) ? id : undefined;
 }
+
+/** "840 bytes", "1.5 KiB", "2 GiB": in the units in which etcd's quota is round. */
+export function sizeText(bytes: number): string {
+  const units = ['bytes', 'KiB', 'MiB', 'GiB'];
+  const power = units.findLastIndex((_, i) => i === 0 || bytes >= 1024 ** i);
+  // A database just above its quota must not look equal to it.
+  const precision = units[power] === 'GiB' ? 100 : 10;
+  return `${Math.round((precision * bytes) / 1024 ** power) / precision} ${units[power]}`;
+}

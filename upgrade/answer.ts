@@ -4,11 +4,13 @@ import type {ClusterFacts} from './cluster-facts.ts';
 import type {ChangedConfig} from './config/changed-config.ts';
 import type {MemberConfig} from './config/member-config.ts';
 import type {ConfigProblem} from './config/on-route.ts';
+import type {Cost} from './cost.ts';
 import type {SearchResult} from './data-search.ts';
 import {searchOnData} from './data-search.ts';
 import type {Cause, Deciding, Exploration} from './explore.ts';
 import {explore, possibleSettings} from './explore.ts';
 import {decisiveFlags, flagStep} from './flags.ts';
+import type {ReleaseNotes} from './release-notes.ts';
 import type {Stage} from './route.ts';
 import {stagesFrom} from './route.ts';
 import type {RunsOptions, Upgrade} from './runs.ts';
@@ -53,6 +55,9 @@ export interface UpgradeAnswer {
   /** Flags of the user that change what clients or members observe, and that no run had. */
   readonly unsimulatedFlags?: readonly string[];
   readonly runCount: number;
+  /** Both are added by completeAnswer(). */
+  readonly notes?: ReleaseNotes;
+  readonly cost?: Cost;
 }
 
 /** Runs the upgrade in all settings. */

@@ -50,6 +50,8 @@ export interface ClusterFacts {
   readonly v2KeyCount?: number;
   /** Of the member that has the most. Without a raft snapshot, these are all entries. */
   readonly entriesSinceSnapshot?: number;
+  /** Of the data of the entries in the WAL. */
+  readonly meanEntryBytes?: number;
   /** Every member that was read has taken a raft snapshot. */
   readonly hasRaftSnapshot?: boolean;
   /** What none of the sources contains. */

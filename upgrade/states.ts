@@ -1,5 +1,7 @@
 // upgrade/states.ts: what is wrong with a cluster before its first member is upgraded. It is never a problem of the upgrade.
+
 import {InputError} from '../base/input-error.ts';
+import {sizeText} from '../reports/format.ts';
 import {minorOf} from '../server-core/release/release.ts';
 import {QUOTA_DEFAULT_BYTES} from '../server-core/server/quota.ts';
 import type {AlarmFacts, ClusterFacts} from './cluster-facts.ts';
@@ -32,9 +34,6 @@ export type ClusterState = StateFacts & {
 const GIB = 1024 ** 3;
 /** The largest quota that etcd recommends (MaxQuotaBytes). */
 const QUOTA_ASSUMED_BYTES = 8 * GIB;
-
-const sizeText = (bytes: number): string =>
-  bytes >= GIB ? `${Number((bytes / GIB).toFixed(2))} GiB` : `${Number((bytes / 1024 ** 2).toFixed(1))} MiB`;
 
 /** What the inputs show without a run. The runs on data end these states as the advice says (on-data.ts). */
 export function statesOf(facts: ClusterFacts | undefined, flags: UserFlags): ClusterState[] {

@@ -20,6 +20,7 @@ export function factsOfDirs(dirs: readonly [ImportedDir, ...ImportedDir[]]): Clu
     databaseBytes: Math.max(...states.map(({databaseBytes}) => databaseBytes)),
     v2KeyCount: state.log?.v2KeyCount ?? 0,
     entriesSinceSnapshot: Math.max(0, ...logs.map(({lastIndex, snapshotIndex}) => lastIndex - snapshotIndex)),
+    ...(state.log?.meanEntryBytes ? {meanEntryBytes: state.log.meanEntryBytes} : {}),
     hasRaftSnapshot: logs.every(({snapshotIndex}) => snapshotIndex > 0),
     cannotShow: [...(isComplete ? [] : ['other-members' as const]), 'release', 'flags'],
   };

@@ -157,6 +157,27 @@ export const AUTH_BUGS = {
     sources: 'CVE-2026-33413; v3rpc/maintenance.go',
     case: 'compaction-without-user-CVE-2026-33413',
   },
+  '21516': {
+    title: 'With authentication, only root may list the members and the alarms',
+    releases: '3.4.42, 3.5.28, 3.6.9',
+    affects:
+      'Clients with a user without role root that read the member list, as Patroni and clients with automatic endpoints do: `permission denied`.',
+    workaround: 'Use 3.4.43, 3.5.29, 3.6.10 or newer.',
+    story: 'The fix of CVE-2026-33413 demanded role root for these calls. The next patches accept every user.',
+    sources: '#21516 #21549 #21550 #21551; v3rpc/member.go: MemberList',
+    case: 'member-list-needs-root-21516',
+  },
+  '21815': {
+    title: 'With authentication, only root may request the status of a member',
+    releases: '3.1.1-3.1.5, 3.4.42+, 3.5.28-3.5.31, 3.6.0-3.6.11',
+    affects:
+      'Monitoring and clients that call Status (`etcdctl endpoint status`) with a user without role root: `permission denied`.',
+    workaround: 'Use 3.5.32, 3.6.12 or newer, or give the user role root.',
+    story:
+      'Status got the check of the other maintenance calls, in 3.4 and 3.5 with the fix of CVE-2026-33413. Later patches accept every user.',
+    sources: '#21811 #21815; v3rpc/maintenance.go: Status',
+    case: 'status-needs-root-21815',
+  },
   'CVE-2026-44283': {
     title: 'A transaction returns old values of keys that the user can only write',
     releases: '3.0-3.3, 3.4.0-3.4.43, 3.5.0-3.5.29, 3.6.0-3.6.10',

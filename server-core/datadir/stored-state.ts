@@ -36,7 +36,12 @@ export interface StoredState {
   readonly hasAuth: boolean;
   readonly alarms: DbContent['alarms'];
   /** Undefined for a database alone. */
-  readonly log?: {readonly v2KeyCount: number; readonly snapshotIndex: number; readonly lastIndex: number};
+  readonly log?: {
+    readonly v2KeyCount: number;
+    readonly snapshotIndex: number;
+    readonly lastIndex: number;
+    readonly meanEntryBytes: number;
+  };
 }
 
 /** Of a data directory, a snapshot file or a database. Undefined if the database cannot be read. */
@@ -90,6 +95,7 @@ class Replay {
   private readonly pending = new Set<MemberId>();
   private readonly snapshotIndex: number;
   private lastIndex: number;
+  private readonly meanEntryBytes: number;
   private clusterVersion: string | undefined;
   private hasAuth: boolean;
   private hasRoot: boolean;
@@ -116,7 +122,10 @@ class Replay {
     this.hasAuth = content.auth.enabled;
     this.hasRoot = content.auth.users.includes('root');
     this.alarms = content.alarms;
-    for (const {entry, isReplaced} of wal?.entries ?? []) {
+    const entries = wal?.entries ?? [];
+    const bytes = entries.reduce((sum, {entry}) => sum + (entry.data?.length ?? 0), 0);
+    this.meanEntryBytes = Math.round(bytes / Math.max(1, entries.length));
+    for (const {entry, isReplaced} of entries) {
       if (isReplaced) continue;
       if (entry.index <= this.snapshotIndex) {
         if (entry.type === 'EntryConfChange') this.takeName(entry);
@@ -139,7 +148,7 @@ class Replay {
     });
     const extraMembers = stored.filter(({id}) => !this.members.has(id) && !pending.has(id));
     const keys = [...(this.store.root.children?.get('1')?.children?.values() ?? [])];
-    const log = {v2KeyCount: leafCount(keys), snapshotIndex, lastIndex};
+    const log = {v2KeyCount: leafCount(keys), snapshotIndex, lastIndex, meanEntryBytes: this.meanEntryBytes};
     return {members, hasRaftMembers: true, extraMembers, clusterVersion, hasAuth, alarms, log};
   }
 

@@ -1,46 +1,84 @@
 // upgrade/document/verdict.ts: the first lines of an answer. They must be enough to decide.
 import {counted} from '../../reports/format.ts';
 import {hopOf} from '../../scenarios/operations/paths.ts';
-import {isSince} from '../../server-core/release/release.ts';
-import type {Problem, UpgradeAnswer} from '../answer.ts';
+import {compareReleases, isSince, releaseOf} from '../../server-core/release/release.ts';
+import type {Safety, UpgradeAnswer} from '../answer.ts';
 import {stagesFrom} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
 import {configProblemsOf} from './configuration.ts';
-import type {Block, Circumstances, Verdict} from './document.ts';
-import {bullets, paragraph} from './document.ts';
+import type {Circumstances, Verdict} from './document.ts';
+import {bullets} from './document.ts';
+import {minimumText, regressionsOf} from './notes.ts';
 import {pathText} from './problems.ts';
+import {stateText} from './read.ts';
 
-export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstances): Verdict {
-  const {safety, upgrade} = answer;
-  const problems = [...answer.problems, ...configProblemsOf(answer)];
-  const need = downgradeNeed(upgrade);
-  const downgrade =
-    need === undefined
-      ? []
-      : [
-          paragraph(
-            `Members do not start if only their binary is replaced.${hasPlan ? '' : ' Add --plan for the steps.'}`,
-          ),
-        ];
-  // The problem that decides the verdict: one that every cluster has, if there is one.
-  const first = problems.find(({condition}) => condition === undefined) ?? problems[0];
-  if (first === undefined) {
-    const start = `${safety === 'undecided' ? 'UNDECIDED' : 'NO PROBLEM FOUND'}  ${pathText(upgrade.route)}`;
-    const headline = need === undefined ? start : `${start}, but only with ${need}`;
-    return {safety, headline, blocks: [...whyUndecided(answer), ...downgrade]};
-  }
-  const headline = [
-    first.condition === undefined ? 'NOT SAFE.' : `NOT SAFE IF ${first.condition}.`,
-    ...(need === undefined ? [] : [`The downgrade needs ${need}.`]),
-    ...(first.workaround === undefined ? [] : [`${first.workaround.advice}.`]),
-  ].join(' ');
-  const others = problems.filter((problem) => problem !== first).map(also);
-  return {safety, headline, blocks: [...bullets([...new Set(others)]), ...downgrade]};
+const WORDS: Readonly<Record<Safety, string>> = {
+  'no-problem-found': 'NO PROBLEM FOUND',
+  'not-safe-if': 'NOT SAFE',
+  'not-safe': 'NOT SAFE',
+  undecided: 'UNDECIDED',
+};
+
+/** Something that makes the upgrade unsafe. */
+interface Reason {
+  /** Undefined: for every cluster. */
+  readonly condition: string | undefined;
+  /** What to do, or else what happens. */
+  readonly text: string;
 }
 
-function also({condition, what, workaround}: Pick<Problem, 'condition' | 'what' | 'workaround'>): string {
-  const intro = condition === undefined ? 'Also' : `Also if ${condition}`;
-  return `${intro}: ${workaround?.advice ?? `${what}. No workaround was found`}.`;
+export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstances): Verdict {
+  const {safety, upgrade, notes, states = []} = answer;
+  const need = downgradeNeed(upgrade);
+  const reasons = reasonsOf(answer);
+  // The one that decides the verdict.
+  const first = reasons.find(({condition}) => condition === undefined) ?? reasons[0];
+  const items = [
+    ...states.filter(({preventsVerdict}) => preventsVerdict).map(stateText),
+    ...reasons.filter((one) => one !== first && one.text !== first?.text).map(also),
+    ...whyUndecided(answer),
+    ...(need === undefined
+      ? []
+      : [`Members do not start if only their binary is replaced.${hasPlan ? '' : ' Add --plan for the steps.'}`]),
+    ...(notes?.minimumPatches ?? []).filter(({isMet}) => !isMet).map(minimumText),
+    ...regressionWarning(answer),
+  ];
+  return {safety, headline: headlineOf(answer, first, need), blocks: bullets([...new Set(items)])};
+}
+
+function headlineOf({safety, upgrade}: UpgradeAnswer, reason: Reason | undefined, need: string | undefined): string {
+  if (reason === undefined) {
+    const start = `${WORDS[safety]}  ${pathText(upgrade.route)}`;
+    return need === undefined
+      ? start
+      : `${start}, ${safety === 'no-problem-found' ? 'but only with' : 'which needs'} ${need}`;
+  }
+  return [
+    reason.condition === undefined ? 'NOT SAFE.' : `NOT SAFE IF ${reason.condition}.`,
+    ...(need === undefined ? [] : [`The downgrade needs ${need}.`]),
+    `${reason.text}.`,
+  ].join(' ');
+}
+
+const reasonsOf = (answer: UpgradeAnswer): Reason[] =>
+  [...answer.problems, ...configProblemsOf(answer)].map(({condition, what, workaround}) => ({
+    condition,
+    text: workaround?.advice ?? `No workaround was found: ${what}`,
+  }));
+
+const also = ({condition, text}: Reason): string =>
+  `${condition === undefined ? 'Also' : `Also if ${condition}`}: ${text}.`;
+
+/** The runs do not show regressions, but they can decide which patch to take. */
+function regressionWarning(answer: UpgradeAnswer): string[] {
+  const all = regressionsOf(answer);
+  const fixes = all.flatMap(({fixedIn}) => fixedIn ?? []).sort((a, b) => compareReleases(releaseOf(a), releaseOf(b)));
+  if (all.length === 0) return [];
+  const which = fixes.length < all.length ? `${fixes.length} of them` : all.length === 1 ? 'it' : 'them';
+  const fix = fixes.length === 0 ? '' : ` ${fixes.at(-1)} fixes ${which}.`;
+  return [
+    `${answer.notes?.to} has ${counted(all.length, 'bug')} that ${answer.notes?.from} has not (see below).${fix}`,
+  ];
 }
 
 /** Without it, members of the older minor do not start on the data. Undefined: the route has no such step. */
@@ -53,12 +91,11 @@ function downgradeNeed({route, now}: Upgrade): string | undefined {
   return needs.length === 0 ? undefined : [...new Set(needs)].join(', and then ');
 }
 
-function whyUndecided({undecided, unsimulatedFlags = []}: UpgradeAnswer): Block[] {
+function whyUndecided({safety, undecided: all, states = [], unsimulatedFlags = []}: UpgradeAnswer): string[] {
+  const undecided = all.filter((text) => !states.some(({what}) => what === text));
   const [reason] = undecided;
-  if (reason !== undefined) return [paragraph(`${counted(undecided.length, 'run')} without a result: ${reason}`)];
+  if (reason !== undefined) return [`${counted(undecided.length, 'run')} without a result: ${reason}`];
   if (unsimulatedFlags.length === 0) return [];
-  const flags = unsimulatedFlags.join(' ');
-  return [
-    paragraph(`etcdsim does not simulate ${flags}, which can change the result. The runs without found no problem.`),
-  ];
+  const result = safety === 'undecided' && all.length === 0 ? ' The runs without found no problem.' : '';
+  return [`etcdsim does not simulate ${unsimulatedFlags.join(' ')}, which can change the result.${result}`];
 }

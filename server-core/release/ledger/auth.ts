@@ -29,6 +29,7 @@ export const AUTH_CHANGES = {
     where: 'etcdserver/server.go: checkMembershipOperationPermission',
     ids: '86d739080 #6903',
     since: '3.1-3.7',
+    notice: {kind: 'clients', gained: 'Membership changes need role root.'},
   },
   guardsMaintenance: {
     what: 'With auth on, Snapshot, Defragment and Hash need role root.',
@@ -36,6 +37,7 @@ export const AUTH_CHANGES = {
     where: 'v3rpc/maintenance.go: authMaintenanceServer',
     ids: '98c60e8fa',
     since: '3.1.1+, 3.2-3.7',
+    notice: {kind: 'clients', gained: 'Snapshot, Defragment and Hash need role root.'},
   },
   remembersAuth: {
     what: 'Auth is still enabled after a restart. Before, the member accepted all requests.',
@@ -99,6 +101,10 @@ export const AUTH_CHANGES = {
     where: 'etcdserver/apply_auth.go: checkLeasePuts',
     ids: '#8031',
     since: '3.3-3.7',
+    notice: {
+      kind: 'clients',
+      gained: 'Revoking a lease or attaching a key to it needs write permission on all its keys.',
+    },
   },
   usersSeeThemselves: {
     what: 'Users can read their own entry and their roles.',
@@ -190,6 +196,7 @@ export const AUTH_CHANGES = {
     where: 'auth/store.go: isValidPermissionRange',
     ids: '#15294 #15619 #15621',
     since: '3.4.25+, 3.5.8+, 3.6-3.7',
+    notice: {kind: 'clients', gained: 'Permissions for empty keys and inverted ranges are rejected.'},
   },
   adminPassesLeasePuts: {
     what: 'A put with a lease by an admin is not checked for each key of the lease.',
@@ -204,6 +211,7 @@ export const AUTH_CHANGES = {
     where: 'golang.org/x/crypto/bcrypt: GenerateFromPassword',
     ids: 'x/crypto-0.9',
     since: '3.4.28+, 3.5.10+, 3.6-3.7',
+    notice: {kind: 'clients', gained: 'New passwords of more than 72 bytes are rejected.'},
   },
   checksNestedTxn: {
     what: 'Permissions are checked in nested transactions.',
@@ -211,6 +219,7 @@ export const AUTH_CHANGES = {
     where: 'etcdserver/apply_auth.go: checkTxnReqsPermission',
     ids: 'CVE-2026-33343',
     since: '3.4.42+, 3.5.28+, 3.6.9+, 3.7',
+    notice: {kind: 'clients', gained: 'Nested transactions need the permissions of their operations.'},
   },
   guardsOtherCalls: {
     what: 'With auth on, Compact, Alarm, MemberList and the Lease service need a user or role root. Before, they were open.',
@@ -218,6 +227,7 @@ export const AUTH_CHANGES = {
     where: 'etcdserver/v3_server.go: requireAuthInfo',
     ids: 'CVE-2026-33413',
     since: '3.4.42+, 3.5.28+, 3.6.9+, 3.7',
+    notice: {kind: 'clients', gained: 'MemberList, Alarm and leases need a user, and Compact needs role root.'},
   },
   guardsLeadership: {
     what: 'With auth on, MoveLeader needs role root.',
@@ -225,12 +235,13 @@ export const AUTH_CHANGES = {
     where: 'v3rpc/maintenance.go: MoveLeader',
     ids: 'CVE-2026-33413-leader CVE-2026-33413 #14663',
     since: '3.4.42+, 3.5.28+, 3.6-3.7',
+    notice: {kind: 'clients', gained: 'MoveLeader needs role root.'},
   },
   hidesListsFromUsers: {
     what: 'The fix of CVE-2026-33413 let only role root read the member list and the alarms.',
     see: 'MemberList as a user without role root',
     where: 'v3rpc/member.go: MemberList',
-    ids: '#21550 #21549 #21551',
+    ids: '#21516 #21550 #21549 #21551',
     bugIn: '3.4.42, 3.5.28, 3.6.9',
   },
   checksTxnPutFully: {
@@ -239,6 +250,11 @@ export const AUTH_CHANGES = {
     where: 'etcdserver/apply_auth.go: checkPutAuth',
     ids: 'CVE-2026-44283 #21682 #21687 #21681 #21685 #21683 #21688',
     since: '3.4.44+, 3.5.30+, 3.6.11+, 3.7',
+    notice: {
+      kind: 'clients',
+      gained:
+        'A put in a transaction needs permission to read the previous value that it requests, and to use its lease.',
+    },
   },
   appliesAuthStatus: {
     what: 'AuthStatus of a newer member is executed. Before, it ended the process.',
@@ -288,6 +304,7 @@ export const AUTH_CHANGES = {
     where: 'v3rpc/watch.go: recvLoop',
     ids: 'GHSA-xg4h',
     since: '3.5.33+, 3.6.14+, 3.7.1+',
+    notice: {kind: 'clients', gained: 'A watch to the end of the keyspace needs permission for all of it.'},
   },
   rootRoleShowsAllKeys: {
     what: 'RoleGet of role root returns a permission for all keys.',

@@ -4,6 +4,18 @@ import {must} from '../../../base/assert.ts';
 import {fixesOf} from '../release.ts';
 import {isIn} from './release-set.ts';
 
+/** What an operator must know before the members get or lose a change, because it breaks clients or changes a default. `upgrade` prints it. */
+export interface Notice {
+  readonly kind: 'clients' | 'default';
+  /** For a cluster that goes to a release with the change, and for one that leaves these releases. Whole sentences. */
+  readonly gained?: string;
+  readonly lost?: string;
+  /** It does not concern members that have one of these flags. */
+  readonly unlessSet?: readonly string[];
+  /** It concerns only clusters with keys of the v2 API, or with authentication. All notices of the parts `auth` and `tokens` need the latter. */
+  readonly needs?: 'v2-keys' | 'auth';
+}
+
 interface Facts {
   /** The behaviour before and after. */
   readonly what: string;
@@ -15,6 +27,11 @@ interface Facts {
   readonly ids: string;
   /** Why no simulated release shows it. Without this, it is a switch. */
   readonly notSimulated?: string;
+  /**
+   * `upgrade` reports each bug that a cluster gets as a regression, unless it has a notice. `none`: upstream wants it so, or it concerns only
+   * the step between two releases, which `upgrade` simulates.
+   */
+  readonly notice?: Notice | 'none';
 }
 
 /**

@@ -113,6 +113,7 @@ export const COMPACTION_CHANGES = {
     where: 'mvcc/backend/config_linux.go: boltOpenOptions',
     ids: 'CHANGELOG-3.3.0',
     bugIn: '3.3',
+    notice: 'none',
   },
   opensWithoutFreelist: {
     what: 'A database file without a list of free pages can be opened. Before, the server crashed.',

@@ -57,6 +57,7 @@ export const CORRUPTION_CHANGES = {
     where: 'embed/etcd.go: servePeers',
     ids: 'a879ccf15',
     since: '3.6-3.7',
+    notice: {kind: 'clients', gained: 'The peer port does not serve clients (gRPC).'},
   },
   returnsHashRevision: {
     what: 'The response to HashKV contains the revision of the hash.',

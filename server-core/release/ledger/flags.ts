@@ -8,6 +8,11 @@ export const FLAG_CHANGES = {
     where: 'embed/config.go: NewConfig',
     ids: 'CHANGELOG-3.1.0-strict',
     since: '3.1-3.7',
+    notice: {
+      kind: 'default',
+      gained: '--strict-reconfig-check is on by default: a membership change that would cost the quorum is rejected.',
+      unlessSet: ['strict-reconfig-check'],
+    },
   },
   enablesPreVote: {
     what: '--pre-vote is on by default: a member without a connection does not raise the term.',
@@ -15,6 +20,12 @@ export const FLAG_CHANGES = {
     where: 'embed/config.go: NewConfig',
     ids: '#12770',
     since: '3.5-3.7',
+    notice: {
+      kind: 'default',
+      gained: '--pre-vote is on by default.',
+      lost: '--pre-vote is off by default: a member that returns from a partition causes an election.',
+      unlessSet: ['pre-vote'],
+    },
   },
   retentionIsDuration: {
     what: '--auto-compaction-retention takes a duration, and --auto-compaction-mode exists. Before, it was a number of hours.',
@@ -43,6 +54,11 @@ export const FLAG_CHANGES = {
     where: 'embed/config.go: Validate',
     ids: 'a7344da7d',
     since: '3.6-3.7',
+    notice: {
+      kind: 'default',
+      gained: 'A member does not start with an empty auto-compaction-mode, as in old sample configuration files.',
+      unlessSet: ['auto-compaction-mode'],
+    },
   },
   exitsAtCheckpointWarning: {
     what: 'With --experimental-enable-lease-checkpoint, but without --experimental-enable-lease-checkpoint-persist and --logger=zap, the member exits at its start.',
@@ -58,6 +74,21 @@ export const FLAG_CHANGES = {
     ids: '#9591 097a65394 d549256dd 758203bd8',
     since: '3.1.14+, 3.2.19+, 3.3.4+, 3.4-3.7',
     notSimulated: 'it changes only how soon the first election begins',
+  },
+  usesFreelistMap: {
+    what: 'The list of free pages is a map by default. Before, it was an array, which gives out the lowest free pages first.',
+    see: 'compare the size of the file after many writes and compactions',
+    where: 'embed/config.go: parseBackendFreelistType',
+    ids: 'f62ea1cec',
+    since: '3.5-3.7',
+    notSimulated: 'it changes only which free pages are used',
+    notice: {
+      kind: 'default',
+      gained:
+        'The free list is a map instead of an array, and the database file can become larger. --backend-bbolt-freelist-type=array keeps the array.',
+      lost: 'The free list is an array instead of a map, which is slower in a large database.',
+      unlessSet: ['backend-bbolt-freelist-type', 'experimental-backend-bbolt-freelist-type'],
+    },
   },
   limitsStreams: {
     what: '--max-concurrent-streams limits the streams of one connection.',

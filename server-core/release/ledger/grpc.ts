@@ -22,6 +22,11 @@ export const GRPC_CHANGES = {
     where: 'v3rpc/grpc.go: Server',
     ids: '939337f45',
     since: '3.2.10+, 3.3-3.7',
+    notice: {
+      kind: 'clients',
+      gained: 'A request may have 512 KiB more than --max-request-bytes, instead of 4 MiB.',
+      unlessSet: ['max-request-bytes'],
+    },
   },
   namesUnknownService: {
     what: 'The error for an unknown method also names the service: a newer grpc-go.',
@@ -57,6 +62,11 @@ export const GRPC_CHANGES = {
     where: 'go.mod: google.golang.org/protobuf',
     ids: '#21751',
     since: '3.7',
+    notice: {
+      kind: 'clients',
+      gained:
+        'A request is rejected if a name or another string in it is not UTF-8. Keys and values are not concerned.',
+    },
   },
   skipsWrongWireType: {
     what: 'A known field with another wire type is skipped. Before, the message was rejected.',

@@ -17,6 +17,7 @@ export const HTTP_CHANGES = {
     where: 'etcdhttp/metrics.go: checkHealth',
     ids: '#8272 #8207',
     since: '3.3-3.7',
+    notice: {kind: 'clients', gained: '/health fails while an alarm is active.'},
   },
   healthExcludesAlarms: {
     what: '/health?exclude=NOSPACE ignores an alarm.',
@@ -59,6 +60,7 @@ export const HTTP_CHANGES = {
     where: 'etcdhttp/metrics.go: NewHealthHandler',
     ids: '#13706',
     since: '3.4.29+, 3.5.3+, 3.6-3.7',
+    notice: {kind: 'clients', lost: '/health?serializable=true needs a quorum.'},
   },
   hasProbes: {
     what: 'New probes /livez and /readyz.',
@@ -66,6 +68,7 @@ export const HTTP_CHANGES = {
     where: 'etcdhttp/health.go: installReadyzEndpoints',
     ids: '#17039 #17128',
     since: '3.4.29+, 3.5.11+, 3.6-3.7',
+    notice: {kind: 'clients', lost: 'There are no /livez and /readyz: probes that use them fail.'},
   },
   healthHasReason: {
     what: '/health returns a reason.',
@@ -103,6 +106,27 @@ export const HTTP_CHANGES = {
     ids: '#9298',
     since: '3.3-3.7',
     notSimulated: NO_GATEWAY,
+  },
+  dropsAlphaGateway: {
+    what: 'The JSON gateway does not answer under /v3alpha.',
+    see: 'POST /v3alpha/kv/range',
+    where: 'embed/serve.go: ServeHTTP',
+    ids: '#9298-alpha #9298',
+    since: '3.4-3.7',
+    notSimulated: NO_GATEWAY,
+    notice: {kind: 'clients', gained: 'The JSON gateway does not answer under /v3alpha; use /v3.'},
+  },
+  gatewayOmitsErrorField: {
+    what: 'Errors of the JSON gateway have only the fields code and message. Before, the field error repeated the message.',
+    see: 'POST /v3/kv/put with {}',
+    where: 'embed/serve.go: registerGateway',
+    ids: 'grpc-gateway-v2',
+    since: '3.6-3.7',
+    notSimulated: NO_GATEWAY,
+    notice: {
+      kind: 'clients',
+      gained: 'Errors of the JSON gateway lose the field "error"; clients must read "message".',
+    },
   },
   gatewayLeasePaths: {
     what: 'New gateway paths /v3/lease/leases, /v3/lease/revoke and /v3/lease/timetolive.',

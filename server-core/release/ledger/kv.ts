@@ -106,6 +106,7 @@ export const KV_CHANGES = {
     where: 'etcdserver/txn/range.go',
     ids: '#21791',
     since: '3.7',
+    notice: {kind: 'clients', gained: 'A range with keys_only does not return the leases of its keys.'},
   },
   sortsWithGo119: {
     what: 'Equal elements of a sorted range have another order: Go 1.19 sorts in another way.',

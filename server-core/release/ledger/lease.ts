@@ -29,6 +29,7 @@ export const LEASE_CHANGES = {
     where: 'v3rpc/lease.go: LeaseTimeToLive',
     ids: 'CHANGELOG-3.2',
     since: '3.2-3.7',
+    notice: {kind: 'clients', gained: 'LeaseTimeToLive of an unknown lease returns -1 instead of an error.'},
   },
   limitsRevocations: {
     what: 'At most 500 leases are revoked per check, and a new leader spreads the expiry times.',
@@ -113,6 +114,7 @@ export const LEASE_CHANGES = {
     where: 'etcdserver/v3_server.go: checkLeaseTimeToLive',
     ids: 'CVE-2023-32082 #15815 #15814',
     since: '3.4.26+, 3.5.9+, 3.6-3.7',
+    notice: {kind: 'clients', gained: 'LeaseTimeToLive with keys needs permission to read them.', needs: 'auth'},
   },
   confirmsLeadership: {
     what: 'A leader makes sure that it still leads before it revokes or renews a lease. Before, a former leader revoked leases that clients had renewed elsewhere.',

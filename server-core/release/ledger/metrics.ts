@@ -87,6 +87,10 @@ export const METRICS_CHANGES = {
     where: 'mvcc/metrics.go',
     ids: '#10962',
     since: '3.0-3.4',
+    notice: {
+      kind: 'clients',
+      lost: 'The metrics etcd_debugging_mvcc_{put,delete,txn}_total and db_total_size_in_bytes are named etcd_mvcc_* only.',
+    },
   },
   countsRangesTwice: {
     what: 'The old name etcd_debugging_mvcc_range_total was removed in 3.6.',
@@ -94,6 +98,7 @@ export const METRICS_CHANGES = {
     where: 'mvcc/metrics.go',
     ids: '#10968',
     since: '3.0-3.5',
+    notice: {kind: 'clients', lost: 'The metric etcd_debugging_mvcc_range_total is named etcd_mvcc_range_total only.'},
   },
   clusterVersionHasPatch: {
     what: 'The label of etcd_cluster_version contained the patch, 3.4.0. Now it is 3.4.',
@@ -124,6 +129,7 @@ export const METRICS_CHANGES = {
     ids: 'CHANGELOG-3.1',
     since: '3.1-3.7',
     notSimulated: NOT_COUNTED,
+    notice: {kind: 'clients', gained: 'The metrics etcd_grpc_* are replaced by grpc_server_*.'},
   },
   countsRejectedCalls: {
     what: 'Rejected requests are counted in the metrics of gRPC, too.',

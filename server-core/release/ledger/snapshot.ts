@@ -45,6 +45,12 @@ export const SNAPSHOT_CHANGES = {
     where: 'etcdserver/server.go: DefaultSnapshotCount',
     ids: '#7160 #15408',
     since: '3.2-3.5',
+    notice: {
+      kind: 'default',
+      gained: 'The default of --snapshot-count rises from 10,000 to 100,000.',
+      lost: 'The default of --snapshot-count falls from 100,000 to 10,000.',
+      unlessSet: ['snapshot-count'],
+    },
   },
   deletesTemporaryFiles: {
     what: 'Incompletely received snapshots (member/snap/tmp*) are deleted at the start.',

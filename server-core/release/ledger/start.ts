@@ -8,6 +8,7 @@ export const START_CHANGES = {
     where: 'etcdserver/server.go: NewServer',
     ids: '#5841 ff55e5a18',
     bugIn: '3.0.0',
+    notice: 'none',
   },
   needsOldIndex: {
     what: 'A member that was upgraded from 2.3 and whose database had no index yet did not start. Now it logs a warning.',
@@ -15,6 +16,7 @@ export const START_CHANGES = {
     where: 'etcdserver/server.go: NewServer',
     ids: '#6309 0bd9bea2e',
     bugIn: '3.0.0-3.0.6',
+    notice: 'none',
   },
   looksForOldDatabase: {
     what: 'A member whose database had no index yet, because only the v2 API was used since 2.3, took it for one that was not yet put in place, and exited.',
@@ -22,6 +24,7 @@ export const START_CHANGES = {
     where: 'etcdserver/backend.go: recoverSnapshotBackend',
     ids: '#9480 #9481',
     bugIn: '3.1.17+, 3.2-3.7',
+    notice: 'none',
   },
   rejectsHostInListenUrl: {
     what: 'Host names in listen URLs prevent the start. 3.0.9 to 3.1 only log a warning.',
@@ -29,6 +32,7 @@ export const START_CHANGES = {
     where: 'embed/config.go: checkBindURLs',
     ids: '#6336 6e83ec0ed 2f0f5ac50',
     since: '3.0.8, 3.2-3.7',
+    notice: {kind: 'default', gained: 'A member does not start with a host name in a listen URL.'},
   },
   limitsDiscoveryWait: {
     what: 'The time between two requests to a discovery service has an upper limit.',
@@ -52,6 +56,7 @@ export const START_CHANGES = {
     ids: '#7829 #7687 #7767',
     since: '3.2-3.7',
     notSimulated: 'no TLS',
+    notice: {kind: 'default', gained: 'With TLS, the certificate of a peer must contain its address.'},
   },
   exitsAtTwoPeerUrls: {
     what: 'A member with two listen peer URLs did not start.',
@@ -105,6 +110,7 @@ export const START_CHANGES = {
     where: 'embed/config.go: Validate',
     ids: '#8786',
     since: '3.4-3.7',
+    notice: {kind: 'default', gained: 'A member does not start with an advertised URL that has no host.'},
   },
   namesUrlFormats: {
     what: 'The error for an advertised client URL without a host also names unix sockets.',
@@ -119,6 +125,7 @@ export const START_CHANGES = {
     where: 'pkg/flags',
     ids: '#9382',
     since: '3.4-3.7',
+    notice: {kind: 'default', gained: 'A member does not start if a setting is both a flag and an ETCD_* variable.'},
   },
   ignoresForeignWalFiles: {
     what: 'A WAL folder that contains only lost+found is no longer treated as that of an existing member.',
@@ -194,6 +201,12 @@ export const START_CHANGES = {
     where: 'embed/config.go: NewConfig',
     ids: '725e09023',
     since: '3.5-3.7',
+    notice: {
+      kind: 'default',
+      gained: 'Members log as JSON instead of plain text.',
+      lost: 'Members log as plain text instead of JSON.',
+      unlessSet: ['logger'],
+    },
   },
   toleratesAuthPlaceholders: {
     what: 'Empty leftovers of deleted users of the v2 API were treated as data and prevented the start of 3.6.',

@@ -22,6 +22,7 @@ export const TOKEN_CHANGES = {
     where: 'auth/simple_token.go: simpleTokenTTLKeeper',
     ids: 'dfe853ebf',
     since: '3.1-3.7',
+    notice: {kind: 'clients', gained: 'Simple tokens expire if they are not used.'},
   },
   checksAuthBeforePassword: {
     what: 'A login while auth is disabled is rejected before the password is checked.',
@@ -113,6 +114,7 @@ export const TOKEN_CHANGES = {
     where: 'auth/simple_token.go: genSimpleToken',
     ids: '#13766-token #13766 #13854 tokens-of-two-releases',
     bugIn: '3.5.3+, 3.6-3.7',
+    notice: 'none',
   },
   ignoresBearer: {
     what: 'The prefix "Bearer " of a token is ignored.',

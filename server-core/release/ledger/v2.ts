@@ -107,6 +107,7 @@ export const V2_CHANGES = {
     where: 'store/store.go: Delete',
     ids: '1c559bdb3',
     bugIn: '2.3-3.7',
+    notice: 'none',
   },
   findsRemovedDirectories: {
     what: 'A watch from an earlier index finds the removal of a directory above its key.',
@@ -128,6 +129,12 @@ export const V2_CHANGES = {
     where: 'embed/config.go: DefaultEnableV2',
     ids: 'ecb915617',
     since: '3.4-3.7',
+    notice: {
+      kind: 'default',
+      gained: 'The v2 API is off: its clients get "404 page not found". Up to 3.5, --enable-v2=true keeps it.',
+      unlessSet: ['enable-v2'],
+      needs: 'v2-keys',
+    },
   },
   omitsV2Values: {
     what: 'New parameter noValueOnSuccess: the response to a write has no node.',

@@ -97,7 +97,7 @@ export const VERSION_CHANGES = {
     what: 'A database that 3.4 created had no raft configuration, so its version was unknown and no downgrade could start.',
     see: '3.4 -> 3.5 -> 3.6.4, /version',
     where: 'storage/schema/schema.go: UnsafeDetectSchemaVersion',
-    ids: '#20495 #20496',
+    ids: '#20495 #20496 #20494',
     bugIn: '3.6.0-3.6.4',
   },
   proposesV3Requests: {
@@ -113,6 +113,11 @@ export const VERSION_CHANGES = {
     where: 'etcdserver/bootstrap.go: assertNoV2StoreContent',
     ids: '#12913 #18994',
     bugIn: '3.6-3.7',
+    notice: {
+      kind: 'clients',
+      gained: 'There is no v2 API, and a member does not start if the cluster has keys in it.',
+      needs: 'v2-keys',
+    },
   },
   exitsAtV2Keys: {
     what: 'A request for a key of the v2 API in the log ends the process. Up to 3.4.28, each HTTP request to /health wrote one.',
@@ -127,12 +132,13 @@ export const VERSION_CHANGES = {
     where: 'etcdserver/server.go: applyEntryNormal',
     ids: '#21263 v2-entries-in-3.7',
     bugIn: '3.7',
+    notice: 'none',
   },
   downgradeReadsSnapFile: {
     what: 'The check before a downgrade reads the newest .snap file, which 3.7 does not need otherwise. Without it, the member exits.',
     see: 'remove the .snap files, downgrade enable',
     where: 'storage/storage.go: MinimalEtcdVersion',
-    ids: '#22201',
+    ids: '#22201 #22171',
     bugIn: '3.7.0-3.7.1',
   },
 } as const satisfies Changes;

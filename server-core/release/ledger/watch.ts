@@ -36,6 +36,7 @@ export const WATCH_CHANGES = {
     where: 'v3rpc/watch.go: isWatchPermitted',
     ids: '939912c42',
     since: '3.2-3.7',
+    notice: {kind: 'clients', gained: 'A watch needs permission to read its range.', needs: 'auth'},
   },
   cancelsCompactedWatch: {
     what: 'The response about a compacted start revision also sets canceled. Before, it only had compact_revision.',

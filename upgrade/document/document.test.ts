@@ -1,0 +1,80 @@
+// The text of answers without a failed run: the verdict, what was read, and the limits.
+import {expect, test} from 'vitest';
+import {upgradeLines} from '../answer-text.ts';
+import {completeAnswer} from '../complete-answer.ts';
+import {answerDocument} from './answer-document.ts';
+
+const member = (name, more = {}) => ({id: name, name, isLearner: false, peerUrls: [], clientUrls: [], ...more});
+const FACTS = {
+  sources: ['data-dir'],
+  members: [member('cp2', {isStoredAsLearner: true}), member('cp1')],
+  clusterVersion: '3.5.0',
+  databaseBytes: 1024 ** 3,
+  hasAuth: true,
+  alarms: [],
+  v2KeyCount: 0,
+  entriesSinceSnapshot: 1960,
+  cannotShow: ['release', 'flags'],
+};
+
+async function answerOf(releases, {facts = undefined, flags = {}, ...more} = {}) {
+  const upgrade = {route: releases.map((release) => ({release})), now: releases[0], by: 'in-place', flags, facts};
+  const runs = {problems: [], undecided: [], settings: {ok: 1, run: 1}, runCount: 1, allowed: {}};
+  return completeAnswer({safety: 'no-problem-found', upgrade, facts, ...runs, ...more});
+}
+
+const textOf = (answer, circumstances = {}) =>
+  upgradeLines(answerDocument(answer, circumstances))
+    .join('\n')
+    .replace(/\n {4,}/g, ' ');
+
+test('the first line of a downgrade names the job, and --plan is suggested only without it', async () => {
+  const answer = await answerOf(['3.6.4', '3.5.21']);
+  expect(textOf(answer).split('\n')[0]).toMatch(/^NO PROBLEM FOUND {2}3.6.4 -> 3.5.21, but only with a downgrade job/);
+  expect(textOf(answer)).toContain('Add --plan');
+  expect(textOf(answer, {hasPlan: true})).not.toContain('Add --plan');
+  expect(textOf(await answerOf(['3.5.33', '3.4.45'])).split('\n')[0]).toContain('--next-cluster-version-compatible');
+});
+
+test('regressions and a patch below the minimum are next to the verdict', async () => {
+  const [first, second] = textOf(await answerOf(['3.6.8', '3.6.9'])).split('\n\n');
+  expect(first).toContain('3.6.10 fixes it');
+  expect(second).toContain('only root may list the members and the alarms (etcd #21516');
+  const text = textOf(await answerOf(['3.6.5', '3.7.1']));
+  expect(text.split('\n\n')[0]).toMatch(/3\.6\.11 or newer before 3\.7.*https:\/\/etcd\.io/);
+  expect(text).toContain('3.7.1 does not start with any --experimental* flag');
+});
+
+test('what was read follows the verdict', async () => {
+  const flags = {'quota-backend-bytes': `${8 * 1024 ** 3}`};
+  const [, read] = textOf(await answerOf(['3.5.33', '3.6.14'], {facts: FACTS, flags})).split('\n\n');
+  for (const part of [
+    'cp1, cp2',
+    '1 GiB, 12% of the quota of 8 GiB',
+    'authentication on, no alarm, no v2 keys',
+    '1,960 entries since the last raft snapshot',
+    'cp2 is a voter, but stored as a learner (etcd #19557): harmless on this route',
+  ])
+    expect(read).toContain(part);
+});
+
+test('an input without the log does not show that stored learners are harmless', async () => {
+  const facts = {...FACTS, sources: ['snapshot'], cannotShow: ['log', 'v2-store']};
+  const text = textOf(await answerOf(['3.5.33', '3.6.14'], {facts}));
+  expect(text).toContain('stored as a learner');
+  expect(text).not.toContain('harmless');
+  expect(text).toMatch(/not shown +the log and keys of the v2 API/);
+});
+
+test('an answer about data says that flags were not tried', async () => {
+  const answer = await answerOf(['3.5.33', '3.6.14'], {facts: FACTS});
+  expect(textOf({...answer, upgrade: {...answer.upgrade, data: []}})).toMatch(/Not tried: .*your flags/);
+});
+
+test.each([true, false])('a state is named once; it prevents a verdict: %s', async (preventsVerdict) => {
+  const states = [{kind: 'alarm', what: 'The alarm NOSPACE is active', advice: 'Disarm it', preventsVerdict}];
+  const safety = preventsVerdict ? 'undecided' : 'no-problem-found';
+  const text = textOf(await answerOf(['3.6.13', '3.6.14'], {states, safety}));
+  expect(text.match(/NOSPACE is active\. Disarm it\./g)).toHaveLength(1);
+  expect(text.split('\n\n')[0].includes('NOSPACE')).toBe(preventsVerdict);
+});
