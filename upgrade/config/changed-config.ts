@@ -110,13 +110,11 @@ export function changedConfig(config: MemberConfig, {from, to, added = {}, remov
       writer.write(name, value, origin ?? outdated.find((one) => formsFor(one).some((form) => form.name === name)));
   }
   const texts = writer.finish(from === to ? undefined : imageEdit(config, to));
-  const diffs = config.files.flatMap((file, i) =>
-    texts[i] === file.text ? [] : [diffOf(config, file, texts[i] ?? '')],
-  );
   const changed = must(
     configsOf(config.files.map((file, i) => ({...file, text: texts[i] ?? ''})))[0],
     'a changed configuration is one',
   );
+  const diffs = config.files.filter(({text}, i) => texts[i] !== text).map((file) => diffOf(config, changed, file));
   const changes = remarks.map((remark): SettingChange => {
     const {source, name, value} = remark.setting;
     const by = formsFor(remark.setting)

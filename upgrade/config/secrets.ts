@@ -19,22 +19,27 @@ export const flagOfVariable = (variable: string): string | undefined =>
   /^ETCD_[A-Z0-9_]+$/.test(variable) ? variable.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-') : undefined;
 
 const VALUE = String.raw`"(?:\\.|[^"\\])*"?|'[^']*'?|(?:\\.|[^\s"'\\])+`;
-const VARIABLE = new RegExp(String.raw`(?<![\w.,=-])([A-Za-z_]\w*)=(?!["']?(?:-|[A-Z_]+=(?!=)))(?:${VALUE})+`, 'g');
+/** These hold other settings, and not a value. */
+const HOLDER = String.raw`Environment|ExecStart|(?:DAEMON|ETCD)_\w*(?:ARGS|OPTS|OPTIONS)`;
+const VARIABLE = new RegExp(
+  String.raw`(?<![\w.,-]|(?<!Environment)=)(?!(?:${HOLDER})=)([A-Za-z_]\w*)=(?:(?<=["']\w+=)[^"']*|(?:${VALUE})+)`,
+  'g',
+);
 const NAMED_SECRET = new RegExp(
   String.raw`((?:(?<!auth.)token|passw(?:or)?d|secret|discovery(?:.user)?)["']?(?:=|:\s*|,\s*value:\s*|,\s+|\s+))(?![-\\])(?:${VALUE})`,
   'gi',
 );
 const FOREIGN_ITEM = new RegExp(String.raw`(name"?:\s*["']?(?!["']?ETCD_)\w+["']?,\s*"?value"?:\s*)(?:${VALUE})`, 'g');
 
-/** A directive of a unit, a feature gate, or a member in --initial-cluster. */
+/** A feature gate, or a member in --initial-cluster. */
 const isNoVariable = (assignment: string, name: string): boolean =>
-  name === 'ExecStart' ||
   gateNamed(name) !== undefined ||
   /^[a-z]\w*=https?:\/\/[^/?]+$/.test(assignment.split(',')[0] ?? '');
 
 /** A line of a file without its secrets. It is for lines that must be shown because they change; of other lines, only known ones are shown. */
 export function maskedLine(line: string): string {
   return line
+    .replace(/(?<=\s#).*(token|passw|secret|login).*/i, ` ${HIDDEN}`)
     .replace(VARIABLE, (whole, variable: string) => {
       const name = flagOfVariable(variable);
       const isShown = name === undefined ? isNoVariable(whole, variable) : shownValue(name, '.') === '.';

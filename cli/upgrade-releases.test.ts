@@ -1,0 +1,62 @@
+// Releases as people write them.
+import {expect, test} from 'vitest';
+import {releaseNamed} from '../library/case/release-range.ts';
+import {configOf, SAMPLES} from '../upgrade/config/testing/samples.ts';
+import {configsGiven, flagsGiven} from './upgrade-config.ts';
+import {withKnownReleases} from './upgrade-releases.ts';
+
+test.each([
+  ['3.5.16-0', '3.5.16'],
+  ['v3.5.16-k3s1', '3.5.16'],
+  ['3.4.23-4+b4', '3.4.23'],
+  ['etcd:3.5.16-0', '3.5.16'],
+  ['example.com:5000/a/etcd:3.5.16-debian-12-r3@sha256:01ab', '3.5.16'],
+  ['example.com/etcd:3.5', '3.5.33'],
+  ['latest', '3.7.1'],
+  ['3.5.2+13766', '3.5.2+13766'],
+])('%s is %s', (text, release) => {
+  expect(releaseNamed(text, '--release')).toBe(release);
+});
+
+test.each([
+  ['3.6.0-rc.1', 'has no etcd release'],
+  ['3.5.1-3.5.19', 'has no etcd release'],
+  ['3.8.0', 'has no etcd release'],
+  ['example.com/etcd@sha256:01ab', 'no image of etcd with a release as its tag'],
+  ['example.com/redis:3.5.16', 'no image of etcd'],
+])('%s is refused', (text, message) => {
+  expect(() => releaseNamed(text, '--release')).toThrow(message);
+});
+
+test.each([
+  [{from: '3.5.16-0', to: '3.6.99'}, {from: '3.5.16', to: '3.6.14'}, '3.6.99 is newer than this etcdsim, and was simulated as 3.6.14'],
+  [{from: '3.5.16', kubernetes: '1.33'}, {to: '3.5.24'}, 'Kubernetes 1.33 was taken as 1.33.13'],
+  [{kubernetes: 'v1.32.0', to: '3.6'}, {from: '3.5.16', to: '3.6'}, 'kubeadm 1.32.0 installs etcd 3.5.16.'],
+  [{kubernetes: '1.32,1.33,1.34'}, {from: '3.5.16', via: '3.5.24', to: '3.6.5'}, 'Kubernetes 1.32 was taken as 1.32.0'],
+])('upgrade %j', (typed, expected, note) => {
+  const {given, notes} = withKnownReleases(typed, []);
+  expect(given).toMatchObject(expected);
+  expect(notes[0]).toContain(note);
+});
+
+test.each([
+  [{from: '3.5.16', to: '1.34.3'}, 'use --kubernetes 1.34.3'],
+  [{from: '3.5.16', kubernetes: '1.99'}, 'known for 1.29 to 1.37'],
+  [{from: '3.5.16', kubernetes: 'v1.33.1+k3s1'}, "only kubeadm's etcd is known"],
+  [{from: '3.5.16', to: '3.6', kubernetes: '1.34'}, 'given twice'],
+  [{from: '3.6.98', to: '3.6.99'}, 'nothing to try'],
+])('upgrade %j is refused', (typed, message) => {
+  expect(() => withKnownReleases(typed, [])).toThrow(message);
+});
+
+test('the image is the start, unless --from gives another', () => {
+  const configs = [configOf(SAMPLES.kubeadm)];
+  expect(withKnownReleases({to: '3.6'}, configs)).toEqual({given: {from: '3.5.16', to: '3.6'}, notes: []});
+  expect(withKnownReleases({from: '3.5.9', to: '3.6'}, configs).notes[0]).toContain('has 3.5.16');
+});
+
+test('--flags takes a whole command line, hides its token, and asks for its configuration file', () => {
+  const {flags} = flagsGiven({flags: '/usr/bin/etcd --pre-vote --initial-cluster-token s3cret'}, [], ['3.5.16']);
+  expect(flags).toEqual({'pre-vote': 'true', 'initial-cluster-token': '(hidden)'});
+  expect(() => configsGiven({flags: 'etcd --config-file=/none/e.yml'})).toThrow('add a copy with --config FILE');
+});
