@@ -29,7 +29,11 @@ test.each([
 });
 
 test.each([
-  [{from: '3.5.16-0', to: '3.6.99'}, {from: '3.5.16', to: '3.6.14'}, '3.6.99 is newer than this etcdsim, and was simulated as 3.6.14'],
+  [
+    {from: '3.5.16-0', to: '3.6.99'},
+    {from: '3.5.16', to: '3.6.14'},
+    '3.6.99 is newer than this etcdsim, and was simulated as 3.6.14',
+  ],
   [{from: '3.5.16', kubernetes: '1.33'}, {to: '3.5.24'}, 'Kubernetes 1.33 was taken as 1.33.13'],
   [{kubernetes: 'v1.32.0', to: '3.6'}, {from: '3.5.16', to: '3.6'}, 'kubeadm 1.32.0 installs etcd 3.5.16.'],
   [{kubernetes: '1.32,1.33,1.34'}, {from: '3.5.16', via: '3.5.24', to: '3.6.5'}, 'Kubernetes 1.32 was taken as 1.32.0'],

@@ -32,7 +32,9 @@ test.each(Object.entries(SAMPLES))('%s gets a verdict, keeps its check up to 3.7
   }
   const last = readingOf(before.settings, '3.7.1');
   expect(last.flags['feature-gates']).toMatch(/InitialCorruptCheck=true/i);
-  expect(last.remarks.map(({setting}) => setting.written).join(' ')).toMatch(/^(|ETCD_UNSUPPORTED_ARCH|ETCD_ROOT_PASSWORD)$/);
+  expect(last.remarks.map(({setting}) => setting.written).join(' ')).toMatch(
+    /^(|ETCD_UNSUPPORTED_ARCH|ETCD_ROOT_PASSWORD)$/,
+  );
   expect(JSON.stringify({config, changes, flags})).not.toContain('s3cret');
 });
 
@@ -50,7 +52,10 @@ test.each([
 });
 
 test.each([
-  ['kubeadm', '    # why\n    - --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true\n    - --initial-cluster-token\n'],
+  [
+    'kubeadm',
+    '    # why\n    - --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true\n    - --initial-cluster-token\n',
+  ],
   ['kubeadm', '    image: example.com/etcd:3.7.1-0\n'],
   ['args and env', 'args: ["--name", "$(NAME)", "--data-dir=/data"]'],
   ['args and env', '    - name: ETCD_FEATURE_GATES\n      value: "InitialCorruptCheck=true"\n'],
@@ -67,8 +72,14 @@ test.each([
   ['etcd \\\n  --name=a\n', 'etcd \\\n  --name=a \\\n  --snapshot-count=10\n'],
   ['--name=a\n--max-wals=1\n', '--name=a\n--max-wals=1\n--snapshot-count=10\n'],
   ['ETCD_NAME="a" # one\n', 'ETCD_NAME="a" # one\nETCD_SNAPSHOT_COUNT="10"\n'],
-  ['data-dir: d\nsocket-options:\n  reuse-port: true\n', 'data-dir: d\nsnapshot-count: 10\nsocket-options:\n  reuse-port: true\n'],
-  ['[Service]\nEnvironment=ETCD_NAME=a\nExecStart=etcd\n', '[Service]\nEnvironment=ETCD_NAME=a\nEnvironment=ETCD_SNAPSHOT_COUNT=10\nExecStart=etcd\n'],
+  [
+    'data-dir: d\nsocket-options:\n  reuse-port: true\n',
+    'data-dir: d\nsnapshot-count: 10\nsocket-options:\n  reuse-port: true\n',
+  ],
+  [
+    '[Service]\nEnvironment=ETCD_NAME=a\nExecStart=etcd\n',
+    '[Service]\nEnvironment=ETCD_NAME=a\nEnvironment=ETCD_SNAPSHOT_COUNT=10\nExecStart=etcd\n',
+  ],
 ])('a flag is added to %j in its style, and removed', (text, expected) => {
   const same = {from: '3.6.14', to: '3.6.14'};
   const changed = changedConfig(configOf({file: text}), {...same, added: {'snapshot-count': '10'}});
@@ -91,10 +102,34 @@ test.each([
 });
 
 test.each([
-  ['3.3.25', '3.4.23', 'data-dir: d\npeer-transport-security:\n  ca-file: ca\n', 'a check of certificates', '  trusted-ca-file: "ca"\n  client-cert-auth: true\n'],
-  ['3.3.25', '3.4.23', 'ETCD_CA_FILE=ca\n', 'a check of certificates', 'ETCD_TRUSTED_CA_FILE=ca\nETCD_CLIENT_CERT_AUTH=true\n'],
-  ['3.6.14', '3.5.16', 'auto-compaction-retention: "8"\n', 'automatic compaction', 'auto-compaction-mode: "periodic"\n'],
-  ['3.6.14', '3.7.1', 'experimental-peer-skip-client-san-verification: true\ndata-dir: d\n', 'the connections of peers whose certificate has another address', 'peer-transport-security:\n  skip-client-san-verification: true\n'],
+  [
+    '3.3.25',
+    '3.4.23',
+    'data-dir: d\npeer-transport-security:\n  ca-file: ca\n',
+    'a check of certificates',
+    '  trusted-ca-file: "ca"\n  client-cert-auth: true\n',
+  ],
+  [
+    '3.3.25',
+    '3.4.23',
+    'ETCD_CA_FILE=ca\n',
+    'a check of certificates',
+    'ETCD_TRUSTED_CA_FILE=ca\nETCD_CLIENT_CERT_AUTH=true\n',
+  ],
+  [
+    '3.6.14',
+    '3.5.16',
+    'auto-compaction-retention: "8"\n',
+    'automatic compaction',
+    'auto-compaction-mode: "periodic"\n',
+  ],
+  [
+    '3.6.14',
+    '3.7.1',
+    'experimental-peer-skip-client-san-verification: true\ndata-dir: d\n',
+    'the connections of peers whose certificate has another address',
+    'peer-transport-security:\n  skip-client-san-verification: true\n',
+  ],
   ['3.6.14', '3.7.1', 'ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK=false\n', undefined, 'InitialCorruptCheck=false'],
   ['3.6.14', '3.7.1', 'ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME=0s\n', undefined, 'ETCD_CORRUPT_CHECK_TIME=0s'],
 ])('%s -> %s with %j loses %s', (from, to, text, loses, part) => {
@@ -119,7 +154,10 @@ test.each([
   ['name: a\nscope: b\n', 'file: has no setting of etcd'],
   ['data-dir: d\n  s3cret: [\n', 'not YAML'],
   ['kind: ClusterConfiguration\n', 'is a ClusterConfiguration and no Pod'],
-  ['kind: Pod\nspec:\n  containers:\n  - command: [kube-apiserver, --etcd-servers=a]\n', 'no container of this pod starts etcd'],
+  [
+    'kind: Pod\nspec:\n  containers:\n  - command: [kube-apiserver, --etcd-servers=a]\n',
+    'no container of this pod starts etcd',
+  ],
   ['[Service]\nExecStart=/usr/local/bin/k3s server\n', 'file: line 2: this unit does not start etcd'],
   ['[Service]\nEnvironmentFile=/etc/etcd.env\nExecStart=etcd\n', "line 2: etcd's settings are in /etc/etcd.env"],
   ['ETCD_CONFIG_FILE=/etc/e.yml\n', 'add a copy with --config FILE'],
@@ -149,14 +187,33 @@ test('a file that another one names is found next to it, and each other file is 
 });
 
 test.each([
-  ['ETCD_EXPERIMENTAL_WARNING_APPLY_DURATION=1s\n', 'no-problem-found', 'ignores it with a warning. Use `ETCD_WARNING_APPLY_DURATION=1s`'],
-  ['experimental-initial-corrupt-check: true\n', 'not-safe-if', 'NOT SAFE IF a member must keep the check for corruption at its start.'],
+  [
+    'ETCD_EXPERIMENTAL_WARNING_APPLY_DURATION=1s\n',
+    'no-problem-found',
+    'ignores it with a warning. Use `ETCD_WARNING_APPLY_DURATION=1s`',
+  ],
+  [
+    'experimental-initial-corrupt-check: true\n',
+    'not-safe-if',
+    'NOT SAFE IF a member must keep the check for corruption at its start.',
+  ],
   ['etcd --experimental-initial-corrupt-check\n', 'not-safe', 'NOT SAFE. Use --feature-gates=InitialCorruptCheck=true'],
 ])('the answer for %j', async (text, safety, sentence) => {
   const configs = [configOf({file: text})];
   const releases = ['3.6.14', '3.7.1'];
-  const allowed = {members: ['1'], past: ['fresh'], use: ['plain'], first: ['follower'], trouble: ['none'], writes: ['many']} as const;
-  const upgrade = {route: releases.map((release) => ({release})), by: 'in-place' as const, ...flagsOfConfigs(configs, releases)};
+  const allowed = {
+    members: ['1'],
+    past: ['fresh'],
+    use: ['plain'],
+    first: ['follower'],
+    trouble: ['none'],
+    writes: ['many'],
+  } as const;
+  const upgrade = {
+    route: releases.map((release) => ({release})),
+    by: 'in-place' as const,
+    ...flagsOfConfigs(configs, releases),
+  };
   const answer = withConfigs(await answerUpgrade(upgrade, {allowed, seeds: 1, onRun: () => undefined}), configs);
   expect(answer.safety).toBe(safety);
   expect(upgradeLines(answerDocument(answer)).join(' ').replace(/\s+/g, ' ')).toContain(sentence);

@@ -12,7 +12,8 @@ export interface FileDiff {
 }
 
 /** Lines without a value of the user. */
-const PLAIN = /^\s*(|[\w-]+:|- (command|args|env):|- etcd|imagePullPolicy: \w+|name: etcd|\[\w+\]|(Type|User|Restart|RestartSec|LimitNOFILE)=\w+)\s*$/;
+const PLAIN =
+  /^\s*(|[\w-]+:|- (command|args|env):|- etcd|imagePullPolicy: \w+|name: etcd|\[\w+\]|(Type|User|Restart|RestartSec|LimitNOFILE)=\w+)\s*$/;
 
 const textOf = ({files}: MemberConfig, path: string): string => files.find((file) => file.path === path)?.text ?? '';
 
@@ -32,22 +33,39 @@ function maskedLines(config: MemberConfig, path: string): [string, string][] {
 }
 
 /** It has as much context as can be shown: only lines of etcd's own settings. A comment can contain anything. */
-export function diffOf(config: MemberConfig, changed: MemberConfig, {path, text, hasReturns = false}: ConfigFile): FileDiff {
-  const masks = new Map([config, changed].flatMap((one) => maskedLines(one, path)).filter(([line, shown]) => line !== shown));
-  const own = spansOf(config, path, false).map(({start, end}) => ({first: lineAt(text, start), last: lineAt(text, end)}));
-  const isOwn = (line: string, at: number): boolean => !/\s#/.test(line) && own.some(({first, last}) => first <= at && at <= last);
-  const shown = new Set(text.split('\n').filter((line, i) => !masks.has(line) && (PLAIN.test(line) || isOwn(line, i + 1))));
-  const hunksWith = (context: number) => structuredPatch(path, path, text, textOf(changed, path), undefined, undefined, {context}).hunks;
+export function diffOf(
+  config: MemberConfig,
+  changed: MemberConfig,
+  {path, text, hasReturns = false}: ConfigFile,
+): FileDiff {
+  const masks = new Map(
+    [config, changed].flatMap((one) => maskedLines(one, path)).filter(([line, shown]) => line !== shown),
+  );
+  const own = spansOf(config, path, false).map(({start, end}) => ({
+    first: lineAt(text, start),
+    last: lineAt(text, end),
+  }));
+  const isOwn = (line: string, at: number): boolean =>
+    !/\s#/.test(line) && own.some(({first, last}) => first <= at && at <= last);
+  const shown = new Set(
+    text.split('\n').filter((line, i) => !masks.has(line) && (PLAIN.test(line) || isOwn(line, i + 1))),
+  );
+  const hunksWith = (context: number) =>
+    structuredPatch(path, path, text, textOf(changed, path), undefined, undefined, {context}).hunks;
   // `patch` takes a hunk with less context on one side for the start or the end of the file.
   const hunks =
-    [3, 2, 1].map(hunksWith).find((all) => all.every((hunk) => hunk.lines.every((line) => line[0] !== ' ' || shown.has(line.slice(1))))) ??
+    [3, 2, 1]
+      .map(hunksWith)
+      .find((all) => all.every((hunk) => hunk.lines.every((line) => line[0] !== ' ' || shown.has(line.slice(1))))) ??
     hunksWith(0);
   const masked = (line: string): string => line.charAt(0) + (masks.get(line.slice(1)) ?? line.slice(1));
   // An empty range is named by the line before it.
   const range = (start: number, count: number): string => `${count === 0 ? start - 1 : start},${count}`;
   const body = hunks.flatMap((hunk) => [
     `@@ -${range(hunk.oldStart, hunk.oldLines)} +${range(hunk.newStart, hunk.newLines)} @@`,
-    ...hunk.lines.map((line, i) => masked(line) + (hasReturns && line[0] !== '\\' && hunk.lines[i + 1]?.[0] !== '\\' ? '\r' : '')),
+    ...hunk.lines.map(
+      (line, i) => masked(line) + (hasReturns && line[0] !== '\\' && hunk.lines[i + 1]?.[0] !== '\\' ? '\r' : ''),
+    ),
   ]);
   const applies = hunks.every((hunk) => hunk.lines.every((line) => masked(line) === line));
   return {path, diff: `${[`--- ${path}`, `+++ ${path}`, ...body].join('\n')}\n`, applies};

@@ -33,12 +33,16 @@ const ROWS: readonly Row[] = [
 const ONLY_FLAGS =
   /^(config-file|version|(client|peer)-crl-file|raft-(read|write)-timeout|discovery-(?!srv|proxy|fallback).*)$/;
 
+/** Flags of 0.4 that later command lines accept and ignore. */
+const IGNORED_FLAGS =
+  /^(cluster-.*|config|force|max-(result-buffer|retry-attempts)|peer-(election|heartbeat)-.*|retry-interval|snapshot|vv?)$/;
+
 /** The flag that a key stands for, whether or not a release reads the key. */
 export const flagOfKey = (key: string): string => ROWS.find((row) => row[0] === key)?.[1] ?? key;
 
 /** The key for a flag; undefined: that release has none. */
 export function keyOfFlag(release: string, name: string): string | undefined {
-  if (!hasFlagNamed(release, name) || ONLY_FLAGS.test(name)) return undefined;
+  if (!hasFlagNamed(release, name) || ONLY_FLAGS.test(name) || IGNORED_FLAGS.test(name)) return undefined;
   const [key = name, , releases] = ROWS.find((row) => row[1] === name) ?? [];
   return releases === undefined || isIn(releases, release) ? key : undefined;
 }

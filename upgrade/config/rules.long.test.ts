@@ -18,7 +18,7 @@ describe.each([...findRealBinaries()])('etcd %s', (release, folder) => {
     const {starts, log} = await realStart(join(folder, 'etcd'), given);
     expect(starts).toBe(remark?.effect !== 'rejected');
     if (remark?.message === undefined) expect(log).not.toMatch(/unrecognized environment|shadowed/);
-    else expect(log.replaceAll('\\"', '"')).toContain(remark.message.replace(/^cannot unmarshal (\w+).*/, 'cannot unmarshal $1'));
+    else expect(log.replaceAll('\\"', '"')).toContain(remark.message);
   });
 });
 
@@ -29,7 +29,9 @@ describe.each(['\n', '\r\n'])('lines that end with %j', (lineEnd) => {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text.replaceAll('\n', lineEnd));
     const [config] = readConfigs(Object.keys(files).map((name) => join(folder, name)));
     const changes = changesOnRoute(config, ['3.5.16', '3.6.14', '3.7.1']);
-    for (const {path, diff} of changes.flatMap(({diffs}) => diffs)) execFileSync('patch', ['--binary', '--fuzz=0', path], {input: diff});
-    for (const {path, text} of changes[1].config.files) expect(readFileSync(path, 'utf8')).toBe(text.replaceAll('\n', lineEnd));
+    for (const {path, diff} of changes.flatMap(({diffs}) => diffs))
+      execFileSync('patch', ['--binary', '--fuzz=0', path], {input: diff});
+    for (const {path, text} of changes[1].config.files)
+      expect(readFileSync(path, 'utf8')).toBe(text.replaceAll('\n', lineEnd));
   });
 });

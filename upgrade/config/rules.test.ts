@@ -5,5 +5,7 @@ import {configFor, RULE_TABLE, TABLE_RELEASES} from './testing/rule-table.ts';
 
 test.each(RULE_TABLE)('%j: %s', (given, letters) => {
   const {settings} = configFor(given);
-  expect(TABLE_RELEASES.map((release) => readingOf(settings, release).remarks[0]?.effect[0] ?? 't').join('')).toBe(letters);
+  expect(TABLE_RELEASES.map((release) => readingOf(settings, release).remarks[0]?.effect[0] ?? 't').join('')).toBe(
+    letters,
+  );
 });

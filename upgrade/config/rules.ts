@@ -82,6 +82,9 @@ function remarkOn(
   const {source, written, name, type} = setting;
   if (source === 'key') {
     if (keyOfFlag(release, name) !== written) return {effect: 'ignored'};
+    // Another decoder reads this key, and makes `false` of an `off` without quotes.
+    if (name === 'proxy' && type !== 'string')
+      return {effect: 'rejected', message: 'unexpected error setting up proxyFlag'};
     return type === typeOfKey(release, name)
       ? undefined
       : {effect: 'rejected', message: `cannot unmarshal ${type} into Go struct field`};

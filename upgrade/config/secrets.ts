@@ -33,8 +33,7 @@ const FOREIGN_ITEM = new RegExp(String.raw`(name"?:\s*["']?(?!["']?ETCD_)\w+["']
 
 /** A feature gate, or a member in --initial-cluster. */
 const isNoVariable = (assignment: string, name: string): boolean =>
-  gateNamed(name) !== undefined ||
-  /^[a-z]\w*=https?:\/\/[^/?]+$/.test(assignment.split(',')[0] ?? '');
+  gateNamed(name) !== undefined || /^[a-z]\w*=https?:\/\/[^/?]+$/.test(assignment.split(',')[0] ?? '');
 
 /** A line of a file without its secrets. It is for lines that must be shown because they change; of other lines, only known ones are shown. */
 export function maskedLine(line: string): string {

@@ -128,7 +128,7 @@ export const FLAG_CHANGES = {
     where: 'embed/config.go',
     ids: '#16435',
     since: '3.5.10+, 3.6-3.7',
-    notSimulated: 'configuration files are not read',
+    notSimulated: 'a simulated member has no sockets',
   },
   helpIsComplete: {
     what: 'The help text names all flags.',

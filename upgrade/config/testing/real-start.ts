@@ -12,12 +12,19 @@ const PLACE = Object.entries({
   'listen-peer-urls': 'http://127.0.0.1:0',
 });
 
-export async function realStart(binary: string, {flags, variable, keys}: Given): Promise<{starts: boolean; log: string}> {
+export async function realStart(
+  binary: string,
+  {flags, variable, keys}: Given,
+): Promise<{starts: boolean; log: string}> {
   const cwd = mkdtempSync(join(tmpdir(), 'config-'));
   writeFileSync(join(cwd, 'keys'), `${PLACE.map((pair) => `${pair.join(': ')}\n`).join('')}${keys}\n`);
   const place = keys === undefined ? PLACE.map((pair) => `--${pair.join('=')}`) : ['--config-file=keys'];
   const env = Object.fromEntries(variable === undefined ? [] : [variable.split('=')]);
-  const child = spawn(binary, [...place, ...(flags === undefined ? [] : [flags])], {cwd, env, stdio: ['ignore', 'ignore', 'pipe']});
+  const child = spawn(binary, [...place, ...(flags === undefined ? [] : [flags])], {
+    cwd,
+    env,
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   let [log, starts] = ['', false];
   child.stderr.on('data', (chunk) => {
     log += chunk;

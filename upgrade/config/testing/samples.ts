@@ -95,7 +95,9 @@ export const SAMPLES = {
     image: example.com/hardened-etcd:v3.5.16-k3s1-build20241106`),
     config: RANCHER,
   },
-  JSON: {'etcd.json': '{\n  "data-dir": "/d",\n  "experimental-initial-corrupt-check": true,\n  "enable-v2": true\n}\n'},
+  JSON: {
+    'etcd.json': '{\n  "data-dir": "/d",\n  "experimental-initial-corrupt-check": true,\n  "enable-v2": true\n}\n',
+  },
   kubespray: {
     'etcd.env': `ETCD_DATA_DIR=/var/lib/etcd
 ETCD_INITIAL_CLUSTER_TOKEN=s3cret
