@@ -9,6 +9,7 @@ import type {SearchResult} from './data-search.ts';
 import {searchOnData} from './data-search.ts';
 import type {Cause, Deciding, Exploration} from './explore.ts';
 import {explore, possibleSettings} from './explore.ts';
+import {fitting} from './fitting.ts';
 import {decisiveFlags, flagStep} from './flags.ts';
 import type {ReleaseNotes} from './release-notes.ts';
 import type {Stage} from './route.ts';
@@ -63,7 +64,8 @@ export interface UpgradeAnswer {
 /** Runs the upgrade in all settings. */
 export async function answerUpgrade(upgrade: Upgrade, options: RunsOptions): Promise<UpgradeAnswer> {
   // Data directories are read from open files when they are needed; these cannot be sent to a thread.
-  const runs = new Runs(upgrade.data === undefined ? options : {...options, threadCount: 1});
+  const threads = upgrade.data === undefined ? {} : {threadCount: 1};
+  const runs = new Runs({...options, ...threads, allowed: fitting(options.allowed, upgrade)});
   try {
     return await answerWith(upgrade, runs);
   } finally {

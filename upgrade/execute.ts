@@ -14,6 +14,7 @@ import {checkMemberLists} from './member-lists.ts';
 import type {AddedFlag, ClusterStep, EachMember, MemberStep, UpgradeStep} from './steps.ts';
 
 const WITHIN_US = 60 * SECOND_US;
+const VERSION_LOOKS = 40;
 
 /** What the simulation may do differently, or in between, while members of both releases run. */
 export interface Meanwhile {
@@ -165,6 +166,16 @@ export class Executor {
     });
   }
 
+  /** The version rises after some seconds. Until then, a look at one member costs far less than the whole check, which then decides. */
+  private async awaitVersion(version: string): Promise<void> {
+    const {cluster} = this;
+    for (let look = 0; look < VERSION_LOOKS; look++) {
+      const answer = await cluster.members[0].http('/version').catch(() => undefined);
+      if (answer?.body.includes(`"etcdcluster":"${version}"`) !== false) return;
+      await cluster.sleep('250ms');
+    }
+  }
+
   private async onCluster(step: ClusterStep): Promise<void> {
     const {cluster, clients} = this;
     const {driver} = cluster;
@@ -180,6 +191,7 @@ export class Executor {
       case 'check-members':
         return checkMemberLists(cluster, clients);
       case 'check-cluster-version':
+        await this.awaitVersion(step.version);
         return cluster.healthy();
       case 'downgrade':
         return driver.perform({do: 'downgrade', members, request: {action: step.action, to: step.target}});

@@ -8,9 +8,10 @@ import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import {isOf0, isSince} from '../server-core/release/release.ts';
 import {isV2Only} from '../server-core/release/released.ts';
 import type {WalkFailure} from './failure.ts';
+import {stagesFrom} from './route.ts';
 import type {Attempt, Failed, Runs, Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
-import {allSettings, neighboursOf, PROPERTIES, PROPERTY_NAMES, usualIn} from './setting.ts';
+import {allSettings, bundled, neighboursOf, PROPERTIES, PROPERTY_NAMES, usualIn} from './setting.ts';
 
 export type {Failed};
 
@@ -48,12 +49,16 @@ const OF_2: {readonly past: readonly string[]; readonly use: readonly string[]} 
 };
 
 /** Can a cluster have these properties on this way? */
-export function isPossible({members, past, use, trouble}: Setting, {route, by}: Upgrade): boolean {
+export function isPossible({members, past, use, trouble}: Setting, {route, by, now}: Upgrade): boolean {
   const [first] = route;
   const {release} = must(first, 'a route has a stage');
   if (isV2Only(release) && !(OF_2.past.includes(past) && OF_2.use.includes(use))) return false;
   if (isOf0(release) && (past !== 'fresh' || use !== 'plain' || trouble === 'back')) return false;
   if (past === 'promoted-learner' && !isSince(release, '3.4.0')) return false;
+  if (trouble === 'learner') {
+    const hasLearners = stagesFrom(route, now).map((stage) => isSince(stage.release, '3.4.0'));
+    return hasLearners.includes(true) && hasLearners.includes(false);
+  }
   // With the last member the cluster version rises, and then no member can go back.
   return trouble !== 'back' || (by === 'in-place' && members !== '1');
 }
@@ -68,20 +73,33 @@ export async function explore(upgrade: Upgrade, runs: Runs): Promise<Exploration
   const causes: Cause[] = [];
   let [run, ok] = [0, 0];
   const isOpen = (setting: Setting): boolean => !causes.some(({ways}) => ways.some((way) => isExplained(setting, way)));
+  const bundles = bundled(settings, usualIn(runs.allowed));
   function* attempts(): Generator<Attempt> {
-    for (const setting of settings)
-      for (let i = 0; i < runs.seeds && isOpen(setting); i++) yield {setting, seed: runs.firstSeed + i};
+    for (const {parts, whole} of bundles)
+      for (let i = 0; i < runs.seeds; i++)
+        for (const setting of parts.every(isOpen) && isOpen(whole) ? [whole] : parts.filter(isOpen))
+          yield {setting, seed: runs.firstSeed + i};
   }
+  const passes = async (setting: Setting): Promise<boolean> => {
+    const found = await firstFailed(upgrade, setting, runs);
+    if (found !== undefined) await attribute(upgrade, found, runs, causes);
+    return found === undefined;
+  };
   await runs.expecting(upgrade, attempts(), async () => {
-    for (const setting of settings) {
-      if (!isOpen(setting)) continue;
-      run++;
-      const found = await firstFailed(upgrade, setting, runs);
-      if (found === undefined) {
-        ok++;
-        continue;
+    for (const {parts, whole} of bundles) {
+      const isBundle = parts.length > 1 && parts.every(isOpen) && isOpen(whole);
+      const doesPass = isBundle && (await firstFailed(upgrade, whole, runs)) === undefined;
+      const okBefore = ok;
+      for (const setting of parts) {
+        if (!isOpen(setting)) continue;
+        run++;
+        if (doesPass || (await passes(setting))) ok++;
       }
-      await attribute(upgrade, found, runs, causes);
+      // Only all of its values together fail.
+      if (isBundle && !doesPass && ok - okBefore === parts.length) {
+        run++;
+        await passes(whole);
+      }
     }
   });
   return {causes, settings: {all: settings.length, run, ok}};

@@ -16,8 +16,8 @@ export const PROPERTIES = {
   use: ['plain', 'health', 'users', 'tokens', 'auth-status', 'leases'],
   /** Which member gets the new release first. */
   first: ['follower', 'leader'],
-  /** What happens while members of both releases run. */
-  trouble: ['none', 'kill', 'power-off', 'join', 'back'],
+  /** What happens while members of both releases run. `learner`: one is added although the old release has none; otherwise, `join` adds one, too. */
+  trouble: ['none', 'kill', 'power-off', 'join', 'learner', 'back'],
 } as const;
 
 /** How the members get a new release. */
@@ -82,3 +82,37 @@ export function allSettings(allowed: Allowed): Setting[] {
 /** Does the setting differ from the usual one only in what has happened before the upgrade? Calls of /health stay in the log. */
 export const isPast = ({use, first, trouble}: Setting, usual: Setting): boolean =>
   (use === usual.use || use === 'health') && first === usual.first && trouble === usual.trouble;
+
+/** Settings that one run tries together. If it fails, each gets a run of its own. */
+export interface Bundle {
+  readonly parts: readonly Setting[];
+  readonly whole: Setting;
+}
+
+/**
+ * Pairs that share a run if they agree in their common property. Neither hides what the other shows: clients and the number of members repair no
+ * data, and the past is over before the clients begin. A sole member has no order, and the number of writes can hide anything.
+ */
+const SHARED: readonly (readonly [one: string, other: string])[] = [
+  ['past trouble', 'use trouble'],
+  ['members past', 'past first'],
+];
+
+/** The settings in their order, except that some join an earlier one. */
+export function bundled(settings: readonly Setting[], usual: Setting): Bundle[] {
+  const unusualIn = (setting: Setting): Property[] => PROPERTY_NAMES.filter((name) => setting[name] !== usual[name]);
+  const rest = [...settings];
+  const bundles: Bundle[] = [];
+  for (let setting = rest.shift(); setting !== undefined; setting = rest.shift()) {
+    const [one, names] = [setting, unusualIn(setting)];
+    const wanted = SHARED.find(([first]) => first === names.join(' '))?.[1];
+    const fits = (other: Setting): boolean =>
+      unusualIn(other).join(' ') === wanted &&
+      unusualIn(other).every((name) => !names.includes(name) || other[name] === one[name]);
+    const at = one.members === '1' ? -1 : rest.findIndex(fits);
+    const [other] = at < 0 ? [] : rest.splice(at, 1);
+    const own = Object.fromEntries(names.map((name) => [name, one[name]]));
+    bundles.push(other === undefined ? {parts: [one], whole: one} : {parts: [one, other], whole: {...other, ...own}});
+  }
+  return bundles;
+}

@@ -38,6 +38,8 @@ export async function solve(upgrade: Upgrade, causes: readonly Cause[], runs: Ru
   const problems: Problem[] = [];
   for (const cause of [...causes].sort((a, b) => bySeverity(a, b, upgrade)))
     problems.push(...(await problemsOf(upgrade, cause, runs)));
+  // The first problem is the headline, which must not have a condition if the usual cluster fails.
+  problems.sort((a, b) => Number(a.condition !== undefined) - Number(b.condition !== undefined));
   let route = routeWith(upgrade.route, problems);
   for (let round = 0; route !== undefined && route !== upgrade.route; round++) {
     const changed: Upgrade = {...upgrade, route};
@@ -46,7 +48,11 @@ export async function solve(upgrade: Upgrade, causes: readonly Cause[], runs: Ru
     const found: Cause[] = [];
     await attribute(changed, failed, runs, found);
     const hidden = await problemsOf(changed, must(found[0], 'a failed run has a cause'), runs);
-    problems.push(...hidden.map((problem) => onRouteOf(upgrade, problem, changed.route)));
+    // Only clusters that need the changed route meet it.
+    const conditions = problems.filter(({workaround}) => workaround?.route !== undefined).map((one) => one.condition);
+    const before = conditions.includes(undefined) ? undefined : [...new Set(conditions)].join(', or if ');
+    for (const problem of hidden)
+      problems.push({...onRouteOf(upgrade, problem, changed.route), condition: problem.condition ?? before});
     route = round < HIDDEN_MAX ? routeWith(route, hidden) : undefined;
   }
   return {problems, route};

@@ -70,22 +70,23 @@ export class Trial {
     const {release} = member;
     const {trouble, writes} = this.setting;
     await this.crash(member);
-    if (trouble === 'join') await this.join(member);
+    if (trouble === 'join' || trouble === 'learner') {
+      const hasLearners = (one: string): boolean => isSince(one, '3.4.0');
+      if (hasLearners(release) && hasLearners(old) === (trouble === 'join')) await this.addLearner(member);
+      if (trouble === 'join') await this.joinAndLeave(release);
+    }
     if (trouble !== 'back') return;
     await member.restart({release: old});
     await this.clients.write(WRITE_COUNTS[writes]);
     await member.restart({release});
   }
 
-  /** A learner is added through the upgraded member and removed again; then a voting member joins, and leaves, too. */
-  private async join({name: through, release}: Member): Promise<void> {
+  /** A learner is added through the upgraded member, and removed again. */
+  private async addLearner({name: through}: Member): Promise<void> {
     const {cluster} = this;
-    if (isSince(release, '3.4.0')) {
-      const learner = newMachine(cluster);
-      await carryOut(addMember(cluster.hands, learner, {learner: true, through}));
-      await carryOut(removeMember(cluster.hands, learner, {through}));
-    }
-    await this.joinAndLeave(release);
+    const learner = newMachine(cluster);
+    await carryOut(addMember(cluster.hands, learner, {learner: true, through}));
+    await carryOut(removeMember(cluster.hands, learner, {through}));
   }
 
   private async joinAndLeave(release: string): Promise<void> {

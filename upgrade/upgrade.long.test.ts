@@ -9,6 +9,7 @@ import {alternatives, alternativesFrom, mergedRoute, pathThrough} from './route.
 import type {Allowed, Method} from './setting.ts';
 import {usualIn} from './setting.ts';
 import {failureOf} from './walk.ts';
+import {reasonOf} from './words.ts';
 
 interface Limits {
   readonly by?: Method;
@@ -30,7 +31,7 @@ const summaryOf = ({safety, problems}: UpgradeAnswer) => [
 const QUIET: Allowed = {use: ['plain'], first: ['follower'], trouble: ['none']};
 
 test('members that joined as learners before 3.5.20 need the newest 3.5 first (#19557)', async () => {
-  const only: Allowed = {...QUIET, members: ['3'], past: ['fresh', 'promoted-learner']};
+  const only: Allowed = {...QUIET, members: ['3'], past: ['fresh', 'promoted-learner'], writes: ['many']};
   const answer = await answerTo('3.5.9 3.6.14', {only});
   expect(summaryOf(answer)).toEqual([
     'not-safe-if',
@@ -159,18 +160,36 @@ test('a restart of 3.6 hides old entries only in a cluster that has never taken 
 });
 
 test('behind stale learners, old entries stop 3.7: both are named, and one route passes', async () => {
-  const only: Allowed = {...QUIET, members: ['3'], past: ['promoted-learner'], writes: ['many-before']};
+  const only: Allowed = {...QUIET, members: ['3'], past: ['promoted-learner'], writes: ['few']};
   const {problems, recommended} = await answerTo('3.5.16 3.6.14 3.7.1', {only});
   expect(problems.map(({cause, foundOn}) => [cause.ids[0], cause.ways[0].failure.stage, foundOn?.length])).toEqual([
     ['19557', 1, undefined],
     ['v2-entries-in-3.7', 2, 4],
   ]);
-  expect(recommended).toEqual([
-    {release: '3.5.16'},
-    {release: '3.5.33'},
-    {release: '3.6.14', snapshot: true},
-    {release: '3.7.1'},
+  expect(recommended?.map(({release}) => release)).toEqual(['3.5.16', '3.5.33', '3.6.14', '3.7.1']);
+  expect(recommended?.[2]).toEqual({release: '3.6.14', again: true});
+});
+
+test('two downgrades in a row: the second job waits until the first has ended, as on real servers', async () => {
+  const route = ['3.7.1', '3.6.14', '3.5.16'].map((release) => ({release}));
+  for (const members of ['1', '3'] as const)
+    expect(await failureOf({route, setting: {...usualIn({}), members}, by: 'in-place', flags: {}})).toBeUndefined();
+});
+
+test('from 3.3 to 3.4 a member can be added, but no learner', async () => {
+  const only: Allowed = {
+    ...QUIET,
+    members: ['3'],
+    past: ['fresh'],
+    writes: ['few'],
+    trouble: ['none', 'join', 'learner'],
+  };
+  const answer = await answerTo('3.3.25 3.4.45', {only});
+  expect(summaryOf(answer)).toEqual([
+    'not-safe-if',
+    ['', 'a learner is added while members of both releases run', 'Do not add learners until all members run 3.4.45'],
   ]);
+  expect(answer.problems.map(({cause}) => reasonOf(cause))).toEqual([expect.stringContaining('exist from 3.4 on')]);
 });
 
 test('a workaround does not change the past of the cluster', () => {

@@ -20,6 +20,8 @@ interface Words {
   readonly note?: string;
   /** How to avoid it on the way. `{to}` is the release of the stage. */
   readonly avoid?: string;
+  /** Why an upgrade fails if, and only if, it has this value: a limit of etcd, and no bug. */
+  readonly reason?: string;
 }
 
 type Vocabulary = {readonly [P in Property]: {readonly [V in Setting[P]]: Words}};
@@ -91,6 +93,12 @@ const WORDS: Vocabulary = {
       condition: 'a member is added while members of both releases run',
       label: 'member added',
       avoid: 'Do not add members until all members run {to}',
+    },
+    learner: {
+      condition: 'a learner is added while members of both releases run',
+      label: 'learner added',
+      avoid: 'Do not add learners until all members run {to}',
+      reason: 'Learners exist from 3.4 on. A member of 3.3 exits on the entry that adds one',
     },
     back: {
       condition: 'a member returns to its old release',
@@ -168,6 +176,10 @@ export function avoidanceOf(way: Occurrence, {route}: Upgrade): string | undefin
   }
   return undefined;
 }
+
+/** The limit of etcd that explains a problem, as a sentence without a period; undefined: none does. */
+export const reasonOf = ({ways: [{conditions, setting}]}: Cause): string | undefined =>
+  conditions.map((name) => wordsOf(name, setting[name]).reason).find((reason) => reason !== undefined);
 
 /** `every cluster of 3 or 5 members fails`, or which clusters in other words. `allowed`: what the user wanted to know about. */
 export function extentOf({deciding}: {readonly deciding: Deciding}, allowed: Allowed): string {

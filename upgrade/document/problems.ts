@@ -8,7 +8,7 @@ import type {Stage} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
 import type {Property, Setting} from '../setting.ts';
 import {PROPERTY_NAMES, usualIn, valuesIn} from '../setting.ts';
-import {conditionOf, extentOf, labelOf} from '../words.ts';
+import {conditionOf, extentOf, labelOf, reasonOf} from '../words.ts';
 import type {AnswerSection, Block, RouteRow} from './document.ts';
 import {paragraph} from './document.ts';
 
@@ -20,7 +20,7 @@ export function problemSections(answer: UpgradeAnswer): AnswerSection[] {
   const main = problems.find(({flags}) => flags === undefined);
   return problems.flatMap((problem): AnswerSection[] => {
     const isBrief = problem !== main && problem !== problems[0];
-    const blocks = isBrief ? [briefly(problem, upgrade)] : explanation(problem, upgrade);
+    const blocks = isBrief ? [briefly(problem, upgrade)] : explanation(problem, answer);
     return [{name: 'problem', blocks: [...(problem === main ? [table(problem, answer)] : []), ...blocks]}];
   });
 }
@@ -28,7 +28,7 @@ export function problemSections(answer: UpgradeAnswer): AnswerSection[] {
 export const pathText = (route: Upgrade['route']): string => route.map(({release}) => release).join(' -> ');
 
 /** The values of the property that decides, and the way around the problem. */
-function table({cause, workaround}: Problem, {upgrade, problems, allowed}: UpgradeAnswer): Block {
+function table({cause, workaround}: Problem, {upgrade, problems, allowed, recommended}: UpgradeAnswer): Block {
   const usual = usualIn(allowed);
   const [way] = cause.ways;
   const [property = 'members'] = way.conditions;
@@ -36,7 +36,7 @@ function table({cause, workaround}: Problem, {upgrade, problems, allowed}: Upgra
   const shown = valuesIn(allowed, property).filter(
     (value) => property === 'past' || value === usual[property] || failing.includes(value),
   );
-  const ways = problems.flatMap((one) => one.cause.ways);
+  const ways = problems.flatMap((one) => (one.foundOn === undefined ? one.cause.ways : []));
   const rows: RouteRow[] = shown
     .filter((value) => isPossible({...usual, [property]: value}, upgrade))
     .map((value, i) => ({
@@ -51,10 +51,16 @@ function table({cause, workaround}: Problem, {upgrade, problems, allowed}: Upgra
     const [value = ''] = failing;
     const label = upgrade.data === undefined ? labelOf(property, value).label : 'your data directories';
     const by = workaround.by === undefined ? '' : `, ${workaround.by}`;
-    rows.push({path: `${routeText(workaround.route)}${by}`, label, result: 'ok'});
+    // Only the recommended route is known to pass as a whole.
+    const result = recommended !== undefined || isAlone(problems) ? 'ok' : 'avoids this problem';
+    rows.push({path: `${routeText(recommended ?? workaround.route)}${by}`, label, result});
   }
   return {kind: 'routes', rows};
 }
+
+/** No other problem can remain after the workaround of the first: flags are changed in all runs. */
+const isAlone = (problems: readonly Problem[]): boolean =>
+  problems.filter(({flags}) => flags === undefined).length <= 1;
 
 /** What an operator does on a release before the upgrade continues, in a few words. */
 const DONE: Readonly<Record<Exclude<keyof Stage, 'release'>, string>> = {
@@ -96,8 +102,12 @@ function otherConditions({ways}: Cause, first: string | undefined, upgrade: Upgr
   return [...new Set(texts)].filter((text) => text !== first);
 }
 
-function explanation({cause, condition, what, flags, workaround}: Problem, upgrade: Upgrade): Block[] {
-  const passes = flags === undefined ? 'it passes' : 'the member starts';
+function explanation(
+  {cause, condition, what, flags, workaround}: Problem,
+  {upgrade, problems}: UpgradeAnswer,
+): Block[] {
+  const avoids = isAlone(problems) ? 'it passes' : 'it avoids this problem';
+  const passes = flags === undefined ? avoids : 'the member starts';
   const advice =
     workaround === undefined ? `${NO_WORKAROUND}.` : `${workaround.advice}. This was tried, and ${passes}.`;
   if (flags !== undefined) return [paragraph(`${what}.`, 'Problem'), paragraph(advice, 'Workaround')];
@@ -117,8 +127,9 @@ const unconfirmed = (cause: Cause): string[] =>
   bugsOf(cause).map((bug) => `Recommended for this bug, but not confirmed here: ${bug.workaround}`);
 
 /** `Known bug: etcd #19557.` */
-function knownBugText({ids, isProven}: Cause): string {
-  if (ids.length === 0) return 'No known bug explains it.';
+function knownBugText(cause: Cause): string {
+  const {ids, isProven} = cause;
+  if (ids.length === 0) return `${reasonOf(cause) ?? 'No known bug explains it'}.`;
   const names = ids.map((id) => bugLabel(id) ?? `"${KNOWN_BUGS.get(id)?.title}"`);
   const isByDesign = ids.every((id) => KNOWN_BUGS.get(id)?.isByDesign === true);
   if (isByDesign) return `By design, not a bug: ${names.join(' and ')}. See etcdsim known-bugs show ${ids[0]}`;
@@ -127,9 +138,10 @@ function knownBugText({ids, isProven}: Cause): string {
 }
 
 /** Another problem of the same upgrade, in a few lines. */
-function briefly({cause, condition, what, flags, workaround}: Problem, upgrade: Upgrade): Block {
+function briefly({cause, condition, what, flags, workaround, foundOn}: Problem, upgrade: Upgrade): Block {
   const advice = workaround === undefined ? NO_WORKAROUND : workaround.advice;
   const conditions = [...(condition === undefined ? [] : [condition]), ...otherConditions(cause, condition, upgrade)];
-  const intro = conditions.length === 0 ? 'Also' : `Also if ${conditions.join(', or if ')}`;
+  const also = foundOn === undefined ? 'Also' : 'After that';
+  const intro = conditions.length === 0 ? also : `${also} if ${conditions.join(', or if ')}`;
   return paragraph(`${what}. ${advice}.${flags === undefined ? ` ${knownBugText(cause)}` : ''}`, intro);
 }

@@ -31,7 +31,7 @@ export function scopeSection(answer: UpgradeAnswer, {isReleaseAssumed, notes = [
   return {name: 'scope', blocks};
 }
 
-function tried({settings, runCount, allowed}: UpgradeAnswer): Block[] {
+function tried({settings, runCount, allowed, facts}: UpgradeAnswer): Block[] {
   const limits = limitsOf(allowed);
   return [
     paragraph(
@@ -39,7 +39,14 @@ function tried({settings, runCount, allowed}: UpgradeAnswer): Block[] {
         'the members, crashes and membership changes on the way, each alone and in the pairs that affect each other.',
       'Tried',
     ),
-    ...(limits.length === 0 ? [] : [paragraph(`${limits.join(' ')}.`, 'Only what you chose was tried')]),
+    ...(limits.length === 0
+      ? []
+      : [
+          paragraph(
+            `${limits.join(' ')}.`,
+            facts?.members === undefined ? 'Only what you chose was tried' : 'Only what fits your cluster was tried',
+          ),
+        ]),
   ];
 }
 
