@@ -10,8 +10,8 @@ import {completeAnswer} from '../upgrade/complete-answer.ts';
 import {withConfigs} from '../upgrade/config/on-route.ts';
 import {answerDocument} from '../upgrade/document/answer-document.ts';
 import {possibleSettings} from '../upgrade/explore.ts';
-import {planLines} from '../upgrade/instructions.ts';
-import {siteOf} from '../upgrade/plan/site-of.ts';
+import {pagePath, writePage} from '../upgrade/page/write-page.ts';
+import {planOf} from '../upgrade/plan/plan-of.ts';
 import {pathThrough} from '../upgrade/route.ts';
 import type {Upgrade} from '../upgrade/runs.ts';
 import type {Allowed, Method, Property, Setting} from '../upgrade/setting.ts';
@@ -43,6 +43,7 @@ export interface UpgradeGiven extends ReleasesGiven, ConfigGiven, DataGiven {
   readonly seeds?: string;
   readonly jobs?: string;
   readonly plan?: boolean;
+  readonly out?: string;
   readonly check?: boolean;
   readonly etcd: readonly string[];
   readonly json?: boolean;
@@ -116,6 +117,7 @@ async function answered(typed: UpgradeGiven): Promise<number> {
     throw new InputError(`--history ${given.history}: no cluster that was created on ${path[0]} can have it`);
   if (check) requireBinaries(upgrade.route, etcd);
   else if (given.etcd.length > 0) throw new InputError('--etcd is for --check, which runs the upgrade on real servers');
+  const page = given.out === undefined ? undefined : pagePath(given.out);
   const ask = (asked: Upgrade, settings: Allowed) => explored(asked, settings, seeds, threadCount);
   const simulated = await (data?.snapshot === undefined
     ? ask(upgrade, allowed)
@@ -127,24 +129,22 @@ async function answered(typed: UpgradeGiven): Promise<number> {
     ...((given.seeds ?? '1') === '1' ? [] : [`Each setting was tried with ${seedsText(seeds)}.`]),
     ...(data?.notes ?? []),
   ];
-  const document = answerDocument(answer, {isReleaseAssumed: from === undefined, hasPlan: plan, notes});
+  const circumstances = {isReleaseAssumed: from === undefined, hasPlan: plan, notes};
+  const document = answerDocument(answer, circumstances);
   if (json) printJson(answer, {seeds, ...(real === undefined ? {} : {real}), ...(plan ? {plan: planOf(answer)} : {})});
   else {
     for (const line of upgradeLines(document)) console.log(line);
     for (const line of real === undefined ? [] : ['', ...real.lines]) console.log(line);
     if (plan) for (const line of ['', ...planOf(answer)]) console.log(line);
   }
+  if (page !== undefined) {
+    const whole = answerDocument(answer, {...circumstances, hasPlan: true});
+    await writePage(page, answer, whole, real?.lines);
+    (json ? console.error : console.log)(`\nPage: ${page}`);
+  }
   if (real?.isAsSimulated === false) return EXIT_ERROR;
   if (answer.safety === 'undecided') return EXIT_UNKNOWN;
   return answer.safety === 'no-problem-found' ? EXIT_OK : EXIT_VIOLATION;
-}
-
-/** Never the steps of a route on which a problem remains. */
-function planOf({steps, problems, upgrade, facts}: UpgradeAnswer): string[] {
-  if (steps !== undefined) return planLines(steps, siteOf({flags: upgrade.flags, facts}));
-  const by = problems.find(({workaround}) => workaround?.by !== undefined)?.workaround?.by;
-  const isSolved = by !== undefined && problems.every(({workaround}) => workaround !== undefined);
-  return [isSolved ? `For the plan, add --by ${by}.` : 'No plan: on every route that was tried, a problem remains.'];
 }
 
 /** Without the contents of data directories. */

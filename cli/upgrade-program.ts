@@ -68,6 +68,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .addOption(jobsOption())
     .optionsGroup('Output:')
     .option('--plan', 'also print the steps: commands, health checks, and the way back from each step')
+    .option('--out <file|dir>', 'also write a page with answer and steps (FILE.html, or DIR/upgrade.html)')
     .option('--json', 'print one JSON document')
     .optionsGroup('Real etcd:')
     .option('--check', 'also run the upgrade on real servers; needs --etcd')

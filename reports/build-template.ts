@@ -13,6 +13,7 @@ import {viteSingleFile} from 'vite-plugin-singlefile';
 const TEMPLATES = {
   run: {entry: 'index.html', file: 'report-template.html'},
   campaign: {entry: 'campaign.html', file: 'campaign-template.html'},
+  upgrade: {entry: 'upgrade/index.html', file: 'upgrade-template.html'},
   story: {entry: 'story/index.html', file: 'story-template.html'},
 } as const;
 export type TemplateName = keyof typeof TEMPLATES;

@@ -12,11 +12,13 @@ import type {RecordedSteps} from './page-steps.ts';
 import {fillTemplate} from './page-template.ts';
 import type {CommandPlace} from './reproduce.ts';
 import {runText} from './text.ts';
+import type {UpgradePage} from './upgrade-page.ts';
 
 /** Files of a published package; TEMPLATES in build-template.ts has the same names. */
 const SHIPPED: Readonly<Record<TemplateName, string>> = {
   run: 'report-template.html',
   campaign: 'campaign-template.html',
+  upgrade: 'upgrade-template.html',
   story: 'story-template.html',
 };
 
@@ -37,6 +39,10 @@ export async function renderCampaignPage(summary: CampaignSummary): Promise<stri
   const text = campaignText(summary).join('\n');
   return fillTemplate(await template('campaign'), {title: `etcdsim: ${summary.startedWith}`, data: summary, text});
 }
+
+/** The page of an upgrade. `text`: the same for readers without JavaScript. */
+export const renderUpgradePage = async (page: UpgradePage, text: string): Promise<string> =>
+  fillTemplate(await template('upgrade'), {title: `etcd ${page.path}: ${page.verdict}`, data: page, text});
 
 /** The built page of this name, without its data. */
 export async function template(name: TemplateName): Promise<string> {

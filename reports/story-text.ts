@@ -83,7 +83,7 @@ export const FAILING_MIN = 6;
 
 /** Follows 'with only this bug fixed, '; undefined: the cause is not certain. */
 export function proofOf(
-  {isExact}: Extract<Cause, {kind: 'known-bug'}>,
+  {isExact, proof}: Extract<Cause, {kind: 'known-bug'}>,
   variants: readonly Variant[],
 ): string | undefined {
   const passing = variants.find(({note, failed}) => note === 'the cause' && failed === 0);
@@ -91,7 +91,7 @@ export function proofOf(
     const {runs, isClean} = passing;
     return isClean === true ? `${runs} of ${runs} runs pass` : `none of ${runs} runs fails in this way`;
   }
-  return isExact === true ? 'the run is the same until the failure, which does not happen' : undefined;
+  return isExact === true ? 'the run is the same until the failure, which does not happen' : proof;
 }
 
 /** 'Same run, 20 seeds each: 14 fail unchanged, 0 with fsync first, …' */

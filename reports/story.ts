@@ -26,6 +26,8 @@ export type Cause =
       readonly workaround: string;
       /** With the fix the run is the same until the failure, which does not happen. */
       readonly isExact?: boolean | undefined;
+      /** What has proven it, if other runs than those of the story have. */
+      readonly proof?: string;
       /** etcd wants it so. */
       readonly isByDesign?: boolean;
     }

@@ -6,6 +6,7 @@ import type {MemberData} from '../cluster/simulated/simulated-options.ts';
 import {finding} from '../history/findings/finding.ts';
 import {identityOf} from '../history/findings/same-failure.ts';
 import {outcomeOf} from '../library/case/outcome.ts';
+import type {CaseRun} from '../library/case/simulate.ts';
 import {runCase} from '../library/case/simulate.ts';
 import {Clients} from './clients.ts';
 import {Executor} from './execute.ts';
@@ -40,7 +41,11 @@ export interface WalkOptions {
 }
 
 /** Runs the upgrade. Undefined: nothing went wrong. Throws an Error if etcdsim itself failed. */
-export async function failureOf(walk: Walk, options: WalkOptions = {}): Promise<WalkFailure | undefined> {
+export async function failureOf(
+  walk: Walk,
+  options: WalkOptions = {},
+  onRun?: (run: CaseRun) => void,
+): Promise<WalkFailure | undefined> {
   const {route, now, setting, keepsFlags = false, data = [], onStep} = walk;
   const flags = userFlagsIn(setting, walk.flags);
   const position = {stage: 0, done: 0};
@@ -83,6 +88,7 @@ export async function failureOf(walk: Walk, options: WalkOptions = {}): Promise<
     }
     if (setting.skipsExamination !== true) await trial.examine();
   });
+  onRun?.(run);
   const outcome = outcomeOf(run, {});
   if (outcome.verdict === 'ok') return undefined;
   if (outcome.verdict !== 'error' && position.stage > 0 && position.stage <= current) {

@@ -71,11 +71,14 @@ const DONE: Readonly<Record<Exclude<keyof Stage, 'release'>, string>> = {
   urls: 'member update',
 };
 
+export const doneOn = (stage: Stage): string[] =>
+  Object.entries(DONE).flatMap(([what, text]) => (stage[what as keyof typeof DONE] ? [text] : []));
+
 /** `3.5.16 -> 3.5.33 (one more restart) -> 3.6.14`. */
 export const routeText = (route: Upgrade['route']): string =>
   route
     .map((stage) => {
-      const done = Object.entries(DONE).flatMap(([what, text]) => (stage[what as keyof typeof DONE] ? [text] : []));
+      const done = doneOn(stage);
       return done.length === 0 ? stage.release : `${stage.release} (${done.join(', ')})`;
     })
     .join(' -> ');

@@ -9,11 +9,11 @@ const KUBEADM_PKI = '/etc/kubernetes/pki/etcd';
 const KUBEADM_MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 
 export interface SiteInputs {
-  readonly flags: UserFlags;
+  readonly upgrade: {readonly flags: UserFlags};
   readonly facts?: ClusterFacts | undefined;
 }
 
-export function siteOf({flags, facts}: SiteInputs): Site {
+export function siteOf({upgrade: {flags}, facts}: SiteInputs): Site {
   const members = (facts?.members ?? []).map(({name, id, clientUrls}) => ({
     name: name || id,
     clientUrl: clientUrls[0],
