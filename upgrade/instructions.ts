@@ -3,13 +3,14 @@
 // People and programs follow the text literally:
 // - Lines with four spaces in front are for bash, in one shell on each member's machine that stays open. They belong to the line of prose above them.
 // - Below a line that begins with "For each member" or "On each member's machine", they run on one machine after the other. All others run once, on any.
-// - A line that begins with `#` is done by hand. `#   ` begins a line of the diff that shows the same change in the user's file.
+// - A line that begins with `#` is done by hand. `#   ` begins a line of the diff for the user's file: `@@ PATHS`, then lines with `-` and `+`.
 // - A check waits with `until`, or its comment says what to look for.
-// - Placeholders stand only for what no input shows: <CLIENT-URL>, <DATA-DIR> (of the member on this machine); <CA-FILE>, <CERT-FILE>, <KEY-FILE>
+// - Placeholders stand only for what no input shows: <CLIENT-URL>, <DATA-DIR>, <WAL-DIR> (of the member on this machine); <CA-FILE>, <CERT-FILE>, <KEY-FILE>
 //   (for etcdctl); <NEW-NAME>, <NEW-PEER-URL>, <NEW-CLIENT-URL> (of a new machine); <ID>, <PEER-URL> (before 3.0).
 import type {PlanLine, PlanPart} from '../reports/upgrade-page.ts';
 import {typedLine} from '../reports/upgrade-page.ts';
 import {isSince, minorOf} from '../server-core/release/release.ts';
+import {changesOnRoute} from './config/on-route.ts';
 import {clusterLines, ON_ALL, OWN_ID, shellLines} from './plan/client.ts';
 import {byHand, prose, shell, until, word, wordOr} from './plan/lines.ts';
 import {Machine, parkedPath} from './plan/machine.ts';
@@ -71,17 +72,26 @@ function toolFor(section: Section, tool: string): string {
   return apiOf(tool) === apiOf(running) ? tool : running;
 }
 
-function introduction(sections: readonly Section[], {manager, members}: Site): PlanLine[] {
+function introduction(sections: readonly Section[], {manager, members, configs}: Site): PlanLine[] {
   const names = members.map(({name, clientUrl}) => (clientUrl === undefined ? name : `${name} (${clientUrl})`));
   const releases = sections.flatMap((section) => (section.purpose === 'move' ? [section.release] : []));
+  const [config] = configs;
+  const changes = config === undefined ? [] : changesOnRoute(config, [sections[0]?.release ?? '', ...releases]);
+  const pulls = changes.flatMap(({config: {image}}) =>
+    image === undefined ? [] : [`crictl pull ${word(image.name)}`],
+  );
+  const images = pulls.length > 0 ? pulls.join('; ') : `crictl pull, for etcd ${releases.join(', ')}`;
   return [
     ...(names.length === 0 ? [] : [`Members: ${names.join(', ')}.`]),
     'Do the lines with # by hand, and fill in what is in angle brackets. A line with "until" waits, and prints errors in the meantime.',
     'If it does not end within five minutes, press Ctrl-C, leave the other members alone, and read the log of this one.',
+    ...(config === undefined || configs.length >= Math.max(2, members.length) || members.length === 1
+      ? []
+      : [`Paths and diffs are those of ${config.path}. Adapt them where other members differ.`]),
     ...(manager.kind === 'static-pod'
       ? [
           `kubelet runs etcd while ${manager.manifest} exists. Keep no copy in that folder: it would run, too.`,
-          `Pull the images first, with crictl pull on each machine: etcd ${releases.join(', ')}.`,
+          `Pull the images on each machine first, to be sure that they exist: ${images}`,
           'kubeadm upgrade writes the manifest again: set etcd.local.imageTag in its ClusterConfiguration, or use --etcd-upgrade=false.',
         ]
       : manager.embeddedIn === undefined
@@ -189,9 +199,9 @@ function memberLines(step: MemberStep | ClusterStep, {site, machine, tool, relea
   }
 }
 
-function precautionLines(precaution: Precaution, {dataDir, walDir}: Site): PlanLine[] {
+function precautionLines(precaution: Precaution, {dataDir, wal}: Site): PlanLine[] {
   const dir = wordOr(dataDir, 'DATA-DIR');
-  const dirs = `--data-dir ${dir}${walDir === undefined ? '' : ` --wal-dir ${word(walDir)}`}`;
+  const dirs = `--data-dir ${dir}${wal === undefined ? '' : ` --wal-dir ${wordOr(wal.dir, 'WAL-DIR')}`}`;
   switch (precaution.kind) {
     case 'backup': {
       const {release} = precaution;
@@ -219,15 +229,15 @@ function precautionLines(precaution: Precaution, {dataDir, walDir}: Site): PlanL
   }
 }
 
-function wayBackText(way: WayBack, move: Move, {manager}: Site): string[] {
+function wayBackText(way: WayBack, move: Move, {manager, configs}: Site): string[] {
   const {from, release: to, changesFlags, waysBack} = move;
-  const isReplaced = move.steps.some(
-    (step) => step.kind === 'each-member' && step.steps.some(({kind}) => kind === 'add-member'),
-  );
+  const turns = move.steps.flatMap((step) => (step.kind === 'each-member' ? step.steps : []));
+  const isReplaced = turns.some(({kind}) => kind === 'add-member');
+  const addsFlag = turns.some(({kind}) => kind === 'add-flag');
   const inPlace =
     manager.kind === 'static-pod'
       ? `stop the member as above, and copy ${parkedPath(manager.manifest)}.${from} to ${manager.manifest}`
-      : `start etcd ${from}${changesFlags ? ' with its old flags' : ''} on the same data`;
+      : `start etcd ${from}${changesFlags || configs.length > 0 || addsFlag ? ' with its old flags' : ''} on the same data`;
   // A removed member never starts again on its data.
   const back = isReplaced ? `replace each new member in the same way by one with etcd ${from}` : inPlace;
   const last = isReplaced ? `the last member of ${from} is removed` : `the last member runs ${to}`;

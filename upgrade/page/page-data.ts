@@ -2,6 +2,7 @@
 import {CODE_VERSION} from '../../base/code-version.ts';
 import type {Cell, PageBlock, UpgradePage} from '../../reports/upgrade-page.ts';
 import type {Safety, UpgradeAnswer} from '../answer.ts';
+import {configProblemsOf} from '../document/configuration.ts';
 import type {AnswerDocument, AnswerSection, Block, RouteRow} from '../document/document.ts';
 import {stagesFrom} from '../route.ts';
 import {routesOf} from './routes.ts';
@@ -44,7 +45,7 @@ export function upgradePage(
       {title, blocks: [...rest.map(pageBlock), ...(failure === undefined ? [] : [failure])]},
     ].filter(({blocks}) => blocks.length > 0);
   });
-  const condition = safety === 'not-safe-if' ? ` ${problems[0]?.condition}` : '';
+  const condition = safety === 'not-safe-if' ? ` ${[...problems, ...configProblemsOf(answer)][0]?.condition}` : '';
   // The title has it already.
   const said = `${VERDICTS[safety].verdict.toUpperCase()}${condition}.`;
   const advice = verdict.headline.startsWith(said) ? verdict.headline.slice(said.length).trim() : verdict.headline;

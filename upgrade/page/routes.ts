@@ -10,6 +10,8 @@ type Move = NonNullable<RouteStop['move']>;
 
 export function routesOf(answer: UpgradeAnswer): DrawnRoute[] {
   const {upgrade, problems, recommended, safety, undecided, unsimulatedFlags = []} = answer;
+  const ofConfigs = answer.configProblems ?? [];
+  const hasProblems = problems.length + ofConfigs.length > 0;
   const isOpen = safety === 'undecided' || undecided.length + unsimulatedFlags.length > 0;
   const passed: Move = isOpen ? {tone: 'open', labels: ['undecided']} : {tone: 'good', labels: ['no problem found']};
   const stages = stagesFrom(upgrade.route, upgrade.now);
@@ -17,12 +19,16 @@ export function routesOf(answer: UpgradeAnswer): DrawnRoute[] {
   const own = stopsOf(stages, (i) => {
     const here = placed.filter(({at}) => at === i);
     if (here.length > 0) return {tone: 'bad', labels: labelsOf(here)};
+    const settings = ofConfigs.filter(({release}) => placeIn(stages, release) === i);
+    if (settings.some(({effect}) => effect === 'rejected'))
+      return {tone: 'bad', labels: ['rejects your settings', 'fails']};
+    if (settings.length > 0) return {tone: 'bad', labels: ['ignores a setting that protects you', 'ignores a setting']};
     const isBlocked = placed.some(({at, condition, flags}) => at < i && condition === undefined && flags === undefined);
     // Without a problem of its own, an answer is not safe because of a state of the cluster.
-    const isUntried = problems.length === 0 && safety.startsWith('not-safe');
+    const isUntried = !hasProblems && safety.startsWith('not-safe');
     return isBlocked || isUntried ? {tone: 'open', labels: ['not reached']} : passed;
   });
-  if (problems.length === 0 || recommended === undefined) return [{title: 'Your route', stops: own}];
+  if (!hasProblems || recommended === undefined) return [{title: 'Your route', stops: own}];
   return [
     {title: 'Your route', stops: own},
     {title: 'With the workarounds', stops: stopsOf(stagesFrom(recommended, upgrade.now), () => passed)},
@@ -35,6 +41,10 @@ const stopsOf = (stages: readonly Stage[], moveTo: (index: number) => Move): Rou
 /** The move of `stages` that has the problem. It can have been found on another route, behind the workaround for an earlier one. */
 function placeOf({flags, foundOn, cause}: Problem, route: readonly Stage[], stages: readonly Stage[]): number {
   const release = flags?.release ?? (foundOn ?? route)[cause.ways[0].failure.stage]?.release ?? '';
+  return placeIn(stages, release);
+}
+
+function placeIn(stages: readonly Stage[], release: string): number {
   const exact = stages.findLastIndex((stage) => stage.release === release);
   return Math.max(
     1,

@@ -1,7 +1,11 @@
 // upgrade/plan/machine.ts: the lines for the steps on a member's machine: stop, start, binary and flags, under systemd or as a static pod.
 import {posix} from 'node:path';
-import {structuredPatch} from 'diff';
 import type {PlanLine} from '../../reports/upgrade-page.ts';
+import {minorOf} from '../../server-core/release/release.ts';
+import {changedConfig} from '../config/changed-config.ts';
+import {diffOf} from '../config/diff.ts';
+import type {MemberConfig} from '../config/member-config.ts';
+import type {UserFlags} from '../flags.ts';
 import type {AddedFlag, MemberStep} from '../steps.ts';
 import {flagChange} from '../words.ts';
 import {byHand, diffLine, shell, until, word} from './lines.ts';
@@ -17,16 +21,19 @@ export const parkedPath = (manifest: string): string =>
 export class Machine {
   private readonly site: Site;
   private release: string;
-  private added: Readonly<Record<string, string>> = {};
-  /** Of each file, after the last change that was printed. */
-  private texts: readonly string[];
+  /** By name. */
+  private readonly added = new Map<string, AddedFlag>();
+  /** After the last change that was printed. `own` lacks the added flags, so it has the values to put back. */
+  private configs: readonly {readonly own: MemberConfig; readonly inUse: MemberConfig}[];
+  private configuredFor: string;
   /** Changes for the next start. They are made while the member is stopped: kubelet restarts a pod whose manifest changes. */
   private pending: PlanLine[] = [];
 
   constructor(site: Site, release: string) {
     this.site = site;
     this.release = release;
-    this.texts = site.files.map(({text}) => text);
+    this.configuredFor = release;
+    this.configs = site.configs.map((config) => ({own: config, inUse: config}));
   }
 
   stop(): PlanLine[] {
@@ -77,10 +84,9 @@ export class Machine {
       this.pending.push(byHand(`change its flags: ${flagChange(step.change)}`));
       return [];
     }
-    const {name, value} = step.flag;
-    const {[name]: _, ...others} = this.added;
     const isAdded = step.kind === 'add-flag';
-    this.added = isAdded ? {...others, [name]: value} : others;
+    if (isAdded) this.added.set(step.flag.name, step.flag);
+    else this.added.delete(step.flag.name);
     this.pending.push(
       byHand(
         isAdded
@@ -93,27 +99,45 @@ export class Machine {
 
   /** What is to change since the last start, in words and as a diff of each file. */
   changes(): PlanLine[] {
-    const {manager, files} = this.site;
-    const [words, before] = [this.pending, this.texts];
-    this.pending = [];
-    this.texts = files.map((file) => file.textFor(this.release, this.added));
+    const {release, configuredFor} = this;
+    for (const flag of [...this.added.values()])
+      if (flag.minor !== minorOf(release)) this.changeFlags({kind: 'remove-flag', flag});
+    const added = Object.fromEntries([...this.added.values()].map(({name, value}) => [name, value]));
+    const words = this.pending;
+    const unplaced = new Set<string>();
+    const changed = (config: MemberConfig, from: string, more: UserFlags): MemberConfig => {
+      if (from === release && Object.keys(more).length === 0) return config;
+      const change = changedConfig(config, {from, to: release, added: more});
+      for (const text of change.byHand) unplaced.add(text);
+      return change.config;
+    };
     // Members whose files change in the same way share one diff.
-    const diffs = new Map<string, {paths: string[]; lines: string[]}>();
-    for (const [i, {path}] of files.entries()) {
-      // Without context: other lines differ between members, and can have secrets.
-      const {hunks} = structuredPatch('', '', before[i] ?? '', this.texts[i] ?? '', '', '', {context: 0});
-      const lines = hunks
-        .flatMap((hunk) => hunk.lines)
-        .filter((line) => !line.startsWith('\\'))
-        .map((line) => line.replace(/\r$/, ''));
-      const paths = [...(diffs.get(lines.join('\n'))?.paths ?? []), path];
-      if (lines.length > 0) diffs.set(lines.join('\n'), {paths, lines});
-    }
-    const place = (paths: string[]): string =>
-      manager.kind === 'static-pod' && diffs.size === 1 ? parkedPath(manager.manifest) : paths.join(', ');
+    const diffs = new Map<string, string[]>();
+    this.configs = this.configs.map((before) => {
+      const own = changed(before.own, configuredFor, {});
+      const inUse = changed(own, release, added);
+      for (const [i, file] of before.inUse.files.entries()) {
+        // Without context: other lines differ between members.
+        const lines = diffOf(before.inUse, file, inUse.files[i]?.text ?? file.text)
+          .diff.split(/\r?\n/)
+          .slice(2);
+        const diff = lines.filter((line) => /^[+-]/.test(line)).join('\n');
+        if (diff !== '') diffs.set(diff, [...(diffs.get(diff) ?? []), file.path]);
+      }
+      return {own, inUse};
+    });
+    this.pending = [];
+    this.configuredFor = release;
+    const {manager, configs} = this.site;
+    const isManifest = (path: string): boolean => configs.some((one) => one.path === path && one.form === 'static-pod');
+    const place = (paths: readonly string[]): string =>
+      manager.kind === 'static-pod' && paths.length === configs.length && paths.every(isManifest)
+        ? parkedPath(manager.manifest)
+        : paths.join(', ');
     return [
       ...words,
-      ...[...diffs.values()].flatMap(({paths, lines}) => [`@@ ${place(paths)}`, ...lines].map(diffLine)),
+      ...[...unplaced].map((text) => byHand(`change its flags: ${text}`)),
+      ...[...diffs].flatMap(([diff, paths]) => [`@@ ${place(paths)}`, ...diff.split('\n')].map(diffLine)),
     ];
   }
 }

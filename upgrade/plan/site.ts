@@ -1,5 +1,5 @@
 // upgrade/plan/site.ts: how the user's members are run and reached, as far as the inputs show it. The commands of a plan are written for it.
-import type {UserFlags} from '../flags.ts';
+import type {MemberConfig} from '../config/member-config.ts';
 
 /** What starts and stops a member. */
 export type Manager =
@@ -14,25 +14,18 @@ export interface ClientTls {
   readonly client?: {readonly cert: string | undefined; readonly key: string | undefined};
 }
 
-/** The configuration of one member. */
-export interface ConfigFile {
-  readonly path: string;
-  readonly text: string;
-  /** Its text for that release, with these flags in addition. */
-  textFor(release: string, added: UserFlags): string;
-}
-
 export interface Site {
   readonly manager: Manager;
   readonly members: readonly {readonly name: string; readonly clientUrl: string | undefined}[];
-  /** Only if the cluster is known to have one member. */
+  /** This and the folders: only if they are the same on every machine. */
   readonly clientUrl?: string | undefined;
   /** Undefined here and below: no input shows it. */
   readonly tls?: ClientTls | 'none' | undefined;
   readonly hasAuth?: boolean | undefined;
   readonly dataDir?: string | undefined;
-  readonly walDir?: string | undefined;
-  readonly files: readonly ConfigFile[];
+  /** Absent: the log is in the data directory. */
+  readonly wal?: {readonly dir: string | undefined};
+  readonly configs: readonly MemberConfig[];
 }
 
-export const UNKNOWN_SITE: Site = {manager: {kind: 'systemd', unit: 'etcd', reloads: false}, members: [], files: []};
+export const UNKNOWN_SITE: Site = {manager: {kind: 'systemd', unit: 'etcd', reloads: false}, members: [], configs: []};
