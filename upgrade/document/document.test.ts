@@ -71,6 +71,26 @@ test('an answer about data says that flags were not tried', async () => {
   expect(textOf({...answer, upgrade: {...answer.upgrade, data: []}})).toMatch(/Not tried: .*your flags/);
 });
 
+test('what every cluster needs is in the order of the route, and each advice stands once', async () => {
+  const problem = (stage, advice, more = {}) => {
+    const way = {failure: {stage}, conditions: [], deciding: {members: ['3']}};
+    return {cause: {ids: [], ways: [way]}, what: 'a member exits', workaround: {advice}, ...more};
+  };
+  const problems = [
+    problem(1, 'Rename the flags', {flags: {release: '3.7.1'}}),
+    problem(1, 'Upgrade to 3.5.33 first'),
+    problem(2, 'Take snapshots'),
+  ];
+  const answer = await answerOf(['3.5.16', '3.6.14', '3.7.1'], {problems, safety: 'not-safe'});
+  const text = textOf({...answer, upgrade: {...answer.upgrade, data: []}});
+  expect(text.split('\n').slice(0, 3)).toEqual([
+    'NOT SAFE. Upgrade to 3.5.33 first.',
+    '  - Also: Take snapshots.',
+    '  - Also: Rename the flags.',
+  ]);
+  expect(text.match(/Rename the flags|Take snapshots/g)).toHaveLength(2);
+});
+
 test.each([true, false])('a state is named once; it prevents a verdict: %s', async (preventsVerdict) => {
   const states = [{kind: 'alarm', what: 'The alarm NOSPACE is active', advice: 'Disarm it', preventsVerdict}];
   const safety = preventsVerdict ? 'undecided' : 'no-problem-found';

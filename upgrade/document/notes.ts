@@ -35,24 +35,30 @@ export function regressionsSection(answer: UpgradeAnswer): AnswerSection {
 
 export function changesSection({notes, facts, recommended}: UpgradeAnswer): AnswerSection {
   if (notes === undefined) return {name: 'changes', blocks: []};
-  // A problem has said it.
-  const keepsV2 = recommended?.some(({servesV2}) => servesV2) === true;
-  const changes = notes.changes.filter(({name}) => name !== 'servesV2OnRequest' || !keepsV2);
+  // A configuration has all settings, and each was checked for each release.
+  const hasConfig = facts?.sources.includes('config') === true;
+  const settled = [
+    ...(recommended?.some(({servesV2}) => servesV2) === true ? ['servesV2OnRequest'] : []),
+    ...(hasConfig ? ['requiresCompactionMode'] : []),
+  ];
+  const changes = notes.changes.filter(({name}) => !settled.includes(name));
+  const met = notes.minimumPatches.filter(({isMet}) => isMet);
   const texts = (has: (note: ChangeNote) => boolean): string[] => changes.filter(has).map(({text}) => text);
   const auth = texts(({needs}) => needs === 'auth');
   const items = [
-    // A configuration has all flags, and the runs have tried them.
-    ...(facts?.sources.includes('config') === true ? [] : removedFlags(notes)),
+    ...(hasConfig ? [] : removedFlags(notes)),
     ...texts(({kind}) => kind === 'default'),
     ...texts(({kind, needs}) => kind === 'clients' && needs !== 'auth'),
     ...(auth.length === 0 ? [] : [`With authentication: ${auth.join(' ')}`]),
-    ...notes.minimumPatches.filter(({isMet}) => isMet).map(minimumText),
+    ...(met.length === 0 ? [] : [`The route has what etcd's upgrade guide demands: ${listed(met.map(demandText))}.`]),
   ];
   return {name: 'changes', title: `What changes from ${notes.from} to ${notes.to}`, blocks: bullets(items)};
 }
 
-export const minimumText = ({release, next, minimum, isMet, guide}: MinimumPatch): string =>
-  `etcd's guide demands ${minimum} or newer before ${minorOf(next)}; this route has ${isMet ? '' : 'only '}${release}. ${guide}`;
+const demandText = ({minimum, next}: MinimumPatch): string => `${minimum} or newer before ${minorOf(next)}`;
+
+export const minimumText = (unmet: MinimumPatch): string =>
+  `etcd's guide demands ${demandText(unmet)}, not ${unmet.release}: ${unmet.guide}`;
 
 /** Flags with the same first word are named together if none of them remains. */
 function removedFlags({to, removedFlags: names}: ReleaseNotes): string[] {

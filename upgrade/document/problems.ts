@@ -21,7 +21,15 @@ export function problemSections(answer: UpgradeAnswer): AnswerSection[] {
   return problems.flatMap((problem): AnswerSection[] => {
     const isBrief = problem !== main && problem !== problems[0];
     const blocks = isBrief ? [briefly(problem, upgrade)] : explanation(problem, answer);
-    return [{name: 'problem', blocks: [...(problem === main ? [table(problem, answer)] : []), ...blocks]}];
+    return [
+      {
+        name: 'problem',
+        blocks: [
+          ...(problem === main ? [(upgrade.data === undefined ? table : tableForData)(problem, answer)] : []),
+          ...blocks,
+        ],
+      },
+    ];
   });
 }
 
@@ -42,14 +50,13 @@ function table({cause, workaround}: Problem, {upgrade, problems, allowed, recomm
     .map((value, i) => ({
       path: i === 0 ? pathText(upgrade.route) : '',
       ...labelOf(property, value),
-      ...(upgrade.data === undefined ? {} : {label: 'your data directories'}),
       result: failing.includes(value)
         ? extentOf(way, allowed)
         : resultOf({...usual, [property]: value}, property, ways, upgrade),
     }));
   if (workaround?.route !== undefined) {
     const [value = ''] = failing;
-    const label = upgrade.data === undefined ? labelOf(property, value).label : 'your data directories';
+    const {label} = labelOf(property, value);
     const by = workaround.by === undefined ? '' : `, ${workaround.by}`;
     // Only the recommended route is known to pass as a whole.
     const result = recommended !== undefined || isAlone(problems) ? 'ok' : 'avoids this problem';
@@ -61,6 +68,16 @@ function table({cause, workaround}: Problem, {upgrade, problems, allowed, recomm
 /** No other problem can remain after the workaround of the first: flags are changed in all runs. */
 const isAlone = (problems: readonly Problem[]): boolean =>
   problems.filter(({flags}) => flags === undefined).length <= 1;
+
+/** There is only one cluster, the user's. */
+function tableForData({condition, workaround}: Problem, {upgrade, recommended}: UpgradeAnswer): Block {
+  const label = 'your cluster';
+  const failing = {path: pathText(upgrade.route), label, result: condition === undefined ? 'fails' : 'can fail'};
+  const route = workaround?.by === undefined ? recommended : workaround.route;
+  if (route === undefined || workaround?.route === undefined) return {kind: 'routes', rows: [failing]};
+  const by = workaround.by === undefined ? '' : `, ${workaround.by}`;
+  return {kind: 'routes', rows: [failing, {path: `${routeText(route)}${by}`, label, result: 'ok'}]};
+}
 
 /** What an operator does on a release before the upgrade continues, in a few words. */
 const DONE: Readonly<Record<Exclude<keyof Stage, 'release'>, string>> = {
@@ -109,16 +126,22 @@ function explanation(
   {cause, condition, what, flags, workaround}: Problem,
   {upgrade, problems}: UpgradeAnswer,
 ): Block[] {
-  const avoids = isAlone(problems) ? 'it passes' : 'it avoids this problem';
-  const passes = flags === undefined ? avoids : 'the member starts';
+  // The verdict has the advice; that about flags is too long to repeat.
+  if (flags !== undefined) {
+    const change =
+      workaround === undefined
+        ? `${NO_WORKAROUND}.`
+        : 'Change the flags as said above. This was tried, and the member starts.';
+    return [paragraph(`${what}.`, 'Problem'), paragraph(change, 'Workaround')];
+  }
+  const result = isAlone(problems) ? 'it passes' : 'it avoids this problem';
   const advice =
-    workaround === undefined ? `${NO_WORKAROUND}.` : `${workaround.advice}. This was tried, and ${passes}.`;
-  if (flags !== undefined) return [paragraph(`${what}.`, 'Problem'), paragraph(advice, 'Workaround')];
+    workaround === undefined ? `${NO_WORKAROUND}.` : `${workaround.advice}. This was tried, and ${result}.`;
   return [
     paragraph(`${what}.`, 'Problem'),
     ...otherConditions(cause, condition, upgrade).map((text) => paragraph(`It also happens if ${text}.`)),
     paragraph(knownBugText(cause)),
-    ...affected(cause).map((text) => paragraph(text, 'Affected')),
+    ...(upgrade.data === undefined ? affected(cause) : []).map((text) => paragraph(text, 'Affected')),
     paragraph(advice, 'Workaround'),
     ...(workaround === undefined ? unconfirmed(cause).map((text) => paragraph(text)) : []),
   ];
@@ -140,11 +163,10 @@ function knownBugText(cause: Cause): string {
   return `Known bug: ${names.join(' and ')} (${proof}). See etcdsim known-bugs show ${ids[0]}`;
 }
 
-/** Another problem of the same upgrade, in a few lines. */
-function briefly({cause, condition, what, flags, workaround, foundOn}: Problem, upgrade: Upgrade): Block {
-  const advice = workaround === undefined ? NO_WORKAROUND : workaround.advice;
+/** Another problem of the same upgrade, in a few lines. The verdict has its advice. */
+function briefly({cause, condition, what, flags, foundOn}: Problem, upgrade: Upgrade): Block {
   const conditions = [...(condition === undefined ? [] : [condition]), ...otherConditions(cause, condition, upgrade)];
-  const also = foundOn === undefined ? 'Also' : 'After that';
-  const intro = conditions.length === 0 ? also : `${also} if ${conditions.join(', or if ')}`;
-  return paragraph(`${what}. ${advice}.${flags === undefined ? ` ${knownBugText(cause)}` : ''}`, intro);
+  const name = foundOn === undefined ? 'Problem' : 'Problem after that';
+  const intro = conditions.length === 0 ? name : `${name} if ${conditions.join(', or if ')}`;
+  return paragraph(`${what}.${flags === undefined ? ` ${knownBugText(cause)}` : ''}`, intro);
 }

@@ -30,7 +30,8 @@ export function readSection(answer: UpgradeAnswer, {isReleaseAssumed = false}: C
   const {facts, upgrade} = answer;
   if (facts === undefined || facts.sources.length === 0) return {name: 'read', blocks: []};
   const {members, hasAuth, alarms, v2KeyCount} = facts;
-  const unshown = facts.cannotShow.flatMap((name) => UNSHOWN[name] ?? []);
+  const unshown =
+    members === undefined ? ['the members', 'their data'] : facts.cannotShow.flatMap((name) => UNSHOWN[name] ?? []);
   const alarmTexts = alarms?.map(({alarm, member}) => {
     const owner = members?.find(({id}) => id === member);
     return `alarm ${alarm} on ${owner === undefined ? member : nameOf(owner)}`;
@@ -50,7 +51,7 @@ export function readSection(answer: UpgradeAnswer, {isReleaseAssumed = false}: C
     state: state.join(', '),
     log: logText(facts),
     stored: storedText(answer, facts),
-    'not shown': unshown.length === 0 ? '' : `${listed(unshown)}. --data-dir with all members shows it`,
+    'not shown': unshown.length === 0 ? '' : `${listed(unshown)}. Add --data-dir with all members for that`,
   };
   const rows = Object.entries(texts).flatMap(([label, text]) => (text ? [{label, text}] : []));
   const title = `Read from your ${listed(facts.sources.map((source) => SOURCES[source]))}`;

@@ -10,23 +10,28 @@ import {PROPERTIES, valuesIn} from '../setting.ts';
 import type {AnswerSection, Block, Circumstances} from './document.ts';
 import {paragraph} from './document.ts';
 
-export function scopeSection(answer: UpgradeAnswer, {isReleaseAssumed, notes = []}: Circumstances): AnswerSection {
+export function scopeSection(
+  answer: UpgradeAnswer,
+  {isReleaseAssumed, hasPlan = false, notes = []}: Circumstances,
+): AnswerSection {
   const {upgrade} = answer;
   const [first] = upgrade.route;
   const hasData = upgrade.data !== undefined;
+  // A snapshot has no log, so clusters without the user's data stand for it, too.
+  const isSnapshot = hasData && answer.facts?.cannotShow.includes('log') === true;
   const assumed = [
-    ...(hasData
+    ...(hasData && !isSnapshot
       ? []
       : [`the cluster was created on ${first?.release}. Was it older? Add --was with its earlier releases.`]),
     ...(isReleaseAssumed === true ? [`your members run ${upgrade.now}. If they do not, add --from.`] : []),
   ];
   const blocks = [
-    ...(hasData ? triedWithData(answer) : tried(answer)),
+    ...(isSnapshot ? triedWithSnapshot(answer) : hasData ? triedWithData(answer) : tried(answer)),
     ...assumed.map((text) => paragraph(text, 'Assumed')),
     ...notes.map((text) => paragraph(text)),
     paragraph(`${listed(notTried(upgrade))}.`, 'Not tried'),
     ...flagNotes(upgrade),
-    ...nextStep(answer),
+    ...nextStep(answer, hasPlan),
   ];
   return {name: 'scope', blocks};
 }
@@ -60,6 +65,11 @@ function triedWithData({runCount, allowed}: UpgradeAnswer): Block[] {
   return [paragraph(text, 'Tried')];
 }
 
+function triedWithSnapshot({runCount}: UpgradeAnswer): Block[] {
+  const text = `${counted(runCount, 'simulated upgrade')}: of members on copies of your database, with logs that etcdsim made, and of clusters that fit what was read.`;
+  return [paragraph(text, 'Tried')];
+}
+
 function notTried({data, flags}: Upgrade): string[] {
   return [
     'TLS',
@@ -70,9 +80,15 @@ function notTried({data, flags}: Upgrade): string[] {
   ];
 }
 
-function nextStep({upgrade: {data, route}, safety}: UpgradeAnswer): Block[] {
+function nextStep({upgrade: {data, route}, safety}: UpgradeAnswer, hasPlan: boolean): Block[] {
+  if (safety === 'no-problem-found' && hasPlan) return [];
   if (safety === 'no-problem-found')
-    return [paragraph('etcdctl snapshot save backup.db. Then move one member at a time.', 'Before you start')];
+    return [
+      paragraph(
+        'etcdctl snapshot save backup.db. Then move one member at a time; --plan has the steps.',
+        'Before you start',
+      ),
+    ];
   if (data !== undefined) return [];
   return [paragraph(`etcdsim upgrade --to ${route.at(-1)?.release} --data-dir /var/lib/etcd`, 'Your own data')];
 }

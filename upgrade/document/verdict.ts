@@ -2,14 +2,14 @@
 import {counted} from '../../reports/format.ts';
 import {hopOf} from '../../scenarios/operations/paths.ts';
 import {compareReleases, isSince, releaseOf} from '../../server-core/release/release.ts';
-import type {Safety, UpgradeAnswer} from '../answer.ts';
+import type {Problem, Safety, UpgradeAnswer} from '../answer.ts';
 import {stagesFrom} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
 import {configProblemsOf} from './configuration.ts';
 import type {Circumstances, Verdict} from './document.ts';
 import {bullets} from './document.ts';
 import {minimumText, regressionsOf} from './notes.ts';
-import {pathText} from './problems.ts';
+import {pathText, routeText} from './problems.ts';
 import {stateText} from './read.ts';
 
 const WORDS: Readonly<Record<Safety, string>> = {
@@ -25,17 +25,21 @@ interface Reason {
   readonly condition: string | undefined;
   /** What to do, or else what happens. */
   readonly text: string;
+  /** The index of the stage that fails. */
+  readonly stage: number;
 }
 
 export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstances): Verdict {
   const {safety, upgrade, notes, states = []} = answer;
   const need = downgradeNeed(upgrade);
   const reasons = reasonsOf(answer);
-  // The one that decides the verdict.
-  const first = reasons.find(({condition}) => condition === undefined) ?? reasons[0];
+  // What every cluster needs decides the verdict. It is listed in the order in which it is done.
+  const certain = reasons.filter(({condition}) => condition === undefined).sort((a, b) => a.stage - b.stage);
+  const [first, ...others] = [...certain, ...reasons.filter(({condition}) => condition !== undefined)];
   const items = [
     ...states.filter(({preventsVerdict}) => preventsVerdict).map(stateText),
-    ...reasons.filter((one) => one !== first && one.text !== first?.text).map(also),
+    ...others.filter(({text, condition}) => condition !== undefined || text !== first?.text).map(also),
+    ...passingRoute(answer),
     ...whyUndecided(answer),
     ...(need === undefined
       ? []
@@ -60,22 +64,46 @@ function headlineOf({safety, upgrade}: UpgradeAnswer, reason: Reason | undefined
   ].join(' ');
 }
 
-const reasonsOf = (answer: UpgradeAnswer): Reason[] =>
-  [...answer.problems, ...configProblemsOf(answer)].map(({condition, what, workaround}) => ({
+function reasonsOf(answer: UpgradeAnswer): Reason[] {
+  const {route} = answer.upgrade;
+  const reason = (
+    {condition, what, workaround}: Pick<Problem, 'condition' | 'what' | 'workaround'>,
+    stage: number,
+  ): Reason => ({
     condition,
     text: workaround?.advice ?? `No workaround was found: ${what}`,
-  }));
+    stage,
+  });
+  // Flags change together with the binary, so after all that is done on the release before.
+  const stageOf = ({flags, cause}: Problem): number =>
+    flags === undefined ? cause.ways[0].failure.stage : route.findIndex(({release}) => release === flags.release) + 0.5;
+  return [
+    ...answer.problems.map((problem) => reason(problem, stageOf(problem))),
+    ...configProblemsOf(answer).map((problem) => reason(problem, route.length)),
+  ];
+}
+
+/** Several changes of the route, as a whole. */
+function passingRoute({problems, recommended, upgrade}: UpgradeAnswer): string[] {
+  if (problems.length < 2 || problems.some(({workaround}) => workaround === undefined || workaround.by !== undefined))
+    return [];
+  if (recommended === undefined) return ['No route was found on which all of this passes together.'];
+  const text = routeText(stagesFrom(recommended, upgrade.now));
+  return text === routeText(stagesFrom(upgrade.route, upgrade.now))
+    ? []
+    : [`With all of this, the upgrade passes: ${text}`];
+}
 
 const also = ({condition, text}: Reason): string =>
   `${condition === undefined ? 'Also' : `Also if ${condition}`}: ${text}.`;
 
-/** The runs do not show regressions, but they can decide which patch to take. */
+/** The runs do not show regressions. Those with a fix decide which patch to take. */
 function regressionWarning(answer: UpgradeAnswer): string[] {
   const all = regressionsOf(answer);
   const fixes = all.flatMap(({fixedIn}) => fixedIn ?? []).sort((a, b) => compareReleases(releaseOf(a), releaseOf(b)));
-  if (all.length === 0) return [];
+  if (fixes.length === 0) return [];
   const which = fixes.length < all.length ? `${fixes.length} of them` : all.length === 1 ? 'it' : 'them';
-  const fix = fixes.length === 0 ? '' : ` ${fixes.at(-1)} fixes ${which}.`;
+  const fix = ` ${fixes.at(-1)} fixes ${which}.`;
   return [
     `${answer.notes?.to} has ${counted(all.length, 'bug')} that ${answer.notes?.from} has not (see below).${fix}`,
   ];
