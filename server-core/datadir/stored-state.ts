@@ -20,7 +20,7 @@ import {shortId} from './db-content.ts';
 import type {Survey} from './inspect.ts';
 
 export interface StoredMember extends Member {
-  /** In the database. Absent if the database has not yet applied the last change of this member. */
+  /** In the database. Absent if the database has not yet applied the entry that adds it. */
   readonly isStoredAsLearner?: boolean;
 }
 
@@ -144,7 +144,8 @@ class Replay {
     const members = [...this.members.values()].sort(byId).map((member): StoredMember => {
       const record = stored.find(({id}) => id === member.id);
       const named = member.name === '' && record !== undefined ? {...member, name: record.name} : member;
-      return pending.has(member.id) ? named : {...named, isStoredAsLearner: record?.isLearner === true};
+      // A promotion that 3.5 loses writes nothing, so the database of an idle member stays behind it for any time.
+      return pending.has(member.id) && record === undefined ? named : {...named, isStoredAsLearner: record?.isLearner === true};
     });
     const extraMembers = stored.filter(({id}) => !this.members.has(id) && !pending.has(id));
     const keys = [...(this.store.root.children?.get('1')?.children?.values() ?? [])];
