@@ -32,13 +32,13 @@ function put(name: string, bytes: Uint8Array): string {
 }
 
 /** Runs the command; what it printed, and its exit code. */
-function run(path: string, json = false): {code: number; out: string; err: string} {
+function run(path: string, json = false, list = true): {code: number; out: string; err: string} {
   const out: string[] = [];
   const err: string[] = [];
   const log = vi.spyOn(console, 'log').mockImplementation((line: string) => void out.push(line));
   const error = vi.spyOn(console, 'error').mockImplementation((line: string) => void err.push(line));
   try {
-    return {code: dataDirInspectCommand(path, {json, list: true}), out: out.join('\n'), err: err.join('\n')};
+    return {code: dataDirInspectCommand(path, {json, list}), out: out.join('\n'), err: err.join('\n')};
   } finally {
     log.mockRestore();
     error.mockRestore();
@@ -57,6 +57,16 @@ describe('inspect', () => {
     expect(out).toContain('   2\t         4\tnorm\tmethod=PUT path="/0/version" val="3.4.0"');
     expect(out).toContain('auth: enabled, revision 7, 2 users, 1 roles');
     expect(out).toContain('Entry count is: 62');
+  });
+
+  test('the summary has one screen, and no keys or values', () => {
+    for (const [path, bytes] of REAL.dataDir('3.5.16', 'd')) put(path, bytes);
+    const {code, out} = run(join(folder, 'd'), false, false);
+    expect(code).toBe(0);
+    expect(out.split('\n').length).toBeLessThan(24);
+    expect(out).toMatch(/authentication +enabled/);
+    expect(out).toMatch(/log +entries 1 to 63 in 1 segment/);
+    expect(out).not.toMatch(/key:|value:|Warning/);
   });
 
   test('a snapshot file and a folder of segments, as one document each', () => {

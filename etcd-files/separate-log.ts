@@ -87,7 +87,7 @@ function requireOwnLog({path, root, files}: UserFiles, logPath: string): void {
   const {nodeId} = wal.metadata;
   if (members.length > 0 && !members.some(({id}) => id === nodeId))
     throw new InputError(
-      `${logPath}: it is the log of member ${nodeId}, which ${path} does not know; give the logs in the order of the directories`,
+      `${logPath}: it is the log of member ${nodeId}, which is not in the cluster of ${path}; give the logs in the order of the directories`,
     );
   const last = Math.max(wal.entries.at(-1)?.entry.index ?? 0, wal.snapshots.at(-1)?.index ?? 0);
   if (consistentIndex > last && (wal.damage === undefined || wal.isTorn))

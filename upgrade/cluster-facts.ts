@@ -97,3 +97,7 @@ function firstOfEach<T extends object>(parts: readonly T[]): Partial<T> {
 /** Voters that a database has as learners. */
 export const staleLearners = ({members = []}: ClusterFacts): MemberFacts[] =>
   members.filter(({isLearner, isStoredAsLearner}) => !isLearner && isStoredAsLearner === true);
+
+/** The data that is tried is the database of a snapshot file, without the members' logs. */
+export const isOnlySnapshot = (facts: ClusterFacts | undefined): boolean =>
+  facts?.sources.includes('snapshot') === true && !facts.sources.includes('data-dir');

@@ -19,43 +19,70 @@ export async function answerFromSnapshot(
   ask: Ask,
 ): Promise<UpgradeAnswer> {
   const {data: _data, ...withoutData} = upgrade;
-  const stored = await storedAnswer(upgrade, data, ask);
+  const stored = await ask(upgrade, allowedWith(data));
   // Nothing that the logs contain makes such a cluster safe.
-  if (stored.recommended === undefined) return stored;
-  const pasts = await ask(withoutData, allowed);
-  const more = pasts.problems.filter((problem) => !stored.problems.some((known) => isSame(known, problem)));
-  const problems = [...stored.problems, ...more];
-  const route = pasts.problems.length === 0 ? stored.recommended : pasts.recommended;
-  const isTried = route === undefined || JSON.stringify(route) === JSON.stringify(stored.recommended);
-  // A workaround for the logs must pass on the database, too.
-  const last = isTried ? stored : await ask({...upgrade, route}, allowedWith(data));
-  const undecided = [...new Set([...stored.undecided, ...pasts.undecided])];
-  const isUndecided = stored.safety === 'undecided' || pasts.safety === 'undecided';
+  if (stored.recommended === undefined && stored.problems.length === 0) return stored;
+  // 3.6 corrects lost promotions from the v2 store of the newest raft snapshot. The file does not show whether there is one.
+  const saved = data.snapshot?.withSavedPromotions;
+  const lucky =
+    saved === undefined || stored.problems.length === 0
+      ? undefined
+      : await ask({...upgrade, data: saved}, allowedWith(data));
+  const pasts = stored.recommended === undefined ? undefined : await ask(withoutData, allowed);
+  const answers = [stored, lucky, pasts].filter((answer) => answer !== undefined);
+  const problems = [
+    ...stored.problems.map((problem) => withCondition(problem, lucky)),
+    ...(lucky?.problems ?? []),
+    ...(pasts?.problems ?? []),
+  ].filter((problem, i, all) => !all.slice(0, i).some((earlier) => covers(earlier, problem)));
+  const {solved, runCount} = await solvedForAll(answers, ask);
+  const isUndecided = answers.some(({safety}) => safety === 'undecided');
   return {
     ...stored,
     safety: problems.length === 0 && isUndecided ? 'undecided' : safetyOf(problems, []),
     problems,
-    recommended: route === undefined ? undefined : last.recommended,
-    steps: route === undefined ? undefined : last.steps,
-    undecided,
-    runCount: stored.runCount + pasts.runCount + (isTried ? 0 : last.runCount),
+    recommended: solved?.recommended,
+    steps: solved?.steps,
+    undecided: [...new Set(answers.flatMap(({undecided}) => undecided))],
+    runCount: answers.reduce((sum, answer) => sum + answer.runCount, runCount),
   };
 }
 
-/** 3.6 corrects lost promotions from the v2 store of the newest raft snapshot. The file does not show whether there is one, so both are tried. */
-async function storedAnswer(upgrade: Upgrade, data: UserData, ask: Ask): Promise<UpgradeAnswer> {
-  const {withSavedPromotions} = data.snapshot ?? {};
-  const worst = await ask(upgrade, allowedWith(data));
-  if (withSavedPromotions === undefined || worst.problems.every(({flags}) => flags !== undefined)) return worst;
-  const best = await ask({...upgrade, data: withSavedPromotions}, allowedWith(data));
-  if (best.safety === 'undecided') return worst;
-  const problems = worst.problems.map((problem) =>
-    problem.condition !== undefined || best.problems.some((other) => isSame(other, problem))
-      ? problem
-      : {...problem, condition: NO_RAFT_SNAPSHOT},
-  );
-  return {...worst, problems, safety: safetyOf(problems, []), runCount: worst.runCount + best.runCount};
+function withCondition(problem: Problem, lucky: UpgradeAnswer | undefined): Problem {
+  const isAvoided =
+    lucky !== undefined && lucky.safety !== 'undecided' && !lucky.problems.some(({what}) => what === problem.what);
+  return isAvoided && problem.condition === undefined ? {...problem, condition: NO_RAFT_SNAPSHOT} : problem;
 }
 
-const isSame = (one: Problem, other: Problem): boolean =>
-  one.what === other.what || (one.cause.ids.length > 0 && one.cause.ids.join() === other.cause.ids.join());
+/** The second one has nothing new for the operator. */
+function covers(first: Problem, second: Problem): boolean {
+  if (first.what === second.what) return true;
+  const isSameBug = first.cause.ids.length > 0 && first.cause.ids.join() === second.cause.ids.join();
+  const isSameAdvice = first.workaround?.advice === second.workaround?.advice;
+  return isSameBug && isSameAdvice && (first.condition === undefined || second.condition !== undefined);
+}
+
+/** Each search may add its workarounds to the route, until one route is good for all. Undefined: a problem remains on it. */
+async function solvedForAll(
+  answers: readonly UpgradeAnswer[],
+  ask: Ask,
+): Promise<{readonly solved: UpgradeAnswer | undefined; readonly runCount: number}> {
+  const textOf = (answer: UpgradeAnswer | undefined): string | undefined => JSON.stringify(answer?.recommended);
+  let runCount = 0;
+  let solved =
+    answers.findLast(({recommended, upgrade}) => JSON.stringify(recommended) !== JSON.stringify(upgrade.route)) ??
+    answers[0];
+  const latest = [...answers];
+  // Each round that changes the route adds a workaround, and there are only a few.
+  for (let round = 0; round < ROUNDS_MAX && latest.every(({recommended}) => recommended !== undefined); round++) {
+    const other = latest.find((answer) => textOf(answer) !== textOf(solved));
+    const route = solved?.recommended;
+    if (other === undefined || route === undefined) return {solved: latest[0], runCount};
+    solved = await ask({...other.upgrade, route}, other.allowed);
+    latest[latest.indexOf(other)] = solved;
+    runCount += solved.runCount;
+  }
+  return {solved: undefined, runCount};
+}
+
+const ROUNDS_MAX = 8;

@@ -10,6 +10,7 @@ import {zipSync} from 'fflate';
 import {pack} from 'tar-stream';
 import {afterAll, beforeAll, expect, test, vi} from 'vitest';
 import {InputError} from '../base/input-error.ts';
+import {inspectData} from '../etcd-files/inspect-data.ts';
 import {runCase} from '../library/case/simulate.ts';
 import {mergeFacts, staleLearners} from './cluster-facts.ts';
 import {readUserInputs} from './user-inputs.ts';
@@ -28,7 +29,8 @@ const DB = 'member/snap/db';
 /** Without most of the zeros that are preallocated. */
 const short = (path, bytes) => bytes.slice(0, path.endsWith('.wal') ? 20_000 : 200_704);
 const filesOf = ({files}) => Object.fromEntries(files.list().map((path) => [path, short(path, files.read(path))]));
-const below = (prefix, files) => Object.fromEntries(Object.entries(files).map(([path, bytes]) => [`${prefix}/${path}`, bytes]));
+const below = (prefix, files) =>
+  Object.fromEntries(Object.entries(files).map(([path, bytes]) => [`${prefix}/${path}`, bytes]));
 const putAll = (files) => Object.entries(files).map(([path, bytes]) => put(path, bytes));
 
 function tarOf(files) {
@@ -85,6 +87,11 @@ test('one directory has the names of all members, and the lost promotion', async
   expect((await factsOf(both())).cannotShow).not.toContain('other-members');
 });
 
+test('`data-dir inspect` takes a separate log, too', () => {
+  expect(() => inspectData(at('m1-data')).damagedDir()).toThrow('--wal-dir');
+  expect(inspectData(at('m1-data'), at('m1-wal')).inspection.damages).toEqual([]);
+});
+
 test('changes that only the log has count', async () => {
   putAll(below('running', {...dirs.late, [DB]: dirs.early[DB]}));
   const facts = await factsOf({dataDirs: [at('running')]});
@@ -95,7 +102,11 @@ test('changes that only the log has count', async () => {
 test('merged facts lack only what every source lacks', () => {
   const member = {id: 'a', name: '', isLearner: false, peerUrls: [], clientUrls: []};
   const merged = mergeFacts(
-    {sources: ['endpoints'], members: [{...member, name: 'a', release: '3.5.16'}], cannotShow: ['log', 'database', 'flags']},
+    {
+      sources: ['endpoints'],
+      members: [{...member, name: 'a', release: '3.5.16'}],
+      cannotShow: ['log', 'database', 'flags'],
+    },
     {sources: ['snapshot'], members: [{...member, isStoredAsLearner: true}], cannotShow: ['log', 'release', 'flags']},
     {sources: ['config'], quotaBytes: 1, cannotShow: []},
   );
@@ -114,9 +125,15 @@ test('a separate log: as an option, among the directories, or from the flags', a
 test('a missing or wrong log is a mistake of the input, not damage', async () => {
   const dataDirs = [at('m1-data')];
   expect(await messageOf({dataDirs})).toMatch(/^m1-data: its log is not in member\/wal\..* with --wal-dir$/);
-  expect(await messageOf({dataDirs, configuredWalDirs: [at('elsewhere')]})).toContain('It is in elsewhere on the member');
-  expect(await messageOf({dataDirs, walDirs: [at('early-wal')]})).toMatch(/^early-wal: it ends with entry \d+, but m1-data/);
-  expect(await messageOf({dataDirs: [at('early-data')], walDirs: [at('m2-wal')]})).toContain('early-data does not know');
+  expect(await messageOf({dataDirs, configuredWalDirs: [at('elsewhere')]})).toContain(
+    'It is in elsewhere on the member',
+  );
+  expect(await messageOf({dataDirs, walDirs: [at('early-wal')]})).toMatch(
+    /^early-wal: it ends with entry \d+, but m1-data/,
+  );
+  expect(await messageOf({dataDirs: [at('early-data')], walDirs: [at('m2-wal')]})).toContain(
+    'not in the cluster of early-data',
+  );
   expect(await messageOf({dataDirs, walDirs: [at('m1-wal'), at('m2-wal')]})).toContain('give one for each');
 });
 
@@ -124,7 +141,11 @@ test('archives of each format, at any depth', async () => {
   const files = {...below('a/b/m1', dirs.m1), ...below('a/b/m2', dirs.m2), 'a/README': Buffer.from('text')};
   const tar = await tarOf(files);
   const expected = await factsOf(both());
-  for (const path of [put('all.tar', tar), put('all.tgz', gzipSync(tar, {level: 1})), put('all.zip', zipSync(files, {level: 0}))])
+  for (const path of [
+    put('all.tar', tar),
+    put('all.tgz', gzipSync(tar, {level: 1})),
+    put('all.zip', zipSync(files, {level: 0})),
+  ])
     expect(await factsOf({dataDirs: [path]}), path).toEqual(expected);
   const single = [put('m1.tar', await tarOf(below('.', dirs.m1))), at('all.tar/a/b/m2')];
   expect(await factsOf({dataDirs: single})).toEqual(expected);
@@ -133,7 +154,9 @@ test('archives of each format, at any depth', async () => {
 test('an archive with two copies says how to choose', async () => {
   const files = {...below('new/m1', dirs.m1), ...below('new/m2', dirs.m2), ...below('old/m1', dirs.early)};
   const path = put('two.tar', await tarOf(files));
-  expect(await messageOf({dataDirs: [path]})).toContain('choose --data-dir two.tar/new (m1, m2) or --data-dir two.tar/old/m1');
+  expect(await messageOf({dataDirs: [path]})).toContain(
+    'choose --data-dir two.tar/new (m1, m2) or --data-dir two.tar/old/m1',
+  );
   expect((await factsOf({dataDirs: [`${path}/old`]})).members).toHaveLength(1);
   expect(await messageOf({dataDirs: [`${path}/none`]})).toContain('it has two.tar/new/m1, ');
 });
@@ -150,7 +173,11 @@ test('bad archives and other files', async () => {
     ['changed.zip', zip.with(5_000, zip[5_000] ^ 1), cut],
     ['up.tar', await tarOf({'../note': Buffer.from('a')}), 'the entry ../note leaves the folder'],
     ['up.zip', zipSync({'a/../../note': Buffer.from('a')}), 'the entry a/../../note leaves the folder'],
-    ['db.gz', gzipSync(dirs.m1[DB]), 'it contains no data directory of etcd; for a compressed snapshot, use --snapshot'],
+    [
+      'db.gz',
+      gzipSync(dirs.m1[DB]),
+      'it contains no data directory of etcd; for a compressed snapshot, use --snapshot',
+    ],
     ['picture', new Uint8Array(600).fill(1), 'a file that is not from etcd'],
   ])
     expect(await messageOf({dataDirs: [put(name, bytes)]})).toContain(`${name}: ${expected}`);
@@ -158,7 +185,11 @@ test('bad archives and other files', async () => {
 
 test('a snapshot, plain or compressed, has the lost promotion and says what it lacks', async () => {
   const db = dirs.m1[DB];
-  for (const snapshot of [put('s.db', db), put('s.db.gz', gzipSync(db)), put('on-demand.zip', zipSync({'on-demand': db}))]) {
+  for (const snapshot of [
+    put('s.db', db),
+    put('s.db.gz', gzipSync(db)),
+    put('on-demand.zip', zipSync({'on-demand': db})),
+  ]) {
     const {facts, members} = await read({snapshot});
     expect([members.length, staleLearners(facts).length]).toEqual([2, 1]);
     expect(facts.cannotShow).toEqual(expect.arrayContaining(['log', 'v2-store']));

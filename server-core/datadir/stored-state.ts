@@ -1,4 +1,4 @@
-// server-core/datadir/stored-state.ts: what a member knows about its cluster after it has read its files and applied its log. No keys of the
+// server-core/datadir/stored-state.ts: the state of a member's cluster after it has read its files and applied its log. No keys of the
 // database are read. The database of a running member lags behind its log, and that of 3.5 lacks names, client URLs and promotions.
 import type {MemberId} from '../../base/ids.ts';
 import {toMemberId} from '../../base/ids.ts';
@@ -85,7 +85,7 @@ function idsIn(confState: string | undefined, list: 'voters' | 'learners'): Memb
   return (numbers.match(/\d+/g) ?? []).map((text) => toMemberId(BigInt(text).toString(16)));
 }
 
-/** The entries after the newest raft snapshot. Those that are not known to be committed count too: a running member writes its commit index late. */
+/** The entries after the newest raft snapshot. Those above the commit index count too: a running member writes that only with its next entry. */
 class Replay {
   private readonly content: DbContent;
   private readonly store = newServerV2Store(() => 0n);
@@ -102,8 +102,7 @@ class Replay {
   private alarms: DbContent['alarms'];
 
   constructor({snapshots, wal}: Survey, content: DbContent) {
-    const commit = Math.max(wal?.hardState.commit ?? 0, content.consistentIndex);
-    // A crash can leave a .snap file that the log does not know; etcd ignores it (LoadNewestAvailable).
+    // A crash can leave a .snap file that the log does not contain; etcd ignores it (LoadNewestAvailable).
     const isLogged = (index: number): boolean => wal?.snapshots.some((saved) => saved.index === index) === true;
     const {snapshot} = snapshots.findLast((one) => isLogged(one.snapshot.metadata.index)) ?? snapshots.at(-1) ?? {};
     if (snapshot?.data !== undefined && snapshot.data.length > 0) recoverV2Store(this.store, snapshot.data);
@@ -133,8 +132,7 @@ class Replay {
       }
       this.lastIndex = entry.index;
       if (entry.type === 'EntryNormal') this.apply(entry);
-      // A member list decides who is started, so it changes only with what is certain.
-      else if (entry.type === 'EntryConfChange' && entry.index <= commit) this.changeMembers(entry);
+      else if (entry.type === 'EntryConfChange') this.changeMembers(entry);
     }
   }
 
@@ -145,7 +143,9 @@ class Replay {
       const record = stored.find(({id}) => id === member.id);
       const named = member.name === '' && record !== undefined ? {...member, name: record.name} : member;
       // A promotion that 3.5 loses writes nothing, so the database of an idle member stays behind it for any time.
-      return pending.has(member.id) && record === undefined ? named : {...named, isStoredAsLearner: record?.isLearner === true};
+      return pending.has(member.id) && record === undefined
+        ? named
+        : {...named, isStoredAsLearner: record?.isLearner === true};
     });
     const extraMembers = stored.filter(({id}) => !this.members.has(id) && !pending.has(id));
     const keys = [...(this.store.root.children?.get('1')?.children?.values() ?? [])];

@@ -2,6 +2,7 @@
 import {counted, listed} from '../../reports/format.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {UpgradeAnswer} from '../answer.ts';
+import {isOnlySnapshot} from '../cluster-facts.ts';
 import {uncheckedFlags} from '../flags.ts';
 import {stagesFrom} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
@@ -56,7 +57,14 @@ function tried({settings, runCount, allowed, facts}: UpgradeAnswer): Block[] {
 }
 
 /** The user's own data: its past is known, and everything happened to copies. */
-function triedWithData({runCount, allowed}: UpgradeAnswer): Block[] {
+function triedWithData({runCount, allowed, facts}: UpgradeAnswer): Block[] {
+  if (isOnlySnapshot(facts))
+    return [
+      paragraph(
+        `${counted(runCount, 'simulated upgrade')} of the cluster that the snapshot came from: members on its database, and clusters with the logs that it can have. The file was only read.`,
+        'Tried',
+      ),
+    ];
   const how =
     valuesIn(allowed, 'first').length > 1
       ? 'exactly as they are, and after more writes; in both orders, with and without a crash'
