@@ -1,5 +1,6 @@
 // cli/upgrade-config.ts: the options --config and --flags of `upgrade`.
 import {InputError} from '../base/input-error.ts';
+import {withOwnKeys} from '../cluster/setup/token-key.ts';
 import {flagNamed} from '../server-core/release/flags.ts';
 import type {MemberConfig} from '../upgrade/config/member-config.ts';
 import type {ConfigFlags} from '../upgrade/config/on-route.ts';
@@ -12,6 +13,7 @@ import {requireFlags} from '../upgrade/flags.ts';
 export interface ConfigGiven {
   readonly config?: readonly string[];
   readonly flags?: string;
+  readonly check?: boolean;
 }
 
 /** With --config-file, the other flags have no effect, and --flags is a configuration like the others. */
@@ -22,7 +24,7 @@ export const configsGiven = ({config = [], flags = ''}: ConfigGiven): MemberConf
 
 /** The flags of the simulation; those of --flags replace those of --config. `releases` begins with the present one. Throws InputError. */
 export function flagsGiven(
-  {flags: text = ''}: ConfigGiven,
+  {flags: text = '', check = false}: ConfigGiven,
   configs: readonly MemberConfig[],
   releases: readonly string[],
 ): Pick<ConfigFlags, 'flags'> & Partial<ConfigFlags> {
@@ -30,7 +32,12 @@ export function flagsGiven(
   requireFlags(releases[0] ?? '', own);
   if (configs.length === 0) return {flags: own};
   const {flags, commandLine} = flagsOfConfigs(configs, releases);
-  return {flags: {...flags, ...own}, commandLine: {...commandLine, ...own}};
+  // Nobody should have to copy a private key for a simulation. Real servers need the files.
+  const complete = (some: UserFlags): UserFlags => {
+    const token = some['auth-token'];
+    return {...some, ...(token === undefined || check ? {} : {'auth-token': withOwnKeys(token)}), ...own};
+  };
+  return {flags: complete(flags), commandLine: complete(commandLine)};
 }
 
 /** Where the members' logs are, on their own machines. */

@@ -1,7 +1,9 @@
-// Releases as people write them.
+// Releases and flags as people write them.
 import {expect, test} from 'vitest';
 import {releaseNamed} from '../library/case/release-range.ts';
 import {configOf, SAMPLES} from '../upgrade/config/testing/samples.ts';
+import {usualIn} from '../upgrade/setting.ts';
+import {failureOf} from '../upgrade/walk.ts';
 import {configsGiven, flagsGiven} from './upgrade-config.ts';
 import {withKnownReleases} from './upgrade-releases.ts';
 
@@ -24,7 +26,7 @@ test.each([
   ['3.8.0', 'has no etcd release'],
   ['example.com/etcd@sha256:01ab', 'no image of etcd with a release as its tag'],
   ['example.com/redis:3.5.16', 'no image of etcd'],
-])('%s is refused', (text, message) => {
+])('%s is rejected', (text, message) => {
   expect(() => releaseNamed(text, '--release')).toThrow(message);
 });
 
@@ -49,7 +51,7 @@ test.each([
   [{from: '3.5.16', kubernetes: 'v1.33.1+k3s1'}, "only kubeadm's etcd is known"],
   [{from: '3.5.16', to: '3.6', kubernetes: '1.34'}, 'given twice'],
   [{from: '3.6.98', to: '3.6.99'}, 'nothing to try'],
-])('upgrade %j is refused', (typed, message) => {
+])('upgrade %j is rejected', (typed, message) => {
   expect(() => withKnownReleases(typed, [])).toThrow(message);
 });
 
@@ -59,8 +61,20 @@ test('the image is the start, unless --from gives another', () => {
   expect(withKnownReleases({from: '3.5.9', to: '3.6'}, configs).notes[0]).toContain('has 3.5.16');
 });
 
-test('--flags takes a whole command line, hides its token, and asks for its configuration file', () => {
+test('--flags takes a whole command line, hides its token, and needs its configuration file', () => {
   const {flags} = flagsGiven({flags: '/usr/bin/etcd --pre-vote --initial-cluster-token s3cret'}, [], ['3.5.16']);
   expect(flags).toEqual({'pre-vote': 'true', 'initial-cluster-token': '(hidden)'});
   expect(() => configsGiven({flags: 'etcd --config-file=/none/e.yml'})).toThrow('add a copy with --config FILE');
+});
+
+test('a configuration with JWTs is simulated without its keys', async () => {
+  const configs = [
+    configOf({file: 'ETCD_AUTH_TOKEN=jwt,pub-key=/none/a,priv-key=/none/b,sign-method=RS512,ttl=10m\n'}),
+  ];
+  const {flags} = flagsGiven({}, configs, ['3.5.16']);
+  expect(flags['auth-token']).toMatch(/sign-method=RS256,ttl=10m$/);
+  const route = [{release: '3.5.16'}, {release: '3.5.33'}];
+  expect(
+    await failureOf({route, setting: usualIn({members: ['1'], use: ['users']}), by: 'in-place', flags}),
+  ).toBeUndefined();
 });

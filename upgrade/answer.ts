@@ -1,9 +1,8 @@
 // upgrade/answer.ts: "is this upgrade safe?": explores an upgrade and finds a workaround for each problem.
 
 import type {ClusterFacts} from './cluster-facts.ts';
-import type {ChangedConfig} from './config/changed-config.ts';
+import type {ChangedConfig, ConfigProblem} from './config/changed-config.ts';
 import type {MemberConfig} from './config/member-config.ts';
-import type {ConfigProblem} from './config/on-route.ts';
 import type {Cost} from './cost.ts';
 import type {SearchResult} from './data-search.ts';
 import {searchOnData} from './data-search.ts';

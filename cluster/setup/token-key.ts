@@ -111,3 +111,17 @@ export const JWT_PAIR_FLAGS = {
   ec: pairFlag('ec', 'ES256'),
   ed: pairFlag('ed', 'EdDSA'),
 } as const;
+
+/** A path that begins like this is one of KEY_FILES, and on no disk. */
+export const OWN_KEY = 'etcdsim:';
+
+/** A value of --auth-token with keys of the same family in place of the user's. The other options stay. */
+export function withOwnKeys(flag: string): string {
+  const [kind, ...options] = flag.split(',');
+  const method = options.find((one) => one.startsWith('sign-method='))?.slice('sign-method='.length) ?? '';
+  const {rsa, ec, ed} = JWT_PAIR_FLAGS;
+  const own = {HS: 'jwt,priv-key=./hs256.key,sign-method=HS256', RS: rsa, PS: rsa, ES: ec, Ed: ed}[method.slice(0, 2)];
+  if (kind !== 'jwt' || own === undefined) return flag;
+  const others = options.filter((one) => !/^(sign-method|priv-key|pub-key)=/.test(one));
+  return [own.replaceAll('-key=', `-key=${OWN_KEY}`), ...others].join();
+}

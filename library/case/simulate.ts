@@ -9,6 +9,7 @@ import {SECOND_US} from '../../base/time-units.ts';
 import type {JudgedRecord} from '../../checkers/run-evidence.ts';
 import type {MemberUrls} from '../../cluster/port.ts';
 import {RealCluster} from '../../cluster/real/real-cluster.ts';
+import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {MemberData} from '../../cluster/simulated/simulated-options.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -136,8 +137,11 @@ const nameOf = (index: number): string => `m${index + 1}`;
 function keyFilesOf({flags = {}, directory = '.'}: ClusterOptions): ReadonlyMap<string, Uint8Array> {
   const texts = Object.entries(flags).filter(([name]) => name.endsWith('auth-token'));
   const paths = texts.flatMap(([, text]) => [...String(text).matchAll(KEY_FILE)].map((match) => match[1] ?? ''));
-  return new Map(paths.map((path) => [path, readKey(resolve(directory, path))]));
+  return new Map(paths.map((path) => [path, ownKey(path) ?? readKey(resolve(directory, path))]));
 }
+
+const ownKey = (path: string): Uint8Array | undefined =>
+  path.startsWith(OWN_KEY) ? KEY_FILES.get(path.slice(OWN_KEY.length)) : undefined;
 
 function readKey(path: string): Uint8Array {
   try {

@@ -28,6 +28,11 @@ export interface SettingChange extends Remark {
   readonly loses?: string;
 }
 
+/** A setting with which a member exits or loses a protection. Flags of a command line are not here: the simulation shows what they do. */
+export interface ConfigProblem extends SettingChange {
+  readonly release: string;
+}
+
 export interface ChangedConfig {
   readonly from: string;
   readonly to: string;

@@ -22,7 +22,7 @@ export interface Variable extends Word {
 const TOKEN =
   /(#.*)|(\\[ \t]*\n)|(\n|[;|&]+)|(\d?[<>]+&?\s*[^\s;|&]+)|(?:\$\([^)\n]*\)|\\[^\n]|'[^']*'|"(?:\\[\s\S]|[^"\\])*"|[^\s;|&<>'"\\])+|(['"])/g;
 
-/** The commands of a script that stands in the file from `start` to `end`, possibly with other indentation or escapes. */
+/** The commands of a script that is in the file from `start` to `end`, possibly with other indentation or escapes. */
 export function commandsOf(script: string, {path, text}: ConfigFile, start = 0, end = text.length): Word[][] {
   const commands: Word[][] = [[]];
   let [next, counted, line] = [start, 0, 1];
@@ -63,7 +63,7 @@ export function argumentsAt(words: readonly Word[]): number {
   const isProgram = ({text}: Word, i: number): boolean =>
     /^(?:[^=]*\/|[-@+!]*)etcd(?:\.exe)?$/.test(text) &&
     /^(?:-|\$|grpc-proxy$|gateway$)/.test(words[i + 1]?.text ?? '-') &&
-    !/^(?:--(?:name|user|hostname)|-[uCvw])$/.test(words[i - 1]?.text ?? '') &&
+    !/^(?:--(?:name|user|hostname)|-[uCvw]?|.*:)$/.test(words[i - 1]?.text ?? '') &&
     !words.slice(0, i).some((word) => /^(?:p?grep|mkdir|chown|chmod|cd|rm|ls|echo|systemctl)$/.test(word.text));
   const at = words.findIndex(isProgram);
   return at < 0 ? -1 : at + 1;

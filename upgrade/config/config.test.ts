@@ -150,6 +150,8 @@ test('each release is simulated with what it takes', () => {
 
 test.each([
   ['', 'file: is empty'],
+  ['```\nname: etcd\n```\n', 'marks of Markdown'],
+  ['$ cat etcd.yaml\nname: etcd\n', 'is no configuration of etcd'],
   ['hello\n', 'file: is no configuration of etcd'],
   ['name: a\nscope: b\n', 'file: has no setting of etcd'],
   ['data-dir: d\n  s3cret: [\n', 'not YAML'],
@@ -168,7 +170,7 @@ test.each([
   ['ETCD_PROXY=on\n', 'is a proxy and no member'],
   ['etcd --enable-v3=s3cret\n', 'the nearest flag is --enable-v2'],
   ['ETCD_NAME=a\nETCD_SNAPSHOT_COUNT=many\n', 'line 2: etcd 3.5.16 does not start with ETCD_SNAPSHOT_COUNT'],
-])('%j is refused', (text, message) => {
+])('%j is rejected', (text, message) => {
   const read = () => flagsOfConfigs([configOf({file: text})], ROUTE);
   expect(read).toThrow(InputError);
   expect(read).toThrow(message);

@@ -21,7 +21,7 @@ export interface NewSetting {
   readonly value: string;
 }
 
-/** A flag in the words of a source; undefined: the configuration file of that release has no key for it. */
+/** A flag as a source writes it; undefined: the configuration file of that release has no key for it. */
 export function newSetting(source: Source, release: string, name: string, value: string): NewSetting | undefined {
   if (source === 'flag') return {source, written: `--${name}`, value};
   if (source === 'variable') return {source, written: `ETCD_${name.toUpperCase().replaceAll('-', '_')}`, value};

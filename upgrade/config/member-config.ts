@@ -5,7 +5,7 @@ export type ConfigForm = 'static-pod' | 'config-file' | 'environment' | 'systemd
 /** How etcd gets a setting: on its command line, in its environment, or in its configuration file. Each has its own rules. */
 export type Source = 'flag' | 'variable' | 'key';
 
-/** Where something stands in the text of a file. */
+/** Where something is in the text of a file. */
 export interface Span {
   readonly start: number;
   readonly end: number;
@@ -13,7 +13,7 @@ export interface Span {
   readonly style: 'word' | 'line' | 'item';
 }
 
-/** The types that etcd's configuration file tells apart. */
+/** The types that etcd's configuration file distinguishes. */
 export type ValueType = 'bool' | 'number' | 'string' | 'array' | 'object';
 
 export interface ConfigSetting {

@@ -7,7 +7,7 @@ import type {UpgradeAnswer} from '../answer.ts';
 import {mergeFacts} from '../cluster-facts.ts';
 import type {UserFlags} from '../flags.ts';
 import {stagesFrom} from '../route.ts';
-import type {ChangedConfig, SettingChange} from './changed-config.ts';
+import type {ChangedConfig, ConfigProblem, SettingChange} from './changed-config.ts';
 import {changedConfig} from './changed-config.ts';
 import type {MemberConfig} from './member-config.ts';
 import {placeOf} from './member-config.ts';
@@ -64,11 +64,6 @@ export function flagsOfConfigs(configs: readonly MemberConfig[], releases: reado
     }
   }
   return {flags, commandLine};
-}
-
-/** A setting with which a member exits or loses a protection. Flags of a command line are not here: the simulation shows what they do. */
-export interface ConfigProblem extends SettingChange {
-  readonly release: string;
 }
 
 /** The answer with the configurations. A lost protection makes it NOT SAFE IF, because no run can show that it is missed. */

@@ -42,6 +42,7 @@ function readFile(path: string): ConfigFile {
 export function fileOf(path: string, text: string): ConfigFile {
   const as = (form: ConfigForm): ConfigFile => ({path, form, text});
   const first = /^[ \t]*([^\s#;].*)/m.exec(text)?.[1] ?? '';
+  if (first.startsWith('```')) throw new InputError(`${path}: begins with \`\`\`; remove these marks of Markdown`);
   if (/^[ \t]*\[(Unit|Service)\]/m.test(text)) return as('systemd-unit');
   if (/^(---|%YAML|\{|["']?[\w.-]+["']?\s*:(\s|$))/.test(first))
     return as(isManifest(as('static-pod')) ? 'static-pod' : 'config-file');

@@ -75,6 +75,9 @@ function readItems({path, form, files, missingFiles, settings}: MemberConfig, re
   const names = (some: readonly ConfigSetting[]): string => [...new Set(some.map(({written}) => written))].join(' ');
   return [
     `${path} is ${FORMS[form]}${others.length === 0 ? '' : `, with ${listed(others)}`}.`,
+    ...(form === 'command-line' && settings.every(({source}) => source === 'flag')
+      ? ['A command line does not show ETCD_* variables. If the member has some, add their file with --config.']
+      : []),
     ...missingFiles.map(
       (missing) => `Not read: ${missing}, which is not here. If the machine has it, add a copy with --config.`,
     ),

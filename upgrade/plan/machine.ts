@@ -116,11 +116,9 @@ export class Machine {
     this.configs = this.configs.map((before) => {
       const own = changed(before.own, configuredFor, {});
       const inUse = changed(own, release, added);
-      for (const [i, file] of before.inUse.files.entries()) {
+      for (const file of before.inUse.files) {
         // Without context: other lines differ between members.
-        const lines = diffOf(before.inUse, file, inUse.files[i]?.text ?? file.text)
-          .diff.split(/\r?\n/)
-          .slice(2);
+        const lines = diffOf(before.inUse, inUse, file).diff.split(/\r?\n/).slice(2);
         const diff = lines.filter((line) => /^[+-]/.test(line)).join('\n');
         if (diff !== '') diffs.set(diff, [...(diffs.get(diff) ?? []), file.path]);
       }
