@@ -1,4 +1,5 @@
 // env/file-image.ts: the bytes of a file as they were at one time. Large files stay where they are, and are read when they are needed.
+import {sizeWithoutZeros} from '../base/byte-string.ts';
 
 export interface FileImage {
   /** In bytes. */
@@ -51,6 +52,21 @@ export function* piecesOf(data: FileData): Generator<{readonly offset: number; r
   const image = imageOf(data);
   for (let offset = 0; offset < image.length; offset += PIECE_SIZE)
     yield {offset, bytes: image.read(offset, Math.min(PIECE_SIZE, image.length - offset))};
+}
+
+const contentEnds = new WeakMap<FileImage, number>();
+
+/** Where the zeros at the end begin. A WAL segment can be 64 MB of them, and many runs start on it, so the answer is kept. */
+export function contentEndOf(image: FileImage): number {
+  let end = contentEnds.get(image);
+  if (end !== undefined) return end;
+  for (end = image.length; end > 0; ) {
+    const start = Math.max(0, end - PIECE_SIZE);
+    end = start + sizeWithoutZeros(image.read(start, end - start));
+    if (end > start) break;
+  }
+  contentEnds.set(image, end);
+  return end;
 }
 
 /** The whole file in memory. */

@@ -8,7 +8,7 @@ import {pooledBytes} from '../base/byte-pool.ts';
 import {isZero} from '../base/byte-string.ts';
 import type {Random} from '../base/random.ts';
 import type {FileImage} from '../env/file-image.ts';
-import {imageOf} from '../env/file-image.ts';
+import {contentEndOf, imageOf} from '../env/file-image.ts';
 import type {Page} from './disk-page.ts';
 import {
   copySector,
@@ -308,7 +308,8 @@ export class FileContent {
   private keepPages(from: number): void {
     const {image} = this;
     if (image === undefined) return;
-    for (let index = from; index * PAGE_SIZE < image.length; index++) {
+    const end = contentEndOf(image);
+    for (let index = from; index * PAGE_SIZE < end; index++) {
       // Other pages without content are zeros.
       if (!isZero(image.read(index * PAGE_SIZE, PAGE_SIZE))) this.pageForWriting(index);
     }

@@ -1,7 +1,7 @@
 // upgrade/data-search.ts: the problems of an upgrade of the user's own data, and one route without them. The past is in the data, and a run can
 // take many seconds, so there are only a few.
 import type {Repeat} from '../explain/prove-cause.ts';
-import {causeAmong, confirmCause} from '../explain/prove-cause.ts';
+import {causeAmong} from '../explain/prove-cause.ts';
 import {symptomOf} from '../history/findings/same-failure.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import {minorOf} from '../server-core/release/release.ts';
@@ -32,6 +32,8 @@ interface FailedOnData extends Failed {
 
 /** Each workaround changes the route, so the search would end without this limit, too. */
 const PROBLEMS_MAX = 8;
+/** What is in the data fails with every seed. A cause is proven if this number of other seeds fail with the bug, and none without it. */
+const VARIATIONS = 2;
 const AFTER_SNAPSHOT = 'the members take a raft snapshot before the upgrade';
 
 export const searchOnData = (upgrade: Upgrade, runs: Runs): Promise<SearchResult> => new Search(upgrade, runs).result();
@@ -193,8 +195,10 @@ class Search {
       };
       if ((await repeat([], 0)) !== failure) continue;
       const ids = (await causeAmong(candidates, failure, repeat))?.ids ?? [];
-      const proof = ids.length > 0 && this.isSmall ? await confirmCause(ids, {candidates, failure}, repeat) : undefined;
-      return {ids, isProven: proof?.isProven === true};
+      let isProven = ids.length > 0;
+      for (let variation = 1; variation <= VARIATIONS && isProven; variation++)
+        isProven = this.isSmall && (await repeat([], variation)) === failure && (await repeat(ids, variation)) !== failure;
+      return {ids, isProven};
     }
     return {ids: [], isProven: false};
   }

@@ -292,8 +292,10 @@ export class SimulatedCluster implements ClusterPort {
     const {lineages, recorder, recording} = this;
     const done = new Promised<EndOfRun>();
     // The run does not wait for a member whose disk has made it exit: it may run again, and still lack entries.
+    // Without a history nothing reads the keys, and they can be gigabytes.
+    const read = this.options.isObserved === false ? [] : this.running;
     const finalStates = finalStatesOf({
-      all: this.running.filter(({name}) => this.isCurrent(name) && (!isIdle || this.isCaughtUp([name]))),
+      all: read.filter(({name}) => this.isCurrent(name) && (!isIdle || this.isCaughtUp([name]))),
     });
     const {generations} = lineages;
     for (const {name, server} of this.running) if (!this.others.has(name)) recording.seeRoom(name, server);
