@@ -111,7 +111,8 @@ function largeFile(path: string, sizeBytes: number): FileImage {
   let block: Uint8Array = new Uint8Array(0);
   let blockAt = 0;
   const read = (offset: number, length: number): Uint8Array => {
-    const bytes = new Uint8Array(Math.max(0, Math.min(length, sizeBytes - offset)));
+    // Without zeros first: all of it is read, or the read fails.
+    const bytes = new Uint8Array(Buffer.allocUnsafeSlow(Math.max(0, Math.min(length, sizeBytes - offset))).buffer);
     const count = readSync(file, bytes, 0, bytes.length, offset);
     if (count < bytes.length)
       throw new InputError(`${path}: the file became shorter; copy the directory of a stopped member`);

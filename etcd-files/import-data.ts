@@ -46,9 +46,12 @@ export function importAll(
   given: ImportOptions,
   next: readonly string[] = [],
 ): {sources: Source[]; release: string} {
+  // Those that an upgrade adds to its route are the newest of their minor.
+  const now = given.release === undefined ? [] : [releaseNamed(given.release, '--release', 'v3')];
+  const readers = next.length === 0 ? undefined : [...now, ...next];
   const named = read.map((one) => {
     stepsWith(one.path, one.files);
-    return {...one, files: purged(one.files)};
+    return {...one, files: purged(one.files, readers)};
   });
   const [first] = named;
   if (first === undefined) throw new InputError('nothing to import');

@@ -42,7 +42,7 @@ class Search {
   private readonly upgrade: Upgrade;
   private readonly runs: Runs;
   private readonly usual: DataSetting;
-  /** Only small data is tried with accidents, and a cause is proven only for it. */
+  /** Only small data is tried with accidents and an examination, and a cause is proven only for it. */
   private readonly isSmall: boolean;
   /** What a route must pass. */
   private settings: readonly DataSetting[];
@@ -55,7 +55,9 @@ class Search {
     this.isSmall = valuesIn(runs.allowed, 'trouble').includes('kill');
     const inUse: DataSetting = {...usual, life: 'in-use', skipsExamination: true};
     const later: DataSetting = {...inUse, life: 'after-snapshot'};
-    this.settings = this.isSmall ? [usual, inUse, {...later, first: 'leader', trouble: 'kill'}] : [usual, later];
+    this.settings = this.isSmall
+      ? [usual, inUse, {...later, first: 'leader', trouble: 'kill'}]
+      : [{...usual, skipsExamination: true}, later];
   }
 
   async result(): Promise<SearchResult> {
@@ -197,7 +199,8 @@ class Search {
       const ids = (await causeAmong(candidates, failure, repeat))?.ids ?? [];
       let isProven = ids.length > 0;
       for (let variation = 1; variation <= VARIATIONS && isProven; variation++)
-        isProven = this.isSmall && (await repeat([], variation)) === failure && (await repeat(ids, variation)) !== failure;
+        isProven =
+          this.isSmall && (await repeat([], variation)) === failure && (await repeat(ids, variation)) !== failure;
       return {ids, isProven};
     }
     return {ids: [], isProven: false};

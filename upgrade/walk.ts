@@ -89,7 +89,9 @@ export async function failureOf(
     if (setting.skipsExamination !== true) await trial.examine();
   });
   onRun?.(run);
-  const outcome = outcomeOf(run, {});
+  // A list can lack the client URLs of a member until that one starts again, as it does in the examination.
+  const findings = run.findings.filter(({rule}) => setting.skipsExamination !== true || rule !== 'attributes-missing');
+  const outcome = outcomeOf({...run, findings}, {});
   if (outcome.verdict === 'ok') return undefined;
   if (outcome.verdict !== 'error' && position.stage > 0 && position.stage <= current) {
     const unreached = finding('past-not-reached', {release: route[current]?.release});

@@ -6,7 +6,7 @@ import {purged} from './purged.ts';
 const ROOT = '/etcd/member';
 
 /** A member with small segments, whose oldest one is deleted, as etcd deletes it after some time. */
-function filesOfMember(): Map<string, Uint8Array> {
+function filesOfMember(isComplete = false): Map<string, Uint8Array> {
   const [m1] = three;
   const lab = new Lab(m1 === undefined ? [] : [m1]);
   lab.start('m1', '3.5.16', {walSegmentBytes: 4_096, snapshotCount: 50, snapshotCatchUpEntries: 5});
@@ -19,7 +19,7 @@ function filesOfMember(): Map<string, Uint8Array> {
     if (path.startsWith(`${ROOT}/`) && !path.endsWith('/')) files.set(path, disk.peek(path) ?? new Uint8Array(0));
   }
   const first = [...files.keys()].filter((path) => path.endsWith('.wal')).sort()[0];
-  files.delete(first ?? '');
+  if (!isComplete) files.delete(first ?? '');
   return files;
 }
 
@@ -31,4 +31,10 @@ test('segments that are older than the newest snapshot are removed, unless one i
   damaged[200] = (damaged[200] ?? 0) ^ 1;
   const all = new Map(files).set(oldest, damaged);
   expect([...purged(all).keys()]).toEqual([...all.keys()]);
+});
+
+test('a complete log stays so if a release that needs it can start on it', () => {
+  const files = filesOfMember(true);
+  expect([purged(files).size, purged(files, ['3.4.8', '3.5.16']).size]).toEqual([files.size, files.size]);
+  expect(purged(files, ['3.5.16', '3.6.14']).size).toBeLessThan(files.size);
 });

@@ -2,6 +2,8 @@
 // most of the log, and etcd deletes them one after the other anyway (purgeFile).
 import type {FileData} from '../../env/file-image.ts';
 import {bytesOf} from '../../env/file-image.ts';
+import {switchesOf} from '../release/ledger/change.ts';
+import {WAL_CHANGES} from '../release/ledger/wal.ts';
 import {decodeSnapFile} from '../snap/snapshotter.ts';
 import {parseWalName, segmentsFrom} from '../wal/names.ts';
 import {WalError} from '../wal/wal-error.ts';
@@ -9,14 +11,15 @@ import type {DataFiles} from './memory-disk.ts';
 import {hasDamage, nameOf} from './wal-dump.ts';
 
 /**
- * A log that was never purged is complete: some releases need that (#14469), so it stays as it is. So does a damaged one: newer releases read all
- * segments when they start, and exit (ValidSnapshotEntries).
+ * A log that was never purged is complete: some releases need that (#14469), so it stays as it is, unless `readers` names all releases that will
+ * start on it. A damaged one stays, too: newer releases read all segments when they start, and exit (ValidSnapshotEntries).
  */
-export function purged(files: Map<string, FileData>): Map<string, FileData> {
+export function purged(files: Map<string, FileData>, readers?: readonly string[]): Map<string, FileData> {
   const segments = [...files.keys()].filter((path) => parseWalName(nameOf(path)) !== undefined).sort();
   const names = segments.map(nameOf);
   const needed = segmentsFrom(names, newestSnapshot(files));
-  if (needed === undefined || parseWalName(names[0] ?? '')?.sequence === 0) return files;
+  const needsAll = readers?.some((release) => switchesOf(WAL_CHANGES, release).exitsAfterPurge) ?? true;
+  if (needed === undefined || (needsAll && parseWalName(names[0] ?? '')?.sequence === 0)) return files;
   if (needed.length < names.length && hasDamage(files)) return files;
   return new Map([...files].filter(([path]) => !segments.includes(path) || needed.includes(nameOf(path))));
 }

@@ -68,7 +68,7 @@ function triedWithData({runCount, allowed, facts}: UpgradeAnswer): Block[] {
   const how =
     valuesIn(allowed, 'first').length > 1
       ? 'exactly as they are, and after more writes; in both orders, with and without a crash'
-      : 'exactly as they are, and after more writes; the leader last (they are large)';
+      : 'exactly as they are, and after more writes; the leader last, and no restart or new member at the end (they are large)';
   const text = `${counted(runCount, 'simulated upgrade')} of copies of your data directories, ${how}. The directories were only read, not changed.`;
   return [paragraph(text, 'Tried')];
 }
