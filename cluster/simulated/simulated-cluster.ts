@@ -49,6 +49,8 @@ import type {SimulatedEtcd} from './simulated-etcd.ts';
 import {SimulatedMember} from './simulated-member.ts';
 import type {MemberAddresses, SimulatedOptions} from './simulated-options.ts';
 
+const MACHINE_ADDRESS = new RegExp(`^m\\d+:${CLIENT_PORT}$`);
+
 export class SimulatedCluster implements ClusterPort {
   readonly hasNetworkFaults: boolean = true;
   readonly world = 'simulated';
@@ -169,7 +171,9 @@ export class SimulatedCluster implements ClusterPort {
       const {peerUrls = [], clientUrls = []} = this.options.addresses?.get(name) ?? {};
       for (const url of [...peerUrls, this.otherPeerUrl(name)])
         this.network.alias(addressOf(url), `${name}:${PEER_PORT}`);
-      for (const url of clientUrls) this.network.alias(addressOf(url), `${name}:${CLIENT_PORT}`);
+      // Clients reach members by the names of their machines, which a real host can have, too.
+      for (const address of clientUrls.map(addressOf))
+        if (!MACHINE_ADDRESS.test(address)) this.network.alias(address, `${name}:${CLIENT_PORT}`);
     }
     return member;
   }

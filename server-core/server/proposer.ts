@@ -91,7 +91,7 @@ export class Proposer {
   private *proposeOnce<Response>(body: RaftRequestBody, token: string | undefined): Fiber<Answer<Response>> {
     const {committedIndex, appliedIndex, identify, behaviours} = this.host;
     if (behaviours.refusesBacklog && committedIndex() > appliedIndex() + APPLY_GAP_MAX) return ERR_TOO_MANY_REQUESTS;
-    const requester = token === undefined ? undefined : yield* identify(token);
+    const requester = yield* identify(token);
     if (requester !== undefined && 'kind' in requester) return requester;
     return yield* this.proposeAs<Response>(body, requester);
   }
