@@ -1,10 +1,13 @@
 // cli/upgrade-check.ts: `etcdsim upgrade --check`: its options, and a line for each upgrade on real servers.
 import {InputError} from '../base/input-error.ts';
+import {printable} from '../base/printable.ts';
 import {counted} from '../reports/format.ts';
 import type {UpgradeAnswer} from '../upgrade/answer.ts';
+import type {CopyRun} from '../upgrade/check-on-copies.ts';
+import {checkOnCopies, requireRehearsal} from '../upgrade/check-on-copies.ts';
 import type {Binaries, RealRun} from '../upgrade/check-on-real.ts';
 import {checkOnReal, releasesWithoutBinary} from '../upgrade/check-on-real.ts';
-import type {Stage} from '../upgrade/route.ts';
+import type {Upgrade} from '../upgrade/runs.ts';
 import {conditionOf} from '../upgrade/words.ts';
 import {parseBinary} from './values.ts';
 
@@ -14,19 +17,53 @@ export const binariesOf = (texts: readonly string[]): Binaries =>
 
 const optionsFor = (releases: readonly string[]): string => releases.map((one) => `--etcd ${one}=PATH`).join(' ');
 
-/** Throws InputError if a release of the route has no binary. */
-export function requireBinaries(route: readonly Stage[], etcd: Binaries): void {
+/** Throws InputError if a release of the route has no binary, or if copies of the data cannot be isolated. */
+export async function requireCheck({route, data}: Upgrade, etcd: Binaries): Promise<void> {
   const missing = releasesWithoutBinary(route, etcd);
   if (missing.length > 0) throw new InputError(`--check runs the upgrade on real servers: add ${optionsFor(missing)}`);
+  if (data !== undefined) await requireRehearsal(data, etcd);
 }
 
-export async function checkLines(
-  answer: UpgradeAnswer,
-  etcd: Binaries,
-): Promise<{readonly lines: string[]; readonly isAsSimulated: boolean}> {
+export interface RealCheck {
+  readonly lines: string[];
+  /** No run has another result than in the simulation. */
+  readonly isAsSimulated: boolean;
+  /** With the user's data. */
+  readonly runs?: readonly CopyRun[];
+}
+
+export async function checkLines(answer: UpgradeAnswer, etcd: Binaries): Promise<RealCheck> {
+  const {data} = answer.upgrade;
+  if (data !== undefined)
+    return copyCheck(
+      await checkOnCopies(answer, data, etcd, (run) => console.error(`real servers: ${routeOf(run)} …`)),
+    );
   const runs = await checkOnReal(answer, etcd);
   const lines = runs.map((run) => `  ${subjectOf(run)}: ${resultOf(run)}`);
   return {lines: ['Real servers:', ...lines], isAsSimulated: !runs.some(({differs}) => differs)};
+}
+
+export function copyCheck(runs: readonly CopyRun[]): RealCheck {
+  const lines = runs.map((run) => printable(`  ${routeOf(run)}: ${resultOf(run)}`));
+  const title = 'Real servers, on copies of your data in a network namespace without a way out:';
+  return {lines: [title, ...lines, agreementOf(runs)], isAsSimulated: !runs.some(({differs}) => differs), runs};
+}
+
+const KIND_TEXT = {asked: 'as asked', 'unchanged-flags': 'with unchanged flags', recommended: 'as recommended'};
+
+const routeOf = ({kind, releases}: Pick<CopyRun, 'kind' | 'releases'>): string =>
+  `${releases.join(' -> ')}, ${KIND_TEXT[kind]}`;
+
+function agreementOf(runs: readonly CopyRun[]): string {
+  if (runs.some(({differs}) => differs))
+    return 'Real servers do NOT agree with the simulation. Trust the real servers.';
+  const decided = runs.filter(({missing, failure}) => missing.length === 0 && failure?.isUndecided !== true);
+  if (decided.length === 0) return 'Real servers have no result, so they do not confirm the answer.';
+  if (decided.length < runs.length)
+    return 'Real servers confirm only a part of the answer: not every route has a result.';
+  return runs.some(({simulated}) => simulated === 'open')
+    ? 'Real servers do not contradict the simulation, which has no certain result for the route that you asked for.'
+    : 'Real servers agree with the simulation.';
 }
 
 function subjectOf({upgrade, setting, problem}: RealRun): string {
@@ -36,7 +73,7 @@ function subjectOf({upgrade, setting, problem}: RealRun): string {
   return conditionOf(problem.cause.ways[0], upgrade) ?? 'every cluster';
 }
 
-function resultOf({missing, failure, differs}: RealRun): string {
+function resultOf({missing, failure, differs}: RealRun | CopyRun): string {
   if (missing.length > 0) return `not run, add ${optionsFor(missing)}`;
   if (failure?.isUndecided) return `no result, ${failure.message}`;
   return `${failure?.message ?? 'ok'}${differs ? '   <- the simulation says otherwise' : ''}`;

@@ -22,18 +22,20 @@ import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from './exit-code.ts'
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
 import {withEnds} from './release-path.ts';
-import {binariesOf, checkLines, requireBinaries} from './upgrade-check.ts';
+import {binariesOf, checkLines, requireCheck} from './upgrade-check.ts';
 import type {ConfigGiven} from './upgrade-config.ts';
 import {configsGiven, flagsGiven, walDirsGiven} from './upgrade-config.ts';
 import type {DataGiven} from './upgrade-data.ts';
 import {readGivenData} from './upgrade-data.ts';
+import type {EndpointsGiven, Live} from './upgrade-endpoints.ts';
+import {withEndpoints, withLiveFacts} from './upgrade-endpoints.ts';
 import type {ReleasesGiven} from './upgrade-releases.ts';
 import {withKnownReleases} from './upgrade-releases.ts';
 import type {SeedRange} from './values.ts';
 import {parseSeedsOrCount, seedsText} from './values.ts';
 
 /** Options as typed by the user. */
-export interface UpgradeGiven extends ReleasesGiven, ConfigGiven, DataGiven {
+export interface UpgradeGiven extends ReleasesGiven, ConfigGiven, DataGiven, EndpointsGiven {
   readonly was?: string;
   readonly by: string;
   readonly members?: string;
@@ -54,7 +56,7 @@ const SEEDS_MAX = 1000;
 /** Prints the answer; returns the exit code: 0 if no problem was found, 3 if a run has no result, else 1. */
 export async function upgradeCommand(given: UpgradeGiven): Promise<number> {
   try {
-    return await answered(withEnds(given));
+    return await withEndpoints(withEnds(given), answered);
   } catch (error) {
     if (!(error instanceof DamagedDir)) throw error;
     return damagedAnswer(error, given.json === true);
@@ -72,7 +74,7 @@ function damagedAnswer(dir: DamagedDir, json: boolean): number {
   return safety === 'not-safe' ? EXIT_VIOLATION : EXIT_UNKNOWN;
 }
 
-async function answered(typed: UpgradeGiven): Promise<number> {
+async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
   const configs = configsGiven(typed);
   const {given, notes: releaseNotes} = withKnownReleases(typed, configs);
   const {from, to, json = false, plan = false, check = false} = given;
@@ -98,12 +100,14 @@ async function answered(typed: UpgradeGiven): Promise<number> {
     {release: to, option: '--to'},
   ]);
   const now = releaseNamed(from ?? data?.release ?? '', '--from', 'v2-and-v3');
+  const facts = withLiveFacts(data?.facts, live);
   const upgrade = {
     route: path.map((release) => ({release})),
     now,
     by: methodOf(given.by),
     ...flagsGiven(given, configs, path.slice(path.indexOf(now))),
-    ...(data === undefined ? {} : {data: data.members, facts: data.facts}),
+    ...(data === undefined ? {} : {data: data.members}),
+    ...(facts === undefined ? {} : {facts}),
   };
   const allowed: Allowed =
     data === undefined || data.snapshot !== undefined
@@ -115,7 +119,7 @@ async function answered(typed: UpgradeGiven): Promise<number> {
       : allowedWith(data);
   if (possibleSettings(upgrade, allowed).length === 0)
     throw new InputError(`--history ${given.history}: no cluster that was created on ${path[0]} can have it`);
-  if (check) requireBinaries(upgrade.route, etcd);
+  if (check) await requireCheck(upgrade, etcd);
   else if (given.etcd.length > 0) throw new InputError('--etcd is for --check, which runs the upgrade on real servers');
   const page = given.out === undefined ? undefined : pagePath(given.out);
   const ask = (asked: Upgrade, settings: Allowed) => explored(asked, settings, seeds, threadCount);
@@ -128,6 +132,7 @@ async function answered(typed: UpgradeGiven): Promise<number> {
     ...releaseNotes,
     ...((given.seeds ?? '1') === '1' ? [] : [`Each setting was tried with ${seedsText(seeds)}.`]),
     ...(data?.notes ?? []),
+    ...(live?.notes ?? []),
   ];
   const circumstances = {isReleaseAssumed: from === undefined, hasPlan: plan, notes};
   const document = answerDocument(answer, circumstances);
@@ -177,9 +182,7 @@ async function explored(
 }
 
 /** Throws InputError for options that have no effect with data directories. */
-function refuseWithData({was, members, history, use, check}: UpgradeGiven): void {
-  if (check)
-    throw new InputError('--check and --data-dir cannot be combined: real servers would change the directories');
+function refuseWithData({was, members, history, use}: UpgradeGiven): void {
   const named = Object.entries({was, members, history, use}).find(([, value]) => value !== undefined);
   if (named !== undefined)
     throw new InputError(`--${named[0]} and --data-dir cannot be combined: the directories contain it`);

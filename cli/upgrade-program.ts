@@ -59,6 +59,20 @@ export function addUpgrade(program: Command, exits: Exits): void {
     )
     .addOption(listedOption('--use <name,…>', 'what clients do', PROPERTIES.use, 'default: all'))
     .option('--flags <flags>', "flags of your members, as in '--quota-backend-bytes=8000000000 --pre-vote'")
+    .optionsGroup('Your running cluster (as in etcdctl, also with its ETCDCTL_* variables):')
+    .option(
+      '--endpoints [url,…]',
+      'read status, members and alarms from these client URLs; without a value, from ETCDCTL_ENDPOINTS',
+    )
+    .option('--fetch-snapshot', 'also read a snapshot from there, into a temporary file')
+    .option('--cacert <file>', 'verify the members with this CA')
+    .option('--cert <file>', 'identify with this client certificate')
+    .option('--key <file>', 'use this key for --cert')
+    .option('--insecure-skip-tls-verify', 'accept any certificate of a member')
+    .option('--user <name[:password]>', 'log in as this user')
+    .option('--password <password>', 'log in with this password; ETCDCTL_PASSWORD keeps it out of the process list')
+    .option('--dial-timeout <duration>', 'wait this long for a connection (default: 2s)')
+    .option('--command-timeout <duration>', 'wait this long for an answer (default: 5s)')
     .optionsGroup('Runs:')
     .option(
       '--seeds <n|a..b>',
@@ -71,7 +85,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .option('--out <file|dir>', 'also write a page with answer and steps (FILE.html, or DIR/upgrade.html)')
     .option('--json', 'print one JSON document')
     .optionsGroup('Real etcd:')
-    .option('--check', 'also run the upgrade on real servers; needs --etcd')
+    .option('--check', 'also run the upgrade on real servers, with --data-dir on isolated copies; needs --etcd')
     .addOption(new Option('--compare', 'the same as --check').implies({check: true}))
     .option('--etcd <release=path>', 'a real binary for --check; repeat it for each release', collect, [])
     .addHelpText('after', '\nExample: etcdsim upgrade --from 3.5.9 --to 3.6.14')

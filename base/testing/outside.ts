@@ -1,5 +1,6 @@
 // base/testing/outside.ts: what the long tests need besides the clone, and the one decision about a missing part. With the shared folder
 // (../shared, or ETCDSIM_ORACLES), or with ETCDSIM_REQUIRE_ORACLES=1, everything is required. Without it, the tests say what they skip.
+import {spawnSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
 import {homedir} from 'node:os';
 import {delimiter, join, resolve} from 'node:path';
@@ -59,4 +60,14 @@ export function findRealBinaries(environment: Environment = process.env): Readon
 export function findChromium(environment: Environment = process.env): string | undefined {
   const paths = (environment['PATH'] ?? '').split(delimiter).map((folder) => join(folder, 'chromium'));
   return found({what: 'Chromium', paths, remedy: 'install it, so that `chromium` is on the PATH'}, environment);
+}
+
+/** Can this user make network namespaces? They are never required: containers often forbid them, and no file can be added for them. */
+export function hasNamespaces(environment: Environment = process.env): boolean {
+  const env = {PATH: `${environment['PATH']}:/usr/sbin:/sbin`};
+  const inside = ['--net', '--mount', '--pid', '--fork', 'ip', 'link', 'set', 'lo', 'up'];
+  const ways = [inside, ['--user', '--map-root-user', ...inside]];
+  if (ways.some((way) => spawnSync('unshare', way, {env}).status === 0)) return true;
+  console.warn('SKIPPED: tests that need network namespaces; install util-linux and iproute2, and allow user namespaces');
+  return false;
 }
