@@ -8,9 +8,9 @@ import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest';
 import {findRealBinaries, hasNamespaces} from '../base/testing/outside.ts';
 import type {UpgradeAnswer} from '../upgrade/answer.ts';
-import {readUserData} from '../upgrade/user-data.ts';
 import {listener, liveMember, PROGRAM, upgradeProcess} from './testing/live-member.ts';
 import {checkLines} from './upgrade-check.ts';
+import {readGivenData} from './upgrade-data.ts';
 
 const binaries = findRealBinaries();
 const [old = '', next = ''] = [binaries.get('3.4.23'), binaries.get('3.5.16')];
@@ -71,7 +71,7 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
     const repairing = script('old', `${dataDir}; [ -z "$d" ] || : > "$d.repaired"; exec ${old}/etcd "$@"`);
     const panics = `[ -z "$d" ] || [ -e "$d.repaired" ] || { echo 'panic: not repaired'; exit 2; }`;
     const demanding = script('new', `${dataDir}; ${panics}; exec ${next}/etcd "$@"`);
-    const {members} = await READ;
+    const {members} = await readGivenData({dataDir: at('one'), walDir: at('wal')}, {from: '3.4.23', next: [], configuredWalDirs: []}) ?? {};
     const route = [{release: '3.4.23'}, {release: '3.5.16'}];
     const upgrade = {route, by: 'in-place', flags: {}, data: members};
     const answer = {upgrade, safety: 'no-problem-found', problems: []} as unknown as UpgradeAnswer;

@@ -18,7 +18,9 @@ export const binariesOf = (texts: readonly string[]): Binaries =>
 const optionsFor = (releases: readonly string[]): string => releases.map((one) => `--etcd ${one}=PATH`).join(' ');
 
 /** Throws InputError if a release of the route has no binary, or if copies of the data cannot be isolated. */
-export async function requireCheck({route, data}: Upgrade, etcd: Binaries): Promise<void> {
+export async function requireCheck({route, data, facts}: Upgrade, etcd: Binaries): Promise<void> {
+  if (data !== undefined && facts?.sources.includes('data-dir') !== true)
+    throw new InputError('--check: a snapshot has no log, which decides whether a real member starts; use --data-dir');
   const missing = releasesWithoutBinary(route, etcd);
   if (missing.length > 0) throw new InputError(`--check runs the upgrade on real servers: add ${optionsFor(missing)}`);
   if (data !== undefined) await requireRehearsal(data, etcd);

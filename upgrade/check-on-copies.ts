@@ -5,6 +5,7 @@ import type {MemberData} from '../cluster/simulated/simulated-options.ts';
 import type {UpgradeAnswer} from './answer.ts';
 import type {Binaries} from './check-on-real.ts';
 import {releasesWithoutBinary} from './check-on-real.ts';
+import type {UserFlags} from './flags.ts';
 import type {RehearsalFailure} from './rehearsal/job.ts';
 import {rehearse, requireIsolation} from './rehearsal/rehearse.ts';
 import type {Stage} from './route.ts';
@@ -47,13 +48,13 @@ export async function checkOnCopies(
 ): Promise<CopyRun[]> {
   const binaries = await pathsOf(etcd);
   const runs: CopyRun[] = [];
-  for (const {kind, route, sections, simulated} of wantedRuns(answer)) {
+  for (const {kind, route, sections, simulated, flags = answer.upgrade.flags} of wantedRuns(answer)) {
     const releases = route.map(({release}) => release);
     const missing = releasesWithoutBinary(route, etcd);
     let failure: RehearsalFailure | undefined;
     if (missing.length === 0) {
       onRun({kind, releases});
-      failure = await rehearse({data, worker: WORKER, binaries, flags: answer.upgrade.flags, sections});
+      failure = await rehearse({data, worker: WORKER, binaries, flags, sections});
     }
     const hasResult = missing.length === 0 && failure?.isUndecided !== true;
     const differs = hasResult && simulated === (failure === undefined ? 'fails' : 'passes');
@@ -65,6 +66,7 @@ export async function checkOnCopies(
 interface Wanted extends Pick<CopyRun, 'kind' | 'simulated'> {
   readonly route: readonly Stage[];
   readonly sections: readonly Section[];
+  readonly flags?: UserFlags;
 }
 
 function wantedRuns({upgrade, safety, problems, recommended, steps}: UpgradeAnswer): Wanted[] {
@@ -81,7 +83,9 @@ function wantedRuns({upgrade, safety, problems, recommended, steps}: UpgradeAnsw
   const untilThere = open.slice(0, open.findIndex(({release}) => release === rejecting) + 1);
   if (untilThere.length > 0) {
     const kept = stepsOf(untilThere, {...upgrade, keepsFlags: true});
-    wanted.push({kind: 'unchanged-flags', route: untilThere, sections: kept, simulated: 'fails'});
+    // Only a flag is rejected; a variable or a line of a file is ignored.
+    const flags = upgrade.commandLine ?? upgrade.flags;
+    wanted.push({kind: 'unchanged-flags', route: untilThere, sections: kept, flags, simulated: 'fails'});
   }
   if (recommended !== undefined && steps !== undefined && JSON.stringify(steps) !== JSON.stringify(sections))
     wanted.push({kind: 'recommended', route: recommended, sections: steps, simulated: 'passes'});

@@ -26,7 +26,7 @@ export class CallRejected extends Error {}
 /** `code` is Node's, or DIAL_TIMEOUT, COMMAND_TIMEOUT or NOT_GRPC. */
 export class EndpointFailed extends Error {
   readonly code: string;
-  constructor(code: string, message = code) {
+  constructor(code: string, message = code.endsWith('_TIMEOUT') ? 'no answer' : code) {
     super(message);
     this.code = code;
   }

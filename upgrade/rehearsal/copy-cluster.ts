@@ -132,7 +132,8 @@ export class CopyCluster {
       return `${url.protocol}//${address.includes(':') ? `[${address}]` : address}:${portOf(url)}`;
     });
     return {
-      ...flagsOfCopy(release, {...flags, ...added}, this.certificate),
+      ...flagsOfCopy(release, flags, this.certificate),
+      ...flagsOfCopy(release, added, this.certificate),
       name,
       'data-dir': dataDir,
       'listen-peer-urls': [...new Set(listened)].join(),

@@ -2,6 +2,7 @@
 import type {CertificateFiles} from '../../cluster/real/certificate.ts';
 import {ALWAYS_GIVEN} from '../../cluster/setup/environment.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
+import {flagsInScope} from '../../server-core/server/qualify-flags.ts';
 import type {FlagStep, UserFlags} from '../flags.ts';
 
 /** Paths, addresses, and what decides whether the throw-away certificate is accepted. */
@@ -10,7 +11,8 @@ const OF_THE_MACHINE =
 
 /** The user's flags for a member of that release. */
 export function flagsOfCopy(release: string, flags: UserFlags, {cert, key}: CertificateFiles): UserFlags {
-  const own = Object.entries(flags).flatMap(([name, text]) => {
+  const own = [...flagsInScope(release, flags)].flatMap(([name, {text, scope}]) => {
+    if (scope !== '' && !hasFlagNamed(release, name)) return [];
     // A release rejects a flag that it does not have, whatever the value is.
     if (ALWAYS_GIVEN.includes(name) || OF_THE_MACHINE.test(name))
       return hasFlagNamed(release, name) ? [] : [[name, '']];

@@ -8,7 +8,7 @@ import type {MemberMessage, MembersResponse} from '../../server-core/etcdserverp
 import type {AlarmResponse, StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import {isReleased} from '../../server-core/release/released.ts';
-import type {ClusterStep, EachMember, MemberStep, Section, UpgradeStep} from '../steps.ts';
+import type {AddedFlag, ClusterStep, EachMember, MemberStep, Section, UpgradeStep} from '../steps.ts';
 import type {CopyCluster, CopyMember} from './copy-cluster.ts';
 import {RehearsalFailed} from './copy-cluster.ts';
 import {changedFlags} from './copy-flags.ts';
@@ -20,6 +20,12 @@ interface Turn {
   member: CopyMember;
   others?: readonly MemberMessage[];
 }
+
+/** An added flag is for one minor. */
+const keyOf = ({minor, name}: AddedFlag): string => `${minor}:${name}`;
+
+const hasUrlOf = (listed: readonly string[], {peerUrls}: CopyMember): boolean =>
+  peerUrls.some((url) => listed.includes(fromUtf8Text(url)));
 
 const isStart = ({kind}: MemberStep | ClusterStep): boolean => kind === 'start' || kind === 'restart';
 
@@ -41,8 +47,11 @@ export async function followPlan(
     if (!isDirect) for (const member of cluster.members) cluster.start(member);
     for (const {steps} of sections) {
       // The first section only looks at the running cluster.
-      if (!isDirect || section > 0)
-        for (const [i, step] of steps.entries()) await operator.execute(step, isDirect && section === 1 && i === 0);
+      for (const [i, step] of (isDirect && section === 0 ? [] : steps).entries()) {
+        const isFirst = i === 0 && section === (isDirect ? 1 : 0);
+        await operator.execute(step, isDirect && isFirst);
+        if (isFirst) await operator.removeLearners();
+      }
       section++;
     }
     await operator.examine();
@@ -75,6 +84,18 @@ class Operator {
     const end = step.steps.findIndex(isStart) + 1;
     await this.forEach(members, step.steps.slice(0, end));
     await this.forEach(members, step.steps.slice(end));
+  }
+
+  /** The answer is for the cluster without them. They have no copy, and the cluster version waits for every member. */
+  async removeLearners(): Promise<void> {
+    const {members} = this.cluster;
+    const through = must(members[0], 'a cluster has a member');
+    const hasCopy = ({peerUrls}: MemberMessage): boolean => members.some((one) => hasUrlOf(peerUrls, one));
+    await this.cluster.until('the learners are not removed', async () => {
+      const listed = await call<MembersResponse>(through.endpoint, '/etcdserverpb.Cluster/MemberList');
+      for (const {id} of listed.members.filter((one) => one.isLearner && !hasCopy(one)))
+        await call(through.endpoint, '/etcdserverpb.Cluster/MemberRemove', {id});
+    });
   }
 
   /** After the plan, as in the simulation: a restart reads what the upgrade has left on the disks. */
@@ -111,10 +132,10 @@ class Operator {
         member.flags = changedFlags(member.flags, step.change);
         return;
       case 'add-flag':
-        member.added = {...member.added, [step.flag.name]: step.flag.value};
+        member.added = {...member.added, [keyOf(step.flag)]: step.flag.value};
         return;
       case 'remove-flag':
-        member.added = Object.fromEntries(Object.entries(member.added).filter(([name]) => name !== step.flag.name));
+        member.added = Object.fromEntries(Object.entries(member.added).filter(([key]) => key !== keyOf(step.flag)));
         return;
       case 'add-member': {
         turn.member = cluster.newMachine(old, step.release);
@@ -208,16 +229,15 @@ class Operator {
     await cluster.stop(old);
   }
 
-  /** Learners have no copy, and do not run. */
   private wrongIn(listed: readonly MemberMessage[]): string | undefined {
     const {members} = this.cluster;
-    for (const {name, peerUrls} of members) {
-      const entry = listed.find((one) => one.peerUrls.includes(fromUtf8Text(peerUrls[0] ?? '')));
+    for (const member of members) {
+      const {name} = member;
+      const entry = listed.find(({peerUrls}) => hasUrlOf(peerUrls, member));
       if (entry === undefined || entry.name === '') return `${name} is missing, or has not started`;
       if (entry.isLearner) return `${name} is a learner`;
     }
-    const {length} = listed.filter(({isLearner}) => !isLearner);
-    return length === members.length ? undefined : `it lists ${length} voters`;
+    return listed.length === members.length ? undefined : `it lists ${listed.length} members`;
   }
 
   /** `wrongWith` returns what is not yet as it should be. */
