@@ -34,7 +34,12 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
     ['one', 'wal']
       .flatMap((name) => readdirSync(at(name), {recursive: true, withFileTypes: true}))
       .filter((entry) => entry.isFile())
-      .map(({parentPath, name}) => [name, createHash('sha1').update(readFileSync(join(parentPath, name))).digest('hex')]);
+      .map(({parentPath, name}) => [
+        name,
+        createHash('sha1')
+          .update(readFileSync(join(parentPath, name)))
+          .digest('hex'),
+      ]);
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'etcdsim-check-'));
@@ -71,7 +76,11 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
     const repairing = script('old', `${dataDir}; [ -z "$d" ] || : > "$d.repaired"; exec ${old}/etcd "$@"`);
     const panics = `[ -z "$d" ] || [ -e "$d.repaired" ] || { echo 'panic: not repaired'; exit 2; }`;
     const demanding = script('new', `${dataDir}; ${panics}; exec ${next}/etcd "$@"`);
-    const {members} = await readGivenData({dataDir: at('one'), walDir: at('wal')}, {from: '3.4.23', next: [], configuredWalDirs: []}) ?? {};
+    const {members} =
+      (await readGivenData(
+        {dataDir: at('one'), walDir: at('wal')},
+        {from: '3.4.23', next: [], configuredWalDirs: []},
+      )) ?? {};
     const route = [{release: '3.4.23'}, {release: '3.5.16'}];
     const upgrade = {route, by: 'in-place', flags: {}, data: members};
     const answer = {upgrade, safety: 'no-problem-found', problems: []} as unknown as UpgradeAnswer;

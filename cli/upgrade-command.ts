@@ -91,7 +91,12 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
   const next = [...releases(given.via, '--via'), {release: to, option: '--to'}].map(({release, option}) =>
     releaseNamed(release, option, 'v2-and-v3'),
   );
-  const data = await readGivenData(given, {from, next, configuredWalDirs: walDirsGiven(given, configs), known: live?.facts});
+  const data = await readGivenData(given, {
+    from,
+    next,
+    configuredWalDirs: walDirsGiven(given, configs),
+    known: live?.facts,
+  });
   if (given.dataDir !== undefined) refuseWithData(given);
   const path = pathThrough([
     ...releases(given.was, '--was'),

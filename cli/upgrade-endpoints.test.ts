@@ -40,7 +40,14 @@ test.each([
 });
 
 test('members with different releases are named, and the oldest counts', () => {
-  const member = (name: string, more = {}) => ({id: '1', name, isLearner: false, peerUrls: [], clientUrls: [], ...more});
+  const member = (name: string, more = {}) => ({
+    id: '1',
+    name,
+    isLearner: false,
+    peerUrls: [],
+    clientUrls: [],
+    ...more,
+  });
   const members = [member('a', {release: '3.5.16'}), member('b', {release: '3.5.9'}), member('c')];
   expect(releaseOfMembers(members, undefined)).toEqual({
     from: '3.5.9',

@@ -10,7 +10,7 @@ const appended = (more: string, before?: string): string => (before === undefine
 
 export function addUpgrade(program: Command, exits: Exits): void {
   const ways = Object.entries(METHODS).map(([way, what]) => `${way}: ${what}`);
-  program
+  const command = program
     .command('upgrade')
     .description('is this upgrade or downgrade safe? Tries it on many simulated clusters')
     .optionsGroup('The upgrade:')
@@ -58,21 +58,8 @@ export function addUpgrade(program: Command, exits: Exits): void {
       ),
     )
     .addOption(listedOption('--use <name,…>', 'what clients do', PROPERTIES.use, 'default: all'))
-    .option('--flags <flags>', "flags of your members, as in '--quota-backend-bytes=8000000000 --pre-vote'")
-    .optionsGroup('Your running cluster (as in etcdctl, also with its ETCDCTL_* variables):')
-    .option(
-      '--endpoints [url,…]',
-      'read status, members and alarms from these client URLs; without a value, from ETCDCTL_ENDPOINTS',
-    )
-    .option('--fetch-snapshot', 'also read a snapshot from there, into a temporary file')
-    .option('--cacert <file>', 'verify the members with this CA')
-    .option('--cert <file>', 'identify with this client certificate')
-    .option('--key <file>', 'use this key for --cert')
-    .option('--insecure-skip-tls-verify', 'accept any certificate of a member')
-    .option('--user <name[:password]>', 'log in as this user')
-    .option('--password <password>', 'log in with this password; ETCDCTL_PASSWORD keeps it out of the process list')
-    .option('--dial-timeout <duration>', 'wait this long for a connection (default: 2s)')
-    .option('--command-timeout <duration>', 'wait this long for an answer (default: 5s)')
+    .option('--flags <flags>', "flags of your members, as in '--quota-backend-bytes=8000000000 --pre-vote'");
+  withEndpointOptions(command)
     .optionsGroup('Runs:')
     .option(
       '--seeds <n|a..b>',
@@ -91,3 +78,20 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .addHelpText('after', '\nExample: etcdsim upgrade --from 3.5.9 --to 3.6.14')
     .action(exits(async (given) => (await import('./upgrade-command.ts')).upgradeCommand(given)));
 }
+
+const withEndpointOptions = (command: Command): Command =>
+  command
+    .optionsGroup('Your running cluster (as in etcdctl, also with its ETCDCTL_* variables):')
+    .option(
+      '--endpoints [url,…]',
+      'read status, members and alarms from these client URLs; without a value, from ETCDCTL_ENDPOINTS',
+    )
+    .option('--fetch-snapshot', 'also read a snapshot from there, into a temporary file')
+    .option('--cacert <file>', 'verify the members with this CA')
+    .option('--cert <file>', 'identify with this client certificate')
+    .option('--key <file>', 'use this key for --cert')
+    .option('--insecure-skip-tls-verify', 'accept any certificate of a member')
+    .option('--user <name[:password]>', 'log in as this user')
+    .option('--password <password>', 'log in with this password; ETCDCTL_PASSWORD keeps it out of the process list')
+    .option('--dial-timeout <duration>', 'wait this long for a connection (default: 2s)')
+    .option('--command-timeout <duration>', 'wait this long for an answer (default: 5s)');

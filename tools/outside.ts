@@ -6,6 +6,7 @@ import {runTool} from './run-tool.ts';
 
 await runTool('outside', async () => {
   const hasBinaries = findRealBinaries().size === REAL_RELEASES.length;
-  const others = process.argv[2] === 'binaries' ? [] : [findShared('data'), findChromium(), hasNamespaces() || undefined];
+  const others =
+    process.argv[2] === 'binaries' ? [] : [findShared('data'), findChromium(), hasNamespaces() || undefined];
   return hasBinaries && !others.includes(undefined) ? EXIT_OK : EXIT_UNKNOWN;
 });

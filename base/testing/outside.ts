@@ -68,6 +68,8 @@ export function hasNamespaces(environment: Environment = process.env): boolean {
   const inside = ['--net', '--mount', '--pid', '--fork', 'ip', 'link', 'set', 'lo', 'up'];
   const ways = [inside, ['--user', '--map-root-user', ...inside]];
   if (ways.some((way) => spawnSync('unshare', way, {env}).status === 0)) return true;
-  console.warn('SKIPPED: tests that need network namespaces; install util-linux and iproute2, and allow user namespaces');
+  console.warn(
+    'SKIPPED: tests that need network namespaces; install util-linux and iproute2, and allow user namespaces',
+  );
   return false;
 }

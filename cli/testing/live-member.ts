@@ -54,7 +54,8 @@ export async function liveMember(binaryFolder: string, folder: string, flags: re
   };
   const [cert, key] = [readFileSync(files.cert), readFileSync(files.key)];
   let endpoint: Endpoint = {url: new URL(url), tls: {ca: cert, cert, key}, dialMs: 30_000, commandMs: 30_000};
-  const send = <T>(method: string, fields: object = {}) => call<T>(endpoint, `/etcdserverpb.${method}` as Method, fields);
+  const send = <T>(method: string, fields: object = {}) =>
+    call<T>(endpoint, `/etcdserverpb.${method}` as Method, fields);
   const password = Buffer.from(PASSWORD).toString('latin1');
   const enableAuth = async (): Promise<void> => {
     for (const name of ['root', 'alice']) await send('Auth/UserAdd', {name, password, options: {noPassword: false}});

@@ -44,7 +44,7 @@ export async function followPlan(
   const operator = new Operator(cluster);
   let section = 0;
   try {
-    if (!isDirect) for (const member of cluster.members) cluster.start(member);
+    if (!isDirect) await operator.startAll([{kind: 'start'}]);
     for (const {steps} of sections) {
       // The first section only looks at the running cluster.
       for (const [i, step] of (isDirect && section === 0 ? [] : steps).entries()) {
@@ -82,8 +82,20 @@ class Operator {
     }
     // One member alone has no quorum, so the checks wait until all have started.
     const end = step.steps.findIndex(isStart) + 1;
-    await this.forEach(members, step.steps.slice(0, end));
+    await this.startAll(step.steps.slice(0, end));
     await this.forEach(members, step.steps.slice(end));
+  }
+
+  /**
+   * `steps` end with the first start of a member. Copies of running members are of different moments, and a leader with an older log would lose
+   * entries that another member has applied. So a bare majority of the newest ones starts first: only the newest can get all its votes.
+   */
+  async startAll(steps: EachMember['steps']): Promise<void> {
+    const {members} = this.cluster;
+    const quorum = Math.floor(members.length / 2) + 1;
+    await this.forEach(members.slice(0, quorum), steps);
+    await this.leader();
+    await this.forEach(members.slice(quorum), steps);
   }
 
   /** The answer is for the cluster without them. They have no copy, and the cluster version waits for every member. */

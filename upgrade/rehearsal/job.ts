@@ -17,7 +17,7 @@ export interface RehearsalJob {
   readonly outer: Namespaces;
   /** For certificates, logs and new members. */
   readonly folder: string;
-  /** Without copies, only the namespace is tried. */
+  /** That with the longest log first. Without copies, only the namespace is tried. */
   readonly copies: readonly Copy[];
   /** Paths by release. */
   readonly binaries: Readonly<Record<string, string>>;

@@ -25,7 +25,15 @@ test('a peer URL that is a file is refused, because a network namespace does not
 });
 
 test('a copy gets the settings of the member, but none of its paths and addresses', () => {
-  const paths = ['data-dir', 'wal-dir', 'config-file', 'log-outputs', 'listen-metrics-urls', 'peer-key-file', 'ca-file'];
+  const paths = [
+    'data-dir',
+    'wal-dir',
+    'config-file',
+    'log-outputs',
+    'listen-metrics-urls',
+    'peer-key-file',
+    'ca-file',
+  ];
   const flags = {
     ...Object.fromEntries(paths.map((name) => [name, '/original'])),
     'auth-token': 'jwt,pub-key=/original,priv-key=/original,sign-method=ES256',

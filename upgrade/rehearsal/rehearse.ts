@@ -70,7 +70,8 @@ async function runWorker(
   const folder = folderOnDisk('etcdsim-rehearsal-');
   const watchdog = startWatchdog(folder);
   try {
-    const copies = data.map((member, i) => copyOf(member, join(folder, `copy-${i + 1}`)));
+    const newestFirst = [...data].sort((a, b) => (b.lastIndex ?? 0) - (a.lastIndex ?? 0));
+    const copies = newestFirst.map((member, i) => copyOf(member, join(folder, `copy-${i + 1}`)));
     const sizeBytes = data.flatMap(({files}) => [...files.values()]).reduce((sum, {length}) => sum + length, 0);
     const withinMs = WITHIN_MS + sizeBytes / BYTES_PER_MS;
     const job: RehearsalJob = {...rest, outer: ownNamespaces(), folder, copies, isDirect, withinMs};
