@@ -32,7 +32,7 @@ export function flagsGiven(
   requireFlags(releases[0] ?? '', own);
   if (configs.length === 0) return {flags: own};
   const {flags, commandLine} = flagsOfConfigs(configs, releases);
-  // Nobody should have to copy a private key for a simulation. Real servers need the files.
+  // No user should have to copy a private key for a simulation. Real servers need the files.
   const complete = (some: UserFlags): UserFlags => {
     const token = some['auth-token'];
     return {...some, ...(token === undefined || check ? {} : {'auth-token': withOwnKeys(token)}), ...own};

@@ -22,7 +22,7 @@ function upgrade(...args: string[]) {
 
 test.each([
   [['--to', '3.6.14'], '--from 3.5.9 --to 3.6.14'],
-  [['--from', '3.5.9', '--to', '3.6.99'], "--to: this etcdsim has no etcd release '3.6.99'; the nearest is 3.6.14"],
+  [['--from', '3.5.9', '--to', '3.9.0'], "--to: this etcdsim has no etcd release '3.9.0'; the nearest is 3.7.1"],
   [['--from', '3.5', '--to', '3.6'], '--from 3.5: add the patch that the cluster runs, as in 3.5.33'],
   [['--from', '3.5.9', '--to', '3.4.23'], '3.5.9 -> 3.4.23: no cluster can go this way'],
   [['--from', '3.5.9', '--to', '3.6.14', '--by', 'magic'], '--by magic: in-place'],

@@ -5,9 +5,11 @@ import {join} from 'node:path';
 import {applyPatch} from 'diff';
 import {expect, onTestFinished, test} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
+import type {UpgradeAnswer} from '../answer.ts';
 import {answerUpgrade} from '../answer.ts';
 import {upgradeLines} from '../answer-text.ts';
 import {answerDocument} from '../document/answer-document.ts';
+import {configProblemsOf} from '../document/configuration.ts';
 import {decisiveFlags, flagsOnRoute} from '../flags.ts';
 import {changedConfig} from './changed-config.ts';
 import {changesOnRoute, flagsOfConfigs, withConfigs} from './on-route.ts';
@@ -219,4 +221,17 @@ test.each([
   const answer = withConfigs(await answerUpgrade(upgrade, {allowed, seeds: 1, onRun: () => undefined}), configs);
   expect(answer.safety).toBe(safety);
   expect(upgradeLines(answerDocument(answer)).join(' ').replace(/\s+/g, ' ')).toContain(sentence);
+});
+
+test('a key with which the new release exits is NOT SAFE, although the runs with the change pass', () => {
+  const route = [{release: '3.5.16'}, {release: '3.6.14'}];
+  const passed = {safety: 'no-problem-found', problems: [], upgrade: {route, flags: {}}} as unknown as UpgradeAnswer;
+  const answer = withConfigs(passed, [configOf({file: 'auto-compaction-mode: ""\n'})]);
+  expect(answer.safety).toBe('not-safe');
+  expect(configProblemsOf(answer)).toMatchObject([
+    {
+      what: '3.6.14 exits with "undefined auto-compaction-mode"',
+      workaround: {advice: 'Set `auto-compaction-mode: "periodic"` before a member starts with 3.6.14'},
+    },
+  ]);
 });

@@ -11,7 +11,7 @@ const LINE =
   /^[ \t]*(?:[#;].*|(?:export[ \t]+)?([A-Za-z_]\w*)[ \t]*=[ \t]*((?:"(?:\\[\s\S]|[^"\\])*"|'[^']*'|\\[\s\S]|[ \t]+(?=[^\s#])|[^\s\\])*).*|(\S.*))/dgm;
 
 /** The variables of an environment file. */
-export function environmentOf(file: ConfigFile): Variable[] {
+function environmentOf(file: ConfigFile): Variable[] {
   const {path, text} = file;
   return [...text.matchAll(LINE)].flatMap((match) => {
     const [, name, raw = '', other] = match;

@@ -18,10 +18,13 @@ const FORMS: Readonly<Record<MemberConfig['form'], string>> = {
   'command-line': 'a command line',
 };
 
-const fixOf = ({by, setting}: SettingChange): string =>
-  by.length === 0
-    ? `remove ${setting.written}`
-    : `use ${listed(by.map((one) => `\`${one}\``))} instead of ${setting.written}`;
+function fixOf({by, setting: {written}}: SettingChange): string {
+  if (by.length === 0) return `remove ${written}`;
+  const settings = listed(by.map((one) => `\`${one}\``));
+  return by.some((one) => one.split(/[=:]/)[0] === written)
+    ? `set ${settings}`
+    : `use ${settings} instead of ${written}`;
+}
 
 /** For the verdict. Members with the same setting are one problem. */
 export function configProblemsOf({
