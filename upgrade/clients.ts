@@ -20,7 +20,7 @@ const TTL = 600;
 const ROOT = {name: 'root', password: 'pw'};
 
 /** How many keys are written after each step. Many: enough for a snapshot (past.ts). */
-export const WRITE_COUNTS = {many: 22, few: 2, 'many-before': 2};
+export const WRITE_COUNTS = {many: 30, few: 2, 'many-before': 2};
 
 export class Clients {
   private readonly cluster: Cluster;

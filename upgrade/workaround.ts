@@ -12,9 +12,6 @@ export async function workaroundFor(upgrade: Upgrade, cause: Cause, runs: Runs):
   const {route, by, now} = upgrade;
   const [{failure}] = cause.ways;
   const routes = alternativesFrom(now, route, failure.stage);
-  // The user's members go on after the copy, and what a restart alone does changes with their next snapshot. The step with snapshots restarts them, too.
-  const restartsIn = (one: Alternative): number => one.route.filter(({again}) => again).length;
-  if (upgrade.data !== undefined) routes.sort((a, b) => restartsIn(a) - restartsIn(b));
   const inPlace: Alternative = {
     route,
     by: 'in-place',
