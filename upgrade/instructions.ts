@@ -72,7 +72,7 @@ function toolFor(section: Section, tool: string): string {
   return apiOf(tool) === apiOf(running) ? tool : running;
 }
 
-function introduction(sections: readonly Section[], {manager, members, configs}: Site): PlanLine[] {
+function introduction(sections: readonly Section[], {manager, members, configs, states = []}: Site): PlanLine[] {
   const names = members.map(({name, clientUrl}) => (clientUrl === undefined ? name : `${name} (${clientUrl})`));
   const releases = sections.flatMap((section) => (section.purpose === 'move' ? [section.release] : []));
   const [config] = configs;
@@ -83,6 +83,7 @@ function introduction(sections: readonly Section[], {manager, members, configs}:
   const images = pulls.length > 0 ? pulls.join('; ') : `crictl pull, for etcd ${releases.join(', ')}`;
   return [
     ...(names.length === 0 ? [] : [`Members: ${names.join(', ')}.`]),
+    ...states.map(({what, advice}) => `First: ${what}. ${advice}.`),
     'Do the lines with # by hand, and fill in what is in angle brackets. A line with "until" waits, and prints errors in the meantime.',
     'If it does not end within five minutes, press Ctrl-C, leave the other members alone, and read the log of this one.',
     ...(config === undefined || configs.length >= Math.max(2, members.length) || members.length === 1
@@ -95,7 +96,7 @@ function introduction(sections: readonly Section[], {manager, members, configs}:
           'kubeadm upgrade writes the manifest again: set etcd.local.imageTag in its ClusterConfiguration, or use --etcd-upgrade=false.',
         ]
       : manager.embeddedIn === undefined
-        ? []
+        ? ['Keep the old binary and a copy of the configuration, for the way back.']
         : [
             `${manager.embeddedIn} brings its own etcd and writes its configuration at each start. Where the plan stops, replaces and starts etcd,`,
             `upgrade or restart ${manager.embeddedIn} as its manual says, and change flags with its option etcd-arg.`,
@@ -229,7 +230,7 @@ function precautionLines(precaution: Precaution, {dataDir, wal}: Site): PlanLine
   }
 }
 
-function wayBackText(way: WayBack, move: Move, {manager, configs}: Site): string[] {
+function wayBackText(way: WayBack, move: Move, {manager, configs, members}: Site): string[] {
   const {from, release: to, changesFlags, waysBack} = move;
   const turns = move.steps.flatMap((step) => (step.kind === 'each-member' ? step.steps : []));
   const isReplaced = turns.some(({kind}) => kind === 'add-member');
@@ -241,12 +242,15 @@ function wayBackText(way: WayBack, move: Move, {manager, configs}: Site): string
   // A removed member never starts again on its data.
   const back = isReplaced ? `replace each new member in the same way by one with etcd ${from}` : inPlace;
   const last = isReplaced ? `the last member of ${from} is removed` : `the last member runs ${to}`;
+  // The first member is the last one.
+  const isAlone = members.length === 1 && !isReplaced;
   const noReturn =
-    waysBack.length === 1
+    waysBack.length === 1 || isAlone
       ? `Point of no return: the first start of ${to}.`
       : `Point of no return: when ${last}, the cluster version becomes ${minorOf(to)}, and ${from} no longer starts.`;
   switch (way.kind) {
     case 'old-binary':
+      if (isAlone && way.until === 'last-member') return [];
       return [`Way back, ${way.until === 'any-time' ? 'at any time' : `until ${last}`}: ${back}.`];
     case 'cancel-downgrade':
       return [`Way back, until ${last}: etcdctl downgrade cancel, then ${back}.`];

@@ -17,6 +17,7 @@ const VERDICTS: Readonly<Record<Safety, Pick<UpgradePage, 'verdict' | 'tone'>>> 
 const TITLES: Partial<Record<AnswerSection['name'], string>> = {
   read: 'What was read',
   states: 'Before the upgrade',
+  configuration: 'Your configuration',
   regressions: 'Regressions',
   changes: 'What changes',
   cost: 'Cost',

@@ -38,7 +38,7 @@ export function routesOf(answer: UpgradeAnswer): DrawnRoute[] {
 const stopsOf = (stages: readonly Stage[], moveTo: (index: number) => Move): RouteStop[] =>
   stages.map((stage, i) => ({release: stage.release, notes: doneOn(stage), ...(i === 0 ? {} : {move: moveTo(i)})}));
 
-/** The move of `stages` that has the problem. It can have been found on another route, behind the workaround for an earlier one. */
+/** The move of `stages` that has the problem. It can have been found on another route, after the workaround for an earlier one. */
 function placeOf({flags, foundOn, cause}: Problem, route: readonly Stage[], stages: readonly Stage[]): number {
   const release = flags?.release ?? (foundOn ?? route)[cause.ways[0].failure.stage]?.release ?? '';
   return placeIn(stages, release);

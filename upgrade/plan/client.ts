@@ -8,8 +8,8 @@ import {byHand, prose, shell, until, wordOr} from './lines.ts';
 import type {Site} from './site.ts';
 
 /** Not `--cluster`: it omits members that have not started, and most releases of etcdctl send no user when they request the list. */
-const URLS = `urls() { ${until('list=$(etcdctl member list) && ! echo "$list" | grep unstarted >&2')}; echo "$list" | awk -F', ' '{print $5}' | cut -d, -f1; }`;
-const URLS_OF_V2 = `urls() { ${until('list=$(etcdctl member list) && ! echo "$list" | grep unstarted >&2')}; echo "$list" | sed 's/.*clientURLs=//; s/[ ,].*//'; }`;
+const URLS = `urls() { ${until('list=$(etcdctl member list) && ! echo "$list" | grep -F ", unstarted," >&2')}; echo "$list" | awk -F', ' '{print $5}' | cut -d, -f1; }`;
+const URLS_OF_V2 = `urls() { ${until('list=$(etcdctl member list) && ! echo "$list" | grep -F "[unstarted]" >&2')}; echo "$list" | sed 's/.*clientURLs=//; s/[ ,].*//'; }`;
 export const ON_ALL = 'ETCDCTL_ENDPOINTS=$(urls | paste -sd, -) etcdctl';
 /** The ID of the member on this machine. */
 export const OWN_ID = `$(etcdctl endpoint status | awk -F', ' '{print $2}')`;

@@ -6,16 +6,23 @@ import {siteOf} from './site-of.ts';
 
 /** As text. */
 export function planOf(answer: UpgradeAnswer): string[] {
-  return answer.steps === undefined ? [whyNone(answer)] : planLines(answer.steps, siteOf(answer));
+  const steps = stepsIn(answer);
+  return steps === undefined ? [whyNone(answer)] : planLines(steps, siteOf(answer));
 }
 
 /** For the page: its parts, or why there are none. */
 export function planPartsOf(answer: UpgradeAnswer): PlanPart[] | string {
-  return answer.steps === undefined ? whyNone(answer) : planParts(answer.steps, siteOf(answer));
+  const steps = stepsIn(answer);
+  return steps === undefined ? whyNone(answer) : planParts(steps, siteOf(answer));
 }
 
+const isUntried = ({states = []}: UpgradeAnswer): boolean => states.some((state) => state.preventsVerdict);
+const stepsIn = (answer: UpgradeAnswer): UpgradeAnswer['steps'] => (isUntried(answer) ? undefined : answer.steps);
+
 /** Never the steps of a route on which a problem remains. */
-function whyNone({problems}: UpgradeAnswer): string {
+function whyNone(answer: UpgradeAnswer): string {
+  if (isUntried(answer)) return 'No plan: the cluster fails before the upgrade, so no step was tried.';
+  const {problems} = answer;
   const by = problems.find(({workaround}) => workaround?.by !== undefined)?.workaround?.by;
   const isSolved = by !== undefined && problems.every(({workaround}) => workaround !== undefined);
   return isSolved ? `For the plan, add --by ${by}.` : 'No plan: on every route that was tried, a problem remains.';

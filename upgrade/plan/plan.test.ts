@@ -4,6 +4,7 @@ import {flagsOfConfigs} from '../config/on-route.ts';
 import {configsOf} from '../config/read-config.ts';
 import {planLines} from '../instructions.ts';
 import {stepsOf} from '../steps.ts';
+import {planOf} from './plan-of.ts';
 import {siteOf} from './site-of.ts';
 
 const PKI = '/etc/kubernetes/pki/etcd';
@@ -102,4 +103,18 @@ test('a member that was replaced does not come back on its data', () => {
   const text = plan(['3.5.33', '3.6.14'], {by: 'replacing'});
   expect(text).toContain('until the last member of 3.5.33 is removed: replace each new member');
   expect(text).not.toContain('on the same data');
+});
+
+test('one member has no way back on its data after a new minor has started', () => {
+  const text = plan(['3.5.33', '3.6.14'], {facts: {members: [{id: '1', name: 'a', clientUrls: []}]}});
+  expect(text).toContain('Point of no return: the first start of 3.6.14.');
+  expect(text).not.toContain('Way back');
+});
+
+test('a state of the cluster comes before the first command, and one that prevents the runs leaves no plan', () => {
+  const upgrade = {by: 'in-place', flags: {}};
+  const answer = {upgrade, problems: [], steps: stepsOf([{release: '3.5.33'}, {release: '3.6.14'}], upgrade)};
+  const state = {what: 'a is a learner', advice: 'Promote it'};
+  expect(planOf({...answer, states: [state]})[1]).toBe('   First: a is a learner. Promote it.');
+  expect(planOf({...answer, states: [{...state, preventsVerdict: true}]})).toEqual([expect.stringMatching(/^No plan/)]);
 });

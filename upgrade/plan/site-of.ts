@@ -14,9 +14,10 @@ export interface SiteInputs {
   readonly upgrade: {readonly flags: UserFlags};
   readonly facts?: ClusterFacts | undefined;
   readonly configs?: readonly MemberConfig[] | undefined;
+  readonly states?: Site['states'];
 }
 
-export function siteOf({upgrade: {flags}, facts, configs = []}: SiteInputs): Site {
+export function siteOf({upgrade: {flags}, facts, configs = [], states}: SiteInputs): Site {
   const [config] = configs;
   const members = (facts?.members ?? []).map(({name, id, clientUrls}) => ({
     name: name || id,
@@ -39,6 +40,7 @@ export function siteOf({upgrade: {flags}, facts, configs = []}: SiteInputs): Sit
     dataDir: commonPath(dirs('dataDir', 'data-dir'), names),
     ...(walDirs.some((dir) => dir !== undefined) ? {wal: {dir: commonPath(walDirs, names)}} : {}),
     configs,
+    states,
   };
 }
 

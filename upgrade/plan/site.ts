@@ -1,5 +1,6 @@
 // upgrade/plan/site.ts: how the user's members are run and reached, as far as the inputs show it. The commands of a plan are written for it.
 import type {MemberConfig} from '../config/member-config.ts';
+import type {ClusterState} from '../states.ts';
 
 /** What starts and stops a member. */
 export type Manager =
@@ -26,6 +27,8 @@ export interface Site {
   /** Absent: the log is in the data directory. */
   readonly wal?: {readonly dir: string | undefined};
   readonly configs: readonly MemberConfig[];
+  /** What the operator must end before the first step. */
+  readonly states?: readonly ClusterState[] | undefined;
 }
 
 export const UNKNOWN_SITE: Site = {manager: {kind: 'systemd', unit: 'etcd', reloads: false}, members: [], configs: []};

@@ -37,11 +37,11 @@ function blockOf(block: PageBlock): HTMLElement {
         'p',
         {},
         label !== undefined && h('b', {}, `${label}: `),
-        href === undefined ? text : h('a', {href}, text),
+        ...(href === undefined ? withCode(text) : [h('a', {href}, text)]),
       );
     }
     case 'bullets':
-      return h('ul', {}, ...block.items.map((item) => h('li', {}, item)));
+      return h('ul', {}, ...block.items.map((item) => h('li', {}, ...withCode(item))));
     case 'table':
       return h(
         'table',
@@ -51,6 +51,11 @@ function blockOf(block: PageBlock): HTMLElement {
         h('tbody', {}, ...block.rows.map((cells) => h('tr', {}, ...cells.map(cellOf)))),
       );
   }
+}
+
+/** The terminal has commands and messages between backticks. */
+function withCode(text: string): (string | HTMLElement)[] {
+  return text.split(/`([^`]+)`/).map((part, i) => (i % 2 === 0 ? part : h('code', {}, part)));
 }
 
 function cellOf({text, tone, note}: Cell): HTMLElement {
