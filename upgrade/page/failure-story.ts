@@ -1,13 +1,9 @@
 // upgrade/page/failure-story.ts: explains a problem of an upgrade as the failed run of a case.
 // Guarantee: the run is never one on the user's data, and has no flag with a secret. So no page can show either.
-import {InputError} from '../../base/input-error.ts';
-import {cpuSeconds} from '../../campaign/cpu-time.ts';
 import {caseStory} from '../../explain/case-story.ts';
 import {bugCause} from '../../explain/tell.ts';
-import {isExit} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {recordOf} from '../../library/case/record.ts';
-import {smallCaseOf} from '../../library/case/small-case.ts';
 import type {Story} from '../../reports/story.ts';
 import type {Problem} from '../answer.ts';
 import {staleLearners} from '../cluster-facts.ts';
@@ -18,26 +14,22 @@ import {PROPERTIES, usualIn} from '../setting.ts';
 import type {Walk} from '../walk.ts';
 import {failureOf} from '../walk.ts';
 
-const SHRINK_TRIES_MAX = 60;
-const SHRINK_MS_MAX = 4_000;
 const MAY_BE_SECRET = /token$|password|secret|^discovery/;
-const PLACE = 'the failed upgrade';
 
 /** Undefined: no simulated cluster fails in the same way. `command`: what gives the answer again. */
 export async function failureStory(upgrade: Upgrade, problem: Problem, command: string): Promise<Story | undefined> {
   const original = await recordLike(upgrade, problem);
   if (original === undefined) return undefined;
   const {ids, isProven} = problem.cause;
-  const causes = isProven ? ids : [];
-  const small = await smallRun(original, causes);
+  // It is not shrunk: without some of its steps, an upgrade fails in other ways, which say nothing about this problem.
   const story = caseStory({
     original,
-    small: small?.record ?? original,
+    small: original,
     known: undefined,
-    isMinimal: small?.isEarly === false,
-    trials: small?.tries ?? 0,
+    isMinimal: false,
+    trials: 0,
     command,
-    place: PLACE,
+    place: 'the failed upgrade',
   });
   if (story === undefined || ids.length === 0) return story;
   const proof = isProven ? {proof: 'the same upgrades pass if only this is fixed'} : {};
@@ -70,17 +62,4 @@ function standIns({facts}: Upgrade): Setting[] {
   const first = facts !== undefined && staleLearners(facts).length > 0 ? 'promoted-learner' : usual.past;
   const pasts = new Set([first, ...PROPERTIES.past] as const);
   return [...pasts].flatMap((past) => PROPERTIES.writes.map((writes) => ({...usual, past, writes})));
-}
-
-/** Undefined: only the steps of the upgrade notice the failure, and a smaller journal does not have them. */
-async function smallRun(record: RunRecord, causes: readonly string[]) {
-  if (!record.findings.some((one) => one.kind === 'violation' && (one.check !== 'expectation' || isExit(one))))
-    return undefined;
-  const limits = {triesMax: SHRINK_TRIES_MAX, msMax: SHRINK_MS_MAX, now: () => cpuSeconds() * 1_000, causes};
-  try {
-    return await smallCaseOf(record, PLACE, limits);
-  } catch (error) {
-    if (error instanceof InputError) return undefined;
-    throw error;
-  }
 }

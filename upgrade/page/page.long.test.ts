@@ -62,7 +62,8 @@ inChromium((browser) => {
     expect(await find('.steps').textContent()).toContain(`Members: ${NAME}.`);
     expect(await find('img').count()).toBe(0);
     await browser.page.getByText('Show the failure').click();
-    await expect.poll(() => find('.events').textContent()).toContain('too many learner members');
+    await expect.poll(() => find('.events').textContent()).toContain('as if it had never started');
+    expect(await find('.events').textContent()).not.toContain('exits');
     expect(await find('.facts').textContent()).not.toContain('possibly');
     await browser.page.getByRole('link', {name: 'the upgrade'}).click();
     await expect.poll(() => find('.steps').count()).toBe(1);
