@@ -110,7 +110,7 @@ export function alternatives(route: readonly Stage[], stage: number): Alternativ
   return [...(newestPatch(target) === target ? [] : [instead]), ...found];
 }
 
-/** How often the operator goes from member to member. A release counts as much as any preparation. */
+/** How often the operator goes from member to member. A release and a preparation are one round each. */
 const roundsOf = (route: readonly Stage[]): number =>
   route.reduce((sum, {release: _release, ...done}) => sum + 1 + Object.values(done).filter(Boolean).length, 0);
 

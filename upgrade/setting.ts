@@ -94,8 +94,8 @@ export interface Bundle {
  * data, and the past is over before the clients begin. A sole member has no order, and the number of writes can hide anything.
  */
 const SHARED: readonly (readonly [one: string, other: string])[] = [
-  ['past trouble', 'use trouble'],
-  ['members past', 'past first'],
+  ['past,trouble', 'use,trouble'],
+  ['members,past', 'past,first'],
 ];
 
 /** The settings in their order, except that some join an earlier one. */
@@ -105,9 +105,9 @@ export function bundled(settings: readonly Setting[], usual: Setting): Bundle[] 
   const bundles: Bundle[] = [];
   for (let setting = rest.shift(); setting !== undefined; setting = rest.shift()) {
     const [one, names] = [setting, unusualIn(setting)];
-    const wanted = SHARED.find(([first]) => first === names.join(' '))?.[1];
+    const wanted = SHARED.find(([first]) => first === names.join())?.[1];
     const fits = (other: Setting): boolean =>
-      unusualIn(other).join(' ') === wanted &&
+      unusualIn(other).join() === wanted &&
       unusualIn(other).every((name) => !names.includes(name) || other[name] === one[name]);
     const at = one.members === '1' ? -1 : rest.findIndex(fits);
     const [other] = at < 0 ? [] : rest.splice(at, 1);

@@ -1,4 +1,4 @@
-// upgrade/solve.ts: from the causes of an exploration to one route that passes. One problem can hide the next, so the search goes on
+// upgrade/solve.ts: from the causes of an exploration to one route that passes. One problem can hide the next, so the search continues
 // until the route with all workarounds passes for every past.
 import {must} from '../base/assert.ts';
 import type {Cause, Failed, Occurrence} from './explore.ts';

@@ -159,7 +159,7 @@ test('a restart of 3.6 hides old entries only in a cluster that has never taken 
   expect(await exitOf('many-before', {snapshot: true})).toBeUndefined();
 });
 
-test('behind stale learners, old entries stop 3.7: both are named, and one route passes', async () => {
+test('stale learners hide old entries that stop 3.7: both are named, and one route passes', async () => {
   const only: Allowed = {...QUIET, members: ['3'], past: ['promoted-learner'], writes: ['few']};
   const {problems, recommended} = await answerTo('3.5.16 3.6.14 3.7.1', {only});
   expect(problems.map(({cause, foundOn}) => [cause.ids[0], cause.ways[0].failure.stage, foundOn?.length])).toEqual([

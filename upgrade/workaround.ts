@@ -25,7 +25,7 @@ export async function workaroundFor(upgrade: Upgrade, cause: Cause, runs: Runs):
   };
   for (const alternative of [...routes, ...(by === 'in-place' ? [] : [inPlace])])
     if (await avoids(alternative, failure.stage + 1)) return alternative;
-  // Two problems can stop the same move. Without a known bug, another symptom of the same problem would look alike, except at the start of a member.
+  // Two problems can stop the same move. Without a known bug, another symptom of the same problem would look the same, except at the start of a member.
   if (cause.ids.length === 0 && failure.exit === undefined) return undefined;
   for (const alternative of routes) if (await avoids(alternative, failure.stage)) return alternative;
   return undefined;
