@@ -51,7 +51,11 @@ export function planParts(sections: readonly Section[], site: Site): PlanPart[] 
     }
     if (section.purpose === 'before') lines.push(...section.precautions.flatMap((one) => precautionLines(one, site)));
     if (section.purpose === 'snapshots')
-      lines.push(prose('Continue soon: until their next start, the members keep this flag and take many snapshots.'));
+      lines.push(
+        prose(
+          'Continue soon: until their next start, the members keep this flag and take many snapshots. Remove it on a way back, too.',
+        ),
+      );
     if (i === sections.length - 1) {
       const left = machine.changes();
       if (left.length > 0) lines.push(prose('For each member, when it is stopped the next time:'), ...left);
@@ -92,7 +96,7 @@ function introduction(sections: readonly Section[], {manager, members, configs, 
     ...(manager.kind === 'static-pod'
       ? [
           `kubelet runs etcd while ${manager.manifest} exists. Keep no copy in that folder: it would run, too.`,
-          `Pull the images on each machine first, to be sure that they exist: ${images}`,
+          `Pull the images on each machine first; if your registry lacks one, take etcd's own image of that release: ${images}`,
           'kubeadm upgrade writes the manifest again: set etcd.local.imageTag in its ClusterConfiguration, or use --etcd-upgrade=false.',
         ]
       : manager.embeddedIn === undefined
