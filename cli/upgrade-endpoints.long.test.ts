@@ -45,7 +45,7 @@ describe.skipIf(binary === undefined)('a real member of 3.5.16', () => {
     const before = await state();
     mkdirSync(join(folder, 'tmp'));
     const {status, stdout, stderr} = await upgradeProcess(
-      ['--to', '3.5.17', '--endpoints', '--fetch-snapshot', '--json', '--plan', '--jobs', '1'],
+      ['--to', '3.5.17', '--endpoints', '--fetch-snapshot', '--json', '--plan', '--history=fresh', '--use=plain', '--jobs=1'],
       {
         ETCDCTL_ENDPOINTS: member.url,
         ETCDCTL_CACERT: tls.cacert,
