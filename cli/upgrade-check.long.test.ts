@@ -66,7 +66,7 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
     const {status, stdout, stderr} = await upgradeProcess([...args(), `--flags=--wal-dir=${at('wal')}`], {
       TMPDIR: at('tmp'),
     });
-    expect(stdout, stderr).toContain('  3.4.23 -> 3.5.16, as asked: ok\nReal servers agree with the simulation.');
+    expect(stdout, stderr).toContain('  3.4.23 -> 3.5.16, as requested: ok\nReal servers agree with the simulation.');
     expect([status, learner.seen.count, readdirSync(at('tmp'))]).toEqual([0, 0, []]);
     expect(originals()).toEqual(before);
   });
@@ -108,7 +108,7 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
   test.each([
     ['is forbidden', 'echo "unshare: unshare failed: Operation not permitted" >&2; exit 1', 'Operation not permitted'],
     ['isolates nothing', 'while [ "${1#--}" != "$1" ]; do shift; done; exec "$@"', 'has not made a new namespace'],
-  ])('refuses if unshare %s, and starts no member', async (_, text, reason) => {
+  ])('starts no member if unshare %s', async (_, text, reason) => {
     script('bin/unshare', text);
     // If the guard were broken, it must not change the network or the mounts of this machine.
     for (const name of ['bin/ip', 'bin/mount']) script(name, `: > ${at('changed')}; exit 1`);

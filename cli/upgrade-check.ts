@@ -45,13 +45,13 @@ export async function checkLines(answer: UpgradeAnswer, etcd: Binaries): Promise
   return {lines: ['Real servers:', ...lines], isAsSimulated: !runs.some(({differs}) => differs)};
 }
 
-export function copyCheck(runs: readonly CopyRun[]): RealCheck {
+function copyCheck(runs: readonly CopyRun[]): RealCheck {
   const lines = runs.map((run) => printable(`  ${routeOf(run)}: ${resultOf(run)}`));
   const title = 'Real servers, on copies of your data in a network namespace without a way out:';
   return {lines: [title, ...lines, agreementOf(runs)], isAsSimulated: !runs.some(({differs}) => differs), runs};
 }
 
-const KIND_TEXT = {asked: 'as asked', 'unchanged-flags': 'with unchanged flags', recommended: 'as recommended'};
+const KIND_TEXT = {requested: 'as requested', 'unchanged-flags': 'with unchanged flags', recommended: 'as recommended'};
 
 const routeOf = ({kind, releases}: Pick<CopyRun, 'kind' | 'releases'>): string =>
   `${releases.join(' -> ')}, ${KIND_TEXT[kind]}`;
@@ -64,7 +64,7 @@ function agreementOf(runs: readonly CopyRun[]): string {
   if (decided.length < runs.length)
     return 'Real servers confirm only a part of the answer: not every route has a result.';
   return runs.some(({simulated}) => simulated === 'open')
-    ? 'Real servers do not contradict the simulation, which has no certain result for the route that you asked for.'
+    ? 'Real servers do not contradict the simulation, which has no certain result for the requested route.'
     : 'Real servers agree with the simulation.';
 }
 

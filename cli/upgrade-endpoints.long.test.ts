@@ -45,7 +45,17 @@ describe.skipIf(binary === undefined)('a real member of 3.5.16', () => {
     const before = await state();
     mkdirSync(join(folder, 'tmp'));
     const {status, stdout, stderr} = await upgradeProcess(
-      ['--to', '3.5.17', '--endpoints', '--fetch-snapshot', '--json', '--plan', '--history=fresh', '--use=plain', '--jobs=1'],
+      [
+        '--to',
+        '3.5.17',
+        '--endpoints',
+        '--fetch-snapshot',
+        '--json',
+        '--plan',
+        '--history=fresh',
+        '--use=plain',
+        '--jobs=1',
+      ],
       {
         ETCDCTL_ENDPOINTS: member.url,
         ETCDCTL_CACERT: tls.cacert,
@@ -108,8 +118,8 @@ describe.skipIf(binary === undefined)('a real member of 3.5.16', () => {
       [{key: other.key}, /not the key of/],
       [{cacert: other.key}, /not a certificate in PEM format/],
       [{user: `root:wrong-${PASSWORD}`}, /invalid user ID or password"; check --user and --password/],
-      [{user: `alice:${PASSWORD}`, fetchSnapshot: true}, /permission denied"; this user may not read it/],
-      [{from: '3.5.9'}, /the members run 3\.5\.16 \(one\); leave out --from/],
+      [{user: `alice:${PASSWORD}`, fetchSnapshot: true}, /permission denied"; this user has no permission to read it/],
+      [{from: '3.5.9'}, /the members run 3\.5\.16 \(one\); omit --from/],
     ];
     for (const [given, solution] of cases) {
       const error = await read({...tls, ...given}).catch((thrown) => thrown);

@@ -56,7 +56,7 @@ test('members with different releases are named, and the oldest counts', () => {
   expect(releaseOfMembers(members, 'v3.5.16').from).toBe('v3.5.16');
 });
 
-test('files of another cluster are refused', () => {
+test('files of another cluster are rejected', () => {
   const facts = (clusterId: string): ClusterFacts => ({sources: ['data-dir'], clusterId, cannotShow: []});
   expect(() => withLiveFacts(facts('a'), {facts: facts('b'), notes: []})).toThrow('inputs of one cluster');
 });

@@ -77,7 +77,7 @@ export function releaseOfMembers(
   // A build from etcd's source needs --from, which may then be any release.
   const isPlain = releases.every((release) => /^[\d.]+$/.test(release));
   if (named !== undefined && isPlain && !releases.includes(named))
-    throw new InputError(`--from ${given}: the members run ${running}; leave out --from`);
+    throw new InputError(`--from ${given}: the members run ${running}; omit --from`);
   const from = given ?? oldest;
   const unasked = names(undefined);
   const notes = [

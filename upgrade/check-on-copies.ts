@@ -15,8 +15,8 @@ import {stepsOf} from './steps.ts';
 const WORKER = workerNamed('rehearsal-worker', import.meta.url);
 
 export interface CopyRun {
-  /** `asked`: the user's route, with the flags that each release needs. `unchanged-flags`: up to a release that rejects the user's. */
-  readonly kind: 'asked' | 'unchanged-flags' | 'recommended';
+  /** `requested`: the user's route, with the flags that each release needs. `unchanged-flags`: up to a release that rejects the user's. */
+  readonly kind: 'requested' | 'unchanged-flags' | 'recommended';
   readonly releases: readonly string[];
   /** In the simulation. `open`: it has no verdict, or the problem needs a coincidence. */
   readonly simulated: 'passes' | 'fails' | 'open';
@@ -75,7 +75,7 @@ function wantedRuns({upgrade, safety, problems, recommended, steps}: UpgradeAnsw
   const isCertain = ofData.some(({condition}) => condition === undefined);
   const simulated = isCertain ? 'fails' : ofData.length > 0 || safety === 'undecided' ? 'open' : 'passes';
   const sections = stepsOf(route, upgrade);
-  const wanted: Wanted[] = [{kind: 'asked', route, sections, simulated}];
+  const wanted: Wanted[] = [{kind: 'requested', route, sections, simulated}];
   // Later releases are not reached with unchanged flags.
   const rejecting = problems.find(({flags}) => flags !== undefined)?.flags?.release;
   // On a route that the data stops, the run could fail for that reason.

@@ -14,7 +14,7 @@ export function temporaryRoot(): string {
   }
 }
 
-/** A new folder that only this user can read, for data that may not fit into memory. Throws InputError. */
+/** A new folder that only this user can read, for data that might not fit into memory. Throws InputError. */
 export function folderOnDisk(prefix: string): string {
   try {
     return mkdtempSync(resolve(tmpdir(), prefix));

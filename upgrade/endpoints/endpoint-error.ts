@@ -12,8 +12,8 @@ const TEXT_SIZE_MAX = 200;
 const REJECTIONS: readonly (readonly [RegExp, string])[] = [
   [/invalid user ID or password$/, 'check --user and --password, or ETCDCTL_USER and ETCDCTL_PASSWORD'],
   [/user name is empty$|user name not found$/, `the cluster has authentication; ${AS_ROOT}`],
-  [/permission denied$/, `this user may not read it; ${AS_ROOT}, or another user with the role root`],
-  [/password was given for no password user$/, 'leave out --user, and give its certificate with --cert and --key'],
+  [/permission denied$/, `this user has no permission to read it; ${AS_ROOT}, or another user with the role root`],
+  [/password was given for no password user$/, 'omit --user, and give its certificate with --cert and --key'],
   [/for learner$/, 'add the client URL of a voting member'],
 ];
 

@@ -13,6 +13,7 @@ import type {
   SnapshotResponse,
   StatusResponse,
 } from '../../server-core/etcdserverpb/maintenance-messages.ts';
+import {ERR_AUTH_FAILED, ERR_AUTH_NOT_ENABLED} from '../../server-core/rpctypes/errors.ts';
 import type {ClusterFacts, MemberFacts} from '../cluster-facts.ts';
 import {endpointError} from './endpoint-error.ts';
 
@@ -108,9 +109,9 @@ async function sessionAt(endpoint: Endpoint, login: Login | undefined): Promise<
     return {endpoint: {...endpoint, token}, hasAuth: true};
   } catch (error) {
     const message = error instanceof CallRejected ? error.message : '';
-    if (message.endsWith('authentication is not enabled')) return {endpoint, hasAuth: false};
+    if (message === ERR_AUTH_NOT_ENABLED.message) return {endpoint, hasAuth: false};
     if (message.endsWith('for learner')) return {endpoint};
-    if (login === undefined && message.endsWith('invalid user ID or password')) return {endpoint, hasAuth: true};
+    if (login === undefined && message === ERR_AUTH_FAILED.message) return {endpoint, hasAuth: true};
     throw error;
   }
 }

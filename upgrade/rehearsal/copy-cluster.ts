@@ -98,7 +98,7 @@ export class CopyCluster {
     const {name, release} = member;
     const logPath = `${member.dataDir}.log`;
     const log = openSync(logPath, 'w');
-    // Go's own resolver reads /etc/hosts. That of the C library may ask a service of the machine.
+    // Go's own resolver reads /etc/hosts. That of the C library can call a service of the machine.
     const env = {...childEnvironment(), GODEBUG: 'netdns=go'};
     const args = Object.entries(this.flagsOf(member, others)).map(([flag, text]) => `--${flag}=${text}`);
     const binary = must(this.job.binaries[release], 'each release has a binary', {release});

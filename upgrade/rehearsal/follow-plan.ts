@@ -278,7 +278,7 @@ class Operator {
         const {header, leader} = await call<StatusResponse>(member.endpoint, '/etcdserverpb.Maintenance/Status');
         if (header?.memberId === leader) return member;
       }
-      throw new CallRejected('etcdserver: no leader');
+      throw new CallRejected('each reports another one, or none');
     });
   }
 }

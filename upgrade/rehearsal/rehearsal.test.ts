@@ -19,7 +19,7 @@ test('only a new namespace with nothing but loopback is isolated', () => {
   expect(() => requireIsolated(outer, {...inner, devices: ''})).toThrow('cannot be read');
 });
 
-test('a peer URL that is a file is refused, because a network namespace does not hide it', async () => {
+test('a peer URL that is a file is rejected, because a network namespace does not hide it', async () => {
   const member = {name: 'a', files: new Map(), addresses: {peerUrls: ['unix://a:2380'], clientUrls: []}};
   await expect(requireIsolation([member], new URL('file:///unused'))).rejects.toThrow('only http and https');
 });
