@@ -51,7 +51,7 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
       await member.send('Cluster/MemberAdd', {peerUrls: [`https://127.0.0.1:${learner.port}`], isLearner: true});
       await vi.waitFor(() => expect(learner.seen.count).toBeGreaterThan(0), PATIENT);
       // A member never calls its own URLs. A copy must listen on them.
-      const peerUrls = ['https://192.0.2.7:2380', 'https://one.invalid:2380'];
+      const peerUrls = ['https://one.invalid:2380'];
       await member.send('Cluster/MemberUpdate', {id: header.memberId, peerUrls});
       await member.enableAuth();
     } finally {
@@ -82,7 +82,12 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
         {from: '3.4.23', next: [], configuredWalDirs: []},
       )) ?? {};
     const route = [{release: '3.4.23'}, {release: '3.5.16'}];
-    const upgrade = {route, by: 'in-place', flags: {}, data: members};
+    // An address of another machine, too.
+    const addresses = {
+      peerUrls: ['https://one.invalid:2380', 'https://192.0.2.7:2380'],
+      clientUrls: ['https://one.invalid:2379'],
+    };
+    const upgrade = {route, by: 'in-place', flags: {}, data: members?.map((one) => ({...one, addresses}))};
     const answer = {upgrade, safety: 'no-problem-found', problems: []} as unknown as UpgradeAnswer;
     const {lines, isAsSimulated} = await checkLines(answer, {'3.4.23': repairing, '3.5.16': demanding});
     expect(lines[1]).toContain('one on 3.5.16 exits with "not repaired"   <- the simulation says otherwise');
