@@ -1,0 +1,46 @@
+// tools/upgrade-truth/ask.ts: asks the command `etcdsim upgrade`, with what an operator has: directories, configuration files and releases.
+import {join} from 'node:path';
+import {ROOT} from '../source-files.ts';
+import {type Machines, run} from './machines.ts';
+import {presentRelease} from './past.ts';
+
+/** The parts of `--json --plan` that the tool reads. */
+export interface Answer {
+  /** Absent: the command refused or failed, and `error` says why. */
+  readonly safety?: string;
+  readonly error?: string;
+  readonly problems: readonly string[];
+  readonly states: readonly {readonly kind: string; readonly alarm?: string; readonly preventsVerdict: boolean}[];
+  /** The printed lines; empty if they have no command. */
+  readonly plan: readonly string[];
+}
+
+interface Printed extends Pick<Partial<Answer>, 'safety' | 'states' | 'plan'> {
+  readonly problems?: readonly {readonly what: string; readonly condition?: string}[];
+}
+
+export function questionOf({past, members}: Machines): string[] {
+  const via = past.route.slice(0, -1);
+  return [
+    // A manifest has the release in its image.
+    ...(past.form === 'static-pod' ? [] : ['--from', presentRelease(past)]),
+    ...(via.length === 0 ? [] : ['--via', via.join()]),
+    ...['--to', past.route.at(-1) ?? ''],
+    ...members.flatMap(({dataDir, configPath}) => ['--data-dir', dataDir, '--config', configPath]),
+  ];
+}
+
+export async function ask(question: readonly string[], guard?: Machines['site']['watchdog']): Promise<Answer> {
+  const args = ['upgrade', ...question, '--plan', '--json', '--jobs', '1'];
+  const running = run(join(ROOT, 'bin/etcdsim'), args, {maxBuffer: 64 * 1024 * 1024});
+  guard?.guard(running.child);
+  const {stdout, stderr} = await running.catch((error: {stdout: string; stderr: string}) => error);
+  if (!stdout.startsWith('{')) return {error: stderr.trim().slice(-1000), problems: [], states: [], plan: []};
+  const {safety, problems = [], states = [], plan = []} = JSON.parse(stdout) as Printed;
+  return {
+    ...(safety === undefined ? {} : {safety}),
+    problems: problems.map(({what, condition}) => (condition === undefined ? what : `if ${condition}: ${what}`)),
+    states,
+    plan: plan.some((line) => line.startsWith('    ')) ? plan : [],
+  };
+}

@@ -1,0 +1,211 @@
+// tools/upgrade-truth/build-past.ts: lets a past happen to real members, and the rolling upgrade that changes only the binary.
+import {rmSync} from 'node:fs';
+import {join} from 'node:path';
+import {allServe, call, clusterVersionIs, http, idOf, leaderLast, put, V2_KEY} from './clients.ts';
+import {type Machine, type Machines, run} from './machines.ts';
+import {type PastEvent, type Settings, SNAPSHOT_COUNT} from './past.ts';
+import {CannotGoOn} from './waiting.ts';
+
+const PASSWORD = 'secret-of-root';
+const WRITERS = 20;
+
+/** Afterwards the members run. */
+export async function buildPast(cluster: Machines): Promise<void> {
+  const {created, size, events} = cluster.past;
+  cluster.members = Array.from({length: size}, () => cluster.newMachine(created));
+  await startNew(cluster, 'first');
+  for (const event of [{kind: 'few-writes'} as const, ...events]) {
+    await happen(cluster, event);
+    await allServe(cluster);
+  }
+}
+
+/** One member after the other, the leader last. `change` is done while the member is stopped. */
+export async function roll(cluster: Machines, change: (machine: Machine) => void): Promise<void> {
+  for (const machine of await leaderLast(cluster)) {
+    await cluster.stop(machine);
+    change(machine);
+    cluster.start(machine);
+    await allServe(cluster);
+  }
+  await clusterVersionIs(cluster, memberAt(cluster, 0).release);
+}
+
+export function memberAt({members}: Machines, position: number): Machine {
+  const machine = members[position % members.length];
+  if (machine === undefined) throw new CannotGoOn('the cluster has no member');
+  return machine;
+}
+
+const initialOf = ({members}: Machines, state: string, token: string): Settings => ({
+  'initial-cluster': members.map(({name, peerUrl}) => `${name}=${peerUrl}`).join(),
+  'initial-cluster-state': state,
+  'initial-cluster-token': token,
+});
+
+async function startNew(cluster: Machines, token: string): Promise<void> {
+  for (const machine of cluster.members) {
+    machine.initial = initialOf(cluster, 'new', token);
+    cluster.configure(machine);
+    cluster.start(machine);
+  }
+  await allServe(cluster);
+  await clusterVersionIs(cluster, memberAt(cluster, 0).release);
+}
+
+/** `done`: the error that says that an earlier attempt has succeeded. */
+function change(cluster: Machines, machine: Machine, path: string, body: object, done = /already/): Promise<unknown> {
+  return cluster.until(path, () =>
+    call(cluster, machine, path, body).catch((error: Error) => {
+      if (!done.test(error.message)) throw error;
+    }),
+  );
+}
+
+async function happen(cluster: Machines, event: PastEvent): Promise<unknown> {
+  const first = memberAt(cluster, 0);
+  switch (event.kind) {
+    case 'few-writes':
+      return write(cluster, 3);
+    case 'many-writes':
+      return write(cluster, SNAPSHOT_COUNT + WRITERS);
+    case 'v2-keys':
+      return cluster.until('a v2 key', async () => {
+        const response = await http(first, V2_KEY, {method: 'PUT', body: new URLSearchParams({value: '10.1.0.0/16'})});
+        const text = await response.text();
+        if (response.status === 404) throw new CannotGoOn('the v2 API is off');
+        if (!response.ok) throw new Error(text);
+      });
+    case 'auth':
+      return enableAuth(cluster, first);
+    case 'fill':
+      return fill(cluster, first);
+    case 'restart':
+      return roll(cluster, () => undefined);
+    case 'upgrade':
+      return roll(cluster, (machine) => {
+        machine.release = event.release;
+        cluster.configure(machine);
+      });
+    case 'kill':
+      await cluster.stop(memberAt(cluster, event.member), 'SIGKILL');
+      return cluster.start(memberAt(cluster, event.member));
+    case 'move':
+      return move(cluster, memberAt(cluster, event.member));
+    case 'remove':
+      return remove(cluster, memberAt(cluster, event.member));
+    case 'join':
+      return addMember(cluster, event.asLearner);
+    case 'restore':
+      return restore(cluster, first);
+    case 'force-new':
+      return forceNew(cluster, first);
+  }
+}
+
+async function write(cluster: Machines, count: number): Promise<void> {
+  const machine = memberAt(cluster, -1 + cluster.members.length);
+  const one = (i: number) => cluster.until('a write', () => put(cluster, machine, `/app/${i % 50}`, `${count}-${i}`));
+  // The first one logs in for all.
+  await one(0);
+  for (let done = 1; done < count; done += WRITERS)
+    await Promise.all(Array.from({length: Math.min(WRITERS, count - done)}, (_, i) => one(done + i)));
+}
+
+async function enableAuth(cluster: Machines, machine: Machine): Promise<void> {
+  await change(cluster, machine, 'auth/user/add', {name: 'root', password: PASSWORD});
+  await change(cluster, machine, 'auth/user/add', {name: 'app', password: 'secret-of-app'});
+  await change(cluster, machine, 'auth/role/add', {name: 'root'});
+  await change(cluster, machine, 'auth/user/grant', {user: 'root', role: 'root'});
+  await change(cluster, machine, 'auth/enable', {}, /user name is empty/);
+  cluster.password = PASSWORD;
+}
+
+function fill(cluster: Machines, machine: Machine): Promise<void> {
+  return cluster.until('the quota', async () => {
+    try {
+      for (let i = 0; i < 40; i++) await put(cluster, machine, '/large', 'x'.repeat(200_000));
+    } catch (error) {
+      if ((error as Error).message.includes('database space exceeded')) return;
+      throw error;
+    }
+    throw new CannotGoOn('the quota is too large to be reached');
+  });
+}
+
+async function move(cluster: Machines, machine: Machine): Promise<void> {
+  const url = cluster.newUrl();
+  await change(cluster, machine, 'cluster/member/update', {ID: await idOf(cluster, machine), peerURLs: [url]});
+  await cluster.stop(machine);
+  machine.peerUrl = url;
+  machine.initial = {...machine.initial, ...initialOf(cluster, 'existing', 'first')};
+  cluster.configure(machine);
+  cluster.start(machine);
+}
+
+async function remove(cluster: Machines, machine: Machine): Promise<void> {
+  if (cluster.members.length < 3) throw new CannotGoOn('a member is only removed from three or more');
+  const ID = await idOf(cluster, machine);
+  await cluster.stop(machine);
+  cluster.members = cluster.members.filter((one) => one !== machine);
+  await change(cluster, memberAt(cluster, 0), 'cluster/member/remove', {ID}, /not found/);
+}
+
+async function addMember(cluster: Machines, isLearner: boolean): Promise<void> {
+  const first = memberAt(cluster, 0);
+  const machine = cluster.newMachine(first.release);
+  const body = {peerURLs: [machine.peerUrl], ...(isLearner ? {isLearner} : {})};
+  await change(cluster, first, 'cluster/member/add', body);
+  const lists = () =>
+    Promise.all(
+      cluster.members.map(async (one) => {
+        const {members} = await call<{members: {ID: string; peerURLs: string[]}[]}>(
+          cluster,
+          one,
+          'cluster/member/list',
+        );
+        const added = members.find(({peerURLs}) => peerURLs.includes(machine.peerUrl));
+        if (added === undefined) throw new Error(`${one.name} does not list it`);
+        return added.ID;
+      }),
+    );
+  // The new member exits if the one that it asks does not know it yet. One voter of two cannot log a client in.
+  const [ID] = isLearner || cluster.members.length > 1 ? await cluster.until('the new member', lists) : [];
+  const leader = isLearner ? (await leaderLast(cluster)).at(-1) : undefined;
+  cluster.members.push(machine);
+  machine.initial = initialOf(cluster, 'existing', 'first');
+  cluster.configure(machine);
+  cluster.start(machine);
+  if (leader !== undefined) await change(cluster, leader, 'cluster/member/promote', {ID}, /promote a learner member"/);
+}
+
+async function restore(cluster: Machines, first: Machine): Promise<void> {
+  const file = join(cluster.site.root, 'restored.db');
+  const env = {ETCDCTL_API: '3', ...(cluster.password === undefined ? {} : {ETCDCTL_USER: `root:${cluster.password}`})};
+  const etcdctl = join(cluster.folderOf(first.release), 'etcdctl');
+  await cluster.until('a backup', () =>
+    run(etcdctl, ['--endpoints', first.clientUrl, 'snapshot', 'save', file], {env}),
+  );
+  await cluster.killAll();
+  const token = `restored-${cluster.newUrl().split(':').at(-1)}`;
+  const {'initial-cluster': all} = initialOf(cluster, 'new', token);
+  for (const {name, dataDir, walDir, peerUrl, release} of cluster.members) {
+    for (const path of [dataDir, walDir ?? dataDir]) rmSync(path, {recursive: true, force: true});
+    const flags = [`--name=${name}`, `--data-dir=${dataDir}`, `--initial-advertise-peer-urls=${peerUrl}`];
+    flags.push(`--initial-cluster=${all}`, `--initial-cluster-token=${token}`);
+    if (walDir !== undefined) flags.push(`--wal-dir=${walDir}`);
+    await run(cluster.fileTool(release), ['snapshot', 'restore', file, ...flags], {env: {ETCDCTL_API: '3'}});
+  }
+  await startNew(cluster, token);
+  await write(cluster, 3);
+}
+
+async function forceNew(cluster: Machines, first: Machine): Promise<void> {
+  await cluster.stop(first);
+  await cluster.killAll();
+  cluster.members = [first];
+  cluster.configure(first, {'force-new-cluster': 'true'});
+  cluster.start(first);
+  await allServe(cluster);
+  cluster.configure(first);
+}

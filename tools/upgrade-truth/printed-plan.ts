@@ -1,0 +1,48 @@
+// tools/upgrade-truth/printed-plan.ts: reads the text of a plan as an operator does: which lines belong together, and what a diff does to a file.
+import {CannotGoOn} from './waiting.ts';
+
+export type Action =
+  | {readonly kind: 'shell' | 'by-hand'; readonly text: string}
+  | {readonly kind: 'diff'; readonly paths: readonly string[]; readonly lines: string[]};
+
+/** A line of prose, and the indented lines below it. */
+export interface Paragraph {
+  readonly prose: string;
+  readonly actions: Action[];
+}
+
+export function paragraphsOf(plan: readonly string[]): Paragraph[] {
+  const paragraphs: Paragraph[] = [];
+  for (const line of plan) {
+    if (!line.startsWith('    ')) {
+      paragraphs.push({prose: line.trim(), actions: []});
+      continue;
+    }
+    const text = line.slice(4);
+    const actions = paragraphs.at(-1)?.actions ?? [];
+    const last = actions.at(-1);
+    if (text.startsWith('#   @@ ')) actions.push({kind: 'diff', paths: text.slice(7).split(', '), lines: []});
+    else if (text.startsWith('#   ') && last?.kind === 'diff') last.lines.push(text.slice(4));
+    else actions.push(text.startsWith('# ') ? {kind: 'by-hand', text: text.slice(2)} : {kind: 'shell', text});
+  }
+  return paragraphs;
+}
+
+/** The diff has no context. A new line takes the place of the one removed before it, or goes to the other settings. */
+export function patched(text: string, diff: readonly string[]): string {
+  const lines = text.replace(/\n$/, '').split('\n');
+  let place: number | undefined;
+  for (const line of diff) {
+    const content = line.slice(1);
+    if (line.startsWith('-')) {
+      place = lines.indexOf(content);
+      if (place < 0) throw new CannotGoOn(`the diff removes a line that the file does not have: ${content}`);
+      lines.splice(place, 1);
+    } else if (line.startsWith('+')) {
+      const lastFlag = lines.findLastIndex((one) => /^\s*(- )?--/.test(one));
+      place ??= lastFlag < 0 ? lines.length : lastFlag + (content.endsWith('\\') ? 0 : 1);
+      lines.splice(place++, 0, content);
+    } else throw new CannotGoOn(`not a line of a diff: ${line}`);
+  }
+  return `${lines.join('\n')}\n`;
+}

@@ -1,0 +1,155 @@
+// tools/upgrade-truth/trial.ts: one real cluster: its past, the answer about it, the plain upgrade, and the printed plan.
+import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {setTimeout as sleep} from 'node:timers/promises';
+import {reservePorts} from '../../cluster/real/free-ports.ts';
+import {temporaryRoot} from '../../cluster/real/temporary-root.ts';
+import {startWatchdog} from '../../cluster/real/watchdog.ts';
+import {type Answer, ask, questionOf} from './ask.ts';
+import {buildPast, memberAt, roll} from './build-past.ts';
+import {allServe, type Belongings, belongingsAt, examine, listsAreRight} from './clients.ts';
+import {followPlan} from './follow-plan.ts';
+import {type Failure, type Judgement, judge, type PlanResult, type Truth} from './judge.ts';
+import {type Binaries, copyFolder, Machines, MissingRelease} from './machines.ts';
+import {type Past, presentRelease} from './past.ts';
+import {CannotGoOn, RealFailure} from './waiting.ts';
+
+export interface Measured {
+  readonly judgement: Judgement;
+  readonly past: Past;
+  /** The options of the command, and the folder that its paths begin with. */
+  readonly question: readonly string[];
+  readonly folder: string;
+  readonly answer: Omit<Answer, 'plan'>;
+  readonly truth: Truth;
+  readonly plan: PlanResult;
+}
+
+/** `the past fails`: real servers did not get as far as the question. */
+export type Result =
+  | Measured
+  | {readonly judgement: 'the past fails' | 'the tool fails'; readonly past: Past; readonly why: string};
+
+export interface TrialOptions {
+  readonly binaries: Binaries;
+  /** Gets the directories, logs and plan, unless the answer is right. */
+  readonly keepIn: string;
+}
+
+const PORT_COUNT = 60;
+/** Members commit their database every 100 ms. */
+const COMMIT_MS = 300;
+
+/** A failure that can come from a busy machine, or from the start of the copies, counts only if it happens again. */
+export async function tryPast(past: Past, options: TrialOptions): Promise<Result> {
+  const result = await tryOnce(past, options, false);
+  if (!('truth' in result)) return result.judgement === 'the past fails' ? tryOnce(past, options, false) : result;
+  const isDoubtful = (one: PlanResult): boolean => typeof one === 'object' && ['timeout', 'command'].includes(one.kind);
+  const mayBeRepaired = result.judgement === 'wrong NOT SAFE' && result.plan !== 'none';
+  const isAgain = mayBeRepaired || isDoubtful(result.truth.plain) || isDoubtful(result.plan);
+  return isAgain ? tryOnce(past, options, mayBeRepaired) : result;
+}
+
+async function tryOnce(past: Past, {binaries, keepIn}: TrialOptions, isPlainFirst: boolean): Promise<Result> {
+  const root = mkdtempSync(join(temporaryRoot(), 'etcdsim-truth-'));
+  const watchdog = startWatchdog(root);
+  const {ports, release} = await reservePorts(PORT_COUNT);
+  const cluster = new Machines(past, {root, binaries, ports, watchdog});
+  try {
+    const result = await measure(cluster, isPlainFirst).catch((error: unknown): Result => {
+      if (error instanceof RealFailure) return {judgement: 'the past fails', past, why: error.message};
+      if (error instanceof CannotGoOn) return {judgement: 'the tool fails', past, why: error.message};
+      throw error;
+    });
+    await cluster.killAll();
+    rmSync(keepIn, {recursive: true, force: true});
+    if (result.judgement === 'right') return result;
+    mkdirSync(keepIn, {recursive: true});
+    await copyFolder(join(root, 'logs'), join(keepIn, 'logs'));
+    if ('truth' in result) await copyFolder(join(root, 'asked'), join(keepIn, 'machines'));
+    writeFileSync(join(keepIn, 'result.json'), JSON.stringify(result, undefined, 2));
+    return result;
+  } finally {
+    watchdog.close();
+    release();
+  }
+}
+
+async function measure(cluster: Machines, isPlainFirst: boolean): Promise<Measured> {
+  const {past, folder, site} = cluster;
+  await buildPast(cluster);
+  await listsAreRight(cluster);
+  const had = await cluster.until('reading', () => belongingsAt(cluster, memberAt(cluster, 0)));
+  await sleep(COMMIT_MS);
+  // The files are those of a disk snapshot, and the members go on afterwards without a restart.
+  cluster.signalAll('SIGSTOP');
+  await copyFolder(folder, join(site.root, 'asked'));
+  const question = questionOf(cluster);
+  const whole = await ask(question, site.watchdog);
+  const {plan: lines, ...answer} = whole;
+  writeFileSync(join(site.root, 'logs', 'plan.txt'), `${lines.join('\n')}\n`);
+  cluster.signalAll('SIGCONT');
+  // With an alarm, the plan ends at its first step.
+  const hasPlan = lines.length > 0 && had.alarms.length === 0;
+  const plainly = () => outcomeOf(cluster, async () => upgradePlainly(cluster, had));
+  const byPlan = () => planResult(cluster, lines, had);
+  // A restart can repair a member. So the members that never stopped get the upgrade that the answer calls safe, and the copies get the other.
+  let plain: Truth['plain'];
+  let plan: PlanResult = 'none';
+  if (!hasPlan || isPlainFirst || answer.safety === 'no-problem-found') {
+    plain = await plainly();
+    if (hasPlan) plan = await startCopies(cluster).then(byPlan);
+  } else {
+    plan = await byPlan();
+    plain = await startCopies(cluster).then(plainly);
+  }
+  const truth = {alarms: had.alarms, plain};
+  return {judgement: judge(whole, truth, plan), past, question, folder, answer, truth, plan};
+}
+
+async function startCopies(cluster: Machines): Promise<void> {
+  await cluster.killAll();
+  await copyFolder(join(cluster.site.root, 'asked'), cluster.folder);
+  for (const machine of cluster.members) {
+    machine.release = presentRelease(cluster.past);
+    cluster.start(machine);
+  }
+}
+
+async function outcomeOf(cluster: Machines, upgrade: () => Promise<void>): Promise<Failure | 'passes'> {
+  await allServe(cluster);
+  try {
+    await upgrade();
+    return 'passes';
+  } catch (error) {
+    if (error instanceof RealFailure) return {kind: error.kind, message: error.message};
+    throw error;
+  }
+}
+
+/** The cluster must be whole, also after the next restart. */
+async function examineTwice(cluster: Machines, had: Belongings): Promise<void> {
+  await examine(cluster, had);
+  await roll(cluster, () => undefined);
+  await examine(cluster, had);
+}
+
+async function upgradePlainly(cluster: Machines, had: Belongings): Promise<void> {
+  for (const release of cluster.past.route) await roll(cluster, (machine) => cluster.install(machine, release));
+  await examineTwice(cluster, had);
+}
+
+async function planResult(cluster: Machines, lines: readonly string[], had: Belongings): Promise<PlanResult> {
+  try {
+    return await outcomeOf(cluster, async () => {
+      const hasLeftV2 = await followPlan(cluster, lines);
+      const other = cluster.members.find(({running}) => running?.release !== cluster.past.route.at(-1));
+      if (other !== undefined)
+        throw new RealFailure('command', `after the plan, ${other.name} does not run the target`);
+      await examineTwice(cluster, hasLeftV2 ? {...had, v2Value: undefined} : had);
+    });
+  } catch (error) {
+    if (error instanceof MissingRelease) return 'missing-release';
+    throw error;
+  }
+}
