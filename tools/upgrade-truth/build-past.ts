@@ -71,10 +71,9 @@ async function happen(cluster: Machines, event: PastEvent): Promise<unknown> {
       return write(cluster, SNAPSHOT_COUNT + WRITERS);
     case 'v2-keys':
       return cluster.until('a v2 key', async () => {
-        const response = await http(first, V2_KEY, {method: 'PUT', body: new URLSearchParams({value: '10.1.0.0/16'})});
-        const text = await response.text();
-        if (response.status === 404) throw new CannotGoOn('the v2 API is off');
-        if (!response.ok) throw new Error(text);
+        const {status, text} = await http(first, `${V2_KEY}?value=10.1.0.0`, {method: 'PUT'});
+        if (status === 404) throw new CannotGoOn('the v2 API is off');
+        if (status >= 300) throw new Error(text);
       });
     case 'auth':
       return enableAuth(cluster, first);
@@ -104,7 +103,7 @@ async function happen(cluster: Machines, event: PastEvent): Promise<unknown> {
 }
 
 async function write(cluster: Machines, count: number): Promise<void> {
-  const machine = memberAt(cluster, -1 + cluster.members.length);
+  const machine = memberAt(cluster, cluster.members.length - 1);
   const one = (i: number) => cluster.until('a write', () => put(cluster, machine, `/app/${i % 50}`, `${count}-${i}`));
   // The first one logs in for all.
   await one(0);

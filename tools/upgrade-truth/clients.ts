@@ -1,23 +1,40 @@
 // tools/upgrade-truth/clients.ts: what clients ask real members, through etcd's JSON gateway, and whether they still get what they had.
+import {request} from 'node:http';
+import {text as textOf} from 'node:stream/consumers';
 import {isDeepStrictEqual} from 'node:util';
 import type {Machine, Machines} from './machines.ts';
 import {minorIn} from './past.ts';
 import {RealFailure} from './waiting.ts';
 
-const REQUEST_MS = 8000;
+const REQUEST_MS = 15_000;
 export const V2_KEY = '/v2/keys/coreos.com/network/config';
 
-export const base64 = (text: string): string => Buffer.from(text).toString('base64');
+const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-export const http = (machine: Machine, path: string, init: RequestInit = {}): Promise<Response> =>
-  fetch(`${machine.clientUrl}${path}`, {...init, signal: AbortSignal.timeout(REQUEST_MS)});
+interface Sent {
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+}
 
-async function post<T>(machine: Machine, path: string, body: object, token?: string): Promise<T> {
+/** fetch() would cost more than the members that answer. */
+export function http(machine: Machine, path: string, {body, ...sent}: Sent = {}): Promise<{status: number; text: string}> {
+  return new Promise((done, fail) => {
+    const options = {...sent, signal: AbortSignal.timeout(REQUEST_MS)};
+    request(`${machine.clientUrl}${path}`, options, (response) =>
+      textOf(response).then((text) => done({status: response.statusCode ?? 0, text}), fail),
+    )
+      .on('error', fail)
+      .end(body);
+  });
+}
+
+async function post<T>(machine: Machine, path: string, message: object, token?: string): Promise<T> {
   const prefix = minorIn(machine.running?.release ?? machine.release) < 4 ? 'v3beta' : 'v3';
   const headers = token === undefined ? {} : {Authorization: token};
-  const response = await http(machine, `/${prefix}/${path}`, {method: 'POST', body: JSON.stringify(body), headers});
-  const text = await response.text();
-  if (!response.ok) throw new Error(`${machine.name}: ${text.trim()}`);
+  const body = JSON.stringify(message);
+  const {status, text} = await http(machine, `/${prefix}/${path}`, {method: 'POST', body, headers});
+  if (status !== 200) throw new Error(`${machine.name}: ${text.trim()}`);
   return JSON.parse(text) as T;
 }
 
@@ -64,7 +81,7 @@ export async function allServe(cluster: Machines): Promise<void> {
 export async function clusterVersionIs(cluster: Machines, release: string): Promise<void> {
   for (const machine of cluster.members)
     await cluster.until('the cluster version', async () => {
-      const {etcdcluster} = (await (await http(machine, '/version')).json()) as {etcdcluster: string};
+      const {etcdcluster} = JSON.parse((await http(machine, '/version')).text) as {etcdcluster: string};
       if (minorIn(etcdcluster) !== minorIn(release)) throw new Error(`${machine.name} has ${etcdcluster}`);
     });
 }
@@ -84,8 +101,7 @@ export async function belongingsAt(cluster: Machines, machine: Machine): Promise
   const {users} = await ask<{users?: unknown}>('auth/user/list');
   const {alarms = []} = await ask<{alarms?: {alarm: string}[]}>('maintenance/alarm');
   const v2 = await http(machine, V2_KEY);
-  const text = await v2.text();
-  const v2Value = v2.ok ? (JSON.parse(text) as {node: {value: string}}).node.value : undefined;
+  const v2Value = v2.status === 200 ? (JSON.parse(v2.text) as {node: {value: string}}).node.value : undefined;
   return {data: kvs, users, v2Value, alarms: [...new Set(alarms.map(({alarm}) => alarm))]};
 }
 

@@ -98,8 +98,8 @@ export class Machines {
       'listen-peer-urls': machine.peerUrl,
       'initial-advertise-peer-urls': machine.peerUrl,
       ...machine.initial,
-      'heartbeat-interval': '100',
-      'election-timeout': '500',
+      'heartbeat-interval': '200',
+      'election-timeout': '1000',
       ...settingsOn(machine.release, this.past.settings),
       ...more,
     };

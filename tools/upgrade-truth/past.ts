@@ -1,7 +1,7 @@
 // tools/upgrade-truth/past.ts: the past of a real cluster and the upgrade that its operator wants, as plain JSON, and how a seed draws them.
 import {Random} from '../../base/random.ts';
 
-export const FORMS = ['static-pod', 'config-file', 'environment', 'systemd-unit', 'command-line'] as const;
+const FORMS = ['static-pod', 'config-file', 'environment', 'systemd-unit', 'command-line'] as const;
 export type Form = (typeof FORMS)[number];
 
 /** By the name of the flag, without dashes. */
@@ -28,7 +28,7 @@ export interface Past {
 }
 
 /** In place of 10,000 or 100,000, so that many writes are cheap. */
-export const SNAPSHOT_COUNT = 400;
+export const SNAPSHOT_COUNT = 300;
 const SMALL_QUOTA_BYTES = 2 * 1024 * 1024;
 
 export const minorIn = (release: string): number => Number(release.split('.')[1]);
