@@ -18,7 +18,11 @@ interface Sent {
 }
 
 /** fetch() would cost more than the members that answer. */
-export function http(machine: Machine, path: string, {body, ...sent}: Sent = {}): Promise<{status: number; text: string}> {
+export function http(
+  machine: Machine,
+  path: string,
+  {body, ...sent}: Sent = {},
+): Promise<{status: number; text: string}> {
   return new Promise((done, fail) => {
     const options = {...sent, signal: AbortSignal.timeout(REQUEST_MS)};
     request(`${machine.clientUrl}${path}`, options, (response) =>

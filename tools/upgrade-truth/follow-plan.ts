@@ -9,6 +9,8 @@ import {CannotGoOn, RealFailure} from './waiting.ts';
 
 /** The diff below such a line is the change. */
 const TITLE_OF_DIFF = /^(change its flags: |add --\S+ to its flags|remove --\S+ from its flags|replace the image )/;
+/** An added or removed flag has none if the file has that value anyway. */
+const NEEDS_DIFF = /^(change its flags: |replace the image )/;
 /** Comments that ask for nothing but exit code 0. */
 const REMARK = /^(of the member on this machine|shows |continue only if it finds no custom content)/;
 
@@ -46,6 +48,9 @@ class Operator {
         symlinkSync(join(this.cluster.folderOf(release), tool), join(this.tools, tool));
       }
     if (actions.length === 0) return;
+    const edit = actions.find((one) => one.kind === 'by-hand' && NEEDS_DIFF.test(one.text));
+    if (edit !== undefined && !actions.some(({kind}) => kind === 'diff'))
+      throw new CannotGoOn(`a change has no diff: ${JSON.stringify(edit)}`);
     const isForAll = /^(For each member|On each member's machine)/.test(prose);
     for (const machine of isForAll ? await leaderLast(this.cluster) : this.cluster.members.slice(0, 1))
       for (const action of actions) await this.act(machine, action);

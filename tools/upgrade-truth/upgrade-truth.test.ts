@@ -35,9 +35,12 @@ test.each([
   ['undecided', [ALARM], ['NOSPACE'], 'passes', 'none', 'right'],
   ['undecided', [ALARM], [], 'passes', 'none', 'wrong state'],
   ['not-safe', [], ['NOSPACE'], 'passes', 'none', 'wrong state'],
-] as const)('%s with the states %j, where real members have %j, %j and %j', (safety, states, alarms, plain, plan, is) => {
-  expect(judge({safety, states, problems: [], plan: []}, {alarms, plain}, plan)).toBe(is);
-});
+] as const)(
+  '%s with the states %j, where real members have %j, %j and %j',
+  (safety, states, alarms, plain, plan, is) => {
+    expect(judge({safety, states, problems: [], plan: []}, {alarms, plain}, plan)).toBe(is);
+  },
+);
 
 test('a plan is read as prose with commands, work by hand and diffs', () => {
   const plan = ['   For each member:', '    stop', '    # edit', '    #   @@ a, b', '    #   -x', '    #   +y'];
