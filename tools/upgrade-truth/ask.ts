@@ -1,4 +1,4 @@
-// tools/upgrade-truth/ask.ts: asks the command `etcdsim upgrade`, with what an operator has: directories, configuration files and releases.
+// tools/upgrade-truth/ask.ts: runs the command `etcdsim upgrade`, with what an operator has: directories, configuration files and releases.
 import {join} from 'node:path';
 import {ROOT} from '../source-files.ts';
 import {type Machines, run} from './machines.ts';
@@ -6,7 +6,7 @@ import {presentRelease} from './past.ts';
 
 /** The parts of `--json --plan` that the tool reads. */
 export interface Answer {
-  /** Absent: the command refused or failed, and `error` says why. */
+  /** Absent: the command rejected its input or failed, and `error` says why. */
   readonly safety?: string;
   readonly error?: string;
   readonly problems: readonly string[];

@@ -168,7 +168,7 @@ async function addMember(cluster: Machines, isLearner: boolean): Promise<void> {
         return added.ID;
       }),
     );
-  // The new member exits if the one that it asks does not know it yet. One voter of two cannot log a client in.
+  // The new member exits if the one that it calls does not list it yet. One voter of two cannot log a client in.
   const [ID] = isLearner || cluster.members.length > 1 ? await cluster.until('the new member', lists) : [];
   const leader = isLearner ? (await leaderLast(cluster)).at(-1) : undefined;
   cluster.members.push(machine);

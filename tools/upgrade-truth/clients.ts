@@ -1,4 +1,4 @@
-// tools/upgrade-truth/clients.ts: what clients ask real members, through etcd's JSON gateway, and whether they still get what they had.
+// tools/upgrade-truth/clients.ts: what clients request from real members, through etcd's JSON gateway, and whether they still get what they had.
 import {request} from 'node:http';
 import {text as textOf} from 'node:stream/consumers';
 import {isDeepStrictEqual} from 'node:util';

@@ -11,10 +11,10 @@ import {CannotGoOn, RealFailure} from './waiting.ts';
 const TITLE_OF_DIFF = /^(change its flags: |add --\S+ to its flags|remove --\S+ from its flags|replace the image )/;
 /** An added or removed flag has none if the file has that value anyway. */
 const NEEDS_DIFF = /^(change its flags: |replace the image )/;
-/** Comments that ask for nothing but exit code 0. */
+/** Comments that demand nothing but exit code 0. */
 const REMARK = /^(of the member on this machine|shows |continue only if it finds no custom content)/;
 
-/** Returns whether the plan told the operator to give up the v2 API. */
+/** Returns whether the plan has deleted the keys of the v2 API. */
 export async function followPlan(cluster: Machines, plan: readonly string[]): Promise<boolean> {
   const operator = new Operator(cluster);
   try {

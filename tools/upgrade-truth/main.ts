@@ -1,4 +1,4 @@
-// tools/upgrade-truth/main.ts: `npm run upgrade-truth`: draws real clusters, asks `etcdsim upgrade` about each, and compares with real servers (docs/accuracy.md).
+// tools/upgrade-truth/main.ts: `npm run upgrade-truth`: draws real clusters, runs `etcdsim upgrade` on each, and compares with real servers (docs/accuracy.md).
 // Options: --etcd FOLDER (with RELEASE/etcd; repeat it; default: ETCDSIM_REAL_ETCD), --seeds 1..20 (also a list: 3,8..10), --jobs N (4),
 // --no-reduce, --draw (print the pasts, and start nothing), --store NAME (make the disagreement of one seed a test).
 // Results are saved: until the product changes, the same command continues. Disagreements stay in etcdsim-out/upgrade-truth/SEED.

@@ -23,7 +23,7 @@ export interface Past {
   /** Each release of the past gets those that it has. */
   readonly settings: Settings;
   readonly hasWalDir: boolean;
-  /** The releases of the upgrade that is asked about. */
+  /** The releases of the upgrade in question. */
   readonly route: readonly string[];
 }
 
@@ -97,11 +97,11 @@ export function drawPast(seed: number, releases: readonly string[]): Past {
   return {created, size: grows ? 1 : size, events, form, settings, hasWalDir: percent(random, 15), route};
 }
 
-/** `before` ends with the release that the cluster runs. No minor is left out. */
+/** `before` ends with the release that the cluster runs. No minor is skipped. */
 function drawReleases(random: Random, releases: readonly string[]): {before: string[]; route: string[]} {
   const of = (minor: number): string[] => releases.filter((one) => minorIn(one) === minor).sort(byAge);
   const starts = releases.filter((one) => of(minorIn(one) + 1).length > 0);
-  // Most clusters that are asked about run 3.5.
+  // Most clusters in use run 3.5.
   const now = random.pick([...starts, ...starts.filter((one) => minorIn(one) === 5)]);
   const before = [now];
   for (let oldest = now; before.length < 3 && percent(random, minorIn(oldest) === 6 ? 75 : 40); ) {

@@ -8,7 +8,7 @@ import {setTimeout as sleep} from 'node:timers/promises';
 import type {Machine, Machines} from './machines.ts';
 import {CannotGoOn} from './waiting.ts';
 
-// Descriptor 3 brings the lines, and carries what they ask of the machine. A line that reads gets the password.
+// Descriptor 3 brings the lines, and carries their requests to the machine. A line that reads gets the password.
 const SCRIPT = `
 __ask() { echo "$*" >&3; read -r __answer <&3; }
 systemctl() { __ask systemctl "$@"; }

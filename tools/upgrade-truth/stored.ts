@@ -1,18 +1,17 @@
 // tools/upgrade-truth/stored.ts: a disagreement as a test: the directories of the real members in an archive, next to the question and the truth.
 import {mkdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {type Answer, ask} from './ask.ts';
 import {copyFolder, run} from './machines.ts';
 import type {Measured} from './trial.ts';
 
 export const STORED = join(import.meta.dirname, 'stored');
 /** In place of the folder of the machines. */
-const FOLDER = '{machines}';
+export const FOLDER = '{machines}';
 
 export type Stored = Pick<Measured, 'past' | 'question' | 'truth'>;
 
 /** Replaces a path in the configuration files of the question, whose paths begin with FOLDER. */
-function rewrite(question: readonly string[], folder: string, [from, to]: readonly [string, string]): void {
+export function rewrite(question: readonly string[], folder: string, [from, to]: readonly [string, string]): void {
   for (const word of question.filter((_, i) => question[i - 1] === '--config')) {
     const path = word.replace(FOLDER, folder);
     writeFileSync(path, readFileSync(path, 'utf8').replaceAll(from, to));
@@ -31,12 +30,4 @@ export async function store(kept: string, name: string): Promise<void> {
   await run('tar', [...options, '-czf', join(STORED, `${name}.tar.gz`), '-C', copy, '.']);
   const stored: Stored = {past, question, truth};
   writeFileSync(join(STORED, `${name}.json`), `${JSON.stringify(stored, undefined, 2)}\n`);
-}
-
-/** Unpacks it into the empty folder, and asks the question again. No real binary is needed. */
-export async function askStored(name: string, folder: string): Promise<Stored & {answer: Answer}> {
-  const stored = JSON.parse(readFileSync(join(STORED, `${name}.json`), 'utf8')) as Stored;
-  await run('tar', ['-xzf', join(STORED, `${name}.tar.gz`), '-C', folder]);
-  rewrite(stored.question, folder, [FOLDER, folder]);
-  return {...stored, answer: await ask(stored.question.map((word) => word.replace(FOLDER, folder)))};
 }

@@ -81,7 +81,7 @@ async function measure(cluster: Machines, isPlainFirst: boolean): Promise<Measur
   await listsAreRight(cluster);
   const had = await cluster.until('reading', () => belongingsAt(cluster, memberAt(cluster, 0)));
   await sleep(COMMIT_MS);
-  // The files are those of a disk snapshot, and the members go on afterwards without a restart.
+  // The files are those of a disk snapshot, and the members continue afterwards without a restart.
   cluster.signalAll('SIGSTOP');
   await copyFolder(folder, join(site.root, 'asked'));
   const question = questionOf(cluster);

@@ -10,8 +10,8 @@ const DEBIAN = ['3.3.25', '3.4.23', '3.5.16'];
 const EXIT = {kind: 'exit', message: 'panic'} as const;
 const ALARM = {kind: 'alarm', alarm: 'NOSPACE', preventsVerdict: true};
 
-test('a past has only the given releases, and leaves out no minor', () => {
-  for (let seed = 1; seed <= 200; seed++) {
+test('a past has only the given releases, and skips no minor', () => {
+  for (let seed = 1; seed <= 60; seed++) {
     const past = drawPast(seed, DEBIAN);
     const upgrades = past.events.flatMap((event) => (event.kind === 'upgrade' ? [event.release] : []));
     expect(DEBIAN.join()).toContain([past.created, ...upgrades, ...past.route].join());

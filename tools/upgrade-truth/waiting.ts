@@ -12,7 +12,7 @@ export class RealFailure extends Error {
   }
 }
 
-/** The tool cannot go on, which says nothing about etcd or the answer. */
+/** The tool cannot continue, which says nothing about etcd or the answer. */
 export class CannotGoOn extends Error {}
 
 const PAUSE_MS = 150;
