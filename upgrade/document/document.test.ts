@@ -91,6 +91,18 @@ test('what every cluster needs is in the order of the route, and each advice sta
   expect(text.match(/Rename the flags|Take snapshots/g)).toHaveLength(2);
 });
 
+test('the verdict names a route that has more than the advice says', async () => {
+  const route = [{release: '3.5.16'}, {release: '3.5.33'}, {release: '3.6.14'}];
+  const way = {failure: {stage: 1}, conditions: []};
+  const problems = [{cause: {ids: [], ways: [way]}, what: 'it exits', workaround: {advice: 'Take 3.5.33', route}}];
+  const answer = await answerOf(['3.5.16', '3.6.14'], {problems, safety: 'not-safe'});
+  const text = (recommended) => textOf({...answer, recommended, upgrade: {...answer.upgrade, data: []}});
+  expect(text(route)).not.toContain('The route that passes');
+  expect(text(route.with(1, {release: '3.5.33', again: true}))).toContain(
+    'The route that passes: 3.5.16 -> 3.5.33 (one more restart) -> 3.6.14',
+  );
+});
+
 test.each([true, false])('a state is named once; it prevents a verdict: %s', async (preventsVerdict) => {
   const states = [{kind: 'alarm', what: 'The alarm NOSPACE is active', advice: 'Disarm it', preventsVerdict}];
   const safety = preventsVerdict ? 'undecided' : 'no-problem-found';

@@ -96,8 +96,9 @@ function interruptionRows({
   requestCount,
   slowestUs,
 }: Interruption) {
-  // A simulated start takes almost no time, and these clusters have no quorum while one member is down.
-  const more = memberCount < 3 ? ', plus the time for which a member of yours is down' : '';
+  // These clusters have no quorum while one member is down, and a simulated start takes almost no time.
+  const start = memberCount === 1 ? '; a real member elects itself sooner, but' : '; a real member';
+  const more = memberCount < 3 ? `${start} needs time to restart` : '';
   return [
     {
       label: 'without a leader',

@@ -58,9 +58,10 @@ export function readSection(answer: UpgradeAnswer, {isReleaseAssumed = false}: C
   return {name: 'read', title, blocks: [{kind: 'facts', rows}]};
 }
 
-function releaseText({members = [], clusterVersion}: ClusterFacts, now = '', isAssumed: boolean): string {
+function releaseText({members = [], clusterVersion, cannotShow}: ClusterFacts, now = '', isAssumed: boolean): string {
   const releases = [...new Set(members.flatMap(({release}) => release ?? []))];
-  const own = releases.length > 0 ? listed(releases) : `${now}${isAssumed ? ' (assumed)' : ''}`;
+  const origin = isAssumed ? ' (assumed)' : cannotShow.includes('release') ? ' (as you say)' : '';
+  const own = releases.length > 0 ? listed(releases) : `${now}${origin}`;
   return clusterVersion === undefined ? own : `${own}, cluster version ${clusterVersion.replace(/\.0$/, '')}`;
 }
 

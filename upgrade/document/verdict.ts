@@ -83,15 +83,15 @@ function reasonsOf(answer: UpgradeAnswer): Reason[] {
   ];
 }
 
-/** Several changes of the route, as a whole. */
+/** The recommended route, unless the advice for a single problem describes all of it. */
 function passingRoute({problems, recommended, upgrade}: UpgradeAnswer): string[] {
-  if (problems.length < 2 || problems.some(({workaround}) => workaround === undefined || workaround.by !== undefined))
-    return [];
-  if (recommended === undefined) return ['No route was found on which all of this passes together.'];
-  const text = routeText(stagesFrom(recommended, upgrade.now));
-  return text === routeText(stagesFrom(upgrade.route, upgrade.now))
-    ? []
-    : [`With all of this, the upgrade passes: ${text}`];
+  if (problems.some(({workaround}) => workaround === undefined || workaround.by !== undefined)) return [];
+  if (recommended === undefined)
+    return problems.length < 2 ? [] : ['No route was found on which all of this passes together.'];
+  const textOf = (route: Upgrade['route']): string => routeText(stagesFrom(route, upgrade.now));
+  const [only, ...others] = problems;
+  const described = (others.length === 0 ? only?.workaround?.route : undefined) ?? upgrade.route;
+  return textOf(recommended) === textOf(described) ? [] : [`The route that passes: ${textOf(recommended)}`];
 }
 
 const also = ({condition, text}: Reason): string =>
