@@ -30,6 +30,9 @@ test('bugs that the cluster has already, or cannot meet, are no regressions', ()
   expect(regressions('3.5.33', '3.6.14')).toEqual([]);
   expect(regressions('3.6.14', '3.7.1').map(({id}) => id)).toEqual(['22171']);
   expect(regressions('3.5.28', '3.6.9').map(({id}) => id)).not.toContain('21516');
+  const down = regressions('3.6.4', '3.5.21').map(({id}) => id);
+  expect(down).toContain('20221-progress');
+  expect(down.filter((id) => id === '20221' || id === '518')).toEqual([]);
   expect(regressions('3.6.8', '3.6.9', {hasAuth: false})).toEqual([]);
 });
 
@@ -60,7 +63,7 @@ test.each([
   expect(names(from, to, {[flag]: 'any'})).not.toContain(name);
 });
 
-test('a change has the words of its direction, and is left out if the facts exclude it', () => {
+test('a change has the words of its direction, and is omitted if the facts exclude it', () => {
   const text = (from, to) => changes(from, to).find(({name}) => name === 'snapshotsRarely').text;
   expect([text('3.5.33', '3.6.14'), text('3.6.14', '3.5.33')]).toEqual([
     expect.stringContaining('from 100,000 to 10,000'),

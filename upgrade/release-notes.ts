@@ -1,6 +1,7 @@
 // upgrade/release-notes.ts: what the last release of a route does differently than the present one, from the ledger and the known bugs. No run
 // shows it, because the simulated clients are not the user's.
 import {releasesIn} from '../library/case/release-range.ts';
+import {issueNumber} from '../reports/format.ts';
 import {AUTH_BUGS} from '../scenarios/known-bugs/auth.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {UPGRADE_BUGS} from '../scenarios/known-bugs/upgrade.ts';
@@ -71,9 +72,13 @@ const ENTRIES: readonly Entry[] = Object.entries(LEDGER)
     })),
   );
 
+/** One issue can describe two known bugs, whose ids then have a suffix. */
+const KNOWN_IDS = new Set([...KNOWN_BUGS.keys()].flatMap((id) => [id, issueNumber(id) ?? id]));
+const V2_IDS = new Set(Object.values<Change>(LEDGER.v2).flatMap(idsOf));
+
 type Known = Pick<ClusterFacts, 'hasAuth' | 'v2KeyCount'>;
 
-/** `releases`: the present one, and all that follow. What cannot concern a cluster with these flags and facts is left out. */
+/** `releases`: the present one, and all that follow. It omits what cannot concern a cluster with these flags and facts. */
 export function releaseNotes(releases: readonly string[], flags: UserFlags, facts: Known = {}): ReleaseNotes {
   const [from = ''] = releases;
   const to = releases.at(-1) ?? from;
@@ -88,7 +93,8 @@ export function releaseNotes(releases: readonly string[], flags: UserFlags, fact
   };
 }
 
-function regressions(from: string, to: string, {hasAuth}: Known): Regression[] {
+function regressions(from: string, to: string, {hasAuth, v2KeyCount}: Known): Regression[] {
+  const lacksV2 = v2KeyCount === 0 || isSince(from, '3.6.0');
   const isNew = (has: (release: string) => boolean): boolean => has(to) && !has(from);
   const fixOf = (has: (release: string) => boolean): Pick<Regression, 'fixedIn'> => {
     const fixedIn = releasesOf(minorOf(to)).find((release) => isSince(release, to) && !has(release));
@@ -96,7 +102,7 @@ function regressions(from: string, to: string, {hasAuth}: Known): Regression[] {
   };
   const bugs = ENTRIES.filter(({bugIn, notice}) => bugIn !== undefined && notice === undefined);
   const known = [...KNOWN_BUGS].flatMap(([id, {releases, title, isByDesign}]): Regression[] => {
-    if (isByDesign === true || (hasAuth === false && id in AUTH_BUGS)) return [];
+    if (isByDesign === true || (hasAuth === false && id in AUTH_BUGS) || (lacksV2 && V2_IDS.has(id))) return [];
     const affected = releasesIn(releases, id);
     // A bug of upgrades lists the releases that they start from; the ledger has those with the defect.
     const has = (release: string): boolean =>
@@ -108,7 +114,8 @@ function regressions(from: string, to: string, {hasAuth}: Known): Regression[] {
   const others = bugs.flatMap((bug): Regression[] => {
     const has = (release: string): boolean => isOn(bug, release);
     const ids = idsOf(bug);
-    if (!isNew(has) || (hasAuth === false && bug.isAboutAuth) || ids.some((id) => KNOWN_BUGS.has(id))) return [];
+    if (!isNew(has) || (hasAuth === false && bug.isAboutAuth) || ids.some((id) => KNOWN_IDS.has(id))) return [];
+    if (lacksV2 && bug.name in LEDGER.v2) return [];
     const [title = ''] = bug.what.split(/\.(?: |$)/);
     return [{id: ids[0] ?? bug.name, isKnownBug: false, title, ...fixOf(has)}];
   });

@@ -40,7 +40,7 @@ export interface AnswerDocument {
   readonly sections: readonly AnswerSection[];
 }
 
-/** What the command knows, and the answer does not. */
+/** What the command line adds to the answer. */
 export interface Circumstances {
   /** The user did not give the present release. */
   readonly isReleaseAssumed?: boolean;

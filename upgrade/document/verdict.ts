@@ -37,13 +37,17 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstance
   const certain = reasons.filter(({condition}) => condition === undefined).sort((a, b) => a.stage - b.stage);
   const [first, ...others] = [...certain, ...reasons.filter(({condition}) => condition !== undefined)];
   const items = [
+    // In the headline, the need of a downgrade has the place of the advice.
+    ...(need === undefined || first === undefined ? [] : [`${first.text}.`]),
     ...states.filter(({preventsVerdict}) => preventsVerdict).map(stateText),
     ...others.filter(({text, condition}) => condition !== undefined || text !== first?.text).map(also),
     ...passingRoute(answer),
     ...whyUndecided(answer),
     ...(need === undefined
       ? []
-      : [`Members do not start if only their binary is replaced.${hasPlan ? '' : ' Add --plan for the steps.'}`]),
+      : [
+          `Without ${need.replace(', and then', ' and')}, members of the older release do not start.${hasPlan ? '' : ' Add --plan for the steps.'}`,
+        ]),
     ...(notes?.minimumPatches ?? []).filter(({isMet}) => !isMet).map(minimumText),
     ...regressionWarning(answer),
   ];
@@ -57,11 +61,8 @@ function headlineOf({safety, upgrade}: UpgradeAnswer, reason: Reason | undefined
       ? start
       : `${start}, ${safety === 'no-problem-found' ? 'but only with' : 'which needs'} ${need}`;
   }
-  return [
-    reason.condition === undefined ? 'NOT SAFE.' : `NOT SAFE IF ${reason.condition}.`,
-    ...(need === undefined ? [] : [`The downgrade needs ${need}.`]),
-    `${reason.text}.`,
-  ].join(' ');
+  const start = reason.condition === undefined ? 'NOT SAFE.' : `NOT SAFE IF ${reason.condition}.`;
+  return need === undefined ? `${start} ${reason.text}.` : `${start} It needs ${need}.`;
 }
 
 function reasonsOf(answer: UpgradeAnswer): Reason[] {
@@ -114,7 +115,7 @@ function downgradeNeed({route, now}: Upgrade): string | undefined {
   const stages = stagesFrom(route, now).map(({release}) => release);
   const left = stages.filter((release, i) => hopOf(release, stages[i + 1] ?? release) === 'down');
   const needs = left.map((release) =>
-    isSince(release, '3.6.0') ? 'a downgrade job (etcdctl downgrade enable)' : '--next-cluster-version-compatible',
+    isSince(release, '3.6.0') ? 'a downgrade job' : '--next-cluster-version-compatible',
   );
   return needs.length === 0 ? undefined : [...new Set(needs)].join(', and then ');
 }
