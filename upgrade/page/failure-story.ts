@@ -1,6 +1,7 @@
 // upgrade/page/failure-story.ts: explains a problem of an upgrade as the failed run of a case.
 // Guarantee: the run is never one on the user's data, and has no flag with a secret. So no page can show either.
 import {caseStory} from '../../explain/case-story.ts';
+import {mainFinding} from '../../explain/failure.ts';
 import {bugCause} from '../../explain/tell.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {recordOf} from '../../library/case/record.ts';
@@ -31,10 +32,16 @@ export async function failureStory(upgrade: Upgrade, problem: Problem, command: 
     command,
     place: 'the failed upgrade',
   });
-  if (story === undefined || ids.length === 0) return story;
+  if (story === undefined) return undefined;
+  // The user has written no case.
+  const title = mainFinding(original)?.check === 'expectation' ? `The ${titleOf(upgrade)} fails` : story.title;
+  if (ids.length === 0) return {...story, title};
   const proof = isProven ? {proof: 'the same upgrades pass if only this is fixed'} : {};
-  return {...story, cause: {...bugCause(ids, false), ...proof}};
+  return {...story, title, cause: {...bugCause(ids, false), ...proof}};
 }
+
+const titleOf = ({now, route}: Upgrade): string =>
+  `upgrade from ${now ?? route[0]?.release} to ${route.at(-1)?.release}`;
 
 async function recordLike(upgrade: Upgrade, problem: Problem): Promise<RunRecord | undefined> {
   // The answer names an exit first.
@@ -48,10 +55,10 @@ async function recordLike(upgrade: Upgrade, problem: Problem): Promise<RunRecord
   for (const one of isOwn ? [setting] : standIns(upgrade).filter((each) => isPossible(each, bare))) {
     let record: RunRecord | undefined;
     const found = await failureOf({...bare, setting: one}, {seed}, (run) => {
-      const title = `upgrade from ${now ?? route[0]?.release} to ${route.at(-1)?.release}`;
-      record = recordOf(run, {title, name: 'upgrade', options: {}, seed, isBroken: false});
+      record = recordOf(run, {title: titleOf(upgrade), name: 'upgrade', options: {}, seed, isBroken: false});
     });
-    if (found?.rule === failure.rule && found.error === failure.error && found.stage === failure.stage) return record;
+    if (found?.rule === failure.rule && found.error === failure.error && found.exit?.release === failure.exit?.release)
+      return record;
   }
   return undefined;
 }

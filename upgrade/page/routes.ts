@@ -38,9 +38,9 @@ export function routesOf(answer: UpgradeAnswer): DrawnRoute[] {
 const stopsOf = (stages: readonly Stage[], moveTo: (index: number) => Move): RouteStop[] =>
   stages.map((stage, i) => ({release: stage.release, notes: doneOn(stage), ...(i === 0 ? {} : {move: moveTo(i)})}));
 
-/** The move of `stages` that has the problem. It can have been found on another route, after the workaround for an earlier one. */
-function placeOf({flags, foundOn, cause}: Problem, route: readonly Stage[], stages: readonly Stage[]): number {
-  const release = flags?.release ?? (foundOn ?? route)[cause.ways[0].failure.stage]?.release ?? '';
+/** The move of `stages` that has the problem. Its stage is one of the user's route, also if it was found on another. */
+function placeOf({flags, cause}: Problem, route: readonly Stage[], stages: readonly Stage[]): number {
+  const release = flags?.release ?? route[cause.ways[0].failure.stage]?.release ?? '';
   return placeIn(stages, release);
 }
 
