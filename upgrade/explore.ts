@@ -139,12 +139,13 @@ class Attribution {
     this.runs = runs;
   }
 
-  /** The failure of a run that differs from the failed one. */
-  private failureOf(
+  /** The failure of a run that differs from the failed one. What stops a later move once bugs are fixed is another problem, which solve.ts finds. */
+  private async failureOf(
     changes: Partial<Failed> & {readonly fixes?: readonly string[]} = {},
   ): Promise<WalkFailure | undefined> {
-    const {setting, seed, fixes = []} = {...this.found, ...changes};
-    return this.runs.failureOf(this.upgrade, setting, {seed, fixes});
+    const {setting, seed, failure: unfixed, fixes = []} = {...this.found, ...changes};
+    const failure = await this.runs.failureOf(this.upgrade, setting, {seed, fixes});
+    return fixes.length > 0 && failure !== undefined && failure.stage > unfixed.stage ? undefined : failure;
   }
 
   /** Adds the run to the cause that it belongs to, or to a new one. */
@@ -189,7 +190,9 @@ class Attribution {
   private async isConfirmed({similar}: Occurrence, ids: readonly string[]): Promise<boolean> {
     const some = [this.found, ...similar].slice(0, CONFIRMING);
     const fixed = some.map(({setting}) => ({setting, seed: this.found.seed, fixes: ids}));
-    if ((await this.runs.firstFailed(this.upgrade, fixed)) !== undefined) return false;
+    const remains = ({setting, failure}: Failed): boolean =>
+      some.some((one) => one.setting === setting && failure.stage <= one.failure.stage);
+    if ((await this.runs.firstFailed(this.upgrade, fixed, remains)) !== undefined) return false;
     if (some.length >= CONFIRMING) return true;
     const failure = nameOf(this.found.failure);
     return (await confirmCause(ids, {candidates: ids, failure}, this.repeat))?.isProven === true;
@@ -206,7 +209,8 @@ class Attribution {
       const failure = await this.failureOf({setting});
       if (failure === undefined) continue;
       const isSameCause =
-        isSame(failure, found.failure) || (fixes.length > 0 && (await this.failureOf({setting, fixes})) === undefined);
+        isSame(failure, found.failure) ||
+        (fixes.length > 0 && (await this.failureOf({setting, failure, fixes})) === undefined);
       if (!isSameCause) continue;
       values.get(property)?.push(setting[property]);
       similar.push({...found, setting, failure});
