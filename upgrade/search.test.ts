@@ -61,6 +61,32 @@ test('a problem of the usual cluster comes before a worse one that has a conditi
   expect(problems.map(({condition}) => condition)).toEqual([undefined, expect.stringContaining('a member is added')]);
 });
 
+test('a problem that another one hides is named, too, and one route has both workarounds', async () => {
+  const runs = new Runs({allowed: {}, seeds: 1, onRun: () => undefined});
+  const exit = (stage: number, error: string) =>
+    ({
+      stage,
+      done: 0,
+      check: 'panic',
+      rule: 'member-exited',
+      error,
+      message: error,
+      exit: {release: '', message: error},
+    }) as const;
+  runs.failureOf = async ({route}, {writes}) => {
+    if (!route.some(({release}) => release === '3.5.33')) return exit(1, 'too many learners');
+    const {snapshot, again} = route.at(-2) ?? {};
+    return snapshot || (again && writes !== 'many-before') ? undefined : exit(route.length - 1, 'cannot parse');
+  };
+  const upgrade = upgradeOf('3.5.16 3.6.14 3.7.1');
+  const {problems, route} = await solve(upgrade, (await explore(upgrade, runs)).causes, runs);
+  expect(problems.map(({cause: {ways}, foundOn}) => [ways[0].failure.stage, foundOn?.length])).toEqual([
+    [1, undefined],
+    [2, 4],
+  ]);
+  expect(route).toEqual([...routeOf('3.5.16 3.5.33'), {release: '3.6.14', snapshot: true}, {release: '3.7.1'}]);
+});
+
 test('a stage of a changed route belongs to the move of the same minor', () => {
   const [route, changed] = [routeOf('3.5.16 3.6.3 3.7.1'), routeOf('3.5.16 3.5.33 3.6.14 3.7.1')];
   expect(changed.map((_, stage) => stageIn(route, changed, stage))).toEqual([0, 0, 1, 2]);

@@ -159,17 +159,6 @@ test('a restart of 3.6 hides old entries only in a cluster that has never taken 
   expect(await exitOf('many-before', {snapshot: true})).toBeUndefined();
 });
 
-test('stale learners hide old entries that stop 3.7: both are named, and one route passes', async () => {
-  const only: Allowed = {...QUIET, members: ['3'], past: ['promoted-learner'], writes: ['few']};
-  const {problems, recommended} = await answerTo('3.5.16 3.6.14 3.7.1', {only});
-  expect(problems.map(({cause, foundOn}) => [cause.ids[0], cause.ways[0].failure.stage, foundOn?.length])).toEqual([
-    ['19557', 1, undefined],
-    ['v2-entries-in-3.7', 2, 4],
-  ]);
-  expect(recommended?.map(({release}) => release)).toEqual(['3.5.16', '3.5.33', '3.6.14', '3.7.1']);
-  expect(recommended?.[2]).toEqual({release: '3.6.14', again: true});
-});
-
 test('two downgrades in a row: the second job waits until the first has ended, as on real servers', async () => {
   const route = ['3.7.1', '3.6.14', '3.5.16'].map((release) => ({release}));
   for (const members of ['1', '3'] as const)
