@@ -32,6 +32,7 @@ function followed(lines: string[], memberCount: number, first: string, flags: st
         if (/^(systemctl start|# start etcd)/.test(line)) return [started()];
         if (line === 'systemctl restart etcd') return ['stop', started()];
         if (line.includes('member list; done')) return machines.map(() => 'list');
+        if (line.includes('"etcdcluster"')) return ['http', 'wait-healthy'];
         if (line.startsWith('#') || /shows the releases|"etcdserver"|^(sleep|export|old=|id=)/.test(line)) return [];
         const [, action] = ACTIONS.find(([pattern]) => pattern.test(line)) ?? [];
         return [action ?? `unknown: ${line}`];
@@ -43,7 +44,6 @@ function followed(lines: string[], memberCount: number, first: string, flags: st
 const ACTIONS = [
   [/systemctl stop/, 'stop'],
   [/endpoint health|\/health/, 'wait-serving'],
-  [/"etcdcluster"/, 'wait-healthy'],
   [/"storageVersion"/, 'wait-downgrade-ready'],
   [/alarm list/, 'Alarm'],
   [/downgrade validate/, 'validate'],
@@ -65,7 +65,8 @@ function journalled({input}): string[] {
         if (!`${release}.`.startsWith(`${scope}.`)) return [];
         return [value === 'true' ? name : `${name}=${value}`];
       });
-      return [`start ${release} ${own.sort()}`];
+      // A flag for the minor and the same for its patch are one on the command line.
+      return [`start ${release} ${[...new Set(own)].sort()}`];
     }
     case 'signal':
       // SIGKILL ends a removed member that has not noticed it.
@@ -110,7 +111,8 @@ test.each([
     });
     expect(failure).toBeUndefined();
     // A check is repeated until it passes.
-    const once = (actions: string[]) => actions.filter((one, i) => one !== 'list' || actions[i - 1] !== 'list');
+    const once = (actions: string[]) =>
+      actions.filter((one, i) => !['list', 'http'].includes(one) || actions[i - 1] !== one);
     expect(once(done)).toEqual(once(followed(planLines(sections), members, releases[0], Object.keys(flags))));
   },
 );
