@@ -35,7 +35,11 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstance
   const reasons = reasonsOf(answer);
   // What every cluster needs decides the verdict. It is listed in the order in which it is done.
   const certain = reasons.filter(({condition}) => condition === undefined).sort((a, b) => a.stage - b.stage);
-  const [first, ...others] = [...certain, ...reasons.filter(({condition}) => condition !== undefined)];
+  // What every cluster must do anyway, alone or as the start of longer advice, is not said again.
+  const isCovered = (one: Reason): boolean =>
+    certain.some(({text}) => text.startsWith(`${one.text};`) || (text === one.text && one.condition !== undefined));
+  const conditional = reasons.filter(({condition}) => condition !== undefined);
+  const [first, ...others] = [...certain, ...conditional].filter((one) => !isCovered(one));
   const items = [
     // In the headline, the need of a downgrade has the place of the advice.
     ...(need === undefined || first === undefined ? [] : [`${first.text}.`]),
