@@ -159,7 +159,10 @@ class Search {
     for (const alternative of this.alternatives(route, failure)) {
       const changed = {...upgrade, route: alternative.route, by: alternative.by ?? upgrade.by};
       const stageOf = (other: Failed): number => stageIn(route, changed.route, other.failure.stage);
-      const left = await this.firstFailed(changed, settings, (other) => stageOf(other) <= failure.stage);
+      // Another setting can have a problem of its own in an earlier move. The next round finds it.
+      const counts = (other: Failed): boolean =>
+        stageOf(other) === failure.stage || (stageOf(other) < failure.stage && other.setting === setting);
+      const left = await this.firstFailed(changed, settings, counts);
       if (left === undefined) return alternative;
       const isOtherExit = left.failure.exit !== undefined && !isAlike(left.failure, failure);
       if (isOtherExit && stageOf(left) === failure.stage) second ??= alternative;

@@ -16,7 +16,7 @@ import type {Setting} from './setting.ts';
 /**
  * What happens to the data before and between the steps of the plan.
  * `as-it-is`: nothing; no start and no write that the plan does not contain.
- * `in-use`: the members go on with their present release, and clients write. For that the copies need a start, which can repair them.
+ * `in-use`: the members continue with their present release, and clients write. For that the copies need a start, which can repair them.
  * `after-snapshot`: the same, and so much is written before the upgrade that each member takes a raft snapshot.
  */
 export type DataLife = 'as-it-is' | 'in-use' | 'after-snapshot';
@@ -103,7 +103,7 @@ export class OnData {
     for (const member of [...exited(), ...members]) await member.served('1s');
   }
 
-  /** What the answer tells the operator to do before the upgrade (states.ts). Without alarms and learners, nothing is written. */
+  /** What the answer advises before the upgrade (states.ts). Without alarms and learners, nothing is written. */
   private async endStates(): Promise<void> {
     const {cluster} = this;
     const client = this.clients.of();
