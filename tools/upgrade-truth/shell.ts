@@ -31,7 +31,9 @@ export class Shell {
     this.machine = machine;
     this.home = dirname(machine.dataDir);
     writeFileSync(join(this.home, 'password'), `${cluster.password ?? ''}\n`);
-    const env = {PATH: `${tools}:/usr/bin:/bin`, GOMAXPROCS: '1'};
+    // On a busy machine, a login takes longer than the two seconds that etcdctl waits.
+    const timeouts = {ETCDCTL_DIAL_TIMEOUT: '30s', ETCDCTL_COMMAND_TIMEOUT: '30s'};
+    const env = {PATH: `${tools}:/usr/bin:/bin`, GOMAXPROCS: '1', ...timeouts};
     this.child = spawn('bash', ['-c', SCRIPT], {
       cwd: this.home,
       env,
