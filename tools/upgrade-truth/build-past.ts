@@ -8,6 +8,7 @@ import {CannotGoOn} from './waiting.ts';
 
 const PASSWORD = 'secret-of-root';
 const WRITERS = 20;
+export const MANY = SNAPSHOT_COUNT + WRITERS;
 
 /** Afterwards the members run. */
 export async function buildPast(cluster: Machines): Promise<void> {
@@ -68,7 +69,7 @@ async function happen(cluster: Machines, event: PastEvent): Promise<unknown> {
     case 'few-writes':
       return write(cluster, 3);
     case 'many-writes':
-      return write(cluster, SNAPSHOT_COUNT + WRITERS);
+      return write(cluster, MANY);
     case 'v2-keys':
       return cluster.until('a v2 key', async () => {
         const {status, text} = await http(first, `${V2_KEY}?value=10.1.0.0`, {method: 'PUT'});
@@ -102,9 +103,10 @@ async function happen(cluster: Machines, event: PastEvent): Promise<unknown> {
   }
 }
 
-async function write(cluster: Machines, count: number): Promise<void> {
+export async function write(cluster: Machines, count: number, folder = 'app'): Promise<void> {
   const machine = memberAt(cluster, cluster.members.length - 1);
-  const one = (i: number) => cluster.until('a write', () => put(cluster, machine, `/app/${i % 50}`, `${count}-${i}`));
+  const one = (i: number) =>
+    cluster.until('a write', () => put(cluster, machine, `/${folder}/${i % 50}`, `${count}-${i}`));
   // The first one logs in for all.
   await one(0);
   for (let done = 1; done < count; done += WRITERS)

@@ -23,6 +23,8 @@ export interface Machine {
   peerUrl: string;
   /** The binary that is installed. */
   release: string;
+  /** Greater for a later start. */
+  lastStart: number;
   /** How it joined. */
   initial: Settings;
   running?: {readonly child: ChildProcess; readonly release: string; readonly log: string; token?: string} | undefined;
@@ -83,6 +85,7 @@ export class Machines {
       dataDir: path('data'),
       walDir: this.past.hasWalDir ? path('wal') : undefined,
       configPath: path(FILE_NAMES[this.past.form]),
+      lastStart: 0,
       initial: {},
     };
   }
@@ -138,6 +141,7 @@ export class Machines {
     closeSync(file);
     this.site.watchdog.guard(child);
     machine.release = release;
+    machine.lastStart = this.startCount;
     machine.running = {child, release, log};
   }
 

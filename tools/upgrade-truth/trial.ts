@@ -6,7 +6,7 @@ import {reservePorts} from '../../cluster/real/free-ports.ts';
 import {temporaryRoot} from '../../cluster/real/temporary-root.ts';
 import {startWatchdog} from '../../cluster/real/watchdog.ts';
 import {type Answer, ask, questionOf} from './ask.ts';
-import {buildPast, memberAt, roll} from './build-past.ts';
+import {buildPast, MANY, memberAt, roll, write} from './build-past.ts';
 import {allServe, type Belongings, belongingsAt, examine, listsAreRight} from './clients.ts';
 import {followPlan} from './follow-plan.ts';
 import {type Failure, type Judgement, judge, type PlanResult, type Truth} from './judge.ts';
@@ -42,12 +42,16 @@ const COMMIT_MS = 300;
 
 /** A failure that can come from a busy machine, or from the start of the copies, counts only if it happens again. */
 export async function tryPast(past: Past, options: TrialOptions): Promise<Result> {
-  const result = await tryOnce(past, options, false);
-  if (!('truth' in result)) return result.judgement === 'the past fails' ? tryOnce(past, options, false) : result;
-  const isDoubtful = (one: PlanResult): boolean => typeof one === 'object' && ['timeout', 'command'].includes(one.kind);
-  const mayBeRepaired = result.judgement === 'wrong NOT SAFE' && result.plan !== 'none';
-  const isAgain = mayBeRepaired || isDoubtful(result.truth.plain) || isDoubtful(result.plan);
-  return isAgain ? tryOnce(past, options, mayBeRepaired) : result;
+  let result = await tryOnce(past, options, false);
+  if (isDoubtful(result)) result = await tryOnce(past, options, false);
+  const mayBeRepaired = 'truth' in result && result.judgement === 'wrong NOT SAFE' && result.plan !== 'none';
+  return mayBeRepaired ? tryOnce(past, options, true) : result;
+}
+
+function isDoubtful(result: Result): boolean {
+  if (!('truth' in result)) return result.judgement === 'the past fails';
+  const outcomes: PlanResult[] = [result.truth.plain, result.plan];
+  return outcomes.some((one) => typeof one === 'object' && ['timeout', 'command'].includes(one.kind));
 }
 
 async function tryOnce(past: Past, {binaries, keepIn}: TrialOptions, isPlainFirst: boolean): Promise<Result> {
@@ -127,10 +131,19 @@ async function outcomeOf(cluster: Machines, upgrade: () => Promise<void>): Promi
   }
 }
 
-/** The cluster must be whole, also after the next restart. */
+/**
+ * The cluster must be whole, also after its next snapshot and restart. The log hides an outdated database until that snapshot, and a member
+ * that starts repairs its entry in the others. So the one that started last goes first.
+ */
 async function examineTwice(cluster: Machines, had: Belongings): Promise<void> {
   await examine(cluster, had);
-  await roll(cluster, () => undefined);
+  if ('snapshot-count' in cluster.past.settings && had.alarms.length === 0) await write(cluster, MANY, 'later');
+  for (const machine of cluster.members.toSorted((one, other) => other.lastStart - one.lastStart)) {
+    await cluster.stop(machine);
+    cluster.start(machine);
+    await allServe(cluster);
+    await listsAreRight(cluster);
+  }
   await examine(cluster, had);
 }
 
