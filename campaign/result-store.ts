@@ -100,7 +100,9 @@ export class ResultStore {
     return {
       run: `${scenario}/${seed}`,
       verdict,
-      ...(verdict === 'ok' ? {} : {...decidingFinding(result), rule: decidingIdentity(result).rule, reproduce: this.options.reproduce(result)}),
+      ...(verdict === 'ok'
+        ? {}
+        : {...decidingFinding(result), rule: decidingIdentity(result).rule, reproduce: this.options.reproduce(result)}),
       releases: result.releases,
       digest,
       seconds: Math.round(seconds * 1000) / 1000,

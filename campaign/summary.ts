@@ -2,8 +2,8 @@
 // Its size does not grow with the number of runs: records are on disk, and only the failures with the lowest seeds are kept.
 
 import type {Availability} from '../history/availability.ts';
-import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../history/left-out.ts';
 import type {Identity} from '../history/findings/same-failure.ts';
+import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../history/left-out.ts';
 import type {VerdictKind} from '../history/verdict.ts';
 import {verdictOfAll} from '../history/verdict.ts';
 import type {JobResult} from './job.ts';

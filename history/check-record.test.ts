@@ -72,20 +72,45 @@ test('records of version 1 are still read', () => {
 
 test('a finding of a later version counts, also if this one lacks its rule', () => {
   const later = {check: 'lease', rule: 'lease-of-next-year', kind: 'violation', message: 'words', member: 'm1'};
-  const {findings} = parsed({formatVersion: 3, verdict: 'violation', findings: [later, {...later, rule: 'lease-ended-early'}]});
-  expect(findings).toEqual([{...later, rule: 'unrecognized'}, {...later, rule: 'lease-ended-early'}]);
+  const {findings} = parsed({
+    formatVersion: 3,
+    verdict: 'violation',
+    findings: [later, {...later, rule: 'lease-ended-early'}],
+  });
+  expect(findings).toEqual([
+    {...later, rule: 'unrecognized'},
+    {...later, rule: 'lease-ended-early'},
+  ]);
 });
 
 test.each([
-  ['durability', 'acknowledged write lost: operation 4 of client 1 (put a=1 -> ok at revision 5); m2 ended at revision 4', {rule: 'write-lost-at-end', member: 'm2', revision: 4}],
-  ['watch-delivery', 'watch 3 of client 1 (key a, from revision 2) never received put a=1 at revision 7, although the cluster was idle at revision 9 at m1, at 1.000000 s; and 2 more', {rule: 'event-never-delivered', watch: 3, member: 'm1', revision: 7}],
-  ['cluster-life', 'step 2 (add m4 (3.5.16)): Unavailable: etcdserver: unhealthy cluster', {rule: 'step-rejected', step: 'add', error: 'etcdserver: unhealthy cluster'}],
-  ['cluster-life', 'step 5 (wait-healthy): after 30 s: m1 answers /health with 503 NOSPACE', {rule: 'unhealthy-too-long', step: 'wait-healthy', member: 'm1', error: 'NOSPACE'}],
+  [
+    'durability',
+    'acknowledged write lost: operation 4 of client 1 (put a=1 -> ok at revision 5); m2 ended at revision 4',
+    {rule: 'write-lost-at-end', member: 'm2', revision: 4},
+  ],
+  [
+    'watch-delivery',
+    'watch 3 of client 1 (key a, from revision 2) never received put a=1 at revision 7, although the cluster was idle at revision 9 at m1, at 1.000000 s; and 2 more',
+    {rule: 'event-never-delivered', watch: 3, member: 'm1', revision: 7},
+  ],
+  [
+    'cluster-life',
+    'step 2 (add m4 (3.5.16)): Unavailable: etcdserver: unhealthy cluster',
+    {rule: 'step-rejected', step: 'add', error: 'etcdserver: unhealthy cluster'},
+  ],
+  [
+    'cluster-life',
+    'step 5 (wait-healthy): after 30 s: m1 answers /health with 503 NOSPACE',
+    {rule: 'unhealthy-too-long', step: 'wait-healthy', member: 'm1', error: 'NOSPACE'},
+  ],
   ['expectation', 'm1 (3.6.0) exited: bad flag', {rule: 'case-failed', release: '3.6.0', error: 'bad flag'}],
   ['constructor', 'of another program', {rule: 'unrecognized'}],
 ])('a finding of version 2 gets its rule and fields: %s: %s', (check, message, fields) => {
   const old = {check, kind: 'violation', message};
-  expect(parsed({formatVersion: 2, verdict: 'violation', findings: [old]}).findings).toMatchObject([{...old, ...fields}]);
+  expect(parsed({formatVersion: 2, verdict: 'violation', findings: [old]}).findings).toMatchObject([
+    {...old, ...fields},
+  ]);
 });
 
 const withWatch = (changed: object) => ({watches: [{...watch, ...changed}]});

@@ -91,7 +91,13 @@ test('the table of a case', async () => {
 });
 
 test.each([
-  ['a member exits at its start', ['3.6.14', '3.7.1'], 'fresh', {'experimental-corrupt-check-time': '1h'}, {exit: {release: '3.7.1'}}],
+  [
+    'a member exits at its start',
+    ['3.6.14', '3.7.1'],
+    'fresh',
+    {'experimental-corrupt-check-time': '1h'},
+    {exit: {release: '3.7.1'}},
+  ],
   ['a member list is wrong', ['3.5.16', '3.6.14'], 'promoted-learner', {}, {stage: 1, done: 3}],
 ] as const)('an upgrade in which %s', async (_what, releases, past, flags, expected) => {
   const [usual, other] = await withBothWordings(async () => {
