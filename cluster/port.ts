@@ -40,6 +40,8 @@ export interface MemberUrls {
 export interface ListedMember {
   readonly name: string;
   readonly peerUrl: string;
+  /** Members on a user's data can have several. */
+  readonly otherPeerUrls?: readonly string[];
 }
 
 /** How one process is started. Flags are those of etcd, by name and without dashes; the release is the binary. */

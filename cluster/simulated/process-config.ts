@@ -52,7 +52,10 @@ export function processConfig(
     release: build,
     discovery,
     clientUrls,
-    initialCluster: initialCluster.map((one) => ({name: one.name, peerUrls: [one.peerUrl]})),
+    initialCluster: initialCluster.map((one) => ({
+      name: one.name,
+      peerUrls: [one.peerUrl, ...(one.otherPeerUrls ?? [])],
+    })),
     initialClusterState,
     forceNewCluster,
     observer: member.observer(),

@@ -402,7 +402,11 @@ export class Cluster implements api.Cluster {
     const members = through === undefined ? this.listed : [through];
     const listed = await this.driver.perform({do: 'list-members', members});
     await carryOut(addMember(this.hands, member, {learner, through}));
-    return listed.map((one) => ({name: one.name, peerUrl: one.peerUrls[0] ?? ''}));
+    return listed.map(({name, peerUrls: [peerUrl = '', ...otherPeerUrls]}) => ({
+      name,
+      peerUrl,
+      ...(otherPeerUrls.length === 0 ? {} : {otherPeerUrls}),
+    }));
   }
 
   /** Older releases ignore isLearner: the new member becomes a voter, and a lone member loses its quorum. */

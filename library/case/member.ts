@@ -129,7 +129,11 @@ export class Member implements api.Member, ListedMember {
     const spec = {
       release: this.binary,
       flags: this.flags,
-      initialCluster: this.initialCluster.map(({name, peerUrl}) => ({name, peerUrl})),
+      initialCluster: this.initialCluster.map(({name, peerUrl, otherPeerUrls}) => ({
+        name,
+        peerUrl,
+        ...(otherPeerUrls && {otherPeerUrls}),
+      })),
       initialClusterState: this.initialClusterState,
       forceNewCluster,
       ...(this.cluster.isOther ? {isOther: true} : {}),
