@@ -160,3 +160,25 @@ test.runIf(KUBEADM !== undefined)('kubeadm: stale learners, a removed flag and o
     {release: '3.7.1'},
   ]);
 });
+
+// Real 3.6.14 serves after this upgrade.
+test.runIf(KUBEADM !== undefined)(
+  'kubeadm: stored learners do not stop a cluster that has a raft snapshot',
+  async () => {
+    expect(spawnSync('tar', ['-xzf', KUBEADM, '-C', folder, '--wildcards', '*aged/*']).status).toBe(0);
+    const {stdout} = await run('3.5.16', '3.6.14', ['aged/cp1', 'aged/cp2', 'aged/cp3']);
+    expect(stdout).toMatch(/^NO PROBLEM FOUND/);
+    expect(stdout.replaceAll(/\s+/g, ' ')).toContain('lists can lack names');
+  },
+);
+
+test('a member with two peer URLs is no problem', async () => {
+  await make({members: 1, release: '3.6.14'}, async ({cluster, client}) => {
+    const [member] = cluster.members;
+    await client.put('a', '1');
+    await client.memberUpdate({id: await member.id(), peerUrls: [member.peerUrl, 'http://second:2380']});
+    await cluster.sleep('1s');
+    await save(member, 'two-urls');
+  });
+  expect((await ask('3.6.14', '3.7.1', ['two-urls'])).problems).toEqual([]);
+});

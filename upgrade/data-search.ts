@@ -53,11 +53,10 @@ class Search {
     this.runs = runs;
     this.usual = usual;
     this.isSmall = valuesIn(runs.allowed, 'trouble').includes('kill');
-    const inUse: DataSetting = {...usual, life: 'in-use', skipsExamination: true};
-    const later: DataSetting = {...inUse, life: 'after-snapshot'};
+    const later: DataSetting = {...usual, life: 'after-snapshot'};
     this.settings = this.isSmall
-      ? [usual, inUse, {...later, first: 'leader', trouble: 'kill'}]
-      : [{...usual, skipsExamination: true}, later];
+      ? [usual, {...usual, life: 'in-use'}, {...later, first: 'leader', trouble: 'kill'}]
+      : [usual, later].map((one) => ({...one, skipsExamination: true}));
   }
 
   async result(): Promise<SearchResult> {

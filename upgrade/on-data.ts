@@ -61,6 +61,8 @@ export class OnData {
       member.flags = flags;
     });
     await clients.write(life === 'after-snapshot' ? SNAPSHOT_SOON.writeCount : WRITE_COUNTS.few);
+    // The upgrade itself has the user's --snapshot-count.
+    if (life === 'after-snapshot') for (const member of this.cluster.members) await member.restart();
     this.servedV2Keys = await this.listsV2Keys();
   }
 

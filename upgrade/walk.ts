@@ -4,6 +4,7 @@
 import {must} from '../base/assert.ts';
 import type {MemberData} from '../cluster/simulated/simulated-options.ts';
 import {finding} from '../history/findings/finding.ts';
+import type {RuleName} from '../history/findings/rules.ts';
 import {identityOf} from '../history/findings/same-failure.ts';
 import {outcomeOf} from '../library/case/outcome.ts';
 import type {CaseRun} from '../library/case/simulate.ts';
@@ -39,6 +40,9 @@ export interface WalkOptions {
   /** Real binaries by release. */
   readonly etcd?: Readonly<Record<string, string>>;
 }
+
+/** A list can lack the name and client URLs of a member until that one starts again. Only the examination shows whether they return. */
+const UNTIL_RESTART: readonly RuleName[] = ['attributes-missing', 'stored-attributes-missing'];
 
 /** Runs the upgrade. Undefined: nothing went wrong. Throws an Error if etcdsim itself failed. */
 export async function failureOf(
@@ -89,8 +93,7 @@ export async function failureOf(
     if (setting.skipsExamination !== true) await trial.examine();
   });
   onRun?.(run);
-  // A list can lack the client URLs of a member until that one starts again, as it does in the examination.
-  const findings = run.findings.filter(({rule}) => setting.skipsExamination !== true || rule !== 'attributes-missing');
+  const findings = run.findings.filter(({rule}) => setting.skipsExamination !== true || !UNTIL_RESTART.includes(rule));
   const outcome = outcomeOf({...run, findings}, {});
   if (outcome.verdict === 'ok') return undefined;
   if (outcome.verdict !== 'error' && position.stage > 0 && position.stage <= current) {

@@ -201,7 +201,8 @@ export function problemOf({ways}: Cause, {route}: Upgrade): string {
 function eventOf({setting, failure}: Failed, route: readonly Stage[]): string {
   const {exit, done, stage, message} = failure;
   const to = releaseAt(route, stage);
-  if (exit === undefined) return message.replace(/\bm\d+\b/, `a member on ${to}`).replace(/\bm\d+\b/g, 'another one');
+  if (exit === undefined)
+    return message.replace(/\bm\d+\b(?: \([\d.]+\))?/, `a member on ${to}`).replace(/\bm\d+\b/g, 'another one');
   const {release, message: last} = exit;
   const which = setting.trouble === 'join' ? 'a new' : done === 0 ? 'the first' : 'a';
   const who = release === to ? `${which} member on ${to} exits` : `members on ${release} exit`;

@@ -103,9 +103,9 @@ function* differencesIn(snapshot: MemberSnapshot, {published, readers}: RunFacts
       continue;
     }
     // Without client URLs only clients that take their endpoints from the member list miss something, until that member starts again.
-    const harms =
-      lacking?.what === 'client URLs' && differenceOf(members, copy) === undefined ? 'nobody' : 'if-it-stays';
-    yield {harms, found: finding('stored-list-outdated', {...own, source, difference})};
+    const rule = difference === lacking ? 'stored-attributes-missing' : 'stored-list-outdated';
+    const harms = difference === lacking && lacking.what === 'client URLs' ? 'nobody' : 'if-it-stays';
+    yield {harms, found: finding(rule, {...own, source, difference})};
   }
 }
 

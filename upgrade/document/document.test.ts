@@ -53,7 +53,7 @@ test('what was read follows the verdict', async () => {
     '1 GiB, 12% of the quota of 8 GiB',
     'authentication on, no alarm, no v2 keys',
     '1,960 entries since the last raft snapshot',
-    'cp2 is a voter, but stored as a learner (etcd #19557): harmless on this route',
+    'cp2 is a voter, but stored as a learner (etcd #19557): no member fails for it on this route',
   ])
     expect(read).toContain(part);
 });
@@ -62,7 +62,7 @@ test('an input without the log does not show that stored learners are harmless',
   const facts = {...FACTS, sources: ['snapshot'], cannotShow: ['log', 'v2-store']};
   const text = textOf(await answerOf(['3.5.33', '3.6.14'], {facts}));
   expect(text).toContain('stored as a learner');
-  expect(text).not.toContain('harmless');
+  expect(text).not.toContain('no member fails');
   expect(text).toMatch(/not shown +the log and keys of the v2 API/);
 });
 

@@ -119,7 +119,7 @@ function downgradeNeed({route, now}: Upgrade): string | undefined {
   const stages = stagesFrom(route, now).map(({release}) => release);
   const left = stages.filter((release, i) => hopOf(release, stages[i + 1] ?? release) === 'down');
   const needs = left.map((release) =>
-    isSince(release, '3.6.0') ? 'a downgrade job' : '--next-cluster-version-compatible',
+    isSince(release, '3.6.0') ? 'a downgrade job (etcdctl downgrade enable)' : '--next-cluster-version-compatible',
   );
   return needs.length === 0 ? undefined : [...new Set(needs)].join(', and then ');
 }

@@ -71,6 +71,9 @@ const SCHEMA_RULES = {
 
 export type SchemaRule = keyof typeof SCHEMA_RULES;
 
+const outdatedCopy = (facts: Server & OutdatedCopy): string =>
+  `${server(facts)} ${describeCopy(facts)}; it reads this copy at its next start`;
+
 export const CLUSTER_RULES = {
   ...SCHEMA_RULES,
   'version-of-other-major': rule('cluster-version', (facts: Move) => `${move(facts)}: another major`),
@@ -146,10 +149,8 @@ export const CLUSTER_RULES = {
     (facts: Server & {readonly missing: MissingAttributes}) =>
       `${server(facts)} lists ${describeMissing(facts.missing)}`,
   ),
-  'stored-list-outdated': rule(
-    'membership-equality',
-    (facts: Server & OutdatedCopy) => `${server(facts)} ${describeCopy(facts)}; it reads this copy at its next start`,
-  ),
+  'stored-list-outdated': rule('membership-equality', outdatedCopy),
+  'stored-attributes-missing': rule('membership-equality', outdatedCopy),
   'hashes-differ': rule(
     'hash-equality',
     (facts: Differing<number> & Numbers<'revision' | 'compactRevision'>) =>
