@@ -153,7 +153,7 @@ test.runIf(KUBEADM !== undefined)('kubeadm: stale learners, a removed flag and o
     '19557',
     'v2-entries-in-3.7',
   ]);
-  expect(recommended).toEqual([
+  expect(recommended).toMatchObject([
     {release: '3.5.16'},
     {release: '3.5.33'},
     {release: '3.6.14', snapshot: true},

@@ -153,7 +153,7 @@ class Search {
   private async workaround(route: readonly Stage[], failed: FailedOnData): Promise<Alternative | undefined> {
     const {upgrade} = this;
     const {failure, setting} = failed;
-    const settings = [setting, ...this.settings];
+    const settings = [setting, ...this.settings, ...this.otherOrders()];
     let second: Alternative | undefined;
     for (const alternative of this.alternatives(route, failure)) {
       const changed = {...upgrade, route: alternative.route, by: alternative.by ?? upgrade.by};
@@ -167,6 +167,13 @@ class Search {
       if (isOtherExit && stageOf(left) === failure.stage) second ??= alternative;
     }
     return second;
+  }
+
+  /** A workaround must not depend on the order of the members, which elections and the operator choose anew in each move. */
+  private otherOrders(): DataSetting[] {
+    if (this.upgrade.data?.length === 1) return [];
+    const inUse: DataSetting = {...this.usual, life: 'in-use', ...(this.isSmall ? {} : {skipsExamination: true})};
+    return (['odd', 'even'] as const).map((reversedMoves) => ({...inUse, reversedMoves}));
   }
 
   private alternatives(route: readonly Stage[], {stage, rule}: WalkFailure): Alternative[] {

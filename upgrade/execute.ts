@@ -20,6 +20,8 @@ const VERSION_LOOKS = 40;
 export interface Meanwhile {
   /** The operator does not keep to the order of the plan. */
   readonly isLeaderFirst: boolean;
+  /** In place of an order that depends on the leader. */
+  readonly order?: readonly Member[] | undefined;
   /** `member` has the new release, as the one with this index. */
   afterMember(member: Member, index: number): Promise<void>;
 }
@@ -92,7 +94,9 @@ export class Executor {
 
   private async forEach({order, steps}: EachMember, meanwhile: Meanwhile | undefined): Promise<void> {
     const isRolling = order === 'leader-last';
-    const members = isRolling ? await this.inOrder(meanwhile?.isLeaderFirst === true) : this.cluster.members;
+    const members = isRolling
+      ? (meanwhile?.order ?? (await this.inOrder(meanwhile?.isLeaderFirst === true)))
+      : this.cluster.members;
     for (const [index, old] of members.entries()) {
       const turn = turnOf(old);
       for (const step of steps) await this.onMember(step, turn);
@@ -215,8 +219,11 @@ export class Executor {
 const without = (flags: UserFlags, isGone: (key: string) => boolean): UserFlags =>
   Object.fromEntries(Object.entries(flags).filter(([key]) => !isGone(key)));
 
-/** A machine that the cluster has not used yet. */
-export const newMachine = (cluster: Cluster): Member => cluster.member(`m${cluster.named.length + 1}`);
+/** A machine that the cluster has not used yet. Members on the user's data keep their own names, and etcd finds itself in --initial-cluster by name. */
+export function newMachine(cluster: Cluster): Member {
+  const machine = cluster.member(`m${cluster.named.length + 1}`);
+  return cluster.members.some(({flags}) => flags['name'] === machine.name) ? newMachine(cluster) : machine;
+}
 
 /** A careful operator moves the leadership before the leader is removed. */
 export async function moveLeaderFrom(cluster: Cluster, old: Member, to: Member): Promise<void> {

@@ -9,18 +9,18 @@ import {WRITE_COUNTS} from './clients.ts';
 import type {Executor} from './execute.ts';
 import {newMachine} from './execute.ts';
 import {checkMemberLists} from './member-lists.ts';
-import type {Setting} from './setting.ts';
+import type {DataSetting} from './on-data.ts';
 import type {Move} from './steps.ts';
 
 export class Trial {
   private readonly executor: Executor;
   private readonly cluster: Cluster;
   private readonly clients: Clients;
-  private readonly setting: Setting;
+  private readonly setting: DataSetting;
   /** Nothing happens between the steps of the plan. */
   private readonly isQuiet: boolean;
 
-  constructor(executor: Executor, clients: Clients, setting: Setting, isQuiet: boolean) {
+  constructor(executor: Executor, clients: Clients, setting: DataSetting, isQuiet: boolean) {
     this.isQuiet = isQuiet;
     this.executor = executor;
     this.cluster = executor.cluster;
@@ -29,10 +29,11 @@ export class Trial {
   }
 
   /** Executes the move. `isPast`: the cluster went this way before, without accidents. `onDone` is called after each member. */
-  async move({from, release, steps}: Move, isPast: boolean, onDone: () => void): Promise<void> {
+  async move({from, release, stage, steps}: Move, isPast: boolean, onDone: () => void): Promise<void> {
     const {cluster, clients, setting} = this;
     await this.executor.execute(steps, {
       isLeaderFirst: setting.first === 'leader',
+      order: this.fixedOrder(stage),
       afterMember: async (member, index) => {
         if (this.isQuiet) return onDone();
         if (isPast) await clients.usePast();
@@ -59,6 +60,13 @@ export class Trial {
     await checkMemberLists(cluster, this.clients);
     await cluster.healthy();
     await this.joinAndLeave(cluster.members[0].release);
+  }
+
+  private fixedOrder(stage: number): readonly Member[] | undefined {
+    const {reversedMoves} = this.setting;
+    if (reversedMoves === undefined) return undefined;
+    const {members} = this.cluster;
+    return (stage % 2 === 1) === (reversedMoves === 'odd') ? members.toReversed() : members;
   }
 
   private async writeAndRead(): Promise<void> {

@@ -13,9 +13,10 @@ const names = readdirSync(STORED).flatMap((file) => (file.endsWith('.json') ? [b
 test.each(names)('%s', async (name) => {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-stored-'));
   onTestFinished(() => rmSync(folder, {recursive: true}));
-  const {question, truth}: Stored = JSON.parse(readFileSync(join(STORED, `${name}.json`), 'utf8'));
+  const {question, truth, step = ''}: Stored = JSON.parse(readFileSync(join(STORED, `${name}.json`), 'utf8'));
   await run('tar', ['-xzf', join(STORED, `${name}.tar.gz`), '-C', folder]);
   rewrite(question, folder, [FOLDER, folder]);
   const answer = await ask(question.map((word) => word.replace(FOLDER, folder)));
   expect(judge(answer, truth, 'none'), JSON.stringify(answer)).toBe('right');
+  if (step !== '') expect(answer.plan.join('\n')).toContain(step);
 });

@@ -8,7 +8,10 @@ export const STORED = join(import.meta.dirname, 'stored');
 /** In place of the folder of the machines. */
 export const FOLDER = '{machines}';
 
-export type Stored = Pick<Measured, 'past' | 'question' | 'truth'>;
+export interface Stored extends Pick<Measured, 'past' | 'question' | 'truth'> {
+  /** Not written by store(): the title of a step without which the plan has failed on real servers. */
+  readonly step?: string;
+}
 
 /** Replaces a path in the configuration files of the question, whose paths begin with FOLDER. */
 export function rewrite(question: readonly string[], folder: string, [from, to]: readonly [string, string]): void {
