@@ -67,6 +67,12 @@ const OWN: readonly Example[] = [
   passes('npx etcdsim new "my first case" --yaml && npx etcdsim run my-first-case.case.yaml'),
   passes("npx etcdsim run wrong.case.ts --no-explain | grep -F 'received 0 (wrong.case.ts:8)'"),
   passes("npx etcdsim bisect '#9339' 14931 --releases 3.3.1,3.5.7", '#9339: …'),
+  passes('echo ETCD_SNAPSHOT_COUNT=10000 > etcd.env'),
+  passes(
+    'npx etcdsim upgrade --from 3.6.13 --to 3.6.14 --config etcd.env --members 1 --history fresh --use plain --out change.html',
+    'NO PROBLEM FOUND…',
+  ),
+  passes("grep -l '</html>' change.html"),
   passes('node required.cjs', 'required'),
   passes('npx tsc'),
   passes('npx vitest run --maxWorkers 1 --testTimeout 60000 .test.ts'),
