@@ -133,10 +133,19 @@ test('on data that no history contains, progress is demanded and the members are
     for (const path of m1.files.list()) files.set(path, m1.files.read(path) ?? new Uint8Array());
   });
   const data = [{name: 'm1', addresses: {peerUrls: ['http://m1:2380'], clientUrls: ['http://m1:2379']}, files}];
-  const {findings, evidence} = await run({data}, ({cluster}) => cluster.healthy());
+  const started =
+    (body: Body): Body =>
+    async (context) => {
+      await context.cluster.members[0].start();
+      await body(context);
+    };
+  const {findings, evidence} = await run(
+    {data},
+    started(({cluster}) => cluster.healthy()),
+  );
   // One look when the cluster is healthy, and one at the end.
   expect([findings, evidence.cluster?.snapshots.length]).toEqual([[], 2]);
-  expect(await rulesOf({data, ...LOSES}, fill)).toEqual(['member-without-progress']);
+  expect(await rulesOf({data, ...LOSES}, started(fill))).toEqual(['member-without-progress']);
 });
 
 test('a cluster of 2.0 needs no cluster version, however long it is calm', async () => {
