@@ -87,8 +87,12 @@ export interface BackupSpec {
   readonly withV3: boolean;
 }
 
-/** How the message begins if the process of an offline tool, or its machine, has ended early. What a restore has written must be removed. */
-export const TOOL_INTERRUPTED = 'the tool was interrupted';
+/** The process of an offline tool, or its machine, has ended early. What a restore has written must be removed. */
+export class ToolInterrupted extends Error {
+  constructor(reason: string) {
+    super(`the tool was interrupted: ${reason}`);
+  }
+}
 
 /** How the process of a member ended. */
 export interface MemberEnd {
@@ -194,9 +198,13 @@ export interface ClusterPort extends ClusterHistory {
   /** Called for every program outside the cluster that ends. `failure`: it crashed, which is a failure of the tester. */
   onProgramEnd(listener: (host: string, failure: Finding | undefined) => void): void;
   /** `etcdutl snapshot restore` into the empty data directory of a member. Gives the tool's message if it fails, or that it is missing. */
-  restore(member: string, snapshot: Uint8Array, spec: RestoreSpec): Promised<string | InputError | undefined>;
+  restore(
+    member: string,
+    snapshot: Uint8Array,
+    spec: RestoreSpec,
+  ): Promised<string | InputError | ToolInterrupted | undefined>;
   /** `etcdctl migrate` on the data directory of a member that is down. Gives the tool's message if it fails, or that it is missing. */
-  migrate(member: string, spec: MigrateSpec): Promised<string | InputError | undefined>;
+  migrate(member: string, spec: MigrateSpec): Promised<string | InputError | ToolInterrupted | undefined>;
   /** `etcdctl backup` of a member's data directory: the files of the copy by path, or the tool's message if it fails, or that it is missing. */
   backup(member: string, spec: BackupSpec): Promised<ReadonlyMap<string, FileData> | string | InputError>;
   /**

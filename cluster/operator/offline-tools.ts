@@ -13,7 +13,7 @@ import {isOf0} from '../../server-core/release/release.ts';
 import {LOOK_EVERY_US} from '../members/expectations.ts';
 import type {Members} from '../members/members.ts';
 import type {ClusterPort, MigrateSpec, RestoreSpec} from '../port.ts';
-import {TOOL_INTERRUPTED} from '../port.ts';
+import {ToolInterrupted} from '../port.ts';
 import type {StepOf} from '../steps/steps.ts';
 
 export interface Machines {
@@ -24,7 +24,7 @@ export interface Machines {
 }
 
 /** What a tool said when it failed; undefined: it has done its work. */
-type Failure = string | InputError | undefined;
+type Failure = string | InputError | ToolInterrupted | undefined;
 
 /** Runs a tool on a machine until a fault no longer interrupts it; `clean` is called before each repetition. */
 function* repeated(
@@ -37,8 +37,7 @@ function* repeated(
   const endUs = env.clock.monotonicUs() + limitUs;
   for (;;) {
     const failure = yield* until(run());
-    const isInterrupted = typeof failure === 'string' && failure.startsWith(TOOL_INTERRUPTED);
-    if (!isInterrupted || env.clock.monotonicUs() >= endUs) return failure;
+    if (!(failure instanceof ToolInterrupted) || env.clock.monotonicUs() >= endUs) return failure;
     while (isOff()) yield* sleepUs(env.clock, LOOK_EVERY_US);
     clean?.();
   }

@@ -14,7 +14,7 @@ import {restoreProgram} from '../../server-core/datadir/restore-snapshot.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import type {BackupSpec, DataDirectory, MigrateSpec, RestoreSpec} from '../port.ts';
-import {RESTORED_TOKEN, TOOL_INTERRUPTED} from '../port.ts';
+import {RESTORED_TOKEN, ToolInterrupted} from '../port.ts';
 
 export interface OfflineToolsOptions {
   readonly machine: (member: string) => Machine;
@@ -25,7 +25,7 @@ export interface OfflineToolsOptions {
 }
 
 /** The message of a tool that failed; undefined: it succeeded. */
-type ToolResult = string | undefined;
+type ToolResult = string | ToolInterrupted | undefined;
 
 interface RunningTool {
   readonly name: 'etcdctl' | 'etcdutl';
@@ -101,5 +101,5 @@ export class OfflineTools {
 function resultOf({name}: RunningTool, end: ProcessEnd): ToolResult {
   if (end.how === 'stop') return undefined;
   if (name === 'etcdctl' && end.how === 'panic' && end.error instanceof ProgramPanic) return end.error.message;
-  return `${TOOL_INTERRUPTED}: ${end.message ?? end.how}`;
+  return new ToolInterrupted(end.message ?? end.how);
 }

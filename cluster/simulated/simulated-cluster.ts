@@ -271,7 +271,7 @@ export class SimulatedCluster implements ClusterPort {
     setPermissions: (name, permissions) => this.machines.machine(name).disk.setPermissions(DATA_DIR, permissions),
   };
 
-  restore(name: string, snapshot: Uint8Array, spec: RestoreSpec): Promised<string | undefined> {
+  restore(name: string, snapshot: Uint8Array, spec: RestoreSpec): ReturnType<ClusterPort['restore']> {
     return this.tools.restore(name, snapshot, spec, () => this.member(name).renew());
   }
 

@@ -15,6 +15,7 @@ import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
 import type {Endpoint} from '../../cluster/operator/health.ts';
 import {waitDowngradeReady, waitHealthy, waitServing} from '../../cluster/operator/health.ts';
 import type {ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
+import {ToolInterrupted} from '../../cluster/port.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {until} from '../../env/fiber.ts';
@@ -111,7 +112,7 @@ const ENABLE_V2 = /enable[-_]v2$/i;
 const NOTHING = new Uint8Array();
 
 /** What an offline tool returns: files of a copy, nothing, its message if it failed, or that it is missing. */
-type ToolResult = ReadonlyMap<string, FileData> | string | InputError | undefined;
+type ToolResult = ReadonlyMap<string, FileData> | string | InputError | ToolInterrupted | undefined;
 
 type Kind = Input['do'];
 type Of<K extends Kind> = Extract<Input, {do: K}>;
@@ -448,6 +449,7 @@ export class Driver {
     await this.time.until(() => done.ready(), TOOL_US_MAX);
     const result = done.ready() ? done.take() : 'the tool did not end';
     if (result instanceof InputError) throw result;
+    if (result instanceof ToolInterrupted) throw new EtcdError('Unknown', result.message, 'none');
     if (typeof result === 'string') throw new EtcdError('Unknown', result, 'none');
   }
 
