@@ -130,6 +130,6 @@ export const stateText = ({what, advice}: ClusterState): string =>
 /** States that prevent a verdict are part of the verdict. */
 export const statesSection = ({states = []}: UpgradeAnswer): AnswerSection => ({
   name: 'states',
-  title: 'Wrong already, without any upgrade',
+  title: 'State of the cluster, without any upgrade',
   blocks: bullets(states.filter(({preventsVerdict}) => !preventsVerdict).map(stateText)),
 });
