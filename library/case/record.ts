@@ -97,6 +97,10 @@ export function recordOf(run: RecordedRun, given: RecordedCase): RunRecord {
     findings,
     ...(options.accept === undefined ? {} : {accept: [...options.accept]}),
     leftOut: run.leftOut,
+    // Released records of cases have these also if they are empty.
+    watches: [],
+    calls: [],
+    leases: [],
     ...run.evidence,
     statistics: {
       simulatedUs: run.virtualUs,
