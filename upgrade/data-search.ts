@@ -169,7 +169,7 @@ class Search {
     return second;
   }
 
-  /** A workaround must not depend on the order of the members, which elections and the operator choose anew in each move. */
+  /** A workaround must not depend on the order of the members, which elections and the operator choose again in each move. */
   private otherOrders(): DataSetting[] {
     if (this.upgrade.data?.length === 1) return [];
     const inUse: DataSetting = {...this.usual, life: 'in-use', ...(this.isSmall ? {} : {skipsExamination: true})};

@@ -25,7 +25,7 @@ export type DataLife = 'as-it-is' | 'in-use' | 'after-snapshot';
 export interface DataSetting extends Setting {
   /** Default: `as-it-is`. */
   readonly life?: DataLife;
-  /** The members move in a fixed order, whoever leads, and every other move has the opposite one. */
+  /** The members move in a fixed order, which ignores the leader, and every other move has the opposite one. */
   readonly reversedMoves?: 'odd' | 'even';
   /** The run ends with the last step of the plan. */
   readonly skipsExamination?: true;
