@@ -1,5 +1,5 @@
 // The catalogue of known bugs: texts for operators, and a case that fails in exactly the affected releases.
-// library/case/cases.long.test.ts runs the cases.
+// scenarios/cases.long.test.ts and `known-bugs verify` run the cases.
 import {readFileSync} from 'node:fs';
 import {basename} from 'node:path';
 import {expect, test} from 'vitest';

@@ -1,22 +1,24 @@
 // Every case in scenarios/cases/ behaves as its `brokenIn` says, at both sides of each boundary. Where the simulation is known to be wrong, the
 // case says so with `notSimulated`, and this test fails as soon as that is no longer true.
+// The cases of known bugs run on every release in `etcdsim known-bugs verify --all`, which CI calls; here they are only replayed.
 
 import {readdirSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {describe, expect, test} from 'vitest';
-import {decodeRunRecord, encodeRunRecord} from '../../history/record-text.ts';
-import {minorOf} from '../../server-core/release/release.ts';
-import type {Case} from '../api/case.ts';
-import {isAsExpected} from './bisect.ts';
-import {defaultRelease, releasesFor} from './define-case.ts';
-import {loadCases} from './load-case.ts';
-import {recordOf} from './record.ts';
-import {releasesIn} from './release-range.ts';
-import {replayCase} from './replay.ts';
-import {runCase} from './simulate.ts';
-import {sweep} from './sweep.ts';
+import {decodeRunRecord, encodeRunRecord} from '../history/record-text.ts';
+import type {Case} from '../library/api/case.ts';
+import {isAsExpected} from '../library/case/bisect.ts';
+import {defaultRelease, releasesFor} from '../library/case/define-case.ts';
+import {loadCases} from '../library/case/load-case.ts';
+import {recordOf} from '../library/case/record.ts';
+import {releasesIn} from '../library/case/release-range.ts';
+import {replayCase} from '../library/case/replay.ts';
+import {runCase} from '../library/case/simulate.ts';
+import {sweep} from '../library/case/sweep.ts';
+import {minorOf} from '../server-core/release/release.ts';
+import {KNOWN_BUGS} from './known-bugs/catalogue.ts';
 
-const FOLDER = fileURLToPath(new URL('../../scenarios/cases/', import.meta.url));
+const FOLDER = fileURLToPath(new URL('cases/', import.meta.url));
 const files = readdirSync(FOLDER).filter((name) => name.includes('.case.'));
 const loaded = await Promise.all(
   files.map(async (file) => (await loadCases(`${FOLDER}${file}`)).map((one) => ({file, one}))),
@@ -34,7 +36,10 @@ function boundariesOf(one: Case): string[] {
   return all.filter((release, i) => kindOf(all[i - 1]) !== kindOf(release) || kindOf(all[i + 1]) !== kindOf(release));
 }
 
-describe.each(cases.map(({one}) => [one.title, one] as const))('%s', (title, one) => {
+const verified = new Set([...KNOWN_BUGS.values()].map((bug) => `${bug.case}.case.ts`));
+const others = cases.filter(({file}) => !verified.has(file));
+
+describe.each(others.map(({one}) => [one.title, one] as const))('%s', (_title, one) => {
   test('fails where etcd has the bug, and only there', async () => {
     const surprises: string[] = [];
     for await (const run of sweep(one, {releases: boundariesOf(one).join(',')})) {
@@ -42,7 +47,9 @@ describe.each(cases.map(({one}) => [one.title, one] as const))('%s', (title, one
     }
     expect(surprises).toEqual([]);
   });
+});
 
+describe.each(cases.map(({one}) => [one.title, one] as const))('%s', (title, one) => {
   test('runs again from its record alone', async () => {
     const {options, run} = one;
     const done = await runCase({...options, release: defaultRelease(one)}, run);
