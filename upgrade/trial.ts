@@ -59,7 +59,14 @@ export class Trial {
     for (const member of cluster.members) await member.restart();
     await checkMemberLists(cluster, this.clients);
     await cluster.healthy();
-    await this.joinAndLeave(cluster.members[0].release);
+    const joining = newMachine(cluster);
+    const [{release}] = cluster.members;
+    const others = await cluster.announce(joining, {learner: false});
+    // A simulated process starts at once. It would exit if it got the list of a member that has not applied the change yet.
+    await cluster.sleep('1s');
+    const flags = this.executor.addedFlags;
+    await joining.start({release, flags, initialCluster: [...others, joining], initialClusterState: 'existing'});
+    await joining.remove();
   }
 
   private fixedOrder(stage: number): readonly Member[] | undefined {
