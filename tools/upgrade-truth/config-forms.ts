@@ -25,7 +25,7 @@ export function configText(form: Form, settings: Settings, release: string): str
   const command = ['/usr/local/bin/etcd', ...flags].join(' \\\n  ');
   switch (form) {
     case 'static-pod': {
-      const container = {command: ['etcd', ...flags], image: `registry.k8s.io/etcd:${release}-0`, name: 'etcd'};
+      const container = {command: ['etcd', ...flags], image: `example.com/etcd:${release}-0`, name: 'etcd'};
       const metadata = {name: 'etcd', namespace: 'kube-system'};
       const pod = {apiVersion: 'v1', kind: 'Pod', metadata, spec: {containers: [container], hostNetwork: true}};
       return stringify(pod, {indentSeq: false, lineWidth: 0});
