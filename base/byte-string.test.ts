@@ -20,11 +20,12 @@ test('every byte is one character, and comes back', () => {
   );
 });
 
-test.each([0, 1, 3, 4, 5, 8, 9])('zeros at the end are found for %i bytes at any place', (size) => {
-  for (let at = 0; at < size; at++) {
-    const bytes = new Uint8Array(size + 1).subarray(1);
-    expect([isZero(bytes), sizeWithoutZeros(bytes)]).toEqual([true, 0]);
-    bytes[at] = 1;
-    expect([isZero(bytes), sizeWithoutZeros(bytes)]).toEqual([false, at + 1]);
-  }
+test.each([0, 1, 3, 4, 5, 8, 9, 32, 70])('zeros at the end are found for %i bytes at any place', (size) => {
+  for (const offset of [0, 1])
+    for (let at = 0; at < size; at++) {
+      const bytes = new Uint8Array(size + offset).subarray(offset);
+      expect([isZero(bytes), sizeWithoutZeros(bytes)]).toEqual([true, 0]);
+      bytes[at] = 1;
+      expect([isZero(bytes), sizeWithoutZeros(bytes)]).toEqual([false, at + 1]);
+    }
 });

@@ -143,12 +143,19 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
-/** Is each byte zero? */
+/** Is each byte zero? Most of a WAL segment is, so aligned bytes are read 32 at a time. */
 export function isZero(bytes: Uint8Array): boolean {
-  const {length} = bytes;
-  const view = new DataView(bytes.buffer, bytes.byteOffset, length);
+  const {length, byteOffset} = bytes;
   let at = 0;
-  for (; at + 4 <= length; at += 4) if (view.getInt32(at) !== 0) return false;
+  if (byteOffset % 4 === 0) {
+    const words = new Int32Array(bytes.buffer, byteOffset, Math.floor(length / 32) * 8);
+    for (let i = 0; i < words.length; i += 8) {
+      const low = (words[i] ?? 0) | (words[i + 1] ?? 0) | (words[i + 2] ?? 0) | (words[i + 3] ?? 0);
+      if ((low | (words[i + 4] ?? 0) | (words[i + 5] ?? 0) | (words[i + 6] ?? 0) | (words[i + 7] ?? 0)) !== 0)
+        return false;
+    }
+    at = words.byteLength;
+  }
   for (; at < length; at++) if (bytes[at] !== 0) return false;
   return true;
 }

@@ -17,8 +17,9 @@ import {formatOf} from './file-format.ts';
 
 /** From this size on, a file is read only where it is needed. */
 const LARGE_SIZE = 1_000_000;
-/** Short pieces are read together with what follows. The pages of a database are in no order, so more would be read in vain. */
-const BLOCK_SIZE = 1 << 14;
+/** Short pieces are read together with what follows. The pages of a database can be in any order, so a block grows only while reads follow each other. */
+const BLOCK_SIZE_MIN = 1 << 14;
+const BLOCK_SIZE_MAX = 1 << 18;
 const DEPTH_MAX = 4;
 
 /** The data directory of a simulated member. */
@@ -122,9 +123,11 @@ function largeFile(path: string, sizeBytes: number): FileImage {
     length: sizeBytes,
     isInMemory: false,
     read: (offset, length) => {
-      if (length >= BLOCK_SIZE) return read(offset, length);
       if (offset < blockAt || offset + length > blockAt + block.length) {
-        block = read(offset, BLOCK_SIZE);
+        if (length >= BLOCK_SIZE_MAX) return read(offset, length);
+        const follows = offset >= blockAt && offset < blockAt + block.length + BLOCK_SIZE_MIN;
+        const size = follows ? Math.min(2 * block.length, BLOCK_SIZE_MAX) : 0;
+        block = read(offset, Math.max(size, length, BLOCK_SIZE_MIN));
         blockAt = offset;
       }
       return block.subarray(offset - blockAt, offset - blockAt + length);
