@@ -1,0 +1,122 @@
+// reports/campaign-report.ts: the result of a campaign as one document. The terminal, the page, JUnit, the job summary and the annotations are made from it
+// alone (reports/campaign/), so they say the same. Plain data; all texts are plain, and paths are relative to the output folder, with `/`.
+
+/** `interrupted` also stands for a campaign that is still running: that report remains if the process is killed. */
+export type Outcome = 'passed' | 'failed' | 'not-enough' | 'interrupted' | 'undecided' | 'etcdsim-failed';
+
+/** `new`: no earlier night had it. `resolved`: its small case passes, and no run of this night has it. */
+export type CauseStatus = 'new' | 'open' | 'resolved' | 'accepted';
+
+/** One run, for a list of examples. */
+export interface ReportedRun {
+  readonly scenario: string;
+  readonly seed: number;
+  readonly message?: string | undefined;
+  /** Repeats it; quoted for a shell. */
+  readonly command?: string | undefined;
+  readonly page?: string | undefined;
+}
+
+export interface ReportedCause {
+  /** The same in every night: `14370`, `exit-after-restart`. */
+  readonly name: string;
+  readonly status: CauseStatus;
+  /** What failed, in a user's words, without a full stop. */
+  readonly title: string;
+  /** The check that found it; it selects the test in JUnit. */
+  readonly check: string;
+  /** Which runs fail, or what else is known, without a full stop: 'One member, etcd 3.4.20'. */
+  readonly detail?: string | undefined;
+  /** `ids`: of the catalogue. `fixedIn`: '3.4.21'. */
+  readonly knownBug?:
+    | {readonly ids: readonly string[]; readonly title?: string | undefined; readonly fixedIn?: string | undefined}
+    | undefined;
+  /** Of `knownBug`: anything but `proven` is printed as "possibly". */
+  readonly certainty: 'proven' | 'possible' | 'unknown';
+  /** False: "not yet explained", and `command` explains it. */
+  readonly isExplained: boolean;
+  /** The failed runs of this night, by scenario. Empty: only its small case fails, or it is resolved. */
+  readonly scenarios: readonly {readonly scenario: string; readonly runCount: number}[];
+  /** The date of its first night: '2026-12-03'. */
+  readonly firstSeen?: string | undefined;
+  /** Replays or explains it; quoted for a shell. */
+  readonly command?: string | undefined;
+  readonly page?: string | undefined;
+  readonly small?:
+    | {readonly path: string; readonly faults?: number | undefined; readonly operations?: number | undefined}
+    | undefined;
+  /** Some of its runs. */
+  readonly runs?: readonly ReportedRun[] | undefined;
+  /** The explanation as the terminal prints it, for JUnit. */
+  readonly lines?: readonly string[] | undefined;
+}
+
+/** The runs of one scenario. Those that are in none of the other counts have passed. */
+export interface ReportedScenario {
+  readonly scenario: string;
+  readonly runCount: number;
+  /** Without the accepted ones. */
+  readonly violationCount: number;
+  readonly acceptedCount: number;
+  readonly errorCount: number;
+  readonly unknownCount: number;
+  /** Real time of its runs. */
+  readonly seconds: number;
+}
+
+export interface Night {
+  /** '2026-12-17'. */
+  readonly date: string;
+  readonly runCount: number;
+  /** Runs by the name of the scenario. */
+  readonly scenarios?: Readonly<Record<string, number>> | undefined;
+  /** Failed runs by the name of the cause; 0: only its small case failed. */
+  readonly causes: Readonly<Record<string, number>>;
+}
+
+/** What says whether the outcome can be trusted. An absent part does not apply to this command. */
+export interface Trust {
+  readonly selfCheck?: {readonly defect: string; readonly isFound: boolean; readonly runCount: number} | undefined;
+  /** Of --min-runs. */
+  readonly runsMin?: number | undefined;
+  /** Small cases of earlier nights. Those that neither pass nor fail could not be replayed. */
+  readonly replays?: {readonly count: number; readonly passCount: number; readonly failCount: number} | undefined;
+  /** After a merge; the lists have numbers of shards. */
+  readonly shards?:
+    | {readonly count: number; readonly missing: readonly number[]; readonly repeated?: readonly number[] | undefined}
+    | undefined;
+  /** The campaign has not run to its end, whatever the outcome is. */
+  readonly isInterrupted?: boolean | undefined;
+  /** Some of the runs with an error of etcdsim or without a verdict. */
+  readonly undecidedRuns?: readonly ReportedRun[] | undefined;
+  /** Marked places of the model; absent with real binaries, which have none. */
+  readonly situations?: {readonly count: number; readonly neverReached: readonly string[]} | undefined;
+  /** Anything else that a reader must know, in sentences. */
+  readonly warnings?: readonly string[] | undefined;
+}
+
+export interface CampaignReport {
+  readonly outcome: Outcome;
+  /** The first line after its first word. Absent: it is made from the other fields. */
+  readonly reason?: string | undefined;
+  /** With `new`, open causes are no failure in JUnit and in annotations. */
+  readonly failOn: 'any' | 'new';
+  /** The command line; quoted for a shell. */
+  readonly command: string;
+  /** Version and commit of etcdsim. */
+  readonly codeVersion: string;
+  readonly releases: readonly string[];
+  /** '2026-12-17'. Absent: the command does not know nights, so no cause is called new. */
+  readonly date?: string | undefined;
+  /** Real time; after a merge, that of the longest shard. */
+  readonly seconds?: number | undefined;
+  /** '3/16', if this is one shard of several. */
+  readonly shard?: string | undefined;
+  /** In any order. */
+  readonly causes: readonly ReportedCause[];
+  /** Also those without a run. */
+  readonly scenarios: readonly ReportedScenario[];
+  /** Oldest first; the last one is this night. */
+  readonly nights: readonly Night[];
+  readonly trust: Trust;
+}
