@@ -97,7 +97,7 @@ test.each(PLATFORMS)('each package with native code has a build for $os $cpu $li
   expect(without.map(([path]) => path)).toEqual([]);
 });
 
-test('no package requires a newer Node than this one, so npm prints no warning', () => {
+test('no package requires a newer Node than this one, so npm prints no warning for users', () => {
   const own = [...(packages['']?.engines?.['node'] ?? '').matchAll(/(\d+)\.(\d+)/g)].map((one) =>
     one.slice(1).map(Number),
   );
@@ -106,7 +106,7 @@ test('no package requires a newer Node than this one, so npm prints no warning',
   /** As npm reads the ranges that packages write: `^20.19.0 || >=22.12`, `> 18`, `6.*`. */
   const allows = (range: string, [major = 0, minor = 0]: number[]) =>
     range.split('||').some((part) => {
-      const [, operator, from = 0, above = 0] = /^(\^|>=?|) ?(\d+)(?:\.(\d+))?[.\d*]*$/.exec(part.trim()) ?? [range];
+      const [, operator, from = 0, above = 0] = /^(\^|>=?|) ?(\d+)(?:\.(\d+))?[.\d*x]*$/.exec(part.trim()) ?? [range];
       const isAbove = major > Number(from) || (major === Number(from) && minor >= Number(above));
       return isAbove && (operator?.startsWith('>') === true || major === Number(from));
     });
@@ -116,7 +116,17 @@ test('no package requires a newer Node than this one, so npm prints no warning',
   // The fallback to WebAssembly is installed only on platforms without a native build.
   const installed = entries.filter(([path]) => !/wasm-runtime$|wasm32-wasi$/.test(path));
   const refused = installed.filter(([, {engines}]) => !own.every((node) => allows(engines?.['node'] ?? '>=0', node)));
-  expect(refused.map(([path, {engines}]) => `${path}: ${engines?.['node']}`)).toEqual([]);
+  expect(refused.map(([path, {engines}]) => `${path}: ${engines?.['node']}`)).toEqual([
+    'node_modules/pg-boss: >=22.12.0',
+  ]);
+  // For users it is optional: npm skips it on an older Node, without a warning. A checkout has its own Node, and always needs it.
+  const {dependencies = {}, optionalDependencies = {}, devDependencies = {}}: Package = readJson('package.json');
+  const {version} = packages['node_modules/pg-boss'] ?? {};
+  expect([dependencies, optionalDependencies, devDependencies].map((list) => list['pg-boss'])).toEqual([
+    undefined,
+    version,
+    version,
+  ]);
 });
 
 test('no package needs an install script: a download or a compiler may be missing where npm runs', () => {
