@@ -1,12 +1,21 @@
 // tools/outside.ts: `node tools/outside.ts [binaries]`: says what the long tests skip on this machine; exit code 3 if they skip something.
 // With `binaries`, only real etcd counts. It fails if something is required and missing.
-import {findChromium, findRealBinaries, findShared, hasNamespaces, REAL_RELEASES} from '../base/testing/outside.ts';
+import {
+  findChromium,
+  findPostgres,
+  findRealBinaries,
+  findShared,
+  hasNamespaces,
+  REAL_RELEASES,
+} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_UNKNOWN} from '../cli/exit-code.ts';
 import {runTool} from './run-tool.ts';
 
 await runTool('outside', async () => {
   const hasBinaries = findRealBinaries().size === REAL_RELEASES.length;
   const others =
-    process.argv[2] === 'binaries' ? [] : [findShared('data'), findChromium(), hasNamespaces() || undefined];
+    process.argv[2] === 'binaries'
+      ? []
+      : [findShared('data'), findChromium(), findPostgres(), hasNamespaces() || undefined];
   return hasBinaries && !others.includes(undefined) ? EXIT_OK : EXIT_UNKNOWN;
 });

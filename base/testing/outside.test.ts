@@ -2,7 +2,7 @@ import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, afterEach, expect, test, vi} from 'vitest';
-import {findChromium, findRealBinaries, findShared} from './outside.ts';
+import {findChromium, findPostgres, findRealBinaries, findShared} from './outside.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-outside-'));
 afterAll(() => rmSync(folder, {recursive: true}));
@@ -11,16 +11,26 @@ for (const release of ['3.3.25', '3.5.16']) {
   mkdirSync(join(folder, release));
   writeFileSync(join(folder, release, 'etcd'), '');
 }
-const alone = {ETCDSIM_REAL_ETCD: folder, ETCDSIM_ORACLES: join(folder, 'absent'), PATH: folder};
+const alone = {
+  ETCDSIM_REAL_ETCD: folder,
+  ETCDSIM_ORACLES: join(folder, 'absent'),
+  PATH: folder,
+  ETCDSIM_POSTGRES: folder,
+};
 
 test('without the shared folder, what is missing is skipped and named', () => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
   expect([...findRealBinaries(alone).keys()]).toEqual(['3.3.25', '3.5.16']);
-  expect([findShared('data/raft', alone), findChromium(alone)]).toEqual([undefined, undefined]);
+  expect([findShared('data/raft', alone), findChromium(alone), findPostgres(alone)]).toEqual([
+    undefined,
+    undefined,
+    undefined,
+  ]);
   expect(warn.mock.calls.map(([line]) => line.split(';')[0])).toEqual([
     'SKIPPED: tests that need real etcd 3.4.23',
     'SKIPPED: tests that need shared/data/raft',
     'SKIPPED: tests that need Chromium',
+    'SKIPPED: tests that need PostgreSQL',
   ]);
 });
 
@@ -29,6 +39,7 @@ test.each([{ETCDSIM_ORACLES: folder}, {ETCDSIM_REQUIRE_ORACLES: '1'}])('with %o,
   expect(() => findRealBinaries(environment)).toThrow('required and absent: real etcd 3.4.23');
   expect(() => findShared('data/raft', environment)).toThrow('required and absent: shared/data/raft');
   expect(() => findChromium(environment)).toThrow('required and absent: Chromium');
+  expect(() => findPostgres(environment)).toThrow('required and absent: PostgreSQL');
 });
 
 test('what exists is found', () => {

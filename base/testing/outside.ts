@@ -1,9 +1,9 @@
 // base/testing/outside.ts: what the long tests need besides the clone, and the one decision about a missing part. With the shared folder
 // (../shared, or ETCDSIM_ORACLES), or with ETCDSIM_REQUIRE_ORACLES=1, everything is required. Without it, the tests say what they skip.
 import {spawnSync} from 'node:child_process';
-import {existsSync} from 'node:fs';
+import {existsSync, readdirSync} from 'node:fs';
 import {homedir} from 'node:os';
-import {delimiter, join, resolve} from 'node:path';
+import {delimiter, dirname, join, resolve} from 'node:path';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -60,6 +60,17 @@ export function findRealBinaries(environment: Environment = process.env): Readon
 export function findChromium(environment: Environment = process.env): string | undefined {
   const paths = (environment['PATH'] ?? '').split(delimiter).map((folder) => join(folder, 'chromium'));
   return found({what: 'Chromium', paths, remedy: 'install it, so that `chromium` is on the PATH'}, environment);
+}
+
+/** The folder with the programs of a PostgreSQL server: ETCDSIM_POSTGRES, or where Debian has them, or on the PATH. */
+export function findPostgres(environment: Environment = process.env): string | undefined {
+  const root = '/usr/lib/postgresql';
+  const ofDebian = existsSync(root) ? readdirSync(root).map((major) => join(root, major, 'bin')) : [];
+  const given = environment['ETCDSIM_POSTGRES'];
+  const folders = given === undefined ? [...ofDebian, ...(environment['PATH'] ?? '').split(delimiter)] : [given];
+  const remedy = 'install the package postgresql, or set ETCDSIM_POSTGRES to the folder with initdb';
+  const path = found({what: 'PostgreSQL', paths: folders.map((one) => join(one, 'initdb')), remedy}, environment);
+  return path && dirname(path);
 }
 
 /** Can this user make network namespaces? They are never required: containers often forbid them, and no file can be added for them. */
