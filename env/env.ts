@@ -1,5 +1,6 @@
 // env/env.ts: the complete interface between a process and its world. A process has one Env; a restart creates a new
 // one.
+import type {ReportAct} from '../base/act.ts';
 import type {Random} from '../base/random.ts';
 import type {Disk} from './disk.ts';
 import type {Chooser, Fiber, FiberHandle, MonotonicClock} from './fiber.ts';
@@ -19,6 +20,8 @@ export interface Trace {
   event(text: string): void;
   /** Counts that a place in the code was reached; the campaign page lists the marks that were never hit. */
   mark(name: string): void;
+  /** A known bug of etcd has just taken its wrong branch. */
+  readonly act: ReportAct;
 }
 
 /** The error that an armed failpoint returns. */

@@ -1,5 +1,6 @@
-// sim/trace.ts: the trace of a run. Marks are always counted; lines are kept only in a traced run (a replay).
+// sim/trace.ts: the trace of a run. Marks and the acts of known bugs are always kept; lines are kept only in a traced run (a replay).
 // Guarantee: tracing changes nothing: the same seed gives the same digest with and without it.
+import type {ActSubject, Withdraw} from '../base/act.ts';
 import type {Trace} from '../env/env.ts';
 import type {Kernel} from './kernel.ts';
 
@@ -14,12 +15,24 @@ export interface TraceLine {
   readonly text: string;
 }
 
-/** Collects all marks, and all lines if enabled. */
+interface Act {
+  readonly change: string;
+  readonly atUs: number;
+  readonly atEvent: number;
+  readonly member: string;
+  readonly about: ActSubject;
+}
+
+/** Of each bug, this many first acts are kept, and at least as many of the newest: a finding can be at either end of a long run. */
+const ACTS_KEPT = 500;
+
+/** Collects all marks and acts, and all lines if enabled. */
 export class TraceRecorder {
   readonly enabled: boolean;
   readonly lines: TraceLine[] = [];
   private readonly kernel: Kernel;
   private readonly markCounts = new Map<string, number>();
+  private readonly actsByChange = new Map<string, Act[]>();
 
   constructor(kernel: Kernel, enabled: boolean) {
     this.kernel = kernel;
@@ -42,12 +55,30 @@ export class TraceRecorder {
     return Object.fromEntries(names.map((name) => [name, this.markCounts.get(name) ?? 0]));
   }
 
+  private act(member: string, change: string, about: ActSubject): Withdraw {
+    const acts = this.actsByChange.get(change) ?? [];
+    this.actsByChange.set(change, acts);
+    if (acts.length === 3 * ACTS_KEPT) acts.splice(ACTS_KEPT, ACTS_KEPT);
+    const act = {change, atUs: this.kernel.nowUs, atEvent: this.kernel.eventCount, member, about};
+    acts.push(act);
+    return () => {
+      const place = acts.lastIndexOf(act);
+      if (place >= 0) acts.splice(place, 1);
+    };
+  }
+
+  /** The acts of known bugs so far, in order. */
+  acts(): Act[] {
+    return [...this.actsByChange.values()].flat().sort((a, b) => a.atEvent - b.atEvent);
+  }
+
   /** The trace as one process writes to it. */
   for(subject: string): Trace {
     return {
       enabled: this.enabled,
       event: (text) => this.event(subject, text),
       mark: (name) => this.mark(name),
+      act: (change, about = {}) => this.act(subject, change, about),
     };
   }
 }

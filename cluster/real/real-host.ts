@@ -1,6 +1,7 @@
 // cluster/real/real-host.ts: fibers in real time. With the frames of grpc-connection.ts, the simulation's model of clientv3 talks to real etcd
 // servers unchanged: retries, balancing, resumed watches and kept leases included.
 
+import {IGNORE_ACTS} from '../../base/act.ts';
 import {assert} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
 import type {Env} from '../../env/env.ts';
@@ -102,7 +103,7 @@ export class RealHost implements Host {
         dial: (address, timeoutUs) => this.dial(address, timeoutUs),
       },
       disk: new Proxy({}, {get: unused('disk')}) as Env['disk'],
-      trace: {enabled: false, event: () => undefined, mark: () => undefined},
+      trace: {enabled: false, event: () => undefined, act: IGNORE_ACTS, mark: () => undefined},
       failpoints: {armed: false, hit: unused('failpoints')},
       choose: (countMax) => random.below(countMax),
       spawn: (_name, fiber) => this.run(fiber),

@@ -61,7 +61,7 @@ export interface RecordedCase {
 }
 
 /** What a record is made from. */
-type RecordedRun = Omit<CaseRun, 'verdict' | 'calls' | 'urls'>;
+type RecordedRun = Omit<CaseRun, 'verdict' | 'calls' | 'urls' | 'acts'>;
 
 /** The record of a finished run. Findings that the case accepts are notes. */
 export function recordOf(run: RecordedRun, given: RecordedCase): RunRecord {

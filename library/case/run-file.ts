@@ -2,6 +2,7 @@
 
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
+import type {BugAct} from '../../history/acts.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
 import {ALL_RELEASES, isV2Only} from '../../server-core/release/released.ts';
@@ -44,6 +45,8 @@ export interface CaseFileRun {
   readonly fixes?: readonly string[];
   /** Actions of the case that are not executed. */
   readonly omissions?: Omissions;
+  /** Receives the acts of known bugs, which a record does not have. */
+  readonly onActs?: (acts: readonly BugAct[]) => void;
   /** What differs from the file, for the command that repeats the run. */
   readonly overrides: RunRecord['overrides'];
 }
@@ -72,6 +75,7 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
     run,
     given.omissions,
   );
+  given.onActs?.(done.acts);
   const broken = options.brokenIn === undefined ? [] : releasesIn(options.brokenIn, `${title}: brokenIn`);
   const isBroken = typeof release === 'string' && broken.includes(release);
   const isSimulated = typeof release === 'string' && etcd === undefined;

@@ -12,6 +12,7 @@ import {RealCluster} from '../../cluster/real/real-cluster.ts';
 import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {MemberData} from '../../cluster/simulated/simulated-options.ts';
+import type {BugAct} from '../../history/acts.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {LeftOut} from '../../history/left-out.ts';
 import {verdictOf} from '../../history/verdict.ts';
@@ -77,6 +78,8 @@ export interface CaseRun extends api.CaseRun {
   readonly keyFiles: ReadonlyMap<string, Uint8Array>;
   /** How often each marked place in the code was reached. */
   readonly marks: Readonly<Record<string, number>>;
+  /** Where known bugs took their wrong branch. Empty in the real world. */
+  readonly acts: readonly BugAct[];
   /** With seed and cluster, enough to run it again. Empty in the real world. */
   readonly journal: readonly JournalEntry[];
   readonly eventCount: number;
@@ -107,7 +110,8 @@ async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?:
     try {
       const run = await runIn({port, time, omissions}, options, random, body);
       const {kernel, trace} = port.sim;
-      return {...run, keyFiles, marks: trace.marks(), digest: port.sim.digest(), eventCount: kernel.eventCount};
+      const traced = {marks: trace.marks(), acts: trace.acts()};
+      return {...run, keyFiles, ...traced, digest: port.sim.digest(), eventCount: kernel.eventCount};
     } finally {
       time.close();
     }
@@ -123,7 +127,8 @@ async function runReal(
   const time = new RealTime(port);
   try {
     const run = await runIn({port, time}, {release: Object.keys(etcd)[0] ?? '', ...options}, port.random('case'), body);
-    return {...run, keyFiles: new Map(), marks: Object.fromEntries(port.marks), digest: NO_DIGEST, eventCount: 0};
+    const traced = {marks: Object.fromEntries(port.marks), acts: []};
+    return {...run, keyFiles: new Map(), ...traced, digest: NO_DIGEST, eventCount: 0};
   } finally {
     time.close();
     port.close();
@@ -156,7 +161,7 @@ async function runIn(
   {data = [], members = data.length || MEMBERS, release = newestOf(), flags = {}, ...options}: ClusterOptions,
   random: Random,
   body: CaseBody,
-): Promise<Omit<CaseRun, 'digest' | 'eventCount' | 'keyFiles' | 'marks'>> {
+): Promise<Omit<CaseRun, 'digest' | 'eventCount' | 'keyFiles' | 'marks' | 'acts'>> {
   const {port} = stage;
   const names = Array.from({length: members}, (_, index) => nameOf(index));
   const cluster = new Cluster({stage, names, release, flags, random});

@@ -1,6 +1,7 @@
 // server-core/datadir/immediate.ts: runs fibers at once, outside of a world: for work on files in memory, where nothing takes time.
 // Modelled: fibers side by side, woken by what they wait for, in the order of their wake-ups. Not modelled: time; a program that
 // would have to sleep does not end, and says so.
+import {IGNORE_ACTS} from '../../base/act.ts';
 import {assert} from '../../base/assert.ts';
 import type {Fiber, FiberEnd, FiberHandle, Task} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
@@ -44,7 +45,7 @@ export function runImmediately<T>(disk: MemoryDisk, program: (env: WalEnv) => Fi
   const env: WalEnv = {
     disk,
     failpoints: {armed: false, *hit() {}},
-    trace: {enabled: false, event: () => undefined, mark: () => undefined},
+    trace: {enabled: false, event: () => undefined, act: IGNORE_ACTS, mark: () => undefined},
     spawn: <R>(name: string, fiber: Fiber<R>): FiberHandle<R> => {
       const task = new ImmediateTask(fiber, ready);
       return {name, ended: task.end as Promised<FiberEnd<R>>, cancel: () => undefined};

@@ -1,6 +1,8 @@
 // The loop that sleeps over empty looks, against one that looks every 500 ms: the same reports at the same times.
+
 import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
+import {IGNORE_ACTS} from '../../base/act.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
 import {Bench} from '../../sim/testing/run-fibers.ts';
@@ -56,7 +58,7 @@ function subject(bench: Bench, release: string, loop: (lessor: Lessor) => Fiber<
     clock: bench.clock,
     choose: (countMax: number) => bench.choose(countMax),
     failpoints: {armed: false, *hit(): Fiber<void> {}},
-    trace: {enabled: false, event: () => undefined, mark: () => undefined},
+    trace: {enabled: false, event: () => undefined, act: IGNORE_ACTS, mark: () => undefined},
   };
   const batch = new TestBatch();
   const options = {behaviours, minTtl: 1, expiredRetryUs: 3 * SECOND, checkpointIntervalUs: 7 * SECOND};

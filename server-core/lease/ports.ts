@@ -82,6 +82,10 @@ export interface LeaseHost<Caller> {
   drawId(): LeaseId;
 }
 
+/** Does this member trust its leadership where the fix of issue 15247 would ask a quorum? */
+export const skipsConfirmation = <Caller>(host: LeaseHost<Caller>): boolean =>
+  !host.behaviours.confirmsLeadership && !host.hasTicked();
+
 /** Does this member lead, as surely as its release wants to know? Issue 15247. */
 export function* ensureLeadership<Caller>(host: LeaseHost<Caller>): Fiber<boolean> {
   const {confirmsLeadership, renewsThroughQuorum} = host.behaviours;

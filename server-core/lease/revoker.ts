@@ -7,7 +7,7 @@ import {Signal, until} from '../../env/fiber.ts';
 import {ERR_NOT_PRIMARY} from '../rpctypes/errors.ts';
 import type {Checkpointer} from './lessor.ts';
 import type {LeaseHost} from './ports.ts';
-import {ensureLeadership} from './ports.ts';
+import {ensureLeadership, skipsConfirmation} from './ports.ts';
 
 /** Revokes of one batch that are under way at a time. etcd: maxPendingRevokes. */
 export const PENDING_REVOKES_MAX = 16;
@@ -28,7 +28,7 @@ function* revokeBatch<Caller>(host: LeaseHost<Caller>, batch: readonly LeaseId[]
     host.env.trace.mark('lease: expired leases left to the new leader');
     return;
   }
-  const slots = {pending: 0, freed: new Signal()};
+  const slots = {pending: 0, freed: new Signal(), isUnconfirmed: skipsConfirmation(host)};
   for (const id of batch) {
     while (slots.pending >= PENDING_REVOKES_MAX) yield slots.freed;
     slots.pending++;
@@ -39,11 +39,14 @@ function* revokeBatch<Caller>(host: LeaseHost<Caller>, batch: readonly LeaseId[]
 function* revokeOne<Caller>(
   host: LeaseHost<Caller>,
   id: LeaseId,
-  slots: {pending: number; readonly freed: Signal},
+  slots: {pending: number; readonly freed: Signal; readonly isUnconfirmed: boolean},
 ): Fiber<void> {
   const {trace} = host.env;
   const proposer = host.behaviours.expiresAsRoot ? host.asRoot() : undefined;
+  const withdraw = slots.isUnconfirmed ? trace.act('15247', {lease: id}) : undefined;
   const answer = yield* host.propose({kind: 'lease-revoke', request: {id}}, proposer);
+  // It was still the leader, so the check would have passed.
+  if (answer.kind === 'ok' && host.isLeader()) withdraw?.();
   if (answer.kind === 'ok') trace.mark('lease: expired');
   else if (trace.enabled) trace.event(`failed to revoke lease ${id}: ${answer.message}`);
   slots.pending--;

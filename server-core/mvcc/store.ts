@@ -15,6 +15,7 @@ import type {
   PutResponse,
   RangeRequest,
   RangeResponse,
+  RequestOp,
   TxnRequest,
   TxnResponse,
 } from '../etcdserverpb/types.ts';
@@ -154,6 +155,20 @@ export class MvccStore {
     const response = executeBranch(txn, skipsRanges ? effectsOf(branch) : branch);
     txn.end();
     return response;
+  }
+
+  /** A range at a compacted or future revision in the branch that a transaction would take. For an observer: no metric counts it. */
+  invalidRangeOf(request: TxnRequest): RangeRequest | undefined {
+    const {counts, compactRevision, currentRevision} = this.state;
+    const isInvalid = (op: RequestOp) =>
+      op.kind === 'range' &&
+      op.request.revision !== 0 &&
+      (op.request.revision > currentRevision || op.request.revision < compactRevision);
+    if (!request.success.some(isInvalid) && !request.failure.some(isInvalid)) return undefined;
+    const before = counts.ranges;
+    const op = chooseBranch(this.view, request).ops.find(isInvalid);
+    counts.ranges = before;
+    return op?.kind === 'range' ? op.request : undefined;
   }
 
   /** Begins a transaction by hand, for the lessor's deletions. It must be ended before anything else changes the store. */

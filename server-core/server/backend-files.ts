@@ -74,7 +74,10 @@ export function* openServerBackend(env: Env, config: ServerConfig, snapshotPath?
   if (behaviours.takesNewerStorage && !behaviours.hasDowngrades)
     lowerStorage(backend, config.nextClusterVersionCompatible);
   const consistentIndex = ConsistentIndex.load(backend.batch, behaviours);
-  backend.setPreCommitHook((batch) => consistentIndex.beforeCommit(batch));
+  backend.setPreCommitHook((batch) => {
+    consistentIndex.beforeCommit(batch);
+    if (consistentIndex.isAhead) backend.withdrawAtCommit(env.trace.act('13766', {index: consistentIndex.index}));
+  });
   env.spawn('backend-commit', backend.commitLoop());
   return {backend, consistentIndex};
 }

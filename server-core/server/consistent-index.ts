@@ -12,6 +12,8 @@ export class ConsistentIndex {
   term = 0;
   /** Set once a membership change was applied since the last start. */
   confState: ConfState | undefined;
+  /** `index` is that of an entry whose data are not in the batch yet. */
+  isAhead = false;
   private readonly behaviours: VersionSwitches;
 
   private constructor(behaviours: VersionSwitches) {
@@ -37,6 +39,7 @@ export class ConsistentIndex {
   announce(index: number, term: number): boolean {
     if (!this.behaviours.storesIndexBeforeData) return false;
     this.advance(index, term);
+    this.isAhead = true;
     return true;
   }
 
@@ -44,6 +47,7 @@ export class ConsistentIndex {
   advance(index: number, term: number): void {
     this.index = index;
     this.term = term;
+    this.isAhead = false;
   }
 
   /** The pre-commit hook, where the release has one. backend hooks: OnPreCommitUnsafe. */

@@ -1,5 +1,6 @@
 // server-core/backend/testing/disk.ts: what the tests here run on: a disk in memory that keeps a journal of what was done to it,
 // and a small round-robin runner for fibers. sim/ has the real ones; this one can be cut at any single write.
+import {IGNORE_ACTS} from '../../../base/act.ts';
 import {assert} from '../../../base/assert.ts';
 import type {Disk, DiskFile, FileStat, OpenOptions} from '../../../env/disk.ts';
 import {DiskFault} from '../../../env/disk.ts';
@@ -252,7 +253,12 @@ export class TestRunner {
 /** The world as a backend sees it, and what it marked. */
 export function testEnv(disk: TestDisk, runner = new TestRunner(), failpoints: Failpoints = NO_FAILPOINTS) {
   const marks: string[] = [];
-  const trace = {enabled: false, event: () => undefined, mark: (name: string) => void marks.push(name)};
+  const trace = {
+    enabled: false,
+    event: () => undefined,
+    act: IGNORE_ACTS,
+    mark: (name: string) => void marks.push(name),
+  };
   const env: BackendEnv = {clock: runner.clock, disk, failpoints, trace, choose: () => 0};
   return {env, runner, disk, marks};
 }

@@ -2,6 +2,7 @@
 // tests. There is no raft: a proposal is in the log immediately, every member applies the log with its own delay, and
 // the test decides who is the leader, who still considers itself the leader, and who is stuck. Batches survive restarts
 // as if everything had been committed.
+import {IGNORE_ACTS} from '../../../base/act.ts';
 import {must} from '../../../base/assert.ts';
 import type {LeaseId} from '../../../base/ids.ts';
 import {toId64, toMemberId} from '../../../base/ids.ts';
@@ -213,7 +214,7 @@ export class TestMember {
       clock: bench.clock,
       choose: (countMax: number) => bench.choose(countMax),
       failpoints: this.failpoints,
-      trace: {enabled: false, event: () => undefined, mark: (name: string) => this.marks.add(name)},
+      trace: {enabled: false, event: () => undefined, act: IGNORE_ACTS, mark: (name: string) => this.marks.add(name)},
       spawn: <T>(_name: string, fiber: Fiber<T>) => this.spawn(fiber),
     } as unknown as Env; // disk and network are not used here
     this.running = this.boot();
