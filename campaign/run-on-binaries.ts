@@ -24,7 +24,7 @@ export async function runPlanOnBinaries(
   plan: Plan,
   etcd: Readonly<Record<string, string>>,
   origin: RunOrigin,
-): Promise<Omit<RunOutcome, 'trace'>> {
+): Promise<Omit<RunOutcome, 'trace' | 'acts'>> {
   if (origin.plant !== undefined)
     throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
   const missing = releasesOf(plan).filter((release) => !(release in etcd));
@@ -47,7 +47,7 @@ async function runIn(
   plan: Plan,
   etcd: Readonly<Record<string, string>>,
   origin: RunOrigin,
-): Promise<Omit<RunOutcome, 'trace'>> {
+): Promise<Omit<RunOutcome, 'trace' | 'acts'>> {
   const port = await RealCluster.open(etcd, {seed: origin.seed, directory});
   try {
     const run = new Run(plan, port, origin.comparison);
