@@ -30,6 +30,8 @@ import {recordedSteps} from './run-steps.ts';
 export interface Job {
   readonly scenario: string;
   readonly seed: number;
+  /** Where this machine has the case, if its name is not its path. */
+  readonly caseFile?: string | undefined;
   readonly plant?: string | undefined;
   readonly overrides: readonly PlanOverride[];
   /** Run it a second time and compare the digests. */
@@ -38,6 +40,8 @@ export interface Job {
   readonly wantRecord: boolean;
   /** Return the page even if there is no finding. */
   readonly wantPage?: boolean | undefined;
+  /** Return no page even if there is a finding. */
+  readonly hasNoPage?: boolean | undefined;
   /** The page of a finding has the messages between members. That takes a second run. */
   readonly wantMessages?: boolean | undefined;
   /** The run repeats a record, and differs from it. */
@@ -160,7 +164,7 @@ export function decidingIdentity(result: Pick<JobResult, 'verdict' | 'findings'>
 }
 
 /** One run of a scenario or of a case. */
-async function runOnce({scenario, seed, plant, overrides}: Job): Promise<RunRecord> {
+async function runOnce({scenario, caseFile = scenario, seed, plant, overrides}: Job): Promise<RunRecord> {
   const etcd = binariesIn(overrides);
   if (!isCasePath(scenario)) {
     const options = {seed, plant, overrides};
@@ -168,13 +172,14 @@ async function runOnce({scenario, seed, plant, overrides}: Job): Promise<RunReco
     return (await runPlanOnBinaries(planOf(scenario, options), etcd, options)).record;
   }
   const release = overrides.find(({path}) => path === 'cluster.release')?.value;
-  return runCaseFile(scenario, {
+  const record = await runCaseFile(caseFile, {
     seed,
     overrides: [...overrides],
     ...(typeof release === 'string' ? {release} : {}),
     ...(etcd === undefined ? {} : {etcd}),
     ...(plant === undefined ? {} : {plant: findPlant(plant)}),
   });
+  return {...record, scenario};
 }
 
 /** The run; if a second one was requested and differs, with a finding that says so. */
@@ -220,7 +225,7 @@ async function documentsOf(made: RunRecord, job: Job): Promise<Documents> {
   try {
     const record = encodeRunRecord(run);
     if (Buffer.byteLength(record) > LIMITS.documentSize.value) return {folder, recordProblem: tooLarge()};
-    if (!(hasFinding || wantPage)) return {record};
+    if (job.hasNoPage === true || !(hasFinding || wantPage)) return {record};
     const place = commands && {
       program: commands.program,
       record: join(folder ?? runFolder(commands.out, job), 'run.json'),

@@ -48,7 +48,7 @@ interface Request<Input, Output> {
 }
 
 /** The other threads have work during one long run. Their outputs wait in memory until it ends. */
-const AHEAD_PER_THREAD = 8;
+export const AHEAD_PER_THREAD = 8;
 
 /** Call close() at the end. */
 export class Pool<Input, Output> {
@@ -113,7 +113,7 @@ export class Pool<Input, Output> {
     await this.closing;
   }
 
-  private get isStopped(): boolean {
+  get isStopped(): boolean {
     return this.closing !== undefined || this.options.stop?.() === true;
   }
 

@@ -2,14 +2,19 @@
 // trace for every run that is not ok. So a campaign that is killed loses only the runs that were not reported yet (run-jobs.ts).
 // Guarantee: a full disk or a folder without write permission ends no campaign. The user gets one warning, and all findings as text.
 
-import {appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync} from 'node:fs';
+import {appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync, statSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
 import {reasonOf} from '../cluster/files/file-failure.ts';
 import {makeFolder, writeWhole} from '../cluster/files/write-file.ts';
+import {signatureOf} from '../history/findings/same-failure.ts';
+import {isCasePath} from '../library/case/run-file.ts';
 import {errorReport} from './error-report.ts';
+import {fingerprintOf} from './fingerprint.ts';
 import type {JobResult} from './job.ts';
-import {decidingFinding, decidingIdentity} from './job.ts';
-import {claimFolder, releaseFolder, releaseOwnFolders, runFolder} from './run-folder.ts';
+import type {RunResult} from './queue/queue.ts';
+import {keyOfLine, lineOf, RESULTS_FILE, type ResultLine} from './result-line.ts';
+import {claimFolder, folderName, releaseFolder, releaseOwnFolders, runFolder} from './run-folder.ts';
+import type {RunKey} from './spec.ts';
 
 /** Files of one run. */
 export interface SavedRun {
@@ -25,7 +30,7 @@ export interface ResultStoreOptions {
   /** The name of the program, for the commands on the pages. */
   readonly program: string;
   /** The command that repeats a run. */
-  readonly reproduce: (run: {readonly scenario: string; readonly seed: number}) => string;
+  readonly reproduce: (run: RunKey) => string;
   /** Shows a line to the user immediately. */
   readonly warn: (line: string) => void;
   /** Ignore runs that are ok. */
@@ -40,6 +45,12 @@ export interface ResultStoreOptions {
  */
 const LENGTH_MAX = 2 ** 30;
 
+/** Beyond that limit, `campaign` keeps this number of each signature: one frequent failure must not take the records of a rare one. */
+const RECORDS_MIN = 3;
+
+/** In the output of `campaign`; it has a folder for each run that is not ok. */
+export const RUNS_FOLDER = 'runs';
+
 export class ResultStore {
   readonly out: string;
   readonly program: string;
@@ -47,6 +58,8 @@ export class ResultStore {
   readonly results: string;
   private readonly options: ResultStoreOptions;
   private length = 0;
+  /** Records by signature. */
+  private readonly savedCounts = new Map<string, number>();
   private hasWarned = false;
   /** False if results.jsonl lacks a run. */
   hasAllLines = true;
@@ -57,7 +70,7 @@ export class ResultStore {
     this.options = options;
     this.out = options.out;
     this.program = options.program;
-    this.results = join(options.out, 'results.jsonl');
+    this.results = join(options.out, RESULTS_FILE);
   }
 
   /** Writes a result; returns the files of its own, if there are any. `isAccepted`: the campaign does not count its failure. */
@@ -66,16 +79,51 @@ export class ResultStore {
     const saved = this.saveFolder(result);
     const {folder: claimed} = result;
     if (saved === undefined && claimed !== undefined) this.attempt(() => releaseFolder(claimed));
-    const line = {
-      ...this.lineOf(result),
+    this.append({
+      ...lineOf(result, result.verdict === 'ok' ? undefined : this.options.reproduce(result)),
       ...(isAccepted ? {accepted: true} : {}),
       ...(saved?.folder === undefined ? {} : {folder: basename(saved.folder)}),
-    };
+    });
+    return saved;
+  }
+
+  /** Writes a result of `campaign`, which has the folder for itself. The line comes last, so it never names files that a crash has prevented. */
+  saveRun({line: given, record, stack}: RunResult): ResultLine {
+    if (given.verdict === 'ok') return this.append(given);
+    const run = keyOfLine(given);
+    const {folder: _, ...line} = {...given, reproduce: this.options.reproduce(run)};
+    if (record === undefined && stack === undefined) return this.append(line);
+    const isRare = (this.savedCounts.get(signatureIn(line)) ?? 0) < RECORDS_MIN;
+    if (this.length >= (this.options.lengthMax ?? LENGTH_MAX) && !isRare) {
+      this.omittedCount++;
+      return this.append(line);
+    }
+    // Cases in different folders can have one name.
+    const own = isCasePath(run.scenario) ? fingerprintOf(run.scenario).slice(0, 6) : undefined;
+    const name = [folderName(run.scenario), own, run.release, run.seed].filter((part) => part !== undefined).join('-');
+    const folder = `${RUNS_FOLDER}/${name}`;
+    const isSaved = this.attempt(() => {
+      if (record !== undefined) writeWhole(join(this.out, folder, 'run.json'), record);
+      if (stack !== undefined) writeWhole(join(this.out, folder, 'error.txt'), errorReport(line.reproduce, stack));
+    });
+    const saved = isSaved ? {...line, folder} : line;
+    this.countSaved(saved);
+    return this.append(saved);
+  }
+
+  /** Counts the record of a line towards the limit. */
+  countSaved(line: ResultLine): void {
+    if (line.folder === undefined) return;
+    this.length += statSync(join(this.out, line.folder, 'run.json'), {throwIfNoEntry: false})?.size ?? 0;
+    this.savedCounts.set(signatureIn(line), (this.savedCounts.get(signatureIn(line)) ?? 0) + 1);
+  }
+
+  private append(line: ResultLine): ResultLine {
     if (!this.attempt(() => appendLine(this.results, JSON.stringify(line)))) {
       this.hasAllLines = false;
-      if (result.verdict !== 'ok') this.options.warn(`not saved: ${line.run} ${line.verdict}: ${line.message}`);
+      if (line.verdict !== 'ok') this.options.warn(`not saved: ${line.run} ${line.verdict}: ${line.message}`);
     }
-    return saved;
+    return line;
   }
 
   /** After an early end: threads have claimed folders for runs whose results are not saved. */
@@ -84,7 +132,7 @@ export class ResultStore {
   }
 
   /** Writes something; false if that failed. The first failure is reported. */
-  private attempt(write: () => void): boolean {
+  attempt(write: () => void): boolean {
     try {
       write();
       return true;
@@ -93,20 +141,6 @@ export class ResultStore {
       this.hasWarned = true;
       return false;
     }
-  }
-
-  private lineOf(result: JobResult) {
-    const {scenario, seed, verdict, digest, seconds} = result;
-    return {
-      run: `${scenario}/${seed}`,
-      verdict,
-      ...(verdict === 'ok'
-        ? {}
-        : {...decidingFinding(result), rule: decidingIdentity(result).rule, reproduce: this.options.reproduce(result)}),
-      releases: result.releases,
-      digest,
-      seconds: Math.round(seconds * 1000) / 1000,
-    };
   }
 
   private saveFolder(result: JobResult): SavedRun | undefined {
@@ -143,6 +177,8 @@ export class ResultStore {
     return folder;
   }
 }
+
+const signatureIn = ({findings = []}: ResultLine): string => findings.map(signatureOf).join();
 
 /** Appends a line. An incomplete line, from a full disk or a crash, does not damage the next one. */
 function appendLine(path: string, line: string): void {

@@ -34,7 +34,7 @@ export interface FolderChoice {
 }
 
 /** A case is named after its file. */
-function folderName(scenario: string): string {
+export function folderName(scenario: string): string {
   if (!isCasePath(scenario)) return scenario;
   const letters = [
     ...basename(scenario)
