@@ -7,10 +7,11 @@ import {readCasePlan} from '../library/case/record.ts';
 import {replayCase} from '../library/case/replay.ts';
 import {operatorSteps} from '../reports/operator-steps.ts';
 import type {Cause, RunSize, Story} from '../reports/story.ts';
+import {bugCause, causeOf} from './cause-of.ts';
 import {mainFinding} from './failure.ts';
 import type {KnownCause} from './prove-cause.ts';
 import {MANY_OPERATIONS} from './shrink-plan.ts';
-import {bugCause, defectCause, storyOf} from './tell.ts';
+import {storyOf} from './tell.ts';
 import {confirmingRuns} from './variants.ts';
 
 export interface CaseToExplain {
@@ -40,9 +41,16 @@ export function caseStory(given: CaseToExplain): Story | undefined {
   const {plant} = small;
   const steps = new StepRecording();
   replayCase(small, place, {steps});
-  const unknown: Cause = missingFile === undefined ? {kind: 'new'} : {kind: 'undecided', missingFile};
+  const unknown: Cause =
+    missingFile === undefined
+      ? {kind: 'new', certainty: 'unknown'}
+      : {kind: 'undecided', certainty: 'unknown', missingFile};
   const cause: Cause =
-    plant !== undefined ? defectCause(plant) : known === undefined ? unknown : bugCause(known.ids, false);
+    plant !== undefined
+      ? causeOf({plant, cure: {kind: 'no-defect'}, certainty: 'proven'})
+      : known === undefined
+        ? unknown
+        : bugCause(known.ids, {certainty: known.isProven ? 'proven' : 'possible', isExact: false});
   // Cases restore a snapshot to get data of an older release, which is no condition of the failure.
   const isRestored = operatorSteps(small).some(({step}) => step.kind === 'restore');
   return storyOf(

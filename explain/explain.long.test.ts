@@ -150,10 +150,6 @@ test('a known bug is named, with proof, those affected and the workaround', asyn
     /^FAILED {2}\S.*\.\nKnown bug: etcd #14370: .*\nProof: with only this bug fixed, \d+ of \d+ runs pass\./,
   );
   expect(lines).toContain('What to do: Upgrade to 3.4.21, 3.5.5 or newer');
-  // One failed seed against none can be chance.
-  const variants = story.variants.map((row, at) => (at === 0 ? {...row, failed: 1} : row));
-  const rare = {...story, variants, cause: {...story.cause, isExact: false}};
-  expect(storyLines(rare, {reproduce: ''})[1]).toMatch(/^Possibly/);
   // No ids, digests or names of checks.
   expect(lines).not.toMatch(/[0-9a-f]{16}|leader-completeness|acknowledged-append/);
 });
@@ -225,7 +221,7 @@ test('requests after the failure are removed, and a search that a limit ended sa
     },
     'stale-read',
   );
-  const failure = {plant: 'stale-read', cure: {kind: 'no-defect'}} as const;
+  const failure = {plant: 'stale-read', cure: {kind: 'no-defect'}, certainty: 'proven'} as const;
   const short = untilFailure(run, failure, () => true);
   expect(short.finding.atUs).toBe(run.finding.atUs);
   expect(short.record.operations.length).toBeLessThan(run.record.operations.length / 2);
@@ -256,7 +252,10 @@ test('a read that misses a lost write is not added if it costs hundreds of reque
     const lost = lostWriteIn(record, finding);
     return lost !== undefined && lost.read === undefined && record.operations.length < 25;
   });
-  const failure = {cure: {kind: 'fixes', ids: ['14355'], needs: [], evidence: 'likely'}} as const;
+  const failure = {
+    cure: {kind: 'fixes', ids: ['14355'], needs: [], evidence: 'likely'},
+    certainty: 'possible',
+  } as const;
   expect(run && withMissedRead(run, failure, () => true).record.operations.length).toBeLessThanOrEqual(50);
 });
 

@@ -4,10 +4,11 @@
 import {isDeepStrictEqual} from 'node:util';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import type {Cause, RunSize, Story} from '../reports/story.ts';
+import type {RunSize, Story} from '../reports/story.ts';
 import {shrinkText} from '../reports/story-text.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
+import {causeOf} from './cause-of.ts';
 import type {Diagnosis, FailedRun} from './failure.ts';
 import {
   confirmFailure,
@@ -27,8 +28,8 @@ import {lostWriteIn} from './lost-write.ts';
 import {neededFlags} from './needed-flags.ts';
 import type {ShrinkLimits, ShrunkPlan} from './shrink-plan.ts';
 import {MANY_OPERATIONS, shrinkPlan} from './shrink-plan.ts';
-import {bugCause, defectCause, storyOf} from './tell.ts';
-import {confirmingRuns, untilFailure, variantsOf, WITHOUT_LEARNERS} from './variants.ts';
+import {storyOf} from './tell.ts';
+import {confirmingRuns, FAILING_MIN, untilFailure, variantsOf, WITHOUT_LEARNERS} from './variants.ts';
 
 export interface ExplainLimits {
   /** Runs of the shrinker, and CPU time for everything. */
@@ -104,10 +105,10 @@ async function findCause(
 ): Promise<{readonly failure: Diagnosis; readonly run: FailedRun; readonly trials: number} | undefined> {
   const hasTime = () => clock.hasTime(CAUSE);
   const {plant} = run;
-  const defect: Diagnosis = {plant, cure: {kind: 'no-defect'}};
+  const defect: Diagnosis = {plant, cure: {kind: 'no-defect'}, certainty: 'proven'};
   const isDefect = plant !== undefined && isExplainedBy(run, defect);
   if (isDefect) return {failure: defect, run, trials: 1};
-  if (isNew(run)) return {failure: {plant, cure: undefined}, run, trials: 1};
+  if (isNew(run)) return {failure: {plant, cure: undefined, certainty: 'unknown'}, run, trials: 1};
   const small = shrunk(run, undefined, clock, {
     share: FIRST_CUTS,
     isEnough: ({statistics}) => statistics.eventCount < CHEAP_EVENT_COUNT,
@@ -147,15 +148,19 @@ export async function explainRun(
   const isLost = lostWriteIn(withRead.record, withRead.finding) !== undefined;
   const shown = isLost ? withRead : untilFailure(withRead, found.failure, hasTime);
   onProgress?.('confirming the cause');
-  const {failure, known} = await confirmFailure(found.failure, shown, () => clock.hasTime(PROOF));
+  const {failure: confirmed, known} = await confirmFailure(found.failure, shown, () => clock.hasTime(PROOF));
   const steps = new StepRecording();
-  const {record} = runPlan(shown.plan, {seed: shown.seed, plant: failure.plant, steps});
+  const {record} = runPlan(shown.plan, {seed: shown.seed, plant: confirmed.plant, steps});
   const finding = findingLike(shown.finding, record);
   if (finding === undefined) return undefined;
   onProgress?.('looking for what makes it pass');
   const flags = small.isEarly ? {} : neededFlags(shown, () => clock.hasTime(1));
-  const tried = variantsOf(shown, failure, () => clock.hasTime(1));
+  const tried = variantsOf(shown, confirmed, () => clock.hasTime(1));
   const variants = tried.length < 2 && known !== undefined ? confirmingRuns(known) : tried;
+  const isProven =
+    variants.some(({note, failed}) => note === 'the cause' && failed === 0) &&
+    (variants[0]?.failed ?? 0) >= FAILING_MIN;
+  const failure: Diagnosis = isProven ? {...confirmed, certainty: 'proven'} : confirmed;
   const story = storyOf(
     {record, steps, finding},
     {
@@ -187,9 +192,3 @@ const sizeOf = ({statistics, members}: RunRecord, {faults, steps}: Plan): RunSiz
   members: members.length,
   operations: statistics.operationCount,
 });
-
-function causeOf({plant, cure, isUndecided}: Diagnosis): Cause {
-  if (cure === undefined) return {kind: isUndecided === true ? 'undecided' : 'new'};
-  if (cure.kind === 'no-defect') return defectCause(plant ?? '');
-  return bugCause(cure.ids, cure.evidence === 'exact');
-}

@@ -1,10 +1,12 @@
 // explain/failure.ts: why a run failed, as an experiment: the change that makes it pass. Only known bugs and deliberate defects can be
 // removed from a simulated release; everything else is a new failure, and is recognized by its signature.
 
+import type {BugAct} from '../history/acts.ts';
 import type {Finding} from '../history/findings/finding.ts';
 import {isAlike, isWrongData, signatureOf, symptomOf} from '../history/findings/same-failure.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {guaranteeOf} from '../reports/guarantees.ts';
+import type {Certainty} from '../reports/story.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
@@ -32,17 +34,26 @@ export type Cure =
       readonly needs: readonly string[];
       readonly evidence: 'exact' | 'likely';
     }
-  | {readonly kind: 'no-defect'};
+  | {readonly kind: 'no-defect'}
+  /** `release` is the first one without the failure; it replaces `from`. `change`: the id of the ledger's change that is enough on `from`. */
+  | {
+      readonly kind: 'later-release';
+      readonly from: string;
+      readonly release: string;
+      readonly change?: string | undefined;
+    };
 
 /** Why a run failed. */
 export interface Diagnosis {
   readonly plant?: string | undefined;
-  /** Undefined: no known bug or defect explains it. */
+  /** Undefined: no known bug, defect or later release explains it. */
   readonly cure: Cure | undefined;
+  /** `unknown` if and only if there is no cure. */
+  readonly certainty: Certainty;
+  /** The moment at which the bug took its wrong branch, in the run that was examined last. */
+  readonly act?: BugAct | undefined;
   /** The run passes without some known bugs, but it is not clear which of them matters, or the time ended before all were tried. */
   readonly isUndecided?: boolean;
-  /** Many seeds fail with the cause, and none without it. */
-  readonly isConfirmed?: boolean;
 }
 
 /** Ends a search for a cause whose time is over. */
@@ -88,11 +99,12 @@ type Changes = Pick<RunOptions, 'plant' | 'fixes'>;
 /** Without the cause. */
 export const without = ({plant, cure}: Diagnosis): Changes => {
   if (cure === undefined) return {plant};
+  if (cure.kind === 'later-release') return {plant, fixes: cure.change === undefined ? [] : [cure.change]};
   return cure.kind === 'no-defect' ? {} : {plant, fixes: cure.ids};
 };
 
 /** With the cause alone, and what it needs: without all other known bugs. */
-const withOnly = ({plant, cure}: Diagnosis, releases: readonly string[]): Changes => {
+const withOnly = ({plant, cure}: Pick<Diagnosis, 'plant' | 'cure'>, releases: readonly string[]): Changes => {
   const ids = cure?.kind === 'fixes' ? [...cure.ids, ...cure.needs] : [];
   return {plant, fixes: fixableBugsIn(releases).filter((id) => !ids.includes(id))};
 };
@@ -152,22 +164,24 @@ export const isEnoughFor = (run: FailedRun, failure: Diagnosis): boolean =>
 export function singleCause(run: FailedRun, {plant, cure}: Diagnosis): Diagnosis | undefined {
   if (cure?.kind !== 'fixes' || cure.ids.length === 1) return undefined;
   return cure.ids
-    .map((id): Diagnosis => ({plant, cure: {...cure, ids: [id], evidence: 'likely'}}))
+    .map((id): Diagnosis => ({plant, cure: {...cure, ids: [id], evidence: 'likely'}, certainty: 'possible'}))
     .find((one) => isExplainedBy(run, one));
 }
 
 /** Names the cause of a failed run by repeating it a dozen times or more. Without time the cause remains undecided. */
 export async function findFailure(run: FailedRun, hasTime: () => boolean): Promise<Diagnosis> {
   const {plan, plant, finding} = run;
-  if (plant !== undefined && !failsWith(run, {})) return {plant, cure: {kind: 'no-defect'}};
+  if (plant !== undefined && !failsWith(run, {})) return {plant, cure: {kind: 'no-defect'}, certainty: 'proven'};
   try {
     const candidates = fixableBugsIn(releasesOf(plan));
     const found = await causeAmong(candidates, symptomOf(finding), repeatOf(run, hasTime), sameBeforeOf(run));
-    if (found?.evidence === 'open') return {plant, cure: undefined, isUndecided: true};
-    return {plant, cure: found && {kind: 'fixes', ...found, evidence: found.evidence}};
+    if (found?.evidence === 'open') return {plant, cure: undefined, certainty: 'unknown', isUndecided: true};
+    if (found === undefined) return {plant, cure: undefined, certainty: 'unknown'};
+    const certainty = found.evidence === 'exact' ? 'proven' : 'possible';
+    return {plant, cure: {kind: 'fixes', ...found, evidence: found.evidence}, certainty};
   } catch (error) {
     if (!(error instanceof TimeIsUp)) throw error;
-    return {plant, cure: undefined, isUndecided: true};
+    return {plant, cure: undefined, certainty: 'unknown', isUndecided: true};
   }
 }
 
@@ -209,7 +223,9 @@ export async function confirmFailure(
   const own = {candidates: fixableBugsIn(releasesOf(run.plan)), failure: symptomOf(run.finding)};
   try {
     const confirmed = await confirmCause(cure.ids, own, repeatOf(run, hasTime));
-    return confirmed === undefined ? {failure: {...failure, cure: undefined}} : {failure, known: confirmed};
+    return confirmed === undefined
+      ? {failure: {...failure, cure: undefined, certainty: 'unknown'}}
+      : {failure, known: confirmed};
   } catch (error) {
     if (!(error instanceof TimeIsUp)) throw error;
     return {failure};

@@ -1,10 +1,8 @@
 // explain/tell.ts: makes the document of a failure (reports/story.ts) from the run that shows it.
 
-import {findPlant} from '../cluster/plants.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {guaranteeOf} from '../reports/guarantees.ts';
 import type {Cause, Story, Text} from '../reports/story.ts';
-import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {eventsOf, startFailure} from './events.ts';
 import {isOutdated, lostWriteIn} from './lost-write.ts';
 import type {Needed} from './needs.ts';
@@ -75,26 +73,6 @@ function asLostWrite({record, finding}: Seen): Seen['finding'] {
 
 function whyOf(cause: Cause, message: string): Text {
   if (cause.kind === 'defect') return [`Deliberate defect: ${cause.summary}.`];
+  if (cause.kind === 'later-release' && cause.change !== undefined) return [cause.change.what];
   return cause.kind === 'known-bug' ? [`${cause.title}.`] : [message];
-}
-
-export const defectCause = (plant: string): Cause => ({
-  kind: 'defect',
-  name: plant,
-  summary: findPlant(plant).summary,
-});
-
-/** `isExact`: see reports/story.ts. */
-export function bugCause(ids: readonly string[], isExact: boolean): Cause {
-  const bugs = ids.flatMap((id) => KNOWN_BUGS.get(id) ?? []);
-  const [first] = bugs;
-  return {
-    kind: 'known-bug',
-    ids,
-    title: bugs.map(({title}) => title).join('; '),
-    affects: first?.affects ?? '',
-    workaround: first?.workaround ?? '',
-    isExact,
-    ...(bugs.every(({isByDesign}) => isByDesign === true) ? {isByDesign: true} : {}),
-  };
 }

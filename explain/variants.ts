@@ -2,7 +2,6 @@
 
 import {bugLabel, listed} from '../reports/format.ts';
 import type {Variant} from '../reports/story.ts';
-import {FAILING_MIN} from '../reports/story-text.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import type {Diagnosis, FailedRun} from './failure.ts';
@@ -11,6 +10,8 @@ import type {KnownCause} from './prove-cause.ts';
 import {MANY_OPERATIONS, withKills} from './shrink-plan.ts';
 import {faultWords} from './words.ts';
 
+/** If fewer runs fail with the bug, it can be chance that none fails without it. */
+export const FAILING_MIN = 6;
 /** Runs of each row, and more of them if the failure is rare: then 0 of 20 would prove little. */
 const SEEDS = 20;
 const SEEDS_OF_RARE = 160;
@@ -47,7 +48,7 @@ export function variantsOf({plan, seed, finding}: FailedRun, failure: Diagnosis,
       isClean &&= mainFinding(cured) === undefined;
       return findingLike(finding, cured) !== undefined;
     };
-    const change = cure.kind === 'no-defect' ? 'without the deliberate defect' : `with ${fixText(cure.ids)} fixed`;
+    const change = cure.kind === 'fixes' ? `with ${fixText(cure.ids)} fixed` : 'without the deliberate defect';
     rows.push({change, note: 'the cause', ...count(fails, seeds), isClean});
   }
   for (const {change, plan: changed} of otherPlans(plan)) {

@@ -1,7 +1,8 @@
 // reports/story-text.ts: a story in lines for a terminal or a log. The order is that of every answer: what failed, the events that matter, what etcd
 // guarantees, what makes it pass, the cause, what to do, where to continue.
-import {bugLabel, counted, listed} from './format.ts';
-import type {Cause, RunSize, Story, Variant} from './story.ts';
+import {causeLines} from './cause-text.ts';
+import {counted} from './format.ts';
+import type {RunSize, Story, Variant} from './story.ts';
 import {plain} from './story.ts';
 
 /** Where the files of the story are, as the user's shell takes them. */
@@ -53,45 +54,6 @@ export function storyLines(story: Story, {page, reproduce, shrink}: StoryPlaces)
   if (small.isUnfinished === true)
     lines.push(`A limit ended the search for a smaller case.${shrink === undefined ? '' : ` To continue: ${shrink}`}`);
   return lines;
-}
-
-function causeLines(cause: Cause, variants: readonly Variant[]): string[] {
-  if (cause.kind === 'defect') return [`Cause: the deliberate defect ${cause.name}: ${cause.summary}.`];
-  if (cause.kind === 'undecided' && cause.missingFile !== undefined)
-    return [`Cause: not found. The search needs the code of the case, and ${cause.missingFile} does not exist.`];
-  if (cause.kind === 'undecided')
-    return [
-      'Cause: not found. It can be a known bug, but the runs that there was time for do not show which. `known-bugs cause` tries longer.',
-    ];
-  if (cause.kind === 'new')
-    return [
-      'Cause: new, or not fixed in any release. No fix of a known bug makes the run pass.',
-      'Confirm it on a real server (--etcd). If it could harm a cluster, report it to etcd privately: see its security policy.',
-    ];
-  const labels = cause.ids.flatMap((id) => bugLabel(id) ?? []);
-  const name = labels.length === 0 ? '' : `${listed(labels)}: `;
-  const proof = proofOf(cause, variants);
-  if (proof === undefined) return [`Possibly a known bug: ${name}${cause.title}.`];
-  return [
-    `${cause.isByDesign === true ? 'By design, not a bug' : 'Known bug'}: ${name}${cause.title}.`,
-    `Proof: with only ${cause.ids.length === 1 ? 'this bug' : 'these bugs'} fixed, ${proof}.`,
-  ];
-}
-
-/** If fewer runs fail with the bug, it can be chance that none fails without it. */
-export const FAILING_MIN = 6;
-
-/** Follows 'with only this bug fixed, '; undefined: the cause is not certain. */
-export function proofOf(
-  {isExact, proof}: Extract<Cause, {kind: 'known-bug'}>,
-  variants: readonly Variant[],
-): string | undefined {
-  const passing = variants.find(({note, failed}) => note === 'the cause' && failed === 0);
-  if (passing !== undefined && (variants[0]?.failed ?? 0) >= FAILING_MIN) {
-    const {runs, isClean} = passing;
-    return isClean === true ? `${runs} of ${runs} runs pass` : `none of ${runs} runs fails in this way`;
-  }
-  return isExact === true ? 'the run is the same until the failure, which does not happen' : proof;
 }
 
 /** 'Same run, 20 seeds each: 14 fail unchanged, 0 with fsync first, …' */

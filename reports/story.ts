@@ -15,8 +15,23 @@ export const strong = (text: string): {readonly strong: string} => ({strong: tex
 export const plain = (text: Text): string =>
   text.map((part) => (typeof part === 'string' ? part : 'code' in part ? part.code : part.strong)).join('');
 
-/** Why the run failed. `new`: no known bug explains it. `undecided`: some known bugs can be the cause, but it was not found which. */
-export type Cause =
+/** The one verdict about a cause. Every text, table and page that speaks of the cause reads it. */
+export type Certainty = 'proven' | 'possible' | 'unknown';
+
+/** A change of etcd, from the ledger. */
+export interface FixingChange {
+  /** As a build names it: `3.4.10+94634fc25`. */
+  readonly id: string;
+  readonly what: string;
+  /** File and function of etcd. */
+  readonly where: string;
+}
+
+/**
+ * Why the run failed. `later-release`: it is in no list of known bugs, but a later release does not have it. `new`: neither a known bug nor a later release
+ * explains it. `undecided`: the search has not ended.
+ */
+export type Cause = {readonly certainty: Certainty} & (
   | {
       readonly kind: 'known-bug';
       /** Of the catalogue; `number` is the issue of etcd, if there is one. */
@@ -28,12 +43,22 @@ export type Cause =
       readonly isExact?: boolean | undefined;
       /** What has proven it, if other runs than those of the story have. */
       readonly proof?: string;
+      /** Why it is only possible. */
+      readonly doubt?: string | undefined;
       /** etcd wants it so. */
       readonly isByDesign?: boolean;
     }
   | {readonly kind: 'defect'; readonly name: string; readonly summary: string}
-  | {readonly kind: 'new'}
-  | {readonly kind: 'undecided' /** The file of the case, if it is missing. */; readonly missingFile?: string};
+  | {readonly kind: 'later-release'; readonly release: string; readonly change?: FixingChange | undefined}
+  | {
+      readonly kind: 'new';
+      /** The later releases in which it fails too. */
+      readonly alsoIn?: readonly string[] | undefined;
+      /** The fix of another bug hides it: code of etcd that this fix replaces. */
+      readonly hiddenBy?: string | undefined;
+    }
+  | {readonly kind: 'undecided' /** The file of the case, if it is missing. */; readonly missingFile?: string}
+);
 
 /** An event that matters: 3 to 7 in a story. */
 export interface StoryEvent {

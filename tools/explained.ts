@@ -16,7 +16,7 @@ import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {parseCount} from '../cli/values.ts';
 import {bugLabel} from '../reports/format.ts';
 import type {RunSize, Story} from '../reports/story.ts';
-import {proofOf, storyLines} from '../reports/story-text.ts';
+import {storyLines} from '../reports/story-text.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {runTool} from './run-tool.ts';
 import {SavedAnswers} from './saved-answers.ts';
@@ -146,7 +146,7 @@ async function explain(row: Row, folder: string): Promise<Result | undefined> {
   const problems = [
     ...(found === bug ? [] : [`the cause is ${bug}, not ${found}`]),
     ...(size <= SIZE_MAX ? [] : [`${size} faults and steps`]),
-    ...(cause.kind === 'known-bug' && proofOf(cause, story.variants) === undefined ? ['the cause is not proven'] : []),
+    ...(cause.certainty === 'possible' ? ['the cause is not proven'] : []),
     ...(small.operations <= story.original.operations ? [] : ['more operations than before']),
     ...(cpuSeconds <= CPU_SECONDS_MAX ? [] : ['too slow']),
     ...(again.code === EXIT_VIOLATION ? [] : ['small.json does not fail']),

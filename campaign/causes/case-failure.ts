@@ -24,10 +24,15 @@ export async function caseFailure(
   try {
     if (plant !== undefined) {
       const passes = mainFinding(await runCaseAgain(record, {plant: undefined})) === undefined;
-      return passes ? {plant, cure: {kind: 'no-defect'}} : undefined;
+      return passes ? {plant, cure: {kind: 'no-defect'}, certainty: 'proven'} : undefined;
     }
     const known = await knownCauseOf(record, path, hasTime);
-    return known && {cure: {kind: 'fixes', ids: known.ids, needs: [], evidence: 'likely'}, isConfirmed: known.isProven};
+    return (
+      known && {
+        cure: {kind: 'fixes', ids: known.ids, needs: [], evidence: 'likely'},
+        certainty: known.isProven ? 'proven' : 'possible',
+      }
+    );
   } catch (error) {
     // A case that depends on something outside of the simulation does not fail again.
     if (error instanceof InputError) return undefined;

@@ -170,6 +170,8 @@ export function titleOf({failure, runs}: Pick<FailureCause, 'failure' | 'runs'>)
   const cure = failure?.cure;
   if (cure?.kind === 'no-defect') return `deliberate defect ${failure?.plant}`;
   if (cure?.kind === 'fixes') return cure.ids.map((id) => `known bug ${id}: ${KNOWN_BUGS.get(id)?.title}`).join('; ');
+  if (cure?.kind === 'later-release')
+    return `fixed in ${cure.release}${cure.change === undefined ? '' : ` by ${cure.change}`}`;
   const [first] = runs;
   if (first === undefined) return '';
   // Two new failures with one title are two causes. The name is in users' JSON and JUnit files, so it keeps its form.
@@ -182,5 +184,6 @@ const NAME_LENGTH_MAX = 120;
 export function slugOf(failure: Diagnosis | undefined): string | undefined {
   const cure = failure?.cure;
   if (cure === undefined) return undefined;
+  if (cure.kind === 'later-release') return cure.change ?? `fixed-in-${cure.release}`;
   return cure.kind === 'no-defect' ? failure?.plant : cure.ids.join('-');
 }

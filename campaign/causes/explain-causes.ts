@@ -2,7 +2,7 @@
 
 import {join} from 'node:path';
 import type {ExplainedGroup} from '../../reports/campaign-page.ts';
-import {failedLine, proofOf} from '../../reports/story-text.ts';
+import {failedLine} from '../../reports/story-text.ts';
 import {cpuSeconds} from '../cpu-time.ts';
 import {decidingFinding} from '../job.ts';
 import {runFolder} from '../run-folder.ts';
@@ -88,13 +88,8 @@ export function causeMessages(causes: readonly ExplainedCause[]): (failure: Fail
   };
 }
 
-/** Is the cause a known bug without a proof? */
-export function isUnproven({failure, explained}: ExplainedCause): boolean {
-  if (failure?.cure?.kind !== 'fixes') return false;
-  const {cause, variants = []} = explained?.story ?? {};
-  if (cause?.kind === 'known-bug') return proofOf(cause, variants) === undefined;
-  return failure.cure.evidence === 'likely' && failure.isConfirmed !== true;
-}
+/** Is the cause named without a proof? */
+export const isUnproven = ({failure}: ExplainedCause): boolean => failure?.certainty === 'possible';
 
 /** What failed and where it is explained, by the name of the cause. */
 export const explainedGroups = (causes: readonly ExplainedCause[]): Readonly<Record<string, ExplainedGroup>> =>

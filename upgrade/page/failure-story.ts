@@ -1,8 +1,8 @@
 // upgrade/page/failure-story.ts: explains a problem of an upgrade as the failed run of a case.
 // Guarantee: the run is never one on the user's data, and has no flag with a secret. So no page can show either.
 import {caseStory} from '../../explain/case-story.ts';
+import {bugCause} from '../../explain/cause-of.ts';
 import {mainFinding} from '../../explain/failure.ts';
-import {bugCause} from '../../explain/tell.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {recordOf} from '../../library/case/record.ts';
 import type {Story} from '../../reports/story.ts';
@@ -37,7 +37,11 @@ export async function failureStory(upgrade: Upgrade, problem: Problem, command: 
   const title = mainFinding(original)?.check === 'expectation' ? `The ${titleOf(upgrade)} fails` : story.title;
   if (ids.length === 0) return {...story, title};
   const proof = isProven ? {proof: 'the same upgrades pass if only this is fixed'} : {};
-  return {...story, title, cause: {...bugCause(ids, false), ...proof}};
+  return {
+    ...story,
+    title,
+    cause: {...bugCause(ids, {certainty: isProven ? 'proven' : 'possible', isExact: false}), ...proof},
+  };
 }
 
 const titleOf = ({now, route}: Upgrade): string =>

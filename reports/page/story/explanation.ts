@@ -1,5 +1,6 @@
 // reports/page/story/explanation.ts: the rule that was broken, who is affected, what makes the run pass, and links.
 
+import {changeText, unknownText} from '../../cause-text.ts';
 import type {Story, Variant} from '../../story.ts';
 import type {StoryLinks} from '../../story-page.ts';
 import {OWN_ASSERTION} from '../../story-text.ts';
@@ -19,10 +20,19 @@ export function guarantee({guarantee: rule, cause, harmsClients}: Story): HTMLEl
         ),
   ];
   if (!harmsClients) notes.push(note('Clients', 'No client was harmed in the runs that were tried'));
+  const isProven = cause.certainty === 'proven';
+  if (cause.kind === 'new') notes.push(note('Cause unknown', unknownText(cause)));
+  if (cause.kind === 'later-release' && cause.change !== undefined)
+    notes.push(note(`${isProven ? 'Fixed' : 'Possibly fixed'} in ${cause.release}`, `by ${changeText(cause.change)}`));
   if (cause.kind === 'known-bug') {
     const ids = cause.ids.flatMap((id, index) => [index === 0 ? '' : ', ', issueLink(id)]);
     notes.push(
-      note(cause.isByDesign === true ? 'By design' : 'Known bug', cause.title, h('span', {}, ...ids)),
+      note(
+        isProven ? (cause.isByDesign === true ? 'By design' : 'Known bug') : 'Possibly a known bug',
+        cause.title,
+        h('span', {}, ...ids),
+      ),
+      ...(cause.doubt === undefined ? [] : [note('No proof', cause.doubt)]),
       note('Who is affected', cause.affects),
       note('What to do', cause.workaround),
     );

@@ -3,19 +3,18 @@
 import {bugLabel, counted, grouped, issueNumber} from '../../format.ts';
 import type {Cause, RunSize, Story} from '../../story.ts';
 import type {StoryLinks} from '../../story-page.ts';
-import {proofOf} from '../../story-text.ts';
 import {commandLine, h} from '../dom.ts';
 import {emphasized, textNodes} from './text.ts';
 
 type Fact = readonly (Node | string)[];
 
 export function storyHeader(
-  {title, emphasis, why, cause, run, original, small, variants}: Story,
+  {title, emphasis, why, cause, run, original, small}: Story,
   links: StoryLinks,
 ): HTMLElement {
   const facts: Fact[] = [
     ['etcd ', strong(run.releases.join(' → '))],
-    causeFact(cause, variants),
+    causeFact(cause),
     [strong(run.scenario), ` seed ${run.seed}`],
     sizeFact(original, small),
   ];
@@ -35,14 +34,13 @@ export function storyHeader(
 
 const strong = (text: string): Node => h('strong', {}, text);
 
-function causeFact(cause: Cause, variants: Story['variants']): Fact {
-  if (cause.kind === 'new') return [h('span', {class: 'badge violation'}, 'new: no known bug explains it')];
-  if (cause.kind === 'undecided') return [h('span', {class: 'badge'}, 'cause not found')];
-  if (cause.kind === 'defect') return ['deliberate defect ', strong(cause.name)];
-  return [
-    proofOf(cause, variants) === undefined ? 'possibly known bug ' : 'known bug ',
-    ...cause.ids.flatMap((id, index) => [index === 0 ? '' : ', ', issueLink(id)]),
-  ];
+function causeFact(cause: Cause): Fact {
+  if (cause.kind === 'new') return [h('span', {class: 'badge violation'}, 'cause unknown: no known bug explains it')];
+  if (cause.kind === 'undecided') return [h('span', {class: 'badge'}, 'cause unknown')];
+  const possibly = cause.certainty === 'proven' ? '' : 'possibly ';
+  if (cause.kind === 'later-release') return [`${possibly}fixed in `, strong(cause.release)];
+  if (cause.kind === 'defect') return [`${possibly}deliberate defect `, strong(cause.name)];
+  return [`${possibly}known bug `, ...cause.ids.flatMap((id, index) => [index === 0 ? '' : ', ', issueLink(id)])];
 }
 
 /** Ids are issues of etcd, some with a suffix. */

@@ -83,6 +83,7 @@ export const failedUpgrade: Story = {
   emphasis: 'does not start',
   why: ['The database of every member still lists m4 and m5 as learners, although both were promoted.'],
   cause: {
+    certainty: 'proven',
     kind: 'known-bug',
     ids: ['19557'],
     title: '3.5.1 to 3.5.19 do not write a promotion to the database, and 3.6 reads it there',

@@ -17,6 +17,7 @@ export const lostWrite: Story = {
     ' before it was on disk. After one power cut, no member had it.',
   ],
   cause: {
+    certainty: 'proven',
     kind: 'defect',
     name: 'ack-before-fsync',
     summary: 'A follower acknowledges entries before it has called fsync.',

@@ -10,6 +10,7 @@ export const lostWriteOfOneMember: Story = {
   emphasis: 'lost',
   why: ['A one-member cluster returned ', code('ok'), ' before the write was on disk.'],
   cause: {
+    certainty: 'proven',
     kind: 'known-bug',
     ids: ['14370'],
     title: 'A single member answers before its log is on disk',

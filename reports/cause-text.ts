@@ -1,0 +1,72 @@
+// reports/cause-text.ts: the verdict about the cause of a failure, in words. `certainty` alone decides how sure they sound.
+import {bugLabel, listed} from './format.ts';
+import type {Cause, FixingChange, Variant} from './story.ts';
+
+/** The note of the row that proves the cause. */
+export const THE_CAUSE = 'the cause';
+
+/** The lines below the title. */
+export function causeLines(cause: Cause, variants: readonly Variant[]): string[] {
+  const isProven = cause.certainty === 'proven';
+  switch (cause.kind) {
+    case 'defect':
+      return [`Cause: ${isProven ? '' : 'possibly '}the deliberate defect ${cause.name}: ${cause.summary}.`];
+    case 'undecided':
+      return [
+        cause.missingFile === undefined
+          ? 'Cause: unknown. It can be a known bug, but the runs that there was time for do not show which. `known-bugs cause` tries longer.'
+          : `Cause: unknown. The search needs the code of the case, and ${cause.missingFile} does not exist.`,
+      ];
+    case 'new':
+      return [
+        `Cause: unknown. ${unknownText(cause)}`,
+        'Confirm it on a real server (--etcd). If it could harm a cluster, report it to etcd privately: see its security policy.',
+      ];
+    case 'later-release': {
+      const {release, change} = cause;
+      const by = change === undefined ? ', by no single change.' : ` by ${changeText(change)}`;
+      const where = change === undefined ? `on ${release}` : 'with only this change';
+      return [
+        `${isProven ? 'Fixed' : 'Possibly fixed'} in ${release}${by}`,
+        ...(isProven ? [`Proof: ${where}, ${proofOf(cause, variants)}.`] : []),
+      ];
+    }
+    case 'known-bug': {
+      const labels = cause.ids.flatMap((id) => bugLabel(id) ?? []);
+      const name = `${labels.length === 0 ? '' : `${listed(labels)}: `}${cause.title}.`;
+      if (!isProven)
+        return [`Possibly a known bug: ${name}`, ...(cause.doubt === undefined ? [] : [`No proof: ${cause.doubt}.`])];
+      return [
+        `${cause.isByDesign === true ? 'By design, not a bug' : 'Known bug'}: ${name}`,
+        `Proof: with only ${cause.ids.length === 1 ? 'this bug' : 'these bugs'} fixed, ${proofOf(cause, variants)}.`,
+      ];
+    }
+  }
+}
+
+/** What was tried without success, in whole sentences. */
+export function unknownText({alsoIn = [], hiddenBy}: Extract<Cause, {kind: 'new'}>): string {
+  const also = alsoIn.length === 0 ? '' : `, and the small case also fails on ${listed(alsoIn)}`;
+  const hidden =
+    hiddenBy === undefined
+      ? ''
+      : ` It passes with a change of this code, but the bug that the change fixes did not occur: ${hiddenBy}.`;
+  return `No known bug explains it${also}.${hidden}`;
+}
+
+/** 'commit 94634fc25 (wal/wal.go: sync): With --unsafe-no-fsync, …' */
+export function changeText({id, what, where}: FixingChange): string {
+  const name = /^[0-9a-f]{7,}$/.test(id) ? `commit ${id}` : (bugLabel(id) ?? id);
+  return `${name} (${where}): ${what}`;
+}
+
+/** Of a proven cause; follows 'with only this bug fixed, '. */
+function proofOf(cause: Cause, variants: readonly Variant[]): string {
+  const row = variants.find(({note}) => note === THE_CAUSE);
+  if (row !== undefined)
+    return row.isClean === true ? `${row.runs} of ${row.runs} runs pass` : `none of ${row.runs} runs fails in this way`;
+  return (
+    (cause.kind === 'known-bug' ? cause.proof : undefined) ??
+    'the run is the same until the failure, which does not happen'
+  );
+}
