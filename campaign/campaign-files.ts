@@ -1,41 +1,27 @@
-// campaign/campaign-files.ts: the files of a whole campaign: its page and its JUnit report. result-store.ts writes the results of the runs.
+// campaign/campaign-files.ts: the reports of `etcdsim run` with many seeds: its page and its JUnit file. result-store.ts writes the results of the runs.
 import {readFileSync, writeFileSync} from 'node:fs';
-import {join, relative} from 'node:path';
+import {join} from 'node:path';
 import {reasonOf} from '../cluster/files/file-failure.ts';
 import {writeText} from '../cluster/files/files.ts';
 import {makeFolder} from '../cluster/files/write-file.ts';
 import {renderCampaignPage} from '../reports/bundle.ts';
-import type {ExplainedGroup} from '../reports/campaign-page.ts';
-import {codeName} from './code-commit.ts';
+import {junitXml} from '../reports/campaign/junit.ts';
 import {fingerprintOf} from './fingerprint.ts';
-import {junitXml} from './junit.ts';
-import {KNOWN_MARKS} from './known-marks.ts';
-import type {CampaignSummary, CauseOf, FailedSeed, LinesOf} from './summary.ts';
+import type {RunFacts} from './run-report.ts';
+import {runReport} from './run-report.ts';
+import type {CampaignSummary} from './summary.ts';
 
-export interface SaveOptions {
-  /** The command that repeats a run. */
-  readonly reproduce: (failure: {readonly scenario: string; readonly seed: number}) => string;
+export interface SaveOptions extends RunFacts {
   /** Receives the reason if the file cannot be written. The results must be printed in any case. */
   readonly warn: (line: string) => void;
-  /** Runs with the same cause are one group. Absent: there were no experiments. */
-  readonly causeOf?: CauseOf | undefined;
-  readonly linesOf?: LinesOf | undefined;
-  /** The finding of a run that belongs to its cause. */
-  readonly messageOf?: ((failure: FailedSeed) => string) | undefined;
-  /** By cause; pages have their path. */
-  readonly explained?: Readonly<Record<string, ExplainedGroup>> | undefined;
 }
 
 /** Writes the JUnit report. */
-export function saveJunit(
-  path: string,
-  summary: CampaignSummary,
-  {reproduce, warn, causeOf, linesOf}: SaveOptions,
-): void {
+export function saveJunit(path: string, summary: CampaignSummary, options: SaveOptions): void {
   try {
-    writeText(path, junitXml(summary, reproduce, {causeOf, linesOf}));
+    writeText(path, junitXml(runReport(summary, options)));
   } catch (error) {
-    warn(`warning: no JUnit report: ${reasonOf(error)}`);
+    options.warn(`warning: no JUnit report: ${reasonOf(error)}`);
   }
 }
 
@@ -55,57 +41,10 @@ function claimPage(out: string, mark: string): boolean {
 }
 
 /** Writes the page of a campaign to the folder `out`; returns its path, or undefined if that failed. */
-export async function saveCampaign(
-  summary: CampaignSummary,
-  {
-    out,
-    command,
-    reproduce,
-    warn,
-    causeOf,
-    messageOf = ({message}) => message,
-    explained = {},
-  }: SaveOptions & {readonly out: string; readonly command: string},
-): Promise<string | undefined> {
-  const linkTo = (page: string | undefined) =>
-    page === undefined ? {} : {page: relative(out, page).replaceAll('\\', '/')};
+export async function saveCampaign(summary: CampaignSummary, options: SaveOptions): Promise<string | undefined> {
+  const {out, command, reproduce, warn} = options;
   try {
-    const page = await renderCampaignPage({
-      startedWith: command,
-      codeVersion: codeName(),
-      scenarios: summary.scenarios.map((row) => ({
-        scenario: row.scenario,
-        runs: row.runCount,
-        ok: row.okCount,
-        violations: row.violationCount,
-        accepted: row.acceptedCount,
-        errors: row.errorCount,
-        unknown: row.unknownCount,
-        simulatedUs: row.simulatedUs,
-        operationCount: row.operationCount,
-        eventCount: row.eventCount,
-        leaderChangeCount: row.leaderChangeCount,
-        leaderlessUs: row.leaderlessUs,
-        rejectedCount: row.rejectedCount,
-      })),
-      failures: summary.failures.map((failure) => {
-        const {scenario, seed, check} = failure;
-        return {
-          scenario,
-          seed,
-          check,
-          message: messageOf(failure),
-          cause: causeOf?.(failure),
-          reproduce: reproduce(failure),
-          ...linkTo(failure.saved?.page),
-        };
-      }),
-      explanations: Object.fromEntries(
-        Object.entries(explained).map(([cause, {page, ...group}]) => [cause, {...group, ...linkTo(page)}]),
-      ),
-      moreFailureCount: summary.failureCount - summary.failures.length,
-      marks: {...Object.fromEntries(KNOWN_MARKS.map((name) => [name, 0])), ...summary.marks},
-    });
+    const page = await renderCampaignPage(runReport(summary, options));
     const key = fingerprintOf([command, summary.failures.map((one) => one.saved?.folder ?? reproduce(one)).sort()]);
     const mark = `<!-- campaign ${key} -->\n`;
     const path = join(out, claimPage(out, mark) ? CAMPAIGN_PAGE : `campaign-${key.slice(0, 8)}.html`);

@@ -4,10 +4,11 @@ import {existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
+import {junitXml} from '../reports/campaign/junit.ts';
 import {runCampaign} from './campaign.ts';
 import type {Job} from './job.ts';
-import {junitXml} from './junit.ts';
 import {ResultStore} from './result-store.ts';
+import {runReport} from './run-report.ts';
 import {Stopper} from './stopper.ts';
 
 const program = new URL('./testing/fake-worker.ts', import.meta.url);
@@ -128,17 +129,13 @@ test('JUnit: failures, errors and scenarios without a run', async () => {
     ],
     newFolder(),
   );
-  const xml = junitXml(summary, reproduce);
-  expect(xml).toContain('<testsuite name="violation" tests="1" failures="1" errors="0" skipped="0" time="0.250">');
-  expect(xml).toContain(
-    '<failure type="durability" message="write 1 was lost">etcdsim run violation --seed 1</failure>',
-  );
-  expect(xml).toMatch(/<testsuite name="throws" tests="1" failures="0" errors="1" skipped="0" time="\d+\.\d{3}">/);
-  expect(xml).toContain(
-    '<error type="simulator" message="TypeError: not a function">etcdsim run throws --seed 3</error>',
-  );
-  expect(xml).toContain('<testcase classname="ok" name="1 seed without a finding" time="0.250"/>');
-  expect(xml).toMatch(/<testsuite name="not-started" tests="1" failures="0" errors="0" skipped="1"/);
+  const xml = junitXml(runReport(summary, {command: 'etcdsim run', out: '.', reproduce, isInterrupted: false}));
+  expect(xml).toContain('<testsuite name="violation" tests="14" failures="1" errors="0" skipped="0" time="0.250">');
+  expect(xml).toMatch(/<failure type="durability" [^<]*\nwrite 1 was lost\netcdsim run violation --seed 1<\/failure>/);
+  expect(xml).toMatch(/<testsuite name="throws" tests="14" failures="0" errors="1" skipped="0" time="\d+\.\d{3}">/);
+  expect(xml).toContain('>seed 3: TypeError: not a function\netcdsim run throws --seed 3</error>');
+  expect(xml).toContain('<testsuite name="ok" tests="14" failures="0" errors="0" skipped="0" time="0.250">');
+  expect(xml).toMatch(/<testsuite name="not-started" tests="14" failures="0" errors="0" skipped="14"/);
 });
 
 test('200 failures with a record of 1 MB each fit into a heap of 100 MB', () => {

@@ -2,8 +2,9 @@
 import {expect, test} from 'vitest';
 import type {Finding} from '../history/findings/finding.ts';
 import type {VerdictKind} from '../history/verdict.ts';
+import {junitXml} from '../reports/campaign/junit.ts';
 import type {JobResult} from './job.ts';
-import {junitXml} from './junit.ts';
+import {runReport} from './run-report.ts';
 import {CampaignSummary} from './summary.ts';
 
 function result(scenario: string, seed: number, verdict: VerdictKind): JobResult {
@@ -62,7 +63,9 @@ test('accepted failures do not count, but are no success either', () => {
   summary.add(result('swarm', 2, 'violation'), {isAccepted: true});
   expect(summary).toMatchObject({verdict: 'ok', failureCount: 0, failures: []});
   expect(summary.scenarios[0]).toMatchObject({runCount: 2, okCount: 1, violationCount: 0, acceptedCount: 1});
-  expect(junitXml(summary, () => '')).toMatch(/tests="2" failures="0" errors="0" skipped="1"/);
+  const facts = {command: '', out: '.', reproduce: () => '', isInterrupted: false};
+  expect(junitXml(runReport(summary, facts))).toMatch(/<testsuite name="swarm" .* failures="0" errors="0" skipped="1"/);
+  expect(junitXml(runReport(summary, {...facts, isInterrupted: true}))).toMatch(/<testsuites .* errors="1"/);
   for (const seed of [10, 0]) summary.add(result('swarm', seed, 'violation'), {isAccepted: true});
   expect(summary.scenarios[0]?.acceptedSeeds).toEqual([0, 2, 10]);
 });

@@ -46,8 +46,8 @@ test('two failed runs with one cause are one group in all outputs', () => {
   expect(stdout).toMatch(/other seeds {2}1[23]\n/);
   const xml = readFileSync(join(cwd, 'j.xml'), 'utf8');
   expect(xml.match(/<failure /g)).toHaveLength(1);
-  expect(xml).toMatch(/name="deliberate defect stale-read"[\s\S]*FAILED {2}[\s\S]*--seed 12 [\s\S]*--seed 13 /);
-  expect(xml).toContain(' message="A read returned old data');
+  expect(xml).toMatch(/name="reads and writes are consistent"[\s\S]*FAILED {2}[\s\S]*--seed 12 [\s\S]*--seed 13 /);
+  expect(xml).toContain(' message="FOUND  A read returned old data');
   const page = readFileSync(join(cwd, 'many/campaign.html'), 'utf8');
   expect(page).toContain('deliberate defect stale-read');
   expect(page).toMatch(/"codeVersion":"\d+\.\d+\.\d+/);

@@ -4,12 +4,12 @@ import {InputError} from '../base/input-error.ts';
 import type {CampaignOutcome} from '../campaign/campaign.ts';
 import {runCampaign} from '../campaign/campaign.ts';
 import {saveJunit} from '../campaign/campaign-files.ts';
-import {titleOf} from '../campaign/causes/causes.ts';
 import type {Job, JobResult} from '../campaign/job.ts';
 import type {SavedRun} from '../campaign/result-store.ts';
 import {ResultStore} from '../campaign/result-store.ts';
 import {writeRobustnessReport} from '../campaign/robustness-write.ts';
 import {runFolder} from '../campaign/run-folder.ts';
+import {unexplained} from '../campaign/run-report.ts';
 import type {ExplainedRun} from '../campaign/save-explanation.ts';
 import {explainAndSave, obstacleToExplain} from '../campaign/save-explanation.ts';
 import type {Stopper} from '../campaign/stopper.ts';
@@ -62,7 +62,8 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
     },
   });
   if (outcome.invalid !== undefined) throw outcome.invalid;
-  if (given.junit !== undefined) saveJunit(given.junit, outcome.summary, {reproduce, warn});
+  const options = {out, command: reproduce(job), reproduce, warn, isInterrupted: outcome.stoppedBy !== undefined};
+  if (given.junit !== undefined) saveJunit(given.junit, outcome.summary, options);
   const result = finished?.result;
   const written = reportOf(job, result, given.robustnessReport);
   if (given.json === true) {
@@ -75,8 +76,8 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
     if (given.trace === true && result.digest !== undefined) printTrace(job, result.record);
     const explained = given.explain === false || given.trace === true ? undefined : await explanationOf(result, out);
     if (explained !== undefined && given.junit !== undefined) {
-      const causeOf = () => titleOf({failure: explained.failure, runs: outcome.summary.failures});
-      saveJunit(given.junit, outcome.summary, {reproduce, warn, causeOf, linesOf: () => explained.lines});
+      const cause = {...unexplained(outcome.summary.failures), failure: explained.failure, explained};
+      saveJunit(given.junit, outcome.summary, {...options, causes: [cause]});
     }
     for (const line of explained?.lines ?? runLines(result, job, finished?.saved)) console.log(line);
     if (!(written instanceof InputError)) for (const line of written) console.log(line);

@@ -4,16 +4,9 @@
 import type {AcceptedFailures} from '../campaign/accepted-failures.ts';
 import type {CampaignOutcome} from '../campaign/campaign.ts';
 import {runCampaign} from '../campaign/campaign.ts';
-import type {SaveOptions} from '../campaign/campaign-files.ts';
 import {saveCampaign, saveJunit} from '../campaign/campaign-files.ts';
-import {
-  causeDocuments,
-  causeMessages,
-  causeNames,
-  explainCampaign,
-  explainedGroups,
-  explanations,
-} from '../campaign/causes/explain-causes.ts';
+import type {ExplainedCause} from '../campaign/causes/explain-causes.ts';
+import {causeDocuments, causeNames, explainCampaign, explanations} from '../campaign/causes/explain-causes.ts';
 import {cpuSeconds} from '../campaign/cpu-time.ts';
 import type {Growth} from '../campaign/guide.ts';
 import {GUIDE_AHEAD, Guide} from '../campaign/guide.ts';
@@ -32,9 +25,6 @@ import {Progress} from './progress.ts';
 import {optionsLine, reproduceLine} from './reproduce.ts';
 import {DEFAULT_OUT} from './save.ts';
 import type {SeedRange} from './values.ts';
-
-/** What the search for causes found. */
-type Found = Pick<SaveOptions, 'causeOf' | 'linesOf' | 'messageOf' | 'explained'>;
 
 type Base = Pick<Job, 'plant' | 'overrides' | 'twice'>;
 
@@ -106,17 +96,17 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
   };
   const wantsPage = given.out !== undefined || summary.failureCount > 0;
   const command = commandLine(runs, given);
-  const save = async (found: Found = {}): Promise<string | undefined> => {
-    if (given.junit !== undefined) saveJunit(given.junit, summary, {reproduce, warn, ...found});
-    return wantsPage ? await saveCampaign(summary, {out: store.out, reproduce, command, warn, ...found}) : undefined;
+  const save = async (causes?: readonly ExplainedCause[]): Promise<string | undefined> => {
+    const options = {out: store.out, reproduce, command, warn, isInterrupted, causes};
+    if (given.junit !== undefined) saveJunit(given.junit, summary, options);
+    return wantsPage ? await saveCampaign(summary, options) : undefined;
   };
   // The search for causes takes a while. If etcdsim is killed during it, the results exist already.
   let page = await save();
   const causes = isExplained ? await explainCampaign(campaign, explainOutput()) : [];
   const causeOf = causeNames(causes);
   const linesOf = explanations(causes);
-  if (causes.length > 0)
-    page = await save({causeOf, linesOf, messageOf: causeMessages(causes), explained: explainedGroups(causes)});
+  if (causes.length > 0) page = await save(causes);
   if (given.json === true)
     console.log(
       JSON.stringify(

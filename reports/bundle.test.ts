@@ -1,6 +1,6 @@
 // Pages as files: self-contained, within their size, equal for equal records.
 import {expect, test} from 'vitest';
-import {renderCampaignPage, renderRunPage} from './bundle.ts';
+import {renderRunPage} from './bundle.ts';
 import {drawRecord, put, recordOf, staleRead} from './testing/sample-record.ts';
 
 test('a page is complete and loads nothing', async () => {
@@ -49,39 +49,4 @@ test('100,000 operations of 100 clients are a page of at most 5 MB', async () =>
   });
   const page = await renderRunPage(record);
   expect(Buffer.byteLength(page)).toBeLessThanOrEqual(5_000_000);
-});
-
-test('the page of a campaign', async () => {
-  const page = await renderCampaignPage({
-    startedWith: 'bin/etcdsim run all --seeds 1..9',
-    scenarios: [
-      {
-        scenario: 'swarm',
-        runs: 9,
-        ok: 8,
-        violations: 1,
-        errors: 0,
-        unknown: 0,
-        simulatedUs: 9_000_000,
-        operationCount: 900,
-        leaderChangeCount: 2,
-        leaderlessUs: 1_500_000,
-        rejectedCount: 3,
-      },
-    ],
-    failures: [
-      {
-        scenario: 'swarm',
-        seed: 3,
-        check: 'linearizability',
-        message: '</script>',
-        reproduce: 'bin/etcdsim run swarm --seed 3',
-        page: 'swarm-3/run.html',
-      },
-    ],
-    marks: {'WAL tail torn': 0},
-  });
-  expect(page).toContain('<title>etcdsim: bin/etcdsim run all --seeds 1..9</title>');
-  expect(page).toContain('swarm-3/run.html');
-  expect(page).not.toMatch(/<(script|link|img)[^>]*\s(src|href)="(?!data:)/);
 });

@@ -6,7 +6,9 @@ import {existsSync, readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import type {RunRecord} from '../history/run-record.ts';
 import type {TemplateName} from './build-template.ts';
-import {type CampaignSummary, campaignText} from './campaign-page.ts';
+import {finalLines} from './campaign/terminal.ts';
+import {firstLine} from './campaign/words.ts';
+import type {CampaignReport} from './campaign-report.ts';
 import {pageDataOf} from './page-data.ts';
 import type {RecordedSteps} from './page-steps.ts';
 import {fillTemplate} from './page-template.ts';
@@ -34,10 +36,11 @@ const NO_EXPLANATION = '<meta name="explanation" content="';
 export const linkExplanation = (page: string, href: string): string =>
   page.replace(`${NO_EXPLANATION}"`, () => `${NO_EXPLANATION}${href}"`);
 
-/** The page of many runs. `page` of a failure is a link, relative to the folder of this page. */
-export async function renderCampaignPage(summary: CampaignSummary): Promise<string> {
-  const text = campaignText(summary).join('\n');
-  return fillTemplate(await template('campaign'), {title: `etcdsim: ${summary.startedWith}`, data: summary, text});
+/** The page of a campaign. Its links are relative to its folder. */
+export async function renderCampaignPage(report: CampaignReport): Promise<string> {
+  const text = finalLines(report).join('\n');
+  const data = {...report, causes: report.causes.map(({lines: _, ...cause}) => cause)};
+  return fillTemplate(await template('campaign'), {title: `etcdsim: ${firstLine(report)}`, data, text});
 }
 
 /** The page of an upgrade. `text`: the same for readers without JavaScript. */

@@ -1,7 +1,7 @@
 // The pages of runs and campaigns in a browser: no errors, and all controls work.
 import {expect, test} from 'vitest';
 import type {RunRecord} from '../history/run-record.ts';
-import {linkExplanation, renderCampaignPage, renderRunPage} from './bundle.ts';
+import {linkExplanation, renderRunPage} from './bundle.ts';
 import {inChromium} from './testing/browser.ts';
 import {drawRecord, recordOf, staleRead} from './testing/sample-record.ts';
 import {upgradeRecord, upgradeSteps} from './testing/upgrade-record.ts';
@@ -204,45 +204,6 @@ inChromium((browser) => {
       .poll(() => browser.page.locator('.selected h2').textContent())
       .toContain(`Operation #${record.findings[0]?.operations?.[0]}`);
     await expect.poll(() => browser.page.locator('.order-blocked').count()).toBe(1);
-    expect(complaints).toEqual([]);
-  });
-
-  test('a campaign: totals, groups, links', async () => {
-    const scenarios = [
-      {
-        scenario: 'swarm',
-        runs: 9,
-        ok: 8,
-        violations: 1,
-        errors: 0,
-        unknown: 0,
-        simulatedUs: 9_000_000,
-        operationCount: 900,
-        leaderChangeCount: 2,
-        leaderlessUs: 1_500_000,
-        rejectedCount: 3,
-      },
-    ];
-    const failures = [
-      {
-        scenario: 'swarm',
-        seed: 3,
-        check: 'durability',
-        message: '<b>lost</b>',
-        reproduce: 'bin/etcdsim run swarm --seed 3',
-        page: 'swarm-3/run.html',
-      },
-    ];
-    await open(
-      'campaign',
-      await renderCampaignPage({startedWith: 'bin/etcdsim run all', scenarios, failures, marks: {'WAL tail torn': 0}}),
-    );
-    expect(await browser.page.locator('.group a').getAttribute('href')).toBe('swarm-3/run.html');
-    expect(await browser.page.locator('.group').textContent()).toContain('<b>lost</b>');
-    expect(await browser.page.locator('.never').textContent()).toContain('WAL tail torn');
-    await browser.page.setViewportSize({width: 480, height: 900});
-    expect(await browser.page.evaluate('document.documentElement.scrollWidth')).toBe(480);
-    await browser.page.setViewportSize({width: 1280, height: 900});
     expect(complaints).toEqual([]);
   });
 });

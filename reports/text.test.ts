@@ -1,6 +1,5 @@
 // The plain text of runs and campaigns.
 import {expect, test} from 'vitest';
-import {campaignText, campaignTotal, groupFailures} from './campaign-page.ts';
 import {matchCount, matchingOperations} from './filter.ts';
 import {bugLabel, duration, exactSeconds, grouped, listed, longDuration, shortSeconds} from './format.ts';
 import {summarizePlan} from './plan-summary.ts';
@@ -147,62 +146,6 @@ test('filters by client, key, kind and outcome are joined by and', () => {
   ).toBe(400);
   expect(count({outcome: 'open'})).toBe(2);
   expect(count({key: 'no such key'})).toBe(0);
-});
-
-test('failures of one check in one scenario are one group, the largest first', () => {
-  const failure = (scenario: string, seed: number, check: string) => ({
-    scenario,
-    seed,
-    check,
-    message: 'm',
-    reproduce: `r ${seed}`,
-  });
-  const failures = [
-    failure('swarm', 9, 'a'),
-    failure('swarm', 2, 'a'),
-    failure('swarm', 1, 'b'),
-    failure('quiet', 3, 'a'),
-  ];
-  expect(groupFailures(failures).map((group) => [group.title, group.failures.map(({seed}) => seed)])).toEqual([
-    ['a in swarm', [2, 9]],
-    ['a in quiet', [3]],
-    ['b in swarm', [1]],
-  ]);
-  // One defect is one group, whatever its symptoms are.
-  const proven = failures.map((one) => ({...one, cause: one.seed === 3 ? 'known bug 7' : 'known bug 5'}));
-  expect(groupFailures(proven).map((group) => [group.title, group.failures.length])).toEqual([
-    ['known bug 5', 3],
-    ['known bug 7', 1],
-  ]);
-  const row = {
-    scenario: 'swarm',
-    runs: 3,
-    ok: 1,
-    violations: 2,
-    errors: 0,
-    unknown: 0,
-    simulatedUs: 5_000_000,
-    operationCount: 7,
-    leaderChangeCount: 2,
-    leaderlessUs: 1_500_000,
-    rejectedCount: 3,
-  };
-  expect(campaignTotal([row, row])).toMatchObject({runs: 6, violations: 4, simulatedUs: 10_000_000, eventCount: 0});
-  const text = campaignText({startedWith: 'cmd', scenarios: [row], failures, marks: {x: 0, y: 3}}).join('\n');
-  expect(text).toMatch(/^cmd\n/);
-  expect(text).toMatch(/^all .*; 2 leader changes, 1\.50 s without a leader, 3 requests rejected$/m);
-  expect(text).toMatch(/a in swarm: 2 runs\n {2}seed 2: m\n {4}reproduce: r 2/);
-  expect(text).toMatch(/marks never hit: x$/);
-  const explanations = {
-    'a in swarm': {title: 'An acknowledged write was lost (every cluster of 1 member: 2 of 2 runs)'},
-  };
-  expect(campaignText({startedWith: 'cmd', scenarios: [row], failures, explanations, marks: {}}).join('\n')).toMatch(
-    /a in swarm: 2 runs\n {2}An acknowledged write was lost \(every cluster of 1 member: 2 of 2 runs\)\n {2}seed 2: m/,
-  );
-  const unproven = {'a in swarm': {isUnproven: true}};
-  expect(campaignText({startedWith: 'cmd', scenarios: [row], failures, explanations: unproven, marks: {}})).toContain(
-    'possibly a in swarm: 2 runs',
-  );
 });
 
 test('a known bug has the number of its issue, unless its id is a commit', () => {

@@ -1,7 +1,6 @@
 // campaign/causes/explain-causes.ts: the failed runs of a campaign by cause, the largest group first. Each cause is explained, as long as there is time.
 
 import {join} from 'node:path';
-import type {ExplainedGroup} from '../../reports/campaign-page.ts';
 import {failedLine} from '../../reports/story-text.ts';
 import {cpuSeconds} from '../cpu-time.ts';
 import {decidingFinding} from '../job.ts';
@@ -92,7 +91,7 @@ export function causeMessages(causes: readonly ExplainedCause[]): (failure: Fail
 export const isUnproven = ({failure}: ExplainedCause): boolean => failure?.certainty === 'possible';
 
 /** What failed and where it is explained, by the name of the cause. */
-export const explainedGroups = (causes: readonly ExplainedCause[]): Readonly<Record<string, ExplainedGroup>> =>
+const explainedGroups = (causes: readonly ExplainedCause[]): Readonly<Record<string, object>> =>
   Object.fromEntries(
     causes.map((cause) => {
       const {explained, condition} = cause;

@@ -1,196 +1,189 @@
-// reports/page/campaign.ts: the page of many runs: a table by scenario, failures in groups, marks.
-import type {VerdictKind} from '../../history/verdict.ts';
+// reports/page/campaign.ts: the page of a campaign: what changed, the nights, what ran, and whether it can be trusted.
 import {
-  type CampaignScenario,
-  type CampaignSummary,
-  campaignTotal,
-  groupFailures,
-  groupName,
-  moreFailuresText,
-  splitMarks,
-} from '../campaign-page.ts';
-import {counted, grouped, longDuration} from '../format.ts';
+  causeText,
+  contextParts,
+  dayText,
+  firstLine,
+  OUTCOME_WORDS,
+  reasonText,
+  runCountOf,
+  shareText,
+  smallText,
+  sortedCauses,
+  statusWord,
+  type TrustRow,
+  totalOf,
+  trustRows,
+} from '../campaign/words.ts';
+import type {CampaignReport, ReportedCause, ReportedRun, ReportedScenario} from '../campaign-report.ts';
+import {counted, grouped} from '../format.ts';
+import {nightBars, nightsChart} from './campaign-nights.ts';
 import {appElement, commandLine, h, readData} from './dom.ts';
-import {VERDICT_SIGNS} from './header.ts';
 
-/** Number of runs of a group that are listed; the others are folded. */
-const RUNS_SHOWN = 5;
+/** With more scenarios, the rest is folded. */
+const SCENARIOS_SHOWN = 8;
 
-const VERDICT_WORDS = {
-  ok: 'ok',
-  violation: 'violation',
-  error: 'etcdsim failed in some runs',
-  unknown: 'no verdict in some runs',
-} as const;
-
-const summary = readData<CampaignSummary>();
-const total = campaignTotal(summary.scenarios);
-const verdict = verdictOf(total);
+const report = readData<CampaignReport>();
+const hasNights = report.nights.length > 1;
 
 appElement().append(
   h(
-    'header',
-    {class: 'top'},
-    h('span', {class: `badge ${verdict}`}, `${VERDICT_SIGNS[verdict]} ${VERDICT_WORDS[verdict]}`),
-    h('h1', {}, `${counted(total.runs, 'run')} of ${counted(summary.scenarios.length, 'scenario')}`),
-    commandLine(summary.startedWith),
+    'main',
+    {},
+    header(),
+    report.causes.length > 0 &&
+      h('section', {class: 'card', 'aria-label': 'Causes'}, ...sortedCauses(report).map(causeRow)),
+    hasNights && section('Nights', nightsChart(report)),
+    h('div', {class: 'columns'}, section('What ran', scenarioTable()), section('Can it be trusted?', trustList())),
+    h('footer', {}, commandLine(report.command)),
   ),
-  scenarioTable(summary.scenarios, total),
-  failures(summary),
-  marks(summary),
-  h('footer', {class: 'muted'}, `etcdsim ${summary.codeVersion ?? ''}`),
 );
 
-/** The same order as verdictOfAll() of history/verdict.ts. */
-function verdictOf({violations, errors, unknown}: CampaignScenario): VerdictKind {
-  if (violations > 0) return 'violation';
-  if (errors > 0) return 'error';
-  return unknown > 0 ? 'unknown' : 'ok';
+function section(title: string, content: HTMLElement): HTMLElement {
+  return h('section', {}, h('h2', {}, title), h('div', {class: 'card'}, content));
 }
 
-function scenarioTable(rows: readonly CampaignScenario[], sum: CampaignScenario): HTMLElement {
-  const cell = (count: number, className = '') =>
-    h('td', {class: `number ${count === 0 ? 'zero' : className}`}, grouped(count));
-  const hasAccepted = (sum.accepted ?? 0) > 0;
-  const line = (row: CampaignScenario, isSum: boolean) =>
-    h(
-      'tr',
-      {class: isSum ? 'sum' : ''},
-      h('th', {scope: 'row'}, row.scenario),
-      h('td', {class: 'share'}, share(row)),
-      cell(row.runs),
-      cell(row.ok),
-      cell(row.violations, 'violation'),
-      hasAccepted && cell(row.accepted ?? 0),
-      cell(row.errors, 'error'),
-      cell(row.unknown, 'unknown'),
-      cell(row.operationCount),
-      cell(row.eventCount ?? 0),
-      h('td', {class: 'number'}, longDuration(row.simulatedUs)),
-      cell(row.leaderChangeCount),
-      h('td', {class: 'number'}, longDuration(row.leaderlessUs)),
-      cell(row.rejectedCount),
-    );
-  const heads = [
-    'scenario',
-    '',
-    'runs',
-    'ok',
-    'violations',
-    ...(hasAccepted ? ['accepted'] : []),
-    'errors',
-    'unknown',
-    'operations',
-    'events',
-    'virtual time',
-    'leader changes',
-    'without leader',
-    'rejected',
-  ];
+function header(): HTMLElement {
+  const {outcome, date} = report;
+  const newCount = report.causes.filter(({status}) => status === 'new').length;
+  const isNews = outcome === 'failed' && date !== undefined && newCount > 0;
+  const tone = outcome === 'passed' ? 'good' : outcome === 'failed' ? 'bad' : 'warn';
+  const [lead, rest] = isNews
+    ? [counted(newCount, 'new cause'), `in ${counted(totalOf(report, 'runCount'), 'run')}`]
+    : [OUTCOME_WORDS[outcome], reasonText(report)];
   return h(
-    'section',
-    {class: 'card'},
-    h(
-      'table',
-      {},
-      h(
-        'thead',
-        {},
-        h('tr', {}, ...heads.map((name, at) => h('th', {class: at < 2 ? '' : 'number', scope: 'col'}, name))),
-      ),
-      h('tbody', {}, ...rows.map((row) => line(row, false)), line(sum, true)),
-    ),
+    'header',
+    {},
+    h('h1', {}, h('span', {class: tone}, lead), ` ${rest}`),
+    h('p', {}, [...(isNews ? [firstLine(report)] : []), ...contextParts(report)].join(' · ')),
   );
 }
 
-/** Verdicts of a scenario's runs as parts of one bar, with the numbers next to it. */
-function share({runs, ok, violations, errors, unknown}: CampaignScenario): HTMLElement {
-  const part = (count: number, name: string) =>
-    count > 0 &&
-    h('span', {
-      class: name,
-      style: `flex-grow:${count}`,
-      title: `${grouped(count)} of ${counted(runs, 'run')}: ${name}`,
-    });
-  return h(
-    'div',
-    {class: 'bar', 'aria-hidden': 'true'},
-    part(violations, 'violation'),
-    part(errors, 'error'),
-    part(unknown, 'unknown'),
-    part(ok, 'ok'),
-  );
+/** A link to a file of the folder. Whatever the path is, it names no other host and no script. */
+function link(path: string | undefined, text: string): HTMLElement {
+  if (path === undefined) return h('span', {}, text);
+  const parts = path.replace(/\p{Cs}/gu, '\ufffd').split('/');
+  return h('a', {href: parts.filter(Boolean).map(encodeURIComponent).join('/')}, text);
 }
 
-function failures({failures: all, moreFailureCount = 0, explanations = {}}: CampaignSummary): HTMLElement {
-  if (all.length === 0) return h('section', {class: 'card pad'}, h('p', {}, 'No run has findings.'));
-  const groups = groupFailures(all).map(({title, failures: runs}) => {
-    const items = runs.map(({scenario, seed, message, reproduce, page}) =>
-      h(
-        'li',
-        {class: 'run'},
-        page === undefined ? h('b', {}, `${scenario} seed ${seed}`) : h('a', {href: page}, `${scenario} seed ${seed}`),
-        h('span', {}, message),
-        commandLine(reproduce),
-      ),
-    );
-    const rest = items.slice(RUNS_SHOWN);
-    const explained = explanations[title];
-    return h(
-      'section',
-      {class: 'card pad group'},
-      h(
-        'h2',
-        {},
-        h('span', {class: 'check'}, groupName(title, explained)),
-        ' ',
-        h('span', {class: 'muted'}, counted(runs.length, 'run')),
-      ),
-      explained?.title !== undefined &&
-        h(
-          'p',
-          {},
-          `${explained.title}. `,
-          explained.page !== undefined && h('a', {href: explained.page}, 'Why it failed'),
-        ),
-      h('ol', {}, ...items.slice(0, RUNS_SHOWN)),
-      rest.length > 0 &&
-        h('details', {}, h('summary', {}, `${counted(rest.length, 'run')} more`), h('ol', {}, ...rest)),
-    );
-  });
+function causeRow(cause: ReportedCause): HTMLElement {
+  const {name, status, small, command, runs = []} = cause;
+  const size = smallText(cause);
+  const share = shareText(cause, report) || (status === 'resolved' ? '' : 'in this night');
   return h(
-    'div',
-    {class: 'groups'},
-    h('h2', {}, `${counted(all.length, 'failure')} in ${counted(groups.length, 'group')}`),
-    ...groups,
-    moreFailureCount > 0 && h('p', {class: 'muted'}, moreFailuresText(moreFailureCount)),
-  );
-}
-
-function marks({marks: all}: CampaignSummary): HTMLElement {
-  const {never, hit} = splitMarks(all);
-  return h(
-    'section',
-    {class: 'card pad'},
-    h('h2', {}, never.length === 0 ? 'Every mark was hit' : `Marks never hit: ${never.length}`),
-    never.length > 0 &&
-      h('p', {class: 'muted'}, 'Places in the code that no run of this campaign reached, so they were not tested.'),
-    never.length > 0 && h('ul', {class: 'never'}, ...never.map((name) => h('li', {}, name))),
+    'article',
+    {class: 'cause'},
+    h('span', {class: `tag ${status}`}, statusWord(cause, report)),
     h(
-      'details',
-      {},
-      h('summary', {}, `${counted(hit.length, 'mark')} hit`),
+      'div',
+      {class: 'what'},
+      h('h3', {}, link(cause.page, cause.title)),
+      h('p', {class: 'note'}, causeText(cause, report)),
       h(
-        'table',
-        {},
-        h(
-          'tbody',
-          {},
-          ...hit.map(([name, count]) =>
-            h('tr', {}, h('td', {}, name), h('td', {class: 'number mono'}, grouped(count))),
-          ),
-        ),
+        'p',
+        {class: 'note'},
+        h('code', {}, name),
+        small && ' · ',
+        small && link(small.path, 'small case'),
+        size && `: ${size}`,
       ),
     ),
+    h('div', {class: 'count'}, h('b', {}, counted(runCountOf(cause), 'run')), h('p', {class: 'note'}, share)),
+    hasNights && causeHistory(cause),
+    (command !== undefined || runs.length > 0) &&
+      h('div', {class: 'more'}, command !== undefined && commandLine(command), runs.length > 0 && runList(runs)),
+  );
+}
+
+function causeHistory({name, status}: ReportedCause): HTMLElement {
+  const countIn = ({causes}: CampaignReport['nights'][number]) =>
+    Object.hasOwn(causes, name) ? causes[name] : undefined;
+  const seen = report.nights.filter((night) => countIn(night) !== undefined);
+  const last = seen.at(-1);
+  const note =
+    status === 'new'
+      ? 'first seen in this night'
+      : status === 'resolved' && last !== undefined
+        ? `last seen ${dayText(last.date, report.date)}`
+        : `seen in ${seen.length} of ${counted(report.nights.length, 'night')}`;
+  return h('div', {class: 'history'}, nightBars(report, countIn, 'failed run'), h('p', {class: 'note'}, note));
+}
+
+function runList(runs: readonly ReportedRun[]): HTMLElement {
+  const items = runs.map(({scenario, seed, message, command, page}) =>
+    h('li', {}, link(page, `${scenario} seed ${seed}`), message && `: ${message}`, command && commandLine(command)),
+  );
+  return h('details', {}, h('summary', {}, counted(runs.length, 'seed')), h('ul', {class: 'runs'}, ...items));
+}
+
+function scenarioTable(): HTMLElement {
+  const isPlain = (row: ReportedScenario) =>
+    Number(row.runCount > 0 && row.violationCount + row.acceptedCount + row.errorCount + row.unknownCount === 0);
+  const rows = report.scenarios.toSorted((a, b) => isPlain(a) - isPlain(b)).map(scenarioRow);
+  const heads = ['runs', 'failed', ...(hasNights ? ['by night'] : [])];
+  const body = h('tbody', {}, ...rows.slice(0, SCENARIOS_SHOWN));
+  const showAll = () => {
+    body.append(...rows);
+    button.remove();
+  };
+  const button = h('button', {type: 'button', class: 'all', click: showAll}, `Show all ${rows.length} scenarios`);
+  const head = h(
+    'tr',
+    {},
+    h('th', {scope: 'col'}, 'scenario'),
+    ...heads.map((name) => h('th', {scope: 'col', class: 'number'}, name)),
+  );
+  return h('div', {}, h('table', {}, h('thead', {}, head), body), rows.length > SCENARIOS_SHOWN && button);
+}
+
+function scenarioRow({scenario, runCount, violationCount, acceptedCount, errorCount, unknownCount}: ReportedScenario) {
+  const others = [
+    acceptedCount > 0 && `${grouped(acceptedCount)} accepted`,
+    errorCount > 0 && counted(errorCount, 'error'),
+    unknownCount > 0 && `${grouped(unknownCount)} without a verdict`,
+  ].filter(Boolean);
+  const bars =
+    hasNights &&
+    nightBars(
+      report,
+      ({scenarios = {}}) => (Object.hasOwn(scenarios, scenario) && scenarios[scenario]) || undefined,
+      'run',
+    );
+  return h(
+    'tr',
+    {},
+    h('th', {scope: 'row'}, scenario, others.length > 0 && h('p', {class: 'note warn'}, others.join(', '))),
+    h('td', {class: `number ${runCount === 0 ? 'bad' : ''}`}, grouped(runCount)),
+    h('td', {class: `number ${violationCount > 0 ? 'bad' : 'good'}`}, runCount === 0 ? '' : grouped(violationCount)),
+    bars && h('td', {class: 'number ran'}, bars),
+  );
+}
+
+function trustList(): HTMLElement {
+  const row = ({label, text, tone, items = []}: TrustRow) =>
+    h(
+      'div',
+      {},
+      h('dt', {}, label),
+      h('dd', {class: tone}, text),
+      items.length > 0 &&
+        h(
+          'dd',
+          {class: 'wide'},
+          h('details', {}, h('summary', {}, 'list'), h('ul', {}, ...items.map((item) => h('li', {}, item)))),
+        ),
+    );
+  const {undecidedRuns = []} = report.trust;
+  return h(
+    'dl',
+    {class: 'trust'},
+    ...trustRows(report).map(row),
+    undecidedRuns.length > 0 &&
+      h(
+        'div',
+        {},
+        h('dt', {}, 'runs with an error or without a verdict'),
+        h('dd', {class: 'wide'}, runList(undecidedRuns)),
+      ),
   );
 }

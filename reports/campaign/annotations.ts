@@ -1,0 +1,42 @@
+// reports/campaign/annotations.ts: a campaign as workflow commands of GitHub Actions: one annotation for each cause, new ones first.
+import {printable} from '../../base/printable.ts';
+import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
+import {counted} from '../format.ts';
+import {causeText, firstLine, isFailing, shareText, sortedCauses, statusWord} from './words.ts';
+
+const LEVELS = ['error', 'warning', 'notice'] as const;
+/** GitHub keeps this number for each level and step, and drops the others silently. */
+const KEPT_MAX = 10;
+
+interface Annotation {
+  readonly level: (typeof LEVELS)[number];
+  readonly title: string;
+  readonly lines: readonly string[];
+}
+
+/** The commands, without line ends. */
+export function annotationLines(report: CampaignReport): string[] {
+  const all = sortedCauses(report).map((cause) => annotationOf(cause, report));
+  const isTold = report.outcome === 'passed' || (report.outcome === 'failed' && all[0]?.level === 'error');
+  if (!isTold) all.unshift({level: 'error', title: 'etcdsim campaign', lines: [firstLine(report)]});
+  return LEVELS.flatMap((level) => {
+    const own = all.filter((one) => one.level === level);
+    if (own.length <= KEPT_MAX) return own;
+    const title = `${counted(own.length - KEPT_MAX + 1, 'cause')} more`;
+    return [...own.slice(0, KEPT_MAX - 1), {level, title, lines: ['The job summary and index.html list them.']}];
+  }).map(({level, title, lines}) => `::${level} title=${property(title)}::${lines.map(data).join('%0A')}`);
+}
+
+function annotationOf(cause: ReportedCause, report: CampaignReport): Annotation {
+  const share = shareText(cause, report);
+  const lines = [cause.title, causeText(cause, report), share && `Failed runs: ${share}.`, cause.command ?? ''];
+  return {
+    level: isFailing(cause, report) ? 'error' : cause.status === 'open' ? 'warning' : 'notice',
+    title: `${statusWord(cause, report)} ${cause.name}`,
+    lines: lines.filter((line) => line !== ''),
+  };
+}
+
+/** As escapeData() and escapeProperty() of GitHub's toolkit; line ends are gone before. */
+const data = (text: string): string => printable(text).replaceAll('%', '%25');
+const property = (text: string): string => data(text).replaceAll(':', '%3A').replaceAll(',', '%2C');

@@ -1,0 +1,198 @@
+// reports/campaign/junit.ts: a campaign as JUnit XML. The names of the tests depend only on the scenarios, and the file is green exactly if the campaign has passed.
+import type {CampaignReport, ReportedCause, ReportedScenario} from '../campaign-report.ts';
+import {counted} from '../format.ts';
+import {OTHER_TEST, TEST_NAMES, testOf} from './test-names.ts';
+import type {TrustRow} from './words.ts';
+import {
+  causeText,
+  firstLine,
+  isActive,
+  isFailing,
+  runCountOf,
+  selfCheckRow,
+  shardRow,
+  sortedCauses,
+  statusWord,
+  totalOf,
+  wasInterrupted,
+} from './words.ts';
+
+/** `failure`: of etcd. `error`: the result cannot be trusted. `skipped`: no success, but no reason to fail either. */
+interface Problem {
+  readonly element: 'failure' | 'error' | 'skipped';
+  readonly type: string;
+  readonly message: string;
+  readonly text?: string;
+}
+
+interface Test {
+  readonly name: string;
+  readonly problem: Problem | undefined;
+  readonly seconds?: number;
+}
+
+interface Suite {
+  readonly name: string;
+  readonly className: string;
+  readonly tests: readonly Test[];
+}
+
+const VERDICT_TEST = 'every run has a verdict';
+
+/** The XML text. */
+export function junitXml(report: CampaignReport): string {
+  const causes = sortedCauses(report).filter(({status}) => status !== 'resolved');
+  const scenarios = report.scenarios.map((row) => ({
+    name: row.scenario,
+    className: `etcdsim.${row.scenario}`,
+    tests: scenarioTests(row, causes, report),
+  }));
+  const own = ownTests(causes, report);
+  const isTold = [...own, ...scenarios.flatMap(({tests}) => tests)].some(isRed);
+  const valid = {
+    name: 'the result is valid',
+    problem: errorIf(!isTold && report.outcome !== 'passed', firstLine(report)),
+  };
+  const suites = [{name: 'etcdsim', className: 'etcdsim', tests: [...own, valid]}, ...scenarios].map((suite) =>
+    // The exit code decides: what it lets pass does not fail the job here.
+    report.outcome === 'passed' ? {...suite, tests: suite.tests.map(skippedIfRed)} : suite,
+  );
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites name="etcdsim" ${countsOf(suites.flatMap(({tests}) => tests))}>`,
+    ...suites.flatMap(suiteLines),
+    '</testsuites>\n',
+  ].join('\n');
+}
+
+const isRed = ({problem}: Test): boolean => problem !== undefined && problem.element !== 'skipped';
+
+const skippedIfRed = (test: Test): Test => ({...test, problem: test.problem && {...test.problem, element: 'skipped'}});
+
+const errorIf = (isWrong: boolean, message: string): Problem | undefined =>
+  isWrong ? {element: 'error', type: 'campaign', message} : undefined;
+
+const NOT_RUN: Problem = {element: 'skipped', type: 'not run', message: 'not run'};
+
+/** The tests of the campaign itself. */
+function ownTests(causes: readonly ReportedCause[], report: CampaignReport): Test[] {
+  const {outcome, trust} = report;
+  const runCount = totalOf(report, 'runCount');
+  const runs = counted(runCount, 'run');
+  const isShort = outcome === 'not-enough' || runCount < (trust.runsMin ?? 1);
+  const shortage = outcome === 'not-enough' ? firstLine(report) : `only ${runs}`;
+  const always = [
+    {name: 'the campaign runs to its end', problem: errorIf(wasInterrupted(report), `interrupted after ${runs}`)},
+    {name: 'there are enough runs', problem: errorIf(isShort, shortage)},
+  ];
+  if (report.date === undefined) return always;
+  const problemOf = (row: TrustRow) => errorIf(row.tone === 'bad', `${row.label}: ${row.text}`);
+  const [selfCheck, shards] = [selfCheckRow(report), shardRow(report)];
+  return [
+    ...always,
+    {name: 'the self-check finds its defect', problem: selfCheck === undefined ? NOT_RUN : problemOf(selfCheck)},
+    {name: 'no shard is missing', problem: shards && problemOf(shards)},
+    {name: 'earlier failures pass', problem: problemOfReplays(causes, report)},
+  ];
+}
+
+function problemOfReplays(causes: readonly ReportedCause[], report: CampaignReport): Problem | undefined {
+  // No scenario has a cause of which only the small case fails.
+  const onlyReplayed = problemOfCauses(
+    causes.filter((cause) => runCountOf(cause) === 0),
+    report,
+  );
+  const {replays} = report.trust;
+  if (onlyReplayed !== undefined || replays?.failCount === 0) return onlyReplayed;
+  if (replays === undefined) return NOT_RUN;
+  const counts = causes.some((cause) => cause.status === 'open' && isFailing(cause, report));
+  const message = counted(replays.failCount, 'still fails', 'still fail');
+  return {element: counts ? 'failure' : 'skipped', type: 'replay', message};
+}
+
+function scenarioTests(row: ReportedScenario, causes: readonly ReportedCause[], report: CampaignReport): Test[] {
+  if (row.runCount === 0) return [...TEST_NAMES, VERDICT_TEST].map((name) => ({name, problem: NOT_RUN}));
+  const own = causes.filter((cause) => runCountOf(cause, row.scenario) > 0);
+  const tests = TEST_NAMES.map((name) => {
+    const ofTest = own.filter(({check}) => testOf(check) === name);
+    const problem = problemOfCauses(ofTest, report, row.scenario);
+    if (name !== OTHER_TEST || problem?.element === 'failure') return {name, problem};
+    return {name, problem: problemOfRest(row, own) ?? problem};
+  });
+  return [...tests, {name: VERDICT_TEST, problem: problemOfVerdicts(row, report), seconds: row.seconds}];
+}
+
+function problemOfCauses(
+  causes: readonly ReportedCause[],
+  report: CampaignReport,
+  scenario?: string,
+): Problem | undefined {
+  const [first] = causes;
+  if (first === undefined) return undefined;
+  const titleOf = (cause: ReportedCause) => `${statusWord(cause, report)}  ${cause.title}`;
+  const textOf = (cause: ReportedCause) => {
+    const runs = (cause.runs ?? []).filter((run) => run.scenario === scenario);
+    const commands = new Set([cause.command, ...runs.map(({command}) => command)]);
+    return [
+      `${titleOf(cause)} (${cause.name}, ${counted(runCountOf(cause, scenario), 'run')})`,
+      causeText(cause, report),
+      ...(cause.lines ?? runs.slice(0, 1).map(({message}) => message)),
+      ...commands,
+    ]
+      .filter(Boolean)
+      .join('\n');
+  };
+  return {
+    element: isFailing(first, report) ? 'failure' : 'skipped',
+    type: first.check,
+    message: causes.map(titleOf).join('; '),
+    text: causes.map(textOf).join('\n\n'),
+  };
+}
+
+/** Failed runs that are in no cause. */
+function problemOfRest(row: ReportedScenario, causes: readonly ReportedCause[]): Problem | undefined {
+  const sum = (some: readonly ReportedCause[]) => some.reduce((all, one) => all + runCountOf(one, row.scenario), 0);
+  const failed = row.violationCount - sum(causes.filter(isActive));
+  const accepted = row.acceptedCount - sum(causes.filter(({status}) => status === 'accepted'));
+  if (failed > 0)
+    return {element: 'failure', type: 'violation', message: `${counted(failed, 'failed run')}: see results.jsonl`};
+  return accepted > 0
+    ? {element: 'skipped', type: 'accepted', message: `${counted(accepted, 'run')} with an accepted failure`}
+    : undefined;
+}
+
+function problemOfVerdicts(row: ReportedScenario, {trust}: CampaignReport): Problem | undefined {
+  const {errorCount, unknownCount} = row;
+  if (errorCount + unknownCount === 0) return undefined;
+  const runs = (trust.undecidedRuns ?? []).filter(({scenario}) => scenario === row.scenario);
+  return {
+    element: 'error',
+    type: errorCount > 0 ? 'simulator' : 'unknown',
+    message: `${counted(errorCount, 'error')} of etcdsim, ${counted(unknownCount, 'run')} without a verdict`,
+    text: runs.map(({seed, message = '', command = ''}) => `seed ${seed}: ${message}\n${command}`).join('\n'),
+  };
+}
+
+function countsOf(tests: readonly Test[]): string {
+  const count = (element: Problem['element']) => tests.filter(({problem}) => problem?.element === element).length;
+  const time = tests.reduce((sum, {seconds = 0}) => sum + seconds, 0).toFixed(3);
+  return `tests="${tests.length}" failures="${count('failure')}" errors="${count('error')}" skipped="${count('skipped')}" time="${time}"`;
+}
+
+function suiteLines({name, className, tests}: Suite): string[] {
+  const cases = tests.map(({name: test, problem, seconds = 0}) => {
+    const start = `    <testcase classname="${xmlText(className)}" name="${test}" time="${seconds.toFixed(3)}"`;
+    if (problem === undefined) return `${start}/>`;
+    const {element, type, message, text = ''} = problem;
+    return `${start}>\n      <${element} type="${xmlText(type)}" message="${xmlText(message)}">${xmlText(text)}</${element}>\n    </testcase>`;
+  });
+  return [`  <testsuite name="${xmlText(name)}" ${countsOf(tests)}>`, ...cases, '  </testsuite>'];
+}
+
+function xmlText(text: string): string {
+  // XML 1.0 has no place for most control characters, U+FFFE, U+FFFF and single surrogates, not even escaped.
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are replaced here
+  const clean = text.replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff\p{Cs}]/gu, '\ufffd');
+  return clean.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
+}

@@ -1,0 +1,102 @@
+// reports/campaign/markdown.ts: a campaign as GitHub's Markdown, for summary.md and the job summary. It has no links: a job summary has no files next to it.
+import {printable} from '../../base/printable.ts';
+import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
+import {counted, grouped} from '../format.ts';
+import {
+  causeText,
+  contextParts,
+  dayText,
+  firstLine,
+  shareText,
+  smallText,
+  sortedCauses,
+  statusWord,
+  trustRows,
+} from './words.ts';
+
+/** GitHub drops a larger summary of a step completely. */
+export const SUMMARY_BYTES_MAX = 1024 * 1024;
+const TEXT_LENGTH_MAX = 1000;
+const NIGHTS_SHOWN = 14;
+const SIGNS = {good: '✓', warn: '!', bad: '✗'} as const;
+const CUT = '\nThe rest does not fit here: see index.html.\n';
+
+/** The text, with at most that many bytes. Causes give way to "Can it be trusted?", the last ones first. */
+export function summaryMarkdown(report: CampaignReport, bytesMax = SUMMARY_BYTES_MAX): string {
+  const head = `## ${text(firstLine(report))}\n\n${text(contextParts(report).join(' · '))}\n`;
+  const rest = [nightsTable(report), trustTable(report), scenarioTable(report)].filter((part) => part !== '');
+  const causes = sortedCauses(report).map((cause) => causePart(cause, report));
+  const reserved = Math.min(bytesOf(rest.join('')), bytesMax / 2);
+  const start = within([head, ...causes], bytesMax - reserved);
+  return start + within(rest, bytesMax - bytesOf(start));
+}
+
+const bytesOf = (part: string): number => new TextEncoder().encode(part).length;
+
+/** The first parts that fit, and a note if there are others. */
+function within(parts: readonly string[], bytesMax: number): string {
+  const whole = parts.join('');
+  if (bytesOf(whole) <= bytesMax) return whole;
+  let left = bytesMax - CUT.length;
+  if (left < 0) return '';
+  const count = parts.findIndex((part) => {
+    left -= bytesOf(part);
+    return left < 0;
+  });
+  return parts.slice(0, count).join('') + CUT;
+}
+
+function causePart(cause: ReportedCause, report: CampaignReport): string {
+  const [share, small] = [shareText(cause, report), smallText(cause)];
+  const facts = [
+    `Name: ${cause.name}.`,
+    causeText(cause, report),
+    share && `Failed runs: ${share}.`,
+    small && `Smallest case: ${small}.`,
+  ];
+  const command = cause.command === undefined ? '' : `\n${codeBlock(cause.command)}`;
+  return `\n### ${statusWord(cause, report)} · ${text(cause.title)}\n\n${facts.filter(Boolean).map(text).join(' ')}\n${command}`;
+}
+
+function nightsTable({nights, date}: CampaignReport): string {
+  if (nights.length < 2) return '';
+  const rows = nights.slice(-NIGHTS_SHOWN).map((night) => {
+    const counts = Object.values(night.causes);
+    const failed = counts.reduce((sum, count) => sum + count, 0);
+    return [dayText(night.date, date), ...[night.runCount, failed, counts.length].map(grouped)];
+  });
+  return `\n### Nights\n\n${table(['night', 'runs', 'failed', 'causes'], rows.reverse(), '--:')}`;
+}
+
+function trustTable(report: CampaignReport): string {
+  const rows = trustRows(report).map(({label, text: answer, tone}) => [label, `${SIGNS[tone]} ${answer}`]);
+  return `\n### Can it be trusted?\n\n${table(['what', 'result'], rows, '---')}`;
+}
+
+function scenarioTable({scenarios}: CampaignReport): string {
+  const rows = scenarios.map((row) => [
+    row.scenario,
+    ...[row.runCount, row.violationCount, row.acceptedCount, row.errorCount + row.unknownCount].map(grouped),
+  ]);
+  const body = table(['scenario', 'runs', 'failed', 'accepted', 'no verdict'], rows, '--:');
+  return `\n<details><summary>What ran: ${counted(scenarios.length, 'scenario')}</summary>\n\n${body}\n</details>\n`;
+}
+
+function table(head: readonly string[], rows: readonly (readonly string[])[], alignment: string): string {
+  const rule = head.map((_, at) => (at === 0 ? '---' : alignment));
+  return [head, rule, ...rows.map((row) => row.map(text))].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+}
+
+/** Users' text inside a line: no markup, link, emoji or formula. */
+function text(plain: string): string {
+  const line = [...printable(plain)];
+  const short = line.length > TEXT_LENGTH_MAX ? `${line.slice(0, TEXT_LENGTH_MAX).join('')}…` : line.join('');
+  return short.replace(/[\\`*_[\]<>&|~#$@]|:(?=\S)|(?<=www)\./gi, '\\$&');
+}
+
+/** The fence is longer than any row of backticks in the command. */
+function codeBlock(command: string): string {
+  const longest = (command.match(/`+/g) ?? []).reduce((most, {length}) => Math.max(most, length), 2);
+  const fence = '`'.repeat(longest + 1);
+  return `${fence}sh\n${printable(command)}\n${fence}\n`;
+}

@@ -1,0 +1,67 @@
+// reports/campaign/terminal.ts: the final text of a campaign, for a terminal or the log of a CI job.
+import {printable} from '../../base/printable.ts';
+import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
+import {counted, grouped} from '../format.ts';
+import {causeText, firstLine, runCountOf, smallText, sortedCauses, statusWord, trustRows} from './words.ts';
+
+/** The column in which the numbers of runs end. */
+const WIDTH = 82;
+const SCENARIOS_NAMED = 6;
+const UNDECIDED_SHOWN = 3;
+
+/** Users' text as one line of a log. GitHub takes `::` at the start of a line, and `##[` anywhere, for a command. */
+export const logLine = (text: string): string =>
+  printable(text)
+    .replace(/^(\s*)::/, '$1\\u003a:')
+    .replaceAll('##[', '#\\u0023[');
+
+/** In a command, `##[` is between single quotes, which may end and begin again. */
+const logCommand = (command: string): string => command.replaceAll('##[', "#''#[");
+
+/** The lines, without line ends. `page`: the path of index.html for the reader. */
+export function finalLines(report: CampaignReport, page?: string): string[] {
+  const causes = sortedCauses(report);
+  const margin = Math.max(0, ...causes.map((cause) => statusWord(cause, report).length)) + 2;
+  // Every campaign misses some situations; the page lists them.
+  const doubts = trustRows(report).filter(({tone, items}) => tone !== 'good' && items === undefined);
+  const undecided = (report.trust.undecidedRuns ?? []).slice(0, UNDECIDED_SHOWN);
+  const parts = [
+    [firstLine(report)],
+    causes.flatMap((cause) => causeLines(cause, report, margin)),
+    [
+      ...doubts.map(({label, text}) => `  ${label}: ${text}`),
+      ...undecided.flatMap(({scenario, seed, message = 'no verdict', command}) => [
+        `  ${scenario} seed ${seed}: ${message}`,
+        ...(command === undefined ? [] : [`    ${logCommand(command)}`]),
+      ]),
+    ],
+    [`${runsText(report)}.${page === undefined ? '' : `  Report: ${page}`}`],
+  ];
+  return parts
+    .filter((lines) => lines.length > 0)
+    .flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]))
+    .map(logLine);
+}
+
+function causeLines(cause: ReportedCause, report: CampaignReport, margin: number): string[] {
+  const indent = ' '.repeat(margin + 2);
+  const runs = cause.status === 'resolved' ? '' : counted(runCountOf(cause), 'run');
+  const text = causeText(cause, report);
+  const small = smallText(cause);
+  return [
+    `${`  ${statusWord(cause, report).padEnd(margin)}${cause.title}  `.padEnd(WIDTH - runs.length)}${runs}`.trimEnd(),
+    ...(text === '' ? [] : [`${indent}${text}`]),
+    // The size is a comment, so that the whole line can be pasted.
+    ...(cause.command === undefined ? [] : [`${indent}${logCommand(cause.command)}${small && `   # ${small}`}`]),
+  ];
+}
+
+function runsText({scenarios}: CampaignReport): string {
+  const counts = scenarios.map(({runCount}) => runCount);
+  if (scenarios.length === 0) return 'No runs';
+  if (scenarios.length > SCENARIOS_NAMED)
+    return `${scenarios.length} scenarios, ${grouped(Math.min(...counts))} to ${counted(Math.max(...counts), 'run')} each`;
+  return scenarios
+    .map(({scenario, runCount}, at) => `${scenario} ${at === 0 ? counted(runCount, 'run') : grouped(runCount)}`)
+    .join(', ');
+}

@@ -1,0 +1,274 @@
+// reports/campaign/words.ts: the sentences about a campaign. Every output takes them from here, so all say the same.
+import type {CampaignReport, CauseStatus, Outcome, ReportedCause, ReportedScenario} from '../campaign-report.ts';
+import {bugLabel, counted, grouped, listed} from '../format.ts';
+
+export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
+  passed: 'PASSED',
+  failed: 'FAILED',
+  'not-enough': 'NOT ENOUGH',
+  interrupted: 'INTERRUPTED',
+  undecided: 'UNDECIDED',
+  'etcdsim-failed': 'ETCDSIM FAILED',
+};
+
+/** The first line of every output. */
+export const firstLine = (report: CampaignReport): string => `${OUTCOME_WORDS[report.outcome]}  ${reasonText(report)}`;
+
+/** The sum of a count over all scenarios. */
+export const totalOf = ({scenarios}: CampaignReport, count: Exclude<keyof ReportedScenario, 'scenario'>): number =>
+  scenarios.reduce((sum, row) => sum + row[count], 0);
+
+/** The failed runs of a cause in this night; of one scenario, or of all. */
+export const runCountOf = ({scenarios}: ReportedCause, scenario?: string): number =>
+  scenarios.reduce((sum, row) => sum + (scenario === undefined || row.scenario === scenario ? row.runCount : 0), 0);
+
+/** Is it there, and not accepted? */
+export const isActive = ({status}: ReportedCause): boolean => status === 'new' || status === 'open';
+
+/** Does the campaign fail because of it? */
+export const isFailing = (cause: ReportedCause, {failOn}: CampaignReport): boolean =>
+  cause.status === 'new' || (cause.status === 'open' && failOn === 'any');
+
+/** The first line after its first word. */
+export function reasonText(report: CampaignReport): string {
+  if (report.reason !== undefined) return report.reason;
+  const runs = counted(totalOf(report, 'runCount'), 'run');
+  const causeCount = report.causes.filter(isActive).length;
+  const {selfCheck} = report.trust;
+  switch (report.outcome) {
+    case 'passed':
+      return passedText(report, causeCount);
+    case 'failed':
+      return causeCount === 0
+        ? `${grouped(totalOf(report, 'violationCount'))} of ${runs}`
+        : `${counted(causeCount, 'cause')} in ${runs}`;
+    case 'not-enough':
+      return shortageText(report);
+    case 'interrupted':
+      return `after ${runs}; run the same command to continue`;
+    case 'undecided':
+      return `${counted(totalOf(report, 'unknownCount'), 'run has', 'runs have')} no verdict`;
+    case 'etcdsim-failed':
+      return selfCheck?.isFound === false
+        ? `deliberate defect not found in ${counted(selfCheck.runCount, 'run')}: do not trust this result`
+        : `${grouped(totalOf(report, 'errorCount'))} of ${runs} ended with an error of etcdsim`;
+  }
+}
+
+function passedText(report: CampaignReport, causeCount: number): string {
+  if (causeCount > 0)
+    return `no new cause; ${counted(causeCount, 'known cause still fails', 'known causes still fail')}`;
+  const accepted = totalOf(report, 'acceptedCount');
+  const except = accepted === 0 ? '' : ` except ${counted(accepted, 'accepted one')}`;
+  return `${counted(totalOf(report, 'runCount'), 'run')}, no failure${except}`;
+}
+
+function shortageText(report: CampaignReport): string {
+  const {runsMin = 0, shards} = report.trust;
+  const runCount = totalOf(report, 'runCount');
+  const runs = `${counted(runCount, 'run')}${report.seconds === undefined ? '' : ` in ${timeText(report.seconds)}`}`;
+  if (shards !== undefined && shards.missing.length > 0) return `${runs}; ${missingText(shards.missing)}`;
+  if (runCount < runsMin) return `${runs}; --min-runs requires ${grouped(runsMin)}`;
+  const idle = idleScenarios(report);
+  return idle.length === 0 ? runs : `${runs}; no run of ${someOf(idle)}`;
+}
+
+const NAMES_SHOWN = 5;
+
+const someOf = (names: readonly string[]): string =>
+  listed(
+    names.length > NAMES_SHOWN + 1 ? [...names.slice(0, NAMES_SHOWN), `${names.length - NAMES_SHOWN} more`] : names,
+  );
+
+const idleScenarios = ({scenarios}: CampaignReport): string[] =>
+  scenarios.filter(({runCount}) => runCount === 0).map(({scenario}) => scenario);
+
+const missingText = (missing: readonly number[]): string =>
+  missing.length === 1 ? `shard ${missing[0]} is missing` : `shards ${someOf(missing.map(String))} are missing`;
+
+/** '45 seconds', '20 minutes'. */
+export const timeText = (seconds: number): string =>
+  seconds < 120 ? counted(Math.round(seconds), 'second') : counted(Math.round(seconds / 60), 'minute');
+
+const MONTHS = 'January February March April May June July August September October November December'.split(' ');
+
+/** '2026-12-03' as '3 December'; with its year, if `today` is in another one. */
+export function dayText(date: string, today = date): string {
+  const [, year = '', month, day] = /^(\d{4})-(\d\d)-(\d\d)/.exec(date) ?? [];
+  const name = MONTHS[Number(month) - 1];
+  return name === undefined ? date : `${Number(day)} ${name}${today.startsWith(year) ? '' : ` ${year}`}`;
+}
+
+const STATUSES: readonly CauseStatus[] = ['new', 'open', 'resolved', 'accepted'];
+
+/** What changed comes first. Within a status, causes that are no known bug come first, then the frequent ones. */
+export function sortedCauses({causes}: CampaignReport): ReportedCause[] {
+  const isKnown = ({knownBug}: ReportedCause) => Number(knownBug !== undefined);
+  return causes.toSorted(
+    (a, b) =>
+      STATUSES.indexOf(a.status) - STATUSES.indexOf(b.status) ||
+      isKnown(a) - isKnown(b) ||
+      runCountOf(b) - runCountOf(a) ||
+      (a.name < b.name ? -1 : 1),
+  );
+}
+
+/** Without earlier nights, nothing says that a cause is new. */
+export const statusWord = ({status}: ReportedCause, {date}: CampaignReport): string =>
+  status === 'new' && date === undefined ? 'FOUND' : status.toUpperCase();
+
+/** What is known about a cause, in sentences. */
+export function causeText(cause: ReportedCause, {date}: CampaignReport): string {
+  const {status, detail, firstSeen, isExplained} = cause;
+  const isGone = status === 'resolved';
+  return [
+    detail,
+    knownBugText(cause),
+    !isExplained && isActive(cause) && 'Not yet explained',
+    status !== 'new' && firstSeen !== undefined && `First seen ${dayText(firstSeen, date)}`,
+    isGone && 'Its small case passes, and no run has found it again',
+  ]
+    .flatMap((sentence) => (sentence ? [`${sentence}.`] : []))
+    .join(' ');
+}
+
+function knownBugText({knownBug, certainty}: ReportedCause): string | undefined {
+  if (knownBug === undefined) return undefined;
+  const {ids, title, fixedIn} = knownBug;
+  const labels = [...new Set(ids.flatMap((id) => bugLabel(id) ?? []))];
+  const name = labels.length === 0 ? (title ?? listed(ids)) : listed(labels);
+  const fix = fixedIn === undefined ? '' : `, fixed in ${fixedIn}`;
+  return `${certainty === 'proven' ? 'Known bug' : 'Possibly a known bug'}: ${name}${fix}`;
+}
+
+/** '7 of 40 runs of power-loss', for each of its most frequent scenarios. */
+export function shareText(cause: ReportedCause, {scenarios}: CampaignReport): string {
+  const shares = cause.scenarios
+    .toSorted((a, b) => b.runCount - a.runCount)
+    .map(({scenario, runCount}) => {
+      const all = scenarios.find((row) => row.scenario === scenario)?.runCount ?? runCount;
+      return `${grouped(runCount)} of ${grouped(all)} in ${scenario}`;
+    });
+  return someOf(shares);
+}
+
+/** '1 fault, 18 operations'; empty if that is not known. */
+export function smallText({small}: ReportedCause): string {
+  const {faults, operations} = small ?? {};
+  return [
+    ...(faults === undefined ? [] : [counted(faults, 'fault')]),
+    ...(operations === undefined ? [] : [counted(operations, 'operation')]),
+  ].join(', ');
+}
+
+/** What ran, when and with what, in short parts. */
+export function contextParts(report: CampaignReport): string[] {
+  const {date, shard, seconds, releases, codeVersion} = report;
+  return [
+    date !== undefined && dayText(date),
+    shard !== undefined && `shard ${shard}`,
+    seconds !== undefined && timeText(seconds),
+    releases.length > 0 && `etcd ${someOf(releases)}`,
+    `etcdsim ${codeVersion}`,
+  ].filter((part) => part !== false);
+}
+
+/** One answer to "Can it be trusted?". */
+export interface TrustRow {
+  readonly label: string;
+  readonly text: string;
+  readonly tone: 'good' | 'warn' | 'bad';
+  /** What was counted. */
+  readonly items?: readonly string[] | undefined;
+}
+
+/** The answers, in a fixed order. */
+export function trustRows(report: CampaignReport): TrustRow[] {
+  const {situations, warnings = []} = report.trust;
+  const counts = (label: string, count: number, tone: TrustRow['tone']): TrustRow => ({
+    label,
+    text: grouped(count),
+    tone: count === 0 ? 'good' : tone,
+  });
+  const attributed = report.causes.filter(isActive).reduce((sum, cause) => sum + runCountOf(cause), 0);
+  const rest = totalOf(report, 'violationCount') - attributed;
+  const rows: (TrustRow | false | undefined)[] = [
+    wasInterrupted(report) && {label: 'the campaign', text: 'has not run to its end', tone: 'bad'},
+    selfCheckRow(report),
+    shardRow(report),
+    minimumRow(report),
+    scenarioRow(report),
+    replayRow(report),
+    counts('errors of etcdsim itself', totalOf(report, 'errorCount'), 'bad'),
+    counts('runs without a verdict', totalOf(report, 'unknownCount'), 'bad'),
+    counts('accepted failed runs', totalOf(report, 'acceptedCount'), 'warn'),
+    rest > 0 && {label: 'failed runs in no cause', text: `${grouped(rest)}: see results.jsonl`, tone: 'bad'},
+    situations && {
+      label: 'situations never reached',
+      text: `${grouped(situations.neverReached.length)} of ${grouped(situations.count)}`,
+      tone: situations.neverReached.length === 0 ? 'good' : 'warn',
+      items: situations.neverReached,
+    },
+    ...warnings.map((text) => ({label: 'warning', text, tone: 'warn' as const})),
+  ];
+  return rows.flatMap((row) => row || []);
+}
+
+export const wasInterrupted = ({outcome, trust}: CampaignReport): boolean =>
+  outcome === 'interrupted' || trust.isInterrupted === true;
+
+export function selfCheckRow({trust: {selfCheck}}: CampaignReport): TrustRow | undefined {
+  if (selfCheck === undefined) return undefined;
+  const runs = counted(selfCheck.runCount, 'run');
+  const label = `deliberate defect ${selfCheck.defect}`;
+  return selfCheck.isFound
+    ? {label, text: `found after ${runs}`, tone: 'good'}
+    : {label, text: `not found in ${runs}`, tone: 'bad'};
+}
+
+export function shardRow({trust: {shards}}: CampaignReport): TrustRow | undefined {
+  if (shards === undefined) return undefined;
+  const {count, missing, repeated = []} = shards;
+  const parts = [
+    `${count - missing.length} of ${count}`,
+    ...(missing.length === 0 ? [] : [missingText(missing)]),
+    ...(repeated.length === 0 ? [] : [`given twice: ${someOf(repeated.map(String))}`]),
+  ];
+  return {
+    label: 'shards',
+    text: parts.join('; '),
+    tone: missing.length > 0 ? 'bad' : parts.length > 1 ? 'warn' : 'good',
+  };
+}
+
+function minimumRow(report: CampaignReport): TrustRow | undefined {
+  const {runsMin} = report.trust;
+  if (runsMin === undefined) return undefined;
+  const isReached = totalOf(report, 'runCount') >= runsMin;
+  const text = `${grouped(runsMin)}: ${isReached ? 'reached' : 'not reached'}`;
+  return {label: 'minimum number of runs', text, tone: isReached ? 'good' : 'bad'};
+}
+
+function scenarioRow(report: CampaignReport): TrustRow {
+  const label = 'runs for each scenario';
+  const idle = idleScenarios(report);
+  if (idle.length > 0) return {label, text: `none of ${someOf(idle)}`, tone: 'bad'};
+  const counts = report.scenarios.map(({runCount}) => runCount);
+  return counts.length === 0
+    ? {label, text: 'none', tone: 'bad'}
+    : {label, text: `at least ${grouped(Math.min(...counts))}`, tone: 'good'};
+}
+
+function replayRow({trust: {replays}}: CampaignReport): TrustRow | undefined {
+  if (replays === undefined) return undefined;
+  const {count, passCount, failCount} = replays;
+  const label = 'earlier failures replayed first';
+  if (count === 0) return {label, text: 'there are none', tone: 'good'};
+  const rest = count - passCount - failCount;
+  const parts = [
+    counted(passCount, 'passes', 'pass'),
+    counted(failCount, 'still fails', 'still fail'),
+    ...(rest > 0 ? [`${grouped(rest)} without a result`] : []),
+  ];
+  return {label, text: `${grouped(count)}: ${parts.join(', ')}`, tone: rest > 0 ? 'warn' : 'good'};
+}
