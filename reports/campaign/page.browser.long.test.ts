@@ -1,0 +1,94 @@
+// The page of a campaign in Chromium. With ETCDSIM_SCREENSHOTS=FOLDER, it leaves pictures there.
+import {join} from 'node:path';
+import {expect, test} from 'vitest';
+import {renderCampaignPage} from '../bundle.ts';
+import {inChromium} from '../testing/browser.ts';
+import {MARKUP, NIGHT, reportWith, scenario} from './testing/sample-report.ts';
+
+/** Elements that reach beyond the screen or hide a part of their content, and texts of the chart that overlap. */
+const CUT = `(() => {
+  const cut = [...document.querySelectorAll('main *')].filter((one) => {
+    const {left, right, width} = one.getBoundingClientRect();
+    return width > 0 && (left < 0 || right > innerWidth || (one instanceof HTMLElement && one.scrollWidth > one.clientWidth + 1));
+  });
+  const texts = [...document.querySelectorAll('svg text')].map((one) => [one, one.getBoundingClientRect()]);
+  const meets = (a, b) => a !== b && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  const covered = texts.filter(([, a]) => texts.some(([, b]) => meets(a, b))).map(([one]) => one);
+  return [...cut, ...covered].map((one) => one.outerHTML.slice(0, 80));
+})()`;
+
+inChromium((browser) => {
+  const show = async (report, width = 1280) => {
+    await browser.page.setViewportSize({width, height: 900});
+    await browser.open('campaign', await renderCampaignPage(report));
+  };
+  const texts = (selector) => browser.page.locator(selector).allTextContents();
+  const unfold = () =>
+    browser.page.evaluate("document.querySelectorAll('details').forEach((one) => { one.open = true; })");
+
+  test('what changed comes first, then the nights, then the trust', async () => {
+    await show(NIGHT);
+    expect(await texts('h1, .tag, h2')).toEqual([
+      '1 new cause in 3,388 runs',
+      'NEW',
+      'OPEN',
+      'RESOLVED',
+      'Nights',
+      'What ran',
+      'Can it be trusted?',
+    ]);
+    expect(await browser.page.locator('h3 a').getAttribute('href')).toBe('causes/14370/index.html');
+    expect(await texts('.history p')).toEqual([
+      'first seen in this night',
+      'seen in 14 of 14 nights',
+      'last seen 12 December',
+    ]);
+    expect(await browser.page.locator('.cause').last().locator('rect:not(.none)').count()).toBe(9);
+    expect((await texts('.trust > div')).join('\n')).toMatch(
+      /found after 1 run\n[\s\S]*never reached2 of 79listdisk: full/,
+    );
+  });
+
+  test.each([
+    [390, 'light', 'rgb(246, 247, 249)'],
+    [390, 'dark', 'rgb(16, 19, 24)'],
+    [1280, 'light', 'rgb(246, 247, 249)'],
+    [1280, 'dark', 'rgb(16, 19, 24)'],
+  ])('it is whole at %i px, %s', async (width, colorScheme, background) => {
+    await browser.page.emulateMedia({colorScheme});
+    await show(NIGHT, width);
+    await browser.page.locator('.nights rect').first().waitFor();
+    const folder = process.env['ETCDSIM_SCREENSHOTS'];
+    if (folder)
+      await browser.page.screenshot({path: join(folder, `campaign-${width}-${colorScheme}.png`), fullPage: true});
+    await unfold();
+    expect(await browser.page.evaluate(CUT)).toEqual([]);
+    expect(await browser.page.evaluate('getComputedStyle(document.documentElement).backgroundColor')).toBe(background);
+  });
+
+  test('an interrupted first night says so, and shows the scenarios without a run first', async () => {
+    const scenarios = Array.from({length: 27}, (_, at) => scenario(`s${at}`, at === 20 ? 0 : 1));
+    await show({...NIGHT, outcome: 'interrupted', causes: [], scenarios, nights: NIGHT.nights.slice(-1)}, 390);
+    expect(await texts('h1 .warn, h2')).toEqual(['INTERRUPTED', 'What ran', 'Can it be trusted?']);
+    expect((await texts('tbody th')).slice(0, 2)).toEqual(['s20', 's0']);
+    await browser.page.getByText('Show all 27 scenarios').click();
+    expect(await texts('tbody th')).toHaveLength(27);
+  });
+
+  test("users' text stays text, however long it is, and links stay in the folder", async () => {
+    for (const text of [MARKUP, 'javascript:alert(1)', `//host.test/${'x'.repeat(300)}`]) {
+      await show(reportWith(text), 390);
+      await unfold();
+      expect(await texts('h3')).toEqual([text]);
+      expect(await browser.page.evaluate(CUT)).toEqual([]);
+      const links = await browser.page.evaluate('[...document.links].map(({href}) => href)');
+      expect(links.map((href) => href.startsWith(new URL('.', browser.page.url()).href))).toEqual([
+        true,
+        true,
+        true,
+        true,
+      ]);
+    }
+    expect(browser.complaints).toEqual([]);
+  });
+});
