@@ -20,6 +20,7 @@ import {readCasePlan} from '../library/case/record.ts';
 import {isCasePath, runCaseFile} from '../library/case/run-file.ts';
 import {renderRunPage} from '../reports/bundle.ts';
 import {planOf, runScenario} from '../scenarios/run-scenario.ts';
+import {causeToAccept} from './causes/attribute.ts';
 import {withCommit} from './code-commit.ts';
 import {withRepeated} from './repeat-record.ts';
 import {claimFolder, runFolder, withOwnPlanFile} from './run-folder.ts';
@@ -34,6 +35,8 @@ export interface Job {
   readonly caseFile?: string | undefined;
   readonly plant?: string | undefined;
   readonly overrides: readonly PlanOverride[];
+  /** Known bugs that the user accepts. If the run fails, experiments find its cause. */
+  readonly acceptedFixes?: readonly string[] | undefined;
   /** Run it a second time and compare the digests. */
   readonly twice: boolean;
   /** Return the record even if there is no finding. */
@@ -57,6 +60,8 @@ export interface JobResult {
   readonly plant?: string | undefined;
   readonly verdict: VerdictKind;
   readonly findings: readonly Finding[];
+  /** With `acceptedFixes`: the name of the cause, if experiments found one and it explains all violations. */
+  readonly cause?: string | undefined;
   /** Of all members during the run; absent if it did not finish. */
   readonly releases?: readonly string[] | undefined;
   /** Absent if the run did not finish. */
@@ -119,7 +124,8 @@ export async function runJob(job: Job): Promise<JobResult> {
     };
     try {
       const documents = await documentsOf(run, job);
-      return {...result, verdict, findings, ...documents, seconds: seconds()};
+      const cause = await causeToAccept({...run, scenario: job.caseFile ?? scenario}, job.acceptedFixes);
+      return {...result, verdict, findings, ...documents, ...cause, seconds: seconds()};
     } catch (error) {
       const all = [...findings, failureOf(error)];
       return {...result, verdict: verdictOf(all), findings: all, seconds: seconds()};

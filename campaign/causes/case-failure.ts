@@ -8,6 +8,7 @@ import {mainFinding} from '../../explain/failure.ts';
 import {knownCauseOf} from '../../explain/known-cause.ts';
 import {binariesIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
+import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePath, runCaseAgain} from '../../library/case/run-file.ts';
 import type {FailedSeed} from '../summary.ts';
 
@@ -18,7 +19,15 @@ export async function caseFailure(
 ): Promise<Diagnosis | undefined> {
   const path = saved?.record;
   if (!isCasePath(scenario) || path === undefined || !existsSync(path) || !hasTime()) return undefined;
-  const record = decodeRunRecord(readText(path), path);
+  return caseDiagnosis(decodeRunRecord(readText(path), path), path, hasTime);
+}
+
+/** The same for the record of a case. */
+export async function caseDiagnosis(
+  record: RunRecord,
+  path: string,
+  hasTime: () => boolean,
+): Promise<Diagnosis | undefined> {
   const {plant, overrides = []} = record;
   if (binariesIn(overrides) !== undefined) return undefined;
   try {
