@@ -15,7 +15,7 @@ export interface Candidate extends StoryEvent {
 
 export interface Seen {
   readonly record: RunRecord;
-  readonly steps: Pick<StepRecording, 'messages' | 'states' | 'nameOf'>;
+  readonly steps: Pick<StepRecording, 'messages' | 'states' | 'parts' | 'calls' | 'nameOf'>;
   readonly finding: Finding;
 }
 

@@ -84,7 +84,7 @@ inChromium((browser) => {
     await expect.poll(activeEvent).toBe('1');
     await browser.page.keyboard.press('9');
     await expect.poll(activeEvent).toBe('1');
-    expect(await find('.plot').getAttribute('aria-describedby')).toBe(await find('.events ol').getAttribute('id'));
+    expect(await find('.strips').getAttribute('aria-describedby')).toBe(await find('.events ol').getAttribute('id'));
     expect(complaints).toEqual([]);
   });
 

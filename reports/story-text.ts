@@ -46,7 +46,8 @@ export function storyLines(story: Story, {page, reproduce, shrink}: StoryPlaces)
     guarantee.check === 'expectation' ? OWN_ASSERTION : `etcd guarantees: ${guarantee.text} (${guarantee.source}).`,
   ];
   if (!harmsClients) lines.push('No client was harmed in the runs that were tried.');
-  if (variants.length > 0) lines.push(variantsText(variants));
+  // The unchanged run alone says nothing about what makes it pass.
+  if (variants.length > 1) lines.push(variantsText(variants));
   if (cause.kind === 'known-bug') lines.push(`Affected: ${cause.affects}`, `What to do: ${cause.workaround}`);
   lines.push('', `Smallest case: ${sizeText(small)}${originalText(original, small)}`);
   if (page !== undefined) lines.push(`  open       ${page}`);

@@ -137,6 +137,8 @@ export interface Picture {
   readonly messages: readonly DrawnMessage[];
   readonly faults: readonly DrawnFault[];
   readonly states: readonly MemberState[];
+  /** The finding is about the logs of the members, so their table has them. */
+  readonly showsLogs: boolean;
   /** The log entry that the story is about: the page outlines it in each log. `text` says what it is: 'the write of c1'. */
   readonly entry?: {readonly index: number; readonly term: number; readonly text: string} | undefined;
 }
@@ -166,16 +168,23 @@ export interface DrawnOperation {
   /** 'put k0 = 0.1 -> ok, revision 2' */
   readonly text: string;
   readonly outcome: 'ok' | 'rejected' | 'unknown';
+  /** It is open for long, and so is not stretched. */
+  readonly isWatch?: boolean | undefined;
   /** The event of the story that it belongs to, as an index; absent: none. */
   readonly event?: number | undefined;
 }
 
+/** A message between members, a request, or a response. */
 export interface DrawnMessage {
   readonly from: string;
   readonly to: string;
   readonly sentUs: number;
   /** Absent: it was lost. */
   readonly receivedUs?: number | undefined;
+  /** It needed much longer than most messages of the run. */
+  readonly isDelayed?: boolean | undefined;
+  /** Nothing is wrong with it, even if its event is bad. */
+  readonly isHarmless?: boolean | undefined;
   /** 'entry 9', '9 stored', 'vote for term 3' */
   readonly text: string;
   readonly event?: number | undefined;
@@ -187,6 +196,15 @@ export interface DrawnFault {
   readonly members: readonly string[];
   /** 'power cut' */
   readonly text: string;
+}
+
+/** One cell of the table of members. */
+export interface MemberFact {
+  /** Of its column: 'leases', 'tokens', 'alarms'. */
+  readonly title: string;
+  readonly lines: readonly string[];
+  /** Those of the lines that show the failure. */
+  readonly wrong: readonly string[];
 }
 
 /** What a member held from this time on, until its next state. */
@@ -208,6 +226,8 @@ export interface MemberState {
   };
   readonly commitIndex: number;
   readonly appliedIndex: number;
+  /** What it holds of the things that the finding is about. The page shows these; the next three fields repeat some of them for programs. */
+  readonly facts: readonly MemberFact[];
   /** The keys that matter for the story, as 'k0 = 0.1, revision 2' or 'no k0'. */
   readonly store: readonly string[];
   /** The members as this one lists them, where the list matters: 'm4 voter', 'm5 learner'. */

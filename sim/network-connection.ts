@@ -30,6 +30,8 @@ export interface ConnectionNetwork {
   readonly held: Set<Side>;
   /** A frame was lost and is sent again. */
   readonly onLoss: () => void;
+  /** Sees each frame when a side sends it, and when it arrives at a side. It must change nothing. */
+  readonly tap: ((verb: 'send' | 'arrive', side: Side, frame: Frame) => void) | undefined;
   isBlocked(link: Link): boolean;
   tellFrame(verb: 'send' | 'arrive', side: Side, frame: Frame): void;
   /** A frame arrived for a side that no longer exists. */
@@ -116,6 +118,7 @@ export class Side implements Connection, KernelEvent {
     other.unreadBytes += frame.sizeBytes;
     other.expect(frame, frame.sizeBytes);
     if (network.trace.enabled) network.tellFrame('send', this, frame);
+    network.tap?.('send', this, frame);
     return true;
   }
 
@@ -225,6 +228,7 @@ export class Side implements Connection, KernelEvent {
     } else {
       this.arrived.push(item);
       if (this.network.trace.enabled) this.network.tellFrame('arrive', this, item);
+      this.network.tap?.('arrive', this, item);
     }
   }
 

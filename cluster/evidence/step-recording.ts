@@ -9,7 +9,9 @@ import type {RawNode} from '../../server-core/raft/raw-node.ts';
 import type {Message, MessageType} from '../../server-core/raftpb/types.ts';
 import type {ObservedStore, ServerObserver} from '../../server-core/server/observer.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
+import {ClientExchanges} from './client-exchanges.ts';
 import {memberListsOf} from './cluster-recording.ts';
+import {type HeldParts, PartsReader} from './held-parts.ts';
 import {keyValueOf} from './translate.ts';
 
 /** A message between members. Times are microseconds of virtual time. */
@@ -44,6 +46,7 @@ export interface HeldState {
   readonly revision: number;
   /** At most KEYS_MAX. */
   readonly kvs: readonly KeyValue[];
+  readonly hasMoreKeys: boolean;
   /** Its members, and stored copies that differ; undefined: it has not started yet. */
   readonly lists?: ReturnType<typeof memberListsOf> | undefined;
 }
@@ -57,35 +60,54 @@ const RECORDS_MAX = 200_000;
 interface Store {
   readonly revision: number;
   readonly kvs: readonly KeyValue[];
+  readonly hasMoreKeys: boolean;
 }
 
-const EMPTY: Store = {revision: 1, kvs: []};
+const EMPTY: Store = {revision: 1, kvs: [], hasMoreKeys: false};
+
+interface FollowedProcess {
+  readonly now: () => number;
+  /** The clock of its machine. */
+  readonly monotonicUs: () => number;
+  readonly server: () => EtcdServer | undefined;
+}
 
 export class StepRecording {
   readonly messages: SentMessage[] = [];
   readonly states: HeldState[] = [];
+  readonly parts: HeldParts[] = [];
+  readonly calls = new ClientExchanges();
   private now: () => number = () => 0;
   private readonly names = new Map<MemberId, string>();
-  private readonly inFlight = new Map<string, SentMessage[]>();
+  /** The network carries the object itself, so a lost message is not taken for an equal one that was sent later. */
+  private readonly inFlight = new WeakMap<Message, SentMessage>();
 
   /** An observer that records one process of the member. `now` returns virtual time in microseconds. */
-  follow(
-    member: string,
-    observer: ServerObserver,
-    {now, server}: {readonly now: () => number; readonly server: () => EtcdServer | undefined},
-  ): ServerObserver {
+  follow(member: string, observer: ServerObserver, {now, monotonicUs, server}: FollowedProcess): ServerObserver {
     this.now = now;
     let node: RawNode | undefined;
     let last = '';
     let syncedIndex = 0;
     let store = EMPTY;
     let lists: HeldState['lists'];
+    let lastLists: HeldState['lists'];
+    const reader = new PartsReader();
     const hold = (raft: RawNode, appliedIndex: number) => {
+      // Renewals of leases and uses of tokens are no entries: the next step of raft shows them.
+      const running = server();
+      if (running !== undefined && lists === undefined) {
+        look(running.applier.store);
+        lists = memberListsOf(running);
+      }
+      const parts = running && reader.read(running, monotonicUs() - now());
+      if (parts !== undefined) this.parts.push({atUs: now(), member, ...parts});
+      if (this.parts.length > RECORDS_MAX) this.parts.splice(0, RECORDS_MAX / 2);
       const role: MemberRole = raft.isLearner ? 'learner' : raft.role;
       const {term, committed, firstIndex, lastIndex} = raft;
       const key = [role, term, committed, appliedIndex, firstIndex, lastIndex, syncedIndex, store.revision].join(' ');
-      if (key === last) return;
+      if (key === last && lists === lastLists) return;
       last = key;
+      lastLists = lists;
       const from = Math.max(firstIndex, lastIndex - TERMS_MAX + 1);
       const terms = Array.from({length: lastIndex - from + 1}, (_, i) => raft.termAt(from + i) ?? 0);
       const log = {firstIndex: from, terms, syncedIndex};
@@ -104,7 +126,8 @@ export class StepRecording {
     };
     const look = (observed: ObservedStore) => {
       const response = observed.inspect(rangeRequest('\0', {rangeEnd: '\0', limit: KEYS_MAX}));
-      store = {revision: observed.currentRevision, kvs: 'kvs' in response ? response.kvs.map(keyValueOf) : []};
+      const {kvs, more} = 'kvs' in response ? response : {kvs: [], more: false};
+      store = {revision: observed.currentRevision, kvs: kvs.map(keyValueOf), hasMoreKeys: more};
     };
     return {
       ...observer,
@@ -113,8 +136,6 @@ export class StepRecording {
         this.names.set(raft.id, member);
         node = raft;
         syncedIndex = raft.lastIndex;
-        const running = server();
-        if (running !== undefined) look(running.applier.store);
         hold(raft, appliedIndex);
       },
       stepped: (raft, appliedIndex, changedFrom) => {
@@ -134,8 +155,16 @@ export class StepRecording {
         observer.received(message);
         // Snapshots have a channel of their own, so they are first seen here.
         if (message.type === 'MsgSnap') this.sent(message);
-        const [first] = this.inFlight.get(keyOf(message))?.splice(0, 1) ?? [];
-        if (first !== undefined) first.receivedUs = this.now();
+        const sent = this.inFlight.get(message);
+        if (sent !== undefined) sent.receivedUs = this.now();
+      },
+      finishedSnapshot: (index) => {
+        observer.finishedSnapshot(index);
+        const running = server();
+        if (running === undefined || node === undefined) return;
+        look(running.applier.store);
+        lists = memberListsOf(running);
+        hold(node, index);
       },
       applied: (entry, stateDigest, observed) => {
         observer.applied(entry, stateDigest, observed);
@@ -164,15 +193,9 @@ export class StepRecording {
     };
     this.messages.push(sent);
     if (this.messages.length > RECORDS_MAX) this.messages.splice(0, RECORDS_MAX / 2);
-    const key = keyOf(message);
-    const same = this.inFlight.get(key);
-    if (same === undefined) this.inFlight.set(key, [sent]);
-    else same.push(sent);
+    this.inFlight.set(message, sent);
   }
 
   /** The name of the member with this id, or the id if it never ran. */
   nameOf = (id: string): string => this.names.get(id as MemberId) ?? id;
 }
-
-const keyOf = ({from, to, type, term, index, entries, reject}: Message): string =>
-  [from, to, type, term, index, entries.length, reject].join(' ');

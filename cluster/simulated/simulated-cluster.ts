@@ -15,6 +15,7 @@ import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
 import {AwaitedStates} from '../evidence/awaited-states.ts';
+import type {ClientExchanges} from '../evidence/client-exchanges.ts';
 import {ClusterRecording} from '../evidence/cluster-recording.ts';
 import {finalStatesOf} from '../evidence/final-state.ts';
 import {type PendingWatches, pendingWatches, writesOf} from '../evidence/late-watches.ts';
@@ -77,6 +78,7 @@ export class SimulatedCluster implements ClusterPort {
     this.sim = new World(options);
     this.trace = this.sim.trace;
     this.network = this.sim.network;
+    if (options.steps !== undefined) this.tapClients(options.steps.calls);
     this.lineages = new LogLineages(this.place);
     const recording = new ClusterRecording(this.nowUs);
     this.recording = recording;
@@ -105,6 +107,15 @@ export class SimulatedCluster implements ClusterPort {
     const {walSegmentBytes} = options;
     this.tools = new OfflineTools({machine, files: this.files, dataDir: DATA_DIR, walSegmentBytes});
     this.sim.onProcessEnd((machine, _process, end) => this.processEnded(machine, end));
+  }
+
+  private tapClients(calls: ClientExchanges): void {
+    const isClientPort = (address: string) => address.endsWith(`:${CLIENT_PORT}`);
+    this.network.tap = (verb, {localAddress: from, peer: {localAddress: to}}, frame) => {
+      if (verb === 'arrive') calls.arrived(frame, this.sim.nowUs);
+      else if (isClientPort(to)) calls.sent(frame, {client: from, server: to, isRequest: true}, this.sim.nowUs);
+      else if (isClientPort(from)) calls.sent(frame, {client: to, server: from, isRequest: false}, this.sim.nowUs);
+    };
   }
 
   nowUs = (): number => this.sim.nowUs;

@@ -90,7 +90,8 @@ export class SimulatedMember {
       applied: (index) => recording.applied(name, index, etcd.running),
     });
     const followed = states.follow(name, observer);
-    return steps?.follow(name, followed, {now: nowUs, server: () => etcd.server}) ?? followed;
+    const monotonicUs = () => etcd.machine.clock.monotonicUs();
+    return steps?.follow(name, followed, {now: nowUs, monotonicUs, server: () => etcd.server}) ?? followed;
   }
 
   /** The log of one process; undefined if it is not read. */

@@ -22,7 +22,12 @@ function layoutOf(story: Story): PictureLayout {
     if (from === undefined || to === undefined) return next === -1 ? WIDTH : 0;
     return from.x + ((us - from.atUs) * (to.x - from.x)) / (to.atUs - from.atUs);
   };
-  return layoutPicture(story, {x, width: WIDTH, textWidth: (text) => textWidth(text, 11)});
+  return layoutPicture(story, {
+    x,
+    width: WIDTH,
+    period: {fromUs: -Infinity, toUs: Infinity},
+    textWidth: (text) => textWidth(text, 11),
+  });
 }
 
 const overlap = (a: Box, b: Box) =>

@@ -1,12 +1,13 @@
 // reports/story-picture/picture-layout.ts: everything in the picture of a story with its place in pixels: bars, arrows, numbers and texts. A
 // pure function, so that tests need no browser.
 import {exactSeconds} from '../format.ts';
-import type {DrawnFault, DrawnMessage, DrawnOperation, Lane, Picture, RoleSpan, Story} from '../story.ts';
+import type {DrawnFault, DrawnOperation, Lane, Picture, RoleSpan, Story} from '../story.ts';
+import {arrowsOf} from './arrows.ts';
 import {type Box, FreeSpace} from './free-space.ts';
 import type {
-  Arrow,
   FaultBand,
   OperationBar,
+  Period,
   PictureLayout,
   PlacedLane,
   Point,
@@ -14,11 +15,14 @@ import type {
   RoleBar,
   Ruler,
 } from './picture-parts.ts';
+import {isIn} from './picture-parts.ts';
 import {placeTexts} from './picture-texts.ts';
 import type {Need} from './time-scale.ts';
 
 /** Room above the first lane: the time of the cursor, and the text of the lane. */
-const TOP = 52;
+const TOP = 58;
+/** Of which the time of the cursor needs this much. */
+const CURSOR_HEIGHT = 27;
 /** Room below the last lane: seconds. */
 const BOTTOM = 46;
 /** Of which the seconds themselves need this much. */
@@ -31,10 +35,10 @@ const RELEASE_TEXT_HEIGHT = 13;
 /** From bar to bar; the more lanes, the less. */
 const LANE_STEP_MAX = 96;
 const LANE_STEP_MIN = 54;
+const LANE_STEP_OF_ARROWS_MIN = 72;
 const PICTURE_HEIGHT = 460;
 /** What each of these needs at least, in pixels, to be readable. */
 const MESSAGE_WIDTH = 50;
-const ARROW_WIDTH_MIN = 8;
 const OPERATION_WIDTH = 44;
 const STEP_WIDTH = 24;
 const FAULT_WIDTH = 70;
@@ -50,8 +54,11 @@ export function needsOf({events, picture}: Story, which: 'events' | 'all'): Need
     if (event !== undefined) needs.push(need);
     else if (which === 'all') needs.push({...need, width: need.width * OTHER_SHARE});
   };
-  for (const {event, sentUs, receivedUs = sentUs} of picture.messages) {
-    add(event, {fromUs: sentUs, toUs: receivedUs, width: MESSAGE_WIDTH});
+  for (const {event, sentUs, receivedUs = sentUs, isDelayed} of picture.messages) {
+    // A late message would stretch all the time that it waits.
+    if (isDelayed !== true) add(event, {fromUs: sentUs, toUs: receivedUs, width: MESSAGE_WIDTH});
+    else if (event !== undefined)
+      for (const us of [sentUs, receivedUs]) if (us <= picture.toUs) needs.push({fromUs: us, toUs: us, width: 0});
   }
   for (const {event, fromUs, toUs} of picture.operations) add(event, {fromUs, toUs, width: OPERATION_WIDTH});
   for (const {fromUs, toUs} of picture.faults) needs.push({fromUs, toUs, width: FAULT_WIDTH});
@@ -100,15 +107,20 @@ class Layout {
     const below = hasManyReleases(picture) ? BOTTOM + RELEASE_HEIGHT + 4 : BOTTOM;
     const height = Math.max(TOP, ...lanes.map((lane) => lane.y + lane.height)) + below;
     const points = this.points();
+    const {period} = this.ruler;
+    const isShown = ({fromUs, toUs}: Period) => toUs > period.fromUs && fromUs <= period.toUs;
     const parts = {
       points,
       roles: picture.lanes.flatMap((lane) => this.roles(lane, points)),
       releases: hasManyReleases(picture) ? picture.lanes.flatMap((lane) => this.releases(lane)) : [],
-      faults: picture.faults.flatMap((fault) => this.fault(fault)),
-      operations: stacked(picture.operations).flatMap((operation) => this.operation(operation)),
-      messages: picture.messages.flatMap((message) => this.message(message)),
+      faults: picture.faults.filter(isShown).flatMap((fault) => this.fault(fault)),
+      operations: stacked(picture.operations)
+        .filter(isShown)
+        .flatMap((operation) => this.operation(operation)),
+      messages: arrowsOf(this.story, lanes, this.ruler),
     };
     const space = new FreeSpace(this.ruler.width, height - AXIS_HEIGHT);
+    space.take({x: 0, y: 0, width: this.ruler.width, height: CURSOR_HEIGHT});
     for (const {x, y, width, height: barHeight} of [...parts.roles, ...parts.releases, ...parts.operations]) {
       space.take({x, y, width, height: barHeight});
     }
@@ -136,15 +148,20 @@ class Layout {
   /** Numbers on the bars of their lanes. If two would cover each other, the later one moves to the right. */
   private points(): Point[] {
     const ends = new Map<string, number>();
-    return this.story.events.flatMap(({atUs, lane, otherLanes = [], isBad}, event) =>
+    const points = this.story.events.flatMap(({atUs, lane, otherLanes = [], isBad}, event) =>
       [lane, ...otherLanes].flatMap((name) => {
         const place = this.lanes.get(name);
-        if (place === undefined) return [];
+        if (place === undefined || !isIn(this.ruler, atUs)) return [];
         const x = Math.max(this.ruler.x(atUs), (ends.get(name) ?? Number.NEGATIVE_INFINITY) + 2 * POINT_RADIUS + 1);
         ends.set(name, x);
         return [{lane: name, x, y: place.y + place.height / 2, event, isBad}];
       }),
     );
+    // Many numbers at the end of a strip move to the left instead.
+    return points.map((point, index) => {
+      const later = points.slice(index + 1).filter(({lane}) => lane === point.lane).length;
+      return {...point, x: Math.min(point.x, this.ruler.width - POINT_RADIUS - 1 - later * (2 * POINT_RADIUS + 1))};
+    });
   }
 
   private roles({name, spans}: Lane, points: readonly Point[]): RoleBar[] {
@@ -180,7 +197,8 @@ class Layout {
     return releases.flatMap(({fromUs, toUs, release}) => {
       const {x, width} = this.box(lane, fromUs, toUs);
       const rank = Math.max(0, this.story.run.releases.indexOf(release));
-      const text = this.ruler.textWidth(release) <= width ? release : '';
+      if (width < 0.5) return [];
+      const text = this.ruler.textWidth(release) + 6 <= width ? release : '';
       return [{x, width, y: lane.y + lane.height + 2, height: RELEASE_HEIGHT, rank, text}];
     });
   }
@@ -221,38 +239,8 @@ class Layout {
         tip,
         outcome,
         event,
-        // A step of the operator is not wrong, even if etcd does something wrong with it.
-        isBad: place.kind !== 'operator' && this.isBad(event),
-      },
-    ];
-  }
-
-  /** From the edge of one bar to the edge of the other. A lost message ends on the way. */
-  private message({from, to, sentUs, receivedUs, text, event}: DrawnMessage): Arrow[] {
-    const start = this.lanes.get(from);
-    const end = this.lanes.get(to);
-    if (start === undefined || end === undefined || start === end) return [];
-    const isDown = end.y > start.y;
-    const y1 = isDown ? start.y + start.height : start.y;
-    const y2 = isDown ? end.y : end.y + end.height;
-    const x1 = this.ruler.x(sentUs);
-    const isLost = receivedUs === undefined;
-    const x2 = isLost ? x1 + MESSAGE_WIDTH / 2 : this.ruler.x(receivedUs);
-    // Where time is cut, arrows that explain nothing would only be a grid of lines.
-    if (event === undefined && !isLost && x2 - x1 < ARROW_WIDTH_MIN) return [];
-    const times = isLost ? `${exactSeconds(sentUs)}, lost` : `${exactSeconds(sentUs)} to ${exactSeconds(receivedUs)}`;
-    return [
-      {
-        x1,
-        y1,
-        x2,
-        y2: isLost ? (y1 + y2) / 2 : y2,
-        isLost,
-        text,
-        tip: `${from} to ${to}: ${text}, ${times}`,
-        event,
-        // A request of a client is not wrong; the answer can be.
-        isBad: start.kind === 'member' && this.isBad(event),
+        // A step that succeeds is not wrong, even if etcd does something wrong with it.
+        isBad: (place.kind !== 'operator' || outcome !== 'ok') && this.isBad(event),
       },
     ];
   }
@@ -263,11 +251,20 @@ function placeLanes({picture}: Story): PlacedLane[] {
   const {lanes, messages} = picture;
   const hasArrows = messages.some(({event}) => event !== undefined);
   const most = hasArrows ? LANE_STEP_MAX : LANE_STEP_MIN;
-  const step = Math.min(most, Math.max(LANE_STEP_MIN, PICTURE_HEIGHT / Math.max(1, lanes.length)));
+  const step = Math.min(
+    most,
+    Math.max(hasArrows ? LANE_STEP_OF_ARROWS_MIN : LANE_STEP_MIN, PICTURE_HEIGHT / Math.max(1, lanes.length)),
+  );
   return lanes.map(({name, kind, releases}, index) => {
     const height = kind === 'member' ? MEMBER_HEIGHT : CLIENT_HEIGHT;
     const note = kind !== 'member' ? kind : hasManyReleases(picture) ? '' : (releases[0]?.release ?? '');
-    return {name, kind, note: note === name ? '' : note, y: TOP + index * step + (MEMBER_HEIGHT - height) / 2, height};
+    return {
+      name,
+      kind,
+      note: name.startsWith(note) ? '' : note,
+      y: TOP + index * step + (MEMBER_HEIGHT - height) / 2,
+      height,
+    };
   });
 }
 

@@ -8,7 +8,17 @@ export interface Ruler {
   readonly x: (us: number) => number;
   readonly width: number;
   readonly textWidth: (text: string) => number;
+  /** The part of the story that this strip shows. */
+  readonly period: Period;
 }
+
+export interface Period {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** Each time is in exactly one strip. */
+export const isIn = ({period}: Ruler, us: number): boolean => us > period.fromUs && us <= period.toUs;
 
 /** The bar of a lane. */
 export interface PlacedLane {
@@ -28,7 +38,16 @@ interface Mark {
 }
 
 export type OperationBar = Box & Mark & {readonly text: string; readonly outcome: DrawnOperation['outcome']};
-export type Arrow = Line & Mark & {readonly text: string; readonly isLost: boolean};
+type Corner = readonly [x: number, y: number];
+
+/** As a line, it is the first part of its path: there is its text. */
+export interface Arrow extends Line, Mark {
+  readonly text: string;
+  /** `waiting`: it is late, and arrives after the end of this strip. */
+  readonly fate: 'delivered' | 'lost' | 'waiting' | 'late';
+  readonly path: readonly [Corner, Corner, ...Corner[]];
+}
+
 export type FaultBand = Box & {readonly text: string; readonly tip: string};
 
 export interface RoleBar extends Box {
@@ -58,6 +77,8 @@ export interface Point {
 export interface PlacedText extends Box {
   readonly kind: 'operation' | 'message' | 'fault';
   readonly text: string;
+  /** The text, wrapped. */
+  readonly lines: readonly string[];
   readonly event?: number | undefined;
   readonly isBad: boolean;
   readonly outcome?: OperationBar['outcome'] | undefined;

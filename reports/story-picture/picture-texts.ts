@@ -1,15 +1,16 @@
 // reports/story-picture/picture-texts.ts: the texts at bars and arrows. What belongs to an event of the story comes first.
 // What has no free place shows its text on hover.
-import type {Box, FreeSpace, Line} from './free-space.ts';
+import type {Box, FreeSpace} from './free-space.ts';
 import type {Arrow, FaultBand, OperationBar, PlacedText, Ruler} from './picture-parts.ts';
 
-const TEXT_HEIGHT = 14;
+export const TEXT_HEIGHT = 14;
 /** Where texts are along an arrow, the best place first. */
 const PLACES = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.12, 0.88];
 const GAP = 5;
 /** In pixels, and in characters. */
-const OPERATION_TEXT_MAX = 280;
+const OPERATION_TEXT_MAX = 340;
 const REQUEST_TEXT_MIN = 12;
+const LINES_MAX = 2;
 
 interface Parts {
   readonly faults: readonly FaultBand[];
@@ -17,40 +18,74 @@ interface Parts {
   readonly messages: readonly Arrow[];
 }
 
-/** Faults first, then requests, then messages; in each group what is broken comes first. */
+/** What belongs to an event comes first, and of that what is broken. */
 export function placeTexts({faults, operations, messages}: Parts, space: FreeSpace, ruler: Ruler): PlacedText[] {
   const texts: PlacedText[] = [];
-  for (const {x, y, width, height, text} of faults) {
-    const box = space.choose(placesAtBand({x, y, width, height}, ruler.textWidth(text)));
-    if (box !== undefined) texts.push({...box, kind: 'fault', text, isBad: true});
-  }
   const explained = <T extends OperationBar | Arrow>(marks: readonly T[]): T[] =>
     marks.filter(({event}) => event !== undefined).sort((a, b) => Number(b.isBad) - Number(a.isBad));
   for (const message of messages) if (message.event !== undefined) space.avoid(message);
-  for (const bar of explained(operations)) {
-    texts.push(...operationText(bar, Math.min(OPERATION_TEXT_MAX, ruler.width / 2), space, ruler));
+  const most = Math.min(OPERATION_TEXT_MAX, ruler.width - GAP);
+  for (const bar of explained(operations)) texts.push(...operationText(bar, most, space, ruler));
+  for (const band of faults) {
+    const {text} = band;
+    const box = space.choose(placesAtBand(band, ruler.textWidth(text), ruler.width));
+    if (box !== undefined) texts.push({...box, kind: 'fault', text, lines: [text], isBad: true});
   }
-  for (const arrow of explained(messages)) {
-    const {text, event, isBad} = arrow;
-    const box = space.choose(placesAtArrow(arrow, ruler.textWidth(text)));
-    if (box !== undefined) texts.push({...box, kind: 'message', text, event, isBad});
-  }
+  // An arrow that does not arrive needs its text more than the others.
+  const arrows = explained(messages).sort(
+    (a, b) => Number(b.isBad || b.fate !== 'delivered') - Number(a.isBad || a.fate !== 'delivered'),
+  );
+  for (const arrow of arrows) texts.push(...arrowText(arrow, space, ruler));
   // Other requests have a label only if it is not wider than their bar.
   for (const bar of operations) {
-    if (bar.event === undefined) texts.push(...operationText(bar, bar.width, space, ruler));
+    if (bar.event === undefined && ruler.textWidth(bar.text) <= bar.width)
+      texts.push(...operationText(bar, bar.width, space, ruler));
   }
   return texts;
 }
 
-function operationText(bar: OperationBar, most: number, space: FreeSpace, ruler: Ruler): PlacedText[] {
-  const text = shortened(bar.text, most, ruler);
-  if (text === undefined) return [];
-  const {event, isBad, outcome} = bar;
-  const box = space.choose(placesAtBar(bar, ruler.textWidth(text), ruler.width));
-  return box === undefined ? [] : [{...box, kind: 'operation', text, event, isBad, outcome}];
+/** In one line if that has a place; or else in two. */
+function arrowText(arrow: Arrow, space: FreeSpace, ruler: Ruler): PlacedText[] {
+  const {text, event, isBad} = arrow;
+  for (const lines of [[text], wrapped(text, ruler.textWidth(text) * 0.7, ruler)]) {
+    if (lines === undefined) continue;
+    const box = space.choose(placesAtArrow(arrow, sizeOf(lines, ruler), ruler.width));
+    if (box !== undefined) return [{...box, kind: 'message', text, lines, event, isBad}];
+  }
+  return [];
 }
 
-/** A long request loses its end, but keeps its result. Undefined: there is no room for that. */
+function operationText(bar: OperationBar, most: number, space: FreeSpace, ruler: Ruler): PlacedText[] {
+  const {event, isBad, outcome} = bar;
+  const short = shortened(bar.text, most, ruler);
+  const forms = [most, most * 0.6].map((width) => wrapped(bar.text, width, ruler));
+  for (const lines of forms[0] === undefined && short !== undefined ? [[short]] : forms) {
+    if (lines === undefined) continue;
+    const box = space.choose(placesAtBar(bar, sizeOf(lines, ruler), ruler.width));
+    if (box !== undefined) return [{...box, kind: 'operation', text: lines.join(' '), lines, event, isBad, outcome}];
+  }
+  return [];
+}
+
+type Size = Pick<Box, 'width' | 'height'>;
+
+const sizeOf = (lines: readonly string[], {textWidth}: Ruler): Size => ({
+  width: Math.max(...lines.map(textWidth)),
+  height: lines.length * TEXT_HEIGHT,
+});
+
+/** Lines of whole words. Undefined: the text needs too many. */
+function wrapped(text: string, most: number, {textWidth}: Ruler): string[] | undefined {
+  const lines: string[] = [];
+  for (const word of text.split(' ')) {
+    const longer = `${lines.at(-1)} ${word}`;
+    if (lines.length > 0 && textWidth(longer) <= most) lines[lines.length - 1] = longer;
+    else lines.push(word);
+  }
+  return lines.length <= LINES_MAX && lines.every((line) => textWidth(line) <= most) ? lines : undefined;
+}
+
+/** A request that is too long for two lines loses its end, but keeps its result. Undefined: there is no room for that. */
 function shortened(text: string, most: number, {textWidth}: Ruler): string | undefined {
   if (textWidth(text) <= most) return text;
   const resultAt = text.lastIndexOf(' → ');
@@ -63,35 +98,41 @@ function shortened(text: string, most: number, {textWidth}: Ruler): string | und
   return undefined;
 }
 
-/** Above the band, or below it. */
-function placesAtBand({x, y, width, height}: Box, textWidth: number): Box[] {
-  const middle = Math.max(0, x + width / 2 - textWidth / 2);
-  return [y - TEXT_HEIGHT - 1, y + height + 2].map((top) => ({
-    x: middle,
-    y: top,
-    width: textWidth,
-    height: TEXT_HEIGHT,
-  }));
+/** The nearest start at which a text of this width is inside the picture. */
+const inside = (x: number, width: number, pictureWidth: number): number =>
+  Math.max(0, Math.min(x, pictureWidth - width - 2));
+
+/** Above the band, or below it; in its middle, or at one of its ends. */
+function placesAtBand({x, y, width, height}: Box, textWidth: number, pictureWidth: number): Box[] {
+  const starts = [x + width / 2 - textWidth / 2, x + 4, x + width - textWidth - 4];
+  return [y - TEXT_HEIGHT - 1, y + height + 2].flatMap((top) =>
+    starts.map((start) => ({x: inside(start, textWidth, pictureWidth), y: top, width: textWidth, height: TEXT_HEIGHT})),
+  );
 }
 
-/** Above the bar or below it, from its start or to its end; then a line higher. Long texts move to the left at the edge of the picture. */
-function placesAtBar({x, y, width, height}: Box, textWidth: number, pictureWidth: number): Box[] {
-  const starts = [x, x + width - textWidth, Math.min(x, pictureWidth - textWidth)];
-  const tops = [y - TEXT_HEIGHT - 2, y + height + 3, y - 2 * TEXT_HEIGHT - 2, y + height + TEXT_HEIGHT + 3];
-  return tops.flatMap((top) => starts.map((start) => ({x: start, y: top, width: textWidth, height: TEXT_HEIGHT})));
+/** Above the bar or below it, from its start or to its end; then a line farther. */
+function placesAtBar({x, y, width, height}: Box, size: Size, pictureWidth: number): Box[] {
+  const starts = [x, x + width - size.width].map((start) => inside(start, size.width, pictureWidth));
+  const [above, below] = [y - size.height - 3, y + height + 3];
+  const tops = [above, above - TEXT_HEIGHT, below, below + TEXT_HEIGHT];
+  return tops.flatMap((top) => starts.map((start) => ({x: start, y: top, ...size})));
 }
 
-/** Right and left of the arrow. At a flat arrow there is no room next to it: then above and below. */
-function placesAtArrow({x1, y1, x2, y2}: Line, width: number): Box[] {
+/** Right and left of the arrow. At a flat arrow there is no room next to it: then above and below. A short one has its text at its end. */
+function placesAtArrow({x1, y1, x2, y2, fate}: Arrow, {width, height}: Size, pictureWidth: number): Box[] {
+  const box = (left: number, top: number): Box => ({x: left, y: top, width, height});
   const slope = y2 === y1 ? Number.POSITIVE_INFINITY : Math.abs((x2 - x1) / (y2 - y1));
-  const aside = (slope * TEXT_HEIGHT) / 2 + GAP;
-  const above = width / slope / 2 + TEXT_HEIGHT / 2;
-  return PLACES.flatMap((share) => {
+  const aside = (slope * height) / 2 + GAP;
+  const above = width / slope / 2 + height / 2;
+  const along = PLACES.flatMap((share) => {
     const x = x1 + (x2 - x1) * share;
-    const y = y1 + (y2 - y1) * share - TEXT_HEIGHT / 2;
-    const box = (left: number, top: number): Box => ({x: left, y: top, width, height: TEXT_HEIGHT});
+    const y = y1 + (y2 - y1) * share - height / 2;
+    const middle = inside(x - width / 2, width, pictureWidth);
     return slope < 3
       ? [box(x + aside, y), box(x - aside - width, y)]
-      : [box(x - width / 2, y - above), box(x - width / 2, y + above)];
+      : [box(middle, y - above), box(middle, y + above)];
   });
+  if (fate === 'delivered' || fate === 'late') return along;
+  const beyond = box(inside(x2 - width / 2, width, pictureWidth), y2 > y1 ? y2 + GAP : y2 - GAP - height);
+  return [box(x2 + 2 * GAP, y2 - height / 2), beyond, ...along];
 }

@@ -1,10 +1,6 @@
 // reports/story-picture/time-scale.ts: the time axis of a story. A story has 5 ms in which everything happens, and then a second in which
 // nothing does. So each message, request and fault needs a minimum width, whatever time it takes, and idle periods are cut.
-
-interface Period {
-  readonly fromUs: number;
-  readonly toUs: number;
-}
+import type {Period} from './picture-parts.ts';
 
 /** Something that must be visible: it needs at least `width` pixels. An event without duration needs none. */
 export interface Need extends Period {

@@ -97,6 +97,11 @@ export class SimpleTokens implements TokenProvider {
     return {username: holder.username, revision};
   }
 
+  /** For observers: the tokens in memory, also expired ones that nobody has used since. */
+  held(): readonly Readonly<Holder>[] {
+    return [...this.holders.values()];
+  }
+
   awaitedIndex(token: string): number | undefined {
     const {readsTokenIndexUnsigned} = this.options.behaviours;
     const parts = token.split('.');

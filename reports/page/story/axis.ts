@@ -3,7 +3,6 @@
 import type {ScaleLinear} from 'd3';
 import {roughDuration, roundTime, secondsText} from '../../story-picture/seconds.ts';
 import type {Step} from '../../story-picture/time-scale.ts';
-import {CUT_WIDTH} from '../../story-picture/time-scale.ts';
 import type {Plot} from './draw.ts';
 
 interface Axis {
@@ -13,6 +12,7 @@ interface Axis {
   readonly height: number;
   /** Of the times of events. */
   readonly decimals: number;
+  readonly textWidth: (text: string) => number;
 }
 
 /** Between the middles of two texts. */
@@ -27,10 +27,23 @@ const LINES_END = 30;
 const TICK_TEXT = 18;
 const CUT_TEXT = 4;
 
-export function drawAxis(plot: Plot<SVGSVGElement>, {x, steps, width, height, decimals}: Axis): void {
-  const bands = bandsOf(x, steps);
-  const ticks = ticksOf(x, width, decimals).filter(({at}) =>
-    bands.every(({left, right}) => at < left - 2 || at > right + 2),
+export function drawAxis(plot: Plot<SVGSVGElement>, {x, steps, width, height, decimals, textWidth}: Axis): void {
+  /** Which texts of one row, from left to right, are whole and apart from each other. */
+  const newRow = () => {
+    let end = 0;
+    return (middle: number, text: string): boolean => {
+      const half = textWidth(text) / 2;
+      const fits = middle - half >= end && middle + half <= width;
+      if (fits) end = middle + half + 2;
+      return fits;
+    };
+  };
+  const [fitsCut, fitsTick] = [newRow(), newRow()];
+  const bands = bandsOf(x, steps).map(({left, right, texts}) => {
+    return {left, right, text: texts.find((text) => fitsCut((left + right) / 2, text)) ?? ''};
+  });
+  const ticks = ticksOf(x, width, decimals).filter(
+    ({at, text}) => bands.every(({left, right}) => at < left - 2 || at > right + 2) && fitsTick(at, text),
   );
   const axis = plot.append('g').attr('class', 'axis');
   const lines = axis.selectAll('.tick').data(ticks).join('g').attr('class', 'tick');
@@ -66,9 +79,9 @@ function bandsOf(x: Axis['x'], steps: readonly Step[]) {
     const [left, right] = [x(fromUs), x(toUs)];
     const hasNeighbour = steps[index - 1]?.isCut === true || steps[index + 1]?.isCut === true;
     const length = roughDuration(toUs - fromUs);
-    // On a narrow screen, even the short texts of two neighbours would cover each other.
-    if (steps[index + 1]?.isCut === true && right - left < CUT_WIDTH * 0.9) return [{left, right, text: ''}];
-    return [{left, right, text: hasNeighbour && right - left < CUT_TEXT_WIDTH ? length : `${length} later`}];
+    return [
+      {left, right, texts: hasNeighbour && right - left < CUT_TEXT_WIDTH ? [length] : [`${length} later`, length]},
+    ];
   });
 }
 
@@ -76,7 +89,7 @@ function bandsOf(x: Axis['x'], steps: readonly Step[]) {
 function ticksOf(x: Axis['x'], width: number, least: number): {readonly at: number; readonly text: string}[] {
   const times: {readonly us: number; readonly decimals: number}[] = [];
   for (let left = SLACK; left < width - SLACK; left = Math.max(left, x(times.at(-1)?.us ?? 0)) + STEP) {
-    times.push(roundTime(x.invert(left), x.invert(Math.min(width - SLACK / 2, left + SLACK))));
+    times.push(roundTime(Math.max(0, x.invert(left)), x.invert(Math.min(width - SLACK / 2, left + SLACK))));
   }
   const most = Math.max(least, ...times.map(({decimals}) => decimals));
   return times.map(({us}) => ({at: x(us), text: secondsText(us, most)}));

@@ -1,8 +1,11 @@
 // reports/page/story/draw.ts: the parts of the picture as SVG. Positions and texts come from the layout; colours from picture.css.
 import type {Selection} from 'd3';
-import type {Box, Line} from '../../story-picture/free-space.ts';
+import type {Box} from '../../story-picture/free-space.ts';
+import {barStyle, type LegendItem, releaseStyle, toneOf} from '../../story-picture/legend.ts';
 import {POINT_RADIUS} from '../../story-picture/picture-layout.ts';
 import type {Arrow, PictureLayout, PlacedLane} from '../../story-picture/picture-parts.ts';
+import {TEXT_HEIGHT} from '../../story-picture/picture-texts.ts';
+import {h, svgElement} from '../dom.ts';
 
 export type Plot<E extends Element> = Selection<E, unknown, null, undefined>;
 type Items<T> = Selection<SVGGElement, T, SVGGElement, unknown>;
@@ -39,25 +42,23 @@ const tips = <T extends {readonly tip: string}>(items: Items<T>) => items.append
 
 /** The names at the left edge. */
 export function drawNames(names: Plot<SVGSVGElement>, lanes: readonly PlacedLane[]): void {
-  names.selectAll('*').remove();
   const items = names.selectAll('g').data(lanes).join('g');
   items
     .append('text')
     .attr('class', 'name')
-    .attr('x', 12)
+    .attr('x', 10)
     .attr('y', ({y, height}) => y + height / 2 + 4)
     .text(({name}) => name);
   items
     .append('text')
     .attr('class', 'note')
-    .attr('x', 12)
+    .attr('x', 10)
     .attr('y', ({y, height}) => y + height / 2 + 18)
     .text(({note}) => note);
 }
 
 /** Everything under the cursor: faults, bars, and messages that belong to no event. */
 export function drawBars(plot: Plot<SVGSVGElement>, layout: PictureLayout, width: number): void {
-  drawMarkers(plot);
   const faults = layer(plot, layout.faults, () => 'fault');
   rects(faults, 5);
   tips(faults);
@@ -75,7 +76,7 @@ export function drawBars(plot: Plot<SVGSVGElement>, layout: PictureLayout, width
   const operations = layer(
     plot,
     layout.operations,
-    ({outcome, isBad, event}) => `operation ${outcome} ${isBad ? 'bad' : ''} ${event === undefined ? 'other' : ''}`,
+    (bar) => `${barStyle(bar)} ${bar.event === undefined ? 'other' : ''}`,
   );
   rects(operations, 4);
   tips(operations);
@@ -102,9 +103,11 @@ export function drawExplanation(plot: Plot<SVGSVGElement>, layout: PictureLayout
     ({kind, isBad, outcome = ''}) => `text ${kind} ${outcome} ${isBad ? 'bad' : ''}`,
   );
   texts
-    .append('text')
+    .selectAll('text')
+    .data(({x, y, lines}) => lines.map((text, line) => ({x, y: y + (line + 1) * TEXT_HEIGHT - 3, text})))
+    .join('text')
     .attr('x', ({x}) => x)
-    .attr('y', ({y, height}) => y + height - 3)
+    .attr('y', ({y}) => y)
     .text(({text}) => text);
   const points = layer(plot, layout.points, ({isBad}) => `point ${isBad ? 'bad' : ''}`);
   points.attr('transform', ({x, y}) => `translate(${x} ${y})`);
@@ -120,7 +123,7 @@ function drawMembers(plot: Plot<SVGSVGElement>, layout: PictureLayout): void {
   const roles = layer(plot, layout.roles, ({role}) => `role ${role}`);
   rects(roles);
   tips(roles);
-  const releases = layer(plot, layout.releases, ({rank}) => `release rank-${Math.min(rank, 3)}`);
+  const releases = layer(plot, layout.releases, ({rank}) => releaseStyle(rank));
   rects(releases, 1);
   releases
     .append('text')
@@ -129,33 +132,42 @@ function drawMembers(plot: Plot<SVGSVGElement>, layout: PictureLayout): void {
     .text(({text}) => text);
 }
 
+const ENDS = {delivered: 'head', late: 'head', lost: 'cross', waiting: 'ring'} as const;
+
 function drawArrows(plot: Plot<SVGSVGElement>, messages: readonly Arrow[]): void {
-  const kindOf = ({isBad, event}: Arrow) => (isBad ? 'bad' : event === undefined ? 'other' : 'story');
-  const arrows = layer(plot, messages, (arrow) => `message ${kindOf(arrow)} ${arrow.isLost ? 'lost' : ''}`);
+  const arrows = layer(plot, messages, (arrow) => `message ${toneOf(arrow)} ${arrow.fate}`);
+  const lines = () => arrows.append('polyline').attr('points', ({path}) => path.join(' '));
   // A wide invisible line under each arrow, so that the mouse finds it.
-  lines(arrows).attr('class', 'reach');
-  lines(arrows)
+  lines().attr('class', 'reach');
+  lines()
     .attr('class', 'arrow')
-    .attr('marker-end', (arrow) => `url(#${arrow.isLost ? 'cross' : 'head'}-${kindOf(arrow)})`);
+    .attr('marker-end', (arrow) => `url(#${ENDS[arrow.fate]}-${toneOf(arrow)})`);
   tips(arrows);
 }
 
-function lines<T extends Line>(items: Items<T>) {
-  return items
-    .append('line')
-    .attr('x1', ({x1}) => x1)
-    .attr('y1', ({y1}) => y1)
-    .attr('x2', ({x2}) => x2)
-    .attr('y2', ({y2}) => y2);
+/** A sample with the classes of the parts that it explains, and its text. */
+export function legendItem({shape, style, text}: LegendItem): HTMLElement {
+  const sample = svgElement('g', {class: style});
+  if (shape === 'bar') sample.append(svgElement('rect', {x: 1, y: 2, width: 18, height: 10, rx: 3}));
+  else if (shape === 'number') sample.append(svgElement('circle', {cx: 12, cy: 7, r: 7}));
+  else {
+    const [, kind = ''] = style.split(' ');
+    const end = kind in ENDS ? `${ENDS[kind as Arrow['fate']]}-story` : `head-${kind}`;
+    sample.append(svgElement('polyline', {points: '0,7 26,7', 'marker-end': `url(#${end})`}));
+  }
+  const svg = svgElement('svg', {width: shape === 'arrow' ? 32 : 20, height: 14});
+  svg.append(sample);
+  return h('span', {}, svg, text);
 }
 
 /** Ends of arrows in each colour, and the pattern of members that are off. */
-function drawMarkers(plot: Plot<SVGSVGElement>): void {
+export function drawMarkers(plot: Plot<SVGSVGElement>): void {
   const defs = plot.append('defs');
   for (const kind of ['story', 'bad', 'other']) {
     for (const [name, path] of [
       ['head', 'M0 0L8 4L0 8z'],
       ['cross', 'M1 1L7 7M7 1L1 7'],
+      ['ring', 'M1 4a3 3 0 1 0 6 0a3 3 0 1 0 -6 0'],
     ] as const) {
       defs
         .append('marker')
@@ -164,10 +176,10 @@ function drawMarkers(plot: Plot<SVGSVGElement>): void {
         .attr('viewBox', '0 0 8 8')
         .attr('refX', name === 'head' ? 7 : 4)
         .attr('refY', 4)
-        .attr('markerWidth', 9)
-        .attr('markerHeight', 9)
+        .attr('markerWidth', name === 'head' ? 9 : 11)
+        .attr('markerHeight', name === 'head' ? 9 : 11)
         .attr('markerUnits', 'userSpaceOnUse')
-        .attr('orient', 'auto')
+        .attr('orient', name === 'head' ? 'auto' : 0)
         .append('path')
         .attr('d', path);
     }

@@ -50,7 +50,8 @@ function note(title: string, text: string, source?: Node): [HTMLElement, HTMLEle
 
 /** The same run with one change. */
 export function variantTable({variants}: Story): HTMLElement | undefined {
-  if (variants.length === 0) return undefined;
+  // The unchanged run alone says nothing about what makes it pass.
+  if (variants.length < 2) return undefined;
   return h(
     'section',
     {class: 'card variants', 'aria-labelledby': 'variants-title'},

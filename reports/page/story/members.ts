@@ -1,5 +1,5 @@
-// reports/page/story/members.ts: what each member holds at the time of the cursor: its log entry by entry, its store and its member list.
-import type {Lane, MemberState, Story} from '../../story.ts';
+// reports/page/story/members.ts: what each member holds at the time of the cursor: its log entry by entry, and the state that the finding is about.
+import type {Lane, MemberFact, MemberState, Story} from '../../story.ts';
 import {columnCount, entryAt, hasLog, type LogColumn, logColumns} from '../../story-picture/log-columns.ts';
 import {endOf} from '../../story-picture/picture-layout.ts';
 import {decimalsFor, secondsText} from '../../story-picture/seconds.ts';
@@ -18,6 +18,8 @@ interface Column {
 /** With the gap, as in story.css. */
 const ENTRY_WIDTH = 27;
 
+const NOTHING = '–';
+
 const ENTRY_WORDS = {
   synced: 'on disk',
   'in-memory': 'written, not fsynced',
@@ -31,21 +33,25 @@ export function memberTable(view: View): HTMLElement | undefined {
   const {story} = view;
   if (story.picture.states.length === 0) return undefined;
   const members = story.picture.lanes.filter(({kind}) => kind === 'member');
-  const columns = patchesByMinor(story).filter(({isUsed}) => isUsed);
+  const columns = columnsOf(story).filter(({isUsed}) => isUsed);
   const decimals = decimalsFor(story.events.map(({atUs}) => atUs));
   const time = h('span', {class: 'now'});
   const body = h('tbody');
-  let drawn: readonly (MemberState | string)[] = [];
+  let drawn: readonly (MemberState | string | undefined)[] = [];
   view.follow(({atUs}) => {
     time.textContent = secondsText(atUs, decimals);
     const current = members.map((lane) => memberAt(lane, atUs, story.picture));
     if (drawn.length > 0 && current.every((state, index) => state === drawn[index])) return;
     drawn = current;
     const log = logColumns(
-      current.filter((state) => typeof state !== 'string'),
+      current.filter((state) => typeof state === 'object'),
       story.picture,
     );
-    body.replaceChildren(...members.map(({name}, index) => memberRow(name, current[index] ?? '–', columns, log)));
+    const rows = members.flatMap(({name}, index) => {
+      const state = current[index];
+      return state === undefined ? [] : [memberRow(name, state, columns, log)];
+    });
+    body.replaceChildren(...rows);
   });
   return h(
     'section',
@@ -70,12 +76,12 @@ export function memberTable(view: View): HTMLElement | undefined {
   );
 }
 
-/** What a member holds at a time, or why it holds nothing. */
-function memberAt({name, spans}: Lane, atUs: number, picture: Story['picture']): MemberState | string {
+/** What a member holds at a time, or why it holds nothing. Undefined: it does not exist yet, and so has no row. */
+function memberAt({name, spans}: Lane, atUs: number, picture: Story['picture']): MemberState | string | undefined {
   const last = spans.at(-1);
-  if (atUs < (spans[0]?.fromUs ?? 0)) return 'not added yet';
+  if (atUs < (spans[0]?.fromUs ?? 0)) return undefined;
   if (last !== undefined && last.toUs < endOf(picture) && atUs >= last.toUs) return 'removed';
-  return picture.states.findLast((state) => state.member === name && state.atUs <= atUs) ?? '–';
+  return picture.states.findLast((state) => state.member === name && state.atUs <= atUs);
 }
 
 function memberRow(
@@ -86,16 +92,18 @@ function memberRow(
 ): HTMLElement {
   const head = h('th', {scope: 'row'}, name);
   if (typeof state === 'string') return h('tr', {}, head, h('td', {class: 'muted', colspan: columns.length}, state));
-  const cells = columns.map(({title, cell}) => h('td', {'data-title': title}, cell(state, log)));
+  const cells = columns.map(({title, cell}) => {
+    const content = cell(state, log);
+    return h('td', {'data-title': title, class: content === NOTHING ? 'nothing' : undefined}, content);
+  });
   return h('tr', {class: state.role}, head, ...cells);
 }
 
-function patchesByMinor({picture, run}: Story): Column[] {
+function columnsOf({picture, run}: Story): Column[] {
   const {states} = picture;
-  // If member lists differ, the story is about them, and they need the room.
-  const isAboutLists = picture.entry === undefined && states.some(({otherMembers}) => otherMembers.length > 0);
-  const hasLogs = !isAboutLists && states.some(hasLog);
+  const hasLogs = picture.showsLogs && states.some(hasLog);
   const isUp = ({role}: MemberState) => role !== 'down' && role !== 'exited' && role !== 'starting';
+  const titles = new Set(states.flatMap(({facts}) => facts.map(({title}) => title)));
   return [
     {title: 'release', width: '80px', isUsed: run.releases.length > 1, cell: ({release}) => release},
     {
@@ -104,7 +112,7 @@ function patchesByMinor({picture, run}: Story): Column[] {
       isUsed: true,
       cell: ({role}) => h('span', {class: `role-word ${role}`}, role === 'down' ? 'off' : role),
     },
-    {title: 'term', width: '60px', isUsed: true, cell: (state) => (isUp(state) ? String(state.term) : '–')},
+    {title: 'term', width: '60px', isUsed: true, cell: (state) => (isUp(state) ? String(state.term) : NOTHING)},
     {
       title: 'log',
       width: `${columnCount(picture) * ENTRY_WIDTH + 20}px`,
@@ -115,43 +123,25 @@ function patchesByMinor({picture, run}: Story): Column[] {
       title: 'committed',
       width: '90px',
       isUsed: hasLogs,
-      cell: (state) => (isUp(state) ? String(state.commitIndex) : '–'),
+      cell: (state) => (isUp(state) ? String(state.commitIndex) : NOTHING),
     },
-    {
-      title: 'store',
+    ...[...titles].map((title) => ({
+      title,
       width: 'auto',
-      isUsed: states.some(({store}) => store.length > 0),
-      cell: (state) => (isUp(state) ? lines(state.store) : '–'),
-    },
-    {
-      title: 'members, as it lists them',
-      width: hasLogs ? 'auto' : '30%',
-      isUsed: states.some(({members}) => members.length > 0),
-      cell: ({members}) => (members.length === 0 ? '–' : lines(members)),
-    },
-    {
-      title: 'as the other release reads them',
-      width: hasLogs ? 'auto' : '30%',
-      isUsed: states.some(({otherMembers}) => otherMembers.length > 0),
-      cell: ({members, otherMembers}) => otherList(members, otherMembers),
-    },
+      isUsed: true,
+      cell: ({facts}: MemberState) => factCell(facts.find((fact) => fact.title === title)),
+    })),
   ];
 }
 
-const lines = (texts: readonly string[]): Node =>
-  h('span', {class: 'lines'}, ...texts.map((text) => h('span', {}, text)));
-
-/** What differs from the first list is set apart. */
-function otherList(members: readonly string[], others: readonly string[]): Node {
-  if (others.length === 0) return h('span', {class: 'muted'}, members.length === 0 ? '–' : 'the same');
-  const items = others.map((text) => h('span', {class: members.includes(text) ? '' : 'wrong'}, text));
+function factCell(fact: MemberFact | undefined): Node | string {
+  if (fact === undefined || fact.lines.length === 0) return NOTHING;
+  const items = fact.lines.map((text) => h('span', {class: fact.wrong.includes(text) ? 'wrong' : undefined}, text));
   return h('span', {class: 'lines'}, ...items);
 }
 
-function logCells(state: MemberState, columns: readonly LogColumn[], key: Story['picture']['entry']): Node {
-  if (!hasLog(state)) {
-    return h('span', {class: 'muted'}, state.role === 'down' || state.role === 'exited' ? '–' : 'empty');
-  }
+function logCells(state: MemberState, columns: readonly LogColumn[], key: Story['picture']['entry']): Node | string {
+  if (!hasLog(state)) return state.role === 'down' || state.role === 'exited' ? NOTHING : 'empty';
   const cells = columns.map(({from, to}) => {
     if (from !== to) return h('span', {class: 'entry many', title: `entries ${from} to ${to}`}, '…');
     const {state: entry, term} = entryAt(state, from);

@@ -59,6 +59,7 @@ const states = LANES.flatMap(({name, spans, releases}) => {
     const span = spans.find(({fromUs, toUs}) => fromUs <= atUs && atUs < toUs);
     const [, members = '', otherMembers = ''] = LISTS.findLast(([fromUs]) => fromUs <= atUs) ?? [];
     if (span === undefined) return [];
+    const stored = otherMembers === '' ? [] : otherMembers.split(', ');
     return [
       {
         atUs,
@@ -69,9 +70,13 @@ const states = LANES.flatMap(({name, spans, releases}) => {
         log: {firstIndex: 1, terms: [], syncedIndex: 0, lost: []},
         commitIndex: 0,
         appliedIndex: 0,
+        facts: [
+          {title: 'members, as it lists them', lines: members.split(', '), wrong: []},
+          {title: 'members in its database', lines: stored, wrong: stored.filter((line) => !members.includes(line))},
+        ],
         store: [],
         members: members.split(', '),
-        otherMembers: otherMembers === '' ? [] : otherMembers.split(', '),
+        otherMembers: stored,
       },
     ];
   });
@@ -143,6 +148,7 @@ export const failedUpgrade: Story = {
   original: {faults: 0, steps: 33, members: 3, operations: 405},
   small: {faults: 0, steps: 9, members: 1, operations: 6, trials: 103, cpuSeconds: 28},
   picture: {
+    showsLogs: false,
     fromUs: 0,
     toUs: end,
     lanes: [{name: 'operator', kind: 'operator', spans: [], releases: []}, ...LANES],

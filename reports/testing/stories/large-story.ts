@@ -64,6 +64,7 @@ function states(): MemberState[] {
         log: {firstIndex: 1, terms, syncedIndex: terms.length - 2, lost: []},
         commitIndex: terms.length - 1,
         appliedIndex: terms.length - 1,
+        facts: [{title: 'keys', lines: [`k0 = value-${round}, revision ${round + 2}`], wrong: []}],
         store: [`k0 = value-${round}, revision ${round + 2}`],
         members: [],
         otherMembers: [],
@@ -85,6 +86,7 @@ export function largeStory(): Story {
   ];
   const faults = [{fromUs: 1_500_000, toUs: 1_700_000, members: ['m2', 'm4', 'm5'], text: 'network partition'}];
   const picture = {
+    showsLogs: true,
     fromUs: START_US,
     toUs: END_US,
     lanes,

@@ -86,6 +86,7 @@ export const lostWrite: Story = {
   original: {faults: 7, steps: 0, members: 5, operations: 353},
   small: {faults: 1, steps: 0, members: 3, operations: 8, trials: 104, cpuSeconds: 17},
   picture: {
+    showsLogs: true,
     fromUs: 1_435_800,
     toUs: end,
     lanes: [

@@ -82,6 +82,7 @@ export const lostWriteOfOneMember: Story = {
   original: {faults: 8, steps: 0, members: 1, operations: 48},
   small: {faults: 1, steps: 0, members: 1, operations: 18, trials: 155, cpuSeconds: 11},
   picture: {
+    showsLogs: true,
     fromUs: 1_878_200,
     toUs: end,
     lanes: [

@@ -46,6 +46,7 @@ export const statesOf = (member: string, release: string, rows: readonly StateRo
     log: logOf(log),
     commitIndex,
     appliedIndex: commitIndex,
+    facts: store === '' ? [] : [{title: 'keys', lines: [store], wrong: []}],
     store: store === '' ? [] : [store],
     members: [],
     otherMembers: [],
