@@ -1,5 +1,6 @@
 // campaign/campaign.ts: many runs with everything that a long one needs: results are saved at once, in the order of the jobs, and the campaign can end early.
 import {InputError} from '../base/input-error.ts';
+import type {VerdictKind} from '../history/verdict.ts';
 import type {AcceptedFailures} from './accepted-failures.ts';
 import type {Job, JobResult} from './job.ts';
 import type {ResultStore, SavedRun} from './result-store.ts';
@@ -26,6 +27,10 @@ export interface CampaignOptions {
 
 export interface CampaignOutcome {
   readonly summary: CampaignSummary;
+  /** That of the summary; but unknown in place of ok if a signal has ended the runs, or a scenario has none. */
+  readonly verdict: VerdictKind;
+  /** A signal has ended the runs. */
+  readonly isInterrupted: boolean;
   readonly seconds: number;
   /** What ended the campaign before its last job; undefined if all jobs have a result. */
   readonly stoppedBy: string | undefined;
@@ -67,7 +72,11 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignOut
   }
   if (!isComplete) store?.dropUnsaved();
   const seconds = (performance.now() - startedMs) / 1000;
-  return {summary, seconds, stoppedBy: isComplete ? undefined : stopper.reason, abandonedCount, invalid};
+  const isInterrupted = !isComplete && stopper.isCutShort;
+  const isPartial = isInterrupted || summary.scenarios.some(({runCount}) => runCount === 0);
+  const verdict = summary.verdict === 'ok' && isPartial ? 'unknown' : summary.verdict;
+  const stoppedBy = isComplete ? undefined : stopper.reason;
+  return {summary, verdict, isInterrupted, seconds, stoppedBy, abandonedCount, invalid};
 }
 
 /** The jobs, with what the commands on their pages need. */

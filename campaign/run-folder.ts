@@ -13,7 +13,7 @@ import {fingerprintOf} from './fingerprint.ts';
 export const RUN_FILES = ['run.json', 'run.html', 'error.txt', 'small.json', 'small.case.yaml', 'index.html'];
 
 /** Has the key of the run and the id of the process, from before the first of its files is written. */
-const CLAIM_FILE = '.run';
+export const CLAIM_FILE = '.run';
 
 /** File systems allow 255 bytes, and seed, defect and key follow the name. */
 const NAME_BYTES_MAX = 180;

@@ -48,15 +48,17 @@ test('stop() ends the pool between jobs', async () => {
 test('a job that does not end is abandoned; the results after it are kept', async () => {
   const abandoning = new AbortController();
   const seeds: number[] = [];
-  const jobs = [job('hangs', 1), job('ok', 2), job('ok', 3), job('hangs', 4)];
-  // Called twice for each job that is taken, once at the end of the jobs, and once after each answer.
-  let asked = 0;
-  const stop = () => {
-    if (++asked === 2 * jobs.length + 3) setImmediate(() => abandoning.abort());
-    return false;
+  // It is read when it is sent to the thread that has answered the two before it.
+  const last = {
+    ...job('hangs', 4),
+    get twice() {
+      setImmediate(() => abandoning.abort());
+      return false;
+    },
   };
+  const jobs = [job('hangs', 1), job('ok', 2), job('ok', 3), last];
   const onResult = ({seed}: JobResult) => seeds.push(seed);
-  const outcome = await runJobs({jobs, threadCount: 2, program, onResult, stop, abandon: abandoning.signal});
+  const outcome = await runJobs({jobs, threadCount: 2, program, onResult, abandon: abandoning.signal});
   expect([seeds, outcome]).toEqual([[2, 3], {abandonedCount: 2, isComplete: false}]);
 });
 

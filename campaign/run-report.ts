@@ -53,11 +53,11 @@ export function runReport(summary: CampaignSummary, facts: RunFacts): CampaignRe
   };
 }
 
-function outcomeOf({verdict, runCount}: CampaignSummary, isInterrupted: boolean): Outcome {
+function outcomeOf({verdict, scenarios}: CampaignSummary, isInterrupted: boolean): Outcome {
   if (verdict === 'violation') return 'failed';
   if (verdict === 'error') return 'etcdsim-failed';
   if (isInterrupted) return 'interrupted';
-  if (runCount === 0) return 'not-enough';
+  if (scenarios.some(({runCount}) => runCount === 0)) return 'not-enough';
   return verdict === 'ok' ? 'passed' : 'undecided';
 }
 

@@ -68,7 +68,7 @@ test('findings are on disk while the campaign runs; Ctrl-C prints the rest', asy
   expect(readFileSync(join(cwd, 'o/campaign.html'), 'utf8')).toContain('healthy-12-stale-read/run.html');
 });
 
-test('--json after SIGTERM is one document with the results so far', async () => {
+test('--json after SIGTERM is one document with the results so far, and no pass', async () => {
   const cwd = newFolder();
   const args = ['run', 'healthy', '--seeds', '1..5000', '--for', '1s', '--json', '--digests'];
   const {child, until, end} = start(PROGRAM, args, cwd);
@@ -76,7 +76,7 @@ test('--json after SIGTERM is one document with the results so far', async () =>
   child.kill('SIGTERM');
   const {code, stdout} = await end();
   const {stoppedBy, verdict, failures, digests} = JSON.parse(stdout);
-  expect([code, stoppedBy, verdict, failures]).toEqual([0, 'SIGTERM', 'ok', []]);
+  expect([code, stoppedBy, verdict, failures]).toEqual([3, 'SIGTERM', 'unknown', []]);
   expect(digests[0]).toMatch(/^healthy 1 [0-9a-f]{16}$/);
 });
 

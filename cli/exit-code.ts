@@ -1,5 +1,6 @@
 // cli/exit-code.ts: the exit codes of all commands.
 import type {VerdictKind} from '../history/verdict.ts';
+import type {Outcome} from '../reports/campaign-report.ts';
 
 export const EXIT_OK = 0;
 export const EXIT_VIOLATION = 1;
@@ -22,3 +23,14 @@ export function exitCodeOf(verdict: VerdictKind): number {
       return EXIT_ERROR;
   }
 }
+
+const OF_OUTCOME: Readonly<Record<Outcome, number>> = {
+  passed: EXIT_OK,
+  failed: EXIT_VIOLATION,
+  'not-enough': EXIT_UNKNOWN,
+  interrupted: EXIT_UNKNOWN,
+  undecided: EXIT_UNKNOWN,
+  'etcdsim-failed': EXIT_ERROR,
+};
+
+export const exitCodeOfOutcome = (outcome: Outcome): number => OF_OUTCOME[outcome];

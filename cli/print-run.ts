@@ -113,8 +113,9 @@ export function campaignLines(
   lines.push(...scenarioTable(summary));
   const simulatedUs = summary.scenarios.reduce((sum, row) => sum + row.simulatedUs, 0);
   lines.push(
-    `${counted(summary.runCount, 'run')}, ${seconds(simulatedUs)} of virtual time in ${outcome.seconds.toFixed(1)} s: ${verdictText(summary.verdict)}`,
+    `${counted(summary.runCount, 'run')}, ${seconds(simulatedUs)} of virtual time in ${outcome.seconds.toFixed(1)} s: ${verdictText(outcome.verdict)}`,
   );
+  if (outcome.verdict !== summary.verdict) lines.push(`no run failed, but that is no pass: ${partialText(outcome)}`);
   lines.push(availabilityText(summary.availability));
   lines.push(...leftOutLines(summary.leftOut));
   lines.push(...summary.scenarios.flatMap(acceptedLines));
@@ -132,6 +133,13 @@ export function campaignLines(
     );
   }
   return lines;
+}
+
+function partialText({summary, isInterrupted}: CampaignOutcome): string {
+  const idleCount = summary.scenarios.filter(({runCount}) => runCount === 0).length;
+  return isInterrupted
+    ? 'the campaign was interrupted'
+    : `${counted(idleCount, 'scenario has', 'scenarios have')} no run`;
 }
 
 function acceptedLines({scenario, acceptedCount, acceptedSeeds}: ScenarioSummary): string[] {

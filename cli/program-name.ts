@@ -5,6 +5,7 @@ import {shellWord} from '../reports/reproduce.ts';
 
 const COMMANDS = [
   'run',
+  'campaign',
   'upgrade',
   'bisect',
   'new',

@@ -3,6 +3,7 @@ import {Argument, Command, Option} from 'commander';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {DISK_PARTS} from '../fidelity/disk/places.ts';
 import {SETTING_NAMES} from '../fidelity/generator/setting-names.ts';
+import {addCampaign} from './campaign-program.ts';
 import {addCases} from './case-program.ts';
 import {FORMATS, MODELS} from './check-names.ts';
 import {addReal} from './compat/real-program.ts';
@@ -36,6 +37,7 @@ export function makeProgram(): Command {
       writeErr: (text) => process.stderr.write(withProgramName(text)),
     });
   addRun(program, exits);
+  addCampaign(program, exits);
   addUpgrade(program, exits);
   addScenarios(program);
   addReplay(program);
@@ -65,7 +67,7 @@ export function makeProgram(): Command {
 
 /** Headings of the help. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
-  'Test etcd:': ['run', 'upgrade', 'scenarios', 'known-bugs', 'bisect', 'new', 'disk-faults', 'demo'],
+  'Test etcd:': ['run', 'campaign', 'upgrade', 'scenarios', 'known-bugs', 'bisect', 'new', 'disk-faults', 'demo'],
   'Understand a run:': ['replay', 'explain', 'logs', 'report'],
   'Real etcd:': ['check', 'compare', 'data-dir'],
 };

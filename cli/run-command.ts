@@ -5,6 +5,7 @@ import {statSync} from 'node:fs';
 import {dirname} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {AcceptedFailures, parseAccepted} from '../campaign/accepted-failures.ts';
+import {requireNoCampaign} from '../campaign/campaign-folder.ts';
 import {planOrRecord, readPlan} from '../campaign/plan-file.ts';
 import {reportableOverrides, requireReportable} from '../campaign/robustness-write.ts';
 import {withShippedCases} from '../campaign/shipped-cases.ts';
@@ -12,7 +13,6 @@ import type {StopLimits} from '../campaign/stopper.ts';
 import {Stopper} from '../campaign/stopper.ts';
 import {readText, requireFolder} from '../cluster/files/files.ts';
 import {findPlant} from '../cluster/plants.ts';
-import {MEMBERS_MAX} from '../cluster/setup/limits.ts';
 import {requireEmpty} from '../etcd-files/data-dir-files.ts';
 import type {PlanOverride} from '../history/overrides.ts';
 import {binariesIn, binaryOverride, planFileIn} from '../history/overrides.ts';
@@ -20,7 +20,6 @@ import type {Repeated, RunRecord} from '../history/run-record.ts';
 import {isCasePlan} from '../library/case/record.ts';
 import {releaseNamed} from '../library/case/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../library/case/run-file.ts';
-import {parseOverride} from '../scenarios/overrides.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
@@ -29,6 +28,7 @@ import {compareRunCommand} from './compare-run.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {explainCommand} from './explain.ts';
 import {parseJobs} from './jobs.ts';
+import {overridesOf, releaseOverride} from './plan-options.ts';
 import {recordCommand} from './record-command.ts';
 import type {PathGiven} from './release-path.ts';
 import {withPath} from './release-path.ts';
@@ -38,16 +38,7 @@ import {runSeed} from './run-seed.ts';
 import {runSeeds} from './run-seeds.ts';
 import {scenarioNames} from './scenario-names.ts';
 import type {SeedRange} from './values.ts';
-import {
-  oneSeedNote,
-  parseBinary,
-  parseCount,
-  parseDurationUs,
-  parseRelease,
-  parseSeed,
-  parseSeeds,
-  parseTimeLimitMs,
-} from './values.ts';
+import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeed, parseSeeds, parseTimeLimitMs} from './values.ts';
 
 /** The options as commander returns them. */
 export interface RunArguments extends PathGiven {
@@ -226,9 +217,6 @@ const NOT_FOR_CASES = [
   'set',
 ] as const satisfies readonly (keyof RunArguments)[];
 
-const releaseOverride = (release: string | undefined): PlanOverride[] =>
-  release === undefined ? [] : [{path: 'cluster.release', value: release}];
-
 function parseBinaryOverride(text: string): PlanOverride {
   const {release, path} = parseBinary(text);
   return binaryOverride(release, path);
@@ -261,6 +249,7 @@ async function runAll(
     requireEmpty(given.robustnessReport);
   }
   if (given.out !== undefined) requireFolder(given.out, '--out');
+  if (given.out !== undefined) requireNoCampaign(given.out);
   if (given.junit !== undefined) requireFolder(dirname(given.junit), '--junit: folder');
   if (given.junit !== undefined && statSync(given.junit, {throwIfNoEntry: false})?.isDirectory() === true)
     throw new InputError(`--junit ${given.junit}: is a folder; name a file, such as junit.xml`);
@@ -296,21 +285,4 @@ function rangeOf(given: RunArguments): SeedRange {
     throw new InputError('--max-failures needs a number of seeds or a time limit: add --seeds 1..500 or --time 20m');
   const seed = given.seed === undefined ? randomInt(2 ** 31) : parseSeed(given.seed);
   return {first: seed, last: seed};
-}
-
-function overridesOf(given: RunArguments): PlanOverride[] {
-  const overrides = given.set.map(parseOverride);
-  const safetyUs = given.for === undefined ? undefined : parseDurationUs(given.for, '--for');
-  if (safetyUs !== undefined && given.plan !== undefined) {
-    const way = `to change the length of the phase alone, use --set safetyUs=${safetyUs}`;
-    throw new InputError(`--for draws faults for that length, but the faults of --plan are those of its file; ${way}`);
-  }
-  if (given.members !== undefined) {
-    overrides.push({path: 'cluster.memberCount', value: parseCount(given.members, '--members', 1, MEMBERS_MAX)});
-  }
-  overrides.push(...releaseOverride(given.release));
-  if (given.path !== undefined) overrides.push({path: 'path', value: given.path});
-  if (given.history !== undefined) overrides.push({path: 'history', value: given.history});
-  if (safetyUs !== undefined) overrides.push({path: 'safetyUs', value: safetyUs});
-  return overrides;
 }

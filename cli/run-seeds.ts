@@ -97,7 +97,7 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
   const wantsPage = given.out !== undefined || summary.failureCount > 0;
   const command = commandLine(runs, given);
   const save = async (causes?: readonly ExplainedCause[]): Promise<string | undefined> => {
-    const options = {out: store.out, reproduce, command, warn, isInterrupted, causes};
+    const options = {out: store.out, reproduce, command, warn, isInterrupted: outcome.isInterrupted, causes};
     if (given.junit !== undefined) saveJunit(given.junit, summary, options);
     return wantsPage ? await saveCampaign(summary, options) : undefined;
   };
@@ -121,7 +121,7 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
   }
   // The table above has the runs before the seed that does not fit.
   if (outcome.invalid !== undefined) throw outcome.invalid;
-  return exitCodeOf(summary.verdict);
+  return exitCodeOf(outcome.verdict);
 }
 
 function* jobsOf({scenarios, range: {first, last}, base}: SeedsToRun): Generator<Job> {
@@ -143,7 +143,7 @@ function growthLines({runs, marks, situations, lastNewRun, hasStopped}: Growth):
 }
 
 function documentOf(
-  {summary, seconds, stoppedBy, abandonedCount}: CampaignOutcome,
+  {summary, verdict, seconds, stoppedBy, abandonedCount}: CampaignOutcome,
   {digests, search, range}: SeedsOutput & Pick<SeedsToRun, 'range'>,
   {
     reproduce,
@@ -161,7 +161,7 @@ function documentOf(
 ) {
   return {
     ...search?.fields(),
-    verdict: summary.verdict,
+    verdict,
     releases: summary.releases,
     seeds: isEndless(range) ? {first: range.first} : range,
     seconds: Math.round(seconds * 1000) / 1000,

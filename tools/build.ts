@@ -13,7 +13,7 @@ const DIST = join(ROOT, 'dist');
 
 /** The programs of threads, see workerNamed() in campaign/pool.ts. */
 const workers = Object.fromEntries(
-  ['campaign', 'upgrade', 'fidelity', 'cli'].flatMap((folder) =>
+  ['campaign', 'campaign/causes', 'upgrade', 'fidelity', 'cli'].flatMap((folder) =>
     readdirSync(join(ROOT, folder))
       .filter((name) => name.endsWith('worker.ts'))
       .map((name) => [basename(name, '.ts'), `${folder}/${name}`]),

@@ -1,0 +1,94 @@
+// campaign/causes/cause-threads.ts: runs the tasks of a campaign's causes in threads, so that the time limit and signals can end them at any moment.
+
+import {NoAnswer, Pool, workerNamed} from '../pool.ts';
+import type {Stopper} from '../stopper.ts';
+import type {CampaignCauses} from './campaign-causes.ts';
+import type {CauseAnswer, CauseTask} from './tasks.ts';
+import {startsRealMembers} from './tasks.ts';
+
+export interface CauseThreadsOptions {
+  readonly threadCount: number;
+  readonly stopper: Pick<Stopper, 'secondsLeft' | 'isOver' | 'over'>;
+  readonly warn: (line: string) => void;
+  readonly onStart?: (task: CauseTask) => void;
+  /** After the causes have got the answer. */
+  readonly onFinish?: (task: CauseTask, answer: CauseAnswer | undefined) => void;
+}
+
+/** Call close() at the end. */
+export class CauseThreads {
+  private readonly causes: CampaignCauses;
+  private readonly options: CauseThreadsOptions;
+  /** Replays on real members need processes, and all other tasks the watch for endless events that threads have. */
+  private readonly pools: Record<'real' | 'simulated', Pool<CauseTask, CauseAnswer>>;
+  private readonly running = new Set<Promise<void>>();
+  private readonly errors: unknown[] = [];
+  /** Real time of all finished tasks. */
+  seconds = 0;
+
+  constructor(causes: CampaignCauses, options: CauseThreadsOptions) {
+    this.causes = causes;
+    this.options = options;
+    const pool = {
+      program: workerNamed('cause-worker', import.meta.url),
+      threadCount: options.threadCount,
+      needsProcess: startsRealMembers,
+    };
+    this.pools = {real: new Pool(pool), simulated: new Pool(pool)};
+    options.stopper.over.addEventListener('abort', () => void this.close(), {once: true});
+  }
+
+  get busyCount(): number {
+    return this.running.size;
+  }
+
+  /** Starts tasks until this number of threads is busy. Throws what the causes have thrown at an answer. */
+  fill(threadCount = this.options.threadCount): void {
+    if (this.errors.length > 0) throw this.errors[0];
+    const {stopper, onStart} = this.options;
+    while (this.running.size < threadCount && !stopper.isOver) {
+      const task = this.causes.take(stopper.secondsLeft);
+      if (task === undefined) return;
+      onStart?.(task);
+      const running: Promise<void> = this.answerOf(task)
+        .then((answer) => {
+          this.running.delete(running);
+          this.causes.finish(task, answer);
+          this.options.onFinish?.(task, answer);
+        })
+        .catch((error: unknown) => void this.errors.push(error));
+      this.running.add(running);
+    }
+  }
+
+  /** Uses all threads until there is no task, no time, or `isWanted` is false. */
+  async drain(isWanted: () => boolean = () => true): Promise<void> {
+    while (isWanted()) {
+      this.fill();
+      if (this.running.size === 0) return;
+      await Promise.race(this.running);
+    }
+  }
+
+  /** Ends the threads immediately. */
+  async close(): Promise<void> {
+    await Promise.all(Object.values(this.pools).map((pool) => pool.close()));
+    await Promise.all(this.running);
+  }
+
+  /** Undefined: its thread was ended. */
+  private async answerOf(task: CauseTask): Promise<CauseAnswer | undefined> {
+    const startedMs = performance.now();
+    try {
+      return await this.pools[startsRealMembers(task) ? 'real' : 'simulated'].run(task);
+    } catch (error) {
+      if (error instanceof NoAnswer && error.why !== 'crashed') return undefined;
+      const why = `etcdsim failed: ${error instanceof Error ? error.message : String(error)}`;
+      const about = task.kind === 'replay' ? task.name : (task.run.record ?? task.run.scenario);
+      this.options.warn(`warning: could not ${task.kind} ${about}: ${why}`);
+      return {kind: 'none', why};
+    } finally {
+      this.seconds += (performance.now() - startedMs) / 1000;
+    }
+  }
+}

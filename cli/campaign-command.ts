@@ -1,0 +1,128 @@
+// cli/campaign-command.ts: `etcdsim campaign`: checks the options, takes the output folder, and lets the coordinator run the campaign.
+import {InputError} from '../base/input-error.ts';
+import {readAccepted} from '../campaign/accepted-failures.ts';
+import {type ClaimedFolder, claimCampaignFolder} from '../campaign/campaign-folder.ts';
+import {Coordinator} from '../campaign/coordinator.ts';
+import {lockFolder} from '../campaign/folder-lock.ts';
+import {Night, type NightOptions} from '../campaign/night.ts';
+import {jobOf} from '../campaign/queue/local-files.ts';
+import type {RunKey} from '../campaign/spec.ts';
+import {readState} from '../campaign/state/state.ts';
+import {Stopper} from '../campaign/stopper.ts';
+import {printReport} from '../campaign/write-reports.ts';
+import {reasonOf} from '../cluster/files/file-failure.ts';
+import {requireFolder} from '../cluster/files/files.ts';
+import {makeFolder} from '../cluster/files/write-file.ts';
+import {logLine} from '../reports/campaign/terminal.ts';
+import {counted} from '../reports/format.ts';
+import {shellWord} from '../reports/reproduce.ts';
+import {pauseBusy} from './busy.ts';
+import {campaignLog, headLine} from './campaign-log.ts';
+import {type SpecArguments, type WantedCampaign, wantedCampaign} from './campaign-spec.ts';
+import {exitCodeOfOutcome} from './exit-code.ts';
+import {parseJobs} from './jobs.ts';
+import {programName} from './program-name.ts';
+import {reproduceLine} from './reproduce.ts';
+
+/** The options as commander returns them. */
+interface CampaignArguments extends SpecArguments {
+  readonly jobs?: string;
+  readonly state: string;
+  readonly failOn: 'any' | 'new';
+  readonly accept?: string;
+  readonly out: string;
+  readonly json?: boolean;
+}
+
+/** Someone who presses Ctrl-C can press it again, so even a run on real members may finish. */
+const GRACE_AFTER_INTERRUPT_MS = 120_000;
+/** The time limit is that of the command. */
+const GRACE_AFTER_LIMIT_MS = 3_000;
+
+const warn = (line: string): void => console.error(logLine(line));
+
+/** Returns the exit code. */
+export async function campaignCommand(names: readonly string[], given: CampaignArguments): Promise<number> {
+  const {out} = given;
+  // Real members that wait for a core or a disk miss their timeouts.
+  const threadCount = parseJobs(given.jobs, given.etcd.length === 0 ? undefined : 1);
+  const wanted = await wantedCampaign(names, given);
+  const earlier = {state: readState(given.state), accepted: readAccepted(given.accept)};
+  // Shards only read it.
+  if (wanted.specFor(undefined).shard.count === 1) requireFolder(given.state, '--state');
+  requireFolder(out, '--out');
+  const release = await writing(out, () => {
+    makeFolder(out);
+    return lockFolder(out);
+  });
+  try {
+    const claimed = await writing(out, () => claimCampaignFolder(out, wanted.specFor));
+    return await runIn(claimed, {...wanted, earlier, threadCount}, given);
+  } finally {
+    release();
+  }
+}
+
+/** A folder that takes no file at the start is a mistake in the input. */
+async function writing<T>(out: string, write: () => T | Promise<T>): Promise<T> {
+  try {
+    return await write();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
+    throw new InputError(`--out ${out}: cannot write there: ${reasonOf(error)}`);
+  }
+}
+
+async function runIn(
+  claimed: ClaimedFolder,
+  {
+    local,
+    notes,
+    earlier,
+    threadCount,
+  }: WantedCampaign & {readonly earlier: Pick<NightOptions, 'state' | 'accepted'>; readonly threadCount: number},
+  given: CampaignArguments,
+): Promise<number> {
+  const {out, json = false} = given;
+  const {spec, seconds: secondsBefore} = claimed.file;
+  const print = json ? console.error : console.log;
+  // From the start of the process: loading and checking the input are a part of the command.
+  const seconds = (): number => secondsBefore + performance.now() / 1000;
+  const reproduce = (run: RunKey): string => reproduceLine(run, jobOf(spec, run, local));
+  const program = programName();
+  const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');
+  const night = new Night({
+    ...earlier,
+    out,
+    program,
+    command,
+    spec,
+    local,
+    failOn: given.failOn,
+    stateFolder: given.state,
+  });
+  const log = campaignLog(out, seconds, print);
+  print(logLine(headLine(spec, counted(threadCount, 'thread'))));
+  for (const note of notes) print(logLine(note));
+  if (claimed.movedTo !== undefined)
+    print(logLine(`the finished campaign that was in ${out} is now in ${claimed.movedTo}`));
+  // A log gets the lines of the campaign, and no others.
+  if (process.stderr.isTTY !== true) pauseBusy();
+  const {timeMs} = spec.limits;
+  const stopper = new Stopper({
+    timeMs: timeMs === undefined ? undefined : timeMs - seconds() * 1000,
+    graceAfterInterruptMs: GRACE_AFTER_INTERRUPT_MS,
+    graceAfterLimitMs: GRACE_AFTER_LIMIT_MS,
+    onSignal: log.stopped,
+  });
+  try {
+    const options = {...claimed, out, night, local, threadCount, stopper, seconds, reproduce, log, warn};
+    const report = await new Coordinator(options).run();
+    if (json) console.log(JSON.stringify(report));
+    else print('');
+    printReport(out, report, json ? {print: () => {}} : {});
+    return exitCodeOfOutcome(report.outcome);
+  } finally {
+    stopper.close();
+  }
+}

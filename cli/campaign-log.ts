@@ -1,0 +1,75 @@
+// cli/campaign-log.ts: what `etcdsim campaign` prints while it runs: one line for each new cause, one every few minutes, and no progress bar.
+import {join} from 'node:path';
+import type {CampaignFile} from '../campaign/campaign-file.ts';
+import type {CampaignLog} from '../campaign/coordinator.ts';
+import type {CampaignSpec} from '../campaign/spec.ts';
+import {logLine} from '../reports/campaign/terminal.ts';
+import {causeText, isActive, runCountOf, statusWord, timeText, totalOf} from '../reports/campaign/words.ts';
+import type {CampaignReport} from '../reports/campaign-report.ts';
+import {counted, grouped} from '../reports/format.ts';
+
+/** The first line. `where`: the threads, or the queue. */
+export function headLine({id, code, shard, seeds, limits}: CampaignSpec, where: string): string {
+  return [
+    shard.count > 1 && `shard ${shard.index} of ${shard.count}`,
+    where,
+    limits.timeMs !== undefined && timeText(limits.timeMs / 1000),
+    seeds.last === undefined ? `id ${id}` : `seeds ${seeds.first}..${seeds.last}`,
+    `stops after ${counted(limits.stopAfter, 'cause')}`,
+    `etcdsim ${code}`,
+  ]
+    .filter((part) => part !== false)
+    .join(' · ');
+}
+
+/** '05:00', '1:02:03'. */
+function clockText(seconds: number): string {
+  const parts = [Math.floor(seconds / 60) % 60, Math.floor(seconds % 60)].map((part) => String(part).padStart(2, '0'));
+  return [...(seconds < 3600 ? [] : [Math.floor(seconds / 3600)]), ...parts].join(':');
+}
+
+/** `seconds`: the time that the campaign has used. */
+export function campaignLog(out: string, seconds: () => number, print: (line: string) => void): CampaignLog {
+  const tell = (text: string, ...more: string[]): void => {
+    const clock = clockText(seconds());
+    print(logLine(`${clock}  ${text}`));
+    for (const line of more) print(logLine(`${' '.repeat(clock.length + 7)}${line}`));
+  };
+  return {
+    continued: (runCount) => tell(`continuing after ${counted(runCount, 'run')}`),
+    selfCheck: ({isFound, runCount}: NonNullable<CampaignFile['selfCheck']>) =>
+      tell(`self-check: deliberate defect ${isFound ? 'found after' : 'not found in'} ${counted(runCount, 'run')}`),
+    replays: ({count, passCount, failCount}) => {
+      const rest = count - passCount - failCount;
+      const parts = [
+        counted(passCount, 'passes', 'pass'),
+        counted(failCount, 'still fails', 'still fail'),
+        ...(rest === 0 ? [] : [`${grouped(rest)} without a result`]),
+      ];
+      tell(`${counted(count, 'earlier failure')} replayed: ${parts.join(', ')}`);
+    },
+    cause: (cause, report) => {
+      const [run] = cause.runs ?? [];
+      const origin = run === undefined ? '' : ` (${run.scenario} seed ${run.seed})`;
+      // Its explanation is yet to come.
+      const text = causeText({...cause, isExplained: true}, report);
+      tell(`${statusWord(cause, report)}  ${cause.title}${origin}`, ...(text === '' ? [] : [text]));
+    },
+    explaining: (name, number, count) =>
+      tell(`explaining ${number} of ${count}: ${join(out, 'causes', name, 'index.html')}`),
+    progress: (report) => tell(progressText(report)),
+    stopped: (signal) =>
+      tell(`${signal}: running seeds may finish; ${signal === 'SIGINT' ? 'Ctrl-C' : 'another signal'} stops at once`),
+  };
+}
+
+function progressText(report: CampaignReport): string {
+  const causes = report.causes.filter(isActive);
+  const failedCount = causes.reduce((sum, cause) => sum + runCountOf(cause), 0);
+  const errorCount = totalOf(report, 'errorCount');
+  return [
+    counted(totalOf(report, 'runCount'), 'run'),
+    causes.length === 0 ? 'no cause' : `${counted(causes.length, 'cause')} in ${grouped(failedCount)} of them`,
+    ...(errorCount === 0 ? [] : [`${counted(errorCount, 'error')} of etcdsim`]),
+  ].join(', ');
+}

@@ -1,0 +1,68 @@
+// cli/campaign-program.ts: the command `campaign` and its options.
+import type {Command} from 'commander';
+import {Option} from 'commander';
+import {PLANTS} from '../cluster/plants.ts';
+import type {Exits} from './data-dir-program.ts';
+import {jobsOption, listedOption} from './options.ts';
+import {collect} from './values.ts';
+
+const AFTER = `
+The same command in the same folder continues a campaign that was interrupted.
+Exit codes: 0 passed, 1 failed, 2 invalid input, 3 not enough runs, interrupted or undecided, 4 etcdsim failed
+
+Example: etcdsim campaign swarm power-loss --release 3.5 --time 20m --out out`;
+
+export function addCampaign(program: Command, exits: Exits): void {
+  const campaign = program
+    .command('campaign')
+    .description('search with new seeds for a given time, as in a nightly job, and report the causes of failures')
+    .argument('[scenario...]', 'names from `etcdsim scenarios`, case files, or `all` (default)')
+    .addHelpText('after', AFTER)
+    .action(
+      exits(async (names: string[], given) => (await import('./campaign-command.ts')).campaignCommand(names, given)),
+    );
+  addLimits(campaign.optionsGroup('Seeds and limits:'));
+  addCluster(campaign.optionsGroup('Cluster and plan:'));
+  campaign
+    .optionsGroup('Nights and output:')
+    .option('--state <folder>', 'what lasts from night to night: earlier causes and their small cases', '.etcdsim')
+    .addOption(
+      new Option('--fail-on <causes>', 'new: causes of earlier nights do not fail the job')
+        .choices(['any', 'new'])
+        .default('any'),
+    )
+    .option('--accept <file>', "causes that do not fail the job: in each line a bug's number or the name of a cause")
+    .option('--out <folder>', 'write results, causes and reports to this folder', 'etcdsim-campaign')
+    .option('--json', 'print one JSON document');
+}
+
+function addLimits(campaign: Command): void {
+  campaign
+    .option(
+      '--time <duration>',
+      'end the command after this time, explanations included (default: 10m without --seeds)',
+    )
+    .option('--seeds <a..b>', 'run these seeds, as in 1..5000 (default: those that --id selects)')
+    .option('--id <text>', 'selects the seeds (default: GITHUB_RUN_ID or CI_PIPELINE_ID, else a new id)')
+    .option('--shard <i/n>', "this machine's part of the seeds, as in 3/16")
+    .option('--stop-after <n>', 'stop after this number of different causes', '10')
+    .option('--min-runs <n>', 'fewer runs are not a pass (default: each scenario once)')
+    .addOption(jobsOption('all cores, or 1 with --etcd'));
+}
+
+function addCluster(campaign: Command): void {
+  const plants = PLANTS.map(({name}) => name);
+  campaign
+    .option(
+      '--release <x.y.z>',
+      'etcd release; can be repeated, or a list with commas (default: the newest patches of the three newest minors)',
+      collect,
+      [],
+    )
+    .option('--etcd <release=path>', 'run on this real binary; may be repeated, oldest first', collect, [])
+    .option('--members <n>', 'number of initial members, from 1 to 9')
+    .option('--for <duration>', 'length of the phase with faults in each run, as in 30s')
+    .option('--plan <file>', 'run the plan in this file with each seed')
+    .option('--set <path=value>', 'change a field of the plans; can be repeated', collect, [])
+    .addOption(listedOption('--plant <name>', 'enable a deliberate defect', plants));
+}

@@ -1,0 +1,137 @@
+// cli/campaign-targets.ts: what a campaign runs with each seed: the scenarios and cases that the user named, each on the releases that it can have.
+import {relative, sep} from 'node:path';
+import {InputError} from '../base/input-error.ts';
+import {hashOfFile} from '../campaign/queue/local-files.ts';
+import type {CampaignSpec} from '../campaign/spec.ts';
+import {readText} from '../cluster/files/files.ts';
+import {binariesIn, type PlanOverride, planFileIn} from '../history/overrides.ts';
+import {releasesIn} from '../library/case/release-range.ts';
+import {caseNames, isCasePath, namedCase, releaseOn} from '../library/case/run-file.ts';
+import {ALL_SCENARIOS, SCENARIOS} from '../scenarios/catalog.ts';
+import {releasesOf} from '../scenarios/plan.ts';
+import {planOf} from '../scenarios/run-scenario.ts';
+import {findScenario} from '../scenarios/scenario.ts';
+import {ALL_RELEASES, newestOf, PLAYABLE_MINORS} from '../server-core/release/released.ts';
+import {releaseOverride} from './plan-options.ts';
+
+/** etcd maintains its current minor and the two before it. */
+const MAINTAINED_MINORS = 3;
+const DATA_FILE = /\.(json|ya?ml)$/i;
+
+type Target = CampaignSpec['targets'][number];
+
+export interface TargetChoice {
+  /** Empty: the user named none. */
+  readonly releases: readonly string[];
+  /** Settings, plan and binaries. */
+  readonly overrides: readonly PlanOverride[];
+  readonly seed: number;
+}
+
+/** The releases on which something runs, and why not on the others. */
+interface Fit {
+  readonly scenario: string;
+  readonly releases: readonly (string | undefined)[];
+  readonly refused: readonly {readonly release: string | undefined; readonly error: InputError}[];
+}
+
+export interface Targets extends Pick<CampaignSpec, 'targets' | 'cases'> {
+  /** What was left out, for the user. */
+  readonly notes: readonly string[];
+}
+
+/** Throws InputError for a name that is unknown, or that cannot run on any of the releases. */
+export async function targetsOf(names: readonly string[], choice: TargetChoice): Promise<Targets> {
+  const given = names.flatMap((name) => (isCasePath(name) ? [] : name.split(',')));
+  const isOwnPlan = planFileIn(choice.overrides) !== undefined;
+  const named = given.flatMap((name) => {
+    if (name === 'all') return SCENARIOS.map((one) => one.name);
+    return isOwnPlan ? [name] : [findScenario(ALL_SCENARIOS, name).name];
+  });
+  const files = [...new Set(names.filter(isCasePath).map(fromHere))];
+  const cases = (await Promise.all(files.map(caseNames))).flat();
+  const fits = [
+    ...[...new Set(named)].map((name) => fitOfScenario(name, choice)),
+    ...(await Promise.all(cases.map((name) => fitOfCase(name, choice)))),
+  ];
+  const unfit = fits.filter(({releases}) => releases.length === 0);
+  const wrong = unfit.length === fits.length ? unfit[0] : unfit.find(({scenario}) => given.includes(scenario));
+  if (wrong !== undefined) throw wrong.refused[0]?.error;
+  return {
+    targets: inTurns(fits),
+    cases: files.map((name) => ({
+      name,
+      hash: hashOfFile(name),
+      ...(DATA_FILE.test(name) ? {text: readText(name)} : {}),
+    })),
+    notes: notesOn(fits),
+  };
+}
+
+/** The same name on every machine that has the same checkout. */
+export const fromHere = (path: string): string => relative('.', path).replaceAll(sep, '/') || path;
+
+const defaultReleases = (): string[] => PLAYABLE_MINORS.slice(-MAINTAINED_MINORS).map((minor) => newestOf(minor));
+
+function fitOfScenario(scenario: string, {releases, overrides, seed}: TargetChoice): Fit {
+  const etcd = binariesIn(overrides);
+  const check = (release: string | undefined): void => {
+    const plan = planOf(scenario, {seed, overrides: [...overrides, ...releaseOverride(release)]});
+    const missing = etcd && releasesOf(plan).find((one) => !(one in etcd));
+    if (missing !== undefined) throw new InputError(`${scenario} needs etcd ${missing}: add --etcd ${missing}=PATH`);
+  };
+  if (releases.length > 0) return fitOf(scenario, releases, check);
+  const isChosen =
+    etcd !== undefined || planFileIn(overrides) !== undefined || overrides.some(({path}) => path === 'cluster.release');
+  const usual = isChosen ? [] : fitOf(scenario, defaultReleases(), check).releases;
+  return usual.length > 0 ? {scenario, releases: usual, refused: []} : fitOf(scenario, [undefined], check);
+}
+
+async function fitOfCase(name: string, {releases, overrides}: TargetChoice): Promise<Fit> {
+  const one = await namedCase(name);
+  const etcd = binariesIn(overrides);
+  const {appliesTo = ALL_RELEASES, release: own} = one.options;
+  const possible = releasesIn(appliesTo, `${one.title}: appliesTo`);
+  const check = (release: string | undefined): void => {
+    if (release === undefined) releaseOn(one, etcd);
+    else if (!possible.includes(release))
+      throw new InputError(`${name}: makes sense in ${appliesTo}, not in ${release}`);
+  };
+  if (releases.length > 0) return fitOf(name, releases, check);
+  const usual = own !== undefined || etcd !== undefined ? [] : defaultReleases().filter((at) => possible.includes(at));
+  return fitOf(name, usual.length > 0 ? usual : [undefined], check);
+}
+
+function fitOf(scenario: string, releases: Fit['releases'], check: (release: string | undefined) => void): Fit {
+  const refused = releases.flatMap((release) => {
+    try {
+      check(release);
+      return [];
+    } catch (error) {
+      if (error instanceof InputError) return [{release, error}];
+      throw error;
+    }
+  });
+  return {scenario, releases: releases.filter((one) => !refused.some(({release}) => release === one)), refused};
+}
+
+/** Each scenario once, on changing releases, before any comes again: a short campaign has then tried all scenarios and all releases. */
+function inTurns(fits: readonly Fit[]): Target[] {
+  const turnCount = Math.max(...fits.map(({releases}) => releases.length));
+  return Array.from({length: turnCount}, (_, turn) =>
+    fits.flatMap(({scenario, releases}, place): Target[] => {
+      if (turn >= releases.length) return [];
+      const release = releases[(place + turn) % releases.length];
+      return [release === undefined ? {scenario} : {scenario, release}];
+    }),
+  ).flat();
+}
+
+function notesOn(fits: readonly Fit[]): string[] {
+  const releases = new Set(fits.flatMap(({refused}) => refused.map(({release}) => release)));
+  return [...releases].map((release) => {
+    const names = fits.filter(({refused}) => refused.some((one) => one.release === release));
+    const where = release === undefined ? 'with these options' : `on ${release}`;
+    return `left out, because they cannot run ${where} (run one alone to see why): ${names.map(({scenario}) => scenario).join(', ')}`;
+  });
+}
