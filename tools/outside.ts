@@ -5,6 +5,7 @@ import {
   findPostgres,
   findRealBinaries,
   findShared,
+  findWorkflowChecks,
   hasNamespaces,
   REAL_RELEASES,
 } from '../base/testing/outside.ts';
@@ -16,6 +17,6 @@ await runTool('outside', async () => {
   const others =
     process.argv[2] === 'binaries'
       ? []
-      : [findShared('data'), findChromium(), findPostgres(), hasNamespaces() || undefined];
+      : [findShared('data'), findChromium(), findPostgres(), findWorkflowChecks(), hasNamespaces() || undefined];
   return hasBinaries && !others.includes(undefined) ? EXIT_OK : EXIT_UNKNOWN;
 });

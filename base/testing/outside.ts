@@ -73,6 +73,18 @@ export function findPostgres(environment: Environment = process.env): string | u
   return path && dirname(path);
 }
 
+/** The folder with actionlint, check-jsonschema and kubernetes-validate, which check the files for CI systems. */
+export function findWorkflowChecks(environment: Environment = process.env): string | undefined {
+  const folder = join(
+    environment['ETCDSIM_WORKFLOW_CHECKS'] ?? join(homedir(), '.cache/etcdsim-workflow-checks'),
+    'bin',
+  );
+  const remedy = 'run .ci/install-workflow-checks, which needs micromamba';
+  // That script installs this one last.
+  const need = {what: 'the checks of workflows', paths: [join(folder, 'kubernetes-validate')], remedy};
+  return found(need, environment) && folder;
+}
+
 /** Can this user make network namespaces? They are never required: containers often forbid them, and no file can be added for them. */
 export function hasNamespaces(environment: Environment = process.env): boolean {
   const env = {PATH: `${environment['PATH']}:/usr/sbin:/sbin`};

@@ -39,7 +39,7 @@ inChromium((browser) => {
     ]);
     expect(await browser.page.locator('h3 a').getAttribute('href')).toBe('causes/14370/index.html');
     expect(await texts('.history p')).toEqual([
-      'first seen in this night',
+      'first seen tonight',
       'seen in 14 of 14 nights',
       'last seen 12 December',
     ]);

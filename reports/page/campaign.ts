@@ -69,7 +69,7 @@ function link(path: string | undefined, text: string): HTMLElement {
 function causeRow(cause: ReportedCause): HTMLElement {
   const {name, status, small, command, runs = []} = cause;
   const size = smallText(cause);
-  const share = shareText(cause, report) || (status === 'resolved' ? '' : 'in this night');
+  const share = shareText(cause, report) || (status === 'resolved' ? '' : 'tonight');
   return h(
     'article',
     {class: 'cause'},
@@ -82,6 +82,7 @@ function causeRow(cause: ReportedCause): HTMLElement {
       h(
         'p',
         {class: 'note'},
+        'Name: ',
         h('code', {}, name),
         small && ' · ',
         small && link(small.path, 'small case'),
@@ -102,7 +103,7 @@ function causeHistory({name, status}: ReportedCause): HTMLElement {
   const last = seen.at(-1);
   const note =
     status === 'new'
-      ? 'first seen in this night'
+      ? 'first seen tonight'
       : status === 'resolved' && last !== undefined
         ? `last seen ${dayText(last.date, report.date)}`
         : `seen in ${seen.length} of ${counted(report.nights.length, 'night')}`;
@@ -113,7 +114,7 @@ function runList(runs: readonly ReportedRun[]): HTMLElement {
   const items = runs.map(({scenario, seed, message, command, page}) =>
     h('li', {}, link(page, `${scenario} seed ${seed}`), message && `: ${message}`, command && commandLine(command)),
   );
-  return h('details', {}, h('summary', {}, counted(runs.length, 'seed')), h('ul', {class: 'runs'}, ...items));
+  return h('details', {}, h('summary', {}, `Show ${counted(runs.length, 'run')}`), h('ul', {class: 'runs'}, ...items));
 }
 
 function scenarioTable(): HTMLElement {

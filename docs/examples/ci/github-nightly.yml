@@ -1,0 +1,84 @@
+# A nightly campaign on four machines. Copy it to .github/workflows/, and set the four variables.
+name: etcdsim nightly
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+# Each night begins with the state that the last one has left.
+concurrency: etcdsim-nightly
+env:
+  # One commit, or a tarball from `npm pack`: its URL, or its path in the repository.
+  ETCDSIM_PACKAGE: git+https://HOST/PATH/etcdsim.git#COMMIT
+  # Scenarios and case files, with options such as --release 3.6.
+  SCENARIOS: all
+  TIME: 20m
+  # Of all shards together. Take half of what the first night has made.
+  MIN_RUNS: "1000"
+
+jobs:
+  shard:
+    runs-on: ubuntu-24.04
+    container: node:24
+    timeout-minutes: 40
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    env:
+      SHARD: ${{ matrix.shard }}
+      SHARDS: ${{ strategy.job-total }}
+    steps:
+      - uses: actions/checkout@v6
+      - run: npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
+      - uses: actions/cache/restore@v5
+        with:
+          path: .etcdsim
+          key: etcdsim-state-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: etcdsim-state-
+      # The id of the workflow run selects the seeds: nights differ, and a job that is run again repeats its own.
+      - run: |
+          # shellcheck disable=SC2086
+          npx etcdsim campaign $SCENARIOS --time "$TIME" --shard "$SHARD/$SHARDS" --state .etcdsim --fail-on new --out "shards/$SHARD"
+      - uses: actions/upload-artifact@v6
+        if: always()
+        with:
+          name: etcdsim-shard-${{ matrix.shard }}
+          path: shards
+          overwrite: true
+          retention-days: 7
+
+  merge:
+    needs: shard
+    # Also if a shard has failed: the report then has its causes, or says that it is missing.
+    if: ${{ !cancelled() }}
+    runs-on: ubuntu-24.04
+    container: node:24
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+      - run: npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
+      - uses: actions/cache/restore@v5
+        with:
+          path: .etcdsim
+          key: etcdsim-state-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: etcdsim-state-
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: etcdsim-shard-*
+          merge-multiple: true
+          path: shards
+      - run: npx etcdsim campaign merge shards/* --min-runs "$MIN_RUNS" --state .etcdsim --fail-on new --out report
+      # Also after a failed night, whose causes the next one must know. A cache cannot be replaced, so each attempt has its own.
+      - uses: actions/cache/save@v5
+        if: always()
+        with:
+          path: .etcdsim
+          key: etcdsim-state-${{ github.run_id }}-${{ github.run_attempt }}
+      - uses: actions/upload-artifact@v6
+        if: always()
+        with:
+          name: etcdsim-report
+          path: report
+          overwrite: true

@@ -1,0 +1,37 @@
+# A short campaign for each pull request. It stops at the first cause that the nights do not have. Copy it to .github/workflows/.
+name: etcdsim pull request
+on: pull_request
+permissions:
+  contents: read
+concurrency:
+  group: etcdsim-${{ github.ref }}
+  cancel-in-progress: true
+env:
+  # The same as in the nightly workflow.
+  ETCDSIM_PACKAGE: git+https://HOST/PATH/etcdsim.git#COMMIT
+  SCENARIOS: swarm power-loss
+  TIME: 5m
+
+jobs:
+  campaign:
+    runs-on: ubuntu-24.04
+    container: node:24
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v6
+      - run: npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
+      # The state of the last night. It is not saved, so a pull request cannot make its own failure a known one.
+      - uses: actions/cache/restore@v5
+        with:
+          path: .etcdsim
+          key: etcdsim-state-${{ github.run_id }}
+          restore-keys: etcdsim-state-
+      - run: |
+          # shellcheck disable=SC2086
+          npx etcdsim campaign $SCENARIOS --time "$TIME" --stop-after 1 --state .etcdsim --fail-on new --out report
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: etcdsim-report
+          path: report
+          overwrite: true

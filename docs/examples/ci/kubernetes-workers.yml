@@ -1,0 +1,53 @@
+# Eight workers for the campaigns of one queue. Set ETCDSIM_PACKAGE, then:
+#   kubectl create secret generic etcdsim-queue --from-file=url=FILE_WITH_THE_URL
+#   kubectl create -f kubernetes-workers.yml
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: etcdsim-workers
+spec:
+  parallelism: 8
+  # A worker that is evicted loses nothing: another one gets its runs.
+  backoffLimit: 20
+  activeDeadlineSeconds: 28800
+  ttlSecondsAfterFinished: 3600
+  template:
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: worker
+          image: node:24
+          workingDir: /home/node
+          # With exec, the worker itself receives SIGTERM.
+          command:
+            - sh
+            - -ec
+            - |
+              npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
+              exec node_modules/.bin/etcdsim worker --queue "$QUEUE" --jobs 2
+          env:
+            # The same as the campaign has: one commit, or the URL of a tarball from `npm pack`.
+            - name: ETCDSIM_PACKAGE
+              value: git+https://HOST/PATH/etcdsim.git#COMMIT
+            - name: QUEUE
+              valueFrom:
+                secretKeyRef:
+                  name: etcdsim-queue
+                  key: url
+          # One core for each of --jobs.
+          resources:
+            requests:
+              cpu: "2"
+              memory: 2Gi
+            limits:
+              memory: 4Gi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
