@@ -24,8 +24,8 @@ const SCHEMA = z.object({
   ended: z.enum(['seeds', 'time', 'causes', 'self-check', 'interrupted']).optional(),
   /** Absent: it has no result yet. */
   selfCheck: z.object({plant: z.string(), isFound: z.boolean(), runCount: z.number()}).optional(),
-  /** The small cases of earlier nights that were run again, by the name of their cause. */
-  replays: z.array(z.looseObject({name: z.string(), verdict: z.enum(['ok', 'violation', 'error', 'unknown'])})),
+  /** It is the result of a merge of this number of shards; the lists have the numbers of shards. */
+  merged: z.object({count: z.number(), missing: z.array(z.number()), repeated: z.array(z.number())}).optional(),
 });
 
 export type CampaignFile = Readonly<z.infer<typeof SCHEMA>>;

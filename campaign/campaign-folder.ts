@@ -41,7 +41,7 @@ export interface ClaimedFolder {
  */
 export function claimCampaignFolder(out: string, specFor: (keptId: string | undefined) => CampaignSpec): ClaimedFolder {
   const before = readCampaignFile(out);
-  if (before !== undefined && !isFinished(before)) {
+  if (before !== undefined && before.merged === undefined && !isFinished(before)) {
     const spec = specFor(before.spec.id);
     requireSame(out, before.spec, spec);
     for (const name of readdirSync(out))
@@ -51,13 +51,25 @@ export function claimCampaignFolder(out: string, specFor: (keptId: string | unde
     return {file: {...rest, spec}, isContinued: true};
   }
   const spec = specFor(undefined);
+  const file = {spec, startedAt: new Date().toISOString(), seconds: 0};
+  return {file, isContinued: false, movedTo: replace(out, before, file)};
+}
+
+/** The same for a merge, which replaces only another merge. Returns where that is now. */
+export function claimMergeFolder(out: string, {ended: _, ...file}: CampaignFile): string | undefined {
+  const before = readCampaignFile(out);
+  if (before !== undefined && before.merged === undefined)
+    throw new InputError(`--out ${out}: has a campaign or a shard; merge into another folder`);
+  return replace(out, before, file);
+}
+
+function replace(out: string, before: CampaignFile | undefined, file: CampaignFile): string | undefined {
   const movedTo = before && moveAside(out, before);
   const foreign = OWN_NAMES.filter((name) => existsSync(join(out, name)));
   if (foreign.length > 0)
     throw new InputError(`--out ${out}: has ${listed(foreign)} of another command; use another folder`);
-  const file = {spec, startedAt: new Date().toISOString(), seconds: 0, replays: []};
   writeCampaignFile(out, file);
-  return {file, isContinued: false, movedTo};
+  return movedTo;
 }
 
 /** For commands that would mix their results with those of a campaign. Throws InputError. */

@@ -79,8 +79,8 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignOut
   return {summary, verdict, isInterrupted, seconds, stoppedBy, abandonedCount, invalid};
 }
 
-/** The jobs, with what the commands on their pages need. */
-function* jobsFor({jobs, store}: CampaignOptions): Generator<Job> {
-  for (const job of jobs)
-    yield store === undefined ? job : {...job, commands: {program: store.program, out: store.out}};
+/** The jobs, with what the commands on their pages and the accept file need. */
+function* jobsFor({jobs, store, accepted}: CampaignOptions): Generator<Job> {
+  const commands = store && {commands: {program: store.program, out: store.out}};
+  for (const job of jobs) yield {...job, ...commands, acceptedFixes: accepted?.fixes};
 }

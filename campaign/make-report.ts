@@ -1,6 +1,6 @@
 // campaign/make-report.ts: judges a campaign, a shard or a merge, and makes its report. Guarantee: it passes only if it has come to its end, with enough runs
 // and all its shards, and every failed run is accepted or, with --fail-on new, of an open cause.
-import type {CampaignReport, Night, Outcome, ReportedScenario, Trust} from '../reports/campaign-report.ts';
+import type {CampaignReport, Night, ReportedScenario} from '../reports/campaign-report.ts';
 import {counted, listed} from '../reports/format.ts';
 import type {AcceptedFailures} from './accepted-failures.ts';
 import type {CampaignFile} from './campaign-file.ts';
@@ -30,16 +30,17 @@ export interface ReportInput extends Place {
   readonly failOn: 'any' | 'new';
   /** Quoted for a shell. */
   readonly command: string;
-  /** Of a merge. */
-  readonly shards?: Trust['shards'];
+  /** Of a merge: which shards did not run to their end, and why else it is no pass; without full stops. */
+  readonly interruption?: string | undefined;
+  readonly doubts?: readonly string[] | undefined;
   readonly warnings?: readonly string[] | undefined;
 }
 
 const NIGHTS_SHOWN = 30;
 
 export function makeReport(input: ReportInput): CampaignReport {
-  const {file, tally, found, failOn, command, shards} = input;
-  const {spec, selfCheck, seconds} = file;
+  const {file, tally, found, failOn, command, interruption, doubts = []} = input;
+  const {spec, selfCheck, seconds, merged: shards} = file;
   const entries = entriesOf({...input, id: spec.id});
   const tonight = nightOf(input, entries);
   const isSimulated = spec.binaries.length === 0;
@@ -68,7 +69,11 @@ export function makeReport(input: ReportInput): CampaignReport {
       situations: isSimulated
         ? {count: KNOWN_MARKS.length, neverReached: KNOWN_MARKS.filter((mark) => !tally.reached.has(mark))}
         : undefined,
-      warnings: [...(input.warnings ?? []), ...warningsOf(input, entries)],
+      warnings: [
+        ...[interruption ?? [], doubts].flat().map((text) => `${text}.`),
+        ...(input.warnings ?? []),
+        ...warningsOf(input, entries),
+      ],
     },
   };
 }
@@ -105,15 +110,16 @@ function unchecked({state, file, found}: ReportInput, entries: readonly Entry[])
 }
 
 /** A finding decides first: whatever else is missing, it is one. */
-function outcomeOf(input: ReportInput, entries: readonly Entry[]): {outcome: Outcome; reason?: string} {
-  const {file, tally, failOn, shards} = input;
+function outcomeOf(input: ReportInput, entries: readonly Entry[]): Pick<CampaignReport, 'outcome' | 'reason'> {
+  const {file, tally, failOn, interruption, doubts: [doubt] = []} = input;
   const {minRuns} = file.spec.limits;
   if (file.selfCheck?.isFound === false) return {outcome: 'etcdsim-failed'};
   if (entries.some(({status}) => status === 'new' || (status === 'open' && failOn === 'any')))
     return {outcome: 'failed'};
   if (tally.total('errorCount') > 0) return {outcome: 'etcdsim-failed'};
-  if ((shards?.missing.length ?? 0) > 0) return {outcome: 'not-enough'};
-  if (!isFinished(file)) return {outcome: 'interrupted'};
+  if ((file.merged?.missing.length ?? 0) > 0) return {outcome: 'not-enough'};
+  if (!isFinished(file)) return {outcome: 'interrupted', reason: interruption};
+  if (doubt !== undefined) return {outcome: 'undecided', reason: doubt};
   const hasIdle = [...tally.scenarios.values()].some(({runCount}) => runCount === 0);
   if (minRuns === undefined ? hasIdle : tally.total('runCount') < minRuns) return {outcome: 'not-enough'};
   if (tally.total('unknownCount') > 0) return {outcome: 'undecided'};

@@ -1,6 +1,7 @@
 // cli/campaign-program.ts: the command `campaign` and its options.
 import type {Command} from 'commander';
 import {Option} from 'commander';
+import {InputError} from '../base/input-error.ts';
 import {PLANTS} from '../cluster/plants.ts';
 import type {Exits} from './data-dir-program.ts';
 import {jobsOption, listedOption} from './options.ts';
@@ -23,8 +24,43 @@ export function addCampaign(program: Command, exits: Exits): void {
     );
   addLimits(campaign.optionsGroup('Seeds and limits:'));
   addCluster(campaign.optionsGroup('Cluster and plan:'));
-  campaign
-    .optionsGroup('Nights and output:')
+  addNights(campaign.optionsGroup('Nights and output:'));
+  addMerge(campaign, exits);
+}
+
+function addMerge(campaign: Command, exits: Exits): void {
+  const merge = campaign
+    .command('merge')
+    .description('make one result and one report of the shards of a campaign, and add the night to the state')
+    .argument('<folder...>', 'the --out folder of each shard')
+    .option(
+      '--min-runs <n>',
+      "fewer runs of all shards together are not a pass (default: the sum of the shards' values)",
+    )
+    .option('--time <duration>', 'time for the causes that no shard has explained', '2m')
+    .addOption(jobsOption())
+    .addHelpText(
+      'after',
+      '\nExit codes: those of `campaign`\n\nExample: etcdsim campaign merge shards/* --fail-on new --out report',
+    )
+    .action(
+      exits(async (folders: string[]) => {
+        // commander gives an option to `campaign` wherever it stands.
+        const other = campaign.options.find(
+          (one) =>
+            campaign.getOptionValueSource(one.attributeName()) === 'cli' &&
+            !merge.options.some(({long}) => long === one.long),
+        );
+        if (other !== undefined)
+          throw new InputError(`${other.long} is for the shards; \`campaign merge\` takes it from their folders`);
+        return (await import('./campaign-merge.ts')).campaignMergeCommand(folders, merge.optsWithGlobals());
+      }),
+    );
+  addNights(merge);
+}
+
+function addNights(command: Command): void {
+  command
     .option('--state <folder>', 'what lasts from night to night: earlier causes and their small cases', '.etcdsim')
     .addOption(
       new Option('--fail-on <causes>', 'new: causes of earlier nights do not fail the job')

@@ -117,7 +117,7 @@ test('--max-failures ends a campaign, and --junit works with one seed', () => {
   expect(readFileSync(join(cwd, 'one.xml'), 'utf8')).toMatch(/<testsuite name="healthy" tests="\d+" failures="1"/);
 });
 
-test('--accept does not count listed failures, and a list has only hashes', () => {
+test('--accept does not count listed failures, and a list can have only hashes', () => {
   const cwd = newFolder();
   const run = (...args: string[]) => spawnSync(PROGRAM, args, {cwd, env, encoding: 'utf8'});
   // A real release with a known bug: deliberate defects are never accepted.
@@ -125,7 +125,7 @@ test('--accept does not count listed failures, and a list has only hashes', () =
   const all = JSON.parse(run(...campaign).stdout);
   const failed: {saved: {record: string}}[] = all.failures;
   expect(failed.length).toBeGreaterThan(1);
-  const lines = failed.map(({saved}) => run('known-bugs', 'accept', saved.record).stdout);
+  const lines = failed.map(({saved}) => run('known-bugs', 'accept', saved.record, '--hash').stdout);
   expect(lines.join('')).toMatch(/^([0-9a-f]{64}\n)+$/);
   writeFileSync(join(cwd, 'first.txt'), `# ours\n\n${lines[0]}`);
   const first = run(...campaign, '--accept', 'first.txt', '--out', 'first');
@@ -140,6 +140,10 @@ test('--accept does not count listed failures, and a list has only hashes', () =
   ]);
   expect(quiet.stdout).toMatch(/violation +accepted +error/);
   expect(quiet.stdout).toContain(`seeds ${all.failures.map(({seed}) => seed).join(', ')}`);
+  const readable = run('known-bugs', 'accept', failed[0].saved.record).stdout;
+  expect(readable).toBe('14370  # A single member confirms a write before it is on disk (etcd 3.4.20)\n');
+  writeFileSync(join(cwd, 'bug.txt'), readable);
+  expect(JSON.parse(run(...campaign, '--accept', 'bug.txt').stdout).scenarios[0].acceptedCount).toBe(failed.length);
   const other = run(...campaign.slice(0, -1), '--release', '3.3.27', '--accept', 'all.txt');
   expect(other.status).toBe(1);
   expect(other.stdout).not.toContain('accepted');

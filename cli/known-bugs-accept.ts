@@ -1,16 +1,55 @@
-// cli/known-bugs-accept.ts: `etcdsim known-bugs accept run.json`: prints the lines with which `run --accept FILE` accepts the failure.
+// cli/known-bugs-accept.ts: `etcdsim known-bugs accept run.json`: prints the line with which --accept accepts the failure.
 import {InputError} from '../base/input-error.ts';
+import {printable} from '../base/printable.ts';
 import {acceptedLines} from '../campaign/accepted-failures.ts';
+import {attribute} from '../campaign/causes/attribute.ts';
+import {fixesOf, nameOfCure, nameOfFinding} from '../campaign/causes/names.ts';
+import {repeatRecord} from '../campaign/repeat-record.ts';
 import {readText} from '../cluster/files/files.ts';
+import type {Diagnosis} from '../explain/failure.ts';
+import {mainFinding} from '../explain/failure.ts';
+import {binariesIn} from '../history/overrides.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
+import type {RunRecord} from '../history/run-record.ts';
+import {guaranteeOf} from '../reports/guarantees.ts';
+import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {EXIT_OK} from './exit-code.ts';
 
+const SEARCH_MS_MAX = 60_000;
+
 /** Runs the command. */
-export function knownBugsAcceptCommand(path: string): number {
+export async function knownBugsAcceptCommand(path: string, {hash = false}: {readonly hash?: boolean}): Promise<number> {
   const record = decodeRunRecord(readText(path), path);
-  if (record.verdict !== 'violation') throw new InputError(`${path}: this run did not fail`);
+  const finding = mainFinding(record);
+  if (record.verdict !== 'violation' || finding === undefined) throw new InputError(`${path}: this run did not fail`);
   if (record.plant !== undefined)
     throw new InputError(`${path}: this run has the deliberate defect ${record.plant}, which is never accepted`);
-  for (const line of acceptedLines(record)) console.log(line);
+  const diagnosis = hash ? undefined : await causeOf(record, path);
+  // The findings of older formats lack a part of what a name consists of.
+  const hasName = !hash && record.formatVersion > 2 && finding.rule !== 'unrecognized';
+  const name = (diagnosis && nameOfCure(diagnosis)) ?? (hasName ? nameOfFinding(finding, record.scenario) : undefined);
+  if (name === undefined) {
+    for (const line of acceptedLines(record)) console.log(line);
+    return EXIT_OK;
+  }
+  const titles = fixesOf(diagnosis ?? {cure: undefined}).flatMap((id) => KNOWN_BUGS.get(id)?.title ?? []);
+  const comment = `${titles.join('; ') || guaranteeOf(finding).title} (etcd ${record.releases.join(', ')})`;
+  console.log(`${name}  # ${printable(comment)}`);
   return EXIT_OK;
+}
+
+/** Undefined: the run cannot be repeated, or no known bug explains all of its violations. */
+async function causeOf(recorded: RunRecord, path: string): Promise<Diagnosis | undefined> {
+  if (binariesIn(recorded.overrides ?? []) !== undefined) return undefined;
+  const untilMs = performance.now() + SEARCH_MS_MAX;
+  try {
+    const {record, repeated} = await repeatRecord(recorded, path, {runsCode: true});
+    if (record.verdict !== 'violation' || repeated?.failure === 'other') return undefined;
+    const hasTime = () => performance.now() < untilMs;
+    const {diagnosis, hasOther} = await attribute(record, path, {likely: [], accepted: [], hasTime});
+    return hasOther ? undefined : diagnosis;
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
 }

@@ -51,10 +51,15 @@ export function addKnownBugs(program: Command, exits: Exits): void {
   knownBugs
     .command('accept')
     .description(
-      'print the lines that make `run --accept FILE` accept the failure of a run: hashes, which show nothing',
+      "print the line that makes `--accept FILE` accept the failure of a run: the bug's number, or the name of its cause",
     )
     .argument('<run.json>')
-    .action(exits(async (path: string) => (await import('./known-bugs-accept.ts')).knownBugsAcceptCommand(path)));
+    .option('--hash', 'print hashes, which show nothing: for a public repository')
+    .action(
+      exits(async (path: string, given) =>
+        (await import('./known-bugs-accept.ts')).knownBugsAcceptCommand(path, given),
+      ),
+    );
   knownBugs
     .command('verify')
     .description('run the cases on every release and check that each fails exactly where etcd has the bug')

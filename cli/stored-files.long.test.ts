@@ -76,7 +76,7 @@ test('a failed expectation of a case is searched with its file, and is unknown w
 
 test.each(['format-2', 'format-3'])('the accept file of %s has the lines that its record gives', async (format) => {
   const at = unpackStored();
-  const {stdout} = await etcdsim('known-bugs', 'accept', at(`${format}/failing-run.json`));
+  const {stdout} = await etcdsim('known-bugs', 'accept', at(`${format}/failing-run.json`), '--hash');
   expect(parseAccepted(readFileSync(at(`${format}/accept.txt`), 'utf8'), 'accept.txt')).toEqual([stdout.trim()]);
 });
 

@@ -14,7 +14,9 @@ const FILE = 'causes.json';
 
 const count = z.int().min(0);
 export const nameSchema = z.string().regex(NAME_PATTERN);
-const inside = z.string().refine((path) => !/^\/|[\\:]|(^|\/)\.\.(\/|$)/.test(path), 'not a path inside the folder');
+/** Does the path stay in the folder that it starts from? */
+export const isInside = (path: string): boolean => !/^$|^\/|[\\:]|(^|\/)\.{1,2}(\/|$)/.test(path);
+const inside = z.string().refine(isInside, 'not a path inside the folder');
 
 /** A finding without its evidence. */
 const findingSchema = z

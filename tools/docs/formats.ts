@@ -4,8 +4,10 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {z} from 'zod';
 import {acceptedLines} from '../../campaign/accepted-failures.ts';
+import {nameOfFinding} from '../../campaign/causes/names.ts';
 import type {JobResult} from '../../campaign/job.ts';
 import {ResultStore} from '../../campaign/result-store.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {runRecordSchema} from '../../history/run-record.ts';
 import {code, plain, type Sections, tableOf} from './markdown.ts';
 
@@ -39,6 +41,8 @@ export function formatSections(read: (path: string) => string): Sections {
     'accept-file': [
       '```',
       '# a comment',
+      '14370  # a known bug, by its number',
+      `${nameOfFinding(FAILED.findings[0] as Finding, FAILED.scenario)}  # a cause, by its name`,
       ...acceptedLines({...FAILED, releases: ['3.5.33']}).map((hash) => `${hash} any text`),
       '```',
     ],

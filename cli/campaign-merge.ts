@@ -1,0 +1,114 @@
+// cli/campaign-merge.ts: `etcdsim campaign merge`: one result, one report and one night of the state from the folders of the shards.
+import {InputError} from '../base/input-error.ts';
+import {readAccepted} from '../campaign/accepted-failures.ts';
+import {writeCampaignFile} from '../campaign/campaign-file.ts';
+import {claimMergeFolder} from '../campaign/campaign-folder.ts';
+import type {CampaignCauses} from '../campaign/causes/campaign-causes.ts';
+import {CauseThreads} from '../campaign/causes/cause-threads.ts';
+import {codeName} from '../campaign/code-commit.ts';
+import {lockFolder} from '../campaign/folder-lock.ts';
+import {makeReport} from '../campaign/make-report.ts';
+import {interruptedIn, mergedFile, mergeShards} from '../campaign/merge/merge.ts';
+import {findShards} from '../campaign/merge/shards.ts';
+import {recordNight} from '../campaign/state/record-night.ts';
+import {readState} from '../campaign/state/state.ts';
+import {Stopper} from '../campaign/stopper.ts';
+import {printReport, writeReports} from '../campaign/write-reports.ts';
+import {reasonOf} from '../cluster/files/file-failure.ts';
+import {requireFolder} from '../cluster/files/files.ts';
+import {logLine} from '../reports/campaign/terminal.ts';
+import {isActive, shardRow} from '../reports/campaign/words.ts';
+import {counted, listed} from '../reports/format.ts';
+import {shellWord} from '../reports/reproduce.ts';
+import {exitCodeOfOutcome} from './exit-code.ts';
+import {parseJobs} from './jobs.ts';
+import {programName} from './program-name.ts';
+import {parseCount, parseTimeLimitMs} from './values.ts';
+
+/** The options as commander returns them. */
+export interface MergeArguments {
+  readonly out: string;
+  readonly state: string;
+  readonly failOn: 'any' | 'new';
+  readonly accept?: string;
+  readonly minRuns?: string;
+  readonly time: string;
+  readonly jobs?: string;
+  readonly json?: boolean;
+}
+
+const warn = (line: string): void => console.error(logLine(line));
+
+/** Returns the exit code. */
+export async function campaignMergeCommand(folders: readonly string[], given: MergeArguments): Promise<number> {
+  const {out, failOn, json = false} = given;
+  const limits = {threadCount: parseJobs(given.jobs), timeMs: parseTimeLimitMs(given.time, '--time')};
+  const minRuns =
+    given.minRuns === undefined ? undefined : parseCount(given.minRuns, '--min-runs', 1, Number.MAX_SAFE_INTEGER);
+  const [accepted, state] = [readAccepted(given.accept), readState(given.state)];
+  const shards = findShards(folders, out);
+  const file = mergedFile(shards, minRuns);
+  requireFolder(given.state, '--state');
+  requireFolder(out, '--out');
+  const release = await lockFolder(out);
+  try {
+    const print = json ? console.error : console.log;
+    const program = programName();
+    const movedTo = claimMergeFolder(out, file);
+    if (movedTo !== undefined) print(logLine(`the merge that was in ${out} is now in ${movedTo}`));
+    const {tally, causes, doubts} = await mergeShards(shards, {out, program, spec: file.spec, state, accepted});
+    // Another version makes other runs of the same seeds.
+    const isSameCode = file.spec.code === codeName();
+    if (isSameCode) await findRest(causes, limits, print);
+    causes.save();
+    const interrupted = interruptedIn(shards).map(String);
+    const night = {file, tally, found: causes.found, accepted};
+    const report = makeReport({
+      ...{...night, out, program, state, failOn, doubts},
+      command: [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' '),
+      interruption:
+        interrupted.length === 0
+          ? undefined
+          : `${interrupted.length === 1 ? 'shard' : 'shards'} ${listed(interrupted)} did not run to the end`,
+      warnings: isSameCode ? [] : [`The shards ran etcdsim ${file.spec.code}, so this merge made no experiment.`],
+    });
+    await writeReports(out, report, warn);
+    recordNight(given.state, night);
+    writeCampaignFile(out, file);
+    const totals = [
+      counted(tally.total('runCount'), 'run'),
+      counted(tally.total('violationCount'), 'failure'),
+      counted(report.causes.filter(isActive).length, 'cause'),
+    ];
+    print(`${shardRow(report)?.text.replace(/^\d+ of \d+/, '$& shards')}. ${totals.join(', ')}.\n`);
+    if (json) console.log(JSON.stringify(report));
+    printReport(out, report, json ? {print: () => {}} : {});
+    return exitCodeOfOutcome(report.outcome);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
+    throw new InputError(
+      `${(error as NodeJS.ErrnoException).path ?? out}: ${reasonOf(error)}; the merge is incomplete`,
+    );
+  } finally {
+    release();
+  }
+}
+
+/** Makes the experiments and explanations that no shard had time for. */
+async function findRest(
+  causes: CampaignCauses,
+  {threadCount, timeMs}: {readonly threadCount: number; readonly timeMs: number},
+  print: (line: string) => void,
+): Promise<void> {
+  const stopper = new Stopper({timeMs});
+  const threads = new CauseThreads(causes, {
+    ...{threadCount, stopper, warn},
+    onStart: (task) => task.kind === 'explain' && print(`explaining ${task.name}`),
+  });
+  try {
+    await threads.drain();
+  } finally {
+    await threads.close();
+    stopper.close();
+  }
+}
