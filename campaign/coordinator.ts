@@ -203,10 +203,6 @@ export class Coordinator {
       this.isChanged = false;
       if (this.tellCauses(night.report(this.file))) due.report = 0;
     }
-    if (now >= due.progress) {
-      due.progress = (Math.floor(now / PROGRESS_EVERY_SECONDS) + 1) * PROGRESS_EVERY_SECONDS;
-      log.progress(night.report(this.file));
-    }
     if (now >= due.save) {
       due.save = now + SAVE_EVERY_SECONDS;
       this.save();
@@ -214,6 +210,10 @@ export class Coordinator {
     if (now >= due.report) {
       due.report = now + REPORT_EVERY_SECONDS;
       await this.write(night.report(this.file));
+    }
+    if (now >= due.progress) {
+      due.progress = (Math.floor(now / PROGRESS_EVERY_SECONDS) + 1) * PROGRESS_EVERY_SECONDS;
+      log.progress(night.report(this.file));
     }
   }
 

@@ -6,7 +6,6 @@ import type {CampaignReport, Outcome, ReportedCause, ReportedRun} from '../repor
 import {counted} from '../reports/format.ts';
 import {guaranteeOf} from '../reports/guarantees.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
-import {slugOf} from './causes/causes.ts';
 import type {ExplainedCause} from './causes/explain-causes.ts';
 import {causeMessages, isUnproven} from './causes/explain-causes.ts';
 import {codeName} from './code-commit.ts';
@@ -67,7 +66,7 @@ export const unexplained = (runs: readonly FailedSeed[]): ExplainedCause => ({
   failure: undefined,
   explained: undefined,
   condition: undefined,
-  passed: new Set(),
+  doubtful: runs,
   findings: new Map(),
 });
 
@@ -80,14 +79,14 @@ function reportedCause(cause: ExplainedCause, facts: RunFacts): ReportedCause {
   const details = [
     cure?.kind === 'no-defect' && `The deliberate defect ${failure?.plant}`,
     cure?.kind === 'later-release' && `${isUnproven(cause) ? 'Possibly fixed' : 'Fixed'} in ${cure.release}`,
-    explained?.story.cause.kind === 'new' && 'No known bug explains it',
+    explained !== undefined && cure === undefined && failure?.isUndecided !== true && 'No known bug explains it',
     condition !== undefined && `Fails in ${condition}`,
   ].filter((detail) => detail !== false);
   const messageOf = causeMessages([cause]);
   return {
-    name: slugOf(failure) ?? `${first.scenario}-${first.seed}`,
+    name: cause.name ?? `${first.scenario}-${first.seed}`,
     status: 'new',
-    title: explained?.story.title ?? guaranteeOf(finding).title,
+    title: explained?.title ?? guaranteeOf(finding).title,
     check: finding.check,
     detail: details.length === 0 ? undefined : details.join('. '),
     knownBug: ids && {ids, title: ids.map((id) => KNOWN_BUGS.get(id)?.title ?? id).join('; ')},

@@ -40,6 +40,20 @@ test('a time limit', () => {
   stopper.close();
 });
 
+test('the search for causes outlasts the runs, but not the time limit or a signal', () => {
+  const [limited, signalled] = [new Stopper({timeMs: 60_000}), new Stopper({graceAfterInterruptMs: 90_000})];
+  limited.stopRuns('--stop-after');
+  vi.advanceTimersByTime(50_000);
+  expect([limited.abandon.aborted, limited.isOver, limited.secondsLeft]).toEqual([true, false, 10]);
+  vi.advanceTimersByTime(12_000);
+  expect([limited.reason, limited.isOver, limited.over.aborted]).toEqual(['--stop-after', true, true]);
+  interrupt();
+  vi.advanceTimersByTime(60_000);
+  expect([limited.isCutShort, signalled.isCutShort]).toEqual([false, true]);
+  expect([signalled.over.aborted, signalled.abandon.aborted]).toEqual([true, false]);
+  for (const stopper of [limited, signalled]) stopper.close();
+});
+
 test('a number of failed runs: violations and errors, not unknown verdicts', () => {
   const stopper = new Stopper({failuresMax: 2});
   for (const verdict of ['ok', 'unknown', 'violation', 'unknown'] as const) stopper.count(verdict);

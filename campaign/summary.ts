@@ -1,6 +1,8 @@
 // campaign/summary.ts: the totals of many runs by scenario, and the first failures. Independent of the order in which results arrive.
 // Its size does not grow with the number of runs: records are on disk, and only the failures with the lowest seeds are kept.
 
+import {basename} from 'node:path';
+import {must} from '../base/assert.ts';
 import type {Availability} from '../history/availability.ts';
 import type {Identity} from '../history/findings/same-failure.ts';
 import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../history/left-out.ts';
@@ -8,6 +10,7 @@ import type {VerdictKind} from '../history/verdict.ts';
 import {verdictOfAll} from '../history/verdict.ts';
 import type {JobResult} from './job.ts';
 import {decidingIdentity} from './job.ts';
+import {identitiesOf, lineOf, type ResultLine} from './result-line.ts';
 import type {SavedRun} from './result-store.ts';
 
 type Mutable<T> = {-readonly [Name in keyof T]: T[Name]};
@@ -64,6 +67,7 @@ const KEPT_MAX = 100;
 export class CampaignSummary {
   private readonly byScenario = new Map<string, ScenarioSummary>();
   private readonly kept = new Map<string, FailedSeed[]>();
+  private readonly lines = new WeakMap<FailedSeed, ResultLine>();
   private readonly markCounts = new Map<string, number>();
   private readonly leftOutCounts = new Map<LeftOutName, number>();
   private readonly digests: Map<string, string> | undefined;
@@ -119,7 +123,21 @@ export class CampaignSummary {
     const {verdict} = result;
     for (const {name} of verdict === 'ok' ? (result.leftOut ?? []) : [])
       this.leftOutCounts.set(name, (this.leftOutCounts.get(name) ?? 0) + 1);
-    if (verdict !== 'ok' && !isAccepted) this.keep({...headOf(result), verdict, saved});
+    if (verdict === 'ok' || isAccepted) return;
+    const failure = {...headOf(result), verdict, saved};
+    const folder = saved?.folder === undefined ? {} : {folder: basename(saved.folder)};
+    this.lines.set(failure, {
+      ...lineOf(result),
+      findings: identitiesOf(result),
+      eventCount: result.eventCount,
+      ...folder,
+    });
+    this.keep(failure);
+  }
+
+  /** One of `failures`, with what the search for its cause needs. */
+  lineOf(failure: FailedSeed): ResultLine {
+    return must(this.lines.get(failure), 'the summary has kept this failure');
   }
 
   private keep(failure: FailedSeed): void {

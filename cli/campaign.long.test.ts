@@ -1,15 +1,15 @@
 // Campaigns end early all the time: CI systems cancel jobs, disks are full, people press Ctrl-C. No result is lost then.
-import {spawn, spawnSync} from 'node:child_process';
+import {spawnSync} from 'node:child_process';
 import {existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';
-import {setTimeout as sleep} from 'node:timers/promises';
 import {expect, test, vi} from 'vitest';
 import {Stopper} from '../campaign/stopper.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {LAGGING_FOLLOWERS, LOST_WRITE, planText} from '../scenarios/testing/plans.ts';
 import {nameIn} from './program-name.ts';
 import {runSeed} from './run-seed.ts';
+import {start} from './testing/campaigns.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
 const PROGRAM = join(ROOT, 'bin/etcdsim');
@@ -22,26 +22,6 @@ function newFolder() {
 }
 /** The program in commands that are printed in this folder. */
 const printedIn = (folder: string) => nameIn({checkout: ROOT, folder, env});
-
-/** Starts a program; `until` resolves when the condition holds, `end` when the program has ended. */
-function start(program: string, args: readonly string[], cwd: string) {
-  const child = spawn(program, args, {cwd, env});
-  const output = {stdout: '', stderr: ''};
-  child.stdout.on('data', (chunk) => {
-    output.stdout += chunk;
-  });
-  child.stderr.on('data', (chunk) => {
-    output.stderr += chunk;
-  });
-  const ended = new Promise<{code: number | null}>((done) => child.on('close', (code) => done({code})));
-  const until = async (holds: (seen: typeof output) => boolean) => {
-    while (!holds(output)) {
-      if (child.exitCode !== null) throw new Error(`ended early: ${output.stdout}${output.stderr}`);
-      await sleep(20);
-    }
-  };
-  return {child, until, end: async () => ({...(await ended), ...output})};
-}
 
 /** A defect that each seed finds in a short run. */
 const DEFECT = ['run', 'lagging.json', '--plant', 'stale-read', '--no-explain'];
@@ -78,6 +58,15 @@ test('--json after SIGTERM is one document with the results so far, and no pass'
   const {stoppedBy, verdict, failures, digests} = JSON.parse(stdout);
   expect([code, stoppedBy, verdict, failures]).toEqual([3, 'SIGTERM', 'unknown', []]);
   expect(digests[0]).toMatch(/^healthy 1 [0-9a-f]{16}$/);
+});
+
+test('a time limit that leaves a scenario without a run is no pass', () => {
+  const args = ['run', 'healthy', 'swarm', '--time', '1ms', '--for', '100ms', '--jobs', '1'];
+  const {status, stdout} = spawnSync(PROGRAM, args, {cwd: newFolder(), env, encoding: 'utf8'});
+  expect([status, stdout]).toEqual([
+    3,
+    expect.stringContaining('no run failed, but that is no pass: 1 scenario has no run'),
+  ]);
 });
 
 test('a single run that is interrupted has no verdict, and --json is one document', async () => {

@@ -9,14 +9,14 @@ import {programName} from './program-name.ts';
 
 const SEEDS_SHOWN = 12;
 
-/** The causes as lines. */
-export function causeLines(causes: readonly ExplainedCause[], campaign: CampaignToExplain): string[] {
+/** The causes as lines. `isOver`: the time limit permits no further explanation. */
+export function causeLines(causes: readonly ExplainedCause[], campaign: CampaignToExplain, isOver: boolean): string[] {
   const {summary} = campaign;
   const failed = summary.scenarios.reduce((sum, {violationCount}) => sum + violationCount, 0);
   const lines = [`FAILED  ${counted(causes.length, 'cause')} in ${failed} of ${counted(summary.runCount, 'run')}`];
   for (const cause of causes) lines.push('', ...linesOf(cause, campaign));
   const rest = causes.filter(({explained}) => explained === undefined).length;
-  if (rest > 0 && rest < causes.length)
+  if (rest > 0 && (rest < causes.length || isOver))
     lines.push(
       '',
       `${counted(rest, 'cause')} without an explanation, because the time was over: the commands above explain them.`,
@@ -47,10 +47,8 @@ function seedsText(runs: readonly FailedSeed[], first: FailedSeed): string {
   return `${names.slice(0, SEEDS_SHOWN).join(' ')}${names.length > SEEDS_SHOWN ? ' …' : ''}`;
 }
 
-/** What the fix of a known bug does to the runs of its group. A run of an old release can have several bugs. */
-function fixedLines({failure, runs, passed, findings}: ExplainedCause, first: FailedSeed): string[] {
-  if (failure?.cure?.kind !== 'fixes' || !findings.has(first)) return [];
-  const left = runs.filter((run) => !passed.has(run));
-  if (left.length > 0) return [`  these runs can have other failures too: ${seedsText(left, first)}`];
-  return [`  with ${failure.cure.ids.length === 1 ? 'this bug' : 'these bugs'} fixed, all ${runs.length} runs pass`];
+/** A run of an old release can have several bugs. */
+function fixedLines({failure, doubtful}: ExplainedCause, first: FailedSeed): string[] {
+  if (failure?.cure?.kind !== 'fixes' || doubtful.length === 0) return [];
+  return [`  these runs can have other failures too: ${seedsText(doubtful, first)}`];
 }

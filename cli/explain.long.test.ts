@@ -61,6 +61,8 @@ test('failed runs of a case are grouped by their known bug', () => {
   expect(JSON.parse(stdout).causes).toEqual([
     {
       name: expect.stringMatching(/^known bug CVE-2026-33343: /),
+      title: expect.any(String),
+      page: 'cases/causes/CVE-2026-33343/index.html',
       isUnproven: false,
       runs: expect.toSatisfy((runs: unknown[]) => runs.length === 2),
     },

@@ -25,7 +25,10 @@ function addSeeds(run: Command): void {
   run
     .option('--seed <n>', 'run one seed (default: random, and printed; for a case, its own seed or 1)')
     .option('--seeds <a..b>', 'run many seeds, as in 1..500; one number is that seed alone')
-    .option('--time <duration>', 'stop after this time, as in 20m; without --seeds: run all seeds from 1')
+    .option(
+      '--time <duration>',
+      'end after this time, explanations included, as in 20m; without --seeds: run all seeds from 1',
+    )
     .option('--max-failures <n>', 'stop after this number of failed runs (violation or error)')
     .addOption(jobsOption('all cores, or 1 with --etcd'))
     .option('--guided', 'change the plans of runs that reached something new; shows when growth has stopped')

@@ -11,7 +11,7 @@ import {writeRobustnessReport} from '../campaign/robustness-write.ts';
 import {runFolder} from '../campaign/run-folder.ts';
 import {unexplained} from '../campaign/run-report.ts';
 import type {ExplainedRun} from '../campaign/save-explanation.ts';
-import {explainAndSave, obstacleToExplain} from '../campaign/save-explanation.ts';
+import {EXPLAIN_SECONDS_MAX, explainAndSave, obstacleToExplain} from '../campaign/save-explanation.ts';
 import type {Stopper} from '../campaign/stopper.ts';
 import {failedRunIn} from '../explain/failure.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
@@ -74,9 +74,16 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
   } else {
     // A run that did not finish has no trace either: its exception would come again.
     if (given.trace === true && result.digest !== undefined) printTrace(job, result.record);
-    const explained = given.explain === false || given.trace === true ? undefined : await explanationOf(result, out);
+    // An explanation in this thread cannot be ended, so it needs all its time.
+    const hasTime = given.stopper.secondsLeft > EXPLAIN_SECONDS_MAX;
+    const explained =
+      given.explain === false || given.trace === true || !hasTime ? undefined : await explanationOf(result, out);
     if (explained !== undefined && given.junit !== undefined) {
-      const cause = {...unexplained(outcome.summary.failures), failure: explained.failure, explained};
+      const cause = {
+        ...unexplained(outcome.summary.failures),
+        failure: explained.failure,
+        explained: {...explained, title: explained.story.title},
+      };
       saveJunit(given.junit, outcome.summary, {...options, causes: [cause]});
     }
     for (const line of explained?.lines ?? runLines(result, job, finished?.saved)) console.log(line);

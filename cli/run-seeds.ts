@@ -12,12 +12,14 @@ import type {Growth} from '../campaign/guide.ts';
 import {GUIDE_AHEAD, Guide} from '../campaign/guide.ts';
 import type {Job} from '../campaign/job.ts';
 import {ResultStore} from '../campaign/result-store.ts';
+import {EXPLAIN_SECONDS_MIN} from '../campaign/save-explanation.ts';
+import type {RunKey} from '../campaign/spec.ts';
 import type {Stopper} from '../campaign/stopper.ts';
-import type {CauseOf, FailedSeed, LinesOf} from '../campaign/summary.ts';
+import type {CauseOf, LinesOf} from '../campaign/summary.ts';
 import {SCENARIOS} from '../scenarios/catalog.ts';
+import {showsProgress} from './busy.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {exitCodeOf} from './exit-code.ts';
-import {explainOutput} from './explain.ts';
 import {causeLines} from './explain-campaign.ts';
 import {campaignLines} from './print-run.ts';
 import {programName} from './program-name.ts';
@@ -27,6 +29,9 @@ import {DEFAULT_OUT} from './save.ts';
 import type {SeedRange} from './values.ts';
 
 type Base = Pick<Job, 'plant' | 'overrides' | 'twice'>;
+
+/** After a violation, the last third of --time is for its cause, and at most this long. */
+const KEPT_SECONDS_MAX = 120;
 
 /** The runs of a campaign. */
 export interface SeedsToRun {
@@ -62,6 +67,8 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
   const reproduce = (failure: {scenario: string; seed: number}) =>
     reproduceLine(failure, {...base, overrides: guide?.overridesOf(failure) ?? base.overrides});
   const store = new ResultStore({out, program: programName(), reproduce, warn});
+  const keptSeconds = given.explain === false ? 0 : Math.min(KEPT_SECONDS_MAX, given.stopper.secondsLeft / 3);
+  let hasViolation = false;
   let outcome: CampaignOutcome;
   try {
     outcome = await runCampaign({
@@ -74,6 +81,8 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
       accepted: given.accepted,
       keepDigests: given.digests,
       onResult: (result) => {
+        hasViolation ||= result.verdict === 'violation' && !given.accepted.has(result);
+        if (hasViolation && given.stopper.secondsLeft < keptSeconds) given.stopper.stopRuns('--time');
         guide?.learn(result);
         given.search?.add(result);
         progress.add(result.verdict !== 'ok');
@@ -90,9 +99,8 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
     summary,
     out: store.out,
     reproduce,
-    startOf: (run: FailedSeed) => ({...base, overrides: guide?.overridesOf(run) ?? base.overrides}),
+    startOf: (run: RunKey) => ({...base, overrides: guide?.overridesOf(run) ?? base.overrides}),
     seeds: guide === undefined && outcome.stoppedBy === undefined ? range : undefined,
-    isStopped: () => given.stopper.isInterrupted,
   };
   const wantsPage = given.out !== undefined || summary.failureCount > 0;
   const command = commandLine(runs, given);
@@ -103,7 +111,11 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
   };
   // The search for causes takes a while. If etcdsim is killed during it, the results exist already.
   let page = await save();
-  const causes = isExplained ? await explainCampaign(campaign, explainOutput()) : [];
+  const onExplanation = (number: number, count: number): void => {
+    if (showsProgress()) console.error(`explaining ${number} of ${count}`);
+  };
+  const how = {threadCount, stopper: given.stopper, program: programName(), warn, onExplanation};
+  const causes = isExplained ? await explainCampaign(campaign, how) : [];
   const causeOf = causeNames(causes);
   const linesOf = explanations(causes);
   if (causes.length > 0) page = await save(causes);
@@ -115,7 +127,9 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
     );
   else {
     for (const line of campaignLines(outcome, {store, reproduce, page, isExplained})) console.log(line);
-    if (isExplained) for (const line of ['', ...causeLines(causes, campaign)]) console.log(line);
+    if (isExplained)
+      for (const line of ['', ...causeLines(causes, campaign, given.stopper.secondsLeft < EXPLAIN_SECONDS_MIN)])
+        console.log(line);
     for (const line of guide === undefined ? [] : growthLines(guide.growth)) console.log(line);
     for (const line of summary.digestLines()) console.log(line);
   }

@@ -2,7 +2,6 @@
 
 import {fileURLToPath} from 'node:url';
 import {expect, test, vi} from 'vitest';
-import {causesOf, failedRunOf, titleOf} from '../campaign/causes/causes.ts';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import {runCaseFile} from '../library/case/run-file.ts';
 import type {Story} from '../reports/story.ts';
@@ -275,34 +274,6 @@ test('clients that stay without a valid token on 3.3 belong to #12165', async ()
   });
   expect(run.finding.message).toContain('invalid auth token');
   expect((await findFailure(run, () => true)).cure).toMatchObject({ids: ['12165']});
-});
-
-test('failures with different symptoms and one cause are one group', async () => {
-  const overrides = [
-    {path: 'safetyUs', value: 2_000_000},
-    {path: 'cluster.flags', value: {}},
-    {path: 'cluster.memberCount', value: 3},
-    {path: 'traffic.workloads', value: {}},
-  ];
-  const failure = {scenario: 'healthy', verdict: 'violation' as const, digest: undefined, seconds: 1, saved: undefined};
-  const startOf = () => ({plant: 'stale-read', overrides});
-  const next = (after: number) => SEEDS.find((seed) => seed > after && failedRunOf({...failure, seed}, startOf())) ?? 0;
-  const first = next(0);
-  const runs = [
-    {...failure, seed: first, check: 'linearizability', rule: 'stale-read' as const, message: ''},
-    {
-      ...failure,
-      seed: next(first),
-      check: 'revision-monotonic',
-      rule: 'client-revision-went-back' as const,
-      message: '',
-    },
-  ];
-  const causes = await causesOf(runs, {startOf, hasTime: () => true});
-  expect(causes.map((cause) => [titleOf(cause), cause.runs.length])).toEqual([['deliberate defect stale-read', 2]]);
-  // Without time for experiments the signature decides.
-  const apart = await causesOf(runs, {startOf, hasTime: () => false});
-  expect(apart.map(({runs: own}) => own.length)).toEqual([1, 1]);
 });
 
 test('the bug of a smaller run is not blamed if its fix helps the original run only by chance', async () => {

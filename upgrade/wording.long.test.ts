@@ -1,7 +1,7 @@
 // Other words for every finding change no verdict, group or story: of plans, of a case, and of an upgrade.
 import {expect, test, vi} from 'vitest';
 import {AcceptedFailures, acceptedLines} from '../campaign/accepted-failures.ts';
-import {causesOf} from '../campaign/causes/causes.ts';
+import {nameOfFinding} from '../campaign/causes/names.ts';
 import {decidingIdentity} from '../campaign/job.ts';
 import {explainRun} from '../explain/explain.ts';
 import {failedRunIn} from '../explain/failure.ts';
@@ -43,19 +43,8 @@ const PLANS = [
 test('verdicts, groups and accepted lines of plans', async () => {
   const [usual, other] = await withBothWordings(async () => {
     const records = PLANS.flatMap(([plan, plant]) => [1, 2].map((seed) => runPlan(planOf(plan), {seed, plant}).record));
-    const runs = records
-      .filter(({verdict}) => verdict === 'violation')
-      .map((record, seed) => ({
-        ...decidingIdentity(record),
-        scenario: 'a',
-        seed,
-        verdict: 'violation' as const,
-        digest: '',
-        seconds: 0,
-        saved: undefined,
-      }));
-    const causes = await causesOf(runs, {startOf: () => ({overrides: []}), hasTime: () => false});
-    return {records, groups: causes.map((cause) => cause.runs.map(({seed}) => seed))};
+    const failed = records.filter(({verdict}) => verdict === 'violation');
+    return {records, groups: [...new Set(failed.map((record) => nameOfFinding(decidingIdentity(record), 'a')))]};
   });
   expect(new Set(other.records.flatMap(({findings}) => findings.map(({message}) => message)))).toEqual(
     new Set([OTHER_WORDS]),

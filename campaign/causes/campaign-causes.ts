@@ -15,12 +15,13 @@ import {counted} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
 import {isFixable} from '../../server-core/release/released.ts';
 import type {AcceptedFailures} from '../accepted-failures.ts';
+import type {Job} from '../job.ts';
 import type {LocalFiles} from '../queue/local-files.ts';
 import {jobOf} from '../queue/local-files.ts';
 import type {ResultLine} from '../result-line.ts';
 import {identitiesOf, keyOfLine, lineOf} from '../result-line.ts';
 import {CAUSES_FOLDER, EXPLAIN_SECONDS_MAX, EXPLAIN_SECONDS_MIN} from '../save-explanation.ts';
-import type {CampaignSpec} from '../spec.ts';
+import type {CampaignSpec, RunKey} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {smallCaseOf} from '../state/replay.ts';
 import type {State} from '../state/state.ts';
@@ -39,6 +40,8 @@ export interface CausesOptions {
   readonly spec: CampaignSpec;
   /** Absent, as in a merge: no case and no binary runs here, and no earlier failure is replayed. */
   readonly local?: LocalFiles | undefined;
+  /** Makes a run again, if that is not the job that `spec` gives it. */
+  readonly jobOf?: ((run: RunKey) => Job) | undefined;
   readonly state: State;
   readonly accepted: AcceptedFailures;
   /** What readFound() returns for the folder of a campaign that is continued, or for each shard. Their experiments and replays are not made again. */
@@ -111,6 +114,11 @@ export class CampaignCauses {
   add(line: ResultLine): void {
     const run = this.keptOf(line);
     if (run !== undefined) this.place(run);
+  }
+
+  /** The violation of the line that names it. */
+  findingOf(line: ResultLine): Identity | undefined {
+    return this.keptOf(line)?.finding;
   }
 
   /** The name under which add() counts the line for now. */
@@ -242,7 +250,8 @@ export class CampaignCauses {
     const isCase = isCasePath(run.scenario);
     if (spec.binaries.length > 0 || (isCase && local === undefined)) return undefined;
     // The seed of a small plan draws another plan.
-    const job = run.replayOf !== undefined && !isCase ? undefined : jobOf(spec, run, local ?? {});
+    const job =
+      run.replayOf !== undefined && !isCase ? undefined : (this.options.jobOf?.(run) ?? jobOf(spec, run, local ?? {}));
     return {scenario: run.scenario, record: run.record && join(out, run.record), job};
   }
 

@@ -1,10 +1,17 @@
 // campaign/causes/condition.ts: "3 of 6 runs fail" looks like chance. Often one property of the cluster decides: then every run with it fails, and no other.
+
+import type {PlanOverride} from '../../history/overrides.ts';
 import {counted, listed} from '../../reports/format.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {releasesOf} from '../../scenarios/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import type {CampaignSummary, FailedSeed} from '../summary.ts';
-import type {RunsStarted} from './causes.ts';
+
+/** How the runs of the campaign were started. */
+export interface RunsStarted {
+  readonly plant?: string | undefined;
+  readonly overrides: readonly PlanOverride[];
+}
 
 interface Property {
   readonly of: (plan: Plan) => string;

@@ -1,19 +1,29 @@
-// campaign/causes/explain-causes.ts: the failed runs of a campaign by cause, the largest group first. Each cause is explained, as long as there is time.
+// campaign/causes/explain-causes.ts: the failed runs of `etcdsim run` by cause, the largest group first. The experiments and explanations are those of
+// every campaign (campaign-causes.ts); here they follow the runs, so that the same seeds give the same groups.
 
 import {join} from 'node:path';
+import {must} from '../../base/assert.ts';
+import {groupBy} from '../../base/group-by.ts';
+import type {Identity} from '../../history/findings/same-failure.ts';
+import {binariesIn} from '../../history/overrides.ts';
 import {failedLine} from '../../reports/story-text.ts';
+import {AcceptedFailures} from '../accepted-failures.ts';
 import {cpuSeconds} from '../cpu-time.ts';
-import {decidingFinding} from '../job.ts';
-import {runFolder} from '../run-folder.ts';
-import type {ExplainedRun} from '../save-explanation.ts';
-import {CAUSES_FOLDER, EXPLAIN_SECONDS_MAX, EXPLAIN_SECONDS_MIN, explainAndSave} from '../save-explanation.ts';
+import type {Job} from '../job.ts';
+import {keyOfLine} from '../result-line.ts';
+import type {RunKey} from '../spec.ts';
+import {NO_STATE} from '../state/state.ts';
+import type {Stopper} from '../stopper.ts';
 import type {CampaignSummary, CauseOf, FailedSeed, LinesOf} from '../summary.ts';
-import type {UserOutput} from '../user-output.ts';
-import type {FailureCause, RunsStarted} from './causes.ts';
-import {causesOf, slugOf, titleOf} from './causes.ts';
+import {CampaignCauses} from './campaign-causes.ts';
+import {CauseThreads} from './cause-threads.ts';
+import type {FailureCause} from './causes.ts';
+import {titleOf} from './causes.ts';
+import type {RunsStarted} from './condition.ts';
 import {conditionOf} from './condition.ts';
+import {keyOfRun} from './groups.ts';
 
-/** CPU time for all causes together: this, or a tenth of what the runs needed if that is more. */
+/** Time of all threads for all causes together: this, or a tenth of the CPU time of the runs if that is more. */
 const SECONDS_MAX = 120;
 const SHARE_OF_RUNS = 0.1;
 
@@ -21,49 +31,112 @@ export interface CampaignToExplain {
   readonly summary: CampaignSummary;
   readonly out: string;
   /** How a run was started. */
-  readonly startOf: (run: FailedSeed) => RunsStarted;
+  readonly startOf: (run: RunKey) => RunsStarted;
   readonly reproduce: (run: FailedSeed) => string;
   /** The seeds of each scenario; undefined: not all of them were run. */
   readonly seeds: {readonly first: number; readonly last: number} | undefined;
-  /** The user wants it to end. */
-  readonly isStopped: () => boolean;
 }
 
-export interface ExplainedCause extends FailureCause<ExplainedRun> {
+export interface ExplainOptions {
+  readonly threadCount: number;
+  readonly stopper: Pick<Stopper, 'secondsLeft' | 'isOver' | 'over'>;
+  /** How the user starts etcdsim, for the commands in pages and lines. */
+  readonly program: string;
+  readonly warn: (line: string) => void;
+  readonly onExplanation: (number: number, count: number) => void;
+}
+
+export interface ExplainedCause extends FailureCause {
+  /** As in reports and accept files; undefined: the runs were not compared with others. */
+  readonly name?: string;
+  /** The runs that no experiment has given to this cause, or that fail without it too. */
+  readonly doubtful: readonly FailedSeed[];
+  /** The finding for which a run is in this group. Its first finding can have another cause. */
+  readonly findings: ReadonlyMap<FailedSeed, Identity>;
+  /** Undefined: there was no time to explain the first run. */
+  readonly explained:
+    | {readonly title: string; readonly lines: readonly string[]; readonly page?: string | undefined}
+    | undefined;
   /** Which runs fail; undefined: no property decides it. */
   readonly condition: string | undefined;
 }
 
 /** The causes of the violations, found by experiment, with as many explanations as there is time for. */
-export async function explainCampaign(campaign: CampaignToExplain, output: UserOutput): Promise<ExplainedCause[]> {
-  const {summary, out, startOf, isStopped} = campaign;
-  const startedAt = cpuSeconds();
-  const until = startedAt + Math.max(SECONDS_MAX, startedAt * SHARE_OF_RUNS);
-  const used = new Set<string | undefined>();
-  const causes = await causesOf(summary.failures, {
-    startOf,
-    hasTime: () => !isStopped() && cpuSeconds() < until,
-    explain: async (run, {scenario, seed}) => {
-      // Half of the rest is for the causes that follow.
-      const seconds = Math.min(EXPLAIN_SECONDS_MAX, (until - cpuSeconds()) / 2);
-      if (seconds < EXPLAIN_SECONDS_MIN) return undefined;
-      const folderOf = (name: string | undefined) => {
-        // A second run with the same cause must neither replace the explanation that is printed, nor look like another cause.
-        if (name !== undefined && used.has(name)) return runFolder(out, run.record);
-        used.add(name);
-        return join(out, CAUSES_FOLDER, name ?? `${scenario}-${seed}`);
+export async function explainCampaign(campaign: CampaignToExplain, options: ExplainOptions): Promise<ExplainedCause[]> {
+  const {summary, out, startOf} = campaign;
+  const failures = summary.failures.filter(({verdict}) => verdict === 'violation');
+  const [any] = failures;
+  if (any === undefined) return [];
+  const causes = new CampaignCauses({
+    out,
+    program: options.program,
+    spec: specOf(startOf(any)),
+    local: {},
+    jobOf: ({scenario, seed}): Job => ({
+      ...{scenario, seed, ...startOf({scenario, seed})},
+      ...{twice: false, wantRecord: false, hasNoPage: true},
+    }),
+    state: NO_STATE,
+    accepted: new AcceptedFailures(),
+  });
+  for (const failure of failures) causes.add(summary.lineOf(failure));
+  const told = await search(causes, options);
+  const {found} = causes;
+  const keyOf = (run: FailedSeed): string => keyOfRun(keyOfLine(summary.lineOf(run)));
+  const certain = new Set(found.decided.flatMap(([key, , hasOther]) => (hasOther ? [] : [key])));
+  const mainOf = (run: FailedSeed): Identity =>
+    must(causes.findingOf(summary.lineOf(run)), 'a violation has a finding');
+  const findings = new Map(failures.map((run) => [run, mainOf(run)]));
+  return [...groupBy(failures, (run) => causes.nameFor(summary.lineOf(run)) ?? '')]
+    .map(([name, own]): ExplainedCause => {
+      const {diagnosis, explanation} = found.causes.find((one) => one.name === name) ?? {};
+      const rank = (run: FailedSeed): number => Number(!told.has(keyOf(run)));
+      const runs = own.toSorted((a, b) => rank(a) - rank(b) || a.seed - b.seed);
+      const condition = conditionOf(runs, campaign);
+      const explained = explanation && {
+        title: explanation.title,
+        lines: explanation.lines.map((line, at) => (at === 0 && condition ? failedLine(explanation, condition) : line)),
+        page: join(out, explanation.folder, 'index.html'),
       };
-      return explainAndSave(run, ({failure}) => ({wanted: folderOf(slugOf(failure))}), output, seconds);
+      const doubtful = runs.filter((run) => !certain.has(keyOf(run)));
+      return {name, failure: diagnosis, runs, doubtful, findings, explained, condition};
+    })
+    .sort((a, b) => b.runs.length - a.runs.length);
+}
+
+/** Returns the keys of the runs that were explained. */
+async function search(causes: CampaignCauses, options: ExplainOptions): Promise<ReadonlySet<string>> {
+  const {threadCount, stopper, warn, onExplanation} = options;
+  const secondsMax = Math.max(SECONDS_MAX, cpuSeconds() * SHARE_OF_RUNS);
+  const told = new Set<string>();
+  const threads: CauseThreads = new CauseThreads(causes, {
+    threadCount,
+    warn,
+    stopper: {
+      over: stopper.over,
+      get secondsLeft() {
+        return Math.min(stopper.secondsLeft, secondsMax - threads.seconds);
+      },
+      get isOver() {
+        return stopper.isOver || threads.seconds >= secondsMax;
+      },
+    },
+    onStart: (task) => {
+      if (task.kind !== 'explain' || task.run.job === undefined) return;
+      told.add(keyOfRun(task.run.job));
+      onExplanation(told.size, Math.max(told.size, causes.count()));
     },
   });
-  return causes.map((cause) => {
-    const {runs, explained} = cause;
-    const condition = conditionOf(runs, campaign);
-    if (explained === undefined || condition === undefined) return {...cause, condition};
-    const lines = [failedLine(explained.story, condition), ...explained.lines.slice(1)];
-    return {...cause, condition, explained: {...explained, lines}};
-  });
+  await threads.drain().finally(() => threads.close());
+  return told;
 }
+
+/** As far as causes need it: their jobs come from elsewhere, and there are no earlier nights. */
+const specOf = ({plant, overrides}: RunsStarted) => ({
+  ...{id: '', code: '', targets: [], cases: [], overrides: [], plant},
+  binaries: Object.keys(binariesIn(overrides) ?? {}).map((release) => ({release, hash: ''})),
+  ...{seeds: {first: 0}, shard: {index: 1, count: 1}, limits: {stopAfter: 0}},
+});
 
 /** The name of the cause of each run, for pages and reports. */
 export function causeNames(causes: readonly ExplainedCause[]): CauseOf {
@@ -80,10 +153,7 @@ export function explanations(causes: readonly ExplainedCause[]): LinesOf {
 /** The message of each run that belongs to its cause. */
 export function causeMessages(causes: readonly ExplainedCause[]): (failure: FailedSeed) => string {
   return (failure) => {
-    const finding = causes.find(({runs}) => runs.includes(failure))?.findings.get(failure);
-    return finding === undefined
-      ? failure.message
-      : decidingFinding({verdict: 'violation', findings: [finding]}).message;
+    return (causes.find(({runs}) => runs.includes(failure))?.findings.get(failure) ?? failure).message;
   };
 }
 
@@ -95,7 +165,7 @@ const explainedGroups = (causes: readonly ExplainedCause[]): Readonly<Record<str
   Object.fromEntries(
     causes.map((cause) => {
       const {explained, condition} = cause;
-      const title = explained && `${explained.story.title}${condition === undefined ? '' : ` (${condition})`}`;
+      const title = explained && `${explained.title}${condition === undefined ? '' : ` (${condition})`}`;
       return [titleOf(cause), {title, page: explained?.page, isUnproven: isUnproven(cause)}];
     }),
   );

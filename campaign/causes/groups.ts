@@ -5,7 +5,12 @@ import type {Alike, Group, KeptRun} from './found.ts';
 /** Seeds that are kept for each cause. */
 export const KEPT_MAX = 10;
 
-export const keyOfRun = ({scenario, release = '', seed, replayOf = ''}: KeptRun): string =>
+export const keyOfRun = ({
+  scenario,
+  release = '',
+  seed,
+  replayOf = '',
+}: Pick<KeptRun, 'scenario' | 'release' | 'seed' | 'replayOf'>): string =>
   `${scenario} ${release} ${seed} ${replayOf}`.trimEnd();
 
 export const findingNamesOf = ({counts}: Group): string[] => [...new Set(counts.map(({like}) => like.findingName))];

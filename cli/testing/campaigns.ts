@@ -18,9 +18,12 @@ export const CHEAP_RUNS = ['healthy', '--release', '3.5.16', '--members', '1', '
 
 export const newFolder = (): string => realpathSync(mkdtempSync(join(tmpdir(), 'etcdsim-')));
 
-/** Starts etcdsim; `until` resolves when the condition holds, `end` when the program has ended. It does not outlast the test. */
-export function startEtcdsim(args: readonly string[], cwd: string, env: NodeJS.ProcessEnv = {}) {
-  const child = spawn(PROGRAM, args, {cwd, env: {...process.env, NO_COLOR: '1', ...OUTSIDE_CI, ...env}});
+export const startEtcdsim = (args: readonly string[], cwd: string, env: NodeJS.ProcessEnv = {}) =>
+  start(PROGRAM, args, cwd, env);
+
+/** Starts a program; `until` resolves when the condition holds, `end` when the program has ended. It does not outlast the test. */
+export function start(program: string, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv = {}) {
+  const child = spawn(program, args, {cwd, env: {...process.env, NO_COLOR: '1', ...OUTSIDE_CI, ...env}});
   onTestFinished(() => void child.kill('SIGKILL'));
   const output = {stdout: '', stderr: ''};
   for (const name of ['stdout', 'stderr'] as const)
