@@ -13,8 +13,8 @@ afterAll(() => rmSync(folder, {recursive: true}));
 
 /** The command, the start of the names of its files, and a mistake in the first of them. */
 const CHECKS = [
-  ['actionlint -shellcheck= -pyflakes=', 'github', ['merge-multiple', 'merge-all']],
-  ['check-jsonschema --builtin-schema vendor.github-workflows', 'github', ['fail-fast', 'fail-soon']],
+  ['actionlint -shellcheck= -pyflakes=', 'github', ['restore-keys', 'restore-key']],
+  ['check-jsonschema --builtin-schema vendor.github-workflows', 'github', ['timeout-minutes', 'timeout-hours']],
   ['check-jsonschema --builtin-schema vendor.gitlab-ci', 'gitlab', ['resource_group', 'resource-group']],
   ['kubernetes-validate --strict', 'kubernetes', ['secretKeyRef', 'secretRef']],
 ];

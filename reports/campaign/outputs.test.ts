@@ -97,6 +97,12 @@ test('a failed campaign still says that it is incomplete', () => {
   ]);
 });
 
+test('a self-check without a result is named', () => {
+  const report = {...PASSED, outcome: 'not-enough', trust: {}};
+  expect(finalLines(report)).toContain('  self-check: no result');
+  expect(notPassed(report)).toContain('error etcdsim: the self-check finds its defect');
+});
+
 describe('JUnit', () => {
   test('a cause fails the test of its guarantee; with --fail-on new, an open one is skipped', () => {
     const of = (open) => [

@@ -217,8 +217,10 @@ export function trustRows(report: CampaignReport): TrustRow[] {
 export const wasInterrupted = ({outcome, trust}: CampaignReport): boolean =>
   outcome === 'interrupted' || trust.isInterrupted === true;
 
-export function selfCheckRow({trust: {selfCheck}}: CampaignReport): TrustRow | undefined {
-  if (selfCheck === undefined) return undefined;
+export function selfCheckRow({date, trust: {selfCheck}}: CampaignReport): TrustRow | undefined {
+  // `run` has none.
+  if (selfCheck === undefined)
+    return date === undefined ? undefined : {label: 'self-check', text: 'no result', tone: 'bad'};
   const runs = counted(selfCheck.runCount, 'run');
   const label = `deliberate defect ${selfCheck.defect}`;
   return selfCheck.isFound

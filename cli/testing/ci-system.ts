@@ -1,0 +1,183 @@
+// cli/testing/ci-system.ts: runs the jobs of the files in docs/examples/ci/ on this machine. Their command lines run as they are, each job in an empty folder.
+// Caches and artifacts are folders here, with the rules that GitHub and GitLab document.
+import {execFile, execFileSync} from 'node:child_process';
+import {cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {parse} from 'yaml';
+import {must} from '../../base/assert.ts';
+import {shellWord} from '../../reports/reproduce.ts';
+
+type Variables = Readonly<Record<string, string>>;
+
+interface GithubStep {
+  readonly run?: string;
+  readonly uses?: string;
+  readonly if?: string;
+  readonly with?: Variables;
+}
+
+interface GitlabJob {
+  readonly variables?: Variables;
+  readonly before_script?: readonly string[];
+  readonly script: readonly string[];
+  readonly parallel?: number;
+  readonly needs: readonly string[];
+  readonly cache?: {readonly key: string; readonly paths: [string]; readonly policy: string; readonly when?: string};
+  readonly artifacts: {readonly paths: [string]; readonly when?: string};
+}
+
+export interface JobResult {
+  readonly folder: string;
+  /** Of the first command that failed. */
+  status: number;
+  output: string;
+}
+
+const ROOT = join(import.meta.dirname, '../..');
+
+export const exampleFile = (name: string) => parse(readFileSync(join(ROOT, 'docs/examples/ci', name), 'utf8'));
+
+/** Call remove() at the end. */
+export class CiSystem {
+  private readonly root = mkdtempSync(join(tmpdir(), 'etcdsim-ci-'));
+  private readonly variables: Variables;
+  private readonly repository: Variables;
+  /** Folders by key and by name, the newest last. */
+  private readonly caches = new Map<string, string>();
+  private readonly artifacts = new Map<string, string>();
+
+  /** `variables` replace those of the files. `repository`: the files of a checkout. */
+  constructor(variables: Variables, repository: Variables = {}) {
+    this.variables = {...variables, ETCDSIM_PACKAGE: this.pack()};
+    // With package.json, npm does not look for a project in the folders above.
+    this.repository = {...repository, 'package.json': '{}'};
+  }
+
+  remove(): void {
+    rmSync(this.root, {recursive: true, force: true});
+  }
+
+  /** One job of a GitHub workflow; `shard`: its value in the matrix. */
+  async github(file: string, name: string, {id = 1, attempt = 1, shard = 0} = {}): Promise<JobResult> {
+    const workflow = exampleFile(file);
+    const context: Readonly<Record<string, unknown>> = {
+      'github.run_id': id,
+      'github.run_attempt': attempt,
+      'matrix.shard': shard,
+      'strategy.job-total': workflow.jobs[name].strategy?.matrix.shard.length,
+    };
+    const text = JSON.stringify({...workflow.jobs[name], if: undefined});
+    const job = JSON.parse(text.replace(/\$\{\{ (.*?) \}\}/g, (_, key) => String(must(context[key], key))));
+    const result = this.newJob();
+    const summary = join(result.folder, 'step-summary.md');
+    const own = {GITHUB_ACTIONS: 'true', GITHUB_RUN_ID: String(id), GITHUB_STEP_SUMMARY: summary};
+    for (const step of job.steps as GithubStep[]) {
+      const conditions = {'success()': result.status === 0, 'failure()': result.status !== 0, 'always()': true};
+      if (!must(conditions[(step.if ?? 'success()') as keyof typeof conditions], 'a known condition')) continue;
+      if (step.run === undefined) this.act(step, result.folder);
+      else await this.run(['sh', '-ec', step.run], {...workflow.env, ...job.env, ...own}, result);
+    }
+    return result;
+  }
+
+  /** One job of a GitLab pipeline; `index`: its number among the parallel ones. */
+  async gitlab(file: string, name: string, index = 1): Promise<JobResult> {
+    const jobs = exampleFile(file);
+    const [own, base] = [jobs[name], jobs[jobs[name].extends]];
+    const job: GitlabJob = {...base, ...own, cache: {...base.cache, ...own.cache}};
+    const {key, paths, policy, when} = must(job.cache, 'a cache');
+    const result = this.newJob();
+    const [cache, artifact] = [join(result.folder, paths[0]), job.artifacts.paths[0]];
+    copy(this.caches.get(key), cache);
+    for (const [from, folder] of this.artifacts)
+      if (job.needs.includes(from.split(' ')[0] ?? '')) copy(folder, result.folder);
+    const node = {CI_PIPELINE_ID: '1', CI_NODE_INDEX: String(index), CI_NODE_TOTAL: String(job.parallel ?? 1)};
+    const script = [...(job.before_script ?? []), ...job.script].join('\n');
+    await this.run(['bash', '-ec', script], {...job.variables, ...node}, result);
+    const isKept = (condition: string | undefined) => result.status === 0 || condition === 'always';
+    if (policy !== 'pull' && isKept(when) && existsSync(cache)) this.caches.set(key, this.keep(cache));
+    if (isKept(job.artifacts.when))
+      this.artifacts.set(`${name} ${index}`, this.keep(join(result.folder, artifact), artifact));
+    return result;
+  }
+
+  /** The container of a Kubernetes Job. `secrets`: by 'NAME/KEY'. */
+  async kubernetes(file: string, secrets: Variables): Promise<JobResult> {
+    const [{command, env}] = exampleFile(file).spec.template.spec.containers;
+    const variables: Record<string, string> = {};
+    for (const {name, value, valueFrom} of env)
+      variables[name] = value ?? must(secrets[`${valueFrom.secretKeyRef.name}/${valueFrom.secretKeyRef.key}`], name);
+    const result = this.newJob();
+    await this.run(command, variables, result);
+    return result;
+  }
+
+  /** etcdsim itself, outside of any job. */
+  async etcdsim(...args: string[]): Promise<JobResult> {
+    const result = this.newJob();
+    await this.run([join(ROOT, 'bin/etcdsim'), ...args], {}, result);
+    return result;
+  }
+
+  private act({uses = '', with: given = {}}: GithubStep, folder: string): void {
+    const {key = '', name = '', pattern = ''} = given;
+    const path = join(folder, given['path'] ?? '');
+    const action = uses.replace(/^actions\/|@.*/g, '');
+    if (action === 'cache/restore') {
+      const newest = [...this.caches].findLast(([one]) => one.startsWith(given['restore-keys'] ?? key));
+      copy(this.caches.get(key) ?? newest?.[1], path);
+    } else if (action === 'cache/save') {
+      // A key is never replaced.
+      if (!this.caches.has(key) && existsSync(path)) this.caches.set(key, this.keep(path));
+    } else if (action === 'upload-artifact') {
+      if (this.artifacts.has(name) && !given['overwrite']) throw new Error(`the artifact ${name} exists`);
+      if (existsSync(path)) this.artifacts.set(name, this.keep(path));
+    } else if (action === 'download-artifact') {
+      for (const [one, from] of this.artifacts)
+        if (one.startsWith(pattern.replace(/\*$/, ''))) copy(from, given['merge-multiple'] ? path : join(path, one));
+    } else if (action !== 'checkout' && action !== 'setup-go') throw new Error(`unknown action ${uses}`);
+  }
+
+  private run([program = '', ...args]: readonly string[], variables: Variables, result: JobResult): Promise<void> {
+    const {PATH, TMPDIR} = process.env;
+    const npm = {npm_config_offline: 'true', npm_config_update_notifier: 'false'};
+    const env = {PATH, TMPDIR, HOME: this.root, NO_COLOR: '1', ...npm, ...variables, ...this.variables};
+    return new Promise((done) => {
+      execFile(program, args, {cwd: result.folder, env}, (error, stdout, stderr) => {
+        result.status ||= error === null ? 0 : Number(error.code ?? -1);
+        result.output += stdout + stderr;
+        done();
+      });
+    });
+  }
+
+  private newJob(): JobResult {
+    const folder = mkdtempSync(join(this.root, 'job-'));
+    for (const [name, text] of Object.entries(this.repository)) writeFileSync(join(folder, name), text);
+    return {folder, status: 0, output: ''};
+  }
+
+  /** A new folder with a copy. */
+  private keep(path: string, below = ''): string {
+    const folder = mkdtempSync(join(this.root, 'kept-'));
+    copy(path, join(folder, below));
+    return folder;
+  }
+
+  /** A tarball whose command starts this checkout, so npm needs no network. `npm run newcomer` installs the real one. */
+  private pack(): string {
+    const folder = join(this.root, 'package');
+    mkdirSync(folder);
+    writeFileSync(join(folder, 'package.json'), JSON.stringify({name: 'etcdsim', version: '0.0.0', bin: 'start'}));
+    writeFileSync(join(folder, 'start'), `#!/bin/sh\nexec ${shellWord(join(ROOT, 'bin/etcdsim'))} "$@"\n`, {
+      mode: 0o755,
+    });
+    execFileSync('tar', ['-czf', 'etcdsim.tgz', 'package'], {cwd: this.root});
+    return join(this.root, 'etcdsim.tgz');
+  }
+}
+
+function copy(from: string | undefined, to: string): void {
+  if (from !== undefined && existsSync(from)) cpSync(from, to, {recursive: true});
+}
