@@ -48,8 +48,12 @@ export async function* bisectEach(
   cases: readonly CaseToBisect[],
   threadCount: number,
   progress: JobCounter,
+  bugsOf: (path: string) => readonly string[] = () => [],
 ): AsyncGenerator<CaseToBisect & {readonly rows: readonly BisectRow[]}> {
-  const jobs = cases.flatMap(({path, index, releases}) => releases.map((release) => ({path, index, release})));
+  const jobs = cases.flatMap(({path, index, releases}) => {
+    const bugs = bugsOf(path);
+    return releases.map((release) => ({path, index, release, bugs}));
+  });
   const pool = bisectPool(threadCount);
   try {
     const outputs = pool.inOrder(jobs, threadCount * AHEAD_PER_THREAD);

@@ -1,9 +1,13 @@
 // campaign/bisect-worker.ts: a thread that runs cases for `bisect` and `known-bugs verify`, each on one release.
+
 import {must} from '../base/assert.ts';
+import {ownCondition} from '../explain/own-condition.ts';
+import type {Finding} from '../history/findings/finding.ts';
 import type {Case} from '../library/api/case.ts';
 import type {BisectRow} from '../library/case/bisect.ts';
 import {bisect} from '../library/case/bisect.ts';
 import {loadCases} from '../library/case/load-case.ts';
+import type {CaseRun} from '../library/case/simulate.ts';
 import {serve} from './serve.ts';
 
 /** A case of a file, by its place there, and a release. */
@@ -13,13 +17,18 @@ export interface BisectJob {
   readonly release: string;
   /** Default: that of the case. */
   readonly seed?: number;
+  /** Known bugs whose acts a failure is searched for. */
+  readonly bugs?: readonly string[];
 }
 
 const loaded = new Map<string, Case[]>();
 
-serve(async ({path, index, release, seed}: BisectJob): Promise<BisectRow[]> => {
+serve(async ({path, index, release, seed, bugs = []}: BisectJob): Promise<BisectRow[]> => {
   const cases = loaded.get(path) ?? (await loadCases(path));
   loaded.set(path, cases);
   const one = must(cases[index], 'the case is in its file', {path});
-  return bisect(seed === undefined ? one : {...one, options: {...one.options, seed}}, release);
+  const actedIn = (finding: Finding, {acts, evidence}: CaseRun): string[] =>
+    bugs.filter((id) => ownCondition(id, finding, acts, evidence).kind === 'occurred');
+  const seeded = seed === undefined ? one : {...one, options: {...one.options, seed}};
+  return bisect(seeded, release, bugs.length === 0 ? undefined : actedIn);
 });

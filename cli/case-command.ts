@@ -23,13 +23,17 @@ export async function bisectCommand(paths: readonly string[], given: BisectGiven
 }
 
 /** Runs the cases in these files on every release, several at once, and prints the results in the order of the files. */
-export async function bisectCases(paths: readonly string[], given: BisectGiven): Promise<BisectResult[]> {
+export async function bisectCases(
+  paths: readonly string[],
+  given: BisectGiven,
+  bugsOf?: (path: string) => readonly string[],
+): Promise<BisectResult[]> {
   const threadCount = parseJobs(given.jobs);
   const cases = await casesToBisect(paths, given.releases);
   const progress = new Progress(cases.reduce((sum, {releases}) => sum + releases.length, 0));
   const results: BisectResult[] = [];
   try {
-    for await (const {one, path, rows} of bisectEach(cases, threadCount, progress)) {
+    for await (const {one, path, rows} of bisectEach(cases, threadCount, progress, bugsOf)) {
       results.push({title: one.title, path, rows});
       progress.clear();
       if (given.json !== true) for (const line of bisectLines(one, rows)) console.log(line);

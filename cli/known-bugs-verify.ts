@@ -2,11 +2,14 @@
 import {writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {InputError} from '../base/input-error.ts';
-import {casesOf} from '../campaign/shipped-cases.ts';
+import type {BisectResult} from '../campaign/bisect-cases.ts';
+import {caseOf, casesOf} from '../campaign/shipped-cases.ts';
 import {trackRecordPage} from '../campaign/track-record.ts';
+import {ACT_RULES} from '../scenarios/known-bugs/acts.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {bisectCases, exitCodeOfBisect} from './case-command.ts';
 import {verifyWithSeeds} from './compat/verify-seeds.ts';
+import {EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
 import {parseSeeds} from './values.ts';
 
 /** Options as typed by the user. */
@@ -19,7 +22,7 @@ export interface KnownBugsVerifyGiven {
   readonly write?: boolean;
 }
 
-/** Runs the command: 0 if every case fails in exactly the releases with the bug, else 1. */
+/** Runs the command: 0 if every case fails in exactly the releases with the bug, and through an act of that bug; else 1. */
 export async function knownBugsVerifyCommand(texts: readonly string[], given: KnownBugsVerifyGiven): Promise<number> {
   const {all = false, write = false, releases} = given;
   if (texts.length === 0 && !all)
@@ -34,10 +37,27 @@ export async function knownBugsVerifyCommand(texts: readonly string[], given: Kn
   if (seeds !== undefined && write)
     console.error('etcdsim: --write runs each case with its own seed; --seeds is not used');
   else if (seeds !== undefined) return exitCodeOfBisect(await verifyWithSeeds(ids, seeds, given));
-  const results = await bisectCases(ids.flatMap(casesOf), given);
+  const results = await bisectCases(ids.flatMap(casesOf), given, actingBugsOf);
   if (write) {
     const path = fileURLToPath(new URL('../docs/track-record.md', import.meta.url));
     writeFileSync(path, trackRecordPage(results));
   }
-  return exitCodeOfBisect(results);
+  const missing = missingActs(results);
+  for (const id of missing)
+    console.error(`etcdsim: the case of ${id} fails, but not because this bug took its wrong branch`);
+  const code = exitCodeOfBisect(results);
+  return code === EXIT_OK && missing.length > 0 ? EXIT_VIOLATION : code;
+}
+
+/** The bugs that have this case, and report their acts. */
+const actingBugsOf = (path: string): string[] =>
+  Object.keys(ACT_RULES).filter((id) => KNOWN_BUGS.get(id)?.case !== undefined && caseOf(id) === path);
+
+/** The bugs whose case has failed in some releases, and in none of them through an act of that bug. */
+export function missingActs(results: readonly BisectResult[]): string[] {
+  return [...new Set(results.map(({path}) => path))].flatMap((path) => {
+    const rows = results.filter((one) => one.path === path).flatMap((one) => one.rows);
+    const failed = rows.filter(({outcome}) => outcome.verdict === 'violation');
+    return actingBugsOf(path).filter((id) => failed.length > 0 && !failed.some(({acted}) => acted?.includes(id)));
+  });
 }

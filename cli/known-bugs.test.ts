@@ -1,4 +1,5 @@
 // `etcdsim known-bugs` as users see it: output, exit codes, errors, and the page that a verification writes.
+
 import {mkdtempSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
@@ -7,11 +8,12 @@ import {InputError} from '../base/input-error.ts';
 import {caseOf} from '../campaign/shipped-cases.ts';
 import {trackRecordPage} from '../campaign/track-record.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
+import type {BisectRow} from '../library/case/bisect.ts';
 import {runCaseFile} from '../library/case/run-file.ts';
 import {knownBugsCauseCommand} from './known-bugs-cause.ts';
 import {knownBugsFindCommand} from './known-bugs-find.ts';
 import {knownBugsCommand, knownBugsShowCommand} from './known-bugs-list.ts';
-import {knownBugsVerifyCommand} from './known-bugs-verify.ts';
+import {knownBugsVerifyCommand, missingActs} from './known-bugs-verify.ts';
 
 /** Plans and cases take it from the record. */
 const RELEASE = {path: 'cluster.release', value: '3.5.7'};
@@ -79,6 +81,9 @@ test('verify shows where a bug is, and writes it into the track record', async (
   expect(code).toBe(0);
   expect(text).toMatch(/ {2}fails {3}3\.5\.4: linearizability: .*\n {2}passes {2}3\.5\.5$/);
   const {text: json} = await run(() => knownBugsVerifyCommand(['14370'], {releases: '3.5.4, 3.5.5', json: true}));
+  const [result] = JSON.parse(json);
+  expect(result.rows.map(({acted}: BisectRow) => acted)).toEqual([['14370'], undefined]);
+  expect(missingActs([{...result, rows: [{...result.rows[0], acted: []}]}])).toEqual(['14370']);
   const page = trackRecordPage(JSON.parse(json));
   expect(page).toMatch(
     /\| \[#14370: .*\]\(\.\.\/scenarios\/cases\/.*-14370\.case\.ts\) \| 3\.5\.4 \| linearizability: /,

@@ -43,7 +43,7 @@ export function ownCondition(
 ): OwnCondition {
   const rule = ACT_RULES[bugId];
   if (rule === undefined) return {kind: 'no-place'};
-  if (rule.exits === true && isAboutResponse(finding)) return {kind: 'absent'};
+  if (rule.keepsData === true && isAboutData(finding)) return {kind: 'absent'};
   const subjects = subjectsOf(finding, record);
   let best: {readonly act: BugAct; readonly shared: number} | undefined;
   for (const act of acts) {
@@ -58,7 +58,7 @@ export function ownCondition(
     : {kind: 'occurred', act: best.act, sentence: sentenceOf(rule, best.act)};
 }
 
-const isAboutResponse = (finding: Finding): boolean => isWrongData(finding) || finding.check === 'state-agreement';
+const isAboutData = (finding: Finding): boolean => isWrongData(finding) || finding.check === 'state-agreement';
 
 function subjectsOf(finding: Finding, record: Evidence | undefined): Subjects {
   const {member, lease, key} = finding;
@@ -92,7 +92,7 @@ function compare({member, about}: BugAct, subjects: Subjects): Record<Shared, bo
   return {
     member: equal(member, subjects.member),
     lease: equal(about.lease, subjects.lease),
-    user: equal(about.user, subjects.user),
+    user: equal(about.user || undefined, subjects.user),
     key: hasKeys ? subjects.keys.some((keys) => holds(keys, about.key) || holds(about, keys.key)) : undefined,
   };
 }

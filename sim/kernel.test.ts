@@ -150,6 +150,16 @@ describe('trace', () => {
     expect(a.lines.map(formatTraceLine)[0]).toBe('#0 0.000000s m1 starts');
   });
 
+  test('of many acts the first and the newest are kept, without withdrawn ones', () => {
+    const recorder = new TraceRecorder(new Kernel(Random.fromSeed(1)), false);
+    const {act} = recorder.for('m1');
+    act('rare');
+    for (let index = 0; index < 5_000; index++) act('frequent', {index});
+    act('frequent', {index: -1})();
+    const [rare, ...indexes] = recorder.acts().map(({change, about}) => about.index ?? change);
+    expect([rare, indexes[0], indexes.at(-1), indexes.length]).toEqual(['rare', 0, 4_999, 1_000]);
+  });
+
   test('marks are counted whether or not lines are kept', () => {
     const recorder = new TraceRecorder(new Kernel(Random.fromSeed(1)), false);
     recorder.for('m1').mark('b');

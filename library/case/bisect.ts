@@ -1,7 +1,9 @@
 // library/case/bisect.ts: the table of `etcdsim bisect`: which releases pass, and which fail in the same way.
+import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {Case, SweepOptions} from '../api/case.ts';
 import type {CaseOutcome} from './outcome.ts';
+import type {CaseRun} from './simulate.ts';
 import {sweepOutcomes} from './sweep-outcomes.ts';
 
 type ShownOutcome = Omit<CaseOutcome, 'findings'>;
@@ -15,6 +17,8 @@ export interface BisectRow {
   readonly isAnnounced: boolean;
   /** Why the simulation is known to behave differently in these releases. */
   readonly notSimulated?: string;
+  /** Of the known bugs that `known-bugs verify` has asked about, those whose act has led to the failure in one of these releases. */
+  readonly acted?: readonly string[];
 }
 
 /** Does the outcome agree with the case? Where the simulation is known to be wrong, it must differ from `brokenIn`. */
@@ -22,14 +26,19 @@ export const isAsExpected = ({isAnnounced: isRight, notSimulated}: Pick<BisectRo
   isRight === (notSimulated === undefined);
 
 /** The table of `etcdsim bisect`: one row for all releases that pass, and one for those that fail in the same way. */
-export async function bisect(what: Case, releases: string | undefined): Promise<BisectRow[]> {
+export async function bisect(
+  what: Case,
+  releases: string | undefined,
+  actedIn?: (finding: Finding, run: CaseRun) => string[],
+): Promise<BisectRow[]> {
   const rows: BisectRow[] = [];
   for await (const swept of sweepOutcomes(what, pick(releases))) {
     const {release, verdict, findings, reason, accepted, isAnnounced, notSimulated} = swept;
     const known = notSimulated === undefined ? {} : {notSimulated};
     const first = findings.find(({kind}) => kind === verdict);
     const failure = first === undefined ? {} : {signature: signatureOf(first)};
-    rows.push({releases: [release], outcome: {verdict, reason, accepted}, isAnnounced, ...failure, ...known});
+    const acts = first === undefined || actedIn === undefined ? {} : {acted: actedIn(first, swept.run)};
+    rows.push({releases: [release], outcome: {verdict, reason, accepted}, isAnnounced, ...failure, ...known, ...acts});
   }
   return joinRows(rows);
 }
@@ -40,7 +49,8 @@ export function joinRows(rows: readonly BisectRow[]): BisectRow[] {
   for (const row of rows) {
     const key = JSON.stringify([row.outcome.verdict, row.signature, row.isAnnounced, row.notSimulated]);
     const same = joined.get(key);
-    joined.set(key, same === undefined ? row : {...same, releases: [...same.releases, ...row.releases]});
+    const acts = row.acted === undefined ? {} : {acted: [...new Set([...(same?.acted ?? []), ...row.acted])]};
+    joined.set(key, same === undefined ? row : {...same, releases: [...same.releases, ...row.releases], ...acts});
   }
   return [...joined.values()];
 }

@@ -3,13 +3,13 @@ import type {Case, SweepOptions, SweptRun} from '../api/case.ts';
 import {releasesFor, whyNotSimulated} from './define-case.ts';
 import {type CaseOutcome, isAnnounced, outcomeOf} from './outcome.ts';
 import {releasesIn} from './release-range.ts';
-import {runCase} from './simulate.ts';
+import {type CaseRun, runCase} from './simulate.ts';
 
 /** As sweep(), with the findings that count. */
 export async function* sweepOutcomes(
   what: Case,
   {releases, seeds}: SweepOptions,
-): AsyncGenerator<SweptRun & CaseOutcome, void, void> {
+): AsyncGenerator<SweptRun & CaseOutcome & {readonly run: CaseRun}, void, void> {
   const {options, title} = what;
   const broken = new Set(options.brokenIn === undefined ? [] : releasesIn(options.brokenIn, `${title}: brokenIn`));
   const [first, last] = seeds ?? [options.seed ?? 1, options.seed ?? 1];

@@ -16,6 +16,9 @@ export interface ActRule {
    * side; one that shifts revisions does not list `key`, because every later write shows it.
    */
   readonly same?: readonly Shared[];
-  /** The act ends the process, so it explains no wrong response. */
-  readonly exits?: true;
+  /** The act only ends a process, or accepts or refuses a call, so it explains neither wrong data nor members that differ. */
+  readonly keepsData?: true;
 }
+
+/** By the id of the bug. */
+export type ActRules = Readonly<Record<string, ActRule>>;

@@ -1,20 +1,17 @@
 // scenarios/known-bugs/acts.ts: the known bugs that report their acts (base/act.ts), by id.
-import type {ActRule} from './act-rule.ts';
+import type {ActRules} from './act-rule.ts';
+import {AUTH_ACTS} from './acts/auth.ts';
+import {CLUSTER_ACTS} from './acts/cluster.ts';
+import {ETCD_2_ACTS} from './acts/etcd-2.ts';
+import {LEASE_ACTS} from './acts/lease.ts';
+import {STORE_ACTS} from './acts/store.ts';
+import {WATCH_ACTS} from './acts/watch.ts';
 
-export const ACT_RULES: Readonly<Record<string, ActRule>> = {
-  13766: {
-    say: ({member, entry}) =>
-      `${member} commits its database with the index of ${entry}, but without the data of that entry, which it will skip after a restart`,
-  },
-  15247: {
-    same: ['lease'],
-    say: ({member, lease, how}) =>
-      how === 'renew'
-        ? `${member} has stood still, and renews ${lease} without checking that it is still the leader`
-        : `${member}, the former leader, revokes ${lease} by its own outdated expiry time, without checking that it still leads`,
-  },
-  18667: {
-    say: ({member, keys}) =>
-      `${member} has no waiting client, so it removes the read of ${keys} from a transaction and executes the rest; the member that checks this read rejects the whole transaction`,
-  },
+export const ACT_RULES: ActRules = {
+  ...AUTH_ACTS,
+  ...CLUSTER_ACTS,
+  ...ETCD_2_ACTS,
+  ...LEASE_ACTS,
+  ...STORE_ACTS,
+  ...WATCH_ACTS,
 };

@@ -2,11 +2,13 @@
 // apply/apply_auth.go (authApplierV3), txn.CheckTxnAuth. Every member decides separately when it applies the entry, by
 // the name and revision in the header. So a member with other permissions than its peers applies other entries (issues
 // 13883, 14571).
+
 import type {ByteString} from '../../base/byte-string.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import type {RaftRequestBody, RequestHeader} from '../etcdserverpb/raft-request.ts';
 import type {DeleteRangeRequest, PutRequest, RequestOp, TxnRequest} from '../etcdserverpb/types.ts';
 import type {RpcError} from '../rpctypes/error.ts';
+import type {Access} from './permissions.ts';
 import type {AuthInfo, LeaseKeys} from './ports.ts';
 import type {AuthStore} from './store.ts';
 import {NOBODY} from './store.ts';
@@ -99,6 +101,7 @@ function checkOp(store: AuthStore, info: AuthInfo, op: RequestOp, leases: LeaseK
     case 'range':
       return store.isRangePermitted(info, op.request.key, op.request.rangeEnd);
     case 'put':
+      if (!checksTxnPutFully) reportUncheckedPut(store, info, op.request, leases);
       if (!checksTxnPutFully) return store.isPutPermitted(info, op.request.key);
       return checkPut(store, info, op.request, leases);
     case 'delete-range': {
@@ -108,9 +111,39 @@ function checkOp(store: AuthStore, info: AuthInfo, op: RequestOp, leases: LeaseK
       return unreadable ?? store.isDeleteRangePermitted(info, key, rangeEnd);
     }
     case 'txn':
+      if (!checksNestedTxn) reportUncheckedTxn(store, info, op.request);
       return checksNestedTxn ? checkTxn(store, info, op.request, leases) : undefined;
     case 'none':
       return undefined;
+  }
+}
+
+/** The checks of checkPut() that a put in a transaction lacks. */
+function reportUncheckedPut(store: AuthStore, {username: user}: AuthInfo, put: PutRequest, leases: LeaseKeys): void {
+  const {key, lease, prevKv} = put;
+  const isDenied = (one: ByteString) => !store.wouldPermit(user, 'write', one);
+  if (prevKv && !store.wouldPermit(user, 'read', key) && !isDenied(key)) store.act('CVE-2026-44283', {user, key});
+  const others = store.behaviours.checksLeasePuts ? leases.keysOf(lease) : undefined;
+  if (others !== undefined && [...others].some(isDenied) && !isDenied(key)) {
+    store.act('CVE-2026-44283', {user, key, lease, how: 'lease'});
+  }
+}
+
+/** Reports each part of a nested transaction that the user has no permission for. */
+function reportUncheckedTxn(store: AuthStore, info: AuthInfo, {compare, success, failure}: TxnRequest): void {
+  const user = info.username;
+  const need = (access: Access, {key, rangeEnd}: {readonly key: ByteString; readonly rangeEnd?: ByteString}) => {
+    if (!store.wouldPermit(user, access, key, rangeEnd))
+      store.act('CVE-2026-33343', {user, key, rangeEnd, how: access});
+  };
+  for (const one of compare) need('read', one);
+  for (const op of [...success, ...failure]) {
+    if (op.kind === 'txn') reportUncheckedTxn(store, info, op.request);
+    else if (op.kind === 'range') need('read', op.request);
+    else if (op.kind !== 'none') {
+      need('write', op.request);
+      if (op.request.prevKv) need('read', op.request);
+    }
   }
 }
 

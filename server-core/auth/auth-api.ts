@@ -1,6 +1,7 @@
 // server-core/auth/auth-api.ts: the Auth service. etcd: v3rpc/auth.go, v3_server.go Auth*, User*, Role*. Every call
 // goes through raft, including reads. Rejected before that: passwords that bcrypt does not accept, and wrong passwords.
 // The headers of the responses contain the store's revision; the server fills in the rest.
+
 import type {ByteString} from '../../base/byte-string.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {
@@ -25,7 +26,7 @@ import type {
   HeaderResponse,
 } from '../etcdserverpb/auth-messages.ts';
 import type {Answer, RpcError} from '../rpctypes/error.ts';
-import {ERR_PASSWORD_TOO_LONG} from '../rpctypes/errors.ts';
+import {ERR_INVALID_AUTH_TOKEN, ERR_PASSWORD_TOO_LONG} from '../rpctypes/errors.ts';
 import {base64Of, hashPassword, isTooLong} from './passwords.ts';
 import type {AuthBody, AuthEnv, AuthHost} from './ports.ts';
 import type {AuthStore} from './store.ts';
@@ -85,6 +86,8 @@ export class AuthApi {
         {kind: 'authenticate', request: {name: request.name, password, simpleToken}},
         store.behaviours.logsInWithOldToken ? undefined : token,
       );
+      if (answer === ERR_INVALID_AUTH_TOKEN && !store.behaviours.logsInWithOldToken)
+        store.act('12165', {user: request.name});
       if (answer.kind === 'error' || checked.revision === store.revision) return answer;
     }
   }

@@ -34,6 +34,8 @@ export interface AuthBehaviours extends Switches<typeof AUTH_CHANGES>, Switches<
   /** Orders permissions of one key, as the release orders equal elements of a range. */
   readonly sort: GoSort;
   readonly guards: Readonly<Record<GuardedCall, Guard>>;
+  /** Checks still find a deleted user until the next commit (issue 17158). */
+  readonly findsDeletedUsers: boolean;
 }
 
 function guardsOf(auth: Switches<typeof AUTH_CHANGES>): Readonly<Record<GuardedCall, Guard>> {
@@ -67,5 +69,6 @@ export const authBehavioursOf = remembered((release): AuthBehaviours => {
     oldRevisionError: errorsOf(release).authOldRevision,
     sort: mvccBehaviours(release).sort,
     guards: guardsOf(auth),
+    findsDeletedUsers: auth.readsUsersFromBuffer && !mvccBehaviours(release).commitsDeletionsAtUnlock,
   });
 });

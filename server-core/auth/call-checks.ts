@@ -8,9 +8,10 @@ import type {RangeRequest, TxnRequest} from '../etcdserverpb/types.ts';
 import {type RpcError, statusText} from '../rpctypes/error.ts';
 import {asOwn, ERR_INVALID_AUTH_TOKEN, ERR_PERMISSION_DENIED, ERR_USER_EMPTY} from '../rpctypes/errors.ts';
 import {checkTxn} from './apply-checks.ts';
-import type {GuardedCall} from './behaviours.ts';
+import type {Guard, GuardedCall} from './behaviours.ts';
 import {OPEN_END} from './permissions.ts';
 import type {AuthInfo, LeaseKeys, TokenHost} from './ports.ts';
+import {ROOT_ROLE} from './state.ts';
 import type {AuthStore} from './store.ts';
 import {NOBODY} from './store.ts';
 
@@ -41,10 +42,36 @@ export function* guardCall(
   token: string | undefined,
 ): Fiber<RpcError | undefined> {
   const guard = store.behaviours.guards[call];
+  if (guard === 'open' && store.enabled) reportUnguarded(store, call, token);
   if (guard === 'open' || (!store.enabled && (token === undefined || guard === 'named'))) return undefined;
   const caller = yield* callerOf(store, host, token);
   const refused = isAuthError(caller) ? caller : guard === 'named' ? named(caller) : store.isAdminPermitted(caller);
+  if (refused !== undefined && caller !== undefined && !isAuthError(caller)) reportHidden(store, call, caller);
   return refused !== undefined && guard === 'admin-plain' ? asOwn(refused) : refused;
+}
+
+/** What the fix of CVE-2026-33413 demands of the caller, in the form that it has today. */
+const LATER_GUARDS: Partial<Record<GuardedCall, Guard>> = {
+  compact: 'admin',
+  'alarm-change': 'admin',
+  'move-leader': 'admin',
+  downgrade: 'admin',
+  'member-list': 'named',
+  'alarm-get': 'named',
+};
+
+function reportUnguarded(store: AuthStore, call: GuardedCall, token: string | undefined): void {
+  const guard = LATER_GUARDS[call];
+  if (guard === undefined || store.behaviours.guardsOtherCalls) return;
+  const user = store.ownerOf(token);
+  if (guard === 'named' ? user === '' : !store.hasRole(user, ROOT_ROLE)) store.act('CVE-2026-33413', {user, how: call});
+}
+
+/** A user was refused what other releases show to every user. */
+function reportHidden(store: AuthStore, call: GuardedCall, {username: user}: AuthInfo): void {
+  const {usersSeeStatus, hidesListsFromUsers} = store.behaviours;
+  if (call === 'status' && !usersSeeStatus) store.act('21815', {user});
+  if ((call === 'member-list' || call === 'alarm-get') && hidesListsFromUsers) store.act('21516', {user, how: call});
 }
 
 function named(caller: AuthInfo | undefined): RpcError | undefined {
@@ -89,8 +116,13 @@ export function watchRefusal(
   // GHSA-xg4h: an open end has become an empty one by now, which the check takes for a watch on one key.
   const checkedEnd = rangeEnd === OPEN_END && !checksWatchAsSent ? '' : rangeEnd;
   const refused = isAuthError(caller) ? caller : store.isRangePermitted(caller ?? NOBODY, key, checkedEnd);
+  const user = isAuthError(caller) ? undefined : caller?.username;
+  if (refused === undefined && checkedEnd !== rangeEnd && store.enabled) {
+    if (!store.wouldPermit(user ?? '', 'read', key, rangeEnd)) store.act('GHSA-xg4h', {user, key, rangeEnd});
+  }
   if (refused === undefined) return undefined;
   const tells = watchDenialHasReason && isToldToWatchers(store, refused);
+  if (!watchDenialHasReason && isToldToWatchers(store, refused)) store.act('12385', {user, key, rangeEnd});
   return statusText(tells ? refused : ERR_PERMISSION_DENIED);
 }
 

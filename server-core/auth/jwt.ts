@@ -82,8 +82,14 @@ export class JwtTokens implements TokenProvider {
       return {username: fromUtf8Text(username), revision: Math.trunc(revision)};
     }
     if (!this.options.behaviours.exitsAtNamelessJwt) return undefined;
+    this.env.act?.('14931');
     const isNamed = typeof username === 'string';
     return panicAtType(isNamed ? revision : username, isNamed ? 'float64' : 'string');
+  }
+
+  ownerOf(token: string): ByteString | undefined {
+    const username = this.claimsOf(token)?.['username'];
+    return typeof username === 'string' ? fromUtf8Text(username) : undefined;
   }
 
   private claimsOf(token: string): Claims | undefined {

@@ -16,6 +16,8 @@ export interface CacheOptions {
 export type Touched = 'nobody' | 'everybody' | readonly ByteString[];
 
 export class PermissionCache {
+  /** The known bug because of which the cache may differ from what is stored. */
+  staleBy: string | undefined;
   private readonly isEager: boolean;
   private readonly records: AuthRecords;
   private readonly byUser = new Map<ByteString, MergedPermissions>();
@@ -36,6 +38,11 @@ export class PermissionCache {
     return merged;
   }
 
+  /** From what is stored now, whatever the cache has, which stays as it is. */
+  storedPermissionsOf(user: StoredUser): MergedPermissions {
+    return mergePermissions(this.rolesOf(user));
+  }
+
   /** A change was applied: the eager cache is computed again, the lazy one drops the affected users. */
   changed(touched: Touched): void {
     if (this.isEager) this.fill();
@@ -46,6 +53,7 @@ export class PermissionCache {
   /** Every user's permissions from what is stored. etcd: refreshRangePermCache. */
   fill(): void {
     if (!this.isEager) return;
+    this.staleBy = undefined;
     this.byUser.clear();
     for (const user of this.records.allUsers()) this.byUser.set(user.name, mergePermissions(this.rolesOf(user)));
   }

@@ -1,4 +1,5 @@
 // server-core/auth/ports.ts: what this part and the server around it say to each other.
+import type {ReportAct} from '../../base/act.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import type {Random} from '../../base/random.ts';
@@ -19,6 +20,7 @@ export interface AuthEnv {
   readonly clock: Clock;
   /** Draws salts and the letters of simple tokens; pass a separate stream. */
   readonly random: Random;
+  readonly act?: ReportAct;
 }
 
 /** The functions of the server that the auth store uses when it writes. */

@@ -64,6 +64,8 @@ export function grantPermission(state: AuthState, request: AuthRoleGrantPermissi
   const role = state.records.roleOf(request.name);
   if (role === undefined) return ERR_ROLE_NOT_FOUND;
   const granted = perm ?? panic(NIL_POINTER);
+  const {key, rangeEnd} = granted;
+  if (!checksPermissionRange && !isValidPermissionRange(key, rangeEnd)) state.env.act?.('15294', {key, rangeEnd});
   const permissions = [...role.keyPermission];
   const place = searchPermissions(permissions, granted);
   const at = permissions[place];

@@ -87,7 +87,7 @@ export class SimpleTokens implements TokenProvider {
   infoOf(token: string, revision: number): AuthInfo | undefined {
     if (this.awaitedIndex(token) === undefined) return undefined;
     const holder = this.holders.get(token);
-    if (holder === undefined) return undefined;
+    if (holder === undefined) return this.reportOtherIndex(token);
     const nowUs = this.env.clock.monotonicUs();
     if (this.isGone(holder, nowUs)) {
       this.holders.delete(token);
@@ -100,6 +100,17 @@ export class SimpleTokens implements TokenProvider {
   /** For observers: the tokens in memory, also expired ones that nobody has used since. */
   held(): readonly Readonly<Holder>[] {
     return [...this.holders.values()];
+  }
+
+  ownerOf(token: string): ByteString | undefined {
+    return this.holders.get(token)?.username;
+  }
+
+  /** A member of another release has given out the token with an index next to the one that it has here. */
+  private reportOtherIndex(token: string): undefined {
+    const [prefix, index] = token.split('.');
+    const user = this.ownerOf(`${prefix}.${Number(index) + 1}`) ?? this.ownerOf(`${prefix}.${Number(index) - 1}`);
+    if (user !== undefined) this.env.act?.('tokens-of-two-releases', {user});
   }
 
   awaitedIndex(token: string): number | undefined {

@@ -3,6 +3,8 @@
 // come in (call-checks.ts) and again where entries are applied (apply-checks.ts).
 // There is no TLS in this world: either no client has a certificate, or all have one with the same name.
 // Guarantee: with auth off every decision costs one look at a boolean.
+import type {ReportAct} from '../../base/act.ts';
+import {IGNORE_ACTS} from '../../base/act.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import {NIL_POINTER, panic} from '../../env/program-panic.ts';
 import type {StoredUser} from '../etcdserverpb/auth-messages.ts';
@@ -50,14 +52,20 @@ export class AuthStore {
   readonly behaviours: AuthBehaviours;
   /** For this folder: users.ts, roles.ts and apply.ts work on it. */
   readonly state: AuthState;
+  readonly act: ReportAct;
   private readonly certificateName: string | undefined;
+  /** A snapshot has enabled auth, but not the simple tokens (issue 13172). */
+  private areTokensStopped = false;
 
   /** Makes the buckets, reads flag and revision. A first start stores revision 1. etcd: NewAuthStore. */
   constructor({env, host, behaviours, storage, tokens, bcryptCost, certificateName}: AuthStoreOptions) {
     this.certificateName = certificateName;
     this.behaviours = behaviours;
+    this.act = env.act ?? IGNORE_ACTS;
     const records = new AuthRecords(storage, behaviours);
     records.createBuckets();
+    if (!behaviours.remembersAuth && records.enabled) this.act('7165');
+    else if (!behaviours.remembersAuth && records.revision > 1) this.act('7165', {how: 'revision'});
     this.state = {
       env,
       host,
@@ -72,6 +80,7 @@ export class AuthStore {
     if (this.state.enabled) tokens.enable();
     if (this.state.revision === 0 || behaviours.startRaisesRevision) commitRevision(this.state);
     if (!behaviours.startsWithoutPermissions) this.state.cache.fill();
+    else this.state.cache.staleBy = '14355';
     host.forceCommit();
   }
 
@@ -93,11 +102,16 @@ export class AuthStore {
   /** A snapshot has replaced the backend. What older releases forget here is issues 13172, 13883 and 14571. etcd: Recover. */
   recover(storage: AuthStorage): void {
     const {state, behaviours} = this;
+    const hasTokens =
+      !behaviours.endsTokens || state.tokens.kind !== 'simple' || (state.enabled && !this.areTokensStopped);
     state.records.replace(storage);
     state.enabled = state.records.enabled;
     state.revision = state.records.revision;
     if (!behaviours.snapshotKeepsPermissions) state.cache.fill();
     if (state.enabled && !behaviours.snapshotStopsTokens) state.tokens.enable();
+    this.areTokensStopped = behaviours.snapshotStopsTokens && !hasTokens;
+    if (!behaviours.mergesPermissionsAtOnce) state.cache.staleBy = '13883';
+    else if (behaviours.snapshotKeepsPermissions) state.cache.staleBy = '14571';
   }
 
   /** AuthEnable. Does nothing when it is on. The revision stays what it is. */
@@ -110,6 +124,7 @@ export class AuthStore {
     if (!hasRootRole(root)) return ERR_ROOT_ROLE_NOT_EXIST;
     state.records.setEnabled(true);
     state.enabled = true;
+    this.areTokensStopped = false;
     state.tokens.enable();
     state.cache.changed('everybody');
     state.revision = state.records.revision;
@@ -134,7 +149,7 @@ export class AuthStore {
   ): {readonly kind: 'ok'; readonly revision: number} | RpcError {
     const {enabled, records} = this.state;
     if (!enabled && this.behaviours.checksAuthBeforePassword) return ERR_AUTH_NOT_ENABLED;
-    const user = records.userAsChecked(username);
+    const user = this.userAsChecked(username);
     if (user === undefined) return ERR_AUTH_FAILED;
     if (this.isWithoutPassword(user)) {
       return this.behaviours.namesMissingPassword ? ERR_NO_PASSWORD_USER : ERR_AUTH_FAILED;
@@ -150,6 +165,7 @@ export class AuthStore {
     const user = records.userOf(username);
     if (user === undefined || this.isWithoutPassword(user)) return ERR_AUTH_FAILED;
     if (!behaviours.checksPasswordBeforeLog && !isPasswordOf(user.password, password)) return ERR_AUTH_FAILED;
+    if (this.areTokensStopped) this.act('13172', {user: username});
     return tokens.assign(username, revision, seed);
   }
 
@@ -165,7 +181,10 @@ export class AuthStore {
   authInfoFromToken(token: string | undefined): AuthInfo | RpcError | undefined {
     if (token === undefined) return this.authInfoFromCertificate();
     if (this.ignoresTokens) return undefined;
-    return this.state.tokens.infoOf(this.bareToken(token), this.state.revision) ?? ERR_INVALID_AUTH_TOKEN;
+    const info = this.state.tokens.infoOf(this.bareToken(token), this.state.revision);
+    const isNeedless = !this.state.enabled && !this.behaviours.ignoresTokensWhenOff;
+    if (isNeedless && info?.revision !== this.state.revision) this.act('13577');
+    return info ?? ERR_INVALID_AUTH_TOKEN;
   }
 
   /** With --client-cert-auth, a call without a token is one of the user whom the certificate names. etcd: AuthInfoFromTLS. */
@@ -187,6 +206,7 @@ export class AuthStore {
     if (behaviours.exitsAtJwtLeaseExpiry && tokens.kind === 'jwt') {
       return panic('interface conversion: auth.TokenProvider is *auth.tokenJWT, not *auth.tokenSimple');
     }
+    if (this.areTokensStopped) this.act('13172', {how: 'root'});
     const outcome = tokens.assign(ROOT_USER, revision, {index: 0, prefix: tokens.drawPrefix()});
     return outcome.kind === 'ok' ? outcome.token : undefined;
   }
@@ -211,9 +231,12 @@ export class AuthStore {
     if (!this.state.enabled) return undefined;
     const {namesEmptyAdmin, countsRevisions, exitsAtAdminCallWithoutToken} = this.behaviours;
     if (!countsRevisions) return this.isRoot(info?.username ?? '') ? undefined : ERR_PERMISSION_DENIED;
-    if (info === undefined && exitsAtAdminCallWithoutToken) return panic(NIL_POINTER);
+    if (info === undefined && exitsAtAdminCallWithoutToken) {
+      this.act('6ed56cd72');
+      return panic(NIL_POINTER);
+    }
     if (info === undefined || (info.username === '' && namesEmptyAdmin)) return ERR_USER_EMPTY;
-    const user = this.state.records.userAsChecked(info.username);
+    const user = this.userAsChecked(info.username);
     if (user === undefined) return ERR_USER_NOT_FOUND;
     return hasRootRole(user) ? undefined : ERR_PERMISSION_DENIED;
   }
@@ -221,6 +244,39 @@ export class AuthStore {
   /** etcd: HasRole. */
   hasRole(username: ByteString, role: ByteString): boolean {
     return this.state.records.userOf(username)?.roles.includes(role) === true;
+  }
+
+  /** Whose call it is; '': nobody's. For reports of acts: unlike a check, it renews no token. */
+  ownerOf(token: string | undefined): ByteString {
+    return (token === undefined ? this.certificateName : this.state.tokens.ownerOf?.(this.bareToken(token))) ?? '';
+  }
+
+  /** What the stored roles allow. For reports of acts: unlike a check, it fills no cache. */
+  wouldPermit(username: ByteString, access: Access, key: ByteString, rangeEnd = ''): boolean {
+    const user = this.state.records.userOf(username);
+    if (user === undefined) return false;
+    return hasRootRole(user) || isPermitted(this.state.cache.storedPermissionsOf(user), access, key, rangeEnd);
+  }
+
+  private userAsChecked(name: ByteString): StoredUser | undefined {
+    const {records} = this.state;
+    const user = records.userAsChecked(name);
+    if (this.behaviours.findsDeletedUsers && user !== undefined && records.userOf(name) === undefined) {
+      this.act('17158', {user: name});
+    }
+    return user;
+  }
+
+  /** Reports a decision of an outdated cache that differs from the stored roles. */
+  private compareCache(change: string, user: StoredUser, access: Access, key: ByteString, rangeEnd: ByteString): void {
+    const {cache} = this.state;
+    const cached = cache.permissionsOf(user.name);
+    const isAllowed = cached !== undefined && isPermitted(cached, access, key, rangeEnd);
+    if (isAllowed === isPermitted(cache.storedPermissionsOf(user), access, key, rangeEnd)) return;
+    const about = {user: user.name, key, rangeEnd, how: isAllowed ? 'allows' : 'denies'};
+    this.act(change, about);
+    // The first fix of 13883 left the revoked permissions after a snapshot as they were.
+    if (change === '14571' && isAllowed) this.act('13883', about);
   }
 
   private isRoot(username: ByteString): boolean {
@@ -238,7 +294,10 @@ export class AuthStore {
 
   private isWithoutPassword(user: StoredUser): boolean {
     const {hasNoPasswordUsers, exitsAtOldUserLogin} = this.behaviours;
-    if (exitsAtOldUserLogin && user.options === undefined) return panic(NIL_POINTER);
+    if (exitsAtOldUserLogin && user.options === undefined) {
+      this.act('11414', {user: user.name});
+      return panic(NIL_POINTER);
+    }
     return hasNoPasswordUsers && user.options?.noPassword === true;
   }
 
@@ -250,9 +309,10 @@ export class AuthStore {
       if (info.revision === 0) return ERR_USER_EMPTY;
       if (info.revision < state.revision) return this.behaviours.oldRevisionError;
     }
-    const user = state.records.userAsChecked(info.username);
+    const user = this.userAsChecked(info.username);
     if (user === undefined) return ERR_PERMISSION_DENIED;
     if (state.behaviours.rootPassesKeyChecks && hasRootRole(user)) return undefined;
+    if (state.cache.staleBy !== undefined) this.compareCache(state.cache.staleBy, user, access, key, rangeEnd);
     const permissions = state.cache.permissionsOf(info.username);
     if (permissions !== undefined && isPermitted(permissions, access, key, rangeEnd)) return undefined;
     return ERR_PERMISSION_DENIED;

@@ -16,6 +16,8 @@ export interface TokenSeed {
 }
 
 export interface TokenProvider {
+  /** The user that a token names, valid or not. Unlike infoOf(), it changes nothing. */
+  ownerOf?(token: string): ByteString | undefined;
   readonly kind: 'simple' | 'jwt' | 'none';
   /** Auth is enabled or disabled. */
   enable(): void;

@@ -42,6 +42,8 @@ export function addUser(state: AuthState, request: AuthUserAddRequest): RpcError
   if (state.records.userOf(name) !== undefined) return ERR_USER_ALREADY_EXIST;
   const hashed = hashesPasswordBeforeLog && !hasNone ? selectPassword(state, request) : early;
   if (hashed.kind === 'error') return hashed;
+  if (hasNone && request.options === undefined) state.env.act?.('11418', {user: name});
+  reportIgnoredHash(state, request);
   state.records.putUser({
     name,
     password: hashed.hash,
@@ -69,13 +71,23 @@ export function changePassword(state: AuthState, request: AuthUserChangePassword
   if (early.kind === 'error') return early;
   const user = state.records.userOf(name);
   if (user === undefined) return ERR_USER_NOT_FOUND;
-  if (state.behaviours.exitsAtOldUserPassword && user.options === undefined) return panic(NIL_POINTER);
+  if (state.behaviours.exitsAtOldUserPassword && user.options === undefined) {
+    state.env.act?.('15512', {user: name});
+    return panic(NIL_POINTER);
+  }
+  reportIgnoredHash(state, request);
   const keepsNone = hashesHere || user.options?.noPassword === true;
   const hashed = keepsNone ? early : selectPassword(state, request);
   if (hashed.kind === 'error') return hashed;
   state.records.putUser({name, password: hashed.hash, roles: user.roles, options: optionsOf(state, user)});
   finishUserChange(state, name);
   return undefined;
+}
+
+/** A member of 3.5 has sent only the hash of the password, in a field that older releases do not read. */
+function reportIgnoredHash(state: AuthState, request: AuthUserChangePasswordRequest): void {
+  if (state.behaviours.hashesPasswordBeforeLog || request.hashedPassword === '' || request.password !== '') return;
+  state.env.act?.('11943', {user: request.name});
 }
 
 /** UserGrantRole. Role root needs no record. Granting again changes nothing, not even the revision. */

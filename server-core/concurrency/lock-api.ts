@@ -48,6 +48,7 @@ export class LockApi {
   /** The session may have ended while its key waited. Issue 11456. */
   private *confirm(key: ByteString, header: ResponseHeader, asker: Asker): Fiber<Answer<LockResponse>> {
     const {host, behaviours} = this;
+    if (!behaviours.locksConfirmTheirKey && !host.kv.holds(key)) host.env.trace.act('11456', {key});
     if (!behaviours.locksConfirmTheirKey) return held(header, key);
     const own = yield* read(host, rangeRequest(key), asker);
     if (isRpcError(own)) {

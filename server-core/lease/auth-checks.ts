@@ -9,6 +9,9 @@ import type {CallerPermissions, LeaseHost} from './ports.ts';
 
 /** Grant, revoke and time-to-live need a user. CVE-2026-33413. */
 export function requireUser<Caller>(host: LeaseHost<Caller>, caller: Caller): RpcError | undefined {
+  if (!host.behaviours.guardsOtherCalls && host.auth.isEnabled() && host.auth.peek?.(caller).user === '') {
+    host.env.trace.act('CVE-2026-33413', {how: 'lease'});
+  }
   if (!host.behaviours.guardsOtherCalls || !host.auth.isEnabled()) return undefined;
   const permissions = host.auth.permissionsOf(caller);
   return permissions.kind === 'error' ? permissions : undefined;
@@ -20,6 +23,9 @@ export function checkTimeToLive<Caller>(
   request: LeaseTimeToLiveRequest,
   caller: Caller,
 ): RpcError | undefined {
+  if (!host.behaviours.checksTtlKeys && request.keys) {
+    reportUnchecked(host, 'CVE-2023-32082', [host.lessor.lookup(request.id)], caller, 'read');
+  }
   if (!host.behaviours.checksTtlKeys || !request.keys) return undefined;
   const adminPasses = host.behaviours.guardsOtherCalls;
   return checkKeys(host, [host.lessor.lookup(request.id)], caller, 'range', adminPasses);
@@ -37,7 +43,32 @@ export function checkListing<Caller>(
   leases: readonly Lease[],
   caller: Caller,
 ): RpcError | undefined {
+  if (!host.behaviours.guardsOtherCalls) reportUnchecked(host, 'CVE-2026-33413', leases, caller, 'read');
   return host.behaviours.guardsOtherCalls ? checkKeys(host, leases, caller, 'range') : undefined;
+}
+
+/** Reports a renewal that checkRenewal() of a fixed release would refuse. Older releases do not call that on every path. */
+export function reportUncheckedRenewal<Caller>(host: LeaseHost<Caller>, id: LeaseId, caller: Caller): void {
+  if (host.behaviours.guardsOtherCalls || !host.auth.isEnabled()) return;
+  reportUnchecked(host, 'CVE-2026-33413', [host.lessor.lookup(id)], caller, 'write');
+}
+
+/** Reports the first key for which checkKeys() would refuse the call. */
+function reportUnchecked<Caller>(
+  {auth, env}: LeaseHost<Caller>,
+  change: string,
+  leases: readonly (Lease | undefined)[],
+  caller: Caller,
+  access: 'read' | 'write',
+): void {
+  const asker = auth.isEnabled() ? auth.peek?.(caller) : undefined;
+  if (asker === undefined) return;
+  for (const lease of leases) {
+    const key = lease?.keys().find((one) => !asker.may(access, one));
+    if (key === undefined && asker.user !== '') continue;
+    env.trace.act(change, {user: asker.user, lease: lease?.id, key, how: 'lease'});
+    return;
+  }
 }
 
 function checkKeys<Caller>(

@@ -1,6 +1,7 @@
 // server-core/lease/lease.ts: one lease in memory. etcd: lease/lease.go.
 // Times are microseconds of the machine's monotonic clock, TTLs whole seconds.
 
+import type {Withdraw} from '../../base/act.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import {compareByteStrings} from '../../base/byte-string.ts';
 import type {LeaseId} from '../../base/ids.ts';
@@ -25,6 +26,8 @@ export class Lease {
   isRevoked = false;
   /** Notified when isRevoked comes true. */
   readonly revoked = new Signal();
+  /** Takes back the act of its last answer from a lagging leader (issue 13932). */
+  withdrawLagging: Withdraw | undefined = undefined;
   private readonly attached = new Set<ByteString>();
 
   constructor(id: LeaseId, ttl: number, remainingTtl = 0) {

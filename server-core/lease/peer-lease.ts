@@ -73,6 +73,7 @@ function* handleTimeToLive<Caller>(host: LeaseHost<Caller>, body: Uint8Array): F
   if (lease === undefined) return failure(STATUS_NOT_FOUND, NOT_FOUND_TEXT);
   if (lease.isDemoted) host.env.trace.mark('lease: TTL requested for a lease without expiry');
   if (host.behaviours.refusesDemotedTtl && lease.isDemoted) return failure(STATUS_INTERNAL, ERR_NOT_PRIMARY.message);
+  if (lease.isDemoted && !host.behaviours.refusesDemotedTtl) host.env.trace.act('17506', {lease: lease.id});
   const response = describeLease(lease, request, host.env.clock.monotonicUs());
   return {status: STATUS_OK, body: leaseInternalResponse.encode({response})};
 }

@@ -44,6 +44,8 @@ export interface LeaseAuth<Caller> {
   revision(): number;
   /** Only while enabled: who the caller is. An error for a bad token or none. etcd: AuthInfoFromCtx, ErrUserEmpty. */
   permissionsOf(caller: Caller): CallerPermissions | RpcError;
+  /** For reports of acts, because it renews no token: the caller's user ('' for none), and what the stored roles allow it. */
+  peek?(caller: Caller): {readonly user: ByteString; may(access: 'read' | 'write', key: ByteString): boolean};
 }
 
 export interface LeaseHost<Caller> {
@@ -72,6 +74,8 @@ export interface LeaseHost<Caller> {
    * A read-index round within the request timeout, after which this member is still the leader. etcd: ensureLeadership.
    */
   confirmLeadership(): Fiber<boolean>;
+  /** This member has not applied all that it knows to be committed. */
+  lags?(): boolean;
   /** The raft tick is younger than three ticks. etcd: isActive. */
   hasTicked(): boolean;
   /** POSTs to the peer URLs of the leader, one after the other until one is answered; undefined: none was. */

@@ -43,6 +43,7 @@ function* revokeOne<Caller>(
 ): Fiber<void> {
   const {trace} = host.env;
   const proposer = host.behaviours.expiresAsRoot ? host.asRoot() : undefined;
+  if (!host.behaviours.expiresAsRoot && host.auth.isEnabled()) trace.act('11689', {lease: id});
   const withdraw = slots.isUnconfirmed ? trace.act('15247', {lease: id}) : undefined;
   const answer = yield* host.propose({kind: 'lease-revoke', request: {id}}, proposer);
   // It was still the leader, so the check would have passed.

@@ -52,6 +52,8 @@ class Job implements Compaction {
   readonly previousRevision: number;
   /** Does the hash cover everything since the last compaction? Some releases always say yes. etcd issue 15919. */
   readonly storesHash: boolean;
+  /** It does so although it has not seen what an unfinished compaction has removed. */
+  storesPartialHash = false;
   keep: RevisionSet | undefined;
   hasher: KvHasher | undefined;
   /** The first bucket key not yet looked at. */
@@ -90,6 +92,7 @@ export class CompactionQueue {
     if (revision > state.currentRevision) return ERR_FUTURE_REVISION;
     const isWhole = scheduled === finished || behavioursOf(state.options).storesPartialHashes;
     const job = new Job(revision, state.compactRevision, isWhole);
+    job.storesPartialHash = isWhole && scheduled !== finished;
     state.compactRevision = revision;
     state.batch.put('meta', SCHEDULED_MARK, encodeMainRevision(revision));
     this.jobs.push(job);
@@ -111,6 +114,7 @@ export class CompactionQueue {
       if (keep.has(mainOf(key), subOf(key))) continue;
       batch.delete('key', key);
       removedCount++;
+      if (mainOf(key) === job.revision && isTombstoneKey(key)) reportDropped(state, job.revision, value);
       if (mainOf(key) === job.revision && !isTombstoneKey(key)) markLost(state, key, value);
     }
     state.counts.compactedKeys += removedCount;
@@ -123,10 +127,17 @@ export class CompactionQueue {
   private finish(state: StoreState, hashes: HashStorage, job: Job): void {
     state.batch.put('meta', FINISHED_MARK, encodeMainRevision(job.revision));
     if (job.storesHash && job.hasher !== undefined) hashes.store(job.hasher.result());
+    if (job.storesPartialHash) state.options.act?.('15919', {revision: job.revision});
     job.keep = undefined;
     job.isFinished = true;
     this.jobs.shift();
   }
+}
+
+/** A deletion at exactly the compacted revision was removed. */
+function reportDropped({options}: StoreState, revision: number, value: Uint8Array): void {
+  if (behavioursOf(options).keepsTombstoneAtCompaction) return;
+  options.act?.('18089', {key: decodeKeyValue(value).key, revision});
 }
 
 /** What is removed at the compact revision itself may still be what its key shows: see StoreState.lost. */
@@ -136,4 +147,6 @@ function markLost(state: StoreState, bucketKey: ByteString, value: Uint8Array): 
   if (shown?.main !== main || shown.sub !== subOf(bucketKey)) return;
   state.lost ??= new Set();
   state.lost.add(shown);
+  if (behavioursOf(state.options).dropsPutAfterTombstone)
+    state.options.act?.('22376', {key: shown.kv?.key, revision: main});
 }

@@ -102,6 +102,7 @@ export function executeBranch(txn: WriteTxn, branch: Branch): TxnResponse {
   const {revision} = txn;
   const responses = executeOps(txn, branch);
   const isExpectedToChange = txn.behaviours.announcesNextRevision && branch.ops.some(({kind}) => kind !== 'range');
+  if (isExpectedToChange && txn.revisionAfter === revision) txn.act?.('92a0f08', {revision: revision + 1});
   const header = revisionHeader(isExpectedToChange ? revision + 1 : txn.revisionAfter);
   return {header, succeeded: branch.succeeded, responses};
 }

@@ -64,6 +64,7 @@ export function executeRange(view: ReadView, request: RangeRequest): RangeRespon
   }
   const isCountLimited = view.behaviours.countsUpToLimit && limitFound > 0 && !countOnly;
   const count = isCountLimited ? Math.min(result.count, limitFound) : result.count;
+  if (isCountLimited && result.count > limitFound) view.act?.('6145', {key, rangeEnd});
   return {header: revisionHeader(result.revision), kvs, more, count};
 }
 

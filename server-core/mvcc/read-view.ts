@@ -1,4 +1,5 @@
 // server-core/mvcc/read-view.ts: the pairs of a key or a range at a revision. etcd: kvstore_txn.go (rangeKeys), kv.go (ReadView).
+import type {ReportAct} from '../../base/act.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import {panicUnless} from '../../env/program-panic.ts';
 import type {KeyValue} from '../etcdserverpb/types.ts';
@@ -36,6 +37,7 @@ export interface ReadView {
   /** The revision at which the view was opened. etcd: Rev. */
   readonly revision: number;
   readonly behaviours: MvccBehaviours;
+  readonly act?: ReportAct | undefined;
   range(key: ByteString, rangeEnd: ByteString, options: RangeOptions): RangeResult | RpcError;
 }
 

@@ -1,4 +1,5 @@
 // server-core/mvcc/store-state.ts: what reading, writing, compacting and restoring share: the store's data.
+import type {ReportAct} from '../../base/act.ts';
 import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import type {LeaseId} from '../../base/ids.ts';
@@ -26,6 +27,7 @@ export interface StoreOptions {
   readonly changed?: (revision: number, changes: readonly KeyValue[]) => void;
   /** What the release does differently; by default the newest's. */
   readonly behaviours?: MvccBehaviours;
+  readonly act?: ReportAct;
 }
 
 /** The default behaviours. */

@@ -4,6 +4,7 @@
 // backend's batch, in etcd's format; committing it is the caller's: see compact() and compactionStep().
 // Reads are answered from memory, which holds every decoded pair; the backend is read by restore, compaction and hashKv only.
 // Not here: the watchable store around it, and the lessor, of which only its interface is known.
+import type {ReportAct} from '../../base/act.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import type {BatchTx} from '../backend/types.ts';
 import type {
@@ -47,6 +48,10 @@ class CurrentView implements ReadView {
 
   get behaviours(): MvccBehaviours {
     return behavioursOf(this.state.options);
+  }
+
+  get act(): ReportAct | undefined {
+    return this.state.options.act;
   }
 
   get firstRevision(): number {

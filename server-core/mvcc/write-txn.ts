@@ -1,6 +1,7 @@
 // server-core/mvcc/write-txn.ts: one transaction that may change the store. etcd: kvstore_txn.go (storeTxnWrite).
 // All changes of a transaction share one main revision and are numbered by sub revisions from 0; a transaction without
 // changes takes no revision. Reads inside see the changes made so far.
+import type {ReportAct} from '../../base/act.ts';
 import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import type {LeaseId} from '../../base/ids.ts';
@@ -37,6 +38,10 @@ export class WriteTxn implements ReadView {
 
   get behaviours(): MvccBehaviours {
     return behavioursOf(this.state.options);
+  }
+
+  get act(): ReportAct | undefined {
+    return this.state.options.act;
   }
 
   get firstRevision(): number {

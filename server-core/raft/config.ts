@@ -1,5 +1,6 @@
 // server-core/raft/config.ts: a configuration checked and made complete. etcd: Config.validate.
 
+import {IGNORE_ACTS} from '../../base/act.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
 import {panic} from '../../env/program-panic.ts';
@@ -47,6 +48,7 @@ export function qualifyConfig(config: Config): CompleteConfig {
     preVote: config.preVote ?? false,
     readOnlyOption: config.readOnlyOption ?? 'safe',
     earlyReads: config.earlyReads ?? 'wait',
+    act: config.act ?? IGNORE_ACTS,
     campaignsEarly: config.campaignsEarly ?? false,
     allowsNoVoters: config.allowsNoVoters ?? false,
     takesEarlierSnapshots: config.takesEarlierSnapshots ?? false,

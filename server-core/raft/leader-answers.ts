@@ -91,6 +91,8 @@ export function handleHeartbeatResponse(node: RaftNode, role: LeaderRole, progre
   if (node.config.readOnlyOption !== 'safe' || context === undefined || context.length === 0) return;
   const acks = role.reads.acknowledge(message.from, context);
   if (acks === undefined || node.tracker.voteResult(acks) !== 'won') return;
+  const early = role.reads.beforeRepeated(context);
+  if (early !== undefined) node.config.act('20418', {index: early.index});
   for (const read of role.reads.takeConfirmed(context)) answerRead(node, read.request, read.index);
 }
 

@@ -19,6 +19,7 @@ export function requestReadIndex(node: RaftNode, role: LeaderRole, request: Mess
     if (earlyReads === 'wait') node.pendingReads.push(request);
     return;
   }
+  if (earlyReads === 'answer' && !hasCommittedInTerm(node)) node.config.act('7331', {index: node.log.committed});
   confirmRead(node, role, request);
 }
 

@@ -23,6 +23,8 @@ export function requestContextOf(request: Message): Uint8Array | undefined {
 /** The reads of one leadership, in the order of their coming; dropped with it. A member has one at a time, so there are few. */
 export class UnconfirmedReads {
   private reads: UnconfirmedRead[] = [];
+  /** By who asked: the context of its last confirmed read. */
+  private readonly confirmed = new Map<MemberId, Uint8Array | undefined>();
 
   /** Adds a read at this commit index; one with the same context as another is ignored. */
   add(index: number, request: Message): void {
@@ -41,7 +43,20 @@ export class UnconfirmedReads {
 
   /** Takes out the read with this context and all that came before it. */
   takeConfirmed(context: Uint8Array | undefined): UnconfirmedRead[] {
-    return this.reads.splice(0, this.placeOf(context) + 1);
+    const taken = this.reads.splice(0, this.placeOf(context) + 1);
+    for (const {request} of taken) this.confirmed.set(request.from, requestContextOf(request));
+    return taken;
+  }
+
+  /**
+   * The first read that waits before a request which was confirmed once already, and came again with the same context. Responses to its first round
+   * of heartbeats then confirm that read, although they are older (etcd issue 20418).
+   */
+  beforeRepeated(context: Uint8Array): UnconfirmedRead | undefined {
+    const place = this.reads.length > 1 ? this.placeOf(context) : -1;
+    const from = place > 0 ? this.reads[place]?.request.from : undefined;
+    const earlier = from === undefined ? undefined : this.confirmed.get(from);
+    return earlier !== undefined && equalBytes(earlier, context) ? this.reads[0] : undefined;
   }
 
   /** The context that confirms all reads; undefined if no read is waiting. */

@@ -11,6 +11,7 @@ import {LOG_INFO} from './types.ts';
 /** A new start in this term: timers, vote of another term, everything known about the others. */
 function reset(node: RaftNode, term: number): void {
   assert(term >= node.term, 'raft: the term falls');
+  if (node.config.forgetsVote && node.term === term && node.vote !== NO_MEMBER) node.config.act('2461');
   if (node.term !== term || node.config.forgetsVote) {
     node.term = term;
     node.vote = NO_MEMBER;

@@ -2,6 +2,7 @@
 // Raft is a pure state machine: no clock, disk or network; ticks, messages and proposals go in, Ready comes out. What it
 // needs of the world comes in through Config: a storage to read from, whole numbers drawn at random, a log to write to.
 
+import type {ReportAct} from '../../base/act.ts';
 import type {MemberId} from '../../base/ids.ts';
 import type {ConfState, Entry, HardState, Message, Snapshot} from '../raftpb/types.ts';
 import {ERR_PROPOSAL_DROPPED} from '../rpctypes/errors.ts';
@@ -98,6 +99,7 @@ export interface Config {
   readonly readOnlyOption?: ReadOnlyOption;
   /** What a new leader does with reads before it has committed an entry in its term. Default 'wait'; the others are rules of old releases. */
   readonly earlyReads?: 'wait' | 'drop' | 'answer';
+  readonly act?: ReportAct;
   /**
    * As before 3.5: a transfer of the leadership begins an election in spite of unapplied membership changes, and an election timeout while a
    * snapshot waits ends the process.

@@ -31,6 +31,10 @@ export function detectStorageVersion(batch: BatchTx, behaviours: VersionSwitches
   return OLDEST;
 }
 
+/** Would the version be detected if that did not need a raft configuration? */
+export const lacksOnlyConfState = (batch: BatchTx): boolean =>
+  readStorageVersion(batch) === undefined && readTerm(batch) > 0 && !hasConfState(batch);
+
 /**
  * The versions from one to the other, without the first; etcd: newPlan. `local` is the newest minor whose steps this
  * release supports.

@@ -81,7 +81,10 @@ export class Etcd0Member {
     this.config = config;
     this.client = client;
     this.admin = admin;
-    this.store = new V2Store([], () => BigInt(env.clock.wallUs()) * 1000n, storeOptionsOf0(config.release));
+    this.store = new V2Store([], () => BigInt(env.clock.wallUs()) * 1000n, {
+      ...storeOptionsOf0(config.release),
+      act: env.trace.act,
+    });
     this.registry = new Registry(this.store);
     this.stats = new Etcd0Stats(env.clock, config.name);
     this.raft = new Goraft({

@@ -1,6 +1,7 @@
 // server-core/server-v2/data-of-0-4.ts: a member of etcd 2.0 or 2.1 that starts on the data directory of etcd 0.4 converts it first. The old files stay.
 // etcd 2.0.13: version.DetectDataDir, etcdserver/storage.go: upgradeDataDir, migrate/. Its defects are here too, as switches of release/ledger/era.ts.
 // Not modelled: times to live that a binary of 2015 added, because Go of that time did not recognize the zero time in JSON.
+import type {ReportAct} from '../../base/act.ts';
 import {must} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import type {Id64, MemberId} from '../../base/ids.ts';
@@ -79,7 +80,7 @@ function* convert(env: Env, config: ServerConfig): Fiber<void> {
   };
   const wal = yield* Wal.create(env, options, encodeMetadata(id, CLUSTER_ID));
   const converted = snapshot && convertedSnapshot(snapshot);
-  const entries = convertedEntries(log.entries, switchesOf(ERA_CHANGES, release));
+  const entries = convertedEntries(log.entries, {...switchesOf(ERA_CHANGES, release), act: env.trace.act});
   // etcd reads the first entry even if there is none.
   const last = entries.at(-1) ?? failNow('runtime error: index out of range [0] with length 0');
   const commit = Math.max(conf.commitIndex, converted?.metadata.index ?? 0);
@@ -150,7 +151,10 @@ function joinedIn(entries: readonly LogEntry[]): Map<ByteString, MemberId> {
 }
 
 /** What the conversion does wrong. */
-type Mistakes = Pick<Switches<typeof ERA_CHANGES>, 'updatesCreatedKeys' | 'rejectsQuorumReads' | 'convertsTtlWrongly'>;
+type Mistakes = Pick<
+  Switches<typeof ERA_CHANGES>,
+  'updatesCreatedKeys' | 'rejectsQuorumReads' | 'convertsTtlWrongly'
+> & {readonly act: ReportAct};
 
 /** etcd: Entries4To2. Members that a command removes must have joined in the same log. */
 function convertedEntries(entries: readonly LogEntry[], mistakes: Mistakes): Entry[] {
@@ -205,13 +209,15 @@ function convertedEntry(
 function requestOf(
   command: ByteString,
   fields: CommandFields,
-  {updatesCreatedKeys, rejectsQuorumReads, convertsTtlWrongly}: Mistakes,
+  {updatesCreatedKeys, rejectsQuorumReads, convertsTtlWrongly, act}: Mistakes,
   reject: Reject,
 ): Partial<V2Request> | undefined {
   const path = cleanPath(`/1/${fields.text('key')}`);
   const val = fields.text('value');
   const dir = fields.truth('dir');
   const expirationNs = expiryOf(fields, convertsTtlWrongly);
+  const about = {key: cleanPath(fields.text('key'))};
+  if (convertsTtlWrongly && expirationNs !== expiryOf(fields, false)) act('ttl-on-0.4', about);
   const condition = () => ({prevValue: fields.text('prevValue'), prevIndex: fields.whole('prevIndex')});
   switch (command) {
     case 'raft:nop':
@@ -223,6 +229,7 @@ function requestOf(
       return {method: 'PUT', path, dir, val, expirationNs};
     case 'etcd:create': {
       const how = fields.truth('unique') ? {method: 'POST'} : {method: 'PUT', prevExist: updatesCreatedKeys};
+      if (how.prevExist === true) act('created-on-0.4', about);
       return {...how, path, dir, val, expirationNs};
     }
     case 'etcd:update':
@@ -235,6 +242,7 @@ function requestOf(
       return {method: 'DELETE', path, ...condition()};
     default:
       if (command === 'etcd:get' && !rejectsQuorumReads) return undefined;
+      if (command === 'etcd:get') act('quorum-read-on-0.4', about);
       return reject(`unregistered command type ${command}`);
   }
 }

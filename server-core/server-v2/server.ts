@@ -165,8 +165,10 @@ function* startRaft(env: Env, config: ServerConfig, reach: DiscoveryReach | unde
   if (
     switchesOf(ERA_CHANGES, config.release).exitsAtDatabase &&
     (yield* env.disk.stat(databasePath(config))) !== undefined
-  )
+  ) {
+    env.trace.act('6883');
     throw new ServerEnded('experimental-v3demo cannot be disabled once it is enabled');
+  }
   yield* env.disk.makeDirectory(snapDirectory(config));
   const files = new RaftFiles(env, config);
   if (yield* files.exist()) {

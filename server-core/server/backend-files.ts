@@ -76,6 +76,9 @@ export function* openServerBackend(env: Env, config: ServerConfig, snapshotPath?
   const consistentIndex = ConsistentIndex.load(backend.batch, behaviours);
   backend.setPreCommitHook((batch) => {
     consistentIndex.beforeCommit(batch);
+    if (consistentIndex.isHeldBack(batch)) {
+      backend.withdrawAtCommit(env.trace.act('stale-term-in-3.5', {index: consistentIndex.index}));
+    }
     if (consistentIndex.isAhead) backend.withdrawAtCommit(env.trace.act('13766', {index: consistentIndex.index}));
   });
   env.spawn('backend-commit', backend.commitLoop());

@@ -2,6 +2,7 @@
 // before.
 // Modelled: a new cluster from --initial-cluster or discovery, joining a running one, and the restart from WAL, snapshot and
 // database, also with --force-new-cluster, with repair of a torn WAL and the checks that make a release reject another one's files.
+
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {Backend} from '../backend/backend.ts';
@@ -12,6 +13,7 @@ import {START_CHANGES} from '../release/ledger/start.ts';
 import {VERSION_CHANGES} from '../release/ledger/version.ts';
 import {isSince} from '../release/release.ts';
 import {validateSchema} from '../schema/storage-version.ts';
+import {actAtExit} from './act-at-exit.ts';
 import type {OpenedBackend} from './backend-files.ts';
 import {databasePath, openServerBackend, snapDirectory, snapshotDbPath} from './backend-files.ts';
 import type {ServerConfig} from './config.ts';
@@ -69,11 +71,15 @@ function* restart(env: Env, config: ServerConfig, files: RaftFiles): Fiber<Boots
     // A snapshot was received and its raft part stored, but its database was not yet put in place.
     env.trace.mark('bootstrap: database restored from a received snapshot');
     yield* opened.backend.close();
-    opened = yield* openServerBackend(env, config, snapshotDbPath(config, snapshotIndex));
+    const isOf2 = opened.consistentIndex.index === 0 && switchesOf(START_CHANGES, config.release).looksForOldDatabase;
+    const installed = openServerBackend(env, config, snapshotDbPath(config, snapshotIndex));
+    opened = yield* actAtExit(env, isOf2 ? '9480' : undefined, installed);
     if (switchesOf(SNAPSHOT_CHANGES, config.release).exitsAfterInstalling) {
+      env.trace.act('13514', {index: snapshotIndex});
       throw new ServerEnded('assertion failed: tx closed');
     }
   }
+  if (isOld && needsOldIndex && opened.consistentIndex.index === 0 && snapshotIndex > 0) env.trace.act('6309');
   checkDatabase(config, opened, snapshotIndex, isOld && needsOldIndex);
   const {backend, consistentIndex} = opened;
   const stored = {batch: backend.batch, consistentIndex: consistentIndex.index};
@@ -81,6 +87,7 @@ function* restart(env: Env, config: ServerConfig, files: RaftFiles): Fiber<Boots
   const {version} = start.cluster;
   if (needsOldDatabase && !isOld && version !== undefined && !isSince(version, '3.0.0')) {
     yield* env.disk.remove(databasePath(config));
+    env.trace.act('5841');
     throw new ServerEnded(`database file (${databasePath(config)}) of the backend is missing`);
   }
   return {...start, ...opened};

@@ -100,6 +100,10 @@ export class ClusterApi {
     const asLearner = isLearner && behaviours.knowsLearners;
     if (this.parts.config.strictReconfigCheck) {
       const unready = additionRefusal(behaviours, this.view(), asLearner);
+      if (unready !== undefined && !behaviours.addNeedsQuorum) {
+        const fixed = additionRefusal({...behaviours, addNeedsQuorum: true}, this.view(), asLearner);
+        if (fixed === undefined) this.parts.env.trace.act('21667');
+      }
       if (unready !== undefined) return unready;
     }
     const id = addedMemberIdOf(urls, Math.floor(this.parts.env.clock.wallUs() / 1_000_000));
@@ -163,6 +167,7 @@ export class ClusterApi {
     if (raft.node.role !== 'leader') return ERR_NOT_LEADER;
     const {progress} = raft.node.status();
     const learner = progress.find((member) => member.id === id);
+    if (learner === undefined && promotesUnknownLearner) this.parts.env.trace.act('15096', {peer: id});
     if (learner === undefined) return promotesUnknownLearner ? undefined : ERR_MEMBER_NOT_FOUND;
     const leaderMatch = progress.find((member) => member.id === localId)?.match ?? 0;
     return isLearnerReady(learner.match, leaderMatch) ? undefined : ERR_LEARNER_NOT_READY;
@@ -198,6 +203,9 @@ export class ClusterApi {
     const body = new TextEncoder().encode(isSent ? token : '');
     const reply = yield* askPeer(this.parts.env, addressOf(url), {method: 'POST', path, body}, timeoutUs);
     if (reply === undefined) return undefined;
+    if (reply.status === 500 && token !== undefined && !this.behaviours.forwardsPromotionToken) {
+      this.parts.env.trace.act('20792', {peer: id});
+    }
     if (reply.status === 200) return parseMembersBody(reply.body);
     if (reply.status === 404) return ERR_MEMBER_NOT_FOUND;
     const text = new TextDecoder().decode(reply.body);

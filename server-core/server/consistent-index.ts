@@ -70,6 +70,11 @@ export class ConsistentIndex {
     yield* backend.commit();
   }
 
+  /** Does only the term keep a newer index from being stored? */
+  isHeldBack(batch: BatchTx): boolean {
+    return this.isStale(batch) && this.index > readConsistentIndex(batch);
+  }
+
   /** Is the stored pair of term and index not lower, on a release that then keeps it? */
   private isStale(batch: BatchTx): boolean {
     if (!this.behaviours.indexOnlyGrows) return false;

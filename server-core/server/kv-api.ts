@@ -1,4 +1,5 @@
 // server-core/server/kv-api.ts: the KV service: checks, reads, proposals. etcd 3.6: v3rpc/key.go, v3_server.go.
+import type {ByteString} from '../../base/byte-string.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {NEVER, until} from '../../env/fiber.ts';
@@ -17,11 +18,13 @@ import type {
   TxnRequest,
   TxnResponse,
 } from '../etcdserverpb/types.ts';
+import {rangeRequest} from '../etcdserverpb/types.ts';
 import type {MvccBehaviours} from '../mvcc/behaviours.ts';
 import {knownDeleteRange, knownPut, knownRange, knownTxn} from '../mvcc/known-fields.ts';
 import {validateDeleteRange, validatePut, validateRange, validateTxn} from '../mvcc/validate.ts';
 import {isSince} from '../release/release.ts';
 import type {Answer, RpcError} from '../rpctypes/error.ts';
+import {isRpcError} from '../rpctypes/error.ts';
 import {ERR_NO_SPACE} from '../rpctypes/errors.ts';
 import {CANCELED} from '../rpctypes/grpc-errors.ts';
 import type {Applier} from './applier.ts';
@@ -73,6 +76,12 @@ export class KvApi {
     yield* applier.readable();
     const answer = yield* applier.serialize(token, {kind: 'range', request}, () => applier.range(request));
     return proposer.withHeader(answer);
+  }
+
+  /** Has this member the key now? For reports of acts: no metric counts it. */
+  holds(key: ByteString): boolean {
+    const found = this.host.applier.store.inspect(rangeRequest(key, {countOnly: true}));
+    return !isRpcError(found) && found.count > 0;
   }
 
   /** KV.RangeStream: the permission is checked once, before all chunks. */
@@ -143,6 +152,7 @@ export class KvApi {
     yield* applier.readable();
     const answer = yield* applier.serialize(token, {kind: 'txn', request}, () => applier.readOnlyTxn(request));
     if (mvcc.exitsAtCanceledTxn && ended.ready() && answer.kind === 'ok' && answer.response.responses.some(hasPairs)) {
+      this.host.env.trace.act('14110');
       panic(CANCELED.message);
     }
     return proposer.withHeader(answer);

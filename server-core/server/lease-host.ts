@@ -70,6 +70,7 @@ export function makeLeaseHost(server: LeaseHostParts): LeaseHost<Caller> {
     confirmLeadership: function* () {
       return (yield* reads.confirm()) === undefined && leader.value === id;
     },
+    lags: () => server.appliedWait.value < server.committedIndex(),
     hasTicked: () => env.clock.monotonicUs() - raft.lastTickUs < ACTIVE_TICKS * tickUs,
     askLeader: (path, body, timeoutUs) => askLeader(server, {method: 'POST', path, body}, timeoutUs),
     header: () => proposer.header(),
@@ -98,6 +99,10 @@ function leaseAuth(auth: AuthStore): LeaseAuth<Caller> {
   return {
     isEnabled: () => auth.enabled,
     revision: () => auth.revision,
+    peek: ({token}) => {
+      const user = auth.ownerOf(token);
+      return {user, may: (access, key) => auth.wouldPermit(user, access, key)};
+    },
     permissionsOf: ({token}) => {
       const info = auth.authInfoFromToken(token) ?? ERR_USER_EMPTY;
       if ('kind' in info) return info;

@@ -1,6 +1,7 @@
 // server-core/server/quota.ts: how much a member's database may grow. etcd: server/storage/quota.go (3.3-3.5: etcdserver/quota.go).
 // The estimate of a request's cost is added to the size of the file as of its last growth; what a batch has not committed yet does
 // not count, so a burst passes.
+import type {ReportAct} from '../../base/act.ts';
 import type {PutRequest, RequestOp, TxnRequest} from '../etcdserverpb/types.ts';
 import type {MvccBehaviours} from '../mvcc/behaviours.ts';
 
@@ -27,12 +28,15 @@ function costOfOps(ops: readonly RequestOp[], ignoresNested: boolean): number {
   return cost;
 }
 
+const isTxn = ({kind}: RequestOp): boolean => kind === 'txn';
+
 export interface QuotaOptions {
   /** --quota-backend-bytes: 0 for the default, below 0 for none. */
   readonly quotaBytes: number;
   readonly behaviours: Pick<MvccBehaviours, 'passesReadsWhenFull' | 'ignoresNestedPuts'>;
   /** The size of the database's file. */
   readonly sizeBytes: () => number;
+  readonly act: ReportAct;
 }
 
 export class Quota {
@@ -51,6 +55,7 @@ export class Quota {
 
   /** Does the transaction write, according to the estimate? A store without space rejects it then. */
   growsWith(request: TxnRequest): boolean {
+    if (this.costOfTxn(request) === 0 && this.ignoredCostOf(request) > 0) this.options.act('22140');
     return this.costOfTxn(request) > 0;
   }
 
@@ -60,7 +65,19 @@ export class Quota {
   }
 
   hasRoomForTxn(request: TxnRequest): boolean {
-    return this.hasRoom(this.costOfTxn(request));
+    const cost = this.costOfTxn(request);
+    const hasRoom = this.hasRoom(cost);
+    if (!hasRoom && cost === 0 && !this.options.behaviours.passesReadsWhenFull) this.options.act('13435');
+    const ignored = hasRoom ? this.ignoredCostOf(request) : 0;
+    if (ignored > 0 && !this.hasRoom(cost + ignored)) this.options.act('22140');
+    return hasRoom;
+  }
+
+  /** What nested puts would add to the estimate, in releases that do not count them. */
+  private ignoredCostOf(request: TxnRequest): number {
+    if (!this.options.behaviours.ignoresNestedPuts) return 0;
+    const hasNested = request.success.some(isTxn) || request.failure.some(isTxn);
+    return hasNested ? costOfTxn(request, false) - costOfTxn(request, true) : 0;
   }
 
   hasRoomForLease(): boolean {

@@ -138,6 +138,8 @@ export class RaftCore {
     const {start, behaviours, config} = this.parts;
     const isForUs = message.to === start.id || !behaviours.refusesForeignMessages;
     if (start.cluster.isRemoved(message.from) || !isForUs) return false;
+    if (!behaviours.refusesForeignMessages && message.to !== start.id)
+      this.parts.env.trace.act('17081', {peer: message.to});
     config.observer?.received(message);
     const isHeard = behaviours.readsByIndex || message.type !== 'MsgReadIndex';
     if (isHeard) this.raft.receive(message);

@@ -64,7 +64,7 @@ export class RaftFiles {
   /** The newest snapshot that file and WAL agree on; in releases that write the WAL first, the newest file; in 3.7, the WAL's last record. */
   *newestSnapshot(): Fiber<Snapshot | undefined> {
     if (!this.behaviours.savesSnapshotFirst) return yield* this.snapshotter.loadNewestAvailable(undefined);
-    const known = yield* validSnapshots(this.env.disk, this.options);
+    const known = yield* this.reportingCutRecord(validSnapshots(this.env.disk, this.options));
     if (this.readsWalOnly) {
       const newest = known.at(-1);
       if (newest === undefined) return undefined;
@@ -77,16 +77,31 @@ export class RaftFiles {
   *open(snapshot: Snapshot | undefined): Fiber<WalContent & {readonly disk: RaftDisk}> {
     const {env, options} = this;
     const start: WalSnapshot = snapshot === undefined ? NO_SNAPSHOT : snapshot.metadata;
+    // A release that does not compare the file with the WAL is right only if the WAL opens there, and has committed its index.
+    const isUnchecked = snapshot !== undefined && !this.behaviours.savesSnapshotFirst;
+    const withdraw = isUnchecked ? env.trace.act('10219', {index: start.index}) : undefined;
     for (let isRepaired = false; ; isRepaired = true) {
       try {
-        const {wal, content} = yield* Wal.open(env, options, start);
+        const {wal, content} = yield* this.reportingCutRecord(Wal.open(env, options, start));
+        if (content.hardState.commit >= start.index) withdraw?.();
         return {...content, disk: this.raftDisk(wal)};
       } catch (error) {
         if (error instanceof WalError && error.code === 'file-not-found') throw new ServerEnded('wal: file not found');
         const isTorn = error instanceof WalError && error.code === 'unexpected-eof';
+        if (isTorn && !this.behaviours.repairsLog) env.trace.act('2819');
         if (!isTorn || isRepaired || !this.behaviours.repairsLog || !(yield* repairWal(env.disk, options))) throw error;
         env.trace.mark('wal: torn tail repaired');
       }
+    }
+  }
+
+  private *reportingCutRecord<T>(reading: Fiber<T>): Fiber<T> {
+    try {
+      return yield* reading;
+    } catch (error) {
+      const isTooLarge = error instanceof WalError && error.code === 'record-too-large';
+      if (isTooLarge && this.behaviours.exitsAtCutRecord) this.env.trace.act('15069');
+      throw error;
     }
   }
 

@@ -1,6 +1,7 @@
 // server-core/server/raft-loop.ts: processes each Ready of raft in etcd's order: pass on committed entries, store,
 // send. etcd 3.6: etcdserver/raft.go, raftNode.start. The ticks are taken in this loop too, so a slow disk delays them,
 // as in etcd. The leader sends before it stores (thesis 10.2.1); all others store first.
+import type {Withdraw} from '../../base/act.ts';
 import {InvariantError} from '../../base/assert.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
@@ -63,6 +64,8 @@ export class RaftLoop {
   private leader: MemberId = NO_MEMBER;
   private appliedIndex = 0;
   private latestTickUs = 0;
+  /** Takes back the act of acknowledgeOwn() when the entries are stored. */
+  private withdrawUnstored: Withdraw | undefined;
   private isStopping = false;
   private readonly stopAsked = new Signal();
   /** Appends, for the v2 API. */
@@ -159,6 +162,7 @@ export class RaftLoop {
     message.from = node.id;
     message.term = node.term;
     message.index = node.lastIndex;
+    this.withdrawUnstored = this.parts.env.trace.act('14370', {index: node.lastIndex});
     node.step(message);
   }
 
@@ -190,6 +194,8 @@ export class RaftLoop {
     const savedFromUs = env.clock.monotonicUs();
     if (disk.hasToSave(ready.hardState, ready.entries)) yield* disk.save(ready.hardState, ready.entries);
     this.noteSynced(ready);
+    this.withdrawUnstored?.();
+    this.withdrawUnstored = undefined;
     const tookUs = env.clock.monotonicUs() - savedFromUs;
     if (tookUs > SLOW_SYNC_US) config.log?.(slowSync(config, tookUs));
     if (failpoints.armed) yield* failpoints.hit('raftAfterSave');

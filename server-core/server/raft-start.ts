@@ -124,6 +124,7 @@ export function* resumeRaft(
   const {id, clusterId} = decodeMetadata(recovered.metadata);
   const storage = new MemoryStorage();
   if (snapshot !== undefined) storage.applySnapshot(snapshot);
+  if (config.forceNewCluster) reportCutEntries(env, config, recovered, consistentIndex);
   const {hardState, entries} = yield* logToBeginWith(config, id, snapshot, recovered, consistentIndex);
   storage.setHardState(config.defects.forgetHardState === true ? forgotten(hardState) : hardState);
   storage.append(entries);
@@ -180,6 +181,7 @@ function makeCluster(
     learnersMax: learnersMax(config),
     admitsNextMinor: config.nextClusterVersionCompatible,
     note: (text) => observer?.noted(text),
+    act: env.trace.act,
   });
 }
 
@@ -191,7 +193,7 @@ function learnersMax({release, maxLearners}: ServerConfig): number {
 /** The v2 store before anything was applied; none where the release keeps none. */
 function emptyV2Store(env: Env, behaviours: MembershipBehaviours, release: string): V2Store | undefined {
   if (behaviours.dropsV2Store) return undefined;
-  return newServerV2Store(() => BigInt(env.clock.wallUs()) * 1000n, v2StoreOptionsOf(release));
+  return newServerV2Store(() => BigInt(env.clock.wallUs()) * 1000n, {...v2StoreOptionsOf(release), act: env.trace.act});
 }
 
 /** The v2 store that a snapshot carries. Throws ServerEnded where the release takes none with keys of the v2 API. */
@@ -201,7 +203,7 @@ export function v2StoreOf(env: Env, config: ServerConfig, snapshot: Snapshot | u
   const data = snapshot?.data;
   if (store === undefined || data === undefined || data.length === 0) return store;
   recoverV2Store(store, data);
-  checkV2Content(config, store);
+  checkV2Content(env, config, store);
   return store;
 }
 
@@ -215,13 +217,23 @@ export function* parseSnapshot(env: Env, snapshot: Snapshot | undefined): Fiber<
 }
 
 /** Throws ServerEnded over content that the stage does not allow. etcd: AssertNoV2StoreContent. */
-function checkV2Content({release, v2Deprecation}: ServerConfig, store: V2Store): void {
+function checkV2Content({trace}: Env, {release, v2Deprecation}: ServerConfig, store: V2Store): void {
   if (v2Deprecation === 'not-yet' || v2Deprecation === 'write-only-skip-check') return;
   const {toleratesAuthPlaceholders} = switchesOf(START_CHANGES, release);
   const {exitsAtV2Keys, rejectsV2Keys} = switchesOf(VERSION_CHANGES, release);
   if (exitsAtV2Keys && !rejectsV2Keys) return;
   if (!hasForeignKeys(store, {toleratesAuthPlaceholders})) return;
+  if (rejectsV2Keys) trace.act('12913');
   throw new ServerEnded(`detected disallowed custom content in v2store for stage --v2-deprecation=${v2Deprecation}`);
+}
+
+/** --force-new-cluster is about to remove entries from the log that the database has applied. */
+function reportCutEntries({trace}: Env, {release}: ServerConfig, log: WalContent, consistentIndex: number): void {
+  if (membershipBehaviours(release).forceKeepsApplied || consistentIndex <= log.hardState.commit) return;
+  const cut = log.entries.filter(({index}) => index > log.hardState.commit && index <= consistentIndex);
+  trace.act('14009', {index: consistentIndex});
+  const change = cut.find(({type}) => type !== 'EntryNormal');
+  if (change !== undefined) trace.act('20071', {index: change.index});
 }
 
 /** What the WAL holds, or what --force-new-cluster makes of it. */
@@ -315,6 +327,7 @@ function raftConfig(env: Env, config: ServerConfig, id: MemberId, storage: Memor
     takesEarlierSnapshots: !hasDatabase,
     preVote: config.preVote,
     earlyReads: earlyReadsOf(config.release),
+    act: env.trace.act,
     campaignsEarly: serverBehaviours(config.release).campaignsEarly,
     allowsNoVoters: !switchesOf(MEMBERSHIP_CHANGES, release).exitsWithoutVoters,
     logger: raftLogger(config.release, config.log),

@@ -106,6 +106,9 @@ export class ReadLoop {
         case 'state': {
           if (behaviours.refusesIndexAfterLeaderChange && leaderChanged.ready()) return ERR_LEADER_CHANGED;
           const answered = event.value?.requestContext;
+          if (!behaviours.refusesIndexAfterLeaderChange && leaderChanged.ready() && answered !== undefined) {
+            if (isAmong(attempts, answered)) env.trace.act('21375', {index: event.value?.index});
+          }
           if (event.value !== undefined && answered !== undefined && isAmong(attempts, answered))
             return event.value.index;
           this.log(readIndexIgnored(attempts.at(-1), answered));
@@ -136,7 +139,10 @@ export class ReadLoop {
   /** 3.4.20 crashes where it writes these lines, without --logger=zap. */
   private log(line: LogLine): void {
     const {behaviours, config} = this.host;
-    if (behaviours.exitsAtReadRetry && config.logger !== 'zap') panic(NIL_POINTER);
+    if (behaviours.exitsAtReadRetry && config.logger !== 'zap') {
+      this.host.env.trace.act('14420');
+      panic(NIL_POINTER);
+    }
     config.log?.(line);
   }
 

@@ -63,7 +63,7 @@ export class StateParts implements LeaseKeys, TokenHost {
         storesCheckpoints: host.storesCheckpoints,
       }),
     );
-    const authEnv = {clock: env.clock, random: env.random.stream('auth')};
+    const authEnv = {clock: env.clock, random: env.random.stream('auth'), act: env.trace.act};
     const behaviours = authBehavioursOf(release);
     this.auth = new AuthStore({
       env: authEnv,

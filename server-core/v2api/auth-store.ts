@@ -156,6 +156,7 @@ export class V2AuthStore {
     for (const role of revoke ?? [])
       if (!roles.delete(role)) return authError(409, `Revoking ungranted role ${role} for user ${user}`);
     const keepsPassword = password === '' && !this.server.options.hashesMissingPasswords;
+    if (password === '' && this.server.options.hashesMissingPasswords) this.server.env.trace.act('5182', {user});
     const hash = keepsPassword ? old.password : this.hash(password);
     return {user, password: hash, roles: sortedNames(roles), grant: null, revoke: null};
   }

@@ -1,8 +1,11 @@
 // server-core/v2store/apply.ts: a request of the log as a call of the v2 store. etcd: etcdserver/apply_v2.go (server.go up to 3.0).
+
 import type {Id64} from '../../base/ids.ts';
 import type {V2Request} from '../etcdserverpb/v2-request.ts';
 import type {V2Error} from './errors.ts';
+import {isV2Error} from './errors.ts';
 import type {V2Event} from './events.ts';
+import {clientKey} from './options.ts';
 import type {TtlOptions, V2Store} from './store.ts';
 
 /** What the request did; undefined for a SYNC, which no client waits for, and for methods that etcd does not have. */
@@ -34,9 +37,10 @@ function put(store: V2Store, request: V2Request): V2Event | V2Error {
   const compares = hasCondition(request) && (prevExist === undefined || store.options.comparesExisting);
   if (compares) return store.compareAndSwap(path, request, val, ttl);
   if (prevExist !== true) return store.set(path, dir, val, ttl);
-  return dir && !store.options.emptiesFilesAsDirectories
-    ? store.updateOnlyDirectory(path, ttl)
-    : store.update(path, val, ttl);
+  if (dir && !store.options.emptiesFilesAsDirectories) return store.updateOnlyDirectory(path, ttl);
+  const result = store.update(path, val, ttl);
+  if (dir && !isV2Error(result) && !result.prevNode?.dir) store.options.act?.('518', {key: clientKey(path)});
+  return result;
 }
 
 function ttlOf(store: V2Store, {expirationNs, refresh}: V2Request): TtlOptions {

@@ -1,4 +1,5 @@
 // server-core/v2store/options.ts: what the v2 store does differently from release to release, from 2.0 to 3.6.
+import type {ReportAct} from '../../base/act.ts';
 
 /** From 2.0 on. */
 export const WATCHER_EVENTS_MAX = 100;
@@ -37,6 +38,7 @@ export interface V2StoreOptions {
    * success: an error that was ignored before is returned there.
    */
   readonly updatesDirectories: boolean;
+  readonly act?: ReportAct;
 }
 
 /** The store of 3.5 and 3.6. */
@@ -57,3 +59,6 @@ export const NEWEST_V2_STORE: V2StoreOptions = Object.freeze({
   marksExpiredDirectories: true,
   updatesDirectories: false,
 });
+
+/** A path of the store as clients name it: without the directory /1 of all keys. For reports of acts. */
+export const clientKey = (path: string): string => path.replace(/^\/1\//, '/');

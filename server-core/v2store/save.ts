@@ -1,6 +1,7 @@
 // server-core/v2store/save.ts: the v2 store as the JSON that a .snap file carries, byte for byte as etcd's SaveNoCopy writes it,
 // and back. Field names and their order are those of the Go structs; maps go by key.
 // Source: v2store/store.go (Save, Recovery), node.go, event_history.go, stats.go.
+
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromUtf8Text} from '../../base/byte-string.ts';
 import {panic} from '../../env/program-panic.ts';
@@ -10,6 +11,7 @@ import {goJsonString, goTime, parseGoTime, ZERO_TIME} from './go-json.ts';
 import type {ShownNode} from './node.ts';
 import {V2Node} from './node.ts';
 import type {V2StoreOptions} from './options.ts';
+import {clientKey} from './options.ts';
 import type {V2Store} from './store.ts';
 
 /** The store's JSON. Equal stores give equal bytes. */
@@ -36,6 +38,8 @@ const exchanged = (stats: V2Stats): V2Stats => ({
 export function nodeJson(node: V2Node, options: V2StoreOptions): string {
   const children = node.sortedChildren().map((child) => `${goJsonString(child.name)}:${nodeJson(child, options)}`);
   const modifiedIndex = options.losesModifiedIndexes ? node.createdIndex : node.modifiedIndex;
+  if (options.losesModifiedIndexes && modifiedIndex !== node.modifiedIndex)
+    options.act?.('2245', {key: clientKey(node.path)});
   const acl = options.savesAcl ? '"ACL":"",' : '';
   const expireTime = node.expireNs === undefined ? ZERO_TIME : goTime(node.expireNs);
   return (

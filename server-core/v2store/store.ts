@@ -2,6 +2,7 @@
 // cluster (below /0) and the keys of the v2 API (below /1); a .snap file carries it as JSON, see save.ts.
 // etcd: server/etcdserver/api/v2store/store.go (store/store.go up to 3.3); options.ts has the differences. Not modelled: the
 // order in which keys that expire at the same nanosecond go.
+
 import type {ByteString} from '../../base/byte-string.ts';
 import {compareByteStrings} from '../../base/byte-string.ts';
 import type {V2Error, V2ErrorCode} from './errors.ts';
@@ -22,7 +23,7 @@ import {EventHistory, emptyStats} from './events.ts';
 import type {ShownNode} from './node.ts';
 import {V2Node} from './node.ts';
 import type {V2StoreOptions} from './options.ts';
-import {NEWEST_V2_STORE} from './options.ts';
+import {clientKey, NEWEST_V2_STORE} from './options.ts';
 import {V2Watcher, type V2WatchOptions, WatcherHub} from './watchers.ts';
 
 /** defaultVersion. */
@@ -180,6 +181,7 @@ export class V2Store {
     const node = this.findFile(clean, compare);
     if (isV2Error(node)) return this.failed('compareAndSwap', node);
     const keepsValue = ttl.refresh && !this.options.emptiesComparedRefresh;
+    if (ttl.refresh && this.options.emptiesComparedRefresh) this.options.act?.('5651', {key: clientKey(clean)});
     return this.write('compareAndSwap', node, keepsValue ? node.value : value, ttl);
   }
 
@@ -243,6 +245,7 @@ export class V2Store {
   /** Adds the event to the history, and notifies the watchers unless it only renews a time to live. */
   private publish(one: V2Event): V2Event {
     if (!one.refresh || !this.options.omitsRefreshes) this.history.add(one);
+    if (one.refresh && this.options.omitsRefreshes) this.options.act?.('5460', {key: clientKey(one.node.key)});
     if (!one.refresh) this.watchers.notify(one);
     return one;
   }

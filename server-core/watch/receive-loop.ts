@@ -24,7 +24,10 @@ function* handle(session: WatchSession, {create, cancel, progress}: WatchRequest
   if (create !== undefined) return yield* handleCreate(session, create);
   if (cancel !== undefined) yield* handleCancel(session, cancel.watchId);
   else if (progress !== undefined) yield* handleProgress(session);
-  else if (session.host.watchable.behaviours.exitsAtEmptyWatchRequest) throw new ProgramPanic('not implemented');
+  else if (session.host.watchable.behaviours.exitsAtEmptyWatchRequest) {
+    session.host.env.trace.act('caccf8e5e');
+    throw new ProgramPanic('not implemented');
+  }
   return true;
 }
 
@@ -39,9 +42,13 @@ function* handleCreate(session: WatchSession, asked: WatchCreateRequest): Fiber<
   const denial = behaviours.checksWatchPermission ? yield* session.host.isPermitted(create) : undefined;
   if (denial !== undefined) {
     const id = behaviours.denialTakesId ? create.watchId : NO_WATCH;
+    const other = behaviours.denialTakesId ? session.watches.rangeOf(id) : undefined;
+    if (other !== undefined) session.host.env.trace.act('14296', {...other, watch: id});
     yield* session.control.send(refused(session, id, denial.message));
     return behaviours.readsAfterDenial;
   }
+  const {key, rangeEnd, startRevision: revision} = create;
+  if (revision < 0 && !behaviours.refusesNegativeStart) session.host.env.trace.act('20693', {key, rangeEnd, revision});
   yield* session.control.send(begin(session, create));
   return true;
 }
@@ -88,9 +95,12 @@ function* handleProgress(session: WatchSession): Fiber<void> {
   const {watches} = session;
   const {knowsProgressRequest, progressBeforeEvents, idleWatchGetsNoProgress} = session.host.watchable.behaviours;
   if (!knowsProgressRequest) return;
+  const {trace} = session.host.env;
   if (progressBeforeEvents) {
+    if (!watches.isSynced || watches.responses.length > 0) trace.act('15220', {revision: watches.revision});
     yield* session.control.send(watchResponse.make({header: session.header(watches.revision), watchId: NO_WATCH}));
   } else if (idleWatchGetsNoProgress) {
+    if (session.isProgressOwed && watches.isSynced) trace.act('17557', {revision: watches.revision});
     if (!session.isProgressOwed) session.isProgressOwed = !watches.requestProgressAll();
   } else watches.requestProgressAll();
 }

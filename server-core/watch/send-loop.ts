@@ -59,6 +59,14 @@ function* sendEvents(session: WatchSession, {ids, waiting}: Announcements, from:
     fragment: false,
     events: session.withPrevKv.has(watchId) ? withPrevKvs(session, from.events) : from.events,
   };
+  if (from.compactRevision !== 0 && !session.host.watchable.behaviours.cancelsCompactedWatch) {
+    session.host.env.trace.act('8231', {
+      ...session.watches.rangeOf(watchId),
+      watch: watchId,
+      revision: from.compactRevision,
+    });
+  }
+  session.takenRevision = Math.max(session.takenRevision, from.revision);
   if (watchId !== NO_WATCH && !ids.has(watchId)) {
     const before = waiting.get(watchId);
     if (before === undefined) waiting.set(watchId, [response]);
@@ -97,6 +105,11 @@ function withPrevKvs(session: WatchSession, events: readonly Event[]): readonly 
 
 /** False: the call is over. */
 function* sendAnswer(session: WatchSession, {ids, waiting}: Announcements, answer: WatchResponse): Fiber<boolean> {
+  const revision = answer.header?.revision ?? 0;
+  const isProgress = answer.watchId === NO_WATCH && !answer.created;
+  if (isProgress && session.host.watchable.behaviours.progressBeforeEvents && revision < session.takenRevision) {
+    session.host.env.trace.act('15220', {revision, how: 'late'});
+  }
   if (!(yield* session.stream.send(answer))) return false;
   const {watchId} = answer;
   if (answer.canceled && watchId !== NO_WATCH) {

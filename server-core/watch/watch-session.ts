@@ -89,6 +89,8 @@ export class WatchSession {
   readonly fragmented = new Set<number>();
   /** A requested progress notification is still to be sent; see idleWatchGetsNoProgress. */
   isProgressOwed = false;
+  /** The highest revision of a response that was taken from the queue of events. */
+  takenRevision = 0;
 
   constructor(host: WatchHost, stream: ServerStream<WatchRequest, WatchResponse>) {
     const {behaviours} = host.watchable;

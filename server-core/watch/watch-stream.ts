@@ -23,6 +23,8 @@ export interface Watchable {
   progress(watcher: Watcher): void;
   /** Reports the progress of all watches, in the name of watchId, if all are synced; false if not. */
   progressAll(watchers: ReadonlyMap<number, Watcher>, watchId: number): boolean;
+  /** Has the watcher got all events so far? */
+  isSynced(watcher: Watcher): boolean;
   /** A response was taken out of the stream. */
   roomMade(stream: WatcherStream): void;
   /** The stream is closed. */
@@ -107,6 +109,17 @@ export class WatchStream implements WatcherStream {
   /** Requests one progress notification for all watches; false: some are not synced, and none will come. */
   requestProgressAll(): boolean {
     return this.watchable.progressAll(this.watchers, NO_WATCH);
+  }
+
+  /** Undefined: there is no watch of that id. */
+  rangeOf(id: number): WatcherRange | undefined {
+    const watcher = this.watchers.get(id);
+    return watcher && {key: watcher.key, rangeEnd: watcher.rangeEnd};
+  }
+
+  /** Have all watches got all events so far? These may still be in the queue. */
+  get isSynced(): boolean {
+    return [...this.watchers.values()].every((watcher) => this.watchable.isSynced(watcher));
   }
 
   /** Ends all watches and the queue. */

@@ -62,6 +62,8 @@ export class Watcher implements WatcherRange {
   /** Its group does not find it by its key: etcd issues 8411 and 9281. */
   hasNoKey = false;
   isCancelled = false;
+  /** The last revision that was sent to it without raising minRevision: etcd issue 15271. */
+  forgottenRevision = 0;
 
   constructor(id: number, range: WatcherRange, startRevision: number, filter: EventFilter, stream: WatcherStream) {
     this.id = id;

@@ -154,8 +154,8 @@ const APPLY_MUTANTS: readonly Mutant[] = [
   {
     name: 'read-confirmed-early',
     file: 'raft/read-index.ts',
-    before: 'return this.reads.splice(0, this.placeOf(context) + 1);',
-    after: 'return this.placeOf(context) < 0 ? [] : this.reads.splice(0);',
+    before: 'this.reads.splice(0, this.placeOf(context) + 1);',
+    after: 'this.placeOf(context) < 0 ? [] : this.reads.splice(0);',
     rule: 'a response confirms only reads that arrived before the heartbeat was sent',
     source: 'Raft thesis 6.4, step 3',
     scenario: 'pause-leader',

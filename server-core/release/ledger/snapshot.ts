@@ -36,7 +36,7 @@ export const SNAPSHOT_CHANGES = {
     what: 'A start that put a received database in place ended the process. The next start worked.',
     see: 'kill a follower while it receives a snapshot',
     where: 'etcdserver/server.go: NewServer',
-    ids: '#13494 #13501',
+    ids: '#13494 #13501 #13514',
     bugIn: '3.5.0-3.5.1',
   },
   snapshotsRarely: {

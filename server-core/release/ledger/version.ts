@@ -62,7 +62,7 @@ export const VERSION_CHANGES = {
     what: 'The applied index was not stored while its term is lower than the stored one, so entries were applied twice after a restart. A snapshot of 3.5 that the tool of 3.4 has restored contains such a term.',
     see: 'restore a snapshot of 3.5 with etcdctl 3.4, start 3.5.2, write, restart',
     where: 'cindex/cindex.go: UnsafeUpdateConsistentIndex',
-    ids: '780ec338f #13514',
+    ids: '780ec338f #13514 stale-term-in-3.5',
     bugIn: '3.5.0-3.5.2',
   },
   defragForgetsIndex: {

@@ -40,7 +40,8 @@ type Added = Pick<AppendEntries, 'prevIndex' | 'prevTerm' | 'entries'>;
 const LOST = failedWith(raftError('command failed to be committed due to node failure'));
 
 /** What a checksum would show: sectors that were not written are zero, which names and JSON never are. Only with the fix of keepsTornEntries. */
-const isWhole = ({command, content}: LogEntry): boolean => !command.includes('\0') && content?.includes(0) !== true;
+export const isWhole = ({command, content}: LogEntry): boolean =>
+  !command.includes('\0') && content?.includes(0) !== true;
 
 export class GoraftLog {
   private readonly disk: Disk;

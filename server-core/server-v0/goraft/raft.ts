@@ -1,6 +1,7 @@
 // server-core/server-v0/goraft/raft.ts: raft as etcd 0.4 has it: one loop that takes requests, replies and timeouts one after the other. goraft: server.go.
 // Its defects are here too. Five are switches of release/ledger/era.ts. Others: a vote is rejected if either the index or the term of the candidate's last
 // entry is lower, and a leader does not notice that it lost its followers.
+
 import type {ByteString} from '../../../base/byte-string.ts';
 import {DiskFault} from '../../../env/disk.ts';
 import type {Env} from '../../../env/env.ts';
@@ -13,7 +14,7 @@ import type {ERA_CHANGES} from '../../release/ledger/era.ts';
 import type {LogEntry} from './entry.ts';
 import {GoraftFiles} from './files.ts';
 import type {Outcome} from './log.ts';
-import {failedWith, GoraftLog, raftError} from './log.ts';
+import {failedWith, GoraftLog, isWhole, raftError} from './log.ts';
 import type {
   AppendEntries,
   AppendEntriesReply,
@@ -143,10 +144,18 @@ export class Goraft implements PeerHost {
     yield* this.files.makeDirectories();
     this.log.raiseCommitIndex((yield* this.files.readConf())?.commitIndex ?? 0);
     yield* this.log.open(this.host.mistakes.keepsTornEntries);
+    if (this.host.mistakes.keepsTornEntries) this.reportTornEntries();
     this.term = this.log.lastTerm;
     const vote = this.host.mistakes.storesNoVote ? undefined : yield* this.files.readVote();
     if (vote !== undefined && vote.term >= this.term) [this.term, this.votedFor] = [vote.term, vote.votedFor];
     this.role = 'initialized';
+  }
+
+  private reportTornEntries(): void {
+    for (let index = this.log.startIndex + 1; index <= this.log.lastIndex; index++) {
+      const entry = this.log.entryAt(index);
+      if (entry !== undefined && !isWhole(entry)) this.host.env.trace.act('torn-entries-on-0.4', {index});
+    }
   }
 
   start(): void {
@@ -334,6 +343,7 @@ export class Goraft implements PeerHost {
     this.synced.add(this.name);
     if (this.peers.size > 0) return;
     if (!this.host.mistakes.commitsWithoutSync) yield* this.log.sync();
+    else this.host.env.trace.act('sync-on-0.4', {index: entry.index});
     yield* this.log.commit(this.log.lastIndex);
   }
 
@@ -350,6 +360,7 @@ export class Goraft implements PeerHost {
       yield* this.log.sync();
     } catch (error) {
       if (!(error instanceof DiskFault && this.host.mistakes.ignoresFailedSync)) throw error;
+      this.host.env.trace.act('fsync-error-on-0.4', {index: committed});
     }
     yield* this.log.commit(committed);
   }
@@ -379,12 +390,21 @@ export class Goraft implements PeerHost {
       this.leader = leader;
       this.host.changed();
     }
+    if (this.host.mistakes.cutsEqualEntries) this.reportCut(request);
     const added = this.host.mistakes.cutsEqualEntries ? request : this.log.newIn(request);
     const {prevIndex, prevTerm, entries} = added ?? request;
     const failed = added && ((yield* this.log.truncate(prevIndex, prevTerm)) ?? (yield* this.log.appendAll(entries)));
     if (failed !== undefined) return {reply: reply(false), isHeard: true};
     const isApplied = yield* this.log.commit(commitIndex);
     return {reply: reply(isApplied), isHeard: true};
+  }
+
+  /** The log is about to be cut before entries that do not conflict with the message. */
+  private reportCut(request: AppendEntries): void {
+    const {prevIndex} = request;
+    if (prevIndex >= this.log.lastIndex || prevIndex < this.log.commitIndex) return;
+    if (this.log.newIn(request)?.prevIndex !== prevIndex)
+      this.host.env.trace.act('late-messages-on-0.4', {index: prevIndex});
   }
 
   /** goraft: processRequestVoteRequest. */
