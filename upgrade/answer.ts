@@ -49,6 +49,8 @@ export interface UpgradeAnswer {
   readonly recommended: readonly Stage[] | undefined;
   /** What an operator does on the recommended route. */
   readonly steps: readonly Section[] | undefined;
+  /** The steps end with one more restart on this release. Without it, member lists can lack names and client URLs. */
+  readonly renewsListsOn?: string;
   readonly settings: Exploration['settings'];
   /** Why some runs have no result. */
   readonly undecided: readonly string[];

@@ -1,6 +1,8 @@
-// upgrade/complete-answer.ts: adds to an answer what its runs do not show: the notes about the releases, and the cost.
+// upgrade/complete-answer.ts: adds to an answer what its runs do not show: the notes about the releases, outdated member lists, and the cost.
+
 import type {UpgradeAnswer} from './answer.ts';
 import {costOf} from './cost.ts';
+import {withRenewedLists} from './outdated-lists.ts';
 import {releaseNotes} from './release-notes.ts';
 import {stagesFrom} from './route.ts';
 import {usualIn} from './setting.ts';
@@ -18,5 +20,6 @@ export async function completeAnswer(answer: UpgradeAnswer): Promise<UpgradeAnsw
   const voterCount = facts?.members?.filter(({isLearner}) => !isLearner).length;
   const {by, flags} = upgrade;
   const memberCount = voterCount || Number(usualIn(allowed).members);
-  return {...noted, cost: await costOf([first, ...others], {by, flags}, memberCount, facts?.meanEntryBytes)};
+  const cost = await costOf([first, ...others], {by, flags}, memberCount, facts?.meanEntryBytes);
+  return {...withRenewedLists(noted, memberCount), cost};
 }

@@ -171,9 +171,10 @@ class Search {
 
   /** A workaround must not depend on the order of the members, which elections and the operator choose again in each move. */
   private otherOrders(): DataSetting[] {
-    if (this.upgrade.data?.length === 1) return [];
+    const {data = []} = this.upgrade;
+    if (data.length === 1) return [];
     const inUse: DataSetting = {...this.usual, life: 'in-use', ...(this.isSmall ? {} : {skipsExamination: true})};
-    return (['odd', 'even'] as const).map((reversedMoves) => ({...inUse, reversedMoves}));
+    return data.map((_, firstMember) => ({...inUse, firstMember}));
   }
 
   private alternatives(route: readonly Stage[], {stage, rule}: WalkFailure): Alternative[] {

@@ -20,8 +20,6 @@ const VERSION_LOOKS = 40;
 export interface Meanwhile {
   /** The operator does not keep to the order of the plan. */
   readonly isLeaderFirst: boolean;
-  /** In place of an order that depends on the leader. */
-  readonly order?: readonly Member[] | undefined;
   /** `member` has the new release, as the one with this index. */
   afterMember(member: Member, index: number): Promise<void>;
 }
@@ -55,6 +53,9 @@ export class Executor {
   private readonly flags: UserFlags;
   /** Set while no member has been started yet. Their first start is then the first one that the steps contain. */
   firstStart: StartAll | undefined;
+  /** See DataSetting. */
+  firstMember: number | undefined;
+  private roundCount = 0;
 
   constructor(cluster: Cluster, clients: Clients, flags: UserFlags) {
     this.cluster = cluster;
@@ -94,14 +95,22 @@ export class Executor {
 
   private async forEach({order, steps}: EachMember, meanwhile: Meanwhile | undefined): Promise<void> {
     const isRolling = order === 'leader-last';
-    const members = isRolling
-      ? (meanwhile?.order ?? (await this.inOrder(meanwhile?.isLeaderFirst === true)))
-      : this.cluster.members;
+    const members =
+      this.nextFixedOrder() ??
+      (isRolling ? await this.inOrder(meanwhile?.isLeaderFirst === true) : this.cluster.members);
     for (const [index, old] of members.entries()) {
       const turn = turnOf(old);
       for (const step of steps) await this.onMember(step, turn);
       if (isRolling) await meanwhile?.afterMember(turn.member, index);
     }
+  }
+
+  private nextFixedOrder(): readonly Member[] | undefined {
+    const {firstMember} = this;
+    if (firstMember === undefined) return undefined;
+    const {members} = this.cluster;
+    const order = [...members.slice(firstMember), ...members.slice(0, firstMember)];
+    return this.roundCount++ % 2 === 0 ? order : order.toReversed();
   }
 
   private async inOrder(isLeaderFirst: boolean): Promise<readonly Member[]> {

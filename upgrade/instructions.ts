@@ -108,6 +108,9 @@ function introduction(sections: readonly Section[], {manager, members, configs, 
   ].map(prose);
 }
 
+const replacesMachines = ({steps}: Section): boolean =>
+  steps.some((step) => step.kind === 'each-member' && step.steps.some(({kind}) => kind === 'add-member'));
+
 function toolLines(tool: string, sections: readonly Section[], site: Site): PlanLine[] {
   const precautions = sections.flatMap((section) => ('precautions' in section ? section.precautions : []));
   const checker = precautions.find((one) => one.kind === 'check-v2-store')?.tool;
@@ -117,7 +120,7 @@ function toolLines(tool: string, sections: readonly Section[], site: Site): Plan
   return [
     prose(`Put ${tools} from etcd's release archives on the PATH of each machine.${why}`),
     prose("On each member's machine, as root, in a bash that stays open:"),
-    ...shellLines(site, tool),
+    ...shellLines(site, tool, sections.some(replacesMachines)),
   ];
 }
 
@@ -237,7 +240,7 @@ function precautionLines(precaution: Precaution, {dataDir, wal}: Site): PlanLine
 function wayBackText(way: WayBack, move: Move, {manager, configs, members}: Site): string[] {
   const {from, release: to, changesFlags, waysBack} = move;
   const turns = move.steps.flatMap((step) => (step.kind === 'each-member' ? step.steps : []));
-  const isReplaced = turns.some(({kind}) => kind === 'add-member');
+  const isReplaced = replacesMachines(move);
   const addsFlag = turns.some(({kind}) => kind === 'add-flag');
   const inPlace =
     manager.kind === 'static-pod'

@@ -25,8 +25,8 @@ export type DataLife = 'as-it-is' | 'in-use' | 'after-snapshot';
 export interface DataSetting extends Setting {
   /** Default: `as-it-is`. */
   readonly life?: DataLife;
-  /** The members move in a fixed order, which ignores the leader, and every other move has the opposite one. */
-  readonly reversedMoves?: 'odd' | 'even';
+  /** The members take their turns in a fixed order, which ignores the leader and begins with the one at this index. Every other round has the opposite order. */
+  readonly firstMember?: number;
   /** The run ends with the last step of the plan. */
   readonly skipsExamination?: true;
 }

@@ -29,11 +29,10 @@ export class Trial {
   }
 
   /** Executes the move. `isPast`: the cluster went this way before, without accidents. `onDone` is called after each member. */
-  async move({from, release, stage, steps}: Move, isPast: boolean, onDone: () => void): Promise<void> {
+  async move({from, release, steps}: Move, isPast: boolean, onDone: () => void): Promise<void> {
     const {cluster, clients, setting} = this;
     await this.executor.execute(steps, {
       isLeaderFirst: setting.first === 'leader',
-      order: this.fixedOrder(stage),
       afterMember: async (member, index) => {
         if (this.isQuiet) return onDone();
         if (isPast) await clients.usePast();
@@ -67,13 +66,6 @@ export class Trial {
     const flags = this.executor.addedFlags;
     await joining.start({release, flags, initialCluster: [...others, joining], initialClusterState: 'existing'});
     await joining.remove();
-  }
-
-  private fixedOrder(stage: number): readonly Member[] | undefined {
-    const {reversedMoves} = this.setting;
-    if (reversedMoves === undefined) return undefined;
-    const {members} = this.cluster;
-    return (stage % 2 === 1) === (reversedMoves === 'odd') ? members.toReversed() : members;
   }
 
   private async writeAndRead(): Promise<void> {

@@ -72,6 +72,7 @@ export async function failureOf(
   const run = await runCase(cluster, async (context) => {
     const clients = new Clients(context.cluster, setting.use);
     const executor = new Executor(context.cluster, clients, flags);
+    executor.firstMember = setting.firstMember;
     const onData = data.length === 0 ? undefined : new OnData(executor, clients, data, setting);
     const trial = new Trial(executor, clients, setting, onData?.life === 'as-it-is');
     const {length} = context.cluster.members;

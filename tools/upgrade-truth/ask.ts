@@ -10,12 +10,13 @@ export interface Answer {
   readonly safety?: string;
   readonly error?: string;
   readonly problems: readonly string[];
+  readonly renewsListsOn?: string | undefined;
   readonly states: readonly {readonly kind: string; readonly alarm?: string; readonly preventsVerdict: boolean}[];
   /** The printed lines; empty if they have no command. */
   readonly plan: readonly string[];
 }
 
-interface Printed extends Pick<Partial<Answer>, 'safety' | 'states' | 'plan'> {
+interface Printed extends Pick<Partial<Answer>, 'safety' | 'states' | 'plan' | 'renewsListsOn'> {
   readonly problems?: readonly {readonly what: string; readonly condition?: string}[];
 }
 
@@ -36,10 +37,11 @@ export async function ask(question: readonly string[], guard?: Machines['site'][
   guard?.guard(running.child);
   const {stdout, stderr} = await running.catch((error: {stdout: string; stderr: string}) => error);
   if (!stdout.startsWith('{')) return {error: stderr.trim().slice(-1000), problems: [], states: [], plan: []};
-  const {safety, problems = [], states = [], plan = []} = JSON.parse(stdout) as Printed;
+  const {safety, problems = [], states = [], plan = [], renewsListsOn} = JSON.parse(stdout) as Printed;
   return {
     ...(safety === undefined ? {} : {safety}),
     problems: problems.map(({what, condition}) => (condition === undefined ? what : `if ${condition}: ${what}`)),
+    renewsListsOn,
     states,
     plan: plan.some((line) => line.startsWith('    ')) ? plan : [],
   };

@@ -122,6 +122,11 @@ async function requireList(cluster: Machines, machine: Machine): Promise<void> {
   const wrong = (what: string): RealFailure => new RealFailure('members', what);
   if (members.length > cluster.members.length) throw wrong('a former member is listed');
   if (members.some(({isLearner}) => isLearner)) throw wrong('a voter is listed as a learner');
+  const isKnown = ({peerURLs}: Listed): boolean => cluster.members.some(({peerUrl}) => peerURLs?.join() === peerUrl);
+  if (!members.every(isKnown)) throw wrong('a member is listed with a wrong peer URL');
+  if (members.some(({name}) => !name)) throw wrong('a member is listed without a name');
+  if (members.some(({clientURLs = []}) => clientURLs.length === 0))
+    throw wrong('a member is listed with no client URL');
   for (const {name, peerUrl, clientUrl} of cluster.members) {
     const listed = members.find((one) => one.name === name);
     if (listed === undefined) throw wrong('a member is not listed by its name');

@@ -24,16 +24,22 @@ export const DISAGREEMENTS = [
   'no verdict',
   'the plan fails',
 ] as const;
-export type Judgement = 'right' | (typeof DISAGREEMENTS)[number];
+/** NO PROBLEM FOUND with the advice to restart once more, and without that restart a real list lacks a name or a client URL. It is counted apart. */
+export const OUTDATED_LIST = 'outdated list, as the answer says';
+export type Judgement = 'right' | typeof OUTDATED_LIST | (typeof DISAGREEMENTS)[number];
 
-export function judge({safety, states}: Answer, {alarms, plain}: Truth, plan: PlanResult): Judgement {
+export function judge({safety, states, renewsListsOn}: Answer, {alarms, plain}: Truth, plan: PlanResult): Judgement {
   if (safety === undefined) return 'no verdict';
   const named = states.flatMap(({alarm}) => alarm ?? []);
   // Each drawn cluster runs and serves, and only one with an alarm is above its quota.
   const isReal = ({kind, alarm}: Answer['states'][number]): boolean =>
     kind === 'above-quota' ? alarms.includes('NOSPACE') : alarms.includes(alarm ?? '');
   if (!states.every(isReal) || !alarms.every((alarm) => named.includes(alarm))) return 'wrong state';
-  if (safety === 'no-problem-found' && plain !== 'passes') return 'wrong NO PROBLEM FOUND';
+  if (safety === 'no-problem-found' && plain !== 'passes') {
+    if (renewsListsOn === undefined || !/no client URL|without a name/.test(plain.message))
+      return 'wrong NO PROBLEM FOUND';
+    return typeof plan === 'object' ? 'the plan fails' : OUTDATED_LIST;
+  }
   if (alarms.length > 0) return 'right';
   if (safety === 'undecided') return 'no verdict';
   if (safety !== 'no-problem-found' && plain === 'passes') return 'wrong NOT SAFE';
@@ -43,13 +49,14 @@ export function judge({safety, states}: Answer, {alarms, plain}: Truth, plan: Pl
 /** By the words of real etcd, or of clients.ts. */
 const CAUSES: readonly (readonly [RegExp, string])[] = [
   [/too many learner|listed as a learner/, 'stale learners'],
-  [/v2store|v2 ?request|V2 ?API is deprecated/i, 'v2 keys in 3.6'],
+  [/v2store|v2 ?request|v2 WAL|V2 ?API is deprecated/i, 'v2 keys in 3.6'],
   [/v2 API does not serve/, 'the v2 API is off'],
   [/^3\.7\.\d+: unmarshal should never fail/, 'v2 entries in 3.7'],
   [/flag provided but not defined/, 'removed flags'],
   [/auto-compaction-mode/, 'values in the configuration file'],
   [/former member/, 'members that came back'],
   [/wrong (peer|client) URL|by its name/, 'old addresses or names'],
+  [/no client URL|without a name/, 'missing addresses or names'],
 ];
 
 export const causeOf = ({message}: Failure): string => CAUSES.find(([words]) => words.test(message))?.[1] ?? message;

@@ -3,6 +3,7 @@
 // --no-reduce, --draw (print the pasts, and start nothing), --store NAME (make the disagreement of one seed a test).
 // Results are saved: until the product changes, the same command continues. Disagreements stay in etcdsim-out/upgrade-truth/SEED.
 // Exit codes: 1 for a disagreement, 3 if a past could not be built, 4 if the tool could not follow a plan.
+
 import {setMaxListeners} from 'node:events';
 import {existsSync, readdirSync, renameSync, rmSync} from 'node:fs';
 import {homedir} from 'node:os';
@@ -15,6 +16,7 @@ import {parseCount, parseSeeds} from '../../cli/values.ts';
 import {runTool} from '../run-tool.ts';
 import {SavedAnswers} from '../saved-answers.ts';
 import {ROOT} from '../source-files.ts';
+import {DISAGREEMENTS} from './judge.ts';
 import type {Binaries} from './machines.ts';
 import {byAge, drawPast, minorIn} from './past.ts';
 import {reduced} from './reduce.ts';
@@ -23,7 +25,7 @@ import {store} from './stored.ts';
 import {type Result, tryPast} from './trial.ts';
 
 const keptOf = (seed: number): string => join(ROOT, 'etcdsim-out', 'upgrade-truth', `${seed}`);
-const isDisagreement = (result: Result): boolean => 'truth' in result && result.judgement !== 'right';
+const isDisagreement = (result: Result): boolean => DISAGREEMENTS.some((one) => one === result.judgement);
 
 function binariesIn(folders: readonly string[]): Binaries {
   const binaries = new Map<string, string>();

@@ -1,6 +1,6 @@
 // tools/upgrade-truth/report.ts: the line of each real cluster, and the counts of all.
 import {tableLines} from '../../cli/table.ts';
-import {causeOf, DISAGREEMENTS} from './judge.ts';
+import {causeOf, DISAGREEMENTS, OUTDATED_LIST} from './judge.ts';
 import {presentRelease} from './past.ts';
 import type {Measured, Result} from './trial.ts';
 
@@ -19,7 +19,7 @@ export function countLines(results: readonly Result[]): string[] {
   const causes = measured.flatMap(({truth: {plain}}) => (plain === 'passes' ? [] : [causeOf(plain)]));
   const count = (has: (one: Measured) => boolean): number => measured.filter(has).length;
   const rows = [
-    ...['right', ...DISAGREEMENTS, 'the past fails', 'the tool fails'].map((name) => [
+    ...['right', OUTDATED_LIST, ...DISAGREEMENTS, 'the past fails', 'the tool fails'].map((name) => [
       name,
       results.filter(({judgement}) => judgement === name).length,
     ]),

@@ -69,3 +69,13 @@ test('a past is reduced to what the disagreement needs', async () => {
   const smallest = await reduced(past, async (one) => one.size > 1 && one.events.some(({kind}) => kind === 'restore'));
   expect(smallest).toEqual({...rest, created: '3.4.23', size: 3, events: [events[2]], settings: {}, hasWalDir: false});
 });
+
+test('an outdated list is a wrong answer, unless the answer has named it and its plan passes', () => {
+  const answer = {safety: 'no-problem-found', states: [], problems: [], plan: []};
+  const named = {...answer, renewsListsOn: '3.6.14'};
+  const truth = {alarms: [], plain: {kind: 'members', message: 'a member is listed with no client URL'}};
+  expect(judge(answer, truth, 'passes')).toBe('wrong NO PROBLEM FOUND');
+  expect(judge(named, truth, 'passes')).toBe('outdated list, as the answer says');
+  expect(judge(named, truth, truth.plain)).toBe('the plan fails');
+  expect(judge(named, {alarms: [], plain: EXIT}, 'passes')).toBe('wrong NO PROBLEM FOUND');
+});

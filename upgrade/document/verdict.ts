@@ -46,6 +46,7 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstance
     ...states.filter(({preventsVerdict}) => preventsVerdict).map(stateText),
     ...others.filter(({text, condition}) => condition !== undefined || text !== first?.text).map(also),
     ...passingRoute(answer),
+    ...outdatedLists(answer),
     ...whyUndecided(answer),
     ...(need === undefined
       ? []
@@ -98,6 +99,13 @@ function passingRoute({problems, recommended, upgrade}: UpgradeAnswer): string[]
   const described = (others.length === 0 ? only?.workaround?.route : undefined) ?? upgrade.route;
   return textOf(recommended) === textOf(described) ? [] : [`The route that passes: ${textOf(recommended)}`];
 }
+
+const outdatedLists = ({renewsListsOn}: UpgradeAnswer): string[] =>
+  renewsListsOn === undefined
+    ? []
+    : [
+        `On ${renewsListsOn}, restart every member once more. Otherwise, one of them can later list the others without names or client URLs (etcd #19557).`,
+      ];
 
 const also = ({condition, text}: Reason): string =>
   `${condition === undefined ? 'Also' : `Also if ${condition}`}: ${text}.`;

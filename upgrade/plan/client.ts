@@ -8,14 +8,18 @@ import {byHand, prose, shell, until, wordOr} from './lines.ts';
 import type {Site} from './site.ts';
 
 /** Not `--cluster`: it omits members that have not started, and most releases of etcdctl send no user when they request the list. */
-const URLS = `urls() { ${until('list=$(etcdctl member list) && ! echo "$list" | grep -F ", unstarted," >&2')}; echo "$list" | awk -F', ' '{print $5}' | cut -d, -f1; }`;
+const LIST = until('list=$(etcdctl member list) && ! echo "$list" | grep -F ", unstarted," >&2');
+const URLS_IN_LIST = `echo "$list" | awk -F', ' '{print $5}' | cut -d, -f1`;
+const URLS = `urls() { ${LIST}; ${URLS_IN_LIST}; }`;
+/** During a move to 3.6, a member can list the others without names and client URLs (#19557). So the list is read once, unless machines change. */
+const FIXED_URLS = `${LIST}; urls() { ${URLS_IN_LIST}; }`;
 const URLS_OF_V2 = `urls() { ${until('list=$(etcdctl member list) && ! echo "$list" | grep -F "[unstarted]" >&2')}; echo "$list" | sed 's/.*clientURLs=//; s/[ ,].*//'; }`;
 export const ON_ALL = 'ETCDCTL_ENDPOINTS=$(urls | paste -sd, -) etcdctl';
 /** The ID of the member on this machine. */
 export const OWN_ID = `$(etcdctl endpoint status | awk -F', ' '{print $2}')`;
 
 /** What the commands need in their shell, with the etcdctl of release `tool`. */
-export function shellLines({tls, hasAuth, clientUrl}: Site, tool: string): PlanLine[] {
+export function shellLines({tls, hasAuth, clientUrl}: Site, tool: string, hasNewMachines: boolean): PlanLine[] {
   const api = apiOf(tool);
   const endpoint = shell(
     `export ETCDCTL_ENDPOINTS=${wordOr(clientUrl, 'CLIENT-URL')}   # of the member on this machine`,
@@ -35,7 +39,7 @@ export function shellLines({tls, hasAuth, clientUrl}: Site, tool: string): PlanL
       ? []
       : [shell(`export ${certName}=${wordOr(client.cert, 'CERT-FILE')} ${keyName}=${wordOr(client.key, 'KEY-FILE')}`)]),
     ...(hasAuth === true ? [shell(`[ -n "$${userName}" ] || { ${password} }`)] : []),
-    shell(api === 'v3' ? URLS : URLS_OF_V2),
+    shell(api !== 'v3' ? URLS_OF_V2 : hasNewMachines ? URLS : FIXED_URLS),
     shell(
       `get() { curl -fsS -m 5 \${${caName}:+--cacert "$${caName}"} \${${certName}:+--cert "$${certName}" --key "$${keyName}"} "$1"; }`,
     ),

@@ -1,0 +1,39 @@
+// Real members that went from 3.5.16 straight to 3.6.14 listed each other without client URLs: during the move, and after a later snapshot and restart.
+import {expect, test} from 'vitest';
+import {verdictOf} from './document/verdict.ts';
+import {planLines} from './instructions.ts';
+import {withRenewedLists} from './outdated-lists.ts';
+import {stepsOf} from './steps.ts';
+
+function answerFor(releases, memberCount = 3, by = 'in-place') {
+  const route = releases.map((release) => ({release}));
+  const upgrade = {route, now: releases[0], by, flags: {}};
+  const steps = stepsOf(route, upgrade);
+  const answer = {safety: 'no-problem-found', upgrade, problems: [], undecided: [], recommended: route, steps};
+  return withRenewedLists(answer, memberCount);
+}
+
+test('a plan that ends on 3.6, straight from a release with #19557, has one more restart, and the verdict says why', () => {
+  const answer = answerFor(['3.5.16', '3.6.14']);
+  expect(answer.steps.map(({purpose}) => purpose)).toEqual(['before', 'move', 'restart']);
+  expect(JSON.stringify(verdictOf(answer, {}))).toContain('On 3.6.14, restart every member once more.');
+});
+
+test.each([
+  [['3.5.16', '3.6.14'], 1],
+  [['3.5.16', '3.5.33', '3.6.14'], 3],
+  [['3.5.16', '3.6.14', '3.7.1'], 3],
+  [['3.5.9', '3.5.16'], 3],
+])('%j with %i members needs none', (releases, memberCount) => {
+  const {steps, renewsListsOn} = answerFor(releases, memberCount);
+  expect([renewsListsOn, steps.at(-1).purpose]).toEqual([undefined, 'move']);
+});
+
+test('the health check does not read the member list again, unless machines are replaced', () => {
+  const urlsIn = (by) =>
+    planLines(answerFor(['3.5.16', '3.6.14'], 3, by).steps)
+      .join('\n')
+      .match(/urls\(\) .*/)[0];
+  expect(urlsIn('in-place')).not.toContain('member list');
+  expect(urlsIn('replacing')).toContain('member list');
+});
