@@ -3,20 +3,16 @@ import {describeBytes} from '../base/byte-string.ts';
 import type {StepRecording} from '../cluster/evidence/step-recording.ts';
 import type {Finding} from '../history/findings/finding.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import type {StoryEvent} from '../reports/story.ts';
 
 /** Padding that the traffic adds to values. */
 const PADDING = /\.{4,}$/;
 
-/** An event with its importance: 0 is always shown. */
-export interface Candidate extends StoryEvent {
-  readonly rank: number;
-}
-
 export interface Seen {
   readonly record: RunRecord;
-  readonly steps: Pick<StepRecording, 'messages' | 'states' | 'parts' | 'calls' | 'nameOf'>;
+  readonly steps: Pick<StepRecording, 'messages' | 'states' | 'parts' | 'calls' | 'changes' | 'nameOf'>;
   readonly finding: Finding;
+  /** The known bugs that are its cause. */
+  readonly bugIds?: readonly string[];
 }
 
 /** A value without the padding that the traffic adds. */

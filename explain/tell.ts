@@ -29,7 +29,7 @@ export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' 
 export function storyOf(found: Seen, {originalRun, command, title: given, needed, ...rest}: Told): Story {
   const seen = {...found, finding: asLostWrite(found)};
   const {record, finding} = seen;
-  const events = eventsOf(seen);
+  const events = eventsOf({...found, bugIds: rest.cause.kind === 'known-bug' ? rest.cause.ids : []});
   const guarantee = guaranteeOf(finding);
   const failedStart = startFailure(record, finding);
   const title = given ?? failedStart ?? oldDataTitle(seen) ?? guarantee.title;

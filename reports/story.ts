@@ -60,7 +60,7 @@ export type Cause = {readonly certainty: Certainty} & (
   | {readonly kind: 'undecided' /** The file of the case, if it is missing. */; readonly missingFile?: string}
 );
 
-/** An event that matters: 3 to 7 in a story. */
+/** An event that matters: 3 to 9 in a story. */
 export interface StoryEvent {
   readonly atUs: number;
   /** The lane of the picture that it belongs to: a client, a member or the operator. */

@@ -30,6 +30,8 @@ const ACTS_KEPT = 500;
 export class TraceRecorder {
   readonly enabled: boolean;
   readonly lines: TraceLine[] = [];
+  /** Learns who reaches a mark; absent in ordinary runs. */
+  onMark: ((subject: string, name: string) => void) | undefined;
   private readonly kernel: Kernel;
   private readonly markCounts = new Map<string, number>();
   private readonly actsByChange = new Map<string, Act[]>();
@@ -77,7 +79,10 @@ export class TraceRecorder {
     return {
       enabled: this.enabled,
       event: (text) => this.event(subject, text),
-      mark: (name) => this.mark(name),
+      mark: (name) => {
+        this.mark(name);
+        this.onMark?.(subject, name);
+      },
       act: (change, about = {}) => this.act(subject, change, about),
     };
   }

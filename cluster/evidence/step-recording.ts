@@ -8,7 +8,7 @@ import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import type {RawNode} from '../../server-core/raft/raw-node.ts';
 import type {Message, MessageType} from '../../server-core/raftpb/types.ts';
 import type {ObservedStore, ServerObserver} from '../../server-core/server/observer.ts';
-import type {EtcdServer} from '../../server-core/server/server.ts';
+import {ChangeRecording, type Followed} from './change-recording.ts';
 import {ClientExchanges} from './client-exchanges.ts';
 import {memberListsOf} from './cluster-recording.ts';
 import {type HeldParts, PartsReader} from './held-parts.ts';
@@ -65,11 +65,9 @@ interface Store {
 
 const EMPTY: Store = {revision: 1, kvs: [], hasMoreKeys: false};
 
-interface FollowedProcess {
-  readonly now: () => number;
-  /** The clock of its machine. */
+interface FollowedProcess extends Followed {
+  /** The time of its machine. */
   readonly monotonicUs: () => number;
-  readonly server: () => EtcdServer | undefined;
 }
 
 export class StepRecording {
@@ -77,13 +75,16 @@ export class StepRecording {
   readonly states: HeldState[] = [];
   readonly parts: HeldParts[] = [];
   readonly calls = new ClientExchanges();
+  readonly changes = new ChangeRecording();
   private now: () => number = () => 0;
   private readonly names = new Map<MemberId, string>();
   /** The network carries the object itself, so a lost message is not taken for an equal one that was sent later. */
   private readonly inFlight = new WeakMap<Message, SentMessage>();
 
   /** An observer that records one process of the member. `now` returns virtual time in microseconds. */
-  follow(member: string, observer: ServerObserver, {now, monotonicUs, server}: FollowedProcess): ServerObserver {
+  follow(member: string, given: ServerObserver, followed: FollowedProcess): ServerObserver {
+    const {now, monotonicUs, server} = followed;
+    const observer = this.changes.follow(member, given, followed);
     this.now = now;
     let node: RawNode | undefined;
     let last = '';

@@ -77,6 +77,7 @@ export class SimulatedCluster implements ClusterPort {
     this.options = options;
     this.sim = new World(options);
     this.trace = this.sim.trace;
+    options.steps?.changes.listen(this.trace, this.nowUs);
     this.network = this.sim.network;
     if (options.steps !== undefined) this.tapClients(options.steps.calls);
     this.lineages = new LogLineages(this.place);

@@ -91,7 +91,7 @@ export class SimulatedMember {
     });
     const followed = states.follow(name, observer);
     const monotonicUs = () => etcd.machine.clock.monotonicUs();
-    return steps?.follow(name, followed, {now: nowUs, monotonicUs, server: () => etcd.server}) ?? followed;
+    return steps?.follow(name, followed, {now: nowUs, monotonicUs, server: () => etcd.server, lineage}) ?? followed;
   }
 
   /** The log of one process; undefined if it is not read. */

@@ -8,10 +8,10 @@ export default defineCase(
     const [follower = leader] = await cluster.followers();
     await cluster.fault({kind: 'slow-disk', on: follower, factor: 20});
     const crash = await cluster.fault({kind: 'failpoint', name: 'afterCommit', afterHits: 3, on: follower});
-    while (follower.state.kind === 'serving') {
+    for (let round = 0; follower.state.kind === 'serving'; round++) {
       // Every snapshot begins with a commit, next to the entries that are applied.
       follower.snapshot().catch(() => {});
-      for (let i = 0; i < 5; i++) await leader.client.put('a', `${i}`);
+      for (let i = 0; i < 5; i++) await leader.client.put('a', `${5 * round + i}`);
     }
     crash.stop();
     await follower.client.get('a');

@@ -27,6 +27,10 @@ export interface AuthEnv {
 export interface AuthStoreHost {
   /** The batch is to be committed as soon as the entry is applied. etcd: ForceCommit in AuthEnable and AuthDisable. */
   forceCommit(): void;
+  /** For an observer: a login has made a token. */
+  tokenIssued?(token: string, user: string): void;
+  /** For an observer: the token of a request was looked up. Undefined: the request has none. */
+  tokenChecked?(token: string | undefined, isValid: boolean): void;
 }
 
 /** One of the Auth service's requests as it goes through raft. */

@@ -166,7 +166,9 @@ export class AuthStore {
     if (user === undefined || this.isWithoutPassword(user)) return ERR_AUTH_FAILED;
     if (!behaviours.checksPasswordBeforeLog && !isPasswordOf(user.password, password)) return ERR_AUTH_FAILED;
     if (this.areTokensStopped) this.act('13172', {user: username});
-    return tokens.assign(username, revision, seed);
+    const outcome = tokens.assign(username, revision, seed);
+    if (outcome.kind === 'ok') this.state.host.tokenIssued?.(outcome.token, username);
+    return outcome;
   }
 
   /** The random part of the next token; '' where tokens have none. etcd: GenTokenPrefix. */
@@ -179,6 +181,13 @@ export class AuthStore {
    * be applied first. etcd: AuthInfoFromCtx.
    */
   authInfoFromToken(token: string | undefined): AuthInfo | RpcError | undefined {
+    const info = this.ownerOf(token);
+    const isValid = info !== undefined && !('kind' in info);
+    if (this.state.enabled) this.state.host.tokenChecked?.(token && this.bareToken(token), isValid);
+    return info;
+  }
+
+  private ownerOf(token: string | undefined): AuthInfo | RpcError | undefined {
     if (token === undefined) return this.authInfoFromCertificate();
     if (this.ignoresTokens) return undefined;
     const info = this.state.tokens.infoOf(this.bareToken(token), this.state.revision);

@@ -64,6 +64,8 @@ export interface LeaseHost<Caller> {
   propose<Response>(body: LeaseProposal, caller: Caller | undefined): Fiber<Answer<Response>>;
   /** Who the server itself is. etcd: AuthStore.WithRoot. */
   asRoot(): Caller;
+  /** For an observer: the revocation of an expired lease is proposed now. */
+  expired?(lease: LeaseId): void;
   /** According to this member. */
   isLeader(): boolean;
   /** Until a leader with a peer URL is known, looking again each election timeout; an error at that monotonic time. etcd: waitLeader. */

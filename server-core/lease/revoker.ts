@@ -42,6 +42,7 @@ function* revokeOne<Caller>(
   slots: {pending: number; readonly freed: Signal; readonly isUnconfirmed: boolean},
 ): Fiber<void> {
   const {trace} = host.env;
+  host.expired?.(id);
   const proposer = host.behaviours.expiresAsRoot ? host.asRoot() : undefined;
   if (!host.behaviours.expiresAsRoot && host.auth.isEnabled()) trace.act('11689', {lease: id});
   const withdraw = slots.isUnconfirmed ? trace.act('15247', {lease: id}) : undefined;

@@ -64,6 +64,7 @@ export function makeLeaseHost(server: LeaseHostParts): LeaseHost<Caller> {
     fastKeepAlive: true,
     propose: (body, caller) => proposer.propose(body, caller?.token),
     asRoot: () => ({token: parts.auth.rootToken()}),
+    expired: (lease) => config.observer?.did?.({kind: 'lease-expired', lease}),
     isLeader: () => leader.value === id,
     waitLeader: (untilUs) => waitLeader(server, untilUs),
     waitAppliedIndex: () => waitAppliedIndex(server),

@@ -13,7 +13,23 @@ export interface ObservedStore {
   readonly compactRevision: number;
 }
 
+/** What a member did, as far as only the story of a failure needs it. */
+export type Deed =
+  /** It has read its files, and applied nothing yet. */
+  | {readonly kind: 'started'}
+  | {readonly kind: 'read-index-requested'}
+  /** The reads that waited for this read index are served now. */
+  | {readonly kind: 'reads-served'; readonly index: number; readonly appliedIndex: number}
+  | {readonly kind: 'snapshot-saved'; readonly index: number}
+  /** It takes the lease for expired, and proposes to revoke it. */
+  | {readonly kind: 'lease-expired'; readonly lease: string}
+  | {readonly kind: 'token-issued'; readonly token: string; readonly user: string}
+  /** `token` undefined: the request has none. */
+  | {readonly kind: 'token-checked'; readonly token: string | undefined; readonly isValid: boolean};
+
 export interface ServerObserver {
+  /** Absent in ordinary runs. */
+  readonly did?: (deed: Deed) => void;
   /** Raft was created from the contents of the disk; entries after `appliedIndex` are replayed. */
   readonly restored: (raft: RawNode, appliedIndex: number, cluster: ClusterId) => void;
   /** Raft took a step. `changedFrom` is the lowest log index that was appended or replaced, 0 for none. */

@@ -81,11 +81,13 @@ export class ReadLoop {
       }
       if (appliedIndex() < confirmed) yield* until(appliedWait.satisfies((index) => index >= confirmed));
       round.resolve(undefined);
+      this.host.config.observer?.did?.({kind: 'reads-served', index: confirmed, appliedIndex: appliedIndex()});
     }
   }
 
   private *requestIndex(changed: Waitable<unknown>): Fiber<number | RpcError> {
     const {env, raft, config, firstCommitEpoch, behaviours} = this.host;
+    config.observer?.did?.({kind: 'read-index-requested'});
     const timeoutUs = requestTimeoutUs(config);
     const deadline = after(env.clock, timeoutUs);
     const leaderChanged = behaviours.endsReadsWithLeader ? changed : NEVER;

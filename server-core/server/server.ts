@@ -168,6 +168,7 @@ export class EtcdServer {
    */
   *run(drain?: () => Fiber<void>): Fiber<void> {
     const {env, config, core, cluster, raft} = this;
+    config.observer?.did?.({kind: 'started'});
     core.run(this.applyLoop);
     env.spawn('read-index', this.reads.run());
     env.spawn('lessor', runLessor(env, this.parts.lessor));

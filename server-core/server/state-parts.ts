@@ -69,6 +69,8 @@ export class StateParts implements LeaseKeys, TokenHost {
       env: authEnv,
       host: {
         forceCommit: () => env.spawn('auth-commit', this.host.backend().commit()),
+        tokenIssued: (token, user) => config.observer?.did?.({kind: 'token-issued', token, user}),
+        tokenChecked: (token, isValid) => config.observer?.did?.({kind: 'token-checked', token, isValid}),
       },
       behaviours,
       storage: storageOf(backend),

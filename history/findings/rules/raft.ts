@@ -53,11 +53,15 @@ export const RAFT_RULES = {
     ({member, lastIndex, to}: Facts<'lastIndex' | 'to'>) =>
       `${member} removed the entries after ${lastIndex}, but those that it received up to ${to} are the ones that it had`,
   ),
-  'commit-beyond-received': rule(
-    'commit-of-received',
-    ({member, ownCommit, to}: Facts<'ownCommit' | 'to'>) =>
-      `${member} committed ${ownCommit}, but its leader has confirmed its log up to ${to} only`,
-  ),
+  'commit-beyond-received': {
+    ...rule(
+      'commit-of-received',
+      ({member, ownCommit, to}: Facts<'ownCommit' | 'to'>) =>
+        `${member} committed ${ownCommit}, but its leader has confirmed its log up to ${to} only`,
+    ),
+    brief: ({member, ownCommit, to}: Facts<'ownCommit' | 'to'>) =>
+      `${member} commits entry ${ownCommit}, but its leader has confirmed its log only up to entry ${to}`,
+  },
   'heartbeat-missed': rule('leader-timer', ({member}: Facts) => `${member} sent no heartbeats at a tick`),
   'timer-not-restarted': rule('leader-timer', ({member}: Facts) => `${member} did not restart its election timer`),
   'leader-not-followed': rule(
@@ -122,11 +126,15 @@ export const RAFT_RULES = {
     ({member, term, cutTo}: Facts<'term' | 'cutTo'>) =>
       `${member}, leader of term ${term}, replaced its log after index ${cutTo}`,
   ),
-  'committed-entry-replaced': rule(
-    'state-machine-safety',
-    ({member, cutTo, commitBefore}: Facts<'cutTo' | 'commitBefore'>) =>
-      `${member} replaced its log after index ${cutTo} though ${commitBefore} was committed`,
-  ),
+  'committed-entry-replaced': {
+    ...rule(
+      'state-machine-safety',
+      ({member, cutTo, commitBefore}: Facts<'cutTo' | 'commitBefore'>) =>
+        `${member} replaced its log after index ${cutTo} though ${commitBefore} was committed`,
+    ),
+    brief: ({member, cutTo, commitBefore}: Facts<'cutTo' | 'commitBefore'>) =>
+      `${member} replaces its log after entry ${cutTo}, although entry ${commitBefore} is committed`,
+  },
   'logs-do-not-match': rule(
     'log-matching',
     ({member, term, index}: Facts<'term' | 'index'>) =>
@@ -137,11 +145,15 @@ export const RAFT_RULES = {
     ({member, term, leader}: Facts<'term', 'leader'>) =>
       `${member} is leader of term ${term}, which already has the leader ${leader}`,
   ),
-  'leader-lacks-entries': rule(
-    'leader-completeness',
-    ({member, term, lastIndex, committed}: Facts<'term' | 'lastIndex' | 'committed'>) =>
-      `${member}, leader of term ${term}, has a log up to ${lastIndex}, but ${committed} was committed before`,
-  ),
+  'leader-lacks-entries': {
+    ...rule(
+      'leader-completeness',
+      ({member, term, lastIndex, committed}: Facts<'term' | 'lastIndex' | 'committed'>) =>
+        `${member}, leader of term ${term}, has a log up to ${lastIndex}, but ${committed} was committed before`,
+    ),
+    brief: ({member, term, lastIndex, committed}: Facts<'term' | 'lastIndex' | 'committed'>) =>
+      `${member} leads term ${term} with a log up to entry ${lastIndex}, but entry ${committed} was committed before`,
+  },
   'leader-has-other-entries': rule(
     'leader-completeness',
     ({member, term, committed}: Facts<'term' | 'committed'>) =>
@@ -160,31 +172,43 @@ export const RAFT_RULES = {
     }: Facts<'ownIndex' | 'ownTerm' | 'term' | 'candidateIndex' | 'candidateTerm', 'vote'>) =>
       `${member}, whose log ends at ${ownIndex} in term ${ownTerm}, voted in term ${term} for ${vote}, whose log ends at ${candidateIndex} in term ${candidateTerm}`,
   ),
-  'commit-of-older-term': rule(
-    'commit-in-own-term',
-    ({member, term, commit, entryTerm}: Facts<'term' | 'commit' | 'entryTerm'>) =>
-      `${member}, leader of term ${term}, committed ${commit}, an entry of term ${entryTerm}, which a later leader may replace`,
-  ),
+  'commit-of-older-term': {
+    ...rule(
+      'commit-in-own-term',
+      ({member, term, commit, entryTerm}: Facts<'term' | 'commit' | 'entryTerm'>) =>
+        `${member}, leader of term ${term}, committed ${commit}, an entry of term ${entryTerm}, which a later leader may replace`,
+    ),
+    brief: ({member, term, commit, entryTerm}: Facts<'term' | 'commit' | 'entryTerm'>) =>
+      `${member}, leader of term ${term}, commits entry ${commit} of term ${entryTerm}, which a later leader may replace`,
+  },
   'commit-went-back': rule(
     'commit-monotonic',
     ({member, commitBefore, commit}: Facts<'commitBefore' | 'commit'>) =>
       `${member} went back from commit ${commitBefore} to ${commit}`,
   ),
-  'commit-beyond-log': rule(
-    'commit-within-log',
-    ({member, commit, lastIndex}: Facts<'commit' | 'lastIndex'>) =>
-      `${member} committed ${commit}, but its log ends at ${lastIndex}`,
-  ),
+  'commit-beyond-log': {
+    ...rule(
+      'commit-within-log',
+      ({member, commit, lastIndex}: Facts<'commit' | 'lastIndex'>) =>
+        `${member} committed ${commit}, but its log ends at ${lastIndex}`,
+    ),
+    brief: ({member, commit, lastIndex}: Facts<'commit' | 'lastIndex'>) =>
+      `${member} commits entry ${commit}, but its log ends at entry ${lastIndex}`,
+  },
   'other-entry-committed': rule(
     'state-machine-safety',
     ({member, index}: Facts<'index'>) =>
       `${member} committed an entry at index ${index} that differs from the one committed there before`,
   ),
-  'applied-beyond-commit': rule(
-    'applied-within-commit',
-    ({member, applied, commit}: Facts<'applied' | 'commit'>) =>
-      `${member} applied ${applied}, but only ${commit} is committed`,
-  ),
+  'applied-beyond-commit': {
+    ...rule(
+      'applied-within-commit',
+      ({member, applied, commit}: Facts<'applied' | 'commit'>) =>
+        `${member} applied ${applied}, but only ${commit} is committed`,
+    ),
+    brief: ({member, applied, commit}: Facts<'applied' | 'commit'>) =>
+      `${member} applies entry ${applied}, but the last committed one is entry ${commit}`,
+  },
   'applied-went-back': rule(
     'applied-monotonic',
     ({member, appliedBefore, applied}: Facts<'appliedBefore' | 'applied'>) =>
@@ -259,18 +283,22 @@ export const RAFT_RULES = {
     ({member, term, vote, voteBefore}: Facts<'term', 'vote' | 'voteBefore'>) =>
       `${member} restarted in term ${term} with ${vote === NO_MEMBER ? 'no vote' : `a vote for ${vote}`} after it had sent a vote for ${voteBefore}`,
   ),
-  'commit-without-majority': rule(
-    'commit-by-majority',
-    ({
-      member,
-      index,
-      voters,
-      votersOutgoing,
-    }: Facts<'index'> & {readonly voters: Voters; readonly votersOutgoing: Voters}) => {
-      const joint = votersOutgoing.length === 0 ? '' : ` and of ${votersOutgoing.join(', ')}`;
-      return `${member} committed ${index}, which no majority of the voters ${voters.join(', ')}${joint} has stored`;
-    },
-  ),
+  'commit-without-majority': {
+    ...rule(
+      'commit-by-majority',
+      ({
+        member,
+        index,
+        voters,
+        votersOutgoing,
+      }: Facts<'index'> & {readonly voters: Voters; readonly votersOutgoing: Voters}) => {
+        const joint = votersOutgoing.length === 0 ? '' : ` and of ${votersOutgoing.join(', ')}`;
+        return `${member} committed ${index}, which no majority of the voters ${voters.join(', ')}${joint} has stored`;
+      },
+    ),
+    brief: ({member, index, voters}: Facts<'index'> & {readonly voters: Voters; readonly votersOutgoing: Voters}) =>
+      `${member} commits entry ${index}, which no majority of the voters ${voters.join(', ')} has stored`,
+  },
   'read-without-majority': rule(
     'read-by-majority',
     ({member, voters}: Facts & {readonly voters: Voters}) =>

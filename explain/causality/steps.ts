@@ -1,21 +1,20 @@
-// explain/step-events.ts: what the operator did before a failure, in sentences. Steps that belong together are one event.
-import {describeStep, type OperatorStep, type OperatorStepKind} from '../history/operator-step.ts';
-import {operatorSteps} from '../reports/operator-steps.ts';
-import type {Text} from '../reports/story.ts';
-import {strong} from '../reports/story.ts';
-import type {NotedStep} from '../reports/view-types.ts';
-import type {Candidate, Seen} from './seen.ts';
-import {endOf} from './seen.ts';
-
-const STEPS_SHOWN = 3;
+// explain/causality/steps.ts: what the operator did before a failure, in sentences. Steps that belong together are one event.
+import {describeStep, type OperatorStep, type OperatorStepKind} from '../../history/operator-step.ts';
+import {operatorSteps} from '../../reports/operator-steps.ts';
+import type {Text} from '../../reports/story.ts';
+import {strong} from '../../reports/story.ts';
+import type {NotedStep} from '../../reports/view-types.ts';
+import type {Seen} from '../seen.ts';
+import {endOf} from '../seen.ts';
+import {type Happening, happening, Thing} from './happening.ts';
 
 /** A step with the member that `leader`, `follower` or `same` meant. */
 type Named = OperatorStep & {readonly member: string};
 
+const STOPS: readonly OperatorStepKind[] = ['stop', 'kill', 'pause', 'power-off'];
+
 const CALLS: Readonly<Record<string, string>> = {
   Defragment: 'a defragmentation begins',
-  AuthEnable: 'authentication is enabled',
-  AuthDisable: 'authentication is disabled',
 };
 
 const into = ({members = [], member, release, bumpRevision}: Named): string =>
@@ -55,31 +54,38 @@ const sentenceOf = ({step, member}: NotedStep): string =>
 
 const isOneOf = ({step}: NotedStep, ...kinds: readonly OperatorStepKind[]): boolean => kinds.includes(step.kind);
 
-/** The last steps, and the promotions that the databases do not have. `isShown`: another event is about that step. */
-export function stepEvents(seen: Seen, isShown: (step: NotedStep) => boolean): Candidate[] {
+/** The steps, and the promotions that the databases do not have. Changes of users are told by their entries. */
+export function stepHappenings(seen: Seen): Happening[] {
   const all = operatorSteps(seen.record).filter(({atUs, isWait}) => !isWait && atUs <= endOf(seen));
   const promotions = forgottenPromotions(seen);
   const isPromotion = (step: NotedStep): boolean =>
     isOneOf(step, 'add', 'promote') && promotions.some(({lane}) => lane === step.member);
-  const steps = all.filter((step) => !isOneOf(step, 'replace-binary') && !isPromotion(step) && !isShown(step));
-  const events = steps.flatMap((step, at): Candidate[] => {
+  const steps = all.filter(
+    (step) => !isOneOf(step, 'replace-binary') && !isPromotion(step) && step.step.service !== 'Auth',
+  );
+  const events = steps.flatMap((step, at): Happening[] => {
     const {atUs, member} = step;
     if (isRestart(step, steps[at + 1])) return [];
     const sentence = isOneOf(step, 'start', 'restart') ? startText(step, steps[at - 1], seen) : sentenceOf(step);
     const lane =
       seen.record.members.includes(member) && !isOneOf(step, 'add', 'promote', 'remove') ? member : 'operator';
-    return sentence === undefined ? [] : [{atUs, lane, text: [sentence], isBad: false, rank: 2}];
+    const own = isOneOf(step, 'start', 'restart')
+      ? [Thing.start(member)]
+      : isOneOf(step, ...STOPS)
+        ? [Thing.fault(member)]
+        : [];
+    return sentence === undefined ? [] : [happening({atUs, lane, text: [sentence], touches: ['step', ...own]})];
   });
-  return [...promotions, ...withoutRepeats(events).slice(-STEPS_SHOWN)];
+  return [...promotions, ...withoutRepeats(events)];
 }
 
 /** Equal events in a row are one, if the time between them is shorter than this. */
 const REPEAT_US_MAX = 500_000;
 
-const isRepeat = (first: Candidate | undefined, next: Candidate | undefined): boolean =>
+const isRepeat = (first: Happening | undefined, next: Happening | undefined): boolean =>
   first !== undefined && next !== undefined && first.text[0] === next.text[0] && next.atUs - first.atUs < REPEAT_US_MAX;
 
-function withoutRepeats(events: readonly Candidate[]): Candidate[] {
+function withoutRepeats(events: readonly Happening[]): Happening[] {
   let count = 0;
   return events.flatMap((event, at) => {
     count = isRepeat(events[at - 1], event) ? count + 1 : 1;
@@ -111,7 +117,7 @@ function startText(step: NotedStep, before: NotedStep | undefined, {record}: See
 }
 
 /** Members that the cluster takes for voters, but the member list in a database for learners. Only another release reads that list. */
-function forgottenPromotions(seen: Seen): Candidate[] {
+function forgottenPromotions(seen: Seen): Happening[] {
   const {cluster, timeline} = seen.record;
   if (new Set(timeline.flatMap((event) => (event.kind === 'start' ? [event.release] : []))).size < 2) return [];
   const found = new Map<string, number>();
@@ -128,13 +134,8 @@ function forgottenPromotions(seen: Seen): Candidate[] {
         `${name}, added as a learner, is promoted; `,
         strong('in the databases it remains a learner'),
       ];
-      return {
-        atUs,
-        lane: name,
-        text: at === 0 ? first : [`the same happens to ${name}`],
-        isBad: true,
-        rank: at < 2 ? 1 : 3,
-      };
+      const text = at === 0 ? first : [`the same happens to ${name}`];
+      return happening({atUs, lane: name, text, isBad: true, touches: [at < 2 ? 'promotion' : 'step']});
     });
 }
 
