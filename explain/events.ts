@@ -15,7 +15,7 @@ import {
   beginningOf,
   exitHappenings,
   faultHappenings,
-  losesEntry,
+  isLostFromLog,
   type Restart,
   restartHappenings,
   restartsOf,
@@ -43,8 +43,7 @@ export function eventsOf(seen: Seen): StoryEvent[] {
   const entries = appliedEntries(seen);
   const restarts = restartsOf(seen);
   const written = entryOf(lostWrite, entries)?.change;
-  // If the entry is still in the logs, something else took the write away.
-  const isOutOfLog = restarts.some((restart) => losesEntry(restart, written?.index));
+  const isOutOfLog = written !== undefined && isLostFromLog(seen, restarts, written.entry);
   const early =
     lostWrite !== undefined && written !== undefined && isOutOfLog ? earlyAnswers(seen, lostWrite, written) : [];
   const blamed = blamedChanges(seen, subject);
@@ -75,7 +74,7 @@ export function eventsOf(seen: Seen): StoryEvent[] {
     ...early,
     ...reads,
     ...actHappenings(seen),
-    ...restartHappenings(restarts, subject, {blamed, lostIndex: written?.index, isStep}),
+    ...restartHappenings(restarts, subject, {blamed, lostIndex: isOutOfLog ? written.index : undefined, isStep}),
     ...storageHappenings(seen, subject, blamed),
     ...entryHappenings(entries, blamed),
     ...operationHappenings(

@@ -257,13 +257,14 @@ export class LeaseAudit implements Audit {
     const overUs = auditor.nowUs - LOOK_US - auditor.cluster.settings.delayUsMax;
     const listed = yield* listedLeases(this.auditor, route);
     const revived = [...this.ended].find((id) => listed.has(id));
-    if (revived !== undefined) throw forbidden('ended-lease-unlisted', `lease ${revived} is listed after its end`);
+    if (revived !== undefined)
+      throw forbidden('ended-lease-unlisted', `lease ${revived} is listed after its end`, {lease: revived});
     for (const [id, {earliestUs, latestUs}] of this.leases) {
       if (listed.has(id) && latestUs <= overUs)
-        throw forbidden('expired-lease-revoked', `lease ${id} has expired, but is not revoked`);
+        throw forbidden('expired-lease-revoked', `lease ${id} has expired, but is not revoked`, {lease: id});
       if (listed.has(id)) continue;
       if (earliestUs > auditor.nowUs)
-        throw forbidden('lease-lasts-its-ttl', `lease ${id} has ended before its TTL was over`);
+        throw forbidden('lease-lasts-its-ttl', `lease ${id} has ended before its TTL was over`, {lease: id});
       this.end(id);
     }
     const {keys} = yield* auditor.list('al', 'am', route);

@@ -114,11 +114,11 @@ const keysText = (key = '', end = ''): string =>
 function ofAuth(body: RaftRequestBody): EntryMeaning | undefined {
   const ofUser = (text: string, name: string) => ({
     text: `${text} user ${describeBytes(name)}`,
-    touches: [Thing.user(name)],
+    touches: [Thing.user(name), 'users and roles' as const],
   });
   const ofRole = (text: string, name: string) => ({
     text: `${text} role ${describeBytes(name)}`,
-    touches: [Thing.role(name)],
+    touches: [Thing.role(name), 'users and roles' as const],
   });
   switch (body.kind) {
     case 'auth-enable':

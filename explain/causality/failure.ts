@@ -61,7 +61,7 @@ export function findingHappening(seen: Seen, subject: Subject): Happening {
     );
   const atUs = Math.max(finding.atUs ?? untilUs, ...operations.map(({returnUs = 0}) => returnUs));
   const lane = asker === undefined ? own : clientName(asker.client);
-  if (watch !== undefined) return event(atUs, lane, `the watch of ${lane} `, strong(brief ?? message));
+  if (finding.watch !== undefined) return event(atUs, lane, `the watch of ${lane} `, strong(brief ?? message));
   if (check === 'permission' && brief !== undefined && asker !== undefined)
     return event(
       atUs,
@@ -117,8 +117,9 @@ export function failureNeeds(seen: Seen, subject: Subject, entries: readonly App
     // The failure does not occur without any of the faults and steps of a small case.
     need(DIRECT, 'fault'),
     need(NEAR, 'fault', {count: 3}),
-    need(NEAR, 'step', {count: 3}),
-    need(FAR, 'defragmentation'),
+    // An audit has steps between all its rounds.
+    need(NEAR, 'step', {count: seen.finding.check === 'audit' ? 1 : 3}),
+
     ...(isCaseAlone ? [need(operations.length === 0 && topic === 'other' ? NEAR : FAR, 'request', {count: 3})] : []),
     need(FAR + 1, ['new leader', 'first leader']),
     need(FAR + 2, 'beginning'),
@@ -182,7 +183,8 @@ function leaseNeeds({topic, leases}: Subject): Need[] {
     need(NEAR, Thing.renewal(id)),
     need(FAR, Thing.attachment(id)),
   ]);
-  return topic === 'lease' ? [...own, need(NEAR, 'new leader')] : own;
+  const unnamed = leases.length === 0 ? [need(DIRECT, 'early expiry')] : [];
+  return topic === 'lease' ? [...own, ...unnamed, need(NEAR, 'new leader')] : own;
 }
 
 function authNeeds(
@@ -206,12 +208,12 @@ function authNeeds(
     ...roles.filter((role) => role !== 'root').map(Thing.role),
   ];
   const named = asked.flatMap((role) => (typeof role === 'string' ? [Thing.role(role)] : []));
-  return [
-    ...tokens,
-    need(DIRECT, [...changed, ...named]),
-    need(NEAR, [...changed, ...named], {count: 3}),
-    need(FAR, 'auth'),
-  ];
+  // A response of the Auth service can be about any user or role.
+  const things: Thing[] =
+    changed.length + named.length === 0 && call?.method.startsWith('Auth/')
+      ? ['users and roles']
+      : [...changed, ...named];
+  return [...tokens, need(DIRECT, things), need(NEAR, things, {count: 3}), need(FAR, 'auth')];
 }
 
 function raftNeeds(seen: Seen, {topic, members: [member], untilUs}: Subject): Need[] {

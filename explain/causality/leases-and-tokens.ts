@@ -8,6 +8,8 @@ import {DIRECT, ESSENTIAL, type Happening, happening, NEAR, need, Thing} from '.
 import type {Subject} from './subject.ts';
 
 export function expiryHappenings({steps, record}: Seen): Happening[] {
+  const hasRightClock = (member: string) =>
+    !record.timeline.some((one) => one.kind === 'fault' && one.fault === 'clock' && one.members.includes(member));
   return steps.changes.all.flatMap((change) => {
     if (change.kind !== 'lease-expired') return [];
     const {atUs, member: lane, lease} = change;
@@ -15,7 +17,8 @@ export function expiryHappenings({steps, record}: Seen): Happening[] {
     const renewal = log?.renewals.findLast(({returnUs, ttl}) => returnUs <= atUs && ttl > 0);
     // The member has started the TTL at this time or later.
     const sinceUs = renewal?.sentUs ?? log?.calledUs;
-    const isEarly = log !== undefined && sinceUs !== undefined && atUs - sinceUs < log.ttl * 1_000_000;
+    const isEarly =
+      hasRightClock(lane) && log !== undefined && sinceUs !== undefined && atUs - sinceUs < log.ttl * 1_000_000;
     const leaders = record.timeline
       .filter((one) => one.kind === 'role')
       .filter((one) => one.role === 'leader' && one.atUs <= atUs);
@@ -35,7 +38,16 @@ export function expiryHappenings({steps, record}: Seen): Happening[] {
       need(NEAR, Thing.lease(lease)),
       need(newest === lane ? NEAR : DIRECT, 'new leader', {fromUs: log?.calledUs}),
     ];
-    return [happening({atUs, lane, text, isBad: isEarly, touches: [Thing.expiry(lease)], needs})];
+    return [
+      happening({
+        atUs,
+        lane,
+        text,
+        isBad: isEarly,
+        touches: [Thing.expiry(lease), ...(isEarly ? ['early expiry' as const] : [])],
+        needs,
+      }),
+    ];
   });
 }
 

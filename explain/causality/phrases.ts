@@ -22,7 +22,9 @@ function shortId(id: string, {nameOf}: Seen['steps']): string {
 /** With members by their names, short ids of leases, and values without their padding. */
 export function shortened(text: Text, steps: Seen['steps']): Text {
   const short = (part: string) =>
-    withoutPadding(part).replaceAll(/\b[0-9a-f]{15,16}\b/g, (id) => shortId(id.padStart(16, '0'), steps));
+    withoutPadding(part).replaceAll(/(?<![\w/-])[0-9a-f]{15,16}(?![\w-])/g, (id) =>
+      shortId(id.padStart(16, '0'), steps),
+    );
   return text.map((part) =>
     typeof part === 'string' ? short(part) : 'code' in part ? {code: short(part.code)} : {strong: short(part.strong)},
   );
@@ -37,7 +39,7 @@ export const stepText = (request: KvRequest): string => describeRequest(request,
 /** Follows the name of a client: 'writes k0 = 0.1'. */
 export function requestText(request: KvRequest): Text {
   const plainly = !Object.entries(request).some(
-    ([name, value]) => !['kind', 'key', 'value', 'lease'].includes(name) && value,
+    ([name, value]) => !['kind', 'key', 'value', 'lease', 'prevKv'].includes(name) && value,
   );
   if (request.kind === 'lease-revoke') return [`revokes lease ${request.lease}`];
   if (!plainly || request.kind === 'txn') return ['sends ', code(stepText(request))];

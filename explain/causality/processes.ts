@@ -65,12 +65,25 @@ export function restartsOf(seen: Seen): Restart[] {
   });
 }
 
-export const losesEntry = ({before, after}: Restart, index: number | undefined): boolean =>
+const losesEntry = ({before, after}: Restart, index: number | undefined): boolean =>
   index !== undefined &&
   before !== undefined &&
   after !== undefined &&
   lastIndexOf(after) < index &&
   index <= lastIndexOf(before);
+
+/** A member may lose an entry that a majority keeps. Then something else has taken its write away. */
+export function isLostFromLog(
+  seen: Seen,
+  restarts: readonly Restart[],
+  {index, term}: {readonly index: number; readonly term: number},
+): boolean {
+  const losing = new Set(restarts.filter((one) => losesEntry(one, index)).map(({member}) => member));
+  const isReplaced = seen.steps.changes.all.some(
+    (one) => one.kind === 'applied' && one.index === index && one.entry.term > term,
+  );
+  return losing.size > 0 && (isReplaced || 2 * losing.size > seen.record.members.length);
+}
 
 /** What a member has read from its files, as far as the finding depends on it. */
 function rebuiltText({before, after, rebuilt}: Restart, {topic}: Subject): string {
@@ -147,9 +160,7 @@ export function storageHappenings({steps}: Seen, {topic}: Subject, blamed: Blame
     if (change.kind === 'snapshot-sent') senders.set(steps.nameOf(change.to), member);
     if (change.kind === 'snapshot-installed') {
       const from = senders.has(member) ? ` from ${senders.get(member)}` : '';
-      const text = [
-        `${member} receives a snapshot${from}, which replaces its state by that after entry ${change.index}`,
-      ];
+      const text = [`${member} receives a snapshot${from}, made at entry ${change.index}`];
       const needs = [need(NEAR, Thing.fault(member))];
       return [withBlame(event(text, [Thing.receivedSnapshot(member)], {messages: 'snapshot', needs}), change, blamed)];
     }
@@ -196,7 +207,12 @@ function exitNeeds(seen: Seen, member: string, atUs: number): Need[] {
   const state = stateAt(seen, member, atUs);
   const snapshots = [Thing.ownSnapshot(member), Thing.receivedSnapshot(member)];
   if (state === undefined || state.atUs < startUs)
-    return [need(DIRECT, Thing.start(member)), need(DIRECT, snapshots), need(NEAR, Thing.files(member), {count: 2})];
+    return [
+      need(DIRECT, Thing.start(member)),
+      need(DIRECT, snapshots),
+      need(DIRECT, Thing.files(member), {fromUs: startUs}),
+      need(NEAR, [...snapshots, Thing.files(member)], {untilUs: startUs}),
+    ];
   const applying = state.commitIndex > state.appliedIndex ? [need(DIRECT, Thing.append(state.appliedIndex + 1))] : [];
   return [
     ...applying,

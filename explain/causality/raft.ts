@@ -123,7 +123,7 @@ export function logsText(seen: Seen, atUs: number): string {
     const {syncedIndex, role} = state;
     const notes = [
       role === 'learner' ? 'learner' : [],
-      syncedIndex < lastIndexOf(state) ? `on disk up to entry ${syncedIndex}` : [],
+      syncedIndex > 0 && syncedIndex < lastIndexOf(state) ? `on disk up to entry ${syncedIndex}` : [],
     ].flat();
     return `up to ${logEnd(state)}${notes.length === 0 ? '' : ` (${notes.join(', ')})`}`;
   });
@@ -206,9 +206,9 @@ export function readHappenings(seen: Seen, read: Operation): Happening[] {
       },
     ];
   if (index >= committed) return [];
-  const {role, term} = stateAt(seen, lane, atUs) ?? state;
+  const {role, term} = stateAt(seen, lane, callUs) ?? state;
   const how =
-    role === 'leader' ? `${lane}, which takes itself for the leader of term ${term}, confirms` : `${lane} gets`;
+    role === 'leader' ? `${lane}, which has taken the read as the leader of term ${term}, confirms` : `${lane} gets`;
   const late = bad(
     atUs,
     `${how} `,

@@ -32,12 +32,13 @@ export function contradiction(
     return before.some((one) => !isReadOnly(one.request) && outcomeText(one) === said) ? `${said} again` : undefined;
   const {response} = outcome;
   if (response.kind === 'range' && isOutdated(operation, record)) {
-    const write = lastWriteBefore(operation, record)?.request;
+    const acknowledged = lastWriteBefore(operation, record);
+    const write = acknowledged?.request;
     const [found] = response.kvs;
     if (found === undefined) return said;
-    // Equal values would look like a right response.
+    // The value is the right one, or an equal one of an earlier write.
     if (write?.kind !== 'put' || write.value !== found.value) return `the old value ${said}`;
-    return `the key as it was at revision ${found.modRevision}, before that write`;
+    return `${said}, although its last write has revision ${revisionOf(acknowledged)}`;
   }
   const newest = Math.max(...before.map(revisionOf));
   return newest > response.revision ? `${said}, although revision ${newest} was acknowledged before` : undefined;
@@ -96,12 +97,12 @@ export function callHappenings(seen: Seen, subject: Subject): Happening[] {
   return (seen.record.calls ?? []).flatMap((call) => {
     const {client, method, request, callUs, returnUs = callUs} = call;
     const isNamed = call === subject.call;
-    const isDefragmentation = method === 'Maintenance/Defragment';
-    if (!isNamed && !isDefragmentation && !/^(Lease|Lock|Election|V2)\//.test(method)) return [];
+
+    if (!isNamed && !/^(Lease|Lock|Election|V2)\//.test(method)) return [];
     const name = `${method.startsWith('V2/') ? method : method.replace(/^.*\//, '')} ${fieldsText(request)}`.trim();
     const member = call.outcome.kind === 'ok' ? call.outcome.member : undefined;
     const text: Text = [`${who(call, subject)} calls `, code(name), through(member, seen), `: ${resultText(call)}`];
-    const touches: Thing[] = [isNamed ? 'failure' : isDefragmentation ? 'defragmentation' : 'request'];
+    const touches: Thing[] = [isNamed ? 'failure' : 'request'];
     return [happening({atUs: returnUs, lane: clientName(client), text, touches})];
   });
 }
@@ -140,6 +141,8 @@ function watchText({request: {key, rangeEnd = '', startRevision = 0, filters = [
 }
 
 function receivedText(entry: WatchLogEntry): string | undefined {
+  if (entry.kind === 'cancelled') return `its cancellation: ${errorText(entry.reason)}`;
+  if (entry.kind === 'compacted') return `its cancellation: revision ${entry.compactRevision} is compacted`;
   if (entry.kind === 'progress') return `a progress notification at revision ${entry.revision}`;
   const last = entry.kind === 'events' ? entry.events.at(-1) : undefined;
   if (entry.kind !== 'events' || last === undefined) return undefined;
@@ -160,9 +163,9 @@ export function watchHappenings(seen: Seen, subject: Subject): Happening[] {
     const needs = endpoint === undefined ? [] : [need(DIRECT, Thing.fault(endpoint))];
     events.push(happening({atUs: resumed.atUs, lane, text: [continues], touches: ['failure'], needs}));
   }
-  const last = entries.findLast(
-    (entry) => entry.atUs < (seen.finding.atUs ?? untilUs) && receivedText(entry) !== undefined,
-  );
+  // The finding of a watch tells the response of its own time.
+  const beforeUs = seen.finding.watch === undefined ? untilUs + 1 : (seen.finding.atUs ?? untilUs);
+  const last = entries.findLast((entry) => entry.atUs < beforeUs && receivedText(entry) !== undefined);
   if (last !== undefined)
     events.push(
       happening({

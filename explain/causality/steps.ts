@@ -61,7 +61,7 @@ export function stepHappenings(seen: Seen): Happening[] {
   const isPromotion = (step: NotedStep): boolean =>
     isOneOf(step, 'add', 'promote') && promotions.some(({lane}) => lane === step.member);
   const steps = all.filter(
-    (step) => !isOneOf(step, 'replace-binary') && !isPromotion(step) && step.step.service !== 'Auth',
+    (step) => !isOneOf(step, 'replace-binary', 'audit') && !isPromotion(step) && step.step.service !== 'Auth',
   );
   const events = steps.flatMap((step, at): Happening[] => {
     const {atUs, member} = step;

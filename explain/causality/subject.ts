@@ -2,7 +2,7 @@
 // from the request that was answered at its time.
 import type {LoggedCall} from '../../history/call-log.ts';
 import {RAFT_RULES} from '../../history/findings/rules/raft.ts';
-import {isWrongData} from '../../history/findings/same-failure.ts';
+import {isExit, isWrongData} from '../../history/findings/same-failure.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {WatchLog} from '../../history/watch-log.ts';
 import {lastWriteBefore, lostWriteIn} from '../lost-write.ts';
@@ -47,6 +47,7 @@ const TOPICS: readonly (readonly [Topic, RegExp])[] = [
 function topicOf({finding}: Seen, call: LoggedCall | undefined): Topic {
   const named = TOPICS.find(([, checks]) => checks.test(finding.check))?.[0];
   if (named !== undefined) return named;
+  if (isExit(finding)) return 'exit';
   if (finding.rule in RAFT_RULES) return 'raft';
   if (isWrongData(finding)) return 'data';
   if (finding.lease !== undefined || call?.method.startsWith('Lease/')) return 'lease';
@@ -56,11 +57,13 @@ function topicOf({finding}: Seen, call: LoggedCall | undefined): Topic {
 export function subjectOf(seen: Seen): Subject {
   const {finding, record} = seen;
   const lost = lostWriteIn(record, finding);
-  const watch = record.watches?.find(({id}) => id === finding.watch);
+
   const named = lost === undefined ? namedOperations(seen) : [lost.write, lost.read ?? lost.reuse ?? []].flat();
-  const answered = named.length === 0 && watch === undefined ? answeredThen(seen) : undefined;
+  const answered = named.length === 0 && finding.watch === undefined ? answeredThen(seen) : undefined;
+  const watch =
+    answered !== undefined && 'entries' in answered ? answered : record.watches?.find(({id}) => id === finding.watch);
   const call = answered !== undefined && 'method' in answered ? answered : undefined;
-  const operations = answered === undefined || 'method' in answered ? named : [answered];
+  const operations = answered !== undefined && 'id' in answered && 'outcome' in answered ? [answered] : named;
   const isEnd = lost !== undefined || finding.atEvent === record.statistics.eventCount;
   const untilUs = Math.max(
     isEnd ? record.statistics.simulatedUs : endOf(seen),
@@ -121,20 +124,21 @@ function firstRejected({record: {operations}, finding: {error}}: Seen): Operatio
   return [own[good] ?? [], own.slice(good + 1).find(isRejected) ?? []].flat();
 }
 
-/** The request whose response the finding is about, if it names none. */
-function answeredThen(seen: Seen): Operation | LoggedCall | undefined {
+/** These checks look into the members, not at responses. */
+const INNER: readonly Topic[] = ['state', 'raft', 'exit', 'cluster'];
+
+/** The request or watch whose response the finding is about, if it names none. */
+function answeredThen(seen: Seen): Operation | LoggedCall | WatchLog | undefined {
   const {record, finding} = seen;
-  const {atUs, check} = finding;
-  if (
-    atUs === undefined ||
-    (['state', 'raft', 'exit', 'cluster'].includes(topicOf(seen, undefined)) && finding.atEvent !== undefined)
-  )
-    return undefined;
-  const fromUs = check === 'audit' || check === 'expectation' ? atUs - JUDGED_WITHIN_US : atUs;
+  const {atUs, atEvent, check} = finding;
+  if (atUs === undefined || (INNER.includes(topicOf(seen, undefined)) && atEvent !== undefined)) return undefined;
+  const isOwnTest = check === 'audit' || check === 'expectation';
+  const fromUs = isOwnTest ? atUs - JUDGED_WITHIN_US : atUs;
   const requests = [...record.operations, ...(record.calls ?? [])];
-  const returned = requests.filter(({returnUs = -1}) => returnUs >= fromUs && returnUs <= atUs);
-  return (
-    returned.toSorted((a, b) => (a.returnUs ?? 0) - (b.returnUs ?? 0)).at(-1) ??
-    requests.find(({callUs}) => callUs === atUs)
-  );
+  const watches = isOwnTest ? (record.watches ?? []) : [];
+  const answers = [
+    ...watches.map((one) => ({one, us: one.entries.findLast((entry) => entry.atUs <= atUs)?.atUs ?? -1})),
+    ...requests.map((one) => ({one, us: one.returnUs ?? -1})),
+  ].filter(({us}) => us >= fromUs && us <= atUs);
+  return answers.toSorted((a, b) => a.us - b.us).at(-1)?.one ?? requests.find(({callUs}) => callUs === atUs);
 }
