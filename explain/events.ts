@@ -33,9 +33,6 @@ import {stepHappenings} from './causality/steps.ts';
 import {subjectOf} from './causality/subject.ts';
 import {clientName, type Seen} from './seen.ts';
 
-export {outcomeText} from './causality/phrases.ts';
-export {releaseAt} from './causality/processes.ts';
-
 /** The events in order of time. */
 export function eventsOf(seen: Seen): StoryEvent[] {
   const subject = subjectOf(seen);

@@ -29,7 +29,7 @@ export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' 
 export function storyOf(found: Seen, {originalRun, command, title: given, needed, ...rest}: Told): Story {
   const seen = {...found, finding: asLostWrite(found)};
   const {record, finding} = seen;
-  const events = eventsOf({...found, bugIds: rest.cause.kind === 'known-bug' ? rest.cause.ids : []});
+  const events = eventsOf({...found, bugIds: changesOf(rest.cause)});
   const guarantee = guaranteeOf(finding);
   const failedStart = startFailure(record, finding);
   const title = given ?? failedStart ?? oldDataTitle(seen) ?? guarantee.title;
@@ -45,6 +45,12 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
     guarantee: {text: rule, source, check: found.finding.check},
     picture: pictureOf(seen, events),
   };
+}
+
+/** The changes of the ledger whose absence is the cause. */
+function changesOf(cause: Cause): readonly string[] {
+  if (cause.kind === 'later-release') return cause.change === undefined ? [] : [cause.change.id];
+  return cause.kind === 'known-bug' ? cause.ids : [];
 }
 
 const UPGRADE = {

@@ -193,9 +193,10 @@ function authNeeds(
   entries: readonly AppliedEntry[],
 ): Need[] {
   const request = call ?? operations.at(-1);
-  const isRejected = watch?.entries.some(({kind}) => kind === 'cancelled') ?? request?.outcome.kind === 'error';
+  const cancelled = watch?.entries.find(({kind}) => kind === 'cancelled');
+  const isRejected = cancelled !== undefined || request?.outcome.kind === 'error';
   const checked = isRejected || finding.check === 'login';
-  const during = {fromUs: request?.callUs ?? watch?.openedUs, untilUs: request?.returnUs};
+  const during = {fromUs: request?.callUs ?? watch?.openedUs, untilUs: request?.returnUs ?? cancelled?.atUs};
   const tokens = checked ? [need(ESSENTIAL, 'token check', during)] : [];
   const asked = [call?.request['role'], call?.method.startsWith('Auth/Role') ? call.request['name'] : undefined];
   if (topic !== 'auth' && !(topic === 'other' && users.length > 0)) return tokens;

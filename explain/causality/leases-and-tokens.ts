@@ -1,6 +1,7 @@
 // explain/causality/leases-and-tokens.ts: what members decide by their own clocks and memory, without an entry: that a lease has expired, and whether a
 // token is valid.
 import {describeBytes} from '../../base/byte-string.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import {duration} from '../../reports/format.ts';
 import {strong, type Text} from '../../reports/story.ts';
 import type {Seen} from '../seen.ts';
@@ -18,7 +19,7 @@ export function expiryHappenings({steps, record}: Seen): Happening[] {
     // The member has started the TTL at this time or later.
     const sinceUs = renewal?.sentUs ?? log?.calledUs;
     const isEarly =
-      hasRightClock(lane) && log !== undefined && sinceUs !== undefined && atUs - sinceUs < log.ttl * 1_000_000;
+      hasRightClock(lane) && log !== undefined && sinceUs !== undefined && atUs - sinceUs < log.ttl * SECOND_US;
     const leaders = record.timeline
       .filter((one) => one.kind === 'role')
       .filter((one) => one.role === 'leader' && one.atUs <= atUs);
@@ -89,9 +90,9 @@ export function tokenHappenings({steps, record, finding}: Seen, {users}: Subject
     const whose = login === undefined ? 'a token' : `the token of user ${describeBytes(login.user)}`;
     const {tokenTtlUs = Number.POSITIVE_INFINITY} = record;
     const isIdle = lastUs !== undefined && atUs - lastUs > tokenTtlUs;
-    const idle = isIdle
-      ? `, which it has not seen for ${duration(atUs - lastUs)}; tokens expire after ${duration(tokenTtlUs)}`
-      : '';
+    const unused =
+      lastUs === undefined || atUs - lastUs < SECOND_US ? '' : `, which it has not seen for ${duration(atUs - lastUs)}`;
+    const idle = isIdle ? `${unused}; tokens expire after ${duration(tokenTtlUs)}` : unused;
     const unknown = login !== undefined && lastUs === undefined ? ', whose login it has not applied' : '';
     // Simple tokens are in memory only, and end with a change of their user.
     const ends: Thing[] = [

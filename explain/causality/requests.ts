@@ -1,6 +1,6 @@
 // explain/causality/requests.ts: what clients sent and received: operations, other calls, renewals of leases, and the watch of the finding.
 import {describeBytes} from '../../base/byte-string.ts';
-import type {LoggedCall} from '../../history/call-log.ts';
+import {type LoggedCall, TOKEN_OWNER} from '../../history/call-log.ts';
 import {describeEvent} from '../../history/findings/describe-watch.ts';
 import {isWrongData} from '../../history/findings/same-failure.ts';
 import {isReadOnly, type Operation, revisionOf} from '../../history/operation.ts';
@@ -14,7 +14,7 @@ import {errorText, fieldsText, memberOf, outcomeText, requestText, through} from
 import type {Subject} from './subject.ts';
 
 const who = ({client, user}: Pick<Operation, 'client' | 'user'>, {topic}: Subject): string =>
-  `${clientName(client)}${user === undefined || !['auth', 'other'].includes(topic) ? '' : ` (user ${describeBytes(user)})`}`;
+  `${clientName(client)}${user === undefined || user === TOKEN_OWNER || !['auth', 'other'].includes(topic) ? '' : ` (user ${describeBytes(user)})`}`;
 
 /** What is wrong with a response, if the other operations of the finding show it. Undefined: only the finding can say it. */
 export function contradiction(

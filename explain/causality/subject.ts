@@ -1,6 +1,6 @@
 // explain/causality/subject.ts: what a finding is about: its requests, members, keys, leases and users. It is taken from the fields of the finding, and
 // from the request that was answered at its time.
-import type {LoggedCall} from '../../history/call-log.ts';
+import {type LoggedCall, TOKEN_OWNER} from '../../history/call-log.ts';
 import {RAFT_RULES} from '../../history/findings/rules/raft.ts';
 import {isExit, isWrongData} from '../../history/findings/same-failure.ts';
 import type {Operation} from '../../history/operation.ts';
@@ -96,7 +96,7 @@ export function subjectOf(seen: Seen): Subject {
       finding.lease === undefined
         ? names(call?.request['id'], call?.request['lease'], ...operations.flatMap(({request}) => leasesOf(request)))
         : [finding.lease],
-    users: names(finding.user, watch?.user, last?.user, asked ?? call?.user),
+    users: names(finding.user, watch?.user, last?.user, asked ?? call?.user).filter((user) => user !== TOKEN_OWNER),
     untilUs,
   };
 }

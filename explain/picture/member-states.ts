@@ -2,7 +2,7 @@
 
 import type {HeldState} from '../../cluster/evidence/step-recording.ts';
 import type {MemberFact, MemberState, Picture, StoryEvent} from '../../reports/story.ts';
-import {releaseAt} from '../events.ts';
+import {releaseAt} from '../causality/processes.ts';
 import {endOf, type Seen} from '../seen.ts';
 import {type Column, columnsOf, type Held, TITLES} from './columns.ts';
 import type {Window} from './window.ts';

@@ -9,7 +9,7 @@ import type {Operation} from '../../history/operation.ts';
 import type {WatchLog, WatchLogEntry} from '../../history/watch-log.ts';
 import {describeKeys, describeRequest} from '../../reports/describe.ts';
 import type {DrawnMessage, DrawnOperation, StoryEvent} from '../../reports/story.ts';
-import {outcomeText} from '../events.ts';
+import {outcomeText} from '../causality/phrases.ts';
 import {clientName, type Seen, withoutPadding} from '../seen.ts';
 import {overlaps, type Window} from './window.ts';
 
