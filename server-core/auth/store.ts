@@ -181,13 +181,13 @@ export class AuthStore {
    * be applied first. etcd: AuthInfoFromCtx.
    */
   authInfoFromToken(token: string | undefined): AuthInfo | RpcError | undefined {
-    const info = this.ownerOf(token);
+    const info = this.lookUp(token);
     const isValid = info !== undefined && !('kind' in info);
     if (this.state.enabled) this.state.host.tokenChecked?.(token && this.bareToken(token), isValid);
     return info;
   }
 
-  private ownerOf(token: string | undefined): AuthInfo | RpcError | undefined {
+  private lookUp(token: string | undefined): AuthInfo | RpcError | undefined {
     if (token === undefined) return this.authInfoFromCertificate();
     if (this.ignoresTokens) return undefined;
     const info = this.state.tokens.infoOf(this.bareToken(token), this.state.revision);
