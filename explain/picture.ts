@@ -43,13 +43,20 @@ export function pictureOf(seen: Seen, events: readonly StoryEvent[]): Picture {
   const clients = [...new Set(named.filter((lane) => lane.startsWith('client')))].toSorted();
   const kindOf = (name: string): Lane['kind'] =>
     requests.some(({lane, isWatch, event}) => lane === name && isWatch && event !== undefined) ? 'watcher' : 'client';
+  // A member that is off from the first event on explains nothing.
+  const isRunning = ({role, toUs}: RoleSpan) => role !== 'down' && toUs > Math.min(...eventTimes);
   const ordered = orderedTimeline(record.timeline);
   const lanes: Lane[] = [
-    ...clients.map((name) => ({name, kind: kindOf(name), spans: [], releases: []})),
     ...(named.includes('operator') ? [{name: 'operator', kind: 'operator' as const, spans: [], releases: []}] : []),
+    ...clients.map((name) => ({name, kind: kindOf(name), spans: [], releases: []})),
     ...record.members
       .map((name) => laneOf(name, ordered, {record, ...window}))
-      .filter(({name, spans}) => spans.length > 0 || named.includes(name)),
+      .filter(
+        ({name, spans}) =>
+          spans.some(isRunning) ||
+          named.includes(name) ||
+          messages.some(({from, to, event}) => event !== undefined && [from, to].includes(name)),
+      ),
   ];
   const bars = requests.map(({lane, fromUs, toUs, text, outcome, event, isWatch}) => ({
     lane,

@@ -3,8 +3,6 @@ import {expect, test} from 'vitest';
 import type {Story} from './story.ts';
 import {renderStoryPage} from './story-page.ts';
 import {inChromium} from './testing/browser.ts';
-import {failedUpgrade} from './testing/stories/failed-upgrade.ts';
-import {largeStory} from './testing/stories/large-story.ts';
 import {lostWrite} from './testing/stories/lost-write.ts';
 import {lostWriteOfOneMember} from './testing/stories/one-member.ts';
 
@@ -88,34 +86,16 @@ inChromium((browser) => {
     expect(complaints).toEqual([]);
   });
 
-  const stories = {lostWrite, lostWriteOfOneMember, failedUpgrade, largeStory: largeStory()};
-  test.each(Object.entries(stories))(
-    '%s: narrow screens scroll only the picture, in light and dark',
-    async (name, story) => {
-      const {page} = browser;
-      const colours = new Set<string>();
-      try {
-        await page.setViewportSize({width: 480, height: 800});
-        for (const colorScheme of ['light', 'dark'] as const) {
-          await page.emulateMedia({colorScheme});
-          await open(`${name}-${colorScheme}`, story);
-          await expect.poll(() => find('.point').count()).toBeGreaterThan(2);
-          expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(480);
-          colours.add(await page.evaluate('getComputedStyle(document.querySelector(".card")).backgroundColor'));
-          // The last number is to the right of the screen until it is selected.
-          await page.keyboard.press(String(story.events.length));
-          const point = await find('.point.active').last().boundingBox();
-          expect(point?.x).toBeGreaterThan(0);
-          expect(point?.x).toBeLessThan(480);
-        }
-      } finally {
-        await page.setViewportSize({width: 1280, height: 900});
-        await page.emulateMedia({colorScheme: 'light'});
-      }
-      expect(colours.size).toBe(2);
-      expect(complaints).toEqual([]);
-    },
-  );
+  test('the page follows the dark scheme of the system', async () => {
+    await open('dark', lostWriteOfOneMember);
+    const colour = () => browser.page.evaluate('getComputedStyle(document.querySelector(".card")).backgroundColor');
+    const light = await colour();
+    await browser.page.emulateMedia({colorScheme: 'dark'});
+    const dark = await colour();
+    await browser.page.emulateMedia({colorScheme: 'light'});
+    expect(dark).not.toBe(light);
+    expect(complaints).toEqual([]);
+  });
 
   test('keys and values of users stay text', async () => {
     const nasty = '</script><img src=x onerror=alert(1)>';

@@ -9,7 +9,7 @@ export interface HeldLease {
   /** Seconds, as granted. */
   readonly ttl: number;
   readonly keys: readonly string[];
-  /** Only on a member that lets leases expire: one that leads, or believes so. */
+  /** Only on a member that lets leases expire: one that leads, or still assumes so. */
   readonly expiresUs: number | undefined;
 }
 

@@ -92,12 +92,15 @@ export class StepRecording {
     let store = EMPTY;
     let lists: HeldState['lists'];
     let lastLists: HeldState['lists'];
+    let listChangeCount = -1;
     const reader = new PartsReader();
     const hold = (raft: RawNode, appliedIndex: number) => {
       // Renewals of leases and uses of tokens are no entries: the next step of raft shows them.
       const running = server();
-      if (running !== undefined && lists === undefined) {
-        look(running.applier.store);
+      if (running !== undefined && lists === undefined) look(running.applier.store);
+      // Entries that are replayed after a start change the list, but are not reported as applied.
+      if (running !== undefined && running.cluster.changeCount !== listChangeCount) {
+        listChangeCount = running.cluster.changeCount;
         lists = memberListsOf(running);
       }
       const parts = running && reader.read(running, monotonicUs() - now());

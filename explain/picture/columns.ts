@@ -5,7 +5,7 @@ import type {HeldLease, HeldParts} from '../../cluster/evidence/held-parts.ts';
 import type {HeldState} from '../../cluster/evidence/step-recording.ts';
 import type {MemberList} from '../../history/cluster-log.ts';
 import {describeKeys} from '../../reports/describe.ts';
-import {shortSeconds} from '../../reports/format.ts';
+import {listed, shortSeconds} from '../../reports/format.ts';
 import {describeMemberList} from '../../reports/member-view.ts';
 import {type Seen, shortValue} from '../seen.ts';
 import {type Topic, topicsOf} from './topics.ts';
@@ -89,7 +89,9 @@ export function columnsOf(
   // A compaction decides which events a watch can still get.
   const related: Topic[] = seen.finding.watch !== undefined && topics.includes('keys') ? ['compaction'] : [];
   const columns = [...new Set([...topics, ...related])].flatMap((topic) => COLUMNS[topic](seen));
-  return {showsLogs: topics.includes('logs'), columns};
+  // Nothing is red unless the finding itself is about it.
+  const isNamed = named.length > 0 || seen.finding.check === 'state-agreement';
+  return {showsLogs: topics.includes('logs'), columns: isNamed ? columns : columns.map(({title, lines}) => ({title, lines}))};
 }
 
 /** For a finding that names no state: that in which members differ; or else what the run has used. */
@@ -125,8 +127,7 @@ function keyColumns({record, finding, steps}: Seen): Column[] {
   const lines = ({state: {kvs, hasMoreKeys}}: Held) =>
     keys.flatMap((key) => {
       const found = kvs.find((one) => one.key === key);
-      if (found !== undefined)
-        return [`${describeBytes(key)} = ${shortValue(found.value)}, revision ${found.modRevision}`];
+      if (found !== undefined) return [`${describeBytes(key)} = ${shortValue(found.value)}`];
       return hasMoreKeys && key > (kvs.at(-1)?.key ?? '') ? [] : [`no ${describeBytes(key)}`];
     });
   return [
@@ -139,7 +140,7 @@ function leaseColumns({finding: {lease}}: Seen): Column[] {
   const nameOf = (id: string) => `…${id.slice(-4)}`;
   const own = (leases: readonly HeldLease[]) => leases.filter(({id}) => lease === undefined || id === lease);
   const leaseText = ({id, ttl, keys}: HeldLease) =>
-    [`${nameOf(id)}: TTL ${ttl} s`, ...few(keys.map(describeBytes), '').filter(Boolean)].join(', ');
+    `${nameOf(id)}, TTL ${ttl} s${keys.length === 0 ? '' : `, with ${listed(few(keys.map(describeBytes), ''))}`}`;
   const none = lease === undefined ? 'none' : `no lease ${nameOf(lease)}`;
   const ends = (leases: readonly HeldLease[], atUs: number) =>
     own(leases).flatMap(({id, expiresUs}) =>
@@ -151,7 +152,7 @@ function leaseColumns({finding: {lease}}: Seen): Column[] {
       isReplicated: true,
       lines: ofParts(({leases}) => (leases ? few(own(leases).map(leaseText), none) : [])),
     },
-    {title: 'its lease timer', lines: ofParts(({leases = []}, atUs) => few(ends(leases, atUs), '').filter(Boolean))},
+    {title: 'lease timer', lines: ofParts(({leases = []}, atUs) => few(ends(leases, atUs), '').filter(Boolean))},
   ];
 }
 
@@ -166,18 +167,18 @@ function authColumns({finding, record}: Seen): Column[] {
       ({type, key, rangeEnd}) => `${type} ${describeKeys(key, rangeEnd || undefined)}`,
     );
     const isShown = user !== undefined && name !== 'root';
-    return `${describeBytes(name)}${isShown ? ` (${few(permissions, 'no permission').join(', ')})` : ''}`;
+    return `role ${describeBytes(name)}${isShown ? ` (${few(permissions, 'no permission').join(', ')})` : ''}`;
   };
   const users = (parts: HeldParts) =>
     parts.users
       .filter(({name}) => isOwn(name))
       .map(
         ({name, roles}) =>
-          `${describeBytes(name)}: ${roles.map((role) => roleText(role, parts)).join(', ') || 'no role'}`,
+          `${describeBytes(name)} has ${roles.map((role) => roleText(role, parts)).join(', ') || 'no role'}`,
       );
   const tokens = ({tokens: held}: HeldParts, atUs: number) => {
     const own = held?.filter((token) => isOwn(token.user));
-    const lines = own?.map((token) => `${describeBytes(token.user)}: ${endText(token.expiresUs, atUs)}`);
+    const lines = own?.map((token) => `of ${describeBytes(token.user)}, ${endText(token.expiresUs, atUs)}`);
     return lines === undefined ? [] : few(lines, user === undefined ? 'none' : `none of ${describeBytes(user)}`);
   };
   return [
@@ -189,7 +190,7 @@ function authColumns({finding, record}: Seen): Column[] {
       ]),
     },
     {
-      title: 'users and their roles',
+      title: 'users',
       isReplicated: true,
       lines: ofParts((parts) => few(users(parts), user === undefined ? 'none' : `no user ${describeBytes(user)}`)),
     },
@@ -201,13 +202,13 @@ function authColumns({finding, record}: Seen): Column[] {
 const ABOUT_COPIES: readonly string[] = ['stored-list-outdated', 'stored-attributes-missing', 'list-differs-from-raft'];
 
 function memberColumns({steps, record, finding}: Seen): Column[] {
-  const listed = (state: HeldState) => state.lists?.members?.members ?? [];
+  const membersOf = (state: HeldState) => state.lists?.members?.members ?? [];
   const urlsOf = (state: HeldState, id: string) =>
-    listed(state)
+    membersOf(state)
       .find((one) => one.id === id)
       ?.peerUrls.join(' ');
   const urls = new Map<string, Set<string>>();
-  for (const {id, peerUrls} of steps.states.flatMap(listed))
+  for (const {id, peerUrls} of steps.states.flatMap(membersOf))
     urls.set(id, (urls.get(id) ?? new Set()).add(peerUrls.join(' ')));
   const lineOf = (member: MemberList['members'][number]) =>
     [...describeMemberList({members: [member]}), ...((urls.get(member.id)?.size ?? 0) > 1 ? member.peerUrls : [])].join(
@@ -226,14 +227,16 @@ function memberColumns({steps, record, finding}: Seen): Column[] {
     return {title, lines, wrong: (held) => lines(held).filter((line) => !current(held).includes(line))};
   };
   // A release reads one copy, so the other one matters only to another release.
-  const hasCopies = record.releases.length > 1 || ABOUT_COPIES.includes(finding.rule);
+  const hasCopies =
+    new Set(record.timeline.flatMap((one) => (one.kind === 'start' ? [one.release] : []))).size > 1 ||
+    ABOUT_COPIES.includes(finding.rule);
   return [
     {
       title: TITLES.members,
       isReplicated: true,
       lines: current,
       wrong: (held) =>
-        listed(held.state).flatMap((one) =>
+        membersOf(held.state).flatMap((one) =>
           (urls.get(one.id)?.size ?? 0) > 1 && isUndone(held, one.id) ? [lineOf(one)] : [],
         ),
     },

@@ -40,7 +40,7 @@ export function statesIn(
 const isSame = (state: MemberState, before: MemberState | undefined): boolean =>
   JSON.stringify({...state, atUs: 0}) === JSON.stringify({...before, atUs: 0});
 
-/** What the member held at each change, and at these times: a lease or a token can have expired by then. */
+/** What the member held at each change, and at these times: a lease or a token can have expired at that time. */
 function lifeOf(member: string, {steps, record}: Seen, {fromUs, toUs}: Window, timesUs: readonly number[]): Held[] {
   const states = steps.states.filter((one) => one.member === member && one.atUs <= toUs);
   const parts = steps.parts.filter((one) => one.member === member && one.atUs <= toUs);
@@ -61,7 +61,9 @@ function lifeOf(member: string, {steps, record}: Seen, {fromUs, toUs}: Window, t
 }
 
 interface Blamed {
-  readonly held: Held;
+  readonly member: string;
+  /** The failure, or the start of the request that shows it. */
+  readonly fromUs: number;
   readonly lines: ReadonlySet<string>;
 }
 
@@ -71,11 +73,13 @@ function blamedLines(
   columns: readonly Column[],
   atFailure: readonly Held[],
 ): Blamed | undefined {
-  const outcome = record.operations.find(({id}) => id === finding.operations?.[0])?.outcome;
+  const {outcome, callUs} = record.operations.find(({id}) => id === finding.operations?.[0]) ?? {};
   const member = finding.member ?? (outcome?.kind === 'ok' ? outcome.response.member : undefined);
   const held = atFailure.find(({state}) => state.member === member);
   const others = atFailure.filter((one) => one !== held);
-  if (held === undefined || others.length === 0) return undefined;
+  // A member that is ahead of the others is not wrong.
+  const isAhead = others.every(({state}) => state.appliedIndex < (held?.state.appliedIndex ?? 0));
+  if (held === undefined || isAhead) return undefined;
   const own = columns
     .filter(({isReplicated}) => isReplicated)
     .flatMap(({title, lines}) =>
@@ -83,14 +87,15 @@ function blamedLines(
         .filter((line) => others.every((other) => !lines(other).includes(line)))
         .map((line) => `${title} ${line}`),
     );
-  return {held, lines: new Set(own)};
+  const fromUs = finding.member === undefined ? (callUs ?? held.atUs) : held.atUs;
+  return {member: held.state.member, fromUs, lines: new Set(own)};
 }
 
 function factOf({title, lines: linesOf, wrong}: Column, held: Held, blamed: Blamed | undefined): MemberFact {
   const lines = linesOf(held);
   const always = wrong?.(held) ?? [];
   // Before the failure the same lines were right: the others held them too.
-  const isBlamed = blamed?.held.state.member === held.state.member && held.atUs >= blamed.held.atUs;
+  const isBlamed = blamed?.member === held.state.member && held.atUs >= blamed.fromUs;
   const isWrong = (line: string) => always.includes(line) || (isBlamed && blamed.lines.has(`${title} ${line}`));
   return {title, lines, wrong: lines.filter(isWrong)};
 }

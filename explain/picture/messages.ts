@@ -11,7 +11,7 @@ import {overlaps, type Window} from './window.ts';
 const MESSAGES_MAX = 150;
 /** More arrows with names than this are not readable. */
 const MESSAGES_OF_EVENT_MAX = 4;
-/** The way through raft is shown for so many requests. */
+/** The way through raft is shown for this number of requests. */
 const FOLLOWED_MAX = 2;
 /** A message within this time of an event belongs to it. */
 const NEAR_US = 3_000;
@@ -28,20 +28,21 @@ export function messagesIn(
 ): DrawnMessage[] {
   const {steps} = seen;
   const followed = requests.filter(({event, operation}) => event !== undefined && operation !== undefined);
-  const ofRequests = new Map(
-    followed
+  const ofEvents = new Map([
+    ...followed
       .slice(-FOLLOWED_MAX)
       .flatMap((request) => wayOf(request, seen).map((message) => [message, request.event] as const)),
-  );
+    ...events.flatMap((event, at) => votesOf(event, seen).map((message) => [message, at] as const)),
+  ]);
   const drawn = steps.messages.flatMap((message) => {
     const {sentUs, receivedUs = sentUs} = message;
-    const text = overlaps(window, sentUs, receivedUs) ? (messageText(message) ?? readText(message)) : undefined;
+    const text = overlaps(window, sentUs, receivedUs) ? (shortText(message) ?? messageText(message)) : undefined;
     if (text === undefined) return [];
     const [from, to] = [steps.nameOf(message.from), steps.nameOf(message.to)];
     const distances = events.map((event) => distanceOf({...message, from, to}, event));
     const least = Math.min(...distances);
     const near = least <= NEAR_US ? distances.indexOf(least) : undefined;
-    const distance = ofRequests.has(message) ? 0 : Math.min(least, ...events.map(({atUs}) => Math.abs(atUs - sentUs)));
+    const distance = ofEvents.has(message) ? 0 : Math.min(least, ...events.map(({atUs}) => Math.abs(atUs - sentUs)));
     return [{arrow: {from, to, sentUs, receivedUs: message.receivedUs, text}, message, near, distance}];
   });
   const counts = new Map<number | undefined, number>();
@@ -50,24 +51,46 @@ export function messagesIn(
     const count = (counts.get(near) ?? 0) + 1;
     counts.set(near, count);
     if (near !== undefined && count <= MESSAGES_OF_EVENT_MAX) return {...arrow, event: near};
-    // The way of a request is not what is wrong with it.
-    return ofRequests.has(message) ? {...arrow, event: ofRequests.get(message), isHarmless: true} : arrow;
+    // The way of a request or an election is not what is wrong with it.
+    return ofEvents.has(message) ? {...arrow, event: ofEvents.get(message), isHarmless: true} : arrow;
   });
 }
 
 function distanceOf(
   {type, from, to, sentUs, receivedUs = sentUs}: SentMessage,
-  {atUs, lane, otherLanes = [], isBad, messages}: StoryEvent,
+  {atUs, lane, otherLanes = [], messages}: StoryEvent,
 ): number {
   if (messages === 'snapshot')
     return type === 'MsgSnap' && lane === to ? Math.abs(atUs - receivedUs) : Number.POSITIVE_INFINITY;
-  // A message of a bad event is drawn as a wrong one, so it is not enough that it was sent at the same time.
-  const isThere = (!isBad || messages === 'sent') && [lane, ...otherLanes].includes(from);
+  // That a message was sent at the same time does not make it a part of an event.
+  const isThere = messages === 'sent' && [lane, ...otherLanes].includes(from);
   return isThere ? Math.abs(atUs - sentUs) : Number.POSITIVE_INFINITY;
 }
 
-const readText = ({type, index}: SentMessage): string | undefined =>
-  type === 'MsgReadIndex' ? 'read index?' : type === 'MsgReadIndexResp' ? `read index ${index}` : undefined;
+/** Of an event at which its member becomes the leader: its requests for votes, and the vote that decided. */
+function votesOf({lane, atUs}: StoryEvent, {record, steps}: Seen): SentMessage[] {
+  const won = record.timeline.find((one) => one.kind === 'role' && one.member === lane && one.atUs === atUs);
+  if (won?.kind !== 'role' || won.role !== 'leader') return [];
+  const ofTerm = steps.messages.filter(({term, sentUs}) => term === won.term && sentUs <= atUs);
+  const vote = ofTerm.findLast(
+    ({type, to, isRejection, receivedUs = Number.POSITIVE_INFINITY}) =>
+      type === 'MsgVoteResp' && steps.nameOf(to) === lane && !isRejection && receivedUs <= atUs,
+  );
+  return [
+    ...ofTerm.filter(({type, from}) => type === 'MsgVote' && steps.nameOf(from) === lane),
+    ...(vote ? [vote] : []),
+  ];
+}
+
+/** Between two arrows there is room for a word or two. */
+const shortText = ({type, index}: SentMessage): string | undefined =>
+  type === 'MsgVote'
+    ? 'vote?'
+    : type === 'MsgReadIndex'
+      ? 'read index?'
+      : type === 'MsgReadIndexResp'
+        ? `read index ${index}`
+        : undefined;
 
 /** What a request needed of other members: the read index, or its proposal, its entry for each member and the first acknowledgement. */
 function wayOf({operation, fromUs, toUs}: Request, {steps}: Seen): SentMessage[] {
@@ -96,7 +119,7 @@ function wayOf({operation, fromUs, toUs}: Request, {steps}: Seen): SentMessage[]
   return [proposal ?? [], firsts, stored ?? []].flat();
 }
 
-/** Marks the late ones. One that was still on its way at the end of the run is neither lost nor delivered, and is left out. */
+/** Marks the late ones. One that was still on its way at the end of the run is neither lost nor delivered, and is omitted. */
 export function withDelays(messages: readonly DrawnMessage[], {steps, record}: Seen): DrawnMessage[] {
   const transits = [...steps.messages, ...steps.calls.all.flatMap(({requests}) => requests)];
   const times = transits.flatMap(({sentUs, receivedUs}) => (receivedUs === undefined ? [] : [receivedUs - sentUs]));

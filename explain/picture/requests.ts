@@ -3,19 +3,20 @@
 import {describeBytes} from '../../base/byte-string.ts';
 import {type Exchange, HTTP, type Transit} from '../../cluster/evidence/client-exchanges.ts';
 import {callOf} from '../../cluster/evidence/translate.ts';
-import type {LoggedCall} from '../../history/call-log.ts';
+import type {LoggedCall, LoggedFields} from '../../history/call-log.ts';
 import type {LeaseLog} from '../../history/lease-log.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {WatchLog, WatchLogEntry} from '../../history/watch-log.ts';
 import {describeKeys, describeRequest} from '../../reports/describe.ts';
+import {counted} from '../../reports/format.ts';
 import type {DrawnMessage, DrawnOperation, StoryEvent} from '../../reports/story.ts';
 import {outcomeText} from '../causality/phrases.ts';
 import {clientName, type Seen, withoutPadding} from '../seen.ts';
 import {overlaps, type Window} from './window.ts';
 
-/** With more, those that belong to no event are left out. */
+/** With more, those that belong to no event are omitted. */
 const REQUESTS_MAX = 60;
-/** Of a request that was sent again and again, the first attempt and the last ones. */
+/** Of a request that was sent repeatedly, the first attempt and the last ones. */
 const ATTEMPTS_MAX = 3;
 const LIMITS = {valueSizeMax: 16, itemCountMax: 2};
 const WORDS_MAX = 60;
@@ -24,6 +25,8 @@ const WORDS_MAX = 60;
 export interface Request extends DrawnOperation {
   /** Of a request for keys. */
   readonly operation?: Operation | undefined;
+  /** The finding is about it. */
+  readonly isFailing?: boolean;
   /** The times at which an event is about it, and about no other request that is open. */
   readonly momentsUs: readonly number[];
   readonly arrows: (event: number, events: readonly number[]) => DrawnMessage[];
@@ -45,7 +48,14 @@ export function requestsIn(
   const eventsOf = link(all, seen, events);
   const lanes = new Set([...events, ...eventsOf.keys()].map(({lane}) => lane));
   const shown = all.filter(({lane}) => lanes.has(lane));
-  const drawn = shown.length <= REQUESTS_MAX ? shown : shown.filter((request) => eventsOf.has(request));
+  const drawn = shown.filter((request) => eventsOf.has(request));
+  // The others are background, where their lane is free: in rows they would be too thin to see.
+  for (const other of shown.length <= REQUESTS_MAX ? shown : []) {
+    const isCovered = drawn.some(
+      (one) => one.lane === other.lane && one.fromUs < other.toUs && other.fromUs < one.toUs,
+    );
+    if (!isCovered && !eventsOf.has(other)) drawn.push(other);
+  }
   const requests = drawn.map((request) => {
     const own = eventsOf.get(request) ?? [];
     return {...request, event: own.findLast((event) => events[event]?.isBad) ?? own.at(-1)};
@@ -63,20 +73,28 @@ function link(all: readonly Request[], {finding}: Seen, events: readonly StoryEv
   for (const [event, {lane, atUs, isBad}] of events.entries()) {
     const own = all.filter((request) => request.lane === lane);
     const exact = own.filter(({momentsUs}) => momentsUs.includes(atUs));
-    // One request can begin at the moment at which another one ends; an event tells the outcome.
-    const ended = exact.filter(({toUs}) => toUs === atUs);
-    for (const request of ended.length > 0 ? ended : exact) add(request, event);
+    // One request can begin at the moment at which another one ends; an event reports the outcome.
+    const ended = exact.filter(({toUs, isFailing}) => toUs === atUs || (isFailing === true && isBad));
+    const meant = ended.length > 0 ? ended : exact;
+    // A client can send many at once.
+    for (const request of meant.some(({isFailing}) => isFailing)
+      ? meant.filter(({isFailing}) => isFailing)
+      : meant.slice(-1))
+      add(request, event);
     if (exact.length > 0 || !isBad) continue;
     // A check of calls gives the time of the call that broke the rule, and the event can be on the lane of its member.
     const broken = all.find(({fromUs, toUs}) => atUs === finding.atUs && (atUs === fromUs || atUs === toUs));
     if (broken !== undefined) add(broken, event);
   }
   // The request that shows the failure has its arrows even if no event is about it.
-  const failing = all.find(({operation}) => operation !== undefined && operation.id === finding.operations?.[0]);
+  const failing = all.find(({isFailing}) => isFailing);
   if (failing !== undefined && !linked.has(failing)) {
     const distances = events.map(({atUs}) => Math.abs(atUs - failing.toUs));
     add(failing, distances.indexOf(Math.min(...distances)));
   }
+  // What is wrong with a watch can be reported on the lane of its member.
+  const told = events.findLastIndex(({isBad, atUs}) => isBad && atUs === finding.atUs);
+  if (failing?.isWatch === true && told >= 0 && linked.get(failing)?.includes(told) !== true) add(failing, told);
   return linked;
 }
 
@@ -99,20 +117,38 @@ function ofOperation(operation: Operation, seen: Seen): Request {
   const said = outcome.kind === 'error' ? errorWords(outcome.error) : outcomeText(operation);
   const bar = {lane: clientName(client), fromUs: callUs, toUs: returnUs};
   const isOwn = ({method, requests: [first]}: Exchange): boolean =>
-    method === callOf(request).method && (!('key' in request) || fieldOf(first, 'key') === request.key);
+    method === callOf(request).method &&
+    (!('key' in request) || fieldOf(first, 'key') === request.key) &&
+    (request.kind !== 'put' || fieldOf(first, 'value') === request.value);
   const answer = outcome.kind === 'ok' && request.kind === 'range' ? `revision ${outcome.response.revision}` : 'ok';
   return {
     ...bar,
     operation,
+    isFailing: operation.id === seen.finding.operations?.[0],
     text: `${withoutPadding(describeRequest(request, LIMITS))} → ${said}`,
     outcome: outcomeOf(operation),
     momentsUs: [callUs, returnUs],
-    arrows: (event) => attemptArrows(attemptsOf(bar, isOwn, seen), bar, [REQUEST_WORDS[request.kind], answer], event),
+    arrows: (event) =>
+      attemptArrows(
+        attemptsOf(bar, isOwn, outcome.kind === 'ok', seen),
+        bar,
+        [REQUEST_WORDS[request.kind], answer],
+        event,
+      ),
   };
 }
 
 const fieldOf = (transit: Transit | undefined, name: string): unknown =>
   (transit?.body as Readonly<Record<string, unknown>> | undefined)?.[name];
+
+/** The status of HTTP, the TTL of a lease, or how long its list is. */
+function responseWords({status, ttl, leases, alarms, members}: LoggedFields): string {
+  if (typeof status === 'number') return `${status}`;
+  if (typeof ttl === 'number') return `TTL ${ttl} s`;
+  const [noun, list] =
+    Object.entries({lease: leases, alarm: alarms, member: members}).find(([, one]) => Array.isArray(one)) ?? [];
+  return noun !== undefined && Array.isArray(list) ? counted(list.length, noun) : 'ok';
+}
 
 function ofCall(call: LoggedCall, seen: Seen): Request {
   const {client, callUs, returnUs = seen.record.statistics.simulatedUs, method, request, outcome} = call;
@@ -123,7 +159,7 @@ function ofCall(call: LoggedCall, seen: Seen): Request {
     const value = request[field];
     return typeof value === 'number' || (typeof value === 'string' && value !== '') ? [describeBytes(`${value}`)] : [];
   });
-  const answer = outcome.kind === 'ok' && isV2 ? `${outcome.response['status']}` : 'ok';
+  const answer = outcome.kind === 'ok' ? responseWords(outcome.response) : 'ok';
   const said = outcome.kind === 'ok' ? answer : outcome.kind === 'open' ? 'no response' : errorWords(outcome.error);
   const isOwn = (one: Exchange): boolean => (isV2 ? one.method === HTTP : one.method.endsWith(`.${method}`));
   return {
@@ -131,14 +167,19 @@ function ofCall(call: LoggedCall, seen: Seen): Request {
     text: `${[name, ...about].join(' ')} → ${said}`,
     outcome: outcomeOf(call),
     momentsUs: [callUs, returnUs],
-    arrows: (event) => attemptArrows(attemptsOf(bar, isOwn, seen), bar, [name, answer], event),
+    arrows: (event) => attemptArrows(attemptsOf(bar, isOwn, outcome.kind === 'ok', seen), bar, [name, answer], event),
   };
 }
 
 type Bar = Window & {readonly lane: string};
 
-/** The network knows machines, not clients. Of equal requests at that time, the client's own is the one that fits both ends of its call best. */
-function attemptsOf({fromUs, toUs}: Window, isOwn: (exchange: Exchange) => boolean, {steps}: Seen): Exchange[] {
+/** The network has machines, not clients. Of equal requests at that time, the client's own is the one that fits both ends of its call best. */
+function attemptsOf(
+  {fromUs, toUs}: Window,
+  isOwn: (exchange: Exchange) => boolean,
+  isAnswered: boolean,
+  {steps}: Seen,
+): Exchange[] {
   const byRequest = new Map<object, Exchange[]>();
   for (const exchange of steps.calls.all) {
     const [first] = exchange.requests;
@@ -147,7 +188,8 @@ function attemptsOf({fromUs, toUs}: Window, isOwn: (exchange: Exchange) => boole
     if (same.every(({host}) => host === exchange.host)) byRequest.set(first.body, [...same, exchange]);
   }
   const misfit = (attempts: readonly Exchange[]): number => {
-    const answeredUs = attempts.at(-1)?.responses.at(-1)?.receivedUs ?? toUs;
+    const answeredUs = attempts.at(-1)?.responses.at(-1)?.receivedUs ?? Number.POSITIVE_INFINITY;
+    if (isAnswered && answeredUs > toUs) return Number.MAX_SAFE_INTEGER;
     return (attempts[0]?.requests[0]?.sentUs ?? toUs) - fromUs + Math.max(0, toUs - answeredUs);
   };
   const [best = []] = [...byRequest.values()].toSorted((a, b) => misfit(a) - misfit(b));
@@ -160,7 +202,7 @@ const arrow = (from: string, to: string, transit: Transit | undefined, text: str
   return [{from, to, sentUs, receivedUs, text: error === undefined ? text : arrowWords(error), event}];
 };
 
-/** A response after the end of the call is left out: the client has not seen it. */
+/** A response after the end of the call is omitted: the client has not seen it. */
 const attemptArrows = (
   attempts: readonly Exchange[],
   {lane, toUs}: Bar,
@@ -233,6 +275,7 @@ function ofWatch(watch: WatchLog, seen: Seen, events: readonly StoryEvent[], win
     text: `watch ${describeKeys(request.key, request.rangeEnd || undefined)}${end === undefined ? '' : ` → ${entryWords(end)}`}`,
     outcome: end === undefined ? 'ok' : 'rejected',
     isWatch: true,
+    isFailing: isWrong,
     momentsUs: [openedUs, ...[...entries, ...failures].map(({atUs}) => atUs)],
     arrows: (_event, own) => {
       const arrows = own.flatMap(arrowsAt);
@@ -281,6 +324,6 @@ export function lastRequestOfOperator(step: Window, event: number, {steps}: Seen
   if (last === undefined) return [];
   const isHttp = last.method === HTTP;
   const name = isHttp ? `${fieldOf(last.requests[0], 'path')}` : last.method.slice(last.method.lastIndexOf('/') + 1);
-  const answer = isHttp ? `${fieldOf(last.responses[0], 'status')}` : 'response';
+  const answer = responseWords({...last.responses[0]?.body});
   return attemptArrows([last], {...step, lane: 'operator'}, [name, answer], event);
 }

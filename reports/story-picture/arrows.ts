@@ -8,7 +8,8 @@ import {roughDuration} from './seconds.ts';
 const STUB_WIDTH = 18;
 const STUB_SHARE = 0.55;
 const ARROW_WIDTH_MIN = 8;
-/** Between lost or late messages that belong to no event. */
+/** From a message that belongs to no event to the next one; more for lost and late ones. */
+const ARROW_DISTANCE = 24;
 const STUB_DISTANCE = 40;
 
 /** The arrows of one strip. `lanes`: from top to bottom. */
@@ -19,7 +20,8 @@ export function arrowsOf(story: Story, lanes: readonly PlacedLane[], ruler: Rule
   for (const arrow of all.filter(({event}) => event === undefined)) {
     const isCrowded =
       arrow.fate === 'delivered'
-        ? arrow.x2 - arrow.x1 < ARROW_WIDTH_MIN
+        ? arrow.x2 - arrow.x1 < ARROW_WIDTH_MIN ||
+          kept.some(({x1, y1, y2}) => y1 === arrow.y1 && y2 === arrow.y2 && Math.abs(x1 - arrow.x1) < ARROW_DISTANCE)
         : kept.some(
             ({fate, x1, y1}) => fate !== 'delivered' && y1 === arrow.y1 && Math.abs(x1 - arrow.x1) < STUB_DISTANCE,
           );
@@ -44,20 +46,23 @@ function arrowOf(message: DrawnMessage, {events, picture}: Story, lanes: readonl
     // A request of a client is not wrong; the answer can be.
     isBad: start.kind === 'member' && isHarmless !== true && event !== undefined && events[event]?.isBad === true,
   };
-  const drawn = (fate: Arrow['fate'], label: string, ...path: Arrow['path']): Arrow[] => {
+  const drawn = (fate: Arrow['fate'], words: string, ...path: Arrow['path']): Arrow[] => {
     const [[left, top], [right, bottom]] = path;
-    return [{...mark, fate, text: label, path, x1: left, y1: top, x2: right, y2: bottom}];
+    return [{...mark, fate, text: words, path, x1: left, y1: top, x2: right, y2: bottom}];
   };
   const isSentHere = isIn(ruler, sentUs);
   const stubX = Math.min(x1 + STUB_WIDTH, ruler.width - 6);
   // Its end does not show whom it was for.
   if (receivedUs === undefined)
-    return isSentHere ? drawn('lost', `${text} to ${to}: lost`, [x1, y1], [stubX, wayY]) : [];
+    return isSentHere ? drawn('lost', `to ${to}: ${text} (lost)`, [x1, y1], [stubX, wayY]) : [];
   const arrivesHere = isIn(ruler, receivedUs) && receivedUs <= picture.toUs;
   const [x2, y2] = [ruler.x(receivedUs), edgeOf(end)];
+  // Next to the bar of a member that it only passes, its text would seem to be about that member.
+  const isFar = lanes.slice(Math.min(startAt, endAt) + 1, Math.max(startAt, endAt)).some(({kind}) => kind === 'member');
+  const label = !isFar ? text : end.kind === 'member' ? `to ${to}: ${text}` : `from ${from}: ${text}`;
   if (isDelayed !== true)
-    return isSentHere && (arrivesHere || event !== undefined) ? drawn('delivered', text, [x1, y1], [x2, y2]) : [];
-  const late = `${text} to ${to}: ${roughDuration(receivedUs - sentUs)} late`;
+    return isSentHere && (arrivesHere || event !== undefined) ? drawn('delivered', label, [x1, y1], [x2, y2]) : [];
+  const late = `to ${to}: ${text} (${roughDuration(receivedUs - sentUs)} late)`;
   if (!arrivesHere) return isSentHere ? drawn('waiting', late, [x1, y1], [stubX, wayY]) : [];
   if (!isSentHere) return drawn('late', late, [0, wayY], [Math.max(0, x2 - STUB_WIDTH), wayY], [x2, y2]);
   const bend = Math.min(STUB_WIDTH, (x2 - x1) / 3);

@@ -38,7 +38,7 @@ const ITEMS: readonly (readonly [LegendItem['shape'], style: string, text: strin
   ['bar', 'cut', 'time is shortened'],
 ];
 
-/** `releases`: those of the run, oldest first. `hasCuts`: the time axis has shortened periods. */
+/** `releases`: those of the picture, by rank. `hasCuts`: the time axis has shortened periods. */
 export function legendOf(
   layouts: readonly PictureLayout[],
   releases: readonly string[],
@@ -54,9 +54,20 @@ export function legendOf(
       ...(hasCuts ? ['cut'] : []),
     ]),
   );
+  // A sample has the colour of an arrow of its kind, if possible of one that belongs to an event.
+  const arrows = layouts.flatMap(({messages}) => messages);
+  const coloured = (style: string): string => {
+    const same = arrows.filter(({fate}) => style === `message ${fate}`);
+    const sample = same.find(({event}) => event !== undefined) ?? same[0];
+    return sample === undefined ? style : `${style} ${toneOf(sample)}`;
+  };
   const ranks = new Set(layouts.flatMap((layout) => layout.releases.map(({rank}) => rank)));
   return [
-    ...ITEMS.filter(([, style]) => used.has(style)).map(([shape, style, text]) => ({shape, style, text})),
+    ...ITEMS.filter(([, style]) => used.has(style)).map(([shape, style, text]) => ({
+      shape,
+      style: coloured(style),
+      text,
+    })),
     ...releases.flatMap((text, rank) =>
       ranks.has(rank) ? [{shape: 'bar' as const, style: releaseStyle(rank), text}] : [],
     ),

@@ -116,3 +116,23 @@ test('releases are drawn if they differ, and a fault covers neighbouring lanes a
   expect(layoutOf(lostWrite).faults).toHaveLength(1);
   expect(layoutOf(largeStory()).faults).toHaveLength(2);
 });
+
+test('only a message that has arrived reaches a bar, and a late one does not go straight', () => {
+  const {toUs} = lostWrite.picture;
+  // The lane of m1 is between theirs.
+  const sent = {from: 'm3', to: 'm2', sentUs: 1_439_000, text: 'entry 9', event: 1};
+  const messages = [
+    sent,
+    {...sent, receivedUs: toUs + 1, isDelayed: true},
+    {...sent, receivedUs: 3_000_000, isDelayed: true},
+    {...sent, receivedUs: 1_440_000},
+  ];
+  const layout = layoutOf({...lostWrite, picture: {...lostWrite.picture, messages}});
+  const barAt = (y = 0) => layout.lanes.find((lane) => y >= lane.y && y <= lane.y + lane.height)?.name;
+  expect(layout.messages.map(({fate, path}) => [fate, path.length, barAt(path.at(-1)?.[1])])).toEqual([
+    ['lost', 2, undefined],
+    ['waiting', 2, undefined],
+    ['late', 4, 'm2'],
+    ['delivered', 2, 'm2'],
+  ]);
+});

@@ -71,7 +71,19 @@ export function needsOf({events, picture}: Story, which: 'events' | 'all'): Need
     if (next?.lane === lane && next.atUs - atUs < CLOSE_US)
       needs.push({fromUs: atUs, toUs: next.atUs, width: 2 * POINT_RADIUS + 2});
   }
-  const inside = (us: number) => Math.min(picture.toUs, Math.max(picture.fromUs, us));
+  // The margins of the picture need no room of their own.
+  const ends = [
+    ...events.map(({atUs}) => atUs),
+    ...picture.messages.flatMap(({event, sentUs, receivedUs = sentUs}) =>
+      event === undefined ? [] : [sentUs, receivedUs],
+    ),
+    ...picture.operations.flatMap(({event, fromUs, toUs}) => (event === undefined ? [] : [fromUs, toUs])),
+  ].filter((us) => us > picture.fromUs && us < picture.toUs);
+  const [firstUs, lastUs] = [
+    Math.min(events[0]?.atUs ?? picture.fromUs, ...ends),
+    Math.max(events.at(-1)?.atUs ?? picture.toUs, ...ends),
+  ];
+  const inside = (us: number) => Math.min(lastUs, Math.max(firstUs, us));
   return needs.map(({fromUs, toUs, width}) => ({fromUs: inside(fromUs), toUs: inside(toUs), width}));
 }
 
@@ -80,8 +92,12 @@ export function layoutPicture(story: Story, ruler: Ruler): PictureLayout {
 }
 
 /** Do members run different releases, at one time or one after the other? */
-function hasManyReleases({lanes}: Picture): boolean {
-  return new Set(lanes.flatMap(({releases}) => releases.map(({release}) => release))).size > 1;
+const hasManyReleases = (picture: Picture): boolean => releasesIn(picture).length > 1;
+
+/** The releases that members run, in the order of their first start. */
+export function releasesIn({lanes}: Picture): string[] {
+  const spans = lanes.flatMap(({releases}) => releases).sort((a, b) => a.fromUs - b.fromUs);
+  return [...new Set(spans.map(({release}) => release))];
 }
 
 /** When the picture ends, or the run if it ended earlier. A member without a role up to then was removed. */
@@ -196,7 +212,7 @@ class Layout {
     if (lane === undefined) return [];
     return releases.flatMap(({fromUs, toUs, release}) => {
       const {x, width} = this.box(lane, fromUs, toUs);
-      const rank = Math.max(0, this.story.run.releases.indexOf(release));
+      const rank = releasesIn(this.story.picture).indexOf(release);
       if (width < 0.5) return [];
       const text = this.ruler.textWidth(release) + 6 <= width ? release : '';
       return [{x, width, y: lane.y + lane.height + 2, height: RELEASE_HEIGHT, rank, text}];
@@ -238,6 +254,7 @@ class Layout {
         text: arrowText,
         tip,
         outcome,
+        isStep: place.kind === 'operator',
         event,
         // A step that succeeds is not wrong, even if etcd does something wrong with it.
         isBad: (place.kind !== 'operator' || outcome !== 'ok') && this.isBad(event),

@@ -37,7 +37,8 @@ interface Mark {
   readonly tip: string;
 }
 
-export type OperationBar = Box & Mark & {readonly text: string; readonly outcome: DrawnOperation['outcome']};
+export type OperationBar = Box &
+  Mark & {readonly text: string; readonly outcome: DrawnOperation['outcome']; readonly isStep: boolean};
 type Corner = readonly [x: number, y: number];
 
 /** As a line, it is the first part of its path: there is its text. */
@@ -59,7 +60,7 @@ export interface RoleBar extends Box {
 }
 
 export interface ReleaseBar extends Box {
-  /** Position among the releases of the run, oldest first. */
+  /** Position among the releases of the picture. */
   readonly rank: number;
   readonly text: string;
 }

@@ -28,6 +28,12 @@ export function placeTexts({faults, operations, messages}: Parts, space: FreeSpa
   for (const bar of explained(operations)) texts.push(...operationText(bar, most, space, ruler));
   for (const band of faults) {
     const {text} = band;
+    const isNamed = faults
+      .slice(0, faults.indexOf(band))
+      .some(
+        (one) => one.text === text && one.y === band.y && one.x + one.width >= band.x && band.x + band.width >= one.x,
+      );
+    if (isNamed) continue;
     const box = space.choose(placesAtBand(band, ruler.textWidth(text), ruler.width));
     if (box !== undefined) texts.push({...box, kind: 'fault', text, lines: [text], isBad: true});
   }
@@ -36,9 +42,10 @@ export function placeTexts({faults, operations, messages}: Parts, space: FreeSpa
     (a, b) => Number(b.isBad || b.fate !== 'delivered') - Number(a.isBad || a.fate !== 'delivered'),
   );
   for (const arrow of arrows) texts.push(...arrowText(arrow, space, ruler));
-  // Other requests have a label only if it is not wider than their bar.
+  // Other requests have a label only if it is not wider than their bar. A step without one would say nothing.
   for (const bar of operations) {
-    if (bar.event === undefined && ruler.textWidth(bar.text) <= bar.width)
+    if (bar.event === undefined && bar.isStep) texts.push(...operationText(bar, most, space, ruler));
+    else if (bar.event === undefined && ruler.textWidth(bar.text) <= bar.width)
       texts.push(...operationText(bar, bar.width, space, ruler));
   }
   return texts;
@@ -98,7 +105,7 @@ function shortened(text: string, most: number, {textWidth}: Ruler): string | und
   return undefined;
 }
 
-/** The nearest start at which a text of this width is inside the picture. */
+/** The nearest start at which a label of this width is inside the picture. */
 const inside = (x: number, width: number, pictureWidth: number): number =>
   Math.max(0, Math.min(x, pictureWidth - width - 2));
 
@@ -111,8 +118,10 @@ function placesAtBand({x, y, width, height}: Box, textWidth: number, pictureWidt
 }
 
 /** Above the bar or below it, from its start or to its end; then a line farther. */
-function placesAtBar({x, y, width, height}: Box, size: Size, pictureWidth: number): Box[] {
-  const starts = [x, x + width - size.width].map((start) => inside(start, size.width, pictureWidth));
+function placesAtBar({x, y, width, height, isBad}: OperationBar, size: Size, pictureWidth: number): Box[] {
+  // What fails after a long time has its text near the failure.
+  const ends = isBad && width > size.width ? [x + width - size.width, x] : [x, x + width - size.width];
+  const starts = ends.map((start) => inside(start, size.width, pictureWidth));
   const [above, below] = [y - size.height - 3, y + height + 3];
   const tops = [above, above - TEXT_HEIGHT, below, below + TEXT_HEIGHT];
   return tops.flatMap((top) => starts.map((start) => ({x: start, y: top, ...size})));

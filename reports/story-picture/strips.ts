@@ -1,4 +1,4 @@
-// reports/story-picture/strips.ts: a picture that is wider than the screen continues below, like lines of text. So nothing is hidden behind an edge.
+// reports/story-picture/strips.ts: a picture that is wider than the screen continues below, like lines of text. So no edge hides a label.
 import type {Story} from '../story.ts';
 import {needsOf} from './picture-layout.ts';
 import type {Period} from './picture-parts.ts';

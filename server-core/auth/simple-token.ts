@@ -97,7 +97,7 @@ export class SimpleTokens implements TokenProvider {
     return {username: holder.username, revision};
   }
 
-  /** For observers: the tokens in memory, also expired ones that nobody has used since. */
+  /** For observers: the tokens in memory, also expired ones that no request has used since. */
   held(): readonly Readonly<Holder>[] {
     return [...this.holders.values()];
   }

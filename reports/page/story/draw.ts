@@ -151,8 +151,8 @@ export function legendItem({shape, style, text}: LegendItem): HTMLElement {
   if (shape === 'bar') sample.append(svgElement('rect', {x: 1, y: 2, width: 18, height: 10, rx: 3}));
   else if (shape === 'number') sample.append(svgElement('circle', {cx: 12, cy: 7, r: 7}));
   else {
-    const [, kind = ''] = style.split(' ');
-    const end = kind in ENDS ? `${ENDS[kind as Arrow['fate']]}-story` : `head-${kind}`;
+    const [, kind = '', tone = ''] = style.split(' ');
+    const end = kind in ENDS ? `${ENDS[kind as Arrow['fate']]}-${tone}` : `head-${kind}`;
     sample.append(svgElement('polyline', {points: '0,7 26,7', 'marker-end': `url(#${end})`}));
   }
   const svg = svgElement('svg', {width: shape === 'arrow' ? 32 : 20, height: 14});

@@ -1,7 +1,7 @@
 // reports/page/story/members.ts: what each member holds at the time of the cursor: its log entry by entry, and the state that the finding is about.
 import type {Lane, MemberFact, MemberState, Story} from '../../story.ts';
 import {columnCount, entryAt, hasLog, type LogColumn, logColumns} from '../../story-picture/log-columns.ts';
-import {endOf} from '../../story-picture/picture-layout.ts';
+import {endOf, releasesIn} from '../../story-picture/picture-layout.ts';
 import {decimalsFor, secondsText} from '../../story-picture/seconds.ts';
 import {h} from '../dom.ts';
 import type {View} from './view.ts';
@@ -37,6 +37,10 @@ export function memberTable(view: View): HTMLElement | undefined {
   const decimals = decimalsFor(story.events.map(({atUs}) => atUs));
   const time = h('span', {class: 'now'});
   const body = h('tbody');
+  // Of a member that is off, only the log is known. Without it, they share one row.
+  const hasLogs = columns.some(({title}) => title === 'log');
+  const isOff = (state: MemberState | string | undefined) =>
+    typeof state === 'object' && state.role === 'down' && !hasLogs;
   let drawn: readonly (MemberState | string | undefined)[] = [];
   view.follow(({atUs}) => {
     time.textContent = secondsText(atUs, decimals);
@@ -49,9 +53,10 @@ export function memberTable(view: View): HTMLElement | undefined {
     );
     const rows = members.flatMap(({name}, index) => {
       const state = current[index];
-      return state === undefined ? [] : [memberRow(name, state, columns, log)];
+      return state === undefined || isOff(state) ? [] : [memberRow(name, state, columns, log)];
     });
-    body.replaceChildren(...rows);
+    const off = members.filter((_, index) => isOff(current[index])).map(({name}) => name);
+    body.replaceChildren(...rows, ...(off.length === 0 ? [] : [memberRow(off.join(', '), 'off', columns, log)]));
   });
   return h(
     'section',
@@ -72,7 +77,7 @@ export function memberTable(view: View): HTMLElement | undefined {
       ),
       body,
     ),
-    columns.some(({title}) => title === 'log') ? legend(story) : undefined,
+    hasLogs ? legend(story) : undefined,
   );
 }
 
@@ -99,13 +104,13 @@ function memberRow(
   return h('tr', {class: state.role}, head, ...cells);
 }
 
-function columnsOf({picture, run}: Story): Column[] {
+function columnsOf({picture}: Story): Column[] {
   const {states} = picture;
   const hasLogs = picture.showsLogs && states.some(hasLog);
   const isUp = ({role}: MemberState) => role !== 'down' && role !== 'exited' && role !== 'starting';
   const titles = new Set(states.flatMap(({facts}) => facts.map(({title}) => title)));
   return [
-    {title: 'release', width: '80px', isUsed: run.releases.length > 1, cell: ({release}) => release},
+    {title: 'release', width: '80px', isUsed: releasesIn(picture).length > 1, cell: ({release}) => release},
     {
       title: 'role',
       width: '96px',

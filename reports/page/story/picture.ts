@@ -2,7 +2,7 @@
 // legend. On a narrow screen it has several strips.
 import {pointer, type ScaleLinear, scaleLinear, select} from 'd3';
 import {legendOf} from '../../story-picture/legend.ts';
-import {layoutPicture, POINT_RADIUS} from '../../story-picture/picture-layout.ts';
+import {layoutPicture, POINT_RADIUS, releasesIn} from '../../story-picture/picture-layout.ts';
 import {isIn, type PictureLayout, type Ruler} from '../../story-picture/picture-parts.ts';
 import {decimalsFor, secondsText} from '../../story-picture/seconds.ts';
 import {type Strip, stripsOf} from '../../story-picture/strips.ts';
@@ -108,7 +108,7 @@ export class Picture {
     this.drawing.replaceChildren(...this.strips.map(({element}) => element));
     const hasCuts = strips.some(({steps}) => steps.some(({isCut}) => isCut));
     const layouts = this.strips.map(({layout}) => layout);
-    this.legend.replaceChildren(...legendOf(layouts, story.run.releases, hasCuts).map(legendItem));
+    this.legend.replaceChildren(...legendOf(layouts, releasesIn(story.picture), hasCuts).map(legendItem));
     this.show(look);
   }
 

@@ -25,8 +25,8 @@ export class View {
     // Faults are bad, too; the emphasized event is what the failure is about.
     const isEmphasized = ({text}: StoryEvent) => text.some((part) => typeof part !== 'string' && 'strong' in part);
     const emphasized = events.findIndex((event) => event.isBad && isEmphasized(event));
-    const firstBad = emphasized < 0 ? events.findIndex(({isBad}) => isBad) : emphasized;
-    this.look = this.lookAt(Math.max(0, firstBad));
+    const failure = emphasized < 0 ? events.findLastIndex(({isBad}) => isBad) : emphasized;
+    this.look = this.lookAt(Math.max(0, failure));
   }
 
   /** Calls back now and after each change. */
