@@ -148,7 +148,8 @@ export class Coordinator {
     this.checkLimits();
     if (openQueue === undefined)
       await work(folder, {threadCount, local, stop, abandon, program, lentCount: () => this.threads.busyCount});
-    else if (!folder.isComplete && !stop()) {
+    else {
+      // Also if no run is left: an attempt that was killed can have left jobs, and workers that wait.
       this.queue = await openQueue(folder);
       for (await this.queue.plan(); !folder.isComplete && !stop(); await this.queue.plan())
         await sleepMs(PLAN_EVERY_MS);

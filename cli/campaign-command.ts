@@ -6,6 +6,7 @@ import {Coordinator} from '../campaign/coordinator.ts';
 import {lockFolder} from '../campaign/folder-lock.ts';
 import {Night, type NightOptions} from '../campaign/night.ts';
 import {jobOf} from '../campaign/queue/local-files.ts';
+import type {Address} from '../campaign/queue/postgres-address.ts';
 import type {RunKey} from '../campaign/spec.ts';
 import {readState} from '../campaign/state/state.ts';
 import {Stopper} from '../campaign/stopper.ts';
@@ -18,6 +19,7 @@ import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {pauseBusy} from './busy.ts';
 import {campaignLog, headLine} from './campaign-log.ts';
+import {type CampaignQueue, connectQueue, workerLine} from './campaign-queue.ts';
 import {type SpecArguments, type WantedCampaign, wantedCampaign} from './campaign-spec.ts';
 import {exitCodeOfOutcome} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
@@ -27,6 +29,7 @@ import {reproduceLine} from './reproduce.ts';
 /** The options as commander returns them. */
 interface CampaignArguments extends SpecArguments {
   readonly jobs?: string;
+  readonly queue?: Address;
   readonly state: string;
   readonly failOn: 'any' | 'new';
   readonly accept?: string;
@@ -51,15 +54,18 @@ export async function campaignCommand(names: readonly string[], given: CampaignA
   // Shards only read it.
   if (wanted.specFor(undefined).shard.count === 1) requireFolder(given.state, '--state');
   requireFolder(out, '--out');
-  const release = await writing(out, () => {
-    makeFolder(out);
-    return lockFolder(out);
-  });
+  const queue = given.queue && (await connectQueue(given.queue, warn));
+  let release: (() => void) | undefined;
   try {
+    release = await writing(out, () => {
+      makeFolder(out);
+      return lockFolder(out);
+    });
     const claimed = await writing(out, () => claimCampaignFolder(out, wanted.specFor));
-    return await runIn(claimed, {...wanted, earlier, threadCount}, given);
+    return await runIn(claimed, {...wanted, earlier, threadCount}, given, queue);
   } finally {
-    release();
+    release?.();
+    await queue?.close();
   }
 }
 
@@ -82,6 +88,7 @@ async function runIn(
     threadCount,
   }: WantedCampaign & {readonly earlier: Pick<NightOptions, 'state' | 'accepted'>; readonly threadCount: number},
   given: CampaignArguments,
+  queue: CampaignQueue | undefined,
 ): Promise<number> {
   const {out, json = false} = given;
   const {spec, seconds: secondsBefore} = claimed.file;
@@ -102,7 +109,8 @@ async function runIn(
     stateFolder: given.state,
   });
   const log = campaignLog(out, seconds, print);
-  print(logLine(headLine(spec, counted(threadCount, 'thread'))));
+  print(logLine(headLine(spec, given.queue?.shown ?? counted(threadCount, 'thread'))));
+  if (given.queue !== undefined) print(logLine(workerLine(given.queue, spec)));
   for (const note of notes) print(logLine(note));
   if (claimed.movedTo !== undefined)
     print(logLine(`the finished campaign that was in ${out} is now in ${claimed.movedTo}`));
@@ -117,7 +125,7 @@ async function runIn(
   });
   try {
     const options = {...claimed, out, night, local, threadCount, stopper, seconds, reproduce, log, warn};
-    const report = await new Coordinator(options).run();
+    const report = await new Coordinator({...options, openQueue: queue?.opener(stopper)}).run();
     if (json) console.log(JSON.stringify(report));
     else print('');
     printReport(out, report, json ? {print: () => {}} : {});

@@ -4,7 +4,7 @@ import {Option} from 'commander';
 import {InputError} from '../base/input-error.ts';
 import {PLANTS} from '../cluster/plants.ts';
 import type {Exits} from './data-dir-program.ts';
-import {jobsOption, listedOption} from './options.ts';
+import {jobsOption, listedOption, queueOption} from './options.ts';
 import {collect} from './values.ts';
 
 const AFTER = `
@@ -83,6 +83,7 @@ function addLimits(campaign: Command): void {
     .option('--shard <i/n>', "this machine's part of the seeds, as in 3/16")
     .option('--stop-after <n>', 'stop after this number of different causes', '10')
     .option('--min-runs <n>', 'fewer runs are not a pass (default: each scenario once)')
+    .addOption(queueOption('`etcdsim worker` makes the runs, on any number of machines, through this database'))
     .addOption(jobsOption('all cores, or 1 with --etcd'));
 }
 

@@ -1,6 +1,7 @@
 // cli/options.ts: options that several commands have, and options whose values the help and the completion list.
 // Import only small modules here: `--help` loads all of them.
 import {Option} from 'commander';
+import {parseAddress} from '../campaign/queue/postgres-address.ts';
 import {HISTORY_NAMES} from '../scenarios/operations/history-names.ts';
 
 const VALUES = new WeakMap<Option, readonly string[]>();
@@ -22,6 +23,13 @@ export const jobsOption = (auto = 'all cores'): Option =>
     '--jobs <n>',
     `runs at the same time: a number, a part of the cores such as 50%, or auto: ${auto}`,
   ).default('auto');
+
+/** `--queue`. It is read first, because a password with a space arrives as two arguments, and a message about the second would show it. */
+export const queueOption = (description: string): Option =>
+  new Option(
+    '--queue <url>',
+    `${description}, as in postgres://USER@HOST/DATABASE; the password can be in PGPASSWORD`,
+  ).argParser(parseAddress);
 
 /** The releases through which a scenario takes its cluster, and its past; release-path.ts reads them. */
 export const pathOptions = (): Option[] => [

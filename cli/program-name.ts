@@ -6,6 +6,7 @@ import {shellWord} from '../reports/reproduce.ts';
 const COMMANDS = [
   'run',
   'campaign',
+  'worker',
   'upgrade',
   'bisect',
   'new',

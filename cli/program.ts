@@ -13,6 +13,7 @@ import {jobsOption, listedOption, pathOptions} from './options.ts';
 import {withProgramName} from './program-name.ts';
 import {addRun} from './run-program.ts';
 import {addUpgrade} from './upgrade-program.ts';
+import {addWorker} from './worker-program.ts';
 
 const EXIT_CODES = `
 Exit codes: 0 ok, 1 violation, 2 invalid usage or input, 3 unknown (a check has no result), 4 error (etcdsim itself failed)`;
@@ -38,6 +39,7 @@ export function makeProgram(): Command {
     });
   addRun(program, exits);
   addCampaign(program, exits);
+  addWorker(program, exits);
   addUpgrade(program, exits);
   addScenarios(program);
   addReplay(program);
@@ -67,7 +69,18 @@ export function makeProgram(): Command {
 
 /** Headings of the help. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
-  'Test etcd:': ['run', 'campaign', 'upgrade', 'scenarios', 'known-bugs', 'bisect', 'new', 'disk-faults', 'demo'],
+  'Test etcd:': [
+    'run',
+    'campaign',
+    'worker',
+    'upgrade',
+    'scenarios',
+    'known-bugs',
+    'bisect',
+    'new',
+    'disk-faults',
+    'demo',
+  ],
   'Understand a run:': ['replay', 'explain', 'logs', 'report'],
   'Real etcd:': ['check', 'compare', 'data-dir'],
 };

@@ -73,6 +73,10 @@ const OWN: readonly Example[] = [
     'NO PROBLEM FOUND…',
   ),
   passes("grep -l '</html>' change.html"),
+  // This folder has no socket of a server. On Node 20, pg-boss is not installed.
+  passes(
+    'npx etcdsim worker --queue "postgres:///none?host=$PWD" 2>&1 | grep -E \'needs Node 22.12|cannot be reached\'',
+  ),
   passes('node required.cjs', 'required'),
   passes('npx tsc'),
   passes('npx vitest run --maxWorkers 1 --testTimeout 60000 .test.ts'),

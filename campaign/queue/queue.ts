@@ -36,9 +36,10 @@ export interface Queue {
 }
 
 /** A queue of many machines, as the coordinator has it. It copies the results to the output folder, and ends when that has all. */
-export interface PlannedQueue extends Queue {
+export interface PlannedQueue {
   /** Called about every second: adds blocks if few are waiting. */
   plan(): Promise<void>;
   /** No more blocks are wanted. `isFinished`: the campaign will not be continued, so workers can leave. */
   stop(isFinished: boolean): Promise<void>;
+  close(): Promise<void>;
 }

@@ -1,0 +1,36 @@
+// cli/campaign-queue.ts: `etcdsim campaign --queue`: the database of the coordinator, and the command for its workers.
+import type {FolderQueue} from '../campaign/queue/folder-queue.ts';
+import type {Address} from '../campaign/queue/postgres-address.ts';
+import {Database} from '../campaign/queue/postgres-database.ts';
+import {PostgresPlanner} from '../campaign/queue/postgres-planner.ts';
+import type {PlannedQueue} from '../campaign/queue/queue.ts';
+import type {CampaignSpec} from '../campaign/spec.ts';
+import type {Stopper} from '../campaign/stopper.ts';
+import {shellWord} from '../reports/reproduce.ts';
+import {programName} from './program-name.ts';
+
+export interface CampaignQueue {
+  /** Once the stopper has ended the runs, a database that is down is not waited for. */
+  readonly opener: (stopper: Stopper) => (folder: FolderQueue) => Promise<PlannedQueue>;
+  readonly close: () => Promise<void>;
+}
+
+/** Throws InputError. */
+export async function connectQueue(address: Address, warn: (line: string) => void): Promise<CampaignQueue> {
+  let ending: Stopper | undefined;
+  const database = await Database.open(address, {warn, isEnding: () => ending?.reason !== undefined});
+  return {
+    opener: (stopper) => {
+      ending = stopper;
+      return (folder) => PostgresPlanner.open(database, folder);
+    },
+    close: () => database.close(),
+  };
+}
+
+/** Without workers, the campaign makes no run. */
+export function workerLine({shown}: Address, {cases, binaries}: CampaignSpec): string {
+  const code = cases.filter(({text}) => text === undefined).map(({name}) => shellWord(name));
+  const etcd = binaries.map(({release}) => `--etcd ${release}=PATH`);
+  return `on each machine, run: ${[programName(), 'worker', ...code, '--queue', shellWord(shown), ...etcd].join(' ')}`;
+}

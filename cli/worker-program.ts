@@ -1,0 +1,24 @@
+// cli/worker-program.ts: the command `worker` and its options.
+import type {Command} from 'commander';
+import type {Exits} from './data-dir-program.ts';
+import {jobsOption, queueOption} from './options.ts';
+import {collect} from './values.ts';
+
+const AFTER = `
+It ends when its campaign has finished. It can be stopped or killed at any time: other workers get its jobs.
+Exit codes: 0 done, whatever the runs found, 2 invalid input, no database, or a campaign that it cannot run, 4 etcdsim failed
+
+Example: etcdsim worker --queue postgres://etcdsim@db/etcdsim`;
+
+export function addWorker(program: Command, exits: Exits): void {
+  program
+    .command('worker')
+    .description('make the runs of campaigns that were started with --queue, on this machine')
+    .argument('[case...]', 'the cases with code that the campaign has; they are matched by their contents')
+    .addOption(queueOption('the database of the campaign').makeOptionMandatory())
+    .option('--etcd <release=path>', 'a real binary that the campaign has; may be repeated', collect, [])
+    .addOption(jobsOption('all cores, or 1 for real binaries'))
+    .option('--wait <duration>', 'end if no campaign is running for this time', '5m')
+    .addHelpText('after', AFTER)
+    .action(exits(async (cases: string[], given) => (await import('./worker-command.ts')).workerCommand(cases, given)));
+}
