@@ -1,5 +1,6 @@
 // tools/bench/main.ts: `npm run bench`: how fast the simulator and the checkers are. Figures are of one process on one core.
 // Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
+// Those of whole campaigns (campaigns.ts) run only by their whole name, as in --only growth --time 1h.
 
 import {execFileSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
@@ -7,9 +8,11 @@ import {join} from 'node:path';
 import {parseArgs} from 'node:util';
 import {sharedFolder} from '../../base/testing/outside.ts';
 import {tableLines} from '../../cli/table.ts';
+import {parseTimeLimitMs} from '../../cli/values.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import {ROOT} from '../source-files.ts';
+import {CAMPAIGN_BENCHES} from './campaigns.ts';
 import {checkerBenches} from './checkers.ts';
 import type {Figure} from './figure.ts';
 import {runLargeBench} from './large.ts';
@@ -140,12 +143,13 @@ function memory(quick: boolean): Figure[] {
   ];
 }
 
-function main(): void {
+async function main(): Promise<void> {
   const {values} = parseArgs({
     options: {
       json: {type: 'boolean', default: false},
       quick: {type: 'boolean', default: false},
       only: {type: 'string', default: ''},
+      time: {type: 'string', default: '44s'},
     },
   });
   const shared = join(sharedFolder(), 'data');
@@ -161,7 +165,9 @@ function main(): void {
     raft: () => runRaftBench().map((figure) => ({...figure, better: 'higher' as const})),
     checkers: () => checkerBenches({oracles, quick: values.quick}),
   };
-  const figures = Object.entries(parts).flatMap(([name, run]) => (name.includes(values.only) ? run() : []));
+  const figures =
+    (await CAMPAIGN_BENCHES[values.only]?.(parseTimeLimitMs(values.time, '--time') / 1000)) ??
+    Object.entries(parts).flatMap(([name, run]) => (name.includes(values.only) ? run() : []));
   if (values.json) console.log(JSON.stringify({node: process.version, figures}));
   else {
     const rows = figures.map(({name, value, unit, goal, better}) => [
@@ -175,4 +181,4 @@ function main(): void {
   }
 }
 
-main();
+await main();

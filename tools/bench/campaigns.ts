@@ -1,0 +1,190 @@
+// tools/bench/campaigns.ts: whole campaigns and their queue, as processes on all cores. They need an idle Linux machine, and some PostgreSQL.
+import {readFileSync} from 'node:fs';
+import {setTimeout as sleep} from 'node:timers/promises';
+import {InputError} from '../../base/input-error.ts';
+import {findPostgres} from '../../base/testing/outside.ts';
+import {FolderQueue} from '../../campaign/queue/folder-queue.ts';
+import {parseAddress} from '../../campaign/queue/postgres-address.ts';
+import {Database} from '../../campaign/queue/postgres-database.ts';
+import {PostgresPlanner} from '../../campaign/queue/postgres-planner.ts';
+import {PostgresQueue} from '../../campaign/queue/postgres-queue.ts';
+import {emptyResult, emptySpec} from '../../campaign/queue/testing/empty-runs.ts';
+import {Fleet, type Started} from '../../campaign/queue/testing/fleet.ts';
+import {PostgresServer} from '../../campaign/queue/testing/postgres-server.ts';
+import type {Figure} from './figure.ts';
+
+/** Runs of about equal cost, so that a few seconds give a rate. */
+const EVEN_RUNS = ['healthy', '--release', '3.5.33', '--members', '3', '--for', '5s'];
+const USUAL_RUNS = ['swarm', '--release', '3.5.33'];
+/** For compiling, which uses a second core even with one thread. */
+const WARM_PART = 0.35;
+const JOB_COUNT = 2_000;
+
+/** By name. `seconds`: about how long it runs. */
+export const CAMPAIGN_BENCHES: Readonly<Record<string, (seconds: number) => Promise<Figure[]>>> = {
+  threads: (seconds) => scaling('thread', (count) => rate(seconds / 2, count)),
+  workers: (seconds) =>
+    withServer((server) => scaling('worker', async (count) => rate(seconds / 2, count, await server.newDatabase()))),
+  'cpu-share': cpuShare,
+  queue: () => withServer(async (server) => emptyJobs(await server.newDatabase())),
+  growth: (seconds) => growth(seconds),
+  'queue-growth': (seconds) => withServer(async (server) => growth(seconds, await server.newDatabase())),
+};
+
+/** Throws InputError if PostgreSQL is not installed. */
+export async function withServer<T>(use: (server: PostgresServer) => Promise<T>): Promise<T> {
+  const programs = findPostgres();
+  if (programs === undefined) throw new InputError('this needs PostgreSQL');
+  const server = await PostgresServer.start(programs);
+  return use(server).finally(() => server.stop());
+}
+
+/** A campaign without an end, on this number of threads, or of workers with one thread. */
+async function withCampaign<T>(
+  {runs, count, url}: {readonly runs: readonly string[]; readonly count: number; readonly url?: string | undefined},
+  use: (fleet: Fleet, coordinator: Started, workers: readonly Started[]) => Promise<T>,
+): Promise<T> {
+  const fleet = new Fleet();
+  try {
+    const queue = url === undefined ? [] : ['--queue', url];
+    const coordinator = fleet.campaign([...runs, '--seeds', '1..100000000', '--jobs', String(count), ...queue]);
+    const length = url === undefined ? 0 : count;
+    const workers = Array.from({length}, () => fleet.start(['worker', '--jobs', '1', ...queue]));
+    await fleet.until(() => fleet.lines().length > 0, coordinator);
+    const result = await use(fleet, coordinator, workers);
+    const ended = [coordinator, ...workers].find(({isRunning}) => !isRunning());
+    if (ended !== undefined) throw new Error(`etcdsim has ended too early:\n${ended.output()}`);
+    return result;
+  } finally {
+    await fleet.close();
+  }
+}
+
+const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
+const mean = (values: readonly number[]): number => sum(values) / values.length;
+
+/** What `read` returns, `count` times in this time. */
+async function sampled<T>(seconds: number, count: number, read: () => T): Promise<T[]> {
+  const samples: T[] = [];
+  while (samples.length < count) {
+    await sleep((seconds * 1000) / count);
+    samples.push(read());
+  }
+  return samples;
+}
+
+/** Runs in a second. Results of workers arrive in blocks, so it is the slope of a line through many counts. */
+function rate(seconds: number, count: number, url?: string): Promise<number> {
+  return withCampaign({runs: EVEN_RUNS, count, url}, async (fleet) => {
+    await sleep(seconds * WARM_PART * 1000);
+    const points = await sampled(seconds * (1 - WARM_PART), 40, () => ({
+      x: performance.now() / 1000,
+      y: fleet.lines().length,
+    }));
+    const [meanX, meanY] = [mean(points.map(({x}) => x)), mean(points.map(({y}) => y))];
+    return sum(points.map(({x, y}) => (x - meanX) * (y - meanY))) / sum(points.map(({x}) => (x - meanX) ** 2));
+  });
+}
+
+async function scaling(what: string, rateOf: (count: number) => Promise<number>): Promise<Figure[]> {
+  const [one, two] = [await rateOf(1), await rateOf(2)];
+  return [
+    {name: `campaign, 1 ${what}`, value: one, unit: 'runs a second', better: 'higher'},
+    {name: `campaign, 2 ${what}s`, value: two, unit: 'runs a second', better: 'higher'},
+    {name: `2 ${what}s against 1`, value: two / one, unit: '×', goal: 1.7, better: 'higher'},
+  ];
+}
+
+/** CPU time of the whole process and of its main thread, in ticks. See proc(5). */
+function ticksOf({child: {pid}}: Started): {readonly all: number; readonly main: number} {
+  const read = (path: string): number => {
+    const fields = readFileSync(path, 'utf8')
+      .replace(/^.*\) /s, '')
+      .split(' ');
+    return Number(fields[11]) + Number(fields[12]);
+  };
+  return {all: read(`/proc/${pid}/stat`), main: read(`/proc/${pid}/task/${pid}/stat`)};
+}
+
+/** Not in runs: all before the first result, and the main thread after it. The other threads make runs, and compile and collect for them. */
+function cpuShare(seconds: number): Promise<Figure[]> {
+  return withCampaign({runs: USUAL_RUNS, count: 2}, async (fleet, coordinator) => {
+    const before = ticksOf(coordinator);
+    await sleep(seconds * 1000);
+    const after = ticksOf(coordinator);
+    if (fleet.lines().some(({verdict}) => verdict !== 'ok')) throw new Error('this needs a campaign without failures');
+    const inRuns = after.all - before.all - (after.main - before.main);
+    const share = {unit: '%', goal: 90, better: 'higher'} as const;
+    return [
+      {name: `CPU time in runs, ${seconds} s with start and self-check`, value: (100 * inRuns) / after.all, ...share},
+      {name: 'CPU time in runs, after the first result', value: (100 * inRuns) / (after.all - before.all), ...share},
+    ];
+  });
+}
+
+const residentMb = ({child}: Started): number =>
+  Number(/^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1]) / 1024;
+
+/** The first quarter is for loading and compiling. */
+function growth(seconds: number, url?: string): Promise<Figure[]> {
+  return withCampaign(
+    {runs: USUAL_RUNS, count: url === undefined ? 2 : 1, url},
+    async (fleet, coordinator, workers) => {
+      const samples = await sampled(seconds, 200, () => [coordinator, ...workers].map(residentMb));
+      const names = url === undefined ? ['campaign'] : ['coordinator', 'worker'];
+      const figures = names.flatMap((name, index): Figure[] => {
+        const quarter = (number: number): number =>
+          mean(samples.slice((number - 1) * 50, number * 50).map((all) => all[index] ?? Number.NaN));
+        return [
+          ...[2, 3, 4].map((number) => ({
+            name: `${name}: resident memory in quarter ${number}`,
+            value: quarter(number),
+            unit: 'MB',
+            better: 'lower' as const,
+          })),
+          {
+            name: `${name}: growth from quarter 2 to 4`,
+            value: 100 * (quarter(4) / quarter(2) - 1),
+            unit: '%',
+            goal: 10,
+            better: 'lower',
+          },
+        ];
+      });
+      return [{name: `runs in ${seconds} s`, value: fleet.lines().length, unit: 'runs', better: 'higher'}, ...figures];
+    },
+  );
+}
+
+/** From the first plan until the folder has the last result. Two workers with two threads each; the coordinator plans once a second, as usual. */
+async function emptyJobs(url: string): Promise<Figure[]> {
+  const [fleet, spec] = [new Fleet(), emptySpec('bench', JOB_COUNT)];
+  const connect = (): Promise<Database> => Database.open(parseAddress(url), {warn: console.error});
+  const [own, ...others] = await Promise.all([connect(), connect(), connect()]);
+  const folder = await FolderQueue.open(fleet.out, spec, {reproduce: () => '', warn: console.error});
+  const planner = await PostgresPlanner.open(own, folder);
+  const queues = others.map((database) => new PostgresQueue(database, planner.key, spec));
+  let jobCount = 0;
+  const thread = async (queue: PostgresQueue): Promise<void> => {
+    for (let block = await queue.take(); block !== 'never'; block = await queue.take()) {
+      if (block === 'later') await sleep(250);
+      else {
+        await queue.finish(
+          block,
+          block.runs.map((run) => emptyResult(run)),
+        );
+        jobCount++;
+      }
+    }
+  };
+  const startedMs = performance.now();
+  const working = Promise.all([...queues, ...queues].map(thread));
+  for (await planner.plan(); !folder.isComplete; await planner.plan()) await sleep(1_000);
+  const seconds = (performance.now() - startedMs) / 1000;
+  await planner.stop(true);
+  await working;
+  const lineCount = fleet.lines().length;
+  for (const one of [planner, ...queues, own, ...others, fleet]) await one.close();
+  if (jobCount !== JOB_COUNT || lineCount !== JOB_COUNT) throw new Error(`${jobCount} jobs gave ${lineCount} results`);
+  return [{name: '2,000 empty jobs through the queue', value: seconds, unit: 's wall', goal: 10, better: 'lower'}];
+}
