@@ -6,6 +6,8 @@ import {InputError} from '../base/input-error.ts';
 import {writeText} from '../cluster/files/files.ts';
 import {findPlant} from '../cluster/plants.ts';
 import {caseStory} from '../explain/case-story.ts';
+import type {Diagnosis} from '../explain/failure.ts';
+import {without} from '../explain/failure.ts';
 import {knownCauseOf} from '../explain/known-cause.ts';
 import {isExit} from '../history/findings/same-failure.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
@@ -28,7 +30,7 @@ const TRIES_MAX = 300;
 const ALL_SEEDS_SECONDS_MAX = 5;
 const CAUSE_SECONDS_MAX = 20;
 const SHRINK_SECONDS_MAX = 32;
-const SEEDS = 20;
+const SEEDS = 10;
 const SMALL_CASE = 'small.case.yaml';
 
 type Small = Pick<SmallCase, 'record' | 'file' | 'tries' | 'isEarly'>;
@@ -39,7 +41,10 @@ export async function explainCase(
   path: string,
   folder: string,
   {program, progress}: UserOutput,
-): Promise<{readonly story: Story; readonly lines: readonly string[]} | undefined> {
+): Promise<
+  | {readonly story: Story; readonly failure: Diagnosis; readonly lines: readonly string[]; readonly page: string}
+  | undefined
+> {
   const startedAt = cpuSeconds();
   const hasTime = () => cpuSeconds() - startedAt < CAUSE_SECONDS_MAX;
   const wantsMore = (seeds: number) => seeds < SEEDS && cpuSeconds() - startedAt < ALL_SEEDS_SECONDS_MAX;
@@ -53,7 +58,7 @@ export async function explainCase(
     triesMax: TRIES_MAX,
     msMax: (startedAt + SHRINK_SECONDS_MAX - cpuSeconds()) * 1_000,
     now: () => cpuSeconds() * 1_000,
-    causes: known?.ids ?? [],
+    causes: known === undefined ? [] : (without(known.failure).fixes ?? []),
     onTry: (tries) => progress.show(shrinkText(tries, TRIES_MAX)),
   });
   const file = join(folder, SMALL_CASE);
@@ -82,7 +87,13 @@ export async function explainCase(
   const places = isVerified ? [{label: 'small case', href: SMALL_CASE}] : [];
   writeText(page, await renderStoryPage(story, {replay, places, trace: `${replay} --trace`}));
   const reproduce = isVerified ? `${program} run ${shellWord(file)}` : replay;
-  return {story, lines: [...storyLines(story, {page, reproduce}), ...noteOn(small, file)]};
+  const {plant} = record;
+  const failure = known?.failure ?? {
+    plant,
+    cure: plant === undefined ? undefined : {kind: 'no-defect'},
+    certainty: story.cause.certainty,
+  };
+  return {story, failure, page, lines: [...storyLines(story, {page, reproduce}), ...noteOn(small, file)]};
 }
 
 /** The run of the small case file: with the same defect, and without what the user had changed. */

@@ -19,8 +19,9 @@ import type {Story} from '../reports/story.ts';
 import {renderStoryPage} from '../reports/story-page.ts';
 import {storyLines} from '../reports/story-text.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
+import {withSecondThread} from './assistant.ts';
 import {withCommit} from './code-commit.ts';
-import {cpuSeconds} from './cpu-time.ts';
+import {cpuSeconds, threadCpuSeconds} from './cpu-time.ts';
 import {explainCase} from './explain-case.ts';
 import type {FolderChoice} from './run-folder.ts';
 import {claimFolder, runFolder} from './run-folder.ts';
@@ -30,6 +31,8 @@ import type {UserOutput} from './user-output.ts';
 /** Trials of the shrinker, and CPU time for the experiments of one explanation. With the run itself and the pages, a user waits at most 45 s. */
 const TRIALS_MAX = 300;
 export const EXPLAIN_SECONDS_MAX = 38;
+/** The work for an explanation that a user waits for. */
+const SINGLE_SECONDS_MAX = 30;
 /** With less time, an explanation would have little to say. */
 export const EXPLAIN_SECONDS_MIN = 15;
 
@@ -52,11 +55,12 @@ export async function explainAndSave(
   run: FailedRun,
   folderFor: (explanation: Explanation) => FolderChoice,
   {program, progress, warn}: UserOutput,
-  cpuSecondsMax = Math.max(EXPLAIN_SECONDS_MIN, EXPLAIN_SECONDS_MAX - cpuSeconds()),
+  cpuSecondsMax = EXPLAIN_SECONDS_MAX,
+  clock = cpuSeconds,
 ): Promise<ExplainedRun | undefined> {
   const command = reproduceLine(run.record, program);
   try {
-    const limits = {trialsMax: TRIALS_MAX, cpuSecondsMax, cpuSeconds, onProgress: progress.show};
+    const limits = {trialsMax: TRIALS_MAX, cpuSecondsMax, cpuSeconds: clock, onProgress: progress.show};
     const explained = await explainRun(run, {command, limits});
     if (explained === undefined) return undefined;
     const {story, failure, small} = explained;
@@ -108,11 +112,18 @@ export function obstacleToExplain({overrides = [], verdict}: RunRecord): string 
 }
 
 /** Explains a run that this version repeats exactly. Undefined: it does not fail a second time. */
-export async function explainRecord(record: RunRecord, path: string, out: string, output: UserOutput) {
+export async function explainRecord(
+  record: RunRecord,
+  path: string,
+  out: string,
+  output: UserOutput,
+): Promise<ExplainedRun | undefined> {
   const choice = {wanted: out, otherwise: runFolder(out, record)};
   if (!isCasePlan(record.plan)) {
     const run = failedRunIn(record, parseRecordedPlan(record.plan, path));
-    return run && explainAndSave(run, () => choice, output);
+    // The work ends the search. The CPU time is a limit for slow machines, and for runs with large values.
+    const clock = () => threadCpuSeconds() / 2;
+    return run && withSecondThread(() => explainAndSave(run, () => choice, output, SINGLE_SECONDS_MAX, clock));
   }
   return explainCase(record, path, claimedFolder(choice, record), output).finally(output.progress.clear);
 }

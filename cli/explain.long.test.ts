@@ -70,7 +70,15 @@ test('failed runs of a case are grouped by their known bug', () => {
 });
 
 test('the record of a case is made smaller without its file', () => {
-  etcdsim('run', caseFile('nested-txn-permissions-CVE-2026-33343'), '--release', '3.6.8', '--out', 'sent');
+  etcdsim(
+    'run',
+    caseFile('nested-txn-permissions-CVE-2026-33343'),
+    '--release',
+    '3.6.8',
+    '--out',
+    'sent',
+    '--no-explain',
+  );
   const path = join(cwd, 'sent/nested-txn-permissions-CVE-2026-33343-1/run.json');
   writeFileSync(path, JSON.stringify({...JSON.parse(readFileSync(path, 'utf8')), scenario: 'other.case.ts'}));
   const {status, stdout} = etcdsim('explain', path);

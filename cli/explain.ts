@@ -7,6 +7,9 @@ import {explainRecord, obstacleToExplain} from '../campaign/save-explanation.ts'
 import type {UserOutput} from '../campaign/user-output.ts';
 import {readText} from '../cluster/files/files.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
+import type {RunRecord} from '../history/run-record.ts';
+import {guaranteeOf} from '../reports/guarantees.ts';
+import {showsProgress} from './busy.ts';
 import {EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {programName} from './program-name.ts';
 import {progressLine, repeatAndTell} from './repeat.ts';
@@ -16,6 +19,16 @@ export const explainOutput = (): UserOutput => ({
   progress: progressLine('explaining'),
   warn: (line) => console.error(line),
 });
+
+/** Says at once what failed, because its explanation takes seconds. It is progress, so it goes to standard error. */
+export function announceFailure({scenario, seed, findings}: RunRecord): void {
+  const first = findings.find(({kind}) => kind === 'violation');
+  if (first === undefined || !showsProgress()) return;
+  // A record can come from anybody, and its texts must not control the terminal.
+  console.error(
+    `${scenario} seed ${seed}: ${guaranteeOf(first).title}. Looking for the cause…`.replaceAll(/\p{Cc}/gu, ' '),
+  );
+}
 
 /** Returns the exit code: 1, because the run failed; 3 if its failure is not found again. */
 export async function explainCommand(
@@ -29,6 +42,7 @@ export async function explainCommand(
   const {scenario, seed, verdict} = record;
   // The folder of the record stays its own, also if this version words its findings in another way.
   const run = repeated === undefined ? recorded : record;
+  if (verdict === 'violation' && !json) announceFailure(record);
   const explained =
     verdict === 'violation' ? await explainRecord(run, path, out ?? dirname(path), explainOutput()) : undefined;
   if (explained === undefined) {

@@ -2,8 +2,10 @@
 import {InputError} from '../base/input-error.ts';
 import {knownBug} from '../campaign/shipped-cases.ts';
 import {readText} from '../cluster/files/files.ts';
+import {causeOf} from '../explain/cause-of.ts';
 import {knownCauseOf} from '../explain/known-cause.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
+import {causeLines} from '../reports/cause-text.ts';
 import {counted} from '../reports/format.ts';
 import {EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {repeatAndTell} from './repeat.ts';
@@ -19,15 +21,21 @@ export async function knownBugsCauseCommand(path: string, {json = false}: {reado
     else console.log(`${verdict}: the recorded failure was not found again, so its cause cannot be tested`);
     return exitCodeOf(verdict);
   }
-  const cause = await knownCauseOf(record, path);
-  if (json) console.log(JSON.stringify(cause === undefined ? null : {...cause, repeated}));
-  else if (cause === undefined) console.log('no known bug explains this failure: it remains with all of them fixed');
+  const {failure, variations, failing, variants} = await knownCauseOf(record, path);
+  const {cure, certainty, doubt} = failure;
+  if (cure?.kind !== 'fixes') {
+    if (json) console.log('null');
+    else for (const line of causeLines(causeOf(failure), variants)) console.log(line);
+    return EXIT_VIOLATION;
+  }
+  const {ids} = cure;
+  const isProven = certainty === 'proven';
+  if (json) console.log(JSON.stringify({ids, variations, failing, isProven, certainty, repeated}));
   else {
-    const {ids, variations, failing, isProven} = cause;
     for (const id of ids) console.log(`${isProven ? 'known bug' : 'possibly'} ${id}: ${knownBug(id).title}`);
     console.log(
-      `${counted(variations, 'run')} with other seeds: ${failing} fail in this way${isProven ? ', none with the fix' : ''}`,
+      `${counted(variations, 'run')} with other seeds: ${failing} fail in this way${isProven ? ', none with the fix' : `; ${doubt ?? 'no proof'}`}`,
     );
   }
-  return cause === undefined ? EXIT_VIOLATION : EXIT_OK;
+  return EXIT_OK;
 }

@@ -1,5 +1,6 @@
 // cli/run-seed.ts: `etcdsim run` with one seed: the run in full, and its files if there is a finding or --out.
 
+import {dirname} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import type {CampaignOutcome} from '../campaign/campaign.ts';
 import {runCampaign} from '../campaign/campaign.ts';
@@ -11,15 +12,13 @@ import {writeRobustnessReport} from '../campaign/robustness-write.ts';
 import {runFolder} from '../campaign/run-folder.ts';
 import {unexplained} from '../campaign/run-report.ts';
 import type {ExplainedRun} from '../campaign/save-explanation.ts';
-import {EXPLAIN_SECONDS_MAX, explainAndSave, obstacleToExplain} from '../campaign/save-explanation.ts';
+import {EXPLAIN_SECONDS_MAX, explainRecord, obstacleToExplain} from '../campaign/save-explanation.ts';
 import type {Stopper} from '../campaign/stopper.ts';
-import {failedRunIn} from '../explain/failure.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {isCasePlan} from '../library/case/record.ts';
-import {parseRecordedPlan} from '../scenarios/plan.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {exitCodeOf} from './exit-code.ts';
-import {explainOutput} from './explain.ts';
+import {announceFailure, explainOutput} from './explain.ts';
 import {runLines, stopLine} from './print-run.ts';
 import {programName} from './program-name.ts';
 import {differenceLines, printTrace} from './replay-command.ts';
@@ -74,10 +73,16 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
   } else {
     // A run that did not finish has no trace either: its exception would come again.
     if (given.trace === true && result.digest !== undefined) printTrace(job, result.record);
+    const saved = finished?.saved;
+    let isPrinted = false;
+    const ownLines = (): void => {
+      if (!isPrinted) for (const line of runLines(result, job, saved)) console.log(line);
+      isPrinted = true;
+    };
     // An explanation in this thread cannot be ended, so it needs all its time.
     const hasTime = given.stopper.secondsLeft > EXPLAIN_SECONDS_MAX;
-    const explained =
-      given.explain === false || given.trace === true || !hasTime ? undefined : await explanationOf(result, out);
+    const explains = given.explain !== false && given.trace !== true && hasTime;
+    const explained = explains ? await explanationOf(result, {saved, out, ownLines}) : undefined;
     if (explained !== undefined && given.junit !== undefined) {
       const cause = {
         ...unexplained(outcome.summary.failures),
@@ -86,7 +91,8 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
       };
       saveJunit(given.junit, outcome.summary, {...options, causes: [cause]});
     }
-    for (const line of explained?.lines ?? runLines(result, job, finished?.saved)) console.log(line);
+    if (explained === undefined) ownLines();
+    else for (const line of [...(isPrinted ? [''] : []), ...explained.lines]) console.log(line);
     if (!(written instanceof InputError)) for (const line of written) console.log(line);
     if (result.otherDigest !== undefined) for (const line of differenceLines(job)) console.log(line);
   }
@@ -108,14 +114,30 @@ function reportOf(job: Job, result: JobResult | undefined, folder: string | unde
   }
 }
 
-/** The explanation of a failed run; undefined: there is none. */
-async function explanationOf(result: JobResult, out: string): Promise<ExplainedRun | undefined> {
+/** The explanation of a failed run; undefined: there is none. `ownLines` are printed first if it is a case: its author reads its own message first. */
+async function explanationOf(
+  result: JobResult,
+  {saved, out, ownLines}: {readonly saved: SavedRun | undefined; readonly out: string; readonly ownLines: () => void},
+): Promise<ExplainedRun | undefined> {
   if (result.verdict !== 'violation' || result.record === undefined) return undefined;
   const record = decodeRunRecord(result.record, 'the record of this run');
-  // The author of a case reads its own message first, and may explain it later.
-  if (isCasePlan(record.plan) || obstacleToExplain(record) !== undefined) return undefined;
-  const run = failedRunIn(record, parseRecordedPlan(record.plan, 'the plan of this run'));
-  return run && explainAndSave(run, () => ({wanted: runFolder(out, result)}), explainOutput());
+  if (obstacleToExplain(record) !== undefined) return undefined;
+  if (isCasePlan(record.plan)) ownLines();
+  announceFailure(record);
+  const path = saved?.record;
+  try {
+    return await explainRecord(
+      record,
+      path ?? 'this run',
+      path === undefined ? runFolder(out, result) : dirname(path),
+      explainOutput(),
+    );
+  } catch (error) {
+    // For example a case that depends on something outside of the simulation. Its result stands.
+    if (!(error instanceof InputError)) throw error;
+    console.error(`warning: no explanation: ${error.message}`);
+    return undefined;
+  }
 }
 
 /** The document of --json for a run that has no record: it was stopped, it threw an exception, or its record is too large. */

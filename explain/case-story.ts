@@ -7,20 +7,19 @@ import {readCasePlan} from '../library/case/record.ts';
 import {replayCase} from '../library/case/replay.ts';
 import {operatorSteps} from '../reports/operator-steps.ts';
 import type {Cause, RunSize, Story} from '../reports/story.ts';
-import {bugCause, causeOf} from './cause-of.ts';
+import {causeOf} from './cause-of.ts';
 import {mainFinding} from './failure.ts';
-import type {KnownCause} from './prove-cause.ts';
+import type {RecordedCause} from './known-cause.ts';
 import {MANY_OPERATIONS} from './shrink-plan.ts';
 import {storyOf} from './tell.ts';
-import {confirmingRuns} from './variants.ts';
 
 export interface CaseToExplain {
   /** The run that the user made. */
   readonly original: RunRecord;
   /** A smaller run that fails in the same way, or the original one if there is none. */
   readonly small: RunRecord;
-  /** Undefined: no known bug makes it fail. */
-  readonly known: KnownCause | undefined;
+  /** Undefined: no cause was searched. */
+  readonly known: RecordedCause | undefined;
   /** The file of the case, if it is missing: then no cause was searched. */
   readonly missingFile?: string | undefined;
   /** None of its steps can be removed. */
@@ -33,6 +32,8 @@ export interface CaseToExplain {
   readonly place: string;
 }
 
+const NEW: Cause = {kind: 'new', certainty: 'unknown'};
+
 /** The story; undefined: the run has no violation. */
 export function caseStory(given: CaseToExplain): Story | undefined {
   const {original, small, known, missingFile, isMinimal, trials, command, place} = given;
@@ -41,23 +42,17 @@ export function caseStory(given: CaseToExplain): Story | undefined {
   const {plant} = small;
   const steps = new StepRecording();
   replayCase(small, place, {steps});
-  const unknown: Cause =
-    missingFile === undefined
-      ? {kind: 'new', certainty: 'unknown'}
-      : {kind: 'undecided', certainty: 'unknown', missingFile};
-  const cause: Cause =
-    plant !== undefined
-      ? causeOf({plant, cure: {kind: 'no-defect'}, certainty: 'proven'})
-      : known === undefined
-        ? unknown
-        : bugCause(known.ids, {certainty: known.isProven ? 'proven' : 'possible', isExact: false});
+  const unknown: Cause = {kind: 'undecided', certainty: 'unknown', missingFile};
+  const failure =
+    plant === undefined ? known?.failure : ({plant, cure: {kind: 'no-defect'}, certainty: 'proven'} as const);
+  const cause = failure === undefined ? (missingFile === undefined ? NEW : unknown) : causeOf(failure);
   // Cases restore a snapshot to get data of an older release, which is no condition of the failure.
   const isRestored = operatorSteps(small).some(({step}) => step.kind === 'restore');
   return storyOf(
     {record: small, steps, finding},
     {
       cause,
-      variants: known === undefined ? [] : confirmingRuns(known),
+      variants: known?.variants ?? [],
       harmsClients: true,
       originalRun: original,
       // The flags of a case are a part of it, and no run was made without them.

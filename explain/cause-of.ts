@@ -6,10 +6,11 @@ import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {Diagnosis} from './failure.ts';
 import {changeNamed} from './ledger-changes.ts';
 
-export function causeOf({plant = '', cure, certainty, isUndecided}: Diagnosis): Cause {
-  if (cure === undefined) return {kind: isUndecided === true ? 'undecided' : 'new', certainty};
+export function causeOf({plant = '', cure, certainty, isUndecided, doubt, alsoIn, hiddenBy}: Diagnosis): Cause {
+  if (cure === undefined)
+    return isUndecided === true ? {kind: 'undecided', certainty} : {kind: 'new', certainty, alsoIn, hiddenBy};
   if (cure.kind === 'no-defect') return {kind: 'defect', certainty, name: plant, summary: findPlant(plant).summary};
-  if (cure.kind === 'fixes') return bugCause(cure.ids, {certainty, isExact: cure.evidence === 'exact'});
+  if (cure.kind === 'fixes') return bugCause(cure.ids, {certainty, doubt, isExact: cure.evidence === 'exact'});
   const {from, release, change} = cure;
   return {
     kind: 'later-release',

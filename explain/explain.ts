@@ -9,27 +9,32 @@ import {shrinkText} from '../reports/story-text.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
 import {causeOf} from './cause-of.ts';
+import {workSeconds} from './experiments.ts';
 import type {Diagnosis, FailedRun} from './failure.ts';
 import {
-  confirmFailure,
-  FailureTrials,
   findFailure,
   findingLike,
+  findingsWith,
   hasSameCause,
   isEnoughFor,
   isExplainedBy,
   isHidden,
   isNew,
   singleCause,
+  withFirstFinding,
   without,
 } from './failure.ts';
-import {findHarm, withMissedRead} from './harm.ts';
+import type {Demands} from './failure-trials.ts';
+import {FailureTrials, isRegressionTest, sameFinding} from './failure-trials.ts';
+import {findHarm, withLaterHarm, withMissedRead} from './harm.ts';
+import {lastAnswer} from './later-release.ts';
 import {lostWriteIn} from './lost-write.ts';
 import {neededFlags} from './needed-flags.ts';
+import {withSecondFinding} from './second-finding.ts';
 import type {ShrinkLimits, ShrunkPlan} from './shrink-plan.ts';
 import {MANY_OPERATIONS, shrinkPlan} from './shrink-plan.ts';
 import {storyOf} from './tell.ts';
-import {confirmingRuns, FAILING_MIN, untilFailure, variantsOf, WITHOUT_LEARNERS} from './variants.ts';
+import {proved, repeatableOf, sampleOf, untilFailure, variantsOf, WITHOUT_LEARNERS} from './variants.ts';
 
 export interface ExplainLimits {
   /** Runs of the shrinker, and CPU time for everything. */
@@ -47,55 +52,63 @@ export interface Explanation {
   readonly small: RunRecord;
 }
 
-/** Shares of the CPU time. What one part does not use is left for the next. */
+/** Shares of the time. What one part does not use is left for the next. */
 const FIRST_CUTS = 0.3;
-const CAUSE = 0.6;
-const HARM = 0.5;
-const SHRINKING = 0.7;
-const MISSED_READ = 0.8;
+const CAUSE = 0.55;
+const HARM = 0.45;
+const SHRINKING = 0.6;
+const MISSED_READ = 0.7;
+const SAMPLE = 0.8;
 const PROOF = 0.95;
 
 /** A run with so few events is repeated in about a tenth of a second. */
 const CHEAP_EVENT_COUNT = 4_000;
 
-/** The time of one explanation. */
+/** The time of one explanation. It counts work, so that every machine gives the same answer; the CPU time counts only where it is more. */
 interface Clock {
   readonly limits: ExplainLimits;
+  readonly seconds: () => number;
   /** Is less than this share of the time used? */
-  readonly hasTime: (share: number) => boolean;
-  readonly secondsUntil: (share: number) => number;
+  readonly until: (share: number) => () => boolean;
 }
 
 function clockOf(limits: ExplainLimits): Clock {
   const {cpuSeconds, cpuSecondsMax} = limits;
-  const startedAt = cpuSeconds();
-  const secondsUntil = (share: number) => cpuSecondsMax * share - (cpuSeconds() - startedAt);
-  return {limits, secondsUntil, hasTime: (share) => secondsUntil(share) > 0};
+  const [cpuBefore, workBefore] = [cpuSeconds(), workSeconds()];
+  const seconds = () => Math.max(cpuSeconds() - cpuBefore, workSeconds() - workBefore);
+  return {limits, seconds, until: (share) => () => seconds() < cpuSecondsMax * share};
+}
+
+/** `trials`: of all searches for it. */
+type Small = FailedRun & Pick<ShrunkPlan, 'trials' | 'isEarly' | 'hasNeededSteps'>;
+
+interface Shrinking extends Demands {
+  readonly share: number;
+  readonly tried?: number;
+  readonly isEnough?: ShrinkLimits['isEnough'];
 }
 
 /** Makes the run smaller until that share of the time is used. */
 function shrunk(
   run: FailedRun,
   failure: Diagnosis | undefined,
-  {limits, secondsUntil}: Clock,
-  {
-    share,
-    tried = 0,
-    isEnough,
-  }: {readonly share: number; readonly tried?: number; readonly isEnough?: ShrinkLimits['isEnough']},
-): (ShrunkPlan & FailedRun) | undefined {
-  const trials = new FailureTrials(run, failure);
-  const {trialsMax, cpuSeconds, onProgress} = limits;
+  {limits, seconds}: Clock,
+  given: Shrinking,
+): Small | undefined {
+  const {share, tried = 0, isEnough} = given;
+  const trials = new FailureTrials(run, failure, given);
+  const {trialsMax, onProgress} = limits;
   const small = shrinkPlan(run.plan, run.seed, trials.repeat, {
     // The first cuts must leave trials for the rest.
     trialsMax: failure === undefined ? Math.ceil(trialsMax * share) : trialsMax - tried,
-    cpuSecondsMax: secondsUntil(share),
-    cpuSeconds,
+    cpuSecondsMax: limits.cpuSecondsMax * share - seconds(),
+    cpuSeconds: seconds,
     isEnough,
+    expect: trials.expect,
     onProgress: (count, {plan, record}) => onProgress?.(shrinkText(tried + count, trialsMax, sizeOf(record, plan))),
   });
-  const finding = small && trials.findingIn(small.record);
-  return small && finding && {...run, ...small, finding};
+  const found = small && trials.failedRun(small.plan, small.record);
+  return small && found && {...small, ...found, trials: tried + small.trials};
 }
 
 /** Names the cause, and returns it with the run in which it was found: a smaller one costs less to repeat. Undefined: the run does not fail again. */
@@ -103,7 +116,7 @@ async function findCause(
   run: FailedRun,
   clock: Clock,
 ): Promise<{readonly failure: Diagnosis; readonly run: FailedRun; readonly trials: number} | undefined> {
-  const hasTime = () => clock.hasTime(CAUSE);
+  const hasTime = clock.until(CAUSE);
   const {plant} = run;
   const defect: Diagnosis = {plant, cure: {kind: 'no-defect'}, certainty: 'proven'};
   const isDefect = plant !== undefined && isExplainedBy(run, defect);
@@ -125,64 +138,119 @@ async function findCause(
   return isOther || !isExplainedBy(run, failure) ? {failure: own, run, trials} : {failure, run: small, trials};
 }
 
-/** Explains the run; `command` makes it again. Returns undefined if it does not fail a second time. */
+/** The story of a known cause is that of the harm; without a cause, the broken rule is what tells most. */
+function withLeading(run: FailedRun, {cure}: Diagnosis): FailedRun {
+  const {finding, kept} = run;
+  if (kept === undefined || isHidden(kept) === isHidden(finding)) return run;
+  return isHidden(finding) === (cure === undefined) ? run : {...run, finding: kept, kept: finding};
+}
+
+/** A second finding that remains without the cause belongs to another bug. */
+function withOneCause(run: FailedRun, failure: Diagnosis): FailedRun {
+  const {kept} = run;
+  if (kept === undefined || failure.cure === undefined) return run;
+  return findingLike(kept, findingsWith({...run, finding: kept}, without(failure))) === undefined
+    ? run
+    : {...run, kept: undefined};
+}
+
+/** The small case of a run whose cause was searched. */
+function smallCase(run: FailedRun, failure: Diagnosis, tried: number, clock: Clock): Small | undefined {
+  const small = shrunk(run, failure, clock, {share: SHRINKING, tried});
+  if (small === undefined) return undefined;
+  const hasTime = clock.until(MISSED_READ);
+  const withRead = withMissedRead(small, failure, hasTime);
+  // The read that misses a lost write can come after the finding.
+  const isLost = lostWriteIn(withRead.record, withRead.finding) !== undefined;
+  return {...small, ...(isLost ? withRead : untilFailure(withRead, failure, hasTime))};
+}
+
+/** The verdict about the cause. Before it is `unknown`, later releases are tried. */
+async function verdictAbout(small: FailedRun, suspected: Diagnosis, clock: Clock): Promise<Diagnosis> {
+  const hasTime = clock.until(PROOF);
+  const sample = sampleOf(small, clock.until(SAMPLE));
+  const failure = proved(small, suspected, sample, hasTime);
+  if (failure.cure !== undefined) return failure;
+  clock.limits.onProgress?.('trying later releases');
+  const answer = {plant: small.plant, ...(await lastAnswer(repeatableOf(small), sample, hasTime))};
+  if (answer.cure !== undefined) return proved(small, answer, sample, clock.until(1));
+  return failure.isUndecided === true && !isNew(small) ? failure : answer;
+}
+
+/** Trials for a small case that must be changed again. */
+const REPAIR_TRIALS = 80;
+
+/** The small case as it is shown: one that passes on a fixed release, or one with the harm of an unknown cause. */
+function finished(small: Small, failure: Diagnosis, clock: Clock): Small {
+  const hasTime = clock.until(PROOF);
+  if (failure.cure === undefined || failure.cure.kind === 'later-release') {
+    const isHarmless = isHidden(small.finding) && small.kept === undefined;
+    const harmful = isHarmless ? withLaterHarm(small, hasTime) : small;
+    if (failure.cure === undefined || isRegressionTest(harmful, failure)) return {...small, ...harmful};
+  }
+  if (!hasTime() || isRegressionTest(small, failure)) return small;
+  const limits = {...clock.limits, trialsMax: small.trials + REPAIR_TRIALS};
+  const clean = shrunk(small, failure, {...clock, limits}, {share: PROOF, tried: small.trials, mustPass: true});
+  return clean === undefined || clean.record === small.record ? small : {...clean, isEarly: small.isEarly};
+}
+
+/** Explains the run in the calling thread; `command` makes it again. Returns undefined if it does not fail a second time. */
 export async function explainRun(
-  run: FailedRun,
+  given: FailedRun,
   {command, limits}: {readonly command: string; readonly limits: ExplainLimits},
 ): Promise<Explanation | undefined> {
-  const {onProgress} = limits;
   const clock = clockOf(limits);
+  const {onProgress} = limits;
+  const run = withFirstFinding(given);
   onProgress?.('looking for the cause');
   const found = await findCause(run, clock);
   if (found === undefined) return undefined;
   onProgress?.('looking for what clients notice');
-  const harmful = isHidden(found.run.finding)
-    ? findHarm(found.run, run, found.failure, () => clock.hasTime(HARM))
-    : found.run;
-  const small = shrunk(harmful ?? found.run, found.failure, clock, {share: SHRINKING, tried: found.trials});
+  const caused = withLeading(withOneCause(found.run, found.failure), found.failure);
+  const seeksHarm = isHidden(caused.finding) && found.failure.cure !== undefined;
+  const harmful = seeksHarm ? findHarm(caused, run, found.failure, clock.until(HARM)) : undefined;
+  let small = smallCase(harmful ?? caused, found.failure, found.trials, clock);
   if (small === undefined) return undefined;
-  const shrinkSeconds = limits.cpuSecondsMax - clock.secondsUntil(1);
-  const hasTime = () => clock.hasTime(MISSED_READ);
-  const withRead = withMissedRead(small, found.failure, hasTime);
-  // The read that misses a lost write can come after the finding.
-  const isLost = lostWriteIn(withRead.record, withRead.finding) !== undefined;
-  const shown = isLost ? withRead : untilFailure(withRead, found.failure, hasTime);
+  const shrinkSeconds = clock.seconds();
   onProgress?.('confirming the cause');
-  const {failure: confirmed, known} = await confirmFailure(found.failure, shown, () => clock.hasTime(PROOF));
-  const steps = new StepRecording();
-  const {record} = runPlan(shown.plan, {seed: shown.seed, plant: confirmed.plant, steps});
-  const finding = findingLike(shown.finding, record);
-  if (finding === undefined) return undefined;
+  let failure = await verdictAbout(small, found.failure, clock);
+  if (failure.cure === undefined) small = {...small, ...withLeading(small, failure)};
   onProgress?.('looking for what makes it pass');
-  const flags = small.isEarly ? {} : neededFlags(shown, () => clock.hasTime(1));
-  const tried = variantsOf(shown, confirmed, () => clock.hasTime(1));
-  const variants = tried.length < 2 && known !== undefined ? confirmingRuns(known) : tried;
-  const isProven =
-    variants.some(({note, failed}) => note === 'the cause' && failed === 0) &&
-    (variants[0]?.failed ?? 0) >= FAILING_MIN;
-  const failure: Diagnosis = isProven ? {...confirmed, certainty: 'proven'} : confirmed;
+  const shown = finished(small, failure, clock);
+  const hasTime = clock.until(1);
+  // The table and the verdict must be about the same runs.
+  if (shown.plan !== small.plan && failure.cure !== undefined) failure = await verdictAbout(shown, failure, clock);
+  const steps = new StepRecording();
+  const {record} = runPlan(shown.plan, {seed: shown.seed, plant: failure.plant, steps});
+  const finding = sameFinding(shown.finding, record);
+  if (finding === undefined) return undefined;
+  const flags = shown.isEarly ? {} : neededFlags(shown, hasTime);
+  // Until its first finding, a run that continues is the same as one that stops.
+  const varied = failure.cure === undefined ? small : shown;
+  const variants = variantsOf(varied, failure, sampleOf(varied, clock.until(1)), hasTime);
+  onProgress?.('writing the story');
   const story = storyOf(
     {record, steps, finding},
     {
       cause: causeOf(failure),
       variants,
-      harmsClients: !isHidden(finding),
+      harmsClients: !isHidden(finding) || (shown.kept !== undefined && !isHidden(shown.kept)),
       originalRun: run.record,
       needed: {
         flags,
-        steps: small.hasNeededSteps || variants.some(({change, failed}) => change === WITHOUT_LEARNERS && failed === 0),
+        steps: shown.hasNeededSteps || variants.some(({change, failed}) => change === WITHOUT_LEARNERS && failed === 0),
       },
       command,
       original: sizeOf(run.record, run.plan),
       small: {
         ...sizeOf(record, shown.plan),
-        trials: found.trials + small.trials,
+        trials: shown.trials,
         cpuSeconds: Math.round(shrinkSeconds),
-        isUnfinished: small.isEarly && record.statistics.operationCount > MANY_OPERATIONS,
+        isUnfinished: shown.isEarly && record.statistics.operationCount > MANY_OPERATIONS,
       },
     },
   );
-  return {story, failure, small: record};
+  return {story: withSecondFinding(story, finding, shown.kept), failure, small: record};
 }
 
 /** Members that steps add count, too. */

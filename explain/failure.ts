@@ -1,9 +1,9 @@
-// explain/failure.ts: why a run failed, as an experiment: the change that makes it pass. Only known bugs and deliberate defects can be
-// removed from a simulated release; everything else is a new failure, and is recognized by its signature.
+// explain/failure.ts: why a run failed, as an experiment: the change that makes it pass. Known bugs and deliberate defects can be removed from a
+// simulated release, and a later release can replace it; every other failure is recognized by its signature.
 
 import type {BugAct} from '../history/acts.ts';
 import type {Finding} from '../history/findings/finding.ts';
-import {isAlike, isWrongData, signatureOf, symptomOf} from '../history/findings/same-failure.ts';
+import {isAlike, isWrongData, symptomOf} from '../history/findings/same-failure.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {guaranteeOf} from '../reports/guarantees.ts';
 import type {Certainty} from '../reports/story.ts';
@@ -11,9 +11,14 @@ import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
 import type {RunOptions} from '../scenarios/run-plan.ts';
-import {runPlan} from '../scenarios/run-plan.ts';
-import type {IsSameBefore, KnownCause, Repeat} from './prove-cause.ts';
-import {causeAmong, confirmCause} from './prove-cause.ts';
+import type {Experiment, Observed} from './experiments.ts';
+import {expectExperiments, runExperiment} from './experiments.ts';
+import type {Move} from './other-release.ts';
+import {movedPlan} from './other-release.ts';
+import type {OwnCondition} from './own-condition.ts';
+import type {IsSameBefore, Repeat} from './prove-cause.ts';
+import {causeAmong} from './prove-cause.ts';
+import {conditionAmong} from './verdict.ts';
 
 /** A failed run of a plan. */
 export interface FailedRun {
@@ -23,6 +28,8 @@ export interface FailedRun {
   readonly record: RunRecord;
   /** What is explained. A run of an old release can have findings of several bugs. */
   readonly finding: Finding;
+  /** A second finding of the same failure, which every smaller run must have too. */
+  readonly kept?: Finding | undefined;
 }
 
 /** The change that makes the run pass. */
@@ -54,6 +61,10 @@ export interface Diagnosis {
   readonly act?: BugAct | undefined;
   /** The run passes without some known bugs, but it is not clear which of them matters, or the time ended before all were tried. */
   readonly isUndecided?: boolean;
+  /** See Cause, in reports/story.ts. */
+  readonly doubt?: string | undefined;
+  readonly alsoIn?: readonly string[] | undefined;
+  readonly hiddenBy?: string | undefined;
 }
 
 /** Ends a search for a cause whose time is over. */
@@ -94,12 +105,29 @@ export function failedRunIn(record: RunRecord, plan: Plan): FailedRun | undefine
   return verdict === 'violation' && finding !== undefined ? {plan, seed, plant, record, finding} : undefined;
 }
 
-type Changes = Pick<RunOptions, 'plant' | 'fixes'>;
+/**
+ * The run with what is explained: its first finding, which `run` prints. The rule between members that stopped it leads if there is one, because it is
+ * nearer to the cause.
+ */
+export function withFirstFinding(run: FailedRun): FailedRun {
+  const violations = run.record.findings.filter(({kind}) => kind === 'violation');
+  const [first = run.finding] = violations;
+  // That the keys differ says no more than the wrong data itself.
+  const rule = violations.find((one) => isHidden(one) && one.atEvent !== undefined && one.rule !== 'keys-differ');
+  return rule === undefined || isHidden(first) || !isWrongData(first)
+    ? {...run, finding: first}
+    : {...run, finding: rule, kept: first};
+}
+
+export type Changes = Pick<RunOptions, 'plant' | 'fixes'> & {readonly move?: Move | undefined};
 
 /** Without the cause. */
 export const without = ({plant, cure}: Diagnosis): Changes => {
   if (cure === undefined) return {plant};
-  if (cure.kind === 'later-release') return {plant, fixes: cure.change === undefined ? [] : [cure.change]};
+  if (cure.kind === 'later-release')
+    return cure.change === undefined
+      ? {plant, move: {from: cure.from, to: cure.release}}
+      : {plant, fixes: [cure.change]};
   return cure.kind === 'no-defect' ? {} : {plant, fixes: cure.ids};
 };
 
@@ -115,21 +143,47 @@ const PATIENCE = 2;
 /** Search, proof and variants need many of the same runs. */
 const KNOWN_RUNS = new WeakMap<Plan, Map<string, Pick<RunRecord, 'findings'>>>();
 
+type Options = Changes & Pick<RunOptions, 'seed' | 'untilEvent'>;
+
+const keyOf = ({seed, plant, move, fixes = []}: Options, untilEvent?: number): string =>
+  [seed, plant, move?.from, move?.to, untilEvent, ...fixes].join();
+
+const knownRun = (plan: Plan, options: Options): Pick<RunRecord, 'findings'> | undefined =>
+  KNOWN_RUNS.get(plan)?.get(keyOf(options)) ?? KNOWN_RUNS.get(plan)?.get(keyOf(options, options.untilEvent));
+
+/** A plan that the other release cannot run stays as it is, so it shows no cure. */
+const experimentOf = (plan: Plan, {move, ...options}: Options): Experiment => ({
+  plan: (move && movedPlan(plan, move)) ?? plan,
+  ...options,
+});
+
 /** What a run of the plan finds. Each run is made once. */
-export function findingsOf(
-  plan: Plan,
-  options: Changes & Pick<RunOptions, 'seed' | 'untilEvent'>,
-): Pick<RunRecord, 'findings'> {
-  const {seed, plant, fixes = [], untilEvent} = options;
+export function findingsOf(plan: Plan, options: Options): Pick<RunRecord, 'findings'> {
+  const found = knownRun(plan, options);
+  if (found !== undefined) return found;
+  const {findings, statistics} = runExperiment(experimentOf(plan, options)).record;
   const known = KNOWN_RUNS.get(plan) ?? new Map<string, Pick<RunRecord, 'findings'>>();
   KNOWN_RUNS.set(plan, known);
-  const whole = [seed, plant, ...fixes].join();
-  const part = `${whole} until ${untilEvent}`;
-  const found = known.get(whole) ?? known.get(part);
-  if (found !== undefined) return found;
-  const {findings, statistics} = runPlan(plan, options).record;
-  known.set(statistics.eventCount === untilEvent ? part : whole, {findings});
+  known.set(keyOf(options, statistics.eventCount === options.untilEvent ? options.untilEvent : undefined), {findings});
   return {findings};
+}
+
+/** A hint that findingsOf() is called for these runs next. */
+export function expectRuns(plan: Plan, runs: readonly Options[]): void {
+  expectExperiments(runs.filter((one) => knownRun(plan, one) === undefined).map((one) => experimentOf(plan, one)));
+}
+
+/** A record has no acts. */
+const OBSERVED = new WeakMap<RunRecord, Observed>();
+
+/** Did one of these bugs take its wrong branch in the run, for the thing that its failure is about? */
+export function conditionIn(
+  {plan, seed, plant, record, finding, kept}: FailedRun,
+  ids: readonly string[],
+): OwnCondition {
+  const observed = OBSERVED.get(record) ?? runExperiment({plan, seed, plant});
+  OBSERVED.set(record, observed);
+  return conditionAmong(ids, kept === undefined ? [finding] : [finding, kept], observed);
 }
 
 /**
@@ -139,14 +193,18 @@ export function findingsOf(
 export const hasSameCause = (run: FailedRun, failure: Diagnosis): boolean =>
   failure.cure !== undefined &&
   isExplainedBy(run, failure) &&
-  (failure.cure.kind === 'no-defect' || failsWith(run, withOnly(failure, releasesOf(run.plan))));
+  (failure.cure.kind === 'no-defect' || failsWith(run, withOnly(failure, releasesOf(run.plan)))) &&
+  mayHaveActed(run, failure);
 
-/** Does the run fail in the same way with this change? A history is checked at the end, so only a run that stopped at its failure can be cut short. */
-function failsWith(run: FailedRun, changes: Changes): boolean {
+/** What the run finds with this change. A history is checked at the end, so only a run that stopped at its failure can be cut short. */
+export function findingsWith(run: FailedRun, changes: Changes): Pick<RunRecord, 'findings'> {
   const {plan, seed, record, finding} = run;
   const untilEvent = stopsAtFailure(run) && !isWrongData(finding) ? PATIENCE * record.statistics.eventCount : undefined;
-  return findingLike(finding, findingsOf(plan, {seed, ...changes, untilEvent})) !== undefined;
+  return findingsOf(plan, {seed, ...changes, untilEvent});
 }
+
+const failsWith = (run: FailedRun, changes: Changes): boolean =>
+  findingLike(run.finding, findingsWith(run, changes)) !== undefined;
 
 /** True: no known bug is the cause. */
 export const isNew = (run: FailedRun): boolean =>
@@ -156,9 +214,16 @@ export const isNew = (run: FailedRun): boolean =>
 export const isExplainedBy = (run: FailedRun, failure: Diagnosis): boolean =>
   failure.cure !== undefined && !failsWith(run, without(failure));
 
+/** False: the cause is a known bug that did not act in this run, so its fix can only hide the failure. */
+const mayHaveActed = (run: FailedRun, {cure}: Diagnosis): boolean =>
+  cure?.kind !== 'fixes' || conditionIn(run, cure.ids).kind !== 'absent';
+
 /** Is that known bug alone enough for the failure? Its fix then does not help if a second bug has the same effect later in the run. */
 export const isEnoughFor = (run: FailedRun, failure: Diagnosis): boolean =>
-  failure.cure?.kind === 'fixes' && failsWith(run, withOnly(failure, releasesOf(run.plan))) && !isNew(run);
+  failure.cure?.kind === 'fixes' &&
+  failsWith(run, withOnly(failure, releasesOf(run.plan))) &&
+  !isNew(run) &&
+  mayHaveActed(run, failure);
 
 /** Of a cause that consists of several bugs, one whose fix is enough for this run; undefined: there is none. */
 export function singleCause(run: FailedRun, {plant, cure}: Diagnosis): Diagnosis | undefined {
@@ -173,12 +238,14 @@ export async function findFailure(run: FailedRun, hasTime: () => boolean): Promi
   const {plan, plant, finding} = run;
   if (plant !== undefined && !failsWith(run, {})) return {plant, cure: {kind: 'no-defect'}, certainty: 'proven'};
   try {
-    const candidates = fixableBugsIn(releasesOf(plan));
+    const candidates = fixableBugsIn(releasesOf(plan)).filter((id) => conditionIn(run, [id]).kind !== 'absent');
     const found = await causeAmong(candidates, symptomOf(finding), repeatOf(run, hasTime), sameBeforeOf(run));
     if (found?.evidence === 'open') return {plant, cure: undefined, certainty: 'unknown', isUndecided: true};
     if (found === undefined) return {plant, cure: undefined, certainty: 'unknown'};
-    const certainty = found.evidence === 'exact' ? 'proven' : 'possible';
-    return {plant, cure: {kind: 'fixes', ...found, evidence: found.evidence}, certainty};
+    const condition = conditionIn(run, found.ids);
+    const act = condition.kind === 'occurred' ? condition.act : undefined;
+    const certainty = found.evidence === 'exact' && act !== undefined ? 'proven' : 'possible';
+    return {plant, cure: {kind: 'fixes', ...found, evidence: found.evidence}, certainty, act};
   } catch (error) {
     if (!(error instanceof TimeIsUp)) throw error;
     return {plant, cure: undefined, certainty: 'unknown', isUndecided: true};
@@ -204,32 +271,9 @@ function sameBeforeOf(run: FailedRun): IsSameBefore | undefined {
   const before = {seed, plant, untilEvent: record.statistics.eventCount - 1};
   let digest: string | undefined;
   return async (fixes) => {
-    digest ??= runPlan(plan, before).record.digest;
-    return runPlan(plan, {...before, fixes}).record.digest === digest;
+    digest ??= runExperiment({plan, ...before}).record.digest;
+    return runExperiment({plan, ...before, fixes}).record.digest === digest;
   };
-}
-
-/**
- * The failure, if its cause holds for many seeds; else as a new one. `known`: the runs that confirmed it. `run` is a small run that fails for the same
- * reason.
- */
-export async function confirmFailure(
-  failure: Diagnosis,
-  run: FailedRun,
-  hasTime: () => boolean,
-): Promise<{readonly failure: Diagnosis; readonly known?: KnownCause}> {
-  const {cure} = failure;
-  if (cure?.kind !== 'fixes' || cure.evidence === 'exact') return {failure};
-  const own = {candidates: fixableBugsIn(releasesOf(run.plan)), failure: symptomOf(run.finding)};
-  try {
-    const confirmed = await confirmCause(cure.ids, own, repeatOf(run, hasTime));
-    return confirmed === undefined
-      ? {failure: {...failure, cure: undefined, certainty: 'unknown'}}
-      : {failure, known: confirmed};
-  } catch (error) {
-    if (!(error instanceof TimeIsUp)) throw error;
-    return {failure};
-  }
 }
 
 /** Is it about a user, or does an error of etcd speak of one? */
@@ -238,69 +282,3 @@ export const isAboutUsers = ({check, user, error = ''}: Finding): boolean =>
 
 /** Did only members notice it? */
 export const isHidden = (finding: Finding): boolean => severityOf(finding) === HIDDEN;
-
-const SLOW_DISK_SEEDS = 20;
-
-/** Runs changed plans, and recognizes the failure. */
-export class FailureTrials {
-  private readonly original: FailedRun;
-  private readonly failure: Diagnosis | undefined;
-  /** Plans with a symptom whose cause was checked: their other seeds need no second run. */
-  private readonly checked = new Set<string>();
-  private isSlowDiskSafe: boolean | undefined;
-
-  /** Without `failure`, the cause is not known yet. It must then be checked with the original run later. */
-  constructor(original: FailedRun, failure?: Diagnosis) {
-    this.original = original;
-    this.failure = failure;
-  }
-
-  /** The finding of a trial that stands for the original one. */
-  findingIn(record: RunRecord): Finding | undefined {
-    const {finding, plan} = this.original;
-    // No experiment can show the cause of a new failure, so its signature must stay the same.
-    if (this.isUnexplained) return record.findings.find((one) => signatureOf(one) === signatureOf(finding));
-    const same = findingLike(finding, record);
-    // One problem of an upgrade shows in several ways, and some of them need far fewer steps.
-    if (same !== undefined || plan.steps.length === 0) return same;
-    const other = mainFinding(record);
-    return other !== undefined && !isHidden(other) && severityOf(other) <= severityOf(finding) ? other : undefined;
-  }
-
-  private get isUnexplained(): boolean {
-    return this.failure !== undefined && this.failure.cure === undefined;
-  }
-
-  /** Runs the plan; returns the record if it fails for the same reason. */
-  readonly repeat = (plan: Plan, seed: number, eventCountMax?: number): RunRecord | undefined => {
-    const {original} = this;
-    const {plant} = original;
-    if (plan === original.plan && seed === original.seed) return original.record;
-    // With too little time to recover, a cluster fails without any bug.
-    if (this.isUnexplained && plan.livenessUs < original.plan.livenessUs) return undefined;
-    if (plan.world.fsyncUsMin > original.plan.world.fsyncUsMin && !this.allowsSlowDisk(plan)) return undefined;
-    const {record} = runPlan(plan, {seed, plant, untilEvent: eventCountMax});
-    const finding = record.verdict === 'violation' ? this.findingIn(record) : undefined;
-    if (finding === undefined || record.statistics.eventCount === eventCountMax) return undefined;
-    const key = JSON.stringify([plan, symptomOf(finding)]);
-    if (!this.checked.has(key) && !this.hasCause({plan, seed, plant, record, finding})) return undefined;
-    this.checked.add(key);
-    return record;
-  };
-
-  /** A slower disk can show another bug with the same symptom, which has no part in the original run. */
-  private allowsSlowDisk(plan: Plan): boolean {
-    const {failure, original} = this;
-    if (failure?.cure === undefined) return false;
-    const isOther = (seed: number) => findingLike(original.finding, findingsOf(plan, {seed, ...without(failure)}));
-    this.isSlowDiskSafe ??= !Array.from({length: SLOW_DISK_SEEDS}, (_, at) => at + 1).some(isOther);
-    return this.isSlowDiskSafe;
-  }
-
-  private hasCause(run: FailedRun): boolean {
-    const {failure, original} = this;
-    const isSame = symptomOf(run.finding) === symptomOf(original.finding);
-    if (failure === undefined) return isSame || !isNew(run);
-    return this.isUnexplained || (isSame ? isExplainedBy(run, failure) : hasSameCause(run, failure));
-  }
-}

@@ -3,9 +3,10 @@
 import type {Finding} from '../history/findings/finding.ts';
 import {NO_WEIGHTS} from '../scenarios/draw.ts';
 import type {Plan} from '../scenarios/plan.ts';
-import {runPlan} from '../scenarios/run-plan.ts';
+import {expectExperiments, runExperiment} from './experiments.ts';
 import type {Diagnosis, FailedRun} from './failure.ts';
-import {FailureTrials, failedRunIn, findingLike, hasSameCause, isHidden, isNew} from './failure.ts';
+import {failedRunIn, hasSameCause, isHidden} from './failure.ts';
+import {FailureTrials, sameFinding} from './failure-trials.ts';
 import {lostWriteIn} from './lost-write.ts';
 import {MANY_OPERATIONS, withLittleTraffic, withSlowFsync} from './shrink-plan.ts';
 
@@ -18,6 +19,8 @@ const READ_SEEDS = 16;
 const FAULTS_AT_US = [3_000_000, 6_000_000, 9_000_000];
 const FAULT_US = 100_000;
 const AFTER_US = 1_000_000;
+/** For the end of a run that stopped at its finding before. */
+const LATER_EVENTS = 5_000;
 
 /** Members that exit or a cluster that does not recover are bad, but wrong data is worse. */
 const UNAVAILABLE: ReadonlySet<Finding['check']> = new Set(['panic', 'member-death', 'liveness', 'cluster-life']);
@@ -25,8 +28,8 @@ const UNAVAILABLE: ReadonlySet<Finding['check']> = new Set(['panic', 'member-dea
 const seedsTo = (last: number): number[] => Array.from({length: last}, (_, at) => at + 1);
 
 /**
- * A run that continues after a broken rule, and harms a client for the same reason; undefined: none that was tried does. Wrong data is preferred.
- * `original`: it has the faults that `run` no longer needs to break the rule.
+ * A run that breaks the same rule, continues, and harms a client for the same known reason; undefined: none that was tried does. Wrong data is preferred.
+ * Its finding is the harm, and it keeps the broken rule. `original`: it has the faults that `run` no longer needs to break the rule.
  */
 export function findHarm(
   run: FailedRun,
@@ -35,22 +38,50 @@ export function findHarm(
   hasTime: () => boolean,
 ): FailedRun | undefined {
   let found: FailedRun | undefined;
-  for (const [changed, seed] of harmfulPlans(run, original)) {
-    if (!hasTime()) break;
-    const plan = {...changed, continues: true};
-    const next = failedRunIn(runPlan(plan, {seed, plant: run.plant}).record, plan);
-    if (next === undefined || isHidden(next.finding)) continue;
+  for (const next of harmfulRuns(run, [...harmfulPlans(run, original)], hasTime)) {
     const isWorst = !UNAVAILABLE.has(next.finding.check);
-    if (found !== undefined && !isWorst) continue;
-    const isSame =
-      failure.cure === undefined
-        ? findingLike(run.finding, next.record) !== undefined && isNew(next)
-        : hasSameCause(next, failure);
-    if (!isSame) continue;
+    if ((found !== undefined && !isWorst) || !hasSameCause(next, failure)) continue;
     if (isWorst) return next;
     found = next;
   }
   return found;
+}
+
+/**
+ * The small run of an unknown cause, continued until a client notices something, if that happens soon. Its finding stays the broken rule: nothing else says
+ * what is wrong. It gets no new faults, because no experiment could show that their harm has the same cause.
+ */
+export function withLaterHarm(run: FailedRun, hasTime: () => boolean): FailedRun {
+  const {plan, seed, record} = run;
+  const own = failedRunIn(record, plan)?.finding;
+  if (own !== undefined && !isHidden(own)) return {...run, kept: own};
+  const [next] = harmfulRuns(
+    run,
+    [seed, ...seedsTo(HARM_SEEDS)].map((one) => [plan, one]),
+    hasTime,
+    LATER_EVENTS + 2 * record.statistics.eventCount,
+  );
+  const isSmall =
+    next !== undefined && next.record.operations.length <= Math.max(MANY_OPERATIONS, 2 * record.operations.length);
+  return isSmall && next.kept !== undefined ? {...next, finding: next.kept, kept: next.finding} : run;
+}
+
+/** Those of the runs that have the finding of `run`, and then one that clients notice. */
+function* harmfulRuns(
+  {plant, finding}: FailedRun,
+  plans: readonly (readonly [Plan, seed: number])[],
+  hasTime: () => boolean,
+  untilEvent?: number,
+): Generator<FailedRun> {
+  const experiments = plans.map(([plan, seed]) => ({plan: {...plan, continues: true}, seed, plant, untilEvent}));
+  expectExperiments(experiments);
+  for (const experiment of experiments) {
+    if (!hasTime()) return;
+    const {record} = runExperiment(experiment);
+    const next = record.statistics.eventCount === untilEvent ? undefined : failedRunIn(record, experiment.plan);
+    const kept = sameFinding(finding, record);
+    if (next !== undefined && kept !== undefined && !isHidden(next.finding)) yield {...next, kept};
+  }
 }
 
 /** The cheapest first: crashes of all members, the plan as it is, the plan with reads and writes, the original one. */
@@ -72,7 +103,7 @@ function* harmfulPlans({plan, seed}: FailedRun, original: FailedRun): Generator<
 export function withMissedRead(run: FailedRun, failure: Diagnosis, hasTime: () => boolean): FailedRun {
   const lost = lostWriteIn(run.record, run.finding);
   if (lost === undefined || lost.read !== undefined) return run;
-  const trials = new FailureTrials(run, failure);
+  const trials = new FailureTrials(run, failure, {addsHarm: true});
   const {traffic} = run.plan;
   // After the safety phase, clients write before they read. So it must last until the members serve again.
   const faults = run.plan.faults.map((fault) =>
@@ -84,11 +115,11 @@ export function withMissedRead(run: FailedRun, failure: Diagnosis, hasTime: () =
     const reading = {...traffic, weights, keyCount: 1, operationsPerSecond: traffic.operationsPerSecond * factor};
     const plan = {...run.plan, continues: true, faults, safetyUs: safetyUs + AFTER_US, traffic: reading};
     const found: FailedRun[] = [];
+    trials.expect(plan, seedsTo(READ_SEEDS));
     for (const seed of seedsTo(READ_SEEDS)) {
       const record = hasTime() ? trials.repeat(plan, seed) : undefined;
-      const finding = record && trials.findingIn(record);
-      if (record === undefined || finding === undefined) continue;
-      if (lostWriteIn(record, finding)?.read !== undefined) found.push({...run, plan, seed, record, finding});
+      const next = record && trials.failedRun(plan, record);
+      if (next !== undefined && hasMissedRead(next)) found.push(next);
     }
     const [shortest] = found.toSorted((a, b) => a.record.operations.length - b.record.operations.length);
     if (shortest === undefined) continue;
@@ -106,6 +137,8 @@ function untilRead(run: FailedRun, trials: FailureTrials): FailedRun {
   const faults = run.plan.faults.filter(({atUs}) => atUs < readUs);
   const plan = {...run.plan, faults, safetyUs: Math.min(run.plan.safetyUs, readUs + FAULT_US)};
   const record = trials.repeat(plan, run.seed);
-  const finding = record && trials.findingIn(record);
-  return record && finding && lostWriteIn(record, finding)?.read ? {...run, plan, record, finding} : run;
+  const next = record && trials.failedRun(plan, record);
+  return next !== undefined && hasMissedRead(next) ? next : run;
 }
+
+const hasMissedRead = ({record, finding}: FailedRun): boolean => lostWriteIn(record, finding)?.read !== undefined;

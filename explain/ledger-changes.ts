@@ -18,3 +18,11 @@ export function changeNamed(id: string, release: string): FixingChange | undefin
   const change = all.find((one) => idsOf(one)[0] === id) ?? all[0];
   return change && {id, what: change.what, where: change.where};
 }
+
+/** The ids of each change that `release` has and `from` lacks. Those that `before` lacks too come first, and of them the fixes of bugs. */
+export function changesBetween(from: string, before: string, release: string): string[][] {
+  const rank = (change: Change): number => (lacks(before, change) ? 0 : 2) + (change.since === undefined ? 0 : 1);
+  return CHANGES.filter((change) => lacks(from, change) && !lacks(release, change))
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map(idsOf);
+}

@@ -1,9 +1,8 @@
 // explain/needed-flags.ts: the flags that the title of a failure may name. A small plan can have others: the shrinker also keeps a flag if
 // the run without it is longer, or passes by chance.
-import {runPlan} from '../scenarios/run-plan.ts';
 import type {Flags} from '../server-core/server/qualify-flags.ts';
 import type {FailedRun} from './failure.ts';
-import {findingLike} from './failure.ts';
+import {expectRuns, findingLike, findingsOf} from './failure.ts';
 
 const OTHER_SEEDS = [1, 2, 3, 4, 5];
 
@@ -13,8 +12,9 @@ export function neededFlags({plan, seed, plant, finding}: FailedRun, hasTime: ()
   const isNeeded = (name: string): boolean => {
     const {[name]: _, ...flags} = cluster.flags;
     const changed = {...plan, cluster: {...cluster, flags}};
-    const passes = (one: number) => findingLike(finding, runPlan(changed, {seed: one, plant}).record) === undefined;
-    return [...new Set([seed, ...OTHER_SEEDS])].every((one) => hasTime() && passes(one));
+    const runs = [...new Set([seed, ...OTHER_SEEDS])].map((one) => ({seed: one, plant}));
+    expectRuns(changed, runs);
+    return runs.every((one) => hasTime() && findingLike(finding, findingsOf(changed, one)) === undefined);
   };
   return Object.fromEntries(Object.entries(cluster.flags).filter(([name]) => isNeeded(name)));
 }

@@ -9,7 +9,7 @@ const SEARCH_MAX = 16;
 /** Variations that are tried until enough of them fail. */
 const VARIATIONS_MAX = 60;
 /** This number of variations must fail with the bug, and none of the same ones without it: by chance that happens in fewer than 1 of 100 cases. */
-const FAILING_WANTED = 6;
+export const FAILING_WANTED = 6;
 
 export interface KnownCause {
   /** Mostly one bug; several if only their fixes together help. */
@@ -17,7 +17,7 @@ export interface KnownCause {
   /** How many variations were run, and how many of them fail in the same way. */
   readonly variations: number;
   readonly failing: number;
-  /** None of them fails without the bug. False: the text must say "possibly". */
+  /** Enough of them fail, and none without the bug. */
   readonly isProven: boolean;
 }
 

@@ -129,3 +129,13 @@ test('a failure that needs minutes gets less than one request per second', () =>
   expect(statistics.operationCount).toBeGreaterThan(5);
   expect(statistics.operationCount).toBeLessThan(25);
 });
+
+test('a restore that the failure does not need is removed, and its members become the initial ones', () => {
+  const steps = [
+    {kind: 'snapshot-save', member: 'm1'},
+    {kind: 'snapshot-restore', members: ['m7', 'm8'], release: '3.6.0'},
+    {kind: 'defragment', member: 'm8'},
+  ];
+  const small = smallest({steps}, (plan) => plan.steps.some(({kind}) => kind === 'defragment'));
+  expect([small?.cluster.memberCount, small?.steps]).toEqual([2, [{kind: 'defragment', member: 'm2'}]]);
+});

@@ -8,8 +8,8 @@ import {InputError} from '../base/input-error.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {NO_WEIGHTS} from '../scenarios/draw.ts';
 import type {Plan} from '../scenarios/plan.ts';
-import {parseRecordedPlan} from '../scenarios/plan.ts';
 import {isAboutUsers} from './failure.ts';
+import {validPlan} from './valid-plan.ts';
 
 /** Runs the plan with the seed. Returns the record if it fails for the same reason. A run with more events than `eventCountMax` does not count. */
 export type Trial = (plan: Plan, seed: number, eventCountMax?: number) => RunRecord | undefined;
@@ -21,6 +21,8 @@ export interface ShrinkLimits {
   readonly cpuSeconds: () => number;
   /** Called before each trial. */
   readonly onProgress?: ((trials: number, best: Pick<ShrunkPlan, 'plan' | 'record'>) => void) | undefined;
+  /** A hint that these trials follow, unless an earlier one decides. */
+  readonly expect?: ((plan: Plan, seeds: readonly number[], eventCountMax: number) => void) | undefined;
   /** True ends the search: the run is small enough. */
   readonly isEnough?: ((best: RunRecord) => boolean) | undefined;
 }
@@ -109,6 +111,7 @@ class Shrinker {
       if (this.best.record.findings.some(({check}) => check === 'liveness')) this.firstOf(LESS_PATIENT);
       if (this.isFirm === false) this.attempt(withSlowFsync);
       this.attempt((plan) => ({...plan, faults: []}), {otherSeeds: false});
+      this.attempt(withoutRestore);
       this.removeMembers();
       this.firstOf(lower('cluster', 'memberCount', [1, 2, 3, 5]));
       this.removeFrom('faults');
@@ -118,6 +121,7 @@ class Shrinker {
       this.removeWorkloads();
       for (const choices of LESS_TRAFFIC) this.firstOf(choices);
       this.lowerRate();
+      if (hasSideFinding(this.best.record)) this.attempt(set('traffic', {weights: {...NO_WEIGHTS, get: 1}}));
       this.removeFrom('steps');
       this.hasNeededSteps ||= !this.isEarly;
       for (const choices of SIMPLER) this.firstOf(choices);
@@ -219,10 +223,12 @@ class Shrinker {
 
   /** Runs the changed plan. True: it fails in the same way and is the best one now. */
   private attempt(change: Change, {otherSeeds = true} = {}): boolean {
-    const plan = change(this.best.plan);
-    const text = JSON.stringify(plan);
-    if (plan === undefined || this.tried.has(text) || text === JSON.stringify(this.best.plan)) return false;
+    const changed = change(this.best.plan);
+    const text = JSON.stringify(changed);
+    if (changed === undefined || this.tried.has(text) || text === JSON.stringify(this.best.plan)) return false;
     this.tried.add(text);
+    const plan = validPlan(changed);
+    if (plan === undefined) return false;
     const {eventCount} = this.best.record.statistics;
     const isSmall = eventCount < SMALL_EVENT_COUNT;
     if (this.isOver()) return false;
@@ -230,11 +236,10 @@ class Shrinker {
     const others = isSmall ? OTHER_SEEDS_OF_SMALL : OTHER_SEEDS;
     const hasOthers = otherSeeds && !this.isCertain && eventCount < LONG_EVENT_COUNT;
     const seeds = new Set([this.best.seed, ...(hasOthers ? [this.firstSeed, ...others] : [])]);
+    this.limits.expect?.(plan, [...seeds], this.eventCountMax);
     for (const seed of seeds) {
       if (this.isOver()) return false;
-      this.trials++;
-      const record = this.runChecked(plan, seed);
-      if (record === 'invalid') return false;
+      const record = this.runTrial(plan, seed);
       if (record === undefined || record.statistics.operationCount > this.operationsMax) continue;
       if (this.isFirm !== undefined && !this.rate(this.frequencyOf(plan))) return false;
       this.best = {plan, seed, record};
@@ -260,12 +265,13 @@ class Shrinker {
   }
 
   private frequencyOf(plan: Plan): Frequency {
+    // Other seeds each time: else the plan would be fitted to a few of them.
+    const seeds = Array.from({length: FIRM_SEEDS}, (_, index) => this.trials + 1 + index);
+    this.limits.expect?.(plan, seeds, this.eventCountMax);
     let failing = 0;
-    for (let index = 0; index < FIRM_SEEDS; index++) {
+    for (const [index, seed] of seeds.entries()) {
       if (failing + FIRM_SEEDS - index < FIRM || this.isOver()) break;
-      this.trials++;
-      // Other seeds each time: else the plan would be fitted to a few of them.
-      if (this.runChecked(plan, this.trials) instanceof Object) failing++;
+      if (this.runTrial(plan, seed) !== undefined) failing++;
       const hasPassed = failing <= index;
       if (!hasPassed && failing === (this.isCertain ? FIRM - 1 : FIRM)) return 'certain';
       if (hasPassed && failing >= FIRM) return 'firm';
@@ -273,19 +279,26 @@ class Shrinker {
     return 'rare';
   }
 
-  /** A plan can lose a step that others need. */
-  private runChecked(plan: Plan, seed: number): RunRecord | undefined | 'invalid' {
-    this.limits.onProgress?.(this.trials, this.best);
+  /** A simpler plan can give a longer run: with fewer requests per second, clients need more time to prove that the cluster recovered. */
+  private get eventCountMax(): number {
+    return Math.max(TINY_EVENT_COUNT, Math.ceil(this.best.record.statistics.eventCount * GROWTH_MAX));
+  }
+
+  private runTrial(plan: Plan, seed: number): RunRecord | undefined {
+    this.limits.onProgress?.(++this.trials, this.best);
     try {
-      // A simpler plan can give a longer run: with fewer requests per second, clients need more time to prove that the cluster recovered.
-      const eventCountMax = Math.max(TINY_EVENT_COUNT, Math.ceil(this.best.record.statistics.eventCount * GROWTH_MAX));
-      return this.trial(parseRecordedPlan(plan, 'a smaller plan'), seed, eventCountMax);
+      return this.trial(plan, seed, this.eventCountMax);
     } catch (error) {
-      if (error instanceof InputError) return 'invalid';
+      // Some steps show only in the run that they cannot work.
+      if (error instanceof InputError) return undefined;
       throw error;
     }
   }
 }
+
+/** Only a later finding is about requests. Without writes it can disappear, and with it a reason to fail on a fixed release. */
+const hasSideFinding = ({findings: [first, ...others]}: RunRecord): boolean =>
+  first?.operations === undefined && others.some(({operations}) => operations !== undefined);
 
 /** Ends soon after the failure. */
 function withoutTheRest(plan: Plan, endUs: number): Plan | undefined {
@@ -293,6 +306,21 @@ function withoutTheRest(plan: Plan, endUs: number): Plan | undefined {
   const safetyUs = Math.min(plan.safetyUs, endUs + REST_US);
   return faults.length === plan.faults.length && safetyUs === plan.safetyUs ? undefined : {...plan, faults, safetyUs};
 }
+
+/** The members of the first restore as the initial ones. No single step of a restore can be removed, because the later ones name its members. */
+const withoutRestore: Change = (plan) => {
+  const at = plan.steps.findIndex(({kind}) => kind === 'snapshot-restore');
+  const restore = plan.steps[at];
+  if (restore?.kind !== 'snapshot-restore') return undefined;
+  const {members, release} = restore;
+  const renamed = (_: string, value: unknown): unknown =>
+    typeof value === 'string' && members.includes(value) ? `m${members.indexOf(value) + 1}` : value;
+  const {steps, faults}: Pick<Plan, 'steps' | 'faults'> = JSON.parse(
+    JSON.stringify({steps: plan.steps.slice(at + 1), faults: plan.faults}),
+    renamed,
+  );
+  return {...plan, history: 'fresh', cluster: {...plan.cluster, memberCount: members.length, release}, steps, faults};
+};
 
 /** Ends soon after the last fault has started. */
 const untilLastFault: Change = (plan) =>

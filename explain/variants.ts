@@ -1,62 +1,166 @@
-// explain/variants.ts: "what makes it pass": the small run with one change, with 20 seeds each.
+// explain/variants.ts: the small run with other seeds: the proof of its cause, and "what makes it pass", each with one change.
 
+import {DEFAULTS} from '../base/defaults.ts';
+import {THE_CAUSE} from '../reports/cause-text.ts';
 import {bugLabel, listed} from '../reports/format.ts';
 import type {Variant} from '../reports/story.ts';
-import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
+import {fixableBugsIn, KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../scenarios/plan.ts';
-import type {Diagnosis, FailedRun} from './failure.ts';
-import {FailureTrials, findingLike, findingsOf, mainFinding, without} from './failure.ts';
-import type {KnownCause} from './prove-cause.ts';
+import {releasesOf} from '../scenarios/plan.ts';
+import type {Changes, Cure, Diagnosis, FailedRun} from './failure.ts';
+import {conditionIn, expectRuns, findingLike, findingsOf, mainFinding, without} from './failure.ts';
+import {FailureTrials} from './failure-trials.ts';
+import type {Difference, Ending, Repeatable, Sample} from './later-release.ts';
+import {endingIn} from './later-release.ts';
+import {movedPlan} from './other-release.ts';
+import {FAILING_WANTED} from './prove-cause.ts';
 import {MANY_OPERATIONS, withKills} from './shrink-plan.ts';
+import {validPlan} from './valid-plan.ts';
+import {bugVerdict} from './verdict.ts';
 import {faultWords} from './words.ts';
 
-/** If fewer runs fail with the bug, it can be chance that none fails without it. */
-export const FAILING_MIN = 6;
-/** Runs of each row, and more of them if the failure is rare: then 0 of 20 would prove little. */
-const SEEDS = 20;
+/** Seeds are added in such steps until enough of them fail: for a rare failure, 0 of 10 would prove little. */
+const SEEDS = 10;
 const SEEDS_OF_RARE = 160;
+/** If no other seed of so many fails, more of them will not be enough either. */
+const SEEDS_OF_HOPELESS = 60;
 /** Faults that are removed one at a time. */
 const FAULTS_MAX = 3;
 
-type Fails = (seed: number) => boolean;
+/** The seed of the small run first, then others. */
+const seedOf = ({seed}: FailedRun, variation: number): number =>
+  variation === 0 ? seed : variation + (variation < seed ? 0 : 1);
 
-/** The rows, the unchanged run first. They count this failure, not those of other bugs. Rows that change nothing are omitted. */
-export function variantsOf({plan, seed, finding}: FailedRun, failure: Diagnosis, hasTime: () => boolean): Variant[] {
-  const run =
-    (changed: Plan): Fails =>
-    (at) =>
-      findingLike(finding, findingsOf(changed, {seed: at, plant: failure.plant})) !== undefined;
-  /** `before`: what the first runs gave. */
-  const count = (fails: Fails, seeds: number, before = {failed: 0, runs: 0}): Pick<Variant, 'failed' | 'runs'> => {
-    let {failed, runs} = before;
-    // The seed of the small run first, then others.
-    for (; runs < seeds && (runs === 0 || hasTime()); runs++) if (fails(runs === 0 ? seed : runs)) failed++;
-    return {failed, runs};
+const SAMPLES = new WeakMap<FailedRun['finding'], Sample>();
+
+/** The unchanged run with as many seeds as a proof needs, or as there is time for. Verdict and table get the same ones. */
+export function sampleOf(run: FailedRun, hasTime: () => boolean): Sample {
+  const sample = SAMPLES.get(run.finding) ?? newSample(run, hasTime);
+  SAMPLES.set(run.finding, sample);
+  return sample;
+}
+
+function newSample(run: FailedRun, hasTime: () => boolean): Sample {
+  const {plan, plant, finding} = run;
+  const failing = [0];
+  let runs = 1;
+  const isOpen = () =>
+    failing.length < FAILING_WANTED && runs < (failing.length === 1 ? SEEDS_OF_HOPELESS : SEEDS_OF_RARE);
+  while (isOpen() && hasTime()) {
+    const next = Array.from({length: SEEDS - (runs % SEEDS)}, (_, at) => ({seed: seedOf(run, runs + at), plant}));
+    expectRuns(plan, next);
+    for (const options of next) {
+      if (!hasTime()) break;
+      if (findingLike(finding, findingsOf(plan, options)) !== undefined) failing.push(runs);
+      runs++;
+    }
+  }
+  return {runs, failing};
+}
+
+/** A change explains something if it prevents three of four failures; less can be chance. */
+const failedMaxOf = ({failing}: Sample): number => Math.floor(failing.length / 4);
+
+/** The seeds of the sample with a change. It ends early if too many fail, or without time; then it has fewer runs. It counts this failure, not those of other bugs. */
+function countOf(run: FailedRun, plan: Plan, changes: Changes, sample: Sample, hasTime: () => boolean) {
+  const variations = new Set([...sample.failing, ...Array(sample.runs).keys()]);
+  const all = [...variations].map((variation) => ({...changes, seed: seedOf(run, variation)}));
+  const seeds: number[] = [];
+  let [runs, isClean] = [0, true];
+  expectRuns(plan, all);
+  for (const options of all) {
+    if (!hasTime() || seeds.length > failedMaxOf(sample)) break;
+    const found = findingsOf(plan, options);
+    if (findingLike(run.finding, found) !== undefined) seeds.push(options.seed);
+    isClean &&= mainFinding(found) === undefined;
+    runs++;
+  }
+  return {failed: seeds.length, runs, isClean, seeds};
+}
+
+/** The diagnosis with its verdict. A known bug is dropped if it did not act in the small run, or if that also fails without all known bugs. */
+export function proved(run: FailedRun, failure: Diagnosis, sample: Sample, hasTime: () => boolean): Diagnosis {
+  const {plant, cure} = failure;
+  if (cure === undefined) return failure;
+  const unknown: Diagnosis = {plant, cure: undefined, certainty: 'unknown'};
+  const condition = cure.kind === 'fixes' ? conditionIn(run, cure.ids) : undefined;
+  if (condition?.kind === 'absent') return unknown;
+  const cured = countOf(run, run.plan, without(failure), sample, hasTime);
+  if (cure.kind !== 'fixes' || condition === undefined)
+    return cured.failed === 0 ? failure : {...failure, certainty: 'possible'};
+  const isExact = cure.evidence === 'exact';
+  const fixes = fixableBugsIn(releasesOf(run.plan));
+  const remains = (seed: number) => findingLike(run.finding, findingsOf(run.plan, {seed, plant, fixes})) !== undefined;
+  const isClear = condition.kind === 'occurred' && cured.failed <= failedMaxOf(sample);
+  if (!isExact && !isClear && cured.seeds.some(remains)) return unknown;
+  const verdict = bugVerdict(condition, {
+    runs: sample.runs,
+    failed: sample.failing.length,
+    failedWithFix: cured.failed,
+    isExact,
+  });
+  const isCut = !isExact && cured.failed === 0 && cured.runs < sample.runs;
+  return {
+    ...failure,
+    ...verdict,
+    ...(isCut ? {certainty: 'possible', doubt: 'the time ended before all seeds had run'} : {}),
   };
-  let counted = count(run(plan), SEEDS);
-  while (counted.failed < FAILING_MIN && counted.runs < SEEDS_OF_RARE && hasTime())
-    counted = count(run(plan), counted.runs + SEEDS, counted);
-  const seeds = counted.runs;
-  const unchanged = {change: 'unchanged', note: '', ...counted};
-  if (unchanged.runs < SEEDS) return [];
+}
+
+/** The rows that explain something, after the unchanged run; none if there is no such row, or if too few seeds fail for a comparison. */
+export function variantsOf(run: FailedRun, failure: Diagnosis, sample: Sample, hasTime: () => boolean): Variant[] {
+  if (sample.failing.length < FAILING_WANTED) return [];
+  const {plant, cure, certainty} = failure;
   const rows: Variant[] = [];
-  const {cure} = failure;
   if (cure !== undefined) {
-    let isClean = true;
-    const fails: Fails = (at) => {
-      const cured = findingsOf(plan, {seed: at, ...without(failure)});
-      isClean &&= mainFinding(cured) === undefined;
-      return findingLike(finding, cured) !== undefined;
-    };
-    const change = cure.kind === 'fixes' ? `with ${fixText(cure.ids)} fixed` : 'without the deliberate defect';
-    rows.push({change, note: 'the cause', ...count(fails, seeds), isClean});
+    // The proof has made these runs, if there was time.
+    const {failed, runs, isClean} = countOf(
+      run,
+      run.plan,
+      without(failure),
+      sample,
+      () => hasTime() || certainty === 'proven',
+    );
+    rows.push({
+      change: cureText(cure),
+      note: certainty === 'proven' && failed === 0 ? THE_CAUSE : '',
+      failed,
+      runs,
+      isClean,
+    });
   }
-  for (const {change, plan: changed} of otherPlans(plan)) {
-    if (!hasTime()) break;
-    rows.push({change, note: '', ...count(run(changed), seeds)});
+  for (const {change, plan} of otherPlans(run.plan)) {
+    const {failed, runs} = countOf(run, plan, {plant}, sample, hasTime);
+    rows.push({change, note: '', failed, runs});
   }
-  // A change that matters at least halves the number of failures. A row that ran out of time proves nothing.
-  return [unchanged, ...rows.filter(({failed, runs}) => runs === unchanged.runs && failed * 2 <= unchanged.failed)];
+  const telling = rows.filter(({failed, runs}) => runs === sample.runs && failed <= failedMaxOf(sample));
+  const unchanged = {change: 'unchanged', note: '', failed: sample.failing.length, runs: sample.runs};
+  return telling.length === 0 ? [] : [unchanged, ...telling];
+}
+
+/** For the search in later releases. */
+export function repeatableOf(run: FailedRun): Repeatable {
+  const {plan, plant, finding} = run;
+  const releases = releasesOf(plan);
+  const optionsOf = ({move, fixes = []}: Difference, variation: number) => ({
+    seed: seedOf(run, variation),
+    plant,
+    move,
+    fixes,
+  });
+  const isPossible = ({move}: Difference): boolean => move === undefined || movedPlan(plan, move) !== undefined;
+  return {
+    releases,
+    bugs: fixableBugsIn(releases),
+    conditionOf: (ids) => conditionIn(run, ids),
+    expect: (runs) =>
+      expectRuns(
+        plan,
+        runs.filter(([difference]) => isPossible(difference)).map((one) => optionsOf(...one)),
+      ),
+    endingOf: async (difference, variation): Promise<Ending> =>
+      isPossible(difference) ? endingIn(finding, findingsOf(plan, optionsOf(difference, variation))) : 'impossible',
+  };
 }
 
 /** Time that is left after the failure. */
@@ -81,24 +185,19 @@ export function untilFailure(run: FailedRun, failure: Diagnosis, hasTime: () => 
 
 /** Undefined: the shorter run saves little, or it fails too rarely. */
 function endingAt(safetyUs: number, run: FailedRun, failure: Diagnosis, hasTime: () => boolean): FailedRun | undefined {
-  const {record, seed, plant} = run;
   const plan = {...run.plan, safetyUs, faults: run.plan.faults.filter(({atUs}) => atUs < safetyUs)};
   const trials = new FailureTrials(run, failure);
-  const short = hasTime() ? trials.repeat(plan, seed) : undefined;
-  const found = short && trials.findingIn(short);
-  if (short === undefined || found === undefined || short.operations.length * 2 > record.operations.length)
-    return undefined;
-  let failed = 0;
-  for (let at = 1; at < SEEDS_OF_RARE && failed < FAILING_MIN && hasTime(); at++)
-    if (findingLike(found, findingsOf(plan, {seed: at, plant})) !== undefined) failed++;
-  return failed < FAILING_MIN ? undefined : {...run, plan, record: short, finding: found};
+  const record = hasTime() ? trials.repeat(plan, run.seed) : undefined;
+  const short = record && trials.failedRun(plan, record);
+  if (short === undefined || short.record.operations.length * 2 > run.record.operations.length) return undefined;
+  return sampleOf(short, hasTime).failing.length < FAILING_WANTED ? undefined : short;
 }
 
-/** The runs that confirmed a known bug as the cause. */
-export const confirmingRuns = ({variations: runs, failing, isProven}: KnownCause): Variant[] => [
-  {change: 'unchanged', failed: failing, runs, note: ''},
-  ...(isProven ? [{change: 'with the known bug fixed', failed: 0, runs, note: 'the cause'}] : []),
-];
+function cureText(cure: Cure): string {
+  if (cure.kind === 'no-defect') return 'without the deliberate defect';
+  if (cure.kind === 'fixes') return `with ${fixText(cure.ids)} fixed`;
+  return cure.change === undefined ? `on ${cure.release}` : `with that change of ${cure.release}`;
+}
 
 const fixText = (ids: readonly string[]): string =>
   listed(ids.map((id) => bugLabel(id) ?? `"${KNOWN_BUGS.get(id)?.title}"`));
@@ -124,5 +223,14 @@ function otherPlans(plan: Plan): {readonly change: string; readonly plan: Plan}[
   }));
   const killed = withKills(plan);
   const kill = killed === undefined ? [] : [{change: 'with kill -9 instead of the power cut', plan: killed}];
-  return [...(voters === undefined ? [] : [{change: WITHOUT_LEARNERS, plan: voters}]), ...kill, ...fewer];
+  const learners = voters === undefined ? [] : [{change: WITHOUT_LEARNERS, plan: voters}];
+  return [...learners, ...kill, ...fewer, ...withoutSnapshots(plan)].filter((row) => validPlan(row.plan) !== undefined);
+}
+
+/** With etcd's default, a small run has no snapshot. */
+function withoutSnapshots(plan: Plan): {readonly change: string; readonly plan: Plan}[] {
+  const {snapshotCount, snapshotCatchUpEntries} = DEFAULTS.cluster;
+  if (plan.cluster.snapshotCount >= snapshotCount) return [];
+  const cluster = {...plan.cluster, snapshotCount, snapshotCatchUpEntries};
+  return [{change: `without a snapshot every ${plan.cluster.snapshotCount} entries`, plan: {...plan, cluster}}];
 }

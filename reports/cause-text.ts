@@ -1,6 +1,6 @@
 // reports/cause-text.ts: the verdict about the cause of a failure, in words. `certainty` alone decides how sure they sound.
 import {bugLabel, listed} from './format.ts';
-import type {Cause, FixingChange, Variant} from './story.ts';
+import type {Cause, FixingChange, Story, Variant} from './story.ts';
 
 /** The note of the row that proves the cause. */
 export const THE_CAUSE = 'the cause';
@@ -14,7 +14,7 @@ export function causeLines(cause: Cause, variants: readonly Variant[]): string[]
     case 'undecided':
       return [
         cause.missingFile === undefined
-          ? 'Cause: unknown. It can be a known bug, but the runs that there was time for do not show which. `known-bugs cause` tries longer.'
+          ? 'Cause: unknown. It can be a known or a fixed bug, but too few runs fail, or there was no time for enough of them. `known-bugs cause` tries longer.'
           : `Cause: unknown. The search needs the code of the case, and ${cause.missingFile} does not exist.`,
       ];
     case 'new':
@@ -65,8 +65,15 @@ function proofOf(cause: Cause, variants: readonly Variant[]): string {
   const row = variants.find(({note}) => note === THE_CAUSE);
   if (row !== undefined)
     return row.isClean === true ? `${row.runs} of ${row.runs} runs pass` : `none of ${row.runs} runs fails in this way`;
-  return (
-    (cause.kind === 'known-bug' ? cause.proof : undefined) ??
-    'the run is the same until the failure, which does not happen'
-  );
+  if (cause.kind !== 'known-bug') return 'no run fails in this way';
+  return cause.proof ?? 'the run is the same until the failure, which does not happen';
 }
+
+export const secondNote = ({
+  role,
+  title,
+  message,
+}: NonNullable<Story['second']>): readonly [label: string, text: string] => [
+  role === 'first' ? 'First finding' : 'Harm to clients',
+  `${title}: ${message}`,
+];

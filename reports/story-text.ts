@@ -1,6 +1,6 @@
 // reports/story-text.ts: a story in lines for a terminal or a log. The order is that of every answer: what failed, the events that matter, what etcd
 // guarantees, what makes it pass, the cause, what to do, where to continue.
-import {causeLines} from './cause-text.ts';
+import {causeLines, secondNote} from './cause-text.ts';
 import {counted} from './format.ts';
 import type {RunSize, Story, Variant} from './story.ts';
 import {plain} from './story.ts';
@@ -45,6 +45,7 @@ export function storyLines(story: Story, {page, reproduce, shrink}: StoryPlaces)
     '',
     guarantee.check === 'expectation' ? OWN_ASSERTION : `etcd guarantees: ${guarantee.text} (${guarantee.source}).`,
   ];
+  if (story.second !== undefined) lines.push(secondNote(story.second).join(': '));
   if (!harmsClients) lines.push('No client was harmed in the runs that were tried.');
   // The unchanged run alone says nothing about what makes it pass.
   if (variants.length > 1) lines.push(variantsText(variants));

@@ -57,7 +57,10 @@ export type Cause = {readonly certainty: Certainty} & (
       /** The fix of another bug hides it: code of etcd that this fix replaces. */
       readonly hiddenBy?: string | undefined;
     }
-  | {readonly kind: 'undecided' /** The file of the case, if it is missing. */; readonly missingFile?: string}
+  | {
+      readonly kind: 'undecided' /** The file of the case, if it is missing. */;
+      readonly missingFile?: string | undefined;
+    }
 );
 
 /** An event that matters: 3 to 9 in a story. */
@@ -121,6 +124,8 @@ export interface Story {
   readonly variants: readonly Variant[];
   /** What the small run shows to clients. False: no client was harmed in it. */
   readonly harmsClients: boolean;
+  /** Another finding of the small run: the first one of the original run, or the harm to a client that follows. */
+  readonly second?: {readonly role: 'first' | 'harm'; readonly title: string; readonly message: string};
   readonly original: RunSize;
   /** The smallest run that fails in the same way, and what it cost to find. `isUnfinished`: it is still large, because a limit ended the search. */
   readonly small: RunSize & {readonly trials: number; readonly cpuSeconds: number; readonly isUnfinished?: boolean};

@@ -1,7 +1,14 @@
 // campaign/causes/attribute.ts: the experiments that give one failed run its cause.
 import {InputError} from '../../base/input-error.ts';
 import type {Cure, Diagnosis, FailedRun} from '../../explain/failure.ts';
-import {failedRunIn, findFailure, findingLike, findingsOf, hasSameCause} from '../../explain/failure.ts';
+import {
+  failedRunIn,
+  findFailure,
+  findingLike,
+  findingsOf,
+  hasSameCause,
+  withFirstFinding,
+} from '../../explain/failure.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
 import {binariesIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -29,8 +36,10 @@ export interface Experiment {
   readonly hasTime: () => boolean;
 }
 
-const planRunOf = (record: RunRecord, place: string): FailedRun | undefined =>
-  isCasePlan(record.plan) ? undefined : failedRunIn(record, parseRecordedPlan(record.plan, place));
+function planRunOf(record: RunRecord, place: string): FailedRun | undefined {
+  const run = isCasePlan(record.plan) ? undefined : failedRunIn(record, parseRecordedPlan(record.plan, place));
+  return run && withFirstFinding(run);
+}
 
 /** `record`: a simulated run of this version, which has failed. */
 export async function attribute(record: RunRecord, place: string, given: Experiment): Promise<Attribution> {

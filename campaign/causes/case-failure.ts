@@ -21,13 +21,8 @@ export async function caseDiagnosis(
       const passes = mainFinding(await runCaseAgain(record, {plant: undefined})) === undefined;
       return passes ? {plant, cure: {kind: 'no-defect'}, certainty: 'proven'} : undefined;
     }
-    const known = await knownCauseOf(record, path, hasTime);
-    return (
-      known && {
-        cure: {kind: 'fixes', ids: known.ids, needs: [], evidence: 'likely'},
-        certainty: known.isProven ? 'proven' : 'possible',
-      }
-    );
+    const {failure} = await knownCauseOf(record, path, hasTime);
+    return failure.cure === undefined ? undefined : failure;
   } catch (error) {
     // A case that depends on something outside of the simulation does not fail again.
     if (error instanceof InputError) return undefined;

@@ -24,6 +24,8 @@ export interface FinishedRun {
   readonly history: 'whole' | 'partial' | 'cut';
   /** Which findings come first. A plan stops at the first one that is watched; a case continues, and shows what its clients saw. */
   readonly first: 'watched' | 'history';
+  /** Of a run that continued after its first finding: the writes that were lost at that moment. Later writes can hide the loss. */
+  readonly lostBefore?: readonly Finding[] | undefined;
   /** Undefined for real members. */
   readonly cluster: ClusterLog | undefined;
   readonly running: readonly RecordedMember[];
@@ -80,7 +82,8 @@ function allFindings(run: FinishedRun, evidence: JudgedRecord): Finding[] {
   if (cluster === undefined) leftOut.add('cluster');
   const ofHistory = history === 'whole' ? checkRunWithGaps(evidenceOf(evidence), leftOut) : [];
   const ofCluster = history === 'cut' || cluster === undefined ? [] : checkCluster(cluster);
-  const lost = lostWrites(run);
+  const {lostBefore = []} = run;
+  const lost = lostBefore.length > 0 ? lostBefore : lostWrites(run);
   return run.first === 'watched'
     ? [...lost, ...watched, ...end.findings, ...ofHistory, ...ofCluster]
     : [...ofHistory, ...watched, ...lost, ...end.findings, ...ofCluster];
@@ -88,8 +91,13 @@ function allFindings(run: FinishedRun, evidence: JudgedRecord): Finding[] {
 
 /** Acknowledged writes that are lost, if a run with a finding has not become idle. */
 function lostWrites({port, end, watched, history, running}: FinishedRun): Finding[] {
+  return history === 'partial' || end.settled !== undefined || watched.length === 0 ? [] : lostWritesNow(port, running);
+}
+
+/** Acknowledged writes that a running member must have by now, and lacks. */
+export function lostWritesNow(port: ClusterPort, running: FinishedRun['running']): Finding[] {
   const {machines} = port;
-  if (machines === undefined || history === 'partial' || end.settled !== undefined || watched.length === 0) return [];
+  if (machines === undefined) return [];
   const leader = port.leader();
   const members = running.flatMap(({name, server}) =>
     server === undefined ? [] : [{name, server, isLeader: name === leader}],

@@ -12,6 +12,15 @@ const TXN_MUTANTS: readonly Mutant[] = [
     scenario: 'audit-keys',
   },
   {
+    name: 'strip-deletes',
+    file: 'server/applier.ts',
+    before: "ops.filter(({kind}) => kind !== 'range')",
+    after: "ops.filter(({kind}) => !kind.endsWith('range'))",
+    rule: 'every member executes the deletions of a transaction',
+    source: 'etcd API: KV.Txn',
+    scenario: 'swarm',
+  },
+  {
     name: 'compare-create',
     file: 'mvcc/compare.ts',
     before: 'return kv.createRevision - (operand',

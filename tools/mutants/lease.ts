@@ -13,6 +13,15 @@ const TTL_MUTANTS: readonly Mutant[] = [
     scenario: 'audit-leases',
   },
   {
+    name: 'snapshot-loses-leases',
+    file: 'lease/lessor.ts',
+    before: '    this.digest.clear();\n    this.read();',
+    after: '    this.digest.clear();',
+    rule: 'a member that receives a snapshot has the leases of that snapshot',
+    source: 'etcd API: Lease.LeaseGrant',
+    scenario: 'swarm',
+  },
+  {
     name: 'lease-early',
     file: 'lease/lessor.ts',
     before: 'lease.refresh(nowUs, extendUs);',

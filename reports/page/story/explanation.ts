@@ -1,6 +1,6 @@
 // reports/page/story/explanation.ts: the rule that was broken, who is affected, what makes the run pass, and links.
 
-import {changeText, unknownText} from '../../cause-text.ts';
+import {changeText, secondNote, unknownText} from '../../cause-text.ts';
 import type {Story, Variant} from '../../story.ts';
 import type {StoryLinks} from '../../story-page.ts';
 import {OWN_ASSERTION} from '../../story-text.ts';
@@ -9,7 +9,7 @@ import {issueLink} from './header.ts';
 import {quotedNodes} from './text.ts';
 
 /** What etcd guarantees, and what to do about a known bug. */
-export function guarantee({guarantee: rule, cause, harmsClients}: Story): HTMLElement {
+export function guarantee({guarantee: rule, cause, harmsClients, second}: Story): HTMLElement {
   const notes = [
     rule.check === 'expectation'
       ? note('What was expected', OWN_ASSERTION)
@@ -19,6 +19,7 @@ export function guarantee({guarantee: rule, cause, harmsClients}: Story): HTMLEl
           h('span', {class: 'muted'}, `${rule.source}. Check: `, h('code', {}, rule.check)),
         ),
   ];
+  if (second !== undefined) notes.push(note(...secondNote(second)));
   if (!harmsClients) notes.push(note('Clients', 'No client was harmed in the runs that were tried'));
   const isProven = cause.certainty === 'proven';
   if (cause.kind === 'new') notes.push(note('Cause unknown', unknownText(cause)));

@@ -1,0 +1,53 @@
+// explain/experiments.ts: makes the runs of an explanation, and counts their work. A second thread can make those that are expected next.
+// Guarantee: results and work are the same with and without that thread.
+
+import type {Plan} from '../scenarios/plan.ts';
+import type {RunOptions, RunOutcome} from '../scenarios/run-plan.ts';
+import {runPlan} from '../scenarios/run-plan.ts';
+
+/** Plain data, because it is sent to another thread. */
+export interface Experiment extends Pick<RunOptions, 'seed' | 'plant' | 'fixes' | 'untilEvent'> {
+  readonly plan: Plan;
+}
+
+export type Observed = Pick<RunOutcome, 'record' | 'acts'>;
+
+/** Makes runs before they are needed. */
+export interface Assistant {
+  /** These come next, in this order, unless an earlier one decides the question. They replace those that were expected before. */
+  readonly expect: (experiments: readonly Experiment[]) => void;
+  /** Undefined: the caller must make the run. */
+  readonly take: (experiment: Experiment) => Observed | undefined;
+}
+
+/** What a run costs, in events of a warm engine. */
+const EVENTS_PER_SECOND = 40_000;
+const EVENTS_OF_START = 300;
+
+let assistant: Assistant | undefined;
+let eventCount = 0;
+
+/** For all experiments of this thread, from now on. */
+export function useAssistant(next: Assistant | undefined): void {
+  assistant = next;
+}
+
+/** The work of all experiments until now, as the seconds that a usual machine needs. Unlike CPU time, it is the same everywhere. */
+export const workSeconds = (): number => eventCount / EVENTS_PER_SECOND;
+
+/** The run alone, in any thread. */
+export function observe({plan, ...options}: Experiment): Observed {
+  const {record, acts} = runPlan(plan, options);
+  return {record, acts};
+}
+
+export function runExperiment(experiment: Experiment): Observed {
+  const observed = assistant?.take(experiment) ?? observe(experiment);
+  eventCount += EVENTS_OF_START + observed.record.statistics.eventCount;
+  return observed;
+}
+
+/** A hint; see Assistant. */
+export function expectExperiments(experiments: readonly Experiment[]): void {
+  if (experiments.length > 1) assistant?.expect(experiments);
+}

@@ -1,0 +1,148 @@
+// explain/failure-trials.ts: which changed plans have the same failure as a run: the same first finding, no exit or finding that the run does not have,
+// and none without the cause.
+
+import type {Finding} from '../history/findings/finding.ts';
+import {isAlike, masked, signatureOf} from '../history/findings/same-failure.ts';
+import type {RunRecord} from '../history/run-record.ts';
+import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
+import type {Plan} from '../scenarios/plan.ts';
+import {releasesOf} from '../scenarios/plan.ts';
+import {expectExperiments, runExperiment} from './experiments.ts';
+import type {Changes, Diagnosis, FailedRun} from './failure.ts';
+import {
+  expectRuns,
+  findingLike,
+  findingsOf,
+  findingsWith,
+  isExplainedBy,
+  isHidden,
+  mainFinding,
+  without,
+} from './failure.ts';
+
+const SLOW_DISK_SEEDS = 12;
+
+type Found = Pick<RunRecord, 'findings'>;
+
+const violationsIn = ({findings}: Found): Finding[] => findings.filter(({kind}) => kind === 'violation');
+
+/** The last messages of members that exited on their own. Some are expected, and so no finding. */
+const exitsIn = ({timeline}: RunRecord): string[] =>
+  timeline.flatMap((event) =>
+    event.kind === 'stop' && event.how === 'panic' ? [masked(event.lastWords ?? event.message ?? '')] : [],
+  );
+
+/** The finding of the same check; between members, of the same rule, because it names the state that is wrong. */
+export const sameFinding = (like: Finding, {findings}: Found): Finding | undefined =>
+  findingLike(like, {
+    findings: findings.filter(({check, rule}) => check === like.check && (rule === like.rule || !isHidden(like))),
+  });
+
+/** A release without the cause, and without the other known bugs. */
+function onFixedRelease(failure: Diagnosis, plan: Plan): Changes {
+  const {plant, cure} = failure;
+  if (cure?.kind !== 'later-release') return {...without(failure), fixes: fixableBugsIn(releasesOf(plan))};
+  const {from, release: to} = cure;
+  return {plant, move: {from, to}, fixes: fixableBugsIn([...releasesOf(plan), to])};
+}
+
+/** Does the run pass on a fixed release? */
+export const isRegressionTest = ({plan, seed}: FailedRun, failure: Diagnosis): boolean =>
+  [without(failure), onFixedRelease(failure, plan)].some(
+    (fixed) => mainFinding(findingsOf(plan, {seed, ...fixed})) === undefined,
+  );
+
+export interface Demands {
+  /** Without the cause, a trial must pass, even if the original run then has other findings. */
+  readonly mustPass?: boolean | undefined;
+  /** Trials continue after the first finding, to show what follows from it. */
+  readonly addsHarm?: boolean | undefined;
+}
+
+/** Runs changed plans, and recognizes the failure. */
+export class FailureTrials {
+  private readonly original: FailedRun;
+  private readonly failure: Diagnosis | undefined;
+  private readonly demands: Demands;
+  private readonly exits: ReadonlySet<string>;
+  /** Plans whose cause was checked: their other seeds need no second run. */
+  private readonly checked = new Set<string>();
+  private isSlowDiskSafe: boolean | undefined;
+
+  /** Without `failure`, the cause is not known yet. It must then be checked with the original run later. */
+  constructor(original: FailedRun, failure?: Diagnosis, demands: Demands = {}) {
+    [this.original, this.failure, this.demands] = [original, failure, demands];
+    this.exits = new Set(exitsIn(original.record));
+  }
+
+  /** The trial with the findings that stand for the original ones; undefined: it lacks one. */
+  failedRun(plan: Plan, record: RunRecord): FailedRun | undefined {
+    const {original} = this;
+    // No experiment can show the cause of a new failure, so its signature must stay the same.
+    const same = violationsIn(record).filter(
+      (one) => !this.isUnexplained || signatureOf(one) === signatureOf(original.finding),
+    );
+    const finding = sameFinding(original.finding, {findings: same});
+    const kept = original.kept && sameFinding(original.kept, record);
+    if (finding === undefined || (original.kept !== undefined && kept === undefined)) return undefined;
+    return {plan, seed: record.seed, plant: original.plant, record, finding, kept};
+  }
+
+  private get isUnexplained(): boolean {
+    return this.failure !== undefined && this.failure.cure === undefined;
+  }
+
+  /** A hint that these seeds of the plan are repeated next. */
+  readonly expect = (plan: Plan, seeds: readonly number[], untilEvent?: number): void =>
+    expectExperiments(seeds.map((seed) => ({plan, seed, plant: this.original.plant, untilEvent})));
+
+  /** Runs the plan; returns the record if it fails for the same reason. */
+  readonly repeat = (plan: Plan, seed: number, eventCountMax?: number): RunRecord | undefined => {
+    const {original} = this;
+    if (plan === original.plan && seed === original.seed) return original.record;
+    // With too little time to recover, a cluster fails without any bug.
+    if (this.isUnexplained && plan.livenessUs < original.plan.livenessUs) return undefined;
+    if (plan.world.fsyncUsMin > original.plan.world.fsyncUsMin && !this.allowsSlowDisk(plan)) return undefined;
+    const {record} = runExperiment({plan, seed, plant: original.plant, untilEvent: eventCountMax});
+    const run = record.verdict === 'violation' ? this.failedRun(plan, record) : undefined;
+    if (run === undefined || record.statistics.eventCount === eventCountMax || this.hasMore(record)) return undefined;
+    const key = JSON.stringify(plan);
+    if (!this.checked.has(key) && !this.hasCause(run)) return undefined;
+    this.checked.add(key);
+    return record;
+  };
+
+  /** Has it an exit or a finding that the original run does not have? Those that follow from a broken rule are many, and differ with each seed. */
+  private hasMore(record: RunRecord): boolean {
+    const {original, demands} = this;
+    if (exitsIn(record).some((exit) => !this.exits.has(exit))) return true;
+    const continues = demands.addsHarm === true || original.plan.continues === true;
+    const known = violationsIn(original.record);
+    return violationsIn(record).some(
+      (one) => !(continues && isHidden(one)) && !known.some((like) => isAlike(like, one)),
+    );
+  }
+
+  /** A slower disk can show another bug with the same symptom, which has no part in the original run. */
+  private allowsSlowDisk(plan: Plan): boolean {
+    const {failure, original} = this;
+    if (failure?.cure === undefined) return false;
+    if (this.isSlowDiskSafe !== undefined) return this.isSlowDiskSafe;
+    const runs = Array.from({length: SLOW_DISK_SEEDS}, (_, at) => ({seed: at + 1, ...without(failure)}));
+    expectRuns(plan, runs);
+    this.isSlowDiskSafe = !runs.some((one) => findingLike(original.finding, findingsOf(plan, one)));
+    return this.isSlowDiskSafe;
+  }
+
+  private hasCause(run: FailedRun): boolean {
+    const {failure, original, demands} = this;
+    if (failure?.cure === undefined) return true;
+    if (!isExplainedBy(run, failure)) return false;
+    if (demands.mustPass === true) return isRegressionTest(run, failure);
+    const isNoWorse = (fixed: Changes): boolean =>
+      violationsIn(findingsWith(run, fixed)).every(
+        (one) => findingLike(one, findingsWith(original, fixed)) !== undefined,
+      );
+    return isNoWorse(without(failure)) || isNoWorse(onFixedRelease(failure, run.plan));
+  }
+}
