@@ -41,6 +41,8 @@ export interface AuthApiOptions {
 /** What came with the call: the token of its metadata (`token`, else `authorization`). */
 type Token = string | undefined;
 
+type LoginBody = Extract<AuthBody, {readonly kind: 'authenticate'}>;
+
 export class AuthApi {
   private readonly env: AuthEnv;
   private readonly store: AuthStore;
@@ -73,7 +75,7 @@ export class AuthApi {
     if (!store.behaviours.checksPasswordBeforeLog) {
       const {name, password} = request;
       const body = {name, password, simpleToken: store.drawTokenPrefix()};
-      return yield* this.propose({kind: 'authenticate', request: body}, token);
+      return yield* this.proposeLogin(body, token);
     }
     const unready = yield* this.host.linearizableReadNotify();
     if (unready !== undefined) return unready;
@@ -82,14 +84,18 @@ export class AuthApi {
       const checked = store.checkPassword(request.name, request.password);
       if (checked.kind === 'error') return checked;
       const simpleToken = store.drawTokenPrefix();
-      const answer: Answer<AuthenticateResponse> = yield* this.propose(
-        {kind: 'authenticate', request: {name: request.name, password, simpleToken}},
-        store.behaviours.logsInWithOldToken ? undefined : token,
-      );
-      if (answer === ERR_INVALID_AUTH_TOKEN && !store.behaviours.logsInWithOldToken)
-        store.act('12165', {user: request.name});
+      const answer = yield* this.proposeLogin({name: request.name, password, simpleToken}, token);
       if (answer.kind === 'error' || checked.revision === store.revision) return answer;
     }
+  }
+
+  private *proposeLogin(request: LoginBody['request'], token: Token): Fiber<Answer<AuthenticateResponse>> {
+    const {store} = this;
+    const {logsInWithOldToken} = store.behaviours;
+    const body = {kind: 'authenticate', request} as const;
+    const answer: Answer<AuthenticateResponse> = yield* this.propose(body, logsInWithOldToken ? undefined : token);
+    if (answer === ERR_INVALID_AUTH_TOKEN && !logsInWithOldToken) store.act('12165', {user: request.name});
+    return answer;
   }
 
   *userAdd(request: AuthUserAddRequest, token: Token): Fiber<Answer<HeaderResponse>> {

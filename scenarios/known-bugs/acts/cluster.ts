@@ -81,8 +81,10 @@ export const CLUSTER_ACTS: ActRules = {
       `${member} cuts ${entry}, a change of members, from its log for --force-new-cluster, but keeps its effect in the database`,
   },
   20340: {
-    say: ({member, peer}) =>
-      `${member} replays the promotion of ${peer}, which was removed later, and leaves it a learner in the v2 store, so there are too many learners for the next one`,
+    say: ({member, peer, how}) =>
+      how === 'exit'
+        ? `${member} replays the promotion of ${peer}, which was removed later, and exits because it does not find that member`
+        : `${member} replays the promotion of ${peer}, which was removed later, and leaves it a learner in the v2 store, so there are too many learners for the next one`,
   },
   20418: {
     say: ({member, entry}) =>
