@@ -121,7 +121,7 @@ test('while it runs, the reports are written again every minute, and say that it
   let [now, seen] = [0, ''];
   const progress = (stopper: Stopper) => () => {
     seen = readFileSync(join(out, 'summary.md'), 'utf8');
-    if (/after [1-9]/.test(seen)) stopper.stopRuns('--time');
+    if (/INTERRUPTED {2}after [1-9]/.test(seen)) stopper.stopRuns('--time');
   };
   await campaign(['ok'], {
     out,

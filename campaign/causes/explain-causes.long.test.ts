@@ -14,7 +14,7 @@ test('failures with different symptoms and one cause are one group', async () =>
   const plan = JSON.parse(planText({...LAGGING_FOLLOWERS, safetyUs: 1_000_000}));
   const started = {plant: 'stale-read', overrides: [planFileOverride('plan.json', plan)]};
   const summary = new CampaignSummary(['healthy']);
-  for (const seed of [1, 2]) {
+  for (let seed = 1; summary.failureCount < 2 && seed <= 20; seed++) {
     const result = await runJob({
       ...started,
       scenario: 'healthy',
@@ -24,7 +24,7 @@ test('failures with different symptoms and one cause are one group', async () =>
       hasNoPage: true,
     });
     const other = [{...result.findings[0], check: 'revision-monotonic', rule: 'client-revision-went-back'}];
-    summary.add(seed === 1 ? result : {...result, findings: other as never});
+    if (result.verdict === 'violation') summary.add(summary.failureCount === 0 ? result : {...result, findings: other as never});
   }
   const out = mkdtempSync(join(tmpdir(), 'etcdsim-'));
   const groupsWith = async (secondsLeft: number) => {
