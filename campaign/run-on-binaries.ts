@@ -27,6 +27,12 @@ export async function runPlanOnBinaries(
 ): Promise<Omit<RunOutcome, 'trace' | 'acts'>> {
   if (origin.plant !== undefined)
     throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
+  requireRunnable(plan, etcd);
+  return withKeyFile((directory) => runIn(directory, plan, etcd, origin));
+}
+
+/** Throws InputError if these binaries cannot follow the plan. */
+export function requireRunnable(plan: Plan, etcd: Readonly<Record<string, string>>): void {
   const missing = releasesOf(plan).filter((release) => !(release in etcd));
   if (missing.length > 0)
     throw new InputError(
@@ -39,7 +45,6 @@ export async function runPlanOnBinaries(
       `faults.${unseen}.when.state: waiting for '${state}' needs the simulation; use when.step or atUs`,
     );
   }
-  return withKeyFile((directory) => runIn(directory, plan, etcd, origin));
 }
 
 async function runIn(

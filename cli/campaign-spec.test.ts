@@ -6,6 +6,8 @@ import {expect, test} from 'vitest';
 import {SCENARIOS} from '../scenarios/catalog.ts';
 import {newestOf, PLAYABLE_MINORS} from '../server-core/release/released.ts';
 import {type SpecArguments, wantedCampaign} from './campaign-spec.ts';
+import {targetsOf} from './campaign-targets.ts';
+import {binaryOverride} from '../history/overrides.ts';
 
 const wanted = (names: string[], given: Partial<SpecArguments> = {}, env = {}) =>
   wantedCampaign(names, {release: [], etcd: [], set: [], stopAfter: '10', ...given}, env);
@@ -47,6 +49,15 @@ test('a case is named from here, travels with its contents, and runs where it ma
   });
   expect(specFor('id').limits.timeMs).toBeUndefined();
   expect(notes).toEqual([expect.stringMatching(/cannot run on 3\.4\.20 .*a\.case\.yaml$/)]);
+});
+
+test('real binaries get no scenario of which some seeds need the simulation', async () => {
+  const overrides = [binaryOverride('3.5.16', 'etcd')];
+  const {targets, notes} = await targetsOf(['all'], {releases: [], overrides});
+  const names = targets.map(({scenario}) => scenario);
+  expect(['swarm', 'failpoints', 'rare-faults'].map((name) => names.includes(name))).toEqual([true, false, false]);
+  expect(notes.join()).toContain('rare-faults');
+  await expect(targetsOf(['swarm', 'failpoints'], {releases: [], overrides})).rejects.toThrow('needs the simulation');
 });
 
 test.each([

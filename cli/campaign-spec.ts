@@ -66,8 +66,6 @@ export async function wantedCampaign(
   const {targets, cases, notes} = await targetsOf(names, {
     releases,
     overrides: [...overrides, ...binaries.map(({release, path}) => binaryOverride(release, path))],
-    // The same for every id and shard, so that they agree.
-    seed: 1,
   });
   const fixed = {
     code: codeName(),

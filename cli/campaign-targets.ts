@@ -8,7 +8,7 @@ import {binariesIn, type PlanOverride, planFileIn} from '../history/overrides.ts
 import {releasesIn} from '../library/case/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../library/case/run-file.ts';
 import {ALL_SCENARIOS, SCENARIOS} from '../scenarios/catalog.ts';
-import {releasesOf} from '../scenarios/plan.ts';
+import {requireRunnable} from '../campaign/run-on-binaries.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {findScenario} from '../scenarios/scenario.ts';
 import {ALL_RELEASES, newestOf, PLAYABLE_MINORS} from '../server-core/release/released.ts';
@@ -16,6 +16,8 @@ import {releaseOverride} from './plan-options.ts';
 
 /** etcd maintains its current minor and the two before it. */
 const MAINTAINED_MINORS = 3;
+/** Some seeds of a scenario can draw faults that need the simulation, and the first of them would end the campaign. Each shard tries the same seeds. */
+const SEEDS_TRIED_REAL = 30;
 const DATA_FILE = /\.(json|ya?ml)$/i;
 
 type Target = CampaignSpec['targets'][number];
@@ -25,7 +27,6 @@ export interface TargetChoice {
   readonly releases: readonly string[];
   /** Settings, plan and binaries. */
   readonly overrides: readonly PlanOverride[];
-  readonly seed: number;
 }
 
 /** The releases on which something runs, and why not on the others. */
@@ -73,12 +74,13 @@ export const fromHere = (path: string): string => relative('.', path).replaceAll
 
 const defaultReleases = (): string[] => PLAYABLE_MINORS.slice(-MAINTAINED_MINORS).map((minor) => newestOf(minor));
 
-function fitOfScenario(scenario: string, {releases, overrides, seed}: TargetChoice): Fit {
+function fitOfScenario(scenario: string, {releases, overrides}: TargetChoice): Fit {
   const etcd = binariesIn(overrides);
   const check = (release: string | undefined): void => {
-    const plan = planOf(scenario, {seed, overrides: [...overrides, ...releaseOverride(release)]});
-    const missing = etcd && releasesOf(plan).find((one) => !(one in etcd));
-    if (missing !== undefined) throw new InputError(`${scenario} needs etcd ${missing}: add --etcd ${missing}=PATH`);
+    for (let seed = 1; seed <= (etcd === undefined ? 1 : SEEDS_TRIED_REAL); seed++) {
+      const plan = planOf(scenario, {seed, overrides: [...overrides, ...releaseOverride(release)]});
+      if (etcd !== undefined) requireRunnable(plan, etcd);
+    }
   };
   if (releases.length > 0) return fitOf(scenario, releases, check);
   const isChosen =
