@@ -49,6 +49,8 @@ const TICK_MS = 100;
 const PLAN_EVERY_MS = 1_000;
 /** So much of the time limit can be used twice after kill -9. */
 const SAVE_EVERY_SECONDS = 5;
+/** A look at the causes makes a report, and every run can fail. */
+const CAUSES_EVERY_SECONDS = 1;
 const REPORT_EVERY_SECONDS = 60;
 const FIRST_PROGRESS_SECONDS = 60;
 const PROGRESS_EVERY_SECONDS = 300;
@@ -63,7 +65,7 @@ export class Coordinator {
   private readonly options: CoordinatorOptions;
   private readonly threads: CauseThreads;
   private readonly told = new Set<string>();
-  private readonly due = {save: 0, report: 0, progress: 0};
+  private readonly due = {causes: 0, save: 0, report: 0, progress: 0};
   private folder: FolderQueue | undefined;
   private queue: PlannedQueue | undefined;
   private file: CampaignFile;
@@ -200,8 +202,8 @@ export class Coordinator {
     this.share();
     // The next signal can come at any moment.
     if (stopper.isInterrupted && !this.hasToldSignal) [this.hasToldSignal, due.report, due.save] = [true, 0, 0];
-    if (this.isChanged) {
-      this.isChanged = false;
+    if (this.isChanged && now >= due.causes) {
+      [this.isChanged, due.causes] = [false, now + CAUSES_EVERY_SECONDS];
       if (this.tellCauses(night.report(this.file))) due.report = 0;
     }
     if (now >= due.save) {

@@ -43,7 +43,7 @@ export class Stopper {
     for (const signal of SIGNALS) process.on(signal, this.onSignal);
     if (limits.timeMs === undefined) return;
     if (timeMs <= 0) this.stopRuns('--time');
-    this.after(timeMs, () => this.stopRuns('--time'));
+    this.after(timeMs, () => this.stop('--time'));
     this.after(timeMs + GRACE_OF_EXPLANATIONS_MS, () => this.ending.abort());
   }
 
@@ -96,7 +96,7 @@ export class Stopper {
 
   /** Starts no more runs because of this option. Explanations can follow. */
   stopRuns(option: string): void {
-    if (this.stoppedBy === undefined) this.stop(option, this.limits.graceAfterLimitMs ?? GRACE_AFTER_LIMIT_MS);
+    if (this.stoppedBy === undefined) this.stop(option);
   }
 
   /** Signals have their default effect again. */
@@ -116,7 +116,7 @@ export class Stopper {
     if (isFirst) this.limits.onSignal?.(signal);
   }
 
-  private stop(reason: string, graceMs: number): void {
+  private stop(reason: string, graceMs = this.limits.graceAfterLimitMs ?? GRACE_AFTER_LIMIT_MS): void {
     this.stoppedBy ??= reason;
     this.after(graceMs, () => this.abandoning.abort());
   }

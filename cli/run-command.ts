@@ -36,6 +36,7 @@ import {repeatAndTell} from './repeat.ts';
 import {replayCommand} from './replay-command.ts';
 import {runSeed} from './run-seed.ts';
 import {runSeeds} from './run-seeds.ts';
+import {DEFAULT_OUT} from './save.ts';
 import {scenarioNames} from './scenario-names.ts';
 import type {SeedRange} from './values.ts';
 import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeed, parseSeeds, parseTimeLimitMs} from './values.ts';
@@ -249,7 +250,7 @@ async function runAll(
     requireEmpty(given.robustnessReport);
   }
   if (given.out !== undefined) requireFolder(given.out, '--out');
-  if (given.out !== undefined) requireNoCampaign(given.out);
+  requireNoCampaign(given.out ?? DEFAULT_OUT);
   if (given.junit !== undefined) requireFolder(dirname(given.junit), '--junit: folder');
   if (given.junit !== undefined && statSync(given.junit, {throwIfNoEntry: false})?.isDirectory() === true)
     throw new InputError(`--junit ${given.junit}: is a folder; name a file, such as junit.xml`);

@@ -1,5 +1,6 @@
 // campaign/causes/cause-threads.ts: runs the tasks of a campaign's causes in threads, so that the time limit and signals can end them at any moment.
 
+import {InputError} from '../../base/input-error.ts';
 import {NoAnswer, Pool, workerNamed} from '../pool.ts';
 import type {Stopper} from '../stopper.ts';
 import type {CampaignCauses} from './campaign-causes.ts';
@@ -56,7 +57,11 @@ export class CauseThreads {
           this.causes.finish(task, answer);
           this.options.onFinish?.(task, answer);
         })
-        .catch((error: unknown) => void this.errors.push(error));
+        .catch((error: unknown) => {
+          // A full disk ends no campaign.
+          if (error instanceof InputError) this.options.warn(`warning: ${error.message}`);
+          else this.errors.push(error);
+        });
       this.running.add(running);
     }
   }
