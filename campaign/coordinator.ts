@@ -54,9 +54,9 @@ const CAUSES_EVERY_SECONDS = 1;
 const REPORT_EVERY_SECONDS = 60;
 const FIRST_PROGRESS_SECONDS = 60;
 const PROGRESS_EVERY_SECONDS = 300;
-/** Causes get half of the threads' time, and this much more, so that the first one is explained at once. */
+/** Explanations get half of the threads' time, and this much more, so that the first one is explained at once. */
 const HEAD_START_SECONDS = 60;
-/** In the last third of the time, and at most this long, causes come before runs. */
+/** In the last third of the time, and at most this long, explanations come before runs. */
 const CAUSES_FIRST_SECONDS = 90;
 /** If failures are to be expected, no run begins in the last tenth, and at most this long: a failure needs time to get its cause. */
 const NO_RUNS_SECONDS = 15;
@@ -125,7 +125,7 @@ export class Coordinator {
     if (this.failure !== undefined) ended = 'interrupted';
     this.file = {...this.file, seconds: seconds(), ended};
     const report = night.report(this.file);
-    this.tellCauses(report);
+    this.tellCauses();
     await this.write(report);
     if (ended !== 'interrupted') this.record();
     this.save();
@@ -172,13 +172,13 @@ export class Coordinator {
     this.share();
   }
 
-  /** Gives the causes their part of the threads. */
+  /** Experiments always come before runs: a failed run without its cause leaves the campaign undecided. Explanations get their share. */
   private share(): void {
     const {threadCount, stopper, openQueue} = this.options;
     if (this.folder === undefined || this.file.selfCheck?.isFound !== true) return;
     const isLate = stopper.secondsLeft < Math.min(CAUSES_FIRST_SECONDS, this.limitSeconds / 3);
-    if (isLate || openQueue !== undefined) this.threads.fill();
-    else if (this.threads.seconds < this.runSeconds + HEAD_START_SECONDS) this.threads.fill(Math.ceil(threadCount / 2));
+    const hasShare = this.threads.explainedSeconds < this.runSeconds + HEAD_START_SECONDS;
+    this.threads.fill(isLate || openQueue !== undefined ? threadCount : hasShare ? Math.ceil(threadCount / 2) : 0);
   }
 
   private get limitSeconds(): number {
@@ -204,7 +204,7 @@ export class Coordinator {
     if (stopper.isInterrupted && !this.hasToldSignal) [this.hasToldSignal, due.report, due.save] = [true, 0, 0];
     if (this.isChanged && now >= due.causes) {
       [this.isChanged, due.causes] = [false, now + CAUSES_EVERY_SECONDS];
-      if (this.tellCauses(night.report(this.file))) due.report = 0;
+      if (this.tellCauses()) due.report = 0;
     }
     if (now >= due.save) {
       due.save = now + SAVE_EVERY_SECONDS;
@@ -216,20 +216,19 @@ export class Coordinator {
     }
     if (now >= due.progress) {
       due.progress = (Math.floor(now / PROGRESS_EVERY_SECONDS) + 1) * PROGRESS_EVERY_SECONDS;
-      log.progress(night.report(this.file));
+      log.progress(night.reportSoFar(this.file));
     }
   }
 
   /** True: there was news. */
-  private tellCauses(report: CampaignReport): boolean {
+  private tellCauses(): boolean {
     const {log, night} = this.options;
+    const report = night.reportSoFar(this.file);
     const {replays} = report.trust;
     const hasReplayed = !this.isReplayed && !night.causes.isReplaying && replays !== undefined && replays.count > 0;
     if (hasReplayed) log.replays(replays);
     this.isReplayed ||= hasReplayed;
-    // Runs that wait for their experiment are in the report too, under a name that can change.
-    const named = new Set(night.causes.found.causes.map(({name}) => name));
-    const news = report.causes.filter(({name}) => named.has(name) && !this.told.has(name));
+    const news = report.causes.filter(({name, status}) => status !== 'resolved' && !this.told.has(name));
     for (const cause of news) {
       this.told.add(cause.name);
       log.cause(cause, report);

@@ -56,6 +56,11 @@ export class Night {
     return makeReport({...this.options, file, tally: this.tally, found: this.causes.found});
   }
 
+  /** For the log: without the causes of runs that wait for their experiment, whose names can change. */
+  reportSoFar(file: CampaignFile): CampaignReport {
+    return makeReport({...this.options, file, tally: this.tally, found: {...this.causes.found, waiting: []}});
+  }
+
   /** Adds it to the state. Throws InputError. */
   record(file: CampaignFile): void {
     const {stateFolder, accepted} = this.options;

@@ -4,7 +4,7 @@ import type {CampaignFile} from '../campaign/campaign-file.ts';
 import type {CampaignLog} from '../campaign/coordinator.ts';
 import type {CampaignSpec} from '../campaign/spec.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
-import {causeText, isActive, runCountOf, statusWord, timeText, totalOf} from '../reports/campaign/words.ts';
+import {causeText, isActive, runCountOf, statusWord, totalOf} from '../reports/campaign/words.ts';
 import type {CampaignReport} from '../reports/campaign-report.ts';
 import {counted, grouped} from '../reports/format.ts';
 
@@ -13,7 +13,7 @@ export function headLine({id, code, shard, seeds, limits}: CampaignSpec, where: 
   return [
     shard.count > 1 && `shard ${shard.index} of ${shard.count}`,
     where,
-    limits.timeMs !== undefined && timeText(limits.timeMs / 1000),
+    limits.timeMs !== undefined && limitText(limits.timeMs / 1000),
     seeds.last === undefined ? `id ${id}` : `seeds ${seeds.first}..${seeds.last}`,
     `stops after ${counted(limits.stopAfter, 'cause')}`,
     `etcdsim ${code}`,
@@ -21,6 +21,9 @@ export function headLine({id, code, shard, seeds, limits}: CampaignSpec, where: 
     .filter((part) => part !== false)
     .join(' · ');
 }
+
+const limitText = (seconds: number): string =>
+  seconds % 60 === 0 ? counted(seconds / 60, 'minute') : `${seconds} ${seconds === 1 ? 'second' : 'seconds'}`;
 
 /** '05:00', '1:02:03'. */
 function clockText(seconds: number): string {
@@ -66,10 +69,12 @@ export function campaignLog(out: string, seconds: () => number, print: (line: st
 function progressText(report: CampaignReport): string {
   const causes = report.causes.filter(isActive);
   const failedCount = causes.reduce((sum, cause) => sum + runCountOf(cause), 0);
+  const waitingCount = totalOf(report, 'violationCount') - failedCount;
   const errorCount = totalOf(report, 'errorCount');
   return [
     counted(totalOf(report, 'runCount'), 'run'),
     causes.length === 0 ? 'no cause' : `${counted(causes.length, 'cause')} in ${grouped(failedCount)} of them`,
+    ...(waitingCount > 0 ? [`${counted(waitingCount, 'failed run')} without a cause yet`] : []),
     ...(errorCount === 0 ? [] : [`${counted(errorCount, 'error')} of etcdsim`]),
   ].join(', ');
 }

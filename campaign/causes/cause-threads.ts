@@ -24,8 +24,10 @@ export class CauseThreads {
   private readonly pools: Record<'real' | 'simulated', Pool<CauseTask, CauseAnswer>>;
   private readonly running = new Set<Promise<void>>();
   private readonly errors: unknown[] = [];
-  /** Real time of all finished tasks. */
+  private explainingCount = 0;
+  /** Real time of all finished tasks, and of the explanations among them. */
   seconds = 0;
+  explainedSeconds = 0;
 
   constructor(causes: CampaignCauses, options: CauseThreadsOptions) {
     this.causes = causes;
@@ -43,12 +45,12 @@ export class CauseThreads {
     return this.running.size;
   }
 
-  /** Starts tasks until this number of threads is busy. Throws what the causes have thrown at an answer. */
-  fill(threadCount = this.options.threadCount): void {
+  /** Starts tasks until all threads are busy, and at most this number with explanations. Throws what the causes have thrown at an answer. */
+  fill(explainingMax = this.options.threadCount): void {
     if (this.errors.length > 0) throw this.errors[0];
-    const {stopper, onStart} = this.options;
+    const {threadCount, stopper, onStart} = this.options;
     while (this.running.size < threadCount && !stopper.isOver) {
-      const task = this.causes.take(stopper.secondsLeft);
+      const task = this.causes.take(stopper.secondsLeft, {explains: this.explainingCount < explainingMax});
       if (task === undefined) return;
       onStart?.(task);
       const running: Promise<void> = this.answerOf(task)
@@ -84,6 +86,7 @@ export class CauseThreads {
   /** Undefined: its thread was ended. */
   private async answerOf(task: CauseTask): Promise<CauseAnswer | undefined> {
     const startedMs = performance.now();
+    if (task.kind === 'explain') this.explainingCount++;
     try {
       return await this.pools[startsRealMembers(task) ? 'real' : 'simulated'].run(task);
     } catch (error) {
@@ -93,7 +96,12 @@ export class CauseThreads {
       this.options.warn(`warning: could not ${task.kind} ${about}: ${why}`);
       return {kind: 'none', why};
     } finally {
-      this.seconds += (performance.now() - startedMs) / 1000;
+      const seconds = (performance.now() - startedMs) / 1000;
+      this.seconds += seconds;
+      if (task.kind === 'explain') {
+        this.explainingCount--;
+        this.explainedSeconds += seconds;
+      }
     }
   }
 }
