@@ -31,13 +31,15 @@ function drawKills({runCount, killCount, random}: Trial, hasQueue: boolean): {af
   })).sort((a, b) => a.after - b.after);
 }
 
+const hasJoined = (worker: Started): boolean => worker.output().includes('thread');
+
 async function trial(given: Trial, server?: PostgresServer): Promise<number> {
   const {runCount, random} = given;
   const url = await server?.newDatabase();
   const queue = url === undefined ? [] : ['--queue', url];
   const fleet = new Fleet();
   const coordinate = (): Started => fleet.campaign([...CHEAP_RUNS, '--seeds', `1..${runCount}`, ...queue]);
-  const work = (): Started => fleet.start(['worker', '--jobs', '1', '--wait', '20s', ...queue]);
+  const work = (): Started => fleet.start(['worker', '--jobs', '1', ...queue]);
   try {
     let coordinator = coordinate();
     const workers = url === undefined ? [] : [work(), work()];
@@ -45,7 +47,7 @@ async function trial(given: Trial, server?: PostgresServer): Promise<number> {
     for (const {after, victim} of drawKills(given, url !== undefined)) {
       await fleet.until(() => fleet.lines().length > Math.max(after, count), coordinator);
       // A process that starts while the database is down exits, as it should.
-      for (const worker of workers) await fleet.until(() => worker.output().includes('thread'), worker);
+      for (const worker of workers) await fleet.until(() => hasJoined(worker), worker);
       await sleep(random() * 300);
       count = fleet.lines().length;
       if (count === runCount) throw new Error('the campaign has ended before its last kill; use more --runs');
@@ -63,7 +65,9 @@ async function trial(given: Trial, server?: PostgresServer): Promise<number> {
         workers.push(work());
       }
     }
-    const exitCodes = await Promise.all([coordinator, ...workers].map(({exitCode}) => exitCode));
+    // A worker that came too late waits for the next campaign.
+    const ending = (await coordinator.exitCode) === EXIT_OK ? workers.filter(hasJoined) : [];
+    const exitCodes = await Promise.all([coordinator, ...ending].map(({exitCode}) => exitCode));
     console.log(coordinator.output());
     const checks = {
       'all processes exit with 0': exitCodes.every((code) => code === 0),

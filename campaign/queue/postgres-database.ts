@@ -1,8 +1,9 @@
 // campaign/queue/postgres-database.ts: the connection to PostgreSQL and to pg-boss, and the versions of both schemas.
 // Guarantee: what is wrong with the database is one InputError. After the start, a database that is down is waited for.
+import {createHash} from 'node:crypto';
 import {createRequire} from 'node:module';
 import {setTimeout as sleep} from 'node:timers/promises';
-import type {Pool, PoolClient} from 'pg';
+import type {Pool, PoolClient, QueryConfig} from 'pg';
 import type {PgBoss} from 'pg-boss';
 import {InputError} from '../../base/input-error.ts';
 import type {Address} from './postgres-address.ts';
@@ -25,7 +26,7 @@ const CONNECT_MS_MAX = 10_000;
 const STATEMENT_MS_MAX = 60_000;
 const OUTAGE_MS_MAX = 300_000;
 const RETRY_MS = 500;
-/** One for the work, and one so that a heartbeat does not wait for a large record. */
+/** Two, so that one large record does not delay all else. More would leave room for fewer workers. */
 const CONNECTION_COUNT = 2;
 
 /** What the user must change about the database. */
@@ -164,7 +165,10 @@ export class Database implements Statements {
     const client: PoolClient = await failing(() => this.pool.connect());
     let isBroken = true;
     try {
-      const result = await act({executeSql: (text, values) => failing(() => client.query(text, values))} as Statements);
+      const result = await act({
+        executeSql: (text, values) =>
+          failing(() => client.query({text, values, name: nameOf(text, values)} as QueryConfig)),
+      } as Statements);
       isBroken = false;
       return result;
     } finally {
@@ -211,6 +215,10 @@ export class Database implements Statements {
     return new DatabaseProblem(`--queue ${this.shown}: ${problem()}`);
   }
 }
+
+/** A statement with a name is prepared once for each connection. Without that, planning takes half of the database's time. */
+const nameOf = (text: string, values: unknown[] | undefined): string | undefined =>
+  values === undefined || text.includes(';') ? undefined : createHash('sha1').update(text).digest('hex');
 
 async function failing<T>(act: () => Promise<T>): Promise<T> {
   try {

@@ -108,7 +108,9 @@ export class PostgresPlanner implements PlannedQueue {
     // Only if the database has lost something, as after a failover.
     if (waiting + active === 0 && this.next >= this.order.count && !this.folder.isComplete)
       [this.next, this.cursor] = [0, 0];
-    const wanted = Math.max(WAITING_MIN, active + AHEAD * (this.waitingCount - waiting));
+    // If none waits, the workers would have taken more.
+    const takenCount = (this.waitingCount - waiting) * (waiting === 0 ? 2 : 1);
+    const wanted = Math.max(WAITING_MIN, active + AHEAD * takenCount);
     // With ids, the insert can be repeated.
     const jobs = this.nextJobs(wanted - waiting).map((data) => ({id: randomUUID(), data}));
     if (jobs.length > 0) await database.retried(() => database.boss.insert(key, jobs));

@@ -3,15 +3,19 @@
 import {promisify} from 'node:util';
 import {gunzip, gzip} from 'node:zlib';
 import {InputError} from '../../base/input-error.ts';
+import {failedResult} from '../job.ts';
 import {keyOfLine, type ResultLine} from '../result-line.ts';
-import {type CampaignSpec, RunOrder} from '../spec.ts';
+import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
 import type {Database} from './postgres-database.ts';
 import {type CampaignState, HAS_COORDINATOR, JOB_SCHEMA, type JobData, SCHEMA} from './postgres-schema.ts';
 import type {Block, FailureFiles, Queue, RunResult} from './queue.ts';
+import {runResultOf} from './work.ts';
 
 const HEARTBEAT_MS = 1_000;
 /** After an empty answer, the other threads of this machine need not send the same request. */
 const EMPTY_MS = 200;
+/** A run can end its whole worker, as when it needs more memory than the container has. It must not end all of them. */
+const LOST_MAX = 4;
 const PAGE_LENGTH = 1_000;
 
 const STATE = `select state, ${HAS_COORDINATOR} as "hasCoordinator" from ${SCHEMA}.campaigns where key = $1`;
@@ -80,7 +84,9 @@ export class PostgresQueue implements Queue {
       throw new InputError(`job ${job.id} is damaged, or of another version of etcdsim`);
     const block = {id: job.id, runs: data.runs.map((number) => this.order.at(number))};
     this.taken.set(block, data);
-    return block;
+    if (job.retryCount < LOST_MAX) return block;
+    await this.finish(block, block.runs.length === 1 ? block.runs.map(lostResult) : []);
+    return this.take();
   }
 
   async finish(block: Block, results: readonly RunResult[]): Promise<void> {
@@ -101,8 +107,10 @@ export class PostgresQueue implements Queue {
         // Completed jobs would only fill the table: the results show what is done.
         const deleted = await database.boss.deleteJob(key, block.id, {db});
         const [campaign] = (await db.executeSql<{state: CampaignState}>(STORE, [key, ...columns])).rows;
+        // One job for each run: if it returns because it ends its workers, that shows which run does.
+        const jobs = rest.map((number) => ({data: {code: this.spec.code, runs: [number]}, priority: 1}));
         if (rest.length > 0 && deleted.affected > 0 && campaign?.state === 'running')
-          await database.boss.insert(key, [{data: {code: this.spec.code, runs: rest}, priority: 1}], {db});
+          await database.boss.insert(key, jobs, {db});
       });
       if (rest.length > 0) this.emptyUntilMs = 0;
     } finally {
@@ -161,6 +169,12 @@ export class PostgresQueue implements Queue {
     if (rows[0]?.state !== 'running') this.ending.abort();
     return rows[0]?.hasCoordinator ?? false;
   }
+}
+
+function lostResult(run: RunKey): RunResult {
+  const job = {...run, overrides: [], twice: false, wantRecord: false};
+  const reason = `${LOST_MAX} workers were lost while they made this run; it may need more memory than they have`;
+  return runResultOf(failedResult(job, reason, 0), run.release, new Set());
 }
 
 const packed = async (text: string | undefined): Promise<Buffer | null> =>

@@ -234,6 +234,28 @@ describe.skipIf(programs === undefined)('the database', () => {
     expect(await names(one.queue)).toEqual(runs(2));
   });
 
+  test('a run that ends one worker after the other is an error, and the rest of its block is made', async () => {
+    const one = await openDatabase(specOf(2));
+    const {key} = one.planner;
+    const lose = (runs: number[]) =>
+      sql(url, `update etcdsim_jobs.job set retry_count = 4 where name = $1 and data->'runs' = $2`, [
+        key,
+        JSON.stringify(runs),
+      ]);
+    await sql(url, `delete from etcdsim_jobs.job where name = $1 and data->'runs' = '[1]'`, [key]);
+    await sql(url, `update etcdsim_jobs.job set data = data || '{"runs": [0, 1]}' where name = $1`, [key]);
+    await lose([0, 1]);
+    const block = (await one.queue.take()) as Block;
+    expect(block.runs).toHaveLength(1);
+    await one.queue.finish(block, made(block));
+    await Promise.all([lose([0]), lose([1])]);
+    expect(await finishAll(one)).toEqual([]);
+    expect((await stored(one.folder)).map(({line}) => line)).toMatchObject([
+      {verdict: 'ok'},
+      {verdict: 'error', message: expect.stringContaining('4 workers were lost')},
+    ]);
+  });
+
   test('a result waits for a database that was killed', async () => {
     const one = await openDatabase(specOf(4));
     const [before, during] = [await nextBlock(one), await nextBlock(one)];

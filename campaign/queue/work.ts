@@ -37,7 +37,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
 }
 
 /** `stored`: marks that the queue knows. All marks in each line would make it twenty times as long. */
-function runResultOf(result: JobResult, release: string | undefined, stored: ReadonlySet<string>): RunResult {
+export function runResultOf(result: JobResult, release: string | undefined, stored: ReadonlySet<string>): RunResult {
   const {verdict, record, eventCount, findings} = result;
   const reached = Object.keys(result.marks).filter((mark) => !stored.has(mark));
   const {run, ...rest} = lineOf(result);
