@@ -39,7 +39,7 @@ test('one cause is one entry, also if one shard has explained it and another had
       {
         ...{name: '14370', status: 'new', title: 'A write was lost', page: 'causes/14370/index.html'},
         scenarios: [{scenario: 'swarm', runCount: 6}],
-        detail: expect.stringContaining('2 runs only look like it'),
+        detail: expect.stringContaining('No experiment has confirmed 2 runs that look like it'),
         lines: [`replay  etcdsim replay ${at('out/causes/14370/small.json')}`],
       },
     ]);

@@ -7,6 +7,7 @@ import {
   findingLike,
   findingsOf,
   hasSameCause,
+  isNew,
   withFirstFinding,
 } from '../../explain/failure.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
@@ -31,7 +32,7 @@ export interface Experiment {
   readonly likely: readonly Diagnosis[];
   /** If none of them is the cause, this is the answer. Absent: the cause is searched for. */
   readonly otherwise?: Diagnosis | undefined;
-  /** Known bugs that the user accepts: a violation that they cause is no other failure. */
+  /** Known bugs that the user accepts. They are tried next, and a violation that they cause is no other failure. */
   readonly accepted: readonly string[];
   readonly hasTime: () => boolean;
 }
@@ -48,10 +49,12 @@ export async function attribute(record: RunRecord, place: string, given: Experim
   const possible = fixableBugsIn(record.releases);
   const canBe = (one: Diagnosis) =>
     one.plant === record.plant && (one.cure?.kind !== 'fixes' || one.cure.ids.every((id) => possible.includes(id)));
+  const listed = accepted.filter((id) => !likely.some((one) => nameOfCure(one) === id));
+  const candidates = [...likely, ...listed.map((id) => candidateFor(id, record))];
   const diagnosis: Diagnosis =
     run === undefined
       ? ((await caseDiagnosis(record, place, hasTime)) ?? {plant: record.plant, cure: undefined, certainty: 'unknown'})
-      : (likely.find((one) => canBe(one) && hasSameCause(run, one)) ?? otherwise ?? (await findFailure(run, hasTime)));
+      : (candidates.find((one) => canBe(one) && isCauseOf(run, one)) ?? otherwise ?? (await findFailure(run, hasTime)));
   const own = fixesOf(diagnosis);
   // The experiment was about one symptom.
   const hasSeveral = new Set(violationsOf(record).map(symptomOf)).size > 1;
@@ -59,13 +62,16 @@ export async function attribute(record: RunRecord, place: string, given: Experim
   return {diagnosis, hasOther: own.length > 0 && hasSeveral && (await failsDespite(fixes, record, run))};
 }
 
+/** A fix can move the random draws of a run so that a new failure disappears. It would have to disappear with all fixes too. */
+const isCauseOf = (run: FailedRun, cause: Diagnosis): boolean =>
+  hasSameCause(run, cause) && (cause.cure?.kind !== 'fixes' || !isNew(run));
+
 /** For a campaign that must know at once whether a run is accepted. The search is made only if the accepted fixes help. */
 export async function causeToAccept(record: RunRecord, accepted: readonly string[] = []): Promise<{cause?: string}> {
   const {verdict, plant, overrides = [], scenario} = record;
   if (accepted.length === 0 || verdict !== 'violation' || plant !== undefined || binariesIn(overrides)) return {};
   if (await failsDespite(accepted.filter(isFixable), record, planRunOf(record, scenario))) return {};
-  const likely = accepted.map((id) => candidateFor(id, record));
-  const {diagnosis} = await attribute(record, scenario, {likely, accepted, hasTime: () => true});
+  const {diagnosis} = await attribute(record, scenario, {likely: [], accepted, hasTime: () => true});
   const cause = nameOfCure(diagnosis);
   return cause === undefined ? {} : {cause};
 }

@@ -317,7 +317,7 @@ export class CampaignCauses {
       asked.small = undefined;
       group = this.settle(run, {diagnosis, hasOther: run.hasOther === true});
       if (asked.diagnosis?.cure === undefined) this.examineAgain(asked);
-      else this.tried.delete(asked);
+      this.tried.delete(asked);
     }
     if (group.explanation !== undefined) return;
     if (isBetter) group.diagnosis = diagnosis;

@@ -6,7 +6,7 @@ import {assertionOf} from '../../history/findings/same-failure.ts';
 import {releasesIn} from '../../library/case/release-range.ts';
 import {dayText} from '../../reports/campaign/words.ts';
 import type {ReportedCause} from '../../reports/campaign-report.ts';
-import {counted, grouped, listed} from '../../reports/format.ts';
+import {counted, listed} from '../../reports/format.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
 import {replayLine, shellWord} from '../../reports/reproduce.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
@@ -88,9 +88,8 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
       past?.resolvedOn !== undefined &&
       `It is back: it was resolved on ${dayText(past.resolvedOn, date)}`,
     likes.some(({replayOf}) => replayOf !== undefined) && 'The small case of an earlier night fails',
-    unsure > 0 && `${counted(unsure, 'run only looks', 'runs only look')} like it: there was no time for an experiment`,
-    others > 0 &&
-      `${grouped(others)} of its runs also ${others === 1 ? 'has' : 'have'} a failure that remains with the fix`,
+    unsure > 0 && `No experiment has confirmed ${counted(unsure, 'run that looks', 'runs that look')} like it`,
+    others > 0 && `Another failure remains with the fix in ${counted(others, 'run')}`,
   ]
     .filter(Boolean)
     .join('. ');

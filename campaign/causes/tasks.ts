@@ -108,7 +108,7 @@ async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswe
   }
   const failed = failedRunIn(record, parseRecordedPlan(record.plan, placeOf(run)));
   const folderFor = ({failure}: {readonly failure: Diagnosis}) => ({
-    wanted: join(out, CAUSES_FOLDER, nameOfCure(failure) ?? findingName),
+    wanted: join(out, CAUSES_FOLDER, failure.isUndecided === true ? name : (nameOfCure(failure) ?? findingName)),
     // A second explanation of one cause must not look like another cause.
     otherwise: runFolder(out, record),
   });
