@@ -19,6 +19,8 @@ import {verdictOf} from '../history/verdict.ts';
 import {readCasePlan} from '../library/case/record.ts';
 import {isCasePath, runCaseFile} from '../library/case/run-file.ts';
 import {renderRunPage} from '../reports/bundle.ts';
+import type {Plan} from '../scenarios/plan.ts';
+import {runPlan} from '../scenarios/run-plan.ts';
 import {planOf, runScenario} from '../scenarios/run-scenario.ts';
 import {causeToAccept} from './causes/attribute.ts';
 import {withCommit} from './code-commit.ts';
@@ -35,6 +37,8 @@ export interface Job {
   readonly caseFile?: string | undefined;
   readonly plant?: string | undefined;
   readonly overrides: readonly PlanOverride[];
+  /** Runs in place of the plan of the seed. That of a record need not pass the checks of a new plan. */
+  readonly plan?: Plan | undefined;
   /** Known bugs that the user accepts. If the run fails, experiments find its cause. */
   readonly acceptedFixes?: readonly string[] | undefined;
   /** Run it a second time and compare the digests. */
@@ -170,12 +174,12 @@ export function decidingIdentity(result: Pick<JobResult, 'verdict' | 'findings'>
 }
 
 /** One run of a scenario or of a case. */
-async function runOnce({scenario, caseFile = scenario, seed, plant, overrides}: Job): Promise<RunRecord> {
+async function runOnce({scenario, caseFile = scenario, seed, plant, overrides, plan}: Job): Promise<RunRecord> {
   const etcd = binariesIn(overrides);
   if (!isCasePath(scenario)) {
     const options = {seed, plant, overrides};
-    if (etcd === undefined) return runScenario(scenario, options);
-    return (await runPlanOnBinaries(planOf(scenario, options), etcd, options)).record;
+    if (etcd === undefined) return plan === undefined ? runScenario(scenario, options) : runPlan(plan, options).record;
+    return (await runPlanOnBinaries(plan ?? planOf(scenario, options), etcd, options)).record;
   }
   const release = overrides.find(({path}) => path === 'cluster.release')?.value;
   const record = await runCaseFile(caseFile, {

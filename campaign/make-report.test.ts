@@ -77,7 +77,7 @@ test('a cause stays open if its small case is not replayed, or fails for another
   const state = newFolder();
   night(state, 1, {fails: [STALE]});
   expect(night(state, 2, {replay: 'not-run'}).trust.warnings).toEqual([
-    'The cause 14370 stays open: its small case was not replayed: no such flag.',
+    'The cause 14370 stays open: its small case has no result: no such flag.',
   ]);
   expect(night(state, 3, {replay: 'fails', diagnosis: bug('13766')}).says).toBe('failed, new 13766');
   expect(night(state, 4).says).toBe('passed, resolved 13766, resolved 14370');

@@ -135,7 +135,7 @@ function warningsOf(input: ReportInput, entries: readonly Entry[]): string[] {
     const why =
       replay?.result === 'fails'
         ? 'its small case fails for another cause'
-        : `its small case was not replayed${replay?.why === undefined ? '' : `: ${replay.why}`}`;
+        : `its small case has no result${replay?.why === undefined ? '' : `: ${replay.why}`}`;
     return `The cause ${name} stays open: ${why}.`;
   });
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);

@@ -383,10 +383,11 @@ const rankOf = ({explanation, diagnosis, small}: Group): number =>
 /** Shards divide them. Open causes come first. */
 function replayTasks({out, state, spec, local}: CausesOptions): ReplayTask[] {
   if (local === undefined) return [];
-  const tasks = state.causes.flatMap(({name, formerNames, small}): ReplayTask[] => {
+  const tasks = state.causes.flatMap(({name, formerNames, small, cure}): ReplayTask[] => {
     const isResolved = pastOf([name, ...formerNames], nightsBefore(state, spec.id))?.resolvedOn !== undefined;
     const folder = join(out, REPLAYS_FOLDER, name);
-    return small === undefined ? [] : [{kind: 'replay', name, small, spec, local, isResolved, folder}];
+    const bugs = cure?.kind === 'fixes' ? cure.ids : [];
+    return small === undefined ? [] : [{kind: 'replay', name, small, spec, local, bugs, isResolved, folder}];
   });
   return tasks
     .sort((a, b) => Number(a.isResolved) - Number(b.isResolved))

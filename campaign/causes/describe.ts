@@ -80,7 +80,7 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
   const others = runCountOf(own?.counts.filter(({like}) => like.hasOther === true) ?? []);
   const shown = releases.length > RELEASES_SHOWN ? `${releases[0]} to ${releases.at(-1)}` : listed(releases);
   return [
-    releases.length > 0 && `On etcd ${shown}`,
+    releases.length > 0 && `${status === 'resolved' ? 'Found on' : 'On'} etcd ${shown}`,
     said && `Message: ${said.length > ERROR_LENGTH_MAX ? `${said.slice(0, ERROR_LENGTH_MAX)}…` : said}`,
     cure?.kind === 'no-defect' && `It is the deliberate defect ${name}`,
     cure?.kind === 'later-release' && cure.change === undefined && `It passes on ${cure.release}`,

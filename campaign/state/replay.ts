@@ -7,6 +7,8 @@ import {binariesIn, planFileOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/case/record.ts';
 import {isCasePath} from '../../library/case/run-file.ts';
+import {listed} from '../../reports/format.ts';
+import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import {parseRecordedPlan} from '../../scenarios/plan.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {SmallCase} from '../causes/found.ts';
@@ -25,6 +27,8 @@ export interface ReplayTask {
   readonly local: LocalFiles;
   /** For the record of a run that fails. */
   readonly folder: string;
+  /** The known bugs that are its cause. */
+  readonly bugs: readonly string[];
   /** It has passed in an earlier night. */
   readonly isResolved: boolean;
 }
@@ -95,7 +99,10 @@ function trialsOf(task: ReplayTask): Trial[] {
   return replacements(task, parseRecordedPlan(plan, 'its plan').cluster.release).map((replaced) => {
     const changed: unknown = JSON.parse(JSON.stringify(plan), (_, value) => replaced.get(value) ?? value);
     const overrides = [planFileOverride(join(folder, 'run.json'), changed), ...job.overrides];
-    return {job: {...job, overrides}, release: [...replaced.values()].at(-1)};
+    return {
+      job: {...job, overrides, plan: parseRecordedPlan(changed, 'its plan')},
+      release: [...replaced.values()].at(-1),
+    };
   });
 }
 
@@ -111,6 +118,10 @@ export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
       if (run.verdict !== 'ok') why ??= `seed ${run.seed} has the verdict ${run.verdict}`;
       if (isReal && !task.small.isReal && (run.idleFaults ?? []).length > 0)
         why ??= 'some of its faults do nothing to real members';
+      // The model of a release has all its known bugs, so such a case has only lost its timing.
+      const present = isReal ? [] : fixableBugsIn(run.releases ?? []);
+      if (task.bugs.length > 0 && task.bugs.every((id) => present.includes(id)))
+        why ??= `it passes, but etcd ${listed(run.releases ?? [])} has this bug`;
       eventCount += run.eventCount;
     }
   }
