@@ -69,12 +69,13 @@ test('a rejected watch is not drawn as a success, and the table has users and to
 });
 
 /** A finding at the end of a run that has none of its own. */
-const atEnd = (traffic: object, flags: object, fields: Partial<Finding>): Story =>
+const atEnd = (traffic: object, cluster: object, fields: Partial<Finding>): Story =>
   storyAbout({
     plan: {
-      cluster: {release: '3.6.0', memberCount: 3, flags},
+      cluster: {release: '3.6.0', memberCount: 3, ...cluster},
       traffic: {clientCount: 1, ...traffic},
-      safetyUs: 3_000_000, livenessUs: 10_000_000,
+      safetyUs: 3_000_000,
+      livenessUs: 10_000_000,
     },
     find: () => ({
       ...finding('member-exited', {member: 'm1', release: '3.6.0', error: '', atUs: 2_900_000}),
@@ -91,9 +92,13 @@ test('leases are in the table, and only the leader has their timers', () => {
 });
 
 test('an alarm is in the table, with the member that has raised it', () => {
-  const traffic = {operationsPerSecond: 10, valueSizeBytes: 20_000};
-  const story = atEnd(traffic, {'quota-backend-bytes': '30000'}, {error: 'mvcc: database space exceeded'});
-  expect(cellsOf(story, 'm2')).toEqual({alarms: expect.arrayContaining([expect.stringMatching(/^NOSPACE of m\d$/)])});
+  const traffic = {operationsPerSecond: 10, valueSizeBytes: 10_000, watcherCount: 0};
+  const story = atEnd(
+    traffic,
+    {memberCount: 1, flags: {'quota-backend-bytes': '30000'}},
+    {error: 'mvcc: database space exceeded'},
+  );
+  expect(cellsOf(story, 'm1')).toEqual({alarms: ['NOSPACE of m1']});
 });
 
 test.each([

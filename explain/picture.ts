@@ -99,7 +99,8 @@ function stepsIn({record, finding}: Seen, events: readonly StoryEvent[], window:
     // A case does other things between two steps.
     const toUs = isCasePlan(record.plan) ? fromUs : (steps[at + 1]?.atUs ?? fromUs);
     const event = indexOf(({atUs, lane}) => atUs === fromUs && !lane.startsWith('client'));
-    return isWait || !overlaps(window, fromUs, toUs)
+    const isBefore = event === undefined && fromUs < toUs && toUs <= (events[0]?.atUs ?? 0);
+    return isWait || isBefore || !overlaps(window, fromUs, toUs)
       ? []
       : [{lane: 'operator', fromUs, toUs, text, outcome: 'ok', event}];
   });

@@ -73,8 +73,8 @@ export interface StoryEvent {
   readonly isBad: boolean;
   /** Other lanes where the same happened at nearly the same time; each gets the number of the event too. */
   readonly otherLanes?: readonly string[] | undefined;
-  /** The messages that it is about: the snapshot that its lane receives, or those that its lanes send. */
-  readonly messages?: 'snapshot' | 'sent' | undefined;
+  /** The messages that it is about: the last snapshot or heartbeat response that its lane has received, or those that its lanes send. */
+  readonly messages?: 'snapshot' | 'heartbeat-response' | 'sent' | undefined;
 }
 
 /** The same run with one change. */

@@ -47,6 +47,7 @@ const PRECISION_US = 10_000;
 /** Reads the parts of one process. */
 export class PartsReader {
   private last = '';
+  private version = '';
   private authChangeCount = -1;
   private auth: Pick<HeldParts, 'users' | 'roles'> = {users: [], roles: []};
 
@@ -54,6 +55,12 @@ export class PartsReader {
   read(server: EtcdServer, aheadUs: number): Omit<HeldParts, 'atUs' | 'member'> | undefined {
     const {lessor, auth} = server.parts;
     const {records, tokens, enabled, revision} = auth.state;
+    const {cluster, applier} = server;
+    // It is called at each step of raft. Only the timers of leases and tokens change without one of these numbers.
+    const counts = [lessor.digest, records, applier.alarms, cluster].map(({changeCount}) => changeCount);
+    const version = [...counts, applier.store.compactRevision, enabled, cluster.version].join();
+    if (version === this.version && lessor.leaseCount === 0 && !enabled) return undefined;
+    this.version = version;
     const virtual = (monotonicUs: number) => Math.round((monotonicUs - aheadUs) / PRECISION_US) * PRECISION_US;
     const hasOtherUsers = records.changeCount !== this.authChangeCount;
     this.authChangeCount = records.changeCount;
@@ -66,7 +73,6 @@ export class PartsReader {
         })),
       };
     }
-    const {cluster, applier} = server;
     const parts = {
       leases:
         lessor.leaseCount > LEASES_MAX

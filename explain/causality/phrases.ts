@@ -13,7 +13,7 @@ export const cut = (text: string, sizeMax: number): string =>
   text.length > sizeMax ? `${text.slice(0, sizeMax)}…` : text;
 
 /** Ids are too long for a story. Those of leases begin with the member that made them, and end with its count. */
-function shortId(id: string, {nameOf}: Seen['steps']): string {
+export function shortId(id: string, {nameOf}: Seen['steps']): string {
   if (nameOf(id) !== id) return nameOf(id);
   const digits = id.replace(/^0+(?=.)/, '');
   return digits.length <= 8 ? digits : `${digits.slice(0, 4)}…${digits.slice(-4)}`;

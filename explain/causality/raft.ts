@@ -233,5 +233,5 @@ function oldConfirmation(
   const text = [
     `${lane} receives a heartbeat response that ${steps.nameOf(last.from)} sent ${duration(callUs - last.sentUs)} before the read began`,
   ];
-  return [happening({atUs: last.receivedUs, lane, text, touches: ['failure']})];
+  return [happening({atUs: last.receivedUs, lane, text, messages: 'heartbeat-response', touches: ['failure']})];
 }

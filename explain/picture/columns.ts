@@ -7,6 +7,7 @@ import type {MemberList} from '../../history/cluster-log.ts';
 import {describeKeys} from '../../reports/describe.ts';
 import {listed, shortSeconds} from '../../reports/format.ts';
 import {describeMemberList} from '../../reports/member-view.ts';
+import {shortId} from '../causality/phrases.ts';
 import {type Seen, shortValue} from '../seen.ts';
 import {type Topic, topicsOf} from './topics.ts';
 
@@ -91,7 +92,10 @@ export function columnsOf(
   const columns = [...new Set([...topics, ...related])].flatMap((topic) => COLUMNS[topic](seen));
   // Nothing is red unless the finding itself is about it.
   const isNamed = named.length > 0 || seen.finding.check === 'state-agreement';
-  return {showsLogs: topics.includes('logs'), columns: isNamed ? columns : columns.map(({title, lines}) => ({title, lines}))};
+  return {
+    showsLogs: topics.includes('logs'),
+    columns: isNamed ? columns : columns.map(({title, lines}) => ({title, lines})),
+  };
 }
 
 /** For a finding that names no state: that in which members differ; or else what the run has used. */
@@ -136,8 +140,8 @@ function keyColumns({record, finding, steps}: Seen): Column[] {
   ];
 }
 
-function leaseColumns({finding: {lease}}: Seen): Column[] {
-  const nameOf = (id: string) => `…${id.slice(-4)}`;
+function leaseColumns({finding: {lease}, steps}: Seen): Column[] {
+  const nameOf = (id: string) => shortId(id, steps);
   const own = (leases: readonly HeldLease[]) => leases.filter(({id}) => lease === undefined || id === lease);
   const leaseText = ({id, ttl, keys}: HeldLease) =>
     `${nameOf(id)}, TTL ${ttl} s${keys.length === 0 ? '' : `, with ${listed(few(keys.map(describeBytes), ''))}`}`;

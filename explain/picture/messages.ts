@@ -32,17 +32,25 @@ export function messagesIn(
     ...followed
       .slice(-FOLLOWED_MAX)
       .flatMap((request) => wayOf(request, seen).map((message) => [message, request.event] as const)),
-    ...events.flatMap((event, at) => votesOf(event, seen).map((message) => [message, at] as const)),
+    ...events.flatMap((event, at) =>
+      [...votesOf(event, seen), ...receivedAt(event, seen)].map((message) => [message, at] as const),
+    ),
   ]);
   const drawn = steps.messages.flatMap((message) => {
     const {sentUs, receivedUs = sentUs} = message;
-    const text = overlaps(window, sentUs, receivedUs) ? (shortText(message) ?? messageText(message)) : undefined;
+    const isOwn = ofEvents.has(message);
+    if (!isOwn && !overlaps(window, sentUs, receivedUs)) return [];
+    // Heartbeats are drawn only if an event is about one.
+    const text =
+      shortText(message) ??
+      messageText(message) ??
+      (isOwn && message.type === 'MsgHeartbeatResp' ? 'heartbeat response' : undefined);
     if (text === undefined) return [];
     const [from, to] = [steps.nameOf(message.from), steps.nameOf(message.to)];
     const distances = events.map((event) => distanceOf({...message, from, to}, event));
     const least = Math.min(...distances);
     const near = least <= NEAR_US ? distances.indexOf(least) : undefined;
-    const distance = ofEvents.has(message) ? 0 : Math.min(least, ...events.map(({atUs}) => Math.abs(atUs - sentUs)));
+    const distance = isOwn ? 0 : Math.min(least, ...events.map(({atUs}) => Math.abs(atUs - sentUs)));
     return [{arrow: {from, to, sentUs, receivedUs: message.receivedUs, text}, message, near, distance}];
   });
   const counts = new Map<number | undefined, number>();
@@ -56,15 +64,21 @@ export function messagesIn(
   });
 }
 
-function distanceOf(
-  {type, from, to, sentUs, receivedUs = sentUs}: SentMessage,
-  {atUs, lane, otherLanes = [], messages}: StoryEvent,
-): number {
-  if (messages === 'snapshot')
-    return type === 'MsgSnap' && lane === to ? Math.abs(atUs - receivedUs) : Number.POSITIVE_INFINITY;
+function distanceOf({from, sentUs}: SentMessage, {atUs, lane, otherLanes = [], messages}: StoryEvent): number {
   // That a message was sent at the same time does not make it a part of an event.
   const isThere = messages === 'sent' && [lane, ...otherLanes].includes(from);
   return isThere ? Math.abs(atUs - sentUs) : Number.POSITIVE_INFINITY;
+}
+
+/** Of an event that is about a received message. A member installs a snapshot some time after it has arrived. */
+function receivedAt({lane, atUs, messages}: StoryEvent, {steps}: Seen): SentMessage[] {
+  if (messages !== 'snapshot' && messages !== 'heartbeat-response') return [];
+  const wanted = messages === 'snapshot' ? 'MsgSnap' : 'MsgHeartbeatResp';
+  const last = steps.messages
+    .filter(({type, to, receivedUs = atUs + 1}) => type === wanted && steps.nameOf(to) === lane && receivedUs <= atUs)
+    .toSorted((a, b) => (a.receivedUs ?? 0) - (b.receivedUs ?? 0))
+    .at(-1);
+  return last === undefined ? [] : [last];
 }
 
 /** Of an event at which its member becomes the leader: its requests for votes, and the vote that decided. */

@@ -14,6 +14,9 @@ export interface Line {
   readonly y2: number;
 }
 
+/** Between two labels in one line, so that they are not read as one. */
+const TEXT_GAP = 8;
+
 export class FreeSpace {
   private readonly taken: Box[] = [];
   private readonly lines: Line[] = [];
@@ -46,7 +49,7 @@ export class FreeSpace {
       best = box;
       fewest = count;
     }
-    if (best !== undefined) this.take(best);
+    if (best !== undefined) this.take({...best, x: best.x - TEXT_GAP, width: best.width + 2 * TEXT_GAP});
     return best;
   }
 
