@@ -92,6 +92,7 @@ function reportedCause(cause: ExplainedCause, facts: RunFacts): ReportedCause {
     knownBug: ids && {ids, title: ids.map((id) => KNOWN_BUGS.get(id)?.title ?? id).join('; ')},
     certainty: failure?.certainty ?? 'unknown',
     isExplained: explained !== undefined,
+    isReal: facts.reproduce(first).includes(' --etcd '),
     scenarios: [...groupBy(runs, ({scenario}) => scenario)].map(([scenario, own]) => ({
       scenario,
       runCount: own.length,

@@ -25,7 +25,7 @@ test('every file has a check, and installs one commit in the stock image', () =>
   for (const name of names) {
     expect(CHECKS.map(([, start]) => start)).toContain(name.split('-')[0]);
     const text = readFileSync(join(EXAMPLES, name), 'utf8');
-    expect(new Set(text.match(/\S+:\/\/\S+/g))).toEqual(new Set(['git+https://HOST/PATH/etcdsim.git#COMMIT']));
+    expect(new Set(text.match(/\S*https?:\/\/\S+/g))).toEqual(new Set(['git+https://HOST/PATH/etcdsim.git#COMMIT']));
     expect(new Set(text.match(/(?<=(image|container): ).*/g))).toEqual(new Set(['node:24']));
   }
 });

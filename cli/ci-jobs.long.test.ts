@@ -3,7 +3,7 @@ import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {findPostgres, findRealBinaries} from '../base/testing/outside.ts';
-import {PostgresServer} from '../campaign/queue/testing/postgres-server.ts';
+import {PASSWORD, PostgresServer} from '../campaign/queue/testing/postgres-server.ts';
 import {CiSystem, exampleFile} from './testing/ci-system.ts';
 
 // The seeds end each campaign, so a slow machine changes nothing.
@@ -65,7 +65,10 @@ test.runIf(postgres).concurrent(
     const url = await server.newDatabase();
     const [campaign, worker] = await Promise.all([
       ci.etcdsim('campaign', ...SMALL.SCENARIOS.split(' '), '--time', '5m', '--queue', url),
-      ci.kubernetes('kubernetes-workers.yml', {'etcdsim-queue/url': url}),
+      ci.kubernetes('kubernetes-workers.yml', {
+        'etcdsim-queue/url': url.replace(/:[^:]*@/, '@'),
+        'etcdsim-queue/password': PASSWORD,
+      }),
     ]);
     expect([campaign, worker]).toEqual([ends(0, 'PASSED  4 runs'), ends(0, 'made 4 runs')]);
   },

@@ -35,6 +35,8 @@ export interface ReportedCause {
   readonly certainty: 'proven' | 'possible' | 'unknown';
   /** False: "not yet explained", and `command` explains it. */
   readonly isExplained: boolean;
+  /** Real members failed. Their runs cannot be repeated, so no explanation will come. */
+  readonly isReal?: boolean | undefined;
   /** The failed runs of this night, by scenario. Empty: only its small case fails, or it is resolved. */
   readonly scenarios: readonly {readonly scenario: string; readonly runCount: number}[];
   /** The date of its first night: '2026-12-03'. */

@@ -120,6 +120,7 @@ export function reportedCause(entry: Entry, {out, program}: Place, date: string)
     knownBug: knownBugOf(facts.cure, facts.releases),
     certainty: facts.certainty,
     isExplained: explanation !== undefined || status === 'resolved',
+    isReal,
     scenarios,
     firstSeen: past?.firstSeen ?? date,
     command: small === undefined ? (explain ?? first?.reproduce) : replayLine({program, record: join(out, small)}),

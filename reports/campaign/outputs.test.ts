@@ -97,6 +97,12 @@ test('a failed campaign still says that it is incomplete', () => {
   ]);
 });
 
+test('no explanation is promised for real members', () => {
+  expect(finalLines({...NIGHT, causes: [{...EXIT, isReal: true}]})[3]).toMatch(
+    /^ +Real members failed, so there is no/,
+  );
+});
+
 test('a self-check without a result is named', () => {
   const report = {...PASSED, outcome: 'not-enough', trust: {}};
   expect(finalLines(report)).toContain('  self-check: no result');

@@ -124,7 +124,9 @@ export function causeText(cause: ReportedCause, {date}: CampaignReport): string 
   return [
     detail,
     knownBugText(cause),
-    !isExplained && isActive(cause) && 'Not yet explained',
+    !isExplained &&
+      isActive(cause) &&
+      (cause.isReal ? 'Real members failed, so there is no explanation' : 'Not yet explained'),
     status !== 'new' && firstSeen !== undefined && `First seen ${dayText(firstSeen, date)}`,
     isGone && 'Its small case passes, and no run has found it again',
   ]

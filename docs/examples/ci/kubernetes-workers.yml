@@ -1,6 +1,7 @@
 # Eight workers for the campaigns of one queue. Set ETCDSIM_PACKAGE, then:
-#   kubectl create secret generic etcdsim-queue --from-file=url=FILE_WITH_THE_URL
+#   kubectl create secret generic etcdsim-queue --from-literal=url=postgres://USER@HOST/DATABASE --from-file=password=FILE
 #   kubectl create -f kubernetes-workers.yml
+# FILE has the password, without a line end. Workers end with their campaign, so create the Job for each night.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -40,6 +41,12 @@ spec:
                 secretKeyRef:
                   name: etcdsim-queue
                   key: url
+            # Not in the URL, because `ps` shows arguments.
+            - name: PGPASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: etcdsim-queue
+                  key: password
           # One core for each of --jobs.
           resources:
             requests:
