@@ -1,4 +1,4 @@
-// campaign/run-report.ts: the results of `etcdsim run` as the report of a campaign that knows no earlier nights.
+// campaign/run-report.ts: the results of `etcdsim run` as the report of a campaign without earlier nights.
 import {relative} from 'node:path';
 import {groupBy} from '../base/group-by.ts';
 import {signatureOf} from '../history/findings/same-failure.ts';

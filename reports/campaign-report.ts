@@ -108,7 +108,7 @@ export interface CampaignReport {
   /** Version and commit of etcdsim. */
   readonly codeVersion: string;
   readonly releases: readonly string[];
-  /** '2026-12-17'. Absent: the command does not know nights, so no cause is called new. */
+  /** '2026-12-17'. Absent: the command has no state, so no cause is called new. */
   readonly date?: string | undefined;
   /** Real time; after a merge, that of the longest shard. */
   readonly seconds?: number | undefined;

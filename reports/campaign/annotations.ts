@@ -37,6 +37,6 @@ function annotationOf(cause: ReportedCause, report: CampaignReport): Annotation 
   };
 }
 
-/** As escapeData() and escapeProperty() of GitHub's toolkit; line ends are gone before. */
+/** As escapeData() and escapeProperty() of GitHub's toolkit; printable() has replaced the line ends. */
 const data = (text: string): string => printable(text).replaceAll('%', '%25');
 const property = (text: string): string => data(text).replaceAll(':', '%3A').replaceAll(',', '%2C');

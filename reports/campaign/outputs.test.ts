@@ -97,7 +97,7 @@ test('a failed campaign still says that it is incomplete', () => {
   ]);
 });
 
-test('no explanation is promised for real members', () => {
+test('a failure of real members is not called not yet explained', () => {
   expect(finalLines({...NIGHT, causes: [{...EXIT, isReal: true}]})[3]).toMatch(
     /^ +Real members failed, so there is no/,
   );
