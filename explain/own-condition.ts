@@ -14,7 +14,7 @@ export type OwnCondition =
   | {readonly kind: 'occurred'; readonly act: BugAct; readonly sentence: string}
   /** The bug reports its acts, and none is about this finding: it is not the cause. */
   | {readonly kind: 'absent'}
-  /** The bug reports no acts, so the run cannot tell. */
+  /** The bug reports no acts, so the run does not show it. */
   | {readonly kind: 'no-place'};
 
 /** The requests and watches that a finding names by their ids. */

@@ -17,7 +17,7 @@ export interface BisectRow {
   readonly isAnnounced: boolean;
   /** Why the simulation is known to behave differently in these releases. */
   readonly notSimulated?: string;
-  /** Of the known bugs that `known-bugs verify` has asked about, those whose act has led to the failure in one of these releases. */
+  /** Of the known bugs that `known-bugs verify` looks for, those whose act has led to the failure in one of these releases. */
   readonly acted?: readonly string[];
 }
 

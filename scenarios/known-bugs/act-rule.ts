@@ -16,7 +16,7 @@ export interface ActRule {
    * side; one that shifts revisions does not list `key`, because every later write shows it.
    */
   readonly same?: readonly Shared[];
-  /** The act only ends a process, or accepts or refuses a call, so it explains neither wrong data nor members that differ. */
+  /** The act only ends a process, disturbs a watch, or accepts or rejects a call, so it explains neither wrong data nor members that differ. */
   readonly keepsData?: true;
 }
 

@@ -67,7 +67,7 @@ function reportUnguarded(store: AuthStore, call: GuardedCall, token: string | un
   if (guard === 'named' ? user === '' : !store.hasRole(user, ROOT_ROLE)) store.act('CVE-2026-33413', {user, how: call});
 }
 
-/** A user was refused what other releases show to every user. */
+/** A user was denied what other releases show to every user. */
 function reportHidden(store: AuthStore, call: GuardedCall, {username: user}: AuthInfo): void {
   const {usersSeeStatus, hidesListsFromUsers} = store.behaviours;
   if (call === 'status' && !usersSeeStatus) store.act('21815', {user});

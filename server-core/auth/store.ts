@@ -255,7 +255,7 @@ export class AuthStore {
     return this.state.records.userOf(username)?.roles.includes(role) === true;
   }
 
-  /** Whose call it is; '': nobody's. For reports of acts: unlike a check, it renews no token. */
+  /** The user of a call; '': none. For reports of acts: unlike a check, it renews no token. */
   ownerOf(token: string | undefined): ByteString {
     return (token === undefined ? this.certificateName : this.state.tokens.ownerOf?.(this.bareToken(token))) ?? '';
   }

@@ -81,7 +81,7 @@ export class Mutex {
     const waited = yield* waitDeletes(recipe, this.prefix, this.myRevision - 1, context);
     if (waited.kind === 'error') return yield* this.giveUp(waited);
     if (!recipe.client.behaviours.mutexConfirmsItsKey) {
-      // Without that read, a client cannot know whether its key is gone.
+      // Without that read, a client cannot know whether its key was deleted.
       recipe.client.env.trace.act('11456', {key: this.myKey, how: 'client'});
       this.lockedHeader = waited.response.header;
       return undefined;

@@ -47,13 +47,13 @@ export function checkListing<Caller>(
   return host.behaviours.guardsOtherCalls ? checkKeys(host, leases, caller, 'range') : undefined;
 }
 
-/** Reports a renewal that checkRenewal() of a fixed release would refuse. Older releases do not call that on every path. */
+/** Reports a renewal that checkRenewal() of a fixed release would reject. Older releases do not call that on every path. */
 export function reportUncheckedRenewal<Caller>(host: LeaseHost<Caller>, id: LeaseId, caller: Caller): void {
   if (host.behaviours.guardsOtherCalls || !host.auth.isEnabled()) return;
   reportUnchecked(host, 'CVE-2026-33413', [host.lessor.lookup(id)], caller, 'write');
 }
 
-/** Reports the first key for which checkKeys() would refuse the call. */
+/** Reports the first key for which checkKeys() would reject the call. */
 function reportUnchecked<Caller>(
   {auth, env}: LeaseHost<Caller>,
   change: string,

@@ -26,7 +26,7 @@ export class Lease {
   isRevoked = false;
   /** Notified when isRevoked comes true. */
   readonly revoked = new Signal();
-  /** Takes back the act of its last answer from a lagging leader (issue 13932). */
+  /** Withdraws the act of its last answer from a lagging leader (issue 13932). */
   withdrawLagging: Withdraw | undefined = undefined;
   private readonly attached = new Set<ByteString>();
 

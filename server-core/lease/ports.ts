@@ -76,7 +76,7 @@ export interface LeaseHost<Caller> {
    * A read-index round within the request timeout, after which this member is still the leader. etcd: ensureLeadership.
    */
   confirmLeadership(): Fiber<boolean>;
-  /** This member has not applied all that it knows to be committed. */
+  /** This member has not applied all entries up to its commit index. */
   lags?(): boolean;
   /** The raft tick is younger than three ticks. etcd: isActive. */
   hasTicked(): boolean;
@@ -88,7 +88,7 @@ export interface LeaseHost<Caller> {
   drawId(): LeaseId;
 }
 
-/** Does this member trust its leadership where the fix of issue 15247 would ask a quorum? */
+/** Does this member trust its leadership where the fix of issue 15247 would wait for a quorum? */
 export const skipsConfirmation = <Caller>(host: LeaseHost<Caller>): boolean =>
   !host.behaviours.confirmsLeadership && !host.hasTicked();
 

@@ -23,7 +23,7 @@ export function requestContextOf(request: Message): Uint8Array | undefined {
 /** The reads of one leadership, in the order of their coming; dropped with it. A member has one at a time, so there are few. */
 export class UnconfirmedReads {
   private reads: UnconfirmedRead[] = [];
-  /** By who asked: the context of its last confirmed read. */
+  /** By requesting member: the context of its last confirmed read. */
   private readonly confirmed = new Map<MemberId, Uint8Array | undefined>();
 
   /** Adds a read at this commit index; one with the same context as another is ignored. */

@@ -64,7 +64,7 @@ export class RaftLoop {
   private leader: MemberId = NO_MEMBER;
   private appliedIndex = 0;
   private latestTickUs = 0;
-  /** Takes back the act of acknowledgeOwn() when the entries are stored. */
+  /** Withdraws the act of acknowledgeOwn() when the entries are stored. */
   private withdrawUnstored: Withdraw | undefined;
   private isStopping = false;
   private readonly stopAsked = new Signal();

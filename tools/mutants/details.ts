@@ -158,8 +158,8 @@ export const DETAIL_MUTANTS: readonly Mutant[] = [
   {
     name: 'denial-without-reason',
     file: 'auth/call-checks.ts',
-    before: 'tells = watchDenialHasReason && isToldToWatchers(',
-    after: 'tells = !watchDenialHasReason && isToldToWatchers(',
+    before: ' = watchDenialHasReason && isToldToWatchers(',
+    after: ' = !watchDenialHasReason && isToldToWatchers(',
     rule: 'a watch with an invalid token gets that error, so that its client logs in again',
     source: 'etcd: serverWatchStream.recvLoop',
     scenario: 'audit-users',

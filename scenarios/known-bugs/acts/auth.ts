@@ -44,6 +44,7 @@ export const AUTH_ACTS: ActRules = {
         : `${member} has got its users in a snapshot, which did not start its store of tokens, so it forgets the new token of ${user}`,
   },
   13577: {
+    keepsData: true,
     say: ({member}) =>
       `${member} checks the token of a request although authentication is disabled, and finds it invalid`,
   },
@@ -110,7 +111,7 @@ export const AUTH_ACTS: ActRules = {
     say: ({member, keys, lease, user, how}) =>
       how === 'lease'
         ? `${member} lets ${user} attach ${keys} to ${lease} in a transaction, without the permission to write the other keys of that lease`
-        : `${member} returns the previous value of ${keys} from a put in a transaction, although ${user} may not read it`,
+        : `${member} returns the previous value of ${keys} from a put in a transaction, although ${user} has no permission to read it`,
   },
   'GHSA-xg4h': {
     keepsData: true,
@@ -120,7 +121,7 @@ export const AUTH_ACTS: ActRules = {
   'auth-status-in-3.4': {
     keepsData: true,
     say: ({member, entry}) =>
-      `${member} exits at ${entry}, an AuthStatus request of a newer member, which its release does not know`,
+      `${member} exits at ${entry}, an AuthStatus request of a newer member, which its release does not support`,
   },
   'tokens-of-two-releases': {
     same: ['user'],

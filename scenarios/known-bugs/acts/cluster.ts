@@ -38,7 +38,7 @@ export const CLUSTER_ACTS: ActRules = {
   13514: {
     keepsData: true,
     say: ({member, entry}) =>
-      `${member} puts the received database of ${entry} in place at its start, goes on with the one that it has closed, and exits`,
+      `${member} puts the received database of ${entry} in place at its start, continues with the one that it has closed, and exits`,
   },
   14009: {
     say: ({member, entry}) =>
@@ -109,12 +109,12 @@ export const CLUSTER_ACTS: ActRules = {
   },
   21375: {
     say: ({member, entry}) =>
-      `${member} uses the read index of ${entry}, although the leader has changed since it asked for it`,
+      `${member} uses the read index of ${entry}, although the leader has changed since it requested it`,
   },
   21667: {
     keepsData: true,
     say: ({member}) =>
-      `${member} refuses to add a member because another one is not connected, although the larger cluster would have a quorum`,
+      `${member} rejects a new member because another one is not connected, although the larger cluster would have a quorum`,
   },
   21694: {
     say: ({member, peer}) =>
