@@ -103,10 +103,10 @@ test('no package requires a newer Node than this one, so npm prints no warning f
   );
   // Node 22 can require() an ES module from 22.12 on.
   expect(own).toContainEqual([22, 12]);
-  /** As npm reads the ranges that packages write: `^20.19.0 || >=22.12`, `> 18`, `6.*`. */
+  /** As npm reads the ranges that packages write: `^20.19.0 || >=22.12`, `> 18`, `>=v12.22.7`, `6.*`. */
   const allows = (range: string, [major = 0, minor = 0]: number[]) =>
     range.split('||').some((part) => {
-      const [, operator, from = 0, above = 0] = /^(\^|>=?|) ?(\d+)(?:\.(\d+))?[.\d*x]*$/.exec(part.trim()) ?? [range];
+      const [, operator, from = 0, above = 0] = /^(\^|>=?|) ?v?(\d+)(?:\.(\d+))?[.\d*x]*$/.exec(part.trim()) ?? [range];
       const isAbove = major > Number(from) || (major === Number(from) && minor >= Number(above));
       return isAbove && (operator?.startsWith('>') === true || major === Number(from));
     });

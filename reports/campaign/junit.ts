@@ -1,7 +1,7 @@
 // reports/campaign/junit.ts: a campaign as JUnit XML. The names of the tests depend only on the scenarios, and the file is green exactly if the campaign has passed.
 import type {CampaignReport, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 import {counted} from '../format.ts';
-import {OTHER_TEST, TEST_NAMES, testOf} from './test-names.ts';
+import {OTHER_TEST, TEST_NAMES, testOf} from './junit-names.ts';
 import type {TrustRow} from './words.ts';
 import {
   causeText,

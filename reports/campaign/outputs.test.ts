@@ -8,9 +8,9 @@ import {GUARANTEES} from '../guarantees.ts';
 import {shellWord} from '../reproduce.ts';
 import {annotationLines} from './annotations.ts';
 import {junitXml} from './junit.ts';
+import {OTHER_TEST, testOf} from './junit-names.ts';
 import {SUMMARY_BYTES_MAX, summaryMarkdown} from './markdown.ts';
 import {finalLines} from './terminal.ts';
-import {OTHER_TEST, testOf} from './test-names.ts';
 import {EXIT, LOST_WRITE, MARKUP, NIGHT, reportWith, scenario} from './testing/sample-report.ts';
 
 /** The tests of a JUnit file, read by a strict parser. */

@@ -1,4 +1,4 @@
-// reports/campaign/test-names.ts: the tests that JUnit has for every scenario, and the checks that each stands for. CI systems keep the history of a test
+// reports/campaign/junit-names.ts: the tests that JUnit has for every scenario, and the checks that each stands for. CI systems keep the history of a test
 // under its name, so a name never changes.
 import {GUARANTEES} from '../guarantees.ts';
 
