@@ -124,7 +124,7 @@ test('a deliberate defect: the write that was lost, and the power cut that it ne
   expect(story.small.operations).toBeLessThan(story.original.operations / 2);
   expect(story.variants.find(({note}) => note === 'the cause')?.failed).toBe(0);
   expect(story.events.length).toBeGreaterThanOrEqual(3);
-  expect(story.events.length).toBeLessThanOrEqual(7);
+  expect(story.events.length).toBeLessThanOrEqual(9);
   expect(story.events.map(({text}) => plain(text)).join('\n')).toMatch(/before it is on disk|restart.* without entr/);
   expect(story.picture.messages).toContainEqual(
     expect.objectContaining({to: expect.stringMatching(/^client/), text: 'ok'}),

@@ -9,7 +9,7 @@ import {decodeEntryRequest} from '../../server-core/etcdserverpb/v2-request.ts';
 import {confChangeOfEntry, isConfChangeV2} from '../../server-core/raftpb/conf-change.ts';
 import type {ConfChangeType, Entry} from '../../server-core/raftpb/types.ts';
 import {DIRECT, ESSENTIAL, FAR, type Need, need, Thing} from './happening.ts';
-import {cut, fieldsText, leasesOf, rangesOf, stepText} from './phrases.ts';
+import {cut, fieldsText, keysText, leasesOf, rangesOf, stepText} from './phrases.ts';
 
 export interface EntryMeaning {
   /** 'put k0 = 0.1', 'grant lease 7 with a TTL of 2 s' */
@@ -18,6 +18,9 @@ export interface EntryMeaning {
   readonly needs?: readonly Need[];
   /** The request on keys, if it is one. */
   readonly step?: KvStep;
+  readonly grantedLease?: string;
+  /** It takes a user, a role or a permission away. */
+  readonly isRemoval?: boolean;
   /** A user gets a role. */
   readonly granted?: {readonly user: string; readonly role: string};
 }
@@ -69,6 +72,8 @@ function ofStep(step: KvStep): EntryMeaning {
 }
 
 function ofBody(body: RaftRequestBody): EntryMeaning {
+  const auth = ofAuth(body);
+  if (auth !== undefined) return {...auth, isRemoval: /delete|revoke/.test(body.kind)};
   const step = stepOf(body);
   if (step !== undefined) return ofStep(step);
   switch (body.kind) {
@@ -76,7 +81,11 @@ function ofBody(body: RaftRequestBody): EntryMeaning {
       return {text: `compact the store at revision ${body.request.revision}`, touches: ['compaction']};
     case 'lease-grant': {
       const {id, ttl} = body.request;
-      return {text: `grant lease ${id} with a TTL of ${ttl} s`, touches: [Thing.lease(id), Thing.grant(id)]};
+      return {
+        text: `grant lease ${id} with a TTL of ${ttl} s`,
+        touches: [Thing.lease(id), Thing.grant(id)],
+        grantedLease: id,
+      };
     }
     case 'lease-checkpoint': {
       const {checkpoints} = body.request;
@@ -99,17 +108,12 @@ function ofBody(body: RaftRequestBody): EntryMeaning {
     case 'cluster-member-attr-set':
       return {text: 'publish the name and client URLs of a member', touches: []};
     default:
-      return (
-        ofAuth(body) ?? {
-          text: `${body.kind} ${'request' in body ? fieldsText(loggedFields(body.request)) : ''}`.trim(),
-          touches: [],
-        }
-      );
+      return {
+        text: `${body.kind} ${'request' in body ? fieldsText(loggedFields(body.request)) : ''}`.trim(),
+        touches: [],
+      };
   }
 }
-
-const keysText = (key = '', end = ''): string =>
-  `${describeBytes(key)}${end === '' ? '' : end === '\0' ? ' and all keys after it' : ` to ${describeBytes(end)}`}`;
 
 function ofAuth(body: RaftRequestBody): EntryMeaning | undefined {
   const ofUser = (text: string, name: string) => ({

@@ -16,6 +16,7 @@ import {
   Thing,
 } from './happening.ts';
 import type {AppliedEntry} from './log.ts';
+import {permissionsText} from './permissions.ts';
 import {cut, isInRange} from './phrases.ts';
 import {stateAt} from './processes.ts';
 import {logsText} from './raft.ts';
@@ -31,6 +32,23 @@ const ABOUT_LOGS = /^commit-|^log-matching|^leader-completeness|^state-machine-s
 
 /** What the check found. */
 export function findingHappening(seen: Seen, subject: Subject): Happening {
+  const event = foundEvent(seen, subject);
+  const held = heldText(seen, subject, event.atUs);
+  return held === '' ? event : {...event, text: [...event.text, `. ${held}`]};
+}
+
+/** The state against which a reader can judge the finding. */
+function heldText(seen: Seen, {topic, users: [user], members: [member], ranges, call}: Subject, atUs: number): string {
+  const {check} = seen.finding;
+  const logs = ABOUT_LOGS.test(check) ? logsText(seen, atUs) : '';
+  if (logs !== '') return `Logs: ${logs}`;
+  // Without keys, only a call that needs the role root is about a permission.
+  const isPermission = ranges.length > 0 || (call !== undefined && !/^(Lease\/|Auth\/Authenticate)/.test(call.method));
+  if (topic !== 'auth' || check === 'login' || user === undefined || !isPermission) return '';
+  return permissionsText(seen, user, {member, atUs, ranges});
+}
+
+function foundEvent(seen: Seen, subject: Subject): Happening {
   const {finding, record} = seen;
   const {rule, check, member, message, brief} = finding;
   const {watch, call, operations, members, untilUs} = subject;
@@ -72,8 +90,7 @@ export function findingHappening(seen: Seen, subject: Subject): Happening {
   // The brief of a permission continues a sentence about its user.
   const said = cut(check === 'permission' ? message : (brief ?? message), MESSAGE_SIZE_MAX);
   if (check === 'expectation') return event(atUs, lane, 'the case fails: ', strong(said));
-  const logs = ABOUT_LOGS.test(check) ? logsText(seen, atUs) : '';
-  return event(atUs, lane, said, logs === '' ? '' : `. Logs: ${logs}`);
+  return event(atUs, lane, said);
 }
 
 /** The moments at which the known bugs of the failure took their wrong branch. */
@@ -144,7 +161,13 @@ function dataNeeds({finding}: Seen, subject: Subject, entries: readonly AppliedE
   const readsPast = operations.some(({request}) => request.kind === 'range' && (request.revision ?? 0) > 0);
   if (readsPast || topic === 'watch' || /compaction|^hash-/.test(check))
     needs.push(need(readsPast || check.includes('compaction') ? DIRECT : FAR, 'compaction'));
+  const written = entries.flatMap(({change}) =>
+    change.changed.filter(({part}) => part === 'key').map(({name}) => name),
+  );
+  const keys = [...new Set(written)].filter((key) => ranges.some((range) => isInRange(range, key))).map(Thing.key);
   if (watch !== undefined) {
+    // The finding of an audit has no revision.
+    if (check === 'audit') needs.push(need(NEAR, keys, {count: 2}));
     const wrong = watch.entries.find((one) => one.kind === 'events' && one.atUs === atUs);
     const first = wrong?.kind === 'events' && revision === undefined ? wrong.events.slice(0, 1) : [];
     return [
@@ -161,13 +184,9 @@ function dataNeeds({finding}: Seen, subject: Subject, entries: readonly AppliedE
   // Two operations contradict each other. One alone contradicts the writes of its keys.
   const [lone, other] = operations;
   if (other !== undefined || ranges.length === 0) return needs;
-  const written = entries.flatMap(({change}) =>
-    change.changed.filter(({part}) => part === 'key').map(({name}) => name),
-  );
-  const keys = [...new Set(written)].filter((key) => ranges.some((range) => isInRange(range, key)));
   return [
     ...needs,
-    need(DIRECT, keys.map(Thing.key), {
+    need(DIRECT, keys, {
       count: 2,
       untilUs: lone?.returnUs === undefined ? undefined : lone.returnUs - 1,
     }),
@@ -175,6 +194,8 @@ function dataNeeds({finding}: Seen, subject: Subject, entries: readonly AppliedE
 }
 
 function leaseNeeds({topic, leases}: Subject): Need[] {
+  // Whoever uses a lease needs permissions for all its keys.
+  if (topic === 'auth') return leases.map((id) => need(DIRECT, Thing.attachment(id), {count: 2}));
   if (topic !== 'lease' && topic !== 'other') return [];
   const own = leases.flatMap((id) => [
     need(DIRECT, Thing.grant(id)),
@@ -200,7 +221,8 @@ function authNeeds(
   const tokens = checked ? [need(ESSENTIAL, 'token check', during)] : [];
   const asked = [call?.request['role'], call?.method.startsWith('Auth/Role') ? call.request['name'] : undefined];
   if (topic !== 'auth' && !(topic === 'other' && users.length > 0)) return tokens;
-  const roles = entries.flatMap(({granted}) =>
+  const isLogin = call?.method === 'Auth/Authenticate' || finding.check === 'login';
+  const roles = (isLogin ? [] : entries).flatMap(({granted}) =>
     granted !== undefined && users.includes(granted.user) ? [granted.role] : [],
   );
   // Root may do everything, whatever was changed.
@@ -214,7 +236,7 @@ function authNeeds(
     changed.length + named.length === 0 && call?.method.startsWith('Auth/')
       ? ['users and roles']
       : [...changed, ...named];
-  return [...tokens, need(DIRECT, things), need(NEAR, things, {count: 3}), need(FAR, 'auth')];
+  return [...tokens, need(DIRECT, things), need(NEAR, things, {count: isLogin ? 1 : 3}), need(FAR, 'auth')];
 }
 
 function raftNeeds(seen: Seen, {topic, members: [member], untilUs}: Subject): Need[] {

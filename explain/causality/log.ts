@@ -21,16 +21,31 @@ export interface AppliedEntry extends EntryMeaning {
 
 const isNewRevision = ({changed}: Applied): boolean => changed.some(({part}) => part === 'store');
 
+/** A request can be rejected when its entry is applied. `granted`: the leases that exist; it is updated. */
+function withEffect(meaning: EntryMeaning, {changed}: Applied, granted: Set<Thing>): EntryMeaning {
+  const {step, text, touches, grantedLease} = meaning;
+  if (step?.kind === 'lease-revoke') granted.delete(Thing.lease(step.lease));
+  if (grantedLease !== undefined) {
+    const isRepeated = granted.has(Thing.lease(grantedLease)) && changed.length === 0;
+    granted.add(Thing.lease(grantedLease));
+    if (isRepeated) return {text: `${text}, which exists`, touches: []};
+  }
+  if (!touches.includes('users and roles') || changed.length > 0) return meaning;
+  // No right comes from a grant without effect, but one can remain after a removal without effect.
+  return {text: `${text}; no user or role changes`, touches: meaning.isRemoval === true ? touches : []};
+}
+
 export function appliedEntries({steps, record}: Seen): AppliedEntry[] {
   const values = new ShortValues();
   const acknowledged = record.operations.filter(({request, outcome}) => outcome.kind === 'ok' && !isReadOnly(request));
   const byRequest = groupBy(acknowledged, ({request}) => requestText(request, values));
   const known = new Set<string>();
+  const granted = new Set<Thing>();
   const taken = new Set<Operation | undefined>();
   return steps.changes.all.flatMap((change) => {
     if (change.kind !== 'applied' || known.has(`${change.index} ${change.entry.term}`)) return [];
     known.add(`${change.index} ${change.entry.term}`);
-    const meaning = meaningOf(change.entry);
+    const meaning = withEffect(meaningOf(change.entry), change, granted);
     const operation = (meaning.step && byRequest.get(requestText(meaning.step, values)))?.find(
       (one) => !taken.has(one) && one.callUs <= change.atUs && change.atUs <= (one.returnUs ?? 0),
     );

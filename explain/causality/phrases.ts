@@ -105,3 +105,6 @@ export const rangesOf = (step: KvStep): KeyRange[] => partsOf(step).flatMap((par
 
 export const leasesOf = (step: KvStep): string[] =>
   partsOf(step).flatMap((part) => ('lease' in part && part.lease !== undefined ? [part.lease] : []));
+
+export const keysText = (key = '', end = ''): string =>
+  `${describeBytes(key) || '""'}${end === '' ? '' : end === '\0' ? ' and all keys after it' : ` to ${describeBytes(end)}`}`;

@@ -102,11 +102,16 @@ function messageText({type, term, index, entryCount, commit, isRejection}: SentM
   }
 }
 
+const ANSWERED_WITHIN_US = 5_000;
+
 /** The message whose step has broken a rule of raft. */
 export function breakingMessage({steps, finding}: Seen, {topic, members: [lane]}: Subject): Happening[] {
-  if (topic !== 'raft' || lane === undefined) return [];
+  const {atUs, check} = finding;
+  if (topic !== 'raft' || lane === undefined || atUs === undefined) return [];
+  // The answer to a read is judged when it leaves, which is a little after its step.
+  const withinUs = check.startsWith('read-') ? ANSWERED_WITHIN_US : 0;
   const message = steps.messages.findLast(
-    ({to, receivedUs}) => receivedUs === finding.atUs && steps.nameOf(to) === lane,
+    ({to, receivedUs = -1}) => receivedUs <= atUs && receivedUs >= atUs - withinUs && steps.nameOf(to) === lane,
   );
   if (message?.receivedUs === undefined) return [];
   const from = steps.nameOf(message.from);

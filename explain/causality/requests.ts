@@ -10,7 +10,8 @@ import {isOutdated, lastWriteBefore} from '../lost-write.ts';
 import {clientName, type Seen} from '../seen.ts';
 import {DIRECT, type Happening, happening, need, Thing} from './happening.ts';
 import type {AppliedEntry} from './log.ts';
-import {errorText, fieldsText, memberOf, outcomeText, requestText, through} from './phrases.ts';
+import {passwordText} from './permissions.ts';
+import {errorText, fieldsText, keysText, memberOf, outcomeText, requestText, through} from './phrases.ts';
 import type {Subject} from './subject.ts';
 
 const who = ({client, user}: Pick<Operation, 'client' | 'user'>, {topic}: Subject): string =>
@@ -101,7 +102,13 @@ export function callHappenings(seen: Seen, subject: Subject): Happening[] {
     if (!isNamed && !/^(Lease|Lock|Election|V2)\//.test(method)) return [];
     const name = `${method.startsWith('V2/') ? method : method.replace(/^.*\//, '')} ${fieldsText(request)}`.trim();
     const member = call.outcome.kind === 'ok' ? call.outcome.member : undefined;
-    const text: Text = [`${who(call, subject)} calls `, code(name), through(member, seen), `: ${resultText(call)}`];
+    const text: Text = [
+      `${who(call, subject)} calls `,
+      code(name),
+      isNamed ? passwordText(seen, call) : '',
+      through(member, seen),
+      `: ${resultText(call)}`,
+    ];
     const touches: Thing[] = [isNamed ? 'failure' : 'request'];
     return [happening({atUs: returnUs, lane: clientName(client), text, touches})];
   });
@@ -125,16 +132,13 @@ export function renewalHappenings({record}: Seen): Happening[] {
 }
 
 function watchText({request: {key, rangeEnd = '', startRevision = 0, filters = [], prevKv, fragment}}: WatchLog): Text {
-  const first = describeBytes(key);
-  const keys =
-    rangeEnd === '' ? first : rangeEnd === '\0' ? `all keys from ${first}` : `${first} to ${describeBytes(rangeEnd)}`;
   const options = [
     ...filters.map((name) => `filter ${name}`),
     prevKv ? 'prev_kv' : [],
     fragment ? 'fragments' : [],
   ].flat();
   return [
-    code(keys),
+    code(keysText(key, rangeEnd)),
     startRevision > 0 ? ` from revision ${startRevision}` : '',
     options.length > 0 ? ` (${options.join(', ')})` : '',
   ];

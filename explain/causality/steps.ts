@@ -134,7 +134,7 @@ function forgottenPromotions(seen: Seen): Happening[] {
         `${name}, added as a learner, is promoted; `,
         strong('in the databases it remains a learner'),
       ];
-      const text = at === 0 ? first : [`the same happens to ${name}`];
+      const text = at === 0 ? first : [`${name}, too, is promoted and remains a learner in the databases`];
       return happening({atUs, lane: name, text, isBad: true, touches: [at < 2 ? 'promotion' : 'step']});
     });
 }

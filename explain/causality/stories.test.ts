@@ -1,4 +1,5 @@
-// Stories show the mechanism of a failure: each of these once showed only its symptom.
+// Stories show the mechanism of a failure: the entry, snapshot, lease or token behind its symptom.
+import {readdirSync, readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {afterEach, expect, test, vi} from 'vitest';
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
@@ -7,11 +8,14 @@ import {runCaseFile} from '../../library/case/run-file.ts';
 import {plain} from '../../reports/story.ts';
 import {parsePlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
+import {planOf} from '../../scenarios/run-scenario.ts';
 import {Lessor} from '../../server-core/lease/lessor.ts';
 import {Snapshots} from '../../server-core/server/snapshots.ts';
+import {Watcher} from '../../server-core/watch/watcher.ts';
 import {eventsOf} from '../events.ts';
 import {mainFinding} from '../failure.ts';
 import {EVENTS_MAX, EVENTS_MIN} from './happening.ts';
+import {TOLD_MARKS} from './processes.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -145,4 +149,27 @@ test('a snapshot without a commit of the database: the own snapshot of the membe
   expect(storyOfPlan(plan, 'panic')).toMatch(
     /^! m1 saves a snapshot of its own at entry \d+, but has committed its database only up to entry \d+\n! m1 is killed(.*\n)+! m1 \(3.6.14\) exits: failed to find database snapshot/,
   );
+});
+
+test('the watch of an audit, which is not in the record: its request, the write and the response', () => {
+  const {sendEvents} = Watcher.prototype;
+  vi.spyOn(Watcher.prototype, 'sendEvents').mockImplementation(function (events, ...rest) {
+    return sendEvents.call(
+      this,
+      events.map((event) => ({...event, kv: {...event.kv, value: 'other'}})),
+      ...rest,
+    );
+  });
+  const plan = planOf('audit-watches', {seed: 1, overrides: [{path: 'cluster.release', value: '3.6.14'}]});
+  const story = storyOfPlan({...plan, traffic: {...plan.traffic, watcherCount: 0, workloads: {}}}, 'audit');
+  expect(story).toMatch(/client \d+ watches /);
+  expect(story).toMatch(/client \d+ (writes|sends) /);
+  expect(story).toMatch(/the watch of client \d+ receives .*=other.*\n(.*\n)*! wrong: an event/);
+});
+
+test('each marked place that a story tells exists', () => {
+  const root = fileURLToPath(new URL('../../server-core/', import.meta.url));
+  const files = readdirSync(root, {recursive: true, encoding: 'utf8'}).filter((name) => /(?<!test)\.ts$/.test(name));
+  const sources = files.map((name) => readFileSync(root + name, 'utf8')).join();
+  expect(Object.keys(TOLD_MARKS).filter((name) => !sources.includes(`mark('${name}')`))).toEqual([]);
 });

@@ -7,6 +7,8 @@ import type {Operation} from '../../history/operation.ts';
 import type {WatchLog} from '../../history/watch-log.ts';
 import {lastWriteBefore, lostWriteIn} from '../lost-write.ts';
 import {endOf, type Seen} from '../seen.ts';
+import {auditedWatch} from './audit-streams.ts';
+import {tokenOwner} from './permissions.ts';
 import {type KeyRange, leasesOf, memberOf, rangesOf} from './phrases.ts';
 
 /** The part of etcd whose state the finding depends on. */
@@ -75,8 +77,17 @@ export function subjectOf(seen: Seen): Subject {
   const last = operations.toSorted((a, b) => a.callUs - b.callUs).at(-1);
   const asked =
     call?.method.startsWith('Auth/User') || call?.method === 'Auth/Authenticate' ? call.request['name'] : undefined;
+  const request = call ?? last;
+  const owner =
+    finding.check === 'audit' && request !== undefined
+      ? tokenOwner(seen, request.callUs, request.returnUs ?? untilUs)
+      : undefined;
+  const ofCheck = topicOf(seen, call);
+  // An audit sends a request as another user than root only to test permissions.
+  const topic =
+    owner !== undefined && owner !== 'root' ? 'auth' : ofCheck === 'other' && watch !== undefined ? 'watch' : ofCheck;
   return {
-    topic: topicOf(seen, call),
+    topic,
     operations,
     lostWrite: lost?.write,
     call,
@@ -96,7 +107,13 @@ export function subjectOf(seen: Seen): Subject {
       finding.lease === undefined
         ? names(call?.request['id'], call?.request['lease'], ...operations.flatMap(({request}) => leasesOf(request)))
         : [finding.lease],
-    users: names(finding.user, watch?.user, last?.user, asked ?? call?.user).filter((user) => user !== TOKEN_OWNER),
+    users: names(
+      finding.user,
+      watch?.user,
+      last?.user,
+      topic === 'auth' && owner !== 'root' ? owner : undefined,
+      asked ?? call?.user,
+    ).filter((user) => user !== TOKEN_OWNER),
     untilUs,
   };
 }
@@ -135,10 +152,14 @@ function answeredThen(seen: Seen): Operation | LoggedCall | WatchLog | undefined
   const isOwnTest = check === 'audit' || check === 'expectation';
   const fromUs = isOwnTest ? atUs - JUDGED_WITHIN_US : atUs;
   const requests = [...record.operations, ...(record.calls ?? [])];
-  const watches = isOwnTest ? (record.watches ?? []) : [];
+  const audited = check === 'audit' ? auditedWatch(seen, atUs) : undefined;
+  const watches = isOwnTest ? [...(record.watches ?? []), ...(audited === undefined ? [] : [audited])] : [];
   const answers = [
     ...watches.map((one) => ({one, us: one.entries.findLast((entry) => entry.atUs <= atUs)?.atUs ?? -1})),
     ...requests.map((one) => ({one, us: one.returnUs ?? -1})),
   ].filter(({us}) => us >= fromUs && us <= atUs);
+  // An audit judges the responses of a watch when it has sent its writes, or has waited in vain.
+  if (audited !== undefined && /watch|event|progress|fragment|requested-response/.test(finding.expectation ?? ''))
+    return audited;
   return answers.toSorted((a, b) => a.us - b.us).at(-1)?.one ?? requests.find(({callUs}) => callUs === atUs);
 }
