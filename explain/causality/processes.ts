@@ -162,7 +162,18 @@ export function storageHappenings({steps}: Seen, {topic}: Subject, blamed: Blame
       const from = senders.has(member) ? ` from ${senders.get(member)}` : '';
       const text = [`${member} receives a snapshot${from}, made at entry ${change.index}`];
       const needs = [need(NEAR, Thing.fault(member))];
-      return [withBlame(event(text, [Thing.receivedSnapshot(member)], {messages: 'snapshot', needs}), change, blamed)];
+      const arrivedUs =
+        steps.messages.findLast(
+          ({type, to, receivedUs = atUs + 1}) =>
+            type === 'MsgSnap' && steps.nameOf(to) === member && receivedUs <= atUs,
+        )?.receivedUs ?? atUs;
+      return [
+        withBlame(
+          event(text, [Thing.receivedSnapshot(member)], {atUs: arrivedUs, messages: 'snapshot', needs}),
+          change,
+          blamed,
+        ),
+      ];
     }
     if (change.kind === 'snapshot-saved') {
       const {index, storedIndex = index} = change;

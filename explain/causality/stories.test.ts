@@ -123,8 +123,8 @@ test('a snapshot that loses the leases: the event after which the member differs
   });
   const plan = {
     cluster: {memberCount: 3, release: '3.6.14', snapshotCount: 10, snapshotCatchUpEntries: 5},
-    traffic: {...WRITES, leaseHolderCount: 2},
-    faults: [{kind: 'kill', atUs: 2_000_000, durationUs: 2_000_000, target: {who: 'next-leader'}}],
+    traffic: {...WRITES, clientCount: 3, leaseHolderCount: 3},
+    faults: [{kind: 'kill', atUs: 2_000_000, durationUs: 2_000_000, target: {who: 'named', names: ['m3']}}],
     safetyUs: 5_000_000,
   };
   const story = storyOfPlan(plan, 'state-agreement');
