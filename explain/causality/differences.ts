@@ -1,5 +1,5 @@
 // explain/causality/differences.ts: the event after which a member first held something else than the same entries gave before, as far as the finding
-// depends on that. Differences that have healed, or are in another part of the state, are not told: some releases have them by design.
+// depends on that. Differences that have healed, or are in another part of the state, are omitted: some releases have them by design.
 import {describeBytes} from '../../base/byte-string.ts';
 import type {Difference, MemberChange} from '../../cluster/evidence/change-recording.ts';
 import type {Aspects, HeldPart, Unequal} from '../../cluster/evidence/held-things.ts';

@@ -1,4 +1,4 @@
-// explain/causality/entry-meaning.ts: what an entry of the raft log asks for, in words, and the things that it touches and depends on.
+// explain/causality/entry-meaning.ts: what an entry of the raft log requests, in words, and the things that it touches and depends on.
 import {describeBytes} from '../../base/byte-string.ts';
 import {WireError} from '../../base/wire.ts';
 import {loggedFields} from '../../cluster/evidence/auth-calls.ts';
@@ -59,7 +59,7 @@ function decoded(entry: Entry): EntryMeaning {
   return {text: `v2 ${method} ${cut(describeBytes(path), 40)}`, touches: []};
 }
 
-/** Why a lease ends: a client has asked for it, or it has expired. */
+/** Why a lease ends: a client has requested it, or it has expired. */
 const revocationNeeds = (id: string): Need[] => [need(ESSENTIAL, Thing.expiry(id)), need(DIRECT, Thing.grant(id))];
 
 function ofStep(step: KvStep): EntryMeaning {

@@ -96,8 +96,12 @@ function foundEvent(seen: Seen, subject: Subject): Happening {
 /** The moments at which the known bugs of the failure took their wrong branch. */
 export function actHappenings({bugIds = [], finding, record, steps}: Seen): Happening[] {
   return bugIds.flatMap((id) => {
-    const own = ownCondition(id, finding, steps.changes.acts, record);
-    if (own.kind !== 'occurred') return [];
+    const acts = steps.changes.acts.filter(({change}) => change === id);
+    // A bug can act for many revisions of a key.
+    const exact = acts.filter(({about}) => about.revision !== undefined && about.revision === finding.revision);
+    const conditions = [exact, acts].map((some) => ownCondition(id, finding, some, record));
+    const own = conditions.find(({kind}) => kind === 'occurred');
+    if (own?.kind !== 'occurred') return [];
     const {atUs, member, about} = own.act;
     const {lease, index, revision} = about;
     const needs = [
@@ -194,7 +198,7 @@ function dataNeeds({finding}: Seen, subject: Subject, entries: readonly AppliedE
 }
 
 function leaseNeeds({topic, leases}: Subject): Need[] {
-  // Whoever uses a lease needs permissions for all its keys.
+  // A client that uses a lease needs permissions for all its keys.
   if (topic === 'auth') return leases.map((id) => need(DIRECT, Thing.attachment(id), {count: 2}));
   if (topic !== 'lease' && topic !== 'other') return [];
   const own = leases.flatMap((id) => [

@@ -55,7 +55,7 @@ export type Thing =
   | 'step'
   | 'token check'
   | 'version'
-  /** It is about the finding itself, and so always told. */
+  /** It is about the finding itself, and so always shown. */
   | 'failure';
 
 /** How much a story loses without it. Distances add up along a path. */

@@ -52,7 +52,7 @@ export function expiryHappenings({steps, record}: Seen): Happening[] {
   });
 }
 
-/** Logins, and the checks of tokens. A check that succeeds is told only if the finding says that it must not. */
+/** Logins, and the checks of tokens. A check that succeeds is shown only if the finding says that it must not. */
 export function tokenHappenings({steps, record, finding}: Seen, {users}: Subject): Happening[] {
   const logins = new Map<string, {readonly user: string; readonly atUs: number}>();
   const usedUs = new Map<string, number>();

@@ -74,7 +74,7 @@ function applies(change: Applied, {text, touches, needs = [], step}: EntryMeanin
   });
 }
 
-/** An acknowledged write is told by its request, unless its entry is to blame. */
+/** An acknowledged write is shown by its request, unless its entry is to blame. */
 export function entryHappenings(entries: readonly AppliedEntry[], blamed: Blamed): Happening[] {
   const wrong = [...blamed.keys()].filter((change) => change.kind === 'applied');
   return [

@@ -1,4 +1,4 @@
-// explain/causality/phrases.ts: requests, responses and ids in the words of a story.
+// explain/causality/phrases.ts: requests, responses and ids as a story prints them.
 import {describeBytes} from '../../base/byte-string.ts';
 import type {LoggedFields} from '../../history/call-log.ts';
 import type {KvRequest, KvStep, Operation} from '../../history/operation.ts';

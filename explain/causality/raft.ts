@@ -88,7 +88,7 @@ function messageText({type, term, index, entryCount, commit, isRejection}: SentM
       return `a request for its ${type === 'MsgVote' ? 'vote' : 'pre-vote'} in term ${term}, with a log up to entry ${index}`;
     case 'MsgVoteResp':
     case 'MsgPreVoteResp':
-      return `${isRejection ? 'a refused' : 'a'} ${type === 'MsgVoteResp' ? 'vote' : 'pre-vote'} in term ${term}`;
+      return `${isRejection ? 'a rejected' : 'a'} ${type === 'MsgVoteResp' ? 'vote' : 'pre-vote'} in term ${term}`;
     case 'MsgHeartbeat':
       return `a heartbeat (term ${term}, commit index ${commit})`;
     case 'MsgHeartbeatResp':

@@ -93,7 +93,7 @@ export function operationHappenings(
   });
 }
 
-/** Calls that change something are told by their entries, unless the finding is about their response. */
+/** Calls that change something are shown by their entries, unless the finding is about their response. */
 export function callHappenings(seen: Seen, subject: Subject): Happening[] {
   return (seen.record.calls ?? []).flatMap((call) => {
     const {client, method, request, callUs, returnUs = callUs} = call;
@@ -167,7 +167,7 @@ export function watchHappenings(seen: Seen, subject: Subject): Happening[] {
     const needs = endpoint === undefined ? [] : [need(DIRECT, Thing.fault(endpoint))];
     events.push(happening({atUs: resumed.atUs, lane, text: [continues], touches: ['failure'], needs}));
   }
-  // The finding of a watch tells the response of its own time.
+  // The finding of a watch shows the response of its own time.
   const beforeUs = seen.finding.watch === undefined ? untilUs + 1 : (seen.finding.atUs ?? untilUs);
   const last = entries.findLast((entry) => entry.atUs < beforeUs && receivedText(entry) !== undefined);
   if (last !== undefined)

@@ -54,7 +54,7 @@ const sentenceOf = ({step, member}: NotedStep): string =>
 
 const isOneOf = ({step}: NotedStep, ...kinds: readonly OperatorStepKind[]): boolean => kinds.includes(step.kind);
 
-/** The steps, and the promotions that the databases do not have. Changes of users are told by their entries. */
+/** The steps, and the promotions that the databases do not have. Changes of users are shown by their entries. */
 export function stepHappenings(seen: Seen): Happening[] {
   const all = operatorSteps(seen.record).filter(({atUs, isWait}) => !isWait && atUs <= endOf(seen));
   const promotions = forgottenPromotions(seen);

@@ -1,4 +1,4 @@
-// Stories show the mechanism of a failure: the entry, snapshot, lease or token behind its symptom.
+// Stories show the mechanism of a failure: the entry, snapshot, lease or token that caused its symptom.
 import {readdirSync, readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {afterEach, expect, test, vi} from 'vitest';
@@ -167,7 +167,7 @@ test('the watch of an audit, which is not in the record: its request, the write 
   expect(story).toMatch(/the watch of client \d+ receives .*=other.*\n(.*\n)*! wrong: an event/);
 });
 
-test('each marked place that a story tells exists', () => {
+test('each marked place that a story shows exists', () => {
   const root = fileURLToPath(new URL('../../server-core/', import.meta.url));
   const files = readdirSync(root, {recursive: true, encoding: 'utf8'}).filter((name) => /(?<!test)\.ts$/.test(name));
   const sources = files.map((name) => readFileSync(root + name, 'utf8')).join();

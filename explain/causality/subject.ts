@@ -18,7 +18,7 @@ export interface Subject {
   readonly topic: Topic;
   /** The operations that show it. */
   readonly operations: readonly Operation[];
-  /** One of them, which was acknowledged and is gone. */
+  /** One of them, which was acknowledged and is lost. */
   readonly lostWrite: Operation | undefined;
   readonly call: LoggedCall | undefined;
   readonly watch: WatchLog | undefined;

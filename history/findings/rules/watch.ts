@@ -58,7 +58,7 @@ function describeDisagreement(event: WatchLogEvent, other: WatchLogEvent): strin
 }
 
 /** An event never arrived. The `revision` of the finding is that of the event. */
-export const MISSED_EVENT_RULES = {
+const MISSED_EVENT_RULES = {
   'compaction-not-reported': ofWatch(
     'watch-compaction',
     (facts: Missed & Numbers<'compaction'>) =>
