@@ -68,6 +68,11 @@ test('each result is saved before the next run starts', async () => {
   );
 });
 
+test('a scenario without a run is no pass, although all runs are ok', async () => {
+  const {summary, verdict} = await run([['ok', 1]], newFolder());
+  expect([summary.verdict, verdict]).toEqual(['ok', 'unknown']);
+});
+
 test('results are appended; a line that a crash cut off does not damage the next one', async () => {
   const out = newFolder();
   writeFileSync(join(out, 'results.jsonl'), '{"run":"ok/1"}\n{"run":"o');

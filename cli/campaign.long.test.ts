@@ -60,15 +60,6 @@ test('--json after SIGTERM is one document with the results so far, and no pass'
   expect(digests[0]).toMatch(/^healthy 1 [0-9a-f]{16}$/);
 });
 
-test('a time limit that leaves a scenario without a run is no pass', () => {
-  const args = ['run', 'healthy', 'swarm', '--time', '1ms', '--for', '100ms', '--jobs', '1'];
-  const {status, stdout} = spawnSync(PROGRAM, args, {cwd: newFolder(), env, encoding: 'utf8'});
-  expect([status, stdout]).toEqual([
-    3,
-    expect.stringContaining('no run failed, but that is no pass: 1 scenario has no run'),
-  ]);
-});
-
 test('a single run that is interrupted has no verdict, and --json is one document', async () => {
   const before = process.listeners('SIGTERM');
   const stopper = new Stopper();
