@@ -26,7 +26,7 @@ export interface ResultLine {
   readonly findings?: readonly Identity[];
   /** Of such a run: what it costs to repeat it. */
   readonly eventCount?: number;
-  /** Marks that the run reached. Those that an earlier line has can be left out, so only all lines together say something. */
+  /** Marks that the run reached. Those that an earlier line has can be omitted, so only all lines together say something. */
   readonly reached?: readonly string[];
   /** By `run --accept`. */
   readonly accepted?: boolean;
@@ -68,7 +68,7 @@ const VERDICTS: readonly unknown[] = ['ok', 'violation', 'error', 'unknown'] sat
 
 /**
  * The lines from the byte `start` on, each with the place after it. A last line without an end is one that a crash has cut off, or that is just being
- * written, and is left out. `line` is undefined for a damaged one.
+ * written, and is skipped. `line` is undefined for a damaged one.
  */
 export async function* readLines(
   path: string,

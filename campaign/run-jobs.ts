@@ -27,7 +27,7 @@ interface JobBlock {
   readonly refuse?: (error: InputError) => void;
 }
 
-/** A thread without work asks again after this time, or when another one has finished a block. */
+/** A thread without work tries again after this time, or when another one has finished a block. */
 const ASK_AGAIN_MS = 250;
 
 /** Runs blocks until there are none or the work is stopped. Returns the number of jobs that were started but abandoned. */

@@ -41,7 +41,7 @@ test('a second campaign is kept out; Ctrl-C is no pass, and the same command con
   expect(readdirSync(out).filter((name) => name.startsWith('.'))).toEqual([]);
 });
 
-test('a cause is told and reported when it is found, --stop-after ends the runs, and SIGTERM its explanation', async () => {
+test('a cause is printed and reported when it is found, --stop-after ends the runs, and SIGTERM its explanation', async () => {
   const cwd = newFolder();
   const out = join(cwd, 'out');
   writeFileSync(join(cwd, 'lost.json'), planText(LOST_WRITE));

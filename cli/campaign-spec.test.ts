@@ -72,6 +72,6 @@ test.each([
   [{release: ['3.5,9.9']}, '--release'],
   [{etcd: ['3.5.16=no-such-file']}, 'no such file or folder'],
   [{set: ['nothing=1']}, 'nothing'],
-])('%j is refused', async (given, message) => {
+])('%j is rejected', async (given, message) => {
   await expect(wanted(['healthy'], given)).rejects.toThrow(message);
 });

@@ -37,7 +37,7 @@ interface Fit {
 }
 
 export interface Targets extends Pick<CampaignSpec, 'targets' | 'cases'> {
-  /** What was left out, for the user. */
+  /** What was skipped, for the user. */
   readonly notes: readonly string[];
 }
 
@@ -134,6 +134,6 @@ function notesOn(fits: readonly Fit[]): string[] {
   return [...releases].map((release) => {
     const names = fits.filter(({refused}) => refused.some((one) => one.release === release));
     const where = release === undefined ? 'with these options' : `on ${release}`;
-    return `left out, because they cannot run ${where} (run one alone to see why): ${names.map(({scenario}) => scenario).join(', ')}`;
+    return `skipped, because they cannot run ${where} (run one alone to see why): ${names.map(({scenario}) => scenario).join(', ')}`;
   });
 }

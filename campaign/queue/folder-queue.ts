@@ -1,4 +1,4 @@
-// campaign/queue/folder-queue.ts: the queue of one machine: the runs that results.jsonl lacks. Whoever opens it has the lock of the folder.
+// campaign/queue/folder-queue.ts: the queue of one machine: the runs that results.jsonl lacks. The caller has the lock of the folder.
 import {existsSync, statSync, truncateSync} from 'node:fs';
 import {join} from 'node:path';
 import {readText} from '../../cluster/files/files.ts';

@@ -36,7 +36,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
   }, options);
 }
 
-/** `stored`: marks that the queue knows. All marks in each line would make it twenty times as long. */
+/** `stored`: marks that the queue has. All marks in each line would make it twenty times as long. */
 export function runResultOf(result: JobResult, release: string | undefined, stored: ReadonlySet<string>): RunResult {
   const {verdict, record, eventCount, findings} = result;
   const reached = Object.keys(result.marks).filter((mark) => !stored.has(mark));
