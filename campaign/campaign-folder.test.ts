@@ -63,7 +63,7 @@ test.each([
   ['results.jsonl', '', 'has results.jsonl of another command'],
   ['campaign.json', '{"format":"etcdsim-campaign","formatVersion":2}', 'a newer etcdsim wrote it'],
   ['campaign.json', 'null', 'not the file of a campaign'],
-])('a folder with %s %j is refused', (name, text, message) => {
+])('a folder with %s %j is rejected', (name, text, message) => {
   const out = newFolder();
   writeFileSync(join(out, name), text);
   expect(() => claimCampaignFolder(out, specWith())).toThrow(message);

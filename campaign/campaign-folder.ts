@@ -1,4 +1,4 @@
-// campaign/campaign-folder.ts: what a campaign does with the one that its output folder has: continues it, moves it aside, or refuses to start.
+// campaign/campaign-folder.ts: what a campaign does with the one that its output folder has: continues it, moves it aside, or does not start.
 // Guarantee: the results of two campaigns are never mixed, nothing is deleted, and no report of an earlier campaign stays in its place.
 import {existsSync, readdirSync, renameSync, rmSync} from 'node:fs';
 import {join} from 'node:path';

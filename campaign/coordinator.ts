@@ -47,7 +47,7 @@ export interface CoordinatorOptions extends ClaimedFolder {
 
 const TICK_MS = 100;
 const PLAN_EVERY_MS = 1_000;
-/** So much of the time limit can be used twice after kill -9. */
+/** After kill -9, at most this part of the time limit is used twice. */
 const SAVE_EVERY_SECONDS = 5;
 /** A look at the causes makes a report, and every run can fail. */
 const CAUSES_EVERY_SECONDS = 1;
@@ -76,7 +76,7 @@ export class Coordinator {
   private isChanged = false;
   private isReplayed = false;
   private hasToldSignal = false;
-  /** Of the work beside the runs. */
+  /** Of the work next to the runs. */
   private failure: {readonly error: unknown} | undefined;
 
   constructor(options: CoordinatorOptions) {

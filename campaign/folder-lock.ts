@@ -9,7 +9,7 @@ import {InputError} from '../base/input-error.ts';
 import {writeWhole} from '../cluster/files/write-file.ts';
 
 const LOCK_FILE = /^\.lock-[0-9a-f-]+$/;
-/** A process of another machine or container cannot be asked whether it lives. So each one touches its file this often. */
+/** The processes of another machine or container are not visible here. So each holder touches its file this often. */
 const TOUCH_MS = 1_000;
 const QUIET_MS = 10_000;
 const ATTEMPTS = 3;
@@ -19,7 +19,7 @@ interface Holder {
   /** Where `pid` has its meaning. */
   readonly place: string;
   readonly pid: number;
-  /** Tells it from a later process with the same id; absent without /proc. */
+  /** Distinguishes it from a later process with the same id; absent without /proc. */
   readonly started: string | undefined;
 }
 
@@ -68,7 +68,7 @@ async function otherHolder(out: string, own: string, quietMs: number): Promise<H
 function isAlive({pid, started}: Holder): boolean {
   if (started !== undefined) {
     const status = statusOf(pid);
-    // A killed process stays in the table until its parent asks for it.
+    // A killed process stays in the table until its parent has read its exit code.
     return status?.started === started && status.state !== 'Z';
   }
   try {
