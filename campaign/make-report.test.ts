@@ -91,7 +91,7 @@ test('a failure that had no experiment keeps its past when it gets the number of
   expect(readState(state).causes.map(({name}) => name)).toEqual(['14370']);
 });
 
-test('an open bug hides no failure that an experiment has told from it, or that only has its symptom', () => {
+test('an open bug hides no failure that an experiment has distinguished from it, or that only has its symptom', () => {
   const state = newFolder();
   night(state, 1, {fails: [STALE]});
   const other = {...STALE, rule: 'revision-of-two-writes'};

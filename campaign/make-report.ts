@@ -54,7 +54,7 @@ export function makeReport(input: ReportInput): CampaignReport {
     date: tonight.date,
     seconds,
     shard: spec.shard.count > 1 ? `${spec.shard.index}/${spec.shard.count}` : undefined,
-    causes: entries.map((entry) => reportedCause(entry, input, tonight.date)),
+    causes: entries.map((entry) => reportedCause(entry, input, {date: tonight.date, isReal: !isSimulated})),
     scenarios: [...tally.scenarios.values()].map((row) => withAccepted(row, entries)),
     nights: [...earlierNights(input, entries), tonight].map(({date, runCount, scenarios, causes}) => ({
       ...{date, runCount, scenarios, causes},

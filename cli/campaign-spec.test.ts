@@ -3,11 +3,11 @@ import {mkdtempSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, relative} from 'node:path';
 import {expect, test} from 'vitest';
+import {binaryOverride} from '../history/overrides.ts';
 import {SCENARIOS} from '../scenarios/catalog.ts';
 import {newestOf, PLAYABLE_MINORS} from '../server-core/release/released.ts';
 import {type SpecArguments, wantedCampaign} from './campaign-spec.ts';
 import {targetsOf} from './campaign-targets.ts';
-import {binaryOverride} from '../history/overrides.ts';
 
 const wanted = (names: string[], given: Partial<SpecArguments> = {}, env = {}) =>
   wantedCampaign(names, {release: [], etcd: [], set: [], stopAfter: '10', ...given}, env);

@@ -2,13 +2,13 @@
 import {relative, sep} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {hashOfFile} from '../campaign/queue/local-files.ts';
+import {requireRunnable} from '../campaign/run-on-binaries.ts';
 import type {CampaignSpec} from '../campaign/spec.ts';
 import {readText} from '../cluster/files/files.ts';
 import {binariesIn, type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {releasesIn} from '../library/case/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../library/case/run-file.ts';
 import {ALL_SCENARIOS, SCENARIOS} from '../scenarios/catalog.ts';
-import {requireRunnable} from '../campaign/run-on-binaries.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {findScenario} from '../scenarios/scenario.ts';
 import {ALL_RELEASES, newestOf, PLAYABLE_MINORS} from '../server-core/release/released.ts';

@@ -8,11 +8,11 @@ import {namesIn, readText, writeText} from '../../cluster/files/files.ts';
 import type {Diagnosis} from '../../explain/failure.ts';
 import {mainFinding} from '../../explain/failure.ts';
 import type {Identity} from '../../history/findings/same-failure.ts';
-import {symptomOf} from '../../history/findings/same-failure.ts';
+import {assertionOf, symptomOf} from '../../history/findings/same-failure.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {isCasePath} from '../../library/case/run-file.ts';
 import {counted} from '../../reports/format.ts';
-import {shellWord} from '../../reports/reproduce.ts';
+import {replayLine, reproduceLine} from '../../reports/reproduce.ts';
 import {isFixable} from '../../server-core/release/released.ts';
 import type {AcceptedFailures} from '../accepted-failures.ts';
 import type {Job} from '../job.ts';
@@ -62,7 +62,7 @@ export class CampaignCauses {
   private readonly waiting = new Map<string, Group>();
   private readonly replays = new Map<string, Replay>();
   private readonly decided = new Map<string, readonly [name: string, hasOther: boolean]>();
-  /** Runs whose experiment has begun, and causes whose explanation has. Neither is tried twice. */
+  /** Runs whose experiment has started, and causes whose explanation has. Neither is tried twice. */
   private readonly tried = new WeakSet<KeptRun | Group>();
   private readonly running = new Map<CauseTask, KeptRun | undefined>();
   private readonly toReplay: ReplayTask[];
@@ -310,7 +310,7 @@ export class CampaignCauses {
 
   private finishExplanation(asked: Group, run: KeptRun, {diagnosis, folder, story, lines, small}: Explained): void {
     let group = asked;
-    // An explanation confirms its cause with many seeds, so it knows better than the first experiment, unless its time ran out.
+    // An explanation confirms its cause with many seeds, so it decides over the first experiment, unless its time ran out.
     const isBetter = diagnosis !== undefined && diagnosis.isUndecided !== true;
     if (isBetter && (nameOfCure(diagnosis) ?? run.findingName) !== asked.name) {
       removeFrom(asked, run);
@@ -337,21 +337,25 @@ export class CampaignCauses {
     Object.assign(group, {counts: [], runs: []});
   }
 
-  private finishReplay({name, folder, small, local}: ReplayTask, replayed: Replayed): void {
+  private finishReplay({name, folder, small}: ReplayTask, replayed: Replayed): void {
     if (replayed.result !== 'fails') {
       this.addReplay({name, result: replayed.result, why: replayed.result === 'not-run' ? replayed.why : undefined});
       return;
     }
-    const {run, release} = replayed;
+    const {run, job, release} = replayed;
     const {program} = this.options;
     const record = join(folder, 'run.json');
     if (run.record !== undefined) writeText(record, run.record);
-    const binaries = Object.entries(local.binaries ?? {}).map((pair) => `--etcd ${shellWord(pair.join('='))}`);
-    const reproduce = [program, binaries.length > 0 ? 'run' : 'replay', shellWord(record), ...binaries].join(' ');
+    // Real members cannot be replayed, so their run is made again.
+    const isReal = this.options.spec.binaries.length > 0;
+    const reproduce = isReal
+      ? reproduceLine({...job, overrides: [...job.overrides]}, program)
+      : replayLine({program, record});
     const line = {...lineOf(run, reproduce), release, findings: identitiesOf(run), eventCount: run.eventCount};
     const failed = must(this.keptOf({...line, folder: this.inside(folder)}), 'the replay has failed');
     // A small case can show what clients notice of a failure that was found in another way.
-    const isSame = isNameOfFinding(name) && symptomOf(failed.finding) === small.symptom;
+    const isSame =
+      isNameOfFinding(name) && assertionOf(failed.finding) === undefined && symptomOf(failed.finding) === small.symptom;
     const own = isSame ? {findingName: name} : {};
     this.addReplay({name, result: 'fails', failed: {...failed, ...own, replayOf: name}});
   }
@@ -373,7 +377,7 @@ function groupIn(groups: Map<string, Group>, name: string): Group {
   return group;
 }
 
-/** Of the shards that have found one cause, the one that knows most. */
+/** Of the shards that have found one cause, the one with the most evidence. */
 const rankOf = ({explanation, diagnosis, small}: Group): number =>
   (explanation === undefined ? 0 : 8) +
   (diagnosis === undefined || diagnosis.isUndecided === true ? 0 : 4) +

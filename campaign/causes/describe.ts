@@ -45,12 +45,17 @@ export function factsOf(entry: Entry) {
       : own?.diagnosis;
   const plain = () => {
     const {finding, scenario} = must(first, 'a cause has a run or a past');
-    return assertionOf(finding) === undefined ? guaranteeOf(finding).title : `The case ${scenario} failed`;
+    if (assertionOf(finding) !== undefined) return `The case ${scenario} failed`;
+    const {title, isForClients} = guaranteeOf(finding);
+    // A rule between members says little to a user.
+    return isForClients ? title : knownBugOf(diagnosis?.cure, [])?.title || title;
   };
+  const isPlain = first !== undefined && explanation?.title === guaranteeOf(first.finding).title;
+  const told = isPlain ? plain() : explanation?.title;
   const releases = inOrder(likesOf(entry).flatMap((run) => run.releases));
   return {
     // A title that readers know stays.
-    title: (earlier?.isExplained === true ? earlier.title : explanation?.title) ?? earlier?.title ?? plain(),
+    title: (earlier?.isExplained === true ? earlier.title : told) ?? earlier?.title ?? plain(),
     check: earlier?.check ?? first?.finding.check ?? '',
     cure: diagnosis?.cure,
     certainty: diagnosis?.certainty ?? 'unknown',
@@ -95,7 +100,11 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
     .join('. ');
 }
 
-export function reportedCause(entry: Entry, {out, program}: Place, date: string): ReportedCause {
+export function reportedCause(
+  entry: Entry,
+  {out, program}: Place,
+  {date, isReal}: {readonly date: string; readonly isReal: boolean},
+): ReportedCause {
   const {name, status, past, accepted, inDoubt} = entry;
   const facts = factsOf(entry);
   const explanation = explanationOf(entry);
@@ -108,7 +117,6 @@ export function reportedCause(entry: Entry, {out, program}: Place, date: string)
   const runs = groups.flatMap((one) => one.runs.toSorted(shortestFirst)).slice(0, KEPT_MAX);
   const [first] = runs;
   const small = explanation && `${explanation.folder}/small.json`;
-  const isReal = first?.reproduce.includes(' --etcd ') === true;
   const explain =
     first?.record === undefined || isReal ? undefined : `${program} explain ${shellWord(join(out, first.record))}`;
   return {
@@ -119,7 +127,8 @@ export function reportedCause(entry: Entry, {out, program}: Place, date: string)
     detail: detailOf(entry, facts, date) || undefined,
     knownBug: knownBugOf(facts.cure, facts.releases),
     certainty: facts.certainty,
-    isExplained: explanation !== undefined || status === 'resolved',
+    // No explanation is to come for real members.
+    isExplained: explanation !== undefined || status === 'resolved' || isReal,
     isReal,
     scenarios,
     firstSeen: past?.firstSeen ?? date,

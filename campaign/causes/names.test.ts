@@ -15,7 +15,8 @@ test.each([
   [exit('m3: tocommit(4) is out of range'), 'member-exited-member-tocommit-is-out-of-range'],
   [exit('../../x\n<b>'), 'member-exited-x-b'],
   [assertion('expected 2, received 1 (lease.case.ts:12)'), 'case-my-lease-line-12'],
-  [assertion('step 3: the key is missing'), 'case-my-lease-step-the-key-is-missing'],
+  [assertion('step 3 (get): answer.count is 1, expected 2'), 'case-my-lease-step-3'],
+  [assertion('key 7 is missing'), 'case-my-lease-key-is-missing'],
 ])('%j is named %s', (finding, name) => {
   expect(nameOfFinding(finding, 'cases/My lease.case.ts')).toBe(name);
   expect(parseAccepted(`${name}  any text\r\n`, 'a.txt')).toEqual([name]);

@@ -17,7 +17,7 @@ const OF_CASE = 'case-';
 const WORDS_MAX = 10;
 const WORD_LENGTH_MAX = 16;
 
-/** The words of a text. If some are left out, four hex digits keep different texts apart. */
+/** The words of a message. If some are omitted, four hex digits keep different messages apart. */
 function slugOf(text: string): string {
   const words = text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
   const kept = words.filter((word) => /^[a-z0-9]+$/.test(word) && word.length <= WORD_LENGTH_MAX).slice(0, WORDS_MAX);
@@ -30,8 +30,10 @@ export function nameOfFinding(finding: Identity, scenario: string): string {
   const assertion = assertionOf(finding);
   if (assertion !== undefined) {
     const file = slugOf(basename(scenario).replace(/(\.case)?\.\w+(?=#|$)/, ''));
-    const line = /\.case\.\w+:(\d+)/.exec(assertion)?.[1];
-    return `${OF_CASE}${file}-${line === undefined ? slugOf(masked(assertion)) : `line-${line}`}`.replace(/-$/, '');
+    // Its place distinguishes it from other assertions with the same message.
+    const [, line, step] = /\.case\.\w+:(\d+)|^step (\d+)/.exec(assertion) ?? [];
+    const place = line === undefined ? step && `step-${step}` : `line-${line}`;
+    return `${OF_CASE}${file}-${place ?? slugOf(masked(assertion))}`.replace(/-$/, '');
   }
   const rest = slugOf(signatureOf(finding).slice(`${check}: ${rule}`.length));
   return rest === '' ? rule : `${rule}-${rest}`;

@@ -24,7 +24,7 @@ function withPaths(line: string, folder: string, out: string): string {
   });
 }
 
-/** What a shard has found, with its files in `out`. `explained`: the causes whose explanation is there already; it grows. */
+/** What a shard has found, with its files in `out`. `explained`: the causes whose explanation is copied already; it grows. */
 export function copyFound(shard: string, found: Found, out: string, explained: Set<string>): Found {
   const causes = found.causes.map(({explanation, ...group}): Group => {
     if (explanation === undefined || explained.has(group.name)) return group;

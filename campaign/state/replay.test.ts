@@ -1,4 +1,4 @@
-// Which runs a small case gets in a later night, and when it counts as passed.
+// Which runs a small case gets in a later night, and when it has passed.
 import {expect, test} from 'vitest';
 import {PLAN_VERSION} from '../../scenarios/plan.ts';
 import {fakeSpec} from '../testing/fake-shards.ts';

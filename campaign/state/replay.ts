@@ -35,7 +35,7 @@ export interface ReplayTask {
 
 export type Replayed =
   | {readonly result: 'passes'}
-  | {readonly result: 'fails'; readonly run: JobResult; readonly release: string | undefined}
+  | {readonly result: 'fails'; readonly run: JobResult; readonly job: Job; readonly release: string | undefined}
   | {readonly result: 'not-run'; readonly why: string};
 
 /** Another release moves the timing of a run, so one seed that passes says little. These limits count work, so that each machine gives the same answer. */
@@ -114,7 +114,7 @@ export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
   for (const {job, release} of trialsOf(task)) {
     for (let at = 0, eventCount = 0; at < seedCount && eventCount < EVENT_COUNT_MAX; at++) {
       const run = await runJob({...job, seed: (job.seed + at) % Number.MAX_SAFE_INTEGER});
-      if (run.verdict === 'violation') return {result: 'fails', run, release};
+      if (run.verdict === 'violation') return {result: 'fails', run, job: {...job, seed: run.seed}, release};
       if (run.verdict !== 'ok') why ??= `seed ${run.seed} has the verdict ${run.verdict}`;
       if (isReal && !task.small.isReal && (run.idleFaults ?? []).length > 0)
         why ??= 'some of its faults do nothing to real members';
