@@ -1,6 +1,7 @@
 // explain/experiments.ts: makes the runs of an explanation, and counts their work. A second thread can make those that are expected next.
 // Guarantee: results and work are the same with and without that thread.
 
+import type {RunRecord} from '../history/run-record.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import type {RunOptions, RunOutcome} from '../scenarios/run-plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
@@ -23,6 +24,8 @@ export interface Assistant {
 /** What a run costs, in events of a warm engine. */
 const EVENTS_PER_SECOND = 40_000;
 const EVENTS_OF_START = 300;
+/** Each member copies and checksums a value several times. */
+const BYTES_PER_EVENT = 1_000;
 
 let assistant: Assistant | undefined;
 let eventCount = 0;
@@ -35,6 +38,12 @@ export function useAssistant(next: Assistant | undefined): void {
 /** The work of all experiments until now, as the seconds that a usual machine needs. Unlike CPU time, it is the same everywhere. */
 export const workSeconds = (): number => eventCount / EVENTS_PER_SECOND;
 
+/** What it costs to repeat a run, as a number of events. */
+export function costOf({statistics, operations, members}: RunRecord): number {
+  const bytes = operations.reduce((sum, {request}) => sum + (request.kind === 'put' ? request.value.length : 0), 0);
+  return statistics.eventCount + Math.round((bytes * members.length) / BYTES_PER_EVENT);
+}
+
 /** The run alone, in any thread. */
 export function observe({plan, ...options}: Experiment): Observed {
   const {record, acts} = runPlan(plan, options);
@@ -43,7 +52,7 @@ export function observe({plan, ...options}: Experiment): Observed {
 
 export function runExperiment(experiment: Experiment): Observed {
   const observed = assistant?.take(experiment) ?? observe(experiment);
-  eventCount += EVENTS_OF_START + observed.record.statistics.eventCount;
+  eventCount += EVENTS_OF_START + costOf(observed.record);
   return observed;
 }
 

@@ -9,7 +9,7 @@ import {shrinkText} from '../reports/story-text.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
 import {causeOf} from './cause-of.ts';
-import {workSeconds} from './experiments.ts';
+import {costOf, workSeconds} from './experiments.ts';
 import type {Diagnosis, FailedRun} from './failure.ts';
 import {
   findFailure,
@@ -124,7 +124,7 @@ async function findCause(
   if (isNew(run)) return {failure: {plant, cure: undefined, certainty: 'unknown'}, run, trials: 1};
   const small = shrunk(run, undefined, clock, {
     share: FIRST_CUTS,
-    isEnough: ({statistics}) => statistics.eventCount < CHEAP_EVENT_COUNT,
+    isEnough: (record) => costOf(record) < CHEAP_EVENT_COUNT,
   });
   if (small === undefined) return undefined;
   const {trials} = small;

@@ -86,6 +86,9 @@ class Search {
   }
 
   async answer(): Promise<LastAnswer> {
+    // A later release has that fix too, and would look like the answer.
+    const hiddenBy = await this.hidingCode();
+    if (hiddenBy !== undefined) return {...UNKNOWN, hiddenBy};
     const moves = movesFrom(this.run.releases);
     const alsoIn: string[] = [];
     this.expectEach(moves.map((move) => ({move})));
@@ -97,8 +100,7 @@ class Search {
       const fixed = await this.narrowed(move, moves.slice(at + 1));
       if (fixed !== undefined) return {...fixed, ...(fixed.cure === undefined ? {alsoIn} : {})};
     }
-    this.best = {...UNKNOWN, alsoIn};
-    return {...this.best, hiddenBy: await this.hidingCode()};
+    return {...UNKNOWN, alsoIn};
   }
 
   /** `move` passes. Undefined: that release only hides the failure, which is in a later one again. */
@@ -146,7 +148,7 @@ class Search {
   private async hidingCode(): Promise<string | undefined> {
     const {bugs, conditionOf, releases} = this.run;
     const absent = bugs.filter((id) => conditionOf([id]).kind === 'absent');
-    if (absent.length === 0 || this.sample.failing.length < FAILING_WANTED) return undefined;
+    if (absent.length === 0 || this.sample.failing.length < FAILING_MIN) return undefined;
     if ((await this.endingOf({fixes: absent}, FAILING_MIN)) !== 'passes') return undefined;
     const id = await this.firstThatCures(absent, (one) => one);
     return releases.flatMap((release) => (id === undefined ? [] : (changeNamed(id, release)?.where ?? [])))[0];

@@ -24,7 +24,7 @@ export function causeLines(cause: Cause, variants: readonly Variant[]): string[]
       ];
     case 'later-release': {
       const {release, change} = cause;
-      const by = change === undefined ? ', by no single change.' : ` by ${changeText(change)}`;
+      const by = change === undefined ? '; no single change was found that is enough.' : ` by ${changeText(change)}`;
       const where = change === undefined ? `on ${release}` : 'with only this change';
       return [
         `${isProven ? 'Fixed' : 'Possibly fixed'} in ${release}${by}`,
