@@ -28,7 +28,7 @@ import {claimFolder, runFolder} from './run-folder.ts';
 import {recordedSteps} from './run-steps.ts';
 import type {UserOutput} from './user-output.ts';
 
-/** Trials of the shrinker, and CPU time for the experiments of one explanation. With the run itself and the pages, a user waits at most 45 s. */
+/** Trials of the shrinker, and CPU time for the experiments of one explanation of a campaign. With the run itself and the pages, it takes at most 45 s. */
 const TRIALS_MAX = 300;
 export const EXPLAIN_SECONDS_MAX = 38;
 /** The work for an explanation that a user waits for. */

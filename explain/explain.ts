@@ -35,6 +35,7 @@ import type {ShrinkLimits, ShrunkPlan} from './shrink-plan.ts';
 import {MANY_OPERATIONS, shrinkPlan} from './shrink-plan.ts';
 import {storyOf} from './tell.ts';
 import {proved, repeatableOf, sampleOf, untilFailure, variantsOf, WITHOUT_LEARNERS} from './variants.ts';
+import {REMAINS} from './verdict.ts';
 
 export interface ExplainLimits {
   /** Runs of the shrinker, and CPU time for everything. */
@@ -170,11 +171,14 @@ async function verdictAbout(small: FailedRun, suspected: Diagnosis, clock: Clock
   const hasTime = clock.until(PROOF);
   const sample = sampleOf(small, clock.until(SAMPLE));
   const failure = proved(small, suspected, sample, hasTime);
-  if (failure.cure !== undefined) return failure;
+  // The fix of a known bug can help in most runs, although it is not the one that the failure needs.
+  const isPartial = failure.doubt === REMAINS;
+  if (failure.cure !== undefined && !isPartial) return failure;
   clock.limits.onProgress?.('trying later releases');
-  const answer = {plant: small.plant, ...(await lastAnswer(repeatableOf(small), sample, hasTime))};
-  if (answer.cure !== undefined) return proved(small, answer, sample, clock.until(1));
-  return failure.isUndecided === true && !isNew(small) ? failure : answer;
+  const found = {plant: small.plant, ...(await lastAnswer(repeatableOf(small), sample, hasTime))};
+  const answer = proved(small, found, sample, clock.until(1));
+  if (isPartial) return answer.certainty === 'proven' ? answer : failure;
+  return answer.cure === undefined && failure.isUndecided === true && !isNew(small) ? failure : answer;
 }
 
 /** Trials for a small case that must be changed again. */

@@ -61,9 +61,12 @@ export function withLaterHarm(run: FailedRun, hasTime: () => boolean): FailedRun
     hasTime,
     LATER_EVENTS + 2 * record.statistics.eventCount,
   );
-  const isSmall =
-    next !== undefined && next.record.operations.length <= Math.max(MANY_OPERATIONS, 2 * record.operations.length);
-  return isSmall && next.kept !== undefined ? {...next, finding: next.kept, kept: next.finding} : run;
+  if (next === undefined) return run;
+  const safetyUs = Math.min(plan.safetyUs, (next.finding.atUs ?? plan.safetyUs) + FAULT_US);
+  const short = {...plan, safetyUs, faults: plan.faults.filter(({atUs}) => atUs < safetyUs)};
+  const [shown = next] = safetyUs < plan.safetyUs ? harmfulRuns(run, [[short, next.seed]], hasTime) : [];
+  const isSmall = shown.record.operations.length <= Math.max(MANY_OPERATIONS, 2 * record.operations.length);
+  return isSmall && shown.kept !== undefined ? {...shown, finding: shown.kept, kept: shown.finding} : run;
 }
 
 /** Those of the runs that have the finding of `run`, and then one that clients notice. */

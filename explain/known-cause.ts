@@ -19,7 +19,7 @@ import {endingIn, lastAnswer} from './later-release.ts';
 import {movedPlan} from './other-release.ts';
 import type {Repeat, WantsMore} from './prove-cause.ts';
 import {causeAmong, confirmCause, FAILING_WANTED} from './prove-cause.ts';
-import {bugVerdict, conditionAmong} from './verdict.ts';
+import {bugVerdict, conditionAmong, NO_TIME, REMAINS} from './verdict.ts';
 
 export interface RecordedCause {
   readonly failure: Diagnosis;
@@ -70,7 +70,7 @@ export async function knownCauseOf(
   const {ids, variations: runs, failing, isProven} = known;
   const verdict = bugVerdict(run.conditionOf(ids), {runs, failed: failing, failedWithFix: 0, isExact: false});
   const isOpen = !isProven && failing >= FAILING_WANTED;
-  const doubt = hasTime() ? 'some runs fail in this way with its fix too' : 'the time ended before all seeds had run';
+  const doubt = hasTime() ? REMAINS : NO_TIME;
   const rows = [
     {change: 'unchanged', failed: failing, runs, note: ''},
     {change: 'with the known bug fixed', failed: 0, runs, note: verdict.certainty === 'proven' ? THE_CAUSE : ''},

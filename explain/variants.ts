@@ -16,7 +16,7 @@ import {movedPlan} from './other-release.ts';
 import {FAILING_WANTED} from './prove-cause.ts';
 import {MANY_OPERATIONS, withKills} from './shrink-plan.ts';
 import {validPlan} from './valid-plan.ts';
-import {bugVerdict} from './verdict.ts';
+import {bugVerdict, NO_TIME} from './verdict.ts';
 import {faultWords} from './words.ts';
 
 /** Seeds are added in such steps until enough of them fail: for a rare failure, 0 of 10 would prove little. */
@@ -103,7 +103,7 @@ export function proved(run: FailedRun, failure: Diagnosis, sample: Sample, hasTi
   return {
     ...failure,
     ...verdict,
-    ...(isCut ? {certainty: 'possible', doubt: 'the time ended before all seeds had run'} : {}),
+    ...(isCut ? {certainty: 'possible', doubt: NO_TIME} : {}),
   };
 }
 

@@ -33,6 +33,10 @@ export interface BugVerdict {
   readonly doubt?: string | undefined;
 }
 
+/** Doubts that remain about a known bug. */
+export const REMAINS = 'some runs fail in this way with its fix too';
+export const NO_TIME = 'the time ended before all seeds had run';
+
 /** For a bug whose condition is not absent. */
 export function bugVerdict(condition: OwnCondition, comparison: Comparison): BugVerdict {
   const act = condition.kind === 'occurred' ? condition.act : undefined;
@@ -42,7 +46,7 @@ export function bugVerdict(condition: OwnCondition, comparison: Comparison): Bug
 
 function doubtAbout({runs, failed, failedWithFix, isExact}: Comparison): string | undefined {
   if (isExact) return undefined;
-  if (failedWithFix > 0) return 'some runs fail in this way with its fix too';
+  if (failedWithFix > 0) return REMAINS;
   return failed >= FAILING_WANTED
     ? undefined
     : `it passes with the fix, but only ${failed} of ${runs} seeds fail without it`;

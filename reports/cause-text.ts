@@ -50,7 +50,7 @@ export function unknownText({alsoIn = [], hiddenBy}: Extract<Cause, {kind: 'new'
   const hidden =
     hiddenBy === undefined
       ? ''
-      : ` It passes with a change of this code, but the bug that the change fixes did not occur: ${hiddenBy}.`;
+      : ` It disappears with the fix of a bug that did not occur, so look at the code which that fix changes: ${hiddenBy}.`;
   return `No known bug explains it${also}.${hidden}`;
 }
 
