@@ -11,7 +11,7 @@ export function cpuSeconds(): number {
   return (user + system) / 1_000_000;
 }
 
-/** Of the calling thread alone. Node before 23.9 cannot tell, so half of the whole is taken. */
+/** Of the calling thread alone. Node before 23.9 has no such figure, so half of the whole is taken. */
 export function threadCpuSeconds(): number {
   const usage = (process as {threadCpuUsage?: () => NodeJS.CpuUsage}).threadCpuUsage?.();
   return usage === undefined ? cpuSeconds() / 2 : (usage.user + usage.system) / 1_000_000;

@@ -19,13 +19,13 @@ import type {Story} from '../reports/story.ts';
 import {renderStoryPage} from '../reports/story-page.ts';
 import {storyLines} from '../reports/story-text.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
-import {withSecondThread} from './assistant.ts';
 import {withCommit} from './code-commit.ts';
 import {cpuSeconds, threadCpuSeconds} from './cpu-time.ts';
 import {explainCase} from './explain-case.ts';
 import type {FolderChoice} from './run-folder.ts';
 import {claimFolder, runFolder} from './run-folder.ts';
 import {recordedSteps} from './run-steps.ts';
+import {withSecondThread} from './second-thread.ts';
 import type {UserOutput} from './user-output.ts';
 
 /** Trials of the shrinker, and CPU time for the experiments of one explanation of a campaign. With the run itself and the pages, it takes at most 45 s. */

@@ -1,4 +1,4 @@
-// campaign/tickets.ts: how the two threads of an explanation (assistant.ts) agree on who makes a run: the first one that claims its ticket.
+// campaign/tickets.ts: how the two threads of an explanation (second-thread.ts) agree on who makes a run: the first one that claims its ticket.
 
 import type {Experiment, Observed} from '../explain/experiments.ts';
 

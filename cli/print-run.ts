@@ -28,7 +28,7 @@ const seconds = (us: number): string => `${(us / 1_000_000).toFixed(1)} s`;
 const verdictText = (verdict: VerdictKind): string => COLOURS[verdict](verdict);
 
 /** One run. */
-export function runLines(result: JobResult, job: Job, saved: SavedRun | undefined): string[] {
+export function runLines(result: JobResult, job: Job, saved: SavedRun | undefined, isExplained = false): string[] {
   const {scenario, seed, verdict, operationCount, eventCount, simulatedUs, digest, otherDigest} = result;
   if (verdict === 'error') return [errorLine({...result, ...decidingFinding(result), saved}, reproduceLine(job, job))];
   const repeated = job.twice && otherDigest === undefined ? ', the same twice' : '';
@@ -62,8 +62,7 @@ export function runLines(result: JobResult, job: Job, saved: SavedRun | undefine
   if (saved?.page !== undefined) lines.push(`page   ${saved.page}`);
   if (verdict !== 'ok') {
     lines.push(`reproduce: ${reproduceLine(job, job)}`);
-    // The author of a case reads its own message first. Runs of scenarios are explained at once.
-    if (verdict === 'violation' && !isReal && isCasePath(scenario) && saved?.record !== undefined)
+    if (verdict === 'violation' && !isReal && !isExplained && isCasePath(scenario) && saved?.record !== undefined)
       lines.push(`explain:   ${programName()} explain ${shellWord(saved.record)}`);
     const atEvent = result.findings[0]?.atEvent;
     if (saved?.record !== undefined && atEvent !== undefined) {

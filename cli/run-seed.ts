@@ -75,8 +75,8 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
     if (given.trace === true && result.digest !== undefined) printTrace(job, result.record);
     const saved = finished?.saved;
     let isPrinted = false;
-    const ownLines = (): void => {
-      if (!isPrinted) for (const line of runLines(result, job, saved)) console.log(line);
+    const ownLines = (isExplained: boolean): void => {
+      if (!isPrinted) for (const line of runLines(result, job, saved, isExplained)) console.log(line);
       isPrinted = true;
     };
     // An explanation in this thread cannot be ended, so it needs all its time.
@@ -91,7 +91,7 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
       };
       saveJunit(given.junit, outcome.summary, {...options, causes: [cause]});
     }
-    if (explained === undefined) ownLines();
+    if (explained === undefined) ownLines(false);
     else for (const line of [...(isPrinted ? [''] : []), ...explained.lines]) console.log(line);
     if (!(written instanceof InputError)) for (const line of written) console.log(line);
     if (result.otherDigest !== undefined) for (const line of differenceLines(job)) console.log(line);
@@ -117,12 +117,16 @@ function reportOf(job: Job, result: JobResult | undefined, folder: string | unde
 /** The explanation of a failed run; undefined: there is none. `ownLines` are printed first if it is a case: its author reads its own message first. */
 async function explanationOf(
   result: JobResult,
-  {saved, out, ownLines}: {readonly saved: SavedRun | undefined; readonly out: string; readonly ownLines: () => void},
+  {
+    saved,
+    out,
+    ownLines,
+  }: {readonly saved: SavedRun | undefined; readonly out: string; readonly ownLines: (isExplained: boolean) => void},
 ): Promise<ExplainedRun | undefined> {
   if (result.verdict !== 'violation' || result.record === undefined) return undefined;
   const record = decodeRunRecord(result.record, 'the record of this run');
   if (obstacleToExplain(record) !== undefined) return undefined;
-  if (isCasePlan(record.plan)) ownLines();
+  if (isCasePlan(record.plan)) ownLines(true);
   announceFailure(record);
   const path = saved?.record;
   try {

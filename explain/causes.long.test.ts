@@ -17,7 +17,7 @@ import {
   TRANSACTIONS,
   withLostLeases,
   withStrippedDeletes,
-} from './testing/trial-failures.ts';
+} from './testing/misleading-failures.ts';
 import {proved, variantsOf} from './variants.ts';
 
 vi.setConfig({testTimeout: 600_000});
@@ -57,7 +57,9 @@ test('leases that differ after a snapshot stay the failure', async () => {
   expect(small.findings[0]?.message).toMatch(/^the leases differ/);
   expect(story.guarantee.check).toBe('state-agreement');
   expect(story.cause).toMatchObject({kind: 'new', alsoIn: ['3.7.1']});
-  expect(story.variants).toContainEqual(expect.objectContaining({change: 'without a snapshot every 5 entries', failed: 0}));
+  expect(story.variants).toContainEqual(
+    expect.objectContaining({change: 'without a snapshot every 5 entries', failed: 0}),
+  );
 });
 
 test('a fix that leaves a failure is possibly the cause, in the text and in the table', () => {
@@ -65,10 +67,17 @@ test('a fix that leaves a failure is possibly the cause, in the text and in the 
   const failed = failedRunIn(runPlan(plan, {seed: 1}).record, plan);
   if (failed === undefined) throw new Error('the run does not fail');
   const run = withFirstFinding(failed);
-  const suspected = {cure: {kind: 'fixes', ids: ['15247'], needs: [], evidence: 'likely'}, certainty: 'possible'} as const;
+  const suspected = {
+    cure: {kind: 'fixes', ids: ['15247'], needs: [], evidence: 'likely'},
+    certainty: 'possible',
+  } as const;
   const sample = {runs: 6, failing: [0, 1, 2, 3, 4, 5]};
   const failure = proved(run, suspected, sample, () => true);
-  expect(causeOf(failure)).toMatchObject({ids: ['15247'], certainty: 'possible', doubt: expect.stringContaining('with its fix too')});
+  expect(causeOf(failure)).toMatchObject({
+    ids: ['15247'],
+    certainty: 'possible',
+    doubt: expect.stringContaining('with its fix too'),
+  });
   expect(failure.act?.change).toBe('15247');
   const rows = variantsOf(run, failure, sample, () => true);
   expect(rows.length).toBeGreaterThan(1);

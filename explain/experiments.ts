@@ -14,7 +14,7 @@ export interface Experiment extends Pick<RunOptions, 'seed' | 'plant' | 'fixes' 
 export type Observed = Pick<RunOutcome, 'record' | 'acts'>;
 
 /** Makes runs before they are needed. */
-export interface Assistant {
+export interface Lookahead {
   /** These come next, in this order, unless an earlier one decides the question. They replace those that were expected before. */
   readonly expect: (experiments: readonly Experiment[]) => void;
   /** Undefined: the caller must make the run. */
@@ -27,12 +27,12 @@ const EVENTS_OF_START = 300;
 /** Each member copies and checksums a value several times. */
 const BYTES_PER_EVENT = 1_000;
 
-let assistant: Assistant | undefined;
+let lookahead: Lookahead | undefined;
 let eventCount = 0;
 
 /** For all experiments of this thread, from now on. */
-export function useAssistant(next: Assistant | undefined): void {
-  assistant = next;
+export function useLookahead(next: Lookahead | undefined): void {
+  lookahead = next;
 }
 
 /** The work of all experiments until now, as the seconds that a usual machine needs. Unlike CPU time, it is the same everywhere. */
@@ -51,12 +51,12 @@ export function observe({plan, ...options}: Experiment): Observed {
 }
 
 export function runExperiment(experiment: Experiment): Observed {
-  const observed = assistant?.take(experiment) ?? observe(experiment);
+  const observed = lookahead?.take(experiment) ?? observe(experiment);
   eventCount += EVENTS_OF_START + costOf(observed.record);
   return observed;
 }
 
-/** A hint; see Assistant. */
+/** A hint; see Lookahead. */
 export function expectExperiments(experiments: readonly Experiment[]): void {
-  if (experiments.length > 1) assistant?.expect(experiments);
+  if (experiments.length > 1) lookahead?.expect(experiments);
 }

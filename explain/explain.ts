@@ -139,7 +139,7 @@ async function findCause(
   return isOther || !isExplainedBy(run, failure) ? {failure: own, run, trials} : {failure, run: small, trials};
 }
 
-/** The story of a known cause is that of the harm; without a cause, the broken rule is what tells most. */
+/** The story of a known cause is that of the harm; without a cause, the broken rule says most. */
 function withLeading(run: FailedRun, {cure}: Diagnosis): FailedRun {
   const {finding, kept} = run;
   if (kept === undefined || isHidden(kept) === isHidden(finding)) return run;

@@ -144,7 +144,7 @@ class Search {
     return [patches[failing] ?? from, patches[passing] ?? to];
   }
 
-  /** A fix can replace the code that is broken, although its own bug has no part in the failure. That place tells where to look. */
+  /** A fix can replace the code that is broken, although its own bug has no part in the failure. That place shows where to look. */
   private async hidingCode(): Promise<string | undefined> {
     const {bugs, conditionOf, releases} = this.run;
     const absent = bugs.filter((id) => conditionOf([id]).kind === 'absent');

@@ -152,11 +152,19 @@ class Shrinker {
     if (plans.some((one) => this.attempt(() => one, {otherSeeds: false}))) return;
     // A race needs a longer window, or many requests. Rare kinds of requests fail more often if they are the only ones.
     const busy = withLittleTraffic(plan, operationsPerSecond);
-    const rare = Object.entries(plan.traffic.weights).flatMap(([kind, weight]) => (weight > 0 && kind !== 'get' ? [[kind, 1]] : []));
+    const rare = Object.entries(plan.traffic.weights).flatMap(([kind, weight]) =>
+      weight > 0 && kind !== 'get' ? [[kind, 1]] : [],
+    );
     this.firstOf([
       () => withSlowFsync(withLittleTraffic(plan, 2 * rate)),
       () => busy,
-      () => set('traffic', {weights: {...NO_WEIGHTS, ...Object.fromEntries(rare)}, keyCount: plan.traffic.keyCount, valueSizeBytes: 8, watcherCount})(busy),
+      () =>
+        set('traffic', {
+          weights: {...NO_WEIGHTS, ...Object.fromEntries(rare)},
+          keyCount: plan.traffic.keyCount,
+          valueSizeBytes: 8,
+          watcherCount,
+        })(busy),
     ]);
     // Of all workloads, this one costs most.
     const {largeWriters: _, ...light} = this.best.plan.traffic.workloads;

@@ -22,7 +22,7 @@ import {faultWords} from './words.ts';
 /** Seeds are added in such steps until enough of them fail: for a rare failure, 0 of 10 would prove little. */
 const SEEDS = 10;
 const SEEDS_OF_RARE = 160;
-/** If no other seed of so many fails, more of them will not be enough either. */
+/** If no other seed of this number fails, more of them will not be enough either. */
 const SEEDS_OF_HOPELESS = 60;
 /** Faults that are removed one at a time. */
 const FAULTS_MAX = 3;
@@ -133,9 +133,9 @@ export function variantsOf(run: FailedRun, failure: Diagnosis, sample: Sample, h
     const {failed, runs} = countOf(run, plan, {plant}, sample, hasTime);
     rows.push({change, note: '', failed, runs});
   }
-  const telling = rows.filter(({failed, runs}) => runs === sample.runs && failed <= failedMaxOf(sample));
+  const useful = rows.filter(({failed, runs}) => runs === sample.runs && failed <= failedMaxOf(sample));
   const unchanged = {change: 'unchanged', note: '', failed: sample.failing.length, runs: sample.runs};
-  return telling.length === 0 ? [] : [unchanged, ...telling];
+  return useful.length === 0 ? [] : [unchanged, ...useful];
 }
 
 /** For the search in later releases. */

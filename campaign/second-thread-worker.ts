@@ -1,4 +1,4 @@
-// campaign/assistant-worker.ts: the thread that makes runs which an explanation expects (assistant.ts).
+// campaign/second-thread-worker.ts: the thread that makes runs which an explanation expects (second-thread.ts).
 import {BroadcastChannel} from 'node:worker_threads';
 import type {Observed} from '../explain/experiments.ts';
 import {observe} from '../explain/experiments.ts';

@@ -1,28 +1,28 @@
-// campaign/assistant.ts: the second thread of a single explanation. The explanation is one search that never waits for promises, so both threads take
-// its expected runs from one list in shared memory (assistant-worker.ts).
+// campaign/second-thread.ts: the second thread of a single explanation. The explanation is one search that never waits for promises, so both threads take
+// its expected runs from one list in shared memory (second-thread-worker.ts).
 // Guarantee: whatever that thread does not deliver, the explanation runs itself.
 
 import {randomUUID} from 'node:crypto';
 import {BroadcastChannel, type MessagePort, receiveMessageOnPort} from 'node:worker_threads';
-import type {Assistant, Experiment, Observed} from '../explain/experiments.ts';
-import {observe, useAssistant, workSeconds} from '../explain/experiments.ts';
+import type {Experiment, Lookahead, Observed} from '../explain/experiments.ts';
+import {observe, useLookahead, workSeconds} from '../explain/experiments.ts';
 import {Pool, threadsOfMachine, workerNamed} from './pool.ts';
 import type {Answer, Line, Ticket} from './tickets.ts';
 import {ANSWERS, claim, newTickets, offer} from './tickets.ts';
 
 /** A new thread is slow for its first seconds, so a short explanation is faster without it. */
 const ALONE_SECONDS = 2;
-/** For a run that the other thread has begun. */
+/** For a run that the other thread has started. */
 const WAIT_MS_MAX = 3_000;
 
 const keyOf = ({plan, seed, plant, fixes = [], untilEvent}: Experiment): string =>
   JSON.stringify([seed, plant, fixes, untilEvent, plan]);
 
-export class SecondThread implements Assistant {
+export class SecondThread implements Lookahead {
   private readonly line: Line = {channel: randomUUID(), shared: newTickets()};
   private readonly channel = new BroadcastChannel(this.line.channel);
   private readonly pool = new Pool<Line, never>({
-    program: workerNamed('assistant-worker', import.meta.url),
+    program: workerNamed('second-thread-worker', import.meta.url),
     threadCount: 1,
   });
   private readonly startsAt: number;
@@ -92,11 +92,11 @@ export class SecondThread implements Assistant {
 export async function withSecondThread<T>(work: () => Promise<T>): Promise<T> {
   if (threadsOfMachine() < 2) return work();
   const thread = new SecondThread();
-  useAssistant(thread);
+  useLookahead(thread);
   try {
     return await work();
   } finally {
-    useAssistant(undefined);
+    useLookahead(undefined);
     await thread.close();
   }
 }

@@ -1,15 +1,22 @@
-// explain/testing/trial-failures.ts: small plans of failures whose cause is easy to get wrong, and the defects that two of them need.
-import {Lessor} from '../../server-core/lease/lessor.ts';
+// explain/testing/misleading-failures.ts: small plans of failures whose cause is easy to get wrong, and the defects that two of them need.
+
 import {NO_WEIGHTS} from '../../scenarios/draw.ts';
 import {parsePlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import type {RaftRequestBody} from '../../server-core/etcdserverpb/raft-request.ts';
+import {Lessor} from '../../server-core/lease/lessor.ts';
 import {Applier} from '../../server-core/server/applier.ts';
 import type {Explanation} from '../explain.ts';
 import {explainRun} from '../explain.ts';
 import {failedRunIn} from '../failure.ts';
 
-const WRITES = {clientCount: 1, keyCount: 1, operationsPerSecond: 1, valueSizeBytes: 8, weights: {...NO_WEIGHTS, put: 1}};
+const WRITES = {
+  clientCount: 1,
+  keyCount: 1,
+  operationsPerSecond: 1,
+  valueSizeBytes: 8,
+  weights: {...NO_WEIGHTS, put: 1},
+};
 const NO_FSYNC = {release: '3.4.10', memberCount: 1, flags: {'unsafe-no-fsync': 'true'}};
 
 /** The WAL ends within a large record, which is longer than the buffer that 3.4.10 never flushes. */
@@ -70,7 +77,12 @@ export async function explainPlan(fields: object, trialsMax: number, plant?: str
 }
 
 /** Does the work while a method of the server is replaced. */
-async function withMethod<T, Method>(owner: object, name: string, replace: (own: Method) => Method, work: () => Promise<T>): Promise<T> {
+async function withMethod<T, Method>(
+  owner: object,
+  name: string,
+  replace: (own: Method) => Method,
+  work: () => Promise<T>,
+): Promise<T> {
   const own = Reflect.get(owner, name) as Method;
   Reflect.set(owner, name, replace(own));
   try {
@@ -80,7 +92,12 @@ async function withMethod<T, Method>(owner: object, name: string, replace: (own:
   }
 }
 
-type Apply = (this: {parts: {mvcc: {stripsRangesOfForeignTxns: boolean}}}, header: unknown, body: RaftRequestBody, isAwaited: boolean) => unknown;
+type Apply = (
+  this: {parts: {mvcc: {stripsRangesOfForeignTxns: boolean}}},
+  header: unknown,
+  body: RaftRequestBody,
+  isAwaited: boolean,
+) => unknown;
 
 /** The mutant strip-deletes: a new defect behind the switch of #18667. */
 export const withStrippedDeletes = <T>(work: () => Promise<T>): Promise<T> =>
@@ -89,7 +106,8 @@ export const withStrippedDeletes = <T>(work: () => Promise<T>): Promise<T> =>
     'applyKnown',
     (own) =>
       function (header, body, isAwaited) {
-        if (isAwaited || body.kind !== 'txn' || !this.parts.mvcc.stripsRangesOfForeignTxns) return own.call(this, header, body, isAwaited);
+        if (isAwaited || body.kind !== 'txn' || !this.parts.mvcc.stripsRangesOfForeignTxns)
+          return own.call(this, header, body, isAwaited);
         const success = body.request.success.filter(({kind}) => kind !== 'delete-range');
         return own.call(this, header, {...body, request: {...body.request, success}}, isAwaited);
       },

@@ -2,7 +2,7 @@
 import {expect, test} from 'vitest';
 import {observe} from '../explain/experiments.ts';
 import {parsePlan} from '../scenarios/plan.ts';
-import {SecondThread} from './assistant.ts';
+import {SecondThread} from './second-thread.ts';
 
 test('runs from the second thread are the same, and it delivers only what was expected', async () => {
   const plan = parsePlan(
