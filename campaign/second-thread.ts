@@ -11,7 +11,7 @@ import type {Answer, Line, Ticket} from './tickets.ts';
 import {ANSWERS, claim, newTickets, offer} from './tickets.ts';
 
 /** A new thread is slow for its first seconds, so a short explanation is faster without it. */
-const ALONE_SECONDS = 2;
+const ALONE_SECONDS = 4;
 /** For a run that the other thread has started. */
 const WAIT_MS_MAX = 3_000;
 

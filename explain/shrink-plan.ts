@@ -299,7 +299,8 @@ class Shrinker {
   }
 
   private runTrial(plan: Plan, seed: number): RunRecord | undefined {
-    this.limits.onProgress?.(++this.trials, this.best);
+    this.trials++;
+    this.limits.onProgress?.(this.trials, this.best);
     try {
       return this.trial(plan, seed, this.eventCountMax);
     } catch (error) {
