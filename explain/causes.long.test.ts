@@ -1,4 +1,4 @@
-// Failures whose cause is easy to get wrong: fixed bugs that no list has, new defects behind the switch of a known bug, and fixes that help in part.
+// Failures whose cause is easy to get wrong: fixed bugs that no list has, new defects in the code of a known bug, and fixes that help in part.
 import {expect, test, vi} from 'vitest';
 import {THE_CAUSE} from '../reports/cause-text.ts';
 import {storyLines} from '../reports/story-text.ts';
@@ -42,7 +42,7 @@ test('a lost peer URL is fixed in 3.4.16, and its small case loses the finding t
   expect(verdictOn('3.5.33', explained)).toBe('ok');
 });
 
-test('a new defect behind the switch of #18667 does not get that number', async () => {
+test('a new defect in the code of #18667 does not get that number', async () => {
   const explained = await withStrippedDeletes(() => explainPlan(TRANSACTIONS, 15));
   expect(explained.story.cause).toMatchObject({kind: 'new', certainty: 'unknown'});
   expect(textOf(explained)).toContain('removeNeedlessRangeReqs');

@@ -98,6 +98,8 @@ class Shrinker {
   }
 
   run(): ShrunkPlan {
+    if (hasSideFinding(this.best.record))
+      this.attempt(set('traffic', {weights: {...NO_WEIGHTS, get: 1}}), {otherSeeds: false});
     this.cutTraffic();
     // Faults after the end matter too: without them, all random draws are others.
     const endUs = this.endUs + REST_US;
@@ -121,7 +123,6 @@ class Shrinker {
       this.removeWorkloads();
       for (const choices of LESS_TRAFFIC) this.firstOf(choices);
       this.lowerRate();
-      if (hasSideFinding(this.best.record)) this.attempt(set('traffic', {weights: {...NO_WEIGHTS, get: 1}}));
       this.removeFrom('steps');
       this.hasNeededSteps ||= !this.isEarly;
       for (const choices of SIMPLER) this.firstOf(choices);

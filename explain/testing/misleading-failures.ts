@@ -99,7 +99,7 @@ type Apply = (
   isAwaited: boolean,
 ) => unknown;
 
-/** The mutant strip-deletes: a new defect behind the switch of #18667. */
+/** The mutant strip-deletes: a new defect in the code of #18667. */
 export const withStrippedDeletes = <T>(work: () => Promise<T>): Promise<T> =>
   withMethod<T, Apply>(
     Applier.prototype,
