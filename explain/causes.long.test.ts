@@ -87,13 +87,24 @@ test('a fix that leaves a failure is possibly the cause, in the text and in the 
 test('a run that continues lists the write that was lost at its first finding', () => {
   const fields = {
     cluster: {memberCount: 1, release: '3.4.20'},
-    world: {fsyncUsMin: 200_000},
-    traffic: {clientCount: 1, keyCount: 1, operationsPerSecond: 30},
-    faults: [{kind: 'power-off', atUs: 3_000_000, durationUs: 100_000, target: {who: 'all'}}],
-    safetyUs: 3_200_000,
+    world: {fsyncUsMin: 500, fsyncUsSpread: 100, linkLatencyUsMin: 50, linkLatencyUsSpread: 50},
+    traffic: {clientCount: 1, keyCount: 1, operationsPerSecond: 10},
+    faults: [
+      {
+        kind: 'power-off-before-fsync',
+        atUs: 1_500_000,
+        durationUs: 500_000,
+        target: {who: 'all'},
+        file: 'wal',
+        afterWrites: 1,
+      },
+    ],
+    safetyUs: 2_900_000,
   };
   const rulesOf = (seed: number, continues: boolean) =>
     runPlan(parsePlan({planVersion: 1, ...fields, continues}, 'plan'), {seed}).record.findings.map(({rule}) => rule);
-  const seed = [1, 2, 3, 4, 5, 6, 7, 8].find((one) => rulesOf(one, false).includes('write-lost-by-member'));
+  const seed = Array.from({length: 20}, (_, at) => at + 1).find((one) =>
+    rulesOf(one, false).includes('write-lost-by-member'),
+  );
   expect(seed && rulesOf(seed, true)[0]).toBe('write-lost-by-member');
 });

@@ -195,8 +195,15 @@ function finished(small: Small, failure: Diagnosis, clock: Clock): Small {
   if (!hasTime() || isRegressionTest(small, failure)) return small;
   const limits = {...clock.limits, trialsMax: small.trials + REPAIR_TRIALS};
   const isEnough = (best: RunRecord): boolean => best !== small.record;
-  const clean = shrunk(small, failure, {...clock, limits}, {share: PROOF, tried: small.trials, mustPass: true, isEnough});
-  return clean === undefined || clean.record === small.record ? small : {...clean, isEarly: small.isEarly, hasNeededSteps: small.hasNeededSteps};
+  const clean = shrunk(
+    small,
+    failure,
+    {...clock, limits},
+    {share: PROOF, tried: small.trials, mustPass: true, isEnough},
+  );
+  return clean === undefined || clean.record === small.record
+    ? small
+    : {...clean, isEarly: small.isEarly, hasNeededSteps: small.hasNeededSteps};
 }
 
 /** Explains the run in the calling thread; `command` makes it again. Returns undefined if it does not fail a second time. */
