@@ -114,6 +114,30 @@ test.each([
   expect([report.says, report.scenarios[0].acceptedCount]).toEqual([says, acceptedCount]);
 });
 
+test('if an explanation finds the change of a later release, the other runs get an experiment with it', () => {
+  const [out, spec] = [newFolder(), fakeSpec()];
+  const one = new Night({out, spec, state: readState(out), accepted: new AcceptedFailures(), local: {}, program: ''});
+  for (const line of fakeLines(spec, (seed) => (seed <= 3 ? STALE : undefined))) one.add(line);
+  attributeAll(one.causes, UNKNOWN);
+  const diagnosis = {
+    cure: {kind: 'later-release', from: '3.4.20', release: '3.4.21', change: 'abc'},
+    certainty: 'proven',
+  };
+  const told = {folder: join(out, 'causes/abc'), story: {title: 'Old data', small: {}}, lines: [], small: SMALL};
+  one.causes.finish(one.causes.take(60), {kind: 'explain', diagnosis, ...told});
+  const next = one.causes.take(60);
+  expect(next).toMatchObject({kind: 'attribute', likely: [diagnosis]});
+  one.causes.finish(next, {kind: 'attribute', diagnosis, hasOther: false});
+  expect(one.report(fakeFile(spec)).causes).toMatchObject([
+    {
+      name: 'abc',
+      title: 'Old data',
+      scenarios: [{runCount: 3}],
+      detail: expect.stringContaining('confirmed 1 run that'),
+    },
+  ]);
+});
+
 test('a line that accepts no run is reported', () => {
   const {trust} = night(newFolder(), 1, {fails: [STALE], accept: ['14370', 'member-exited-bad-crx']});
   expect(trust.warnings).toEqual(['The accept file lists member-exited-bad-crx, which no run had.']);

@@ -4,6 +4,7 @@ import {titleOf} from '../campaign/causes/causes.ts';
 import {type CampaignToExplain, type ExplainedCause, isUnproven} from '../campaign/causes/explain-causes.ts';
 import type {FailedSeed} from '../campaign/summary.ts';
 import {counted} from '../reports/format.ts';
+import {guaranteeOf} from '../reports/guarantees.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {programName} from './program-name.ts';
 
@@ -31,8 +32,10 @@ function linesOf(cause: ExplainedCause, campaign: CampaignToExplain): string[] {
   const rest = others.length === 0 ? [] : [`  other seeds  ${seedsText(others, first)}`, ...fixedLines(cause, first)];
   if (explained !== undefined) return [...explained.lines, ...rest];
   const {reproduce} = campaign;
+  const title =
+    cause.failure?.cure === undefined ? guaranteeOf(cause.findings.get(first) ?? first).title : titleOf(cause);
   return [
-    `${isUnproven(cause) ? 'possibly ' : ''}${titleOf(cause)}: ${condition ?? counted(runs.length, 'run')}`,
+    `${isUnproven(cause) ? 'possibly ' : ''}${title}: ${condition ?? counted(runs.length, 'run')}`,
     `  ${first.check}: ${first.message}`,
     first.saved?.record === undefined
       ? `  reproduce    ${reproduce(first)}`

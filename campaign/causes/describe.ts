@@ -127,8 +127,7 @@ export function reportedCause(
     detail: detailOf(entry, facts, date) || undefined,
     knownBug: knownBugOf(facts.cure, facts.releases),
     certainty: facts.certainty,
-    // No explanation is to come for real members.
-    isExplained: explanation !== undefined || status === 'resolved' || isReal,
+    isExplained: explanation !== undefined || status === 'resolved',
     isReal,
     scenarios,
     firstSeen: past?.firstSeen ?? date,
