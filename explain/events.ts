@@ -5,7 +5,7 @@ import type {Finding} from '../history/findings/finding.ts';
 import type {Operation} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {Picture, StoryEvent} from '../reports/story.ts';
-import {blamedChanges} from './causality/differences.ts';
+import {type Blamed, blamedChanges} from './causality/differences.ts';
 import {actHappenings, failureNeeds, findingHappening} from './causality/failure.ts';
 import {followBack, Thing} from './causality/happening.ts';
 import {expiryHappenings, tokenHappenings} from './causality/leases-and-tokens.ts';
@@ -43,7 +43,8 @@ export function eventsOf(seen: Seen): StoryEvent[] {
   const isOutOfLog = written !== undefined && isLostFromLog(seen, restarts, written.entry);
   const early =
     lostWrite !== undefined && written !== undefined && isOutOfLog ? earlyAnswers(seen, lostWrite, written) : [];
-  const blamed = blamedChanges(seen, subject);
+  // States differ as a consequence if the log itself has lost the write.
+  const blamed: Blamed = isOutOfLog ? new Map() : blamedChanges(seen, subject);
   const contradicted = subject.operations.filter((one) => contradiction(one, seen, subject) !== undefined);
   const reads = isOutOfLog || blamed.size > 0 ? [] : contradicted.flatMap((read) => readHappenings(seen, read));
   const steps = stepHappenings(seen);

@@ -7,7 +7,7 @@ import {code, strong, type Text} from '../../reports/story.ts';
 import type {Seen} from '../seen.ts';
 import {failpointText, faultText} from '../words.ts';
 import {type Blamed, withBlame} from './differences.ts';
-import {DIRECT, FAR, type Happening, happening, NEAR, type Need, need, Thing} from './happening.ts';
+import {DIRECT, ESSENTIAL, FAR, type Happening, happening, NEAR, type Need, need, Thing} from './happening.ts';
 import type {Subject} from './subject.ts';
 
 export const lastIndexOf = ({firstIndex, terms}: HeldState): number => firstIndex + terms.length - 1;
@@ -130,7 +130,7 @@ export function restartHappenings(
     text: [`${listed(names)} ${names.length === 1 ? 'restarts' : 'restart'} without `, strong(`entry ${lostIndex}`)],
     isBad: true,
     touches: ['failure', ...names.map(Thing.start)],
-    needs: [need(DIRECT, names.map(Thing.fault)), need(NEAR, names.map(Thing.files))],
+    needs: [need(ESSENTIAL, names.map(Thing.fault)), need(NEAR, names.map(Thing.files))],
   });
   return [...events, lost];
 }

@@ -66,9 +66,11 @@ export function subjectOf(seen: Seen): Subject {
     answered !== undefined && 'entries' in answered ? answered : record.watches?.find(({id}) => id === finding.watch);
   const call = answered !== undefined && 'method' in answered ? answered : undefined;
   const operations = answered !== undefined && 'id' in answered && 'outcome' in answered ? [answered] : named;
+  // A write is lost after it was acknowledged: until the response that shows it, or else until the end of the run.
   const isEnd = lost !== undefined || finding.atEvent === record.statistics.eventCount;
+  const shownUs = (lost?.read ?? lost?.reuse)?.returnUs;
   const untilUs = Math.max(
-    isEnd ? record.statistics.simulatedUs : endOf(seen),
+    shownUs ?? (isEnd ? record.statistics.simulatedUs : endOf(seen)),
     ...operations.map(({returnUs = 0}) => returnUs),
   );
   const streams = watch?.entries.flatMap((one) =>
