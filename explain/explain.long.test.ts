@@ -117,7 +117,9 @@ test('a deliberate defect: the write that was lost, and the power cut that it ne
   };
   const {story, small} = await explained(plan, 'ack-before-fsync');
   expect(story.title).toBe('An acknowledged write was lost');
-  expect(eventsText(story)).toMatch(/loses? power\n.*\nclient \d reads k0.*: (not found|the old value).*$/);
+  expect(eventsText(story)).toMatch(
+    /loses? power\n(.*\n)?.* without entry \d+\nclient \d reads k0.*: (not found|the old value).*$/,
+  );
   expect(story.cause).toMatchObject({kind: 'defect', name: 'ack-before-fsync'});
   expect(story.harmsClients).toBe(true);
   expect(story.small.faults).toBe(1);
