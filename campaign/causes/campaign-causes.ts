@@ -129,14 +129,14 @@ export class CampaignCauses {
 
   /**
    * The next task for a thread (cause-worker.ts); undefined: none now, but an answer or a run can bring one. Replays come first, then the experiments that
-   * name causes, then explanations. `explains` false: none of these, which take half a minute each.
+   * name causes, then explanations. `explains` false: none of these, which take half a minute each. `isEarly`: they come before the experiments with
+   * further runs of a finding that has a cause, of which there can be thousands.
    */
-  take(secondsLeft: number, {explains = true} = {}): CauseTask | undefined {
+  take(secondsLeft: number, {explains = true, isEarly = false} = {}): CauseTask | undefined {
     const replay = this.toReplay.shift();
-    const [task, run] =
-      replay === undefined
-        ? (this.nextAttribution(secondsLeft) ?? (explains ? this.nextExplanation(secondsLeft) : undefined) ?? [])
-        : [replay];
+    const explanation = () => (explains ? this.nextExplanation(secondsLeft) : undefined);
+    const next = () => this.nextAttribution(secondsLeft, isEarly) ?? explanation() ?? this.nextAttribution(secondsLeft);
+    const [task, run] = replay === undefined ? (next() ?? []) : [replay];
     if (task !== undefined) this.running.set(task, run);
     return task;
   }
@@ -255,14 +255,17 @@ export class CampaignCauses {
     return {scenario: run.scenario, record: run.record && join(out, run.record), job};
   }
 
-  private nextAttribution(secondsLeft: number): [CauseTask, KeptRun] | undefined {
+  private nextAttribution(secondsLeft: number, isOnlyFirst = false): [CauseTask, KeptRun] | undefined {
     const busy = [...this.running].flatMap(([{kind}, run]) => (kind === 'attribute' && run ? [run.findingName] : []));
     const isNamed = ({name}: Group) => [...this.causes.values()].some((one) => findingNamesOf(one).includes(name));
     const accepted = this.options.accepted.fixes;
     // A finding that no cause has yet is the most likely to have a new one. Its other runs wait for that answer, which makes theirs cheap.
     const groups = [...this.waiting.values()].filter(({runs}) => runs.length > 0);
     const named = groups.filter(isNamed);
-    for (const group of [...groups.filter((one) => !named.includes(one) && !busy.includes(one.name)), ...named]) {
+    for (const group of [
+      ...groups.filter((one) => !named.includes(one) && !busy.includes(one.name)),
+      ...(isOnlyFirst ? [] : named),
+    ]) {
       for (const run of group.runs) {
         const source = this.tried.has(run) ? undefined : this.sourceOf(run);
         if (source === undefined) continue;

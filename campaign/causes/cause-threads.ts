@@ -50,7 +50,10 @@ export class CauseThreads {
     if (this.errors.length > 0) throw this.errors[0];
     const {threadCount, stopper, onStart} = this.options;
     while (this.running.size < threadCount && !stopper.isOver) {
-      const task = this.causes.take(stopper.secondsLeft, {explains: this.explainingCount < explainingMax});
+      const {secondsLeft} = stopper;
+      // Neither kind of task may take all the time of the other.
+      const isEarly = this.explainedSeconds < secondsLeft && this.explainingCount < threadCount / 2;
+      const task = this.causes.take(secondsLeft, {explains: this.explainingCount < explainingMax, isEarly});
       if (task === undefined) return;
       onStart?.(task);
       const running: Promise<void> = this.answerOf(task)
