@@ -46,10 +46,13 @@ function onFixedRelease(failure: Diagnosis, plan: Plan): Changes {
   return {plant, move: {from, to}, fixes: fixableBugsIn([...releasesOf(plan), to])};
 }
 
-/** Does the run pass on a fixed release? */
+/** With one seed, a second failure of the plan can be absent by chance. */
+const OTHER_SEEDS = [1, 2, 3, 4, 5];
+
+/** Does the plan pass on a fixed release? */
 export const isRegressionTest = ({plan, seed}: FailedRun, failure: Diagnosis): boolean =>
-  [without(failure), onFixedRelease(failure, plan)].some(
-    (fixed) => mainFinding(findingsOf(plan, {seed, ...fixed})) === undefined,
+  [without(failure), onFixedRelease(failure, plan)].some((fixed) =>
+    [seed, ...OTHER_SEEDS].every((one) => mainFinding(findingsOf(plan, {seed: one, ...fixed})) === undefined),
   );
 
 export interface Demands {

@@ -98,8 +98,7 @@ class Shrinker {
   }
 
   run(): ShrunkPlan {
-    if (hasSideFinding(this.best.record))
-      this.attempt(set('traffic', {weights: {...NO_WEIGHTS, get: 1}}), {otherSeeds: false});
+    if (hasSideFinding(this.best.record)) WITHOUT_WRITES.some((change) => this.attempt(change, {otherSeeds: false}));
     this.cutTraffic();
     // Faults after the end matter too: without them, all random draws are others.
     const endUs = this.endUs + REST_US;
@@ -423,6 +422,11 @@ const LESS_TRAFFIC: readonly (readonly Change[])[] = [
   lower('traffic', 'watcherCount', [0, 1]),
   lower('traffic', 'leaseHolderCount', [0, 1]),
   [weights({put: 1}), weights({put: 1, get: 1}), weights({put: 1, get: 1, delete: 1}), weights({put: 1, multiTxn: 1})],
+];
+
+const WITHOUT_WRITES: readonly Change[] = [
+  set('traffic', {operationsPerSecond: 0.01}),
+  set('traffic', {weights: {...NO_WEIGHTS, get: 1}}),
 ];
 
 const SIMPLER: readonly (readonly Change[])[] = [
