@@ -1,7 +1,7 @@
 // base/act.ts: how a member reports that a known bug has just made it do the wrong thing. history/acts.ts has what a run keeps of it.
 import type {ByteString} from './byte-string.ts';
 
-/** What an act was about; each bug gives what it knows. */
+/** What an act was about; each bug gives the fields that it has. */
 export interface ActSubject {
   readonly key?: ByteString | undefined;
   /** As in a range request: '' or absent for one key, "\0" for all keys from `key` on. */

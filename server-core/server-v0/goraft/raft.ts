@@ -9,12 +9,10 @@ import type {Deadline, Fiber} from '../../../env/fiber.ts';
 import {after, select, until} from '../../../env/fiber.ts';
 import {panicUnless} from '../../../env/program-panic.ts';
 import {Cell, Channel, Promised} from '../../../env/sync.ts';
-import type {Switches} from '../../release/ledger/change.ts';
-import type {ERA_CHANGES} from '../../release/ledger/era.ts';
 import type {LogEntry} from './entry.ts';
 import {GoraftFiles} from './files.ts';
 import type {Outcome} from './log.ts';
-import {failedWith, GoraftLog, isWhole, raftError} from './log.ts';
+import {failedWith, GoraftLog, raftError} from './log.ts';
 import type {
   AppendEntries,
   AppendEntriesReply,
@@ -26,6 +24,7 @@ import type {
   VoteRequest,
 } from './messages.ts';
 import {REMOVED_TERM} from './messages.ts';
+import {type Mistakes, reportCut, reportTornEntries} from './mistakes.ts';
 import type {PeerHost, SendRaft} from './peer.ts';
 import {GoraftPeer} from './peer.ts';
 import type {GoraftSnapshot, ListedPeer} from './snapshot.ts';
@@ -39,12 +38,6 @@ export interface GoraftCommand {
   /** The member that joins with it. */
   readonly joins?: ByteString;
 }
-
-/** The known bugs of 0.4's raft. Each is on in 0.4.9, and off in a build that has its fix. */
-type Mistakes = Pick<
-  Switches<typeof ERA_CHANGES>,
-  'commitsWithoutSync' | 'storesNoVote' | 'cutsEqualEntries' | 'ignoresFailedSync' | 'keepsTornEntries'
->;
 
 /** What raft needs of the member. */
 export interface GoraftHost {
@@ -144,18 +137,11 @@ export class Goraft implements PeerHost {
     yield* this.files.makeDirectories();
     this.log.raiseCommitIndex((yield* this.files.readConf())?.commitIndex ?? 0);
     yield* this.log.open(this.host.mistakes.keepsTornEntries);
-    if (this.host.mistakes.keepsTornEntries) this.reportTornEntries();
+    if (this.host.mistakes.keepsTornEntries) reportTornEntries(this.host.env, this.log);
     this.term = this.log.lastTerm;
     const vote = this.host.mistakes.storesNoVote ? undefined : yield* this.files.readVote();
     if (vote !== undefined && vote.term >= this.term) [this.term, this.votedFor] = [vote.term, vote.votedFor];
     this.role = 'initialized';
-  }
-
-  private reportTornEntries(): void {
-    for (let index = this.log.startIndex + 1; index <= this.log.lastIndex; index++) {
-      const entry = this.log.entryAt(index);
-      if (entry !== undefined && !isWhole(entry)) this.host.env.trace.act('torn-entries-on-0.4', {index});
-    }
   }
 
   start(): void {
@@ -390,21 +376,13 @@ export class Goraft implements PeerHost {
       this.leader = leader;
       this.host.changed();
     }
-    if (this.host.mistakes.cutsEqualEntries) this.reportCut(request);
+    if (this.host.mistakes.cutsEqualEntries) reportCut(this.host.env, this.log, request);
     const added = this.host.mistakes.cutsEqualEntries ? request : this.log.newIn(request);
     const {prevIndex, prevTerm, entries} = added ?? request;
     const failed = added && ((yield* this.log.truncate(prevIndex, prevTerm)) ?? (yield* this.log.appendAll(entries)));
     if (failed !== undefined) return {reply: reply(false), isHeard: true};
     const isApplied = yield* this.log.commit(commitIndex);
     return {reply: reply(isApplied), isHeard: true};
-  }
-
-  /** The log is about to be cut before entries that do not conflict with the message. */
-  private reportCut(request: AppendEntries): void {
-    const {prevIndex} = request;
-    if (prevIndex >= this.log.lastIndex || prevIndex < this.log.commitIndex) return;
-    if (this.log.newIn(request)?.prevIndex !== prevIndex)
-      this.host.env.trace.act('late-messages-on-0.4', {index: prevIndex});
   }
 
   /** goraft: processRequestVoteRequest. */
