@@ -89,6 +89,7 @@ export class Coordinator {
       warn,
       onStart: (task) => {
         if (task.kind !== 'explain') return;
+        if (this.tellCauses()) this.due.report = 0;
         this.explainedCount++;
         log.explaining(task.name, this.explainedCount, Math.max(this.explainedCount, night.causes.count()));
       },

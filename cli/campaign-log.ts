@@ -62,7 +62,9 @@ export function campaignLog(out: string, seconds: () => number, print: (line: st
       tell(`explaining ${number} of ${count}: ${join(out, 'causes', name, 'index.html')}`),
     progress: (report) => tell(progressText(report)),
     stopped: (signal) =>
-      tell(`${signal}: running seeds may finish; ${signal === 'SIGINT' ? 'Ctrl-C' : 'another signal'} stops at once`),
+      tell(
+        `${signal}: running seeds may finish; ${signal === 'SIGINT' ? 'a second Ctrl-C' : 'another signal'} stops at once`,
+      ),
   };
 }
 

@@ -20,7 +20,7 @@ import type {LocalFiles} from '../queue/local-files.ts';
 import {jobOf} from '../queue/local-files.ts';
 import type {ResultLine} from '../result-line.ts';
 import {identitiesOf, keyOfLine, lineOf} from '../result-line.ts';
-import {CAUSES_FOLDER, EXPLAIN_SECONDS_MAX, EXPLAIN_SECONDS_MIN} from '../save-explanation.ts';
+import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../save-explanation.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {smallCaseOf} from '../state/replay.ts';
@@ -304,7 +304,7 @@ export class CampaignCauses {
       if (run === undefined || source === undefined) continue;
       this.tried.add(group);
       // The rest is for the pages.
-      const seconds = Math.min(EXPLAIN_SECONDS_MAX, secondsLeft * 0.7);
+      const seconds = secondsLeft * 0.7;
       const names = {name: group.name, findingName: run.findingName};
       return [{kind: 'explain', run: source, seconds, out, program, ...names}, run];
     }

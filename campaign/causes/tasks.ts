@@ -10,10 +10,11 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/case/record.ts';
 import type {Story} from '../../reports/story.ts';
 import {parseRecordedPlan} from '../../scenarios/plan.ts';
+import {threadCpuSeconds} from '../cpu-time.ts';
 import type {Job} from '../job.ts';
 import {runJob} from '../job.ts';
 import {runFolder} from '../run-folder.ts';
-import {CAUSES_FOLDER, explainAndSave, explainRecord} from '../save-explanation.ts';
+import {CAUSES_FOLDER, EXPLAIN_SECONDS_MAX, explainAndSave, explainRecord} from '../save-explanation.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayEarlier, smallCaseOf} from '../state/replay.ts';
 import type {UserOutput} from '../user-output.ts';
@@ -112,7 +113,12 @@ async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswe
     // A second explanation of one cause must not look like another cause.
     otherwise: runFolder(out, record),
   });
-  const told = failed && (await explainAndSave(failed, folderFor, output, seconds));
+  const budget = Math.min(EXPLAIN_SECONDS_MAX, seconds);
+  const [cpuBefore, startedMs] = [threadCpuSeconds(), performance.now()];
+  // On a busy machine it takes longer and says the same, unless the campaign has no time for that.
+  const clock = () =>
+    Math.max(threadCpuSeconds() - cpuBefore, (budget * (performance.now() - startedMs)) / 1000 / seconds);
+  const told = failed && (await explainAndSave(failed, folderFor, output, budget, clock));
   if (told?.page === undefined) return {kind: 'none', why};
   const folder = dirname(told.page);
   const path = join(folder, 'small.json');
