@@ -85,7 +85,9 @@ export class FailureTrials {
     const same = violationsIn(record).filter(
       (one) => !this.isUnexplained || signatureOf(one) === signatureOf(original.finding),
     );
-    const finding = sameFinding(original.finding, {findings: same});
+    // Harm that was added can show in any check of wrong data. Only the first finding must stay the same.
+    const isAdded = original.plan.continues === true && original.kept !== undefined && isHidden(original.kept);
+    const finding = (isAdded ? findingLike : sameFinding)(original.finding, {findings: same});
     const kept = original.kept && sameFinding(original.kept, record);
     if (finding === undefined || (original.kept !== undefined && kept === undefined)) return undefined;
     return {plan, seed: record.seed, plant: original.plant, record, finding, kept};

@@ -39,8 +39,11 @@ export function findHarm(
 ): FailedRun | undefined {
   let found: FailedRun | undefined;
   for (const next of harmfulRuns(run, [...harmfulPlans(run, original)], hasTime)) {
-    const isWorst = !UNAVAILABLE.has(next.finding.check);
-    if ((found !== undefined && !isWorst) || !hasSameCause(next, failure)) continue;
+    // An exit next to wrong data would stay in the small case, and has no part in its story.
+    const isWorst = !next.record.findings.some(({kind, check}) => kind === 'violation' && UNAVAILABLE.has(check));
+    const isBetter =
+      found === undefined || (UNAVAILABLE.has(found.finding.check) && !UNAVAILABLE.has(next.finding.check));
+    if (!(isWorst || isBetter) || !hasSameCause(next, failure)) continue;
     if (isWorst) return next;
     found = next;
   }
@@ -93,9 +96,11 @@ function* harmfulPlans({plan, seed}: FailedRun, original: FailedRun): Generator<
   for (const kind of ['power-off', 'kill'] as const) {
     const isUsed = original.plan.faults.some((fault) => ('how' in fault ? fault.how : fault.kind).startsWith(kind));
     if (!isUsed || plan.steps.length > 0) continue;
-    const faults = FAULTS_AT_US.map((atUs) => ({kind, atUs, durationUs: FAULT_US, target: {who: 'all' as const}}));
-    const crash = {...reading, faults, safetyUs: Math.max(...FAULTS_AT_US) + AFTER_US};
-    for (const other of seedsTo(CRASH_SEEDS)) yield [withSlowFsync(crash) ?? crash, other];
+    for (const times of [FAULTS_AT_US.slice(0, 1), FAULTS_AT_US]) {
+      const faults = times.map((atUs) => ({kind, atUs, durationUs: FAULT_US, target: {who: 'all' as const}}));
+      const crash = {...reading, faults, safetyUs: Math.max(...times) + AFTER_US};
+      for (const other of seedsTo(CRASH_SEEDS)) yield [withSlowFsync(crash) ?? crash, other];
+    }
   }
   yield [plan, seed];
   for (const other of seedsTo(HARM_SEEDS)) yield [{...reading, safetyUs: plan.safetyUs + AFTER_US}, other];
