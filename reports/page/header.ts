@@ -4,7 +4,7 @@ import type {RunHead} from '../view-types.ts';
 import {commandLine, h} from './dom.ts';
 import {releaseText} from './run-page.ts';
 
-export const VERDICT_SIGNS = {ok: '✓', violation: '✗', unknown: '?', error: '!'} as const;
+const VERDICT_SIGNS = {ok: '✓', violation: '✗', unknown: '?', error: '!'} as const;
 const VERDICT_WORDS = {ok: 'ok', violation: 'violation', unknown: 'no verdict', error: 'etcdsim failed'} as const;
 
 export function header(head: RunHead, operationCount: number): HTMLElement {
