@@ -105,6 +105,7 @@ function* harmfulPlans({plan, seed}: FailedRun, original: FailedRun): Generator<
   yield [plan, seed];
   for (const other of seedsTo(HARM_SEEDS)) yield [{...reading, safetyUs: plan.safetyUs + AFTER_US}, other];
   if (original.plan !== plan) yield [original.plan, original.seed];
+  for (const other of seedsTo(CRASH_SEEDS)) yield [original.plan, other];
 }
 
 /** If a write is lost, a run like this one in which a client then reads its key. Else, or if there is none, the run itself. */
