@@ -83,7 +83,10 @@ test('with a full disk the findings are printed, and the exit code is theirs', (
   // No file can grow above 20 KB: as on a full disk, a part of the record is written before the error.
   const command = `ulimit -f 40; exec "${PROGRAM}" ${DEFECT.join(' ')} --seeds 11..12 --out o`;
   const {status, stdout, stderr} = spawnSync('sh', ['-c', command], {cwd, env, encoding: 'utf8'});
-  expect(stderr).toBe('warning: the file would be larger than the limit for files: the results in o are incomplete\n');
+  const why = 'the file would be larger than the limit for files';
+  expect(stderr).toBe(
+    `warning: ${why}: the results in o are incomplete\nwarning: no campaign page: o/campaign.html: cannot write it: ${why}\n`,
+  );
   expect([status, readdirSync(join(cwd, 'o/healthy-12-stale-read'))]).toEqual([1, ['.run']]);
   expect(stdout).toContain(`reproduce: ${printedIn(cwd)} run --seed 12 --plant stale-read --plan lagging.json`);
 });
