@@ -96,7 +96,10 @@ test.each([
   [['run', OLD_CASE, '--seeds', '1..4', '--guided'], 'not cases, plan files or --etcd'],
   [restoring({release: '3.6.14', bumpRevision: 9}), 'set both bumpRevision and markCompacted, or neither'],
   [restoring({release: '3.4.20', bumpRevision: 9, markCompacted: true}), 'etcd 3.4.20 has no --bump-revision'],
-  [['run', 'healthy', '--seeds', '1..2', '--accept', file('words.txt', '# a\nb')], 'words.txt, line 2: not the number of a known bug, '],
+  [
+    ['run', 'healthy', '--seeds', '1..2', '--accept', file('words.txt', '# a\nb')],
+    'words.txt, line 2: not the number of a known bug, ',
+  ],
   [['run', 'healthy', '--time', '30d'], '--time 30d: takes a duration such as'],
   [['run', 'healthy', '--time', '900h'], '--time 900h: takes at most 500h'],
   [['run', 'healthy', '--out', '/proc/x/y'], '--out /proc/x/y: cannot write there'],

@@ -24,7 +24,8 @@ test('failures with different symptoms and one cause are one group', async () =>
       hasNoPage: true,
     });
     const other = [{...result.findings[0], check: 'revision-monotonic', rule: 'client-revision-went-back'}];
-    if (result.verdict === 'violation') summary.add(summary.failureCount === 0 ? result : {...result, findings: other as never});
+    if (result.verdict === 'violation')
+      summary.add(summary.failureCount === 0 ? result : {...result, findings: other as never});
   }
   const out = mkdtempSync(join(tmpdir(), 'etcdsim-'));
   const groupsWith = async (secondsLeft: number) => {

@@ -104,8 +104,7 @@ export class StepRecording {
         lists = memberListsOf(running);
       }
       const parts = running && reader.read(running, monotonicUs() - now());
-      if (parts !== undefined) this.parts.push({atUs: now(), member, ...parts});
-      if (this.parts.length > RECORDS_MAX) this.parts.splice(0, RECORDS_MAX / 2);
+      if (parts !== undefined) keep(this.parts, {atUs: now(), member, ...parts});
       const role: MemberRole = raft.isLearner ? 'learner' : raft.role;
       const {term, committed, firstIndex, lastIndex} = raft;
       const key = [role, term, committed, appliedIndex, firstIndex, lastIndex, syncedIndex, store.revision].join(' ');
@@ -115,7 +114,7 @@ export class StepRecording {
       const from = Math.max(firstIndex, lastIndex - TERMS_MAX + 1);
       const terms = Array.from({length: lastIndex - from + 1}, (_, i) => raft.termAt(from + i) ?? 0);
       const log = {firstIndex: from, terms, syncedIndex};
-      this.states.push({
+      keep(this.states, {
         atUs: this.now(),
         member,
         role,
@@ -126,7 +125,6 @@ export class StepRecording {
         ...store,
         lists,
       });
-      if (this.states.length > RECORDS_MAX) this.states.splice(0, RECORDS_MAX / 2);
     };
     const look = (observed: ObservedStore) => {
       const response = observed.inspect(rangeRequest('\0', {rangeEnd: '\0', limit: KEYS_MAX}));
@@ -202,4 +200,10 @@ export class StepRecording {
 
   /** The name of the member with this id, or the id if it never ran. */
   nameOf = (id: string): string => this.names.get(id as MemberId) ?? id;
+}
+
+/** A full list loses its older half. */
+function keep<T>(records: T[], record: T): void {
+  records.push(record);
+  if (records.length > RECORDS_MAX) records.splice(0, RECORDS_MAX / 2);
 }
