@@ -27,7 +27,8 @@ export function commitIn(folder: string): string {
   // Without .ts it is an installed package, perhaps in the repository of the user.
   if (!import.meta.url.endsWith('.ts')) return '';
   const args = ['-C', folder, 'describe', '--always', '--abbrev=7', '--dirty=+', '--exclude=*'];
-  const {status, stdout} = spawnSync('git', args, {encoding: 'utf8'});
+  // Otherwise git refreshes its index, and leaves a lock behind if the disk is full or the process is killed.
+  const {status, stdout} = spawnSync('git', ['--no-optional-locks', ...args], {encoding: 'utf8'});
   return status === 0 ? stdout.trim() : '';
 }
 
