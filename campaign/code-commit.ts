@@ -26,10 +26,12 @@ export function codeName(): string {
 export function commitIn(folder: string): string {
   // Without .ts it is an installed package, perhaps in the repository of the user.
   if (!import.meta.url.endsWith('.ts')) return '';
-  const args = ['-C', folder, 'describe', '--always', '--abbrev=7', '--dirty=+', '--exclude=*'];
-  // Otherwise git refreshes its index, and leaves a lock behind if the disk is full or the process is killed.
-  const {status, stdout} = spawnSync('git', ['--no-optional-locks', ...args], {encoding: 'utf8'});
-  return status === 0 ? stdout.trim() : '';
+  // `git describe --dirty` writes the index even with this option, and leaves a lock behind if the disk is full.
+  const git = (...args: string[]) =>
+    spawnSync('git', ['--no-optional-locks', '-C', folder, ...args], {encoding: 'utf8'});
+  const {status, stdout} = git('rev-parse', '--short=7', 'HEAD');
+  if (status !== 0) return '';
+  return stdout.trim() + (git('status', '--porcelain', '--untracked-files=no').stdout === '' ? '' : '+');
 }
 
 /** The record, with the commit in its version, and sealed. */
