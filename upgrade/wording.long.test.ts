@@ -67,7 +67,8 @@ test.each([PLANS[0], PLANS[3]])('the story of a plan: %#', async (fields, plant)
     return (run && (await explainRun(run, {command: '', limits})))?.story;
   });
   expect(usual?.events.length).toBeGreaterThan(1);
-  expect(other).toEqual(usual);
+  // A second finding is quoted.
+  expect(other).toEqual({...usual, ...(usual?.second && {second: {...usual.second, message: OTHER_WORDS}})});
 });
 
 test('the table of a case', async () => {
