@@ -10,7 +10,7 @@ import {stepsOf} from './steps.ts';
 
 /**
  * The answer with one more restart at the end of its steps, if the lists need it. No member stops and no request fails without it, so the verdict
- * stays. The examination at the end of a simulated upgrade has the same restarts.
+ * stays. The examination at the end of a simulated upgrade has the same restarts, but large data gets none (data-search.ts).
  */
 export function withRenewedLists(answer: UpgradeAnswer, memberCount: number): UpgradeAnswer {
   const {recommended, upgrade} = answer;
