@@ -21,6 +21,7 @@ test.each<[string, TimelineEvent[], number, number]>([
   ['a killed leader', [role(10, 'a', 'leader'), stop(40, 'a'), role(60, 'b', 'leader', 3)], 1, 20],
   ['a killed follower', [role(10, 'a', 'leader'), stop(40, 'b')], 0, 0],
   ['elected again', [role(10, 'a', 'leader'), role(20, 'a', 'follower'), role(25, 'a', 'leader', 3)], 1, 5],
+  ['recorded out of order', [role(10, 'a', 'leader'), stop(40, 'a'), role(35, 'b', 'leader', 3)], 1, 0],
   ['an isolated leader', [role(10, 'a', 'leader'), role(50, 'b', 'leader', 3), role(70, 'a', 'follower', 3)], 1, 0],
 ])('%s', (_name, timeline, leaderChangeCount, leaderlessUs) => {
   expect(availabilityOf({timeline, operations: [], endUs: 100})).toEqual({

@@ -28,8 +28,9 @@ export function availabilityOf({timeline, operations, calls, endUs}: ObservedRun
   let electionCount = 0;
   let leaderlessUs = 0;
   let sinceUs = 0;
-  for (const event of timeline) {
-    if (event.kind !== 'role' && event.kind !== 'stop') continue;
+  // The role of a real member has the time of the request for its status, which can be before that of the event recorded last.
+  const changes = timeline.filter((event) => event.kind === 'role' || event.kind === 'stop');
+  for (const event of changes.sort((a, b) => a.atUs - b.atUs)) {
     // A cluster without faults also waits for its first leader.
     if (leaders.size === 0 && electionCount > 0) leaderlessUs += event.atUs - sinceUs;
     sinceUs = event.atUs;
