@@ -8,8 +8,10 @@ vi.setConfig({testTimeout: 600_000});
 // Records of a checkout with changed files are never treated as those of the same code.
 vi.mock('node:child_process', async (original) => {
   const real = await original<typeof import('node:child_process')>();
-  const spawnSync = (command, ...rest) =>
-    command === 'git' ? {status: 0, stdout: 'abc1234\n'} : real.spawnSync(command, ...rest);
+  const spawnSync = (command, args, options) =>
+    command === 'git'
+      ? {status: 0, stdout: args.includes('status') ? '' : 'abc1234\n'}
+      : real.spawnSync(command, args, options);
   return {...real, spawnSync};
 });
 
