@@ -5,6 +5,7 @@ import type {Case} from '../library/api/case.ts';
 import type {BisectRow} from '../library/case/bisect.ts';
 import {joinRows} from '../library/case/bisect.ts';
 import {releasesFor} from '../library/case/define-case.ts';
+import {edgeReleases} from '../library/case/edge-releases.ts';
 import {loadCases} from '../library/case/load-case.ts';
 import type {BisectJob} from './bisect-worker.ts';
 import {Pool, workerNamed} from './pool.ts';
@@ -33,12 +34,22 @@ interface CaseToBisect {
   readonly releases: readonly string[];
 }
 
-/** `range`: only these releases. Throws InputError. */
-export async function casesToBisect(paths: readonly string[], range: string | undefined): Promise<CaseToBisect[]> {
+/** Which releases run. */
+export interface ReleaseChoice {
+  /** Only those of this range. */
+  readonly releases?: string;
+  /** Only those of edgeReleases(). */
+  readonly edges?: boolean;
+}
+
+/** Throws InputError. */
+export async function casesToBisect(paths: readonly string[], choice: ReleaseChoice): Promise<CaseToBisect[]> {
+  const chosen = (one: Case): string[] => {
+    const releases = releasesFor(one, choice.releases);
+    return choice.edges === true ? edgeReleases(one, releases) : releases;
+  };
   const loaded = await Promise.all(
-    paths.map(async (path) =>
-      (await loadCases(path)).map((one, index) => ({path, one, index, releases: releasesFor(one, range)})),
-    ),
+    paths.map(async (path) => (await loadCases(path)).map((one, index) => ({path, one, index, releases: chosen(one)}))),
   );
   return loaded.flat();
 }

@@ -1,7 +1,7 @@
 // cli/case-command.ts: `etcdsim bisect my.case.ts`: in which releases a case fails. `etcdsim run` runs cases like scenarios.
 
 import pc from 'picocolors';
-import {type BisectResult, bisectEach, casesToBisect} from '../campaign/bisect-cases.ts';
+import {type BisectResult, bisectEach, casesToBisect, type ReleaseChoice} from '../campaign/bisect-cases.ts';
 import {withShippedCases} from '../campaign/shipped-cases.ts';
 import type {Case} from '../library/api/case.ts';
 import type {BisectRow} from '../library/case/bisect.ts';
@@ -11,8 +11,7 @@ import {EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
 
-export interface BisectGiven {
-  readonly releases?: string;
+export interface BisectGiven extends ReleaseChoice {
   readonly jobs?: string;
   readonly json?: boolean;
 }
@@ -29,7 +28,7 @@ export async function bisectCases(
   bugsOf?: (path: string) => readonly string[],
 ): Promise<BisectResult[]> {
   const threadCount = parseJobs(given.jobs);
-  const cases = await casesToBisect(paths, given.releases);
+  const cases = await casesToBisect(paths, given);
   const progress = new Progress(cases.reduce((sum, {releases}) => sum + releases.length, 0));
   const results: BisectResult[] = [];
   try {

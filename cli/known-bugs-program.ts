@@ -66,6 +66,7 @@ export function addKnownBugs(program: Command, exits: Exits): void {
     .argument('[id...]')
     .option('--all', 'verify every known bug')
     .option('--releases <range>', "releases to run, as in '3.4-3.7' or '3.5.16+' (default: all)")
+    .option('--edges', 'only the first and last release of each minor, and those around each change of the result')
     .addOption(jobsOption())
     .option('--seeds <a..b>', 'search these seeds, only in the last release with the bug and the first one without it')
     .option('--write', 'write the results to docs/track-record.md')

@@ -16,6 +16,7 @@ import {parseSeeds} from './values.ts';
 export interface KnownBugsVerifyGiven {
   readonly all?: boolean;
   readonly releases?: string;
+  readonly edges?: boolean;
   readonly jobs?: string;
   readonly seeds?: string;
   readonly json?: boolean;
@@ -28,8 +29,10 @@ export async function knownBugsVerifyCommand(texts: readonly string[], given: Kn
   if (texts.length === 0 && !all)
     throw new InputError('known-bugs verify: no bug given: pass ids (see `etcdsim known-bugs`) or --all');
   if (texts.length > 0 && all) throw new InputError('known-bugs verify: pass either ids or --all, not both');
-  if (write && (!all || releases !== undefined))
-    throw new InputError('--write needs --all without --releases: the track record lists all known bugs and releases');
+  if (write && (!all || releases !== undefined || given.edges === true))
+    throw new InputError(
+      '--write needs --all without --releases or --edges: the track record lists all known bugs and releases',
+    );
   const shown = [...KNOWN_BUGS].filter(([, bug]) => bug.case !== undefined).map(([id]) => id);
   const ids = all ? shown : texts;
   const seeds = given.seeds === undefined ? undefined : parseSeeds(given.seeds);

@@ -1,6 +1,6 @@
 // Every case in scenarios/cases/ behaves as its `brokenIn` says, at both sides of each boundary. Where the simulation is known to be wrong, the
 // case says so with `notSimulated`, and this test fails as soon as that is no longer true.
-// The cases of known bugs run on every release in `etcdsim known-bugs verify --all`, which CI calls; here they are only replayed.
+// The cases of known bugs run on their releases in `etcdsim known-bugs verify --all`, which CI calls with --edges; here they are only replayed.
 
 import {readdirSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
