@@ -113,6 +113,7 @@ export type Signal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
 
 /** Simulated machines from inside, for faults and checks that real ones do not allow. */
 export interface SimulatedMachines {
+  readonly network: SimNetwork;
   machine(member: string): Machine;
   /** The running server; undefined while it is down or still reads its files. */
   server(member: string): EtcdServer | undefined;

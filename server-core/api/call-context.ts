@@ -5,9 +5,10 @@ import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {Signal, sleepUs} from '../../env/fiber.ts';
 import type {Connection} from '../../env/network.ts';
 import {NetworkError} from '../../env/network.ts';
+import {RPCS} from '../etcdserverpb/rpc.ts';
 import type {ServerStream} from '../etcdserverpb/server-stream.ts';
 import type {RpcError} from '../rpctypes/error.ts';
-import type {CallMetadata, ClientPayload} from './payloads.ts';
+import type {CallMetadata, ClientPayload, HttpPart, Method} from './payloads.ts';
 import {clientFrame} from './payloads.ts';
 
 /** How often a full send buffer is checked again. */
@@ -25,6 +26,8 @@ export class OpenCall implements ServerStream<object, object> {
   private readonly changed = new Signal();
   private isHalfClosed = false;
   private isEnded = false;
+  /** Undefined: the client reads everything at once. */
+  private window: {bytes: number; readonly method: Method | undefined} | undefined;
 
   constructor(env: Env, connection: Connection, id: number, metadata: CallMetadata = NO_METADATA) {
     this.env = env;
@@ -48,8 +51,26 @@ export class OpenCall implements ServerStream<object, object> {
   }
 
   *send(response: object): Fiber<boolean> {
+    const {env, connection, id, window} = this;
+    // As in grpc-go, a message of any size passes while any quota is left (writeQuota.get).
+    while (window !== undefined && window.bytes <= 0 && !this.isEnded) yield this.changed;
     if (this.isEnded) return false;
-    return yield* sendFrame(this.env, this.connection, {kind: 'message', id: this.id, message: response}, 200);
+    const payload = {kind: 'message', id, message: response} as const;
+    if (window === undefined) return yield* sendFrame(env, connection, payload, 200);
+    const encoded = window.method === undefined ? undefined : RPCS[window.method].response.encode(response);
+    const {length} = encoded ?? (response as HttpPart).body;
+    window.bytes -= length;
+    return yield* sendFrame(env, connection, encoded === undefined ? payload : {...payload, encoded}, length);
+  }
+
+  /** From now on, responses count with their real sizes, and need credit. Without a method they are parts of a body of HTTP. */
+  limitTo(bytes: number | undefined, method?: Method): void {
+    if (bytes !== undefined) this.window = {bytes, method};
+  }
+
+  credit(bytes: number): void {
+    if (this.window !== undefined) this.window.bytes += bytes;
+    this.changed.notify();
   }
 
   /** The client sent a message on its stream. */

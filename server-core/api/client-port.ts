@@ -7,7 +7,7 @@ import type {Connection, Listener} from '../../env/network.ts';
 import {RPCS} from '../etcdserverpb/rpc.ts';
 import type {RangeResponse} from '../etcdserverpb/types.ts';
 import type {Answer, RpcError} from '../rpctypes/error.ts';
-import {CONNECTION_ERROR} from '../rpctypes/grpc-errors.ts';
+import {CONNECTION_ERROR, DEADLINE_EXCEEDED} from '../rpctypes/grpc-errors.ts';
 import type {HttpRequest, HttpResponse} from '../v2api/http.ts';
 import {OpenCall, sendFrame} from './call-context.ts';
 import type {MessageLimit} from './message-limit.ts';
@@ -81,7 +81,7 @@ export class ClientPort {
 
   private *serveConnection(connection: Connection): Fiber<void> {
     this.connections.set(connection, 0);
-    yield* sendFrame(this.env, connection, {kind: 'settings'}, 0);
+    yield* sendFrame(this.env, connection, {kind: 'settings', limit: this.limit}, 0);
     const open = new Map<number, OpenCall>();
     const {receive} = connection;
     for (;;) {
@@ -103,8 +103,9 @@ export class ClientPort {
     }
     switch (payload.kind) {
       case 'call': {
+        // gRPC reads no message beyond its limit: the service never sees the call.
         if (sizeBytes > this.limit.bytesMax) {
-          env.spawn('call', this.refuseSize(connection, payload.id, sizeBytes));
+          env.spawn('call', this.fail(connection, payload.id, this.limit.refusal(sizeBytes)));
           return;
         }
         const call = new OpenCall(env, connection, payload.id, payload.metadata);
@@ -115,11 +116,18 @@ export class ClientPort {
       case 'open': {
         const call = new OpenCall(env, connection, payload.id, payload.metadata);
         open.set(payload.id, call);
+        call.limitTo(payload.windowBytes, payload.method);
         env.spawn('stream', this.answerStream(connection, open, call, payload.method));
         return;
       }
       case 'message':
         return open.get(payload.id)?.push(payload.message);
+      case 'credit':
+        return open.get(payload.id)?.credit(payload.bytes);
+      case 'expire':
+        open.get(payload.id)?.end();
+        if (open.delete(payload.id)) env.spawn('call', this.fail(connection, payload.id, DEADLINE_EXCEEDED));
+        return;
       case 'half-close':
         return open.get(payload.id)?.halfClose();
       case 'cancel':
@@ -129,6 +137,7 @@ export class ClientPort {
       case 'http': {
         const call = new OpenCall(env, connection, payload.id);
         open.set(payload.id, call);
+        call.limitTo(payload.windowBytes);
         env.spawn('http', this.answerHttp(open, call, connection, payload));
         return;
       }
@@ -137,9 +146,7 @@ export class ClientPort {
     }
   }
 
-  /** gRPC reads no message beyond its limit: the service never sees the call. */
-  private *refuseSize(connection: Connection, id: number, sizeBytes: number): Fiber<void> {
-    const error = this.limit.refusal(sizeBytes);
+  private *fail(connection: Connection, id: number, error: RpcError): Fiber<void> {
     yield* sendFrame(this.env, connection, {kind: 'failure', id, error}, error.message.length);
   }
 

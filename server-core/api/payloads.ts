@@ -1,9 +1,11 @@
 // server-core/api/payloads.ts: gRPC calls and streams between client and server, as frames. A call has its own id on
 // its connection; responses come in any order. The server's first frame shows that it is ready (HTTP/2 settings).
+import type {ByteString} from '../../base/byte-string.ts';
 import type {Frame} from '../../env/network.ts';
 import type {Method} from '../etcdserverpb/rpc.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import type {HttpHeaders} from '../v2api/http.ts';
+import type {MessageLimit} from './message-limit.ts';
 
 export type {Method} from '../etcdserverpb/rpc.ts';
 
@@ -16,7 +18,8 @@ export interface CallMetadata {
 }
 
 export type ClientPayload =
-  | {readonly kind: 'settings'}
+  /** `limit` lets a real port reject a message by its first bytes, as gRPC does. */
+  | {readonly kind: 'settings'; readonly limit?: MessageLimit}
   /** The server is stopping: it answers calls up to this id, and no others (HTTP/2 GOAWAY). */
   | {readonly kind: 'goaway'; readonly lastId: number}
   | {
@@ -29,8 +32,20 @@ export type ClientPayload =
   | {readonly kind: 'reply'; readonly id: number; readonly response: object}
   | {readonly kind: 'failure'; readonly id: number; readonly error: RpcError}
   /** A stream begins; requests and responses are `message` frames. */
-  | {readonly kind: 'open'; readonly id: number; readonly method: Method; readonly metadata?: CallMetadata}
-  | {readonly kind: 'message'; readonly id: number; readonly message: object}
+  | {
+      readonly kind: 'open';
+      readonly id: number;
+      readonly method: Method;
+      readonly metadata?: CallMetadata;
+      /** The server sends this many bytes, and then only as far as it gets credit. Absent: the client reads everything at once. */
+      readonly windowBytes?: number;
+    }
+  /** `encoded`: on a stream of gRPC with a window. */
+  | {readonly kind: 'message'; readonly id: number; readonly message: object; readonly encoded?: Uint8Array}
+  /** The client has read that many more bytes of a stream (WINDOW_UPDATE). */
+  | {readonly kind: 'credit'; readonly id: number; readonly bytes: number}
+  /** The time of the call's `grpc-timeout` is over. */
+  | {readonly kind: 'expire'; readonly id: number}
   /** The client sends no more on its stream. */
   | {readonly kind: 'half-close'; readonly id: number}
   /** The client gives a call or a stream up (RST_STREAM). */
@@ -46,6 +61,10 @@ export type ClientPayload =
       readonly path: string;
       readonly headers?: HttpHeaders;
       readonly body?: string;
+      /** Of the client's certificate, with --client-cert-auth. */
+      readonly commonName?: ByteString;
+      /** As for `open`. */
+      readonly windowBytes?: number;
     }
   /** Its response. `isOpen`: more of the body follows as `message` frames, up to an `end`. */
   | {

@@ -3,6 +3,7 @@
 // come in (call-checks.ts) and again where entries are applied (apply-checks.ts).
 // There is no TLS in this world: either no client has a certificate, or all have one with the same name.
 // Guarantee: with auth off every decision costs one look at a boolean.
+
 import type {ReportAct} from '../../base/act.ts';
 import {IGNORE_ACTS} from '../../base/act.ts';
 import type {ByteString} from '../../base/byte-string.ts';
@@ -21,6 +22,7 @@ import {
   ERR_USER_NOT_FOUND,
 } from '../rpctypes/errors.ts';
 import type {AuthBehaviours} from './behaviours.ts';
+import {certificateNameOf} from './certificate-token.ts';
 import {isPasswordOf, usableCost} from './passwords.ts';
 import {PermissionCache} from './permission-cache.ts';
 import type {Access} from './permissions.ts';
@@ -183,12 +185,14 @@ export class AuthStore {
   authInfoFromToken(token: string | undefined): AuthInfo | RpcError | undefined {
     const info = this.lookUp(token);
     const isValid = info !== undefined && !('kind' in info);
-    if (this.state.enabled) this.state.host.tokenChecked?.(token && this.bareToken(token), isValid);
+    const given = certificateNameOf(token) === undefined ? token : undefined;
+    if (this.state.enabled) this.state.host.tokenChecked?.(given && this.bareToken(given), isValid);
     return info;
   }
 
   private lookUp(token: string | undefined): AuthInfo | RpcError | undefined {
-    if (token === undefined) return this.authInfoFromCertificate();
+    const named = certificateNameOf(token);
+    if (token === undefined || named !== undefined) return this.authInfoFromCertificate(named ?? this.certificateName);
     if (this.ignoresTokens) return undefined;
     const info = this.state.tokens.infoOf(this.bareToken(token), this.state.revision);
     const isNeedless = !this.state.enabled && !this.behaviours.ignoresTokensWhenOff;
@@ -197,14 +201,14 @@ export class AuthStore {
   }
 
   /** With --client-cert-auth, a call without a token is one of the user whom the certificate names. etcd: AuthInfoFromTLS. */
-  private authInfoFromCertificate(): AuthInfo | undefined {
-    const {certificateName: username, enabled, revision} = this;
+  private authInfoFromCertificate(username: ByteString | undefined): AuthInfo | undefined {
+    const {enabled, revision} = this;
     return username === undefined || !enabled ? undefined : {username, revision};
   }
 
   /** The index that must be applied here before a token can be judged; undefined when it can be at once. */
   awaitedIndex(token: string | undefined): number | undefined {
-    if (token === undefined || this.ignoresTokens) return undefined;
+    if (token === undefined || this.ignoresTokens || certificateNameOf(token) !== undefined) return undefined;
     return this.state.tokens.awaitedIndex(this.bareToken(token));
   }
 
@@ -257,7 +261,8 @@ export class AuthStore {
 
   /** The user of a call; '': none. For reports of acts: unlike a check, it renews no token. */
   ownerOf(token: string | undefined): ByteString {
-    return (token === undefined ? this.certificateName : this.state.tokens.ownerOf?.(this.bareToken(token))) ?? '';
+    if (token === undefined) return this.certificateName ?? '';
+    return certificateNameOf(token) ?? this.state.tokens.ownerOf?.(this.bareToken(token)) ?? '';
   }
 
   /** What the stored roles allow. For reports of acts: unlike a check, it fills no cache. */

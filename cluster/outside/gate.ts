@@ -1,0 +1,226 @@
+// cluster/outside/gate.ts: where programs outside the simulation reach members. Each of their connections is one simulated connection, frame by frame.
+// No client of ours is in between: the real one retries, balances and resumes by itself. Deterministic; outputs and the tap change no event.
+import {Fifo} from '../../base/fifo.ts';
+import {WireError} from '../../base/wire.ts';
+import type {Env} from '../../env/env.ts';
+import type {Fiber} from '../../env/fiber.ts';
+import {type Connection, type Frame, NetworkError} from '../../env/network.ts';
+import {type CallMetadata, type ClientPayload, clientFrame, clientPayloadOf} from '../../server-core/api/payloads.ts';
+import {certificateToken} from '../../server-core/auth/certificate-token.ts';
+import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
+import {undecodable} from '../../server-core/rpctypes/grpc-errors.ts';
+import {LISTENER_PORTS, type ListenerName} from '../../server-core/server/listeners.ts';
+import type {SimNetwork} from '../../sim/network.ts';
+import type {ClusterPort, Host} from '../port.ts';
+import type {LineEnd, LineFlow, ListenerState, OutsideInput, OutsideOutput} from './inputs.ts';
+import {STREAM_WINDOW_BYTES} from './inputs.ts';
+
+/** The machine from which all connections come, for faults of the network. */
+export const OUTSIDE_HOST = 'outside';
+
+/** gRPC's time limit for a connection. */
+const DIAL_US = 20_000_000;
+/** While more than this waits for room in a connection, the client is not read. */
+const BACKLOG_BYTES_MAX = 4 << 20;
+
+/** Sees the frames of both directions, decoded. A call without a token has that of its certificate: see certificateNameOf(). */
+export interface GateTap {
+  sent(c: number, member: string, payload: ClientPayload): void;
+  received(c: number, member: string, payload: ClientPayload | LineEnd): void;
+}
+
+/** Without `machines` there are no outputs about listeners, and no connection is frozen by a fault. */
+export type GatePort = Pick<ClusterPort, 'host' | 'machines'>;
+
+type Connect = Extract<OutsideInput, {t: 'connect'}>;
+type CallInput = Extract<OutsideInput, {id: number}>;
+
+interface Line extends Connect {
+  connection: Connection | undefined;
+  isClosed: boolean;
+  flow: LineFlow;
+  readonly backlog: Fifo<Frame>;
+  backlogBytes: number;
+  readonly streams: Map<number, Method>;
+}
+
+export class Gate {
+  tap: GateTap | undefined;
+  private readonly host: Host;
+  private readonly network: SimNetwork | undefined;
+  private readonly lines = new Map<number, Line>();
+  private readonly listeners = new Map<string, ListenerState>();
+  private output: ((output: OutsideOutput) => void) | undefined;
+
+  constructor(port: GatePort) {
+    this.host = port.host(OUTSIDE_HOST);
+    this.network = port.machines?.network;
+  }
+
+  /** The listener first hears the present state of all ports. It is called inside events, and must not apply an input at once. */
+  onOutput(listener: (output: OutsideOutput) => void): void {
+    this.output = listener;
+    if (this.network !== undefined) this.network.onChange = () => this.look();
+    this.listeners.clear();
+    this.look();
+  }
+
+  /** An input for a connection or call that does not exist does nothing, so any part of a journal can be replayed. */
+  apply(input: OutsideInput): void {
+    if (input.t === 'connect') return this.connect(input);
+    const line = this.lines.get(input.c);
+    if (line === undefined || line.isClosed) return;
+    if (input.t === 'close') {
+      line.isClosed = true;
+      if (line.backlog.length === 0) line.connection?.close();
+      return;
+    }
+    try {
+      const frame = frameOf(line, input);
+      if (frame !== undefined) this.send(line, frame);
+    } catch (error) {
+      if (!(error instanceof WireError)) throw error;
+      this.apply({t: 'cancel', c: line.c, id: input.id});
+      const payload = {kind: 'failure', id: input.id, error: undecodable(error.message)} as const;
+      this.output?.({kind: 'frame', c: line.c, payload});
+    }
+  }
+
+  private connect(input: Connect): void {
+    const state = {connection: undefined, isClosed: false, flow: 'flowing', backlogBytes: 0} as const;
+    const line: Line = {...input, ...state, backlog: new Fifo(), streams: new Map()};
+    this.lines.set(line.c, line);
+    this.host.spawn('line', (env) => this.read(env, line));
+  }
+
+  private send(line: Line, frame: Frame): void {
+    const {connection, backlog} = line;
+    if (connection?.ending !== undefined) return;
+    this.tap?.sent(line.c, line.member, clientPayloadOf(frame));
+    if (backlog.length === 0 && connection?.trySend(frame) === true) return;
+    backlog.push(frame);
+    line.backlogBytes += frame.sizeBytes;
+    if (backlog.length === 1 && connection !== undefined)
+      this.host.spawn('backlog', () => this.drain(line, connection));
+    this.lookAt(line);
+  }
+
+  private *drain(line: Line, connection: Connection): Fiber<void> {
+    const {backlog} = line;
+    try {
+      for (let frame = backlog.first; frame !== undefined; frame = backlog.first) {
+        yield* connection.send(frame);
+        backlog.shift();
+        line.backlogBytes -= frame.sizeBytes;
+        this.lookAt(line);
+      }
+    } catch (error) {
+      if (!(error instanceof NetworkError)) throw error;
+    }
+    if (line.isClosed) connection.close();
+  }
+
+  private *read(env: Env, line: Line): Fiber<void> {
+    let how: LineEnd['how'] = 'refused';
+    try {
+      const connection = yield* env.network.dial(`${line.member}:${LISTENER_PORTS[line.listener]}`, DIAL_US);
+      line.connection = connection;
+      if (line.backlog.length > 0) this.host.spawn('backlog', () => this.drain(line, connection));
+      else if (line.isClosed) connection.close();
+      this.lookAt(line);
+      const {receive} = connection;
+      for (;;) {
+        while (!receive.ready()) yield receive;
+        const frame = receive.take();
+        if (frame === undefined) break;
+        this.emit(line, clientPayloadOf(frame));
+      }
+      how = connection.ending ?? 'closed';
+    } catch (error) {
+      if (!(error instanceof NetworkError)) throw error;
+    }
+    this.lines.delete(line.c);
+    this.emit(line, {kind: 'closed', how});
+  }
+
+  private emit({c, member, streams}: Line, payload: ClientPayload | LineEnd): void {
+    if (payload.kind === 'end') streams.delete(payload.id);
+    this.tap?.received(c, member, payload);
+    this.output?.({kind: 'frame', c, payload});
+  }
+
+  /** Tells what has changed about ports and connections. */
+  private look(): void {
+    const {network, listeners} = this;
+    if (network === undefined) return;
+    for (const member of network.hostNames) {
+      if (!/^m\d+$/.test(member)) continue;
+      for (const listener of Object.keys(LISTENER_PORTS) as ListenerName[]) {
+        const address = `${member}:${LISTENER_PORTS[listener]}`;
+        const state = network.reachOf(OUTSIDE_HOST, address);
+        if (listeners.get(address) === state) continue;
+        listeners.set(address, state);
+        this.output?.({kind: 'listener', member, listener, state});
+      }
+    }
+    for (const line of this.lines.values()) this.lookAt(line);
+  }
+
+  private lookAt(line: Line): void {
+    if (this.output === undefined) return;
+    const given = (line.connection && this.network?.flowOf(line.connection)) ?? 'flowing';
+    const flow = given === 'flowing' && line.backlogBytes > BACKLOG_BYTES_MAX ? 'frozen' : given;
+    if (flow === line.flow) return;
+    line.flow = flow;
+    this.output({kind: 'flow', c: line.c, flow});
+  }
+}
+
+/** Throws WireError. Undefined: a message for a stream that has ended. */
+function frameOf(line: Line, input: CallInput): Frame | undefined {
+  const {id} = input;
+  switch (input.t) {
+    case 'call': {
+      const {method} = input;
+      const bytes = bytesOf(input.data);
+      const request = RPCS[method].request.decode(bytes);
+      return clientFrame({kind: 'call', id, method, request, metadata: metadataOf(line, input.metadata)}, bytes.length);
+    }
+    case 'open': {
+      const {method} = input;
+      line.streams.set(id, method);
+      const metadata = metadataOf(line, input.metadata);
+      return clientFrame({kind: 'open', id, method, metadata, windowBytes: STREAM_WINDOW_BYTES}, 0);
+    }
+    case 'message': {
+      const method = line.streams.get(id);
+      if (method === undefined) return undefined;
+      const bytes = bytesOf(input.data);
+      return clientFrame({kind: 'message', id, message: RPCS[method].request.decode(bytes)}, bytes.length);
+    }
+    case 'http': {
+      const {method, path, headers} = input;
+      const body = Buffer.from(input.data, 'base64').toString('latin1');
+      const named = line.commonName === undefined ? {} : {commonName: line.commonName};
+      const request = {id, method, path, headers, body, ...named};
+      return clientFrame({kind: 'http', ...request, windowBytes: STREAM_WINDOW_BYTES}, body.length);
+    }
+    case 'credit':
+      return clientFrame({kind: 'credit', id, bytes: input.bytes}, 0);
+    default:
+      if (input.t === 'cancel') line.streams.delete(id);
+      return clientFrame({kind: input.t, id}, 0);
+  }
+}
+
+/** Not a Buffer, whose slice() makes no copy. */
+function bytesOf(data: string): Uint8Array {
+  const {buffer, byteOffset, length} = Buffer.from(data, 'base64');
+  return new Uint8Array(buffer, byteOffset, length);
+}
+
+/** A token goes before the certificate. etcd: EtcdServer.AuthInfoFromCtx. */
+function metadataOf({commonName}: Line, given: CallMetadata = {}): CallMetadata {
+  if (commonName === undefined || given.token !== undefined) return given;
+  return {...given, token: certificateToken(commonName)};
+}
