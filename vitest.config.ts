@@ -10,7 +10,7 @@ if (!Number.isInteger(propertySeed)) throw new Error('ETCDSIM_TEST_SEED must be 
 
 export default defineConfig({
   // Cases import the package by its name, as a user's do.
-  resolve: {alias: {etcdsim: fileURLToPath(new URL('library/index.ts', import.meta.url))}},
+  resolve: {alias: {etcdsim: fileURLToPath(new URL('serve/index.ts', import.meta.url))}},
   test: {
     exclude: ['node_modules/**', 'dist/**'],
     projects: [

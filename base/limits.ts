@@ -41,6 +41,15 @@ export const LIMITS = {
   },
   caseTime: {value: 24 * HOUR, unit: 'seconds', what: 'the virtual time of a case'},
   caseBusyTime: {value: 10, unit: 'seconds', what: 'the CPU time for which the code of a case runs without waiting'},
+  // One line of the journal has it, in base64.
+  servedFile: {value: 256 * MIB, unit: 'bytes', what: 'each file of the first state of a served cluster'},
+  // The checks need the whole history in memory, and a record is one document.
+  servedInputs: {
+    value: 300_000,
+    unit: 'count',
+    what: 'the inputs of a served run that are checked and recorded; the journal has all of them',
+  },
+  servedBytes: {value: 100 * MIB, unit: 'bytes', what: 'the size of these inputs in the journal'},
 } as const satisfies Record<string, Limit>;
 
 export type LimitName = keyof typeof LIMITS;

@@ -36,6 +36,12 @@ export interface MemberUrls {
   readonly clientUrl: string;
 }
 
+/** What a member advertises: at least one URL of each kind. */
+export interface MemberAddresses {
+  readonly peerUrls: readonly string[];
+  readonly clientUrls: readonly string[];
+}
+
 /** One entry of --initial-cluster. */
 export interface ListedMember {
   readonly name: string;
@@ -115,6 +121,8 @@ export type Signal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
 export interface SimulatedMachines {
   readonly network: SimNetwork;
   machine(member: string): Machine;
+  /** Gives a member the URLs of a real one, before it is first named. */
+  setAddresses(member: string, addresses: MemberAddresses): void;
   /** The running server; undefined while it is down or still reads its files. */
   server(member: string): EtcdServer | undefined;
   /** False: its files belong to another cluster, or to the one before a restore. */

@@ -2,7 +2,7 @@
 // cluster. Data directories belong to the members of one cluster.
 import {must} from '../base/assert.ts';
 import {InputError} from '../base/input-error.ts';
-import type {MemberAddresses} from '../cluster/simulated/simulated-options.ts';
+import type {MemberAddresses} from '../cluster/port.ts';
 import {releaseNamed} from '../library/case/release-range.ts';
 import {BackendError} from '../server-core/backend/backend-error.ts';
 import type {ImportedDir} from '../server-core/datadir/import-dir.ts';

@@ -35,13 +35,13 @@ const CHANGES: Readonly<Record<string, OperatorStep>> = {
 const READS = new Set(['MemberList', 'Status', 'Hash', 'HashKV', 'Authenticate', 'AuthStatus']);
 const CHANGING_SERVICES = /\.(Cluster|Maintenance|Auth)\/(\w+)$/;
 
-/** Undefined: the input is no step. The start of the initial members is none. */
-export function noteOfInput(atUs: number, input: CaseInput): Note | undefined {
-  const step = atUs === 0 ? undefined : stepOf(input);
+/** Undefined: the input is no step. The start of the initial members is none. `hostAt`: the machine that 'host:port' leads to. */
+export function noteOfInput(atUs: number, input: CaseInput, hostAt = hostOf): Note | undefined {
+  const step = atUs === 0 ? undefined : stepOf(input, hostAt);
   return step && stepNote(atUs, input.member ?? input.to ?? step.member, step);
 }
 
-function stepOf(input: CaseInput): OperatorStep | undefined {
+function stepOf(input: CaseInput, hostAt: typeof hostOf): OperatorStep | undefined {
   const {do: action, member = '', signal = '', method = '', spec, change} = input;
   const {release, noTtl, withV3}: Pick<OperatorStep, 'release' | 'noTtl' | 'withV3'> = spec ?? {};
   switch (action) {
@@ -62,7 +62,7 @@ function stepOf(input: CaseInput): OperatorStep | undefined {
     case 'change-member': {
       // The host of a peer URL is the machine, which has the name of its member.
       const step = CHANGES[change?.kind ?? ''];
-      return step && {...step, member: hostOf(addressOf(change?.peerUrl ?? ''))};
+      return step && {...step, member: hostAt(addressOf(change?.peerUrl ?? ''))};
     }
     case 'move-leader':
       return {kind: action, to: input.to};

@@ -1,4 +1,4 @@
-// library/index.ts: the package's library: `import {defineCase, simulate, sweep} from 'etcdsim'`.
+// library/index.ts: the library of cases, which serve/index.ts exports: `import {defineCase, simulate, sweep} from 'etcdsim'`.
 // Its declarations are published. The exported functions therefore use only types of library/api/ and states.ts.
 
 export {InputError} from '../base/input-error.ts';

@@ -10,7 +10,7 @@ const PARTS = 1_000_000;
 /** ±10 %. */
 const DRIFT_PPM_MAX = 100_000;
 /** 2020-01-01T00:00:00Z, so that simulated wall times look like times and never depend on today. */
-const WALL_EPOCH_US = 1_577_836_800_000_000;
+export const WALL_EPOCH_US = 1_577_836_800_000_000;
 
 export class MachineClock implements Clock {
   private readonly kernel: Kernel;

@@ -26,7 +26,7 @@ await build({
   input: {
     main: 'cli/main.ts',
     ...workers,
-    index: 'library/index.ts',
+    index: 'serve/index.ts',
     'case-hooks': 'library/case/case-hooks.ts',
   },
   platform: 'node',

@@ -1,10 +1,10 @@
-// tools/declarations.ts: the library's types for dist/types/: the declarations of library/index.ts and of what they name, nothing else.
+// tools/declarations.ts: the library's types for dist/types/: the declarations of serve/index.ts and of what they name, nothing else.
 import {mkdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path/posix';
 import {isolatedDeclarationSync} from 'rolldown/experimental';
 import {ROOT} from './source-files.ts';
 
-const ENTRY = 'library/index.ts';
+const ENTRY = 'serve/index.ts';
 const RELATIVE_IMPORT = /((?:from |import\()['"])(\.[^'"]+)\.ts(['"])/g;
 
 /** The declarations by the path of their source. */

@@ -1,9 +1,7 @@
 // upgrade/on-data.ts: how one simulated upgrade begins on copies of the user's data directories, and what these must still serve after each move.
-import {SECOND_US} from '../base/time-units.ts';
 import type {MemberData} from '../cluster/simulated/simulated-options.ts';
 import {finding} from '../history/findings/finding.ts';
 import type {Cluster} from '../library/case/cluster.ts';
-import type {Member} from '../library/case/member.ts';
 import type {AlarmType} from '../server-core/etcdserverpb/maintenance-messages.ts';
 import type {Clients} from './clients.ts';
 import {WRITE_COUNTS} from './clients.ts';
@@ -12,6 +10,7 @@ import {UpgradeFailed} from './failure.ts';
 import type {Stage} from './route.ts';
 import {SNAPSHOT_SOON} from './route.ts';
 import type {Setting} from './setting.ts';
+import {startNewestFirst} from './start-order.ts';
 
 /**
  * What happens to the data before and between the steps of the plan.
@@ -30,8 +29,6 @@ export interface DataSetting extends Setting {
   /** The run ends with the last step of the plan. */
   readonly skipsExamination?: true;
 }
-
-const START_US_MAX = 60 * SECOND_US;
 
 export class OnData {
   readonly life: DataLife;
@@ -84,28 +81,10 @@ export class OnData {
     return (JSON.parse(body) as {readonly node: {readonly nodes?: unknown}}).node.nodes !== undefined;
   }
 
-  /**
-   * Copies that were made one after the other are no state that a cluster can have: the older ones lack entries that their members have
-   * acknowledged. If these elected a leader, it would overwrite committed entries. So the first quorum needs the vote of the newest copy.
-   */
   private readonly startAll: StartAll = async (launch) => {
-    const {members} = this.cluster;
-    const lastIndexOf = (member: Member): number => this.data[members.indexOf(member)]?.lastIndex ?? 0;
-    const newestFirst = members.toSorted((a, b) => lastIndexOf(b) - lastIndexOf(a));
-    const quorum = Math.floor(members.length / 2) + 1;
-    for (const group of [newestFirst.slice(0, quorum), newestFirst.slice(quorum)]) {
-      for (const member of group) launch(member);
-      await this.untilServed(group);
-    }
+    await startNewestFirst(this.cluster, this.data, launch);
     await this.endStates();
   };
-
-  /** A member that exits explains why the others have no quorum. */
-  private async untilServed(members: readonly Member[]): Promise<void> {
-    const exited = (): Member[] => members.filter(({state}) => state.kind === 'exited');
-    await this.cluster.time.until(() => exited().length > 0 || members.every(({isServing}) => isServing), START_US_MAX);
-    for (const member of [...exited(), ...members]) await member.served('1s');
-  }
 
   /** What the answer advises before the upgrade (states.ts). Without alarms and learners, nothing is written. */
   private async endStates(): Promise<void> {

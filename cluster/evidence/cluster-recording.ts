@@ -63,7 +63,11 @@ export class ClusterRecording {
   /** By server: the change count at which its member list was read last. */
   private readonly readAt = new WeakMap<Cluster, number>();
 
-  constructor(nowUs: () => number) {
+  private readonly hostAt: (address: string) => string;
+
+  /** `hostAt`: the machine that 'host:port' leads to. */
+  constructor(nowUs: () => number, hostAt = hostOf) {
+    this.hostAt = hostAt;
     this.nowUs = nowUs;
   }
 
@@ -142,7 +146,8 @@ export class ClusterRecording {
     const members = cluster.members();
     for (const {id, peerUrls} of members) {
       if (listed.has(id)) continue;
-      const member = nameOf(peerUrls);
+      // Members are added by URL, before they have a name. Their machines have it.
+      const member = this.hostAt(addressOf(peerUrls[0] ?? ''));
       listed.set(id, member);
       this.events.push({kind: 'added', atUs, member});
     }
@@ -303,6 +308,3 @@ const listOf = (members: readonly ListedMember[], removed: readonly MemberId[]):
     .map(({id, name, peerUrls, clientUrls, isLearner}) => ({id, name, peerUrls, clientUrls, isLearner})),
   removed: [...removed].sort(),
 });
-
-/** Members are added by URL, before they have a name. The host of the URL is the machine, which has the member's name. */
-const nameOf = (peerUrls: readonly string[]): string => hostOf(addressOf(peerUrls[0] ?? ''));

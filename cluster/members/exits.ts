@@ -4,6 +4,8 @@ import type {Finding} from '../../history/findings/finding.ts';
 import type {ClusterPort} from '../port.ts';
 
 export class Exits {
+  /** Hears of each call of acknowledge(). */
+  onAcknowledge: ((member: string) => void) | undefined;
   private readonly open = new Set<Finding>();
   private readonly last = new Map<string, Finding>();
 
@@ -21,6 +23,7 @@ export class Exits {
 
   /** The last exit of this member was expected. A failure of the simulation never is. */
   acknowledge(member: string): void {
+    this.onAcknowledge?.(member);
     const finding = this.last.get(member);
     if (finding !== undefined && finding.kind !== 'error') this.open.delete(finding);
   }

@@ -33,6 +33,7 @@ import type {
   DataDirectory,
   EndOfRun,
   Host,
+  MemberAddresses,
   MemberEnd,
   MemberUrls,
   MigrateSpec,
@@ -48,7 +49,7 @@ import {CLIENT_PORT, DATA_DIR, PEER_PORT, processConfig} from './process-config.
 import {PublicDiscovery} from './public-discovery.ts';
 import type {SimulatedEtcd} from './simulated-etcd.ts';
 import {SimulatedMember} from './simulated-member.ts';
-import type {MemberAddresses, SimulatedOptions} from './simulated-options.ts';
+import type {SimulatedOptions} from './simulated-options.ts';
 
 const MACHINE_ADDRESS = new RegExp(`^m\\d+:${CLIENT_PORT}$`);
 
@@ -68,6 +69,7 @@ export class SimulatedCluster implements ClusterPort {
   private readonly tools: OfflineTools;
   readonly historyOf: ClusterPort['historyOf'];
   private readonly members = new Map<string, SimulatedMember>();
+  private readonly addresses: Map<string, MemberAddresses>;
   /** One finding for each request. */
   private readonly unsimulated = new Map<string, Finding>();
   private readonly memberListeners: ((member: string, end: MemberEnd) => void)[] = [];
@@ -75,13 +77,14 @@ export class SimulatedCluster implements ClusterPort {
 
   constructor(options: SimulatedOptions) {
     this.options = options;
+    this.addresses = new Map(options.addresses);
     this.sim = new World(options);
     this.trace = this.sim.trace;
     options.steps?.changes.listen(this.trace, this.nowUs);
     this.network = this.sim.network;
     if (options.steps !== undefined) this.tapClients(options.steps.calls);
     this.lineages = new LogLineages(this.place);
-    const recording = new ClusterRecording(this.nowUs);
+    const recording = new ClusterRecording(this.nowUs, this.network.hostAt);
     this.recording = recording;
     this.recorder = new Recorder(this.nowUs, (event) => recording.timeline(event));
     this.others = new OtherClusters(this, this.nowUs);
@@ -91,6 +94,7 @@ export class SimulatedCluster implements ClusterPort {
       network: this.network,
       setDiscovery: (state) => this.discovery.become(state),
       machine: (name) => this.member(name).etcd.machine,
+      setAddresses: (name, addresses) => void this.addresses.set(name, addresses),
       server: (name) => this.member(name).etcd.server,
       isCurrent: (name) => this.isCurrent(name),
       excuseData: (name) => {
@@ -170,7 +174,7 @@ export class SimulatedCluster implements ClusterPort {
   otherPeerUrl = (member: string): string => `http://${member}.moved:${PEER_PORT}`;
 
   private addressesOf(member: string): MemberAddresses {
-    const given = this.options.addresses?.get(member);
+    const given = this.addresses.get(member);
     return given ?? {peerUrls: [`http://${member}:${PEER_PORT}`], clientUrls: [`http://${member}:${CLIENT_PORT}`]};
   }
 
@@ -181,7 +185,8 @@ export class SimulatedCluster implements ClusterPort {
     if (member === undefined) {
       member = new SimulatedMember(this.sim.addMachine(name, this.options.disk ?? {}));
       this.members.set(name, member);
-      const {peerUrls = [], clientUrls = []} = this.options.addresses?.get(name) ?? {};
+      member.etcd.machine.clock.stepWall(this.options.wallOffsetUs ?? 0);
+      const {peerUrls = [], clientUrls = []} = this.addresses.get(name) ?? {};
       for (const url of [...peerUrls, this.otherPeerUrl(name)])
         this.network.alias(addressOf(url), `${name}:${PEER_PORT}`);
       // Clients reach members by the names of their machines, which a real host can have, too.

@@ -5,6 +5,7 @@ import type {LogLine} from '../../server-core/server/member-log.ts';
 import type {DiskOptions} from '../../sim/disk.ts';
 import type {WorldOptions} from '../../sim/world.ts';
 import type {StepRecording} from '../evidence/step-recording.ts';
+import type {MemberAddresses} from '../port.ts';
 
 export interface SimulatedOptions extends WorldOptions {
   readonly disk?: Partial<DiskOptions>;
@@ -12,6 +13,8 @@ export interface SimulatedOptions extends WorldOptions {
   readonly keyFiles?: ReadonlyMap<string, Uint8Array>;
   /** Size of a WAL segment; etcd has no flag for it. */
   readonly walSegmentBytes?: number;
+  /** How far the wall clocks of all members are ahead of their usual start, which is in 2020. */
+  readonly wallOffsetUs?: number;
   /** Deliberate defects of all members. */
   readonly defects?: ServerDefects;
   /** For all members, whatever their flags say. */
@@ -49,10 +52,4 @@ export interface LoggedLine {
   readonly atUs: number;
   readonly wallUs: number;
   readonly line: LogLine | string;
-}
-
-/** What a member advertises: at least one URL of each kind. */
-export interface MemberAddresses {
-  readonly peerUrls: readonly string[];
-  readonly clientUrls: readonly string[];
 }

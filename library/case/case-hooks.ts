@@ -8,7 +8,7 @@ import {fileURLToPath} from 'node:url';
 import {readText} from '../../cluster/files/text-file.ts';
 
 const IS_CHECKOUT = import.meta.url.endsWith('.ts');
-const LIBRARY = new URL(IS_CHECKOUT ? '../index.ts' : './index.js', import.meta.url).href;
+const LIBRARY = new URL(IS_CHECKOUT ? '../../serve/index.ts' : './index.js', import.meta.url).href;
 /** The code of etcdsim itself, which Node loads without help. */
 const OWN = new URL(IS_CHECKOUT ? '../../' : './', import.meta.url).href;
 

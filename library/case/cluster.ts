@@ -12,6 +12,7 @@ import {addMember, migrateData, restoreSnapshot, startOnBackup} from '../../clus
 import type {ClusterPort, ListedMember, RestoreSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
 import type {MemberData} from '../../cluster/simulated/simulated-options.ts';
+import type {FileData} from '../../env/file-image.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {V2_TOOL_CHANGES} from '../../server-core/release/ledger/v2-tools.ts';
@@ -23,7 +24,7 @@ import type {FaultKind, FaultSpec} from '../api/faults.ts';
 import type {DataCopy, Flags, Snapshot, StartOptions} from '../api/member.ts';
 import {openClient} from './client.ts';
 import type {ConnectionOptions} from './connection.ts';
-import {Driver} from './driver.ts';
+import {type DrivenStage, Driver} from './driver.ts';
 import {toUs} from './duration.ts';
 import {NeedsSimulation} from './errors.ts';
 import {CHAOS_KINDS, checkFault, checkFaults, drawFault, LINK_FAULTS} from './faults.ts';
@@ -36,7 +37,7 @@ import type {ProgramBody} from './program.ts';
 import {Program} from './program.ts';
 import {releaseNamed} from './release-range.ts';
 import {toByteString} from './text.ts';
-import type {CaseTime, Stage} from './time.ts';
+import type {CaseTime} from './time.ts';
 import type {TrafficMode, TrafficSpec} from './traffic.ts';
 import {TRAFFIC_DEFAULTS} from './traffic.ts';
 
@@ -49,7 +50,7 @@ const byRelease = (a: string, b: string): number => compareReleases(releaseOf(a)
 const CHECK_AGAIN_US = 20_000;
 
 export interface ClusterSetup {
-  readonly stage: Stage;
+  readonly stage: DrivenStage;
   /** Names of the initial members. */
   readonly names: readonly string[];
   /** Release of all members, or by member. */
@@ -138,11 +139,14 @@ export class Cluster implements api.Cluster {
     for (const member of members) await member.served('60s');
   }
 
-  /** Gives the initial members the data directories and names of real ones. They are not started. */
-  load(data: readonly MemberData[]): void {
+  /** Gives the initial members the data directories and names of real ones. They are not started. By default, no journal has the files. */
+  load(
+    data: readonly MemberData[],
+    write = ({name}: Member, path: string, file: FileData): void => this.port.files.write(name, path, file),
+  ): void {
     for (const [i, {name, files}] of data.entries()) {
       const member = must(this.members[i], 'a member for each data directory');
-      for (const [path, bytes] of files) this.port.files.write(member.name, path, bytes);
+      for (const [path, file] of files) write(member, path, file);
       member.configure({flags: {name}, initialCluster: [{name, peerUrl: member.peerUrl}], initialClusterState: 'new'});
     }
   }

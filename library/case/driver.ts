@@ -14,6 +14,8 @@ import {untilMet} from '../../cluster/members/expectations.ts';
 import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
 import type {Endpoint} from '../../cluster/operator/health.ts';
 import {waitDowngradeReady, waitHealthy, waitServing} from '../../cluster/operator/health.ts';
+import {Gate, OUTSIDE_HOST} from '../../cluster/outside/gate.ts';
+import {withRootPassword} from '../../cluster/outside/root-password.ts';
 import type {ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
 import {ToolInterrupted} from '../../cluster/port.ts';
 import type {Env} from '../../env/env.ts';
@@ -96,6 +98,8 @@ interface Results {
   'copy-data': number;
   'put-data': undefined;
   'new-lineage': undefined;
+  'open-gate': Gate;
+  outside: undefined;
   probe: Probe;
 }
 
@@ -118,8 +122,14 @@ type Kind = Input['do'];
 type Of<K extends Kind> = Extract<Input, {do: K}>;
 type Handlers = {readonly [K in Kind]: (input: Of<K>) => Results[K] extends undefined ? void : Results[K]};
 
-/** Without `omissions`, everything that the case does is executed. */
-export type DrivenStage = Stage & {readonly omissions?: Omissions | undefined};
+export interface DrivenStage extends Stage {
+  /** Absent: everything that the case does is executed. */
+  readonly omissions?: Omissions | undefined;
+  /** Receives the entries in place of the journal in memory. */
+  readonly write?: (entry: JournalEntry) => void;
+  /** Says what is executed and written in place of an input: a served member has real URLs, and files that no journal may contain. */
+  readonly prepare?: (input: Input) => Input;
+}
 
 export class Driver {
   readonly port: ClusterPort;
@@ -142,11 +152,16 @@ export class Driver {
   step: string | undefined;
   /** Is called when the case exceeds its limit. An error thrown to the case would not end a loop that catches errors. */
   onLimit: ((error: InputError) => void) | undefined;
+  private readonly write: (entry: JournalEntry) => void;
+  private readonly prepare: DrivenStage['prepare'];
   private actionCount = 0;
   private recipeCount = 0;
   private tools: Host | undefined;
+  private gate: Gate | undefined;
 
-  constructor({port, time, omissions}: DrivenStage) {
+  constructor({port, time, omissions, write, prepare}: DrivenStage) {
+    this.write = write ?? ((entry) => void this.journal.push(entry));
+    this.prepare = prepare;
     this.omissions = omissions;
     this.port = port;
     this.time = time;
@@ -155,11 +170,12 @@ export class Driver {
   }
 
   /** Writes the input to the journal and executes it. */
-  perform<K extends Kind>(input: Of<K> & {readonly do: K}): Results[K] {
+  perform<K extends Kind>(given: Of<K> & {readonly do: K}): Results[K] {
     this.time.enter();
+    const input = (this.prepare?.(given) ?? given) as typeof given;
     return this.unlessOmitted(input, () => {
-      this.journal.push({...this.time.moment(), input});
-      const note = noteOfInput(this.port.nowUs(), input);
+      this.write({...this.time.moment(), input});
+      const note = noteOfInput(this.port.nowUs(), input, this.port.machines?.network.hostAt);
       if (note !== undefined) this.port.recorder.event(note);
       if (this.exceedsLimit()) this.onLimit?.(tooManyCalls(this.step ?? userLine()));
       const handler = this.handlers[input.do as K] as (input: Of<K>) => Results[K];
@@ -190,7 +206,8 @@ export class Driver {
   /** Hosts of the case's clients and of its traffic. */
   get clientHosts(): readonly string[] {
     const tools = this.tools === undefined ? [] : [this.tools.name];
-    return [...this.connections.map(({host}) => host.name), ...this.trafficHosts, ...tools];
+    const outside = this.gate === undefined ? [] : [OUTSIDE_HOST];
+    return [...this.connections.map(({host}) => host.name), ...this.trafficHosts, ...tools, ...outside];
   }
 
   /** The simulated members that have files of the cluster under test. */
@@ -368,7 +385,10 @@ export class Driver {
     },
     'load-snapshot': ({base64}) => this.snapshots.push(fromBase64(base64)) - 1,
     restore: ({member, snapshot, spec}) => this.ended(this.port.restore(member, this.snapshot(snapshot), spec)),
-    'add-machine': ({member}) => void this.port.urls(member),
+    'add-machine': ({member, addresses}) => {
+      if (addresses !== undefined) this.port.machines?.setAddresses(member, addresses);
+      this.port.urls(member);
+    },
     start: ({member, spec}) => {
       this.specs.set(member, spec);
       this.port.start(member, spec);
@@ -402,8 +422,18 @@ export class Driver {
       for (const [path, data] of copied) files.write(member, path, data);
     },
     'new-lineage': ({isSame}) => this.port.startLineage(isSame),
+    'open-gate': () => this.openGate(),
+    outside: ({input}) => this.openGate().apply(input),
     probe: ({spec}) => new Probe(this.port, spec),
   };
+
+  private openGate(): Gate {
+    if (this.gate !== undefined) return this.gate;
+    const {port} = this;
+    this.gate = new Gate(port);
+    this.gate.tap = withRootPassword(port.recorder, undefined);
+    return this.gate;
+  }
 
   /** Executes a step of the operator on a machine of its own. A result with a `kind` is its failure. */
   private operate<T extends object | undefined>(program: (env: Env) => Fiber<T | StepFailure>): Promise<T> {

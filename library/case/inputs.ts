@@ -3,7 +3,8 @@
 
 import type {ProbeSpec} from '../../cluster/end/probe.ts';
 import type {DowngradeRequest, MemberChange} from '../../cluster/operator/cluster-changes.ts';
-import type {BackupSpec, MigrateSpec, RestoreSpec, Signal, StartSpec} from '../../cluster/port.ts';
+import type {OutsideInput} from '../../cluster/outside/inputs.ts';
+import type {BackupSpec, MemberAddresses, MigrateSpec, RestoreSpec, Signal, StartSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
 import type {WatchLogRequest} from '../../history/watch-log.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
@@ -77,7 +78,8 @@ export type Input =
   | {readonly do: 'give-address'; readonly member: string; readonly peerUrl: string}
   | {readonly do: 'load-snapshot'; readonly base64: string}
   | {readonly do: 'restore'; readonly member: string; readonly snapshot: number; readonly spec: RestoreSpec}
-  | {readonly do: 'add-machine'; readonly member: string}
+  /** `addresses`: the URLs of a served member. */
+  | {readonly do: 'add-machine'; readonly member: string; readonly addresses?: MemberAddresses}
   | {readonly do: 'start'; readonly member: string; readonly spec: StartSpec}
   | {readonly do: 'signal'; readonly member: string; readonly signal: Signal}
   | {readonly do: 'power-off'; readonly member: string}
@@ -98,6 +100,9 @@ export type Input =
   | {readonly do: 'copy-data'; readonly member: string}
   | {readonly do: 'put-data'; readonly member: string; readonly copy: number}
   | {readonly do: 'new-lineage'; readonly isSame?: boolean}
+  /** From now on, real clients can reach the members. */
+  | {readonly do: 'open-gate'}
+  | {readonly do: 'outside'; readonly input: OutsideInput}
   /** The demand for progress at the end of the run. */
   | {readonly do: 'probe'; readonly spec: ProbeSpec};
 

@@ -58,7 +58,7 @@ export async function judgeJournal(
   const driver = new Driver({port, time});
   const inputs = entries.filter(({input}) => input.do !== 'probe');
   const end = new CaseEnd(driver, exits, {
-    hasHistory: true,
+    hasHistory: options.isObserved !== false,
     calm: () => {
       for (const id of driver.faults.ids) driver.perform({do: 'end-fault', id});
     },
@@ -194,7 +194,7 @@ function awaitEnd(port: SimulatedCluster, member: string): void {
 }
 
 /** The time of the judge: it runs the simulation itself while it waits. */
-class SteppedTime extends Turns {
+export class SteppedTime extends Turns {
   private readonly port: SimulatedCluster;
 
   constructor(port: SimulatedCluster) {

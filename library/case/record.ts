@@ -5,17 +5,35 @@ import {z} from 'zod';
 import {CODE_VERSION} from '../../base/code-version.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
+import {findPlant} from '../../cluster/plants.ts';
+import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
+import type {SimulatedOptions} from '../../cluster/simulated/simulated-options.ts';
 import {availabilityOf} from '../../history/availability.ts';
 import {operationCounts} from '../../history/call-log.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../../history/run-record.ts';
 import type {CaseOptions} from '../api/case.ts';
-import {toBase64} from './driver.ts';
+import {fromBase64, toBase64} from './driver.ts';
 import type {JournalEntry} from './inputs.ts';
 import {outcomeOf} from './outcome.ts';
 import type {CaseRun} from './simulate.ts';
 
 const CASE_PLAN_VERSION = 1;
+
+const count = z.int().min(0);
+
+/** The world of a served cluster. A record has its own numbers, so that it replays also if `serve` gets others. */
+export const servedWorldSchema = z.strictObject({
+  walSegmentBytes: z.int().min(1),
+  wallOffsetUs: z.int(),
+  link: z.strictObject({latencyUsMin: count, latencyUsSpread: count, tailOneIn: count, bytesPerUs: z.int().min(1)}),
+  disk: z.strictObject({syncUsMin: count, syncUsMax: count, slowSyncOneIn: count, bytesPerUs: z.int().min(1)}),
+  scheduling: z.strictObject({starvedOneIn: count}),
+  /** False: the members began with data that no history contains. */
+  isObserved: z.boolean(),
+});
+
+export type ServedWorld = Readonly<z.infer<typeof servedWorldSchema>>;
 
 const casePlanSchema = z.strictObject({
   caseVersion: z.literal(CASE_PLAN_VERSION),
@@ -24,6 +42,8 @@ const casePlanSchema = z.strictObject({
   cluster: z.record(z.string(), z.string()),
   /** Files that flags name, in base64. */
   keyFiles: z.record(z.string(), z.string()),
+  /** Only if real clients took part. */
+  served: servedWorldSchema.optional(),
   /** Number of kernel events until the end. */
   eventCount: z.int().min(0),
   /** For readers: accepted findings, and whether the failure was expected. */
@@ -45,6 +65,17 @@ export function readCasePlan(plan: Readonly<Record<string, unknown>>, place: str
   throw new InputError(`${place}: plan.${issue?.path.join('.') ?? ''}: ${issue?.message ?? 'not the plan of a case'}`);
 }
 
+/** The world in which the inputs of a record, or of a journal, give the recorded run. Throws InputError for an unknown plant. */
+export function worldOf(
+  {seed, plant}: Pick<RunRecord, 'seed' | 'plant'>,
+  {keyFiles, served}: Pick<CasePlan, 'keyFiles' | 'served'>,
+): SimulatedOptions & {readonly keyFiles: ReadonlyMap<string, Uint8Array>} {
+  const files = new Map(Object.entries(keyFiles).map(([path, base64]) => [path, fromBase64(base64)]));
+  // The record of a served run names the keys of etcdsim, and does not contain them.
+  if (served !== undefined) for (const [path, bytes] of KEY_FILES) files.set(OWN_KEY + path, bytes);
+  return {...served, seed, keyFiles: files, ...(plant === undefined ? {} : {defects: findPlant(plant).defects})};
+}
+
 /** How a run was started. */
 export interface RecordedCase {
   readonly title: string;
@@ -58,6 +89,7 @@ export interface RecordedCase {
   readonly isBroken: boolean;
   /** Why this release is not simulated correctly, if the case says so. */
   readonly notSimulated?: string | undefined;
+  readonly served?: ServedWorld | undefined;
 }
 
 /** What a record is made from. */
@@ -65,7 +97,7 @@ type RecordedRun = Omit<CaseRun, 'verdict' | 'calls' | 'urls' | 'acts'>;
 
 /** The record of a finished run. Findings that the case accepts are notes. */
 export function recordOf(run: RecordedRun, given: RecordedCase): RunRecord {
-  const {title, name, options, seed, plant, overrides, isBroken, notSimulated} = given;
+  const {title, name, options, seed, plant, overrides, isBroken, notSimulated, served} = given;
   const {verdict, findings, accepted} = outcomeOf(run, options);
   const notes = [
     ...accepted,
@@ -73,11 +105,13 @@ export function recordOf(run: RecordedRun, given: RecordedCase): RunRecord {
     ...(notSimulated === undefined ? [] : [`this release is not simulated correctly: ${notSimulated}`]),
   ];
   const {operations} = run.evidence;
+  const keyFiles = [...run.keyFiles].filter(([path]) => served === undefined || !path.startsWith(OWN_KEY));
   const plan: CasePlan = {
     caseVersion: CASE_PLAN_VERSION,
     title,
     cluster: run.releases,
-    keyFiles: Object.fromEntries([...run.keyFiles].map(([path, bytes]) => [path, toBase64(bytes)])),
+    keyFiles: Object.fromEntries(keyFiles.map(([path, bytes]) => [path, toBase64(bytes)])),
+    ...(served === undefined ? {} : {served}),
     eventCount: run.eventCount,
     notes,
     journal: [...run.journal],

@@ -1,13 +1,13 @@
 // library/case/replay.ts: runs a case again from its seed and its inputs, without the user's code: same events, same digest.
 import {assert} from '../../base/assert.ts';
+import {InputError} from '../../base/input-error.ts';
 import type {StepRecording} from '../../cluster/evidence/step-recording.ts';
-import {findPlant} from '../../cluster/plants.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {LoggedLine, SimulatedOptions} from '../../cluster/simulated/simulated-options.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {Driver, fromBase64} from './driver.ts';
+import {Driver} from './driver.ts';
 import type {JournalEntry} from './inputs.ts';
-import {readCasePlan} from './record.ts';
+import {readCasePlan, worldOf} from './record.ts';
 import {Turns} from './turns.ts';
 
 /** Runs the entries and stops after that kernel event; returns the world as it is then. */
@@ -26,7 +26,7 @@ export function replayInputs(
     if (event > lastEvent) break;
     runTo(event);
     kernel.advanceTo(atUs);
-    ignoreRejections(driver.perform(input));
+    performAgain(driver, input);
   }
   runTo(lastEvent);
   return port;
@@ -43,12 +43,19 @@ export interface ReplayOptions {
 }
 
 /** Replays the record of a case. Throws InputError if it is not one. */
-export function replayCase({plan, plant, seed}: RunRecord, place: string, options: ReplayOptions): SimulatedCluster {
-  const {journal, keyFiles, eventCount} = readCasePlan(plan, place);
-  const {traced = false, lastEvent = eventCount, log, steps} = options;
-  const files = new Map(Object.entries(keyFiles).map(([path, base64]) => [path, fromBase64(base64)]));
-  const defects = plant === undefined ? {} : {defects: findPlant(plant).defects};
-  return replayInputs({seed, traced, keyFiles: files, log, steps, ...defects}, journal, lastEvent);
+export function replayCase(record: RunRecord, place: string, options: ReplayOptions): SimulatedCluster {
+  const plan = readCasePlan(record.plan, place);
+  const {traced = false, lastEvent = plan.eventCount, log, steps} = options;
+  return replayInputs({...worldOf(record, plan), traced, log, steps}, plan.journal, lastEvent);
+}
+
+/** An input that was rejected is in the journal too, and its caller may have continued. */
+export function performAgain(driver: Driver, input: JournalEntry['input']): void {
+  try {
+    ignoreRejections(driver.perform(input));
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+  }
 }
 
 /** Nothing waits for the results of a replay. */

@@ -9,13 +9,12 @@ import {assertionOf, isExit} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {CaseOptions} from '../api/case.ts';
 import {asCaseFile} from './as-case.ts';
-import {fromBase64} from './driver.ts';
 import type {JudgedJournal} from './judge-journal.ts';
 import {ANY_EVENT, judgeJournal, ownersIn, RecordedAnswers} from './judge-journal.ts';
 import {loadData} from './load-case.ts';
 import {outcomeOf} from './outcome.ts';
 import type {CasePlan} from './record.ts';
-import {readCasePlan, recordOf} from './record.ts';
+import {readCasePlan, recordOf, worldOf} from './record.ts';
 import type {ShrinkLimits, ShrunkJournal} from './shrink-journal.ts';
 import {shrinkJournal} from './shrink-journal.ts';
 import {runCase} from './simulate.ts';
@@ -44,18 +43,14 @@ export async function smallCaseOf(record: RunRecord, place: string, limits: Shri
   const plan = readCasePlan(record.plan, place);
   if (plan.eventCount === 0)
     throw new InputError(`${place}: a run on real binaries cannot be shrunk: run the case in the simulation`);
-  const keyFiles = keyFilesOf(plan);
   const defects = defectsOf(record);
   const recorded = {entries: plan.journal, endUs: statistics.simulatedUs};
-  const shrunk = await shrinkJournal({seed, keyFiles, ...defects}, recorded, limits);
+  const shrunk = await shrinkJournal(worldOf(record, plan), recorded, limits);
   const {finding, entries, tries, isEarly} = shrunk;
   const inputCounts = [plan.journal.length, entries.length] as const;
   const file = await fileOf(shrunk, {plan, seed, place, defects});
   return {record: journalRecord(record, plan, shrunk.judged), file, finding, inputCounts, tries, isEarly};
 }
-
-const keyFilesOf = ({keyFiles}: CasePlan): Map<string, Uint8Array> =>
-  new Map(Object.entries(keyFiles).map(([path, base64]) => [path, fromBase64(base64)]));
 
 const defectsOf = ({plant}: RunRecord) => (plant === undefined ? {} : {defects: findPlant(plant).defects});
 
@@ -63,7 +58,7 @@ const defectsOf = ({plant}: RunRecord) => (plant === undefined ? {} : {defects: 
 export async function runInputsAgain(record: RunRecord, place: string, seed: number): Promise<RunRecord | undefined> {
   const plan = readCasePlan(record.plan, place);
   const entries = plan.journal.map((entry, at) => ({...entry, event: ANY_EVENT, place: at}));
-  const options = {seed, keyFiles: keyFilesOf(plan), ...defectsOf(record)};
+  const options = worldOf({...record, seed}, plan);
   const answers = new RecordedAnswers({owners: ownersIn(entries, record.calls ?? [])});
   try {
     const judged = await judgeJournal(
@@ -95,7 +90,7 @@ function journalRecord(
     failure: undefined,
     members: original.members.filter((name) => started.has(name)),
     releases: plan.cluster,
-    keyFiles: keyFilesOf(plan),
+    keyFiles: worldOf(original, plan).keyFiles,
     marks: trace.marks(),
     journal,
     eventCount: kernel.eventCount,
@@ -103,7 +98,8 @@ function journalRecord(
     virtualUs: port.nowUs(),
   };
   const {scenario: name, seed, plant, overrides} = original;
-  return recordOf(run, {title: plan.title, name, options, seed, plant, overrides, isBroken: false});
+  const {title, served} = plan;
+  return recordOf(run, {title, name, options, seed, plant, overrides, isBroken: false, served});
 }
 
 interface FileToWrite {

@@ -41,7 +41,7 @@ interface Condition {
 
 export class Turns implements CaseTime {
   ownFailure: Error | undefined;
-  private readonly kernel: Kernel;
+  protected readonly kernel: Kernel;
   private limitUs: number;
   /** What rejects each promise that the case may be waiting for. */
   private readonly open = new Set<(error: unknown) => void>();
@@ -50,15 +50,15 @@ export class Turns implements CaseTime {
   private readonly conditions = new Set<Condition>();
   private isActive = false;
   private isDoorOpen = true;
-  private hasSettled = false;
-  private isClosed = false;
+  protected hasSettled = false;
+  protected isClosed = false;
   private realCount = 0;
   private lateLine: string | undefined;
   /** Is called when the time of the case is over, with the last line that waits beyond it. Without it, all that waits fails. */
   onLimit: ((line: string | undefined) => void) | undefined;
   private readonly isPassive: boolean;
 
-  /** `limitUs`: virtual time that a case may take. `isPassive`: a replay steps the kernel itself. */
+  /** `limitUs`: virtual time that a case may take. `isPassive`: a replay, or paced time, steps the kernel itself. */
   constructor(kernel: Kernel, limitUs: number, isPassive = false) {
     this.kernel = kernel;
     this.limitUs = limitUs;
@@ -80,7 +80,9 @@ export class Turns implements CaseTime {
     this.limitUs = Number.POSITIVE_INFINITY;
   }
 
-  moment = () => ({event: this.kernel.eventCount, atUs: this.kernel.nowUs});
+  moment(): ReturnType<CaseTime['moment']> {
+    return {event: this.kernel.eventCount, atUs: this.kernel.nowUs};
+  }
 
   /** A promise that a fiber or an event of the world settles. Time passes until then. */
   defer<T>(): Deferred<T> {
@@ -216,12 +218,18 @@ export class Turns implements CaseTime {
     else this.queue();
   };
 
-  private get isIdle(): boolean {
+  protected get isIdle(): boolean {
     return this.open.size === 0 || this.realCount > 0 || this.isClosed;
   }
 
+  /** When step() has something to do; infinite without events and timers. */
+  protected get dueUs(): number {
+    const never = Number.POSITIVE_INFINITY;
+    return Math.min(this.kernel.nextTimeUs() ?? never, this.timers[0]?.dueUs ?? never);
+  }
+
   /** One event of the kernel, or one timer of the case; timers come first at the same time. */
-  private step(): void {
+  protected step(): void {
     const {kernel, timers} = this;
     const nextUs = kernel.nextTimeUs();
     const timer = timers[0];
@@ -244,7 +252,7 @@ export class Turns implements CaseTime {
     for (const {holds, met} of this.conditions) if (holds()) met();
   }
 
-  private failAll(error: unknown): void {
+  protected failAll(error: unknown): void {
     for (const fail of [...this.open]) fail(error);
   }
 }

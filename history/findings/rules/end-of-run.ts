@@ -99,6 +99,12 @@ export const END_OF_RUN_RULES = {
     'error',
   ),
   'recorded-failure-not-found': rule('recorded-failure', describeNotFound, 'unknown'),
+  'run-checked-in-part': rule(
+    'run-size',
+    ({seconds, why}: {readonly seconds: number; readonly why: string}) =>
+      `only the first ${seconds} s of this run were checked: ${why}`,
+    'unknown',
+  ),
   'inputs-without-case': rule(
     'recorded-failure',
     (_facts: object) => 'the recorded inputs cannot be judged without their case',
