@@ -9,8 +9,11 @@ import type {LoggedLine} from '../cluster/simulated/simulated-options.ts';
 import {DiskFault} from '../env/disk.ts';
 import {NIL_POINTER, ProgramPanic} from '../env/program-panic.ts';
 import {formatLogLine} from '../etcd-files/log-format.ts';
-import {replayCase} from '../library/case/replay.ts';
+import type {Cluster} from '../library/api/cluster.ts';
+import type {Flags} from '../library/api/member.ts';
+import {replayCase, replayInputs} from '../library/case/replay.ts';
 import {runCaseFile} from '../library/case/run-file.ts';
+import {runCase} from '../library/case/simulate.ts';
 import {lastLines} from '../server-core/server/last-lines.ts';
 
 const pathOf = (name: string): string => fileURLToPath(new URL(`testdata/logs/${name}`, import.meta.url));
@@ -23,6 +26,9 @@ const comparable = (line: string): string =>
     .replace(/(took[" :(,]+)[\d.]+[nµm]?s/, '$1TIME')
     .replace(/("msg":"finished scheduled compaction".*?"took":"TIME").*/, '$1}');
 
+/** server-core/server/start-lines.test.ts compares these. */
+const WITH_FEWER_FIELDS = /starting an etcd server|serving client traffic/;
+
 test.each(['3.3.25', '3.4.20', '3.5.16', '3.7.1'])('%s logs like the real server', async (release) => {
   const record = await runCaseFile(pathOf('used.case.yaml'), {seed: 1, release, overrides: []});
   const lines: string[] = [];
@@ -31,7 +37,56 @@ test.each(['3.3.25', '3.4.20', '3.5.16', '3.7.1'])('%s logs like the real server
   const sample = readFileSync(pathOf(`${release}.txt`), 'utf8')
     .trim()
     .split('\n');
-  expect(lines.filter(Boolean).map(comparable).sort()).toEqual(sample.sort());
+  expect(
+    lines
+      .filter((line) => line !== '' && !WITH_FEWER_FIELDS.test(line))
+      .map(comparable)
+      .sort(),
+  ).toEqual(sample.sort());
+});
+
+/** What the members log during these steps. */
+async function logOfCase(release: string, flags: Flags, steps: (cluster: Cluster) => Promise<void>): Promise<string> {
+  const {journal, eventCount} = await runCase({members: 1, release, flags, seed: 1}, ({cluster}) => steps(cluster));
+  const lines: string[] = [];
+  replayInputs({seed: 1, log: (line) => lines.push(formatLogLine(line) ?? '')}, journal, eventCount);
+  return lines.join('\n');
+}
+
+test.each([
+  ['3.5.16', 1, '"msg":"Syncing member in v3store","member":"{ID:'],
+  ['3.5.16', 1000, '"msg":"Forcibly apply member promotion request in v3store","member":"{ID:'],
+  ['3.5.33', 1000, '"msg":"ignore already promoted member in v3store"'],
+])('after a promotion on %s with --snapshot-count=%i, 3.6 logs %s', async (release, count, line) => {
+  const log = await logOfCase(release, {'snapshot-count': count}, async (cluster) => {
+    await (await cluster.addMember('m2', {learner: true})).promote();
+    for (const key of 'abc') await cluster.client().put(key, '1');
+    await cluster.member('m1').restart({release: '3.6.14'});
+  });
+  expect(log).toContain(line);
+});
+
+test('the leader logs the end of a downgrade', async () => {
+  const log = await logOfCase('3.6.14', {}, async (cluster) => {
+    await cluster.healthy();
+    await cluster.client().downgrade({action: 'enable', version: '3.5.0'});
+    await cluster.sleep('10s');
+    await cluster.member('m1').restart({release: '3.5.33'});
+    await cluster.sleep('10s');
+  });
+  expect(log).toContain('"msg":"the cluster has been downgraded","cluster-version":"3.5.0"');
+});
+
+test('calls and entries are logged if they take longer than the flags allow', async () => {
+  const put = async (cluster: Cluster) => void (await cluster.client().put('a', '1'));
+  expect(await logOfCase('3.6.14', {}, put)).not.toMatch(/request stats|took too long/);
+  const log = await logOfCase(
+    '3.6.14',
+    {'warning-unary-request-duration': '1us', 'warning-apply-duration': '-1s'},
+    put,
+  );
+  expect(log).toMatch(/"msg":"request stats","time spent":"[\d.]+.?s","response type":"\/etcdserverpb.KV\/Put"/);
+  expect(log).toMatch(/"msg":"apply request took too long".*"expected-duration":"-1s"/);
 });
 
 /** The log of a member that is started with these flags. */
@@ -59,6 +114,14 @@ test('a member that cannot start ends with the message of its release', () => {
   expect(logOf('3.5.16', flags).map(comparable)).toEqual([
     '{"level":"warn","ts":"TIME","caller":"etcdmain/etcd.go","msg":"failed to verify flags","error":"unknown auto-compaction-mode \\"never\\""}',
   ]);
+});
+
+test.each([
+  ['3.3.25', 'max-txn-ops', 'invalid value "x" for flag -max-txn-ops: parse error'],
+  ['3.6.14', 'max-txn-ops', 'invalid value "x" for flag -max-txn-ops: parse error'],
+  ['3.7.1', 'pre-vote', 'invalid boolean value "x" for -pre-vote: parse error'],
+])('%s: a value of the wrong type for --%s is reported as plain text', (release, flag, line) => {
+  expect(logOf(release, {[flag]: 'x'})).toEqual([line]);
 });
 
 test('a member that exits ends with the message of etcd, whatever the error of the simulation is called', () => {

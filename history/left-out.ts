@@ -21,7 +21,7 @@ const NOT_SEEN = 'not visible in these members';
 const NOT_IDLE = 'the cluster was not idle at the end';
 
 const CHECKS = {
-  history: check('the history', 'the members began with data'),
+  history: check('the history', 'the members began with data, or were a discovery service'),
   progress: check('progress at the end', 'not demanded'),
   'applied-log': check('applied entries', NOT_SEEN),
   cluster: check('hashes, schemas and versions', NOT_SEEN),

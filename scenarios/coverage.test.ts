@@ -129,6 +129,15 @@ const FLAGS_NOT_SET: Readonly<Record<string, string>> = {
   'log-package-levels': 'only what a member logs',
   'log-rotation-config-json': 'only what a member logs',
   logger: 'only what a member logs',
+  'warning-apply-duration': 'only what a member logs',
+  'warning-unary-request-duration': 'only what a member logs',
+  'experimental-warning-apply-duration': 'only what a member logs',
+  'experimental-warning-unary-request-duration': 'only what a member logs',
+  'max-snapshots': 'only which old files stay',
+  'compaction-sleep-interval': 'failpoints slow a compaction down',
+  'experimental-compaction-sleep-interval': 'failpoints slow a compaction down',
+  'bootstrap-defrag-threshold-megabytes': 'few databases of runs have a megabyte of free space',
+  'experimental-bootstrap-defrag-threshold-megabytes': 'few databases of runs have a megabyte of free space',
 };
 
 /** Flags that a plan has fields for. */

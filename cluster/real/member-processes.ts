@@ -109,14 +109,20 @@ export class MemberProcesses {
 
   /** Real members stay on this computer: their discovery service must be another member. */
   private withLocalDiscovery(spec: StartSpec): StartSpec {
-    if (spec.discovery === undefined) return spec;
-    const {hostname, pathname} = new URL(spec.discovery.token);
-    const service = this.members.get(hostname);
-    if (service === undefined)
-      throw new InputError(
-        `--discovery: real members do not use ${hostname}; name a member, as in http://m1:2379/v2/keys/token`,
-      );
-    return {...spec, discovery: {...spec.discovery, token: service.clientUrl + pathname}};
+    const {discovery} = spec;
+    if (discovery === undefined) return spec;
+    const [flag, path] = discovery.isV2 === true ? ['discovery', '/v2/keys/token'] : ['discovery-endpoints', ''];
+    const endpoints = discovery.endpoints.map((url) => {
+      const {hostname, pathname} = new URL(url);
+      const service = this.members.get(hostname);
+      if (service === undefined)
+        throw new InputError(
+          `--${flag}: real members do not use ${hostname}; name a member, as in http://m1:2379${path}`,
+        );
+      return service.clientUrl + (discovery.isV2 === true ? pathname : '');
+    });
+    const token = discovery.isV2 === true ? endpoints.join() : discovery.token;
+    return {...spec, discovery: {...discovery, token, endpoints}};
   }
 
   start(name: string, given: StartSpec): void {

@@ -26,7 +26,10 @@ test('the first member of 0.4 starts alone, and the second one joins it', () => 
 });
 
 test('--discovery replaces the list of members', () => {
-  const flags = flagsOf('m1', {release: '2.3.8', discovery: {token: 'http://127.0.0.1:9/t', endpoints: []}});
+  const flags = flagsOf('m1', {
+    release: '2.3.8',
+    discovery: {token: 'http://127.0.0.1:9/t', endpoints: [], isV2: true},
+  });
   expect(flags).toContain('--discovery=http://127.0.0.1:9/t');
   expect(flags).not.toContain('--initial-cluster=');
 });

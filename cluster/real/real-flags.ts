@@ -1,6 +1,7 @@
 // cluster/real/real-flags.ts: the command line of a real etcd: the one table of flags that every release needs or must not get.
 import {addressOf} from '../../base/address.ts';
 import {isOf0, minorOf} from '../../server-core/release/release.ts';
+import {flagsOfDiscovery} from '../members/discovery-flag.ts';
 import {peersOf0} from '../members/start-of-0-4.ts';
 import type {MemberUrls, StartSpec} from '../port.ts';
 import {splitEnvironment} from '../setup/environment.ts';
@@ -54,7 +55,7 @@ function placeOf({name, peerUrl, listenPeerUrl, clientUrl, dataDir, spec}: RealS
     'advertise-client-urls': clientUrl,
     ...(spec.discovery === undefined
       ? {'initial-cluster': spec.initialCluster.map((one) => `${one.name}=${one.peerUrl}`).join(',')}
-      : {discovery: spec.discovery.token}),
+      : flagsOfDiscovery(spec.discovery)),
     'initial-cluster-token': CLUSTER_TOKEN,
     'initial-cluster-state': spec.initialClusterState,
     ...(spec.forceNewCluster ? {'force-new-cluster': 'true'} : {}),

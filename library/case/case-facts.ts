@@ -5,6 +5,7 @@ import type {FinishedRun} from '../../cluster/end/judge.ts';
 import type {ProbeSpec} from '../../cluster/end/probe.ts';
 import {type CommandLine, commonTokenTtlUs, storeCheckpoints} from '../../cluster/end/promised-settings.ts';
 import {rejectedWithoutReason} from '../../cluster/end/rejected-writes.ts';
+import {hasV3Discovery} from '../../cluster/members/discovery-flag.ts';
 import type {ClusterPort, StartSpec} from '../../cluster/port.ts';
 import {configOfFlags} from '../../cluster/setup/start-flags.ts';
 import type {ClusterEvent} from '../../history/cluster-log.ts';
@@ -28,6 +29,8 @@ export class CaseFacts {
   readonly started = new Map<string, StartSpec>();
   /** Members that the case has paused itself, and not resumed. */
   readonly paused = new Set<string>();
+  /** A member was started with v3 discovery. It writes to the service, and no history has that. */
+  hasRegistrations = false;
   private readonly starts: (StartSpec & {readonly name: string})[] = [];
   private readonly machines = new Set<string>();
   private resumedUs = 0;
@@ -39,6 +42,7 @@ export class CaseFacts {
     for (const {atUs, input} of journal) {
       if (input.do === 'load-snapshot' || input.do === 'write-file') this.hasForeignData = true;
       if (input.do === 'start' && input.spec.isOther === true) this.hasForeignData = true;
+      if (input.do === 'start' && hasV3Discovery(input.spec)) this.hasRegistrations = true;
       if (input.do === 'add-machine') this.machines.add(input.member);
       if (input.do === 'start' && input.spec.isOther === true) this.machines.delete(input.member);
       else if (input.do === 'start') {

@@ -82,7 +82,7 @@ export class CaseEnd implements EndingRun {
       port,
       end,
       watched,
-      history: this.options.hasHistory ? 'whole' : 'partial',
+      history: this.options.hasHistory && !facts.hasRegistrations ? 'whole' : 'partial',
       first: 'history',
       cluster: this.clusterLog(end, watched),
       running: this.running(),

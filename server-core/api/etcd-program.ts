@@ -11,6 +11,7 @@ import {requestTimeoutUs} from '../server/config.ts';
 import {readyToServe, startsServer, terminated, wasRemoved} from '../server/log-lines.ts';
 import type {DiscoveryReach} from '../server/raft-start.ts';
 import {EtcdServer} from '../server/server.ts';
+import {servingLines} from '../server/start-lines.ts';
 import {Etcd2Server} from '../server-v2/server.ts';
 import type {ClientServices} from './client-port.ts';
 import {ClientPort} from './client-port.ts';
@@ -19,6 +20,7 @@ import {DrainableServices, waitsForCalls} from './draining.ts';
 import {etcd2Services} from './etcd2-services.ts';
 import {makeServices} from './make-services.ts';
 import {messageLimitOf} from './message-limit.ts';
+import {loggingSlowCalls} from './slow-calls.ts';
 import {HttpDiscoveryService} from './v2-discovery-service.ts';
 import {proxyProgram, wasDiscoveredProxy} from './v2-proxy.ts';
 
@@ -68,7 +70,7 @@ export function* etcdProgram(env: Env, config: ServerConfig, onStarted: (server:
 function* serve(env: Env, config: ServerConfig, server: AnyServer, makePort: () => ClientServices): Fiber<void> {
   config.log?.(startsServer(config, server.id, server.cluster.version));
   const listener = env.network.listen(config.clientPort);
-  const services = new DrainableServices(makePort());
+  const services = new DrainableServices(loggingSlowCalls(env, config, makePort()));
   const port = new ClientPort(env, services, messageLimitOf(config.release, config.maxRequestBytes));
   env.spawn('client-port', servePublished(config, server, port, listener));
   let isTerminated = false;
@@ -90,6 +92,6 @@ function* serve(env: Env, config: ServerConfig, server: AnyServer, makePort: () 
 /** The port is open from the start, but no client gets a response before the member has published itself. */
 function* servePublished(config: ServerConfig, server: AnyServer, port: ClientPort, listener: Listener): Fiber<void> {
   yield* until(server.published);
-  config.log?.(readyToServe());
+  if (config.log !== undefined) for (const line of [readyToServe(), ...servingLines(config)]) config.log(line);
   yield* port.serve(listener);
 }

@@ -25,6 +25,8 @@ export interface CorruptionHost extends PeerHashHost {
   readonly compactionHashes: () => readonly HashKv[];
   /** Proposes the CORRUPT alarm for a member, or for member 0, and does not wait. */
   readonly raise: (member: MemberId) => void;
+  /** A check of compactions has ended, after this number of hashes. */
+  readonly checked?: (count: number) => void;
 }
 
 export class CorruptionChecker {
@@ -101,23 +103,26 @@ export class CorruptionChecker {
     const {env, isLeader, compactionCheckUs} = this.host;
     for (;;) {
       yield* sleepUs(env.clock, compactionCheckUs);
-      if (isLeader()) yield* this.compactionCheck();
+      if (!isLeader()) continue;
+      const count = yield* this.compactionCheck();
+      this.host.checked?.(count);
     }
   }
 
-  /** From the newest compaction back, until one was compared with all members or a difference was found. */
-  *compactionCheck(): Fiber<void> {
+  /** From the newest compaction back, until one was compared with all members or a difference was found. Returns how many it has tried. */
+  *compactionCheck(): Fiber<number> {
     const unchecked = this.host.compactionHashes().filter(({revision}) => revision > this.checkedRevision);
-    for (const own of unchecked.reverse()) {
+    for (const [index, own] of unchecked.reverse().entries()) {
       const peers = yield* askPeers(this.host, own.revision);
       if (peers.length === 0) continue;
       const comparable = peers.filter(({answer}) => answer?.compactRevision === own.compactRevision);
-      if (this.blame(own, comparable, peers.length + 1)) return;
+      if (this.blame(own, comparable, peers.length + 1)) return index + 1;
       if (comparable.length === peers.length) {
         this.checkedRevision = Math.max(this.checkedRevision, own.revision);
-        return;
+        return index + 1;
       }
     }
+    return unchecked.length;
   }
 
   /** Raises the alarm if hashes differ, and returns whether they do. */

@@ -4,7 +4,7 @@
 // writes, and `members/<id>`, which each member writes for itself; the first `size` by creation are the cluster.
 // Requests to the discovery service go through a port; api/discovery-service.ts implements it, because a server must
 // not depend on a client.
-// v2-discovery.ts has the older protocol. Not modelled: DNS SRV records, TLS and users of the service.
+// v2-discovery.ts has the older protocol. Not modelled: DNS SRV records, and TLS.
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromUtf8Text, toBytes} from '../../base/byte-string.ts';
 import type {MemberId} from '../../base/ids.ts';
@@ -24,6 +24,12 @@ export interface DiscoveryOptions {
   readonly endpoints: readonly string[];
   /** --discovery-request-timeout; 5 s when not given. */
   readonly requestTimeoutMs?: number;
+  /** --discovery-dial-timeout, which limits only the first authentication; 2 s when not given, 0: no limit. */
+  readonly dialTimeoutMs?: number;
+  /** --discovery-keepalive-time and -timeout; absent: no pings. */
+  readonly keepAlive?: {readonly timeMs: number; readonly timeoutMs: number};
+  /** --discovery-user and --discovery-password. */
+  readonly user?: {readonly name: string; readonly password: string};
 }
 
 /** A pair of the registry. */
@@ -35,6 +41,8 @@ export interface RegistryEntry {
 
 /** The cluster that keeps the registry, as a client sees it. Calls end after the request timeout at the latest. */
 export interface DiscoveryService {
+  /** Authenticates, if there is a user; the error, if that fails. etcd: clientv3.New. */
+  open(): Fiber<string | undefined>;
   /** The key, or all that begin with it, in order of keys; undefined: no answer. */
   get(
     key: ByteString,
@@ -92,8 +100,9 @@ interface Registry {
 }
 
 /** Why a member has no place in the cluster. */
-const refused = (reason: keyof typeof TEXTS): ServerEnded =>
-  new ServerEnded(`failed to join discovery cluster (${TEXTS[reason]})`);
+const refused = (reason: keyof typeof TEXTS): ServerEnded => cannotJoin(TEXTS[reason]);
+
+const cannotJoin = (error: string): ServerEnded => new ServerEnded(`failed to join discovery cluster (${error})`);
 
 /**
  * Registers this member as `name=url,…` and waits until the cluster is complete. Throws ServerEnded. etcd: JoinCluster.
@@ -101,6 +110,8 @@ const refused = (reason: keyof typeof TEXTS): ServerEnded =>
 export function* discoverCluster(host: DiscoveryHost, self: FoundMember): Fiber<FoundMember[]> {
   const discovery = new Discovery(host);
   try {
+    const error = yield* host.service.open();
+    if (error !== undefined) throw cannotJoin(error);
     return yield* discovery.join(initialClusterText(self));
   } finally {
     host.service.close();

@@ -23,6 +23,7 @@ import type {RaftStart} from './raft-core.ts';
 import {RaftFiles} from './raft-files.ts';
 import type {DiscoveryReach} from './raft-start.ts';
 import {beginRaft, foundedCluster, joinedCluster, resumeRaft} from './raft-start.ts';
+import {firstLines, recoversDatabase, skipsDefragmentation} from './start-lines.ts';
 
 /** Permissions of directories that etcd creates. etcd: PrivateDirMode. */
 const PRIVATE = 0o700;
@@ -43,17 +44,34 @@ export function* bootstrap(env: Env, config: ServerConfig, reach?: DiscoveryReac
   yield* env.disk.makeDirectory(snapDirectory(config));
   if (switchesOf(SNAPSHOT_CHANGES, config.release).deletesTemporaryFiles) yield* deleteTemporaryFiles(env, config);
   const files = new RaftFiles(env, config);
-  if (yield* files.exist()) return yield* restart(env, config, files);
+  const hasFiles = yield* files.exist();
+  if (config.log !== undefined) for (const line of firstLines(config, hasFiles)) config.log(line);
+  if (hasFiles) return yield* restart(env, config, files);
   if (config.initialClusterState === 'new') {
     const founded = yield* foundedCluster(env, config, reach);
-    const opened = yield* openServerBackend(env, config);
+    const opened = yield* openOwnBackend(env, config);
     return {...(yield* beginRaft(env, config, files, founded, opened.backend.batch)), ...opened};
   }
-  const opened = yield* openServerBackend(env, config);
+  const opened = yield* openOwnBackend(env, config);
   const joined = yield* joinedCluster(env, config);
   const start = yield* beginRaft(env, config, files, joined, opened.backend.batch);
   env.trace.mark('bootstrap: joined a running cluster');
   return {...start, ...opened};
+}
+
+/** Opens the database, and defragments it if a flag says so. etcd: maybeDefragBackend. */
+function* openOwnBackend(env: Env, config: ServerConfig): Fiber<OpenedBackend> {
+  const opened = yield* openServerBackend(env, config);
+  const {backend} = opened;
+  const thresholdBytes = config.bootstrapDefragMegabytes * 1024 * 1024;
+  if (thresholdBytes === 0) return opened;
+  if (backend.sizeBytes - backend.sizeInUseBytes < thresholdBytes) {
+    config.log?.(skipsDefragmentation(config, backend, thresholdBytes));
+    return opened;
+  }
+  const error = yield* backend.defrag();
+  if (error !== undefined) throw new ServerEnded(error.message);
+  return opened;
 }
 
 /** etcd: bootstrapWithWAL, recoverSnapshot. */
@@ -61,7 +79,7 @@ function* restart(env: Env, config: ServerConfig, files: RaftFiles): Fiber<Boots
   const snapshot = yield* files.newestSnapshot();
   const {needsOldDatabase, needsOldIndex} = switchesOf(START_CHANGES, config.release);
   const isOld = (needsOldDatabase || needsOldIndex) && (yield* env.disk.stat(databasePath(config))) !== undefined;
-  let opened = yield* openServerBackend(env, config);
+  let opened = yield* openOwnBackend(env, config);
   const snapshotIndex = snapshot?.metadata.index ?? 0;
   if (
     opened.consistentIndex.index < snapshotIndex &&
@@ -70,6 +88,7 @@ function* restart(env: Env, config: ServerConfig, files: RaftFiles): Fiber<Boots
   ) {
     // A snapshot was received and its raft part stored, but its database was not yet put in place.
     env.trace.mark('bootstrap: database restored from a received snapshot');
+    config.log?.(recoversDatabase(config, opened.consistentIndex.index, snapshotIndex));
     yield* opened.backend.close();
     const isOf2 = opened.consistentIndex.index === 0 && switchesOf(START_CHANGES, config.release).looksForOldDatabase;
     const installed = openServerBackend(env, config, snapshotDbPath(config, snapshotIndex));

@@ -7,6 +7,7 @@ import {switchesOf} from '../release/ledger/change.ts';
 import {FLAG_CHANGES} from '../release/ledger/flags.ts';
 import {SNAPSHOT_CHANGES} from '../release/ledger/snapshot.ts';
 import {V2_CHANGES} from '../release/ledger/v2.ts';
+import {FILES_KEPT} from '../wal/purge.ts';
 import type {AutoCompaction} from './compactor.ts';
 import type {MemberLog} from './member-log.ts';
 import type {ServerObserver} from './observer.ts';
@@ -136,6 +137,15 @@ export interface ServerConfig {
   readonly maxLearners: number;
   /** Revisions that a compaction reads between two commits; 0: the default of the release. etcd: scheduleCompaction. */
   readonly compactionBatchLimit: number;
+  /** --compaction-sleep-interval, between two batches of a compaction; 0: the default of the release. */
+  readonly compactionSleepMs: number;
+  /** --bootstrap-defrag-threshold-megabytes: a database with at least this free space is defragmented at the start; 0: never. */
+  readonly bootstrapDefragMegabytes: number;
+  /** --max-snapshots: files of snapshots that a purge leaves; 0: all. */
+  readonly maxSnapshots: number;
+  /** --warning-apply-duration and --warning-unary-request-duration: what takes longer is logged. */
+  readonly slowApplyUs: number;
+  readonly slowCallUs: number;
   /** --experimental-initial-corrupt-check, gate InitialCorruptCheck: hashes are compared with the peers' before anything is served. */
   readonly initialCorruptCheck: boolean;
   /** --experimental-corrupt-check-time, --corrupt-check-time: how often the leader compares hashes; 0: never. */
@@ -205,6 +215,11 @@ export function qualifyServerConfig(input: ServerConfigInput): ServerConfig {
     fallsBackToProxy: hasFlagNamed(input.release, 'proxy'),
     maxLearners: 1,
     compactionBatchLimit: 0,
+    compactionSleepMs: 0,
+    bootstrapDefragMegabytes: 0,
+    maxSnapshots: FILES_KEPT,
+    slowApplyUs: 100_000,
+    slowCallUs: 300_000,
     initialCorruptCheck: false,
     corruptCheckMs: 0,
     compactHashCheck: false,

@@ -175,9 +175,13 @@ function panicking({release, flags}: EndedServer['config'], line: LogLine): read
   return [line, `panic: ${isZap ? line.message : line.plain?.replace(/^C \| [^ ]+: /, '')}`];
 }
 
-/** An unknown flag is reported by Go's flag package, a wrong value by etcd, a port in use by the system. */
+/** Is this the text with which Go's flag package ends the process, before etcd has a logger? Its exit code is 2. */
+export const isOfFlagPackage = (message: string): boolean =>
+  /^(flag provided|invalid (boolean )?value ")/.test(message);
+
+/** An unknown flag or a value of the wrong type is reported by Go's flag package, other values by etcd, a port in use by the system. */
 function flagLine(message: string): LogLine | string {
-  if (message.startsWith('flag provided')) return message;
+  if (isOfFlagPackage(message)) return message;
   if (message.startsWith('listen tcp'))
     return ending('fatal', 'etcdmain/etcd.go', 'discovery failed', `etcdmain: ${message}`, {error: message});
   const plain = `E | etcdmain: error verifying flags, ${message}. See 'etcd --help'.`;

@@ -5,6 +5,7 @@ import type {ClusterId, MemberId} from '../../base/ids.ts';
 import {formatId, NO_MEMBER} from '../../base/ids.ts';
 import type {Cluster} from '../membership/cluster.ts';
 import {contextOf} from '../membership/conf-change-check.ts';
+import type {Member} from '../membership/member.ts';
 import {decodeConfChangeContext} from '../membership/member.ts';
 import type {ConfChange} from '../raftpb/types.ts';
 import {isSince, minorOf, versionOf} from '../release/release.ts';
@@ -13,7 +14,7 @@ import {requestTimeoutUs} from './config.ts';
 import {durationText} from './flag-values.ts';
 import type {LogLine} from './member-log.ts';
 
-const info = (
+export const info = (
   caller: string,
   message: string | undefined,
   plain: string | undefined,
@@ -192,9 +193,14 @@ export function changesMember(
   }
   if (change?.isPromote === true) {
     const plain = `promote member ${id} in cluster ${cid}`;
-    return atNotice(
-      line('promote member', 'ignore already promoted member', plain, is36 ? {'promoted-member-id': id} : {}),
-    );
+    const store = isSince(release, '3.6.1') ? ' in v3store' : '';
+    const stored = cluster.member(nodeId);
+    if (!isNew && stored?.isLearner === true && cluster.behaviours.syncsPromotion === 'at-start') {
+      const text = `Forcibly apply member promotion request${store}`;
+      return info('membership/cluster.go', text, undefined, {member: voterText(stored)});
+    }
+    const repeated = `ignore already promoted member${isSince(release, '3.7.0') ? '' : store}`;
+    return atNotice(line('promote member', repeated, plain, is36 ? {'promoted-member-id': id} : {}));
   }
   const plain = `added member ${id} [${urls.join(' ')}] to cluster ${cid}`;
   return line('added member', 'ignore already added member', plain, ofPeer('added-peer'));
@@ -309,7 +315,12 @@ export function sendsSnapshot(index: number, to: MemberId, bytes: number): LogLi
   return info('rafthttp/snapshot_sender.go', 'sending database snapshot', plain, fields);
 }
 
-/** etcd: EtcdServer.applySnapshot. */
+export function sentSnapshot(index: number, to: MemberId, bytes: number): LogLine {
+  const plain = `I | rafthttp: database snapshot [index: ${index}, to: ${formatId(to)}] sent out successfully`;
+  return {...sendsSnapshot(index, to, bytes), message: 'sent database snapshot', plain};
+}
+
+/** etcd: EtcdServer.applySnapshot, as the next two. */
 export function appliesSnapshot(
   {diskSnapshotIndex, appliedIndex}: {readonly diskSnapshotIndex: number; readonly appliedIndex: number},
   index: number,
@@ -324,6 +335,44 @@ export function appliesSnapshot(
   const plain = `etcdserver: applying snapshot at index ${diskSnapshotIndex}...`;
   return info('etcdserver/server.go', 'applying snapshot', plain, fields);
 }
+
+export const openedSnapshot = ({release}: ServerConfig): LogLine =>
+  info(
+    'etcdserver/server.go',
+    isSince(release, '3.5.23', '3.6.5') ? 'applySnapshot: opened snapshot backend' : undefined,
+    undefined,
+  );
+
+export function appliedSnapshot(index: number, term: number): LogLine {
+  const plain = `I | etcdserver: finished applying incoming snapshot at index ${index}`;
+  const applied = {diskSnapshotIndex: index, appliedIndex: index};
+  return {...appliesSnapshot(applied, index, term), message: 'applied snapshot', plain};
+}
+
+/** All members run the target of the downgrade. etcd: CancelDowngradeIfNeeded; 3.5: monitorDowngrade. */
+export const downgraded = ({release}: ServerConfig, target: string): LogLine =>
+  info(
+    isSince(release, '3.6.0') ? 'version/monitor.go' : 'etcdserver/server.go',
+    'the cluster has been downgraded',
+    undefined,
+    {'cluster-version': target},
+  );
+
+/** etcd: CompactHashCheck. */
+export const checkedCompactions = (count: number): LogLine =>
+  info('etcdserver/corrupt.go', 'finished compaction hash check', undefined, {'number-of-hashes-checked': count});
+
+/** A voter as Go prints it with %+v. */
+const voterText = ({id, peerUrls, name, clientUrls}: Member): string =>
+  `{ID:${formatId(id)} RaftAttributes:{PeerURLs:[${peerUrls.join(' ')}] IsLearner:false} Attributes:{Name:${name} ClientURLs:[${clientUrls.join(' ')}]}}`;
+
+/** The database lacks a promotion that the v2 store has. etcd: SyncLearnerPromotionIfNeeded. */
+export const syncsMember = (member: Member): LogLine => ({
+  level: 'warn',
+  caller: 'membership/cluster.go',
+  message: 'Syncing member in v3store',
+  fields: {member: voterText(member)},
+});
 
 /** etcd: moveLeader, only the leader executes it. */
 export function startsTransfer(self: MemberId, target: MemberId): LogLine {
@@ -393,7 +442,7 @@ export function* recoveredLines({release}: ServerConfig, cluster: Cluster): Gene
 }
 
 /** humanize.Bytes: decimal units, one digit after the point below ten. */
-function sizeText(bytes: number): string {
+export function sizeText(bytes: number): string {
   if (bytes < 10) return `${bytes} B`;
   let [value, unit] = [bytes, 0];
   while (value >= 1000) [value, unit] = [value / 1000, unit + 1];

@@ -12,6 +12,7 @@ import {isRpcError} from '../rpctypes/error.ts';
 import type {Applier} from './applier.ts';
 import type {ServerConfig} from './config.ts';
 import {requestTimeoutUs} from './config.ts';
+import {checkedCompactions} from './log-lines.ts';
 import type {PeerHttp} from './peer-http.ts';
 import type {Proposer} from './proposer.ts';
 import type {ReadLoop} from './read-loop.ts';
@@ -53,6 +54,7 @@ export function makeCorruptionChecker(server: CheckedServer, http: PeerHttp): Co
       const request = {action: 'activate', memberId, alarm: 'corrupt'} as const;
       env.spawn('corrupt-alarm', proposer.proposeAs({kind: 'alarm', request}, undefined));
     },
+    checked: (count) => config.log?.(checkedCompactions(count)),
     note: (text) => config.observer?.noted(text),
   };
   http.handles(HASH_KV_PATH, (request) => handleHashKv(host, request));

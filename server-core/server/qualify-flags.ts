@@ -66,6 +66,11 @@ export interface FlagSettings {
   v2Deprecation?: V2Stage;
   maxLearners?: number;
   compactionBatchLimit?: number;
+  compactionSleepMs?: number;
+  bootstrapDefragMegabytes?: number;
+  maxSnapshots?: number;
+  slowApplyUs?: number;
+  slowCallUs?: number;
   proxy?: ProxyMode;
   proxyFailureWaitMs?: number;
   proxyRefreshMs?: number;
@@ -101,6 +106,8 @@ const integer =
       | 'authTokenTtl'
       | 'bcryptCost'
       | 'maxLearners'
+      | 'maxSnapshots'
+      | 'bootstrapDefragMegabytes'
       | 'proxyFailureWaitMs'
       | 'proxyRefreshMs'
       | 'proxyDialTimeoutMs',
@@ -110,7 +117,14 @@ const integer =
   };
 
 const milliseconds =
-  (field: 'corruptCheckMs' | 'compactHashCheckMs' | 'downgradeCheckMs' | 'backendBatchIntervalMs'): Setter =>
+  (
+    field:
+      | 'corruptCheckMs'
+      | 'compactHashCheckMs'
+      | 'downgradeCheckMs'
+      | 'backendBatchIntervalMs'
+      | 'compactionSleepMs',
+  ): Setter =>
   (settings, given) => {
     const ns = readDurationNs(given);
     if (field === 'compactHashCheckMs' && ns <= 0) {
@@ -120,6 +134,15 @@ const milliseconds =
     if (ns % 1_000_000 !== 0) throw inexact(given, 'the time is simulated in whole milliseconds');
     // The backend keeps its default for zero. etcd: newBackend.
     if (field !== 'backendBatchIntervalMs' || ns > 0) settings[field] = ns / 1_000_000;
+  };
+
+/** A limit above which something is logged. */
+const slowAbove =
+  (field: 'slowApplyUs' | 'slowCallUs'): Setter =>
+  (settings, given) => {
+    const ns = readDurationNs(given);
+    // Calls keep their default for zero. etcd: parseWarningUnaryRequestDuration.
+    if (field === 'slowApplyUs' || ns !== 0) settings[field] = ns / 1_000;
   };
 
 /** Flags that set one option each; those that were renamed stand under their new name. */
@@ -136,6 +159,11 @@ const SETTERS: ReadonlyMap<string, Setter> = new Map<string, Setter>([
   ['bcrypt-cost', integer('uint', 'bcryptCost')],
   ['max-learners', integer('int', 'maxLearners')],
   ['compaction-batch-limit', setCompactionBatch],
+  ['compaction-sleep-interval', milliseconds('compactionSleepMs')],
+  ['bootstrap-defrag-threshold-megabytes', integer('uint', 'bootstrapDefragMegabytes')],
+  ['max-snapshots', integer('uint', 'maxSnapshots')],
+  ['warning-apply-duration', slowAbove('slowApplyUs')],
+  ['warning-unary-request-duration', slowAbove('slowCallUs')],
   ['corrupt-check-time', milliseconds('corruptCheckMs')],
   ['compact-hash-check-time', milliseconds('compactHashCheckMs')],
   ['downgrade-check-time', milliseconds('downgradeCheckMs')],

@@ -124,7 +124,7 @@ export function spawnPurgeLoops(
   env: Env,
   config: ServerConfig,
   stopped: Waitable<unknown>,
-  {snapFilesMax, walFilesMax}: PurgeLimits = {snapFilesMax: FILES_KEPT, walFilesMax: FILES_KEPT},
+  {snapFilesMax, walFilesMax}: PurgeLimits = {snapFilesMax: config.maxSnapshots, walFilesMax: FILES_KEPT},
 ): readonly Waitable<unknown>[] {
   const snap = snapDirectory(config);
   const loops: PurgeOptions[] = [];

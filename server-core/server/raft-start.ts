@@ -40,7 +40,7 @@ import {serverBehaviours} from './behaviours.ts';
 import type {ServerConfig} from './config.ts';
 import {forceNewCluster} from './force-new-cluster.ts';
 import {checkLearnerCount, isBootstrapped, joinCluster} from './join.ts';
-import {recoveredLines, startsMember} from './log-lines.ts';
+import {recoveredLines, startsMember, syncsMember} from './log-lines.ts';
 import {raftLogger} from './member-log.ts';
 import type {RaftStart} from './raft-core.ts';
 import type {RaftDisk} from './raft-disk.ts';
@@ -182,6 +182,7 @@ function makeCluster(
     admitsNextMinor: config.nextClusterVersionCompatible,
     note: (text) => observer?.noted(text),
     act: env.trace.act,
+    synced: (member) => config.log?.(syncsMember(member)),
   });
 }
 

@@ -13,15 +13,13 @@ import type {ServerConfig} from './config.ts';
 import {compactsIndex, tookText} from './log-lines.ts';
 import type {LogLine} from './member-log.ts';
 
-/** warnApplyDuration, --experimental-warning-apply-duration from 3.5 on. */
-const SLOW_US = 100_000;
 /** First releases that log slow requests, and failed ones. */
 const SLOW_SINCE = ['3.2.23', '3.3.1', '3.4.0'] as const;
 const FAILED_SINCE = ['3.3.21', '3.4.8', '3.5.0'] as const;
 
 /** The lines about one applied request; `tookUs` includes the wait for the lock of the database. */
 export function* requestLines(
-  {release}: ServerConfig,
+  {release, slowApplyUs}: ServerConfig,
   request: InternalRaftRequest,
   answer: Answer<object>,
   tookUs: number,
@@ -34,13 +32,13 @@ export function* requestLines(
   const caller = isSince(release, '3.6.0') ? 'txn/util.go' : 'etcdserver/util.go';
   const fields = {took, request: text, response: ''};
   const error = failed === undefined ? {} : {error: failed};
-  if (tookUs > SLOW_US && isSince(release, ...SLOW_SINCE)) {
+  if (tookUs > slowApplyUs && isSince(release, ...SLOW_SINCE)) {
     const result = failed === undefined ? '' : `error:${failed}`;
     yield {
       level: 'warn',
       caller,
       message: 'apply request took too long',
-      fields: {took, 'expected-duration': '100ms', prefix: '', request: text, response: '', ...error},
+      fields: {took, 'expected-duration': tookText(slowApplyUs), prefix: '', request: text, response: '', ...error},
       plain: `W | etcdserver: request ${JSON.stringify(text)} with result ${JSON.stringify(result)} took too long (${took}) to execute`,
     };
   }
@@ -55,6 +53,13 @@ export function* requestLines(
     fields: {...fields, ...error},
     plain: `W | etcdserver: ${plain}`,
   };
+}
+
+/** A unary call has taken long. Not modelled: its start, client, sizes and content. etcd: logExpensiveRequestStats. */
+export function slowCall({release, slowCallUs}: ServerConfig, method: string, tookUs: number): LogLine | undefined {
+  if (tookUs <= slowCallUs || !isSince(release, '3.5.0')) return undefined;
+  const fields = {'time spent': tookText(tookUs), 'response type': method};
+  return {level: 'warn', caller: 'v3rpc/interceptor.go', message: 'request stats', fields};
 }
 
 type AlarmBody = Extract<RaftRequestBody, {kind: 'alarm'}>['request'];

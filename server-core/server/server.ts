@@ -92,6 +92,7 @@ export class EtcdServer {
       behaviours: this.behaviours,
       mvcc: mvccBehaviours(config.release),
       compactionBatchLimit: config.compactionBatchLimit,
+      compactionSleepUs: config.compactionSleepMs * 1000,
       quotaBytes: config.defects.isFullAtBytes ?? config.quotaBackendBytes,
       log: config.log,
       auth: this.parts.authPort,
