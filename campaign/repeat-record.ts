@@ -127,7 +127,9 @@ const withPlanFile = (run: RunRecord, place: string): RunRecord => ({
 /** The file of a case has its expectations. Without it, the general checks judge the recorded inputs. */
 async function caseRunner(recorded: RunRecord, place: string, {runsCode = false}: RepeatOptions): Promise<Runner> {
   const file = recorded.scenario.replace(/#\d+$/, '');
-  const first = existsSync(file) && (runsCode || /\.(ya?ml|json)$/i.test(file)) ? await fromFile(recorded) : undefined;
+  const isServed = readCasePlan(recorded.plan, place).served !== undefined;
+  const first =
+    !isServed && existsSync(file) && (runsCode || /\.(ya?ml|json)$/i.test(file)) ? await fromFile(recorded) : undefined;
   if (first !== undefined) {
     const run = async (seed: number) => (seed === recorded.seed ? first : runCaseAgain(recorded, {seed}));
     return {run, canFail: true, note: `The case was run from ${file}.`};
@@ -137,7 +139,10 @@ async function caseRunner(recorded: RunRecord, place: string, {runsCode = false}
     // Only the code of the case says which exits are intended, so other findings are no verdict about etcd.
     return again?.verdict === 'violation' && !failsAlike(recorded, again) ? unjudged(again) : again;
   };
-  const note = `The recorded inputs were sent at their times; what the case itself expects is checked by running ${file}.`;
+  const rest = isServed
+    ? 'the real clients could not react to other answers'
+    : `what the case itself expects is checked by running ${file}`;
+  const note = `The recorded inputs were sent at their times; ${rest}.`;
   return {run, canFail: violationsOf(recorded).some(({check}) => check !== 'expectation'), note};
 }
 

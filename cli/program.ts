@@ -8,6 +8,7 @@ import {addCases} from './case-program.ts';
 import {FORMATS, MODELS} from './check-names.ts';
 import {addReal} from './compat/real-program.ts';
 import {addDataDir} from './data-dir-program.ts';
+import {recordsForJournals} from './journal-argument.ts';
 import {addKnownBugs} from './known-bugs-program.ts';
 import {jobsOption, listedOption, pathOptions} from './options.ts';
 import {withProgramName} from './program-name.ts';
@@ -33,6 +34,7 @@ export function makeProgram(): Command {
     .addHelpText('after', EXIT_CODES)
     .showHelpAfterError('(see --help)')
     .exitOverride()
+    .hook('preAction', (_program, command) => recordsForJournals(command))
     .configureOutput({
       writeOut: (text) => process.stdout.write(withProgramName(text)),
       writeErr: (text) => process.stderr.write(withProgramName(text)),

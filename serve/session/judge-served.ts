@@ -1,5 +1,6 @@
 // serve/session/judge-served.ts: the end of a served run. Its journal is replayed with the observers that were absent while it was served, then the run
 // ends and is judged as a case is. Guarantee: a replay that differs from the served run, or covers only a part of it, is never `ok`.
+import {basename, dirname, join} from 'node:path';
 import {setImmediate as turn} from 'node:timers/promises';
 import {getHeapStatistics} from 'node:v8';
 import {InputError} from '../../base/input-error.ts';
@@ -21,6 +22,7 @@ import {performAgain} from '../../library/case/replay.ts';
 import {Turns} from '../../library/case/turns.ts';
 import type {Kernel} from '../../sim/kernel.ts';
 import {type JournalHead, type JournalLine, openJournal} from './journal-file.ts';
+import {JOURNAL_FILE, RECORD_FILE} from './journal-name.ts';
 
 const LINES_AT_ONCE = 1_000;
 /** The checks and the text of the record need the rest. */
@@ -196,6 +198,19 @@ class Replay {
       recordOf(run, {title, name: 'serve', options: this.accepted, seed, plant, isBroken: false, served}),
     );
   }
+}
+
+/** Writes the record of a journal next to it, and leaves the journal as it is: its cluster may still be served. Throws InputError. */
+export async function recordOfJournal(
+  journal: string,
+): Promise<{readonly path: string; readonly notes: readonly string[]}> {
+  const path = basename(journal) === JOURNAL_FILE ? join(dirname(journal), RECORD_FILE) : `${journal}.${RECORD_FILE}`;
+  const {record, notes} = await judgeServed(journal);
+  const why = writeRecord(path, record);
+  if (why === undefined) return {path, notes};
+  const [first] = record.findings;
+  const verdict = first === undefined ? record.verdict : `${record.verdict}, ${first.check}: ${first.message}`;
+  throw new InputError(`${journal}: its record cannot be written: ${why}. Its verdict is ${verdict}`);
 }
 
 /** Returns why the record was not written; undefined: it was. */
