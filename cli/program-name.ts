@@ -8,6 +8,7 @@ const COMMANDS = [
   'campaign',
   'worker',
   'upgrade',
+  'serve',
   'bisect',
   'new',
   'scenarios',

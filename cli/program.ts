@@ -13,6 +13,7 @@ import {addKnownBugs} from './known-bugs-program.ts';
 import {jobsOption, listedOption, pathOptions} from './options.ts';
 import {withProgramName} from './program-name.ts';
 import {addRun} from './run-program.ts';
+import {addServe} from './serve-program.ts';
 import {addUpgrade} from './upgrade-program.ts';
 import {addWorker} from './worker-program.ts';
 
@@ -43,6 +44,7 @@ export function makeProgram(): Command {
   addCampaign(program, exits);
   addWorker(program, exits);
   addUpgrade(program, exits);
+  addServe(program, exits);
   addScenarios(program);
   addReplay(program);
   addExplain(program);
@@ -83,6 +85,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'disk-faults',
     'demo',
   ],
+  'Test your program:': ['serve'],
   'Understand a run:': ['replay', 'explain', 'logs', 'report'],
   'Real etcd:': ['check', 'compare', 'data-dir'],
 };

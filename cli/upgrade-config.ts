@@ -1,7 +1,5 @@
 // cli/upgrade-config.ts: the options --config and --flags of `upgrade`.
-import {InputError} from '../base/input-error.ts';
 import {withOwnKeys} from '../cluster/setup/token-key.ts';
-import {flagNamed} from '../server-core/release/flags.ts';
 import type {MemberConfig} from '../upgrade/config/member-config.ts';
 import type {ConfigFlags} from '../upgrade/config/on-route.ts';
 import {flagsOfConfigs} from '../upgrade/config/on-route.ts';
@@ -9,6 +7,7 @@ import {readConfigs} from '../upgrade/config/read-config.ts';
 import {shownValue} from '../upgrade/config/secrets.ts';
 import type {UserFlags} from '../upgrade/flags.ts';
 import {requireFlags} from '../upgrade/flags.ts';
+import {flagsInWords, wordsOfFlags} from './flag-words.ts';
 
 export interface ConfigGiven {
   readonly config?: readonly string[];
@@ -47,22 +46,4 @@ export const walDirsGiven = ({flags = ''}: ConfigGiven, configs: readonly Member
   );
 
 /** Flags as on etcd's command line: `etcd --quota-backend-bytes=100000000 --name m1 --pre-vote`. */
-function flagsOf(text: string): UserFlags {
-  const flags: Record<string, string> = {};
-  const words = text.split(/\s+/).filter((word) => word !== '' && word !== '\\');
-  if (/^([^-]\S*\/|\/)?etcd$/.test(words[0] ?? '')) words.shift();
-  for (let word = words.shift(); word !== undefined; word = words.shift()) {
-    const [, name, value] = /^--?(\w[\w-]*)(?:=(.*))?$/.exec(word) ?? [];
-    if (name === undefined)
-      throw new InputError(
-        `--flags ${word.replace(/=.*/, '=…')}: write each flag as --name=value; for a file, use --config`,
-      );
-    // Only flags that are true or false can be without a value.
-    const isBool = flagNamed(name)?.kind === 'bool';
-    const next = isBool || value !== undefined || words[0]?.startsWith('-') !== false ? undefined : words.shift();
-    if (!isBool && (value ?? next) === undefined && flagNamed(name) !== undefined)
-      throw new InputError(`--flags --${name}: add its value, as in --${name}=VALUE`);
-    flags[name] = shownValue(name, value ?? next ?? 'true');
-  }
-  return flags;
-}
+const flagsOf = (text: string): UserFlags => flagsInWords(wordsOfFlags(text), shownValue);

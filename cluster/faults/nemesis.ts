@@ -17,7 +17,7 @@ export type Lift = () => void;
 
 const LOOK_EVERY_US = 10_000;
 /** A fault hits a new leader within this time: before or after its first entries are committed. */
-const AFTER_ELECTION_US_MAX = 200_000;
+export const AFTER_ELECTION_US_MAX = 200_000;
 
 export interface NemesisOptions extends FaultScene {
   /** Chooses the targets of a fault. */
@@ -143,27 +143,35 @@ export class Nemesis {
   private resolve(target: Target, same: string | undefined): readonly string[] {
     const {port, members, random} = this.options;
     const {names} = members;
-    switch (target.who) {
-      case 'all':
-        return names;
-      case 'same':
-        // The machine of a step need not be a member yet: a snapshot is restored there.
-        return same !== undefined && (names.includes(same) || same === this.step?.member) ? [same] : [];
-      case 'named':
-        return names.filter((name) => target.names.includes(name));
-      case 'leader':
-      case 'next-leader': {
-        const leader = port.leader();
-        return leader === undefined ? [] : [leader];
-      }
-      case 'followers': {
-        const leader = port.leader();
-        return random.shuffle(names.filter((name) => name !== leader)).slice(0, target.count);
-      }
-      case 'members':
-        return random.shuffle(names).slice(0, target.count);
-      default:
-        return unreachable(target);
+    if (target.who !== 'same') return membersHit(target, {names, leader: () => port.leader(), random});
+    // The machine of a step need not be a member yet: a snapshot is restored there.
+    return same !== undefined && (names.includes(same) || same === this.step?.member) ? [same] : [];
+  }
+}
+
+/** The members that a fault hits now. `names`: all that it may hit. */
+export function membersHit(
+  target: Exclude<Target, {who: 'same'}>,
+  scene: {readonly names: readonly string[]; readonly leader: () => string | undefined; readonly random: Random},
+): readonly string[] {
+  const {names, random} = scene;
+  switch (target.who) {
+    case 'all':
+      return names;
+    case 'named':
+      return names.filter((name) => target.names.includes(name));
+    case 'leader':
+    case 'next-leader': {
+      const leader = scene.leader();
+      return leader === undefined ? [] : [leader];
     }
+    case 'followers': {
+      const leader = scene.leader();
+      return random.shuffle(names.filter((name) => name !== leader)).slice(0, target.count);
+    }
+    case 'members':
+      return random.shuffle(names).slice(0, target.count);
+    default:
+      return unreachable(target);
   }
 }

@@ -101,6 +101,16 @@ export function faultOf(given: FaultKind): Fault {
   return failpoint;
 }
 
+/** The kind and the settings of a plan's fault, in the form that cases have. */
+export function kindOf(fault: Fault): FaultKind {
+  const given: Readonly<Record<string, unknown>> = fault;
+  const settings = settingsOf(fault.kind).flatMap(([name]) => {
+    const value = given[name];
+    return value === undefined ? [] : [[nameInCase(name), isTime(name) ? `${value}us` : value]];
+  });
+  return {kind: fault.kind, ...Object.fromEntries(settings)} as FaultKind;
+}
+
 /** The members of a case, as faults see them. Nothing restarts them but the end of a fault. */
 class CaseMembers implements FaultedMembers {
   names: readonly string[] = [];
@@ -161,6 +171,8 @@ export class CaseFaults {
   private readonly port: ClusterPort;
   private readonly members: CaseMembers;
   private readonly active = new Map<number, () => void>();
+  /** What the active ones are. */
+  readonly starts = new Map<number, FaultStart>();
   private count = 0;
 
   constructor(port: ClusterPort, specs: ReadonlyMap<string, StartSpec>) {
@@ -169,7 +181,8 @@ export class CaseFaults {
   }
 
   /** Begins a fault and returns its number. `durationUs` absent: it lasts until end(). `members`: those between which links exist for the fault, usually all. */
-  begin({kind, targets, members, clientHosts, durationUs}: FaultStart): number {
+  begin(start: FaultStart): number {
+    const {kind, targets, members, clientHosts, durationUs} = start;
     const {port} = this;
     checkFaults([kind.kind], port);
     const down = targets.find((name) => !this.members.isUp(name));
@@ -180,6 +193,7 @@ export class CaseFaults {
     const atUs = port.nowUs();
     const effect: Effect = applyFault(faultOf(kind), targets, {port, members: this.members, clientHosts});
     const id = this.count++;
+    this.starts.set(id, start);
     this.active.set(id, () => {
       const {lift, ...settings} = effect;
       lift();
@@ -194,6 +208,7 @@ export class CaseFaults {
   end(id: number): void {
     const lift = this.active.get(id);
     if (!this.active.delete(id)) return;
+    this.starts.delete(id);
     lift?.();
   }
 

@@ -1,0 +1,162 @@
+// cli/serve-command.ts: `etcdsim serve`: a cluster for real clients, until Ctrl-C or the end of the user's command; then its verdict.
+import {InputError} from '../base/input-error.ts';
+import {printable} from '../base/printable.ts';
+import type {Case} from '../library/api/case.ts';
+import {Control} from '../serve/control/control.ts';
+import type {HttpApi} from '../serve/control/http-api.ts';
+import {openHttpApi} from '../serve/control/http-api.ts';
+import {isInForeground, readCommands} from '../serve/control/terminal.ts';
+import {startCommand} from '../serve/control/user-command.ts';
+import type {ServedCluster} from '../serve/session/served-cluster.ts';
+import {startServing} from '../serve/session/served-cluster.ts';
+import {pauseBusy} from './busy.ts';
+import type {ServeGiven, ServeSetup} from './serve-options.ts';
+import {setupOf} from './serve-options.ts';
+import type {Ending} from './serve-output.ts';
+import {exitCodeOfEnding, ServeOutput} from './serve-output.ts';
+import {onEndSignals} from './serve-signals.ts';
+
+/** Returns the exit code. */
+export async function serveCommand(given: ServeGiven): Promise<number> {
+  if (given.command?.length === 0) throw new InputError('serve: write a command after --, as in -- go test ./...');
+  const setup = await setupOf(given);
+  const output = new ServeOutput(given.json === true, given.command !== undefined);
+  const session = new Session(setup, output);
+  // First, so that a port in use leaves no record.
+  const api = await openHttpApi(() => session.control, setup.apiPort);
+  try {
+    const ending = await session.run(await startServing(setup.options), api, given.command);
+    output.result(ending);
+    return exitCodeOfEnding(ending);
+  } finally {
+    api.close();
+  }
+}
+
+class Session {
+  /** Undefined until the cluster is ready. */
+  control: Control | undefined;
+  private readonly setup: ServeSetup;
+  private readonly output: ServeOutput;
+  private readonly parts: {-readonly [Name in Exclude<keyof Ending, 'run'>]?: Ending[Name]} = {};
+  /** Ends the run. */
+  private quit = (): void => undefined;
+  private hasEnded = false;
+
+  constructor(setup: ServeSetup, output: ServeOutput) {
+    this.setup = setup;
+    this.output = output;
+  }
+
+  async run(cluster: ServedCluster, api: HttpApi, command: readonly string[] | undefined): Promise<Ending> {
+    const {setup, output} = this;
+    const say = (line: string): void => output.event(cluster.port.nowUs(), line);
+    const control = new Control(cluster, setup.seed, {say, quit: () => this.quit()});
+    this.control = control;
+    const resumeBusy = pauseBusy();
+    const stopEvents = cluster.onEvent((event) => {
+      output.served(event);
+      if (event.kind === 'failure') this.quit();
+    });
+    try {
+      if (setup.chaos !== undefined) await control.beginChaos(setup.chaos);
+      // Signals are handled from here on: a script may send one as soon as it reads that the cluster is ready.
+      const ended = command === undefined ? this.untilQuit(control, say) : undefined;
+      output.ready(
+        {...control.status(), api: api.url, seed: setup.seed, journal: cluster.journal},
+        [...setup.notes, ...cluster.notes],
+        setup.chaos,
+      );
+      if (setup.case !== undefined) void this.runCase(setup.case, control, say);
+      const variables = {ETCDCTL_ENDPOINTS: cluster.endpoints.join(), ETCDSIM_API: api.url};
+      await (ended ?? this.around(command ?? [], variables));
+    } catch (error) {
+      this.end(stopEvents);
+      // A command that cannot be started has left nothing to check.
+      await (error instanceof InputError ? cluster.discard() : cluster.close());
+      throw error;
+    }
+    const {chaos} = control;
+    const ofChaos = chaos && {
+      scenario: chaos.plan.scenario,
+      seed: chaos.plan.seed,
+      faultCount: chaos.faultCount,
+      steps: chaos.steps,
+    };
+    resumeBusy();
+    output.line('Checking the run…');
+    this.end(stopEvents);
+    return {...this.parts, chaos: ofChaos, run: await cluster.close()};
+  }
+
+  private end(stopEvents: () => void): void {
+    this.hasEnded = true;
+    stopEvents();
+    this.control?.close();
+  }
+
+  private async untilQuit(control: Control, say: (line: string) => void): Promise<void> {
+    const stopReading = readCommands(async (line) => {
+      try {
+        const result = await control.execute(line);
+        if (!this.hasEnded) (result.includes('\n') ? this.output.line : say)(result);
+      } catch (error) {
+        if (this.hasEnded) return;
+        const message = `${printable(line.trim())}: ${(error as Error).message}`;
+        console.error(`etcdsim: ${message}`);
+        // A script whose fault was never caused must not pass.
+        if (process.stdin.isTTY !== true) this.parts[error instanceof InputError ? 'mistake' : 'undone'] ??= message;
+      }
+    });
+    let stopSignals = (): void => undefined;
+    await new Promise<void>((done) => {
+      // Not at once: the command `quit` gets its response.
+      this.quit = () => void setImmediate(done);
+      stopSignals = onEndSignals(() => done());
+    });
+    stopSignals();
+    stopReading();
+  }
+
+  /** The cluster is served until the command has ended, also after a signal: it may need etcd to clean up. */
+  private async around(command: readonly string[], variables: Readonly<Record<string, string>>): Promise<void> {
+    const starting = startCommand(command, variables, this.output.isJson ? 2 : 1);
+    let signalCount = 0;
+    const stopSignals = onEndSignals((signal) => {
+      // A terminal has sent Ctrl-C to the command, too.
+      if (++signalCount > 1 || signal !== 'SIGINT' || !isInForeground()) send(signalCount > 1 ? 'SIGKILL' : signal);
+    });
+    const send = (signal: NodeJS.Signals): void =>
+      void starting.then(
+        ({child}) => child.kill(signal),
+        () => undefined,
+      );
+    this.quit = () => send('SIGTERM');
+    try {
+      const {child, ended} = await starting;
+      // If etcdsim itself fails.
+      const kill = (): void => void child.kill('SIGTERM');
+      process.on('exit', kill);
+      this.parts.command = {words: command, ...(await ended)};
+      process.off('exit', kill);
+    } finally {
+      stopSignals();
+    }
+  }
+
+  private async runCase({title, run}: Case, control: Control, say: (line: string) => void): Promise<void> {
+    this.parts.case = {title, state: 'running'};
+    try {
+      await run(control.context);
+      if (this.hasEnded) return;
+      this.parts.case = {title, state: 'done'};
+      say('the case has ended');
+    } catch (error) {
+      if (this.hasEnded) return;
+      const failure = error instanceof Error ? error.message : String(error);
+      this.parts.case = {title, state: 'failed', failure};
+      if (error instanceof InputError) this.parts.mistake ??= `--case: ${failure}`;
+      say(`the case failed: ${failure}`);
+    }
+  }
+}

@@ -1,0 +1,113 @@
+// `etcdsim serve` as a process: around a command, with commands on standard input, signals, and bad input.
+import {spawn} from 'node:child_process';
+import {once} from 'node:events';
+import {existsSync, mkdtempSync, readdirSync, writeFileSync} from 'node:fs';
+import {createServer} from 'node:net';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {test} from 'vitest';
+
+const PROGRAM = join(import.meta.dirname, '../bin/etcdsim');
+
+function start(words, {input = '', files = {}} = {}) {
+  const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+  const child = spawn(PROGRAM, ['serve', '--port', '0', ...words], {cwd, timeout: 110_000, killSignal: 'SIGKILL'});
+  child.stdin.end(input);
+  const output = {stdout: '', stderr: ''};
+  for (const name of ['stdout', 'stderr']) child[name].on('data', (part) => (output[name] += part));
+  const ended = once(child, 'close').then(([code]) => ({code, ...output}));
+  const printed = async (text) => {
+    while (!output.stdout.includes(text)) {
+      const end = await Promise.race([once(child.stdout, 'data'), ended]);
+      if ('code' in end) throw new Error(`ended without ${text}: ${end.stderr}`);
+    }
+  };
+  return {child, cwd, ended, printed};
+}
+
+const USES_API = `
+const [endpoint] = process.env.ETCDCTL_ENDPOINTS.split(',');
+const request = {method: 'POST', headers: {'content-type': 'application/json'}, body: '{"command": "kill m1"}'};
+const version = () => fetch(endpoint + '/version').then((response) => response.json(), () => ({}));
+const before = await version();
+const {members} = await (await fetch(process.env.ETCDSIM_API + '/command', request)).json();
+console.log(before.etcdserver, members[0].state, (await version()).etcdserver, process.argv[2]);
+process.exit(7);`;
+
+test.concurrent('a command gets endpoints, the API and its own arguments, and its failure is not that of etcd', async ({
+  expect,
+}) => {
+  const url = 'postgres://user:secret@127.0.0.1/db';
+  const words = ['--release', '3.5.16', '--max-txn-ops', '5', '--', process.execPath, 'uses.mjs', url, '--help'];
+  const {code, stdout, stderr} = await start(words, {files: {'uses.mjs': USES_API}}).ended;
+  expect([code, stdout]).toEqual([1, `3.5.16 down undefined ${url}\n`]);
+  expect(stderr).toMatch(/\nFAILED {2}Your command \(.*\) failed with exit code 7. etcd kept its guarantees.\n$/);
+});
+
+test.concurrent('piped commands run in order, the end of the input ends nothing, and Ctrl-C gives the result', async ({
+  expect,
+}) => {
+  const input = '# a script\n{put: {key: a, value: b}}\nkill m2\nstart m2\n{get: {key: a}, on: m2}\n';
+  const {child, cwd, ended, printed} = start([], {input});
+  await printed('"value":"b"');
+  child.kill('SIGINT');
+  const {code, stdout} = await ended;
+  expect([code, stdout.trim().split('\n').at(-1)]).toEqual([0, 'PASSED  etcd kept its guarantees.']);
+  expect(existsSync(join(cwd, /^record (.*)/m.exec(stdout)[1]))).toBe(true);
+});
+
+const STALE = `title: a stale read
+steps:
+  - {put: {key: a, value: old}, on: m1}
+  - {get: {key: a}, on: m3, expect: {count: 1}, within: 10s}
+  - {fault: {kind: partition, on: m3}}
+  - {put: {key: a, value: new}, on: m1, within: 60s}
+  - {get: {key: a}, on: m3}`;
+
+test.concurrent('a case causes faults, and a broken guarantee is said to be that of etcd', async ({expect}) => {
+  const words = ['--case', 'stale.yaml', '--plant', 'stale-read', '--json'];
+  const {child, ended} = start(words, {files: {'stale.yaml': STALE}});
+  child.stderr.on('data', (part) => /the case (has ended|failed)/.test(part) && child.kill('SIGTERM'));
+  const {code, stdout} = await ended;
+  const [ready, result] = stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  expect([code, ready.endpoints.length]).toEqual([1, 3]);
+  expect(result).toMatchObject({failed: ['etcd'], verdict: 'violation', case: {state: 'done'}});
+});
+
+test.concurrent('a signal goes to the command, which can still use the cluster', async ({expect}) => {
+  const code = `setInterval(() => {}, 1000);
+    process.on('SIGTERM', () => fetch(process.env.ETCDSIM_API + '/status').then(({status}) => process.exit(status === 200 ? 0 : 1)));
+    console.log('waits');`;
+  const {child, ended, printed} = start(['--chaos', 'swarm', '--seed', '7', '--', process.execPath, '-e', code]);
+  await printed('waits');
+  child.kill('SIGTERM');
+  expect(await ended).toMatchObject({code: 0, stderr: expect.stringContaining('Omitted from swarm')});
+});
+
+test.concurrent('a port in use, an address for other machines, and a missing program get one line, and leave nothing', async ({
+  expect,
+}) => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const {port} = server.address();
+  const mistakes = [
+    [['--members', '1', '--port', `${port}`], `${port}`],
+    // This address is reserved for documentation, so nothing could listen on it if the guard failed.
+    [['--listen-client-urls=http://192.0.2.1:0'], 'other machines could reach'],
+    [['--', 'no-such-program'], 'there is no such program'],
+  ];
+  for (const [words, message] of mistakes) {
+    const {cwd, ended} = start(['--out', '.', ...words]);
+    const {code, stderr} = await ended;
+    expect([code, stderr.trim().split('\n').at(-1), readdirSync(cwd)]).toEqual([
+      2,
+      expect.stringContaining(message),
+      [],
+    ]);
+  }
+  server.close();
+});
