@@ -5,11 +5,13 @@ import {WireError} from '../../base/wire.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {type Connection, type Frame, NetworkError} from '../../env/network.ts';
+import type {GrpcRules} from '../../server-core/api/message-limit.ts';
 import {type CallMetadata, type ClientPayload, clientFrame, clientPayloadOf} from '../../server-core/api/payloads.ts';
 import {certificateToken} from '../../server-core/auth/certificate-token.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
-import {undecodable} from '../../server-core/rpctypes/grpc-errors.ts';
+import {undecodable, undecodableOnStream} from '../../server-core/rpctypes/grpc-errors.ts';
 import {LISTENER_PORTS, type ListenerName} from '../../server-core/server/listeners.ts';
+import {withUnknownBytes} from '../../server-core/server/unknown-bytes.ts';
 import type {SimNetwork} from '../../sim/network.ts';
 import type {ClusterPort, Host} from '../port.ts';
 import type {LineEnd, LineFlow, ListenerState, OutsideInput, OutsideOutput} from './inputs.ts';
@@ -22,6 +24,8 @@ export const OUTSIDE_HOST = 'outside';
 const DIAL_US = 20_000_000;
 /** While more than this waits for room in a connection, the client is not read. */
 const BACKLOG_BYTES_MAX = 4 << 20;
+/** A proposal adds less than this to a request. */
+const PROPOSAL_OVERHEAD_BYTES_MAX = 1024;
 
 /** Sees the frames of both directions, decoded. A call without a token has that of its certificate: see certificateNameOf(). */
 export interface GateTap {
@@ -37,6 +41,8 @@ type CallInput = Extract<OutsideInput, {id: number}>;
 
 interface Line extends Connect {
   connection: Connection | undefined;
+  /** From the member's first frame. */
+  rules: GrpcRules | undefined;
   isClosed: boolean;
   flow: LineFlow;
   readonly backlog: Fifo<Frame>;
@@ -81,13 +87,14 @@ export class Gate {
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
       this.apply({t: 'cancel', c: line.c, id: input.id});
-      const payload = {kind: 'failure', id: input.id, error: undecodable(error.message)} as const;
+      const failure = input.t === 'call' ? undecodable(error.message) : undecodableOnStream(error.message);
+      const payload = {kind: 'failure', id: input.id, error: failure} as const;
       this.output?.({kind: 'frame', c: line.c, payload});
     }
   }
 
   private connect(input: Connect): void {
-    const state = {connection: undefined, isClosed: false, flow: 'flowing', backlogBytes: 0} as const;
+    const state = {connection: undefined, rules: undefined, isClosed: false, flow: 'flowing', backlogBytes: 0} as const;
     const line: Line = {...input, ...state, backlog: new Fifo(), streams: new Map()};
     this.lines.set(line.c, line);
     this.host.spawn('line', (env) => this.read(env, line));
@@ -143,8 +150,10 @@ export class Gate {
     this.emit(line, {kind: 'closed', how});
   }
 
-  private emit({c, member, streams}: Line, payload: ClientPayload | LineEnd): void {
+  private emit(line: Line, payload: ClientPayload | LineEnd): void {
+    const {c, member, streams} = line;
     if (payload.kind === 'end') streams.delete(payload.id);
+    if (payload.kind === 'settings') line.rules = payload.limit?.rules;
     this.tap?.received(c, member, payload);
     this.output?.({kind: 'frame', c, payload});
   }
@@ -154,7 +163,7 @@ export class Gate {
     const {network, listeners} = this;
     if (network === undefined) return;
     for (const member of network.hostNames) {
-      if (!/^m\d+$/.test(member)) continue;
+      if (member === OUTSIDE_HOST) continue;
       for (const listener of Object.keys(LISTENER_PORTS) as ListenerName[]) {
         const address = `${member}:${LISTENER_PORTS[listener]}`;
         const state = network.reachOf(OUTSIDE_HOST, address);
@@ -183,7 +192,7 @@ function frameOf(line: Line, input: CallInput): Frame | undefined {
     case 'call': {
       const {method} = input;
       const bytes = bytesOf(input.data);
-      const request = RPCS[method].request.decode(bytes);
+      const request = requestOf(line, method, bytes);
       return clientFrame({kind: 'call', id, method, request, metadata: metadataOf(line, input.metadata)}, bytes.length);
     }
     case 'open': {
@@ -196,7 +205,7 @@ function frameOf(line: Line, input: CallInput): Frame | undefined {
       const method = line.streams.get(id);
       if (method === undefined) return undefined;
       const bytes = bytesOf(input.data);
-      return clientFrame({kind: 'message', id, message: RPCS[method].request.decode(bytes)}, bytes.length);
+      return clientFrame({kind: 'message', id, message: requestOf(line, method, bytes)}, bytes.length);
     }
     case 'http': {
       const {method, path, headers} = input;
@@ -213,14 +222,22 @@ function frameOf(line: Line, input: CallInput): Frame | undefined {
   }
 }
 
+function requestOf({rules}: Line, method: Method, bytes: Uint8Array): object {
+  const codec = RPCS[method].request;
+  const request = codec.decode(bytes);
+  const isNearLimit = bytes.length + PROPOSAL_OVERHEAD_BYTES_MAX > (rules?.keptBytesMax ?? Infinity);
+  return isNearLimit ? withUnknownBytes(request, bytes.length - codec.size(request)) : request;
+}
+
 /** Not a Buffer, whose slice() makes no copy. */
 function bytesOf(data: string): Uint8Array {
   const {buffer, byteOffset, length} = Buffer.from(data, 'base64');
   return new Uint8Array(buffer, byteOffset, length);
 }
 
-/** A token goes before the certificate. etcd: EtcdServer.AuthInfoFromCtx. */
-function metadataOf({commonName}: Line, given: CallMetadata = {}): CallMetadata {
-  if (commonName === undefined || given.token !== undefined) return given;
+/** etcd: EtcdServer.AuthInfoFromCtx. */
+function metadataOf({commonName, rules}: Line, given: CallMetadata = {}): CallMetadata {
+  if (commonName === undefined || rules?.usesCertificate === 'never') return given;
+  if (given.token !== undefined && rules?.usesCertificate !== 'always') return given;
   return {...given, token: certificateToken(commonName)};
 }

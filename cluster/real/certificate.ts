@@ -9,7 +9,7 @@ const DAY_MS = 86_400_000;
 /** The types of a subjectAltName. RFC 5280, 4.2.1.6. */
 const [DNS_NAME, IP_ADDRESS] = [2, 7];
 
-/** Paths of PEM files. */
+/** Paths of PEM files, or their texts. */
 export interface CertificateFiles {
   readonly cert: string;
   readonly key: string;
@@ -17,6 +17,15 @@ export interface CertificateFiles {
 
 /** Writes USER.crt and USER.key, valid for servers and clients on these hosts. With --client-cert-auth, etcd takes a client for that user. */
 export function writeCertificate(folder: string, user: string, hosts: readonly string[]): CertificateFiles {
+  const {cert, key} = makeCertificate(user, hosts);
+  const files = {cert: join(folder, `${user}.crt`), key: join(folder, `${user}.key`)};
+  writeFileSync(files.cert, cert);
+  writeFileSync(files.key, key, {mode: 0o600});
+  return files;
+}
+
+/** The same as texts. */
+export function makeCertificate(user: string, hosts: readonly string[]): CertificateFiles {
   const {publicKey, privateKey} = generateKeyPairSync('rsa', {
     modulusLength: 2048,
     publicKeyEncoding: {type: 'spki', format: 'pem'},
@@ -38,8 +47,5 @@ export function writeCertificate(folder: string, user: string, hosts: readonly s
     {name: 'subjectAltName', altNames},
   ]);
   made.sign(forge.pki.privateKeyFromPem(privateKey), forge.md.sha256.create());
-  const files = {cert: join(folder, `${user}.crt`), key: join(folder, `${user}.key`)};
-  writeFileSync(files.cert, forge.pki.certificateToPem(made));
-  writeFileSync(files.key, privateKey, {mode: 0o600});
-  return files;
+  return {cert: forge.pki.certificateToPem(made), key: privateKey};
 }

@@ -103,5 +103,7 @@ export const TOKEN_PROBES: Probes<typeof TOKEN_CHANGES> = {
     },
   },
   exitsAtLoginAfterSnapshot: {...RECEIVES_SNAPSHOT, show: loginAfterSnapshot},
+  takesUserFromCertificate: {notShown: 'the members of the probes have no TLS'},
+  prefersToken: {notShown: 'the members of the probes have no TLS'},
   exitsAtJwtLeaseExpiry: {notShown: 'up to 3.3 a JWT needs two RSA keys; server-core/auth/tokens.test.ts has them'},
 };

@@ -2,6 +2,9 @@
 import {type OutsideInput, STREAM_WINDOW_BYTES} from '../../cluster/outside/inputs.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 
+/** About what an open call costs, here and in its member. */
+const CALL_BYTES = 8192;
+
 /** The connection of a call. */
 export interface CallLine {
   readonly c: number;
@@ -26,6 +29,7 @@ export abstract class Call {
   constructor(line: CallLine, id: number) {
     this.line = line;
     this.id = id;
+    this.hold(CALL_BYTES);
   }
 
   /** A frame of the member. */

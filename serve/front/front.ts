@@ -1,15 +1,19 @@
 // serve/front/front.ts: the real ports of members. It turns what clients send into inputs of the gate, and the gate's outputs into bytes.
 // It knows nothing else of the simulation. Guarantee: a client that misbehaves loses its connection at most.
 
+import type {Socket} from 'node:net';
 import {InputError} from '../../base/input-error.ts';
 import type {ListenerState, OutsideInput, OutsideOutput} from '../../cluster/outside/inputs.ts';
 import type {ListenerName} from '../../server-core/server/listeners.ts';
-import {Line, type LineOwner} from './line.ts';
+import {limitsOfFlags} from './http2-limits.ts';
+import {Line, type LineOwner, type LinePlace} from './line.ts';
 import {addressOfUrl, Port} from './port.ts';
 import type {TlsSettings} from './tls.ts';
 
 /** Above this sum of unread responses and incomplete requests, the connection with the most is reset. */
 const HELD_BYTES_MAX = 512 << 20;
+/** More connections are closed at once. */
+const LINES_MAX = 10_000;
 
 export interface Listening {
   /** With the port that the system chose for port 0. */
@@ -60,18 +64,26 @@ export class Front {
   };
 
   /** Opens a URL with the scheme http, https, unix or unixs. `tls` is used only for https and unixs. Throws InputError. */
-  async listen(member: string, listener: ListenerName, url: string, tls?: TlsSettings): Promise<Listening> {
+  async listen(
+    member: string,
+    listener: ListenerName,
+    url: string,
+    tls?: TlsSettings,
+    limits = limitsOfFlags({}),
+  ): Promise<Listening> {
     const address = addressOfUrl(url);
     const isSecure = /^(https|unixs):/.test(url);
     if (isSecure && tls === undefined) {
       const prefix = listener === 'peer' ? 'peer-' : '';
       throw new InputError(`${url} needs --${prefix}cert-file and --${prefix}key-file, or --${prefix}auto-tls`);
     }
+    // Loading the parser of certificates takes a tenth of the time of a start.
+    const secure = isSecure && tls !== undefined ? new (await import('./tls-server.ts')).TlsServer(tls) : undefined;
     const isSame = (one: Port) =>
       one.member === member && one.listener === listener && JSON.stringify(one.address) === JSON.stringify(address);
     const known = [...this.ports].find(isSame);
-    const port = known ?? new Port(member, listener, address, (socket) => this.addLine(socket));
-    if (isSecure) port.tls = tls;
+    const port = known ?? new Port({member, listener, limits}, address, (socket, place) => this.addLine(socket, place));
+    if (isSecure) port.tls = secure;
     else port.isPlain = true;
     if (known === undefined) await port.bind(url);
     this.ports.add(port);
@@ -90,8 +102,9 @@ export class Front {
     this.ports.clear();
   }
 
-  private addLine(socket: ConstructorParameters<typeof Line>[2]): Line {
-    const line = new Line(this.owner, ++this.lineCount, socket);
+  private addLine(socket: Socket, place: LinePlace): Line | undefined {
+    if (this.lines.size >= LINES_MAX) return undefined;
+    const line = new Line(this.owner, ++this.lineCount, socket, place);
     this.lines.set(line.c, line);
     return line;
   }

@@ -1,17 +1,23 @@
 // serve/front/grpc-call.ts: one gRPC call or stream of a real client on its stream of HTTP/2. grpc-go: Server.handleStream, recvAndDecompress.
 import type {IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream} from 'node:http2';
-import {gunzipSync} from 'node:zlib';
+import {gunzipSync, gzipSync} from 'node:zlib';
 import type {MessageLimit} from '../../server-core/api/message-limit.ts';
 import type {CallMetadata, ClientPayload} from '../../server-core/api/payloads.ts';
 import {isMethod, type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {CODE_NUMBERS} from '../../server-core/rpctypes/code.ts';
 import {type RpcError, rpcError} from '../../server-core/rpctypes/error.ts';
-import {unknownMethod, unknownService} from '../../server-core/rpctypes/grpc-errors.ts';
+import {
+  DEADLINE_EXCEEDED,
+  END_OF_STREAM,
+  unknownMethod,
+  unknownService,
+} from '../../server-core/rpctypes/grpc-errors.ts';
 import {Call, type CallLine} from './call.ts';
 
 /** One byte for "compressed", four for the length. */
 const PREFIX_BYTES = 5;
 const HEAD = {':status': 200, 'content-type': 'application/grpc'};
+const GZIP_HEAD = {...HEAD, 'grpc-encoding': 'gzip'};
 const WITH_TRAILERS = {waitForTrailers: true};
 const TIMER_MS_MAX = 2 ** 31 - 1;
 const UNIT_MS: Readonly<Record<string, number>> = {H: 3_600_000, M: 60_000, S: 1000, m: 1, u: 1e-3, n: 1e-6};
@@ -42,31 +48,42 @@ export class GrpcCall extends Call {
       clearTimeout(this.timer);
       this.closed();
     });
-    const refusal = this.refusal() ?? this.startTimer(headers['grpc-timeout']?.toString());
-    if (refusal !== undefined) this.finish(refusal);
-    else if (RPCS[this.method].kind === 'bidirectional') this.open();
+    this.start(headers);
+  }
+
+  private start(headers: IncomingHttpHeaders): void {
+    const timeout = headers['grpc-timeout']?.toString();
+    const ms = timeout === undefined ? Infinity : timeoutMsOf(timeout);
+    if (typeof ms === 'string') return this.reject(400, `malformed grpc-timeout: transport: ${ms}`);
+    const verb = headers[':method'];
+    if (verb !== 'POST')
+      return this.reject(405, `Received a HEADERS frame with :method "${verb}" which should be POST`);
+    const refusal = this.refusal();
+    if (refusal !== undefined) return this.finish(refusal);
+    if (ms === 0) return this.expire();
+    // Node keeps one list for each duration, and clients send what is left of theirs.
+    if (ms < TIMER_MS_MAX) this.timer = setTimeout(() => this.expire(), Math.ceil(ms));
+    if (RPCS[this.method].kind === 'bidirectional') this.open();
+  }
+
+  /** The request is no gRPC. grpc-go: operateHeaders. */
+  private reject(status: number, message: string): void {
+    this.isAnswered = true;
+    this.stream.respond({...HEAD, ':status': status, ...statusOf(rpcError('Internal', message))}, {endStream: true});
   }
 
   private refusal(): RpcError | undefined {
     const {method, encoding} = this;
     if (!isMethod(method)) return unknownOf(method);
-    if (encoding === undefined || encoding === 'identity' || encoding === 'gzip') return undefined;
+    if (encoding === undefined || encoding === 'identity') return undefined;
+    if (encoding === 'gzip' && this.limit.rules?.acceptsGzip === true) return undefined;
     return rpcError('Unimplemented', `grpc: Decompressor is not installed for grpc-encoding "${encoding}"`);
-  }
-
-  private startTimer(timeout: string | undefined): RpcError | undefined {
-    if (timeout === undefined) return undefined;
-    const ms = /^\d{1,8}.$/.test(timeout) ? Number(timeout.slice(0, -1)) * (UNIT_MS[timeout.slice(-1)] ?? NaN) : NaN;
-    if (Number.isNaN(ms)) return rpcError('Internal', `malformed grpc-timeout: ${JSON.stringify(timeout)}`);
-    // Node keeps one list for each duration, and clients send what is left of theirs.
-    if (ms < TIMER_MS_MAX) this.timer = setTimeout(() => this.expire(), Math.ceil(ms));
-    return undefined;
   }
 
   private expire(): void {
     if (this.isAnswered) return;
     if (this.isSent) this.line.send({t: 'expire', c: this.line.c, id: this.id});
-    else this.finish(rpcError('DeadlineExceeded', 'context deadline exceeded'));
+    else this.finish(DEADLINE_EXCEEDED);
   }
 
   private open(): void {
@@ -135,8 +152,11 @@ export class GrpcCall extends Call {
 
   private ended(): void {
     if (this.isAnswered || this.stream.aborted) return;
-    if (!this.isSent) this.refuse(rpcError('Unknown', 'EOF'));
-    else if (RPCS[this.method].kind === 'bidirectional') this.line.send({t: 'half-close', c: this.line.c, id: this.id});
+    const {kind} = RPCS[this.method];
+    if (this.isSent && kind !== 'bidirectional') return;
+    if (this.size > 0) this.refuse(rpcError(kind === 'unary' ? 'Unknown' : 'Internal', 'unexpected EOF'));
+    else if (this.isSent) this.line.send({t: 'half-close', c: this.line.c, id: this.id});
+    else this.refuse(END_OF_STREAM);
   }
 
   private refuse(error: RpcError): void {
@@ -147,12 +167,24 @@ export class GrpcCall extends Call {
   take(payload: ClientPayload): void {
     const {stream} = this;
     if (this.isAnswered || stream.destroyed || stream.closed) return;
-    if (payload.kind === 'reply') this.finish(undefined, framed(RPCS[this.method].response.encode(payload.response)));
+    if (payload.kind === 'reply')
+      this.finish(undefined, this.framed(RPCS[this.method].response.encode(payload.response)));
     else if (payload.kind === 'failure' || payload.kind === 'end') this.finish(payload.error);
     else if (payload.kind === 'message' && payload.encoded !== undefined) {
-      if (!stream.headersSent) stream.respond(HEAD, WITH_TRAILERS);
-      stream.write(framed(payload.encoded), this.holdPart(payload.encoded.length));
+      if (!stream.headersSent) stream.respond(this.encoding === 'gzip' ? GZIP_HEAD : HEAD, WITH_TRAILERS);
+      stream.write(this.framed(payload.encoded), this.holdPart(payload.encoded.length));
     }
+  }
+
+  /** A response is compressed as its request was. */
+  private framed(plain: Uint8Array): Buffer {
+    const isPacked = this.encoding === 'gzip';
+    const message = isPacked ? gzipSync(plain) : plain;
+    const frame = Buffer.allocUnsafe(PREFIX_BYTES + message.length);
+    frame[0] = isPacked ? 1 : 0;
+    frame.writeUInt32BE(message.length, 1);
+    frame.set(message, PREFIX_BYTES);
+    return frame;
   }
 
   private finish(error: RpcError | undefined, last?: Buffer): void {
@@ -161,8 +193,10 @@ export class GrpcCall extends Call {
     if (stream.destroyed || stream.closed) return;
     if (!stream.headersSent && last === undefined)
       return stream.respond({...HEAD, ...statusOf(error)}, {endStream: true});
-    if (!stream.headersSent) stream.respond(HEAD, WITH_TRAILERS);
-    stream.on('wantTrailers', () => stream.sendTrailers(statusOf(error))).end(last);
+    if (!stream.headersSent) stream.respond(this.encoding === 'gzip' ? GZIP_HEAD : HEAD, WITH_TRAILERS);
+    stream
+      .on('wantTrailers', () => stream.destroyed || stream.closed || stream.sendTrailers(statusOf(error)))
+      .end(last);
     if (last !== undefined) this.hold(last.length);
   }
 }
@@ -180,12 +214,13 @@ function unknownOf(path: string): RpcError {
   return SERVICES.has(service) ? unknownMethod(path) : unknownService(path);
 }
 
-function framed(message: Uint8Array): Buffer {
-  const frame = Buffer.allocUnsafe(PREFIX_BYTES + message.length);
-  frame[0] = 0;
-  frame.writeUInt32BE(message.length, 1);
-  frame.set(message, PREFIX_BYTES);
-  return frame;
+/** Or what is wrong with the header. grpc-go: decodeTimeout. */
+function timeoutMsOf(text: string): number | string {
+  const unitMs = UNIT_MS[text.slice(-1)];
+  if (text.length < 2) return `timeout string is too short: "${text}"`;
+  if (text.length > 9) return `timeout string is too long: "${text}"`;
+  if (unitMs === undefined) return `timeout unit is not recognized: "${text}"`;
+  return /^\d+.$/.test(text) ? Number(text.slice(0, -1)) * unitMs : `timeout is not a number: "${text}"`;
 }
 
 const escaped = (byte: string): string => `%${(byte.charCodeAt(0) & 255).toString(16).toUpperCase().padStart(2, '0')}`;

@@ -10,7 +10,8 @@ import type {ListenerName} from '../../server-core/server/listeners.ts';
 import type {Call, CallLine} from './call.ts';
 import {GrpcCall} from './grpc-call.ts';
 import {HttpCall} from './http-call.ts';
-import {acceptTls, type TlsSettings} from './tls.ts';
+import {type Http2Limits, PingPolicy} from './http2-limits.ts';
+import type {TlsServer} from './tls-server.ts';
 import {Valve} from './valve.ts';
 
 /** The first byte of a ClientHello. */
@@ -19,10 +20,13 @@ const HTTP2_PREFACE = 'PRI * HTTP/2.0';
 /** How long the last responses may take to leave when the member has closed the connection. */
 const LINGER_MS = 1000;
 const SESSION = {
-  settings: {initialWindowSize: 1 << 20, maxConcurrentStreams: 2 ** 31 - 1},
+  // nghttp2 would end a connection on which a thousand calls time out together.
+  streamResetBurst: 2 ** 31 - 1,
+  streamResetRate: 2 ** 31 - 1,
   // In megabytes. The front has a limit of its own, for all connections together.
   maxSessionMemory: 4096,
 };
+const STREAM_WINDOW_BYTES = 1 << 20;
 const CONNECTION_WINDOW_BYTES = 16 << 20;
 
 /** Where a connection has arrived. */
@@ -30,7 +34,8 @@ export interface LinePlace {
   readonly member: string;
   readonly listener: ListenerName;
   /** One port can have a URL with TLS and one without. */
-  readonly tls: TlsSettings | undefined;
+  readonly tls: TlsServer | undefined;
+  readonly limits: Http2Limits;
   readonly isPlain: boolean;
 }
 
@@ -47,6 +52,7 @@ export class Line implements CallLine {
   readonly c: number;
   heldBytes = 0;
   private readonly owner: LineOwner;
+  private readonly place: LinePlace;
   private readonly raw: Socket;
   /** The same as `raw`, or TLS on it. */
   private socket: Socket;
@@ -56,10 +62,12 @@ export class Line implements CallLine {
   private flow: LineFlow = 'flowing';
   /** The gate knows the connection. */
   private isConnected = false;
+  private isDropped = false;
   private ending: LineEnd['how'] | undefined;
   private linger: NodeJS.Timeout | undefined;
 
-  constructor(owner: LineOwner, c: number, socket: Socket) {
+  constructor(owner: LineOwner, c: number, socket: Socket, place: LinePlace) {
+    this.place = place;
     this.owner = owner;
     this.c = c;
     this.raw = socket;
@@ -73,14 +81,16 @@ export class Line implements CallLine {
   }
 
   /** Begins to read. */
-  start({member, listener, tls, isPlain}: LinePlace): void {
+  start(): void {
+    const {member, listener, tls, isPlain} = this.place;
     const connect = (commonName: string | undefined) => {
+      if (this.isDropped) return;
       this.isConnected = true;
       this.send({t: 'connect', c: this.c, member, listener, ...(commonName === undefined ? {} : {commonName})});
     };
     this.peek((head) => {
       if (head[0] !== TLS_HANDSHAKE || tls === undefined) return isPlain ? connect(undefined) : this.drop();
-      acceptTls(this.raw, tls, (secure, commonName) => {
+      tls.accept(this.raw, (secure, commonName) => {
         this.socket = secure.on('error', ignore).on('close', () => this.drop());
         connect(commonName);
       });
@@ -103,7 +113,7 @@ export class Line implements CallLine {
   }
 
   hold(bytes: number): void {
-    if (this.raw.destroyed) return;
+    if (this.isDropped) return;
     this.heldBytes += bytes;
     this.owner.held(bytes);
   }
@@ -118,7 +128,7 @@ export class Line implements CallLine {
     this.guarded(() => {
       if ('id' in payload) this.calls.get(payload.id)?.take(payload);
       else if (payload.kind === 'closed') this.end(payload.how);
-      else if (payload.kind === 'goaway') this.session?.goaway(0, payload.lastId);
+      else if (payload.kind === 'goaway') this.goAway(http2.constants.NGHTTP2_NO_ERROR, payload.lastId);
       // Not before: a member that has not published itself is silent.
       else this.peek((head) => this.serve(head, payload.limit));
     });
@@ -127,14 +137,15 @@ export class Line implements CallLine {
   setFlow(flow: LineFlow): void {
     this.flow = flow;
     this.valve?.setOpen(flow === 'flowing');
-    if (flow === 'forgotten') this.peek(() => this.drop('reset'));
+    if (flow === 'forgotten') this.socket.once('readable', () => this.drop('reset'));
   }
 
   /** Whatever a client makes Node's servers throw costs only its connection. */
   private guarded(act: () => void): void {
     try {
       act();
-    } catch {
+    } catch (error) {
+      if (!this.raw.destroyed) process.emitWarning(`a connection to ${this.place.member} was reset: ${String(error)}`);
       this.drop('reset');
     }
   }
@@ -153,13 +164,18 @@ export class Line implements CallLine {
   }
 
   private serveHttp2(valve: Valve, limit: MessageLimit): void {
-    const session = http2.performServerHandshake(valve, SESSION);
+    const {limits} = this.place;
+    const settings = {initialWindowSize: STREAM_WINDOW_BYTES, maxConcurrentStreams: limits.streamsMax};
+    const session = http2.performServerHandshake(valve, {...SESSION, settings});
+    // With TLS, etcd serves gRPC through Go's HTTP server, which does not count pings.
+    if (this.socket === this.raw) this.countPings(session, new PingPolicy(limits));
     this.session = session;
     session.on('error', () => this.drop()).on('close', () => this.drop());
-    session.on('connect', () => this.guarded(() => session.setLocalWindowSize(CONNECTION_WINDOW_BYTES)));
+    session.on('connect', () => session.destroyed || session.setLocalWindowSize(CONNECTION_WINDOW_BYTES));
     session.on('stream', (stream: http2.ServerHttp2Stream, headers: http2.IncomingHttpHeaders) =>
       this.guarded(() => {
         const id = stream.on('error', ignore).id ?? 0;
+        if (stream.destroyed || stream.closed) return;
         if (headers['content-type']?.startsWith('application/grpc') === true)
           return void this.calls.set(id, new GrpcCall(this, stream, headers, limit));
         const request = new http2.Http2ServerRequest(stream, headers, {}, []);
@@ -168,8 +184,22 @@ export class Line implements CallLine {
     );
   }
 
+  private countPings(session: http2.ServerHttp2Session, policy: PingPolicy): void {
+    session.on('ping', () => {
+      if (!this.isConnected || !policy.isTooMany(performance.now(), this.raw.bytesWritten, this.calls.size > 0)) return;
+      this.goAway(http2.constants.NGHTTP2_ENHANCE_YOUR_CALM, 0, Buffer.from('too_many_pings'));
+      this.send({t: 'close', c: this.c});
+      this.end('closed');
+    });
+  }
+
+  private goAway(code: number, lastId: number, reason?: Buffer): void {
+    if (this.session?.destroyed === false) this.session.goaway(code, lastId, reason);
+  }
+
   private end(how: LineEnd['how']): void {
     this.isConnected = false;
+    if (this.ending !== undefined) return;
     this.ending = how;
     this.linger = setTimeout(() => this.drop(how), LINGER_MS);
     this.closeIfFlushed();
@@ -184,6 +214,7 @@ export class Line implements CallLine {
   /** Ends the connection now. */
   drop(how: LineEnd['how'] = 'closed'): void {
     const {raw, socket} = this;
+    this.isDropped = true;
     clearTimeout(this.linger);
     this.send({t: 'close', c: this.c});
     this.isConnected = false;

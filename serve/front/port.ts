@@ -1,12 +1,14 @@
 // serve/front/port.ts: one real port or Unix socket of a member. It is open, silent or closed as the member's simulated listener is.
 
 import {once} from 'node:events';
+import {lstatSync, rmSync} from 'node:fs';
 import {type AddressInfo, connect, createServer, type ListenOptions, type Server, type Socket} from 'node:net';
 import {InputError} from '../../base/input-error.ts';
 import type {ListenerState} from '../../cluster/outside/inputs.ts';
 import type {ListenerName} from '../../server-core/server/listeners.ts';
+import type {Http2Limits} from './http2-limits.ts';
 import type {Line, LinePlace} from './line.ts';
-import type {TlsSettings} from './tls.ts';
+import type {TlsServer} from './tls-server.ts';
 
 /** Linux's default for net.core.somaxconn, which Go uses. Node's own is 511. */
 const BACKLOG = 4096;
@@ -24,14 +26,29 @@ export function addressOfUrl(url: string): ListenOptions {
   return {host: host === 'localhost' ? '127.0.0.1' : host, port: Number(port)};
 }
 
+/** Removes the file of a Unix socket that a killed program has left. etcd: transport.NewUnixListener. */
+async function removeStaleSocket(path: string): Promise<void> {
+  if (lstatSync(path, {throwIfNoEntry: false})?.isSocket() !== true) return;
+  const probe = connect({path});
+  await once(probe, 'connect').then(
+    () => probe.destroy(),
+    (error: NodeJS.ErrnoException) => error.code === 'ECONNREFUSED' && rmSync(path),
+  );
+}
+
+/** Undefined: there are too many. */
+export type MakeLine = (socket: Socket, place: LinePlace) => Line | undefined;
+
 export class Port implements LinePlace {
   readonly member: string;
   readonly listener: ListenerName;
-  tls: TlsSettings | undefined;
+  readonly limits: Http2Limits;
+  tls: TlsServer | undefined;
   isPlain = false;
   address: ListenOptions;
   private readonly server: Server;
-  private state: ListenerState = 'open';
+  private readonly makeLine: MakeLine;
+  private state: ListenerState = 'silent';
   private isClosed = false;
   private isBinding = false;
   private retry: NodeJS.Timeout | undefined;
@@ -41,30 +58,38 @@ export class Port implements LinePlace {
   /** Both ends of a connection of our own. */
   private readonly keepers: Socket[] = [];
 
-  constructor(member: string, listener: ListenerName, address: ListenOptions, makeLine: (socket: Socket) => Line) {
-    this.member = member;
-    this.listener = listener;
+  constructor(place: Pick<LinePlace, 'member' | 'listener' | 'limits'>, address: ListenOptions, makeLine: MakeLine) {
+    this.member = place.member;
+    this.listener = place.listener;
+    this.limits = place.limits;
     this.address = address;
-    this.server = createServer({noDelay: true, pauseOnConnect: true}, (socket) => {
-      if (this.keepers.length === 1 && socket.remotePort === this.keepers[0]?.localPort) return this.keep(socket);
-      const line = makeLine(socket);
-      this.lines.add(line);
-      socket.on('close', () => {
-        this.lines.delete(line);
-        this.waiting.delete(line);
-      });
-      if (this.state === 'open') line.start(this);
-      else this.waiting.add(line);
-    });
+    this.makeLine = makeLine;
+    this.server = createServer({noDelay: true, pauseOnConnect: true}, (socket) => this.accept(socket));
     // Also for a connection that cannot be accepted because the process has no file descriptor left.
     this.server.on('error', () => this.bound(RETRY_MS)).on('listening', () => this.bound(0));
+  }
+
+  private accept(socket: Socket): void {
+    const {keepers} = this;
+    if (keepers.length === 1 && socket.remotePort === keepers[0]?.localPort) return void this.keep(socket);
+    const line = this.makeLine(socket, this);
+    if (line === undefined) return void socket.destroy();
+    this.lines.add(line);
+    socket.on('close', () => {
+      this.lines.delete(line);
+      this.waiting.delete(line);
+    });
+    if (this.state === 'open') line.start();
+    else this.waiting.add(line);
   }
 
   /** Throws InputError. */
   async bind(url: string): Promise<void> {
     const {server} = this;
+    const {path} = this.address;
     this.isBinding = true;
     try {
+      if (path !== undefined) await removeStaleSocket(path);
       await once(server.listen({...this.address, backlog: BACKLOG}), 'listening');
     } catch (error) {
       this.close();
@@ -72,29 +97,33 @@ export class Port implements LinePlace {
       const reason = code === 'EADDRINUSE' ? 'it is in use; end the program that has it, or choose another' : message;
       throw new InputError(`cannot listen on ${url}: ${reason}`);
     }
-    if (this.address.path !== undefined) return;
+    if (path !== undefined) return;
     const {port, address} = server.address() as AddressInfo;
     this.address = {host: address, port};
     // While a connection has the port, the system gives it to no program that asks for a free one, although nothing listens there.
-    this.keep(connect({host: {'0.0.0.0': '127.0.0.1', '::': '::1'}[address] ?? address, port}));
+    const keeper = this.keep(connect({host: {'0.0.0.0': '127.0.0.1', '::': '::1'}[address] ?? address, port}));
+    await new Promise((done) => {
+      server.once('connection', done);
+      keeper.once('close', done);
+    });
   }
 
-  private keep(socket: Socket): void {
+  private keep(socket: Socket): Socket {
     this.keepers.push(socket.on('error', () => socket.destroy()).unref());
+    return socket;
   }
 
   private bound(pauseMs: number): void {
     this.isBinding = false;
     clearTimeout(this.retry);
-    if (!this.isClosed) this.retry = setTimeout(() => this.follow(), pauseMs);
-    else this.server.close();
+    if (this.isClosed) this.server.close();
+    else if (pauseMs === 0) this.follow();
+    else this.retry = setTimeout(() => this.follow(), pauseMs);
   }
 
   setState(state: ListenerState): void {
     this.state = state;
-    // A member that starts has no port for a moment; with a turn of the event loop between, it may have one again.
-    setImmediate(() => this.follow());
-    if (state !== 'refused') this.follow();
+    this.follow();
   }
 
   private follow(): void {
@@ -110,7 +139,7 @@ export class Port implements LinePlace {
       server.listen({...this.address, backlog: BACKLOG});
     }
     if (state === 'silent') return;
-    for (const line of this.waiting) line.start(this);
+    for (const line of this.waiting) line.start();
     this.waiting.clear();
   }
 

@@ -1,48 +1,55 @@
-// serve/front/tls.ts: TLS of a listener, as etcd's flags set it. etcd: transport.TLSInfo.ServerConfig, tlsListener.
-
-import {readFileSync} from 'node:fs';
-import type {Socket} from 'node:net';
-import {createServer, type TLSSocket} from 'node:tls';
-import {fromUtf8Text} from '../../base/byte-string.ts';
+// serve/front/tls.ts: what etcd's flags say about the connections of a listener. etcd: embed/config.go, transport.TLSInfo.
+import {InputError} from '../../base/input-error.ts';
 import type {ListenerName} from '../../server-core/server/listeners.ts';
 
 export interface TlsSettings {
-  readonly certFile: string;
-  readonly keyFile: string;
+  /** 'peer-' for the flags of the peer port. */
+  readonly prefix: string;
+  /** Undefined: --auto-tls. */
+  readonly files: {readonly cert: string; readonly key: string} | undefined;
   readonly trustedCaFile: string | undefined;
   readonly clientCertAuth: boolean;
+  readonly crlFile: string | undefined;
+  /** Empty lists allow everything. */
+  readonly allowedNames: readonly string[];
+  readonly allowedHosts: readonly string[];
+  readonly cipherSuites: readonly string[];
+  readonly minVersion: 'TLSv1.2' | 'TLSv1.3';
+  readonly maxVersion: 'TLSv1.2' | 'TLSv1.3';
 }
 
-/** From etcd's flags, by name and without dashes. Undefined: they name no certificate. Throws InputError. */
+const isOn = (text: string | undefined): boolean => /^(1|t|true)$/i.test(text ?? '');
+const listOf = (text: string | undefined): string[] => text?.split(',') ?? [];
+
+/** From etcd's flags, by name and without dashes. Undefined: they give this listener no certificate. Throws InputError. */
 export function tlsOfFlags(flags: Readonly<Record<string, string>>, listener: ListenerName): TlsSettings | undefined {
-  const flag = (name: string) => flags[listener === 'peer' ? `peer-${name}` : name] || undefined;
-  const [certFile, keyFile] = [flag('cert-file'), flag('key-file')];
-  if (certFile === undefined || keyFile === undefined) return undefined;
+  const prefix = listener === 'peer' ? 'peer-' : '';
+  const flag = (name: string) => flags[name] || undefined;
+  const own = (name: string) => flag(prefix + name);
+  const [cert, key] = [own('cert-file'), own('key-file')];
+  if ((cert === undefined) !== (key === undefined))
+    throw new InputError(`give both --${prefix}cert-file and --${prefix}key-file, or neither`);
+  const files = cert === undefined || key === undefined ? undefined : {cert, key};
+  if (files === undefined && !isOn(own('auto-tls'))) return undefined;
+  // --auto-tls replaces all settings about clients' certificates. etcd: Config.ClientSelfCert.
+  const checked = (text: string | undefined) => (files === undefined ? undefined : text);
+  const side = prefix === '' ? 'client' : 'peer';
   return {
-    certFile,
-    keyFile,
-    trustedCaFile: flag('trusted-ca-file'),
-    clientCertAuth: flag('client-cert-auth') === 'true',
+    prefix,
+    files,
+    trustedCaFile: checked(own('trusted-ca-file') ?? own('ca-file')),
+    clientCertAuth: isOn(checked(own('client-cert-auth'))),
+    crlFile: checked(flag(`${side}-crl-file`)),
+    allowedNames: listOf(checked(flag(`${side}-cert-allowed-cn`))),
+    allowedHosts: listOf(checked(flag(`${side}-cert-allowed-hostname`))),
+    cipherSuites: listOf(flag('cipher-suites')),
+    minVersion: versionOf('tls-min-version', flag('tls-min-version') ?? 'TLS1.2'),
+    maxVersion: versionOf('tls-max-version', flag('tls-max-version') ?? 'TLS1.3'),
   };
 }
 
-/** Makes the handshake. A client that is not accepted loses its socket. */
-export function acceptTls(
-  socket: Socket,
-  {certFile, keyFile, trustedCaFile, clientCertAuth}: TlsSettings,
-  accepted: (secure: TLSSocket, commonName: string | undefined) => void,
-): void {
-  const requestCert = clientCertAuth || trustedCaFile !== undefined;
-  const server = createServer({
-    cert: readFileSync(certFile),
-    key: readFileSync(keyFile),
-    ...(trustedCaFile === undefined ? {} : {ca: readFileSync(trustedCaFile)}),
-    requestCert,
-    ALPNProtocols: ['h2', 'http/1.1'],
-  });
-  server.on('tlsClientError', () => socket.destroy());
-  server.on('secureConnection', (secure) =>
-    accepted(secure, clientCertAuth ? fromUtf8Text(String(secure.getPeerCertificate().subject.CN ?? '')) : undefined),
-  );
-  server.emit('connection', socket);
+function versionOf(name: string, text: string): TlsSettings['minVersion'] {
+  if (text === 'TLS1.2') return 'TLSv1.2';
+  if (text === 'TLS1.3') return 'TLSv1.3';
+  throw new InputError(`--${name} is ${JSON.stringify(text)}: give TLS1.2 or TLS1.3`);
 }

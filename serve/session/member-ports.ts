@@ -7,6 +7,7 @@ import {type ReservedPorts, reservePorts} from '../../cluster/real/free-ports.ts
 import {LISTENER_FLAGS, type ListenerName} from '../../server-core/server/listeners.ts';
 import type {ListenOptions} from '../api.ts';
 import type {Front, Listening} from '../front/front.ts';
+import {limitsOfFlags} from '../front/http2-limits.ts';
 import {tlsOfFlags} from '../front/tls.ts';
 
 /** By name, as one release reads them. */
@@ -111,7 +112,8 @@ export class MemberPorts {
   async open(member: string, flags: PlainFlags, kinds: readonly ListenerName[] = KINDS): Promise<void> {
     const urls = this.urlsOf(member, flags);
     const files = Object.entries(flags).filter(([name]) => isTlsFlag(name));
-    const setting = JSON.stringify([urls, files]);
+    const limits = limitsOfFlags(flags);
+    const setting = JSON.stringify([urls, files, limits]);
     const before = this.opened.get(member);
     if (before?.setting === setting) return void (await before.done);
     const paths = files.map(([name, text]) => [
@@ -124,7 +126,7 @@ export class MemberPorts {
       try {
         for (const kind of kinds) {
           for (const url of urls[kind] ?? [])
-            made.push(await this.front.listen(member, kind, url, tlsOfFlags(Object.fromEntries(paths), kind)));
+            made.push(await this.front.listen(member, kind, url, tlsOfFlags(Object.fromEntries(paths), kind), limits));
         }
         return made;
       } catch (error) {

@@ -1,5 +1,6 @@
 // server-core/api/call-context.ts: the context of one call for a service, in addition to its request, and a stream of
 // frames.
+import {Fifo} from '../../base/fifo.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {Signal, sleepUs} from '../../env/fiber.ts';
@@ -22,7 +23,9 @@ export class OpenCall implements ServerStream<object, object> {
   private cutWith: RpcError | undefined;
   private readonly env: Env;
   private readonly connection: Connection;
-  private readonly requests: object[] = [];
+  /** The size of the requests that the service has not taken yet. */
+  unreadBytes = 0;
+  private readonly requests = new Fifo<{readonly request: object; readonly sizeBytes: number}>();
   private readonly changed = new Signal();
   private isHalfClosed = false;
   private isEnded = false;
@@ -40,7 +43,11 @@ export class OpenCall implements ServerStream<object, object> {
   get receive(): Waitable<object | undefined> {
     return {
       ready: () => this.requests.length > 0 || this.isHalfClosed || this.isEnded,
-      take: () => this.requests.shift(),
+      take: () => {
+        const next = this.requests.shift();
+        this.unreadBytes -= next?.sizeBytes ?? 0;
+        return next?.request;
+      },
       park: (task) => this.changed.park(task),
     };
   }
@@ -74,8 +81,9 @@ export class OpenCall implements ServerStream<object, object> {
   }
 
   /** The client sent a message on its stream. */
-  push(request: object): void {
-    this.requests.push(request);
+  push(request: object, sizeBytes = 0): void {
+    this.requests.push({request, sizeBytes});
+    this.unreadBytes += sizeBytes;
     this.changed.notify();
   }
 

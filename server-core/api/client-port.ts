@@ -14,6 +14,10 @@ import type {MessageLimit} from './message-limit.ts';
 import type {ClientPayload, Method} from './payloads.ts';
 import {clientPayloadOf, messageSizeOf} from './payloads.ts';
 
+/** etcd would stop reading a stream whose service is behind. Here a client that sends this much more loses its connection, so memory is bounded. */
+const UNREAD_BYTES_MAX = 64 << 20;
+const UNREAD_OVERHEAD_BYTES = 200;
+
 /** A response to HTTP; plain ones have no headers here. */
 export type HttpReply = Pick<HttpResponse, 'status' | 'body'> & Partial<HttpResponse>;
 
@@ -121,13 +125,16 @@ export class ClientPort {
         return;
       }
       case 'message':
-        return open.get(payload.id)?.push(payload.message);
+        return this.push(connection, open.get(payload.id), payload.message, sizeBytes);
       case 'credit':
         return open.get(payload.id)?.credit(payload.bytes);
-      case 'expire':
-        open.get(payload.id)?.end();
-        if (open.delete(payload.id)) env.spawn('call', this.fail(connection, payload.id, DEADLINE_EXCEEDED));
+      case 'expire': {
+        const error = this.limit.rules?.deadlineError ?? DEADLINE_EXCEEDED;
+        open.get(payload.id)?.cut(error);
+        // Not every service looks at the end of its call; its late answer has no reader.
+        if (open.delete(payload.id)) env.spawn('call', this.fail(connection, payload.id, error));
         return;
+      }
       case 'half-close':
         return open.get(payload.id)?.halfClose();
       case 'cancel':
@@ -144,6 +151,13 @@ export class ClientPort {
       default:
         return;
     }
+  }
+
+  private push(connection: Connection, call: OpenCall | undefined, request: object, sizeBytes: number): void {
+    if (call === undefined) return;
+    if (sizeBytes > this.limit.bytesMax) call.cut(this.limit.refusal(sizeBytes));
+    else if (call.unreadBytes > UNREAD_BYTES_MAX) connection.reset();
+    else call.push(request, sizeBytes + UNREAD_OVERHEAD_BYTES);
   }
 
   private *fail(connection: Connection, id: number, error: RpcError): Fiber<void> {

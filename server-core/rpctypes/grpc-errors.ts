@@ -25,6 +25,10 @@ export const NOT_UTF8 = 'string field contains invalid UTF-8';
 export const undecodable = (reason: string): RpcError =>
   rpcError('Internal', `grpc: error unmarshalling request: ${reason}`);
 
+/** The same on a stream. */
+export const undecodableOnStream = (reason: string): RpcError =>
+  rpcError('Internal', `grpc: failed to unmarshal the received message: ${reason}`);
+
 /** An unknown method. Old versions of grpc-go do not name the service. grpc-go: Server.handleStream. */
 export function unknownMethod(method: string, namesService = true): RpcError {
   const [, service = '', name = ''] = method.split('/');

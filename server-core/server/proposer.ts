@@ -1,4 +1,5 @@
 // server-core/server/proposer.ts: a request into raft and its outcome back. etcd: v3_server.go processInternalRaftRequestOnce.
+
 import type {ByteString} from '../../base/byte-string.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
@@ -25,6 +26,7 @@ import type {ServerConfig} from './config.ts';
 import {requestTimeoutUs} from './config.ts';
 import type {RaftLoop} from './raft-loop.ts';
 import type {RequestIds} from './request-ids.ts';
+import {unknownBytesOf} from './unknown-bytes.ts';
 import type {Waiters} from './waiters.ts';
 
 /** maxGapBetweenApplyAndCommitIndex. */
@@ -103,7 +105,7 @@ export class Proposer {
     const header = {id, username: requester?.username ?? '', authRevision: requester?.revision ?? 0};
     const data = encodeInternalRaftRequest(raftRequest(header, body));
     const {rejectsAboveBytes = config.maxRequestBytes, losesProposalsAfter = Infinity} = config.defects;
-    if (data.length > rejectsAboveBytes) return ERR_REQUEST_TOO_LARGE;
+    if (data.length + unknownBytesOf(body) > rejectsAboveBytes) return ERR_REQUEST_TOO_LARGE;
     const result = waiters.register(id) as Promised<Answer<Response>>;
     const startedUs = env.clock.monotonicUs();
     const limitUs = v3TimeoutUs(config, this.host.behaviours);

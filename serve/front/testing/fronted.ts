@@ -1,11 +1,12 @@
 // serve/front/testing/fronted.ts: simulated members behind real ports, without a journal, and a client that speaks gRPC byte by byte.
-import {once} from 'node:events';
 import http2 from 'node:http2';
+import {setTimeout as sleepMs} from 'node:timers/promises';
 import {Gate} from '../../../cluster/outside/gate.ts';
 import type {OutsideInput} from '../../../cluster/outside/inputs.ts';
 import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
 import {type Method, RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
 import {Front} from '../front.ts';
+import {limitsOfFlags} from '../http2-limits.ts';
 import {tlsOfFlags} from '../tls.ts';
 
 export interface FrontedOptions {
@@ -23,7 +24,7 @@ export async function fronted({release = '3.6.14', flags = {}, url = 'http://127
     inputs.push(input);
     gate.apply(JSON.parse(JSON.stringify(input)));
   });
-  const listening = await front.listen('m1', 'client', url, tlsOfFlags(flags, 'client'));
+  const listening = await front.listen('m1', 'client', url, tlsOfFlags(flags, 'client'), limitsOfFlags(flags));
   const initialCluster = [{name: 'm1', peerUrl: cluster.urls('m1').peerUrl}];
   const start = () => {
     cluster.start('m1', {release, flags: {}, initialCluster, initialClusterState: 'new', forceNewCluster: false});
@@ -50,7 +51,13 @@ export const encoded = (method: Method, request: object): Uint8Array =>
 
 export async function sessionTo(url: string, options: http2.SecureClientSessionOptions = {}) {
   const session = http2.connect(url, options).on('error', () => undefined);
-  await once(session, 'remoteSettings');
+  let isReady = false;
+  session.on('remoteSettings', () => {
+    isReady = true;
+  });
+  // After an alert of TLS, Node destroys the session without an event.
+  while (!isReady && !session.destroyed) await sleepMs(1);
+  if (!isReady) throw new Error('the connection has ended');
   return session;
 }
 

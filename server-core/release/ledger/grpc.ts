@@ -35,6 +35,27 @@ export const GRPC_CHANGES = {
     ids: '#9956',
     since: '3.3.14+, 3.4-3.7',
   },
+  acceptsGzip: {
+    what: 'Requests may be compressed with gzip, which the exporter of traces registers. Before, they were Unimplemented.',
+    see: 'Put with grpc-encoding: gzip',
+    where: 'go.mod: go.opentelemetry.io/otel/exporters/otlp',
+    ids: '1a718a958',
+    since: '3.5-3.7',
+  },
+  deadlinesHaveCode: {
+    what: 'A call whose grpc-timeout is over ends with DeadlineExceeded: a newer grpc-go. Before, the code was Unknown.',
+    see: 'Watch with grpc-timeout',
+    where: 'go.mod: google.golang.org/grpc',
+    ids: '1aa4aa8a9',
+    since: '3.4.28+, 3.5.10+, 3.6-3.7',
+  },
+  keepsUnknownFields: {
+    what: 'Unknown fields of a request are proposed with it, and count towards --max-request-bytes. Other releases drop them.',
+    see: 'Put with 1.6 MB in field 99',
+    where: 'etcdserverpb/rpc.pb.go: XXX_unrecognized',
+    ids: 'd167714b3',
+    since: '3.3.14+, 3.5-3.7',
+  },
   mapsOldAuthRevision: {
     what: 'The error "revision of auth store is old" has a code, so clients can get a new token.',
     see: 'change a role, put with an older JWT',

@@ -152,6 +152,13 @@ export const TOKEN_CHANGES = {
     ids: '7292963ae',
     bugIn: '3.3.0-3.3.5',
   },
+  takesUserFromCertificate: {
+    what: 'With --client-cert-auth, the common name in the certificate of a client is the user of its calls.',
+    see: '--client-cert-auth, enable auth, put without a token',
+    where: 'auth/store.go: AuthInfoFromTLS',
+    ids: '019150963',
+    since: '3.2-3.7',
+  },
   usesServerCertificate: {
     what: 'Calls of the JSON gateway were made by the user in the certificate of the server.',
     see: '--client-cert-auth, curl',
@@ -166,7 +173,6 @@ export const TOKEN_CHANGES = {
     where: 'etcdserver/v3_server.go: AuthInfoFromCtx',
     ids: '#8594',
     since: '3.3-3.7',
-    notSimulated: 'needs TLS',
   },
   showsPasswords: {
     what: 'The password of a login was visible in the debug output.',

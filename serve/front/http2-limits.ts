@@ -1,0 +1,49 @@
+// serve/front/http2-limits.ts: what a member allows a client on a connection of HTTP/2. etcd: embed's grpc.KeepaliveEnforcementPolicy; grpc-go: handlePing.
+import {parseDuration} from '../../server-core/server/flag-values.ts';
+
+export interface Http2Limits {
+  /** --max-concurrent-streams. */
+  readonly streamsMax: number;
+  /** --grpc-keepalive-min-time. */
+  readonly pingMsMin: number;
+}
+
+const STREAMS_MAX = 2 ** 31 - 1;
+const PING_MS_DEFAULT = 5000;
+/** Without calls, a client may ping only this often: etcd does not set PermitWithoutStream. */
+const IDLE_PING_MS_MIN = 7_200_000;
+const STRIKES_MAX = 2;
+const PING_ANSWER_BYTES = 17;
+
+/** From etcd's flags, by name and without dashes. The member itself rejects values that are wrong. */
+export function limitsOfFlags(flags: Readonly<Record<string, string>>): Http2Limits {
+  const given = parseDuration(flags['grpc-keepalive-min-time'] ?? '');
+  const pingMs = given.kind === 'ok' ? given.ns / 1e6 : PING_MS_DEFAULT;
+  return {
+    streamsMax: Math.min(Math.max(0, Number(flags['max-concurrent-streams'])) || STREAMS_MAX, STREAMS_MAX),
+    // With 0, etcd sets no policy, and gRPC's own is five minutes.
+    pingMsMin: pingMs > 0 ? pingMs : 300_000,
+  };
+}
+
+/** Counts the pings of one connection that come too early. */
+export class PingPolicy {
+  private readonly pingMsMin: number;
+  private lastMs = -Infinity;
+  private lastBytes = 0;
+  private strikes = 0;
+
+  constructor({pingMsMin}: Http2Limits) {
+    this.pingMsMin = pingMsMin;
+  }
+
+  /** `writtenBytes`: all that the member has sent on the connection. A ping after a response is always in order. */
+  isTooMany(nowMs: number, writtenBytes: number, hasCalls: boolean): boolean {
+    const isEarly = nowMs - this.lastMs < (hasCalls ? this.pingMsMin : IDLE_PING_MS_MIN);
+    if (writtenBytes - this.lastBytes > PING_ANSWER_BYTES) this.strikes = 0;
+    else if (isEarly) this.strikes++;
+    this.lastMs = nowMs;
+    this.lastBytes = writtenBytes;
+    return this.strikes > STRIKES_MAX;
+  }
+}
