@@ -8,6 +8,7 @@ import {InputError} from '../base/input-error.ts';
 import {LIMITS, limitText} from '../base/limits.ts';
 import {operationCounts} from '../history/call-log.ts';
 import {type Finding, finding} from '../history/findings/finding.ts';
+import type {LeftOut} from '../history/left-out.ts';
 import {createJepsenReader, isJepsenEdn, isJepsenLine} from '../history/readers/jepsen-files.ts';
 import type {RegisterHistory} from '../history/readers/jepsen-register.ts';
 import {type HistoryReader, isBinary, quoteLine} from '../history/readers/lines.ts';
@@ -55,6 +56,8 @@ export interface CheckedHistory {
   readonly notes?: readonly string[];
   /** Only of a run record or a robustness report. */
   readonly coverage?: Coverage;
+  /** Only of a run record: what the verdict of the run does not cover. */
+  readonly leftOut?: readonly LeftOut[];
 }
 
 /** What was checked, and what was not. */
@@ -214,6 +217,7 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
         recorded,
         accepted,
         coverage: coverageOf(record),
+        ...(record.leftOut === undefined ? {} : {leftOut: record.leftOut}),
       };
     },
   };

@@ -22,6 +22,7 @@ import {
 import {checkHashAnswers} from './kv/hash-answers.ts';
 import {withLeaseEnds} from './kv/lease-ends.ts';
 import {checkReceivedSnapshots} from './kv/received-snapshots.ts';
+import {withSessionWrites} from './kv/session-writes.ts';
 import {checkSpace} from './kv/space.ts';
 import {checkLeases} from './lease/check-leases.ts';
 import {checkLocks} from './lease/check-locks.ts';
@@ -81,12 +82,13 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<L
     return [];
   };
   const {timeline, finals, initial, applied, compactions, watches = [], calls = [], databaseRooms: rooms} = evidence;
-  const operations = withLeaseEnds(evidence);
+  const operations = withLeaseEnds({...evidence, operations: withSessionWrites(evidence)});
   const history = {operations, timeline, finals, initial};
   const result =
     applied === undefined ? checkEtcdHistory(history, stepsMax) : checkEtcdHistoryWithLog(history, applied, stepsMax);
   if (applied === undefined) skip('applied-log');
   if (finals === undefined) skip('final-states');
+  if (initial !== undefined && hasUsers(evidence)) skip('users-of-old-data');
   const findings = [
     ...((evidence.leases ?? []).length === 0 ? skip('leases') : checkLeases(evidence)),
     ...result.findings,
@@ -116,6 +118,9 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<L
   }
   return findings;
 }
+
+const hasUsers = ({operations, calls = []}: RunEvidence): boolean =>
+  calls.some(({method}) => method.startsWith('Auth/')) || operations.some(({user}) => user !== undefined);
 
 function checkWatchesOf(
   {operations, initial, applied, compactions, finals = [], settled}: RunEvidence,

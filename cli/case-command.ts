@@ -3,6 +3,7 @@
 import pc from 'picocolors';
 import {type BisectResult, bisectEach, casesToBisect, type ReleaseChoice} from '../campaign/bisect-cases.ts';
 import {withShippedCases} from '../campaign/shipped-cases.ts';
+import {leftOutLines} from '../history/left-out.ts';
 import type {Case} from '../library/api/case.ts';
 import type {BisectRow} from '../library/case/bisect.ts';
 import {isAsExpected} from '../library/case/bisect.ts';
@@ -57,12 +58,15 @@ export function exitCodeOfBisect(results: readonly BisectResult[]): number {
 const REASON_MAX = 110;
 
 function bisectLines({title, options}: Case, rows: readonly BisectRow[]): string[] {
-  const lines = rows.map((row) => {
+  const lines = rows.flatMap((row) => {
     const {verdict, reason} = row.outcome;
     const word = {ok: 'passes', violation: 'fails', unknown: 'unknown', error: 'error'}[verdict];
     const why = reason.length <= REASON_MAX ? reason : `${reason.slice(0, REASON_MAX)}…`;
     const releases = describeReleases(row.releases);
-    return `  ${word.padEnd(7)} ${releases}${why === '' ? '' : `: ${why}`}${noteOn(row, options.brokenIn)}`;
+    return [
+      `  ${word.padEnd(7)} ${releases}${why === '' ? '' : `: ${why}`}${noteOn(row, options.brokenIn)}`,
+      ...leftOutLines(row.leftOut).map((line) => `${' '.repeat(10)}${line}`),
+    ];
   });
   return [title, ...lines, ...suggestion(options, rows)];
 }

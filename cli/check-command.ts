@@ -5,6 +5,7 @@ import {InputError} from '../base/input-error.ts';
 import {printable} from '../base/printable.ts';
 import type {CheckedHistory} from '../checkers/check-history.ts';
 import {checkHistoryFile, checkReport, inputsAt} from '../etcd-files/history-files.ts';
+import {leftOutLines} from '../history/left-out.ts';
 import {verdictOfAll} from '../history/verdict.ts';
 import {FORMATS, MODELS} from './check-names.ts';
 import {EXIT_INPUT, exitCodeOf} from './exit-code.ts';
@@ -61,6 +62,7 @@ function printResult({path, ...result}: {readonly path: string} & CheckedHistory
   if (coverage === undefined) return;
   console.log(`  checked: ${coverage.checked.join(', ')}`);
   console.log(`  not checked: ${coverage.notChecked.join(', ')}`);
+  for (const line of leftOutLines(result.leftOut)) console.log(`  in the run, ${line}`);
 }
 
 function oneOf<T extends string>(text: string, choices: readonly T[], option: string): T {

@@ -33,6 +33,12 @@ const CHECKS = {
   'last-events': check('the last events of watches', NOT_IDLE),
   watches: check('watches', 'none in the run'),
   leases: check('leases', 'none in the run'),
+  'users-of-old-data': check('users and permissions', 'the members began with data'),
+  'unknown-tokens': check('the permissions of some calls', 'their tokens name no user'),
+  'open-watches': check('the last events of watches', 'real clients can stop reading'),
+  'reused-watch-ids': check('some watches', 'their ids were not unique on their stream'),
+  observers: check('what Election.Observe sends', 'no check has it'),
+  'v2-directories': check('some requests of the v2 API', 'only plain keys are checked'),
 };
 
 const TRAFFIC = {
@@ -92,6 +98,13 @@ export function leftOutOf(names: Iterable<LeftOutName>): LeftOut[] {
     return {kind, name, ...(bugs === undefined ? {} : {bugs: [...bugs]})};
   });
 }
+
+/** Each once, with the runs of all its entries. */
+export const summedLeftOut = (parts: readonly Pick<CountedLeftOut, 'name' | 'runCount'>[]): CountedLeftOut[] =>
+  leftOutOf(parts.map(({name}) => name)).map((part) => ({
+    ...part,
+    runCount: parts.reduce((sum, {name, runCount}) => sum + (name === part.name ? runCount : 0), 0),
+  }));
 
 const HEADS: readonly (readonly [Kind, string])[] = [
   ['check', 'not checked'],

@@ -57,6 +57,28 @@ inChromium((browser) => {
     expect(complaints).toEqual([]);
   });
 
+  test('the command that serves a moment follows the pointer, and returns to the selection', async () => {
+    const {page} = browser;
+    await open('serve', await renderRunPage(violation, {program: 'etcdsim', record: 'my runs/run.json'}));
+    const command = page.locator('.serve-command code');
+    const seconds = async () => {
+      const [, time] = /^etcdsim serve 'my runs\/run.json' --at (\d+\.\d{6})s$/.exec(await command.innerText()) ?? [];
+      return Number(time);
+    };
+    expect(await seconds()).toBe(violation.statistics.simulatedUs / 1e6);
+    await page.locator('.axis .tick text', {hasText: /^0.5 s$/}).hover({force: true});
+    await expect.poll(seconds).toBeCloseTo(0.5, 1);
+    await page.locator('#jump').click();
+    const failed = violation.operations.find(({id}) => id === violation.findings[0]?.operations?.[0]);
+    const selectedSeconds = Number(failed?.returnUs) / 1e6;
+    await expect.poll(seconds).toBe(selectedSeconds);
+    await page.locator('.axis .tick text').first().hover({force: true});
+    await expect.poll(seconds).not.toBe(selectedSeconds);
+    await command.hover();
+    await expect.poll(seconds).toBe(selectedSeconds);
+    expect(complaints).toEqual([]);
+  });
+
   const upgrade = async () => {
     const page = await renderRunPage(upgradeRecord(), undefined, upgradeSteps);
     await open('upgrade', linkExplanation(page, 'index.html'));

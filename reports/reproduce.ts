@@ -50,6 +50,9 @@ export function replayLine({program, record}: CommandPlace): string {
   return `${program} replay ${shellWord(record)}`;
 }
 
+/** The command that lets real clients read the members at a moment of the run, without that moment. */
+export const serveLine = ({program, record}: CommandPlace): string => `${program} serve ${shellWord(record)} --at`;
+
 /** The word as a shell passes it to a program: in quotes, unless it has only harmless characters. Windows: as cmd.exe and Node do. */
 export function shellWord(word: string, isWindows = IS_WINDOWS): string {
   if (!isWindows) return /^[\w./:=,@+%-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;

@@ -6,6 +6,7 @@
 import {describeBytes} from '../base/byte-string.ts';
 import {isNoteAbout} from '../history/notes.ts';
 import type {Operation} from '../history/operation.ts';
+import {binariesIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {describeOutcome, describeRequest, FULL_TEXT, KINDS, kindOf, type TextLimits} from './describe.ts';
 import {findingViews} from './finding-view.ts';
@@ -15,7 +16,7 @@ import {memberViews} from './member-view.ts';
 import {momentsOf} from './moments.ts';
 import {operatorSteps} from './operator-steps.ts';
 import {summarizePlan} from './plan-summary.ts';
-import {ANYWHERE, type CommandPlace, replayLine, reproduceLine} from './reproduce.ts';
+import {ANYWHERE, type CommandPlace, replayLine, reproduceLine, serveLine} from './reproduce.ts';
 import {faultBands, orderedTimeline, phaseBands} from './timeline-view.ts';
 import type {ClientLane, Moment, NotedStep, OperationColumns, RunHead, RunView} from './view-types.ts';
 import {OUTCOMES} from './view-types.ts';
@@ -53,6 +54,7 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     releases: record.releases,
     reproduce: reproduceLine(record, place.program),
     replay: replayLine(place),
+    serve: binariesIn(record.overrides ?? []) === undefined ? serveLine(place) : undefined,
     planSummary: summarizePlan(record.plan),
     plan: record.plan,
     endUs,

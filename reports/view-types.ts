@@ -218,6 +218,8 @@ export interface RunHead {
   readonly reproduce: string;
   /** The command that replays the record; options may follow. */
   readonly replay: string;
+  /** The command that serves a moment of the record; the time follows. Undefined: real members made the run. */
+  readonly serve: string | undefined;
   readonly planSummary: readonly string[];
   readonly plan: Readonly<Record<string, unknown>>;
   readonly endUs: number;

@@ -1,5 +1,6 @@
 // upgrade/answer.ts: "is this upgrade safe?": explores an upgrade and finds a workaround for each problem.
 
+import type {CountedLeftOut} from '../history/left-out.ts';
 import type {ClusterFacts} from './cluster-facts.ts';
 import type {ChangedConfig, ConfigProblem} from './config/changed-config.ts';
 import type {MemberConfig} from './config/member-config.ts';
@@ -57,6 +58,8 @@ export interface UpgradeAnswer {
   /** Flags of the user that change what clients or members observe, and that no run had. */
   readonly unsimulatedFlags?: readonly string[];
   readonly runCount: number;
+  /** What the runs that have passed do not cover. */
+  readonly leftOut?: readonly CountedLeftOut[];
   /** Both are added by completeAnswer(). */
   readonly notes?: ReleaseNotes;
   readonly cost?: Cost;
@@ -101,6 +104,7 @@ async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> 
     undecided,
     unsimulatedFlags,
     runCount: runs.count,
+    leftOut: runs.leftOut,
   };
 }
 

@@ -1,11 +1,12 @@
 // upgrade/runs.ts: the simulated upgrades of one answer. None is run twice.
 import {Pool, workerNamed} from '../campaign/pool.ts';
+import {type CountedLeftOut, type LeftOutName, summedLeftOut} from '../history/left-out.ts';
 import type {ClusterFacts} from './cluster-facts.ts';
 import type {WalkFailure} from './failure.ts';
 import type {FlagStep, UserFlags} from './flags.ts';
 import type {Allowed, Setting} from './setting.ts';
-import type {Walk, WalkOptions} from './walk.ts';
-import {failureOf} from './walk.ts';
+import type {Walk, WalkOptions, WalkResult} from './walk.ts';
+import {resultOf} from './walk.ts';
 
 /** An upgrade whose setting is still open. */
 export type Upgrade = Omit<Walk, 'setting'> & {
@@ -67,8 +68,10 @@ export class Runs {
   readonly undecided: string[] = [];
   private readonly onRun: RunsOptions['onRun'];
   private readonly known = new Map<string, WalkFailure | undefined>();
-  private readonly started = new Map<string, Promise<WalkFailure | undefined>>();
-  private readonly pool: Pool<WalkJob, WalkFailure | undefined> | undefined;
+  private readonly started = new Map<string, Promise<WalkResult>>();
+  /** Of each run that has passed. */
+  private readonly gaps: (readonly LeftOutName[])[] = [];
+  private readonly pool: Pool<WalkJob, WalkResult> | undefined;
   /** The last ones are needed first. */
   private readonly expected: {readonly upgrade: Upgrade; readonly attempts: Iterator<Attempt>}[] = [];
 
@@ -84,12 +87,21 @@ export class Runs {
     return this.known.size;
   }
 
+  /** What the runs that have passed do not cover. Only some settings have watches and leases, so these count only if no run had any. */
+  get leftOut(): CountedLeftOut[] {
+    const {gaps} = this;
+    return summedLeftOut(gaps.flat().map((name) => ({name, runCount: 1}))).filter(
+      ({name, runCount}) => (name !== 'watches' && name !== 'leases') || runCount === gaps.length,
+    );
+  }
+
   /** The first thing that goes wrong; undefined if nothing does, or if the run has no result. */
   async failureOf(upgrade: Upgrade, setting: Setting, options: WalkOptions = {}): Promise<WalkFailure | undefined> {
     const {key, run} = this.start(upgrade, {...options, setting});
     if (!this.known.has(key)) {
       this.useFreeThreads();
-      const failure = await run;
+      const {failure, leftOut} = await run;
+      if (failure === undefined) this.gaps.push(leftOut);
       if (failure?.isUndecided) this.undecided.push(failure.message);
       const seen = failure?.isUndecided ? undefined : failure;
       this.onRun(seen !== undefined && (options.fixes ?? []).length === 0);
@@ -143,7 +155,7 @@ export class Runs {
         {...upgrade, setting},
         {fixes, seed},
       ];
-      run = this.pool?.run({walk, options}) ?? failureOf(walk, options);
+      run = this.pool?.run({walk, options}) ?? resultOf(walk, options);
       this.started.set(key, run);
       // The search gets the free thread first. An error counts only if it requests this run.
       const next = (): void => void setImmediate(() => this.useFreeThreads());

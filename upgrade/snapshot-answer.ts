@@ -1,5 +1,6 @@
 // upgrade/snapshot-answer.ts: the answer for a cluster of which only a snapshot file is known. Its database is tried on members whose logs are
 // made up. What the real logs may contain is tried as without data, on clusters that fit the facts.
+import {summedLeftOut} from '../history/left-out.ts';
 import type {Problem, UpgradeAnswer} from './answer.ts';
 import {safetyOf} from './answer.ts';
 import type {Upgrade} from './runs.ts';
@@ -44,6 +45,7 @@ export async function answerFromSnapshot(
     recommended: solved?.recommended,
     steps: solved?.steps,
     undecided: [...new Set(answers.flatMap(({undecided}) => undecided))],
+    leftOut: summedLeftOut(answers.flatMap(({leftOut = []}) => leftOut)),
     runCount: answers.reduce((sum, answer) => sum + answer.runCount, runCount),
   };
 }

@@ -1,6 +1,6 @@
 // upgrade/walk-worker.ts: a thread that runs simulated upgrades for runs.ts.
 import {serve} from '../campaign/serve.ts';
 import type {WalkJob} from './runs.ts';
-import {failureOf} from './walk.ts';
+import {resultOf} from './walk.ts';
 
-serve(({walk, options}: WalkJob) => failureOf(walk, options));
+serve(({walk, options}: WalkJob) => resultOf(walk, options));

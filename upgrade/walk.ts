@@ -6,6 +6,7 @@ import type {MemberData} from '../cluster/simulated/simulated-options.ts';
 import {finding} from '../history/findings/finding.ts';
 import type {RuleName} from '../history/findings/rules.ts';
 import {identityOf} from '../history/findings/same-failure.ts';
+import type {LeftOutName} from '../history/left-out.ts';
 import {outcomeOf} from '../library/case/outcome.ts';
 import type {CaseRun} from '../library/case/simulate.ts';
 import {runCase} from '../library/case/simulate.ts';
@@ -43,6 +44,20 @@ export interface WalkOptions {
 
 /** A list can lack the name and client URLs of a member until that one starts again. Only the examination shows whether they return. */
 const UNTIL_RESTART: readonly RuleName[] = ['attributes-missing', 'stored-attributes-missing'];
+
+/** How an upgrade ended. */
+export interface WalkResult {
+  readonly failure: WalkFailure | undefined;
+  /** What its checks do not cover. */
+  readonly leftOut: readonly LeftOutName[];
+}
+
+/** As failureOf(), with what was left out. */
+export async function resultOf(walk: Walk, options: WalkOptions): Promise<WalkResult> {
+  const leftOut: LeftOutName[] = [];
+  const failure = await failureOf(walk, options, (run) => leftOut.push(...run.leftOut.map(({name}) => name)));
+  return {failure, leftOut};
+}
 
 /** Runs the upgrade. Undefined: nothing went wrong. Throws an Error if etcdsim itself failed. */
 export async function failureOf(

@@ -5,7 +5,7 @@
 // its cluster still does.
 import {must} from '../../base/assert.ts';
 import {requestText} from '../../history/applied-writes.ts';
-import type {KvStep, Operation} from '../../history/operation.ts';
+import type {Compare, KvStep, Operation} from '../../history/operation.ts';
 import {isEffectUnknown, isReadOnly} from '../../history/operation.ts';
 import {ShortValues} from '../../history/short-values.ts';
 import {forEachPut} from '../linearizable/evidence.ts';
@@ -49,11 +49,17 @@ export function narrowByPersistedOrder(
     const effect = evaluate(store, request);
     if (effect === undefined) return undefined;
     if (effect.changes.length > 0) store.append(effect.changes);
-    const equal = claimants.get(textOf(request)) ?? claimants.get(textOf(ofAnyOwner(request)));
-    const operation = claim(equal, store.revision, effect.changes.length > 0);
+    const equal = claimants.get(textOf(request));
+    if (isAnswered(equal, store.revision, effect.changes.length > 0)) continue;
+    const ofMember = ofAnyOwner(request);
+    const similar = ofMember === request ? undefined : claimants.get(textOf(ofMember));
+    // Equal requests differ only in the time of their call; the earliest fits wherever a later one does.
+    const operation = equal?.unanswered.shift() ?? similar?.unanswered.shift();
     if (operation === undefined) continue;
+    // Nothing shows whether the client or its member has sent it.
+    const callUs = Math.min(operation.callUs, similar?.unanswered[0]?.callUs ?? operation.callUs);
     const response = {...effect.response, revision: store.revision, member: 'log'};
-    known.set(operation, {...operation, request, returnUs: endUs + 1, outcome: {kind: 'ok', response}});
+    known.set(operation, {...operation, request, callUs, returnUs: endUs + 1, outcome: {kind: 'ok', response}});
   }
   return operations.map((operation) => {
     if (!isOpenWrite(operation)) return operation;
@@ -66,27 +72,23 @@ export function narrowByPersistedOrder(
  * history says only that the key exists. etcd: Election.Proclaim, Election.Resign.
  */
 function ofAnyOwner(request: KvStep): KvStep {
-  if (request.kind !== 'txn') return request;
-  const compare = request.compare.map((guard): typeof guard =>
-    guard.target === 'create' && guard.result === 'equal' ? {...guard, result: 'greater', operand: 0} : guard,
+  const isOfOwner = ({target, result}: Compare): boolean => target === 'create' && result === 'equal';
+  if (request.kind !== 'txn' || !request.compare.some(isOfOwner)) return request;
+  const compare = request.compare.map(
+    (guard): Compare => (isOfOwner(guard) ? {...guard, result: 'greater', operand: 0} : guard),
   );
   return {...request, compare};
 }
 
-/** The operation without a response that made this applied request; undefined if it has a response or is not in the history. */
-function claim(claimants: Claimants | undefined, revision: number, isEffect: boolean): Operation | undefined {
-  if (claimants === undefined) return undefined;
-  const {answered, unanswered} = claimants;
+/** Has an operation with a response made this applied request? Then it makes no other one. */
+function isAnswered(claimants: Claimants | undefined, revision: number, isEffect: boolean): boolean {
+  const answered = claimants?.answered ?? [];
   const index = answered.findIndex(({outcome}) => {
     if (outcome.kind !== 'ok' || outcome.response.revision !== revision) return false;
     return isEffective(outcome.response) === isEffect;
   });
-  if (index >= 0) {
-    answered.splice(index, 1);
-    return undefined;
-  }
-  // Equal requests differ only in the time of their call; the earliest fits wherever a later one does.
-  return unanswered.shift();
+  if (index >= 0) answered.splice(index, 1);
+  return index >= 0;
 }
 
 /** Is it a write without a response, which may have taken effect? */

@@ -45,6 +45,8 @@ class Facts {
   readonly times: LeaseTimes;
   /** Leases that members renewed for their clients, which is not recorded. */
   readonly keptByMembers: ReadonlySet<string>;
+  /** Keep-alives whose stream ended before their response. */
+  private readonly unanswered: readonly LoggedCall[];
   /** Linearizable requests with a response, by the member that answered. */
   private readonly answered = new Map<string, {readonly callUs: number; readonly returnUs: number}[]>();
 
@@ -52,6 +54,9 @@ class Facts {
     this.evidence = evidence;
     this.times = new LeaseTimes({...evidence, leases: evidence.leases ?? []});
     this.keptByMembers = new Set((evidence.calls ?? []).flatMap(({method, request}) => sessionOf(method, request)));
+    this.unanswered = (evidence.calls ?? []).filter(
+      ({method, request}) => method === 'Lease/LeaseKeepAlive' && request['id'] !== undefined,
+    );
     for (const {callUs, returnUs, outcome, request} of evidence.operations) {
       if (outcome.kind !== 'ok' || returnUs === undefined || request.serializable === true) continue;
       const {member} = outcome.response;
@@ -89,6 +94,9 @@ class Facts {
     if (this.times.logsOf(lease).length !== 1 || this.keptByMembers.has(lease) || grantedUs === undefined) return false;
     const earlier = all.filter(({sentUs}) => sentUs < atUs).map(({returnUs}) => returnUs);
     if (atUs <= Math.max(grantedUs, ...earlier) + ttl * SECOND_US) return false;
+    const mayHaveRenewed = ({request, callUs}: LoggedCall): boolean =>
+      request['id'] === lease && atUs <= callUs + RENEWAL_US_MAX + ttl * SECOND_US;
+    if (this.unanswered.some(mayHaveRenewed)) return false;
     // The TTL begins when the leader applies the grant, and a follower can answer before that.
     const beganUs = atUs - ttl * SECOND_US;
     if (beganUs < grantedUs + APPLY_US_MAX && !this.hasApplied(leader, grantedUs, beganUs, atUs)) return false;

@@ -1,7 +1,7 @@
 // checkers/v2/case-writes.ts: the keys of the v2 API that the HTTP requests of a case have certainly left. Unlike traffic, a case may use directories.
 import {z} from 'zod';
 import type {LoggedCall} from '../../history/call-log.ts';
-import type {V2Change} from './v2-history.ts';
+import {isWithin, type V2Change} from './v2-history.ts';
 
 const shownChange = z.object({
   node: z.object({
@@ -13,16 +13,15 @@ const shownChange = z.object({
   }),
 });
 
-const isWithin = (key: string, path: string): boolean => path === '/' || key === path || key.startsWith(`${path}/`);
-
 /** The last change of each such key. */
 export function keysLeftBy(calls: readonly LoggedCall[]): V2Change[] {
   const last = new Map<string, V2Change>();
   /** Keys and directories that were removed, or may be, with the index up to which that concerns writes. */
   const removals: {readonly path: string; readonly index: number}[] = [];
   for (const {method, request, outcome} of calls) {
-    if (!method.startsWith('HTTP/')) continue;
-    if (outcome.kind !== 'ok') {
+    const isPlainWrite = method === 'V2/PUT' || method === 'V2/DELETE';
+    if (!method.startsWith('HTTP/') && !isPlainWrite) continue;
+    if (outcome.kind !== 'ok' || isPlainWrite) {
       removals.push({path: String(request['key']), index: Number.POSITIVE_INFINITY});
       continue;
     }

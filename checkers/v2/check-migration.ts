@@ -7,7 +7,7 @@ import type {StoreState} from '../../history/run-record.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import {keysLeftBy} from './case-writes.ts';
 import type {V2Change} from './v2-history.ts';
-import {answeredCalls, changesIn, unresolvedCalls} from './v2-history.ts';
+import {answeredCalls, changedOtherwise, changesIn, unresolvedCalls} from './v2-history.ts';
 
 /** `generations`: the evidence of each, in order; a migration is between two of them. At most one finding for each migration. */
 export function checkMigrations(
@@ -35,7 +35,9 @@ function missingIn({kvs}: StoreState, {calls = []}: RunEvidence, atUs: number): 
   }
   // A write without a response may have come later, and a time to live may have ended.
   const isOpen = unresolvedCalls(calls, ['V2/PUT', 'V2/POST', 'V2/DELETE']);
-  for (const {key, value, expires, index} of [...last.values(), ...keysLeftBy(calls)]) {
+  const isChanged = changedOtherwise(calls);
+  const plain = [...last.values()].filter(({key}) => !isChanged(key, atUs));
+  for (const {key, value, expires, index} of [...plain, ...keysLeftBy(calls)]) {
     if (value === undefined || expires || isOpen.has(key) || isHidden(key)) continue;
     const found = kvs.find((kv) => kv.key === key)?.value;
     if (found === value) continue;

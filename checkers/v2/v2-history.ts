@@ -48,11 +48,30 @@ export const isWatch = ({request: {wait}}: AnsweredCall): boolean => wait === 't
 /** Error codes of a store that executed the request: not found, compare failed, exists, history cleared. Others reached no store. */
 const EXECUTED: readonly number[] = [100, 101, 105, 401];
 
+export const isWithin = (key: string, path: string): boolean =>
+  path === '/' || key === path || key.startsWith(`${path}/`);
+
+/**
+ * Can a write that is recorded as `HTTP/…` have changed what is at or below this key before that time? Such writes may remove directories, or change
+ * a key without an event, which these checks do not follow.
+ */
+export function changedOtherwise(calls: readonly LoggedCall[]): (key: string, untilUs: number) => boolean {
+  const sinceUs = new Map<string, number>();
+  for (const {method, request: given, callUs} of calls) {
+    const path = String(given['key']);
+    if (method.startsWith('HTTP/') && !sinceUs.has(path)) sinceUs.set(path, callUs);
+  }
+  const paths = [...sinceUs];
+  return (key, untilUs) => paths.some(([path, us]) => us <= untilUs && (isWithin(key, path) || isWithin(path, key)));
+}
+
 /** The calls that the store of a member has executed, in order of their responses. */
 export function answeredCalls(calls: readonly LoggedCall[]): AnsweredCall[] {
+  const isChanged = changedOtherwise(calls);
   const answered = calls.flatMap((call): AnsweredCall[] => {
     const {method, outcome, returnUs} = call;
     if (!method.startsWith('V2/') || outcome.kind !== 'ok' || returnUs === undefined) return [];
+    if (isChanged(String(call.request['key']), returnUs)) return [];
     const shown = response.parse(outcome.response);
     const isExecuted = shown.errorCode === undefined ? shown.node !== undefined : EXECUTED.includes(shown.errorCode);
     return isExecuted ? [{...shown, call, request: request.parse(call.request), returnUs}] : [];

@@ -41,7 +41,8 @@ export class AppliedLog {
   private readonly firstUs: number[] = [];
   private readonly lastUs: number[] = [];
   private readonly compacted: Compaction[] = [];
-  private compactRevision = -1;
+  /** A compaction at revision 0 removes nothing, and is not recorded. */
+  private compactRevision = 0;
   /** The highest term in the files of the first member. */
   private inheritedTerm: number | undefined;
   private begin: {readonly index: number; readonly state: StoreState} | undefined;

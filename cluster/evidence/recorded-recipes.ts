@@ -6,7 +6,8 @@ import type {CallContext} from '../../server-core/client/call-context.ts';
 import type {CallError, Client} from '../../server-core/client/client.ts';
 import type {Election, Mutex} from '../../server-core/client/concurrency.ts';
 import type {Session} from '../../server-core/client/session.ts';
-import {callOutcomeOf, RecordedClient} from './recorded-client.ts';
+import {callOutcomeOf} from './record-call.ts';
+import {RecordedClient} from './recorded-client.ts';
 
 /** Waits for the lock with this name. */
 export function* recordedLock(

@@ -37,6 +37,7 @@ export class Recorder {
   readonly now: () => number;
   private readonly logged: OpenCall[] = [];
   private readonly granted: WritableLease[] = [];
+  private readonly grantedById = new Map<string, WritableLease[]>();
   /** Of the members that run. */
   private readonly releases = new Map<string, string>();
   /** Of the members that run; undefined: there is none. */
@@ -99,19 +100,21 @@ export class Recorder {
   /** A lease was granted. `isCertain`: false if there was no response, so it may be granted later, or never. */
   lease(lease: Pick<LeaseLog, 'lease' | 'calledUs' | 'ttl'>, isCertain = true): void {
     const atUs = this.now();
-    this.granted.push({...lease, ...(isCertain ? {grantedUs: atUs, lastSentUs: atUs} : {}), renewals: []});
+    const log = {...lease, ...(isCertain ? {grantedUs: atUs, lastSentUs: atUs} : {}), renewals: []};
+    this.granted.push(log);
+    this.grantedById.set(log.lease, [...(this.grantedById.get(log.lease) ?? []), log]);
   }
 
   /** A client sends a keep-alive. */
   renewing(lease: string): void {
-    for (const log of this.granted) {
-      if (log.lease === lease && log.lastSentUs !== undefined) log.lastSentUs = this.now();
+    for (const log of this.grantedById.get(lease) ?? []) {
+      if (log.lastSentUs !== undefined) log.lastSentUs = this.now();
     }
   }
 
   /** The response to a keep-alive. */
   renewed(lease: string, renewal: LeaseRenewal): void {
-    this.granted.findLast((log) => log.lease === lease)?.renewals.push(renewal);
+    this.grantedById.get(lease)?.at(-1)?.renewals.push(renewal);
   }
 
   /** The release of a member that runs. */

@@ -1,6 +1,7 @@
 // library/case/bisect.ts: the table of `etcdsim bisect`: which releases pass, and which fail in the same way.
 import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
+import {type LeftOut, leftOutOf} from '../../history/left-out.ts';
 import type {Case, SweepOptions} from '../api/case.ts';
 import type {CaseOutcome} from './outcome.ts';
 import type {CaseRun} from './simulate.ts';
@@ -19,6 +20,8 @@ export interface BisectRow {
   readonly notSimulated?: string;
   /** Of the known bugs that `known-bugs verify` looks for, those whose act has led to the failure in one of these releases. */
   readonly acted?: readonly string[];
+  /** Only if they pass: what the verdict does not cover in one of these releases. */
+  readonly leftOut?: readonly LeftOut[];
 }
 
 /** Does the outcome agree with the case? Where the simulation is known to be wrong, it must differ from `brokenIn`. */
@@ -38,7 +41,9 @@ export async function bisect(
     const first = findings.find(({kind}) => kind === verdict);
     const failure = first === undefined ? {} : {signature: signatureOf(first)};
     const acts = first === undefined || actedIn === undefined ? {} : {acted: actedIn(first, swept.run)};
-    rows.push({releases: [release], outcome: {verdict, reason, accepted}, isAnnounced, ...failure, ...known, ...acts});
+    const gaps = verdict === 'ok' ? {leftOut: swept.run.leftOut} : {};
+    const outcome = {verdict, reason, accepted};
+    rows.push({releases: [release], outcome, isAnnounced, ...failure, ...known, ...acts, ...gaps});
   }
   return joinRows(rows);
 }
@@ -50,7 +55,12 @@ export function joinRows(rows: readonly BisectRow[]): BisectRow[] {
     const key = JSON.stringify([row.outcome.verdict, row.signature, row.isAnnounced, row.notSimulated]);
     const same = joined.get(key);
     const acts = row.acted === undefined ? {} : {acted: [...new Set([...(same?.acted ?? []), ...row.acted])]};
-    joined.set(key, same === undefined ? row : {...same, releases: [...same.releases, ...row.releases], ...acts});
+    const names = [...(same?.leftOut ?? []), ...(row.leftOut ?? [])].map(({name}) => name);
+    const gaps = row.leftOut === undefined ? {} : {leftOut: leftOutOf(names)};
+    joined.set(
+      key,
+      same === undefined ? row : {...same, releases: [...same.releases, ...row.releases], ...acts, ...gaps},
+    );
   }
   return [...joined.values()];
 }

@@ -195,7 +195,7 @@ export class Chart implements Camera {
   }
 
   /** The time at a horizontal position of the window. */
-  private timeAt(clientX: number): number {
+  timeAt(clientX: number): number {
     const {fromUs, toUs} = this.scales(zoomTransform(this.element));
     const x = clientX - this.parts.canvas.getBoundingClientRect().left;
     return Math.round(Math.min(toUs, Math.max(fromUs, fromUs + (x / this.width) * (toUs - fromUs))));

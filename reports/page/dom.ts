@@ -53,10 +53,12 @@ export function drawMarks(parent: Element, marks: readonly SvgNode[]): void {
   parent.replaceChildren(...marks.map(toSvg));
 }
 
-/** A command with a button that copies it. */
+/** A command with a button that copies it, as it is then. */
 export function commandLine(command: string): HTMLElement {
-  const button = h('button', {type: 'button', title: 'Copy the command', click: () => copy(command, button)}, 'Copy');
-  return h('div', {class: 'command'}, h('code', {tabindex: 0}, command), button);
+  const code = h('code', {tabindex: 0}, command);
+  const click = () => copy(code.textContent ?? '', button);
+  const button = h('button', {type: 'button', title: 'Copy the command', click}, 'Copy');
+  return h('div', {class: 'command'}, code, button);
 }
 
 function copy(text: string, button: HTMLElement): void {

@@ -12,6 +12,7 @@ import {legend} from './legend.ts';
 import {MessageNote} from './message-note.ts';
 import {Overview} from './overview.ts';
 import type {RunPage} from './run-page.ts';
+import {serveCommand} from './serve-command.ts';
 import {side} from './side.ts';
 import {statistics} from './statistics.ts';
 import {Store} from './store.ts';
@@ -43,7 +44,7 @@ const picture = h('div', {class: 'picture card'}, chart.element);
 picture.prepend(overview.element);
 if (operations.columns.count === 0)
   picture.append(h('p', {class: 'muted empty'}, 'This run contains no client operations.'));
-picture.append(note.element, legend());
+picture.append(...serveCommand(page, chart), note.element, legend());
 const shownCount = () => matchCount(chart.matches);
 const findings = findingList(page);
 appElement().append(

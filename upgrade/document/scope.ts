@@ -1,4 +1,5 @@
 // upgrade/document/scope.ts: the limits of an answer: what was tried, what was assumed, and what was not tried.
+import {leftOutLines} from '../../history/left-out.ts';
 import {counted, listed} from '../../reports/format.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {UpgradeAnswer} from '../answer.ts';
@@ -31,6 +32,7 @@ export function scopeSection(
     ...assumed.map((text) => paragraph(text, 'Assumed')),
     ...notes.map((text) => paragraph(text)),
     paragraph(`${listed(notTried(upgrade))}.`, 'Not tried'),
+    ...leftOutLines(answer.leftOut).map((line) => paragraph(`${line}.`, 'Left out')),
     ...flagNotes(upgrade),
     ...nextStep(answer, hasPlan),
   ];

@@ -1,0 +1,42 @@
+// checkers/kv/session-writes.ts: what a member writes for a call of the Lock or Election service that brings no lease. The member grants one, and
+// names the key after it. A client that gives up never learns either, so only the log has these writes. etcd: concurrency.NewSession.
+import {z} from 'zod';
+import type {LoggedCall} from '../../history/call-log.ts';
+import type {KvStep, Operation} from '../../history/operation.ts';
+import type {RunEvidence} from '../run-evidence.ts';
+import {partsOf} from './check-rejections.ts';
+import {NOBODY} from './lease-ends.ts';
+
+const noLease = z.literal('0000000000000000');
+const entering = z.object({name: z.string(), lease: noLease});
+const proclaiming = z.object({leader: z.object({key: z.string(), lease: noLease})});
+
+/** The operations, and one without a response for each applied write that no client has sent and that such a call can have made. */
+export function withSessionWrites({operations, calls = [], applied = []}: RunEvidence): readonly Operation[] {
+  const sessions = calls.flatMap((call) => {
+    const prefix = prefixOf(call);
+    return prefix === undefined ? [] : [{prefix, callUs: call.callUs}];
+  });
+  if (sessions.length === 0) return operations;
+  // An applied write that a client has sent is the very request of an operation.
+  const sent = new Set<KvStep>(operations.map(({request}) => request));
+  let id = operations.reduce((last, operation) => Math.max(last, operation.id), -1);
+  const added = applied.flatMap((request): Operation[] => {
+    if (sent.has(request)) return [];
+    const keys = partsOf(request).flatMap((part) =>
+      part.kind === 'put' || part.kind === 'delete-range' ? [part.key] : [],
+    );
+    const first = sessions.find(({prefix}) => keys.length === 1 && keys[0]?.startsWith(prefix) === true);
+    if (first === undefined) return [];
+    return [{id: ++id, client: NOBODY, request, callUs: first.callUs, returnUs: undefined, outcome: {kind: 'open'}}];
+  });
+  return [...operations, ...added];
+}
+
+/** How the keys begin that the call writes with a lease that the history lacks; undefined: there are none. */
+function prefixOf({method, request, outcome}: LoggedCall): string | undefined {
+  if (method === 'Election/Proclaim') return proclaiming.safeParse(request).data?.leader.key;
+  if ((method !== 'Lock/Lock' && method !== 'Election/Campaign') || outcome.kind === 'ok') return undefined;
+  const name = entering.safeParse(request).data?.name;
+  return name === undefined ? undefined : `${name}/`;
+}

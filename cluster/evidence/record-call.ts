@@ -1,0 +1,135 @@
+// cluster/evidence/record-call.ts: what one call adds to the history, whoever sends it: a simulated client or a real one.
+// Calls that concern the key-value store become operations, also the writes that members make for locks and elections. Leases are recorded too.
+
+import type {LeaseId} from '../../base/ids.ts';
+import type {CallOutcome} from '../../history/call-log.ts';
+import type {KvRequest, Outcome} from '../../history/operation.ts';
+import type {Call, CallResult} from '../../server-core/client/client.ts';
+import type {LockRequest, ResignRequest} from '../../server-core/etcdserverpb/concurrency-messages.ts';
+import {SESSION_TTL_S} from '../../server-core/etcdserverpb/concurrency-requests.ts';
+import type {
+  LeaseGrantRequest,
+  LeaseGrantResponse,
+  LeaseKeepAliveRequest,
+  LeaseKeepAliveResponse,
+} from '../../server-core/etcdserverpb/lease-messages.ts';
+import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
+import {NO_LEASE} from '../../server-core/etcdserverpb/types.ts';
+import {asReadBy} from '../../server-core/mvcc/known-fields.ts';
+import {loggedFields} from './auth-calls.ts';
+import type {Recorder} from './recorder.ts';
+import {afterAnswer, whenCalled} from './server-writes.ts';
+import {kvRequestOf, memberAt, outcomeOf} from './translate.ts';
+
+/** Who makes a call, and where it is recorded. */
+export interface Caller {
+  readonly recorder: Recorder;
+  /** Its number in the history. */
+  readonly client: number;
+  /** Undefined: it has none. */
+  readonly user: string | undefined;
+}
+
+/** A write that a member made for the client: it may have taken effect at any time since the call. */
+const BY_MEMBER: Outcome = {kind: 'error', error: 'written by the member for its client', effect: 'unknown'};
+
+/** As the history names it: `Auth/RoleAdd`. */
+export const loggedMethod = (method: Method): string => method.slice(method.lastIndexOf('.') + 1);
+
+/** The outcome of a call as the record has it. */
+export function callOutcomeOf(result: CallResult): CallOutcome {
+  if (result.kind === 'ok') {
+    return {kind: 'ok', response: loggedFields(result.response), member: memberAt(result.endpoint)};
+  }
+  const {code, message, effect} = result;
+  return {kind: 'error', error: `${code}: ${message}`, effect};
+}
+
+/** Records a call that is no operation on keys. Returns what records its result. */
+export function logCall(
+  {recorder, client, user}: Caller,
+  method: string,
+  request: object,
+): (outcome: CallOutcome) => void {
+  const {password = ''} = request as {readonly password?: string};
+  const secret = password === '' ? {} : {passwordNumber: recorder.passwordNumber(password)};
+  const call = {client, method, request: {...loggedFields(request), ...secret}};
+  return recorder.log(user === undefined ? call : {...call, user});
+}
+
+/** Records a unary call that is sent now. Returns what records its result. */
+export function recordCall(caller: Caller, {method, request}: Call): (result: CallResult) => void {
+  const {recorder, client, user} = caller;
+  // Options that a release does not support have no effect there.
+  const {oldestRelease} = recorder;
+  const known = kvRequestOf(method, asReadBy(oldestRelease, method, request));
+  const calledUs = recorder.now();
+  if (known !== undefined) {
+    const id = recorder.call(client, known, calledUs, user);
+    return (result) => {
+      const release =
+        (result.kind === 'ok' ? recorder.releaseOf(memberAt(result.endpoint)) : undefined) ?? oldestRelease;
+      const read =
+        release === oldestRelease ? known : (kvRequestOf(method, asReadBy(release, method, request)) ?? known);
+      recorder.returned(id, outcomeOf(read, result), read);
+    };
+  }
+  const logged = logCall(caller, loggedMethod(method), request);
+  const byMember = whenCalled(method, request).map((write) => recorder.call(client, write));
+  return (result) => {
+    for (const write of byMember) recorder.returned(write, BY_MEMBER);
+    // The member has a session of its own for the call, which may renew the lease once.
+    if (byMember.length > 0) recorder.renewing(sessionOf(request));
+    logged(callOutcomeOf(result));
+    if (result.kind === 'ok') {
+      const {writes, granted} = afterAnswer(method, request, result.response);
+      recordMemberWrites(caller, writes, calledUs);
+      if (granted !== undefined) recorder.lease({lease: granted, ttl: SESSION_TTL_S, calledUs});
+    }
+    if (method === '/etcdserverpb.Lease/LeaseGrant')
+      recordGrant(recorder, request as LeaseGrantRequest, result, calledUs);
+  };
+}
+
+/** Writes that a member has made for the client since `calledUs`. */
+export function recordMemberWrites({recorder, client}: Caller, writes: readonly KvRequest[], calledUs: number): void {
+  for (const write of writes) recorder.returned(recorder.call(client, write, calledUs), BY_MEMBER);
+}
+
+/** The lease of the session in a request of the Lock or Election service. */
+function sessionOf(request: object): LeaseId {
+  const {lease, leader} = request as Partial<LockRequest & ResignRequest>;
+  return lease ?? leader?.lease ?? NO_LEASE;
+}
+
+function recordGrant(recorder: Recorder, {id, ttl}: LeaseGrantRequest, result: CallResult, calledUs: number): void {
+  if (result.kind === 'ok') {
+    const granted = result.response as LeaseGrantResponse;
+    recorder.lease({lease: granted.id, ttl: granted.ttl, calledUs});
+  } else if (result.effect === 'unknown' && id !== NO_LEASE)
+    recorder.lease({lease: id, ttl: Math.max(0, ttl), calledUs}, false);
+}
+
+/** Records the messages of one stream of keep-alives. */
+export class RecordedRenewals {
+  /** Requests are answered in order. */
+  readonly unanswered: {readonly id: LeaseId; readonly sentUs: number}[] = [];
+  private readonly recorder: Recorder;
+
+  constructor(recorder: Recorder) {
+    this.recorder = recorder;
+  }
+
+  sent(message: object): void {
+    const {id} = message as LeaseKeepAliveRequest;
+    this.recorder.renewing(id);
+    this.unanswered.push({id, sentUs: this.recorder.now()});
+  }
+
+  received(message: object): void {
+    const {id, ttl} = message as LeaseKeepAliveResponse;
+    const {recorder} = this;
+    const request = this.unanswered.shift();
+    if (request !== undefined) recorder.renewed(id, {sentUs: request.sentUs, returnUs: recorder.now(), ttl});
+  }
+}

@@ -1,0 +1,45 @@
+// cluster/outside/history-users.ts: who sent a call of a real client, by its token or its certificate. etcd: EtcdServer.AuthInfoFromCtx.
+// A client of the history is a login, because real clients use one token on several connections. Without a token, it is a connection.
+import {fromUtf8Text} from '../../base/byte-string.ts';
+import {TOKEN_OWNER} from '../../history/call-log.ts';
+import type {Caller} from '../evidence/record-call.ts';
+
+/** Above the clients of a case and of its traffic. */
+const FIRST_CLIENT = 10_000;
+const JWT = /^[\w-]+\.([\w-]+)\.[\w-]+$/;
+
+type Sender = Omit<Caller, 'recorder'>;
+
+export class Senders {
+  private readonly byToken = new Map<string, Sender>();
+  private count = 0;
+
+  /** A number for another client. */
+  next(): number {
+    return FIRST_CLIENT + this.count++;
+  }
+
+  /** A member has given this token to the login. */
+  loggedIn(token: string, login: Sender): void {
+    this.byToken.set(token, login);
+  }
+
+  ownerOf(token: string): Sender {
+    const owner = this.byToken.get(token) ?? {client: this.next(), user: claimedUser(token) ?? TOKEN_OWNER};
+    this.byToken.set(token, owner);
+    return owner;
+  }
+}
+
+/** The user in a JWT that was made elsewhere. If its signature is wrong, members reject the call before they look at permissions. */
+function claimedUser(token: string): string | undefined {
+  const claims = JWT.exec(token)?.[1];
+  if (claims === undefined) return undefined;
+  try {
+    const {username}: {readonly username?: unknown} = Object(JSON.parse(Buffer.from(claims, 'base64url').toString()));
+    return typeof username === 'string' ? fromUtf8Text(username) : undefined;
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}
