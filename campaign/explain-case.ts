@@ -12,6 +12,7 @@ import {knownCauseOf} from '../explain/known-cause.ts';
 import {isExit} from '../history/findings/same-failure.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
+import {isServedPlan} from '../library/case/record.ts';
 import {runCaseFile} from '../library/case/run-file.ts';
 import {shrinkCode} from '../library/case/shrink-code.ts';
 import type {ShrinkLimits} from '../library/case/shrink-journal.ts';
@@ -45,15 +46,16 @@ export async function explainCase(
   | {readonly story: Story; readonly failure: Diagnosis; readonly lines: readonly string[]; readonly page: string}
   | undefined
 > {
-  const startedAt = cpuSeconds();
+  let startedAt = cpuSeconds();
   const hasTime = () => cpuSeconds() - startedAt < CAUSE_SECONDS_MAX;
   const wantsMore = (seeds: number) => seeds < SEEDS && cpuSeconds() - startedAt < ALL_SEEDS_SECONDS_MAX;
   progress.show('looking for the cause');
   // A record from another machine has no code, but its journal can be made smaller.
   const source = record.scenario.replace(/#\d+$/, '');
-  const missingFile = existsSync(source) ? undefined : source;
-  const known =
-    (record.plant ?? missingFile) === undefined ? await knownCauseOf(record, path, hasTime, wantsMore) : undefined;
+  const isServed = isServedPlan(record.plan);
+  const missingFile = isServed || existsSync(source) ? undefined : source;
+  const isSearched = (record.plant ?? missingFile) === undefined;
+  let known = isSearched && !isServed ? await knownCauseOf(record, path, hasTime, wantsMore) : undefined;
   const small = await smallCase(record, path, {
     triesMax: TRIES_MAX,
     msMax: (startedAt + SHRINK_SECONDS_MAX - cpuSeconds()) * 1_000,
@@ -61,6 +63,11 @@ export async function explainCase(
     causes: known === undefined ? [] : (without(known.failure).fixes ?? []),
     onTry: (tries) => progress.show(shrinkText(tries, TRIES_MAX)),
   });
+  if (isServed && isSearched && typeof small !== 'string') {
+    // Each run of a served cluster takes seconds, so its small run goes first.
+    startedAt = cpuSeconds();
+    known = await knownCauseOf(small.record, path, hasTime, wantsMore);
+  }
   const file = join(folder, SMALL_CASE);
   if (typeof small !== 'string' && small.file.text !== undefined) writeText(file, small.file.text);
   const isVerified = typeof small !== 'string' && small.file.isVerified === true;
@@ -68,7 +75,7 @@ export async function explainCase(
     typeof small === 'string' ? record : isVerified ? await smallRunOf(file, record) : withCommit(small.record);
   const runPath = join(folder, 'small.json');
   writeText(runPath, encodeRunRecord(run));
-  const command = reproduceLine(record, program);
+  const command = isServed ? replayLine({program, record: path}) : reproduceLine(record, program);
   const trials = typeof small === 'string' ? 0 : small.tries;
   const isMinimal = typeof small !== 'string' && !small.isEarly;
   const story = caseStory({
@@ -108,6 +115,8 @@ async function smallCase(record: RunRecord, path: string, limits: ShrinkLimits):
     // Without the code of the case, the general checks report a member that exits at its start.
     if (record.findings.some((one) => one.kind === 'violation' && (one.check !== 'expectation' || isExit(one))))
       return await smallCaseOf(record, path, limits);
+    if (isServedPlan(record.plan))
+      return 'etcd has kept its guarantees, and the record does not have the code that failed';
     return {...(await shrinkCode(record, limits)), file: {why: `the assertion is in the code of ${record.scenario}`}};
   } catch (error) {
     if (error instanceof InputError) return error.message;

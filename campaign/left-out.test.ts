@@ -1,7 +1,11 @@
 // An ok says which checks did not apply and which traffic was not sent, in its record and in the summary of a campaign.
 import {expect, test} from 'vitest';
+import {must} from '../base/assert.ts';
+import {checkHistory} from '../checkers/check-history.ts';
 import {leftOutLines, leftOutOf} from '../history/left-out.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
+import {bisect} from '../library/case/bisect.ts';
+import {loadData} from '../library/case/load-case.ts';
 import {runCase} from '../library/case/simulate.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {undrawnTraffic} from '../scenarios/undrawn.ts';
@@ -40,6 +44,14 @@ test('a case that ends broken says that progress was not demanded', async () => 
   const body = async () => undefined;
   expect(namesIn((await runCase({members: 1}, body)).leftOut)).toEqual(['watches', 'leases']);
   expect(namesIn((await runCase({members: 1, endsBroken: 'a test'}, body)).leftOut)).toContain('progress');
+});
+
+test('bisect has it for the releases that pass, and check has that of the record', async () => {
+  const [one] = loadData('a.case.yaml', 'title: t\ncluster: {members: 1}\nsteps: [{put: {key: k, value: v}}]');
+  const rows = await bisect(must(one, 'a case'), '3.6.0-3.6.1');
+  expect(rows.map(({leftOut}) => namesIn(leftOut))).toEqual([['watches', 'leases']]);
+  const {record = '', leftOut} = await run('3.4.19', 0);
+  expect(checkHistory(record, {place: 'run.json'}).leftOut).toEqual(leftOut);
 });
 
 test('all of it is one line', () => {

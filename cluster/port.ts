@@ -119,6 +119,8 @@ export type Signal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
 
 /** Simulated machines from inside, for faults and checks that real ones do not allow. */
 export interface SimulatedMachines {
+  /** False: nothing is recorded for the checks. */
+  readonly isObserved: boolean;
   readonly network: SimNetwork;
   machine(member: string): Machine;
   /** Gives a member the URLs of a real one, before it is first named. */

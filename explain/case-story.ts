@@ -3,7 +3,7 @@
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {CasePlan} from '../library/case/record.ts';
-import {readCasePlan} from '../library/case/record.ts';
+import {isServedPlan, readCasePlan} from '../library/case/record.ts';
 import {replayCase} from '../library/case/replay.ts';
 import {operatorSteps} from '../reports/operator-steps.ts';
 import type {Cause, RunSize, Story} from '../reports/story.ts';
@@ -45,7 +45,12 @@ export function caseStory(given: CaseToExplain): Story | undefined {
   const unknown: Cause = {kind: 'undecided', certainty: 'unknown', missingFile};
   const failure =
     plant === undefined ? known?.failure : ({plant, cure: {kind: 'no-defect'}, certainty: 'proven'} as const);
-  const cause = failure === undefined ? (missingFile === undefined ? NEW : unknown) : causeOf(failure);
+  const cause =
+    failure === undefined
+      ? missingFile === undefined && !isServedPlan(original.plan)
+        ? NEW
+        : unknown
+      : causeOf(failure);
   // Cases restore a snapshot to get data of an older release, which is no condition of the failure.
   const isRestored = operatorSteps(small).some(({step}) => step.kind === 'restore');
   return storyOf(

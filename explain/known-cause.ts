@@ -4,8 +4,9 @@ import {InputError} from '../base/input-error.ts';
 import type {Finding} from '../history/findings/finding.ts';
 import {symptomOf} from '../history/findings/same-failure.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import {isCasePlan} from '../library/case/record.ts';
+import {isCasePlan, isServedPlan} from '../library/case/record.ts';
 import {runCaseAgain} from '../library/case/run-file.ts';
+import {runInputsAgain} from '../library/case/small-case.ts';
 import {THE_CAUSE} from '../reports/cause-text.ts';
 import type {Variant} from '../reports/story.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
@@ -116,12 +117,29 @@ function repeatableOf(observed: Observed, finding: Finding, again: Runner): Repe
 function runnerOf(record: RunRecord, path: string): Runner {
   const {plan, plant} = record;
   if (plant !== undefined) throw new InputError(`${path}: this run has the deliberate defect ${plant}`);
+  if (isServedPlan(plan)) return (difference, seed) => runOfInputs(record, path, difference, seed);
   if (isCasePlan(plan)) return (difference, seed) => runOfCase(record, difference, seed);
   const parsed = parseRecordedPlan(plan, path);
   return async ({move, fixes = []}, seed) => {
     const changed = move === undefined ? parsed : movedPlan(parsed, move);
     return changed && runExperiment({plan: changed, seed, fixes});
   };
+}
+
+/** Real clients do not run again: their inputs come at the recorded times. */
+async function runOfInputs(
+  recorded: RunRecord,
+  path: string,
+  {move, fixes = []}: Difference,
+  seed: number,
+): Promise<Observed | undefined> {
+  let acts: Observed['acts'] = [];
+  const onActs = (all: Observed['acts']): void => {
+    acts = all;
+  };
+  const isExact = seed === recorded.seed && move === undefined && fixes.length === 0;
+  const record = await runInputsAgain(recorded, path, seed, {fixes, move, isExact, onActs});
+  return record && {record, acts};
 }
 
 async function runOfCase(

@@ -62,7 +62,8 @@ inChromium((browser) => {
     await open('serve', await renderRunPage(violation, {program: 'etcdsim', record: 'my runs/run.json'}));
     const command = page.locator('.serve-command code');
     const seconds = async () => {
-      const [, time] = /^etcdsim serve 'my runs\/run.json' --at (\d+\.\d{6})s$/.exec(await command.innerText()) ?? [];
+      const [, time] =
+        /^etcdsim serve 'my runs\/run.json' --at (\d+\.\d{6})s$/.exec(`${await command.textContent()}`) ?? [];
       return Number(time);
     };
     expect(await seconds()).toBe(violation.statistics.simulatedUs / 1e6);

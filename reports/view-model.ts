@@ -52,7 +52,8 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     codeVersion: record.codeVersion,
     plant: record.plant,
     releases: record.releases,
-    reproduce: reproduceLine(record, place.program),
+    // No seed gives the requests of real clients again.
+    reproduce: record.plan['served'] === undefined ? reproduceLine(record, place.program) : replayLine(place),
     replay: replayLine(place),
     serve: binariesIn(record.overrides ?? []) === undefined ? serveLine(place) : undefined,
     planSummary: summarizePlan(record.plan),

@@ -113,10 +113,10 @@ export class RecordedWatches implements RecordedRpc {
 
 const CANCELLED: WatchEvent = {kind: 'ended', end: {kind: 'cancelled'}};
 
-const failure = (message: string): WatchEvent => ({kind: 'ended', end: {kind: 'failed', message}});
+const failure = (message: string): WatchEvent => ({kind: 'ended', end: {kind: 'failed', code: 'Canceled', message}});
 
 /** The request as that release reads it. */
-function loggedRequest(create: WatchCreateRequest, release: string | undefined): WatchLogRequest {
+export function loggedRequest(create: WatchCreateRequest, release: string | undefined): WatchLogRequest {
   const {key, rangeEnd, startRevision, progressNotify, fragment} = create;
   const {filtersEvents = true, sendsPrevKv = true} = knownFieldsOf(release) ?? {};
   const filters = create.filters.filter((one): one is WatchFilter => filtersEvents && typeof one === 'string');

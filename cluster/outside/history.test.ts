@@ -48,11 +48,11 @@ test.each([
 });
 
 test('a lock without a lease whose client gives up: others may read the key that the member wrote', async () => {
-  const run = await served({members: 1}, async (clients) => {
+  const run = await served({members: 1}, async (clients, cluster) => {
     const line = clients.connect('m1');
     await line.call('Lock/Lock', {name: 'l', lease: NO_LEASE});
     const waiting = line.call('Lock/Lock', {name: 'l', lease: NO_LEASE}, {withinUs: 500_000});
-    await line.call('KV/Put', {key: 'k', value: 'v'});
+    await cluster.sleep('200ms');
     expect((await line.call('KV/Range', {key: 'l/', rangeEnd: 'l0'})).count).toBe(2);
     await waiting;
   });

@@ -91,6 +91,7 @@ export class SimulatedCluster implements ClusterPort {
     this.historyOf = this.others.historyOf;
     this.discovery = new PublicDiscovery(this.sim);
     this.machines = {
+      isObserved: options.isObserved !== false,
       network: this.network,
       setDiscovery: (state) => this.discovery.become(state),
       machine: (name) => this.member(name).etcd.machine,

@@ -230,7 +230,8 @@ class StepWriter {
 
   /** A call, with a name for its answer if later steps may need an id from it. */
   private call({place}: KeptEntry, {client, method, request}: Of<'call'>): Step {
-    const fields = mapStrings(request as Fields, (text) => this.reference(toText(text)));
+    const isOwn = (text: string): boolean => this.options.owners.get(text) === `lease${place}.id`;
+    const fields = mapStrings(request as Fields, (text) => (isOwn(text) ? text : this.reference(toText(text))));
     const by = this.clients.of(client);
     if (method === MEMBER_ADD) return {memberAdd: brief(fields), within: READY_WITHIN, as: `member${place}`, ...by};
     const name = method === '/etcdserverpb.Lease/LeaseGrant' ? {as: `lease${place}`} : {};

@@ -15,6 +15,7 @@ import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
 import type {Endpoint} from '../../cluster/operator/health.ts';
 import {waitDowngradeReady, waitHealthy, waitServing} from '../../cluster/operator/health.ts';
 import {Gate, OUTSIDE_HOST} from '../../cluster/outside/gate.ts';
+import {OutsideHistory} from '../../cluster/outside/history.ts';
 import {withRootPassword} from '../../cluster/outside/root-password.ts';
 import type {ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
 import {ToolInterrupted} from '../../cluster/port.ts';
@@ -147,6 +148,8 @@ export class Driver {
   private readonly trafficHosts: string[] = [];
   private readonly specs = new Map<string, StartSpec>();
   readonly faults: CaseFaults;
+  /** Records what real clients send and receive. */
+  readonly outside: OutsideHistory;
   readonly log: CallLog;
   /** The step of a case file that runs; code has none. */
   step: string | undefined;
@@ -165,6 +168,7 @@ export class Driver {
     this.omissions = omissions;
     this.port = port;
     this.time = time;
+    this.outside = new OutsideHistory(port);
     this.faults = new CaseFaults(port, this.specs);
     this.log = new CallLog(() => port.nowUs());
   }
@@ -431,7 +435,7 @@ export class Driver {
     if (this.gate !== undefined) return this.gate;
     const {port} = this;
     this.gate = new Gate(port);
-    this.gate.tap = withRootPassword(port.recorder, undefined);
+    this.gate.tap = withRootPassword(port.recorder, port.machines?.isObserved === true ? this.outside : undefined);
     return this.gate;
   }
 

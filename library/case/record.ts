@@ -57,6 +57,9 @@ export type CasePlan = Readonly<z.infer<typeof casePlanSchema>>;
 /** Is this the plan of a case? */
 export const isCasePlan = (plan: Readonly<Record<string, unknown>>): boolean => 'caseVersion' in plan;
 
+/** Did real clients take part? Then there is no code of a case, and no seed gives the run again. */
+export const isServedPlan = (plan: Readonly<Record<string, unknown>>): boolean => plan['served'] !== undefined;
+
 /** Reads the plan of a case record. Throws InputError. */
 export function readCasePlan(plan: Readonly<Record<string, unknown>>, place: string): CasePlan {
   const result = casePlanSchema.safeParse(plan);

@@ -4,6 +4,7 @@
 import {assert} from '../../base/assert.ts';
 import {partsByHalves} from '../../base/halves.ts';
 import {InputError} from '../../base/input-error.ts';
+import type {OutsideInput} from '../../cluster/outside/inputs.ts';
 import type {SimulatedOptions} from '../../cluster/simulated/simulated-options.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
@@ -74,10 +75,11 @@ export function keepEntries(entries: readonly JournalEntry[], places: ReadonlySe
     fault: 0,
   };
   const kept: KeptEntry[] = [];
+  const begun = new Set<string>();
   for (const [place, {event, atUs, input}] of entries.entries()) {
     const made = MAKERS[input.do];
     const old = made === undefined ? 0 : counts[made]++;
-    if (!places.has(place)) continue;
+    if (!places.has(place) || (input.do === 'outside' && !hasBeginning(input.input, begun))) continue;
     const renamed: Record<string, unknown> = {...input};
     const isWhole = (USES[input.do] ?? []).every(([field, of]) => {
       renamed[field] = numbers[of].get(Number(renamed[field]));
@@ -89,6 +91,18 @@ export function keepEntries(entries: readonly JournalEntry[], places: ReadonlySe
     kept.push({event: isExact ? event : ANY_EVENT, atUs, input: renamed as Input, place});
   }
   return kept;
+}
+
+/** Inputs of a real client that others continue. */
+const BEGINNINGS: readonly OutsideInput['t'][] = ['connect', 'call', 'open', 'http'];
+
+/** Are the connection and the call of this input among those that have `begun`? Adds what it begins. */
+function hasBeginning(input: OutsideInput, begun: Set<string>): boolean {
+  const name = 'id' in input ? `${input.c} ${input.id}` : `${input.c}`;
+  if (!BEGINNINGS.includes(input.t)) return begun.has(name);
+  if (input.t !== 'connect' && !begun.has(`${input.c}`)) return false;
+  begun.add(name);
+  return true;
 }
 
 export interface ShrinkLimits {
@@ -179,7 +193,15 @@ export async function shrinkJournal(
 
 /** Ends and initial members: a cluster of which one member never starts is no simpler. */
 const isNeeded = ({atUs, input}: JournalEntry): boolean =>
-  ENDINGS.includes(input.do) || (input.do === 'start' && atUs === 0);
+  ENDINGS.includes(input.do) ||
+  (input.do === 'start' && atUs === 0) ||
+  // The URLs of a served member decide its id.
+  (input.do === 'add-machine' && input.addresses !== undefined) ||
+  input.do === 'open-gate' ||
+  (input.do === 'outside' && !BEGINNINGS.includes(input.input.t) && input.input.t !== 'message');
 
 /** Anything but reads and writes of clients. */
-const isStep = (input: Input): boolean => input.do !== 'call' || !input.method.startsWith('/etcdserverpb.KV/');
+function isStep(input: Input): boolean {
+  if (input.do === 'outside') return input.input.t === 'connect';
+  return input.do !== 'call' || !input.method.startsWith('/etcdserverpb.KV/');
+}

@@ -17,7 +17,8 @@ import type {CasePlan} from './record.ts';
 import {readCasePlan, recordOf, worldOf} from './record.ts';
 import type {ShrinkLimits, ShrunkJournal} from './shrink-journal.ts';
 import {shrinkJournal} from './shrink-journal.ts';
-import {runCase} from './simulate.ts';
+import {beginningOf} from './shrink-served.ts';
+import {type CaseRun, runCase} from './simulate.ts';
 
 /** A small run, and how it came about. */
 export interface SmallCase {
@@ -44,8 +45,14 @@ export async function smallCaseOf(record: RunRecord, place: string, limits: Shri
   if (plan.eventCount === 0)
     throw new InputError(`${place}: a run on real binaries cannot be shrunk: run the case in the simulation`);
   const defects = defectsOf(record);
-  const recorded = {entries: plan.journal, endUs: statistics.simulatedUs};
-  const shrunk = await shrinkJournal(worldOf(record, plan), recorded, limits);
+  const world = worldOf(record, plan);
+  const endMs = limits.now() + limits.msMax;
+  const first = record.findings.find(({kind}) => kind === 'violation');
+  const recorded =
+    plan.served === undefined || first === undefined
+      ? {entries: plan.journal, endUs: statistics.simulatedUs}
+      : await beginningOf(world, {record, journal: plan.journal, finding: first}, limits);
+  const shrunk = await shrinkJournal(world, recorded, {...limits, msMax: endMs - limits.now()});
   const {finding, entries, tries, isEarly} = shrunk;
   const inputCounts = [plan.journal.length, entries.length] as const;
   const file = await fileOf(shrunk, {plan, seed, place, defects});
@@ -54,11 +61,35 @@ export async function smallCaseOf(record: RunRecord, place: string, limits: Shri
 
 const defectsOf = ({plant}: RunRecord) => (plant === undefined ? {} : {defects: findPlant(plant).defects});
 
+/** For the search of a cause. */
+export interface InputChanges {
+  /** Known bugs that no member has. */
+  readonly fixes?: readonly string[];
+  /** Members of one release run another one. */
+  readonly move?: {readonly from: string; readonly to: string} | undefined;
+  /** Each input comes at its event, as long as the run has the recorded events. */
+  readonly isExact?: boolean;
+  readonly onActs?: (acts: CaseRun['acts']) => void;
+}
+
 /** The run of all recorded inputs with any seed: each comes at its time. Undefined: one of them makes no sense in this run. */
-export async function runInputsAgain(record: RunRecord, place: string, seed: number): Promise<RunRecord | undefined> {
+export async function runInputsAgain(
+  record: RunRecord,
+  place: string,
+  seed: number,
+  {fixes = [], move, isExact = false, onActs}: InputChanges = {},
+): Promise<RunRecord | undefined> {
   const plan = readCasePlan(record.plan, place);
-  const entries = plan.journal.map((entry, at) => ({...entry, event: ANY_EVENT, place: at}));
-  const options = worldOf({...record, seed}, plan);
+  const entries = plan.journal.map(({event, atUs, input}, at) => ({
+    event: isExact ? event : ANY_EVENT,
+    atUs,
+    input:
+      input.do === 'start' && input.spec.release === move?.from
+        ? {...input, spec: {...input.spec, release: move.to}}
+        : input,
+    place: at,
+  }));
+  const options = {...worldOf({...record, seed}, plan), fixes};
   const answers = new RecordedAnswers({owners: ownersIn(entries, record.calls ?? [])});
   try {
     const judged = await judgeJournal(
@@ -66,6 +97,7 @@ export async function runInputsAgain(record: RunRecord, place: string, seed: num
       {entries, endUs: record.statistics.simulatedUs, awaitsIds: true},
       answers,
     );
+    onActs?.(judged.port.sim.trace.acts());
     return journalRecord({...record, seed}, plan, judged, record.accept === undefined ? {} : {accept: record.accept});
   } catch (error) {
     if (error instanceof InputError) return undefined;
@@ -111,12 +143,17 @@ interface FileToWrite {
 
 /** Units of the times of steps, the one that is easiest to read first. Steps that follow each other have no times, but do not always fail. */
 const UNITS_US = [undefined, 1_000, 1];
+const OTHER_SEEDS = Array.from({length: 20}, (_, at) => at + 2);
 
 async function fileOf(shrunk: ShrunkJournal, {place, defects, ...given}: FileToWrite): Promise<SmallFile> {
   const {finding} = shrunk;
   try {
     const texts = UNITS_US.map((unitUs) => textOf(shrunk, {...given, unitUs}));
-    for (const text of texts) if (await failsAlike(text, place, {finding, defects})) return {text, isVerified: true};
+    // A case file has a slower network and slower disks than a served cluster, so the seed of that one means nothing there.
+    const seeds = given.plan.served === undefined ? [] : OTHER_SEEDS;
+    const others = seeds.map((seed) => textOf(shrunk, {...given, seed, unitUs: undefined}));
+    for (const text of [...texts, ...(shrunk.isEarly ? [] : others)])
+      if (await failsAlike(text, place, {finding, defects})) return {text, isVerified: true};
     return {text: texts.at(-1) ?? '', isVerified: false};
   } catch (error) {
     if (error instanceof InputError) return {why: error.message};

@@ -3,19 +3,15 @@ import {Random} from '../../../base/random.ts';
 import type {ClusterOptions} from '../../../library/api/case.ts';
 import type {Cluster} from '../../../library/case/cluster.ts';
 import {runCase} from '../../../library/case/simulate.ts';
-import {Gate} from '../gate.ts';
-import {OutsideHistory} from '../history.ts';
 import {oddClient} from './odd-traffic.ts';
 import {WireClients} from './wire-client.ts';
 
 /** Throws what the body throws. */
 export async function served(options: ClusterOptions, body: (clients: WireClients, cluster: Cluster) => Promise<void>) {
   const run = await runCase(options, async ({cluster}) => {
-    const gate = new Gate(cluster.port);
-    gate.tap = new OutsideHistory(cluster.port);
-    const clients = new WireClients((input) => gate.apply(input), cluster.time);
-    gate.onOutput(clients.output);
-    await cluster.healthy();
+    const {driver, time} = cluster;
+    const clients = new WireClients((input) => driver.perform({do: 'outside', input}), time);
+    driver.perform({do: 'open-gate'}).onOutput(clients.output);
     await body(clients, cluster);
     clients.closeAll();
   });
