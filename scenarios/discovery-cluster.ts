@@ -96,5 +96,6 @@ function* putSize(env: Env, memberCount: number): Fiber<void> {
 
 function* putV2Size(env: Env, memberCount: number): Fiber<void> {
   const request = {method: 'PUT', target: `${V2_DIRECTORY}/_config/size`, body: `value=${memberCount}`};
-  while ((yield* askV2(env, REGISTRY, request, 100_000))?.status !== 201) yield* sleepUs(env.clock, ASK_AGAIN_US);
+  while ((yield* askV2(env, clientAddress(REGISTRY), request, 100_000))?.status !== 201)
+    yield* sleepUs(env.clock, ASK_AGAIN_US);
 }

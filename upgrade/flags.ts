@@ -52,7 +52,11 @@ function outcomeOf(release: string, forms: readonly FlagForm[]): Outcome {
   }
 }
 
-const isSimulated = (release: string, form: FlagForm): boolean => outcomeOf(release, [form]).kind !== 'not-simulated';
+/** The clients of an upgrade use one URL of each member, for gRPC and for HTTP. */
+const isSimulated = (release: string, form: FlagForm): boolean => {
+  const {kind} = outcomeOf(release, [form]);
+  return kind === 'refused' || (kind === 'ok' && form.name !== 'listen-client-http-urls');
+};
 
 /** Throws InputError if members of that release do not start with these flags. */
 export function requireFlags(release: string, flags: UserFlags): void {

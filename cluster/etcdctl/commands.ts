@@ -17,6 +17,7 @@ import {memberListRequest} from '../../server-core/etcdserverpb/cluster-messages
 import type {SnapshotResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {snapshotRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
+import {PAGES_PORT} from '../../server-core/server/listeners.ts';
 
 /** --command-timeout of etcdctl. */
 export const COMMAND_TIMEOUT_US = 5_000_000;
@@ -92,10 +93,13 @@ export function* listMembers(
   return listed.kind === 'ok' ? listed.response.members : rejection(listed);
 }
 
+/** Where a member answers HTTP, unless a port is named. */
+const pagesAddress = (member: string): string => (member.includes(':') ? member : `${member}:${PAGES_PORT}`);
+
 /** A new connection to a member, when it is ready or has failed, or at the deadline. */
 export function* connectTo(env: Env, member: string, deadline: Deadline): Fiber<Endpoint> {
   const changed = new Signal();
-  const endpoint = new Endpoint(env, clientAddress(member), changed);
+  const endpoint = new Endpoint(env, pagesAddress(member), changed);
   env.spawn(`curl ${member}`, endpoint.run());
   const settled = condition(changed, () => endpoint.state === 'ready' || endpoint.state === 'failed');
   yield* select(env, {settled, deadline});

@@ -25,6 +25,8 @@ export interface V2Request {
   readonly contentType?: string;
   /** `name:password`, as `curl --user` takes it. */
   readonly user?: string | undefined;
+  /** By name in lower case. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
 }
 
 /** A response, with X-Raft-Index and others in lower case. */
@@ -36,7 +38,7 @@ interface V2Answer extends HttpAnswer {
 export function* askV2(
   env: Env,
   member: string,
-  {method, target, body = '', contentType = 'application/x-www-form-urlencoded', user}: V2Request,
+  {method, target, body = '', contentType = 'application/x-www-form-urlencoded', user, headers: given}: V2Request,
   timeoutUs = TIMEOUT_US,
 ): Fiber<V2Answer | undefined> {
   const deadline = after(env.clock, timeoutUs);
@@ -44,6 +46,7 @@ export function* askV2(
   const headers = {
     'content-type': contentType,
     ...(user === undefined ? {} : {authorization: `Basic ${btoa(user)}`}),
+    ...given,
   };
   const stream = endpoint.state === 'ready' ? endpoint.openHttp({method, target, headers, body}) : undefined;
   const exchange = stream === undefined ? undefined : new HttpExchange(stream);

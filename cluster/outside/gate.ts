@@ -132,6 +132,8 @@ export class Gate {
     try {
       const connection = yield* env.network.dial(`${line.member}:${LISTENER_PORTS[line.listener]}`, DIAL_US);
       line.connection = connection;
+      // On the peer port the client speaks first, as members do.
+      if (line.listener === 'peer') connection.trySend(clientFrame({kind: 'settings'}, 0));
       if (line.backlog.length > 0) this.host.spawn('backlog', () => this.drain(line, connection));
       else if (line.isClosed) connection.close();
       this.lookAt(line);
@@ -209,7 +211,7 @@ function frameOf(line: Line, input: CallInput): Frame | undefined {
     }
     case 'http': {
       const {method, path, headers} = input;
-      const body = Buffer.from(input.data, 'base64').toString('latin1');
+      const body = Buffer.from(input.data, 'base64').toString();
       const named = line.commonName === undefined ? {} : {commonName: line.commonName};
       const request = {id, method, path, headers, body, ...named};
       return clientFrame({kind: 'http', ...request, windowBytes: STREAM_WINDOW_BYTES}, body.length);

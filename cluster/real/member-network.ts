@@ -75,7 +75,7 @@ export class MemberNetwork implements NetworkFaults {
   async relayAddress(client: string, member: string, clientUrl: string): Promise<string> {
     const {host, port} = new URL(clientUrl);
     if (!this.hasRelays) return host;
-    const name = `${client}>${member}`;
+    const name = `${client}>${member}:${port}`;
     const opened =
       this.clients.get(name) ?? this.relay(Number(port), (connection) => this.assign(connection, client, member));
     this.clients.set(name, opened);

@@ -8,11 +8,14 @@ import {setTimeout as sleepMs} from 'node:timers/promises';
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {finding} from '../../history/findings/finding.ts';
+import type {ListenerName} from '../../server-core/server/listeners.ts';
+import {LISTENER_FLAGS, LISTENER_PORTS, otherPortsOf, PAGES_PORT} from '../../server-core/server/listeners.ts';
 import {withDiscovery} from '../members/discovery-flag.ts';
 import type {OtherClusters} from '../members/other-clusters.ts';
 import {REMOVED_DURING_STATUS} from '../members/process-failure.ts';
 import type {MemberEnd, MemberUrls, Signal, StartSpec} from '../port.ts';
 import {splitEnvironment} from '../setup/environment.ts';
+import {listenersOfStart} from '../setup/start-flags.ts';
 import type {MemberState} from '../setup/states.ts';
 import {childEnvironment, requestDirectly} from './direct.ts';
 import type {EtcdBinary} from './etcd-binary.ts';
@@ -34,6 +37,10 @@ interface RealMember extends MemberUrls {
   readonly name: string;
   /** peerUrl is that of a relay in front of it. */
   readonly listenPeerUrl: string;
+  /** They replace those of --listen-client-http-urls and --listen-metrics-urls, which all members would share. */
+  readonly otherUrls: Map<ListenerName, string>;
+  /** Of the last process: ports of the simulation that are other names of a listener. */
+  otherPorts: ReadonlyMap<number, ListenerName>;
   process: ChildProcess | undefined;
   /** Of the last process. */
   release: string;
@@ -49,7 +56,7 @@ interface RealMember extends MemberUrls {
 /** What the processes run in, and who hears of them. */
 export interface ProcessSetup {
   readonly binaries: ReadonlyMap<string, EtcdBinary>;
-  /** Those for peers, then those for clients. */
+  /** MACHINES_MAX for peers, as many for clients, and as many for other listeners. */
   readonly reserved: ReservedPorts;
   readonly network: MemberNetwork;
   /** The working directory of the processes. */
@@ -67,6 +74,7 @@ export interface ProcessSetup {
 export class MemberProcesses {
   private readonly setup: ProcessSetup;
   private readonly members = new Map<string, RealMember>();
+  private otherCount = 0;
   private isClosed = false;
 
   constructor(setup: ProcessSetup) {
@@ -94,6 +102,8 @@ export class MemberProcesses {
         peerUrl: this.setup.network.addMember(name, peerPort),
         listenPeerUrl: `http://${LOOPBACK}:${peerPort}`,
         clientUrl: `http://${LOOPBACK}:${clientPort}`,
+        otherUrls: new Map(),
+        otherPorts: otherPortsOf([]),
         process: undefined,
         release: '',
         logPath: '',
@@ -105,6 +115,24 @@ export class MemberProcesses {
       this.members.set(name, member);
     }
     return member;
+  }
+
+  /** The URL of what a simulated member has at that port; undefined: no listener for clients. */
+  urlAt(name: string, port: number): string | undefined {
+    const member = this.members.get(name);
+    const names = ['client', 'http', 'metrics'] as const;
+    const listener = names.find((one) => LISTENER_PORTS[one] === port || member?.otherPorts.get(port) === one);
+    return listener === 'client' ? this.member(name).clientUrl : listener && member?.otherUrls.get(listener);
+  }
+
+  private otherUrl({name, otherUrls}: RealMember, listener: ListenerName): string {
+    const known = otherUrls.get(listener);
+    if (known !== undefined) return known;
+    const port = this.setup.reserved.ports[2 * MACHINES_MAX + this.otherCount++];
+    if (port === undefined)
+      throw new InputError(`${name}: a real cluster has at most ${MACHINES_MAX} listeners for HTTP and metrics`);
+    otherUrls.set(listener, `http://${LOOPBACK}:${port}`);
+    return `http://${LOOPBACK}:${port}`;
   }
 
   /** Real members stay on this computer: their discovery service must be another member. */
@@ -132,7 +160,14 @@ export class MemberProcesses {
     if (binary === undefined) {
       throw new InputError(`no binary of etcd ${spec.release}: add --etcd ${spec.release}=PATH`);
     }
-    const flags = realFlags({...member, dataDir: this.directoryOf(name), spec});
+    const listeners = listenersOfStart(spec);
+    member.otherPorts = otherPortsOf(listeners);
+    const own = listeners.flatMap(({name: listener}) =>
+      listener === 'http' || listener === 'metrics'
+        ? [[LISTENER_FLAGS[listener], this.otherUrl(member, listener)]]
+        : [],
+    );
+    const flags = realFlags({...member, dataDir: this.directoryOf(name), spec, ownUrls: Object.fromEntries(own)});
     member.release = spec.release;
     member.logPath = join(this.setup.folder, `${name}.${++member.startCount}.log`);
     const log = openSync(member.logPath, 'w');
@@ -189,7 +224,7 @@ export class MemberProcesses {
   private async watchStart(member: RealMember, child: ChildProcess): Promise<void> {
     while (member.process === child && !this.isClosed) {
       try {
-        const answer = await requestDirectly(`${member.clientUrl}/version`, 'GET', ANSWER_MS_MAX);
+        const answer = await requestDirectly(`${this.urlAt(member.name, PAGES_PORT)}/version`, 'GET', ANSWER_MS_MAX);
         if (answer.status === 200) {
           member.isServing = member.process === child;
           if (member.isServing) this.setup.serves(member.name);

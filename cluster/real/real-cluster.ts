@@ -11,6 +11,7 @@ import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
+import {LISTENER_PORTS} from '../../server-core/server/listeners.ts';
 import {clientAddress} from '../etcdctl/commands.ts';
 import type {PendingWatches} from '../evidence/late-watches.ts';
 import type {WatchRecording} from '../evidence/record-watch.ts';
@@ -46,7 +47,7 @@ import {backupReal, migrateReal} from './v2-data-tools.ts';
 import {startWatchdog} from './watchdog.ts';
 
 /** Port 4001 is that of 0.4, which 2.x has, too. */
-const CLIENT_ADDRESS = /^(\w[\w-]*):(2379|4001)$/;
+const CLIENT_ADDRESS = /^(\w[\w-]*):(\d+)$/;
 /** Nothing listens there. */
 const CLOSED_PORT = 1;
 /** etcd: the default of --heartbeat-interval. */
@@ -131,7 +132,7 @@ export class RealCluster implements ClusterPort {
       async ([release, one]) => [release, typeof one === 'string' ? await findEtcd(one, release) : one] as const,
     );
     const binaries = new Map(await Promise.all(found));
-    const reserved = await reservePorts(MACHINES_MAX * 2);
+    const reserved = await reservePorts(MACHINES_MAX * 3);
     const random = Random.fromSeed(options.seed).stream('network');
     const network = await MemberNetwork.open(
       reserved.ports.slice(0, MACHINES_MAX),
@@ -177,7 +178,7 @@ export class RealCluster implements ClusterPort {
       name,
       random: this.streams.stream(`host/${name}`),
       addressOf: (address) => this.addressFor(name, address),
-      isHttpOnly: (address) => isV2Only(this.processes.releaseOf(CLIENT_ADDRESS.exec(address)?.[1] ?? '')),
+      isHttpOnly: (address) => this.isHttpOnly(address),
       failed: (error) => this.programFailed(name, error),
     });
     this.hosts.push(host);
@@ -214,8 +215,18 @@ export class RealCluster implements ClusterPort {
   /** `m1:2379` -> `127.0.0.2:41231`: clients use the same addresses in both worlds. */
   private async addressFor(client: string, address: string): Promise<string> {
     const [, member, port] = CLIENT_ADDRESS.exec(address) ?? [];
-    if (port === '4001' && !isV2Only(this.processes.releaseOf(member ?? ''))) return `${LOOPBACK}:${CLOSED_PORT}`;
-    return member === undefined ? address : this.network.relayAddress(client, member, this.urls(member).clientUrl);
+    if (member === undefined) return address;
+    if (port === '4001' && !isV2Only(this.processes.releaseOf(member))) return `${LOOPBACK}:${CLOSED_PORT}`;
+    const url = this.processes.urlAt(member, port === '4001' ? LISTENER_PORTS.client : Number(port));
+    return url === undefined ? address : this.network.relayAddress(client, member, url);
+  }
+
+  private isHttpOnly(address: string): boolean {
+    const [, member = '', port] = CLIENT_ADDRESS.exec(address) ?? [];
+    const release = this.processes.releaseOf(member);
+    if (release === '' || isV2Only(release)) return isV2Only(release);
+    const url = this.processes.urlAt(member, Number(port));
+    return url !== undefined && url !== this.urls(member).clientUrl;
   }
 
   urls = (name: string): MemberUrls => this.processes.member(name);

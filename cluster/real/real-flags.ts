@@ -12,6 +12,8 @@ export interface RealStart extends MemberUrls {
   readonly listenPeerUrl: string;
   readonly dataDir: string;
   readonly spec: StartSpec;
+  /** Flags with URLs of this computer; they replace those of the case. */
+  readonly ownUrls?: Readonly<Record<string, string>>;
 }
 
 /** Quiet logs and cheap password hashes, where the release has such flags. --logger=zap gives 3.4 the log format of later releases. */
@@ -77,5 +79,5 @@ export function realFlags(start: RealStart): string[] {
   for (const {scope, flag, text} of own) {
     if (scope === '' || scope === spec.release || scope === minor) flags[flag] = text;
   }
-  return Object.entries(flags).map(([flag, text]) => `--${flag}=${text}`);
+  return Object.entries({...flags, ...start.ownUrls}).map(([flag, text]) => `--${flag}=${text}`);
 }

@@ -1,8 +1,11 @@
 // cluster/setup/start-flags.ts: a member's command line as options of the simulated server. Most flags are read by the server itself
 // (server-core/server/qualify-flags.ts); here are those that set timers and snapshots, which a scenario's plan has fields for.
+
 import {InputError} from '../../base/input-error.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import type {ServerConfigInput} from '../../server-core/server/config.ts';
+import type {MemberListener} from '../../server-core/server/listeners.ts';
+import {listenersOf} from '../../server-core/server/listeners.ts';
 import {flagsInScope} from '../../server-core/server/qualify-flags.ts';
 import {readEnvironment} from './environment.ts';
 
@@ -43,6 +46,15 @@ export function configOfFlags(release: string, given: Flags): Partial<ServerConf
   const rest = Object.entries(flags).filter(([key]) => !read.has(key.replace(/^.*:/, '')));
   return {...options, flags: Object.fromEntries(rest), shadowedVariables};
 }
+
+/** The listeners that a command line and its environment give. */
+export const listenersOfStart = ({
+  release,
+  flags,
+}: {
+  readonly release: string;
+  readonly flags: Flags;
+}): MemberListener[] => listenersOf(release, readEnvironment(release, flags).flags);
 
 function wholeNumber(name: string, text: string): number {
   const value = Number(text);

@@ -10,6 +10,7 @@ import {Signal as Idle, until} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {isOf0} from '../../server-core/release/release.ts';
+import {LISTENER_PORTS, otherPortsOf} from '../../server-core/server/listeners.ts';
 import type {KernelEvent} from '../../sim/kernel.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
@@ -43,6 +44,7 @@ import type {
   SimulatedMachines,
   StartSpec,
 } from '../port.ts';
+import {listenersOfStart} from '../setup/start-flags.ts';
 import type {MemberState} from '../setup/states.ts';
 import {OfflineTools} from './offline-tools.ts';
 import {CLIENT_PORT, DATA_DIR, PEER_PORT, processConfig} from './process-config.ts';
@@ -205,6 +207,8 @@ export class SimulatedCluster implements ClusterPort {
     const {release, forceNewCluster} = spec;
     this.others.started(name, spec);
     openOldPorts(this.network, name, release, {peer: PEER_PORT, client: CLIENT_PORT});
+    for (const [port, listener] of otherPortsOf(listenersOfStart(spec)))
+      this.network.alias(`${name}:${port}`, `${name}:${LISTENER_PORTS[listener]}`);
     const isOther = this.others.has(name);
     const isConverted = isOf0(member.etcd.release ?? release) && !isOf0(release);
     if (!isOther && [...this.members.values()].every(({lineage}) => lineage === undefined)) this.recording.emptied();

@@ -11,6 +11,7 @@ const restarted = (flags: Readonly<Record<string, string>>): Probe => ({
 });
 
 export const FLAG_PROBES: Probes<typeof FLAG_CHANGES> = {
+  separatesHttp: restarted({'listen-client-http-urls': 'http://127.0.0.1:2382'}),
   enablesStrictReconfig: {
     show: async ({cluster}) => {
       const client = cluster.client({timeout: '3s'});

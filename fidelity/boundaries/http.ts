@@ -1,4 +1,5 @@
-// fidelity/boundaries/http.ts: what shows the changes of /health, /livez, /readyz and /metrics.
+// fidelity/boundaries/http.ts: what shows the changes of /health, /livez, /readyz, the JSON gateway and /metrics.
+import {isAtLeast} from '../../library/case/is-at-least.ts';
 import type {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
 import type {METRICS_CHANGES} from '../../server-core/release/ledger/metrics.ts';
 import type {Probe, ProbeContext, Probes} from './probe.ts';
@@ -33,7 +34,62 @@ const alone = (path: string): Probe => ({
   },
 });
 
+/** The status and the body of a request to the JSON gateway, without ids. /v3 stands for the prefix of the release. */
+async function post({cluster}: ProbeContext, path: string, body: string, headers = {}): Promise<string> {
+  const [member] = cluster.members;
+  const prefix = isAtLeast(member.release, '3.3') ? '/v3beta' : '/v3alpha';
+  const answer = await member.http(path.replace(/^\/v3\//, `${prefix}/`), {method: 'POST', body, headers});
+  return `${answer.status} ${answer.body.replace(/"header":\{.*?\}/g, 'header').replaceAll(', "', ',"')}`;
+}
+
+const posted = (path: string, body = '{}', headers = {}): Probe => ({
+  show: (context) => post(context, path, body, headers),
+});
+
+const GATEWAY_PROBES = {
+  gatewayPaths: posted('/v3beta/kv/range', '{"key":"YQ=="}'),
+  dropsAlphaGateway: posted('/v3alpha/kv/range', '{"key":"YQ=="}'),
+  gatewayOmitsErrorField: posted('/v3/kv/put'),
+  gatewayLeasePaths: posted('/v3/lease/leases'),
+  gatewayHidesHash: {show: async (context) => (await post(context, '/v3/maintenance/hashkv', '{}')).slice(0, 3)},
+  gatewayDeletesRanges: posted('/v3/kv/deleterange', '{"key":"YQ=="}'),
+  gatewaySkipsUnknownFields: posted('/v3/kv/range', '{"key":"YQ==","other":1}'),
+  gatewayReadsAuthorization: {
+    show: async (context) => {
+      await withUsers(context);
+      return post(context, '/v3/kv/range', '{"key":"YQ=="}', {authorization: 'no token'});
+    },
+  },
+  gatewayJoinsMessages: posted('/v3/lease/keepalive', '{"ID":1}{"ID":2}'),
+  gatewayFailsStreams: {
+    show: async (context) => {
+      await withUsers(context);
+      return post(context, '/v3/maintenance/snapshot', '{}');
+    },
+  },
+  gatewayAddsMessageField: posted('/v3/kv/put'),
+  gatewayHasNewStatuses: {
+    show: async (context) => {
+      await post(context, '/v3/lease/grant', '{"ID":1,"TTL":60}');
+      return (await post(context, '/v3/lease/grant', '{"ID":1,"TTL":60}')).slice(0, 3);
+    },
+  },
+  gatewayReadsEmptyBody: posted('/v3/auth/role/list', ''),
+  gatewayRevokesByBytes: posted('/v3/auth/role/revoke', '{"role":"r","key":"a"}'),
+  gatewayNamesEnumsAsProto: posted('/v3/kv/range', '{"sort_order":"UP"}'),
+  gatewaySortsErrorFields: posted('/v3/kv/put'),
+  gatewayReadsProtojson: posted('/v3/kv/range', '{"key":"YQ","sort_order":"UP"}'),
+  gatewayRejectsNamedCertificates: {notShown: 'it needs TLS, which only served clusters have'},
+  allowsAllOrigins: {
+    show: async ({cluster}) => (await cluster.members[0].http('/v3beta/kv/range', {method: 'OPTIONS'})).status,
+  },
+} satisfies Partial<Probes<typeof HTTP_CHANGES>>;
+
 export const HTTP_PROBES: Probes<typeof HTTP_CHANGES> = {
+  ...GATEWAY_PROBES,
+  showsLeadTransferee: {
+    show: async ({raw}) => (await (await raw()).http('/debug/vars')).body.includes('leadtransferee'),
+  },
   healthReadsV2: {notShown: 'both ways succeed while the cluster works, and fail without a leader'},
   healthChecksAlarms: get('/health', 'nospace'),
   healthExcludesAlarms: get('/health?exclude=NOSPACE', 'nospace'),

@@ -57,10 +57,18 @@ export interface Member {
   stepClock(by: Duration): Promise<void>;
   /** Waits until the process exits on its own, as the case expects. Returns the last line of its log; `message` must be a part of it. */
   exited(message?: string | RegExp, options?: {readonly within?: Duration}): Promise<string>;
-  /** A request to its client URL: `await m1.http('/health')`, `await m1.http('/v2/keys/a', {method: 'PUT', body: 'value=1'})`. Default: GET. `port`: 4001 up to 2.3. `user`: 'alice:secret', a user of the v2 API. */
+  /** A request to its client URL: `await m1.http('/health')`, `await m1.http('/v2/keys/a', {method: 'PUT', body: 'value=1'})`. Default: GET. `port`: 4001 up to 2.3. `user`: 'alice:secret', a user of the v2 API.
+   * The JSON gateway takes `{method: 'POST', body, headers: {authorization: token}}`; a watch ends with the header `grpc-timeout: '1S'`.
+   * `port` 2382 is that of `listen-client-http-urls`, and 2381 that of `listen-metrics-urls`; the ports in these flags work, too. */
   http(
     path: string,
-    options?: {readonly method?: string; readonly body?: string; readonly port?: number; readonly user?: string},
+    options?: {
+      readonly method?: string;
+      readonly body?: string;
+      readonly port?: number;
+      readonly user?: string;
+      readonly headers?: Readonly<Record<string, string>>;
+    },
   ): Promise<{readonly status: number; readonly body: string}>;
   /** Makes this learner a voting member. Waits until it is ready for that. */
   promote(): Promise<void>;

@@ -167,7 +167,7 @@ const OWN_VERBS = {
   putData: z.strictObject({member, copy: reference}),
   expectLoss: z.strictObject({}),
   snapshot: onMember(),
-  /** A request over HTTP, for the v2 API. */
+  /** A request over HTTP, for the v2 API or the JSON gateway. */
   http: z.strictObject({
     member,
     path: text,
@@ -175,6 +175,7 @@ const OWN_VERBS = {
     body: text.optional(),
     port: count.optional(),
     user: text.optional(),
+    headers: z.record(text, text).optional(),
   }),
   /** `etcdctl migrate` on all members: copies the keys of the v2 API to the v3 store. */
   migrate: z.strictObject({noTtl: z.boolean().optional()}),

@@ -6,7 +6,7 @@ import {InputError} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
 import {Probe} from '../../cluster/end/probe.ts';
 import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
-import {curl, saveSnapshot} from '../../cluster/etcdctl/commands.ts';
+import {clientAddress, curl, saveSnapshot} from '../../cluster/etcdctl/commands.ts';
 import {askV2} from '../../cluster/etcdctl/v2-commands.ts';
 import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
 import {recordV2Write} from '../../cluster/evidence/v2-writes.ts';
@@ -288,7 +288,7 @@ export class Driver {
       return this.traffic.push(setMode) - 1;
     },
     'set-traffic': ({id, mode}) => this.traffic[id]?.(mode),
-    http: ({member, path, method, body = '', user}) => {
+    http: ({member, path, method, body = '', user, headers}) => {
       const returned = recordV2Write(this.port.historyOf(member).recorder, member, {
         method: method ?? 'GET',
         target: path,
@@ -298,9 +298,9 @@ export class Driver {
         const answer =
           ofPeer !== undefined
             ? yield* ofPeer(env)
-            : method === undefined && user === undefined
-              ? yield* curl(env, member, path)
-              : yield* askV2(env, member, {method: method ?? 'GET', target: path, body, user});
+            : method === undefined && user === undefined && headers === undefined
+              ? yield* curl(env, clientAddress(member), path)
+              : yield* askV2(env, clientAddress(member), {method: method ?? 'GET', target: path, body, user, headers});
         returned(answer);
         return answer ?? {kind: 'request-unanswered', member, method: method ?? 'GET', path};
       });

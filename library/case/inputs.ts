@@ -48,6 +48,8 @@ export type Input =
       /** Absent: GET. */
       readonly method?: string;
       readonly body?: string;
+      /** By name in lower case. */
+      readonly headers?: Readonly<Record<string, string>>;
       /** `name:password` of a user of the v2 API. */
       readonly user?: string;
     }

@@ -105,11 +105,13 @@ export class Member implements api.Member, ListedMember {
   /** GET on the client port. */
   http(
     path: string,
-    {method, body = '', port, user}: Parameters<api.Member['http']>[1] = {},
+    {method, body = '', port, user, headers}: Parameters<api.Member['http']>[1] = {},
   ): Promise<{readonly status: number; readonly body: string}> {
     const sent = {...(method === undefined ? {} : {method, body}), ...(user === undefined ? {} : {user})};
+    const lower = Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), value]);
+    const more = headers === undefined ? {} : {headers: Object.fromEntries(lower)};
     const member = port === undefined ? this.name : `${this.name}:${port}`;
-    return this.cluster.driver.perform({do: 'http', member, path, ...sent});
+    return this.cluster.driver.perform({do: 'http', member, path, ...sent, ...more});
   }
 
   /** For the next start, and those after it. */

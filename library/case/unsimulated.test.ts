@@ -15,13 +15,11 @@ async function ask(release: string, path: string, options = {}, flags = {}) {
 }
 
 test.each([
-  ['3.2.32', '/v3alpha/kv/range', {method: 'POST'}],
-  ['3.3.25', '/v3beta/kv/range', {method: 'POST'}],
-  ['3.7.1', '/v3beta/kv/range', {method: 'POST'}],
-  ['3.4.23', '/v3/kv/range', {method: 'POST'}],
-  ['3.6.14', '/debug/vars', {}],
+  ['3.7.1', '/v3/watch', {headers: {Upgrade: 'websocket'}}],
+  ['3.4.23', '/v3', {method: 'POST'}],
+  ['2.3.8', '/debug/vars', {}],
   ['3.4.23', '/config/local/log', {method: 'PUT'}],
-  ['3.6.14', '/version', {method: 'OPTIONS'}],
+  ['2.3.8', '/version', {method: 'OPTIONS'}],
   ['3.6.14', '//version', {}],
   ['2.3.8', '/metrics', {}],
   ['0.4.9', '/mod/v2/lock/a', {}],
@@ -52,11 +50,11 @@ test('debug logging adds pages', async () => {
 
 test('an assertion about such an answer is no violation', async () => {
   const body: Parameters<typeof simulate>[1] = async ({cluster}) => {
-    assert.equal((await cluster.members[0].http('/v3/kv/range', {method: 'POST'})).status, 200);
+    assert.equal((await cluster.members[0].http('//version')).status, 200);
   };
   const run = await runCase({members: 1}, body);
   expect([run.verdict, outcomeOf(run, {}).findings.map(({rule}) => rule)]).toEqual(['unknown', ['not-simulated']]);
-  await expect(simulate({members: 1}, body)).rejects.toThrow('unknown: not-simulated: POST /v3/kv/range');
+  await expect(simulate({members: 1}, body)).rejects.toThrow('unknown: not-simulated: GET //version');
 });
 
 test('a metric that the page lacks is named', async () => {

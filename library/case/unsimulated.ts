@@ -1,17 +1,17 @@
 // library/case/unsimulated.ts: requests of a case that are not simulated, and that the client port cannot report (server-core/api/unsimulated-paths.ts):
 // pages of the peer port, and metrics that /metrics lacks.
+
 import type {ClusterPort} from '../../cluster/port.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {SIMULATED_METRICS} from '../../server-core/api/metrics.ts';
+import {isSimulatedOnPeerPort} from '../../server-core/api/unsimulated-paths.ts';
 import {askPeer} from '../../server-core/rafthttp/peer-http.ts';
 import type {JournalEntry} from './inputs.ts';
 
 const PEER_TIMEOUT_US = 5_000_000;
 /** A member with the port, as the journal has it. 7001 is the peer port of 0.4 and 2.x. */
 const AT_PEER_PORT = /^(.*):(2380|7001)$/;
-/** They carry messages of members, or depend on the method. etcd: etcdhttp/peer.go, rafthttp.Transport.Handler. */
-const OF_MEMBERS = /^\/(raft|leases|members\/|downgrade\/)|%|\/\/|\/\./;
 
 interface Answer {
   readonly status: number;
@@ -33,7 +33,7 @@ export function peerRequest(
   const isOf3 = machines.server(member) !== undefined;
   if (isOf3 && number !== '2380') return undefined;
   return function* (env) {
-    if (!isOf3 || method !== 'GET' || OF_MEMBERS.test(path)) {
+    if (!isOf3 || !isSimulatedOnPeerPort(method, path)) {
       machines.notSimulated(member, `${method} ${path}`, 'this request on the peer port');
       return {status: 501, body: 'etcdsim does not simulate this request on the peer port\n'};
     }

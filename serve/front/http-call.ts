@@ -53,16 +53,17 @@ export class HttpCall extends Call {
       return void response.end();
     }
     const {status, headers, body, isOpen = false} = payload;
-    const hasLength = !isOpen && body.length <= UNCHUNKED_BYTES_MAX && status !== 204;
-    response.writeHead(status, {...headers, ...(hasLength ? {'content-length': String(body.length)} : {})});
+    const bytes = Buffer.from(body);
+    const hasLength = !isOpen && bytes.length <= UNCHUNKED_BYTES_MAX && status !== 204;
+    response.writeHead(status, {...headers, ...(hasLength ? {'content-length': String(bytes.length)} : {})});
     this.hold(body.length);
     this.isAnswered = !isOpen;
-    if (isOpen) response.write(Buffer.from(body, 'latin1'), () => this.hold(-body.length));
-    else response.end(Buffer.from(body, 'latin1'));
+    if (isOpen) response.write(bytes, () => this.hold(-body.length));
+    else response.end(bytes);
   }
 
   private write(part: string): void {
-    this.response.write(Buffer.from(part, 'latin1'), this.holdPart(part.length));
+    this.response.write(Buffer.from(part), this.holdPart(part.length));
   }
 }
 

@@ -1,7 +1,8 @@
 // server-core/api/client-port.ts: the client port: connections, calls, streams, answers. etcd: embed's serve, v3rpc/grpc.go, interceptor.go.
 // Each call is a fiber of its own, so slow ones do not hold up quick ones; answers leave as they are ready.
+import type {ByteString} from '../../base/byte-string.ts';
 import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {until} from '../../env/fiber.ts';
 import type {Connection, Listener} from '../../env/network.ts';
 import {RPCS} from '../etcdserverpb/rpc.ts';
@@ -21,6 +22,17 @@ const UNREAD_OVERHEAD_BYTES = 200;
 /** A response to HTTP; plain ones have no headers here. */
 export type HttpReply = Pick<HttpResponse, 'status' | 'body'> & Partial<HttpResponse>;
 
+/** An HTTP request, with its connection. */
+export interface HttpCall extends HttpRequest {
+  /** Ready when the client has gone. */
+  readonly ended: Waitable<void>;
+  /** Of the client's certificate, with --client-cert-auth. */
+  readonly commonName: ByteString | undefined;
+}
+
+/** What a port speaks, if not both. A client that speaks the other loses its connection. */
+export type OnlyProtocol = 'grpc' | 'http' | undefined;
+
 /** The services of the port. */
 export interface ClientServices {
   /** A unary call. */
@@ -28,7 +40,7 @@ export interface ClientServices {
   /** A streaming call, to its end; undefined: it ended well. A call with one request and many responses begins with push(). */
   stream(method: Method, call: OpenCall): Fiber<RpcError | undefined>;
   /** An HTTP request. */
-  http(request: HttpRequest): Fiber<HttpReply>;
+  http(request: HttpCall): Fiber<HttpReply>;
 }
 
 /** The services of a port without gRPC. */
@@ -50,12 +62,14 @@ export class ClientPort {
   private readonly env: Env;
   private readonly services: ClientServices;
   private readonly limit: MessageLimit;
+  private readonly only: OnlyProtocol;
   /** Open connections, and the id of the last call on each. */
   private readonly connections = new Map<Connection, number>();
   private isStopping = false;
 
-  constructor(env: Env, services: ClientServices, limit: MessageLimit) {
+  constructor(env: Env, services: ClientServices, limit: MessageLimit, only?: OnlyProtocol) {
     this.env = env;
+    this.only = only;
     this.limit = limit;
     this.services = services;
   }
@@ -65,8 +79,12 @@ export class ClientPort {
     for (;;) {
       const connection = yield* until(listener.accept);
       if (connection === undefined) return;
-      this.env.spawn('client-connection', this.serveConnection(connection));
+      this.accept(connection);
     }
+  }
+
+  accept(connection: Connection): void {
+    this.env.spawn('client-connection', this.serveConnection(connection));
   }
 
   /** Takes no new calls; clients send them to other members. gRPC: GracefulStop. */
@@ -102,6 +120,7 @@ export class ClientPort {
   private take(connection: Connection, open: Map<number, OpenCall>, payload: ClientPayload, sizeBytes: number): void {
     const {env} = this;
     if (payload.kind === 'call' || payload.kind === 'open' || payload.kind === 'http') {
+      if (this.only === (payload.kind === 'http' ? 'grpc' : 'http')) return connection.reset();
       if (this.isStopping) return;
       this.connections.set(connection, payload.id);
     }
@@ -200,10 +219,17 @@ export class ClientPort {
     open: Map<number, OpenCall>,
     call: OpenCall,
     connection: Connection,
-    {method, path, headers = {}, body: given = ''}: Extract<ClientPayload, {kind: 'http'}>,
+    {method, path, headers = {}, body: given = '', commonName}: Extract<ClientPayload, {kind: 'http'}>,
   ): Fiber<void> {
     const {id} = call;
-    const reply = yield* this.services.http({method, target: path, headers, body: given});
+    const reply = yield* this.services.http({
+      method,
+      target: path,
+      headers,
+      body: given,
+      ended: call.ended,
+      commonName,
+    });
     const {status, body, rest} = reply;
     const shown = reply.headers === undefined ? {} : {headers: reply.headers};
     const more = rest === undefined ? {} : ({isOpen: true} as const);

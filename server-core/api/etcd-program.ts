@@ -1,26 +1,17 @@
 // server-core/api/etcd-program.ts: the etcd process: a server and, in front of it, its client port. etcd: embed.StartEtcd.
+
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import type {Listener} from '../../env/network.ts';
 import {isClusterFull} from '../discovery/v2-discovery.ts';
 import {hasFlagNamed} from '../release/flags.ts';
 import {serverBehaviours} from '../server/behaviours.ts';
 import type {ServerConfig} from '../server/config.ts';
-import {requestTimeoutUs} from '../server/config.ts';
-import {readyToServe, startsServer, terminated, wasRemoved} from '../server/log-lines.ts';
+import {startsServer, terminated, wasRemoved} from '../server/log-lines.ts';
 import type {DiscoveryReach} from '../server/raft-start.ts';
 import {EtcdServer} from '../server/server.ts';
-import {servingLines} from '../server/start-lines.ts';
 import {Etcd2Server} from '../server-v2/server.ts';
-import type {ClientServices} from './client-port.ts';
-import {ClientPort} from './client-port.ts';
 import {FrameDiscoveryService} from './discovery-service.ts';
-import {DrainableServices, waitsForCalls} from './draining.ts';
-import {etcd2Services} from './etcd2-services.ts';
-import {makeServices} from './make-services.ts';
-import {messageLimitOf} from './message-limit.ts';
-import {loggingSlowCalls} from './slow-calls.ts';
+import {MemberPorts} from './member-ports.ts';
 import {HttpDiscoveryService} from './v2-discovery-service.ts';
 import {proxyProgram, wasDiscoveredProxy} from './v2-proxy.ts';
 
@@ -57,41 +48,25 @@ function* anyProgram(env: Env, config: ServerConfig, onStarted: (server: AnyServ
   if (serverBehaviours(config.release).hasDatabase) return yield* etcdProgram(env, config, onStarted);
   const server = yield* Etcd2Server.start(env, config, REACH);
   onStarted(server);
-  yield* serve(env, config, server, () => etcd2Services(env, config, server));
+  yield* serve(env, config, server);
 }
 
 /** The same for 3.0 and later. */
 export function* etcdProgram(env: Env, config: ServerConfig, onStarted: (server: EtcdServer) => void): Fiber<void> {
   const server = yield* EtcdServer.start(env, config, REACH);
   onStarted(server);
-  yield* serve(env, config, server, () => makeServices(env, config, server));
+  yield* serve(env, config, server);
 }
 
-function* serve(env: Env, config: ServerConfig, server: AnyServer, makePort: () => ClientServices): Fiber<void> {
+function* serve(env: Env, config: ServerConfig, server: AnyServer): Fiber<void> {
   config.log?.(startsServer(config, server.id, server.cluster.version));
-  const listener = env.network.listen(config.clientPort);
-  const services = new DrainableServices(loggingSlowCalls(env, config, makePort()));
-  const port = new ClientPort(env, services, messageLimitOf(config.release, config.maxRequestBytes));
-  env.spawn('client-port', servePublished(config, server, port, listener));
+  const ports = new MemberPorts(env, config, server);
   let isTerminated = false;
-  // Clients are disconnected before the leadership is transferred. etcd: Etcd.Close.
   yield* server.run(function* () {
     isTerminated = true;
     config.log?.(terminated());
-    listener.close();
-    if (waitsForCalls(config.release)) {
-      yield* port.refuseCalls();
-      yield* services.drain(env, requestTimeoutUs(config));
-    }
-    port.close();
+    yield* ports.stop();
   });
   if (!isTerminated) for (const line of wasRemoved()) config.log?.(line);
-  listener.close();
-}
-
-/** The port is open from the start, but no client gets a response before the member has published itself. */
-function* servePublished(config: ServerConfig, server: AnyServer, port: ClientPort, listener: Listener): Fiber<void> {
-  yield* until(server.published);
-  if (config.log !== undefined) for (const line of [readyToServe(), ...servingLines(config)]) config.log(line);
-  yield* port.serve(listener);
+  ports.closeListeners();
 }

@@ -1,24 +1,24 @@
-// server-core/api/health.ts: /health, /livez, /readyz and /version on the client port, and gRPC's health service, with the responses of each release.
+// server-core/api/health.ts: /health, /livez, /readyz, and gRPC's health service, with the responses of each release.
 // etcd: etcdserver/api/etcdhttp (health.go, version.go, metrics.go). fidelity/conformance/http.test.ts has observed responses.
+
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {after, select, sleepUs} from '../../env/fiber.ts';
+import {after, select, sleepUs, until} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
-import {type healthCheckRequest, healthCheckResponse} from '../etcdserverpb/health-messages.ts';
+import {type healthCheckRequest, healthCheckResponse, healthListResponse} from '../etcdserverpb/health-messages.ts';
 import type {MessageOf} from '../etcdserverpb/message.ts';
 import {rangeRequest} from '../etcdserverpb/types.ts';
 import type {Switches} from '../release/ledger/change.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {HTTP_CHANGES} from '../release/ledger/http.ts';
-import type {Answer} from '../rpctypes/error.ts';
+import type {Answer, RpcError} from '../rpctypes/error.ts';
+import {ok, rpcError} from '../rpctypes/error.ts';
 import {asOwn} from '../rpctypes/errors.ts';
 import {UNKNOWN_HEALTH} from '../rpctypes/grpc-errors.ts';
 import type {EtcdServer} from '../server/server.ts';
-
-export interface HttpReply {
-  readonly status: number;
-  readonly body: string;
-}
+import type {HttpResponse} from '../v2api/http.ts';
+import {errorResponse, plainResponse} from '../v2api/http.ts';
+import type {OpenCall} from './call-context.ts';
 
 /** Which health paths and options a release has. */
 export type HealthBehaviours = Switches<typeof HTTP_CHANGES>;
@@ -27,8 +27,8 @@ export type HealthBehaviours = Switches<typeof HTTP_CHANGES>;
 export const healthBehaviours = (release: string): HealthBehaviours => switchesOf(HTTP_CHANGES, release);
 
 /** What all but GET get. etcd: allowMethod. */
-export const METHOD_NOT_ALLOWED: HttpReply = {status: 405, body: 'Method Not Allowed\n'};
-export const NOT_FOUND: HttpReply = {status: 404, body: '404 page not found\n'};
+export const METHOD_NOT_ALLOWED: HttpResponse = errorResponse(405, 'Method Not Allowed', {allow: 'GET'});
+export const NOT_FOUND: HttpResponse = errorResponse(404, '404 page not found');
 
 /** A query's values by name; values are not decoded, since none of etcd's needs it. */
 function queryOf(path: string): Map<string, string[]> {
@@ -41,8 +41,8 @@ function queryOf(path: string): Map<string, string[]> {
 }
 
 /** Written by hand up to 3.2, with a space; http.Error ends the line. */
-const EARLY_HEALTHY: HttpReply = {status: 200, body: '{"health": "true"}'};
-const EARLY_SICK: HttpReply = {status: 503, body: '{"health": "false"}\n'};
+const EARLY_HEALTHY: HttpResponse = plainResponse(200, '{"health": "true"}');
+const EARLY_SICK: HttpResponse = errorResponse(503, '{"health": "false"}');
 const READ_TIMEOUT_US = 1_000_000;
 const PROGRESS_LOOKS = 3;
 const PROGRESS_PAUSE_US = 250_000;
@@ -57,11 +57,25 @@ export function* checkHealth({service}: MessageOf<typeof healthCheckRequest>): F
   return service === '' ? {kind: 'ok', response: healthCheckResponse.make({status: 'serving'})} : UNKNOWN_HEALTH;
 }
 
+// biome-ignore lint/correctness/useYield: as above.
+export function* listHealth(): Fiber<Answer<object>> {
+  return ok(healthListResponse.make({statuses: [{service: '', response: {status: 'serving'}}]}));
+}
+
+/** The status never changes, so there is one response. grpc-go: health.Server.Watch. */
+export function* watchHealth(call: OpenCall): Fiber<RpcError | undefined> {
+  const request = (yield* until(call.receive)) as MessageOf<typeof healthCheckRequest> | undefined;
+  if (request === undefined) return undefined;
+  yield* call.send(healthCheckResponse.make({status: request.service === '' ? 'serving' : 'service-unknown'}));
+  yield* until(call.ended);
+  return rpcError('Canceled', 'Stream has ended.');
+}
+
 /** /health as before 3.1: does the raft index advance? The leader expires keys twice a second, and each time that is an entry. */
 export function* earlyHealth(
   env: Env,
   server: {readonly hasLeader: boolean; readonly appliedIndex: number},
-): Fiber<HttpReply> {
+): Fiber<HttpResponse> {
   return (yield* isAdvancing(env, server)) ? EARLY_HEALTHY : EARLY_SICK;
 }
 
@@ -80,16 +94,17 @@ export class HealthApi {
   private readonly server: EtcdServer;
   private readonly behaviours: HealthBehaviours;
   /** Answers of /health so far. */
-  readonly counts = {successes: 0, failures: 0};
+  readonly counts: {successes: number; failures: number};
 
-  constructor(env: Env, server: EtcdServer, behaviours: HealthBehaviours) {
+  constructor(env: Env, server: EtcdServer, behaviours: HealthBehaviours, counts = {successes: 0, failures: 0}) {
+    this.counts = counts;
     this.env = env;
     this.server = server;
     this.behaviours = behaviours;
   }
 
   /** Answers a request; undefined when the path is none of these. */
-  *handle(method: string, target: string): Fiber<HttpReply | undefined> {
+  *handle(method: string, target: string): Fiber<HttpResponse | undefined> {
     const path = target.split('?')[0] ?? '';
     const [, root = '', check] = path.split('/');
     if (path !== '/health' && !(this.behaviours.hasProbes && (root === 'livez' || root === 'readyz'))) return undefined;
@@ -99,7 +114,7 @@ export class HealthApi {
     return yield* this.probe(root === 'livez' ? 'livez' : 'readyz', check, query);
   }
 
-  private *health(query: ReadonlyMap<string, readonly string[]>): Fiber<HttpReply> {
+  private *health(query: ReadonlyMap<string, readonly string[]>): Fiber<HttpResponse> {
     const {healthChecksAlarms, healthHasReason, healthExcludesAlarms, healthSerializable} = this.behaviours;
     if (!healthChecksAlarms) return this.counted((yield* this.isHealthy()) ? EARLY_HEALTHY : EARLY_SICK);
     const excluded = healthExcludesAlarms ? (query.get('exclude') ?? []) : [];
@@ -108,11 +123,11 @@ export class HealthApi {
       this.alarmReason(excluded) ?? this.leaderReason(isSerializable) ?? (yield* this.readReason(isSerializable));
     const health = reason === undefined ? 'true' : 'false';
     const body = healthHasReason ? JSON.stringify({health, reason: reason ?? ''}) : JSON.stringify({health});
-    const reply = reason === undefined ? {status: 200, body} : {status: 503, body: `${body}\n`};
+    const reply = reason === undefined ? plainResponse(200, body) : errorResponse(503, body);
     return this.behaviours.healthCountsNoAlarms && reason?.startsWith('ALARM') === true ? reply : this.counted(reply);
   }
 
-  private counted(reply: HttpReply): HttpReply {
+  private counted(reply: HttpResponse): HttpResponse {
     if (reply.status === 200) this.counts.successes++;
     else this.counts.failures++;
     return reply;
@@ -171,7 +186,7 @@ export class HealthApi {
     root: 'livez' | 'readyz',
     only: string | undefined,
     query: ReadonlyMap<string, readonly string[]>,
-  ): Fiber<HttpReply> {
+  ): Fiber<HttpResponse> {
     const all = this.checksOf(root);
     if (only !== undefined && !all.includes(only)) return NOT_FOUND;
     const excluded = only === undefined ? (query.get('exclude') ?? []) : [];
@@ -183,8 +198,8 @@ export class HealthApi {
       lines += failed === undefined ? `[+]${name} ok\n` : `[-]${name} failed: ${failed}\n`;
       if (failed !== undefined) isFailed = true;
     }
-    if (isFailed) return {status: 503, body: `${lines}\n`};
-    return {status: 200, body: query.has('verbose') ? `${lines}ok\n` : 'ok\n'};
+    if (isFailed) return errorResponse(503, lines);
+    return errorResponse(200, query.has('verbose') ? `${lines}ok` : 'ok');
   }
 
   private checksOf(root: 'livez' | 'readyz'): readonly string[] {

@@ -1,5 +1,5 @@
 // server-core/api/make-services.ts: registers a server's services on its client port, each with its gRPC name.
-// etcd: api/v3rpc/grpc.go (Server), embed/serve.go for the Election and Lock services and the plain paths.
+// etcd: api/v3rpc/grpc.go (Server), embed/serve.go for the Election and Lock services.
 
 import type {Env} from '../../env/env.ts';
 import {until} from '../../env/fiber.ts';
@@ -22,28 +22,30 @@ import {LEASE_CHANGES} from '../release/ledger/lease.ts';
 import {MEMBERSHIP_CHANGES} from '../release/ledger/membership.ts';
 import {errorsOf} from '../rpctypes/by-release.ts';
 import {ERR_NO_SPACE} from '../rpctypes/errors.ts';
+import {unknownService} from '../rpctypes/grpc-errors.ts';
 import type {ServerConfig} from '../server/config.ts';
 import type {Caller} from '../server/lease-host.ts';
 import type {EtcdServer} from '../server/server.ts';
-import {V2Api} from '../v2api/v2-api.ts';
 import {serveWatch} from '../watch/serve-watch.ts';
 import type {OpenCall} from './call-context.ts';
 import type {ClientServices} from './client-port.ts';
 import {wordingOf} from './early-answers.ts';
-import {checkHealth, HealthApi, healthBehaviours, METHOD_NOT_ALLOWED, NOT_FOUND} from './health.ts';
+import {checkHealth, listHealth, watchHealth} from './health.ts';
 import {servedOf, unknownMethodOf} from './methods.ts';
-import {metricsText} from './metrics.ts';
 import type {Method} from './payloads.ts';
 import type {StreamHandler, UnaryHandler} from './services.ts';
 import {Services} from './services.ts';
-import {withUnsimulatedPaths} from './unsimulated-paths.ts';
-import {EtcdV2Server} from './v2-server.ts';
 
 type Unary = Partial<Record<Method, UnaryHandler>>;
 type Streams = Partial<Record<Method, StreamHandler>>;
 
 /** The services of one member, by what its release serves. */
-export function makeServices(env: Env, config: ServerConfig, server: EtcdServer): ClientServices {
+export function makeServices(
+  env: Env,
+  config: ServerConfig,
+  server: EtcdServer,
+  http: ClientServices['http'],
+): ClientServices {
   const {behaviours} = server;
   const lease = new LeaseApi<Caller>(server.leases);
   const concurrency = concurrencyHost(env, server, lease);
@@ -58,9 +60,10 @@ export function makeServices(env: Env, config: ServerConfig, server: EtcdServer)
       ...authMethods(env, server),
       ...concurrencyMethods(concurrency, config),
       '/grpc.health.v1.Health/Check': checkHealth,
+      '/grpc.health.v1.Health/List': listHealth,
     }),
     streams: servedOf<StreamHandler>(config.release, streamMethods(env, config, server, concurrency)),
-    http: withUnsimulatedPaths(config, httpHandler(env, server, config)),
+    http,
     hasLeader: () => server.hasLeader,
     isLearner: () => behaviours.hasLearners && server.isLearner,
     learnerServesSnapshots: switchesOf(MEMBERSHIP_CHANGES, config.release).learnerServesSnapshots,
@@ -189,6 +192,7 @@ function streamMethods(env: Env, config: ServerConfig, server: EtcdServer, host:
   const elections = new ElectionApi(host, switchesOf(LEASE_CHANGES, config.release));
   return {
     ...rangeStreams(server),
+    '/grpc.health.v1.Health/Watch': watchHealth,
     '/etcdserverpb.Maintenance/Snapshot': (call) =>
       maintenance.snapshot((response) => call.send(response), call.metadata.token),
     '/etcdserverpb.Lease/LeaseKeepAlive': (call) =>
@@ -233,23 +237,16 @@ function rangeStreams({kv}: EtcdServer): Streams {
   };
 }
 
-function httpHandler(env: Env, server: EtcdServer, config: ServerConfig): ClientServices['http'] {
-  const v2 = config.enableV2 ? new V2Api(new EtcdV2Server(env, config, server)) : undefined;
-  const ofRelease = healthBehaviours(config.release);
-  // With the v2 API, /health reads the v2 store, and there are no newer probes. etcd: HandleHealthForV2.
-  const behaviours = v2 === undefined ? ofRelease : {...ofRelease, healthReadsV3: false, hasProbes: false};
-  const health = new HealthApi(env, server, behaviours);
-  return function* (request) {
-    const {method, target} = request;
-    if (v2 !== undefined && target.startsWith('/v2/')) return yield* v2.serve(request);
-    if (v2 === undefined && behaviours.v2OffHidesHealth) return NOT_FOUND;
-    const answered = yield* health.handle(method, target);
-    if (answered !== undefined) return answered;
-    const path = target.split('?')[0];
-    if (path === '/version')
-      return method === 'GET' ? {status: 200, body: server.clusterApi.versionBody()} : METHOD_NOT_ALLOWED;
-    // The metrics' handler does not look at the method.
-    if (path === '/metrics') return {status: 200, body: metricsText(server, config, health.counts)};
-    return NOT_FOUND;
+/** The peer port has no Lock and no Election. etcd: servePeers. */
+export function peerServices(services: ClientServices, http: ClientServices['http']): ClientServices {
+  const isThere = (method: Method): boolean => !method.startsWith('/v3');
+  return {
+    *call(method, request, call) {
+      return isThere(method) ? yield* services.call(method, request, call) : unknownService(method);
+    },
+    *stream(method, call) {
+      return isThere(method) ? yield* services.stream(method, call) : unknownService(method);
+    },
+    http,
   };
 }

@@ -6,18 +6,19 @@ import {isOf0} from '../release/release.ts';
 import type {ServerConfig} from '../server/config.ts';
 import type {Flags} from '../server/qualify-flags.ts';
 import {flagsInScope} from '../server/qualify-flags.ts';
-import type {HttpRequest} from '../v2api/http.ts';
+import type {HttpRequest, HttpResponse} from '../v2api/http.ts';
+import {plainResponse} from '../v2api/http.ts';
 import type {ClientServices} from './client-port.ts';
 
-const GATEWAY = 'the JSON gateway';
+const REDIRECTS = 'escaped and unclean paths';
 const NOT_IMPLEMENTED = 501;
 
 /** A path, the releases that serve it (ledger/release-set.ts), and what it is. */
 const PATHS: readonly (readonly [path: RegExp, releases: string, part: string])[] = [
-  [/^\/v3alpha(\/|$)/, '3.0-3.3', GATEWAY],
-  [/^\/v3beta\//, '3.3-3.7', GATEWAY],
-  [/^\/v3(\/|$)/, '3.4-3.7', GATEWAY],
-  [/^\/debug\/vars$/, '2.1-3.7', 'the variables of the process'],
+  [/^\/v3alpha$/, '3.0-3.2', REDIRECTS],
+  [/^\/v3beta$/, '3.3', REDIRECTS],
+  [/^\/v3$/, '3.4-3.7', REDIRECTS],
+  [/^\/debug\/vars$/, '2.1-2.3', 'the variables of the process'],
   [/^\/stats$/, '2.0', 'the variables of the process'],
   [/^\/config\/local\/log$/, '2.2-3.4', 'changes of the log level'],
   [/^\/metrics$/, '2.1-2.3', 'the metrics of 2.x'],
@@ -36,12 +37,18 @@ interface Process {
 }
 
 /** The part of a real member that would answer; undefined: the model answers as it does. */
-function unsimulatedPartOf({release, flags = {}}: Process, method: string, path: string): string | undefined {
+function unsimulatedPartOf(
+  {release, flags = {}}: Process,
+  {method, headers}: HttpRequest,
+  path: string,
+): string | undefined {
   const found = PATHS.find(([pattern, releases]) => pattern.test(path) && isIn(releases, release));
   if (found !== undefined || isOf0(release)) return found?.[2];
-  if (method === 'OPTIONS') return 'CORS';
+  if (method === 'OPTIONS' && isIn('2.0-2.3', release)) return 'CORS';
+  if (/websocket/i.test(headers['upgrade'] ?? '') && path.startsWith('/v3') && isIn('3.3-3.7', release))
+    return 'the JSON gateway over websockets';
   if (DEBUG_PAGES.test(path) && logsDebug(release, flags)) return 'profiles and traces';
-  return UNCLEAN.test(path) && !path.startsWith('/v2/') ? 'escaped and unclean paths' : undefined;
+  return UNCLEAN.test(path) && !path.startsWith('/v2/') ? REDIRECTS : undefined;
 }
 
 function logsDebug(release: string, flags: Flags): boolean {
@@ -51,12 +58,22 @@ function logsDebug(release: string, flags: Flags): boolean {
 
 /** The handler, but for requests that are not simulated. */
 export function withUnsimulatedPaths(process: Process, http: ClientServices['http']): ClientServices['http'] {
-  return function* (request: HttpRequest) {
-    const {method, target} = request;
-    const [path = ''] = target.split('?', 1);
-    const part = unsimulatedPartOf(process, method, path);
-    if (part === undefined) return yield* http(request);
-    process.notSimulated?.(`${method} ${path}`, part);
-    return {status: NOT_IMPLEMENTED, body: `etcdsim does not simulate ${part}\n`};
+  return function* (request) {
+    const [path = ''] = request.target.split('?', 1);
+    const part = unsimulatedPartOf(process, request, path);
+    return part === undefined ? yield* http(request) : notSimulated(process, `${request.method} ${path}`, part);
   };
 }
+
+/** Reports the request, and answers it. */
+export function notSimulated(process: Process, request: string, part: string): HttpResponse {
+  process.notSimulated?.(request, part);
+  return plainResponse(NOT_IMPLEMENTED, `etcdsim does not simulate ${part}\n`);
+}
+
+/** They carry messages of members, or depend on the method. etcd: etcdhttp/peer.go, rafthttp.Transport.Handler. */
+const OF_MEMBERS = /^\/(raft|leases|members\/|downgrade\/)|%|\/\/|\/\./;
+
+/** Of a member of 3.x. */
+export const isSimulatedOnPeerPort = (method: string, path: string): boolean =>
+  method === 'GET' && !OF_MEMBERS.test(path);

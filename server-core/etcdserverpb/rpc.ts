@@ -4,7 +4,7 @@ import * as auth from './auth-messages.ts';
 import * as cluster from './cluster-messages.ts';
 import * as concurrency from './concurrency-messages.ts';
 import {emptyRequest, headerOnly} from './header-message.ts';
-import {healthCheckRequest, healthCheckResponse} from './health-messages.ts';
+import {healthCheckRequest, healthCheckResponse, healthListResponse} from './health-messages.ts';
 import * as kv from './kv-messages.ts';
 import * as lease from './lease-messages.ts';
 import * as maintenance from './maintenance-messages.ts';
@@ -88,6 +88,8 @@ const TABLE = {
   '/v3lockpb.Lock/Lock': unary(concurrency.lockRequest, concurrency.lockResponse),
   '/v3lockpb.Lock/Unlock': unary(concurrency.unlockRequest, headerOnly),
   '/grpc.health.v1.Health/Check': unary(healthCheckRequest, healthCheckResponse),
+  '/grpc.health.v1.Health/List': unary(emptyRequest, healthListResponse),
+  '/grpc.health.v1.Health/Watch': {...unary(healthCheckRequest, healthCheckResponse), kind: 'server-stream'},
 } as const satisfies Record<string, Rpc>;
 
 /** The full name of an RPC. */

@@ -34,6 +34,8 @@ export type PeerPayload =
   | {readonly kind: 'status'; readonly status: PeerStatusCode; readonly text: string}
   | {readonly kind: 'raft'; readonly message: Message}
   | {readonly kind: 'link-heartbeat'}
+  /** The first frame of a client that is no member; frames of the client port follow. */
+  | {readonly kind: 'settings'}
   | {readonly kind: 'http'; readonly method: 'GET' | 'POST'; readonly path: string; readonly body: Uint8Array}
   | {readonly kind: 'http-reply'; readonly status: number; readonly body: Uint8Array};
 

@@ -16,6 +16,8 @@ import type {TransportContext} from './raft-port.ts';
 import type {SnapshotTransfer} from './snapshot-sender.ts';
 
 export class Transport {
+  /** Takes over the connection of a client that is no member. */
+  onClient = (connection: Connection): void => connection.reset();
   private readonly context: TransportContext;
   private readonly peers = new Map<MemberId, Peer>();
   /**
@@ -126,6 +128,8 @@ export class Transport {
           if (!this.admit(connection, payload.header)) return connection.close();
           yield* this.receiveSnapshot(connection, payload.message, payload.db);
           return;
+        case 'settings':
+          return this.onClient(connection);
         default:
           return connection.reset();
       }

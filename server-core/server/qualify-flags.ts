@@ -4,7 +4,7 @@
 // etcdmain/config.go, embed.Config.
 // Not modelled: flags without effect on a simulated member, or that a plan sets elsewhere.
 // Guarantee: none of them is ignored; each is an InputError with its name.
-import {addressOf} from '../../base/address.ts';
+
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {nearestNames} from '../../base/nearest.ts';
@@ -36,6 +36,7 @@ import {
   readInteger,
   unreadable,
 } from './flag-values.ts';
+import {checkHttpListeners, checkPeerListeners} from './listen-urls.ts';
 import type {V2Stage} from './start-flags.ts';
 import {v2StagesOf} from './start-flags.ts';
 
@@ -63,6 +64,7 @@ export interface FlagSettings {
   nextClusterVersionCompatible?: boolean;
   unsafeNoFsync?: boolean;
   enableV2?: boolean;
+  enableGrpcGateway?: boolean;
   v2Deprecation?: V2Stage;
   maxLearners?: number;
   compactionBatchLimit?: number;
@@ -91,7 +93,15 @@ export type FlagOutcome =
 type Setter = (settings: FlagSettings, given: GivenFlag) => void;
 
 const bool =
-  (field: 'preVote' | 'strictReconfigCheck' | 'nextClusterVersionCompatible' | 'unsafeNoFsync' | 'enableV2'): Setter =>
+  (
+    field:
+      | 'preVote'
+      | 'strictReconfigCheck'
+      | 'nextClusterVersionCompatible'
+      | 'unsafeNoFsync'
+      | 'enableV2'
+      | 'enableGrpcGateway',
+  ): Setter =>
   (settings, given) => {
     settings[field] = readBool(given);
   };
@@ -170,6 +180,7 @@ const SETTERS: ReadonlyMap<string, Setter> = new Map<string, Setter>([
   ['backend-batch-interval', milliseconds('backendBatchIntervalMs')],
   ['watch-progress-notify-interval', setProgressInterval],
   ['enable-v2', bool('enableV2')],
+  ['enable-grpc-gateway', bool('enableGrpcGateway')],
   ['proxy', setProxy],
   ['proxy-failure-wait', integer('uint', 'proxyFailureWaitMs')],
   ['proxy-refresh-interval', integer('uint', 'proxyRefreshMs')],
@@ -320,6 +331,7 @@ function takeFlag(release: string, settings: FlagSettings, given: GivenFlag): vo
   if (name === 'advertise-client-urls') return setClientUrls(release, settings, given);
   if (name === 'discovery-fallback' && hasFlagNamed(release, 'proxy')) return setFallback(settings, given);
   if (name === 'listen-peer-urls') return checkPeerListeners(release, given);
+  if (name === 'listen-client-http-urls' || name === 'listen-metrics-urls') return checkHttpListeners(release, given);
   if (READ_TOGETHER.includes(name)) return;
   const newName = renamedFrom(name) ?? name;
   const setter = SETTERS.get(newName);
@@ -410,26 +422,6 @@ function setClientUrls(release: string, settings: FlagSettings, given: GivenFlag
     throw new FlagRefusal(`--${given.name} "${given.text}" must be ${formats} (unexpected empty host (${bad}))`);
   }
   settings.clientUrls = urls;
-}
-
-const LISTEN_URL = /^http:\/\/(\[[^/\]]*\]|[^/:]*):\d+$/;
-const BINDABLE_HOST = /^(?:localhost|\d+(?:\.\d+){3}|\[[\da-fA-F:.]+\])$/;
-
-/**
- * Other members connect to the advertised URL, which leads to this member whatever it listens on. etcd: checkBindURLs, configurePeerListeners.
- */
-function checkPeerListeners(release: string, given: GivenFlag): void {
-  const urls = given.text.split(',');
-  const hosts = urls.map((url) => LISTEN_URL.exec(url)?.[1]);
-  if (hosts.includes(undefined) || new Set(urls).size > 1) throw inexact(given, 'only one http://IP:PORT is simulated');
-  const {rejectsHostInListenUrl, listensTwice} = switchesOf(START_CHANGES, release);
-  const [url = ''] = urls;
-  if (rejectsHostInListenUrl && !BINDABLE_HOST.test(hosts[0] ?? '')) {
-    throw new FlagRefusal(`expected IP in URL for binding (${url})`);
-  }
-  if (listensTwice && urls.length > 1) {
-    throw new FlagRefusal(`listen tcp ${addressOf(url)}: bind: address already in use`);
-  }
 }
 
 /** One of the release's stages; the effect is that of those it supports. */

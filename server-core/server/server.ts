@@ -143,6 +143,14 @@ export class EtcdServer {
     });
   }
 
+  get transport(): RaftCore['transport'] {
+    return this.core.transport;
+  }
+
+  get peerHttp(): RaftCore['peerHttp'] {
+    return this.core.peerHttp;
+  }
+
   /** Up to which entry the store has applied. */
   get appliedIndex(): number {
     return this.core.progress.appliedIndex;

@@ -46,6 +46,10 @@ export const jsonResponse = (status: number, body: string, headers: HttpHeaders 
   body,
 });
 
+/** http.Error. */
+export const errorResponse = (status: number, text: string, headers: HttpHeaders = {}): HttpResponse =>
+  plainResponse(status, `${text}\n`, {'x-content-type-options': 'nosniff', ...headers});
+
 /** http.NotFound. */
 export const NOT_FOUND: HttpResponse = plainResponse(404, '404 page not found\n');
 

@@ -33,6 +33,7 @@ function* handle(session: WatchSession, {create, cancel, progress}: WatchRequest
 
 function* handleCreate(session: WatchSession, asked: WatchCreateRequest): Fiber<boolean> {
   const {behaviours} = session.host.watchable;
+  if (asked.wideId !== undefined) session.wideIds.set(asked.watchId, asked.wideId);
   // The empty key is the smallest there is: from the first one on.
   const create = asked.key === '' ? {...asked, key: '\0'} : asked;
   if (create.startRevision < 0 && behaviours.refusesNegativeStart) {

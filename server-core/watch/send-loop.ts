@@ -85,9 +85,9 @@ function* sendEvents(session: WatchSession, {ids, waiting}: Announcements, from:
 function* sendCut(session: WatchSession, response: WatchResponse): Fiber<boolean> {
   const {failpoints} = session.host.env;
   if (failpoints.armed) yield* failpoints.hit('beforeSendWatchResponse');
-  if (!session.fragmented.has(response.watchId)) return yield* session.stream.send(response);
+  if (!session.fragmented.has(response.watchId)) return yield* session.send(response);
   for (const fragment of fragmentsOf(response, session.host.maxRequestBytes + GRPC_OVERHEAD_BYTES)) {
-    if (!(yield* session.stream.send(fragment))) return false;
+    if (!(yield* session.send(fragment))) return false;
   }
   return true;
 }
@@ -110,7 +110,7 @@ function* sendAnswer(session: WatchSession, {ids, waiting}: Announcements, answe
   if (isProgress && session.host.watchable.behaviours.progressBeforeEvents && revision < session.takenRevision) {
     session.host.env.trace.act('15220', {revision, how: 'late'});
   }
-  if (!(yield* session.stream.send(answer))) return false;
+  if (!(yield* session.send(answer))) return false;
   const {watchId} = answer;
   if (answer.canceled && watchId !== NO_WATCH) {
     ids.delete(watchId);
@@ -120,7 +120,7 @@ function* sendAnswer(session: WatchSession, {ids, waiting}: Announcements, answe
   ids.add(watchId);
   // etcd sends these whole, fragments or not.
   for (const response of waiting.get(watchId) ?? []) {
-    if (!(yield* session.stream.send(response))) return false;
+    if (!(yield* session.send(response))) return false;
   }
   waiting.delete(watchId);
   return true;

@@ -1,6 +1,6 @@
 // server-core/watch/watch-session.ts: what the two loops of one Watch call share. etcd: api/v3rpc/watch.go (serverWatchStream).
 import {assert} from '../../base/assert.ts';
-import type {ClusterId, MemberId} from '../../base/ids.ts';
+import type {ClusterId, Id64, MemberId} from '../../base/ids.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber, Task, Waitable} from '../../env/fiber.ts';
 import {Channel} from '../../env/sync.ts';
@@ -87,6 +87,8 @@ export class WatchSession {
   readonly withPrevKv = new Set<number>();
   /** Watches whose responses may be cut. */
   readonly fragmented = new Set<number>();
+  /** Ids beyond 53 bits, by the numbers that stand for them: etcdserverpb/watch-id.ts. */
+  readonly wideIds = new Map<number, Id64>();
   /** A requested progress notification is still to be sent; see idleWatchGetsNoProgress. */
   isProgressOwed = false;
   /** The highest revision of a response that was taken from the queue of events. */
@@ -99,6 +101,12 @@ export class WatchSession {
     this.stream = stream;
     this.watches = host.watchable.newStream();
     this.beat = new ProgressBeat(host.env, host.progressIntervalUs, behaviours.spreadsProgress);
+  }
+
+  /** False: the call has ended. */
+  send(response: WatchResponse): Fiber<boolean> {
+    const wideId = this.wideIds.size === 0 ? undefined : this.wideIds.get(response.watchId);
+    return this.stream.send(wideId === undefined ? response : {...response, wideId});
   }
 
   /** A header with that revision. */

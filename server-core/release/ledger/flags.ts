@@ -104,7 +104,6 @@ export const FLAG_CHANGES = {
     where: 'embed/etcd.go: configureClientListeners',
     ids: '#15402 #15589',
     since: '3.4.25+, 3.5.8+, 3.6-3.7',
-    notSimulated: 'a simulated member has one client port',
   },
   setsTlsVersions: {
     what: 'New flags for the lowest and the highest version of TLS.',

@@ -70,6 +70,13 @@ export const GRPC_CHANGES = {
     ids: '#12985 16d51d8c2',
     since: '3.6-3.7',
   },
+  servesGrpcOnPeerPort: {
+    what: 'The peer port also serves the gRPC API, without Lock and Election, up to 3.5.',
+    see: 'etcdctl get with a peer URL as endpoint',
+    where: 'embed/etcd.go: servePeers',
+    ids: '153ba9283',
+    since: '3.2.13+, 3.3-3.7',
+  },
   waitsForCalls: {
     what: 'A member that stops waits for running calls, as long as a request may take. Before, it cut them.',
     see: 'open a watch, SIGTERM',

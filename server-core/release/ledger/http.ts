@@ -1,8 +1,6 @@
 // server-core/release/ledger/http.ts: changes of /health, /livez, /readyz and of the JSON gateway.
 import type {Changes} from './change.ts';
 
-const NO_GATEWAY = 'the JSON gateway is not simulated; it translates to the gRPC calls, which are';
-
 export const HTTP_CHANGES = {
   healthReadsV2: {
     what: '/health tries a read of the v2 store. Before, it waited for progress of the raft index.',
@@ -105,7 +103,6 @@ export const HTTP_CHANGES = {
     where: 'embed/serve.go: registerGateway',
     ids: '#9298',
     since: '3.3-3.7',
-    notSimulated: NO_GATEWAY,
   },
   dropsAlphaGateway: {
     what: 'The JSON gateway does not answer under /v3alpha.',
@@ -113,16 +110,14 @@ export const HTTP_CHANGES = {
     where: 'embed/serve.go: ServeHTTP',
     ids: '#9298-alpha #9298',
     since: '3.4-3.7',
-    notSimulated: NO_GATEWAY,
     notice: {kind: 'clients', gained: 'The JSON gateway does not answer under /v3alpha; use /v3.'},
   },
   gatewayOmitsErrorField: {
-    what: 'Errors of the JSON gateway have only the fields code and message. Before, the field error repeated the message.',
+    what: 'Errors of the JSON gateway have only the fields code and message. Before, the field error repeated the message. Unknown paths and methods get such errors, too.',
     see: 'POST /v3/kv/put with {}',
     where: 'embed/serve.go: registerGateway',
     ids: 'grpc-gateway-v2',
     since: '3.6-3.7',
-    notSimulated: NO_GATEWAY,
     notice: {
       kind: 'clients',
       gained: 'Errors of the JSON gateway lose the field "error"; clients must read "message".',
@@ -134,7 +129,6 @@ export const HTTP_CHANGES = {
     where: 'rpc.proto',
     ids: '#9450',
     since: '3.4-3.7',
-    notSimulated: NO_GATEWAY,
   },
   gatewayCutsWatches: {
     what: 'Watches over websocket ended at messages of 64 KB.',
@@ -142,7 +136,7 @@ export const HTTP_CHANGES = {
     where: 'embed/serve.go: createMux',
     ids: '#12402',
     bugIn: '3.0-3.3, 3.4.0-3.4.14',
-    notSimulated: NO_GATEWAY,
+    notSimulated: 'the gateway is simulated without websockets',
   },
   gatewayHidesHash: {
     what: 'The gateway used the same path for Hash and HashKV.',
@@ -150,7 +144,111 @@ export const HTTP_CHANGES = {
     where: 'rpc.proto',
     ids: '#16490',
     bugIn: '3.3-3.4, 3.5.0-3.5.9',
-    notSimulated: NO_GATEWAY,
+  },
+  gatewayDeletesRanges: {
+    what: 'New gateway path /v3alpha/kv/deleterange.',
+    see: 'POST it',
+    where: 'rpc.proto',
+    ids: '4218193dd',
+    since: '3.0.4+, 3.1-3.7',
+  },
+  gatewaySkipsUnknownFields: {
+    what: 'The JSON gateway skips fields that it does not know. Before, it rejected the request.',
+    see: 'POST /v3alpha/kv/range with another field',
+    where: 'go.mod: grpc-gateway',
+    ids: 'gateway-unknown-fields',
+    since: '3.1-3.7',
+  },
+  gatewayReadsAuthorization: {
+    what: 'A token may stand in the header Authorization. Before, the gateway needed Grpc-Metadata-Token.',
+    see: 'auth enable, POST /v3alpha/kv/range with a token',
+    where: 'auth/store.go: AuthInfoFromCtx',
+    ids: '0caab2631',
+    since: '3.3-3.7',
+  },
+  gatewayJoinsMessages: {
+    what: 'The messages of a watch through the JSON gateway had no line end between them.',
+    see: 'POST /v3alpha/watch',
+    where: 'go.mod: grpc-gateway',
+    ids: '#11843-lines #11843',
+    bugIn: '3.2.10+, 3.3.0-3.3.20',
+  },
+  gatewayFailsStreams: {
+    what: 'A stream of the JSON gateway that fails at once has the status of its error. Before, it had 200.',
+    see: 'auth enable, POST /v3beta/maintenance/snapshot',
+    where: 'go.mod: grpc-gateway',
+    ids: '#11843',
+    since: '3.3.21+, 3.4-3.7',
+  },
+  gatewayAddsMessageField: {
+    what: 'Errors of the JSON gateway have the field message, and those of streams lose the prefix "rpc error".',
+    see: 'POST /v3beta/kv/put with {}',
+    where: 'go.mod: grpc-gateway',
+    ids: 'gateway-message-field',
+    since: '3.4-3.7',
+  },
+  gatewayHasNewStatuses: {
+    what: 'The JSON gateway has other statuses for three codes: FailedPrecondition 400 (before, 412), ResourceExhausted 429 (403), DeadlineExceeded 504 (408).',
+    see: 'POST /v3beta/lease/grant twice with one ID',
+    where: 'go.mod: grpc-gateway',
+    ids: 'gateway-statuses',
+    since: '3.4-3.7',
+  },
+  gatewayReadsEmptyBody: {
+    what: 'The JSON gateway reads an empty body as {}. Before, it answered with the error EOF.',
+    see: 'POST /v3beta/cluster/member/list without a body',
+    where: 'rpc.pb.gw.go',
+    ids: 'gateway-empty-body',
+    since: '3.4-3.7',
+  },
+  gatewayRevokesByBytes: {
+    what: '/auth/role/revoke takes its keys in base64, as all other paths. Before, it took them as text.',
+    see: 'POST /v3beta/auth/role/revoke',
+    where: 'rpc.proto: AuthRoleRevokePermissionRequest',
+    ids: '752963bee',
+    since: '3.4-3.7',
+  },
+  gatewayNamesEnumsAsProto: {
+    what: 'Errors of the JSON gateway name an enum as the .proto file does, and not by its type in Go.',
+    see: 'POST /v3/kv/range with an unknown sort_order',
+    where: 'go.mod: github.com/golang/protobuf',
+    ids: 'gateway-enum-names',
+    since: '3.4.23+, 3.5-3.7',
+  },
+  gatewaySortsErrorFields: {
+    what: 'In errors of the JSON gateway, code stands before message.',
+    see: 'POST /v3/kv/put with {}',
+    where: 'go.mod: grpc-gateway',
+    ids: 'gateway-error-order',
+    since: '3.5-3.7',
+  },
+  gatewayReadsProtojson: {
+    what: 'The JSON gateway rejects a field that stands twice and two fields of one oneof. It drops unknown names of enums, and takes base64 without padding.',
+    see: 'POST /v3/kv/range with an unknown sort_order',
+    where: 'embed/serve.go: registerGateway',
+    ids: 'gateway-protojson grpc-gateway-v2',
+    since: '3.6-3.7',
+  },
+  allowsAllOrigins: {
+    what: 'Responses on the client port have CORS headers that allow each origin, and the gateway answers OPTIONS.',
+    see: 'OPTIONS /v3beta/kv/range',
+    where: 'embed/serve.go: accessController',
+    ids: '9ea8be0c2',
+    since: '3.4-3.7',
+  },
+  gatewayRejectsNamedCertificates: {
+    what: 'With authentication and --client-cert-auth, the JSON gateway rejects a certificate that has a common name.',
+    see: 'auth enable, POST /v3/kv/range with such a certificate',
+    where: 'embed/serve.go: accessController',
+    ids: '11fb62ecb',
+    since: '3.4-3.7',
+  },
+  showsLeadTransferee: {
+    what: 'The state of raft in /debug/vars has the field leadtransferee.',
+    see: 'GET /debug/vars',
+    where: 'raft/status.go: MarshalJSON',
+    ids: 'vars-leadtransferee',
+    since: '3.3-3.7',
   },
   limitsHeaderTime: {
     what: 'A client must send its headers within five minutes; TLS handshakes have a time limit, too.',

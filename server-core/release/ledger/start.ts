@@ -169,7 +169,7 @@ export const START_CHANGES = {
     where: 'embed/etcd.go',
     ids: '#17270',
     bugIn: '3.4.0-3.4.29',
-    notSimulated: 'no gateway',
+    notSimulated: 'the setup of a simulated gateway cannot fail',
   },
   hangsWhenStoppedEarly: {
     what: 'A member that was stopped during its start could hang.',
