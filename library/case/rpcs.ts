@@ -25,7 +25,8 @@ export function givenFields(method: Method, request: object): Readonly<Record<st
 /** Verbs of unary RPCs, with the full name of each. */
 export const RPC_VERBS: ReadonlyMap<string, Method> = new Map(
   (Object.entries(RPCS) as [Method, (typeof RPCS)[Method]][])
-    .filter(([, {kind}]) => kind === 'unary')
+    // Health/List says what Health/Check says.
+    .filter(([method, {kind}]) => kind === 'unary' && method !== '/grpc.health.v1.Health/List')
     .map(([method]): [string, Method] => {
       const verb = lowerFirst(method.slice(method.lastIndexOf('/') + 1));
       return [RENAMED[verb] ?? verb, method];
