@@ -1,0 +1,118 @@
+// tools/drop-in/main.ts: one simulated member as a process with etcd's command line, a real data directory and real ports; build.ts makes the executable.
+// It is not deterministic, has no faults and no checks, and cannot be in one cluster with real members.
+import {writeSync} from 'node:fs';
+import {InputError} from '../../base/input-error.ts';
+import {Gate} from '../../cluster/outside/gate.ts';
+import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import type {Env} from '../../env/env.ts';
+import type {Fiber} from '../../env/fiber.ts';
+import type {Connection} from '../../env/network.ts';
+import {NetworkError} from '../../env/network.ts';
+import {formatLogLine} from '../../etcd-files/log-format.ts';
+import {Front} from '../../serve/front/front.ts';
+import {tlsOfFlags} from '../../serve/front/tls.ts';
+import {PacedTime} from '../../serve/session/paced-time.ts';
+import type {AnyServer} from '../../server-core/api/etcd-program.ts';
+import {memberProgram} from '../../server-core/api/etcd-program.ts';
+import {FlagRefusal} from '../../server-core/release/flag-refusal.ts';
+import type {ServerConfig} from '../../server-core/server/config.ts';
+import {qualifyServerConfig} from '../../server-core/server/config.ts';
+import {isOfFlagPackage, lastLines} from '../../server-core/server/last-lines.ts';
+import {listenersOf} from '../../server-core/server/listeners.ts';
+import type {LogLine} from '../../server-core/server/member-log.ts';
+import type {Flags} from '../../server-core/server/qualify-flags.ts';
+import {listIn, memberOf, readCommandLine} from './command-line.ts';
+import {Gofail} from './gofail.ts';
+import {dialPeer, listenToPeers} from './peers.ts';
+import {type Inject, isLoopback} from './real-connection.ts';
+import {REAL_DISK} from './real-disk.ts';
+import {ServiceConnection} from './service-connection.ts';
+
+const MACHINE = 'm1';
+/** Real sockets and disks take their own time. */
+const WITHOUT_DELAYS = {
+  scheduling: {starvedOneIn: 0},
+  link: {latencyUsMin: 1, latencyUsSpread: 0, tailOneIn: 0, bytesPerUs: 10_000},
+};
+
+const say = (line: string): void => void writeSync(2, `${line}\n`);
+
+/** A URL for all addresses gets only that of loopback. Throws InputError for another one. */
+function onLoopback(url: string): string {
+  const local = url.replace('//0.0.0.0:', '//127.0.0.1:');
+  if (local.startsWith('unix') || isLoopback(local.replace(/^\w+:\/\/|\/$/g, ''))) return local;
+  throw new InputError(`${url}: this binary listens only on loopback`);
+}
+
+/** The same, but for the disk, other members and the discovery service. The ports for clients stay simulated, and the gate reaches them. */
+function realEnv(env: Env, config: ServerConfig, flags: Flags, inject: Inject): Env {
+  const peerUrl = onLoopback(listIn(flags['listen-peer-urls'])[0] ?? '');
+  const services = (config.discovery?.endpoints ?? []).map((url) => new URL(url));
+  function* dial(address: string, timeoutUs: number): Fiber<Connection> {
+    const service = services.find(({host}) => host === address);
+    if (service === undefined) return yield* dialPeer(env, peerUrl.replace(/(?<=\/\/).*/, address), timeoutUs, inject);
+    if (!isLoopback(address)) throw new NetworkError('refused', address);
+    return new ServiceConnection(service, flags, inject);
+  }
+  const listen = (port: number) =>
+    port === config.peerPort ? listenToPeers(peerUrl, inject) : env.network.listen(port);
+  const failpoints = new Gofail(env.clock, process.env);
+  return {...env, disk: REAL_DISK, failpoints, network: {host: MACHINE, listen, dial}};
+}
+
+async function run(release: string, flags: Flags): Promise<void> {
+  const {config: given, ignored} = memberOf(release, flags);
+  let latest: LogLine | string | undefined;
+  const log = (line: LogLine | string): void => {
+    latest = line;
+    const text = formatLogLine({member: MACHINE, release, flags, atUs: 0, wallUs: Date.now() * 1000, line});
+    if (text !== undefined) say(text);
+  };
+  if (flags['listen-peer-urls']?.startsWith('https:')) ignored.push('TLS between members');
+  for (const reason of ignored) log({level: 'warn', caller: 'etcdsim', message: `ignored: ${reason}`});
+  const config = qualifyServerConfig({...given, log});
+  const port = new SimulatedCluster({seed: Math.floor(Math.random() * 2 ** 48), ...WITHOUT_DELAYS});
+  const machine = port.sim.addMachine(MACHINE);
+  machine.clock.stepWall(Date.now() * 1000 - machine.clock.wallUs());
+  const time = new PacedTime(port.sim.kernel);
+  const inject: Inject = (act) => time.soon(act);
+  const gate = new Gate({host: (name) => port.host(name), machines: undefined});
+  const front = new Front((input) => inject(() => gate.apply(input)));
+  gate.onOutput(front.take);
+  for (const {name, urls} of listenersOf(release, flags).filter(({name}) => name !== 'peer'))
+    for (const url of urls) await front.listen(MACHINE, name, onLoopback(url), tlsOfFlags(flags, name));
+  let server: AnyServer | undefined;
+  port.sim.onProcessEnd((_machine, _process, end) => {
+    const {how} = end;
+    if (end.how === 'panic') {
+      const {error} = end;
+      const lines = lastLines(error, {config, hadStarted: server !== undefined, latest});
+      if (lines.length === 0) console.error(error);
+      for (const line of lines) log(line);
+    }
+    // The last responses leave first.
+    setTimeout(() => process.exit(how !== 'panic' ? 0 : typeof latest === 'string' ? 2 : 1), 5);
+  });
+  machine.start('etcd', (env) =>
+    memberProgram(realEnv(env, config, flags, inject), config, (started) => {
+      server = started;
+    }),
+  );
+  const stop = (): void => inject(() => (server === undefined ? machine.kill() : server.stop()));
+  process.on('SIGTERM', stop).on('SIGINT', stop);
+  const nothing = (): void => undefined;
+  const failed = (error: Error): never => {
+    throw error;
+  };
+  time.hooks = {beforeEvents: nothing, afterEvents: nothing, failed};
+  time.pace();
+}
+
+try {
+  const [release = '', ...args] = process.argv.slice(2);
+  await run(release, readCommandLine(release, args, process.env));
+} catch (error) {
+  if (!(error instanceof InputError || error instanceof FlagRefusal)) throw error;
+  say(error.message);
+  process.exit(isOfFlagPackage(error.message) ? 2 : 1);
+}
