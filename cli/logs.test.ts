@@ -14,6 +14,7 @@ import type {Flags} from '../library/api/member.ts';
 import {replayCase, replayInputs} from '../library/case/replay.ts';
 import {runCaseFile} from '../library/case/run-file.ts';
 import {runCase} from '../library/case/simulate.ts';
+import {ServerEnded} from '../server-core/membership/process-end.ts';
 import {lastLines} from '../server-core/server/last-lines.ts';
 
 const pathOf = (name: string): string => fileURLToPath(new URL(`testdata/logs/${name}`, import.meta.url));
@@ -134,6 +135,9 @@ test('a member that exits ends with the message of etcd, whatever the error of t
   expect(endOf('3.4.20', lost)).toEqual(['TIME C | mvcc: range cannot find rev (3,0)']);
   expect(endOf('3.5.16', lost)[0]).toContain('"msg":"range failed to find revision pair","revision-main":3');
   expect(endOf('3.5.16', new ProgramPanic(NIL_POINTER))).toEqual([`panic: ${NIL_POINTER}`]);
+  expect(endOf('3.6.14', new ServerEnded('failed to join discovery cluster (context deadline exceeded)'))[0]).toContain(
+    '"msg":"failed to bootstrap; discovery token was already used","error":"failed to join',
+  );
   const disk = new DiskFault('EIO', '/etcd/member/wal/0.wal', 'sync');
   expect(endOf('3.3.25', disk)).toEqual([
     'TIME C | etcdserver: failed to raft save state and entries sync /etcd/member/wal/0.wal: input/output error',

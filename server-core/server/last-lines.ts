@@ -109,6 +109,7 @@ export function lastLines(error: unknown, {config, hadStarted, latest}: EndedSer
   }
   const refused = qualifyFlags(config.release, config.flags);
   if (!hadStarted && (refused.kind === 'refused' || message.startsWith('flag provided'))) return [flagLine(message)];
+  if (message.startsWith('failed to join discovery') && !message.includes('duplicate')) return [discoveryLine(message)];
   if (/downgrade/.test(message)) {
     return [
       ending(
@@ -158,6 +159,13 @@ function databaseLines(
 /** How etcd's main function reports an error that keeps the server from starting. */
 const startLine = (error: string): LogLine =>
   ending('fatal', 'etcdmain/etcd.go', 'discovery failed', `etcdmain: ${error}`, {error});
+
+/** Whatever the error is, zap's message blames the token. */
+const discoveryLine = (error: string): LogLine => ({
+  ...startLine(error),
+  level: 'warn',
+  message: 'failed to bootstrap; discovery token was already used',
+});
 
 function ending(
   level: LogLevel,

@@ -11,7 +11,6 @@ import {NetworkError} from '../../env/network.ts';
 import {formatLogLine} from '../../etcd-files/log-format.ts';
 import {Front} from '../../serve/front/front.ts';
 import {tlsOfFlags} from '../../serve/front/tls.ts';
-import {PacedTime} from '../../serve/session/paced-time.ts';
 import type {AnyServer} from '../../server-core/api/etcd-program.ts';
 import {memberProgram} from '../../server-core/api/etcd-program.ts';
 import {FlagRefusal} from '../../server-core/release/flag-refusal.ts';
@@ -26,6 +25,7 @@ import {Gofail} from './gofail.ts';
 import {dialPeer, listenToPeers} from './peers.ts';
 import {type Inject, isLoopback} from './real-connection.ts';
 import {REAL_DISK} from './real-disk.ts';
+import {runInRealTime} from './real-time.ts';
 import {ServiceConnection} from './service-connection.ts';
 
 const MACHINE = 'm1';
@@ -74,8 +74,7 @@ async function run(release: string, flags: Flags): Promise<void> {
   const port = new SimulatedCluster({seed: Math.floor(Math.random() * 2 ** 48), ...WITHOUT_DELAYS});
   const machine = port.sim.addMachine(MACHINE);
   machine.clock.stepWall(Date.now() * 1000 - machine.clock.wallUs());
-  const time = new PacedTime(port.sim.kernel);
-  const inject: Inject = (act) => time.soon(act);
+  const inject = runInRealTime(port.sim, machine);
   const gate = new Gate({host: (name) => port.host(name), machines: undefined});
   const front = new Front((input) => inject(() => gate.apply(input)));
   gate.onOutput(front.take);
@@ -93,19 +92,12 @@ async function run(release: string, flags: Flags): Promise<void> {
     // The last responses leave first.
     setTimeout(() => process.exit(how !== 'panic' ? 0 : typeof latest === 'string' ? 2 : 1), 5);
   });
-  machine.start('etcd', (env) =>
-    memberProgram(realEnv(env, config, flags, inject), config, (started) => {
+  const program = (env: Env) => memberProgram(realEnv(env, config, flags, inject), config, (started) => {
       server = started;
-    }),
-  );
+    });
+  inject(() => machine.start('etcd', program));
   const stop = (): void => inject(() => (server === undefined ? machine.kill() : server.stop()));
   process.on('SIGTERM', stop).on('SIGINT', stop);
-  const nothing = (): void => undefined;
-  const failed = (error: Error): never => {
-    throw error;
-  };
-  time.hooks = {beforeEvents: nothing, afterEvents: nothing, failed};
-  time.pace();
 }
 
 try {
