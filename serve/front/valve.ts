@@ -14,7 +14,8 @@ export class Valve extends Duplex {
       this.isWanted = this.push(chunk);
       if (!this.isWanted) socket.pause();
     });
-    socket.on('end', () => this.push(null)).on('close', () => this.destroy());
+    // It never ends or fails, but only closes: otherwise Node's HTTP/2 can write at a moment at which that ends the process.
+    socket.on('close', () => this.destroy());
     socket.pause();
   }
 
@@ -30,11 +31,11 @@ export class Valve extends Duplex {
   }
 
   override _writev(chunks: {chunk: Buffer}[], done: (error?: Error | null) => void): void {
-    this.socket.write(Buffer.concat(chunks.map(({chunk}) => chunk)), done);
+    this.socket.write(Buffer.concat(chunks.map(({chunk}) => chunk)), () => done());
   }
 
   override _final(done: () => void): void {
-    this.socket.end(done);
+    this.socket.end(() => done());
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {

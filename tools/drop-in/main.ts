@@ -92,7 +92,8 @@ async function run(release: string, flags: Flags): Promise<void> {
     // The last responses leave first.
     setTimeout(() => process.exit(how !== 'panic' ? 0 : typeof latest === 'string' ? 2 : 1), 5);
   });
-  const program = (env: Env) => memberProgram(realEnv(env, config, flags, inject), config, (started) => {
+  const program = (env: Env) =>
+    memberProgram(realEnv(env, config, flags, inject), config, (started) => {
       server = started;
     });
   inject(() => machine.start('etcd', program));
