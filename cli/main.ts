@@ -8,8 +8,9 @@ import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN} from './exit-code.ts';
 import {failureLines} from './failure.ts';
 import {makeProgram} from './program.ts';
 import {withProgramName} from './program-name.ts';
+import {withoutUserCommand} from './serve-program.ts';
 
-process.argv = withoutPasswords(process.argv);
+process.argv = withoutPasswords(withoutUserCommand(process.argv));
 
 /** Reports what ended the command, and sets the exit code. */
 function fail(error: unknown): void {

@@ -5,8 +5,9 @@ import type {Case} from '../library/api/case.ts';
 import {Control} from '../serve/control/control.ts';
 import type {HttpApi} from '../serve/control/http-api.ts';
 import {openHttpApi} from '../serve/control/http-api.ts';
-import {isInForeground, readCommands} from '../serve/control/terminal.ts';
-import {startCommand} from '../serve/control/user-command.ts';
+import {onEndSignals} from '../serve/control/signals.ts';
+import {readCommands} from '../serve/control/terminal.ts';
+import {runUserCommand} from '../serve/control/user-command.ts';
 import type {ServedCluster} from '../serve/session/served-cluster.ts';
 import {startServing} from '../serve/session/served-cluster.ts';
 import {pauseBusy} from './busy.ts';
@@ -14,11 +15,9 @@ import type {ServeGiven, ServeSetup} from './serve-options.ts';
 import {setupOf} from './serve-options.ts';
 import type {Ending} from './serve-output.ts';
 import {exitCodeOfEnding, ServeOutput} from './serve-output.ts';
-import {onEndSignals} from './serve-signals.ts';
 
 /** Returns the exit code. */
 export async function serveCommand(given: ServeGiven): Promise<number> {
-  if (given.command?.length === 0) throw new InputError('serve: write a command after --, as in -- go test ./...');
   const setup = await setupOf(given);
   const output = new ServeOutput(given.json === true, given.command !== undefined);
   const session = new Session(setup, output);
@@ -118,30 +117,10 @@ class Session {
     stopReading();
   }
 
-  /** The cluster is served until the command has ended, also after a signal: it may need etcd to clean up. */
-  private async around(command: readonly string[], variables: Readonly<Record<string, string>>): Promise<void> {
-    const starting = startCommand(command, variables, this.output.isJson ? 2 : 1);
-    let signalCount = 0;
-    const stopSignals = onEndSignals((signal) => {
-      // A terminal has sent Ctrl-C to the command, too.
-      if (++signalCount > 1 || signal !== 'SIGINT' || !isInForeground()) send(signalCount > 1 ? 'SIGKILL' : signal);
-    });
-    const send = (signal: NodeJS.Signals): void =>
-      void starting.then(
-        ({child}) => child.kill(signal),
-        () => undefined,
-      );
-    this.quit = () => send('SIGTERM');
-    try {
-      const {child, ended} = await starting;
-      // If etcdsim itself fails.
-      const kill = (): void => void child.kill('SIGTERM');
-      process.on('exit', kill);
-      this.parts.command = {words: command, ...(await ended)};
-      process.off('exit', kill);
-    } finally {
-      stopSignals();
-    }
+  private async around(words: readonly string[], variables: Readonly<Record<string, string>>): Promise<void> {
+    const {ended, terminate} = runUserCommand(words, variables, this.output.isJson ? 2 : 1);
+    this.quit = terminate;
+    this.parts.command = {words, ...(await ended)};
   }
 
   private async runCase({title, run}: Case, control: Control, say: (line: string) => void): Promise<void> {

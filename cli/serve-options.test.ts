@@ -1,13 +1,18 @@
-// The options of `etcdsim serve`, and its exit codes. Nothing listens here.
-import {mkdtempSync, writeFileSync} from 'node:fs';
+// The options of `etcdsim serve`, its mistakes and its exit codes.
+import {once} from 'node:events';
+import {mkdtempSync, readdirSync, writeFileSync} from 'node:fs';
+import {createServer} from 'node:net';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {expect, test} from 'vitest';
+import {expect, onTestFinished, test, vi} from 'vitest';
 import {InputError} from '../base/input-error.ts';
+import {serveCommand} from './serve-command.ts';
+import {serveMomentCommand} from './serve-moment.ts';
 import {setupOf} from './serve-options.ts';
 import {exitCodeOfEnding} from './serve-output.ts';
 
-const setup = (given) => setupOf({config: [], dataDir: [], words: [], optionNames: ['--release'], ...given});
+const NOTHING = {config: [], dataDir: [], words: [], optionNames: ['--release']};
+const setup = (given) => setupOf({...NOTHING, ...given});
 
 function file(name, text) {
   const path = join(mkdtempSync(join(tmpdir(), 'etcdsim-')), name);
@@ -47,6 +52,37 @@ test.each([
   const error = await setup(given).catch((thrown) => thrown);
   expect(error).toBeInstanceOf(InputError);
   expect(error.message).toContain(message);
+});
+
+test('a port in use, an address for other machines and a missing program are mistakes that leave nothing', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const printing = vi.spyOn(console, 'error').mockImplementation(() => {});
+  onTestFinished(() => {
+    server.close();
+    printing.mockRestore();
+  });
+  const port = `${server.address().port}`;
+  for (const [given, message] of [
+    [{port}, port],
+    // This address is reserved for documentation, so nothing could listen on it if the guard failed.
+    [{words: ['--listen-client-urls=http://192.0.2.1:0']}, 'other machines could reach'],
+    [{}, 'there is no such program'],
+  ]) {
+    const out = mkdtempSync(join(tmpdir(), 'etcdsim-'));
+    const all = {...NOTHING, members: '1', command: ['no-such-program'], out, ...given};
+    const error = await serveCommand(all).catch((thrown) => thrown);
+    expect([error instanceof InputError, error.message]).toEqual([true, expect.stringContaining(message)]);
+    expect(readdirSync(out)).toEqual([]);
+  }
+});
+
+test.each([
+  [{at: '12'}, 'such as 12.4s'],
+  [{at: '1s', words: []}, 'needs one record'],
+  [{at: '1s', chaos: 'swarm'}, '--chaos and --at cannot be combined'],
+])('%j is a mistake with a record', async (given, message) => {
+  await expect(serveMomentCommand({...NOTHING, words: ['run.json'], port: '0', ...given})).rejects.toThrow(message);
 });
 
 test('a scenario with steps, and a case, give the release', async () => {

@@ -1,12 +1,23 @@
 // cli/serve-program.ts: the command `serve` and its options.
 import type {Command} from 'commander';
+import {InputError} from '../base/input-error.ts';
 import {PLANTS} from '../cluster/plants.ts';
 import type {Exits} from './data-dir-program.ts';
 import {listedOption} from './options.ts';
 import {collect} from './values.ts';
 
-/** Before main.ts hides passwords in them: the user's command needs its own. */
-const TYPED = [...process.argv];
+let command: readonly string[] | undefined;
+
+/**
+ * The arguments of the process without the user's command of `serve`. That must stay as it is: commander would read its --help, and passwords in
+ * arguments are hidden.
+ */
+export function withoutUserCommand(argv: readonly string[]): readonly string[] {
+  const end = argv.indexOf('--');
+  if (argv[2] !== 'serve' || end < 0) return argv;
+  command = argv.slice(end + 1);
+  return argv.slice(0, end);
+}
 
 const AFTER = `
 Flags of etcd, such as --quota-backend-bytes=8000000 or --cert-file=server.crt, are for all members.
@@ -61,12 +72,11 @@ export function addServe(program: Command, exits: Exits): void {
     .option('--json', 'print one line of JSON when the cluster is ready, and one with the result')
     .addHelpText('after', AFTER)
     .action(
-      exits(async (given, {args, options}: Command) => {
-        const end = TYPED.indexOf('--');
-        const command = end < 0 ? undefined : TYPED.slice(end + 1);
-        const words = args.slice(0, args.length - (command?.length ?? 0)).filter((word) => word !== '--');
-        const optionNames = options.flatMap(({long}) => long ?? []);
-        return (await import('./serve-command.ts')).serveCommand({...given, words, command, optionNames});
+      exits(async (given, {args: words, options}: Command) => {
+        const all = {...given, words, command, optionNames: options.flatMap(({long}) => long ?? [])};
+        if (command?.length === 0) throw new InputError('serve: write a command after --, as in -- go test ./...');
+        if (given.at !== undefined) return (await import('./serve-moment.ts')).serveMomentCommand(all);
+        return (await import('./serve-command.ts')).serveCommand(all);
       }),
     );
 }

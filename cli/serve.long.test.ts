@@ -1,8 +1,7 @@
-// `etcdsim serve` as a process: around a command, with commands on standard input, signals, and bad input.
+// `etcdsim serve` as a process: around a command, with commands on standard input, with signals, and at a moment of its record.
 import {spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {existsSync, mkdtempSync, readdirSync, writeFileSync} from 'node:fs';
-import {createServer} from 'node:net';
+import {mkdtempSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {test} from 'vitest';
@@ -48,13 +47,18 @@ test.concurrent('a command gets endpoints, the API and its own arguments, and it
 test.concurrent('piped commands run in order, the end of the input ends nothing, and Ctrl-C gives the result', async ({
   expect,
 }) => {
-  const input = '# a script\n{put: {key: a, value: b}}\nkill m2\nstart m2\n{get: {key: a}, on: m2}\n';
+  const input = '# a script\n{put: {key: a, value: b}}\nkill m2\nstart m2\nsleep 500ms\n{get: {key: a}, on: m2}\n';
   const {child, cwd, ended, printed} = start([], {input});
   await printed('"value":"b"');
   child.kill('SIGINT');
   const {code, stdout} = await ended;
   expect([code, stdout.trim().split('\n').at(-1)]).toEqual([0, 'PASSED  etcd kept its guarantees.']);
-  expect(existsSync(join(cwd, /^record (.*)/m.exec(stdout)[1]))).toBe(true);
+  const record = join(cwd, /^record (.*)/m.exec(stdout)[1]);
+  const at = `${(/([\d.]+) s {2}\{/.exec(stdout)[1] - 0.2).toFixed(6)}s`;
+  const moment = await start([record, '--at', at, '--json', '--', 'sh', '-c', 'echo $ETCDCTL_ENDPOINTS']).ended;
+  const {endpoints, members} = JSON.parse(moment.stdout);
+  expect([moment.code, members.map(({revision}) => revision)]).toEqual([0, [2, 2, 2]]);
+  expect(moment.stderr).toContain(`${endpoints.join()}\n`);
 });
 
 const STALE = `title: a stale read
@@ -86,28 +90,4 @@ test.concurrent('a signal goes to the command, which can still use the cluster',
   await printed('waits');
   child.kill('SIGTERM');
   expect(await ended).toMatchObject({code: 0, stderr: expect.stringContaining('Omitted from swarm')});
-});
-
-test.concurrent('a port in use, an address for other machines, and a missing program get one line, and leave nothing', async ({
-  expect,
-}) => {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const {port} = server.address();
-  const mistakes = [
-    [['--members', '1', '--port', `${port}`], `${port}`],
-    // This address is reserved for documentation, so nothing could listen on it if the guard failed.
-    [['--listen-client-urls=http://192.0.2.1:0'], 'other machines could reach'],
-    [['--', 'no-such-program'], 'there is no such program'],
-  ];
-  for (const [words, message] of mistakes) {
-    const {cwd, ended} = start(['--out', '.', ...words]);
-    const {code, stderr} = await ended;
-    expect([code, stderr.trim().split('\n').at(-1), readdirSync(cwd)]).toEqual([
-      2,
-      expect.stringContaining(message),
-      [],
-    ]);
-  }
-  server.close();
 });

@@ -4,6 +4,8 @@ import {spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
+import {onEndSignals} from './signals.ts';
+import {isInForeground} from './terminal.ts';
 
 /** One of the two is null. */
 export interface CommandEnd {
@@ -12,21 +14,44 @@ export interface CommandEnd {
 }
 
 export interface RunningCommand {
-  readonly child: ChildProcess;
+  /** Rejects with an InputError if it cannot be started. */
   readonly ended: Promise<CommandEnd>;
+  terminate(): void;
 }
 
-/** Without a shell. `output`: the file descriptor for its standard output. Throws InputError if it cannot be started. */
-export async function startCommand(
-  [program = '', ...words]: readonly string[],
+/**
+ * Without a shell. `output`: the file descriptor for its standard output. Signals go to the command and end nothing here, because it may need etcd
+ * to clean up; the second one kills it.
+ */
+export function runUserCommand(
+  words: readonly string[],
   variables: Readonly<Record<string, string>>,
   output: 1 | 2,
-): Promise<RunningCommand> {
+): RunningCommand {
+  let child: ChildProcess | undefined;
+  let signalCount = 0;
+  const terminate = (): void => void child?.kill('SIGTERM');
+  const stopSignals = onEndSignals((signal) => {
+    if (++signalCount > 1) child?.kill('SIGKILL');
+    // A terminal has sent Ctrl-C to the command, too.
+    else if (signal !== 'SIGINT' || !isInForeground()) child?.kill(signal);
+  });
+  // If etcdsim itself fails.
+  process.on('exit', terminate);
+  const ended = endOf(words[0] ?? '', (program) => {
+    child = spawn(program, words.slice(1), {stdio: [0, output, 2], env: {...process.env, ...variables}});
+    return child;
+  }).finally(() => {
+    stopSignals();
+    process.off('exit', terminate);
+  });
+  return {ended, terminate};
+}
+
+async function endOf(program: string, start: (program: string) => ChildProcess): Promise<CommandEnd> {
   try {
-    const child = spawn(program, words, {stdio: [0, output, 2], env: {...process.env, ...variables}});
-    const ended = new Promise<CommandEnd>((done) => child.on('exit', (exitCode, signal) => done({exitCode, signal})));
-    await once(child, 'spawn');
-    return {child, ended};
+    const [exitCode, signal] = await once(start(program), 'exit');
+    return {exitCode, signal};
   } catch (error) {
     const {code} = error as NodeJS.ErrnoException;
     const solution = /[\s=]/.test(program) ? "for a line of a shell, write -- sh -c '…'" : 'check its name and PATH';

@@ -1,4 +1,4 @@
-// cli/serve-signals.ts: the signals that end `etcdsim serve`.
+// serve/control/signals.ts: the signals that end `etcdsim serve`.
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
