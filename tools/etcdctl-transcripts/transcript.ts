@@ -161,7 +161,11 @@ export async function compareTranscripts(
     try {
       const etcdctl = new Etcdctl(folder, urls, tmp);
       await etcdctl.prepare(release);
-      for (const call of calls) texts.push(await etcdctl.transcribe(call));
+      for (const call of calls) {
+        // Each call would wait for its timeout.
+        const hasExited = children.some(({exitCode, signalCode}) => (exitCode ?? signalCode) !== null);
+        texts.push(hasExited ? 'a server has exited' : await etcdctl.transcribe(call));
+      }
     } finally {
       for (const child of children) child.kill(signal);
       await ends;
