@@ -12,7 +12,7 @@ import type {ServedCluster} from '../serve/session/served-cluster.ts';
 import {startServing} from '../serve/session/served-cluster.ts';
 import {pauseBusy} from './busy.ts';
 import type {ServeGiven, ServeSetup} from './serve-options.ts';
-import {setupOf} from './serve-options.ts';
+import {setupOf, withOptionNames} from './serve-options.ts';
 import type {Ending} from './serve-output.ts';
 import {exitCodeOfEnding, ServeOutput} from './serve-output.ts';
 
@@ -24,7 +24,7 @@ export async function serveCommand(given: ServeGiven): Promise<number> {
   // First, so that a port in use leaves no record.
   const api = await openHttpApi(() => session.control, setup.apiPort);
   try {
-    const ending = await session.run(await startServing(setup.options), api, given.command);
+    const ending = await session.run(await startServing(setup.options).catch(withOptionNames), api, given.command);
     output.result(ending);
     return exitCodeOfEnding(ending);
   } finally {
@@ -101,7 +101,7 @@ class Session {
         if (!this.hasEnded) (result.includes('\n') ? this.output.line : say)(result);
       } catch (error) {
         if (this.hasEnded) return;
-        const message = `${printable(line.trim())}: ${(error as Error).message}`;
+        const message = `${printable(line.trim().replace(/^login\s.*/, 'login'))}: ${(error as Error).message}`;
         console.error(`etcdsim: ${message}`);
         // A script whose fault was never caused must not pass.
         if (process.stdin.isTTY !== true) this.parts[error instanceof InputError ? 'mistake' : 'undone'] ??= message;

@@ -11,7 +11,7 @@ import type {MomentWanted} from '../serve/session/recorded-moment.ts';
 import {pauseBusy} from './busy.ts';
 import {EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
 import type {ServeGiven} from './serve-options.ts';
-import {listenOptionsOf} from './serve-options.ts';
+import {listenOptionsOf, withOptionNames} from './serve-options.ts';
 import {ServeOutput} from './serve-output.ts';
 
 /** What may be given with --at. The record says everything else. */
@@ -28,7 +28,7 @@ export async function serveMomentCommand(given: ServeGiven): Promise<number> {
   const [path] = words;
   if (path === undefined || words.length > 1)
     throw new InputError('--at needs one record and no flags, as in etcdsim serve run.json --at 12.4s');
-  const {close, ...moment} = await serveMoment(path, momentOf(given.at ?? ''), listenOptionsOf(given));
+  const {close, ...moment} = await serveMoment(path, momentOf(given.at ?? ''), listenOptionsOf(given)).catch(withOptionNames);
   pauseBusy();
   const {line} = new ServeOutput(json, command !== undefined);
   const endpoints = moment.endpoints.join();

@@ -66,7 +66,7 @@ test('a port in use, an address for other machines and a missing program are mis
   for (const [given, message] of [
     [{port}, port],
     // This address is reserved for documentation, so nothing could listen on it if the guard failed.
-    [{words: ['--listen-client-urls=http://192.0.2.1:0']}, 'other machines could reach'],
+    [{words: ['--listen-client-urls=http://192.0.2.1:0']}, 'allow it with --host'],
     [{}, 'there is no such program'],
   ]) {
     const out = mkdtempSync(join(tmpdir(), 'etcdsim-'));

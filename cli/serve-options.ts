@@ -61,6 +61,12 @@ export const listenOptionsOf = ({port, host, command}: ServeGiven): ListenOption
   ...(host === undefined ? {} : {host}),
 });
 
+/** Throws the error again. The library names its own options in messages. */
+export function withOptionNames(error: unknown): never {
+  if (!(error instanceof InputError)) throw error;
+  throw new InputError(error.message.replace(/(?:^|the option )(port|host)\b/g, '--$1'));
+}
+
 /** Throws InputError. What only some options need is loaded for them, because the start must be quick. */
 export async function setupOf(given: ServeGiven): Promise<ServeSetup> {
   const {snapshot, plant, out = 'etcdsim-out'} = given;

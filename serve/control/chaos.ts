@@ -152,9 +152,16 @@ export class Chaos {
   }
 
   private after(us: number, act: () => Promise<void> | void): void {
-    this.machines.cluster.time.after(us, () => {
+    const {time} = this.machines.cluster;
+    time.after(us, async () => {
       // Not within an event of the simulation: an input comes between two events.
-      void Promise.resolve().then(() => (this.isStopped ? undefined : act()));
+      await Promise.resolve();
+      try {
+        if (!this.isStopped) await act();
+      } catch (error) {
+        // The cluster reports a failure of its own.
+        if (!this.isStopped && time.ownFailure === undefined) throw error;
+      }
     });
   }
 
@@ -206,7 +213,7 @@ export class Chaos {
       await cluster.fault({...spec, on, for: `${durationUs}us`});
     } catch (error) {
       // Another fault has ended the member in the same moment.
-      if (error instanceof InputError || this.isStopped) return;
+      if (error instanceof InputError && kind === 'failpoint') return;
       throw error;
     }
     this.faultCount++;
