@@ -28,7 +28,9 @@ export async function serveMomentCommand(given: ServeGiven): Promise<number> {
   const [path] = words;
   if (path === undefined || words.length > 1)
     throw new InputError('--at needs one record and no flags, as in etcdsim serve run.json --at 12.4s');
-  const {close, ...moment} = await serveMoment(path, momentOf(given.at ?? ''), listenOptionsOf(given)).catch(withOptionNames);
+  const {close, ...moment} = await serveMoment(path, momentOf(given.at ?? ''), listenOptionsOf(given)).catch(
+    withOptionNames,
+  );
   pauseBusy();
   const {line} = new ServeOutput(json, command !== undefined);
   const endpoints = moment.endpoints.join();

@@ -7,6 +7,7 @@ import type {LineEnd, LineFlow, OutsideInput} from '../../cluster/outside/inputs
 import type {MessageLimit} from '../../server-core/api/message-limit.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import type {ListenerName} from '../../server-core/server/listeners.ts';
+import {AuthorityFilter} from './authority.ts';
 import type {Call, CallLine} from './call.ts';
 import {GrpcCall} from './grpc-call.ts';
 import {HttpCall} from './http-call.ts';
@@ -165,6 +166,7 @@ export class Line implements CallLine {
 
   private serveHttp2(valve: Valve, limit: MessageLimit): void {
     const {limits} = this.place;
+    valve.filter = new AuthorityFilter().pass;
     const settings = {initialWindowSize: STREAM_WINDOW_BYTES, maxConcurrentStreams: limits.streamsMax};
     const session = http2.performServerHandshake(valve, {...SESSION, settings});
     // With TLS, etcd serves gRPC through Go's HTTP server, which does not count pings.

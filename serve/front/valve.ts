@@ -6,12 +6,14 @@ export class Valve extends Duplex {
   private readonly socket: Socket;
   private isOpen = true;
   private isWanted = false;
+  /** May change what the client sends, or hold it back. */
+  filter = (chunk: Buffer): Buffer => chunk;
 
   constructor(socket: Socket) {
     super({allowHalfOpen: false});
     this.socket = socket;
     socket.on('data', (chunk: Buffer) => {
-      this.isWanted = this.push(chunk);
+      this.isWanted = this.push(this.filter(chunk));
       if (!this.isWanted) socket.pause();
     });
     // It never ends or fails, but only closes: otherwise Node's HTTP/2 can write at a moment at which that ends the process.

@@ -37,6 +37,8 @@ export const FEW_CALLS: readonly Call[] = calls(
   'lease revoke {lease}',
   'lease revoke {lease}',
   'member list',
+  // etcdctl 3.4 sends a URL as :authority here.
+  'defrag',
   'snapshot save {tmp}/s.db',
 );
 
@@ -69,7 +71,6 @@ const KEYS = calls(
   'compaction 999',
   'get a --rev 2',
   'watch a --rev 2',
-  'defrag',
   {line: 'endpoint hashkv', on: 'all'},
   {line: 'endpoint status -w fields', on: 'all'},
   'endpoint health',

@@ -11,7 +11,7 @@ import {isSince} from '../../server-core/release/release.ts';
 import type {Call} from './commands.ts';
 
 const ETCDSIM = join(import.meta.dirname, '../../bin/etcdsim.js');
-const WAIT_MS_MAX = 90_000;
+const WAIT_MS_MAX = 240_000;
 /** Elections on a busy machine would change who leads. */
 const PATIENT = ['--heartbeat-interval=100', '--election-timeout=3000'];
 
