@@ -15,6 +15,7 @@ import {
   LOST_PEER_URL,
   STALLED_LEADER,
   TRANSACTIONS,
+  withHalfFix,
   withLostLeases,
   withStrippedDeletes,
 } from './testing/misleading-failures.ts';
@@ -62,27 +63,28 @@ test('leases that differ after a snapshot stay the failure', async () => {
   );
 });
 
-test('a fix that leaves a failure is possibly the cause, in the text and in the table', () => {
-  const plan = parsePlan({planVersion: 1, ...STALLED_LEADER}, 'plan');
-  const failed = failedRunIn(runPlan(plan, {seed: 1}).record, plan);
-  if (failed === undefined) throw new Error('the run does not fail');
-  const run = withFirstFinding(failed);
-  const suspected = {
-    cure: {kind: 'fixes', ids: ['15247'], needs: [], evidence: 'likely'},
-    certainty: 'possible',
-  } as const;
-  const sample = {runs: 6, failing: [0, 1, 2, 3, 4, 5]};
-  const failure = proved(run, suspected, sample, () => true);
-  expect(causeOf(failure)).toMatchObject({
-    ids: ['15247'],
-    certainty: 'possible',
-    doubt: expect.stringContaining('with its fix too'),
-  });
-  expect(failure.act?.change).toBe('15247');
-  const rows = variantsOf(run, failure, sample, () => true);
-  expect(rows.length).toBeGreaterThan(1);
-  expect(rows.filter(({note}) => note === THE_CAUSE)).toEqual([]);
-});
+test('a fix that leaves a failure is possibly the cause, in the text and in the table', () =>
+  withHalfFix(async () => {
+    const plan = parsePlan({planVersion: 1, ...STALLED_LEADER}, 'plan');
+    const failed = failedRunIn(runPlan(plan, {seed: 1}).record, plan);
+    if (failed === undefined) throw new Error('the run does not fail');
+    const run = withFirstFinding(failed);
+    const suspected = {
+      cure: {kind: 'fixes', ids: ['15247'], needs: [], evidence: 'likely'},
+      certainty: 'possible',
+    } as const;
+    const sample = {runs: 6, failing: [0, 1, 2, 3, 4, 5]};
+    const failure = proved(run, suspected, sample, () => true);
+    expect(causeOf(failure)).toMatchObject({
+      ids: ['15247'],
+      certainty: 'possible',
+      doubt: expect.stringContaining('with its fix too'),
+    });
+    expect(failure.act?.change).toBe('15247');
+    const rows = variantsOf(run, failure, sample, () => true);
+    expect(rows.length).toBeGreaterThan(1);
+    expect(rows.filter(({note}) => note === THE_CAUSE)).toEqual([]);
+  }));
 
 test('a run that continues lists the write that was lost at its first finding', () => {
   const fields = {

@@ -1,9 +1,10 @@
-// explain/testing/misleading-failures.ts: small plans of failures whose cause is easy to get wrong, and the defects that two of them need.
+// explain/testing/misleading-failures.ts: small plans of failures whose cause is easy to get wrong, and the defects that some of them need.
 
 import {NO_WEIGHTS} from '../../scenarios/draw.ts';
 import {parsePlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import type {RaftRequestBody} from '../../server-core/etcdserverpb/raft-request.ts';
+import {LeaseApi} from '../../server-core/lease/lease-api.ts';
 import {Lessor} from '../../server-core/lease/lessor.ts';
 import {Applier} from '../../server-core/server/applier.ts';
 import type {Explanation} from '../explain.ts';
@@ -56,7 +57,7 @@ export const LEASES_IN_SNAPSHOT = {
   safetyUs: 3_500_000,
 };
 
-/** #15247, but some seeds lose a lease with its fix too. */
+/** #15247 in a release that does not have the fix of #13932 either. */
 export const STALLED_LEADER = {
   cluster: {release: '3.4.10', memberCount: 3, tickMs: 50},
   traffic: {...WRITES, workloads: {leaseHolders: 12}},
@@ -125,6 +126,21 @@ export const withLostLeases = <T>(work: () => Promise<T>): Promise<T> =>
       function (batch) {
         this.read = () => undefined;
         own.call(this, batch);
+      },
+    work,
+  );
+
+type Renew = (this: {host: {behaviours: object}}, ...given: unknown[]) => unknown;
+
+/** A fix of #15247 that covers revocations, but not renewals. */
+export const withHalfFix = <T>(work: () => Promise<T>): Promise<T> =>
+  withMethod<T, Renew>(
+    LeaseApi.prototype,
+    'renewHere',
+    (own) =>
+      function (...given) {
+        const behaviours = {value: {...this.host.behaviours, confirmsLeadership: false}};
+        return own.apply(Object.create(this, {host: {value: Object.create(this.host, {behaviours})}}), given);
       },
     work,
   );

@@ -137,6 +137,7 @@ describe('15247: a deposed leader that has not noticed', () => {
   test.each([
     {release: '3.3.25', hasTicked: false, left: 0},
     {release: '3.4.23', hasTicked: false, left: 0},
+    {release: '3.4.10+15247', hasTicked: false, left: 200},
     {release: '3.4.31', hasTicked: true, left: 200},
     {release: '3.5.13', hasTicked: true, left: 200},
     {release: '3.5.16', hasTicked: true, left: 0},
@@ -282,6 +283,7 @@ describe('17506: a time-to-live where leases have no end', () => {
     const own = cluster.finish(cluster.member(0).api.timeToLive({id: leaseId(1), keys: false}, 'root'));
     if (refuses) expect(own).toMatchObject({code: 'Unavailable', message: 'etcdserver: leader changed'});
     else expect(own).toMatchObject({response: {ttl: FOREVER_TTL, grantedTtl: 600}});
+    expect(cluster.member(0).acts.splice(0)).toEqual(refuses ? [] : ['17506']);
     const later = function* (): Fiber<unknown> {
       yield* sleepUs(cluster.bench.clock, 300_000);
       cluster.elect(1);
@@ -290,6 +292,7 @@ describe('17506: a time-to-live where leases have no end', () => {
     const forwarded = cluster.member(2).api.timeToLive({id: leaseId(1), keys: false}, 'root');
     const [answer] = cluster.finishAll<unknown>([forwarded, later()]);
     expect(answer).toMatchObject({response: {ttl: refuses ? 600 : FOREVER_TTL, grantedTtl: 600}});
+    expect(cluster.member(0).acts).toEqual(refuses ? [] : ['17506']);
   });
 });
 

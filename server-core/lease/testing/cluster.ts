@@ -2,10 +2,11 @@
 // tests. There is no raft: a proposal is in the log immediately, every member applies the log with its own delay, and
 // the test decides who is the leader, who still considers itself the leader, and who is stuck. Batches survive restarts
 // as if everything had been committed.
-import {IGNORE_ACTS} from '../../../base/act.ts';
+
 import {must} from '../../../base/assert.ts';
 import type {LeaseId} from '../../../base/ids.ts';
 import {toId64, toMemberId} from '../../../base/ids.ts';
+import {actsInto} from '../../../base/testing/acts.ts';
 import type {Env} from '../../../env/env.ts';
 import type {Fiber, FiberHandle} from '../../../env/fiber.ts';
 import {after, condition, Signal, select, sleepUs} from '../../../env/fiber.ts';
@@ -183,6 +184,8 @@ export class TestMember {
   readonly failpoints: ProcessFailpoints;
   readonly auth = new TestAuth();
   readonly marks = new Set<string>();
+  /** The known bugs that have acted. */
+  readonly acts: string[] = [];
   appliedCount = 0;
   /** Considers itself the leader: also true for a deposed leader until it notices. */
   believesToLead = false;
@@ -214,7 +217,12 @@ export class TestMember {
       clock: bench.clock,
       choose: (countMax: number) => bench.choose(countMax),
       failpoints: this.failpoints,
-      trace: {enabled: false, event: () => undefined, act: IGNORE_ACTS, mark: (name: string) => this.marks.add(name)},
+      trace: {
+        enabled: false,
+        event: () => undefined,
+        act: actsInto(this.acts),
+        mark: (name: string) => this.marks.add(name),
+      },
       spawn: <T>(_name: string, fiber: Fiber<T>) => this.spawn(fiber),
     } as unknown as Env; // disk and network are not used here
     this.running = this.boot();
