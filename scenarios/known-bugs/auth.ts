@@ -180,7 +180,7 @@ export const AUTH_BUGS = {
   },
   'CVE-2026-44283': {
     title: 'A transaction returns old values of keys that the user can only write',
-    releases: '3.0-3.3, 3.4.0-3.4.43, 3.5.0-3.5.29, 3.6.0-3.6.10',
+    releases: '3.0.11-3.0.17, 3.1-3.3, 3.4.0-3.4.43, 3.5.0-3.5.29, 3.6.0-3.6.10',
     affects:
       'Clusters with authentication and users that can write keys but not read them. They can also attach the leases of others.',
     workaround: 'Upgrade to 3.4.44, 3.5.30, 3.6.11 or newer.',

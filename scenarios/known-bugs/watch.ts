@@ -100,9 +100,10 @@ export const WATCH_BUGS = {
     case: 'denied-watch-silences-other-14296',
   },
   '12385': {
-    title: 'A watch with an expired token ends with "permission denied", and the client cannot recover',
+    title: 'A watch without a valid token ends with "permission denied", and the client cannot recover',
     releases: '3.4.10-3.4.21, 3.5.0-3.5.5',
-    affects: 'Clusters with authentication by simple tokens, when a client opens a watch after its token has expired.',
+    affects:
+      'Clusters with authentication. The token of a stream has expired, is a JWT from before a change of users or roles, or is missing because the stream is older than authentication.',
     workaround: 'Upgrade to 3.4.22, 3.5.6 or newer.',
     story: 'The response did not contain the real reason, so clients did not get a new token.',
     sources: '#12385 #14547; v3rpc/watch.go: recvLoop',

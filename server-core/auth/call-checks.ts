@@ -121,13 +121,14 @@ export function watchRefusal(
     if (!store.wouldPermit(user ?? '', 'read', key, rangeEnd)) store.act('GHSA-xg4h', {user, key, rangeEnd});
   }
   if (refused === undefined) return undefined;
-  const tells = watchDenialHasReason && isToldToWatchers(store, refused);
-  if (!watchDenialHasReason && isToldToWatchers(store, refused)) store.act('12385', {user, key, rangeEnd});
-  return statusText(tells ? refused : ERR_PERMISSION_DENIED);
+  const how = tokenProblem(store, refused);
+  if (!watchDenialHasReason && how !== undefined) store.act('12385', {user, key, rangeEnd, how});
+  return statusText(watchDenialHasReason && how !== undefined ? refused : ERR_PERMISSION_DENIED);
 }
 
-function isToldToWatchers(store: AuthStore, refused: RpcError): boolean {
-  return (
-    refused === ERR_INVALID_AUTH_TOKEN || refused === ERR_USER_EMPTY || refused === store.behaviours.oldRevisionError
-  );
+/** The reasons after which a client logs in again. */
+function tokenProblem(store: AuthStore, refused: RpcError): 'invalid' | 'missing' | 'outdated' | undefined {
+  if (refused === ERR_INVALID_AUTH_TOKEN) return 'invalid';
+  if (refused === ERR_USER_EMPTY) return 'missing';
+  return refused === store.behaviours.oldRevisionError ? 'outdated' : undefined;
 }

@@ -259,7 +259,9 @@ describe('differences between releases', () => {
       const alice = {username: 'alice', revision: 99};
       server.store.recover({batch: server.batch, reads: () => before});
       expectOk(finish(server.api.userDelete({name: 'alice'}, server.login('root', 'pw'))));
-      return outcomeOf(server.store.isAdminPermitted(alice));
+      const outcome = outcomeOf(server.store.isAdminPermitted(alice));
+      expect(server.acts.includes('17158')).toBe(outcome === 'ok');
+      return outcome;
     };
     expect(deletedButSeen('3.5.5')).toBe('ok');
     expect(deletedButSeen('3.4.23')).toBe('FailedPrecondition etcdserver: user name not found');

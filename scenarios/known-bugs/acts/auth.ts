@@ -1,6 +1,12 @@
 // scenarios/known-bugs/acts/auth.ts: what the acts of the known bugs in users, roles and tokens mean.
 import type {ActRules} from '../act-rule.ts';
 
+const TOKEN_PROBLEMS: Readonly<Record<string, string>> = {
+  invalid: 'the token of its stream is invalid',
+  missing: 'its stream has no token',
+  outdated: 'the token of its stream is older than the last change of users and roles',
+};
+
 export const AUTH_ACTS: ActRules = {
   7165: {
     say: ({member, how}) =>
@@ -34,8 +40,8 @@ export const AUTH_ACTS: ActRules = {
   12385: {
     keepsData: true,
     same: ['user'],
-    say: ({member, keys}) =>
-      `${member} denies the watch of ${keys} for an invalid or outdated token, but calls it "permission denied", so the client does not log in again`,
+    say: ({member, keys, how = 'invalid'}) =>
+      `${member} denies the watch of ${keys} because ${TOKEN_PROBLEMS[how]}, but calls it "permission denied", so the client does not log in again`,
   },
   13172: {
     say: ({member, user, how}) =>

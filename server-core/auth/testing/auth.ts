@@ -1,10 +1,12 @@
 // server-core/auth/testing/auth.ts: for tests: an auth store in memory, and a server with one member that only keeps
 // etcd's order of checks: API checks, proposal, checks at apply, apply.
+
 import {must} from '../../../base/assert.ts';
 import type {ByteString} from '../../../base/byte-string.ts';
 import type {LeaseId} from '../../../base/ids.ts';
 import {toId64} from '../../../base/ids.ts';
 import {Random} from '../../../base/random.ts';
+import {actsInto} from '../../../base/testing/acts.ts';
 import type {Fiber} from '../../../env/fiber.ts';
 import type {Permission} from '../../etcdserverpb/auth-messages.ts';
 import {authUserAddRequest, authUserChangePasswordRequest, userAddOptions} from '../../etcdserverpb/auth-messages.ts';
@@ -61,6 +63,9 @@ export class TestServer {
   readonly tokens: TokenProvider;
   readonly store: AuthStore;
   readonly api: AuthApi;
+  /** The known bugs that have acted. */
+  readonly acts: string[] = [];
+  readonly act = actsInto(this.acts);
   readonly leases = new Map<LeaseId, ByteString[]>();
   /** What happens between a proposal and its apply. */
   beforeApply: () => void = () => undefined;
