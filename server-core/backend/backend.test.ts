@@ -1,4 +1,4 @@
-import {expect, test} from 'vitest';
+import {expect, test, vi} from 'vitest';
 import {InvariantError} from '../../base/assert.ts';
 import {toBytes} from '../../base/byte-string.ts';
 import {crc32c} from '../../base/crc32c.ts';
@@ -351,7 +351,9 @@ test('in old releases, the next use after a failed defragmentation crashes the s
   disk.fault = {kind: 'write', code: 'ENOSPC'};
   expect(runFiber(defrag)).toBeInstanceOf(DiskFault);
   disk.fault = undefined;
+  const act = vi.spyOn(backend.env.trace, 'act');
   expect(() => runFiber(backend.takeLock())).toThrow('nil pointer');
+  expect(act.mock.calls).toEqual([['18810']]);
   expect(() => runFiber(backend.readTx())).toThrow('nil pointer');
 });
 

@@ -2,6 +2,7 @@
 import {describe, expect, test} from 'vitest';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER, toMemberId} from '../../base/ids.ts';
+import {actsInto} from '../../base/testing/acts.ts';
 import {ProgramPanic} from '../../env/program-panic.ts';
 import {makeConfChange} from '../raftpb/conf-change.ts';
 import type {Entry, HardState, Message} from '../raftpb/types.ts';
@@ -379,6 +380,24 @@ describe('what RawNode promises', () => {
     drain(member);
     expect(member.raw.committed).toBe(3);
   });
+});
+
+test.each([
+  ['answer', ['7331']],
+  ['wait', []],
+] as const)('a read before the first commit of a term: to %s is the act %j', (earlyReads, expected) => {
+  const acts: string[] = [];
+  const member = startMember({
+    terms: [1],
+    hardState: {term: 1, vote: ONE, commit: 1},
+    config: {earlyReads, act: actsInto(acts)},
+  });
+  member.raw.campaign();
+  turn(member);
+  member.raw.step(makeMessage({type: 'MsgVoteResp', from: TWO, to: ONE, term: 2}));
+  expect(member.raw.role).toBe('leader');
+  member.raw.readIndex(bytes('r'));
+  expect(acts).toEqual(expected);
 });
 
 describe('elections before 3.5 (etcd 12134, 12163)', () => {

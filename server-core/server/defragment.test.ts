@@ -31,4 +31,5 @@ test.each([
   lab.start('m3', release, SNAPSHOTS);
   lab.pass(8);
   expect(lab.deaths).toEqual(deaths);
+  expect(lab.world.trace.acts().some(({change}) => change === '20271')).toBe(deaths.length > 0);
 });

@@ -167,6 +167,7 @@ test.each(ALL)('17529, %s: a compacted watch finds its stream full', (release) =
   const lines = client.lines();
   const quiet = OLD.includes(release) ? ['1 P:x@1308 rev 1308'] : ['1 canceled compact 1307 rev 0'];
   expect(lines.filter((line) => line.startsWith('1 '))).toEqual(['1 created rev 1307', ...quiet]);
+  expect(lab.world.trace.acts().some(({change}) => change === '17529')).toBe(OLD.includes(release));
   const ofBig = lines.filter((line) => line.startsWith('0 '));
   expect(ofBig.at(-1)).toBe('0 canceled compact 1307 rev 0');
   // What the client took in unread, what lies in the stream, the one being sent and the one the victim kept.
@@ -324,4 +325,14 @@ describe('answers that differ or do not', () => {
     lab.settle();
     expect(client.end).toMatchObject(end);
   });
+});
+
+test('caccf8e5e: an empty request ends 3.0.1, through the act of that bug', () => {
+  for (const release of ['3.0.1', '3.0.2']) {
+    const lab = new WatchLab({release});
+    lab.client().ask({});
+    if (release === '3.0.1') expect(() => lab.settle()).toThrow();
+    else lab.settle();
+    expect(lab.world.trace.acts().map(({change}) => change)).toEqual(release === '3.0.1' ? ['caccf8e5e'] : []);
+  }
 });
