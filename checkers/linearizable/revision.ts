@@ -18,6 +18,7 @@ import {Evidence, forEachPut} from './evidence.ts';
 import {areTwins, findCandidates, mayClaim, rankCandidates} from './holes.ts';
 import {type Answered, buildIndex, type RevisionIndex, type Violation} from './revision-index.ts';
 import {Taint} from './taint.ts';
+import {wrongComparisons} from './wrong-comparison.ts';
 
 export interface SweepOptions {
   /** Steps of the search over all uncertain stretches together. */
@@ -186,7 +187,8 @@ class Sweep {
       return undefined;
     }
     const {operation, isWrite, response} = entry;
-    const facts = {operation, isWrite, response, expected: effect?.response, revision: store.revision};
+    const compared = wrongComparisons(store, request, response, effect?.response);
+    const facts = {operation, isWrite, response, expected: effect?.response, compared, revision: store.revision};
     return {
       request,
       isCertain: !taint.touches(request),

@@ -160,6 +160,10 @@ export function holds(store: KvSnapshot, compare: Compare): boolean {
   return found.length === 0 ? holdsFor(undefined, compare) : found.every((kv) => holdsFor(kv, compare));
 }
 
+/** The pairs that a comparison looks at. */
+export const comparedPairs = (store: KvSnapshot, {key, end}: Compare): readonly KeyValue[] =>
+  hasEnd(end) ? store.scan(key, scanEnd(end)) : [store.get(key) ?? []].flat();
+
 function holdsFor(kv: KeyValue | undefined, {target, result, operand}: Compare): boolean {
   if (target === 'value') return kv !== undefined && holdsBetween(kv.value, result, String(operand));
   if (target === 'lease') return holdsBetween(signed(kv?.lease ?? '0'), result, signed(String(operand)));

@@ -1,7 +1,8 @@
 // history/findings/describe-difference.ts: the fields in which a response differs from the expected one, for findings.
 // Guarantee: two values that differ are never printed as equal texts, however long they are.
 import {describeBytes} from '../../base/byte-string.ts';
-import type {KeyValue, StepResponse} from '../operation.ts';
+import type {Compare, KeyValue, StepResponse} from '../operation.ts';
+import {describeCompare} from './describe-operation.ts';
 
 /** Fields shown at most; the others are counted. */
 const FIELDS_SHOWN_MAX = 4;
@@ -16,6 +17,33 @@ export function describeDifference(actual: StepResponse, expected: StepResponse)
 export function describePairDifference(actual: KeyValue | undefined, expected: KeyValue | undefined): string {
   return joined([...pairDifferences('', actual, expected)]);
 }
+
+/** A comparison of a transaction, the pairs that it looks at, and its right result. */
+export interface ComparedPairs {
+  readonly compare: Compare;
+  readonly kvs: readonly KeyValue[];
+  readonly holds: boolean;
+}
+
+/** `the comparison version(a) less 1 succeeded, although a has version 1`. All of `compared` have the same right result. */
+export function describeComparisons(compared: readonly ComparedPairs[]): string {
+  const held = compared.flatMap(({compare: {key, end, target}, kvs}) =>
+    kvs.length === 0
+      ? [end === undefined || end === '' ? `${short(key)} does not exist` : `the range from ${short(key)} has no keys`]
+      : kvs.map((kv) => `${short(kv.key)} has ${TARGETS[target](kv)}`),
+  );
+  const guards = compared.map(({compare}) => describeCompare(compare)).join(' and ') || 'true';
+  const result = compared.every(({holds}) => holds) ? 'failed' : 'succeeded';
+  return `the comparison ${guards} ${result}${held.length === 0 ? '' : `, although ${joined([...new Set(held)])}`}`;
+}
+
+const TARGETS: Readonly<Record<Compare['target'], (kv: KeyValue) => string>> = {
+  value: ({value}) => `the value ${quoted(value)}`,
+  version: ({version}) => `version ${version}`,
+  create: ({createRevision}) => `create revision ${createRevision}`,
+  mod: ({modRevision}) => `mod revision ${modRevision}`,
+  lease: ({lease}) => (lease === undefined ? 'no lease' : `lease ${lease}`),
+};
 
 function joined(differences: readonly string[]): string {
   const shown = differences.slice(0, FIELDS_SHOWN_MAX).join('; ');

@@ -1,6 +1,6 @@
 // history/findings/describe-operation.ts: an operation on etcd's key-value store in one short line, for findings.
 import {type ByteString, describeBytes} from '../../base/byte-string.ts';
-import type {KvStep, Operation, PutRequest, StepResponse} from '../operation.ts';
+import type {Compare, KvStep, Operation, PutRequest, StepResponse} from '../operation.ts';
 import {hasBounds} from '../operation.ts';
 
 const TEXT_SHOWN_MAX = 16;
@@ -41,9 +41,7 @@ export function describeRequest(request: KvStep): string {
     case 'delete-range':
       return `delete ${describeKeys(request.key, request.end)}`;
     case 'txn': {
-      const guards = request.compare.map(
-        ({key, end, target, result, operand}) => `${target}(${describeKeys(key, end)}) ${result} ${operand}`,
-      );
+      const guards = request.compare.map(describeCompare);
       const branch = (steps: readonly KvStep[]) => steps.map(describeRequest).join('; ') || 'nothing';
       return `txn if ${guards.join(' and ') || 'true'} then ${branch(request.success)} else ${branch(request.failure)}`;
     }
@@ -51,6 +49,9 @@ export function describeRequest(request: KvStep): string {
       return `end of lease ${shortLease(request.lease)}`;
   }
 }
+
+export const describeCompare = ({key, end, target, result, operand}: Compare): string =>
+  `${target}(${describeKeys(key, end)}) ${result} ${operand}`;
 
 /** The response without its revision. */
 export function describeResponse(response: StepResponse): string {

@@ -1,6 +1,6 @@
 // history/findings/rules/order.ts: the rules for the order of operations: linearizability, lost writes, and revisions.
 import {isLeaseEnd, type Operation, type StepResponse} from '../../operation.ts';
-import {describeDifference} from '../describe-difference.ts';
+import {type ComparedPairs, describeComparisons, describeDifference} from '../describe-difference.ts';
 import {describeOperation, nameOperation} from '../describe-operation.ts';
 import {type Names, type Numbers, rule} from '../rule.ts';
 
@@ -34,6 +34,21 @@ const noVerdict = <Facts>(say: (facts: Facts) => string) =>
 const calledAfter = ({operation, other}: Two): string =>
   `${nameOf(operation)} was called after a later one had returned: ${nameOf(other)}`;
 
+interface Misfit extends One {
+  readonly isWrite: boolean;
+  readonly revision: number;
+  readonly response: StepResponse;
+  readonly expected: StepResponse | undefined;
+  /** Of a transaction that has taken the wrong branch. */
+  readonly compared?: readonly ComparedPairs[] | undefined;
+}
+
+const doesNotFit = ({isWrite, revision}: Misfit): string =>
+  `does not fit ${isWrite ? 'the store before it, at' : 'the store at'} revision ${revision}`;
+
+const differenceOf = ({response, expected}: Misfit): string =>
+  expected === undefined ? 'expected an error' : describeDifference(response, expected);
+
 /**
  * Why a sweep by revisions finds no order. If it finds none only with serializable reads or with final states, the check of the finding is
  * `serializable-read` or `durability`.
@@ -59,20 +74,14 @@ const SWEEP_RULES = {
     ({operation, other}: Two) =>
       `${nameOf(operation)} returned before a write up to its revision was called: ${nameOf(other)}`,
   ),
-  'response-does-not-fit': noOrder(
-    (
-      facts: One & {
-        readonly isWrite: boolean;
-        readonly revision: number;
-        readonly response: StepResponse;
-        readonly expected: StepResponse | undefined;
-      },
-    ) => {
-      const {operation, isWrite, revision, response, expected} = facts;
-      const difference = expected === undefined ? 'expected an error' : describeDifference(response, expected);
-      return `${nameOf(operation)} does not fit ${isWrite ? 'the store before it, at' : 'the store at'} revision ${revision}: ${difference}`;
+  'response-does-not-fit': {
+    ...noOrder((facts: Misfit) => `${nameOf(facts.operation)} ${doesNotFit(facts)}: ${differenceOf(facts)}`),
+    brief: (facts: Misfit & OfFinal) => {
+      const subject = facts.finalOf === undefined ? 'the response' : `the final state of ${facts.finalOf}`;
+      const {compared} = facts;
+      return `${subject} ${doesNotFit(facts)}: ${compared === undefined ? differenceOf(facts) : describeComparisons(compared)}`;
     },
-  ),
+  },
   'revision-without-write': noOrder(
     ({operation, revision}: One & Numbers<'revision'>) =>
       `revision ${revision} has no write: none without a response can have made it, but it exists because of ${nameOf(operation)}`,
