@@ -444,8 +444,38 @@ export const GUARANTEES: Readonly<Record<string, Guarantee>> = {
   'watch-delivery': ofClients('A watch missed an event', 'an open watch receives every event', WATCH),
 };
 
-/** Failures of one check that users name differently. */
-const BY_RULE: readonly (readonly [check: string, rules: readonly RuleName[], title: string])[] = [
+/** Failures of one check that users name differently; `guaranteed` if the rule of the check is about the opposite failure. */
+const BY_RULE: readonly (readonly [check: string, rules: readonly RuleName[], title: string, guaranteed?: string])[] = [
+  [
+    'space',
+    ['put-beyond-quota'],
+    'A put was accepted beyond the quota',
+    'a member rejects puts when its database has reached its quota',
+  ],
+  ['alarm', ['write-during-alarm', 'lease-during-alarm'], 'A request was accepted in spite of the alarm NOSPACE'],
+  ['compaction', ['read-rejected-as-compacted'], 'A read was rejected for a compaction that had not happened'],
+  [
+    'rejections',
+    ['wrong-request-accepted', 'future-read-accepted'],
+    'A wrong request succeeded',
+    'a request that the API forbids is rejected',
+  ],
+  ['rejections', ['right-request-rejected', 'read-rejected-as-future'], 'A correct request was rejected'],
+  [
+    'lease',
+    ['expired-lease-renewed', 'revoked-lease-renewed', 'revoked-lease-listed', 'key-attached-to-revoked-lease'],
+    'A lease was still there after its end',
+  ],
+  ['lease', ['lease-time-too-long'], 'A lease had more time left than it should'],
+  ['lock', ['lock-without-session'], 'A client got a lock without a living lease'],
+  [
+    'lock',
+    ['elected-out-of-turn', 'proclaimed-without-leading', 'wrong-election-leader'],
+    'An election had a wrong leader',
+    'the oldest candidate whose lease is alive leads an election',
+  ],
+  ['watch-compaction', ['compaction-not-reported', 'compaction-skipped'], 'A watch was not told of a compaction'],
+  ['panic', ['store-unreadable'], 'A member cannot read its own keys', 'a member serves the keys that it has stored'],
   ['linearizability', ['revision-of-two-writes'], 'Two writes received the same revision'],
   ['linearizability', ['stale-read'], 'A read returned old data'],
   ['linearizability', ['lease-keys-deleted-early'], 'A lease ended too early'],
@@ -482,5 +512,5 @@ export function guaranteeOf({check, rule, error}: Pick<Finding, 'check' | 'rule'
   if (check === 'liveness' && error?.startsWith('Unauthenticated') === true)
     return {...guarantee, title: 'Clients with a correct password were rejected'};
   const exact = BY_RULE.find(([of, rules]) => of === check && rules.some((one) => one === rule));
-  return exact === undefined ? guarantee : {...guarantee, title: exact[2]};
+  return exact === undefined ? guarantee : {...guarantee, title: exact[2], rule: exact[3] ?? guarantee.rule};
 }

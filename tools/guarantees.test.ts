@@ -1,7 +1,7 @@
 // Every check has a title, a rule and a source for users, and no two rules have one name.
 import {expect, test} from 'vitest';
 import {RULES} from '../history/findings/rules.ts';
-import {GUARANTEES} from '../reports/guarantees.ts';
+import {GUARANTEES, guaranteeOf} from '../reports/guarantees.ts';
 import {sourceFiles} from './source-files.ts';
 
 test('reports/guarantees.ts describes each check that can find a violation', () => {
@@ -19,4 +19,17 @@ test('no table of rules replaces a rule of another one', async () => {
   const all: Record<string, unknown> = RULES;
   const replaced = tables.flatMap(([, table]) => Object.entries(table).filter(([name, rule]) => all[name] !== rule));
   expect(replaced.map(([name]) => name)).toEqual([]);
+});
+
+test('opposite failures of one check have titles of their own', () => {
+  const titleOf = (rule) => guaranteeOf({rule, check: RULES[rule].check}).title;
+  expect(titleOf('put-beyond-quota')).toBe('A put was accepted beyond the quota');
+  for (const [one, opposite] of [
+    ['rejected-despite-space', 'put-beyond-quota'],
+    ['compacted-read-accepted', 'read-rejected-as-compacted'],
+    ['wrong-request-accepted', 'right-request-rejected'],
+    ['lease-ended-early', 'expired-lease-renewed'],
+    ['watch-compacted-needlessly', 'compaction-not-reported'],
+  ])
+    expect(titleOf(one)).not.toBe(titleOf(opposite));
 });

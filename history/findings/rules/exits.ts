@@ -17,6 +17,10 @@ export const EXIT_RULES = {
     ({member, error, said = error}: Exit & {readonly release: string | undefined; readonly said?: string}) =>
       `${member} exited unexpectedly: ${said}`,
   ),
+  'store-unreadable': rule(
+    'panic',
+    ({member, error}: Exit) => `a read of all keys of ${member} at the end of the run fails: ${error}`,
+  ),
   'program-failed': rule(
     'simulator',
     ({host, thrown}: OnHost & {readonly thrown: string}) => `the program on ${host} failed: ${thrown}`,
