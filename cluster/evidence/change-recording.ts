@@ -7,7 +7,7 @@ import {readConsistentIndex} from '../../server-core/schema/meta.ts';
 import type {Deed, ServerObserver} from '../../server-core/server/observer.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {TraceRecorder} from '../../sim/trace.ts';
-import {type Held, HeldThings, type Unequal, unequalThings} from './held-things.ts';
+import {type Held, type HeldThings, type Unequal, unequalThings} from './held-things.ts';
 
 /** A thing that a member holds in another way than the first member did after the same entry. That can be the member itself, before a restart. */
 export interface Difference extends Unequal {
@@ -30,6 +30,8 @@ type What =
   | (Reached & {
       readonly kind: 'applied';
       readonly entry: Entry;
+      /** When it took effect. A commit of the database can lie between that and `atUs`. */
+      readonly executedUs: number;
       readonly revision: number;
       readonly changed: readonly Unequal[];
     })
@@ -89,16 +91,21 @@ export class ChangeRecording {
   }
 
   /** An observer that records one process of the member. */
-  follow(member: string, observer: ServerObserver, {now, server, lineage}: Followed): ServerObserver {
+  follow(
+    member: string,
+    observer: ServerObserver,
+    {now, server, lineage}: Followed,
+    things: HeldThings,
+  ): ServerObserver {
     const compared: Compared = this.lineages.get(lineage) ?? {firsts: new Map(), open: new Map(), newestIndex: 0};
     this.lineages.set(lineage, compared);
-    const things = new HeldThings();
     const listedTo = compared.newestIndex;
     let held: Held = {};
+    let executed = {index: 0, atUs: 0};
     const add = (what: What) => this.add({...what, member, atUs: now()});
     const reach = (index: number, term?: number): Reached => {
       const running = server();
-      held = running === undefined ? {} : things.read(running, term === undefined);
+      held = running === undefined ? {} : things.inWords(running, term === undefined);
       // A member starts with a member list from its peers or its snapshot, which is not that of its last entry.
       const known = index > listedTo ? held : {...held, member: undefined, downgrade: undefined};
       return {index, differences: index === 0 ? [] : compare(compared, index, {member, term, held: known}, now())};
@@ -119,6 +126,10 @@ export class ChangeRecording {
           if (entry?.term === raft.term) add({kind: 'appended', entry});
         }
       },
+      executed: (entry, store) => {
+        observer.executed(entry, store);
+        executed = {index: entry.index, atUs: now()};
+      },
       applied: (entry, stateDigest, store) => {
         observer.applied(entry, stateDigest, store);
         const before = held;
@@ -126,6 +137,7 @@ export class ChangeRecording {
         add({
           kind: 'applied',
           entry,
+          executedUs: executed.index === entry.index ? executed.atUs : now(),
           revision: store.currentRevision,
           ...reached,
           changed: unequalThings(held, before),

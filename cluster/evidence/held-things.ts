@@ -1,9 +1,46 @@
-// cluster/evidence/held-things.ts: the keys, leases, users, roles, alarms and members that a member holds, one by one, so that a story can say which
-// of them an entry has changed, and which of them differs from what other members hold. The checks compare whole parts: replicated-parts.ts.
+// cluster/evidence/held-things.ts: the keys, leases, users, roles, tokens, alarms and members that a member holds: as data for the picture of a failure, and
+// one by one in words, so that a story can say which of them an entry has changed, and which differs from what other members hold. Reading changes
+// nothing in the member. The checks compare whole parts: replicated-parts.ts.
 import {describeBytes} from '../../base/byte-string.ts';
-import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
+import type {LeaseId} from '../../base/ids.ts';
+import {SimpleTokens} from '../../server-core/auth/simple-token.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
-import {keyValueOf} from './translate.ts';
+import {firstKeysIn} from './final-state.ts';
+
+export interface HeldLease {
+  readonly id: string;
+  /** Seconds, as granted. */
+  readonly ttl: number;
+  readonly keys: readonly string[];
+  /** Only on a member that lets leases expire: one that leads, or still assumes so. */
+  readonly expiresUs: number | undefined;
+}
+
+/** What a member held from that time on. Times are microseconds of virtual time. */
+export interface HeldParts {
+  readonly atUs: number;
+  readonly member: string;
+  /** Undefined: more than a reader can use. */
+  readonly leases: readonly HeldLease[] | undefined;
+  readonly isAuthEnabled: boolean;
+  readonly authRevision: number;
+  readonly users: readonly {readonly name: string; readonly roles: readonly string[]}[];
+  readonly roles: readonly {readonly name: string; readonly permissions: readonly HeldPermission[]}[];
+  /** Undefined: its tokens are of a kind that members do not store. */
+  readonly tokens: readonly {readonly user: string; readonly expiresUs: number}[] | undefined;
+  readonly alarms: readonly {readonly alarm: string; readonly memberId: string}[];
+  /** -1 before the first compaction. */
+  readonly compactRevision: number;
+  readonly clusterVersion: string | undefined;
+  /** Undefined: there is no downgrade job. */
+  readonly downgradeTo: string | undefined;
+}
+
+interface HeldPermission {
+  readonly type: string;
+  readonly key: string;
+  readonly rangeEnd: string;
+}
 
 export type HeldPart =
   | 'key'
@@ -34,34 +71,86 @@ export interface Unequal {
   readonly other: Aspects | undefined;
 }
 
+type Timeless = Omit<HeldParts, 'atUs' | 'member'>;
+type Auth = Pick<HeldParts, 'isAuthEnabled' | 'authRevision' | 'users' | 'roles'>;
+type Lease = Omit<HeldLease, 'expiresUs'>;
+
 const THINGS_MAX = 200;
 const NAMES_MAX = 3;
 const VALUE_SIZE_MAX = 40;
+/** Ends are rounded to this, so that a clock with a drift does not move them at each look. */
+const PRECISION_US = 10_000;
+
+/** One part of the state, as data and in words. */
+interface Read<Data> {
+  readonly data: Data;
+  readonly held: Held;
+}
+
+/** Reads a part again only if its version is another one. */
+class KeptPart<Data> {
+  private kept: (Read<Data> & {readonly version: string}) | undefined;
+  private readonly versionOf: (server: EtcdServer) => readonly unknown[];
+  private readonly read: (server: EtcdServer) => Read<Data>;
+
+  constructor(versionOf: (server: EtcdServer) => readonly unknown[], read: (server: EtcdServer) => Read<Data>) {
+    [this.versionOf, this.read] = [versionOf, read];
+  }
+
+  of(server: EtcdServer): Read<Data> {
+    const version = this.versionOf(server).join();
+    if (this.kept?.version !== version) this.kept = {...this.read(server), version};
+    return this.kept;
+  }
+}
+
+const keptParts = () => ({
+  store: new KeptPart(({applier: {store}}) => [store.currentRevision, store.compactRevision], storeOf),
+  leases: new KeptPart(({parts}) => [parts.lessor.digest.changeCount], leasesOf),
+  auth: new KeptPart(({parts: {auth}}) => [auth.state.records.changeCount, auth.enabled, auth.revision], authOf),
+  alarms: new KeptPart(({applier}) => [applier.alarms.changeCount], alarmsOf),
+  cluster: new KeptPart(({cluster}) => [cluster.changeCount], clusterOf),
+});
 
 /** Reads what one process holds. */
 export class HeldThings {
-  private readonly kept = new Map<string, {readonly version: string; readonly held: Held}>();
+  private kept = keptParts();
+  private last: readonly unknown[] = [];
 
   /** `isReplaced`: a snapshot has taken the place of everything. */
-  read(server: EtcdServer, isReplaced: boolean): Held {
-    if (isReplaced) this.kept.clear();
-    const {parts, applier, cluster} = server;
-    const {currentRevision, compactRevision} = applier.store;
-    const {state} = parts.auth;
-    return {
-      ...this.at('store', `${currentRevision} ${compactRevision}`, () => storeOf(server)),
-      ...this.at('leases', `${parts.lessor.digest.changeCount}`, () => leasesOf(server)),
-      ...this.at('auth', `${state.records.changeCount} ${state.enabled} ${state.revision}`, () => authOf(server)),
-      ...this.at('alarms', `${applier.alarms.changeCount}`, () => alarmsOf(server)),
-      ...this.at('cluster', `${cluster.changeCount}`, () => clusterOf(server)),
-    };
+  inWords(server: EtcdServer, isReplaced: boolean): Held {
+    if (isReplaced) this.kept = keptParts();
+    return Object.assign({}, ...Object.values(this.kept).map((part) => part.of(server).held));
   }
 
-  private at(name: string, version: string, read: () => Held): Held {
-    const before = this.kept.get(name);
-    const held = before?.version === version ? before.held : read();
-    this.kept.set(name, {version, held});
-    return held;
+  /** `aheadUs`: what the monotonic clock of its machine shows more than virtual time. Undefined: nothing has changed since the last call. */
+  changedParts(server: EtcdServer, aheadUs: number): Timeless | undefined {
+    const {parts, cluster, applier} = server;
+    const [leases, auth, alarms] = [
+      this.kept.leases.of(server).data,
+      this.kept.auth.of(server).data,
+      this.kept.alarms.of(server).data,
+    ];
+    const virtual = (monotonicUs: number) => Math.round((monotonicUs - aheadUs) / PRECISION_US) * PRECISION_US;
+    // The timers of leases and tokens change without an entry.
+    const ends = leases?.map(({id}) => {
+      const lease = parts.lessor.lookup(id as LeaseId);
+      return lease === undefined || lease.isDemoted ? undefined : virtual(lease.expiryUs);
+    });
+    const {tokens} = parts.auth.state;
+    const rest = {
+      tokens:
+        tokens instanceof SimpleTokens
+          ? tokens.held().map(({username, endUs}) => ({user: username, expiresUs: virtual(endUs)}))
+          : undefined,
+      compactRevision: applier.store.compactRevision,
+      clusterVersion: cluster.version ?? undefined,
+      downgradeTo: cluster.downgrade.enabled ? cluster.downgrade.targetVersion : undefined,
+    };
+    const now = [leases, auth, alarms, JSON.stringify([ends, rest])];
+    if (now.every((one, at) => one === this.last[at])) return undefined;
+    this.last = now;
+    return {...rest, ...auth, alarms, leases: leases?.map((lease, at) => ({...lease, expiresUs: ends?.[at]}))};
   }
 }
 
@@ -85,10 +174,9 @@ function named(noun: string, names: readonly string[]): string {
   return `the ${noun}${names.length === 1 ? '' : 's'} ${names.slice(0, NAMES_MAX).map(describeBytes).join(', ')}${more}`;
 }
 
-function storeOf({applier: {store}}: EtcdServer): Held {
-  const response = store.inspect(rangeRequest('\0', {rangeEnd: '\0', limit: THINGS_MAX}));
-  const kvs = 'kvs' in response && !response.more ? response.kvs.map(keyValueOf) : undefined;
-  const keys = kvs?.map(({key, value, modRevision, createRevision, version, lease}): [string, Aspects] => [
+function storeOf({applier: {store}}: EtcdServer): Read<undefined> {
+  const {kvs, more} = firstKeysIn(store, THINGS_MAX);
+  const keys = kvs.map(({key, value, modRevision, createRevision, version, lease}): [string, Aspects] => [
     key,
     [
       `the value ${describeBytes(value.slice(0, VALUE_SIZE_MAX)) || '""'}`,
@@ -98,37 +186,49 @@ function storeOf({applier: {store}}: EtcdServer): Held {
       lease === undefined ? 'no lease' : `lease ${lease}`,
     ],
   ]);
-  return {
-    key: keys && new Map(keys),
+  const held = {
+    key: more ? undefined : new Map(keys),
     store: only(`revision ${store.currentRevision}`),
     compaction: only(store.compactRevision < 0 ? 'no compaction' : `a compaction at revision ${store.compactRevision}`),
   };
+  return {data: undefined, held};
 }
 
-function leasesOf({parts: {lessor}}: EtcdServer): Held {
-  if (lessor.leaseCount > THINGS_MAX) return {};
-  return {lease: new Map(lessor.list().map((one) => [one.id, [`a TTL of ${one.ttl} s`, named('key', one.keys())]]))};
-}
-
-function authOf({parts: {auth}}: EtcdServer): Held {
-  const {records, enabled, revision} = auth.state;
-  const roles = records.allRoles().map(({name, keyPermission}): [string, Aspects] => {
-    const granted = keyPermission.map(({type, key, rangeEnd}) => `${type} ${key}${rangeEnd && ` to ${rangeEnd}`}`);
-    return [name, [named('permission', granted.sort())]];
-  });
+function leasesOf({parts: {lessor}}: EtcdServer): Read<readonly Lease[] | undefined> {
+  if (lessor.leaseCount > THINGS_MAX) return {data: undefined, held: {}};
+  const leases = lessor.list().map((lease) => ({id: lease.id, ttl: lease.ttl, keys: lease.keys()}));
   return {
-    auth: only(`authentication ${enabled ? 'enabled' : 'disabled'}`, `auth revision ${revision}`),
-    user: new Map(records.allUsers().map((user) => [user.name, [named('role', user.roles)]])),
-    role: new Map(roles),
+    data: leases.map((one) => (one.keys.length > THINGS_MAX ? {...one, keys: []} : one)),
+    held: {lease: new Map(leases.map(({id, ttl, keys}) => [id, [`a TTL of ${ttl} s`, named('key', keys)]]))},
   };
 }
 
-function alarmsOf({applier: {alarms}}: EtcdServer): Held {
-  const raised = alarms.list('none').filter(({alarm}) => alarm !== 'none');
-  return {alarm: new Map(raised.map(({alarm, memberId}) => [`${String(alarm).toUpperCase()} of ${memberId}`, []]))};
+function authOf({parts: {auth}}: EtcdServer): Read<Auth> {
+  const {records, enabled, revision} = auth.state;
+  const users = records.allUsers().map(({name, roles}) => ({name, roles: [...roles]}));
+  const roles = records.allRoles().map(({name, keyPermission}) => ({
+    name,
+    permissions: keyPermission.map(({type, key, rangeEnd}) => ({type: String(type), key, rangeEnd})),
+  }));
+  const words = ({type, key, rangeEnd}: HeldPermission) => `${type} ${key}${rangeEnd && ` to ${rangeEnd}`}`;
+  return {
+    data: {isAuthEnabled: enabled, authRevision: revision, users, roles},
+    held: {
+      auth: only(`authentication ${enabled ? 'enabled' : 'disabled'}`, `auth revision ${revision}`),
+      user: new Map(users.map((user) => [user.name, [named('role', user.roles)]])),
+      role: new Map(roles.map((role) => [role.name, [named('permission', role.permissions.map(words).sort())]])),
+    },
+  };
 }
 
-function clusterOf({cluster}: EtcdServer): Held {
+/** An alarm without a type has no effect; up to 3.4 it is stored (#13084). */
+function alarmsOf({applier: {alarms}}: EtcdServer): Read<HeldParts['alarms']> {
+  const raised = alarms.list('none').filter(({alarm}) => alarm !== 'none');
+  const data = raised.map(({alarm, memberId}) => ({alarm: String(alarm), memberId}));
+  return {data, held: {alarm: new Map(data.map(({alarm, memberId}) => [`${alarm.toUpperCase()} of ${memberId}`, []]))}};
+}
+
+function clusterOf({cluster}: EtcdServer): Read<undefined> {
   const {enabled, targetVersion} = cluster.downgrade;
   const members = cluster
     .members()
@@ -136,5 +236,6 @@ function clusterOf({cluster}: EtcdServer): Held {
       id,
       [isLearner ? 'the role of a learner' : 'the role of a voter', named('peer URL', peerUrls)],
     ]);
-  return {member: new Map(members), downgrade: only(enabled ? `a downgrade to ${targetVersion}` : 'no downgrade')};
+  const downgrade = only(enabled ? `a downgrade to ${targetVersion}` : 'no downgrade');
+  return {data: undefined, held: {member: new Map(members), downgrade}};
 }

@@ -8,6 +8,7 @@ import {type KeyValue, type Operation, revisionOf} from '../../history/operation
 import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {AppliedLog} from './applied-log.ts';
+import {keysIn} from './final-state.ts';
 
 export interface StoppedRun {
   /** Of the present generation of the cluster. */
@@ -82,8 +83,7 @@ function overwrittenRevisions(
   }
   const overwritten = new Set<number>();
   for (const [key, {revision, kv}] of lastChanges) {
-    const answer = applier.store.range(rangeRequest(key));
-    const held = 'kind' in answer ? undefined : answer.kvs[0];
+    const [held] = keysIn(applier.store, rangeRequest(key)).kvs;
     const isOther =
       held === undefined
         ? kv !== undefined

@@ -4,15 +4,14 @@
 import type {MemberId} from '../../base/ids.ts';
 import type {KeyValue} from '../../history/operation.ts';
 import type {MemberRole} from '../../history/timeline.ts';
-import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import type {RawNode} from '../../server-core/raft/raw-node.ts';
 import type {Message, MessageType} from '../../server-core/raftpb/types.ts';
 import type {ObservedStore, ServerObserver} from '../../server-core/server/observer.ts';
 import {ChangeRecording, type Followed} from './change-recording.ts';
 import {ClientExchanges} from './client-exchanges.ts';
 import {memberListsOf} from './cluster-recording.ts';
-import {type HeldParts, PartsReader} from './held-parts.ts';
-import {keyValueOf} from './translate.ts';
+import {firstKeysIn} from './final-state.ts';
+import {type HeldParts, HeldThings} from './held-things.ts';
 
 /** A message between members. Times are microseconds of virtual time. */
 export interface SentMessage {
@@ -65,6 +64,11 @@ interface Store {
 
 const EMPTY: Store = {revision: 1, kvs: [], hasMoreKeys: false};
 
+function storeOf(observed: ObservedStore): Store {
+  const {kvs, more} = firstKeysIn(observed, KEYS_MAX);
+  return {revision: observed.currentRevision, kvs, hasMoreKeys: more};
+}
+
 interface FollowedProcess extends Followed {
   /** The time of its machine. */
   readonly monotonicUs: () => number;
@@ -84,7 +88,8 @@ export class StepRecording {
   /** An observer that records one process of the member. `now` returns virtual time in microseconds. */
   follow(member: string, given: ServerObserver, followed: FollowedProcess): ServerObserver {
     const {now, monotonicUs, server} = followed;
-    const observer = this.changes.follow(member, given, followed);
+    const things = new HeldThings();
+    const observer = this.changes.follow(member, given, followed, things);
     this.now = now;
     let node: RawNode | undefined;
     let last = '';
@@ -93,17 +98,18 @@ export class StepRecording {
     let lists: HeldState['lists'];
     let lastLists: HeldState['lists'];
     let listChangeCount = -1;
-    const reader = new PartsReader();
+    let lastApplied = 0;
     const hold = (raft: RawNode, appliedIndex: number) => {
+      lastApplied = appliedIndex;
       // Renewals of leases and uses of tokens are no entries: the next step of raft shows them.
       const running = server();
-      if (running !== undefined && lists === undefined) look(running.applier.store);
+      if (running !== undefined && lists === undefined) store = storeOf(running.applier.store);
       // Entries that are replayed after a start change the list, but are not reported as applied.
       if (running !== undefined && running.cluster.changeCount !== listChangeCount) {
         listChangeCount = running.cluster.changeCount;
         lists = memberListsOf(running);
       }
-      const parts = running && reader.read(running, monotonicUs() - now());
+      const parts = running && things.changedParts(running, monotonicUs() - now());
       if (parts !== undefined) keep(this.parts, {atUs: now(), member, ...parts});
       const role: MemberRole = raft.isLearner ? 'learner' : raft.role;
       const {term, committed, firstIndex, lastIndex} = raft;
@@ -126,13 +132,13 @@ export class StepRecording {
         lists,
       });
     };
-    const look = (observed: ObservedStore) => {
-      const response = observed.inspect(rangeRequest('\0', {rangeEnd: '\0', limit: KEYS_MAX}));
-      const {kvs, more} = 'kvs' in response ? response : {kvs: [], more: false};
-      store = {revision: observed.currentRevision, kvs: kvs.map(keyValueOf), hasMoreKeys: more};
-    };
     return {
       ...observer,
+      did: (deed) => {
+        observer.did?.(deed);
+        // What a start has read can be the failure, and then no step follows.
+        if (deed.kind === 'started' && node !== undefined) hold(node, lastApplied);
+      },
       restored: (raft, appliedIndex, cluster) => {
         observer.restored(raft, appliedIndex, cluster);
         this.names.set(raft.id, member);
@@ -164,13 +170,13 @@ export class StepRecording {
         observer.finishedSnapshot(index);
         const running = server();
         if (running === undefined || node === undefined) return;
-        look(running.applier.store);
+        store = storeOf(running.applier.store);
         lists = memberListsOf(running);
         hold(node, index);
       },
       applied: (entry, stateDigest, observed) => {
         observer.applied(entry, stateDigest, observed);
-        look(observed);
+        store = storeOf(observed);
         const running = server();
         if (running !== undefined && (lists === undefined || entry.type !== 'EntryNormal'))
           lists = memberListsOf(running);

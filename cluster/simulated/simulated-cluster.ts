@@ -74,6 +74,8 @@ export class SimulatedCluster implements ClusterPort {
   private readonly addresses: Map<string, MemberAddresses>;
   /** One finding for each request. */
   private readonly unsimulated = new Map<string, Finding>();
+  /** What reading the final states has shown. */
+  private unreadable: readonly Finding[] = [];
   private readonly memberListeners: ((member: string, end: MemberEnd) => void)[] = [];
   private readonly programListeners: ((host: string, failure: Finding | undefined) => void)[] = [];
 
@@ -312,7 +314,10 @@ export class SimulatedCluster implements ClusterPort {
 
   get observed(): readonly Finding[] {
     const {findings} = this.lineages;
-    return this.unsimulated.size === 0 ? findings : [...findings, ...this.unsimulated.values()];
+    const {unsimulated, unreadable} = this;
+    return unsimulated.size + unreadable.length === 0
+      ? findings
+      : [...findings, ...unsimulated.values(), ...unreadable];
   }
 
   endOfRun(isIdle: boolean): Promised<EndOfRun> {
@@ -321,9 +326,10 @@ export class SimulatedCluster implements ClusterPort {
     // The run does not wait for a member whose disk has made it exit: it may run again, and still lack entries.
     // Without a history nothing reads the keys, and they can be gigabytes.
     const read = this.options.isObserved === false ? [] : this.running;
-    const finalStates = finalStatesOf({
+    const {finalStates, unreadable} = finalStatesOf({
       all: read.filter(({name}) => this.isCurrent(name) && (!isIdle || this.isCaughtUp([name]))),
     });
+    this.unreadable = unreadable.slice(0, 1).map((one) => finding('store-unreadable', {...one, atUs: this.nowUs()}));
     const {generations} = lineages;
     for (const {name, server} of this.running) if (!this.others.has(name)) recording.seeRoom(name, server);
     const {operations} = recorder;

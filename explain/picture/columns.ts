@@ -1,15 +1,16 @@
 // explain/picture/columns.ts: the columns of the table of members: for each topic of a finding, what a member holds of it, in words.
 
 import {describeBytes} from '../../base/byte-string.ts';
-import type {HeldLease, HeldParts} from '../../cluster/evidence/held-parts.ts';
+import type {HeldLease, HeldParts} from '../../cluster/evidence/held-things.ts';
 import type {HeldState} from '../../cluster/evidence/step-recording.ts';
 import type {MemberList} from '../../history/cluster-log.ts';
 import {describeKeys} from '../../reports/describe.ts';
 import {listed, shortSeconds} from '../../reports/format.ts';
 import {describeMemberList} from '../../reports/member-view.ts';
-import {shortId} from '../causality/phrases.ts';
+import {rangesOf, shortId} from '../causality/phrases.ts';
+import {subjectOf} from '../causality/subject.ts';
 import {type Seen, shortValue} from '../seen.ts';
-import {type Topic, topicsOf} from './topics.ts';
+import {type Topic, topicsOf, topicsOfCall} from './topics.ts';
 
 /** All that one member holds at one time. */
 export interface Held {
@@ -86,7 +87,8 @@ export function columnsOf(
   atFailure: readonly Held[],
 ): {readonly showsLogs: boolean; readonly columns: Column[]} {
   const named = topicsOf(seen.finding);
-  const topics = named.length > 0 ? named : topicsOfRun(seen, atFailure);
+  const ofCall = seen.finding.check === 'audit' ? topicsOfCall(subjectOf(seen).call?.method) : [];
+  const topics = [named, ofCall].find(({length}) => length > 0) ?? topicsOfRun(seen, atFailure);
   // A compaction decides which events a watch can still get.
   const related: Topic[] = seen.finding.watch !== undefined && topics.includes('keys') ? ['compaction'] : [];
   const columns = [...new Set([...topics, ...related])].flatMap((topic) => COLUMNS[topic](seen));
@@ -119,11 +121,13 @@ function topicsOfRun(seen: Seen, atFailure: readonly Held[]): Topic[] {
 
 function keyColumns({record, finding, steps}: Seen): Column[] {
   const requests = record.operations.filter(({id}) => finding.operations?.includes(id)).map(({request}) => request);
+  const failing = record.operations.find(({id}) => id === finding.operations?.[0])?.request;
   const watch = record.watches?.find(({id}) => id === finding.watch)?.request;
   const single = [
     finding.key,
     watch?.rangeEnd ? undefined : watch?.key,
     ...requests.map((one) => ('key' in one && !('end' in one && one.end !== undefined) ? one.key : undefined)),
+    ...(failing?.kind === 'txn' ? rangesOf(failing).flatMap(({key, end}) => (end ? [] : [key])) : []),
   ].filter((key) => key !== undefined);
   const all = new Set(single.length > 0 ? single : steps.states.flatMap(({kvs}) => kvs.map(({key}) => key)));
   // Of many keys, none is known to matter.
@@ -205,7 +209,9 @@ function authColumns({finding, record}: Seen): Column[] {
 /** The rules that compare the stored copies of the member list. */
 const ABOUT_COPIES: readonly string[] = ['stored-list-outdated', 'stored-attributes-missing', 'list-differs-from-raft'];
 
-function memberColumns({steps, record, finding}: Seen): Column[] {
+function memberColumns(seen: Seen): Column[] {
+  const {steps, record, finding} = seen;
+  const isAboutUrls = subjectOf(seen).call?.request['peerUrls'] !== undefined;
   const membersOf = (state: HeldState) => state.lists?.members?.members ?? [];
   const urlsOf = (state: HeldState, id: string) =>
     membersOf(state)
@@ -215,9 +221,10 @@ function memberColumns({steps, record, finding}: Seen): Column[] {
   for (const {id, peerUrls} of steps.states.flatMap(membersOf))
     urls.set(id, (urls.get(id) ?? new Set()).add(peerUrls.join(' ')));
   const lineOf = (member: MemberList['members'][number]) =>
-    [...describeMemberList({members: [member]}), ...((urls.get(member.id)?.size ?? 0) > 1 ? member.peerUrls : [])].join(
-      ' ',
-    );
+    [
+      ...describeMemberList({members: [member]}),
+      ...(isAboutUrls || (urls.get(member.id)?.size ?? 0) > 1 ? member.peerUrls : []),
+    ].join(' ');
   const linesOf = (list: MemberList | undefined) => (list?.members ?? []).map(lineOf).toSorted();
   const current = ({state}: Held) => linesOf(state.lists?.members);
   // No step gives a member its first peer URL again.
