@@ -5,6 +5,7 @@ import {join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {reasonOf} from '../cluster/files/file-failure.ts';
 import {readText, writeText} from '../cluster/files/files.ts';
+import {takeErrorWarning} from '../explain/broken-runs.ts';
 import type {Explanation} from '../explain/explain.ts';
 import {explainRun} from '../explain/explain.ts';
 import type {Diagnosis, FailedRun} from '../explain/failure.ts';
@@ -62,6 +63,11 @@ export async function explainAndSave(
   try {
     const limits = {trialsMax: TRIALS_MAX, cpuSecondsMax, cpuSeconds: clock, onProgress: progress.show};
     const explained = await explainRun(run, {command, limits});
+    const warning = takeErrorWarning();
+    if (warning !== undefined) {
+      progress.clear();
+      warn(warning);
+    }
     if (explained === undefined) return undefined;
     const {story, failure, small} = explained;
     try {

@@ -1,25 +1,16 @@
 // campaign/second-thread-worker.ts: the thread that makes runs which an explanation expects (second-thread.ts).
 import {BroadcastChannel} from 'node:worker_threads';
-import type {Observed} from '../explain/experiments.ts';
 import {observe} from '../explain/experiments.ts';
 import {serve} from './serve.ts';
 import type {Answer, Line, Ticket} from './tickets.ts';
 import {ANSWERS, claim} from './tickets.ts';
-
-function tryToObserve({experiment}: Ticket): Observed | undefined {
-  try {
-    return observe(experiment);
-  } catch {
-    return undefined; // the explanation repeats it, and reports the error
-  }
-}
 
 serve((line: Line) => {
   const channel = new BroadcastChannel(line.channel);
   channel.onmessage = (message) => {
     for (const ticket of (message as {readonly data: readonly Ticket[]}).data) {
       if (!claim(line, ticket.id)) continue;
-      channel.postMessage({id: ticket.id, observed: tryToObserve(ticket)} satisfies Answer);
+      channel.postMessage({id: ticket.id, observed: observe(ticket.experiment)} satisfies Answer);
       Atomics.add(line.shared, ANSWERS, 1);
       Atomics.notify(line.shared, ANSWERS);
     }

@@ -5,8 +5,9 @@ import type {Finding} from '../history/findings/finding.ts';
 import type {Operation} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {Picture, StoryEvent} from '../reports/story.ts';
+import {actsOf, withActsMerged} from './causality/acts.ts';
 import {type Blamed, blamedChanges} from './causality/differences.ts';
-import {actHappenings, failureNeeds, findingHappening} from './causality/failure.ts';
+import {failureNeeds, findingHappening} from './causality/failure.ts';
 import {followBack, Thing} from './causality/happening.ts';
 import {expiryHappenings, tokenHappenings} from './causality/leases-and-tokens.ts';
 import {type AppliedEntry, appliedEntries, entryHappenings} from './causality/log.ts';
@@ -60,6 +61,7 @@ export function eventsOf(seen: Seen): StoryEvent[] {
     contradicted.length > 0 ||
     (topic === 'exit' && exits.length > 0) ||
     (seen.finding.check === 'state-agreement' && blamed.size > 0);
+  const acted = actsOf(seen);
   const all = [
     ...beginningOf(seen),
     ...steps,
@@ -71,7 +73,7 @@ export function eventsOf(seen: Seen): StoryEvent[] {
     ...expiryHappenings(seen),
     ...early,
     ...reads,
-    ...actHappenings(seen),
+    ...acted.map(({event}) => event),
     ...restartHappenings(restarts, subject, {blamed, lostIndex: isOutOfLog ? written.index : undefined, isStep}),
     ...storageHappenings(seen, subject, blamed),
     ...entryHappenings(entries, blamed),
@@ -87,7 +89,8 @@ export function eventsOf(seen: Seen): StoryEvent[] {
     ...exits,
     ...(isTold ? [] : [findingHappening(seen, subject)]),
   ];
-  return followBack(all, failureNeeds(seen, subject, entries)).map(({touches: _touches, needs: _needs, ...event}) => ({
+  const chosen = followBack(withActsMerged(all, acted), failureNeeds(seen, subject, entries));
+  return chosen.map(({touches: _touches, needs: _needs, deed: _deed, ...event}) => ({
     ...event,
     text: shortened(event.text, seen.steps),
   }));

@@ -5,6 +5,7 @@ import type {RunRecord} from '../history/run-record.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import type {RunOptions, RunOutcome} from '../scenarios/run-plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
+import {brokenRecord, noteError} from './broken-runs.ts';
 
 /** Plain data, because it is sent to another thread. */
 export interface Experiment extends Pick<RunOptions, 'seed' | 'plant' | 'fixes' | 'untilEvent'> {
@@ -46,13 +47,18 @@ export function costOf({statistics, operations, members}: RunRecord): number {
 
 /** The run alone, in any thread. */
 export function observe({plan, ...options}: Experiment): Observed {
-  const {record, acts} = runPlan(plan, options);
-  return {record, acts};
+  try {
+    const {record, acts} = runPlan(plan, options);
+    return {record, acts};
+  } catch (error) {
+    return {record: brokenRecord(plan, options.seed, error), acts: []};
+  }
 }
 
 export function runExperiment(experiment: Experiment): Observed {
   const observed = lookahead?.take(experiment) ?? observe(experiment);
   eventCount += EVENTS_OF_START + costOf(observed.record);
+  noteError(observed.record);
   return observed;
 }
 

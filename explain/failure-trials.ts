@@ -7,6 +7,7 @@ import type {RunRecord} from '../history/run-record.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
+import {isBroken} from './broken-runs.ts';
 import {expectExperiments, runExperiment} from './experiments.ts';
 import type {Changes, Diagnosis, FailedRun} from './failure.ts';
 import {
@@ -49,10 +50,12 @@ function onFixedRelease(failure: Diagnosis, plan: Plan): Changes {
 /** With one seed, a second failure of the plan can be absent by chance. */
 const OTHER_SEEDS = [1, 2, 3, 4, 5];
 
+const passes = (found: Found): boolean => mainFinding(found) === undefined && !isBroken(found);
+
 /** Does the plan pass on a fixed release? */
 export const isRegressionTest = ({plan, seed}: FailedRun, failure: Diagnosis): boolean =>
   [without(failure), onFixedRelease(failure, plan)].some((fixed) =>
-    [seed, ...OTHER_SEEDS].every((one) => mainFinding(findingsOf(plan, {seed: one, ...fixed})) === undefined),
+    [seed, ...OTHER_SEEDS].every((one) => passes(findingsOf(plan, {seed: one, ...fixed}))),
   );
 
 export interface Demands {

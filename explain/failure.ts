@@ -11,6 +11,7 @@ import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
 import type {RunOptions} from '../scenarios/run-plan.ts';
+import {isBroken} from './broken-runs.ts';
 import type {Experiment, Observed} from './experiments.ts';
 import {expectExperiments, runExperiment} from './experiments.ts';
 import type {Move} from './other-release.ts';
@@ -18,6 +19,7 @@ import {movedPlan} from './other-release.ts';
 import type {OwnCondition} from './own-condition.ts';
 import type {IsSameBefore, Repeat} from './prove-cause.ts';
 import {causeAmong} from './prove-cause.ts';
+import {type Result, resultOf} from './reach.ts';
 import {conditionAmong} from './verdict.ts';
 
 /** A failed run of a plan. */
@@ -141,14 +143,14 @@ const withOnly = ({plant, cure}: Pick<Diagnosis, 'plant' | 'cure'>, releases: re
 const PATIENCE = 2;
 
 /** Search, proof and variants need many of the same runs. */
-const KNOWN_RUNS = new WeakMap<Plan, Map<string, Pick<RunRecord, 'findings'>>>();
+const KNOWN_RUNS = new WeakMap<Plan, Map<string, Result>>();
 
 type Options = Changes & Pick<RunOptions, 'seed' | 'untilEvent'>;
 
 const keyOf = ({seed, plant, move, fixes = []}: Options, untilEvent?: number): string =>
   [seed, plant, move?.from, move?.to, untilEvent, ...fixes].join();
 
-const knownRun = (plan: Plan, options: Options): Pick<RunRecord, 'findings'> | undefined =>
+const knownRun = (plan: Plan, options: Options): Result | undefined =>
   KNOWN_RUNS.get(plan)?.get(keyOf(options)) ?? KNOWN_RUNS.get(plan)?.get(keyOf(options, options.untilEvent));
 
 /** A plan that the other release cannot run stays as it is, so it shows no cure. */
@@ -158,14 +160,16 @@ const experimentOf = (plan: Plan, {move, ...options}: Options): Experiment => ({
 });
 
 /** What a run of the plan finds. Each run is made once. */
-export function findingsOf(plan: Plan, options: Options): Pick<RunRecord, 'findings'> {
+export function findingsOf(plan: Plan, options: Options): Result {
   const found = knownRun(plan, options);
   if (found !== undefined) return found;
-  const {findings, statistics} = runExperiment(experimentOf(plan, options)).record;
-  const known = KNOWN_RUNS.get(plan) ?? new Map<string, Pick<RunRecord, 'findings'>>();
+  const {record} = runExperiment(experimentOf(plan, options));
+  const {statistics} = record;
+  const result = resultOf(record);
+  const known = KNOWN_RUNS.get(plan) ?? new Map<string, Result>();
   KNOWN_RUNS.set(plan, known);
-  known.set(keyOf(options, statistics.eventCount === options.untilEvent ? options.untilEvent : undefined), {findings});
-  return {findings};
+  known.set(keyOf(options, statistics.eventCount === options.untilEvent ? options.untilEvent : undefined), result);
+  return result;
 }
 
 /** A hint that findingsOf() is called for these runs next. */
@@ -206,13 +210,16 @@ export function findingsWith(run: FailedRun, changes: Changes): Pick<RunRecord, 
 const failsWith = (run: FailedRun, changes: Changes): boolean =>
   findingLike(run.finding, findingsWith(run, changes)) !== undefined;
 
+const passesWith = (run: FailedRun, changes: Changes): boolean =>
+  !failsWith(run, changes) && !isBroken(findingsWith(run, changes));
+
 /** True: no known bug is the cause. */
 export const isNew = (run: FailedRun): boolean =>
   failsWith(run, withOnly({plant: run.plant, cure: undefined}, releasesOf(run.plan)));
 
 /** Does the failure of the run disappear without that cause? */
 export const isExplainedBy = (run: FailedRun, failure: Diagnosis): boolean =>
-  failure.cure !== undefined && !failsWith(run, without(failure));
+  failure.cure !== undefined && passesWith(run, without(failure));
 
 /** False: the cause is a known bug that did not act in this run, so its fix can only hide the failure. */
 const mayHaveActed = (run: FailedRun, {cure}: Diagnosis): boolean =>
@@ -236,7 +243,7 @@ export function singleCause(run: FailedRun, {plant, cure}: Diagnosis): Diagnosis
 /** Names the cause of a failed run by repeating it a dozen times or more. Without time the cause remains undecided. */
 export async function findFailure(run: FailedRun, hasTime: () => boolean): Promise<Diagnosis> {
   const {plan, plant, finding} = run;
-  if (plant !== undefined && !failsWith(run, {})) return {plant, cure: {kind: 'no-defect'}, certainty: 'proven'};
+  if (plant !== undefined && passesWith(run, {})) return {plant, cure: {kind: 'no-defect'}, certainty: 'proven'};
   try {
     const candidates = fixableBugsIn(releasesOf(plan)).filter((id) => conditionIn(run, [id]).kind !== 'absent');
     const found = await causeAmong(candidates, symptomOf(finding), repeatOf(run, hasTime), sameBeforeOf(run));
@@ -258,7 +265,7 @@ const repeatOf =
   async (fixes, variation) => {
     if (!hasTime()) throw new TimeIsUp();
     const seed = variation === 0 ? run.seed : variation;
-    return failsWith({...run, seed}, {plant: run.plant, fixes}) ? symptomOf(run.finding) : undefined;
+    return passesWith({...run, seed}, {plant: run.plant, fixes}) ? undefined : symptomOf(run.finding);
   };
 
 /** False: the failure was found in the history after the run. */

@@ -20,6 +20,7 @@ import {endingIn, lastAnswer} from './later-release.ts';
 import {movedPlan} from './other-release.ts';
 import type {Repeat, WantsMore} from './prove-cause.ts';
 import {causeAmong, confirmCause, FAILING_WANTED} from './prove-cause.ts';
+import {needsOf, resultOf} from './reach.ts';
 import {bugVerdict, conditionAmong, NO_TIME, REMAINS} from './verdict.ts';
 
 export interface RecordedCause {
@@ -103,13 +104,14 @@ function repeatableOf(observed: Observed, finding: Finding, again: Runner): Repe
   const {releases, seed, findings} = observed.record;
   // What the code of a case noticed says little about its subject, so all findings count.
   const all = [finding, ...findings.filter(({kind}) => kind === 'violation')];
+  const needs = needsOf(finding, observed.record);
   return {
     releases,
     bugs: fixableBugsIn(releases),
     conditionOf: (ids) => conditionAmong(ids, all, observed),
     endingOf: async (difference, variation) => {
       const other = await again(difference, seed + variation);
-      return other === undefined ? 'impossible' : endingIn(finding, other.record);
+      return other === undefined ? 'impossible' : endingIn(finding, resultOf(other.record), needs);
     },
   };
 }

@@ -63,6 +63,14 @@ test('a release that fails earlier in another way, or that has the failure again
   expect((await answerOf('3.5.33', hidden)).cure).toBeUndefined();
 });
 
+test('a release on which no run gets to the place of the failure fixes nothing; single runs may miss it', async () => {
+  const missing = ({move}: Difference): Ending => (move === undefined ? 'fails' : 'misses');
+  expect(await answerOf('3.3.27', missing)).toMatchObject({cure: undefined, alsoIn: []});
+  const mostly = (difference: Difference, variation: number): Ending =>
+    isFrom('3.4.0', difference) ? (variation === 3 ? 'passes' : 'misses') : 'fails';
+  expect((await answerOf('3.3.27', mostly)).cure).toMatchObject({release: '3.4.0'});
+});
+
 test('a change whose bug did not occur is not named', async () => {
   const answer = await answerOf('3.6.14', fixedIn('3.7.0', '18667'), {
     bugs: ['18667'],

@@ -3,7 +3,6 @@
 // Another release moves all random draws. So it passes only with as many seeds as give twelve failures on the release that failed.
 
 import type {Finding} from '../history/findings/finding.ts';
-import type {RunRecord} from '../history/run-record.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {minorOf, versionOf} from '../server-core/release/release.ts';
 import {SIMULATED} from '../server-core/release/released.ts';
@@ -13,6 +12,7 @@ import {changeNamed, changesBetween} from './ledger-changes.ts';
 import type {Move} from './other-release.ts';
 import type {OwnCondition} from './own-condition.ts';
 import {FAILING_WANTED} from './prove-cause.ts';
+import type {Result} from './reach.ts';
 
 /** What differs from the run that failed. */
 export interface Difference {
@@ -20,16 +20,17 @@ export interface Difference {
   readonly fixes?: readonly string[] | undefined;
 }
 
-/** `open`: something else ended the run, so it shows nothing. `impossible`: there is no such run. */
-export type Ending = 'fails' | 'passes' | 'open' | 'impossible';
+/** `open`: something else ended the run, so it shows nothing. `misses`: it passes, but has not reached the place of the failure. `impossible`: there is no such run. */
+export type Ending = 'fails' | 'passes' | 'misses' | 'open' | 'impossible';
 
-/** How a run ends that may have the failure of `like`. */
-export function endingIn(like: Finding, found: Pick<RunRecord, 'findings'>): Ending {
+/** How a run ends that may have the failure of `like`. `needs`: see needsOf(). */
+export function endingIn(like: Finding, found: Result, needs: readonly string[]): Ending {
   if (findingLike(like, found) !== undefined) return 'fails';
   // What is found in the history afterwards has not cut the run short.
   const isCut = ({kind, check, atEvent}: Finding): boolean =>
     kind === 'error' || (kind === 'violation' && (atEvent !== undefined || ENDING_CHECKS.includes(check)));
-  return found.findings.some(isCut) ? 'open' : 'passes';
+  if (found.findings.some(isCut)) return 'open';
+  return needs.every((one) => found.reached.includes(one)) ? 'passes' : 'misses';
 }
 
 const ENDING_CHECKS = ['cluster-life', 'expectation'];
@@ -174,13 +175,15 @@ class Search {
     const {runs, failing} = this.sample;
     const wanted = Math.min(RUNS_MAX, Math.ceil((failures * runs) / Math.max(1, failing.length)));
     const variations = [...new Set([...failing, ...Array(2 * wanted).keys()])];
-    let passed = 0;
+    let [passed, hasReached] = [0, false];
     for (const [at, variation] of variations.entries()) {
       if (!this.hasTime()) throw new TimeIsUp();
       if (at === 1) this.run.expect?.(variations.slice(1, wanted).map((one) => [difference, one]));
       const ending = await this.run.endingOf(difference, variation);
       if (ending === 'fails' || ending === 'impossible') return ending;
-      if (ending === 'passes' && ++passed === wanted) return 'passes';
+      // Single seeds miss the place on the release that fails, too.
+      hasReached ||= ending === 'passes';
+      if (ending !== 'open' && ++passed === wanted) return hasReached ? 'passes' : 'misses';
       if (at + 1 - passed > Math.max(FAILING_MIN, passed)) break;
     }
     return 'open';

@@ -2,7 +2,7 @@
 
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
-import {buildOf, fixesOf} from '../server-core/release/release.ts';
+import {buildOf, fixesOf, minorOf} from '../server-core/release/release.ts';
 import {isInScope, scopesOf} from '../server-core/server/qualify-flags.ts';
 import {validPlan} from './valid-plan.ts';
 
@@ -24,6 +24,9 @@ export function movedPlan(plan: Plan, {from, to}: Move): Plan | undefined {
     const isLeft = scopesOf({[name]: value}).some((scope) => !releases.some((one) => isInScope(one, scope)));
     return [isLeft ? name.slice(name.indexOf(':') + 1) : name, value];
   });
+  // From 3.4 on, clients of the v2 API need a flag.
+  const hasV2Clients = (plan.traffic.workloads?.v2Users ?? 0) > 0 && ['3.4', '3.5'].includes(minorOf(to));
+  if (hasV2Clients) flags.unshift(['enable-v2', 'true']);
   // The history only names what the steps do.
   const changed: Plan = {...plan, history: 'fresh', cluster: {...cluster, flags: Object.fromEntries(flags)}, steps};
   return validPlan(changed);

@@ -18,7 +18,7 @@ export type OwnCondition =
   | {readonly kind: 'no-place'};
 
 /** The requests and watches that a finding names by their ids. */
-type Evidence = Pick<RunRecord, 'operations' | 'watches'>;
+export type Evidence = Pick<RunRecord, 'operations' | 'watches'>;
 
 type Keys = Pick<ActSubject, 'key' | 'rangeEnd'>;
 

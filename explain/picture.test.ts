@@ -1,8 +1,10 @@
 // The picture of a failure has the arrows of the failing request, and the state that the finding is about.
-import {expect, test} from 'vitest';
+import {expect, onTestFinished, test, vi} from 'vitest';
 import {type Finding, finding} from '../history/findings/finding.ts';
-import type {Story} from '../reports/story.ts';
+import {plain, type Story} from '../reports/story.ts';
 import {storyLines} from '../reports/story-text.ts';
+import {NO_WEIGHTS} from '../scenarios/draw.ts';
+import {Lessor} from '../server-core/lease/lessor.ts';
 import {topicsOf} from './picture/topics.ts';
 import {OLD_PEER_URL, REJECTED_WATCH, STALE_READ, storyAbout} from './testing/pictured-failures.ts';
 
@@ -101,6 +103,22 @@ test('an alarm is in the table, with the member that has raised it', () => {
   expect(cellsOf(story, 'm1')).toEqual({alarms: ['NOSPACE of m1']});
 });
 
+test('a member that has lost its leases in a restart has none in the table, and an open request is not blamed', () => {
+  const spy = vi.spyOn(Lessor.prototype, 'read').mockImplementation(() => undefined);
+  onTestFinished(() => spy.mockRestore());
+  const story = storyAbout({
+    plan: {
+      cluster: {release: '3.6.0', memberCount: 1},
+      traffic: {clientCount: 1, operationsPerSecond: 20, watcherCount: 0, leaseHolderCount: 1},
+      faults: [{kind: 'kill', atUs: 2_000_000, durationUs: 300_000, target: {who: 'all'}}],
+      safetyUs: 3_000_000,
+    },
+    find: ({findings}) => findings.find(({rule}) => rule === 'state-differs'),
+  });
+  expect(cellsOf(story, 'm1')).toMatchObject({leases: ['none']});
+  expect(failingOf(story).bar).toBeUndefined();
+});
+
 test.each([
   [{check: 'lease', rule: 'lease-ended-early'}, ['leases']],
   [{check: 'login', rule: 'old-token-accepted'}, ['auth']],
@@ -113,4 +131,34 @@ test.each([
   [{check: 'expectation', rule: 'case-failed'}, []],
 ] as const)('%o is about %o', (fields, topics) => {
   expect(topicsOf({kind: 'violation', message: 'lease, token, alarm', ...fields})).toEqual(topics);
+});
+
+test('a long transaction has a short label, and a watch has arrows only to its own member', () => {
+  const story = storyAbout({
+    plan: {
+      cluster: {release: '3.6.0', memberCount: 3},
+      traffic: {clientCount: 2, keyCount: 2, operationsPerSecond: 30, watcherCount: 6, weights: {...NO_WEIGHTS, multiTxn: 1}},
+      safetyUs: 2_000_000,
+    },
+    find: ({watches = []}) => {
+      const {id, entries} = watches.findLast((one) => one.entries.some(({kind}) => kind === 'events'));
+      const {atUs, events} = entries.findLast(({kind}) => kind === 'events');
+      const revision = events[0].modRevision;
+      return {
+        check: 'watch-content',
+        rule: 'event-differs',
+        kind: 'violation',
+        message: 'x',
+        watch: id,
+        atUs,
+        revision,
+      };
+    },
+  });
+  const member = /watches .* through (m\d)/.exec(story.events.map(({text}) => plain(text)).join('\n'))?.[1];
+  const {bar, arrows} = failingOf(story);
+  expect(arrows.map(({from, to}) => [from, to])).toEqual([[member, bar?.lane]]);
+  const labels = story.picture.operations.map(({text}) => text.replace(/ → .*/, ''));
+  expect(labels).toContainEqual(expect.stringMatching(/^txn on k\d/));
+  expect(labels.filter((label) => label.length > 36)).toEqual([]);
 });

@@ -5,14 +5,10 @@ import type {Finding} from '../history/findings/finding.ts';
 import {guaranteeOf} from '../reports/guarantees.ts';
 import type {Story} from '../reports/story.ts';
 import {isHidden} from './failure.ts';
-import {withoutPadding} from './seen.ts';
-
-/** The rest of a longer message is a dump of some state. */
-const MESSAGE_LENGTH_MAX = 240;
+import {sayingOf} from './saying.ts';
 
 export function withSecondFinding(story: Story, leading: Finding, other: Finding | undefined): Story {
   if (other === undefined) return story;
-  const whole = withoutPadding(other.message);
-  const message = whole.length > MESSAGE_LENGTH_MAX ? `${whole.slice(0, MESSAGE_LENGTH_MAX)}…` : whole;
+  const message = sayingOf(other);
   return {...story, second: {role: isHidden(leading) ? 'harm' : 'first', title: guaranteeOf(other).title, message}};
 }

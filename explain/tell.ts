@@ -3,16 +3,18 @@
 import type {RunRecord} from '../history/run-record.ts';
 import {guaranteeOf} from '../reports/guarantees.ts';
 import type {Cause, Story, Text} from '../reports/story.ts';
+import {shortened} from './causality/phrases.ts';
 import {eventsOf, startFailure} from './events.ts';
 import {isOutdated, lostWriteIn} from './lost-write.ts';
 import type {Needed} from './needs.ts';
 import {needsText} from './needs.ts';
 import {pictureOf} from './picture.ts';
+import {sayingOf} from './saying.ts';
 import type {Seen} from './seen.ts';
 
 /** The part of a title that says what is wrong. */
 const BAD_WORDS =
-  /does not start|did not work|exited on its own|lost|old data|same revision|missed an event|without permission|contradict each other|did not recover|different \w+|rejected|wrong \w+|twice|too early|too late|in parts|damaged|went back|ignored|failed$/;
+  /does not start|did not work|exited on its own|lost|old data|same revision|missed an event|without permission|contradict each other|did not recover|different \w+|rejected|wrong \w+|twice|too early|too late|in parts|cannot read|beyond the quota|damaged|went back|ignored|failed$/;
 
 /** What the run alone does not say. */
 export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' | 'original' | 'small'> {
@@ -39,7 +41,7 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
     ...rest,
     title: `${title}${needsText(title, record, needed)}`,
     emphasis: BAD_WORDS.exec(title)?.[0],
-    why: whyOf(rest.cause, finding.message),
+    why: whyOf(rest.cause, found),
     run: {scenario, seed, releases, command, codeVersion, digest},
     events,
     guarantee: {text: rule, source, check: found.finding.check},
@@ -77,8 +79,8 @@ function asLostWrite({record, finding}: Seen): Seen['finding'] {
   return {...finding, check: 'durability', operations: [lost.write.id, ...(finding.operations ?? [])]};
 }
 
-function whyOf(cause: Cause, message: string): Text {
+function whyOf(cause: Cause, {finding, steps}: Seen): Text {
   if (cause.kind === 'defect') return [`Deliberate defect: ${cause.summary}.`];
   if (cause.kind === 'later-release' && cause.change !== undefined) return [cause.change.what];
-  return cause.kind === 'known-bug' ? [`${cause.title}.`] : [message];
+  return cause.kind === 'known-bug' ? [`${cause.title}.`] : shortened([sayingOf(finding)], steps);
 }

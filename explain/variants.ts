@@ -7,6 +7,7 @@ import type {Variant} from '../reports/story.ts';
 import {fixableBugsIn, KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
+import {isBroken} from './broken-runs.ts';
 import type {Changes, Cure, Diagnosis, FailedRun} from './failure.ts';
 import {conditionIn, expectRuns, findingLike, findingsOf, mainFinding, without} from './failure.ts';
 import {FailureTrials} from './failure-trials.ts';
@@ -14,9 +15,10 @@ import type {Difference, Ending, Repeatable, Sample} from './later-release.ts';
 import {endingIn} from './later-release.ts';
 import {movedPlan} from './other-release.ts';
 import {FAILING_WANTED} from './prove-cause.ts';
+import {needsOf} from './reach.ts';
 import {MANY_OPERATIONS, withKills} from './shrink-plan.ts';
 import {validPlan} from './valid-plan.ts';
-import {bugVerdict, NO_TIME} from './verdict.ts';
+import {BROKEN, bugVerdict, NO_TIME} from './verdict.ts';
 import {faultWords} from './words.ts';
 
 /** Seeds are added in such steps until enough of them fail: for a rare failure, 0 of 10 would prove little. */
@@ -66,16 +68,18 @@ function countOf(run: FailedRun, plan: Plan, changes: Changes, sample: Sample, h
   const variations = new Set([...sample.failing, ...Array(sample.runs).keys()]);
   const all = [...variations].map((variation) => ({...changes, seed: seedOf(run, variation)}));
   const seeds: number[] = [];
-  let [runs, isClean] = [0, true];
+  let [runs, isClean, hasBroken] = [0, true, false];
   expectRuns(plan, all);
   for (const options of all) {
     if (!hasTime() || seeds.length > failedMaxOf(sample)) break;
     const found = findingsOf(plan, options);
+    hasBroken ||= isBroken(found);
+    if (isBroken(found)) continue;
     if (findingLike(run.finding, found) !== undefined) seeds.push(options.seed);
     isClean &&= mainFinding(found) === undefined;
     runs++;
   }
-  return {failed: seeds.length, runs, isClean, seeds};
+  return {failed: seeds.length, runs, isClean, seeds, hasBroken};
 }
 
 /** The diagnosis with its verdict. A known bug is dropped if it did not act in the small run, or if that also fails without all known bugs. */
@@ -87,7 +91,7 @@ export function proved(run: FailedRun, failure: Diagnosis, sample: Sample, hasTi
   if (condition?.kind === 'absent') return unknown;
   const cured = countOf(run, run.plan, without(failure), sample, hasTime);
   if (cure.kind !== 'fixes' || condition === undefined)
-    return cured.failed === 0 ? failure : {...failure, certainty: 'possible'};
+    return cured.failed === 0 && !cured.hasBroken ? failure : {...failure, certainty: 'possible'};
   const isExact = cure.evidence === 'exact';
   const fixes = fixableBugsIn(releasesOf(run.plan));
   const remains = (seed: number) => findingLike(run.finding, findingsOf(run.plan, {seed, plant, fixes})) !== undefined;
@@ -103,7 +107,7 @@ export function proved(run: FailedRun, failure: Diagnosis, sample: Sample, hasTi
   return {
     ...failure,
     ...verdict,
-    ...(isCut ? {certainty: 'possible', doubt: NO_TIME} : {}),
+    ...(isCut ? {certainty: 'possible', doubt: cured.hasBroken ? BROKEN : NO_TIME} : {}),
   };
 }
 
@@ -142,6 +146,7 @@ export function variantsOf(run: FailedRun, failure: Diagnosis, sample: Sample, h
 export function repeatableOf(run: FailedRun): Repeatable {
   const {plan, plant, finding} = run;
   const releases = releasesOf(plan);
+  const needs = needsOf(finding, run.record);
   const optionsOf = ({move, fixes = []}: Difference, variation: number) => ({
     seed: seedOf(run, variation),
     plant,
@@ -159,7 +164,9 @@ export function repeatableOf(run: FailedRun): Repeatable {
         runs.filter(([difference]) => isPossible(difference)).map((one) => optionsOf(...one)),
       ),
     endingOf: async (difference, variation): Promise<Ending> =>
-      isPossible(difference) ? endingIn(finding, findingsOf(plan, optionsOf(difference, variation))) : 'impossible',
+      isPossible(difference)
+        ? endingIn(finding, findingsOf(plan, optionsOf(difference, variation)), needs)
+        : 'impossible',
   };
 }
 

@@ -4,7 +4,7 @@
 import type {BugAct} from '../history/acts.ts';
 import type {Finding} from '../history/findings/finding.ts';
 import type {Observed} from './experiments.ts';
-import type {OwnCondition} from './own-condition.ts';
+import type {Evidence, OwnCondition} from './own-condition.ts';
 import {ownCondition} from './own-condition.ts';
 import {FAILING_WANTED} from './prove-cause.ts';
 
@@ -12,7 +12,7 @@ import {FAILING_WANTED} from './prove-cause.ts';
 export function conditionAmong(
   ids: readonly string[],
   findings: readonly Finding[],
-  {record, acts}: Observed,
+  {record, acts}: Pick<Observed, 'acts'> & {readonly record: Evidence},
 ): OwnCondition {
   const all = findings.flatMap((finding) => ids.map((id) => ownCondition(id, finding, acts, record)));
   return all.find(({kind}) => kind === 'occurred') ?? all.find(({kind}) => kind === 'absent') ?? {kind: 'no-place'};
@@ -35,6 +35,7 @@ export interface BugVerdict {
 
 /** Doubts that remain about a known bug. */
 export const REMAINS = 'some runs fail in this way with its fix too';
+export const BROKEN = 'etcdsim itself failed in some runs with the fix';
 export const NO_TIME = 'the time ended before all seeds had run';
 
 /** For a bug whose condition is not absent. */

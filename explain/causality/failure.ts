@@ -1,7 +1,6 @@
-// explain/causality/failure.ts: where the way back begins: the finding as an event, the act of its known bug, and what each part of its subject depends on.
+// explain/causality/failure.ts: where the way back begins: the finding as an event, and what each part of its subject depends on.
 import {isCasePlan} from '../../library/case/record.ts';
 import {strong, type Text} from '../../reports/story.ts';
-import {ownCondition} from '../own-condition.ts';
 import {clientName, type Seen} from '../seen.ts';
 import {
   DIRECT,
@@ -17,7 +16,7 @@ import {
 } from './happening.ts';
 import type {AppliedEntry} from './log.ts';
 import {permissionsText} from './permissions.ts';
-import {cut, isInRange} from './phrases.ts';
+import {cutInside, isInRange} from './phrases.ts';
 import {stateAt} from './processes.ts';
 import {logsText} from './raft.ts';
 import type {Subject} from './subject.ts';
@@ -70,6 +69,8 @@ function foundEvent(seen: Seen, subject: Subject): Happening {
       `${member} has applied all entries up to ${finding.appliedIndex}, but `,
       strong('does not have the write'),
     );
+  if (rule === 'write-lost-by-leader')
+    return event(untilUs, own, `${member} is the leader, but `, strong('its log does not have the write'));
   if (rule === 'write-lost-at-end')
     return event(
       untilUs,
@@ -88,31 +89,9 @@ function foundEvent(seen: Seen, subject: Subject): Happening {
       strong(brief),
     );
   // The brief of a permission continues a sentence about its user.
-  const said = cut(check === 'permission' ? message : (brief ?? message), MESSAGE_SIZE_MAX);
+  const said = cutInside(check === 'permission' ? message : (brief ?? message), MESSAGE_SIZE_MAX);
   if (check === 'expectation') return event(atUs, lane, 'the case fails: ', strong(said));
   return event(atUs, lane, said);
-}
-
-/** The moments at which the known bugs of the failure took their wrong branch. */
-export function actHappenings({bugIds = [], finding, record, steps}: Seen): Happening[] {
-  return bugIds.flatMap((id) => {
-    const acts = steps.changes.acts.filter(({change}) => change === id);
-    // A bug can act for many revisions of a key.
-    const exact = acts.filter(({about}) => about.revision !== undefined && about.revision === finding.revision);
-    const conditions = [exact, acts].map((some) => ownCondition(id, finding, some, record));
-    const own = conditions.find(({kind}) => kind === 'occurred');
-    if (own?.kind !== 'occurred') return [];
-    const {atUs, member, about} = own.act;
-    const {lease, index, revision} = about;
-    const needs = [
-      ...(lease === undefined ? [] : [need(NEAR, Thing.grant(lease))]),
-      ...(index === undefined ? [] : [need(FAR, Thing.entry(index))]),
-      ...(revision === undefined ? [] : [need(FAR, Thing.revision(revision))]),
-    ];
-    // A bug of the client library acts on the machine of a client, which has no lane.
-    const lane = record.members.includes(member) ? member : (record.members[0] ?? member);
-    return [happening({atUs, lane, text: [strong(own.sentence)], isBad: true, touches: ['act'], needs})];
-  });
 }
 
 /** What the finding depends on. */
@@ -134,6 +113,8 @@ export function failureNeeds(seen: Seen, subject: Subject, entries: readonly App
     ]),
     need(topic === 'exit' ? ESSENTIAL : NEAR, 'exit', {count: topic === 'exit' && members.length > 0 ? 1 : 2}),
     ...(topic === 'exit' ? [need(ESSENTIAL, members.map(Thing.exit))] : []),
+    // Only a compaction removes revisions from a store.
+    ...(topic === 'exit' && /revision/.test(seen.finding.error ?? '') ? [need(DIRECT, 'compaction')] : []),
     need(DIRECT, 'promotion', {count: 2}),
     // The failure does not occur without any of the faults and steps of a small case.
     need(DIRECT, 'fault'),
@@ -213,7 +194,7 @@ function leaseNeeds({topic, leases}: Subject): Need[] {
 }
 
 function authNeeds(
-  {finding}: Seen,
+  {finding, steps}: Seen,
   {topic, users, operations, call, watch}: Subject,
   entries: readonly AppliedEntry[],
 ): Need[] {
@@ -225,6 +206,11 @@ function authNeeds(
   const tokens = checked ? [need(ESSENTIAL, 'token check', during)] : [];
   const asked = [call?.request['role'], call?.method.startsWith('Auth/Role') ? call.request['name'] : undefined];
   if (topic !== 'auth' && !(topic === 'other' && users.length > 0)) return tokens;
+  // Roles play no part in the rejection of a token.
+  const check = steps.changes.all.findLast(
+    ({kind, atUs}) => kind === 'token-checked' && atUs >= (during.fromUs ?? 0) && atUs <= (during.untilUs ?? atUs),
+  );
+  if (isRejected && check?.kind === 'token-checked' && !check.isValid) return tokens;
   const isLogin = call?.method === 'Auth/Authenticate' || finding.check === 'login';
   const roles = (isLogin ? [] : entries).flatMap(({granted}) =>
     granted !== undefined && users.includes(granted.user) ? [granted.role] : [],

@@ -1,5 +1,5 @@
 // explain/causality/happening.ts: an event of a run with the things that it touches and those that it depends on, and the way back along them.
-import type {StoryEvent} from '../../reports/story.ts';
+import type {StoryEvent, Text} from '../../reports/story.ts';
 
 /** Things of which a run has several. Each function makes the name of one. */
 export const Thing = {
@@ -78,6 +78,16 @@ export interface Need {
 export interface Happening extends StoryEvent {
   readonly touches: readonly Thing[];
   readonly needs: readonly Need[];
+  /** The act of a known bug can be this very deed. Then both are one event. */
+  readonly deed?: Deed | undefined;
+}
+
+/** What identifies a deed in addition to its member and time, and what remains to say after the sentence of the act. */
+export interface Deed {
+  readonly rest: Text;
+  readonly lease?: string;
+  /** With it, the time does not matter. */
+  readonly index?: number;
 }
 
 export const need = (

@@ -47,6 +47,7 @@ export function expiryHappenings({steps, record}: Seen): Happening[] {
         isBad: isEarly,
         touches: [Thing.expiry(lease), ...(isEarly ? ['early expiry' as const] : [])],
         needs,
+        deed: {lease, rest: age === '' ? [] : [`. That is ${isEarly ? 'only ' : ''}${age}`]},
       }),
     ];
   });
@@ -77,7 +78,9 @@ export function tokenHappenings({steps, record, finding}: Seen, {users}: Subject
     const touches: Thing[] = ['token check'];
     if (token === undefined) {
       const text = [`${lane} checks the permission of a request or stream that has no token`];
-      return isValid ? [] : [happening({atUs, lane, text, touches, needs: [need(ESSENTIAL, 'auth')]})];
+      return isValid
+        ? []
+        : [happening({atUs, lane, text, touches, needs: [need(ESSENTIAL, 'auth')], deed: {rest: []}})];
     }
     const login = logins.get(token);
     const lastUs = usedUs.get(`${lane} ${token}`);
@@ -91,9 +94,11 @@ export function tokenHappenings({steps, record, finding}: Seen, {users}: Subject
     const {tokenTtlUs = Number.POSITIVE_INFINITY} = record;
     const isIdle = lastUs !== undefined && atUs - lastUs > tokenTtlUs;
     const unused =
-      lastUs === undefined || atUs - lastUs < SECOND_US ? '' : `, which it has not seen for ${duration(atUs - lastUs)}`;
+      lastUs === undefined || atUs - lastUs < SECOND_US
+        ? ''
+        : `, which ${lane} has not seen for ${duration(atUs - lastUs)}`;
     const idle = isIdle ? `${unused}; tokens expire after ${duration(tokenTtlUs)}` : unused;
-    const unknown = login !== undefined && lastUs === undefined ? ', whose login it has not applied' : '';
+    const unknown = login !== undefined && lastUs === undefined ? `, whose login ${lane} has not applied` : '';
     // Simple tokens are in memory only, and end with a change of their user.
     const ends: Thing[] = [
       Thing.start(lane),
@@ -109,6 +114,7 @@ export function tokenHappenings({steps, record, finding}: Seen, {users}: Subject
         text: [`${lane} ${isValid ? 'accepts' : 'rejects'} ${whose}${idle}${unknown}`],
         touches,
         needs,
+        deed: isValid ? undefined : {rest: idle + unknown === '' ? [] : [`. It is ${whose}${idle}${unknown}`]},
       }),
     ];
   });

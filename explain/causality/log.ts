@@ -47,7 +47,7 @@ export function appliedEntries({steps, record}: Seen): AppliedEntry[] {
     known.add(`${change.index} ${change.entry.term}`);
     const meaning = withEffect(meaningOf(change.entry), change, granted);
     const operation = (meaning.step && byRequest.get(requestText(meaning.step, values)))?.find(
-      (one) => !taken.has(one) && one.callUs <= change.atUs && change.atUs <= (one.returnUs ?? 0),
+      (one) => !taken.has(one) && one.callUs <= change.executedUs && change.executedUs <= (one.returnUs ?? 0),
     );
     taken.add(operation);
     // A request that has changed no key, such as a transaction whose comparison fails, is not where a key comes from.
@@ -79,7 +79,9 @@ export function entryHappenings(entries: readonly AppliedEntry[], blamed: Blamed
   const wrong = [...blamed.keys()].filter((change) => change.kind === 'applied');
   return [
     ...entries.flatMap((one) =>
-      one.operation === undefined && !blamed.has(one.change) ? [applies(one.change, one)] : [],
+      one.operation === undefined && !blamed.has(one.change)
+        ? [{...applies(one.change, one), atUs: one.change.executedUs}]
+        : [],
     ),
     ...wrong.map((change) => withBlame(applies(change, meaningOf(change.entry)), change, blamed)),
   ];

@@ -12,6 +12,12 @@ const FIELDS_SIZE_MAX = 120;
 export const cut = (text: string, sizeMax: number): string =>
   text.length > sizeMax ? `${text.slice(0, sizeMax)}…` : text;
 
+/** A message names its request first, and says at its end what is wrong with it. */
+export function cutInside(text: string, sizeMax: number): string {
+  const head = Math.floor(sizeMax / 3);
+  return text.length > sizeMax ? `${text.slice(0, head)} … ${text.slice(head - sizeMax)}` : text;
+}
+
 /** Ids are too long for a story. Those of leases begin with the member that made them, and end with its count. */
 export function shortId(id: string, {nameOf}: Seen['steps']): string {
   if (nameOf(id) !== id) return nameOf(id);

@@ -183,7 +183,8 @@ export function storageHappenings({steps}: Seen, {topic}: Subject, blamed: Blame
       const behind: Text = isBad
         ? [', ', strong(`but has committed its database only up to entry ${storedIndex}`)]
         : [];
-      return [event([saves, ...behind], [Thing.ownSnapshot(member)], {isBad})];
+      const deed = storedIndex < index ? {index, rest: [`. That index is ${storedIndex}`]} : undefined;
+      return [event([saves, ...behind], [Thing.ownSnapshot(member)], {isBad, deed})];
     }
     const told = change.kind === 'mark' ? TOLD_MARKS[change.name] : undefined;
     return told === undefined ? [] : [event([`${member} ${told[1]}`], [told[0](member)])];
@@ -201,12 +202,10 @@ export function exitHappenings(seen: Seen, {topic}: Subject): Happening[] {
     if (lastWords.includes('failpoint')) return [];
     exited.add(member);
     const release = releaseAt(record, member, atUs);
-    const text: Text = [
-      `${member}${release === undefined ? '' : ` (${release})`} exits: `,
-      code(lastWords.slice(0, 160)),
-    ];
+    const [who, said] = [`${member}${release === undefined ? '' : ` (${release})`}`, code(lastWords.slice(0, 160))];
+    const [text, deed] = [[`${who} exits: `, said], {rest: [`. The last message of ${who}: `, said]}];
     const needs = topic === 'exit' ? exitNeeds(seen, member, atUs) : [];
-    return [happening({atUs, lane: member, text, isBad: true, touches: ['exit', Thing.exit(member)], needs})];
+    return [happening({atUs, lane: member, text, isBad: true, touches: ['exit', Thing.exit(member)], needs, deed})];
   });
 }
 

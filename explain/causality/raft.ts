@@ -104,10 +104,14 @@ function messageText({type, term, index, entryCount, commit, isRejection}: SentM
 
 const ANSWERED_WITHIN_US = 5_000;
 
-/** The message whose step has broken a rule of raft. */
+/** Errors with which the raft library ends a member when it gets a message. */
+const RAFT_PANIC = /tocommit|out of range|conflict with committed|should be/;
+
+/** The message whose step has broken a rule of raft, or has ended the member. */
 export function breakingMessage({steps, finding}: Seen, {topic, members: [lane]}: Subject): Happening[] {
-  const {atUs, check} = finding;
-  if (topic !== 'raft' || lane === undefined || atUs === undefined) return [];
+  const {atUs, check, error = ''} = finding;
+  const isOfRaft = topic === 'raft' || (topic === 'exit' && RAFT_PANIC.test(error));
+  if (!isOfRaft || lane === undefined || atUs === undefined) return [];
   // The answer to a read is judged when it leaves, which is a little after its step.
   const withinUs = check.startsWith('read-') ? ANSWERED_WITHIN_US : 0;
   const message = steps.messages.findLast(
@@ -164,7 +168,9 @@ export function earlyAnswers(
   const storing = seen.record.members.filter((member) => (stateAt(seen, member, atUs)?.syncedIndex ?? 0) >= index);
   if (lane === undefined || !isUnsynced(lane, atUs) || 2 * storing.length > seen.record.members.length) return [];
   const text: Text = [`${lane} answers `, strong(`before entry ${index} is on disk`)];
-  return [happening({atUs, lane, text, isBad: true, touches: ['failure']})];
+  return [
+    happening({atUs, lane, text, isBad: true, touches: ['failure'], deed: {rest: ['. It answers the client at once']}}),
+  ];
 }
 
 /** What went wrong with the read index of a linearizable read that returned old data. A member may lag; it must not answer then. */

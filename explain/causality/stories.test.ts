@@ -6,6 +6,7 @@ import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import {replayCase} from '../../library/case/replay.ts';
 import {runCaseFile} from '../../library/case/run-file.ts';
 import {plain} from '../../reports/story.ts';
+import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {parsePlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
@@ -75,8 +76,9 @@ test('#20418: the read index is outdated; that the old leader lags is legal', as
 test('#12385: the watch has a token that has expired', async () => {
   const story = await storyOfCase('watch-with-expired-token-12385', '3.5.5', '12385');
   expect(story).toMatch(
-    /logs in, and m1 issues a token\n(.*\n)*m1 rejects the token of user \w+, which it has not seen for/,
+    /logs in, and m1 issues a token\n(.*\n)*! m1 denies the watch .* is invalid, .*\. It is the token of user \w+, which m1 has not seen for/,
   );
+  expect(story).not.toContain('m1 rejects');
 });
 
 test('a watch is rejected because its stream is older than authentication', () => {
@@ -92,6 +94,9 @@ test('a watch is rejected because its stream is older than authentication', () =
   );
   expect(story).toMatch(/! the watch of client \d was rejected with "permission denied".*$/);
   expect(story).not.toMatch(/grant the permission|writes/);
+  const ofBug = storyOfPlan(plan, 'permission', {bugIds: ['12385']});
+  expect(ofBug).toMatch(/\(enable authentication\)\n(.*\n)*! m1 denies the watch .* because its stream has no token, /);
+  expect(ofBug).not.toContain('checks the permission');
 });
 
 test('#15247: the lease is renewed, and revoked by the former leader', () => {
@@ -103,7 +108,11 @@ test('#15247: the lease is renewed, and revoked by the former leader', () => {
   };
   const story = storyOfPlan(plan, 'lease', {bugIds: ['15247']});
   expect(story).toMatch(
-    /a keep-alive renews lease \S+ for \d s\n(.*\n)*! m\d, which m\d has replaced as the leader, takes lease \S+ for expired, only/,
+    /a keep-alive renews lease \S+ for \d s\n(.*\n)*! m\d, the former leader, revokes .* That is only .* after its last renewal/,
+  );
+  expect(story).not.toContain('for expired');
+  expect(storyOfPlan(plan, 'lease')).toMatch(
+    /! m\d, which m\d has replaced as the leader, takes lease \S+ for expired, only/,
   );
   expect(story).toMatch(/! m\d, the former leader, revokes.*\n(.*\n)*m\d applies entry \d+ \(revoke lease/);
 });
@@ -165,6 +174,24 @@ test('the watch of an audit, which is not in the record: its request, the write 
   expect(story).toMatch(/client \d+ watches /);
   expect(story).toMatch(/client \d+ (writes|sends) /);
   expect(story).toMatch(/the watch of client \d+ receives .*=other.*\n(.*\n)*! wrong: an event/);
+});
+
+test('#12385: a JWT is outdated by any change of users, and 3.4.21 does not say so', () => {
+  const plan = {
+    cluster: {memberCount: 1, release: '3.4.21', flags: {'auth-token': 'jwt,priv-key=./rsa.key,sign-method=RS384'}},
+    world: {linkLatencyUsMin: 10_000},
+    traffic: {...FEW_WRITES, workloads: {users: 3, informers: 1}},
+    safetyUs: 6_000_000,
+  };
+  expect(storyOfPlan(plan, 'permission', {bugIds: ['12385']})).toMatch(
+    /applies entry \d+ \(.* (user|role) \S+\)\n(.*\n)*! m1 denies .* is older than the last change of users and roles/,
+  );
+});
+
+test('an act that ends a member is one event with its last message', async () => {
+  const story = await storyOfCase(KNOWN_BUGS.get('14110').case, '3.5.4', '14110');
+  expect(story).toMatch(/! m1 exits in a read-only transaction.*\. The last message of m1 \(3.5.4\): context canceled/);
+  expect(story).not.toContain('exits: ');
 });
 
 test('each marked place that a story shows exists', () => {

@@ -56,7 +56,9 @@ function lifeOf(member: string, {steps, record}: Seen, {fromUs, toUs}: Window, t
       while ((parts[partsAt + 1]?.atUs ?? Number.POSITIVE_INFINITY) <= atUs) partsAt++;
       const state = states[stateAt];
       if (state === undefined || stopsUs.some((us) => us >= state.atUs && us <= atUs && atUs > state.atUs)) return [];
-      return [{atUs, state, parts: parts[partsAt]}];
+      const held = parts[partsAt];
+      const isOfEarlierProcess = stopsUs.some((us) => us >= (held?.atUs ?? 0) && us < state.atUs);
+      return [{atUs, state, parts: isOfEarlierProcess ? undefined : held}];
     });
 }
 

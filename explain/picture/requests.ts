@@ -5,12 +5,12 @@ import {type Exchange, HTTP, type Transit} from '../../cluster/evidence/client-e
 import {callOf} from '../../cluster/evidence/translate.ts';
 import type {LoggedCall, LoggedFields} from '../../history/call-log.ts';
 import type {LeaseLog} from '../../history/lease-log.ts';
-import type {Operation} from '../../history/operation.ts';
+import type {KvRequest, Operation} from '../../history/operation.ts';
 import type {WatchLog, WatchLogEntry} from '../../history/watch-log.ts';
 import {describeKeys, describeRequest} from '../../reports/describe.ts';
 import {counted} from '../../reports/format.ts';
 import type {DrawnMessage, DrawnOperation, StoryEvent} from '../../reports/story.ts';
-import {outcomeText} from '../causality/phrases.ts';
+import {outcomeText, rangesOf} from '../causality/phrases.ts';
 import {clientName, type Seen, withoutPadding} from '../seen.ts';
 import {overlaps, type Window} from './window.ts';
 
@@ -20,6 +20,7 @@ const REQUESTS_MAX = 60;
 const ATTEMPTS_MAX = 3;
 const LIMITS = {valueSizeMax: 16, itemCountMax: 2};
 const WORDS_MAX = 60;
+const LABEL_MAX = 36;
 
 /** A bar with what finds its arrows. */
 export interface Request extends DrawnOperation {
@@ -27,6 +28,8 @@ export interface Request extends DrawnOperation {
   readonly operation?: Operation | undefined;
   /** The finding is about it. */
   readonly isFailing?: boolean;
+  /** It has no response. */
+  readonly isOpen?: boolean;
   /** The times at which an event is about it, and about no other request that is open. */
   readonly momentsUs: readonly number[];
   readonly arrows: (event: number, events: readonly number[]) => DrawnMessage[];
@@ -83,7 +86,10 @@ function link(all: readonly Request[], {finding}: Seen, events: readonly StoryEv
       add(request, event);
     if (exact.length > 0 || !isBad) continue;
     // A check of calls gives the time of the call that broke the rule, and the event can be on the lane of its member.
-    const broken = all.find(({fromUs, toUs}) => atUs === finding.atUs && (atUs === fromUs || atUs === toUs));
+    // A request that is open when a finding ends the run has no part in it.
+    const broken = all.find(
+      ({fromUs, toUs, isOpen}) => atUs === finding.atUs && (atUs === fromUs || (atUs === toUs && isOpen !== true)),
+    );
     if (broken !== undefined) add(broken, event);
   }
   // The request that shows the failure has its arrows even if no event is about it.
@@ -112,6 +118,15 @@ const arrowWords = (error: string): string => (errorWords(error).length > WORDS_
 
 const REQUEST_WORDS = {range: 'get', put: 'put', 'delete-range': 'delete', txn: 'txn', 'lease-revoke': 'revoke'};
 
+/** The event has the whole request. A label that is too long for a narrow screen has only its kind and its keys. */
+function labelOf(request: KvRequest): string {
+  const whole = withoutPadding(describeRequest(request, LIMITS)).replaceAll(/\.×\d+/g, '');
+  if (whole.length <= LABEL_MAX) return whole;
+  const keys = [...new Set(rangesOf(request).map(({key}) => describeBytes(key)))];
+  const short = `${REQUEST_WORDS[request.kind]}${request.kind === 'txn' ? ' on' : ''} ${keys.join(', ')}`;
+  return keys.length > 0 && short.length <= LABEL_MAX ? short : REQUEST_WORDS[request.kind];
+}
+
 function ofOperation(operation: Operation, seen: Seen): Request {
   const {client, callUs, returnUs = seen.record.statistics.simulatedUs, request, outcome} = operation;
   const said = outcome.kind === 'error' ? errorWords(outcome.error) : outcomeText(operation);
@@ -124,8 +139,9 @@ function ofOperation(operation: Operation, seen: Seen): Request {
   return {
     ...bar,
     operation,
+    isOpen: outcome.kind === 'open',
     isFailing: operation.id === seen.finding.operations?.[0],
-    text: `${withoutPadding(describeRequest(request, LIMITS))} → ${said}`,
+    text: `${labelOf(request)} → ${said}`,
     outcome: outcomeOf(operation),
     momentsUs: [callUs, returnUs],
     arrows: (event) =>
@@ -165,6 +181,7 @@ function ofCall(call: LoggedCall, seen: Seen): Request {
   return {
     ...bar,
     text: `${[name, ...about].join(' ')} → ${said}`,
+    isOpen: outcome.kind === 'open',
     outcome: outcomeOf(call),
     momentsUs: [callUs, returnUs],
     arrows: (event) => attemptArrows(attemptsOf(bar, isOwn, outcome.kind === 'ok', seen), bar, [name, answer], event),
@@ -245,8 +262,15 @@ function ofWatch(watch: WatchLog, seen: Seen, events: readonly StoryEvent[], win
   const failures = events.filter((event) => isWrong && event.isBad && event.lane === lane);
   const isCreate = (transit: Transit) =>
     (fieldOf(transit, 'create') as {key?: string} | undefined)?.key === request.key;
+  // Many clients can watch the same keys at the same time, through different members.
+  const servesAt = ({member}: Exchange, atUs: number): boolean => {
+    const resumed = entries.findLast((one) => one.kind === 'resumed' && one.atUs <= atUs);
+    return member === ((resumed?.kind === 'resumed' ? resumed.endpoint : watch.endpoint) || member);
+  };
   const createdAt = (atUs: number) =>
-    nearest(seen, WATCH, 'requests', (transit) => (isCreate(transit) ? transit.sentUs - atUs : -1));
+    nearest(seen, WATCH, 'requests', (transit, exchange) =>
+      isCreate(transit) && servesAt(exchange, atUs) ? transit.sentUs - atUs : -1,
+    );
   const arrowsAt = (event: number): DrawnMessage[] => {
     const {atUs = 0, isBad = false} = events[event] ?? {};
     // An event that is missed has no message; what the watch received last shows the gap.
@@ -255,9 +279,10 @@ function ofWatch(watch: WatchLog, seen: Seen, events: readonly StoryEvent[], win
       const sent = atUs === openedUs || entry !== undefined ? createdAt(atUs) : undefined;
       return sent === undefined ? [] : arrow(lane, sent.exchange.member, sent.transit, 'watch', event);
     }
-    const host = createdAt(openedUs)?.exchange.host;
     const got = nearest(seen, WATCH, 'responses', ({receivedUs}, exchange) =>
-      receivedUs === undefined || exchange.host !== host ? -1 : entry.atUs - receivedUs,
+      receivedUs === undefined || !servesAt(exchange, entry.atUs) || !exchange.requests.some(isCreate)
+        ? -1
+        : entry.atUs - receivedUs,
     );
     if (got === undefined) return [];
     // A watch that is rejected at once: its request belongs to the failure.
@@ -273,6 +298,7 @@ function ofWatch(watch: WatchLog, seen: Seen, events: readonly StoryEvent[], win
     fromUs: openedUs,
     toUs: watch.closedUs ?? Math.max(openedUs, window.toUs),
     text: `watch ${describeKeys(request.key, request.rangeEnd || undefined)}${end === undefined ? '' : ` → ${entryWords(end)}`}`,
+    isOpen: watch.closedUs === undefined,
     outcome: end === undefined ? 'ok' : 'rejected',
     isWatch: true,
     isFailing: isWrong,

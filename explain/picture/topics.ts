@@ -14,11 +14,16 @@ interface Signs {
   readonly has?: (finding: Finding) => boolean;
 }
 
+/** One response is wrong for the keys that all members agree on. */
+const isMisfit = ({check, rule}: Finding): boolean => check === 'linearizability' && rule === 'response-does-not-fit';
+
 const SIGNS: Readonly<Record<Topic, Signs>> = {
   logs: {
     names: /^(durability|revision-reuse|no-leader|members-not-idle)$/,
     errors: /raft|\bwal\b|tocommit|index|snapshot|entr(y|ies)/i,
-    has: (finding) => isWrongData(finding) || (finding.rule in RAFT_RULES && finding.check !== 'state-agreement'),
+    has: (finding) =>
+      (isWrongData(finding) && !isMisfit(finding)) ||
+      (finding.rule in RAFT_RULES && finding.check !== 'state-agreement'),
   },
   keys: {
     names: /^(watch-|revision-|hash-|migration-|compaction$|snapshot$)/,
@@ -49,3 +54,15 @@ export function topicsOf(finding: Finding): Topic[] {
     return [check, rule, step].some((name) => names.test(name)) || errors.test(error) || has?.(finding) === true;
   });
 }
+
+const SERVICES: readonly (readonly [methods: RegExp, topic: Topic])[] = [
+  [/^Cluster\//, 'members'],
+  [/^(Lease|Lock|Election)\//, 'leases'],
+  [/^Auth\//, 'auth'],
+  [/Alarm$/, 'alarms'],
+  [/Downgrade$/, 'versions'],
+];
+
+/** What a call is about, for a finding that has only its response. */
+export const topicsOfCall = (method = ''): Topic[] =>
+  SERVICES.flatMap(([methods, topic]) => (methods.test(method) ? [topic] : []));

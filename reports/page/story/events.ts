@@ -33,6 +33,6 @@ export function eventList(view: View): HTMLElement {
     {class: 'card events', 'aria-labelledby': 'events-title'},
     h('h2', {id: 'events-title'}, 'What happened'),
     h('ol', {id: 'events', role: 'list'}, ...items),
-    !harmsClients && h('p', {class: 'harmless'}, 'No client was affected in this run.'),
+    !harmsClients && h('p', {class: 'harmless'}, 'No client was harmed in the runs that were tried.'),
   );
 }

@@ -9,7 +9,7 @@ import {issueLink} from './header.ts';
 import {quotedNodes} from './text.ts';
 
 /** What etcd guarantees, and what to do about a known bug. */
-export function guarantee({guarantee: rule, cause, harmsClients, second}: Story): HTMLElement {
+export function guarantee({guarantee: rule, cause, second}: Story): HTMLElement {
   const notes = [
     rule.check === 'expectation'
       ? note('What was expected', OWN_ASSERTION)
@@ -20,7 +20,6 @@ export function guarantee({guarantee: rule, cause, harmsClients, second}: Story)
         ),
   ];
   if (second !== undefined) notes.push(note(...secondNote(second)));
-  if (!harmsClients) notes.push(note('Clients', 'No client was harmed in the runs that were tried'));
   const isProven = cause.certainty === 'proven';
   if (cause.kind === 'new') notes.push(note('Cause unknown', unknownText(cause)));
   if (cause.kind === 'later-release' && cause.change !== undefined)
@@ -45,7 +44,12 @@ export function guarantee({guarantee: rule, cause, harmsClients, second}: Story)
 function note(title: string, text: string, source?: Node): [HTMLElement, HTMLElement] {
   return [
     h('dt', {}, title),
-    h('dd', {}, ...quotedNodes(`${text.slice(0, 1).toUpperCase()}${text.slice(1).replace(/\.$/, '')}. `), source),
+    h(
+      'dd',
+      {},
+      ...quotedNodes(`${text.slice(0, 1).toUpperCase()}${text.slice(1)}${/[.?!]$/.test(text) ? '' : '.'} `),
+      source,
+    ),
   ];
 }
 
