@@ -137,7 +137,13 @@ test('a long transaction has a short label, and a watch has arrows only to its o
   const story = storyAbout({
     plan: {
       cluster: {release: '3.6.0', memberCount: 3},
-      traffic: {clientCount: 2, keyCount: 2, operationsPerSecond: 30, watcherCount: 6, weights: {...NO_WEIGHTS, multiTxn: 1}},
+      traffic: {
+        clientCount: 2,
+        keyCount: 2,
+        operationsPerSecond: 30,
+        watcherCount: 6,
+        weights: {...NO_WEIGHTS, multiTxn: 1},
+      },
       safetyUs: 2_000_000,
     },
     find: ({watches = []}) => {

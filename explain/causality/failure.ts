@@ -1,4 +1,5 @@
 // explain/causality/failure.ts: where the way back begins: the finding as an event, and what each part of its subject depends on.
+import {SECOND_US} from '../../base/time-units.ts';
 import {isCasePlan} from '../../library/case/record.ts';
 import {strong, type Text} from '../../reports/story.ts';
 import {clientName, type Seen} from '../seen.ts';
@@ -141,7 +142,9 @@ function dataNeeds({finding}: Seen, subject: Subject, entries: readonly AppliedE
   const {topic, operations, watch, ranges, members, lostWrite} = subject;
   if (lostWrite !== undefined || !['data', 'watch', 'lease', 'state', 'other'].includes(topic)) return [];
   const {revision, check, atUs} = finding;
-  const needs = revision === undefined ? [] : [need(DIRECT, Thing.revision(revision))];
+  // A watch can have the event of a write before the writer has its response.
+  const answered = watch === undefined ? {} : {untilUs: subject.untilUs + SECOND_US};
+  const needs = revision === undefined ? [] : [need(DIRECT, Thing.revision(revision), answered)];
   const fromUs = watch?.openedUs;
   const readsPast = operations.some(({request}) => request.kind === 'range' && (request.revision ?? 0) > 0);
   if (readsPast || topic === 'watch' || /compaction|^hash-/.test(check))
@@ -160,6 +163,7 @@ function dataNeeds({finding}: Seen, subject: Subject, entries: readonly AppliedE
       need(
         NEAR,
         first.map(({modRevision}) => Thing.revision(modRevision)),
+        answered,
       ),
       need(NEAR, 'delivery'),
       need(DIRECT, members.map(Thing.receivedSnapshot), {fromUs}),

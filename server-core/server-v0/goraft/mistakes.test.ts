@@ -25,5 +25,7 @@ test('a late message acts if it cuts entries that do not conflict with it', () =
 
 test('an entry that was written in part acts at the start', () => {
   expect(actsOf([entry(1), entry(2)], reportTornEntries)).toEqual([]);
-  expect(actsOf([entry(1), {...entry(2), content: Uint8Array.of(123, 0)}], reportTornEntries)).toEqual(['torn-entries-on-0.4']);
+  expect(actsOf([entry(1), {...entry(2), content: Uint8Array.of(123, 0)}], reportTornEntries)).toEqual([
+    'torn-entries-on-0.4',
+  ]);
 });
