@@ -6,7 +6,7 @@ import {FailpointError} from '../../env/env.ts';
 import {type Fiber, sleepUs} from '../../env/fiber.ts';
 import {panic} from '../../env/program-panic.ts';
 import type {FailpointName} from '../../server-core/release/failpoints.ts';
-import {FAILPOINTS, FAILPOINTS_WITH_ERROR} from '../../server-core/release/failpoints.ts';
+import {FAILPOINT_NAMES, FAILPOINTS, FAILPOINTS_WITH_ERROR} from '../../server-core/release/failpoints.ts';
 import {readDurationNs} from '../../server-core/server/flag-values.ts';
 
 /** The terms that etcd's tests use. */
@@ -23,6 +23,8 @@ export class Gofail implements Failpoints {
     }
     if (GOFAIL_HTTP === undefined) return;
     createServer(async (request, response) => {
+      if (request.method === 'GET')
+        return void response.end(FAILPOINT_NAMES.map((one) => `${one}=${this.terms.get(one) ?? ''}\n`).join(''));
       const name = request.url?.slice(1) ?? '';
       const isDone = request.method === 'DELETE' ? this.terms.delete(name) : this.arm(name, await text(request));
       response.writeHead(isDone ? 204 : 400).end();
