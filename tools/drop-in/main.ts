@@ -3,13 +3,14 @@
 import {writeSync} from 'node:fs';
 import {InputError} from '../../base/input-error.ts';
 import {Gate} from '../../cluster/outside/gate.ts';
-import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import type {Host} from '../../cluster/port.ts';
 import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import {type Fiber, NEVER, until} from '../../env/fiber.ts';
 import type {Connection} from '../../env/network.ts';
 import {NetworkError} from '../../env/network.ts';
 import {formatLogLine} from '../../etcd-files/log-format.ts';
 import {Front} from '../../serve/front/front.ts';
+import {limitsOfFlags} from '../../serve/front/http2-limits.ts';
 import {tlsOfFlags} from '../../serve/front/tls.ts';
 import type {AnyServer} from '../../server-core/api/etcd-program.ts';
 import {memberProgram} from '../../server-core/api/etcd-program.ts';
@@ -20,6 +21,7 @@ import {isOfFlagPackage, lastLines} from '../../server-core/server/last-lines.ts
 import {listenersOf} from '../../server-core/server/listeners.ts';
 import type {LogLine} from '../../server-core/server/member-log.ts';
 import type {Flags} from '../../server-core/server/qualify-flags.ts';
+import {World} from '../../sim/world.ts';
 import {listIn, memberOf, readCommandLine} from './command-line.ts';
 import {Gofail} from './gofail.ts';
 import {dialPeer, listenToPeers} from './peers.ts';
@@ -60,6 +62,16 @@ function realEnv(env: Env, config: ServerConfig, flags: Flags, inject: Inject): 
   return {...env, disk: REAL_DISK, failpoints, network: {host: MACHINE, listen, dial}};
 }
 
+/** The machine from which the gate connects. */
+function hostIn(world: World, name: string): Host {
+  let own: Env;
+  world.addMachine(name).start('gate', function* (env) {
+    own = env;
+    yield* until(NEVER);
+  });
+  return {name, spawn: (label, program) => void own.spawn(label, program(own))};
+}
+
 async function run(release: string, flags: Flags): Promise<void> {
   const {config: given, ignored} = memberOf(release, flags);
   let latest: LogLine | string | undefined;
@@ -71,17 +83,18 @@ async function run(release: string, flags: Flags): Promise<void> {
   if (flags['listen-peer-urls']?.startsWith('https:')) ignored.push('TLS between members');
   for (const reason of ignored) log({level: 'warn', caller: 'etcdsim', message: `ignored: ${reason}`});
   const config = qualifyServerConfig({...given, log});
-  const port = new SimulatedCluster({seed: Math.floor(Math.random() * 2 ** 48), ...WITHOUT_DELAYS});
-  const machine = port.sim.addMachine(MACHINE);
+  const world = new World({seed: Math.floor(Math.random() * 2 ** 48), ...WITHOUT_DELAYS});
+  const machine = world.addMachine(MACHINE);
   machine.clock.stepWall(Date.now() * 1000 - machine.clock.wallUs());
-  const inject = runInRealTime(port.sim, machine);
-  const gate = new Gate({host: (name) => port.host(name), machines: undefined});
+  const inject = runInRealTime(world, machine);
+  const gate = new Gate({host: (name) => hostIn(world, name), machines: undefined});
   const front = new Front((input) => inject(() => gate.apply(input)));
   gate.onOutput(front.take);
   for (const {name, urls} of listenersOf(release, flags).filter(({name}) => name !== 'peer'))
-    for (const url of urls) await front.listen(MACHINE, name, onLoopback(url), tlsOfFlags(flags, name));
+    for (const url of urls)
+      await front.listen(MACHINE, name, onLoopback(url), tlsOfFlags(flags, name), limitsOfFlags(flags));
   let server: AnyServer | undefined;
-  port.sim.onProcessEnd((_machine, _process, end) => {
+  world.onProcessEnd((_machine, _process, end) => {
     const {how} = end;
     if (end.how === 'panic') {
       const {error} = end;

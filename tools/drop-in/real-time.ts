@@ -5,7 +5,7 @@ import type {Inject} from './real-connection.ts';
 
 /** Events that are due within the grain of Node's timers are fired early. */
 const LEAD_US = 1_000;
-/** Time in which the process did not run counts as a pause from this length on, so that its tickers drop ticks as those of Go do. */
+/** Time in which the process did not run is treated as a pause from this length on, so that its tickers drop ticks as those of Go do. */
 const STALL_US = 100_000;
 
 export function runInRealTime(world: World, machine: Machine): Inject {
