@@ -1,6 +1,7 @@
 // cli/serve-output.ts: what `etcdsim serve` prints, and its exit code.
 import pc from 'picocolors';
 import {printable} from '../base/printable.ts';
+import {type LeftOut, leftOutLines} from '../history/left-out.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import type {ServedEvent, ServedRun} from '../serve/api.ts';
@@ -116,6 +117,7 @@ function resultLines(ending: Ending): string[] {
   const faults =
     chaos === undefined ? '' : `, ${counted(chaos.faultCount, 'fault')} of ${chaos.scenario} seed ${chaos.seed}`;
   const lines = [`${verdict}, ${counted(run.operationCount, 'operation')} in ${seconds(run.virtualUs)}${faults}`];
+  if (verdict === 'ok') lines.push(...leftOutLines(run.leftOut as readonly LeftOut[]));
   lines.push(`digest ${run.digest}`);
   for (const {check, message} of findings.slice(0, FINDINGS_SHOWN)) lines.push(`${pc.bold(check)}: ${message}`);
   if (findings.length > FINDINGS_SHOWN) lines.push(`… and ${findings.length - FINDINGS_SHOWN} more findings`);

@@ -52,6 +52,8 @@ export type ServedEvent = {readonly atUs: number} & (
 export interface ServedRun {
   readonly verdict: Verdict;
   readonly findings: readonly Finding[];
+  /** What the verdict does not cover, as in the record. */
+  readonly leftOut: readonly {readonly kind: string; readonly name: string}[];
   /** A replay of the record has the same one. */
   readonly digest: string;
   /** How long the cluster was served, in microseconds of virtual time. */

@@ -2,6 +2,7 @@
 // With `binaries`, only real etcd counts. It fails if something is required and missing.
 import {
   findChromium,
+  findKubernetes,
   findPostgres,
   findRealBinaries,
   findShared,
@@ -17,6 +18,13 @@ await runTool('outside', async () => {
   const others =
     process.argv[2] === 'binaries'
       ? []
-      : [findShared('data'), findChromium(), findPostgres(), findWorkflowChecks(), hasNamespaces() || undefined];
+      : [
+          findShared('data'),
+          findChromium(),
+          findPostgres(),
+          findWorkflowChecks(),
+          findKubernetes(),
+          hasNamespaces() || undefined,
+        ];
   return hasBinaries && !others.includes(undefined) ? EXIT_OK : EXIT_UNKNOWN;
 });

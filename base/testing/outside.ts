@@ -85,6 +85,14 @@ export function findWorkflowChecks(environment: Environment = process.env): stri
   return found(need, environment) && folder;
 }
 
+/** The folder with kube-apiserver and kubectl. */
+export function findKubernetes(environment: Environment = process.env): string | undefined {
+  const folder = environment['ETCDSIM_KUBERNETES'] ?? join(homedir(), '.cache/etcdsim-kubernetes');
+  const remedy = 'run .ci/install-kubernetes, which needs micromamba';
+  const path = found({what: 'kube-apiserver', paths: [join(folder, 'bin/kube-apiserver')], remedy}, environment);
+  return path && dirname(path);
+}
+
 /** Can this user make network namespaces? They are never required: containers often forbid them, and no file can be added for them. */
 export function hasNamespaces(environment: Environment = process.env): boolean {
   const env = {PATH: `${environment['PATH']}:/usr/sbin:/sbin`};

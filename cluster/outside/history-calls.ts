@@ -7,6 +7,8 @@ import type {RangeChunk} from '../../server-core/etcdserverpb/kv-messages.ts';
 import type {LeaseKeepAliveResponse} from '../../server-core/etcdserverpb/lease-messages.ts';
 import type {SnapshotResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
+import {ERR_REQUEST_TOO_LARGE} from '../../server-core/rpctypes/errors.ts';
+import {unknownBytesOf} from '../../server-core/server/unknown-bytes.ts';
 import {seenInSnapshot} from '../evidence/received-snapshot.ts';
 import type {Caller} from '../evidence/record-call.ts';
 import {callOutcomeOf, logCall, loggedMethod, RecordedRenewals, recordCall} from '../evidence/record-call.ts';
@@ -57,15 +59,20 @@ function oneRequest(
 ): RecordedRpc {
   const messages: object[] = [];
   let returned: ReturnType<typeof recordCall> | undefined;
+  let unknownBytes = 0;
   return {
     sent: (request) => {
       if (returned !== undefined) return;
       const note = noteOfInput(caller.recorder.now(), {do: 'call', method});
       if (note !== undefined) caller.recorder.event(note);
+      unknownBytes = unknownBytesOf({request});
       returned = recordCall(caller, {method, request});
     },
     received: (message) => void messages.push(message),
     ended: (error) => {
+      // The history lacks what has made the request too large.
+      if (unknownBytes > 0 && error?.message === ERR_REQUEST_TOO_LARGE.message)
+        return returned?.({...error, message: `${error.message} (with ${unknownBytes} bytes of unknown fields)`});
       const response = error === undefined ? responseOf(messages) : undefined;
       returned?.(response === undefined ? (error ?? GIVEN_UP) : {kind: 'ok', response, endpoint: member});
     },

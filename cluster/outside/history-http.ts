@@ -1,9 +1,12 @@
-// cluster/outside/history-http.ts: HTTP requests that belong in the history: those for keys of the v2 API.
+// cluster/outside/history-http.ts: HTTP requests that belong in the history: calls through the JSON gateway, and those for keys of the v2 API.
 import type {HttpHead} from '../../server-core/api/payloads.ts';
+import {effectOf} from '../../server-core/client/effects.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
+import {gatewayAnswersOf, gatewayCallOf} from '../../server-core/gateway/exchange.ts';
+import type {RpcError} from '../../server-core/rpctypes/error.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import type {Caller} from '../evidence/record-call.ts';
-import type {RecordedRpc} from './history-calls.ts';
+import {GIVEN_UP, type RecordedRpc} from './history-calls.ts';
 import {recordV2} from './history-v2.ts';
 
 /** Follows the response to one request. */
@@ -17,14 +20,42 @@ export interface RecordedHttp {
 /** Where a request is sent, and by whom. */
 export interface HttpSender {
   readonly member: string;
+  /** Undefined: no member runs. */
+  readonly release: string | undefined;
   readonly caller: () => Caller;
   readonly begin: (method: Method, token: string | undefined) => RecordedRpc;
 }
 
 /** Undefined: the request is not recorded. */
-export function recordHttp(request: HttpRequest, {member, caller}: HttpSender): RecordedHttp | undefined {
-  if (!/^\/v2\/keys(?=[/?]|$)/.test(request.target)) return undefined;
-  return whole(recordV2(caller(), member, request));
+export function recordHttp(request: HttpRequest, sender: HttpSender): RecordedHttp | undefined {
+  const {member, release, caller, begin} = sender;
+  if (/^\/v2\/keys(?=[/?]|$)/.test(request.target)) return whole(recordV2(caller(), member, request));
+  const call = release === undefined ? undefined : gatewayCallOf(release, request);
+  if (call === undefined) return undefined;
+  const rpc = begin(call.method, call.metadata.token);
+  for (const message of call.requests) rpc.sent(message);
+  return throughGateway(rpc, call.method);
+}
+
+/** Each part of the response has whole messages. */
+function throughGateway(rpc: RecordedRpc, method: Method): RecordedHttp {
+  let status = 0;
+  let error: RpcError | undefined;
+  const part = (body: string): void => {
+    for (const answer of gatewayAnswersOf(method, status, body)) {
+      if (answer.kind === 'ok') rpc.received(answer.response);
+      else error = answer;
+    }
+  };
+  return {
+    head: (head) => {
+      status = head.status;
+      part(head.body);
+    },
+    part,
+    ended: (isWhole) =>
+      rpc.ended(error === undefined ? (isWhole ? undefined : GIVEN_UP) : {...error, effect: effectOf(error, method)}),
+  };
 }
 
 /** For a response that counts only when it is complete. */

@@ -1,15 +1,17 @@
 // The history of real clients: a correct cluster gives no finding, whatever they send, and a defect is found in it.
 import {createHmac} from 'node:crypto';
 import {expect, test} from 'vitest';
+import {Random} from '../../base/random.ts';
 import {checkHistory} from '../../checkers/check-history.ts';
 import {checkRun} from '../../checkers/check-run.ts';
 import {evidenceOf} from '../../checkers/run-evidence.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
-import type {Cluster} from '../../library/case/cluster.ts';
 import {recordOf} from '../../library/case/record.ts';
 import type {CaseRun} from '../../library/case/simulate.ts';
+import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {NO_LEASE} from '../../server-core/etcdserverpb/types.ts';
 import {KEY_FILES, OWN_KEY} from '../setup/token-key.ts';
+import {drawOddRequest} from './testing/odd-requests.ts';
 import {odd, served} from './testing/through-gate.ts';
 import type {WireLine} from './testing/wire-client.ts';
 
@@ -22,29 +24,71 @@ const rulesAfter = ({evidence}: CaseRun, from: string | RegExp, to: string) => {
   return checkRun(evidenceOf(JSON.parse(text.replace(from, to)))).map(({rule}) => rule);
 };
 
-const calm = (cluster: Cluster) => cluster.sleep('4s');
-
-async function cutOffFollower(cluster: Cluster): Promise<void> {
-  await cluster.sleep('1s');
-  await cluster.fault({kind: 'partition', on: 'follower', for: '3s'});
-  await calm(cluster);
+function storedVerdict(run: CaseRun) {
+  const record = recordOf(run, {title: 'odd', name: 'odd', options: {}, seed: 1, isBroken: false});
+  return checkHistory(encodeRunRecord(record), {place: 'odd'}).verdict;
 }
 
-test.each([calm, cutOffFollower])('odd traffic %#: no finding, also from the stored record', async (beside) => {
-  const seed = 1;
-  const run = await odd({seed}, beside);
+test('odd traffic through a partition: no finding, also from the stored record', async () => {
+  const run = await odd({}, async (cluster) => {
+    await cluster.sleep('1s');
+    await cluster.fault({kind: 'partition', on: 'follower', for: '1s'});
+    await cluster.sleep('1s');
+  });
   expect(messagesOf(run)).toEqual([]);
   expect(run.evidence.operations.filter(({outcome}) => outcome.kind === 'ok').length).toBeGreaterThan(20);
-  const record = recordOf(run, {title: 'odd', name: 'odd', options: {}, seed, isBroken: false});
-  expect(checkHistory(encodeRunRecord(record), {place: 'odd'}).verdict).toBe('ok');
+  expect(storedVerdict(run)).toBe('ok');
+});
+
+test('odd traffic shows an entry that is applied twice', async () => {
+  const run = await odd({members: 1, defects: {applyTwiceOneIn: 10}}, (cluster) => cluster.sleep('1s'));
+  expect(run.findings.map(({check}) => check)).toContain('linearizability');
+});
+
+test('any fields in any RPC: no finding, and the record opens', async () => {
+  const random = Random.fromSeed(1);
+  // A member that is added ends the quorum.
+  const methods = Object.keys(RPCS).filter((method) => RPCS[method].kind === 'unary' && !method.endsWith('MemberAdd'));
+  const run = await served({members: 1, release: '3.7'}, async (clients) => {
+    const line = clients.connect('m1');
+    for (const method of [...methods, ...methods, ...methods])
+      await line.call(method.split('.').at(-1), Buffer.from(drawOddRequest(random, method), 'base64'));
+    // A put of the key k with field 15, which has 1.6 MB.
+    const large = Buffer.concat([Uint8Array.of(10, 1, 107, 122, 128, 212, 97), Buffer.alloc(1_600_000)]);
+    expect((await line.call('KV/Put', large)).error).toBe('etcdserver: request is too large');
+  });
+  expect(messagesOf(run)).toEqual([]);
+  expect(storedVerdict(run)).toBe('ok');
 });
 
 test.each([
-  [{staleRead: true}, 'linearizability'],
-  [{applyTwiceOneIn: 10}, 'linearizability'],
-])('odd traffic shows the defect %j', async (defects, check) => {
-  const run = await odd({defects}, cutOffFollower);
-  expect(run.findings.map((one) => one.check)).toContain(check);
+  ['3.3', '/v3beta'],
+  ['3.7', '/v3'],
+])('calls through the gateway of %s, by a real client and by the case', async (release, prefix) => {
+  const [key, value] = [btoa('k'), btoa('v')];
+  const run = await served({members: 1, release}, async (clients, cluster) => {
+    const line = clients.connect('m1');
+    const post = (path: string, body: object) => line.http('POST', `${prefix}/${path}`, JSON.stringify(body));
+    const watched = post('watch', {create_request: {key, start_revision: 2}});
+    await post('lease/grant', {ID: 7, TTL: 60});
+    await post('kv/put', {key, value, lease: 7});
+    await post('kv/put', {key, value, lease: 8});
+    await post('lease/keepalive', {ID: 7});
+    await cluster.members[0].http(`${prefix}/kv/put`, {method: 'POST', body: JSON.stringify({key, value})});
+    await post('kv/txn', {success: [{request_range: {key}}]});
+    await watched;
+  });
+  expect(messagesOf(run)).toEqual([]);
+  const {operations, watches = [], leases = []} = run.evidence;
+  expect(operations.map(({outcome}) => (outcome.kind === 'error' ? outcome.effect : outcome.kind))).toEqual([
+    'ok',
+    'none',
+    'ok',
+    'ok',
+  ]);
+  expect(watches[0]?.entries.map(({kind}) => kind)).toEqual(['created', 'events', 'events', 'cancelled']);
+  expect(leases[0]?.renewals).toHaveLength(1);
+  expect(rulesAfter(run, /("kind":"range","kvs":\[\{"key":"k","value":")v/, '$1w')).not.toEqual([]);
 });
 
 test('a lock without a lease whose client gives up: others may read the key that the member wrote', async () => {

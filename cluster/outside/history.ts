@@ -6,6 +6,8 @@ import {effectOf} from '../../server-core/client/effects.ts';
 import type {AuthenticateRequest, AuthenticateResponse} from '../../server-core/etcdserverpb/auth-messages.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import type {RpcError} from '../../server-core/rpctypes/error.ts';
+import type {HttpRequest} from '../../server-core/v2api/http.ts';
+import type {HttpAnswer} from '../etcdctl/commands.ts';
 import type {Caller} from '../evidence/record-call.ts';
 import type {ClusterPort} from '../port.ts';
 import type {GateTap} from './gate.ts';
@@ -59,10 +61,7 @@ export class OutsideHistory implements GateTap {
       }
       case 'http': {
         const {method, path: target, headers = {}, body = ''} = payload;
-        const http = recordHttp(
-          {method, target, headers, body},
-          {member, caller: () => this.callerOn(line), begin: (rpc, token) => this.begin(line, rpc, token)},
-        );
+        const http = this.beginHttp(line, {method, target, headers, body});
         if (http !== undefined) line.open.set(id, {http});
         return;
       }
@@ -99,6 +98,26 @@ export class OutsideHistory implements GateTap {
     if (payload.kind === 'reply') rpc.received(payload.response);
     const error: RpcError | undefined = 'error' in payload ? payload.error : undefined;
     if (isLast) rpc.ended(error && {...error, effect: effectOf(error, method)});
+  }
+
+  /** Records a request of a case that may be for the JSON gateway. Returns what records its response, or that there was none. */
+  gatewayRequest(member: string, request: HttpRequest): (answer: HttpAnswer | undefined) => void {
+    const http = request.target.startsWith('/v3') ? this.beginHttp({member, open: new Map()}, request) : undefined;
+    return (answer) => {
+      if (answer !== undefined) http?.head({headers: {}, ...answer});
+      http?.ended(answer !== undefined);
+    };
+  }
+
+  private beginHttp(line: Line, request: HttpRequest): RecordedHttp | undefined {
+    const {member} = line;
+    const {recorder} = this.port.historyOf(member);
+    return recordHttp(request, {
+      member,
+      release: recorder.releaseOf(member) ?? recorder.oldestRelease,
+      caller: () => this.callerOn(line),
+      begin: (method, token) => this.begin(line, method, token),
+    });
   }
 
   private giveUp({open}: Line, id: number): void {

@@ -1,6 +1,7 @@
 // library/case/driver.ts: executes the inputs of a case. Each is written to the journal first, so a replay can do the same again; nothing else
 // may touch the world.
 
+import {hostOf} from '../../base/address.ts';
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
@@ -293,6 +294,8 @@ export class Driver {
         method: method ?? 'GET',
         target: path,
       });
+      const request = {method: method ?? 'GET', target: path, headers: headers ?? {}, body};
+      const answered = this.outside.gatewayRequest(hostOf(member), request);
       const ofPeer = peerRequest(this.port, {member, path, method});
       return this.operate<HttpAnswer>(function* (env) {
         const answer =
@@ -302,6 +305,7 @@ export class Driver {
               ? yield* curl(env, clientAddress(member), path)
               : yield* askV2(env, clientAddress(member), {method: method ?? 'GET', target: path, body, user, headers});
         returned(answer);
+        answered(answer);
         return answer ?? {kind: 'request-unanswered', member, method: method ?? 'GET', path};
       });
     },

@@ -302,10 +302,11 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
       failure: failed && new Error(`program ${failed.name}: ${String(failed.failure)}`),
       endsEarly: problem && `its journal could not be written: ${problem}`,
     });
-    const {verdict, findings, digest, operations} = record;
+    const {verdict, findings, leftOut = [], digest, operations} = record;
     const result = {
       verdict,
       findings,
+      leftOut,
       digest,
       virtualUs: port.nowUs(),
       slippedUs: time.slippedUs,

@@ -26,7 +26,8 @@ function methodOf(name: string): Method {
   return Object.keys(RPCS).find((method) => method.endsWith(`.${name}`)) as Method;
 }
 
-const dataOf = (method: Method, fields: Fields): string => {
+const dataOf = (method: Method, fields: Fields | Uint8Array): string => {
+  if (fields instanceof Uint8Array) return Buffer.from(fields).toString('base64');
   const {request} = RPCS[method];
   return Buffer.from(request.encode({...request.decode(new Uint8Array()), ...fields})).toString('base64');
 };
@@ -74,7 +75,7 @@ export class WireLine {
   }
 
   /** Gives up after `withinUs`. */
-  call(name: string, fields: Fields = {}, {token = '', withinUs = 3_000_000} = {}): Promise<Reply> {
+  call(name: string, fields: Fields | Uint8Array = {}, {token = '', withinUs = 3_000_000} = {}): Promise<Reply> {
     const method = methodOf(name);
     const {id, ended} = this.begin(withinUs);
     this.apply({t: 'call', c: this.c, id, method, data: dataOf(method, fields), metadata: token === '' ? {} : {token}});
