@@ -33,7 +33,7 @@ export function processConfig(
   options: SimulatedOptions,
   member: ProcessPlace,
 ): Parameters<SimulatedEtcd['start']>[0] {
-  const {keyFiles, walSegmentBytes, defects, fixes = []} = options;
+  const {keyFiles, walSegmentBytes, purgeUs, defects, fixes = []} = options;
   const {release, flags, initialCluster, initialClusterState, forceNewCluster, discovery} = spec;
   const {name, log, notSimulated, clientUrls} = member;
   const place = {dataDir: DATA_DIR, peerPort: PEER_PORT, clientPort: CLIENT_PORT, log, notSimulated};
@@ -44,6 +44,7 @@ export function processConfig(
     bcryptCost: BCRYPT_COST,
     ...(keyFiles === undefined ? {} : {authKeys: keyFiles}),
     ...(walSegmentBytes === undefined ? {} : {walSegmentBytes}),
+    ...(purgeUs === undefined ? {} : {purgeUs}),
     ...(defects === undefined ? {} : {defects}),
     name,
     ...configOfFlags(release, flags),

@@ -13,6 +13,8 @@ export interface SimulatedOptions extends WorldOptions {
   readonly keyFiles?: ReadonlyMap<string, Uint8Array>;
   /** Size of a WAL segment; etcd has no flag for it. */
   readonly walSegmentBytes?: number;
+  /** The time between two purges of old segments and snapshots; it has none either. */
+  readonly purgeUs?: number;
   /** How far the wall clocks of all members are ahead of their usual start, which is in 2020. */
   readonly wallOffsetUs?: number;
   /** Deliberate defects of all members. */

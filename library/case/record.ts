@@ -25,6 +25,7 @@ const count = z.int().min(0);
 /** The world of a served cluster. A record has its own numbers, so that it replays also if `serve` gets others. */
 export const servedWorldSchema = z.strictObject({
   walSegmentBytes: z.int().min(1),
+  purgeUs: z.int().min(1),
   wallOffsetUs: z.int(),
   link: z.strictObject({latencyUsMin: count, latencyUsSpread: count, tailOneIn: count, bytesPerUs: z.int().min(1)}),
   disk: z.strictObject({syncUsMin: count, syncUsMax: count, slowSyncOneIn: count, bytesPerUs: z.int().min(1)}),

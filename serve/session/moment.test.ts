@@ -48,10 +48,18 @@ test('of a case: each member has what it had then, without a quorum or a login, 
   const {endpoints, members} = await momentOf(record, atUs);
   const [url] = endpoints;
   expect(members.map(({wasDown}) => wasDown)).toEqual([false, false, true]);
-  await expect(put(url, 'a', 'x')).rejects.toThrow(/^9 etcdsim: this is m1 at [\d.]+ s of a recorded run; it can only be read$/);
-  await expect(call(url, 'KV/Txn', {success: [{kind: 'delete-range', request: RPCS['/etcdserverpb.KV/DeleteRange'].request.make({key: 'a'})}]})).rejects.toThrow('only be read');
+  await expect(put(url, 'a', 'x')).rejects.toThrow(
+    /^9 etcdsim: this is m1 at [\d.]+ s of a recorded run; it can only be read$/,
+  );
+  await expect(
+    call(url, 'KV/Txn', {
+      success: [{kind: 'delete-range', request: RPCS['/etcdserverpb.KV/DeleteRange'].request.make({key: 'a'})}],
+    }),
+  ).rejects.toThrow('only be read');
   expect(await Promise.all(endpoints.map((one) => get(one, 'a')))).toEqual(['2', '2', '1']);
-  expect((await call(url, 'Cluster/MemberList', {linearizable: true})).members.flatMap((one) => one.clientUrls).sort()).toEqual([...endpoints].sort());
+  expect(
+    (await call(url, 'Cluster/MemberList', {linearizable: true})).members.flatMap((one) => one.clientUrls).sort(),
+  ).toEqual([...endpoints].sort());
   expect((await call(url, 'Maintenance/Status')).header.revision).toBe(members[0]?.revision);
   expect((await call(url, 'Auth/UserList')).users).toEqual(['root']);
   expect(await call(url, 'Lease/LeaseTimeToLive', {id: lease})).toMatchObject({grantedTtl: 60});
@@ -59,7 +67,9 @@ test('of a case: each member has what it had then, without a quorum or a login, 
   const session = await sessionTo(url ?? '');
   const method = '/etcdserverpb.Watch/Watch';
   const stream = streamOf(session, method);
-  stream.write(frameOf(encoded(method, {createRequest: {key: 'a', rangeEnd: '', startRevision: 1, filters: [], watchId: 0}})));
+  stream.write(
+    frameOf(encoded(method, {createRequest: {key: 'a', rangeEnd: '', startRevision: 1, filters: [], watchId: 0}})),
+  );
   let bytes = Buffer.alloc(0);
   while (messagesIn(bytes).length < 2) bytes = Buffer.concat([bytes, ...(await once(stream, 'data'))]);
   session.destroy();
@@ -78,8 +88,14 @@ test('of a plan: `failure` is the moment of the stale read, and a time has the w
   const {atUs, endpoints} = await momentOf(record, 'failure');
   expect(atUs).toBe(returnUs);
   const revisionsUntil = (us: number, time: 'callUs' | 'returnUs') =>
-    Math.max(...record.operations.map((one) => (one.outcome.kind === 'ok' && (one[time] ?? 0) <= us ? one.outcome.response.revision : 0)));
-  const revisions = await Promise.all(endpoints.map(async (url) => (await call(url, 'KV/Range', {key: 'a'})).header.revision));
+    Math.max(
+      ...record.operations.map((one) =>
+        one.outcome.kind === 'ok' && (one[time] ?? 0) <= us ? one.outcome.response.revision : 0,
+      ),
+    );
+  const revisions = await Promise.all(
+    endpoints.map(async (url) => (await call(url, 'KV/Range', {key: 'a'})).header.revision),
+  );
   expect(Math.max(...revisions)).toBeGreaterThanOrEqual(revisionsUntil(atUs, 'returnUs'));
   expect(Math.max(...revisions)).toBeLessThanOrEqual(revisionsUntil(atUs, 'callUs'));
 });

@@ -10,7 +10,13 @@ async function paced() {
   const real = {us: 0};
   const time = new PacedTime(port.sim.kernel, () => real.us);
   onTestFinished(() => time.close());
-  const cluster = new Cluster({stage: {port, time}, names: ['m1'], release: '3.6.14', flags: {}, random: port.random('case')});
+  const cluster = new Cluster({
+    stage: {port, time},
+    names: ['m1'],
+    release: '3.6.14',
+    flags: {},
+    random: port.random('case'),
+  });
   await cluster.bootstrap();
   /** Lets real time pass, and waits for the turn after it. */
   const pass = (us: number) => {

@@ -40,7 +40,9 @@ test('ports follow the members through a kill, an upgrade, a new member and a re
   expect(events).toContainEqual(expect.objectContaining({kind: 'serving', member: 'm4'}));
   const record = recordAt(run.record);
   expect(record.operations.filter(({request}) => request.kind === 'put').length).toBeGreaterThanOrEqual(2);
-  expect(record.timeline).toContainEqual(expect.objectContaining({member: 'm4', step: expect.objectContaining({kind: 'add'})}));
+  expect(record.timeline).toContainEqual(
+    expect.objectContaining({member: 'm4', step: expect.objectContaining({kind: 'add'})}),
+  );
   expect(playRecord(record, 'it').digest).toBe(run.digest);
   await expect(cluster.member('n1').kill()).rejects.toThrow('the served cluster is closed');
 });
@@ -91,46 +93,61 @@ test('bad options get one line, and leave no folder', async () => {
 test('URLs: m4 has the fourth pair of ports, and only the option host allows more than loopback', async () => {
   // Nothing listens on these.
   const ports = await MemberPorts.reserve(new Front(() => undefined), {port: 100});
-  expect(ports.urlsOf('m4', {'cert-file': 'a'})).toEqual({client: ['https://127.0.0.1:106'], peer: ['http://127.0.0.1:107']});
+  expect(ports.urlsOf('m4', {'cert-file': 'a'})).toEqual({
+    client: ['https://127.0.0.1:106'],
+    peer: ['http://127.0.0.1:107'],
+  });
   expect(ports.urlsOf('n1', {}).client).toEqual(['http://127.0.0.1:100']);
   expect(() => ports.urlsOf('m1', {'listen-client-urls': 'http://0.0.0.0:1'})).toThrow('other machines could reach');
   await ports.close();
 });
 
-test.each(['ES256', 'HS256'])('%s: tokens are those of the key of the user, which no file of the run contains', async (method) => {
-  const directory = folder();
-  const pair = generateKeyPairSync('ec', {namedCurve: 'P-256'});
-  const secret = pair.privateKey.export({type: 'sec1', format: 'pem'}).toString();
-  writeFileSync(join(directory, 'key'), secret);
-  const dsaEncoding = 'ieee-p1363';
-  const signed = (text: string) =>
-    method === 'HS256' ? createHmac('sha256', secret).update(text).digest() : sign('sha256', Buffer.from(text), {key: pair.privateKey, dsaEncoding});
-  const cluster = await served({members: 1, directory, flags: {'auth-token': `jwt,priv-key=key,sign-method=${method}`}});
-  const [url] = cluster.endpoints;
-  await call(url, 'Auth/UserAdd', {name: 'root', password: 'p'});
-  await call(url, 'Auth/UserGrantRole', {user: 'root', role: 'root'});
-  await call(url, 'Auth/AuthEnable');
-  const {token} = await call(url, 'Auth/Authenticate', {name: 'root', password: 'p'});
-  const [head, claims, signature] = token.split('.');
-  const text = `${head}.${claims}`;
-  if (method === 'HS256') expect(signature).toBe(signed(text).toString('base64url'));
-  else expect(verify('sha256', Buffer.from(text), {key: pair.publicKey, dsaEncoding}, Buffer.from(signature, 'base64url'))).toBe(true);
-  const said = JSON.parse(Buffer.from(claims, 'base64url').toString());
-  expect(said.exp).toBeGreaterThan(Date.now() / 1000);
-  await call(url, 'KV/Put', {key: 'a', value: '1'}, {token});
-  const own = `${head}.${Buffer.from(JSON.stringify({...said, exp: said.exp + 1})).toString('base64url')}`;
-  expect(await get(url, 'a', {token: `${own}.${signed(own).toString('base64url')}`})).toBe('1');
-  await expect(get(url, 'a', {token: `${own}.${signature}`})).rejects.toThrow('invalid auth token');
-  // The operator has learned the password from the real client.
-  await cluster.members[0].snapshot();
+test.each(['ES256', 'HS256'])(
+  '%s: tokens are those of the key of the user, which no file of the run contains',
+  async (method) => {
+    const directory = folder();
+    const pair = generateKeyPairSync('ec', {namedCurve: 'P-256'});
+    const secret = pair.privateKey.export({type: 'sec1', format: 'pem'}).toString();
+    writeFileSync(join(directory, 'key'), secret);
+    const dsaEncoding = 'ieee-p1363';
+    const signed = (text: string) =>
+      method === 'HS256'
+        ? createHmac('sha256', secret).update(text).digest()
+        : sign('sha256', Buffer.from(text), {key: pair.privateKey, dsaEncoding});
+    const cluster = await served({
+      members: 1,
+      directory,
+      flags: {'auth-token': `jwt,priv-key=key,sign-method=${method}`},
+    });
+    const [url] = cluster.endpoints;
+    await call(url, 'Auth/UserAdd', {name: 'root', password: 'p'});
+    await call(url, 'Auth/UserGrantRole', {user: 'root', role: 'root'});
+    await call(url, 'Auth/AuthEnable');
+    const {token} = await call(url, 'Auth/Authenticate', {name: 'root', password: 'p'});
+    const [head, claims, signature] = token.split('.');
+    const text = `${head}.${claims}`;
+    if (method === 'HS256') expect(signature).toBe(signed(text).toString('base64url'));
+    else
+      expect(
+        verify('sha256', Buffer.from(text), {key: pair.publicKey, dsaEncoding}, Buffer.from(signature, 'base64url')),
+      ).toBe(true);
+    const said = JSON.parse(Buffer.from(claims, 'base64url').toString());
+    expect(said.exp).toBeGreaterThan(Date.now() / 1000);
+    await call(url, 'KV/Put', {key: 'a', value: '1'}, {token});
+    const own = `${head}.${Buffer.from(JSON.stringify({...said, exp: said.exp + 1})).toString('base64url')}`;
+    expect(await get(url, 'a', {token: `${own}.${signed(own).toString('base64url')}`})).toBe('1');
+    await expect(get(url, 'a', {token: `${own}.${signature}`})).rejects.toThrow('invalid auth token');
+    // The operator has learned the password from the real client.
+    await cluster.members[0].snapshot();
 
-  const run = await cluster.close();
-  expect(run.findings).toEqual([]);
-  const record = recordAt(run.record);
-  expect(record.plan['keyFiles']).toEqual({});
-  expect(readFileSync(run.record ?? '', 'utf8')).not.toContain(signature);
-  expect(playRecord(record, 'it').digest).toBe(run.digest);
-});
+    const run = await cluster.close();
+    expect(run.findings).toEqual([]);
+    const record = recordAt(run.record);
+    expect(record.plan['keyFiles']).toEqual({});
+    expect(readFileSync(run.record ?? '', 'utf8')).not.toContain(signature);
+    expect(playRecord(record, 'it').digest).toBe(run.digest);
+  },
+);
 
 test('a snapshot file or data directories are the first state, and the record needs neither', async () => {
   const directory = folder();
@@ -149,7 +166,10 @@ test('a snapshot file or data directories are the first state, and the record ne
       writeFileSync(file, member.files.read(path) ?? '');
     }
   }
-  for (const [first, isChecked] of [[{snapshot}, true], [{dataDirs}, false]] as const) {
+  for (const [first, isChecked] of [
+    [{snapshot}, true],
+    [{dataDirs}, false],
+  ] as const) {
     const cluster = await served({...first, release: '3.5.33'});
     expect(await get(cluster.endpoints[2], 'a')).toBe('1');
     await call(cluster.endpoints[1], 'KV/Put', {key: 'b', value: '2', lease});

@@ -53,9 +53,10 @@ const OPTIONS: Readonly<Record<keyof api.ServeOptions, true>> = {
   out: true,
 };
 
-/** Members on one machine with a fast disk, where users' tests usually find them. Small segments of the WAL keep the memory low. */
+/** Members on one machine with a fast disk, where users' tests usually find them. Disks are memory, so segments of the WAL are small and are purged often. */
 const WORLD: Omit<ServedWorld, 'wallOffsetUs' | 'isObserved'> = {
   walSegmentBytes: 2_000_000,
+  purgeUs: 2 * SECOND_US,
   link: {latencyUsMin: 10, latencyUsSpread: 10, tailOneIn: 0, bytesPerUs: 2_000},
   disk: {syncUsMin: 20, syncUsMax: 50, slowSyncOneIn: 0, bytesPerUs: 2_000},
   scheduling: {starvedOneIn: 0},

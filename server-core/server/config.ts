@@ -7,7 +7,7 @@ import {switchesOf} from '../release/ledger/change.ts';
 import {FLAG_CHANGES} from '../release/ledger/flags.ts';
 import {SNAPSHOT_CHANGES} from '../release/ledger/snapshot.ts';
 import {V2_CHANGES} from '../release/ledger/v2.ts';
-import {FILES_KEPT} from '../wal/purge.ts';
+import {FILES_KEPT, PURGE_INTERVAL_US} from '../wal/purge.ts';
 import type {AutoCompaction} from './compactor.ts';
 import type {MemberLog} from './member-log.ts';
 import type {ServerObserver} from './observer.ts';
@@ -145,6 +145,8 @@ export interface ServerConfig {
   readonly bootstrapDefragMegabytes: number;
   /** --max-snapshots: files of snapshots that a purge leaves; 0: all. */
   readonly maxSnapshots: number;
+  /** The time between two purges of old files; etcd has no flag for it. */
+  readonly purgeUs: number;
   /** --warning-apply-duration and --warning-unary-request-duration: what takes longer is logged. */
   readonly slowApplyUs: number;
   readonly slowCallUs: number;
@@ -221,6 +223,7 @@ export function qualifyServerConfig(input: ServerConfigInput): ServerConfig {
     compactionSleepMs: 0,
     bootstrapDefragMegabytes: 0,
     maxSnapshots: FILES_KEPT,
+    purgeUs: PURGE_INTERVAL_US,
     slowApplyUs: 100_000,
     slowCallUs: 300_000,
     initialCorruptCheck: false,

@@ -136,7 +136,10 @@ export function spawnPurgeLoops(
   if (walFilesMax > 0) loops.push({directory: walDirectory(config), suffix: 'wal', keptCountMax: walFilesMax});
   const {purgesWhileStopping} = walBehaviours(config.release);
   const ends = loops.map((options) => {
-    return env.spawn(`purge-${options.suffix}`, purgeLoop(env, options, purgesWhileStopping ? NEVER : stopped)).ended;
+    return env.spawn(
+      `purge-${options.suffix}`,
+      purgeLoop(env, options, purgesWhileStopping ? NEVER : stopped, config.purgeUs),
+    ).ended;
   });
   return purgesWhileStopping ? [] : ends;
 }

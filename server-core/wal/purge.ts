@@ -5,7 +5,7 @@ import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {after, select} from '../../env/fiber.ts';
 
 /** purgeFileInterval. */
-const PURGE_INTERVAL_US = 30_000_000;
+export const PURGE_INTERVAL_US = 30_000_000;
 /** embed.DefaultMaxSnapshots, DefaultMaxWALs. */
 export const FILES_KEPT = 5;
 
@@ -36,8 +36,13 @@ export function* purgeOnce(env: Pick<Env, 'disk' | 'trace'>, options: PurgeOptio
   return purged;
 }
 
-/** At once and every 30 s, until the member stops. */
-export function* purgeLoop(env: Env, options: PurgeOptions, stopped: Waitable<unknown>): Fiber<void> {
+/** At once and then after each interval, until the member stops. */
+export function* purgeLoop(
+  env: Env,
+  options: PurgeOptions,
+  stopped: Waitable<unknown>,
+  intervalUs = PURGE_INTERVAL_US,
+): Fiber<void> {
   do yield* purgeOnce(env, options);
-  while ((yield* select(env, {due: after(env.clock, PURGE_INTERVAL_US), stopped})).kind === 'due');
+  while ((yield* select(env, {due: after(env.clock, intervalUs), stopped})).kind === 'due');
 }

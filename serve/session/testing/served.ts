@@ -21,7 +21,12 @@ export function folder(): string {
 
 /** It ends with the test. */
 export async function served(options: ServeOptions = {}) {
-  const cluster = await startServing({release: '3.6.14', out: folder(), ...options, flags: {...QUICK, ...options.flags}});
+  const cluster = await startServing({
+    release: '3.6.14',
+    out: folder(),
+    ...options,
+    flags: {...QUICK, ...options.flags},
+  });
   onTestFinished(() => cluster.discard());
   return cluster;
 }
