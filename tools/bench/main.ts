@@ -1,6 +1,6 @@
 // tools/bench/main.ts: `npm run bench`: how fast the simulator and the checkers are. Figures are of one process on one core.
 // Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
-// Those of whole campaigns (campaigns.ts) run only by their whole name, as in --only growth --time 1h.
+// Those of whole campaigns (campaigns.ts) and of served clusters (served.ts) run only by their whole name, as in --only growth --time 1h.
 
 import {execFileSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
@@ -18,6 +18,7 @@ import type {Figure} from './figure.ts';
 import {runLargeBench} from './large.ts';
 import {idlePlan, saturatedPlan, swarmPlan, tenSecondPlan} from './plans.ts';
 import {runRaftBench} from './raft.ts';
+import {SERVED_BENCHES} from './served.ts';
 
 interface Timed {
   readonly seconds: number;
@@ -166,6 +167,7 @@ async function main(): Promise<void> {
     checkers: () => checkerBenches({oracles, quick: values.quick}),
   };
   const figures =
+    (await SERVED_BENCHES[values.only]?.(values.quick)) ??
     (await CAMPAIGN_BENCHES[values.only]?.(parseTimeLimitMs(values.time, '--time') / 1000)) ??
     Object.entries(parts).flatMap(([name, run]) => (name.includes(values.only) ? run() : []));
   if (values.json) console.log(JSON.stringify({node: process.version, figures}));
