@@ -1,5 +1,5 @@
 // serve/api.ts: the published types of serve(): a simulated cluster behind real ports.
-/// <reference lib="esnext.disposable" preserve="true" />
+/// <reference lib="esnext.disposable" />
 import type {CaseOptions, ClusterOptions, Finding, Verdict} from '../library/api/case.ts';
 import type {Cluster} from '../library/api/cluster.ts';
 

@@ -5,6 +5,8 @@ import {isolatedDeclarationSync} from 'rolldown/experimental';
 import {ROOT} from './source-files.ts';
 
 const ENTRY = 'serve/index.ts';
+/** Without it, users with an older `lib` would lack Symbol.asyncDispose. */
+const LIB_REFERENCE = /^\/\/\/ <reference lib=.*\n/gm;
 const RELATIVE_IMPORT = /((?:from |import\()['"])(\.[^'"]+)\.ts(['"])/g;
 
 /** The declarations by the path of their source. */
@@ -12,9 +14,10 @@ export function declarations(): ReadonlyMap<string, string> {
   const found = new Map([[ENTRY, '']]);
   // The map grows while it is read.
   for (const path of found.keys()) {
-    const {code, errors} = isolatedDeclarationSync(path, readFileSync(join(ROOT, path), 'utf8'));
+    const source = readFileSync(join(ROOT, path), 'utf8');
+    const {code, errors} = isolatedDeclarationSync(path, source);
     if (errors.length > 0) throw new Error(`${path}: ${errors[0]?.message}; write the type`);
-    found.set(path, code);
+    found.set(path, [...(source.match(LIB_REFERENCE) ?? []), code].join(''));
     for (const [, , target = ''] of code.matchAll(RELATIVE_IMPORT)) {
       const next = `${join(dirname(path), target)}.ts`;
       if (!found.has(next)) found.set(next, '');

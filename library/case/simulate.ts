@@ -8,7 +8,6 @@ import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {JudgedRecord} from '../../checkers/run-evidence.ts';
 import type {MemberUrls} from '../../cluster/port.ts';
-import {RealCluster} from '../../cluster/real/real-cluster.ts';
 import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {MemberData} from '../../cluster/simulated/simulated-options.ts';
@@ -123,6 +122,8 @@ async function runReal(
   etcd: Readonly<Record<string, string>>,
   body: CaseBody,
 ): Promise<CaseRun> {
+  // gRPC's library takes a tenth of a second to load.
+  const {RealCluster} = await import('../../cluster/real/real-cluster.ts');
   const port = await RealCluster.open(etcd, {directory: options.directory, seed: options.seed ?? SEED});
   const time = new RealTime(port);
   try {

@@ -23,7 +23,6 @@ import type {Member} from '../../library/case/member.ts';
 import {checkNames} from '../../library/case/names.ts';
 import {type ServedWorld, worldOf} from '../../library/case/record.ts';
 import {releaseNamed} from '../../library/case/release-range.ts';
-import {CaseFailed} from '../../library/case/simulate-case.ts';
 import {StepFailed} from '../../library/case/step-failed.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import {WALL_EPOCH_US} from '../../sim/clock.ts';
@@ -274,6 +273,7 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     const {verdict, findings, record = run.journal} = run;
     if (verdict !== 'violation' && verdict !== 'error') return;
     const {check, message} = findings.find(({kind}) => kind === verdict) ?? {};
+    const {CaseFailed} = await import('../../library/case/simulate-case.ts');
     throw new CaseFailed(`${verdict}: ${check}: ${message} (${record})`, {...run, failure: undefined});
   }
 
