@@ -31,7 +31,7 @@ test('of a case: each member has what it had then, without a quorum or a login, 
     await m3?.kill();
     await cluster.leader();
     await cluster.eventually(() => m1.client.put('a', '2'));
-    ({id: lease} = await m1.client.grant(60));
+    ({id: lease} = await m1.client.leaseGrant({ttl: 60}));
     await m1.client.userAdd({name: 'root', password: 'p'});
     await m1.client.userGrantRole({user: 'root', role: 'root'});
     await m1.client.authEnable();
@@ -44,6 +44,7 @@ test('of a case: each member has what it had then, without a quorum or a login, 
     await m3?.start();
     await cluster.eventually(() => cluster.client({name: 'root', password: 'p'}).put('a', '3'));
   });
+  expect(run.failure).toBeUndefined();
   const record = recordOf(run, {title: 'a', name: 'a', options: {}, seed: 1, isBroken: false});
   const {endpoints, members} = await momentOf(record, atUs);
   const [url] = endpoints;

@@ -28,7 +28,7 @@ async function paced() {
 
 test('virtual time follows the clock; after a stall it slips, and no lease expires', async () => {
   const {port, time, cluster, pass} = await paced();
-  await cluster.client().grant(2);
+  await cluster.client().leaseGrant({ttl: 2});
   const {lessor} = port.server('m1').leases;
   const startUs = port.nowUs();
   time.pace();

@@ -1,6 +1,8 @@
 // A served cluster as a user of the library has it: real sockets, the verbs of cases, a verdict and a record.
 import {createHmac, generateKeyPairSync, sign, verify} from 'node:crypto';
+import {once} from 'node:events';
 import {existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
+import {connect} from 'node:net';
 import {dirname, join} from 'node:path';
 import {expect, test} from 'vitest';
 import {playRecord} from '../../campaign/repeat-record.ts';
@@ -8,6 +10,8 @@ import {Front} from '../front/front.ts';
 import {CaseFailed, InputError, type ServedEvent, serve} from '../index.ts';
 import {MemberPorts} from './member-ports.ts';
 import {call, folder, get, put, recordAt, served} from './testing/served.ts';
+
+const connectTo = (url = '') => once(connect(Number(new URL(url).port), '127.0.0.1'), 'connect');
 
 test('ports follow the members through a kill, an upgrade, a new member and a restore; the record replays', async () => {
   const cluster = await served({release: '3.5.33'});
@@ -18,7 +22,7 @@ test('ports follow the members through a kill, an upgrade, a new member and a re
   const snapshot = await leader.snapshot();
   await leader.kill();
   const next = await cluster.leader({not: leader});
-  await expect(get(cluster.urls(leader.name).clientUrl, 'a')).rejects.toThrow('ECONNREFUSED');
+  await expect(connectTo(cluster.urls(leader.name).clientUrl)).rejects.toThrow('ECONNREFUSED');
   await leader.start();
   for (const member of cluster.members) await member.restart({release: '3.6.14'});
   await cluster.addMember('m4');
@@ -29,7 +33,7 @@ test('ports follow the members through a kill, an upgrade, a new member and a re
   await cluster.restore(snapshot, {members: ['n1'], release: '3.5.33'});
   expect(await get(cluster.endpoints[0], 'a')).toBe('1');
   await cluster.member('n1').kill();
-  await expect(get(cluster.endpoints[0], 'a')).rejects.toThrow('ECONNREFUSED');
+  await expect(connectTo(cluster.endpoints[0])).rejects.toThrow('ECONNREFUSED');
   await cluster.member('n1').start();
 
   const run = await cluster.close();

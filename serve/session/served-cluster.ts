@@ -157,7 +157,11 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     super({stage, names, release, flags, random: port.random('case')});
     this.parts = parts;
     this.events = new ServedEvents(port, time, journal);
-    this.exits.onAcknowledge = (member) => journal.mark({expectedExit: member});
+    this.exits.onAcknowledge = (member) => {
+      // A replay must have come as far.
+      this.mark();
+      journal.mark({expectedExit: member});
+    };
     time.hooks = {
       beforeEvents: () => journal.flush(),
       afterEvents: () => {
