@@ -1,4 +1,5 @@
 // cli/serve-command.ts: `etcdsim serve`: a cluster for real clients, until Ctrl-C or the end of the user's command; then its verdict.
+import {setFlagsFromString} from 'node:v8';
 import {InputError} from '../base/input-error.ts';
 import {printable} from '../base/printable.ts';
 import type {Case} from '../library/api/case.ts';
@@ -18,6 +19,8 @@ import {exitCodeOfEnding, ServeOutput} from './serve-output.ts';
 
 /** Returns the exit code. */
 export async function serveCommand(given: ServeGiven): Promise<number> {
+  // The engine would let the garbage of a busy cluster grow to four times what is in use.
+  setFlagsFromString('--heap-growing-percent=60');
   const setup = await setupOf(given);
   const output = new ServeOutput(given.json === true, given.command !== undefined);
   const session = new Session(setup, output);

@@ -60,6 +60,8 @@ export interface StartSpec {
   readonly forceNewCluster: boolean;
   /** Discovery in place of a list of members. */
   readonly discovery?: DiscoveryOptions | undefined;
+  /** What a served member advertises, which its flags can change. Absent: the URLs of its machine. */
+  readonly clientUrls?: readonly string[];
   /** It belongs to another cluster than the one under test. */
   readonly isOther?: boolean;
 }

@@ -82,6 +82,6 @@ export interface ServedCluster extends Cluster {
   onEvent(listener: (event: ServedEvent) => void): () => void;
   /** Closes the ports, ends all faults, checks everything that clients received, and writes the record. */
   close(): Promise<ServedRun>;
-  /** For `await using`: close(). Throws for the verdicts `violation` and `error`, unless close() was called before. */
+  /** For `await using`: close(). Throws CaseFailed if the verdict is not `ok`, unless close() was called before. */
   [Symbol.asyncDispose](): Promise<void>;
 }

@@ -224,7 +224,7 @@ export class SimulatedCluster implements ClusterPort {
     const config = processConfig(spec, this.options, {
       name,
       urls: this.urls(name),
-      clientUrls: this.addressesOf(name).clientUrls,
+      clientUrls: spec.clientUrls ?? this.addressesOf(name).clientUrls,
       log: member.log(spec, this.options.log, nowUs),
       notSimulated: (request, part) => this.machines.notSimulated(name, request, part),
       roles: () => recordRoles(recorder, nowUs, name),

@@ -9,6 +9,8 @@ import {flagsInScope, qualifyFlags} from '../../server-core/server/qualify-flags
 import {isOfPorts, type MemberPorts, type PlainFlags, reachable} from './member-ports.ts';
 import type {SigningKeys} from './signing-keys.ts';
 
+const ADVERTISED = 'advertise-client-urls';
+
 type Started = Pick<StartSpec, 'release' | 'flags'>;
 
 /** Without what is for other releases, and with what variables set. */
@@ -39,13 +41,16 @@ export function simulatedStart(member: string, spec: StartSpec, ports: MemberPor
   const {release} = spec;
   const plain = plainFlags(spec);
   const urls = ports.urlsOf(member, plain);
+  const clientUrls = plain[ADVERTISED]?.split(',') ?? (urls.client ?? []).map(reachable);
+  // Members read the flag itself only with http.
+  const isSecure = clientUrls.some((url) => /^(https|unixs?):/.test(url));
   // A release that lacks a flag of the ports must exit, as the real one does.
-  const isKept = (key: string): boolean =>
-    nameOf(key) !== 'auth-token' && !(isOfPorts(nameOf(key)) && hasFlagNamed(release, nameOf(key)));
-  const flags = Object.fromEntries(Object.entries(spec.flags).filter(([key]) => isKept(key)));
+  const isOfBorder = (name: string): boolean =>
+    name === 'auth-token' || (name === ADVERTISED && isSecure) || (isOfPorts(name) && hasFlagNamed(release, name));
+  const flags = Object.fromEntries(Object.entries(spec.flags).filter(([key]) => !isOfBorder(nameOf(key))));
   if (urls.http !== undefined && flags[LISTENER_FLAGS.http] !== undefined)
     flags[LISTENER_FLAGS.http] = urls.http.join();
   qualifyFlags(release, configOfFlags(release, flags).flags ?? {});
   const token = keys.started(member, plain['auth-token']);
-  return {...spec, flags: token === undefined ? flags : {...flags, 'auth-token': token}};
+  return {...spec, clientUrls, flags: token === undefined ? flags : {...flags, 'auth-token': token}};
 }

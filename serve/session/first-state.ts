@@ -9,6 +9,9 @@ import type {Cluster} from '../../library/case/cluster.ts';
 import {toBase64} from '../../library/case/driver.ts';
 import type {ServeOptions} from '../api.ts';
 
+/** A history begins with all keys, and its record has them several times. */
+const CHECKED_BYTES_MAX = 32 << 20;
+
 export interface FirstState {
   /** A usual release for the data. */
   readonly release?: string | undefined;
@@ -38,7 +41,7 @@ async function ofSnapshot(path: string): Promise<FirstState> {
   return {
     release,
     data: [],
-    hasHistory: content.auth.users.length === 0 && content.alarms.length === 0,
+    hasHistory: content.auth.users.length === 0 && content.alarms.length === 0 && database.length <= CHECKED_BYTES_MAX,
     notes: [],
     async start(cluster) {
       const bytes = bytesOf(database);

@@ -60,6 +60,9 @@ export async function judgeServed(path: string, options: JudgeOptions = {}): Pro
   const {codeVersion} = journal.head;
   const isOther = replay.differsFrom !== undefined && codeVersion !== codeName();
   const notes = [
+    ...(journal.head.served.isObserved
+      ? []
+      : ['What clients received was not checked: the members began with data that no history contains.']),
     ...(isOther
       ? [`etcdsim ${codeVersion} has served this run; this is the run of ${codeName()} with the same inputs.`]
       : []),

@@ -1,5 +1,4 @@
 // A moment of a recorded run, read through real sockets.
-import {once} from 'node:events';
 import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
@@ -10,6 +9,7 @@ import {recordOf} from '../../library/case/record.ts';
 import {runCase} from '../../library/case/simulate.ts';
 import {LAGGING_FOLLOWERS, runStored} from '../../scenarios/testing/plans.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
+import {watchCreateRequest} from '../../server-core/etcdserverpb/watch-messages.ts';
 import {encoded, frameOf, messagesIn, sessionTo, streamOf} from '../front/testing/fronted.ts';
 import {serveMoment} from './moment.ts';
 import {call, folder, get, put} from './testing/served.ts';
@@ -68,11 +68,12 @@ test('of a case: each member has what it had then, without a quorum or a login, 
   const session = await sessionTo(url ?? '');
   const method = '/etcdserverpb.Watch/Watch';
   const stream = streamOf(session, method);
-  stream.write(
-    frameOf(encoded(method, {createRequest: {key: 'a', rangeEnd: '', startRevision: 1, filters: [], watchId: 0}})),
-  );
+  stream.write(frameOf(encoded(method, {create: watchCreateRequest.make({key: 'a', startRevision: 1})})));
   let bytes = Buffer.alloc(0);
-  while (messagesIn(bytes).length < 2) bytes = Buffer.concat([bytes, ...(await once(stream, 'data'))]);
+  for await (const chunk of stream) {
+    bytes = Buffer.concat([bytes, chunk]);
+    if (messagesIn(bytes).length >= 2) break;
+  }
   session.destroy();
   const {events} = RPCS[method].response.decode(new Uint8Array(messagesIn(bytes)[1] ?? []));
   expect(events.map(({kv}) => kv.value)).toEqual(['1', '2']);

@@ -113,6 +113,7 @@ export class PacedTime extends Turns {
       if (this.arrived.length > 0) {
         this.hooks?.beforeEvents();
         this.fireUntil(this.wallUs(), endUs);
+        this.lastInputUs = this.kernel.nowUs;
         for (const act of this.arrived.splice(0)) act();
       }
       this.hooks?.beforeEvents();

@@ -34,7 +34,10 @@ test('ports follow the members through a kill, an upgrade, a new member and a re
   expect(await get(cluster.endpoints[0], 'a')).toBe('1');
   await cluster.member('n1').kill();
   await expect(connectTo(cluster.endpoints[0])).rejects.toThrow('ECONNREFUSED');
-  await cluster.member('n1').start();
+  await cluster.member('n1').start({flags: {'advertise-client-urls': 'https://n1.example:2379'}});
+  expect((await call(cluster.endpoints[0], 'Cluster/MemberList')).members[0].clientUrls).toEqual([
+    'https://n1.example:2379',
+  ]);
 
   const run = await cluster.close();
   expect(run).toMatchObject({verdict: 'ok', findings: [], journal: undefined});
@@ -44,9 +47,7 @@ test('ports follow the members through a kill, an upgrade, a new member and a re
   expect(events).toContainEqual(expect.objectContaining({kind: 'serving', member: 'm4'}));
   const record = recordAt(run.record);
   expect(record.operations.filter(({request}) => request.kind === 'put').length).toBeGreaterThanOrEqual(2);
-  expect(record.timeline).toContainEqual(
-    expect.objectContaining({member: 'm4', step: expect.objectContaining({kind: 'add'})}),
-  );
+  expect(record.timeline.filter(({kind}) => kind === 'note').map(({text}) => text)).toContain('add m4');
   expect(playRecord(record, 'it').digest).toBe(run.digest);
   await expect(cluster.member('n1').kill()).rejects.toThrow('the served cluster is closed');
 });

@@ -275,7 +275,7 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     if (this.closed !== undefined) return void (await this.closed);
     const run = await this.close();
     const {verdict, findings, record = run.journal} = run;
-    if (verdict !== 'violation' && verdict !== 'error') return;
+    if (verdict === 'ok') return;
     const {check, message} = findings.find(({kind}) => kind === verdict) ?? {};
     const {CaseFailed} = await import('../../library/case/simulate-case.ts');
     throw new CaseFailed(`${verdict}: ${check}: ${message} (${record})`, {...run, failure: undefined});

@@ -52,7 +52,10 @@ async function withServer<T>(use: (server: Server) => Promise<T>): Promise<T> {
     return await use({
       endpoint,
       cpuSeconds() {
-        const [user, system] = proc('stat').replace(/^.*\) /, '').split(' ').slice(11, 13);
+        const [user, system] = proc('stat')
+          .replace(/^.*\) /, '')
+          .split(' ')
+          .slice(11, 13);
         return (Number(user) + Number(system)) / TICKS_PER_SECOND;
       },
       megabytes: () => (Number(/VmHWM:\s*(\d+)/.exec(proc('status'))?.[1]) * 1_024) / 1e6,
