@@ -104,7 +104,7 @@ describe.each([
     expect(ask('/livez')).toEqual(is35 ? {status: 200, body: 'ok\n'} : {status: 404, body: '404 page not found\n'});
     const ready = ask('/readyz');
     expect(ready.status).toBe(is35 ? 503 : 404);
-    if (is35) expect(ready.body).toContain('[-]linearizable_read failed: range error: etcdserver: request timed out\n');
+    if (is35) expect(ready.body).toContain('[-]linearizable_read failed: etcdserver: request timed out\n');
   });
 
   test('the peers come back, and with them a leader', () => {

@@ -214,10 +214,8 @@ export class HealthApi {
         return this.server.applier.alarms.has('corrupt') ? 'alarm activated: CORRUPT' : undefined;
       case 'non_learner':
         return this.server.isLearner ? 'not supported for learner' : undefined;
-      default: {
-        const failed = yield* this.read(name === 'serializable_read');
-        return failed === undefined ? undefined : `range error: ${failed}`;
-      }
+      default:
+        return yield* this.read(name === 'serializable_read');
     }
   }
 }
