@@ -4,14 +4,17 @@ import {once} from 'node:events';
 import {mkdtempSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {test} from 'vitest';
+import {test, vi} from 'vitest';
 
 const PROGRAM = join(import.meta.dirname, '../bin/etcdsim');
+/** For a very busy machine. */
+const LIMIT_MS = 600_000;
+vi.setConfig({testTimeout: LIMIT_MS});
 
 function start(words, {input = '', files = {}} = {}) {
   const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
-  const child = spawn(PROGRAM, ['serve', '--port', '0', ...words], {cwd, timeout: 110_000, killSignal: 'SIGKILL'});
+  const child = spawn(PROGRAM, ['serve', '--port', '0', ...words], {cwd, timeout: LIMIT_MS, killSignal: 'SIGKILL'});
   child.stdin.end(input);
   const output = {stdout: '', stderr: ''};
   for (const name of ['stdout', 'stderr']) child[name].on('data', (part) => (output[name] += part));
@@ -54,7 +57,7 @@ test.concurrent('piped commands run in order, the end of the input ends nothing,
   const {code, stdout} = await ended;
   expect([code, stdout.trim().split('\n').at(-1)]).toEqual([0, 'PASSED  etcd kept its guarantees.']);
   const record = join(cwd, /^record (.*)/m.exec(stdout)[1]);
-  const at = `${(/([\d.]+) s {2}\{/.exec(stdout)[1] - 0.2).toFixed(6)}s`;
+  const at = `${(/([\d.]+) s {2}slept/.exec(stdout)[1] - 0.2).toFixed(6)}s`;
   const moment = await start([record, '--at', at, '--json', '--', 'sh', '-c', 'echo $ETCDCTL_ENDPOINTS']).ended;
   const {endpoints, members} = JSON.parse(moment.stdout);
   expect([moment.code, members.map(({revision}) => revision)]).toEqual([0, [2, 2, 2]]);

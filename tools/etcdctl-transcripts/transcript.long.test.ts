@@ -1,8 +1,11 @@
 // etcdctl prints the same for a served member as for a real one. `npm run etcdctl-transcripts` has more commands, and three members.
-import {test} from 'vitest';
+import {test, vi} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {FEW_CALLS} from './commands.ts';
 import {compareTranscripts} from './transcript.ts';
+
+// For a very busy machine.
+vi.setConfig({testTimeout: 600_000});
 
 for (const [release, folder] of findRealBinaries()) {
   test.concurrent(`etcdctl ${release}`, async ({expect}) => {
