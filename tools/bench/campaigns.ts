@@ -11,7 +11,9 @@ import {PostgresQueue} from '../../campaign/queue/postgres-queue.ts';
 import {emptyResult, emptySpec} from '../../campaign/queue/testing/empty-runs.ts';
 import {Fleet, type Started} from '../../campaign/queue/testing/fleet.ts';
 import {PostgresServer} from '../../campaign/queue/testing/postgres-server.ts';
+import {ticksOf} from './cpu-ticks.ts';
 import type {Figure} from './figure.ts';
+import {servedPuts} from './served-puts.ts';
 
 /** Runs of about equal cost, so that a few seconds give a rate. */
 const EVEN_RUNS = ['healthy', '--release', '3.5.33', '--members', '3', '--for', '5s'];
@@ -27,6 +29,7 @@ export const CAMPAIGN_BENCHES: Readonly<Record<string, (seconds: number) => Prom
     withServer((server) => scaling('worker', async (count) => rate(seconds / 2, count, await server.newDatabase()))),
   'cpu-share': cpuShare,
   queue: () => withServer(async (server) => emptyJobs(await server.newDatabase())),
+  'served-puts': servedPuts,
   growth: (seconds) => growth(seconds),
   'queue-growth': (seconds) => withServer(async (server) => growth(seconds, await server.newDatabase())),
 };
@@ -95,23 +98,12 @@ async function scaling(what: string, rateOf: (count: number) => Promise<number>)
   ];
 }
 
-/** CPU time of the whole process and of its main thread, in ticks. See proc(5). */
-function ticksOf({child: {pid}}: Started): {readonly all: number; readonly main: number} {
-  const read = (path: string): number => {
-    const fields = readFileSync(path, 'utf8')
-      .replace(/^.*\) /s, '')
-      .split(' ');
-    return Number(fields[11]) + Number(fields[12]);
-  };
-  return {all: read(`/proc/${pid}/stat`), main: read(`/proc/${pid}/task/${pid}/stat`)};
-}
-
 /** Not in runs: all before the first result, and the main thread after it. The other threads make runs, and compile and collect for them. */
 function cpuShare(seconds: number): Promise<Figure[]> {
   return withCampaign({runs: USUAL_RUNS, count: 2}, async (fleet, coordinator) => {
-    const before = ticksOf(coordinator);
+    const before = ticksOf(coordinator.child);
     await sleep(seconds * 1000);
-    const after = ticksOf(coordinator);
+    const after = ticksOf(coordinator.child);
     if (fleet.lines().some(({verdict}) => verdict !== 'ok')) throw new Error('this needs a campaign without failures');
     const inRuns = after.all - before.all - (after.main - before.main);
     const share = {unit: '%', goal: 90, better: 'higher'} as const;
