@@ -1,4 +1,5 @@
 // serve/front/http2-limits.ts: what a member allows a client on a connection of HTTP/2. etcd: embed's grpc.KeepaliveEnforcementPolicy; grpc-go: handlePing.
+import {InputError} from '../../base/input-error.ts';
 import {parseDuration} from '../../server-core/server/flag-values.ts';
 
 export interface Http2Limits {
@@ -9,18 +10,20 @@ export interface Http2Limits {
 }
 
 const STREAMS_MAX = 2 ** 31 - 1;
-const PING_MS_DEFAULT = 5000;
 /** Without calls, a client may ping only this often: etcd does not set PermitWithoutStream. */
 const IDLE_PING_MS_MIN = 7_200_000;
 const STRIKES_MAX = 2;
 const PING_ANSWER_BYTES = 17;
 
-/** From etcd's flags, by name and without dashes. The member itself rejects values that are wrong. */
+/** From etcd's flags, by name and without dashes. Throws InputError. */
 export function limitsOfFlags(flags: Readonly<Record<string, string>>): Http2Limits {
-  const given = parseDuration(flags['grpc-keepalive-min-time'] ?? '');
-  const pingMs = given.kind === 'ok' ? given.ns / 1e6 : PING_MS_DEFAULT;
+  const {'grpc-keepalive-min-time': time = '5s', 'max-concurrent-streams': count = '0'} = flags;
+  const given = parseDuration(time);
+  if (given.kind !== 'ok') throw new InputError(`--grpc-keepalive-min-time: ${given.message}; give a time like 5s`);
+  if (!/^\d+$/.test(count)) throw new InputError(`--max-concurrent-streams is "${count}": give a whole number`);
+  const pingMs = given.ns / 1e6;
   return {
-    streamsMax: Math.min(Math.max(0, Number(flags['max-concurrent-streams'])) || STREAMS_MAX, STREAMS_MAX),
+    streamsMax: Math.min(Number(count) || STREAMS_MAX, STREAMS_MAX),
     // With 0, etcd sets no policy, and gRPC's own is five minutes.
     pingMsMin: pingMs > 0 ? pingMs : 300_000,
   };

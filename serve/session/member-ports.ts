@@ -159,6 +159,8 @@ const isTlsFlag = (name: string): boolean =>
 /** Flags that only the real ports read. No simulated member gets them. */
 export const isOfPorts = (name: string): boolean =>
   isTlsFlag(name) ||
+  name === 'grpc-keepalive-min-time' ||
+  name === 'max-concurrent-streams' ||
   name === LISTENER_FLAGS.client ||
   name === LISTENER_FLAGS.peer ||
   name === 'initial-advertise-peer-urls';
