@@ -173,6 +173,21 @@ test('a watcher that does not read becomes a slow watcher, and later gets every 
   expect(await slowCount()).toBe('0');
 });
 
+test('a client that asks and does not read loses its connection, and the others keep theirs', async () => {
+  const {url} = await started({heldBytesMax: 2_000_000});
+  const [good, bad] = [await sessionTo(url), await sessionTo(url)];
+  await callOf(good, PUT, {key: 'a', value: 'x'.repeat(500_000)});
+  for (let count = 0; count < 10; count++) streamOf(bad, RANGE).end(frameOf(encoded(RANGE, {key: 'a'})));
+  await until(() => bad.destroyed);
+  for (let count = 0; count < 10; count++) expect((await callOf(good, RANGE, {key: 'a'})).status).toBe('0');
+});
+
+test('--max-concurrent-streams is a setting of HTTP/2', async () => {
+  const {url} = await started({flags: {'max-concurrent-streams': '3'}});
+  expect((await sessionTo(url)).remoteSettings.maxConcurrentStreams).toBe(3);
+  await expect(started({flags: {'max-concurrent-streams': 'x'}})).rejects.toThrow('give a whole number');
+});
+
 describe('faults', () => {
   /** Sends a ping, and lets 200 ms pass for the member. */
   async function ping({cluster}, session) {

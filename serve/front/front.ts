@@ -11,7 +11,7 @@ import {addressOfUrl, Port} from './port.ts';
 import type {TlsSettings} from './tls.ts';
 
 /** Above this sum of unread responses and incomplete requests, the connection with the most is reset. */
-const HELD_BYTES_MAX = 512 << 20;
+const HELD_BYTES_MAX = 256 << 20;
 /** More connections are closed at once. */
 const LINES_MAX = 10_000;
 
@@ -27,6 +27,7 @@ export class Front {
   private readonly ports = new Set<Port>();
   private readonly states = new Map<string, ListenerState>();
   private readonly owner: LineOwner;
+  private readonly heldBytesMax: number;
   private lineCount = 0;
   private heldBytes = 0;
   /** Inputs that arise while an output is handled, and so inside an event of the simulation. */
@@ -34,7 +35,8 @@ export class Front {
   private isInEvent = false;
 
   /** `send` is never called from inside `take`. */
-  constructor(send: (input: OutsideInput) => void) {
+  constructor(send: (input: OutsideInput) => void, heldBytesMax = HELD_BYTES_MAX) {
+    this.heldBytesMax = heldBytesMax;
     const flush = () => {
       for (const input of this.deferred.splice(0)) send(input);
     };
@@ -113,7 +115,7 @@ export class Front {
     const before = this.heldBytes;
     this.heldBytes += bytes;
     // One response of any size must pass.
-    if (bytes <= 0 || before <= HELD_BYTES_MAX) return;
+    if (bytes <= 0 || before <= this.heldBytesMax) return;
     const lines = [...this.lines.values()];
     lines.reduce((worst, line) => (line.heldBytes > worst.heldBytes ? line : worst)).drop('reset');
   }

@@ -13,17 +13,19 @@ export interface FrontedOptions {
   readonly release?: string;
   readonly flags?: Readonly<Record<string, string>>;
   readonly url?: string;
+  readonly heldBytesMax?: number;
 }
 
 /** One member, m1. Its time runs a millisecond in each millisecond, or slower. */
-export async function fronted({release = '3.6.14', flags = {}, url = 'http://127.0.0.1:0'}: FrontedOptions = {}) {
+export async function fronted(options: FrontedOptions = {}) {
+  const {release = '3.6.14', flags = {}, url = 'http://127.0.0.1:0', heldBytesMax} = options;
   const cluster = new SimulatedCluster({seed: 1, isObserved: false});
   const gate = new Gate(cluster);
   const inputs: OutsideInput[] = [];
   const front = new Front((input) => {
     inputs.push(input);
     gate.apply(JSON.parse(JSON.stringify(input)));
-  });
+  }, heldBytesMax);
   const listening = await front.listen('m1', 'client', url, tlsOfFlags(flags, 'client'), limitsOfFlags(flags));
   const initialCluster = [{name: 'm1', peerUrl: cluster.urls('m1').peerUrl}];
   const start = () => {
