@@ -39,7 +39,6 @@ export const GRPC_PROBES: Probes<typeof GRPC_CHANGES> = {
     },
   },
   acceptsGzip: {notShown: 'the client of the probes does not compress'},
-  deadlinesHaveCode: {notShown: 'the client of the probes sees its own deadline first'},
   keepsUnknownFields: {notShown: 'the client of the probes sends only known fields to simulated members'},
   requiresUtf8: {show: async ({raw}) => (await raw()).status('Auth/UserAdd', {name: '\xff\xfe', password: 'p'})},
 };

@@ -71,6 +71,21 @@ describe.each(RELEASES)('%s', (release) => {
     expect(talk.say('KV/Txn', {success: [{kind: 'none'}]})).toBe('3 etcdserver: key not found');
   });
 
+  test('a message on a stream that is too large', () => {
+    const watch = talk.stream('Watch/Watch');
+    const options = {
+      rangeEnd: '',
+      startRevision: 0,
+      progressNotify: false,
+      filters: [],
+      prevKv: false,
+      watchId: 0,
+      fragment: false,
+    };
+    watch.send({create: {key: 'x'.repeat(3_000_000), ...options}});
+    expect(watch.heard(1000)).toEqual(['8 grpc: received message larger than max (3000010 vs. 2097152)']);
+  });
+
   test('requests that are too large', () => {
     expect(talk.say('KV/Put', {key: 'big', value: 'x'.repeat(1_600 * 1024)})).toBe(
       '3 etcdserver: request is too large',

@@ -2,6 +2,7 @@
 // etcd: v3rpc/grpc.go (Server).
 import {switchesOf} from '../release/ledger/change.ts';
 import {GRPC_CHANGES} from '../release/ledger/grpc.ts';
+import {RAFT_CHANGES} from '../release/ledger/raft.ts';
 import {TOKEN_CHANGES} from '../release/ledger/tokens.ts';
 import {type RpcError, unmapped} from '../rpctypes/error.ts';
 import {DEADLINE_EXCEEDED, tooLarge} from '../rpctypes/grpc-errors.ts';
@@ -32,13 +33,15 @@ export interface MessageLimit {
 
 /** The limit of a release with that --max-request-bytes, an option that came together with the server's own limit (3.2.10). */
 export function messageLimitOf(release: string, maxRequestBytes: number): MessageLimit {
-  const {limitsMessages, acceptsGzip, deadlinesHaveCode, keepsUnknownFields} = switchesOf(GRPC_CHANGES, release);
+  const {limitsMessages, acceptsGzip, keepsUnknownFields} = switchesOf(GRPC_CHANGES, release);
   const {takesUserFromCertificate, prefersToken} = switchesOf(TOKEN_CHANGES, release);
   const bytesMax = limitsMessages ? maxRequestBytes + GRPC_OVERHEAD_BYTES : GRPC_BYTES_MAX;
   const rules: GrpcRules = {
     release,
     acceptsGzip,
-    deadlineError: deadlinesHaveCode ? DEADLINE_EXCEEDED : unmapped(DEADLINE_EXCEEDED.message),
+    deadlineError: switchesOf(RAFT_CHANGES, release).mapsContextErrors
+      ? DEADLINE_EXCEEDED
+      : unmapped(DEADLINE_EXCEEDED.message),
     keptBytesMax: keepsUnknownFields ? maxRequestBytes : undefined,
     usesCertificate: !takesUserFromCertificate ? 'never' : prefersToken ? 'without-token' : 'always',
   };

@@ -111,7 +111,7 @@ export const FLAG_CHANGES = {
     where: 'embed/config.go',
     ids: '#15483',
     since: '3.4.25+, 3.5.8+, 3.6-3.7',
-    notSimulated: 'TLS is not simulated',
+    notSimulated: 'it concerns only the real ports of a served cluster',
   },
   allowsSeveralNames: {
     what: 'Several names can be allowed for certificates of clients and peers.',
@@ -119,7 +119,7 @@ export const FLAG_CHANGES = {
     where: 'client/pkg/transport/listener.go',
     ids: '#18160 #18015',
     since: '3.5.15+, 3.6-3.7',
-    notSimulated: 'TLS is not simulated',
+    notSimulated: 'it concerns only the real ports of a served cluster',
   },
   reusesPortsByFile: {
     what: 'A configuration file can set the reuse of ports and addresses.',
@@ -143,7 +143,7 @@ export const FLAG_CHANGES = {
     where: 'pkg/transport/listener_tls.go',
     ids: '#8124 #4034',
     since: '3.3-3.7',
-    notSimulated: 'TLS is not simulated',
+    notSimulated: 'it concerns only the real ports of a served cluster',
   },
   allowsPeerNames: {
     what: '--peer-cert-allowed-cn: only peers with this common name can connect.',
@@ -151,7 +151,7 @@ export const FLAG_CHANGES = {
     where: 'pkg/transport/listener.go',
     ids: '#8616',
     since: '3.3-3.7',
-    notSimulated: 'TLS is not simulated',
+    notSimulated: 'it concerns only the real ports of a served cluster',
   },
   setsCipherSuites: {
     what: '--cipher-suites limits the ciphers of TLS.',
@@ -159,7 +159,7 @@ export const FLAG_CHANGES = {
     where: 'pkg/tlsutil/cipher_suites.go',
     ids: '#9801',
     since: '3.2.22+, 3.3.7+, 3.4-3.7',
-    notSimulated: 'TLS is not simulated',
+    notSimulated: 'it concerns only the real ports of a served cluster',
   },
   skipsPeerAddressCheck: {
     what: '--experimental-peer-skip-client-san-verification: the address in the certificate of a peer is not checked.',

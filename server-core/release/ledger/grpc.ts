@@ -42,13 +42,6 @@ export const GRPC_CHANGES = {
     ids: '1a718a958',
     since: '3.5-3.7',
   },
-  deadlinesHaveCode: {
-    what: 'A call whose grpc-timeout is over ends with DeadlineExceeded: a newer grpc-go. Before, the code was Unknown.',
-    see: 'Watch with grpc-timeout',
-    where: 'go.mod: google.golang.org/grpc',
-    ids: '1aa4aa8a9',
-    since: '3.4.28+, 3.5.10+, 3.6-3.7',
-  },
   keepsUnknownFields: {
     what: 'Unknown fields of a request are proposed with it, and count towards --max-request-bytes. Other releases drop them.',
     see: 'Put with 1.6 MB in field 99',
