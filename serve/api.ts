@@ -1,4 +1,4 @@
-// serve/api.ts: the published types of serve(): a simulated cluster behind real ports.
+// serve/api.ts: the published types of serve(): a simulated cluster on real ports.
 /// <reference lib="esnext.disposable" />
 import type {CaseOptions, ClusterOptions, Finding, Verdict} from '../library/api/case.ts';
 import type {Cluster} from '../library/api/cluster.ts';
@@ -7,7 +7,7 @@ import type {Cluster} from '../library/api/cluster.ts';
 export interface ListenOptions {
   /** The client port of m1; its peer port is the next one, then follow those of m2, and so on. Default, and 0: free ports. */
   readonly port?: number;
-  /** The address to listen on. Default: 127.0.0.1. Everybody who reaches another address can use the cluster. */
+  /** The address to listen on. Default: 127.0.0.1. All who reach another address can use the cluster. */
   readonly host?: string;
 }
 
@@ -58,7 +58,7 @@ export interface ServedRun {
   readonly digest: string;
   /** How long the cluster was served, in microseconds of virtual time. */
   readonly virtualUs: number;
-  /** How far virtual time fell behind because the machine was too slow, in microseconds. */
+  /** How much virtual time has slipped because the machine was too slow, in microseconds. */
   readonly slippedUs: number;
   /** Number of operations on keys that were checked. */
   readonly operationCount: number;
@@ -70,7 +70,7 @@ export interface ServedRun {
   readonly notes: readonly string[];
 }
 
-/** The cluster of a case, in real time and behind real ports. */
+/** The cluster of a case, in real time and on real ports. */
 export interface ServedCluster extends Cluster {
   /** The client URLs of the current members. */
   readonly endpoints: readonly string[];

@@ -1,4 +1,4 @@
-// serve/session/border.ts: what members are told of the real world. Inputs get real URLs here, and lose what only ports and the user's keys need.
+// serve/session/border.ts: what members receive from the real world. Inputs get real URLs here, and lose what only ports and the user's keys need.
 import type {MemberAddresses, StartSpec} from '../../cluster/port.ts';
 import {readEnvironment} from '../../cluster/setup/environment.ts';
 import {configOfFlags} from '../../cluster/setup/start-flags.ts';

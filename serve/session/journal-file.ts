@@ -85,7 +85,7 @@ export type JournalLine = (JournalEntry & {readonly sizeBytes: number}) | Journa
 
 export interface Journal {
   readonly head: JournalHead;
-  /** Reads the file anew, in little memory. Throws InputError at a damaged line. */
+  /** Reads the file again, in little memory. Throws InputError at a damaged line. */
   lines(): Generator<JournalLine>;
 }
 

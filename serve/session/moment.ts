@@ -1,4 +1,4 @@
-// serve/session/moment.ts: one moment of a recorded run behind real ports. Each member has a stand-in in a world of its own, which answers for it.
+// serve/session/moment.ts: one moment of a recorded run on real ports. Each member has a stand-in in a world of its own, which answers for it.
 import {must} from '../../base/assert.ts';
 import {Gate} from '../../cluster/outside/gate.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';

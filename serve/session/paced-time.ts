@@ -32,7 +32,7 @@ export interface PaceHooks {
 }
 
 export class PacedTime extends Turns {
-  /** By how much the wall clock has left virtual time behind. */
+  /** By how much the wall clock is ahead of virtual time. */
   slippedUs = 0;
   hooks: PaceHooks | undefined;
   private readonly realUs: () => number;
@@ -60,7 +60,7 @@ export class PacedTime extends Turns {
     this.wake();
   }
 
-  /** The clock of an idle cluster stands at its last event. No event is fired here: the caller has just looked at the world. */
+  /** The clock of an idle cluster shows the time of its last event. No event is fired here: the caller has just looked at the world. */
   override moment(): ReturnType<Turns['moment']> {
     this.kernel.advanceTo(Math.min(this.wallUs(), this.dueUs));
     this.lastInputUs = this.kernel.nowUs;

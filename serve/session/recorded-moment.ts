@@ -31,7 +31,7 @@ export interface StillMember {
   readonly release: string;
   /** It had no server: this one is what its start makes of its files, before it hears from another member. */
   readonly wasDown: boolean;
-  /** Nothing runs in it any more. A text says why there is none. */
+  /** Nothing runs in it any more. A string says why there is none. */
   readonly server: EtcdServer | string;
   /** On its own clock. */
   readonly monotonicUs: number;
@@ -165,7 +165,7 @@ function stillMember(port: SimulatedCluster, name: string, release: string): Sti
   };
 }
 
-/** In a world of its own, on a copy of its files, until it has applied what it knows to be committed. */
+/** In a world of its own, on a copy of its files, until it has applied what its files show as committed. */
 function startedAlone({files}: SimulatedCluster, name: string, release: string): EtcdServer | string {
   const alone = new SimulatedCluster({seed: 1, isObserved: false});
   for (const path of files.list(name)) alone.files.write(name, path, files.read(name, path) ?? new Uint8Array());

@@ -1,4 +1,4 @@
-// serve/session/served-cluster.ts: the cluster of a case whose time is the wall clock, behind real ports. What real clients do is one more kind of input.
+// serve/session/served-cluster.ts: the cluster of a case whose time is the wall clock, on real ports. What real clients do is one more kind of input.
 // While it is served, nothing observes the members and the journal goes to a file; judge-served.ts makes the verdict and the record from that file.
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -243,7 +243,7 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     return this.events.on(listener);
   }
 
-  /** From inside: real clients may have enabled authentication, with passwords that nobody here knows. */
+  /** From inside: real clients may have enabled authentication, without a password for root. */
   override async leader({not, within = '60s', ...rest}: LeaderOptions = {}): Promise<Member> {
     checkNames(rest, ['not', 'within'], 'leader');
     const found = () => this.members.find((one) => one.name === this.port.leader() && one !== not);

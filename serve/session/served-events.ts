@@ -1,4 +1,4 @@
-// serve/session/served-events.ts: tells the user's code what happens to a served cluster, between the events of the simulation.
+// serve/session/served-events.ts: reports to the user's code what happens to a served cluster, between the events of the simulation.
 import {SECOND_US} from '../../base/time-units.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
 import type {ServedEvent} from '../api.ts';
@@ -45,7 +45,7 @@ export class ServedEvents {
     for (const listener of this.listeners) void Promise.resolve(event).then(listener);
   }
 
-  /** Tells what has changed since the last call. */
+  /** Reports what has changed since the last call. */
   look(): void {
     const {port, serving, journal} = this;
     const atUs = port.nowUs();
@@ -60,7 +60,7 @@ export class ServedEvents {
     const {slippedUs} = this.time;
     if (slippedUs >= this.slipUsNext) {
       this.slipUsNext = slippedUs * 10;
-      const message = `this machine is too slow, so the cluster's time has fallen ${Math.round(slippedUs / SECOND_US)} s behind; its leases and timeouts take that much longer`;
+      const message = `this machine is too slow, so the cluster's time has slipped by ${Math.round(slippedUs / SECOND_US)} s; its leases and timeouts take that much longer`;
       this.tell({kind: 'warning', atUs, message});
     }
     if (journal.problem === undefined || this.isJournalLost) return;

@@ -1,5 +1,5 @@
 // serve/session/signing-keys.ts: keeps the user's keys for JWTs out of the simulation, and so out of journals and records.
-// Members run with etcdsim's own keys of the same family. Each token is signed anew where it crosses the border: clients see only tokens of the
+// Members run with etcdsim's own keys of the same family. Each token is signed again where it crosses the border: clients see only tokens of the
 // user's key, and members see one of their own exactly if the client's was valid. A replay needs no key, and holds no token that the user's key signed.
 import {randomInt} from 'node:crypto';
 import {readFileSync} from 'node:fs';
@@ -68,7 +68,7 @@ class TokenBorder {
     const token =
       known.get(text) ??
       text.replace(JWT, (_all, head: string, claims: string, signature: string) =>
-        // Everybody has the keys of etcdsim, so an invalid token loses its signature.
+        // The keys of etcdsim are public, so an invalid token loses its signature.
         this.isValid(head, claims, signature) ? this.signed(this.own, claims) : `${head}.${claims}.`,
       );
     known.set(text, token);

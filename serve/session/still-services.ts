@@ -120,7 +120,7 @@ export class StillServices implements ClientServices {
     );
   }
 
-  /** The lease and its keys are the member's own. Only a leader knows the time that is left. */
+  /** The lease and its keys are the member's own. Only a leader has the time that is left. */
   private timeToLive({leases, proposer}: EtcdServer, request: LeaseTimeToLiveRequest): object {
     const {id} = request;
     const lease = leases.lessor.lookup(id);
@@ -159,7 +159,7 @@ export class StillServices implements ClientServices {
       {
         ...shared,
         watchable: this.watchableOf(server),
-        // biome-ignore lint/correctness/useYield: everybody may
+        // biome-ignore lint/correctness/useYield: all clients may
         *isPermitted() {
           return undefined;
         },
