@@ -12,7 +12,7 @@ import {addMember, migrateData, restoreSnapshot, startOnBackup} from '../../clus
 import type {ClusterPort, ListedMember, RestoreSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
 import type {MemberData} from '../../cluster/simulated/simulated-options.ts';
-import type {FileData} from '../../env/file-image.ts';
+import {bytesOf} from '../../env/file-image.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {V2_TOOL_CHANGES} from '../../server-core/release/ledger/v2-tools.ts';
@@ -139,14 +139,13 @@ export class Cluster implements api.Cluster {
     for (const member of members) await member.served('60s');
   }
 
-  /** Gives the initial members the data directories and names of real ones. They are not started. By default, no journal has the files. */
-  load(
-    data: readonly MemberData[],
-    write = ({name}: Member, path: string, file: FileData): void => this.port.files.write(name, path, file),
-  ): void {
+  /** Gives the initial members the data directories and names of real ones. They are not started. */
+  load(data: readonly MemberData[], {isInJournal = false} = {}): void {
     for (const [i, {name, files}] of data.entries()) {
       const member = must(this.members[i], 'a member for each data directory');
-      for (const [path, file] of files) write(member, path, file);
+      for (const [path, file] of files)
+        if (isInJournal) member.files.write(path, bytesOf(file));
+        else this.port.files.write(member.name, path, file);
       member.configure({flags: {name}, initialCluster: [{name, peerUrl: member.peerUrl}], initialClusterState: 'new'});
     }
   }

@@ -44,6 +44,7 @@ import type {Input, JournalEntry, Releases} from './inputs.ts';
 import type {Action, Omissions} from './omissions.ts';
 import {HeldRecipe} from './recipe.ts';
 import {errorOf} from './step-failed.ts';
+import {fromBase64} from './text.ts';
 import type {CaseTime, Stage} from './time.ts';
 import type {TrafficMode} from './traffic.ts';
 import {startTraffic} from './traffic.ts';
@@ -495,7 +496,3 @@ export class Driver {
     return must(this.port.machines, 'only simulated machines can do this').machine(member);
   }
 }
-
-/** Bytes of an input in JSON. */
-export const toBase64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
-export const fromBase64 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'base64'));

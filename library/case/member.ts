@@ -13,7 +13,6 @@ import type {Client} from '../api/client.ts';
 import type {Duration} from '../api/duration.ts';
 import type * as api from '../api/member.ts';
 import type {Driver} from './driver.ts';
-import {toBase64} from './driver.ts';
 import {toUs} from './duration.ts';
 import {ExitedAtStart, MemberExited, NeedsSimulation} from './errors.ts';
 import {flagsOf} from './flags.ts';
@@ -22,6 +21,7 @@ import {currentProgram, type Incarnation} from './incarnation.ts';
 import {checkNames} from './names.ts';
 import {releaseNamed} from './release-range.ts';
 import {StepFailed} from './step-failed.ts';
+import {toBase64} from './text.ts';
 import type {CaseTime} from './time.ts';
 
 const SERVE_WITHIN: Duration = '60s';

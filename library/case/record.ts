@@ -13,10 +13,10 @@ import {operationCounts} from '../../history/call-log.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../../history/run-record.ts';
 import type {CaseOptions} from '../api/case.ts';
-import {fromBase64, toBase64} from './driver.ts';
 import type {JournalEntry} from './inputs.ts';
 import {outcomeOf} from './outcome.ts';
 import type {CaseRun} from './simulate.ts';
+import {fromBase64, toBase64} from './text.ts';
 
 const CASE_PLAN_VERSION = 1;
 

@@ -34,3 +34,7 @@ export function mapStrings<T>(value: T, convert: (text: string) => string): T {
   for (const key in copy) copy[key] = mapStrings(copy[key], convert);
   return copy as T;
 }
+
+/** Bytes of an input in JSON. */
+export const toBase64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
+export const fromBase64 = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'base64'));

@@ -6,7 +6,7 @@ import {LIMITS, limitText} from '../../base/limits.ts';
 import type {MemberData} from '../../cluster/simulated/simulated-options.ts';
 import {bytesOf, type FileData} from '../../env/file-image.ts';
 import type {Cluster} from '../../library/case/cluster.ts';
-import {toBase64} from '../../library/case/driver.ts';
+import {toBase64} from '../../library/case/text.ts';
 import type {ServeOptions} from '../api.ts';
 
 /** A history begins with all keys, and its record has them several times. */
@@ -70,7 +70,7 @@ async function ofDirectories(dataDirs: readonly string[], options: ServeOptions)
     hasHistory: false,
     notes,
     async start(cluster) {
-      cluster.load(data, (member, path, file) => member.files.write(path, bytesOf(file)));
+      cluster.load(data, {isInJournal: true});
       await startNewestFirst(cluster, data, (member) => member.launch());
     },
   };
