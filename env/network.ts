@@ -31,6 +31,8 @@ export interface Connection {
   /** 'host:port' of this side and of the other. */
   readonly localAddress: string;
   readonly remoteAddress: string;
+  /** The mean time there and back for a small frame, as of now, where it is known. TCP_INFO. */
+  readonly roundTripUs?: number;
   /** Waits while the send buffer is full; throws NetworkError once the connection is closed or reset. */
   send(frame: Frame): Fiber<void>;
   /** Sends if the buffer has room; false if not; throws as send(). */

@@ -87,6 +87,14 @@ export class Link {
     return delayUs;
   }
 
+  /** Of a small frame that is not lost. Nothing is drawn. */
+  get meanDelayUs(): number {
+    if (this.from === this.to) return LOOPBACK_US;
+    const {latencyUsMin, latencyUsSpread} = this.options;
+    const addedUs = this.degradations.reduce((sum, {latencyUs}) => sum + latencyUs, 0);
+    return latencyUsMin + Math.floor((latencyUsSpread + 3 * addedUs) / 2);
+  }
+
   private drawLossUs(lossOneIn: number, onLoss: () => void): number {
     if (lossOneIn === 0) return 0;
     let delayUs = 0;

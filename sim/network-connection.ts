@@ -98,6 +98,10 @@ export class Side implements Connection, KernelEvent {
     return this.other_;
   }
 
+  get roundTripUs(): number {
+    return this.inbound.meanDelayUs + this.other.inbound.meanDelayUs;
+  }
+
   private get hasArrived(): boolean {
     return this.arrived.length > 0;
   }

@@ -114,7 +114,11 @@ test('a member exits because of a flag, and starts without it; other problems ar
 
 test.each([
   [{'max-concurrent-streams': '10'}, 'undecided', ['--max-concurrent-streams']],
-  [{'cert-file': 'a', 'listen-metrics-urls': 'http://a:1', 'grpc-keepalive-timeout': '20s'}, 'no-problem-found', []],
+  [
+    {'cert-file': 'a', 'listen-metrics-urls': 'http://0.0.0.0:1', 'grpc-keepalive-timeout': '20s'},
+    'no-problem-found',
+    [],
+  ],
 ])('a flag that matters and is not simulated leaves the answer open: %j', async (flags, safety, unsimulatedFlags) => {
   const route = ['3.6.13', '3.6.14'].map((release) => ({release}));
   const options = {allowed: {...ONE, writes: ['few' as const]}, seeds: 1, onRun: () => undefined};

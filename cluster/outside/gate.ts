@@ -1,10 +1,12 @@
 // cluster/outside/gate.ts: where programs outside the simulation reach members. Each of their connections is one simulated connection, frame by frame.
 // No client of ours is in between: the real one retries, balances and resumes by itself. Deterministic; outputs and the tap change no event.
+
 import {Fifo} from '../../base/fifo.ts';
 import {WireError} from '../../base/wire.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {type Connection, type Frame, NetworkError} from '../../env/network.ts';
+import {readDamaged, Undecodable} from '../../server-core/api/damaged-request.ts';
 import type {GrpcRules} from '../../server-core/api/message-limit.ts';
 import {type CallMetadata, type ClientPayload, clientFrame, clientPayloadOf} from '../../server-core/api/payloads.ts';
 import {certificateToken} from '../../server-core/auth/certificate-token.ts';
@@ -85,7 +87,7 @@ export class Gate {
       const frame = frameOf(line, input);
       if (frame !== undefined) this.send(line, frame);
     } catch (error) {
-      if (!(error instanceof WireError)) throw error;
+      if (!(error instanceof WireError || error instanceof Undecodable)) throw error;
       this.apply({t: 'cancel', c: line.c, id: input.id});
       const failure = input.t === 'call' ? undecodable(error.message) : undecodableOnStream(error.message);
       const payload = {kind: 'failure', id: input.id, error: failure} as const;
@@ -187,7 +189,7 @@ export class Gate {
   }
 }
 
-/** Throws WireError. Undefined: a message for a stream that has ended. */
+/** Throws WireError or Undecodable. Undefined: a message for a stream that has ended. */
 function frameOf(line: Line, input: CallInput): Frame | undefined {
   const {id} = input;
   switch (input.t) {
@@ -226,9 +228,18 @@ function frameOf(line: Line, input: CallInput): Frame | undefined {
 
 function requestOf({rules}: Line, method: Method, bytes: Uint8Array): object {
   const codec = RPCS[method].request;
-  const request = codec.decode(bytes);
+  const request = decoded(rules, method, bytes);
   const isNearLimit = bytes.length + PROPOSAL_OVERHEAD_BYTES_MAX > (rules?.keptBytesMax ?? Infinity);
   return isNearLimit ? withUnknownBytes(request, bytes.length - codec.size(request)) : request;
+}
+
+function decoded(rules: GrpcRules | undefined, method: Method, bytes: Uint8Array): object {
+  try {
+    return RPCS[method].request.decode(bytes);
+  } catch (error) {
+    if (!(error instanceof WireError) || rules === undefined) throw error;
+    return readDamaged(rules.release, method, bytes);
+  }
 }
 
 /** Not a Buffer, whose slice() makes no copy. */

@@ -6,7 +6,8 @@ import type {ClientPayload} from '../../server-core/api/payloads.ts';
 type HttpCall = Extract<ClientPayload, {kind: 'http'}>;
 
 /** Headers that simulated members send too. */
-const SHOWN = /^(?:content-type|allow|location|x-etcd-.*|x-raft-.*)$/;
+const SHOWN =
+  /^(?:content-type|allow|location|x-etcd-.*|x-raft-.*|access-control-.*|grpc-metadata-.*|www-authenticate)$/;
 
 /**
  * Sends it and passes on the response: the head, the parts of the body as they come, the end. `broken` is called when the connection

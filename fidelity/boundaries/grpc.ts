@@ -26,6 +26,7 @@ export const GRPC_PROBES: Probes<typeof GRPC_CHANGES> = {
       return (await raw()).call('KV/Range', {key: 'a'}, {}, 1);
     },
   },
+  skipsWrongWireType: {notShown: 'clients of cases send correct messages'},
   servesGrpcOnPeerPort: {notShown: 'clients of cases do not call the peer port'},
   waitsForCalls: {
     show: async ({cluster, raw}) => {

@@ -134,6 +134,26 @@ export const HTTP_PROBES: Probes<typeof HTTP_CHANGES> = {
 };
 
 export const METRICS_PROBES: Probes<typeof METRICS_CHANGES> = {
+  grpcMetrics: metrics(/^# TYPE grpc_server_started_total/),
+  startsGrpcSeries: metrics(/^grpc_server_started_total.*"Defragment"/),
+  countsRejectedCalls: {notShown: 'the clients of probes do not require a leader'},
+  countsPeerFailures: {notShown: 'it needs a full buffer, and then only the size of a number differs'},
+  countsSendFailures: {
+    members: 3,
+    show: async ({cluster}) => {
+      const [follower] = await cluster.followers();
+      await follower?.kill();
+      await cluster.sleep('3s');
+      return (await (await cluster.leader()).http('/metrics')).body.includes('etcd_network_peer_sent_failures_total{');
+    },
+  },
+  measuresLongRoundTrips: {
+    members: 2,
+    show: async ({cluster}) => {
+      await cluster.sleep('8s');
+      return (await cluster.members[0].http('/metrics')).body.includes('le="3.2768"');
+    },
+  },
   countsLeaders: metrics(/^etcd_server_is_leader/),
   namesVersion: {notShown: 'its label is the release itself'},
   measuresDatabase: metrics(/^# TYPE etcd_mvcc_db_total_size/),

@@ -2,6 +2,8 @@
 
 import {must} from '../../base/assert.ts';
 import type {Cluster} from '../../library/case/cluster.ts';
+import type {HttpHead} from '../../server-core/api/payloads.ts';
+import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import {beginCall, openStream, type Reply} from '../wire/raw-calls.ts';
 import type {HttpReply, Metadata} from '../wire/wire-calls.ts';
 import {WireCalls} from '../wire/wire-calls.ts';
@@ -60,9 +62,17 @@ export class Raw {
   async v2(request: string, body = ''): Promise<{readonly status: number; readonly body: string}> {
     const [method = '', target = ''] = request.split(' ');
     const headers = {'content-type': 'application/json; charset=utf-8'};
-    const exchange = must(this.calls.openHttp(0, {method, target, headers, body}), 'the member is connected');
-    await this.cluster.eventually(() => exchange.ended.ready());
-    return {status: exchange.head?.status ?? 0, body: exchange.body};
+    const answer = await this.exchange({method, target, headers, body});
+    return {status: answer.status, body: answer.body};
+  }
+
+  /** Any request over HTTP to the first member. Its response is read to the end, or until the body is enough. */
+  async exchange(request: HttpRequest, isEnough = (_body: string): boolean => false): Promise<HttpHead> {
+    const exchange = must(this.calls.openHttp(0, request), 'the member is connected');
+    await this.cluster.eventually(() => exchange.ended.ready() || isEnough(exchange.body));
+    const answer = {status: 0, headers: {}, ...exchange.head, body: exchange.body};
+    if (!exchange.ended.ready()) exchange.cancel();
+    return answer;
   }
 
   /** A plain HTTP request to the client port, or to the peer port. */

@@ -80,7 +80,9 @@ const ABOVE_ZERO = '<above zero>';
 
 function headOf({head}: HttpExchange): Fields {
   if (head === undefined) return {status: 'no response in time'};
-  const shown = Object.entries(head.headers).map(([name, value]): [string, Plain] => [
+  // Those of real members are without it.
+  const {'x-content-type-options': _options, ...headers} = head.headers;
+  const shown = Object.entries(headers).map(([name, value]): [string, Plain] => [
     name,
     name.startsWith('x-raft-') && Number(value) > 0 ? ABOVE_ZERO : value,
   ]);

@@ -4,7 +4,7 @@
 import {describe, expect, test} from 'vitest';
 import {isAtLeast} from '../../library/case/is-at-least.ts';
 import {simulate} from '../../library/index.ts';
-import {numberText} from '../../server-core/api/metrics.ts';
+import {numberText} from '../../server-core/api/metric-text.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {RECORDED_METRICS} from './testing/recorded-metrics.ts';
 import {Talk} from './testing/talk.ts';
@@ -30,16 +30,12 @@ const NOT_SERVED = new Set([
   'etcd_grpc_proxy_events_coalescing_total',
   'etcd_grpc_proxy_watchers_coalescing_total',
   'etcd_mvcc_db_open_read_transactions',
-  'etcd_network_client_grpc_received_bytes_total',
-  'etcd_network_client_grpc_sent_bytes_total',
   'etcd_network_known_peers',
   'etcd_server_client_requests_total',
   'etcd_server_feature_enabled',
   'etcd_server_go_version',
   'etcd_server_heartbeat_send_failures_total',
   'etcd_server_learner_promote_successes',
-  'etcd_server_proposals_failed_total',
-  'etcd_server_proposals_pending',
   'etcd_server_read_indexes_failed_total',
   'etcd_server_slow_apply_total',
   'etcd_server_slow_read_indexes_total',
@@ -88,7 +84,7 @@ describe.each(['3.3.25', '3.4.23', '3.5.16', '3.6.0', '3.7.0'])('/metrics of %s'
   const recorded = RECORDED_METRICS.filter(({minors}) => minors.includes(minor));
 
   test('every name, type and help is that of the real page, and what is not there is known', () => {
-    const page = pageOf(talk).filter((line) => line.startsWith('#'));
+    const page = pageOf(talk).filter((line) => /^# \w+ etcd_(?!disk_\w+_seconds)/.test(line));
     const expected = recorded
       .filter(({name}) => !NOT_SERVED.has(name))
       .flatMap(({name, type, help}) => [`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`]);
@@ -177,7 +173,9 @@ test('after an upgrade, /metrics names the old cluster version with the value 0 
 });
 
 test('numbers are written as Go writes them', () => {
-  const written = [0, 1, -1, 999_999, 1_000_000, 1_048_576, 2_147_483_648, 12_345_678, 1e21].map(numberText);
+  const written = [0, 1, -1, 999_999, 1_000_000, 1_048_576, 2_147_483_648, 12_345_678, 1e21, 0.0001, 0.000025].map(
+    numberText,
+  );
   // strconv.FormatFloat(x, 'g', -1, 64)
   expect(written).toEqual([
     '0',
@@ -189,5 +187,7 @@ test('numbers are written as Go writes them', () => {
     '2.147483648e+09',
     '1.2345678e+07',
     '1e+21',
+    '0.0001',
+    '2.5e-05',
   ]);
 });

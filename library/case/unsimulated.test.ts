@@ -61,18 +61,21 @@ test('a metric that the page lacks is named', async () => {
   const run = await runCase({members: 1}, async ({cluster}) => {
     const {body} = await cluster.members[0].http('/metrics');
     assert.match(body, /etcd_server_has_leader/);
-    assert.match(body, /etcd_disk_wal_fsync_duration_seconds/);
+    assert.match(body, /etcd_disk_wal_fsync_duration_seconds_bucket/);
+    assert.match(body, /etcd_disk_backend_defrag_duration_seconds/);
   });
   expect(outcomeOf(run, {})).toMatchObject({
     verdict: 'unknown',
-    findings: [{message: expect.stringContaining('the metric etcd_disk_wal_fsync_duration_seconds')}],
+    findings: [{message: expect.stringContaining('the metric etcd_disk_backend_defrag_duration_seconds')}],
   });
 });
 
 test('the list of simulated metrics is that of the pages', async () => {
   const names = new Set<string>();
   for (const release of ['3.4.23', '3.7.1']) {
-    await runCase({members: 1, release}, async ({cluster}) => {
+    await runCase({members: 3, release, flags: {metrics: 'extensive'}}, async ({cluster}) => {
+      await cluster.sleep('8s');
+      await cluster.members[1]?.restart();
       await cluster.healthy();
       const {body} = await cluster.members[0].http('/metrics');
       for (const [, name = ''] of body.matchAll(/^# TYPE (\w+)/gm)) names.add(name);

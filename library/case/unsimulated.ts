@@ -53,7 +53,7 @@ export function reportUnsimulatedMetrics(port: ClusterPort, journal: readonly Jo
   );
   if (member === undefined) return;
   for (const [name] of code.matchAll(METRIC)) {
-    if (SIMULATED_METRICS.some((known) => known.startsWith(name))) continue;
+    if (SIMULATED_METRICS.some((known) => known.startsWith(name.replace(/_(bucket|sum|count)$/, '')))) continue;
     port.machines?.notSimulated(member, 'GET /metrics', `the metric ${name}`);
   }
 }

@@ -1,9 +1,11 @@
 // server-core/api/call-context.ts: the context of one call for a service, in addition to its request, and a stream of
 // frames.
+
 import {Fifo} from '../../base/fifo.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {Signal, sleepUs} from '../../env/fiber.ts';
+import type {Measures} from '../../env/measures.ts';
 import type {Connection} from '../../env/network.ts';
 import {NetworkError} from '../../env/network.ts';
 import {RPCS} from '../etcdserverpb/rpc.ts';
@@ -11,6 +13,7 @@ import type {ServerStream} from '../etcdserverpb/server-stream.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import type {CallMetadata, ClientPayload, HttpPart, Method} from './payloads.ts';
 import {clientFrame} from './payloads.ts';
+import {estimatedSize} from './response-size.ts';
 
 /** How often a full send buffer is checked again. */
 const FULL_BUFFER_RETRY_US = 5_000;
@@ -20,6 +23,8 @@ const NO_METADATA: CallMetadata = Object.freeze({});
 export class OpenCall implements ServerStream<object, object> {
   readonly id: number;
   readonly metadata: CallMetadata;
+  /** Of a stream of gRPC: counts what it sends. */
+  measures: Measures | undefined;
   private cutWith: RpcError | undefined;
   private readonly env: Env;
   private readonly connection: Connection;
@@ -28,7 +33,7 @@ export class OpenCall implements ServerStream<object, object> {
   private readonly requests = new Fifo<{readonly request: object; readonly sizeBytes: number}>();
   private readonly changed = new Signal();
   private isHalfClosed = false;
-  private isEnded = false;
+  isEnded = false;
   /** Undefined: the client reads everything at once. */
   private window: {bytes: number; readonly method: Method | undefined} | undefined;
 
@@ -63,6 +68,7 @@ export class OpenCall implements ServerStream<object, object> {
     while (window !== undefined && window.bytes <= 0 && !this.isEnded) yield this.changed;
     if (this.isEnded) return false;
     const payload = {kind: 'message', id, message: response} as const;
+    if (this.measures !== undefined) this.measures.clientSentBytes += estimatedSize(response);
     if (window === undefined) return yield* sendFrame(env, connection, payload, 200);
     const encoded = window.method === undefined ? undefined : RPCS[window.method].response.encode(response);
     const {length} = encoded ?? (response as HttpPart).body;

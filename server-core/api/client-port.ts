@@ -1,9 +1,12 @@
 // server-core/api/client-port.ts: the client port: connections, calls, streams, answers. etcd: embed's serve, v3rpc/grpc.go, interceptor.go.
 // Each call is a fiber of its own, so slow ones do not hold up quick ones; answers leave as they are ready.
+
 import type {ByteString} from '../../base/byte-string.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {until} from '../../env/fiber.ts';
+import type {Measures} from '../../env/measures.ts';
+import {measuresOf} from '../../env/measures.ts';
 import type {Connection, Listener} from '../../env/network.ts';
 import {RPCS} from '../etcdserverpb/rpc.ts';
 import type {RangeResponse} from '../etcdserverpb/types.ts';
@@ -14,6 +17,7 @@ import {OpenCall, sendFrame} from './call-context.ts';
 import type {MessageLimit} from './message-limit.ts';
 import type {ClientPayload, Method} from './payloads.ts';
 import {clientPayloadOf, messageSizeOf} from './payloads.ts';
+import {estimatedSize} from './response-size.ts';
 
 /** etcd would stop reading a stream whose service is behind. Here a client that sends this much more loses its connection, so memory is bounded. */
 const UNREAD_BYTES_MAX = 64 << 20;
@@ -62,6 +66,7 @@ export class ClientPort {
   private readonly env: Env;
   private readonly services: ClientServices;
   private readonly limit: MessageLimit;
+  private readonly measures: Measures;
   private readonly only: OnlyProtocol;
   /** Open connections, and the id of the last call on each. */
   private readonly connections = new Map<Connection, number>();
@@ -70,6 +75,7 @@ export class ClientPort {
   constructor(env: Env, services: ClientServices, limit: MessageLimit, only?: OnlyProtocol) {
     this.env = env;
     this.only = only;
+    this.measures = measuresOf(env);
     this.limit = limit;
     this.services = services;
   }
@@ -124,6 +130,7 @@ export class ClientPort {
       if (this.isStopping) return;
       this.connections.set(connection, payload.id);
     }
+    if (payload.kind === 'call' || payload.kind === 'message') this.measures.clientReceivedBytes += sizeBytes;
     switch (payload.kind) {
       case 'call': {
         // gRPC reads no message beyond its limit: the service never sees the call.
@@ -140,6 +147,7 @@ export class ClientPort {
         const call = new OpenCall(env, connection, payload.id, payload.metadata);
         open.set(payload.id, call);
         call.limitTo(payload.windowBytes, payload.method);
+        call.measures = this.measures;
         env.spawn('stream', this.answerStream(connection, open, call, payload.method));
         return;
       }
@@ -197,6 +205,7 @@ export class ClientPort {
       yield* sendFrame(this.env, connection, {kind: 'failure', id, error: answer}, answer.message.length);
     } else {
       const {response} = answer;
+      this.measures.clientSentBytes += estimatedSize(response);
       yield* sendFrame(this.env, connection, {kind: 'reply', id, response}, responseSize(response));
     }
   }

@@ -1,14 +1,17 @@
 // server-core/api/http-pages.ts: what a member of 3.x answers to HTTP: for clients, for --listen-metrics-urls, and on the peer port.
 // etcd: embed/serve.go (createMux, accessController), embed/etcd.go (serveClients, serveMetrics), etcdhttp.
+
 import {fromUtf8Text, toBytes} from '../../base/byte-string.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
+import {measuresOf} from '../../env/measures.ts';
 import {readGatewayRequest} from '../gateway/requests.ts';
 import type {ServerConfig} from '../server/config.ts';
 import type {EtcdServer} from '../server/server.ts';
 import type {HttpHeaders, HttpResponse} from '../v2api/http.ts';
 import {errorResponse, jsonResponse, plainResponse} from '../v2api/http.ts';
 import {V2Api} from '../v2api/v2-api.ts';
+import {CallCounts} from './call-counts.ts';
 import type {HttpCall} from './client-port.ts';
 import type {GatewayHost} from './gateway-calls.ts';
 import {forwardCall} from './gateway-calls.ts';
@@ -34,6 +37,7 @@ const NAMED_CERTIFICATE = errorResponse(
 const pathIn = ({target}: HttpCall): string => target.split('?', 1)[0] ?? '';
 
 export class HttpPages {
+  readonly calls: CallCounts;
   private readonly config: ServerConfig;
   private readonly server: EtcdServer;
   private readonly gateway: GatewayHost;
@@ -44,6 +48,7 @@ export class HttpPages {
   private readonly clientHealth: HealthApi;
 
   constructor(env: Env, config: ServerConfig, server: EtcdServer, connect: GatewayHost['connect']) {
+    this.calls = new CallCounts(config.extensiveMetrics ? env.clock : undefined);
     this.config = config;
     this.server = server;
     this.gateway = {env, release: config.release, connect};
@@ -83,7 +88,7 @@ export class HttpPages {
     const {method, target} = request;
     const read = config.enableGrpcGateway ? readGatewayRequest(config.release, request) : undefined;
     if (read !== undefined) return 'requests' in read ? yield* forwardCall(this.gateway, read, request.ended) : read;
-    // Up to 3.3, the handler for CORS stands behind the gateway.
+    // Up to 3.3, the handler for CORS gets only what is not for the gateway.
     if (method === 'OPTIONS') return EMPTY;
     if (v2 !== undefined && target.startsWith('/v2/')) return yield* v2.serve(request);
     if (v2 === undefined && this.behaviours.v2OffHidesHealth) return NOT_FOUND;
@@ -99,7 +104,11 @@ export class HttpPages {
   /** Its handler does not look at the method. */
   private metrics(request: HttpCall): HttpResponse {
     if (pathIn(request) !== '/metrics') return NOT_FOUND;
-    const text = metricsText(this.server, this.config, this.health.counts);
+    const text = metricsText(this.server, this.config, {
+      health: this.health.counts,
+      measures: measuresOf(this.gateway.env),
+      calls: this.calls,
+    });
     return plainResponse(200, text, {'content-type': 'text/plain; version=0.0.4; charset=utf-8'});
   }
 }

@@ -20,6 +20,7 @@ import {switchesOf} from '../release/ledger/change.ts';
 import {GRPC_CHANGES} from '../release/ledger/grpc.ts';
 import {LEASE_CHANGES} from '../release/ledger/lease.ts';
 import {MEMBERSHIP_CHANGES} from '../release/ledger/membership.ts';
+import {METRICS_CHANGES} from '../release/ledger/metrics.ts';
 import {errorsOf} from '../rpctypes/by-release.ts';
 import {ERR_NO_SPACE} from '../rpctypes/errors.ts';
 import {unknownService} from '../rpctypes/grpc-errors.ts';
@@ -31,6 +32,7 @@ import type {OpenCall} from './call-context.ts';
 import type {ClientServices} from './client-port.ts';
 import {wordingOf} from './early-answers.ts';
 import {checkHealth, listHealth, watchHealth} from './health.ts';
+import type {HttpPages} from './http-pages.ts';
 import {servedOf, unknownMethodOf} from './methods.ts';
 import type {Method} from './payloads.ts';
 import type {StreamHandler, UnaryHandler} from './services.ts';
@@ -40,12 +42,7 @@ type Unary = Partial<Record<Method, UnaryHandler>>;
 type Streams = Partial<Record<Method, StreamHandler>>;
 
 /** The services of one member, by what its release serves. */
-export function makeServices(
-  env: Env,
-  config: ServerConfig,
-  server: EtcdServer,
-  http: ClientServices['http'],
-): ClientServices {
+export function makeServices(env: Env, config: ServerConfig, server: EtcdServer, pages: HttpPages): ClientServices {
   const {behaviours} = server;
   const lease = new LeaseApi<Caller>(server.leases);
   const concurrency = concurrencyHost(env, server, lease);
@@ -63,7 +60,9 @@ export function makeServices(
       '/grpc.health.v1.Health/List': listHealth,
     }),
     streams: servedOf<StreamHandler>(config.release, streamMethods(env, config, server, concurrency)),
-    http,
+    http: (request) => pages.forClients(request),
+    counts: pages.calls,
+    countsRefusals: switchesOf(METRICS_CHANGES, config.release).countsRejectedCalls,
     hasLeader: () => server.hasLeader,
     isLearner: () => behaviours.hasLearners && server.isLearner,
     learnerServesSnapshots: switchesOf(MEMBERSHIP_CHANGES, config.release).learnerServesSnapshots,

@@ -40,7 +40,7 @@ export class MemberPorts {
     const [http, metrics] = (['http', 'metrics'] as const).map((name) => others.find((one) => one.name === name));
     if (server instanceof EtcdServer) {
       const pages = new HttpPages(env, config, server, (connection) => port.accept(connection));
-      const services = makeServices(env, config, server, (one) => pages.forClients(one));
+      const services = makeServices(env, config, server, pages);
       this.services = new DrainableServices(loggingSlowCalls(env, config, services));
       server.transport.onClient = this.peerClients(pages);
       if (metrics !== undefined) {

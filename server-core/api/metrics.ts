@@ -1,15 +1,20 @@
 // server-core/api/metrics.ts: /metrics in Prometheus' text form: the gauges and counters of the simulation, with the
 // names of the release. etcd: etcdserver/metrics.go, mvcc/metrics.go, membership/metrics.go, etcdhttp/metrics.go.
-// Not modelled: histograms, the v2 store, the gRPC proxy, bytes on the wire, the file system, Go's runtime and version,
-// counters of leases and of failed or pending proposals and read indexes (fidelity/conformance/metrics.test.ts names
-// them all).
+// work-metrics.ts has those of disk, network and calls. Not modelled: other histograms, the v2 store, the gRPC proxy, the file system, Go's runtime
+// and version, counters of leases and of read indexes (fidelity/conformance/metrics.test.ts names them all).
+
 import {formatId} from '../../base/ids.ts';
+import type {Measures} from '../../env/measures.ts';
 import type {Switches} from '../release/ledger/change.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {METRICS_CHANGES} from '../release/ledger/metrics.ts';
 import {versionOf} from '../release/release.ts';
 import type {ServerConfig} from '../server/config.ts';
 import type {EtcdServer} from '../server/server.ts';
+import type {CallCounts} from './call-counts.ts';
+import type {Metric} from './metric-text.ts';
+import {counter, gauge, pageOf} from './metric-text.ts';
+import {workMetrics} from './work-metrics.ts';
 
 /** Every metric that the page has in some release. */
 export const SIMULATED_METRICS: readonly string[] = [
@@ -28,13 +33,21 @@ export const SIMULATED_METRICS: readonly string[] = [
   'etcd_debugging_mvcc_txn_total',
   'etcd_debugging_mvcc_watch_stream_total',
   'etcd_debugging_mvcc_watcher_total',
+  'etcd_disk_backend_commit_duration_seconds',
   'etcd_disk_defrag_inflight',
+  'etcd_disk_wal_fsync_duration_seconds',
   'etcd_mvcc_db_total_size_in_bytes',
   'etcd_mvcc_db_total_size_in_use_in_bytes',
   'etcd_mvcc_delete_total',
   'etcd_mvcc_put_total',
   'etcd_mvcc_range_total',
   'etcd_mvcc_txn_total',
+  'etcd_network_client_grpc_received_bytes_total',
+  'etcd_network_client_grpc_sent_bytes_total',
+  'etcd_network_peer_received_bytes_total',
+  'etcd_network_peer_round_trip_time_seconds',
+  'etcd_network_peer_sent_bytes_total',
+  'etcd_network_peer_sent_failures_total',
   'etcd_server_has_leader',
   'etcd_server_health_failures',
   'etcd_server_health_success',
@@ -44,45 +57,39 @@ export const SIMULATED_METRICS: readonly string[] = [
   'etcd_server_leader_changes_seen_total',
   'etcd_server_proposals_applied_total',
   'etcd_server_proposals_committed_total',
+  'etcd_server_proposals_failed_total',
+  'etcd_server_proposals_pending',
   'etcd_server_quota_backend_bytes',
   'etcd_server_version',
+  'grpc_server_handled_total',
+  'grpc_server_handling_seconds',
+  'grpc_server_started_total',
+  'process_resident_memory_bytes',
 ];
 
 /** Answers of /health so far. */
-export interface HealthCounts {
+interface HealthCounts {
   readonly successes: number;
   readonly failures: number;
 }
 
-interface Metric {
-  readonly name: string;
-  readonly type: 'gauge' | 'counter';
-  readonly help: string;
-  readonly labels?: string;
-  readonly value: number;
+interface Counts {
+  readonly health: HealthCounts;
+  readonly measures: Measures;
+  readonly calls: CallCounts;
 }
 
 /** Which metrics a release has. */
 type MetricNames = Switches<typeof METRICS_CHANGES>;
 
 /** The page. */
-export function metricsText(server: EtcdServer, config: ServerConfig, health: HealthCounts): string {
+export function metricsText(server: EtcdServer, config: ServerConfig, counts: Counts): string {
   const names = switchesOf(METRICS_CHANGES, config.release);
-  const metrics = [...serverMetrics(server, config, names, health), ...storeMetrics(server, names)];
-  metrics.sort((a, b) => (a.name === b.name ? 0 : a.name < b.name ? -1 : 1));
-  return metrics
-    .map(({name, type, help, labels, value}, i) => {
-      const label = labels === undefined ? '' : `{${labels}}`;
-      const header = metrics[i - 1]?.name === name ? '' : `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
-      return `${header}${name}${label} ${numberText(value)}\n`;
-    })
-    .join('');
-}
-
-/** A whole number as Go's strconv prints a float64 in its shortest form: with an exponent from a million on. */
-export function numberText(value: number): string {
-  if (Math.abs(value) < 1_000_000) return String(value);
-  return value.toExponential().replace(/e\+(\d)$/, 'e+0$1');
+  return pageOf([
+    ...serverMetrics(server, config, names, counts.health),
+    ...storeMetrics(server, names),
+    ...workMetrics(server, config, counts.measures, counts.calls),
+  ]);
 }
 
 function serverMetrics(
@@ -130,7 +137,7 @@ function serverMetrics(
     const {version: current, versionsSeen} = server.cluster;
     for (const version of [...versionsSeen].sort()) {
       const labels = `cluster_version="${names.clusterVersionHasPatch ? version : minorOf(version)}"`;
-      metrics.push({...labelled('etcd_cluster_version', help, labels), value: truth(version === current)});
+      metrics.push(gauge('etcd_cluster_version', help, truth(version === current), labels));
     }
   }
   if (names.countsHealthChecks) {
@@ -228,6 +235,4 @@ function operationMetrics(
 /** '3.5.0' -> '3.5'. */
 const minorOf = (version: string): string => version.split('.').slice(0, 2).join('.');
 const truth = (is: boolean): number => (is ? 1 : 0);
-const gauge = (name: string, help: string, value: number): Metric => ({name, type: 'gauge', help, value});
-const counter = (name: string, help: string, value: number): Metric => ({name, type: 'counter', help, value});
-const labelled = (name: string, help: string, labels: string): Metric => ({...gauge(name, help, 1), labels});
+const labelled = (name: string, help: string, labels: string): Metric => gauge(name, help, 1, labels);

@@ -1,5 +1,6 @@
 // server-core/api/services.ts: maps calls to services, and the checks in front of all of them.
 // etcd: v3rpc/grpc.go, interceptor.go (capability, learner, leader), embed/etcd.go for the plain HTTP paths.
+
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
@@ -10,6 +11,7 @@ import type {Answer, RpcError} from '../rpctypes/error.ts';
 import {ERR_NO_LEADER} from '../rpctypes/errors.ts';
 import {NOT_UTF8, undecodable} from '../rpctypes/grpc-errors.ts';
 import type {OpenCall} from './call-context.ts';
+import type {CallCounts} from './call-counts.ts';
 import type {ClientServices} from './client-port.ts';
 import type {Wording} from './early-answers.ts';
 import type {Method} from './payloads.ts';
@@ -23,6 +25,9 @@ export interface ServicesHost {
   readonly unary: Readonly<Partial<Record<Method, UnaryHandler>>>;
   readonly streams: Readonly<Partial<Record<Method, StreamHandler>>>;
   readonly http: ClientServices['http'];
+  readonly counts: CallCounts;
+  /** Calls that the checks here reject are counted, too. */
+  readonly countsRefusals: boolean;
   readonly env: Env;
   readonly electionTimeoutUs: number;
   readonly hasLeader: () => boolean;
@@ -58,9 +63,12 @@ export class Services implements ClientServices {
     if (handler === undefined) return this.host.unknownMethod(method);
     if (this.host.requiresUtf8 && !RPCS[method].request.isUtf8(request)) return undecodable(NOT_UTF8);
     const failure = this.refuses(method, request, call);
-    if (failure !== undefined) return failure;
+    if (failure !== undefined) return this.refused(method, failure);
+    const {wording, counts} = this.host;
+    const startedUs = counts.start(method);
     const answer = yield* handler(request as never, call);
-    const {wording} = this.host;
+    // In etcd, a handler returns when its client gives up.
+    counts.end(method, startedUs, call.isEnded ? 'Canceled' : answer.kind === 'error' ? answer.code : undefined);
     return wording === undefined ? answer : wording(method, answer);
   }
 
@@ -68,11 +76,21 @@ export class Services implements ClientServices {
     const handler = this.host.streams[method];
     if (handler === undefined) return this.host.unknownMethod(method);
     const failure = this.refuses(method, undefined, call);
-    if (failure !== undefined) return failure;
+    if (failure !== undefined) return this.refused(method, failure);
+    const {counts} = this.host;
+    const startedUs = counts.start(method);
     if (call.metadata.requiresLeader === true) this.bindToLeader(call);
     const end = yield* handler(call);
     this.leaderBound.delete(call);
-    return call.cutBy ?? end;
+    const error = call.cutBy ?? end;
+    counts.end(method, startedUs, error?.code);
+    return error;
+  }
+
+  private refused(method: Method, failure: RpcError): RpcError {
+    const {counts, countsRefusals} = this.host;
+    if (countsRefusals) counts.end(method, counts.start(method), failure.code);
+    return failure;
   }
 
   private bindToLeader(call: OpenCall): void {

@@ -11,7 +11,7 @@ import {entriesOf, JsonError, JsonValues, textOf} from './json-values.ts';
 import {ProtojsonReader} from './read-protojson.ts';
 import type {GatewayCall} from './requests.ts';
 import {readGatewayRequest} from './requests.ts';
-import {responseOf} from './routes.ts';
+import {routeTo} from './routes.ts';
 import {schemaOf} from './schema.ts';
 
 export type {GatewayCall} from './requests.ts';
@@ -24,7 +24,7 @@ export function gatewayCallOf(release: string, request: HttpRequest): GatewayCal
 
 /**
  * The answers in the body of a response, or in one of its parts: one for a unary call, any number for a stream, whose last may be an error. A
- * message that is cut is left out. A response that is not the gateway's (it is off, or not on this port) is the error Unimplemented.
+ * message that is cut is skipped. A response that is not the gateway's (it is off, or not on this port) is the error Unimplemented.
  */
 export function gatewayAnswersOf(method: Method, status: number, body: string): Answer<object>[] {
   if (status !== 200 && !body.startsWith('{')) return [rpcError('Unimplemented', body.trim())];
@@ -43,7 +43,7 @@ export function gatewayAnswersOf(method: Method, status: number, body: string): 
 
 function messageOf(method: Method, body: string, json: JsonValue): object {
   const reader = new ProtojsonReader(schemaOf(), body, json.start);
-  return RPCS[method].response.decode(reader.message(responseOf(method) ?? 'Empty', json));
+  return RPCS[method].response.decode(reader.message(routeTo(method)?.response ?? 'Empty', json));
 }
 
 function fieldOf(json: JsonValue, name: string): JsonValue | undefined {

@@ -30,7 +30,7 @@ function quoted(character: string): string {
   return byte < 0x20 || byte === 0x7f ? `'\\x${byte.toString(16).padStart(2, '0')}'` : `'${String.fromCharCode(byte)}'`;
 }
 
-/** The values of a text, one after the other. */
+/** The values of a body, one after the other. */
 export class JsonValues {
   readonly text: string;
   private readonly atEnd: string;
@@ -42,7 +42,7 @@ export class JsonValues {
     this.atEnd = atEnd;
   }
 
-  /** A text that is one value and no more. Throws JsonError. Go: json.Unmarshal. */
+  /** A string that is one value and no more. Throws JsonError. Go: json.Unmarshal. */
   static whole(text: string): JsonValue {
     const values = new JsonValues(text, 'unexpected end of JSON input');
     const value = values.next() ?? values.fail('');

@@ -40,7 +40,7 @@ export function readGatewayRequest(release: string, request: HttpRequest): Gatew
   if (Number.isNaN(timeoutUs)) return responses.error(rpcError('InvalidArgument', `invalid grpc-timeout: ${timeout}`));
   const isMany = RPCS[route.method].kind === 'bidirectional';
   const {requests, error} = readBody(release, route, request.body, isMany);
-  // A stream goes on with the requests before the broken one.
+  // A stream continues with the requests before the broken one.
   if (error !== undefined && !isMany) return responses.error(rpcError('InvalidArgument', error));
   if (error !== undefined && requests.length === 0 && !switches.gatewayReadsProtojson)
     return responses.error(unmapped(error));

@@ -1,4 +1,4 @@
-// server-core/gateway/routes.ts: the paths of the JSON gateway in each release, and the RPC behind each. Source: the options `post` in rpc.proto,
+// server-core/gateway/routes.ts: the paths of the JSON gateway in each release, and the RPC of each. Source: the options `post` in rpc.proto,
 // v3lock.proto and v3election.proto; embed/serve.go (createMux, accessController) for the prefixes.
 import type {Method} from '../etcdserverpb/rpc.ts';
 import type {Switches} from '../release/ledger/change.ts';
@@ -70,9 +70,9 @@ const ROUTES: ReadonlyMap<string, Route> = new Map(
   ROWS.map(([path, method, request, response = 'HeaderOnly']) => [path, {method, request, response}]),
 );
 
-/** The name of the responses of an RPC that has a path. */
-export const responseOf = (method: Method): string | undefined =>
-  [...ROUTES.values()].find((route) => route.method === method)?.response;
+/** Undefined: the RPC has no path. */
+export const routeTo = (method: Method): Route | undefined =>
+  [...ROUTES.values()].find((route) => route.method === method);
 
 /** The prefix under which the gateway is registered, then the older one that is rewritten to it. */
 export function prefixesOf({gatewayPaths, dropsAlphaGateway}: GatewaySwitches): readonly [string, ...string[]] {

@@ -28,7 +28,7 @@ function objectJson(switches: GatewaySwitches, name: string, reader: WireReader)
     const number = reader.tag() >>> 3;
     const field = must(
       fields.find((one) => one.number === number),
-      'a response has only fields that the gateway knows',
+      'a response has only fields of the schema',
     );
     const texts = values.get(field) ?? [];
     values.set(field, texts);

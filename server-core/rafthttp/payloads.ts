@@ -43,11 +43,15 @@ export type PeerPayload =
 export type PeerStatusCode = 200 | 204 | 403 | 404 | 405 | 410 | 412 | 500;
 
 const HEADER_SIZE = 350; // the request line and the X-Etcd headers of rafthttp, roughly
+const LENGTH_SIZE = 8;
 
 /** A frame with the size that the payload would have on the wire. */
 export function frameOf(payload: PeerPayload, bodySizeBytes: number): Frame {
-  return {payload, sizeBytes: bodySizeBytes + (isRequest(payload) ? HEADER_SIZE : 8)};
+  return {payload, sizeBytes: bodySizeBytes + (isRequest(payload) ? HEADER_SIZE : LENGTH_SIZE)};
 }
+
+/** The size of the message in a frame of a stream. */
+export const streamedSizeOf = (frame: Frame): number => frame.sizeBytes - LENGTH_SIZE;
 
 function isRequest(payload: PeerPayload): boolean {
   return payload.kind !== 'raft' && payload.kind !== 'link-heartbeat' && payload.kind !== 'snapshot-chunk';

@@ -1,7 +1,9 @@
 // server-core/rafthttp/peer.ts: all that connects this member with one other: two streams each way, a pipeline and a
 // snapshot channel. etcd: rafthttp/peer.go. Messages may overtake each other only between these.
+
 import type {MemberId} from '../../base/ids.ts';
 import type {Fiber, FiberHandle} from '../../env/fiber.ts';
+import {measuresOf} from '../../env/measures.ts';
 import type {Connection} from '../../env/network.ts';
 import {Channel} from '../../env/sync.ts';
 import type {Message} from '../raftpb/types.ts';
@@ -68,6 +70,7 @@ export class Peer {
   send(message: Message): void {
     const {raft, env} = this.context;
     if (this.pick(message).trySend(message)) return;
+    measuresOf(env).peer(this.id).droppedCount++;
     env.trace.mark('rafthttp: message dropped, buffer full');
     raft.reportUnreachable(message.to);
     if (message.type === 'MsgSnap') raft.reportSnapshot(message.to, 'failure');

@@ -1,9 +1,11 @@
 // server-core/rafthttp/pipeline.ts: messages as requests with a response: used while no stream works. etcd:
 // rafthttp/pipeline.go. Four workers, each with a connection that it keeps, share a small buffer; they may overtake
 // each other.
+
 import type {MemberId} from '../../base/ids.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {after, select} from '../../env/fiber.ts';
+import {measuresOf} from '../../env/measures.ts';
 import type {Connection} from '../../env/network.ts';
 import {NetworkError} from '../../env/network.ts';
 import {Channel} from '../../env/sync.ts';
@@ -43,6 +45,7 @@ export class Pipeline {
   /** One worker's loop. */
   *work(): Fiber<never> {
     const {raft} = this.context;
+    const measures = measuresOf(this.context.env).peer(this.peer);
     let connection: Connection | undefined;
     for (;;) {
       while (!this.queue.receive.ready()) yield this.queue.receive;
@@ -51,10 +54,12 @@ export class Pipeline {
       const kept = connection?.ending === undefined ? connection : undefined;
       connection = yield* this.post(message, kept);
       if (connection === undefined) {
+        measures.failedCount++;
         this.status.deactivate();
         raft.reportUnreachable(message.to);
         if (message.type === 'MsgSnap') raft.reportSnapshot(message.to, 'failure');
       } else {
+        measures.sentBytes += messageSize(message);
         this.status.activate();
         if (message.type === 'MsgSnap') raft.reportSnapshot(message.to, 'finish');
       }

@@ -1,9 +1,11 @@
 // server-core/rafthttp/snapshot-sender.ts: a snapshot message followed by the whole database, on a separate connection.
 // etcd: rafthttp/snapshot_sender.go. The receiver stores the database before raft processes the snapshot.
+
 import type {MemberId} from '../../base/ids.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {after, select} from '../../env/fiber.ts';
 import type {FileData} from '../../env/file-image.ts';
+import {measuresOf} from '../../env/measures.ts';
 import type {Connection} from '../../env/network.ts';
 import {NetworkError} from '../../env/network.ts';
 import {messageSize} from '../raftpb/codec.ts';
@@ -37,6 +39,7 @@ export function* sendSnapshot(
   try {
     connection = yield* env.network.dial(peer.address, context.dialTimeoutUs);
     if (yield* post(context, peer.id, connection, transfer)) {
+      measuresOf(env).peer(peer.id).sentBytes += messageSize(transfer.message) + transfer.db.length;
       peer.status.activate();
       raft.reportSnapshot(peer.id, 'finish');
       env.trace.mark('rafthttp: snapshot sent');
@@ -48,6 +51,7 @@ export function* sendSnapshot(
     connection?.close();
   }
   env.trace.mark('rafthttp: snapshot not sent');
+  measuresOf(env).peer(peer.id).failedCount++;
   peer.status.deactivate();
   raft.reportUnreachable(peer.id);
   raft.reportSnapshot(peer.id, 'failure');

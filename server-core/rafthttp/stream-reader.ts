@@ -1,15 +1,18 @@
 // server-core/rafthttp/stream-reader.ts: the receiving end of one stream from one peer. etcd: rafthttp/stream.go,
 // streamReader. It connects to the peer, requests the stream and passes messages to raft; ten attempts a second at
 // most. Forwarded proposals have a separate queue, because they may have to wait for a leader.
+
 import type {MemberId} from '../../base/ids.ts';
 import type {Fiber, FiberHandle} from '../../env/fiber.ts';
 import {after, select, sleepUs} from '../../env/fiber.ts';
+import type {PeerMeasures} from '../../env/measures.ts';
+import {measuresOf} from '../../env/measures.ts';
 import type {Connection} from '../../env/network.ts';
 import {NetworkError} from '../../env/network.ts';
 import type {Channel} from '../../env/sync.ts';
 import type {Message} from '../raftpb/types.ts';
 import type {StreamKind} from './payloads.ts';
-import {frameOf, payloadOf} from './payloads.ts';
+import {frameOf, payloadOf, streamedSizeOf} from './payloads.ts';
 import type {PeerStatus} from './peer-status.ts';
 import type {TransportContext} from './raft-port.ts';
 import {headerTo} from './raft-port.ts';
@@ -17,6 +20,9 @@ import {CONNECTION_TIMEOUT_US} from './stream-writer.ts';
 
 /** DialRetryFrequency. */
 const DIAL_EVERY_US = 100_000;
+/** statusErrorInterval and statusMonitoringInterval. */
+const FIRST_PROBE_US = 5_000_000;
+const PROBE_EVERY_US = 30_000_000;
 
 export interface StreamReaderOptions {
   readonly peer: MemberId;
@@ -30,11 +36,15 @@ export interface StreamReaderOptions {
 export class StreamReader {
   private readonly context: TransportContext;
   private readonly options: StreamReaderOptions;
+  private readonly measures: PeerMeasures;
   private lastFrameUs = 0;
+  private nextProbeUs: number;
 
   constructor(context: TransportContext, options: StreamReaderOptions) {
     this.context = context;
     this.options = options;
+    this.measures = measuresOf(context.env).peer(options.peer);
+    this.nextProbeUs = context.env.clock.monotonicUs() + FIRST_PROBE_US;
   }
 
   /** The reader's loop. */
@@ -81,11 +91,20 @@ export class StreamReader {
       if (frame === undefined) break;
       this.lastFrameUs = env.clock.monotonicUs();
       const payload = payloadOf(frame);
-      if (payload.kind === 'raft') this.deliver(payload.message);
+      if (payload.kind === 'raft') {
+        this.measures.receivedBytes += streamedSizeOf(frame);
+        this.deliver(payload.message);
+      } else if (this.lastFrameUs >= this.nextProbeUs) this.probe(connection);
     }
     watchdog.cancel();
     if (connection.ending === 'reset') this.options.status.deactivate();
     connection.close();
+  }
+
+  /** etcd has two probers for each peer, with requests of their own. Here each of the two streams takes the time of its connection. */
+  private probe({roundTripUs}: Connection): void {
+    this.nextProbeUs = this.lastFrameUs + PROBE_EVERY_US;
+    if (roundTripUs !== undefined) this.measures.roundTrips.observe(roundTripUs);
   }
 
   private deliver(message: Message): void {

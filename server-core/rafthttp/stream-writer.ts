@@ -1,16 +1,19 @@
 // server-core/rafthttp/stream-writer.ts: the sending end of one stream to one peer. etcd: rafthttp/stream.go,
 // streamWriter. The peer opens the connection; it is attached here and replaces the previous one. Messages wait in a
 // bounded buffer; if the connection breaks, they are lost and raft is notified. A quiet link has its own heartbeat.
+
 import type {MemberId} from '../../base/ids.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {select, sleepUs} from '../../env/fiber.ts';
+import type {PeerMeasures} from '../../env/measures.ts';
+import {measuresOf} from '../../env/measures.ts';
 import type {Connection, Frame} from '../../env/network.ts';
 import {NetworkError} from '../../env/network.ts';
 import {Channel} from '../../env/sync.ts';
 import {Ticker} from '../../env/ticker.ts';
 import {messageSize} from '../raftpb/codec.ts';
 import type {Message} from '../raftpb/types.ts';
-import {frameOf} from './payloads.ts';
+import {frameOf, streamedSizeOf} from './payloads.ts';
 import type {PeerStatus} from './peer-status.ts';
 import type {TransportContext} from './raft-port.ts';
 
@@ -30,6 +33,7 @@ export class StreamWriter {
   private readonly context: TransportContext;
   private readonly peer: MemberId;
   private readonly status: PeerStatus;
+  private readonly measures: PeerMeasures;
   private queue = new Channel<Message>(BUFFER_MESSAGES);
   private connection: Connection | undefined;
   /** A message that was taken from the queue waits for room in the send buffer. */
@@ -40,6 +44,7 @@ export class StreamWriter {
     this.context = context;
     this.peer = peer;
     this.status = status;
+    this.measures = measuresOf(context.env).peer(peer);
   }
 
   /** Is a connection attached that is not known to be broken? */
@@ -52,7 +57,7 @@ export class StreamWriter {
     const {connection} = this;
     // Nothing waits before it: the loop need not run for this message.
     const isFree = connection?.ending === undefined && this.queue.length === 0 && !this.isWriting;
-    if (isFree && connection?.trySend(raftFrame(message))) return true;
+    if (isFree && connection !== undefined && this.tryWrite(connection, raftFrame(message))) return true;
     return this.queue.trySend(message);
   }
 
@@ -115,7 +120,7 @@ export class StreamWriter {
     if (connection === undefined) return false;
     const deadlineUs = clock.monotonicUs() + CONNECTION_TIMEOUT_US;
     try {
-      while (!connection.trySend(frame)) {
+      while (!this.tryWrite(connection, frame)) {
         if (clock.monotonicUs() >= deadlineUs)
           throw new NetworkError('timeout', `write to ${connection.remoteAddress}`);
         yield* sleepUs(clock, FULL_BUFFER_RETRY_US);
@@ -128,6 +133,12 @@ export class StreamWriter {
     }
   }
 
+  private tryWrite(connection: Connection, frame: Frame): boolean {
+    const isSent = connection.trySend(frame);
+    if (isSent) this.measures.sentBytes += streamedSizeOf(frame);
+    return isSent;
+  }
+
   private take(connection: Connection | undefined): void {
     if (connection === undefined) return;
     this.drop();
@@ -136,6 +147,7 @@ export class StreamWriter {
   }
 
   private broken(): void {
+    this.measures.failedCount++;
     this.status.deactivate();
     this.context.env.trace.mark('rafthttp: stream broken');
     this.drop();

@@ -1,10 +1,13 @@
 // server-core/rafthttp/transport.ts: the member's side of the network between members: its peers, and what they dial.
 // etcd: rafthttp/transport.go and http.go.
+
 import type {MemberId} from '../../base/ids.ts';
 import type {Fiber, FiberHandle} from '../../env/fiber.ts';
 import {until} from '../../env/fiber.ts';
 import type {FileData} from '../../env/file-image.ts';
+import {measuresOf} from '../../env/measures.ts';
 import type {Connection, Listener} from '../../env/network.ts';
+import {messageSize} from '../raftpb/codec.ts';
 import type {Message} from '../raftpb/types.ts';
 import type {PeerHeader} from './payloads.ts';
 import {answer, payloadOf} from './payloads.ts';
@@ -118,6 +121,7 @@ export class Transport {
         }
         case 'post':
           if (!this.admit(connection, payload.header)) return connection.close();
+          this.received(payload.message, 0);
           if (raft.process(payload.message)) answer(connection, 204, '');
           else answer(connection, 403, 'cannot process message');
           break;
@@ -161,6 +165,10 @@ export class Transport {
     return true;
   }
 
+  private received(message: Message, moreBytes: number): void {
+    measuresOf(this.context.env).peer(message.from).receivedBytes += messageSize(message) + moreBytes;
+  }
+
   private *receiveSnapshot(connection: Connection, message: Message, db: FileData): Fiber<void> {
     const {raft, env} = this.context;
     let at = 0;
@@ -171,6 +179,7 @@ export class Transport {
       if (payload.kind !== 'snapshot-chunk' || at + payload.sizeBytes > db.length) return connection.reset();
       at += payload.sizeBytes;
     }
+    this.received(message, db.length);
     env.trace.mark('rafthttp: snapshot received');
     yield* raft.saveSnapshotDb(message.snapshot?.metadata.index ?? 0, db);
     if (raft.process(message)) answer(connection, 204, '');

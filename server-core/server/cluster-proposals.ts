@@ -1,11 +1,13 @@
 // server-core/server/cluster-proposals.ts: what a member proposes about the cluster: its own attributes, the version, a downgrade job, and
 // membership changes. Up to 3.5 the first two go as v2 requests. etcd: publish, publishV3, updateClusterVersion, configure.
+
 import {must} from '../../base/assert.ts';
 import type {Id64} from '../../base/ids.ts';
 import {toId64} from '../../base/ids.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {after, select, until} from '../../env/fiber.ts';
+import {measuresOf} from '../../env/measures.ts';
 import type {Promised} from '../../env/sync.ts';
 import type {V2Request} from '../etcdserverpb/v2-request.ts';
 import {encodeV2Request, v2Request} from '../etcdserverpb/v2-request.ts';
@@ -110,8 +112,12 @@ export class ClusterProposals {
       raft.node.propose(encodeV2Request({...request, id}));
       raft.stepped();
     }
+    const measures = measuresOf(env);
+    measures.proposalsPending++;
     const outcome = yield* select(env, {result, deadline});
+    measures.proposalsPending--;
     if (outcome.kind === 'result') return outcome.value;
+    measures.proposalsFailed++;
     waiters.forget(id);
     return timeoutError(startedUs);
   }
@@ -128,8 +134,12 @@ export class ClusterProposals {
       waiters.forget(id);
       return ERR_PROPOSAL_DROPPED;
     }
+    const measures = measuresOf(env);
+    measures.proposalsPending++;
     const outcome = yield* select(env, {result, deadline});
+    measures.proposalsPending--;
     if (outcome.kind === 'result') return outcome.value;
+    measures.proposalsFailed++;
     waiters.forget(id);
     return timeoutError(startedUs);
   }

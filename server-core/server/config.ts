@@ -126,6 +126,8 @@ export interface ServerConfig {
   readonly enableV2: boolean;
   /** --enable-grpc-gateway; releases before 3.4 always have the JSON gateway. */
   readonly enableGrpcGateway: boolean;
+  /** --metrics=extensive: /metrics has the durations of calls. */
+  readonly extensiveMetrics: boolean;
   /** --v2-deprecation: from `write-only` on content of the v2 API keeps a member from starting, unless the stage skips the check. */
   readonly v2Deprecation: V2Stage;
   /** --proxy: the process forwards requests of the v2 API, and is no member. */
@@ -212,6 +214,7 @@ export function qualifyServerConfig(input: ServerConfigInput): ServerConfig {
     unsafeNoFsync: false,
     enableV2: !switchesOf(V2_CHANGES, input.release).servesV2OnRequest,
     enableGrpcGateway: true,
+    extensiveMetrics: false,
     v2Deprecation: v2StagesOf(input.release).default,
     proxy: 'off',
     proxyFailureWaitMs: 5_000,

@@ -46,7 +46,7 @@ export function listenersOf(release: string, flags: Flags): MemberListener[] {
   });
 }
 
-/** The port by which our own tools ask a member for /health and other pages, whichever listener has them. No member listens on it. */
+/** The port by which our own tools request /health and other pages of a member, whichever listener has them. No member listens on it. */
 export const PAGES_PORT = 80;
 
 /** Other numbers that lead to a listener: PAGES_PORT, and those in the URLs for HTTP and metrics, unless they are taken. */

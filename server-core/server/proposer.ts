@@ -4,6 +4,8 @@ import type {ByteString} from '../../base/byte-string.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {after, select} from '../../env/fiber.ts';
+import type {Measures} from '../../env/measures.ts';
+import {measuresOf} from '../../env/measures.ts';
 import type {Promised} from '../../env/sync.ts';
 import type {RaftRequestBody} from '../etcdserverpb/raft-request.ts';
 import {encodeInternalRaftRequest, raftRequest} from '../etcdserverpb/raft-request.ts';
@@ -70,9 +72,11 @@ export interface ProposerHost {
 
 export class Proposer {
   private readonly host: ProposerHost;
+  private readonly measures: Measures;
 
   constructor(host: ProposerHost) {
     this.host = host;
+    this.measures = measuresOf(host.env);
   }
 
   /** Proposes on behalf of the owner of a token, and waits until this member has applied the request. */
@@ -113,6 +117,7 @@ export class Proposer {
     // raft's node accepts no proposals while the leader is unknown (node.run, propc).
     if (!(yield* this.host.hasLeader(limitUs))) {
       waiters.forget(id);
+      this.measures.proposalsFailed++;
       return noLeaderError(this.host.behaviours);
     }
     const isLost = this.host.appliedIndex() > losesProposalsAfter;
@@ -120,11 +125,15 @@ export class Proposer {
     raft.stepped();
     if (dropped !== undefined && this.host.behaviours.answersDroppedProposal) {
       waiters.forget(id);
+      this.measures.proposalsFailed++;
       return ERR_PROPOSAL_DROPPED;
     }
+    this.measures.proposalsPending++;
     const outcome = yield* select(env, {result, deadline});
+    this.measures.proposalsPending--;
     if (outcome.kind === 'deadline') {
       waiters.forget(id);
+      this.measures.proposalsFailed++;
       return this.host.timeoutError(startedUs);
     }
     return this.withHeader(outcome.value);

@@ -130,7 +130,7 @@ test.each<[string, Flags, string]>([
 });
 
 test.each<[string, Flags, string]>([
-  ['3.6.0', {metrics: 'extensive'}, '--metrics: the simulation has nothing that it would change'],
+  ['3.6.0', {'enable-pprof': 'true'}, '--enable-pprof: the simulation has nothing that it would change'],
   ['3.6.0', {'heartbeat-interval': '50'}, '--heartbeat-interval: cluster.tickMs sets it'],
   ['3.5.16', {'experimental-snapshot-catchup-entries': '5'}, 'cluster.snapshotCatchUpEntries sets it'],
   [

@@ -25,17 +25,10 @@ import {FLAG_CHANGES} from '../release/ledger/flags.ts';
 import {LEASE_CHANGES} from '../release/ledger/lease.ts';
 import {START_CHANGES} from '../release/ledger/start.ts';
 import {fixesOf, isOf0, minorOf, versionOf} from '../release/release.ts';
+import {autoCompactionOf} from './compaction-flags.ts';
 import type {AutoCompaction} from './compactor.ts';
 import type {GivenFlag} from './flag-values.ts';
-import {
-  durationText,
-  inexact,
-  parseDuration,
-  readBool,
-  readDurationNs,
-  readInteger,
-  unreadable,
-} from './flag-values.ts';
+import {durationText, inexact, readBool, readDurationNs, readInteger, unreadable} from './flag-values.ts';
 import {checkHttpListeners, checkPeerListeners} from './listen-urls.ts';
 import type {V2Stage} from './start-flags.ts';
 import {v2StagesOf} from './start-flags.ts';
@@ -65,6 +58,7 @@ export interface FlagSettings {
   unsafeNoFsync?: boolean;
   enableV2?: boolean;
   enableGrpcGateway?: boolean;
+  extensiveMetrics?: boolean;
   v2Deprecation?: V2Stage;
   maxLearners?: number;
   compactionBatchLimit?: number;
@@ -181,6 +175,7 @@ const SETTERS: ReadonlyMap<string, Setter> = new Map<string, Setter>([
   ['watch-progress-notify-interval', setProgressInterval],
   ['enable-v2', bool('enableV2')],
   ['enable-grpc-gateway', bool('enableGrpcGateway')],
+  ['metrics', (settings, {text}) => Object.assign(settings, {extensiveMetrics: text === 'extensive'})],
   ['proxy', setProxy],
   ['proxy-failure-wait', integer('uint', 'proxyFailureWaitMs')],
   ['proxy-refresh-interval', integer('uint', 'proxyRefreshMs')],
@@ -263,7 +258,8 @@ export function qualifyFlags(release: string, flags: Flags): FlagOutcome {
     checkCheckpointWarning(release, settings);
     storeCheckpointsIfFixed(release, settings);
     const texts = new Map(given.map(({name, text}) => [name, text]));
-    applyAutoCompaction(release, settings, texts);
+    const autoCompaction = autoCompactionOf(release, texts);
+    if (autoCompaction !== undefined) settings.autoCompaction = autoCompaction;
   } catch (error) {
     if (error instanceof FlagRefusal) return {kind: 'refused', message: error.message};
     throw error;
@@ -463,41 +459,3 @@ function applyGates(release: string, settings: FlagSettings, given: readonly Giv
     }
   }
 }
-
-const HOUR_US = 3_600_000_000;
-
-/** --auto-compaction-mode and -retention. etcd: parseCompactionRetention; up to 3.2 a number of hours. */
-function applyAutoCompaction(release: string, settings: FlagSettings, texts: ReadonlyMap<string, string>): void {
-  const {requiresCompactionMode, retentionIsDuration} = switchesOf(FLAG_CHANGES, release);
-  const mode = texts.get('auto-compaction-mode') ?? 'periodic';
-  const text = texts.get('auto-compaction-retention') ?? '0';
-  const retention: GivenFlag = {name: 'auto-compaction-retention', text};
-  if (mode === '' && requiresCompactionMode) throw new FlagRefusal('undefined auto-compaction-mode');
-  if (mode === '') throw inexact({name: 'auto-compaction-mode', text: mode}, 'no mode at all is not simulated');
-  if (mode !== 'periodic' && mode !== 'revision') throw new FlagRefusal(`unknown auto-compaction-mode "${mode}"`);
-  const amount = retentionIsDuration ? retentionOf(release, mode, retention) : hoursOf(retention);
-  if (amount < 0) throw inexact(retention, 'a retention below zero is not simulated');
-  if (!Number.isSafeInteger(amount)) throw inexact(retention, 'the retention is simulated in whole microseconds');
-  if (amount > 0) settings.autoCompaction = {mode, retention: amount};
-}
-
-/** Up to 3.2 the flag is an int. */
-const hoursOf = (retention: GivenFlag): number => readInteger(retention, 'int') * HOUR_US;
-
-/** Revisions or microseconds. 3.3.0 and 3.3.1 take a bare number for hours in both modes. */
-function retentionOf(release: string, mode: AutoCompaction['mode'], given: GivenFlag): number {
-  const {text} = given;
-  const {retentionCountsRevisions, rejectsNegativeRetention} = switchesOf(FLAG_CHANGES, release);
-  if (/^-\d+$/.test(text) && !rejectsNegativeRetention) {
-    throw inexact(given, 'a retention below zero is not simulated');
-  }
-  const countsRevisions = mode === 'revision' && retentionCountsRevisions;
-  if (/^\+?\d+$/.test(text)) return countsRevisions ? Number(text) : Number(text) * scaleOf(mode) * HOUR_US;
-  const parsed = parseDuration(text);
-  const what = retentionCountsRevisions ? 'CompactionRetention' : 'AutoCompactionRetention';
-  if (parsed.kind === 'refused') throw new FlagRefusal(`error parsing ${what}: ${parsed.message}`);
-  return mode === 'revision' ? parsed.ns : parsed.ns / 1_000;
-}
-
-/** A duration in the mode that counts revisions counts its nanoseconds. */
-const scaleOf = (mode: AutoCompaction['mode']): number => (mode === 'revision' ? 1_000 : 1);

@@ -5,10 +5,12 @@
 // Not modelled: renaming a new WAL if its parent directory cannot be synced (etcd then exits too).
 // Guarantee: everything that save() returned for (with entries, or a new term or vote) is read back after any crash,
 // unless the disk was faulty.
+
 import {assert, must} from '../../base/assert.ts';
 import type {Disk, DiskFile} from '../../env/disk.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
+import {measuresOf} from '../../env/measures.ts';
 import {Mutex} from '../../env/sync.ts';
 import {encodeEntryHead, encodeHardState} from '../raftpb/codec.ts';
 import type {Entry, HardState} from '../raftpb/types.ts';
@@ -52,7 +54,7 @@ export interface WalOptions {
 }
 
 /** The environment a WAL works in. */
-export type WalEnv = Pick<Env, 'disk' | 'failpoints' | 'trace' | 'spawn'>;
+export type WalEnv = Pick<Env, 'disk' | 'failpoints' | 'trace' | 'spawn'> & Partial<Pick<Env, 'clock'>>;
 
 export class Wal {
   private readonly env: WalEnv;
@@ -260,7 +262,12 @@ export class Wal {
     const {skipsSync = false, behaviours} = this.options;
     if (skipsSync && behaviours.losesUnsyncedRecords) return;
     yield* this.writer.flush();
-    if (!skipsSync) yield* file.sync();
+    if (skipsSync) return;
+    // Offline tools have no clock.
+    const {clock} = this.env;
+    const startedUs = clock?.monotonicUs() ?? 0;
+    yield* file.sync();
+    if (clock !== undefined) measuresOf(this.env).walSyncs.observe(clock.monotonicUs() - startedUs);
   }
 
   private appendState(hardState: HardState): Fiber<void> {

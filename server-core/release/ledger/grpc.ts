@@ -95,7 +95,6 @@ export const GRPC_CHANGES = {
     where: 'go.mod: google.golang.org/protobuf',
     ids: '#21751',
     since: '3.7',
-    notSimulated: 'clients of the simulator send correct messages',
   },
   checksRevokedCertificates: {
     what: 'gRPC accepted revoked client certificates if HTTP had a port of its own.',

@@ -153,7 +153,7 @@ export const HTTP_CHANGES = {
     since: '3.0.4+, 3.1-3.7',
   },
   gatewaySkipsUnknownFields: {
-    what: 'The JSON gateway skips fields that it does not know. Before, it rejected the request.',
+    what: 'The JSON gateway skips unknown fields. Before, it rejected the request.',
     see: 'POST /v3alpha/kv/range with another field',
     where: 'go.mod: grpc-gateway',
     ids: 'gateway-unknown-fields',

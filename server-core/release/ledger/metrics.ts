@@ -1,7 +1,7 @@
 // server-core/release/ledger/metrics.ts: changes of /metrics.
 import type {Changes} from './change.ts';
 
-const NOT_COUNTED = 'it measures a real process: time, memory, files or bytes on the wire';
+const NOT_COUNTED = 'no alert rule or dashboard of etcd reads it';
 
 export const METRICS_CHANGES = {
   countsLeaders: {
@@ -128,7 +128,6 @@ export const METRICS_CHANGES = {
     where: 'v3rpc/grpc.go: Server',
     ids: 'CHANGELOG-3.1',
     since: '3.1-3.7',
-    notSimulated: NOT_COUNTED,
     notice: {kind: 'clients', gained: 'The metrics etcd_grpc_* are replaced by grpc_server_*.'},
   },
   countsRejectedCalls: {
@@ -137,7 +136,6 @@ export const METRICS_CHANGES = {
     where: 'v3rpc/grpc.go: Server',
     ids: '#21336 #21329',
     since: '3.5.28+, 3.6.9+, 3.7',
-    notSimulated: NOT_COUNTED,
   },
   countsPeerFailures: {
     what: 'All failed messages to peers are counted.',
@@ -145,7 +143,27 @@ export const METRICS_CHANGES = {
     where: 'rafthttp/peer.go: send',
     ids: '#9437',
     since: '3.1.13+, 3.2.18+, 3.3.3+, 3.4-3.7',
-    notSimulated: NOT_COUNTED,
+  },
+  countsSendFailures: {
+    what: 'New metric etcd_network_peer_sent_failures_total.',
+    see: 'kill a follower, GET /metrics',
+    where: 'rafthttp/metrics.go',
+    ids: '64e1a327e',
+    since: '3.1-3.7',
+  },
+  startsGrpcSeries: {
+    what: 'The metrics of gRPC have each method and code from the start, with the value 0.',
+    see: 'GET /metrics',
+    where: 'v3rpc/grpc.go: Server',
+    ids: '627cffd6f',
+    since: '3.1.20+, 3.2.25+, 3.3-3.7',
+  },
+  measuresLongRoundTrips: {
+    what: 'The histogram of round trips between peers ends at 3.3 s. Before, it ended at 0.8 s.',
+    see: '3 members, GET /metrics',
+    where: 'rafthttp/metrics.go',
+    ids: '5a9e48be3',
+    since: '3.4-3.7',
   },
   namesGoVersion: {
     what: 'New metric etcd_server_go_version.',
