@@ -69,12 +69,12 @@ test('settings that do not go together are among them, also next to a section wi
     {kind: 'start', member: 'm2'},
     {kind: 'snapshot-restore', members: ['m4'], release: '3.6.0'},
   ];
-  const cluster = {release: '3.6.0', flags: {'max-leaners': '2', metrics: 'extensive', 'max-learners': 'x'}};
+  const cluster = {release: '3.6.0', flags: {'max-leaners': '2', 'enable-pprof': 'true', 'max-learners': 'x'}};
   expect(mistakesIn({planVersion: 1, cluster, steps, history: 'nonsense', traffic: {keyCount: 0}}).slice(1)).toEqual([
     'traffic.keyCount: 0 is not supported; use a whole number from 1 to 10000',
     expect.stringContaining('history: nonsense: there is no such history; use fresh, '),
     'cluster.flags: --max-leaners: etcd has no such flag from 3.0 to 3.7; the nearest is --max-learners',
-    'cluster.flags: --metrics: the simulation has nothing that it would change',
+    'cluster.flags: --enable-pprof: the simulation has nothing that it would change',
     expect.stringContaining('cluster.flags: etcd 3.6.0 does not start: invalid value "x"'),
     'steps.0: stop: there is no member m9; there are m1, m2, m3',
     'steps.1: start: m2 runs already',
