@@ -20,6 +20,8 @@ export interface SnapshotFile {
   /** Without the checksum at the end. It is read where it is needed. */
   readonly database: FileData;
   readonly content: DbContent;
+  /** That of its last key; 0: it has none. */
+  readonly revision: number;
   readonly state: StoredState;
   /** A usual release of its cluster version. */
   readonly release: string | undefined;
@@ -52,5 +54,5 @@ export async function readSnapshotFile(path: string): Promise<SnapshotFile> {
   if (db.content.members.length === 0)
     throw new InputError(`--snapshot ${path}: it has no members, so it is not from a running cluster of etcd`);
   const state = must(storedState(survey), 'the database was read');
-  return {path, database, content: db.content, state, release: releaseOfDir(survey)};
+  return {path, database, content: db.content, revision: db.revision, state, release: releaseOfDir(survey)};
 }

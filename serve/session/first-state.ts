@@ -36,12 +36,14 @@ export async function firstStateOf(options: ServeOptions): Promise<FirstState> {
 
 async function ofSnapshot(path: string): Promise<FirstState> {
   const {readSnapshotFile} = await import('../../etcd-files/snapshot-file.ts');
-  const {database, release, content} = await readSnapshotFile(path);
+  const {database, release, content, revision} = await readSnapshotFile(path);
   requireSize(database, path);
+  // The checks omit users if a store begins with keys. They take an empty one for that of a new cluster.
+  const hidesUsers = revision <= 1 && content.auth.users.length + content.auth.roles.length > 0;
   return {
     release,
     data: [],
-    hasHistory: content.auth.users.length === 0 && content.alarms.length === 0 && database.length <= CHECKED_BYTES_MAX,
+    hasHistory: !hidesUsers && content.alarms.length === 0 && database.length <= CHECKED_BYTES_MAX,
     notes: [],
     async start(cluster) {
       const bytes = bytesOf(database);
