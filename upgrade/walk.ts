@@ -52,7 +52,7 @@ export interface WalkResult {
   readonly leftOut: readonly LeftOutName[];
 }
 
-/** As failureOf(), with what was left out. */
+/** As failureOf(), with what its checks omit. */
 export async function resultOf(walk: Walk, options: WalkOptions): Promise<WalkResult> {
   const leftOut: LeftOutName[] = [];
   const failure = await failureOf(walk, options, (run) => leftOut.push(...run.leftOut.map(({name}) => name)));

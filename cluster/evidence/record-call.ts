@@ -1,4 +1,4 @@
-// cluster/evidence/record-call.ts: what one call adds to the history, whoever sends it: a simulated client or a real one.
+// cluster/evidence/record-call.ts: what one call adds to the history, for simulated clients and real ones.
 // Calls that concern the key-value store become operations, also the writes that members make for locks and elections. Leases are recorded too.
 
 import type {LeaseId} from '../../base/ids.ts';

@@ -27,7 +27,7 @@ export interface RecordedRpc {
 export const GIVEN_UP: CallError = {
   kind: 'error',
   code: 'Canceled',
-  message: 'the client has given up, or has lost its connection',
+  message: 'the client has cancelled the call, or has lost its connection',
   effect: 'unknown',
 };
 

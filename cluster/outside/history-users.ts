@@ -2,6 +2,7 @@
 // A client of the history is a login, because real clients use one token on several connections. Without a token, it is a connection.
 import {fromUtf8Text} from '../../base/byte-string.ts';
 import {TOKEN_OWNER} from '../../history/call-log.ts';
+import {fromBase64Url} from '../../server-core/auth/passwords.ts';
 import type {Caller} from '../evidence/record-call.ts';
 
 /** Above the clients of a case and of its traffic. */
@@ -33,10 +34,11 @@ export class Senders {
 
 /** The user in a JWT that was made elsewhere. If its signature is wrong, members reject the call before they look at permissions. */
 function claimedUser(token: string): string | undefined {
-  const claims = JWT.exec(token)?.[1];
+  const [, encoded] = JWT.exec(token) ?? [];
+  const claims = encoded === undefined ? undefined : fromBase64Url(encoded);
   if (claims === undefined) return undefined;
   try {
-    const {username}: {readonly username?: unknown} = Object(JSON.parse(Buffer.from(claims, 'base64url').toString()));
+    const {username}: {readonly username?: unknown} = Object(JSON.parse(new TextDecoder().decode(claims)));
     return typeof username === 'string' ? fromUtf8Text(username) : undefined;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;

@@ -8,7 +8,6 @@ import {knownFieldsOf} from '../../server-core/mvcc/known-fields.ts';
 import {NO_WATCH} from '../../server-core/watch/watcher.ts';
 import type {Caller} from '../evidence/record-call.ts';
 import {recordWatchEvent, startRecording, type WatchRecording} from '../evidence/record-watch.ts';
-import type {RecordedRpc} from './history-calls.ts';
 
 type WatchId = WatchResponse['watchId'];
 
@@ -19,7 +18,7 @@ interface Asked {
   readonly cancelled: WatchId[];
 }
 
-export class RecordedWatches implements RecordedRpc {
+export class RecordedWatches {
   private readonly caller: Caller;
   private readonly member: string;
   private readonly all: WatchRecording[];
@@ -45,7 +44,7 @@ export class RecordedWatches implements RecordedRpc {
       this.asked.push({recording, cancelled: []});
       recorder.leftOut.add('open-watches');
     } else if (cancel !== undefined) {
-      // From now on, the member owes this watch nothing.
+      // From now on, the member need not send anything for this watch.
       this.close(cancel.watchId, CANCELLED);
       for (const {cancelled} of this.asked) cancelled.push(cancel.watchId);
     }
@@ -80,7 +79,7 @@ export class RecordedWatches implements RecordedRpc {
     const asked = this.asked.shift();
     if (asked === undefined) return;
     const {recording} = asked;
-    // The id in a refusal can be that of another watch.
+    // The id in a rejection can be that of another watch.
     if (canceled) return this.add(recording, failure(cancelReason));
     this.add(recording, {
       kind: 'created',
@@ -88,7 +87,7 @@ export class RecordedWatches implements RecordedRpc {
       header,
       startRevision: recording.request.startRevision ?? 0,
     });
-    // Responses have only the id, so they cannot be told from those for its other owner.
+    // Responses have only the id, so they may be for its other owner.
     const isAmbiguous = watchId === NO_WATCH || this.used.has(watchId);
     this.used.add(watchId);
     if (isAmbiguous) this.caller.recorder.leftOut.add('reused-watch-ids');

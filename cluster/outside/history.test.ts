@@ -8,12 +8,12 @@ import {evidenceOf} from '../../checkers/run-evidence.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import {recordOf} from '../../library/case/record.ts';
 import type {CaseRun} from '../../library/case/simulate.ts';
+import {odd, served} from '../../library/case/testing/through-gate.ts';
+import type {WireLine} from '../../library/case/testing/wire-client.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {NO_LEASE} from '../../server-core/etcdserverpb/types.ts';
 import {KEY_FILES, OWN_KEY} from '../setup/token-key.ts';
 import {drawOddRequest} from './testing/odd-requests.ts';
-import {odd, served} from './testing/through-gate.ts';
-import type {WireLine} from './testing/wire-client.ts';
 
 const messagesOf = ({findings}: Pick<CaseRun, 'findings'>) => findings.map(({rule, message}) => `${rule}: ${message}`);
 const gapsOf = ({leftOut}: CaseRun) => leftOut.map(({name}) => name);
@@ -240,7 +240,7 @@ test('the user of a JWT that was made elsewhere', async () => {
   expect(gapsOf(run)).not.toContain('unknown-tokens');
 });
 
-test.each(['2.3', '3.4'])('the v2 API of %s: plain keys are checked, and directories are left out', async (release) => {
+test.each(['2.3', '3.4'])('the v2 API of %s: plain keys are checked, and directories are not', async (release) => {
   const flags = release === '3.4' ? {'enable-v2': true} : {};
   const run = await served({release, flags}, async (clients) => {
     const line = clients.connect('m1');

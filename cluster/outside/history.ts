@@ -1,4 +1,5 @@
 // cluster/outside/history.ts: the frames of real clients as the history that the checks take. It only looks, so a run has the same events without it.
+import {hostOf} from '../../base/address.ts';
 import {TOKEN_OWNER} from '../../history/call-log.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import {certificateNameOf} from '../../server-core/auth/certificate-token.ts';
@@ -9,6 +10,7 @@ import type {RpcError} from '../../server-core/rpctypes/error.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import type {HttpAnswer} from '../etcdctl/commands.ts';
 import type {Caller} from '../evidence/record-call.ts';
+import {recordV2Write} from '../evidence/v2-writes.ts';
 import type {ClusterPort} from '../port.ts';
 import type {GateTap} from './gate.ts';
 import {GIVEN_UP, type RecordedRpc, recordRpc} from './history-calls.ts';
@@ -100,9 +102,11 @@ export class OutsideHistory implements GateTap {
     if (isLast) rpc.ended(error && {...error, effect: effectOf(error, method)});
   }
 
-  /** Records a request of a case that may be for the JSON gateway. Returns what records its response, or that there was none. */
-  gatewayRequest(member: string, request: HttpRequest): (answer: HttpAnswer | undefined) => void {
-    const http = request.target.startsWith('/v3') ? this.beginHttp({member, open: new Map()}, request) : undefined;
+  /** Records an HTTP request of a case. `address`: a member, also with a port. Returns what records its response, or that there was none. */
+  requestOfCase(address: string, request: HttpRequest): (answer: HttpAnswer | undefined) => void {
+    if (!request.target.startsWith('/v3'))
+      return recordV2Write(this.port.historyOf(address).recorder, address, request);
+    const http = this.beginHttp({member: hostOf(address), open: new Map()}, request);
     return (answer) => {
       if (answer !== undefined) http?.head({headers: {}, ...answer});
       http?.ended(answer !== undefined);

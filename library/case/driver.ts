@@ -1,7 +1,6 @@
 // library/case/driver.ts: executes the inputs of a case. Each is written to the journal first, so a replay can do the same again; nothing else
 // may touch the world.
 
-import {hostOf} from '../../base/address.ts';
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
@@ -10,7 +9,6 @@ import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
 import {clientAddress, curl, saveSnapshot} from '../../cluster/etcdctl/commands.ts';
 import {askV2} from '../../cluster/etcdctl/v2-commands.ts';
 import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
-import {recordV2Write} from '../../cluster/evidence/v2-writes.ts';
 import {untilMet} from '../../cluster/members/expectations.ts';
 import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
 import type {Endpoint} from '../../cluster/operator/health.ts';
@@ -291,12 +289,8 @@ export class Driver {
     },
     'set-traffic': ({id, mode}) => this.traffic[id]?.(mode),
     http: ({member, path, method, body = '', user, headers}) => {
-      const returned = recordV2Write(this.port.historyOf(member).recorder, member, {
-        method: method ?? 'GET',
-        target: path,
-      });
       const request = {method: method ?? 'GET', target: path, headers: headers ?? {}, body};
-      const answered = this.outside.gatewayRequest(hostOf(member), request);
+      const returned = this.outside.requestOfCase(member, request);
       const ofPeer = peerRequest(this.port, {member, path, method});
       return this.operate<HttpAnswer>(function* (env) {
         const answer =
@@ -306,7 +300,6 @@ export class Driver {
               ? yield* curl(env, clientAddress(member), path)
               : yield* askV2(env, clientAddress(member), {method: method ?? 'GET', target: path, body, user, headers});
         returned(answer);
-        answered(answer);
         return answer ?? {kind: 'request-unanswered', member, method: method ?? 'GET', path};
       });
     },

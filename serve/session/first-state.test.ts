@@ -3,15 +3,15 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {served} from '../../cluster/outside/testing/through-gate.ts';
-import {WireClients} from '../../cluster/outside/testing/wire-client.ts';
+import {served} from '../../library/case/testing/through-gate.ts';
+import {WireClients} from '../../library/case/testing/wire-client.ts';
 import {startServing} from './served-cluster.ts';
 
 const ROOT = {name: 'root', password: 'p'};
 
 test.each([
   [undefined, []],
-  ['stale-read', ['linearizability']],
+  ['stale-read', ['linearizability', 'revision-monotonic']],
 ])('a snapshot with users and a lease, with the defect %s', async (plant, checks) => {
   const out = mkdtempSync(join(tmpdir(), 'etcdsim-first-state-'));
   onTestFinished(() => rmSync(out, {recursive: true, force: true}));

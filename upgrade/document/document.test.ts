@@ -71,12 +71,12 @@ test('an answer about data says that flags were not tried', async () => {
   expect(textOf({...answer, upgrade: {...answer.upgrade, data: []}})).toMatch(/Not tried: .*your flags/);
 });
 
-test('an answer says what the checks of its runs left out', async () => {
+test('an answer says what the checks of its runs omitted', async () => {
   const answer = await answerOf(['3.5.33', '3.6.14'], {facts: FACTS});
   const leftOut = [{kind: 'check', name: 'history', runCount: 4}] as const;
-  expect(textOf(answer)).not.toContain('Left out');
+  expect(textOf(answer)).not.toContain('Omitted');
   expect(textOf({...answer, leftOut})).toContain(
-    'Left out: not checked: the history (the members began with data; 4 runs).',
+    'Omitted: not checked: the history (the members began with data; 4 runs).',
   );
 });
 

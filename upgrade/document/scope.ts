@@ -32,7 +32,7 @@ export function scopeSection(
     ...assumed.map((text) => paragraph(text, 'Assumed')),
     ...notes.map((text) => paragraph(text)),
     paragraph(`${listed(notTried(upgrade))}.`, 'Not tried'),
-    ...leftOutLines(answer.leftOut).map((line) => paragraph(`${line}.`, 'Left out')),
+    ...leftOutLines(answer.leftOut).map((line) => paragraph(`${line}.`, 'Omitted')),
     ...flagNotes(upgrade),
     ...nextStep(answer, hasPlan),
   ];

@@ -1,8 +1,8 @@
-// cluster/outside/testing/through-gate.ts: a case whose clients send raw inputs, with the history of real clients.
+// library/case/testing/through-gate.ts: a case whose clients send raw inputs, with the history of real clients.
 import {Random} from '../../../base/random.ts';
-import type {ClusterOptions} from '../../../library/api/case.ts';
-import type {Cluster} from '../../../library/case/cluster.ts';
-import {runCase} from '../../../library/case/simulate.ts';
+import type {ClusterOptions} from '../../api/case.ts';
+import type {Cluster} from '../cluster.ts';
+import {runCase} from '../simulate.ts';
 import {oddClient} from './odd-traffic.ts';
 import {WireClients} from './wire-client.ts';
 

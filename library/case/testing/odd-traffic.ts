@@ -1,6 +1,5 @@
-// cluster/outside/testing/odd-traffic.ts: traffic unlike that of scenarios: few values, any option, extreme numbers, and clients that give up at any time.
+// library/case/testing/odd-traffic.ts: traffic unlike that of scenarios: few values, any option, extreme numbers, and clients that give up at any time.
 import type {Random} from '../../../base/random.ts';
-import type {Cluster} from '../../../library/case/cluster.ts';
 import type {RequestOp} from '../../../server-core/etcdserverpb/types.ts';
 import {
   compare,
@@ -10,6 +9,7 @@ import {
   rangeRequest,
   txnRequest,
 } from '../../../server-core/etcdserverpb/types.ts';
+import type {Cluster} from '../cluster.ts';
 import type {WireClients, WireLine} from './wire-client.ts';
 
 const KEYS = ['a', 'b', 'c', 'a/1', 'l/x', '\xff\0'];

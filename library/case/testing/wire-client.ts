@@ -1,8 +1,9 @@
-// cluster/outside/testing/wire-client.ts: a client that sends raw inputs to a gate from the code of a case, as a real client does through its socket.
-import type {CaseTime} from '../../../library/case/time.ts';
+// library/case/testing/wire-client.ts: a client that sends raw inputs to a gate from the code of a case, as a real client does through its socket.
+
+import type {LineEnd, OutsideInput, OutsideOutput} from '../../../cluster/outside/inputs.ts';
 import type {ClientPayload} from '../../../server-core/api/payloads.ts';
 import {type Method, RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
-import type {LineEnd, OutsideInput, OutsideOutput} from '../inputs.ts';
+import type {CaseTime} from '../time.ts';
 
 /** The fields of a message; the others have their zero value. */
 type Fields = Readonly<Record<string, unknown>>;
