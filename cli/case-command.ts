@@ -36,7 +36,7 @@ export async function bisectCases(
     for await (const {one, path, rows} of bisectEach(cases, threadCount, progress, bugsOf)) {
       results.push({title: one.title, path, rows});
       progress.clear();
-      // `known-bugs verify` asks only where its bugs are.
+      // `known-bugs verify` shows only where its bugs are.
       const shown = bugsOf === undefined ? rows : rows.map((row) => ({...row, leftOut: []}));
       if (given.json !== true) for (const line of bisectLines(one, shown)) console.log(line);
     }

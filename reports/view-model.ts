@@ -25,6 +25,13 @@ import {watchBands} from './watch-view.ts';
 /** Maximum number of findings with all their evidence; the page says if the record has more. */
 const FINDING_COUNT_MAX = 200;
 
+/** Without the bytes that real clients sent: they are most of a record, and the page has them as operations. */
+function shownPlan(plan: RunRecord['plan']): RunRecord['plan'] {
+  const {served, journal} = plan;
+  if (served === undefined || !Array.isArray(journal)) return plan;
+  return {...plan, journal: journal.filter((entry) => entry?.input?.do !== 'outside')};
+}
+
 /** The view of a record. Texts are cut at `limits`, those of operations in a finding at FULL_TEXT. */
 export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place: CommandPlace = ANYWHERE): RunView {
   const operations = [...record.operations].sort((a, b) => a.callUs - b.callUs || a.id - b.id);
@@ -57,7 +64,7 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     replay: replayLine(place),
     serve: binariesIn(record.overrides ?? []) === undefined ? serveLine(place) : undefined,
     planSummary: summarizePlan(record.plan),
-    plan: record.plan,
+    plan: shownPlan(record.plan),
     endUs,
     simulatedUs: record.statistics.simulatedUs,
     eventCount: record.statistics.eventCount,

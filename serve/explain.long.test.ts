@@ -45,8 +45,10 @@ test('a stale read after 1,000 requests becomes a case file with a few steps', a
   expect(story?.small.operations).toBeLessThan(4);
   expect(story?.run.command).toBe(`etcdsim replay ${path}`);
   expect(text).toContain(`etcdsim run ${join(out, 'small.case.yaml')}`);
-  expect(runView(record).head.reproduce).toBe('etcdsim replay run.json');
-});
+  const {reproduce, plan} = runView(record).head;
+  expect(reproduce).toBe('etcdsim replay run.json');
+  expect(plan['journal']).toHaveLength(record.plan['journal'].filter(({input}) => input.do !== 'outside').length);
+}, 600_000);
 
 test('a known bug is named as the cause', async () => {
   const {story} = await explained({release: '3.5.8', members: 1}, async (clients, cluster) => {
