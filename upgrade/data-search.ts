@@ -6,7 +6,7 @@ import {symptomOf} from '../history/findings/same-failure.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import {minorOf} from '../server-core/release/release.ts';
 import type {Cause, Deciding, Exploration, Occurrence} from './explore.ts';
-import type {WalkFailure} from './failure.ts';
+import {hasActOf, mayHaveCaused, type WalkFailure} from './failure.ts';
 import type {DataSetting} from './on-data.ts';
 import type {Alternative, Stage} from './route.ts';
 import {alternativesFrom, stageIn} from './route.ts';
@@ -197,17 +197,17 @@ class Search {
     // A fix of the present release has an effect only if that release runs, and reads its log again.
     const {life = 'in-use'} = failed.setting;
     for (const change of [{life, skipsExamination: true}, {skipsExamination: true}, {}] as const) {
+      const run = (fixes: readonly string[], variation: number) =>
+        this.runs.failureOf(short, {...failed.setting, ...change}, {fixes, seed: failed.seed + variation});
       const repeat: Repeat = async (fixes, variation) => {
-        const again = await this.runs.failureOf(
-          short,
-          {...failed.setting, ...change},
-          {fixes, seed: failed.seed + variation},
-        );
+        const again = await run(fixes, variation);
         return again && symptomOf(again);
       };
-      if ((await repeat([], 0)) !== failure) continue;
-      const ids = (await causeAmong(candidates, failure, repeat))?.ids ?? [];
-      let isProven = ids.length > 0;
+      const first = await run([], 0);
+      if (first === undefined || symptomOf(first) !== failure) continue;
+      const suspects = candidates.filter((id) => mayHaveCaused(first, id));
+      const ids = (await causeAmong(suspects, failure, repeat))?.ids ?? [];
+      let isProven = hasActOf(first, ids);
       for (let variation = 1; variation <= VARIATIONS && isProven; variation++)
         isProven =
           this.isSmall && (await repeat([], variation)) === failure && (await repeat(ids, variation)) !== failure;

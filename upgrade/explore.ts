@@ -7,7 +7,7 @@ import {symptomOf} from '../history/findings/same-failure.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import {isOf0, isSince} from '../server-core/release/release.ts';
 import {isV2Only} from '../server-core/release/released.ts';
-import type {WalkFailure} from './failure.ts';
+import {hasActOf, mayHaveCaused, type WalkFailure} from './failure.ts';
 import {stagesFrom} from './route.ts';
 import type {Attempt, Failed, Runs, Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
@@ -154,7 +154,8 @@ class Attribution {
     const known = fixableBugsIn(this.upgrade.route.map(({release}) => release));
     let at = -1;
     for (const [index, {ids}] of causes.entries()) {
-      if (at < 0 && ids.length > 0 && (await this.failureOf({fixes: ids})) === undefined) at = index;
+      const mayBe = ids.some((id) => mayHaveCaused(failure, id));
+      if (at < 0 && mayBe && (await this.failureOf({fixes: ids})) === undefined) at = index;
     }
     const ids = causes[at]?.ids ?? (await this.cure(known)) ?? [];
     if (at < 0 && ids.length === 0)
@@ -162,7 +163,7 @@ class Attribution {
     const way = await this.way(ids);
     const cause = causes[at];
     if (cause === undefined) {
-      const isProven = ids.length > 0 && (await this.isConfirmed(way, ids));
+      const isProven = hasActOf(failure, ids) && (await this.isConfirmed(way, ids));
       causes.push({ids, isProven, ways: [way]});
     } else causes[at] = {...cause, ways: [...cause.ways, way]};
   }
@@ -175,13 +176,16 @@ class Attribution {
   /** The known bugs without which the upgrade works; undefined: it fails without all of them, too. One bug can hide another. */
   private async cure(known: readonly string[]): Promise<readonly string[] | undefined> {
     const fixes: string[] = [];
-    let failure: string | undefined = nameOf(this.found.failure);
+    let failure: WalkFailure | undefined = this.found.failure;
     while (failure !== undefined) {
-      const rest = known.filter((id) => !fixes.includes(id));
-      const next = await causeAmong(rest, failure, (more, variation) => this.repeat([...fixes, ...more], variation));
+      const left = failure;
+      const rest = known.filter((id) => !fixes.includes(id) && mayHaveCaused(left, id));
+      const next = await causeAmong(rest, nameOf(left), (more, variation) =>
+        this.repeat([...fixes, ...more], variation),
+      );
       if (next === undefined) return undefined;
       fixes.push(...next.ids);
-      failure = await this.repeat(fixes, 0);
+      failure = await this.failureOf({fixes});
     }
     return fixes;
   }

@@ -8,6 +8,7 @@ import {subjectOf} from '../history/findings/step-failure.ts';
 import {EtcdError} from '../library/case/etcd-error.ts';
 import type {CaseOutcome} from '../library/case/outcome.ts';
 import {StepFailed} from '../library/case/step-failed.ts';
+import {ACT_RULES} from '../scenarios/known-bugs/acts.ts';
 
 /** What the operator or a client of an upgrade throws. */
 export class UpgradeFailed extends Error {
@@ -33,7 +34,17 @@ export interface WalkFailure extends Position, Identity {
   readonly exit?: {readonly release: string; readonly message: string};
   /** A check has no result, or the step does not exist in this world: it says nothing about etcd. */
   readonly isUndecided?: true;
+  /** The known bugs that have taken their wrong branch for what has failed. Absent: none. */
+  readonly acted?: readonly string[];
 }
+
+/** A known bug that reports its acts is no cause without one; see explain/own-condition.ts. */
+export const mayHaveCaused = ({acted = []}: WalkFailure, id: string): boolean =>
+  acted.includes(id) || ACT_RULES[id] === undefined;
+
+/** Without an act, a cause is at most possible. */
+export const hasActOf = ({acted = []}: WalkFailure, ids: readonly string[]): boolean =>
+  ids.some((id) => acted.includes(id));
 
 /** Of a run that has failed. `thrown`: what ended its steps. Throws an Error if etcdsim itself failed. */
 export function walkFailureOf({verdict, findings}: CaseOutcome, thrown: unknown, position: Position): WalkFailure {

@@ -3,6 +3,7 @@
 
 import {must} from '../base/assert.ts';
 import type {MemberData} from '../cluster/simulated/simulated-options.ts';
+import {conditionAmong} from '../explain/verdict.ts';
 import {finding} from '../history/findings/finding.ts';
 import type {RuleName} from '../history/findings/rules.ts';
 import {identityOf} from '../history/findings/same-failure.ts';
@@ -116,5 +117,9 @@ export async function failureOf(
     const unreached = finding('past-not-reached', {release: route[current]?.release});
     return {...position, ...identityOf(unreached), isUndecided: true};
   }
-  return walkFailureOf(outcome, run.failure, position);
+  const observed = {acts: run.acts, record: run.evidence};
+  const acted = [...new Set(run.acts.map(({change}) => change))].filter(
+    (id) => conditionAmong([id], outcome.findings, observed).kind === 'occurred',
+  );
+  return {...walkFailureOf(outcome, run.failure, position), ...(acted.length === 0 ? {} : {acted})};
 }
