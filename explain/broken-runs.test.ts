@@ -2,7 +2,6 @@
 import {afterEach, expect, test, vi} from 'vitest';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
-import {panic} from '../env/program-panic.ts';
 import {guaranteeOf} from '../reports/guarantees.ts';
 import {NO_WEIGHTS} from '../scenarios/draw.ts';
 import {parsePlan} from '../scenarios/plan.ts';
@@ -28,8 +27,13 @@ const plan = parsePlan(
 function runWithLostValue() {
   const {inspect} = MvccStore.prototype;
   vi.spyOn(MvccStore.prototype, 'inspect').mockImplementation(function (request) {
-    const isBroken = this.currentRevision > 2 && request.rangeEnd !== '';
-    return isBroken ? panic('range failed to find revision pair', {main: 3}) : inspect.call(this, request);
+    const {state, currentRevision} = this;
+    state.lost = currentRevision > 2 ? new Set([state.index.get('k0', currentRevision)]) : undefined;
+    try {
+      return inspect.call(this, request);
+    } finally {
+      state.lost = undefined;
+    }
   });
   return failedRunIn(runPlan(plan, {seed: 1}).record, plan);
 }
@@ -43,7 +47,7 @@ test('a store that panics when it is read is a finding, and the recording for a 
   expect(runPlan(plan, {seed: 1, steps: new StepRecording()}).record.digest).toBe(record.digest);
 });
 
-test('experiments that throw neither end the explanation nor prove anything, and the user is told', async () => {
+test('experiments that throw neither end the explanation nor prove anything, and there is a warning', async () => {
   const run = runWithLostValue();
   const {endOfRun} = SimulatedCluster.prototype;
   vi.spyOn(SimulatedCluster.prototype, 'endOfRun').mockImplementation(function (isIdle) {

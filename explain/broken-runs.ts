@@ -44,7 +44,7 @@ export function noteError({findings}: Found): void {
   if (error !== undefined) errors.push(error.message);
 }
 
-/** What the user is told about the broken runs of this thread since the last call; undefined: there was none. */
+/** The warning about the broken runs of this thread since the last call; undefined: there was none. */
 export function takeErrorWarning(): string | undefined {
   const [all, [first]] = [errors, errors];
   errors = [];

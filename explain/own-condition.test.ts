@@ -60,6 +60,8 @@ describe('matching', () => {
     ['another user', act('17158', {user: 'u'}), {user: 'v'}, 'absent'],
     ['the other side of a divergence', act('13766', {}), {check: 'state-agreement', member: 'm2'}, 'occurred'],
     ['an exit, for wrong data', act('14110', {}), {check: 'linearizability'}, 'absent'],
+    ['a missing name, for an exit', act('19557', {how: 'name'}), {rule: 'member-exited'}, 'absent'],
+    ['a missing name, for that', act('19557', {how: 'name'}), {rule: 'attributes-missing'}, 'occurred'],
     ['a bug without a place', act('16028', {}), {}, 'no-place'],
   ])('%s', (_name, one, fields, kind) => expect(kindOf(one, fields)).toBe(kind));
 

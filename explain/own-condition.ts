@@ -48,6 +48,7 @@ export function ownCondition(
   let best: {readonly act: BugAct; readonly shared: number} | undefined;
   for (const act of acts) {
     if (act.change !== bugId || act.atUs > subjects.untilUs) continue;
+    if (rule.onlyFor?.[act.about.how ?? '']?.includes(finding.rule) === false) continue;
     const same = compare(act, subjects);
     if (rule.same?.some((subject) => same[subject] === false)) continue;
     const shared = Object.values(same).filter((isSame) => isSame === true).length;

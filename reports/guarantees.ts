@@ -2,7 +2,7 @@
 // A test compares the table with the checks that exist.
 
 import type {Finding} from '../history/findings/finding.ts';
-import type {RuleName} from '../history/findings/rules.ts';
+import {BY_RULE} from './rule-titles.ts';
 
 export interface Guarantee {
   /** The failure, without a full stop. */
@@ -443,66 +443,6 @@ export const GUARANTEES: Readonly<Record<string, Guarantee>> = {
   'watch-end': ofClients('A watch received events after its end', 'nothing follows the end of a watch', WATCH),
   'watch-delivery': ofClients('A watch missed an event', 'an open watch receives every event', WATCH),
 };
-
-/** Failures of one check that users name differently; `guaranteed` if the rule of the check is about the opposite failure. */
-const BY_RULE: readonly (readonly [check: string, rules: readonly RuleName[], title: string, guaranteed?: string])[] = [
-  [
-    'space',
-    ['put-beyond-quota'],
-    'A put was accepted beyond the quota',
-    'a member rejects puts when its database has reached its quota',
-  ],
-  ['alarm', ['write-during-alarm', 'lease-during-alarm'], 'A request was accepted in spite of the alarm NOSPACE'],
-  ['compaction', ['read-rejected-as-compacted'], 'A read was rejected for a compaction that had not happened'],
-  [
-    'rejections',
-    ['wrong-request-accepted', 'future-read-accepted'],
-    'A wrong request succeeded',
-    'a request that the API forbids is rejected',
-  ],
-  ['rejections', ['right-request-rejected', 'read-rejected-as-future'], 'A correct request was rejected'],
-  [
-    'lease',
-    ['expired-lease-renewed', 'revoked-lease-renewed', 'revoked-lease-listed', 'key-attached-to-revoked-lease'],
-    'A lease was still there after its end',
-  ],
-  ['lease', ['lease-time-too-long'], 'A lease had more time left than it should'],
-  ['lock', ['lock-without-session'], 'A client got a lock without a living lease'],
-  [
-    'lock',
-    ['elected-out-of-turn', 'proclaimed-without-leading', 'wrong-election-leader'],
-    'An election had a wrong leader',
-    'the oldest candidate whose lease is alive leads an election',
-  ],
-  ['watch-compaction', ['compaction-not-reported', 'compaction-skipped'], 'A watch was not told of a compaction'],
-  ['panic', ['store-unreadable'], 'A member cannot read its own keys', 'a member serves the keys that it has stored'],
-  ['linearizability', ['revision-of-two-writes'], 'Two writes received the same revision'],
-  ['linearizability', ['stale-read'], 'A read returned old data'],
-  ['linearizability', ['lease-keys-deleted-early'], 'A lease ended too early'],
-  ['linearizability', ['revision-without-write'], 'The store changed without a request'],
-  ['durability', ['revision-without-write'], 'The store changed without a request'],
-  [
-    'compaction',
-    [
-      'compact-beyond-store',
-      'compact-before-write',
-      'compact-repeated',
-      'compact-not-in-log',
-      'compact-rejected-as-future',
-      'compact-rejected-as-compacted',
-    ],
-    'A compaction was answered in a wrong way',
-  ],
-  ['lease', ['lease-expired-late'], 'A lease expired too late'],
-  ['v2-api', ['v2-event-omitted', 'v2-event-too-old', 'v2-events-not-kept'], 'A watch of the v2 API omitted an event'],
-  ['v2-api', ['migration-lost-key', 'migration-wrong-value'], 'etcdctl migrate did not copy a key of the v2 API'],
-  ['permission', ['denied-despite-permission'], 'A user was rejected although its roles allow the request'],
-  [
-    'permission',
-    ['access-without-permission', 'call-without-permission'],
-    'A user received or changed data without permission',
-  ],
-];
 
 const UNKNOWN: Guarantee = ofClients('A check failed', 'see the message of the check', 'this version of etcdsim');
 

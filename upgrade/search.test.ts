@@ -55,6 +55,17 @@ test.each([
   expect(conditionsOf(causes)).toEqual([[Object.keys(needed).join()]]);
 });
 
+test.each([
+  [['19557'], {ids: ['19557'], isProven: true}],
+  [[], {ids: [], isProven: false}],
+])('a known bug whose fix helps is named only if it has acted: %j', async (acted, expected) => {
+  const runs = runsWith(() => 'exit');
+  const {failureOf} = runs;
+  runs.failureOf = async (upgrade, setting, options) =>
+    options?.fixes?.includes('19557') ? undefined : {...(await failureOf(upgrade, setting)), acted};
+  expect((await explore(upgradeOf('3.5.19 3.6.14'), runs)).causes).toMatchObject([expected]);
+});
+
 test('a problem of the usual cluster comes before a worse one that has a condition', async () => {
   const runs = runsWith(({trouble}) => (trouble === 'join' ? 'exit' : 'rejected'));
   const {problems} = await solve(UPGRADE, (await explore(UPGRADE, runs)).causes, runs);

@@ -38,6 +38,7 @@ test('members that joined as learners before 3.5.20 need the newest 3.5 first (#
     ['19557', 'a member joined as a learner', 'Upgrade to 3.5.33 first'],
   ]);
   expect(answer.problems[0]?.cause.isProven).toBe(true);
+  expect(answer.problems[0]?.cause.ways[0].failure.acted).toContain('19557');
   expect(answer.recommended?.map(({release}) => release)).toEqual(['3.5.9', '3.5.33', '3.6.14']);
 });
 
@@ -106,6 +107,7 @@ test('new machines with 3.5.33 inherit old records: each needs a restart before 
   const only: Allowed = {...QUIET, members: ['3'], past: ['fresh']};
   const answer = await answerTo('3.5.16 3.5.33 3.6.14', {by: 'replacing', only});
   expect(answer.safety).not.toBe('no-problem-found');
+  expect(answer.problems[0]?.cause.ids).toEqual(['19557']);
   expect(answer.problems[0]?.workaround?.advice).toBe('On 3.5.33, restart every member once more before you continue');
 });
 

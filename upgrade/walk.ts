@@ -117,9 +117,12 @@ export async function failureOf(
     const unreached = finding('past-not-reached', {release: route[current]?.release});
     return {...position, ...identityOf(unreached), isUndecided: true};
   }
+  const failure = walkFailureOf(outcome, run.failure, position);
+  // What a step has thrown has its rule only in the failure.
+  const all = outcome.findings.map((one) => (one.rule === 'case-failed' ? {...one, rule: failure.rule} : one));
   const observed = {acts: run.acts, record: run.evidence};
   const acted = [...new Set(run.acts.map(({change}) => change))].filter(
-    (id) => conditionAmong([id], outcome.findings, observed).kind === 'occurred',
+    (id) => conditionAmong([id], all, observed).kind === 'occurred',
   );
-  return {...walkFailureOf(outcome, run.failure, position), ...(acted.length === 0 ? {} : {acted})};
+  return acted.length === 0 ? failure : {...failure, acted};
 }

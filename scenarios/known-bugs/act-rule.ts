@@ -1,5 +1,6 @@
 // scenarios/known-bugs/act-rule.ts: what the act of a known bug means: its sentence, and which findings it can be about.
 import type {ActSubject} from '../../base/act.ts';
+import type {RuleName} from '../../history/findings/rules.ts';
 
 /** The facts of an act as a sentence names them: 'the key "a"', 'the lease 694d…', 'the user "u"'. Without the fact: 'a key'. */
 export type ActWords = Readonly<Record<'member' | 'keys' | 'lease' | 'user' | 'peer' | 'revision' | 'entry', string>> &
@@ -18,6 +19,8 @@ export interface ActRule {
   readonly same?: readonly Shared[];
   /** The act only ends a process, disturbs a watch, or accepts or rejects a call, so it explains neither wrong data nor members that differ. */
   readonly keepsData?: true;
+  /** By `how`: such acts are frequent, and explain only findings of these rules. */
+  readonly onlyFor?: Readonly<Record<string, readonly RuleName[]>>;
 }
 
 /** By the id of the bug. */
