@@ -158,8 +158,8 @@ export const DETAIL_MUTANTS: readonly Mutant[] = [
   {
     name: 'denial-without-reason',
     file: 'auth/call-checks.ts',
-    before: ' = watchDenialHasReason && isToldToWatchers(',
-    after: ' = !watchDenialHasReason && isToldToWatchers(',
+    before: 'statusText(watchDenialHasReason && how',
+    after: 'statusText(!watchDenialHasReason && how',
     rule: 'a watch with an invalid token gets that error, so that its client logs in again',
     source: 'etcd: serverWatchStream.recvLoop',
     scenario: 'audit-users',
