@@ -1,6 +1,7 @@
 // cluster/outside/gate.ts: where programs outside the simulation reach members. Each of their connections is one simulated connection, frame by frame.
 // No client of ours is in between: the real one retries, balances and resumes by itself. Deterministic; outputs and the tap change no event.
 
+import {toBytes} from '../../base/byte-string.ts';
 import {Fifo} from '../../base/fifo.ts';
 import {WireError} from '../../base/wire.ts';
 import type {Env} from '../../env/env.ts';
@@ -162,7 +163,7 @@ export class Gate {
     this.output?.({kind: 'frame', c, payload});
   }
 
-  /** Tells what has changed about ports and connections. */
+  /** Reports what has changed about ports and connections. */
   private look(): void {
     const {network, listeners} = this;
     if (network === undefined) return;
@@ -213,7 +214,7 @@ function frameOf(line: Line, input: CallInput): Frame | undefined {
     }
     case 'http': {
       const {method, path, headers} = input;
-      const body = Buffer.from(input.data, 'base64').toString();
+      const body = new TextDecoder('utf-8', {ignoreBOM: true}).decode(bytesOf(input.data));
       const named = line.commonName === undefined ? {} : {commonName: line.commonName};
       const request = {id, method, path, headers, body, ...named};
       return clientFrame({kind: 'http', ...request, windowBytes: STREAM_WINDOW_BYTES}, body.length);
@@ -242,10 +243,13 @@ function decoded(rules: GrpcRules | undefined, method: Method, bytes: Uint8Array
   }
 }
 
-/** Not a Buffer, whose slice() makes no copy. */
+/** Throws WireError, for a journal that was edited. */
 function bytesOf(data: string): Uint8Array {
-  const {buffer, byteOffset, length} = Buffer.from(data, 'base64');
-  return new Uint8Array(buffer, byteOffset, length);
+  try {
+    return toBytes(atob(data));
+  } catch {
+    throw new WireError('no base64', 0);
+  }
 }
 
 /** etcd: EtcdServer.AuthInfoFromCtx. */

@@ -9,14 +9,14 @@ const CALL_BYTES = 8192;
 export interface CallLine {
   readonly c: number;
   send(input: OutsideInput): void;
-  /** Counts bytes that wait for the client; negative when they are gone. */
+  /** Counts bytes that wait for the client; negative when they were sent. */
   hold(bytes: number): void;
   /** Nothing of this call waits for the client any more. */
   forget(id: number): void;
 }
 
 export abstract class Call {
-  /** The response is complete, although the client may not have it yet. */
+  /** The response is complete, although the client might not have it yet. */
   isAnswered = false;
   protected readonly line: CallLine;
   protected readonly id: number;

@@ -173,7 +173,7 @@ test('a watcher that does not read becomes a slow watcher, and later gets every 
   expect(await slowCount()).toBe('0');
 });
 
-test('a client that asks and does not read loses its connection, and the others keep theirs', async () => {
+test('a client that sends requests and does not read loses its connection, and the others keep theirs', async () => {
   const {url} = await started({heldBytesMax: 2_000_000});
   const [good, bad] = [await sessionTo(url), await sessionTo(url)];
   await callOf(good, PUT, {key: 'a', value: 'x'.repeat(500_000)});

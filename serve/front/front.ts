@@ -1,5 +1,5 @@
 // serve/front/front.ts: the real ports of members. It turns what clients send into inputs of the gate, and the gate's outputs into bytes.
-// It knows nothing else of the simulation. Guarantee: a client that misbehaves loses its connection at most.
+// It uses nothing else of the simulation. Guarantee: a client that misbehaves loses its connection at most.
 
 import type {Socket} from 'node:net';
 import {InputError} from '../../base/input-error.ts';

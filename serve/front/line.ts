@@ -61,7 +61,7 @@ export class Line implements CallLine {
   private valve: Valve | undefined;
   private session: http2.ServerHttp2Session | undefined;
   private flow: LineFlow = 'flowing';
-  /** The gate knows the connection. */
+  /** The gate has the connection. */
   private isConnected = false;
   private isDropped = false;
   private ending: LineEnd['how'] | undefined;
@@ -166,7 +166,7 @@ export class Line implements CallLine {
 
   private serveHttp2(valve: Valve, limit: MessageLimit): void {
     const {limits} = this.place;
-    valve.filter = new AuthorityFilter().pass;
+    valve.rewrite = new AuthorityFilter().pass;
     const settings = {initialWindowSize: STREAM_WINDOW_BYTES, maxConcurrentStreams: limits.streamsMax};
     const session = http2.performServerHandshake(valve, {...SESSION, settings});
     // With TLS, etcd serves gRPC through Go's HTTP server, which does not count pings.

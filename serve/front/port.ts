@@ -100,7 +100,7 @@ export class Port implements LinePlace {
     if (path !== undefined) return;
     const {port, address} = server.address() as AddressInfo;
     this.address = {host: address, port};
-    // While a connection has the port, the system gives it to no program that asks for a free one, although nothing listens there.
+    // While a connection has the port, the system gives it to no program that requests a free one, although nothing listens there.
     const keeper = this.keep(connect({host: {'0.0.0.0': '127.0.0.1', '::': '::1'}[address] ?? address, port}));
     await new Promise((done) => {
       server.once('connection', done);

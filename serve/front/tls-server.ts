@@ -52,7 +52,7 @@ export class TlsServer {
     };
   }
 
-  /** A client that is not accepted loses its socket. `commonName`: with --client-cert-auth. Throws if a file is gone. */
+  /** A client that is not accepted loses its socket. `commonName`: with --client-cert-auth. Throws if a file was removed. */
   accept(socket: Socket, accepted: (secure: TLSSocket, commonName: ByteString | undefined) => void): void {
     const {crlFile, clientCertAuth} = this.settings;
     const revoked = crlFile === undefined ? [] : this.revoked(crlFile);

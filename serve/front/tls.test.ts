@@ -50,7 +50,7 @@ const sessionAs = (url, user, options = {}) =>
 const SUITE = {...SERVER, 'cipher-suites': 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'};
 const OLD = {maxVersion: 'TLSv1.2'};
 test.each([
-  ['no certificate is asked for', SERVER, undefined, {}, true],
+  ['no certificate is required', SERVER, undefined, {}, true],
   ['--auto-tls', {'auto-tls': 'true'}, undefined, {rejectUnauthorized: false}, true],
   ['a trusted certificate', CHECKING, alice, {}, true],
   ['none', CHECKING, undefined, {}, false],

@@ -7,13 +7,13 @@ export class Valve extends Duplex {
   private isOpen = true;
   private isWanted = false;
   /** May change what the client sends, or hold it back. */
-  filter = (chunk: Buffer): Buffer => chunk;
+  rewrite = (chunk: Buffer): Buffer => chunk;
 
   constructor(socket: Socket) {
     super({allowHalfOpen: false});
     this.socket = socket;
     socket.on('data', (chunk: Buffer) => {
-      this.isWanted = this.push(this.filter(chunk));
+      this.isWanted = this.push(this.rewrite(chunk));
       if (!this.isWanted) socket.pause();
     });
     // It never ends or fails, but only closes: otherwise Node's HTTP/2 can write at a moment at which that ends the process.

@@ -18,7 +18,7 @@ export interface GrpcRules {
   readonly acceptsGzip: boolean;
   /** For a call whose `grpc-timeout` is over. */
   readonly deadlineError: RpcError;
-  /** --max-request-bytes, if fields that the release does not know count towards it. */
+  /** --max-request-bytes, if fields that the release does not have count towards it. */
   readonly keptBytesMax: number | undefined;
   /** When the name in a client's certificate is the user of a call. */
   readonly usesCertificate: 'never' | 'always' | 'without-token';

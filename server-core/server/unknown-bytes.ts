@@ -1,4 +1,4 @@
-// server-core/server/unknown-bytes.ts: fields of a request that the release does not know. Go's messages keep them, so they make a proposal longer.
+// server-core/server/unknown-bytes.ts: fields of a request that the release does not have. Go's messages keep them, so they make a proposal longer.
 // Modelled: their size, for --max-request-bytes. Not modelled: their bytes in the log.
 
 /** A symbol, so that copies of the request have it, and JSON has not. */

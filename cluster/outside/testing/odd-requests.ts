@@ -1,4 +1,5 @@
 // cluster/outside/testing/odd-requests.ts: requests that can be decoded, and that no client would make: fields and values are drawn without a look at their meaning.
+import {fromBytes, toBytes} from '../../../base/byte-string.ts';
 import type {Random} from '../../../base/random.ts';
 import {WireError} from '../../../base/wire.ts';
 import {type Method, RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
@@ -33,7 +34,7 @@ function drawField(random: Random, depth: number): number[] {
   if (kind === 0) return [number * 8, ...varint(NUMBERS[random.below(NUMBERS.length)] ?? 0n)];
   const bytes =
     kind === 1
-      ? [...Buffer.from(TEXTS[random.below(TEXTS.length)] ?? '', 'latin1')]
+      ? [...toBytes(random.pick(TEXTS))]
       : Array.from({length: random.below(4)}, () => drawField(random, depth + 1)).flat();
   return [number * 8 + 2, ...varint(BigInt(bytes.length)), ...bytes];
 }
@@ -50,5 +51,5 @@ export function drawOddRequest(random: Random, method: Method): string {
       if (!(error instanceof WireError)) throw error;
     }
   }
-  return Buffer.from(bytes).toString('base64');
+  return btoa(fromBytes(Uint8Array.from(bytes)));
 }

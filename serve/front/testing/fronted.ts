@@ -1,4 +1,4 @@
-// serve/front/testing/fronted.ts: simulated members behind real ports, without a journal, and a client that speaks gRPC byte by byte.
+// serve/front/testing/fronted.ts: simulated members on real ports, without a journal, and a client that speaks gRPC byte by byte.
 import http2 from 'node:http2';
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {Gate} from '../../../cluster/outside/gate.ts';
