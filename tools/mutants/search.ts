@@ -29,6 +29,7 @@ const COPIED = [
     'history',
     'reports',
     'scenarios',
+    'serve',
     'server-core',
     'sim',
   ],
