@@ -12,6 +12,8 @@ import {ANSWERS, claim, newTickets, offer} from './tickets.ts';
 
 /** A new thread is slow for its first seconds, so a short explanation is faster without it. */
 const ALONE_SECONDS = 4;
+/** Runs that were made in advance, and are kept although others are expected now. */
+const KEPT_MAX = 8;
 /** For a run that the other thread has started. */
 const WAIT_MS_MAX = 3_000;
 
@@ -40,14 +42,22 @@ export class SecondThread implements Lookahead {
     // It never answers in this way, and ends with close().
     if (!this.isStarted) this.pool.run(this.line).catch(() => {});
     this.isStarted = true;
-    for (const {id} of this.expected.values()) claim(this.line, id);
+    // A run that has started may be needed again, because the search announces a few runs before each of them.
+    const started = [...this.expected].filter(([, {id}]) => !claim(this.line, id)).slice(-KEPT_MAX);
+    this.expected = new Map(started);
     this.receive();
-    this.answers.clear();
-    this.expected = new Map(experiments.map((experiment) => [keyOf(experiment), {id: ++this.lastId, experiment}]));
-    const tickets = [...this.expected.values()];
-    // The first one is needed at once, so this thread makes it.
-    for (const {id} of tickets) offer(this.line, id);
-    this.channel.postMessage(tickets.slice(1));
+    for (const id of this.answers.keys()) if (!started.some(([, one]) => one.id === id)) this.answers.delete(id);
+    const tickets: Ticket[] = [];
+    for (const [at, experiment] of experiments.entries()) {
+      const key = keyOf(experiment);
+      if (this.expected.has(key)) continue;
+      const ticket = {id: ++this.lastId, experiment};
+      this.expected.set(key, ticket);
+      offer(this.line, ticket.id);
+      // The first one is needed at once, so this thread makes it.
+      if (at > 0) tickets.push(ticket);
+    }
+    this.channel.postMessage(tickets);
   }
 
   take(experiment: Experiment): Observed | undefined {

@@ -38,11 +38,11 @@ export async function explainCommand(
   const recorded = decodeRunRecord(readText(path), path);
   const obstacle = obstacleToExplain(recorded);
   if (obstacle !== undefined) throw new InputError(`${path}: ${obstacle}`);
+  if (!json) announceFailure(recorded);
   const {record, repeated} = await repeatAndTell(recorded, path, {runsCode: true});
   const {scenario, seed, verdict} = record;
   // The folder of the record stays its own, also if this version words its findings in another way.
   const run = repeated === undefined ? recorded : record;
-  if (verdict === 'violation' && !json) announceFailure(record);
   const explained =
     verdict === 'violation' ? await explainRecord(run, path, out ?? dirname(path), explainOutput()) : undefined;
   if (explained === undefined) {

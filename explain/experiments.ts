@@ -39,10 +39,13 @@ export function useLookahead(next: Lookahead | undefined): void {
 /** The work of all experiments until now, as the seconds that a usual machine needs. Unlike CPU time, it is the same everywhere. */
 export const workSeconds = (): number => eventCount / EVENTS_PER_SECOND;
 
+/** The same as a number of events. */
+export const workEvents = (): number => eventCount;
+
 /** What it costs to repeat a run, as a number of events. */
 export function costOf({statistics, operations, members}: RunRecord): number {
   const bytes = operations.reduce((sum, {request}) => sum + (request.kind === 'put' ? request.value.length : 0), 0);
-  return statistics.eventCount + Math.round((bytes * members.length) / BYTES_PER_EVENT);
+  return EVENTS_OF_START + statistics.eventCount + Math.round((bytes * members.length) / BYTES_PER_EVENT);
 }
 
 /** The run alone, in any thread. */
@@ -57,7 +60,7 @@ export function observe({plan, ...options}: Experiment): Observed {
 
 export function runExperiment(experiment: Experiment): Observed {
   const observed = lookahead?.take(experiment) ?? observe(experiment);
-  eventCount += EVENTS_OF_START + costOf(observed.record);
+  eventCount += costOf(observed.record);
   noteError(observed.record);
   return observed;
 }

@@ -8,6 +8,7 @@ import type {RunSize, Story} from '../reports/story.ts';
 import {shrinkText} from '../reports/story-text.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
+import type {ShrinkLimits} from './best-plan.ts';
 import {causeOf} from './cause-of.ts';
 import {costOf, workSeconds} from './experiments.ts';
 import type {Diagnosis, FailedRun} from './failure.ts';
@@ -21,6 +22,7 @@ import {
   isHidden,
   isNew,
   singleCause,
+  suspectsIn,
   withFirstFinding,
   without,
 } from './failure.ts';
@@ -31,7 +33,7 @@ import {lastAnswer} from './later-release.ts';
 import {lostWriteIn} from './lost-write.ts';
 import {neededFlags} from './needed-flags.ts';
 import {withSecondFinding} from './second-finding.ts';
-import type {ShrinkLimits, ShrunkPlan} from './shrink-plan.ts';
+import type {ShrunkPlan} from './shrink-plan.ts';
 import {MANY_OPERATIONS, shrinkPlan} from './shrink-plan.ts';
 import {storyOf} from './tell.ts';
 import {proved, repeatableOf, sampleOf, untilFailure, variantsOf, WITHOUT_LEARNERS} from './variants.ts';
@@ -54,16 +56,16 @@ export interface Explanation {
 }
 
 /** Shares of the time. What one part does not use is left for the next. */
-const FIRST_CUTS = 0.3;
+const FIRST_CUTS = 0.15;
 const CAUSE = 0.55;
 const HARM = 0.45;
-const SHRINKING = 0.6;
+const SHRINKING = 0.5;
 const MISSED_READ = 0.7;
 const SAMPLE = 0.8;
 const PROOF = 0.95;
 
-/** A run with so few events is repeated in about a tenth of a second. */
-const CHEAP_EVENT_COUNT = 4_000;
+/** A run with so few events is repeated in about a fifth of a second. */
+const CHEAP_EVENT_COUNT = 8_000;
 
 /** The time of one explanation. It counts work, so that every machine gives the same answer; the CPU time counts only where it is more. */
 interface Clock {
@@ -71,13 +73,15 @@ interface Clock {
   readonly seconds: () => number;
   /** Is less than this share of the time used? */
   readonly until: (share: number) => () => boolean;
+  /** Runs that cost no time again; see Demands. */
+  readonly made: Demands['made'];
 }
 
 function clockOf(limits: ExplainLimits): Clock {
   const {cpuSeconds, cpuSecondsMax} = limits;
   const [cpuBefore, workBefore] = [cpuSeconds(), workSeconds()];
   const seconds = () => Math.max(cpuSeconds() - cpuBefore, workSeconds() - workBefore);
-  return {limits, seconds, until: (share) => () => seconds() < cpuSecondsMax * share};
+  return {limits, seconds, made: new Map(), until: (share) => () => seconds() < cpuSecondsMax * share};
 }
 
 /** `trials`: of all searches for it. */
@@ -93,19 +97,20 @@ interface Shrinking extends Demands {
 function shrunk(
   run: FailedRun,
   failure: Diagnosis | undefined,
-  {limits, seconds}: Clock,
+  {limits, seconds, made}: Clock,
   given: Shrinking,
 ): Small | undefined {
   const {share, tried = 0, isEnough} = given;
-  const trials = new FailureTrials(run, failure, given);
+  const trials = new FailureTrials(run, failure, {...given, made});
   const {trialsMax, onProgress} = limits;
-  const small = shrinkPlan(run.plan, run.seed, trials.repeat, {
+  const small = shrinkPlan(run.plan, run.seed, trials.failsAlike, {
     // The first cuts must leave trials for the rest.
     trialsMax: failure === undefined ? Math.ceil(trialsMax * share) : trialsMax - tried,
     cpuSecondsMax: limits.cpuSecondsMax * share - seconds(),
     cpuSeconds: seconds,
     isEnough,
     expect: trials.expect,
+    hasCause: trials.hasCause,
     onProgress: (count, {plan, record}) => onProgress?.(shrinkText(tried + count, trialsMax, sizeOf(record, plan))),
   });
   const found = small && trials.failedRun(small.plan, small.record);
@@ -123,6 +128,9 @@ async function findCause(
   const isDefect = plant !== undefined && isExplainedBy(run, defect);
   if (isDefect) return {failure: defect, run, trials: 1};
   if (isNew(run)) return {failure: {plant, cure: undefined, certainty: 'unknown'}, run, trials: 1};
+  // One suspect needs few runs.
+  const only = suspectsIn(run).length === 1 ? await findFailure(run, hasTime) : undefined;
+  if (only?.cure !== undefined) return {failure: only, run, trials: 1};
   const small = shrunk(run, undefined, clock, {
     share: FIRST_CUTS,
     isEnough: (record) => costOf(record) < CHEAP_EVENT_COUNT,
@@ -148,8 +156,10 @@ function withLeading(run: FailedRun, {cure}: Diagnosis): FailedRun {
 
 /** A second finding that remains without the cause belongs to another bug. */
 function withOneCause(run: FailedRun, failure: Diagnosis): FailedRun {
-  const {kept} = run;
+  const {finding, kept} = run;
   if (kept === undefined || failure.cure === undefined) return run;
+  // The wrong data is the first finding. The rule that stopped the run was only needed to find the cause.
+  if (isHidden(finding) && run.record.findings[0] === kept) return {...run, finding: kept, kept: undefined};
   return findingLike(kept, findingsWith({...run, finding: kept}, without(failure))) === undefined
     ? run
     : {...run, kept: undefined};

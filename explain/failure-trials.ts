@@ -2,11 +2,12 @@
 // and none without the cause.
 
 import type {Finding} from '../history/findings/finding.ts';
-import {isAlike, masked, signatureOf} from '../history/findings/same-failure.ts';
+import {isAlike, isWrongData, masked, signatureOf} from '../history/findings/same-failure.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {fixableBugsIn} from '../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
+import type {PlanRun} from './best-plan.ts';
 import {isBroken} from './broken-runs.ts';
 import {expectExperiments, runExperiment} from './experiments.ts';
 import type {Changes, Diagnosis, FailedRun} from './failure.ts';
@@ -63,6 +64,8 @@ export interface Demands {
   readonly mustPass?: boolean | undefined;
   /** Trials continue after the first finding, to show what follows from it. */
   readonly addsHarm?: boolean | undefined;
+  /** Trials before the cause is known are kept here, because the search with the cause repeats many of them. */
+  readonly made?: Map<string, RunRecord> | undefined;
 }
 
 /** Runs changed plans, and recognizes the failure. */
@@ -100,24 +103,41 @@ export class FailureTrials {
     return this.failure !== undefined && this.failure.cure === undefined;
   }
 
-  /** A hint that these seeds of the plan are repeated next. */
-  readonly expect = (plan: Plan, seeds: readonly number[], untilEvent?: number): void =>
-    expectExperiments(seeds.map((seed) => ({plan, seed, plant: this.original.plant, untilEvent})));
+  /** A hint that these runs are made next. */
+  readonly expect = (runs: readonly PlanRun[], untilEvent?: number): void =>
+    expectExperiments(runs.map(({plan, seed}) => ({plan, seed, plant: this.original.plant, untilEvent})));
 
   /** Runs the plan; returns the record if it fails for the same reason. */
-  readonly repeat = (plan: Plan, seed: number, eventCountMax?: number): RunRecord | undefined => {
+  repeat(plan: Plan, seed: number): RunRecord | undefined {
+    const record = this.failsAlike(plan, seed);
+    return record !== undefined && this.hasCause(plan, record) ? record : undefined;
+  }
+
+  /** Runs the plan; returns the record if it fails in the same way. */
+  readonly failsAlike = (plan: Plan, seed: number, eventCountMax?: number): RunRecord | undefined => {
     const {original} = this;
     if (plan === original.plan && seed === original.seed) return original.record;
     // With too little time to recover, a cluster fails without any bug.
     if (this.isUnexplained && plan.livenessUs < original.plan.livenessUs) return undefined;
     if (plan.world.fsyncUsMin > original.plan.world.fsyncUsMin && !this.allowsSlowDisk(plan)) return undefined;
-    const {record} = runExperiment({plan, seed, plant: original.plant, untilEvent: eventCountMax});
+    const key = JSON.stringify([seed, eventCountMax, plan]);
+    const {made} = this.demands;
+    const record =
+      made?.get(key) ?? runExperiment({plan, seed, plant: original.plant, untilEvent: eventCountMax}).record;
+    if (this.failure === undefined) made?.set(key, record);
     const run = record.verdict === 'violation' ? this.failedRun(plan, record) : undefined;
-    if (run === undefined || record.statistics.eventCount === eventCountMax || this.hasMore(record)) return undefined;
+    const isCut = record.statistics.eventCount === eventCountMax;
+    return run === undefined || isCut || this.hasMore(record) ? undefined : record;
+  };
+
+  /** For a record of failsAlike(). */
+  readonly hasCause = (plan: Plan, record: RunRecord): boolean => {
     const key = JSON.stringify(plan);
-    if (!this.checked.has(key) && !this.hasCause(run)) return undefined;
+    if (record === this.original.record || this.checked.has(key)) return true;
+    const run = this.failedRun(plan, record);
+    if (run === undefined || !this.needsCause(run)) return false;
     this.checked.add(key);
-    return record;
+    return true;
   };
 
   /** Has it an exit or a finding that the original run does not have? Those that follow from a broken rule are many, and differ with each seed. */
@@ -125,9 +145,13 @@ export class FailureTrials {
     const {original, demands} = this;
     if (exitsIn(record).some((exit) => !this.exits.has(exit))) return true;
     const continues = demands.addsHarm === true || original.plan.continues === true;
+    // Which rule between members stops a run with wrong data depends on timing. The experiment with the cause shows that it is the same failure.
+    const isAnyRule = this.failure?.cure !== undefined && isWrongData(original.finding) && original.kept === undefined;
     const known = violationsIn(original.record);
     return violationsIn(record).some(
-      (one) => !(continues && isHidden(one)) && !known.some((like) => isAlike(like, one)),
+      (one) =>
+        !((continues || isAnyRule) && isHidden(one)) &&
+        !known.some((like) => isAlike(like, one) || (isWrongData(one) && like.check === one.check)),
     );
   }
 
@@ -142,7 +166,7 @@ export class FailureTrials {
     return this.isSlowDiskSafe;
   }
 
-  private hasCause(run: FailedRun): boolean {
+  private needsCause(run: FailedRun): boolean {
     const {failure, original, demands} = this;
     if (failure?.cure === undefined) return true;
     if (!isExplainedBy(run, failure)) return false;

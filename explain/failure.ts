@@ -240,13 +240,16 @@ export function singleCause(run: FailedRun, {plant, cure}: Diagnosis): Diagnosis
     .find((one) => isExplainedBy(run, one));
 }
 
+/** The known bugs that may have acted in the run. */
+export const suspectsIn = (run: FailedRun): string[] =>
+  fixableBugsIn(releasesOf(run.plan)).filter((id) => conditionIn(run, [id]).kind !== 'absent');
+
 /** Names the cause of a failed run by repeating it a dozen times or more. Without time the cause remains undecided. */
 export async function findFailure(run: FailedRun, hasTime: () => boolean): Promise<Diagnosis> {
-  const {plan, plant, finding} = run;
+  const {plant, finding} = run;
   if (plant !== undefined && passesWith(run, {})) return {plant, cure: {kind: 'no-defect'}, certainty: 'proven'};
   try {
-    const candidates = fixableBugsIn(releasesOf(plan)).filter((id) => conditionIn(run, [id]).kind !== 'absent');
-    const found = await causeAmong(candidates, symptomOf(finding), repeatOf(run, hasTime), sameBeforeOf(run));
+    const found = await causeAmong(suspectsIn(run), symptomOf(finding), repeatOf(run, hasTime), sameBeforeOf(run));
     if (found?.evidence === 'open') return {plant, cure: undefined, certainty: 'unknown', isUndecided: true};
     if (found === undefined) return {plant, cure: undefined, certainty: 'unknown'};
     const condition = conditionIn(run, found.ids);

@@ -8,13 +8,16 @@ import type {Diagnosis, FailedRun} from './failure.ts';
 import {failedRunIn, hasSameCause, isHidden} from './failure.ts';
 import {FailureTrials, sameFinding} from './failure-trials.ts';
 import {lostWriteIn} from './lost-write.ts';
-import {MANY_OPERATIONS, withLittleTraffic, withSlowFsync} from './shrink-plan.ts';
+import {withLittleTraffic, withSlowFsync} from './plan-changes.ts';
+import {MANY_OPERATIONS} from './shrink-plan.ts';
 
 /** Requests per second, with reads, so that clients can notice what is missing. */
 const RATE = 20;
 const HARM_SEEDS = 5;
 const CRASH_SEEDS = 12;
 const READ_SEEDS = 16;
+/** The shortest of these runs with the read is shown. */
+const READS_WANTED = 3;
 /** A fault waits until clients have written something. */
 const FAULTS_AT_US = [3_000_000, 6_000_000, 9_000_000];
 const FAULT_US = 100_000;
@@ -124,9 +127,9 @@ export function withMissedRead(run: FailedRun, failure: Diagnosis, hasTime: () =
     const reading = {...traffic, weights, keyCount: 1, operationsPerSecond: traffic.operationsPerSecond * factor};
     const plan = {...run.plan, continues: true, faults, safetyUs: safetyUs + AFTER_US, traffic: reading};
     const found: FailedRun[] = [];
-    trials.expect(plan, seedsTo(READ_SEEDS));
+    trials.expect(seedsTo(READ_SEEDS).map((seed) => ({plan, seed})));
     for (const seed of seedsTo(READ_SEEDS)) {
-      const record = hasTime() ? trials.repeat(plan, seed) : undefined;
+      const record = hasTime() && found.length < READS_WANTED ? trials.repeat(plan, seed) : undefined;
       const next = record && trials.failedRun(plan, record);
       if (next !== undefined && hasMissedRead(next)) found.push(next);
     }

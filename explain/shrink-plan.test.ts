@@ -4,7 +4,7 @@ import type {Plan} from '../scenarios/plan.ts';
 import {parsePlan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
-import type {ShrinkLimits} from './shrink-plan.ts';
+import type {ShrinkLimits} from './best-plan.ts';
 import {shrinkPlan} from './shrink-plan.ts';
 
 const LIMITS: ShrinkLimits = {trialsMax: 100, cpuSecondsMax: Number.POSITIVE_INFINITY, cpuSeconds: () => 0};

@@ -8,15 +8,17 @@ import {fixableBugsIn, KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
 import {isBroken} from './broken-runs.ts';
+import {costOf} from './experiments.ts';
 import type {Changes, Cure, Diagnosis, FailedRun} from './failure.ts';
 import {conditionIn, expectRuns, findingLike, findingsOf, mainFinding, without} from './failure.ts';
 import {FailureTrials} from './failure-trials.ts';
 import type {Difference, Ending, Repeatable, Sample} from './later-release.ts';
 import {endingIn} from './later-release.ts';
 import {movedPlan} from './other-release.ts';
+import {withKills} from './plan-changes.ts';
 import {FAILING_WANTED} from './prove-cause.ts';
 import {needsOf} from './reach.ts';
-import {MANY_OPERATIONS, withKills} from './shrink-plan.ts';
+import {MANY_OPERATIONS} from './shrink-plan.ts';
 import {validPlan} from './valid-plan.ts';
 import {BROKEN, bugVerdict, NO_TIME} from './verdict.ts';
 import {faultWords} from './words.ts';
@@ -24,8 +26,12 @@ import {faultWords} from './words.ts';
 /** Seeds are added in such steps until enough of them fail: for a rare failure, 0 of 10 would prove little. */
 const SEEDS = 10;
 const SEEDS_OF_RARE = 160;
+/** A run that costs more gets no seed that the proof does not need. */
+const LONG_COST = 4_000;
 /** If no other seed of this number fails, more of them will not be enough either. */
 const SEEDS_OF_HOPELESS = 60;
+/** A row of the table other than the proof is not worth more events. */
+const ROW_COST_MAX = 160_000;
 /** Faults that are removed one at a time. */
 const FAULTS_MAX = 3;
 
@@ -44,6 +50,7 @@ export function sampleOf(run: FailedRun, hasTime: () => boolean): Sample {
 
 function newSample(run: FailedRun, hasTime: () => boolean): Sample {
   const {plan, plant, finding} = run;
+  const isLong = costOf(run.record) > LONG_COST;
   const failing = [0];
   let runs = 1;
   const isOpen = () =>
@@ -52,7 +59,7 @@ function newSample(run: FailedRun, hasTime: () => boolean): Sample {
     const next = Array.from({length: SEEDS - (runs % SEEDS)}, (_, at) => ({seed: seedOf(run, runs + at), plant}));
     expectRuns(plan, next);
     for (const options of next) {
-      if (!hasTime()) break;
+      if (!hasTime() || (isLong && failing.length >= FAILING_WANTED)) break;
       if (findingLike(finding, findingsOf(plan, options)) !== undefined) failing.push(runs);
       runs++;
     }
@@ -133,7 +140,7 @@ export function variantsOf(run: FailedRun, failure: Diagnosis, sample: Sample, h
       isClean,
     });
   }
-  for (const {change, plan} of otherPlans(run.plan)) {
+  for (const {change, plan} of sample.runs * costOf(run.record) > ROW_COST_MAX ? [] : otherPlans(run.plan)) {
     const {failed, runs} = countOf(run, plan, {plant}, sample, hasTime);
     rows.push({change, note: '', failed, runs});
   }
@@ -193,6 +200,8 @@ export function untilFailure(run: FailedRun, failure: Diagnosis, hasTime: () => 
 /** Undefined: the shorter run saves little, or it fails too rarely. */
 function endingAt(safetyUs: number, run: FailedRun, failure: Diagnosis, hasTime: () => boolean): FailedRun | undefined {
   const plan = {...run.plan, safetyUs, faults: run.plan.faults.filter(({atUs}) => atUs < safetyUs)};
+  const {operations} = run.record;
+  if (operations.filter(({callUs}) => callUs < safetyUs).length * 2 > operations.length) return undefined;
   const trials = new FailureTrials(run, failure);
   const record = hasTime() ? trials.repeat(plan, run.seed) : undefined;
   const short = record && trials.failedRun(plan, record);

@@ -8,6 +8,8 @@ import {parseArgs} from 'node:util';
 import {InputError} from '../base/input-error.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {parseCount} from '../cli/values.ts';
+import {readText} from '../cluster/files/files.ts';
+import {decodeRunRecord} from '../history/record-text.ts';
 import type {Story} from '../reports/story.ts';
 import {storyLines} from '../reports/story-text.ts';
 import {runScenario} from '../scenarios/run-scenario.ts';
@@ -19,6 +21,7 @@ import {runTool} from './run-tool.ts';
 const HELP = `npm run explain-failures -- --out FOLDER [--cpu SECONDS] ITEM…
 
   ITEM is MUTANT, SCENARIO/RELEASE/SEEDS or MUTANT:SCENARIO/RELEASE/SEEDS, as in swarm/3.4.10/7 or swarm/3.4.10/1..50; the last parts can be omitted.
+  It can also be the record of a failed run, FILE.json.
   The first seed that fails is explained; with a mutant, the first one that passes without it. --cpu limits this search (60).
 
   FOLDER/texts/NN.txt    the printed explanation, without the name of the mutant
@@ -31,13 +34,15 @@ const SEEDS = '1..500';
 /** For one explanation; it ends much sooner by itself. */
 const EXPLAIN_SECONDS_MAX = 300;
 
-interface Item {
+interface Search {
   readonly mutant: Mutant | undefined;
   readonly scenario: string;
   readonly release: string | undefined;
   readonly first: number;
   readonly last: number;
 }
+
+type Item = Search | {readonly mutant?: undefined; readonly record: string};
 
 interface Answer {
   readonly item: string;
@@ -55,6 +60,7 @@ interface Answer {
 }
 
 function itemOf(text: string): Item {
+  if (text.endsWith('.json')) return {record: resolve(text)};
   const [name = '', rest] = text.split(':');
   const mutant = MUTANTS.find((one) => one.name === name);
   if (mutant === undefined && !text.includes('/'))
@@ -74,6 +80,12 @@ interface Failure {
 
 /** The first violation that needs the mutant, if there is one. */
 async function findFailure(copy: MutantCopy, item: Item, cpuSecondsMax: number): Promise<Failure | undefined> {
+  if ('record' in item) {
+    const {scenario, seed, verdict} = decodeRunRecord(readText(item.record), item.record);
+    // The first start of a copy compiles its code, which is no part of an explanation.
+    await copy.run(['replay', item.record, '--until-event', '1'], {isOver: (used) => used > cpuSecondsMax});
+    return {scenario, seed, verdict, saved: item};
+  }
   const {mutant, scenario, release, last} = item;
   const overrides = release === undefined ? [] : [{path: 'cluster.release', value: release}];
   const isWanted = ({verdict, scenario: name, seed}: Failure): boolean =>
