@@ -8,9 +8,10 @@ const LONG = '**/*.long.test.ts';
 const propertySeed = Number(process.env['ETCDSIM_TEST_SEED'] ?? 1);
 if (!Number.isInteger(propertySeed)) throw new Error('ETCDSIM_TEST_SEED must be a whole number, such as 2');
 
+// The cache of bin/etcdsim.js: types are stripped and code is compiled once, not for each file of tests.
+process.env['NODE_COMPILE_CACHE'] ??= fileURLToPath(new URL('node_modules/.cache/etcdsim', import.meta.url));
+
 export default defineConfig({
-  // Cases import the package by its name, as a user's do.
-  resolve: {alias: {etcdsim: fileURLToPath(new URL('serve/index.ts', import.meta.url))}},
   test: {
     exclude: ['node_modules/**', 'dist/**'],
     projects: [
@@ -30,7 +31,8 @@ export default defineConfig({
     maxWorkers: 2,
     setupFiles: ['base/testing/setup.ts'],
     provide: {propertySeed},
-    experimental: {fsModuleCache: true},
+    // Node loads the code itself, as for a user. Through Vite each use of an import is a call, and runs take much longer.
+    experimental: {viteModuleRunner: false},
     // Tests compare the text of commands. Where CI is set, as on most CI servers, commands would colour it.
     // On a busy machine, they would print their progress.
     env: {NO_COLOR: '1', ETCDSIM_PROGRESS: '0'},
