@@ -8,7 +8,8 @@ function reasonOf(check: () => void): string {
   try {
     check();
   } catch (failure) {
-    if (failure instanceof Error) failure.stack = failure.stack?.replaceAll('outcome.test.ts', 'my.case.ts') ?? '';
+    if (failure instanceof Error)
+      failure.stack = failure.stack?.replaceAll(/outcome\.test\.ts[^:]*/g, 'my.case.ts') ?? '';
     return outcomeOf({failure, findings: [], virtualUs: 0} as unknown as CaseRun, {}).reason;
   }
   throw new Error('the check did not fail');
