@@ -10,7 +10,7 @@ import {BackendError} from '../../server-core/backend/backend-error.ts';
 import {backupV2} from '../../server-core/datadir/backup-v2.ts';
 import type {DataFiles} from '../../server-core/datadir/memory-disk.ts';
 import {migrateProgram} from '../../server-core/datadir/migrate-v2.ts';
-import {restoreProgram} from '../../server-core/datadir/restore-snapshot.ts';
+import {RestorePanic, restoreProgram} from '../../server-core/datadir/restore-snapshot.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import type {BackupSpec, DataDirectory, MigrateSpec, RestoreSpec} from '../port.ts';
@@ -97,9 +97,10 @@ export class OfflineTools {
   }
 }
 
-/** etcdctl can reject the files that it reads. Everything else comes from outside: a fault of the disk, a kill. */
+/** A tool can reject the files that it reads. Everything else comes from outside: a fault of the disk, a kill. */
 function resultOf({name}: RunningTool, end: ProcessEnd): ToolResult {
   if (end.how === 'stop') return undefined;
+  if (end.how === 'panic' && end.error instanceof RestorePanic) return end.error.message;
   if (name === 'etcdctl' && end.how === 'panic' && end.error instanceof ProgramPanic) return end.error.message;
   return new ToolInterrupted(end.message ?? end.how);
 }

@@ -217,6 +217,8 @@ export const AUTH_PROBES: Probes<typeof AUTH_CHANGES> = {
       return call('KV/Txn', txnOf({kind: 'put', request: putRequest('a', '1', {prevKv: true})}), u);
     },
   },
+  permitsRangeEnd: {case: 'range-end-permitted-6359'},
+  skipsTxnDeletions: {case: 'txn-deletion-in-3.0'},
   appliesAuthStatus: {case: 'auth-status-ends-3.4'},
   hashesPasswordBeforeLog: {
     show: async (context) => {

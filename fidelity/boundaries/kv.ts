@@ -116,6 +116,20 @@ export const KV_PROBES: Probes<typeof KV_CHANGES> = {
     },
   },
   exitsAtCanceledTxn: {case: 'canceled-read-14110'},
+  // Simulation only.
+  survivesQuickCanceledTxn: {
+    show: async ({cluster, client}) => {
+      const hurried = cluster.client({timeout: '50ms'});
+      await hurried.get('a');
+      await client.put('a', '1');
+      const stalled = await cluster.fault({kind: 'stall-disk'});
+      await cluster.sleep('150ms');
+      await hurried.txn({then: [{get: {key: 'a', serializable: true}}]}).catch(() => {});
+      await cluster.sleep('10ms');
+      stalled.stop();
+      await cluster.sleep('1s');
+    },
+  },
   acceptsAlarmWithoutType: {
     show: async ({raw}) => {
       const calls = await raw();

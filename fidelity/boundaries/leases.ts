@@ -111,6 +111,16 @@ export const LEASE_PROBES: Probes<typeof LEASE_CHANGES> = {
       return typeof reply === 'string' ? reply : 'locked';
     },
   },
+  revokesKeyByKey: {case: 'revocation-in-parts-6098-revisions'},
+  attachesFormerKeys: {case: 'former-lease-deletes-key-6098-restart'},
+  snapshotDetachesKeys: {case: 'leased-key-remains-6098-snapshot'},
+  exitsAtLostLease: {
+    show: async ({cluster, client}) => {
+      await client.put('a', '1', {lease: (await client.lease(600, {id: 'ffffffffffffffb3'})).id});
+      await cluster.members[0].restart();
+      return (await client.put('a', '2')).header.revision;
+    },
+  },
   exitsWithoutLeaderKey: {show: async ({raw}) => (await raw()).status('Election/Resign')},
   pausesBetweenForwards: {notShown: 'the time between two attempts of a member; no response has it'},
   limitsPeerRequests: {notShown: 'members send no such request'},

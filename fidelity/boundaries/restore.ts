@@ -4,6 +4,8 @@ import type {Probes} from './probe.ts';
 import {listed, releaseOfProbe, upgraded} from './steps.ts';
 
 export const RESTORE_PROBES: Probes<typeof RESTORE_CHANGES> = {
+  restoreOmitsSnapshot: {case: 'join-after-restore-6370'},
+  restoreExitsAtLease: {case: 'restore-leased-key-7192'},
   restoreReplacesMembers: {
     others: ['3.4.23', '3.5.0'],
     show: async (context) => {

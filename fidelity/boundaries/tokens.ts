@@ -57,6 +57,7 @@ export const TOKEN_PROBES: Probes<typeof TOKEN_CHANGES> = {
     },
   },
   hasJwtTtl: {...SIGNED, show: async (context) => (await callsOf(context)).call('KV/Put', {key: 'a'})},
+  exitsAtTokenWhileOff: {case: 'token-ends-member-7722'},
   exitsAtOldUserLogin: {case: 'login-after-upgrade-11414'},
   namesMissingPassword: {
     show: async (context) => {

@@ -35,6 +35,15 @@ test.each([
   ['data-of-2.3-without-index-6309', '3.0.6', '6309'],
   ['only-v2-keys-since-2.3-9480', '3.1.20', '9480'],
   ['v2-keys-in-3.6-12913', '3.6.14', '12913'],
+  ['canceled-read-14110', '3.5.6', '14110'],
+  ['former-lease-deletes-key-6098-restart', '3.0.5', '6098-restart'],
+  ['revocation-in-parts-6098-revisions', '3.0.5', '6098-revisions'],
+  ['leased-key-remains-6098-snapshot', '3.0.5', '6098-snapshot'],
+  ['range-end-permitted-6359', '3.0.8', '6359'],
+  ['join-after-restore-6370', '3.0.7', '6370'],
+  ['restore-leased-key-7192', '3.0.16', '7192'],
+  ['token-ends-member-7722', '3.1.5', '7722'],
+  ['txn-deletion-in-3.0', '3.0.17', 'txn-deletion-in-3.0'],
 ])('%s passes on %s with the fix of %s', async (file, release, id) => {
   const path = fileURLToPath(new URL(`../../scenarios/cases/${file}.case.ts`, import.meta.url));
   const {options, run} = must((await loadCases(path))[0], 'a file has a case', {file});

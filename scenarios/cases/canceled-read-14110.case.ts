@@ -1,8 +1,8 @@
 import {defineCase} from 'etcdsim';
 
 export default defineCase(
-  '#14110: a member panics because a client gave up a transaction that only reads',
-  {members: 1, brokenIn: '3.5.0-3.5.4', brokenAs: 'context canceled'},
+  '#14110, #14899: a member panics because a client gave up a transaction that only reads',
+  {members: 1, brokenIn: '3.5.0-3.5.6', brokenAs: /context canceled|nil pointer/},
   async ({cluster, client}) => {
     const hurried = cluster.client({timeout: '200ms'});
     await hurried.get('a');

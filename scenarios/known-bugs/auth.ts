@@ -2,6 +2,36 @@
 import type {KnownBugs} from './known-bug.ts';
 
 export const AUTH_BUGS = {
+  '6359': {
+    title: 'A user can read and write the key at the end of its range',
+    releases: '3.0.0-3.0.8',
+    affects:
+      'Clusters with authentication and permissions for ranges. A permission for the prefix `a` also holds for the key `b`.',
+    workaround: 'Upgrade to 3.0.9 or newer.',
+    story: 'The check of a single key included the end of the range.',
+    sources: '#6359 #6404; auth/range_perm_cache.go: isSubset',
+    case: 'range-end-permitted-6359',
+  },
+  'txn-deletion-in-3.0': {
+    title: 'A transaction deletes keys without permission',
+    releases: '3.0.11+',
+    affects: 'Clusters with authentication: any client can delete all keys, also without a user.',
+    workaround: 'Upgrade to 3.1.0 or newer.',
+    story: 'When prev_kv was added to 3.0, its check replaced that of the permission to write. 3.1.0 has both.',
+    sources: 'e37ede1d2; etcdserver/apply_auth.go: checkTxnReqsPermission',
+    case: 'txn-deletion-in-3.0',
+  },
+  '7722': {
+    title: 'After authentication was disabled, a request with a token ends the member',
+    releases: '3.1.4-3.1.5',
+    affects:
+      'Clusters with clients that still send a token after `auth disable`. They end each member that they reach.',
+    workaround: 'Upgrade to 3.1.6 or newer, or stop all clients before you disable authentication.',
+    story:
+      'The fix of a deadlock took a lock of the keeper of the tokens, which exists only while authentication is enabled.',
+    sources: '#7722 #7729; auth/store.go: AuthInfoFromToken',
+    case: 'token-ends-member-7722',
+  },
   '7165': {
     title: 'After a restart, a member does not require authentication',
     releases: '3.0, 3.1.0',

@@ -2,6 +2,36 @@
 import type {KnownBugs} from './known-bug.ts';
 
 export const LEASE_BUGS = {
+  '6098-restart': {
+    title: 'After a restart, a lease deletes keys that it no longer has',
+    releases: '3.0.0-3.0.5',
+    affects:
+      'Keys that got another lease, or none, while their first lease still exists. A restarted member deletes them when that lease ends; the others keep them.',
+    workaround: 'Upgrade to 3.0.6 or newer. Replace a member whose revision differs.',
+    story: 'The start attached a key to the lease of each of its revisions. 3.0.6 uses only the newest one.',
+    sources: '#6098, 2e9277977; mvcc/kvstore.go: restore',
+    case: 'former-lease-deletes-key-6098-restart',
+  },
+  '6098-snapshot': {
+    title: 'A member that received a snapshot keeps the keys of leases that end',
+    releases: '3.0.0-3.0.5',
+    affects:
+      'Members that joined or caught up while keys had leases. Their data differs when such a lease ends, and they exit at the next change of one of its keys.',
+    workaround: 'Upgrade to 3.0.6 or newer. Replace a member whose revision differs.',
+    story: 'The keys were attached first. Then the leases were read again, without keys. 3.0.6 reads the leases first.',
+    sources: '#6098, a7d6e2927; etcdserver/server.go: applySnapshot',
+    case: 'leased-key-remains-6098-snapshot',
+  },
+  '6098-revisions': {
+    title: 'The keys of a lease are deleted one by one, in another order on each member',
+    releases: '3.0.0-3.0.5',
+    affects:
+      'Leases with several keys. Members have different events at the same revision, so a watch that changes its member can miss a deletion.',
+    workaround: 'Upgrade to 3.0.6 or newer.',
+    story: 'Each deletion was a transaction of its own, in the order of a Go map. 3.0.6 uses one transaction.',
+    sources: '#6098, 07e421d24; lease/lessor.go: Revoke',
+    case: 'revocation-in-parts-6098-revisions',
+  },
   '6570': {
     title: 'A lease that was just renewed disappears after a leader change',
     releases: '3.0',

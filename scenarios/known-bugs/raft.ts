@@ -44,6 +44,16 @@ export const RAFT_BUGS = {
     sources: '#7331 #7332; raft/raft.go: stepLeader',
     notShown: 'a read must reach a new leader in the milliseconds before it has committed its first entry',
   },
+  '7834': {
+    title: 'A new member does not start again: "database file does not match with snapshot"',
+    releases: '3.0, 3.1.0-3.1.7',
+    affects: 'Members that join by a snapshot, and are restarted before the next write to a key.',
+    workaround: 'Upgrade to 3.1.8 or newer. Until then: write a key after a member has joined.',
+    story:
+      'A change of the members did not advance the stored index, so the snapshot of raft was newer than its database.',
+    sources: '#7834 #7856; etcdserver/server.go: apply',
+    notShown: 'it is not simulated: a simulated member advances its index with every entry',
+  },
   '14420': {
     title: 'After a leader failure, a read ends the other members',
     releases: '3.4.20',

@@ -2,6 +2,26 @@
 import type {KnownBugs} from './known-bug.ts';
 
 export const RECOVERY_BUGS = {
+  '6370': {
+    title: 'A member that joins a restored cluster has none of the restored keys',
+    releases: '3.0.0-3.0.7',
+    affects:
+      'Clusters that were restored with etcdctl of these releases, and get a new member before their first snapshot.',
+    workaround: 'Restore with etcdctl 3.0.8 or newer, or restore all members from the file.',
+    story:
+      'The tool wrote a log that begins with entry 1, and no snapshot of raft. So the leader sent a new member that log instead of its database.',
+    sources: '#6370; etcdctl/ctlv3/command/snapshot_command.go: makeWAL',
+    case: 'join-after-restore-6370',
+  },
+  '7192': {
+    title: 'A snapshot in which a key has a lease cannot be restored',
+    releases: '3.0.0-3.0.16',
+    affects: 'Disaster recovery with etcdctl of these releases: `no lessor to attach lease`. The file is not damaged.',
+    workaround: 'Restore with etcdctl 3.0.17 or newer.',
+    story: 'The tool opened the store without its leases, and the store panicked when it attached a key.',
+    sources: '#7192 #7203; etcdctl/ctlv3/command/snapshot_command.go: makeDB',
+    case: 'restore-leased-key-7192',
+  },
   '14009': {
     title: 'After --force-new-cluster, members that join have other data',
     releases: '3.1-3.4, 3.5.0-3.5.21, 3.6.0',

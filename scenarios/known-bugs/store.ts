@@ -193,12 +193,12 @@ export const STORE_BUGS = {
   },
   '14110': {
     title: 'A client that cancels a long read can end the member',
-    releases: '3.5.0-3.5.4',
+    releases: '3.5.0-3.5.6',
     affects: 'Members that serve transactions with large reads, when the client gives up.',
     workaround: 'Upgrade to 3.5.7 or newer.',
     story:
       'A cancelled read inside a transaction was treated as an internal error, which ends the process. The first fix, in 3.5.5, caused another crash when a slow request was logged.',
-    sources: '#14110 #14891; etcdserver/apply.go: applyTxn',
+    sources: '#14110 #14149 #14891 #14899; etcdserver/apply.go: applyTxn',
     case: 'canceled-read-14110',
   },
   '6145': {

@@ -104,9 +104,11 @@ export const WATCH_BUGS = {
     releases: '3.4.10-3.4.21, 3.5.0-3.5.5',
     affects:
       'Clusters with authentication. The token of a stream has expired, is a JWT from before a change of users or roles, or is missing because the stream is older than authentication.',
-    workaround: 'Upgrade to 3.4.22, 3.5.6 or newer.',
-    story: 'The response did not contain the real reason, so clients did not get a new token.',
-    sources: '#12385 #14547; v3rpc/watch.go: recvLoop',
+    workaround:
+      'Upgrade to 3.4.22, 3.5.6 or newer, and let your program log in and watch again when it gets the reason.',
+    story:
+      'The response did not contain the real reason, so clients did not get a new token. The fix also made the Go client repeat the watch; 3.4.25 and 3.5.7 reverted that part.',
+    sources: '#12385 #14547 #14995 #15542; v3rpc/watch.go: recvLoop',
     case: 'watch-with-expired-token-12385',
   },
   '8231': {

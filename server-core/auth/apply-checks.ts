@@ -108,6 +108,7 @@ function checkOp(store: AuthStore, info: AuthInfo, op: RequestOp, leases: LeaseK
       // The reverse of the order outside a transaction; both errors are the same, so this is invisible.
       const {key, rangeEnd, prevKv} = op.request;
       const unreadable = prevKv ? store.isRangePermitted(info, key, rangeEnd) : undefined;
+      if (store.behaviours.skipsTxnDeletions) return unreadable ?? reportUncheckedDeletion(store, info, op.request);
       return unreadable ?? store.isDeleteRangePermitted(info, key, rangeEnd);
     }
     case 'txn':
@@ -116,6 +117,11 @@ function checkOp(store: AuthStore, info: AuthInfo, op: RequestOp, leases: LeaseK
     case 'none':
       return undefined;
   }
+}
+
+function reportUncheckedDeletion(store: AuthStore, {username: user}: AuthInfo, request: DeleteRangeRequest): undefined {
+  const {key, rangeEnd} = request;
+  if (!store.wouldPermit(user, 'write', key, rangeEnd)) store.act('txn-deletion-in-3.0', {user, key, rangeEnd});
 }
 
 /** The checks of checkPut() that a put in a transaction lacks. */

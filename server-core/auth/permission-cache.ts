@@ -3,7 +3,7 @@
 // (issues 13883, 14355, 14571). Permissions are checked as entries are applied, so that is a divergence of data.
 import type {ByteString} from '../../base/byte-string.ts';
 import type {StoredRole, StoredUser} from '../etcdserverpb/auth-messages.ts';
-import type {MergedPermissions} from './permissions.ts';
+import type {Access, MergedPermissions} from './permissions.ts';
 import {mergePermissions} from './permissions.ts';
 import type {AuthRecords} from './records.ts';
 
@@ -41,6 +41,13 @@ export class PermissionCache {
   /** From what is stored now, whatever the cache has, which stays as it is. */
   storedPermissionsOf(user: StoredUser): MergedPermissions {
     return mergePermissions(this.rolesOf(user));
+  }
+
+  /** Is the key the end of a range for which the user has this access? */
+  endsRangeOf(user: StoredUser, access: Access, key: ByteString): boolean {
+    return [...this.rolesOf(user)].some(({keyPermission}) =>
+      keyPermission.some(({type, rangeEnd}) => rangeEnd === key && (type === access || type === 'readwrite')),
+    );
   }
 
   /** A change was applied: the eager cache is computed again, the lazy one drops the affected users. */

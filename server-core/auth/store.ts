@@ -194,10 +194,18 @@ export class AuthStore {
     const named = certificateNameOf(token);
     if (token === undefined || named !== undefined) return this.authInfoFromCertificate(named ?? this.certificateName);
     if (this.ignoresTokens) return undefined;
+    if (this.behaviours.exitsAtTokenWhileOff) this.lockTokenKeeper(token);
     const info = this.state.tokens.infoOf(this.bareToken(token), this.state.revision);
     const isNeedless = !this.state.enabled && !this.behaviours.ignoresTokensWhenOff;
     if (isNeedless && info?.revision !== this.state.revision) this.act('13577');
     return info ?? ERR_INVALID_AUTH_TOKEN;
+  }
+
+  /** The keeper of the simple tokens exists only while they are enabled. A malformed token is rejected before it is used. */
+  private lockTokenKeeper(token: string): void {
+    if ((this.state.enabled && !this.areTokensStopped) || this.awaitedIndex(token) === undefined) return;
+    this.act('7722');
+    panic(NIL_POINTER);
   }
 
   /** With --client-cert-auth, a call without a token is one of the user whom the certificate names. etcd: AuthInfoFromTLS. */
@@ -329,6 +337,10 @@ export class AuthStore {
     if (state.cache.staleBy !== undefined) this.compareCache(state.cache.staleBy, user, access, key, rangeEnd);
     const permissions = state.cache.permissionsOf(info.username);
     if (permissions !== undefined && isPermitted(permissions, access, key, rangeEnd)) return undefined;
+    if (state.behaviours.permitsRangeEnd && rangeEnd === '' && state.cache.endsRangeOf(user, access, key)) {
+      this.act('6359', {user: user.name, key, how: access});
+      return undefined;
+    }
     return ERR_PERMISSION_DENIED;
   }
 }

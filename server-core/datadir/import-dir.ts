@@ -4,6 +4,7 @@
 import type {MemberId} from '../../base/ids.ts';
 import {toMemberId} from '../../base/ids.ts';
 import {bytesOf} from '../../env/file-image.ts';
+import {buildOf} from '../release/release.ts';
 import type {Survey} from './inspect.ts';
 import {inspectFiles, kindOf, pathBelow, surveyFiles} from './inspect.ts';
 import type {DataFiles} from './memory-disk.ts';
@@ -60,7 +61,9 @@ export function importDataDir(files: DataFiles, root: string, options: RestoreOp
   if (kind === 'data-dir') return takeOver(files, root, dataDir);
   const [[file, data] = ['', new Uint8Array(0)]] = files;
   refuseDamage(inspectFiles(files, kind, root));
-  return takeOver(restoreSnapshot(file, bytesOf(data), options), dataDir, dataDir);
+  // The cluster that the file stands for was not restored, so the bugs of the tool are not its own.
+  const release = buildOf(options.release, ['6370', '7192']);
+  return takeOver(restoreSnapshot(file, bytesOf(data), {...options, release}), dataDir, dataDir);
 }
 
 function takeOver(files: DataFiles, root: string, dataDir: string): ImportedDir {

@@ -170,3 +170,10 @@ describe('refusals', () => {
     );
   });
 });
+
+test('a snapshot with a leased key is imported for a release whose tool cannot restore it', () => {
+  const [snapshot, options] = [REAL.snapshot('3.3.25'), optionsOf('3.0.7')];
+  expect(() => restoreSnapshot('a.db', snapshot, options)).toThrow('no lessor to attach lease');
+  const {files, revision} = importDataDir(new Map([['/x/a.db', snapshot]]), '/x/a.db', options);
+  expect([revision, [...files.keys()].some((path) => path.endsWith('.snap'))]).toEqual([36, true]);
+});

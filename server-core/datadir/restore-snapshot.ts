@@ -4,13 +4,17 @@
 // clientv3/snapshot/v3_snapshot.go (3.4), etcdctl/ctlv3 (3.3).
 // Not modelled: learners (the tool does not support them either).
 import {assert, must} from '../../base/assert.ts';
+import type {ByteString} from '../../base/byte-string.ts';
 import {toBytes} from '../../base/byte-string.ts';
+import type {LeaseId} from '../../base/ids.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {Disk} from '../../env/disk.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {bytesOf} from '../../env/file-image.ts';
+import {ProgramPanic} from '../../env/program-panic.ts';
 import {BackendError} from '../backend/backend-error.ts';
 import type {BoltFile} from '../backend/bolt/bolt-file.ts';
+import {decodeKeyValue} from '../etcdserverpb/kv-codec.ts';
+import {NO_LEASE} from '../etcdserverpb/types.ts';
 import {clusterIdOf, memberIdOf} from '../membership/identity.ts';
 import type {Member} from '../membership/member.ts';
 import {encodeMember} from '../membership/member.ts';
@@ -20,6 +24,7 @@ import {encodeConfChange} from '../raftpb/conf-change-codec.ts';
 import type {Entry} from '../raftpb/types.ts';
 import {makeConfState, NO_REQUEST} from '../raftpb/types.ts';
 import {switchesOf} from '../release/ledger/change.ts';
+import {LEASE_CHANGES} from '../release/ledger/lease.ts';
 import {RESTORE_CHANGES} from '../release/ledger/restore.ts';
 import {VERSION_CHANGES} from '../release/ledger/version.ts';
 import {storedNumber} from '../schema/meta.ts';
@@ -54,6 +59,9 @@ export interface RestoreOptions {
   readonly markCompacted?: boolean;
 }
 
+/** The tool has ended because of what the snapshot contains, not because of a fault. */
+export class RestorePanic extends ProgramPanic {}
+
 const WAL_SEGMENT_BYTES = 64_000_000;
 const RESTORED_TERM = 1;
 
@@ -66,7 +74,7 @@ export function restoreSnapshot(file: string, bytes: Uint8Array, options: Restor
 
 /**
  * The tool as a program that writes the new directory to the disk where it runs. Throws InputError for options that do not fit, and BackendError for
- * a snapshot that cannot be used, before anything is written.
+ * a snapshot that cannot be used, before anything is written. The program can throw RestorePanic.
  */
 export function restoreProgram(file: string, bytes: Uint8Array, options: RestoreOptions): (env: WalEnv) => Fiber<void> {
   const {release, dataDir, initialCluster, clusterToken} = options;
@@ -87,7 +95,7 @@ export function restoreProgram(file: string, bytes: Uint8Array, options: Restore
     yield* copy.write(0, db);
     yield* copy.sync();
     copy.close();
-    yield* editDb(disk, copy.path, members, release, bump);
+    yield* editDb(env, copy.path, members, release, bump);
     yield* writeRaftFiles(env, members, options);
     // The tool leaves it to the file system that new folders survive a power cut.
     for (const path of [folder, `${dataDir}/member`, dataDir, '/']) yield* disk.syncDirectory(path);
@@ -113,9 +121,10 @@ function databaseOf(file: string, bytes: Uint8Array, skipsHashCheck: boolean): U
 }
 
 /** saveDB, updateCIndex. */
-function* editDb(disk: Disk, path: string, members: readonly Member[], release: string, bump: number): Fiber<void> {
-  const {restoreReplacesMembers} = switchesOf(RESTORE_CHANGES, release);
-  const db = yield* openForTool(disk, path, release);
+function* editDb(env: WalEnv, path: string, members: readonly Member[], release: string, bump: number): Fiber<void> {
+  const {restoreReplacesMembers, restoreExitsAtLease} = switchesOf(RESTORE_CHANGES, release);
+  const db = yield* openForTool(env.disk, path, release);
+  if (restoreExitsAtLease) requireNoLease(env, db, release);
   if (restoreReplacesMembers) {
     emptyBucket(db, 'members');
     emptyBucket(db, 'members_removed');
@@ -128,6 +137,21 @@ function* editDb(disk: Disk, path: string, members: readonly Member[], release: 
   if (restoreReplacesMembers) meta.put('term', storedNumber(RESTORED_TERM));
   yield* db.commit();
   db.close();
+}
+
+/** The tool opens the store without a lessor, and the store attaches keys as it does at the start of a member. */
+function requireNoLease({trace}: WalEnv, db: BoltFile, release: string): void {
+  const {attachesFormerKeys} = switchesOf(LEASE_CHANGES, release);
+  const leases = new Map<ByteString, LeaseId>();
+  db.createBucket('key').forEach((_revision, value) => {
+    const {key, lease} = decodeKeyValue(value);
+    if (lease !== NO_LEASE) leases.set(key, lease);
+    else if (!attachesFormerKeys) leases.delete(key);
+  });
+  const [first] = leases;
+  if (first === undefined) return;
+  trace.act('7192', {key: first[0], lease: first[1]});
+  throw new RestorePanic('no lessor to attach lease');
 }
 
 /**
@@ -166,6 +190,10 @@ function* writeRaftFiles(
   const index = entries.length;
   const term = RESTORED_TERM;
   yield* wal.save({term, vote: first.id, commit: index}, entries);
+  if (switchesOf(RESTORE_CHANGES, release).restoreOmitsSnapshot) {
+    env.trace.act('6370');
+    return yield* wal.close();
+  }
   const confState = makeConfState({voters: ids});
   const snapshotter = new Snapshotter(env, `${dataDir}/member/snap`, records);
   yield* snapshotter.save({data: v2Data(members, release), metadata: {index, term, confState}});

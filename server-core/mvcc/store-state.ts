@@ -18,6 +18,8 @@ export interface Lessor {
   exists(lease: LeaseId): boolean;
   attach(lease: LeaseId, key: ByteString): void;
   detach(lease: LeaseId, key: ByteString): void;
+  /** A stored revision of the key has this lease, and the release attaches it for that: MvccBehaviours.attachesFormerKeys. */
+  attachFormer?(lease: LeaseId, key: ByteString): void;
 }
 
 export interface StoreOptions {

@@ -10,6 +10,7 @@ import {encodeKeyValue} from '../etcdserverpb/kv-codec.ts';
 import type {KeyValue} from '../etcdserverpb/types.ts';
 import {NO_LEASE} from '../etcdserverpb/types.ts';
 import type {RpcError} from '../rpctypes/error.ts';
+import {ERR_LEASE_NOT_FOUND, ownText} from '../rpctypes/errors.ts';
 import type {MvccBehaviours} from './behaviours.ts';
 import {onceByPair} from './by-pair.ts';
 import type {RangeOptions, RangeResult, ReadView} from './read-view.ts';
@@ -19,6 +20,7 @@ import type {StoreState} from './store-state.ts';
 import {behavioursOf} from './store-state.ts';
 
 const encodePair = onceByPair(encodeKeyValue);
+const DETACH_FAILED = `cannot detach ${ownText(ERR_LEASE_NOT_FOUND)}`;
 
 export class WriteTxn implements ReadView {
   /** The current revision when the transaction began; its changes get the next one. */
@@ -81,6 +83,7 @@ export class WriteTxn implements ReadView {
     if (before !== undefined) state.live.subtract(before);
     state.live.add(kv);
     this.changes.push(kv);
+    this.requireLease(before, 'unexpected error from lease detach');
     this.moveLease(key, before === undefined ? NO_LEASE : before.lease, lease);
   }
 
@@ -110,7 +113,14 @@ export class WriteTxn implements ReadView {
     panicUnless(isDone === true, 'failed to tombstone an existing key', {key, main, sub});
     state.live.subtract(kv);
     this.changes.push({key, createRevision: 0, modRevision: main, version: 0, value: '', lease: NO_LEASE});
+    this.requireLease(kv, DETACH_FAILED);
     this.moveLease(key, kv.lease, NO_LEASE);
+  }
+
+  /** Early releases exit if they replace or delete a pair whose lease they do not have. */
+  private requireLease(old: KeyValue | undefined, message: string): void {
+    if (old === undefined || old.lease === NO_LEASE || !this.behaviours.exitsAtLostLease) return;
+    panicUnless(this.state.options.lessor?.exists(old.lease) !== false, message);
   }
 
   private moveLease(key: ByteString, from: LeaseId, to: LeaseId): void {

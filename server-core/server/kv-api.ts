@@ -149,13 +149,22 @@ export class KvApi {
     if (goesThroughLog) return yield* proposer.propose({kind: 'txn', request}, token);
     const unconfirmed = yield* this.confirmRead(isSerializable);
     if (unconfirmed !== undefined) return unconfirmed;
+    const startedUs = this.host.env.clock.monotonicUs();
     yield* applier.readable();
     const answer = yield* applier.serialize(token, {kind: 'txn', request}, () => applier.readOnlyTxn(request));
     if (mvcc.exitsAtCanceledTxn && ended.ready() && answer.kind === 'ok' && answer.response.responses.some(hasPairs)) {
-      this.host.env.trace.act('14110');
-      panic(CANCELED.message);
+      return this.canceledTxn(startedUs);
     }
     return proposer.withHeader(answer);
+  }
+
+  /** The first fix of issue 14110 left the response incomplete, and the warning about a slow request reads it. */
+  private canceledTxn(startedUs: number): RpcError {
+    const {env, config, mvcc} = this.host;
+    const {survivesQuickCanceledTxn: hasFirstFix} = mvcc;
+    if (hasFirstFix && env.clock.monotonicUs() - startedUs <= config.slowApplyUs) return CANCELED;
+    env.trace.act('14110', hasFirstFix ? {how: 'slow'} : {});
+    return panic(hasFirstFix ? NIL_POINTER : CANCELED.message);
   }
 
   /** KV.Compact: a physical one responds when the compacted revisions were removed and this is committed. */

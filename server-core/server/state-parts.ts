@@ -107,6 +107,8 @@ export class StateParts implements LeaseKeys, TokenHost {
       exists: (lease) => lessor.exists(lease),
       attach: (lease, key) => lessor.attach(lease, key),
       detach: (lease, key) => lessor.detach(lease, key),
+      attachFormer: (lease, key) => lessor.earlyBugs?.attachFormer(lease, key),
+      keysRestored: () => lessor.earlyBugs?.keysRestored(),
       apply: (body) => this.applyLease(body),
       restore: (backend) => lessor.recover(backend.batch),
     };

@@ -93,6 +93,18 @@ export const AUTH_ACTS: ActRules = {
     same: ['user'],
     say: ({member, user}) => `${member} demands the role root of ${user} for its status`,
   },
+  6359: {
+    say: ({member, keys, user, how}) =>
+      `${member} lets ${user} ${how} ${keys}, which is the end of its range and not part of it`,
+  },
+  7722: {
+    keepsData: true,
+    say: ({member}) => `${member} exits at a request with a token, because it keeps no tokens`,
+  },
+  'txn-deletion-in-3.0': {
+    say: ({member, keys, user}) =>
+      `${member} does not check a deletion in a transaction, although ${user} has no permission to write ${keys}`,
+  },
   '6ed56cd72': {
     keepsData: true,
     say: ({member}) => `${member} exits at a request that needs the role root and has no token`,

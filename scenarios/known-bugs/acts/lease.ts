@@ -2,6 +2,17 @@
 import type {ActRules} from '../act-rule.ts';
 
 export const LEASE_ACTS: ActRules = {
+  '6098-restart': {
+    say: ({member, keys, lease}) =>
+      `${member} deletes ${keys} with ${lease}, to which its start has attached it because of an earlier revision`,
+  },
+  '6098-revisions': {
+    say: ({member, lease}) => `${member} deletes each key of ${lease} in a revision of its own`,
+  },
+  '6098-snapshot': {
+    say: ({member, keys, lease}) =>
+      `${member} reads the leases of a snapshot after its keys, so ${keys} is not attached to ${lease}`,
+  },
   6700: {
     say: ({member, how}) =>
       `${member} counts the time of leases with its wall clock, which has gone ${how}, so they end too ${how === 'back' ? 'late' : 'early'}`,

@@ -10,6 +10,15 @@ export const STORE_ACTS: ActRules = {
     say: ({member, revision}) =>
       `${member} starts at ${revision}, that of its newest record, which is below the compacted revision`,
   },
+  6370: {
+    say: ({member}) =>
+      `the tool restores ${member} without a snapshot of raft, so a new member gets only the log, which lacks the restored keys`,
+  },
+  7192: {
+    keepsData: true,
+    say: ({member, keys, lease}) =>
+      `the tool that restores ${member} has no leases, and exits because ${keys} has ${lease}`,
+  },
   8127: {
     say: ({member, keys}) =>
       `${member} builds its index in parts of 10,000 records, and a later part drops or ignores changes of ${keys}`,
@@ -41,7 +50,10 @@ export const STORE_ACTS: ActRules = {
   },
   14110: {
     keepsData: true,
-    say: ({member}) => `${member} exits in a read-only transaction, because the client has canceled it`,
+    say: ({member, how}) =>
+      how === 'slow'
+        ? `${member} exits when it logs a slow read-only transaction that has no result, because the client has canceled it`
+        : `${member} exits in a read-only transaction, because the client has canceled it`,
   },
   14382: {
     keepsData: true,

@@ -9,6 +9,20 @@ export const AUTH_CHANGES = {
     ids: 'ca91f898a',
     since: '3.0.13+, 3.1-3.7',
   },
+  permitsRangeEnd: {
+    what: 'A permission for a range also held for the single key at its end, which is not part of it.',
+    see: 'grant the range from a to b, put b',
+    where: 'auth/range_perm_cache.go: isSubset',
+    ids: '#6359 #6404 9ab811d47',
+    bugIn: '3.0.0-3.0.8',
+  },
+  skipsTxnDeletions: {
+    what: 'A deletion in a transaction needed no permission to write. The check was lost when prev_kv was added to 3.0; no patch has a fix.',
+    see: 'txn that deletes a key, as a user without permissions',
+    where: 'etcdserver/apply_auth.go: checkTxnReqsPermission',
+    ids: 'txn-deletion-in-3.0 e37ede1d2',
+    bugIn: '3.0.11+',
+  },
   countsRevisions: {
     what: 'Users and roles have a revision. A request that was authorized before their last change is rejected.',
     see: 'put without a token: another error than for a user without permission',

@@ -62,7 +62,7 @@ export const COMPACTION_CHANGES = {
     what: 'After a compaction that removed the latest revisions, a start took the revision of the newest record, below the compacted one.',
     see: 'delete the only key, compact the latest revision, restart, read',
     where: 'mvcc/kvstore.go: restore',
-    ids: '#6567 #6626',
+    ids: '#6567 #6626 f935290bb',
     bugIn: '3.0.0-3.0.12',
   },
   buildsIndexInParts: {
@@ -175,13 +175,5 @@ export const COMPACTION_CHANGES = {
     ids: '#19405',
     bugIn: '3.5.16-3.5.18',
     notSimulated: 'requests do not wait for the pause in the simulation',
-  },
-  forgetsCompactedRevision: {
-    what: 'If all of the newest revisions were compacted, the store started again below the compacted revision and rejected reads.',
-    see: 'put, delete, compact the latest revision, restart',
-    where: 'mvcc/kvstore.go: restore',
-    ids: 'f935290bb',
-    bugIn: '3.0.0-3.0.12',
-    notSimulated: 'releases of 2016; the simulation starts at the compacted revision',
   },
 } as const satisfies Changes;

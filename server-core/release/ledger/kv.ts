@@ -152,11 +152,18 @@ export const KV_CHANGES = {
     notSimulated: 'no simulated database reaches 8 GiB',
   },
   exitsAtCanceledTxn: {
-    what: 'The server panicked if a client gave up shortly before its read-only transaction was executed.',
+    what: 'The server panicked if a client gave up shortly before its read-only transaction was executed. After the first fix, it still did when it logged such a transaction as slow.',
     see: 'txn that only reads, with a short timeout, on a slow disk',
-    where: 'etcdserver/apply.go: applyTxn',
-    ids: '#14110 #14149',
-    bugIn: '3.5.0-3.5.4',
+    where: 'etcdserver/apply.go: applyTxn; etcdserver/util.go: warnOfExpensiveReadOnlyTxnRequest',
+    ids: '#14110 #14891 #14899 c1a89973f',
+    bugIn: '3.5.0-3.5.6',
+  },
+  survivesQuickCanceledTxn: {
+    what: 'A read-only transaction that its client has cancelled ends with an error. Before, it ended the member, also if it was not slow.',
+    see: 'txn that only reads, with a timeout below 100 ms, on a slow disk',
+    where: 'etcdserver/apply.go: Txn',
+    ids: '#14149 #14110 204d88390',
+    since: '3.5.5+, 3.6-3.7',
   },
   endsPartialTxn: {
     what: 'If a write in a transaction failed unexpectedly, the writes before it were stored before the server panicked.',

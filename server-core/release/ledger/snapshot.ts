@@ -3,12 +3,12 @@ import type {Changes} from './change.ts';
 
 export const SNAPSHOT_CHANGES = {
   commitsBeforeSending: {
-    what: 'The database that a slow follower receives could lack the last uncommitted writes.',
-    see: 'partition a follower, write immediately before it reconnects',
+    what: 'The database that a slow follower receives has the index of its snapshot. Before, it had that of the last write to a key, and the follower did not start again until it had applied another one.',
+    see: 'a follower receives a snapshot and is restarted before the next write',
     where: 'etcdserver/snapshot_merge.go: createMergedSnapshotMessage',
     ids: '7f1940e5e',
     since: '3.0.2+, 3.1-3.7',
-    notSimulated: 'only 3.0.0 and 3.0.1 lack it',
+    notSimulated: 'a simulated leader always stores its index before it sends its database',
   },
   sendsLargeV2Stores: {
     what: 'Followers rejected snapshots above 512 MB and never caught up.',

@@ -138,6 +138,13 @@ export const TOKEN_CHANGES = {
     bugIn: '3.1.0-3.1.3',
     notSimulated: 'a race of two locks within microseconds',
   },
+  exitsAtTokenWhileOff: {
+    what: 'A call with a simple token crashed the server while auth was disabled, or had come with a snapshot.',
+    see: 'log in, AuthDisable, read with the token',
+    where: 'auth/store.go: AuthInfoFromToken',
+    ids: '#7722 #7729 9be7fc532',
+    bugIn: '3.1.4-3.1.5',
+  },
   exitsAtLoginAfterSnapshot: {
     what: 'A member that received the users in a snapshot crashed at the next login.',
     see: 'enable auth while a follower is paused for 6500 puts, continue, log in',
@@ -183,11 +190,11 @@ export const TOKEN_CHANGES = {
     notSimulated: 'there is no debug output',
   },
   logsTokens: {
-    what: 'Log messages contained tokens. Now they contain a fingerprint, or nothing.',
+    what: 'Log messages contained tokens. Now they contain a fingerprint, or nothing. The first fix of 3.5, in 3.5.26, still logged JWTs that are invalid.',
     see: 'log of a request with an invalid token',
     where: 'auth/store.go: AuthInfoFromCtx',
     ids: '#20942 #20941 #20943 #21993',
-    bugIn: '3.0-3.3, 3.4.0-3.4.39, 3.5.0-3.5.25, 3.6.0-3.6.6',
+    bugIn: '3.0-3.3, 3.4.0-3.4.39, 3.5.0-3.5.31, 3.6.0-3.6.6',
     notSimulated: 'members write no log of requests',
   },
 } as const satisfies Changes;

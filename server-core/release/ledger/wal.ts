@@ -75,11 +75,11 @@ export const WAL_CHANGES = {
   },
   skipsIndexOfMemberChanges: {
     what: 'Membership changes did not advance the stored index, so after a restart the database could appear older than its snapshot.',
-    see: 'change only members, snapshot, restart',
+    see: 'add a member that receives a snapshot, restart it before the next write',
     where: 'etcdserver/server.go: apply',
-    ids: 'be171fa42',
+    ids: 'be171fa42 #7856',
     bugIn: '3.0, 3.1.0-3.1.7',
-    notSimulated: 'releases of 2017',
+    notSimulated: 'a simulated member advances its index with every entry',
   },
   panicsWithoutSpace: {
     what: 'Without space for a new WAL the server panics. Before, it exited with code 1.',

@@ -9,6 +9,14 @@ export const WATCH_CHANGES = {
     ids: 'caccf8e5e',
     bugIn: '3.0.0-3.0.1',
   },
+  marksProgressUnlocked: {
+    what: 'A new watch with progress_notify changed a map of its stream without the lock, which could end the server.',
+    see: 'create many watches with progress_notify on a stream that sends events',
+    where: 'v3rpc/watch.go: recvLoop',
+    ids: '#5897 d50c48713',
+    bugIn: '3.0.0-3.0.1',
+    notSimulated: 'two goroutines must use one map at the same instant; fibers run one after the other',
+  },
   skipsEverySecondProgress: {
     what: 'Every second progress notification of an idle watch was omitted.',
     see: 'watch with progress_notify, no writes, two intervals',
