@@ -7,6 +7,7 @@ import {joinRows} from '../library/case/bisect.ts';
 import {releasesFor} from '../library/case/define-case.ts';
 import {edgeReleases} from '../library/case/edge-releases.ts';
 import {loadCases} from '../library/case/load-case.ts';
+import type {PartlyExamined} from '../server-core/release/ledger/examined.ts';
 import type {BisectJob} from './bisect-worker.ts';
 import {Pool, workerNamed} from './pool.ts';
 import type {JobCounter} from './user-output.ts';
@@ -17,6 +18,8 @@ export interface BisectResult {
   /** Its file. */
   readonly path: string;
   readonly rows: readonly BisectRow[];
+  /** Of the releases that pass: real ones may fail. */
+  readonly partlyExamined: readonly PartlyExamined[];
 }
 
 /** Threads that run one case on one release each. */

@@ -2,6 +2,7 @@
 
 import pc from 'picocolors';
 import {type BisectResult, bisectEach, casesToBisect, type ReleaseChoice} from '../campaign/bisect-cases.ts';
+import {bisectResultOf, doubtsAbout} from '../campaign/partly-examined.ts';
 import {withShippedCases} from '../campaign/shipped-cases.ts';
 import {leftOutLines} from '../history/left-out.ts';
 import type {Case} from '../library/api/case.ts';
@@ -34,7 +35,7 @@ export async function bisectCases(
   const results: BisectResult[] = [];
   try {
     for await (const {one, path, rows} of bisectEach(cases, threadCount, progress, bugsOf)) {
-      results.push({title: one.title, path, rows});
+      results.push(bisectResultOf(one.title, path, rows));
       progress.clear();
       // `known-bugs verify` shows only where its bugs are.
       const shown = bugsOf === undefined ? rows : rows.map((row) => ({...row, leftOut: []}));
@@ -44,6 +45,7 @@ export async function bisectCases(
     progress.stop();
   }
   if (given.json === true) console.log(JSON.stringify(results));
+  else for (const line of doubtsAbout(results)) console.log(line);
   return results;
 }
 

@@ -1,9 +1,11 @@
 // cli/known-bugs-list.ts: `etcdsim known-bugs` and `etcdsim known-bugs show <id>`: lists the known bugs of etcd, and explains them.
 
+import {partlyExaminedLines, partlyExaminedOf} from '../campaign/partly-examined.ts';
 import {bugId, caseOf, knownBug, reportWithCase} from '../campaign/shipped-cases.ts';
 import {releaseNamed, releasesIn} from '../library/case/release-range.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../scenarios/known-bugs/known-bug.ts';
+import {SIMULATED} from '../server-core/release/released.ts';
 import {bugFields} from './compat/known-bug-fields.ts';
 import {EXIT_OK} from './exit-code.ts';
 import {showReport} from './known-bugs-report.ts';
@@ -24,15 +26,23 @@ export function knownBugsCommand({
   const bugs = [...KNOWN_BUGS].filter(
     ([id, {releases}]) => wanted === undefined || releasesIn(releases, id).includes(wanted),
   );
-  if (json) console.log(JSON.stringify(bugs.map(([id, bug]) => ({id, ...bug, ...bugFields(id, bug)}))));
+  if (json) console.log(JSON.stringify(bugs.map(([id, bug]) => documentOf(id, bug, wanted))));
   else {
     const width = Math.max(...bugs.map(([id]) => id.length)) + 2;
     for (const [id, bug] of bugs) {
       console.log(`${id.padEnd(width)}${bug.title}`);
       console.log(`${' '.repeat(width)}${releasesText(bug)}`);
     }
+    const listed = wanted === undefined ? [...SIMULATED.values()].flat() : [wanted];
+    for (const line of partlyExaminedLines(listed, 'the list may lack bugs of them')) console.log(line);
   }
   return EXIT_OK;
+}
+
+/** A bug as JSON. `partlyExamined` is about the release that the user has named, or else about those with the bug. */
+function documentOf(id: string, bug: KnownBug, release?: string): object {
+  const partlyExamined = partlyExaminedOf(release === undefined ? releasesIn(bug.releases, id) : [release]);
+  return {id, ...bug, ...bugFields(id, bug), partlyExamined};
 }
 
 function releasesText({releases, isOpen, isByDesign}: KnownBug): string {
@@ -46,7 +56,7 @@ export async function knownBugsShowCommand(text: string, {json = false}: {readon
   if (report !== undefined) return showReport(report, json);
   const id = bugId(text);
   const bug = knownBug(id);
-  if (json) console.log(JSON.stringify({id, ...bug, ...bugFields(id, bug)}));
+  if (json) console.log(JSON.stringify(documentOf(id, bug)));
   else for (const line of showLines(id, bug)) console.log(line);
   return EXIT_OK;
 }
@@ -58,6 +68,9 @@ function showLines(id: string, bug: KnownBug): string[] {
     `${id}: ${title}`,
     '',
     ...field('releases', releasesText(bug)),
+    ...partlyExaminedOf(releasesIn(bug.releases, id)).flatMap(({releases, only}, at) =>
+      field(at === 0 ? 'examined' : '', `${releases}: only ${only}`),
+    ),
     ...field('affects', affects),
     ...field('what to do', workaround),
     ...field('cause', story),

@@ -55,6 +55,23 @@ test('the list names the bugs with their releases, all or those of one release',
   expect(await idsOf('3.5.8')).not.toContain('15271');
 });
 
+test('the list and an explanation say which releases were examined only in part', async () => {
+  const listOf = async (given) => (await run(() => knownBugsCommand(given))).text;
+  expect(await listOf({release: '3.0.5'})).toMatch(/may lack bugs of them:\n {2}3\.0\.5: only the changelogs, .*$/);
+  expect(await listOf({})).toMatch(/\n {2}0\.4-2\.3: only .*\n {2}3\.0-3\.1: only .*\n {2}3\.2-3\.3: only .*$/);
+  expect(await listOf({release: '3.5.7'})).not.toContain('were examined');
+  const firstOf = async (release) => JSON.parse(await listOf({release, json: true}))[0].partlyExamined;
+  expect([await firstOf('3.0.5'), await firstOf('3.5.7')]).toMatchObject([[{releases: '3.0.5'}], []]);
+  expect((await run(() => knownBugsShowCommand('7192', {}))).text).toContain('examined    3.0.0-3.0.16: only ');
+});
+
+test('verify and bisect say which of the releases that pass were examined only in part', async () => {
+  const verify = async (json) =>
+    (await run(() => knownBugsVerifyCommand(['7192'], {releases: '3.0.16, 3.0.17, 3.4.0', jobs: '1', json}))).text;
+  expect(await verify(false)).toMatch(/may fail where these pass:\n {2}3\.0\.17: only the changelogs, .*$/);
+  expect(JSON.parse(await verify(true))[0].partlyExamined).toMatchObject([{releases: '3.0.17'}]);
+});
+
 test('an explanation says who is affected, what to do, and which case shows it', async () => {
   const {code, text} = await run(() => knownBugsShowCommand('20418', {}));
   expect(code).toBe(0);

@@ -5,6 +5,7 @@ import {join} from 'node:path';
 import {describeReleases} from '../library/case/release-range.ts';
 import type {Change} from '../server-core/release/ledger/change.ts';
 import {releasesOfChange} from '../server-core/release/ledger/change.ts';
+import {PARTLY_EXAMINED} from '../server-core/release/ledger/examined.ts';
 import {LEDGER} from '../server-core/release/ledger/ledger.ts';
 import {isIn, LEDGER_MINORS, V2_MINORS} from '../server-core/release/ledger/release-set.ts';
 import {releasesOf} from '../server-core/release/released.ts';
@@ -17,6 +18,9 @@ const HEAD = [
   'Made from `server-core/release/ledger/` by `npm run docs`; do not edit. How to add a change: [new-minor.md](new-minor.md).',
   '',
   'All simulated releases use the raft library of 3.6. Its known bugs in older releases have switches of their own.',
+  '',
+  'Of some releases, not all changes were examined. `bisect` and `known-bugs` say so; their JSON has it in `partlyExamined`.',
+  ...PARTLY_EXAMINED.map(({releases, only}) => `- **${releases}**: only ${only}`),
   '',
   '| part | simulated | not simulated |',
   '|---|---:|---:|',

@@ -5,6 +5,7 @@ import {must} from '../../base/assert.ts';
 import type {BisectResult} from '../../campaign/bisect-cases.ts';
 import {bisectPool} from '../../campaign/bisect-cases.ts';
 import type {BisectJob} from '../../campaign/bisect-worker.ts';
+import {bisectResultOf, doubtsAbout} from '../../campaign/partly-examined.ts';
 import {caseOf, knownBug} from '../../campaign/shipped-cases.ts';
 import type {Case} from '../../library/api/case.ts';
 import type {BisectRow} from '../../library/case/bisect.ts';
@@ -64,9 +65,10 @@ async function searchAll(
     for (const release of affected) await search(release, seeds.last);
     const count = Math.max(SEEDS_MIN, ...rows.map(({tries}) => SEEDS_FOLD * tries));
     for (const release of fixed) await search(release, Math.min(seeds.last, seeds.first + count - 1));
-    results.push({title: one.title, path, rows});
+    results.push(bisectResultOf(one.title, path, rows));
   }
   if (json) console.log(JSON.stringify(results));
+  else for (const line of doubtsAbout(results)) console.log(line);
   return results;
 }
 
