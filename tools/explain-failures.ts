@@ -167,7 +167,7 @@ async function main(): Promise<number> {
       const number = String(answers.length + 1).padStart(2, '0');
       const {mutant} = item;
       const work = () => explain(copy, item, out, number, cpuSecondsMax);
-      const result = await (mutant === undefined ? work() : copy.with({...mutant, scenarios: []}, work));
+      const result = await (mutant === undefined ? work() : copy.with(mutant, work));
       const answer = {item: text, number, broken: mutant && `${mutant.file}: ${mutant.rule}`, ...result};
       answers.push(answer);
       appendFileSync(path, `${JSON.stringify(answer)}\n`);

@@ -22,8 +22,8 @@ export interface TidyFinding {
 }
 
 /** All TypeScript files of the project, sorted by path. */
-export function sourceFiles(): SourceFile[] {
-  return filesEndingWith(/(?<!\.d)\.ts$/);
+export function sourceFiles(root = ROOT): SourceFile[] {
+  return filesEndingWith(/(?<!\.d)\.ts$/, root);
 }
 
 /** All files with texts for people: source, documentation and page templates, sorted by path. */
@@ -31,7 +31,7 @@ export function proseFiles(): SourceFile[] {
   return filesEndingWith(/(?<!\.d)\.ts$|\.(md|html|css)$/);
 }
 
-function filesEndingWith(ending: RegExp): SourceFile[] {
+function filesEndingWith(ending: RegExp, root = ROOT): SourceFile[] {
   const found: SourceFile[] = [];
   const walk = (directory: string) => {
     for (const entry of readdirSync(directory, {withFileTypes: true})) {
@@ -39,11 +39,11 @@ function filesEndingWith(ending: RegExp): SourceFile[] {
       if (entry.isDirectory()) {
         if (!SKIPPED.has(entry.name)) walk(path);
       } else if (ending.test(entry.name)) {
-        found.push({path: relative(ROOT, path).replaceAll('\\', '/'), text: readFileSync(path, 'utf8')});
+        found.push({path: relative(root, path).replaceAll('\\', '/'), text: readFileSync(path, 'utf8')});
       }
     }
   };
-  walk(ROOT);
+  walk(root);
   return found.sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 

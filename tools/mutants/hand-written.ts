@@ -1,12 +1,10 @@
 // tools/mutants/hand-written.ts: the table of the mutants that were written by hand: how many do campaigns find?
 import {EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../../cli/exit-code.ts';
 import {columnWidths, tableLine} from '../../cli/table.ts';
-import {SCENARIOS} from '../../scenarios/catalog.ts';
 import {type MeasureOptions, measure} from './measure.ts';
 import type {Mutant} from './mutant.ts';
 import type {Progress} from './search.ts';
 
-const ALL = SCENARIOS.map(({name}) => name);
 const HEAD = ['mutant', 'scenario', 'runs', 'errors', 'CPU', 'found by'];
 
 interface Ended {
@@ -37,7 +35,7 @@ export const widestSearch = (runsMax: number): Progress => ({
 /** Searches all; prints a row for each, and the total. Returns the exit code. */
 export async function searchHandWritten(
   mutants: readonly Mutant[],
-  {isJson, usesAll, ...options}: MeasureOptions & {readonly isJson: boolean; readonly usesAll: boolean},
+  {isJson, ...options}: MeasureOptions & {readonly isJson: boolean},
 ): Promise<number> {
   const widest = widestSearch(options.limits.runsMax);
   const widths = columnWidths([HEAD, ...mutants.map((mutant) => cellsOf(mutant, widest))]);
@@ -47,9 +45,7 @@ export async function searchHandWritten(
   const ended: Ended[] = [];
   print(HEAD);
   const stoppedBy = await measure(
-    mutants.map((mutant) =>
-      usesAll ? {...mutant, scenario: 'all', scenarios: ALL} : {...mutant, scenarios: [mutant.scenario]},
-    ),
+    mutants.map((mutant) => ({...mutant, scenarios: [mutant.scenario]})),
     options,
     async (mutant, {search}) => {
       const progress = await search(mutant);
@@ -73,21 +69,12 @@ export async function searchHandWritten(
     console.log(
       `\n${foundCount} of ${ended.length} mutants found, ${total.runCount} runs, ${total.cpuSeconds} s of CPU time`,
     );
-    if (!usesAll) for (const line of linesAboutAll(ended, options.limits.runsMax)) console.log(line);
+    const missed = ended.flatMap(({mutant, progress}) => (progress.check === undefined ? [mutant.name] : []));
+    if (missed.length > 0) console.log(`To search the others in all scenarios: --all --only ${missed.join(',')}`);
     if (stoppedBy !== undefined) console.log(continuesLine(stoppedBy));
   }
   if (stoppedBy !== undefined) return EXIT_UNKNOWN;
   return foundCount === ended.length ? EXIT_OK : EXIT_VIOLATION;
-}
-
-/** `run all` has the same runs as a single scenario, but fewer of each. */
-function linesAboutAll(ended: readonly Ended[], runsMax: number): string[] {
-  const seedCount = Math.floor(runsMax / ALL.length);
-  if (seedCount === 0) return [];
-  const others = ended.filter(({progress}) => progress.check === undefined || progress.runCount > seedCount);
-  const within = `${ended.length - others.length} within the ${seedCount} seeds that ${runsMax} runs of \`all\` have of each scenario`;
-  const names = others.map(({mutant}) => mutant.name).join(',');
-  return others.length === 0 ? [within] : [within, `To search the others in all scenarios: --all --only ${names}`];
 }
 
 export const continuesLine = (stoppedBy: string): string => `Interrupted by ${stoppedBy}: the same command continues.`;

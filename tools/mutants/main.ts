@@ -6,26 +6,37 @@ import {join} from 'node:path';
 import {parseArgs} from 'node:util';
 import {InputError} from '../../base/input-error.ts';
 import {EXIT_OK} from '../../cli/exit-code.ts';
-import {parseCount, parseSeed} from '../../cli/values.ts';
+import {parseCount, parseRelease, parseSeed} from '../../cli/values.ts';
 import {runTool} from '../run-tool.ts';
 import {ROOT} from '../source-files.ts';
 import {MUTANTS} from './all.ts';
+import {checkoutAt, chosenMutants, fitted, named, patchIn} from './choose.ts';
 import {generateMutants} from './generate.ts';
 import {measureGenerated} from './generated.ts';
 import {searchHandWritten} from './hand-written.ts';
-import {type Defect, diffLines} from './mutant.ts';
+import {type Defect, diffLines, replacementsOf} from './mutant.ts';
 import {RULE_NAMES} from './rules.ts';
+import {measureUntilFound} from './until-found.ts';
 
 const HELP = `npm run mutants -- [options]: makes small defects in a copy of the server, and counts how many campaigns find
 
   --only NAME,…     only these mutants
-  --all             searches with all scenarios, as 'run all' does, instead of the one that suits a mutant
-  --runs N          runs for each mutant (500)
-  --cpu SECONDS     CPU time for each mutant (no limit; with --generate: 300)
+  --regressions     only those that undo a fix of etcd
+  --sample N        only N of the written mutants, drawn with --seed S (1). These options add up
+  --runs N          runs for each mutant, of the scenario that suits it (500)
+  --cpu SECONDS     CPU time for each mutant (no limit; with --all: 120; with --generate: 300)
   --jobs N          mutants at the same time (2)
   --list            prints the mutants
   --show NAME,…     prints their changes as a diff
   --json            prints one JSON document
+
+  --all             prints the CPU time until 'etcdsim run all --max-failures 1' has found each mutant, in a new process, and the median.
+                    A run that also fails without the mutant does not count
+  --release R       the release of that campaign (as its scenarios draw it)
+  --first-seed N    its first seed (1)
+  --threads N       its --jobs (as for a user: one for each core)
+  --patch FILE      a defect in the format of 'git apply'; can be repeated
+  --checkout DIR    tests the code in this folder, such as that of an earlier commit
 
   --generate N      makes N mutants by rule in raft, mvcc, lease, auth, watch and membership, and runs the unit tests of the part with each.
                     Campaigns search those that the tests notice; the goal is to find 80 % of them
@@ -37,74 +48,98 @@ Rules: ${RULE_NAMES.join(', ')}.
 
 Results are kept in etcdsim-out/mutants/, for each version of the code: after an interruption the same command continues.`;
 
-function chosen<M extends {readonly name: string}>(mutants: readonly M[], option: string, names: string | undefined) {
-  if (names === undefined) return mutants;
-  return names.split(',').map((name) => {
-    const mutant = mutants.find((known) => known.name === name);
-    if (mutant === undefined) throw new InputError(`${option} ${name}: there is no such mutant; see --list`);
-    return mutant;
-  });
+const OPTIONS = {
+  only: {type: 'string'},
+  regressions: {type: 'boolean'},
+  sample: {type: 'string'},
+  runs: {type: 'string'},
+  cpu: {type: 'string'},
+  jobs: {type: 'string', default: '2'},
+  list: {type: 'boolean', default: false},
+  show: {type: 'string'},
+  json: {type: 'boolean', default: false},
+  all: {type: 'boolean'},
+  release: {type: 'string'},
+  'first-seed': {type: 'string'},
+  threads: {type: 'string'},
+  patch: {type: 'string', multiple: true},
+  checkout: {type: 'string'},
+  generate: {type: 'string'},
+  seed: {type: 'string'},
+  'search-all': {type: 'boolean'},
+  help: {type: 'boolean', default: false},
+} as const;
+
+const parsed = () => parseArgs({options: OPTIONS}).values;
+type Values = ReturnType<typeof parsed>;
+
+function refuse(values: Values, names: readonly (keyof Values)[], reason: string): void {
+  const given = names.find((name) => values[name] !== undefined);
+  if (given !== undefined) throw new InputError(`--${given} ${reason}`);
 }
 
 function show(mutants: readonly Omit<Defect, 'scenarios'>[]): number {
-  for (const mutant of mutants) {
-    const text = readFileSync(join(ROOT, 'server-core', mutant.file), 'utf8');
-    console.log(`${diffLines(mutant, text).join('\n')}\n`);
+  for (const one of mutants.flatMap(replacementsOf)) {
+    const text = readFileSync(join(ROOT, 'server-core', one.file), 'utf8');
+    console.log(`${diffLines(one, text).join('\n')}\n`);
   }
   return EXIT_OK;
 }
 
+const optionsOf = ({jobs, json}: Values) => ({jobCount: parseCount(jobs, '--jobs', 1, 256), isJson: json});
+
+const limitsOf = ({runs = '500', cpu}: Values, cpuSeconds: number) => ({
+  runsMax: parseCount(runs, '--runs', 1, 1_000_000),
+  cpuSecondsMax: cpu === undefined ? cpuSeconds : parseCount(cpu, '--cpu', 1, 1_000_000),
+});
+
+async function searchWritten(values: Values): Promise<number> {
+  refuse(values, ['search-all'], 'needs --generate');
+  if (values.sample === undefined) refuse(values, ['seed'], 'needs --generate or --sample');
+  if (values.show !== undefined) return show(named(MUTANTS, '--show', values.show));
+  const count = values.sample === undefined ? undefined : parseCount(values.sample, '--sample', 1, MUTANTS.length);
+  const sample = count === undefined ? undefined : {count, seed: parseSeed(values.seed ?? '1')};
+  const mutants = chosenMutants({...values, sample}) ?? (values.patch === undefined ? MUTANTS : []);
+  if (values.list) {
+    for (const {name, scenario, rule, source} of mutants) console.log(`${name} (${scenario})\n  ${rule} (${source})`);
+    return EXIT_OK;
+  }
+  if (values.all === undefined)
+    return searchHandWritten(mutants, {...optionsOf(values), limits: limitsOf(values, Number.POSITIVE_INFINITY)});
+  refuse(values, ['runs'], 'is for one scenario; limit --all with --cpu');
+  const checkout = checkoutAt(values.checkout ?? ROOT);
+  const waiting = {
+    release: values.release === undefined ? undefined : parseRelease(values.release),
+    firstSeed: parseCount(values['first-seed'] ?? '1', '--first-seed', 0, 2 ** 31),
+    threadCount: values.threads === undefined ? undefined : parseCount(values.threads, '--threads', 1, 256),
+    cpuSecondsMax: limitsOf(values, 120).cpuSecondsMax,
+  };
+  const patches = (values.patch ?? []).map((file) => patchIn(file, checkout));
+  const defects = [...patches, ...(await fitted(mutants, checkout))];
+  return measureUntilFound(defects, waiting, {...optionsOf(values), checkout});
+}
+
+async function searchGenerated(values: Values, countText: string): Promise<number> {
+  refuse(values, ['all', 'regressions', 'sample'], 'is for written mutants; remove it or --generate');
+  const options = {...optionsOf(values), limits: limitsOf(values, 300), searchesAll: values['search-all'] === true};
+  const generated = generateMutants(parseCount(countText, '--generate', 1, 100_000), parseSeed(values.seed ?? '1'));
+  if (values.show !== undefined) return show(named(generated, '--show', values.show));
+  const mutants = named(generated, '--only', values.only);
+  if (!values.list) return measureGenerated(mutants, options);
+  const width = Math.max(...mutants.map(({name}) => name.length));
+  for (const {name, rule, change} of mutants) console.log(`${name.padEnd(width)}  ${change} (${rule})`);
+  return EXIT_OK;
+}
+
 async function main(): Promise<number> {
-  const {values} = parseArgs({
-    options: {
-      only: {type: 'string'},
-      all: {type: 'boolean', default: false},
-      runs: {type: 'string', default: '500'},
-      cpu: {type: 'string'},
-      jobs: {type: 'string', default: '2'},
-      list: {type: 'boolean', default: false},
-      show: {type: 'string'},
-      json: {type: 'boolean', default: false},
-      generate: {type: 'string'},
-      seed: {type: 'string'},
-      'search-all': {type: 'boolean', default: false},
-      help: {type: 'boolean', default: false},
-    },
-  });
+  const values = parsed();
   if (values.help) {
     console.log(HELP);
     return EXIT_OK;
   }
-  const cpuSecondsMax = values.cpu === undefined ? undefined : parseCount(values.cpu, '--cpu', 1, 1_000_000);
-  const runsMax = parseCount(values.runs, '--runs', 1, 1_000_000);
-  const options = {jobCount: parseCount(values.jobs, '--jobs', 1, 256), isJson: values.json};
-  if (values.generate === undefined) {
-    if (values.seed !== undefined || values['search-all'])
-      throw new InputError('--seed and --search-all need --generate');
-    if (values.show !== undefined) return show(chosen(MUTANTS, '--show', values.show));
-    const mutants = chosen(MUTANTS, '--only', values.only);
-    if (values.list) {
-      for (const {name, scenario, rule, source} of mutants) console.log(`${name} (${scenario})\n  ${rule} (${source})`);
-      return EXIT_OK;
-    }
-    return searchHandWritten(mutants, {
-      ...options,
-      usesAll: values.all,
-      limits: {runsMax, cpuSecondsMax: cpuSecondsMax ?? Number.POSITIVE_INFINITY},
-    });
-  }
-  if (values.all) throw new InputError('--all is for written mutants; remove it or --generate');
-  const count = parseCount(values.generate, '--generate', 1, 100_000);
-  const generated = generateMutants(count, parseSeed(values.seed ?? '1'));
-  if (values.show !== undefined) return show(chosen(generated, '--show', values.show));
-  const mutants = chosen(generated, '--only', values.only);
-  if (values.list) {
-    const width = Math.max(...mutants.map(({name}) => name.length));
-    for (const {name, rule, change} of mutants) console.log(`${name.padEnd(width)}  ${change} (${rule})`);
-    return EXIT_OK;
-  }
-  const limits = {runsMax, cpuSecondsMax: cpuSecondsMax ?? 300};
-  return measureGenerated(mutants, {...options, limits, searchesAll: values['search-all']});
+  if (values.all === undefined)
+    refuse(values, ['release', 'first-seed', 'threads', 'patch', 'checkout'], 'needs --all');
+  return values.generate === undefined ? searchWritten(values) : searchGenerated(values, values.generate);
 }
 
 await runTool('mutants', main);

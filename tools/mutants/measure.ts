@@ -8,6 +8,8 @@ import {keyOf, StateFile} from './state.ts';
 export interface MeasureOptions {
   readonly jobCount: number;
   readonly limits: SearchLimits;
+  /** The code under test, if not that of this checkout. */
+  readonly checkout?: string;
 }
 
 /** What can be done with one mutant. */
@@ -22,18 +24,18 @@ export interface Bench {
  * Calls `judge` for each mutant and `report` with its result as soon as there is one. `judge` returns undefined if it was interrupted. Returns what
  * has interrupted the measurement.
  */
-export async function measure<M extends Defect, R>(
+export async function measure<M, R>(
   mutants: readonly M[],
-  {jobCount, limits}: MeasureOptions,
+  {jobCount, limits, checkout}: MeasureOptions,
   judge: (mutant: M, bench: Bench) => Promise<R | undefined>,
   report: (result: R) => void,
 ): Promise<string | undefined> {
-  const state = new StateFile<Progress>('searches');
+  const state = new StateFile<Progress>('searches', checkout);
   const stopper = new Stopper();
   const isStopped = () => stopper.reason !== undefined;
   const waiting = [...mutants];
   const work = async () => {
-    const copy = new MutantCopy();
+    const copy = new MutantCopy(checkout);
     const search = async (defect: Defect) => {
       const key = keyOf(defect);
       const options = {from: state.get(key) ?? NOT_STARTED, limits, isStopped};

@@ -5,13 +5,14 @@ import {expect, test} from 'vitest';
 import {SCENARIOS} from '../../scenarios/catalog.ts';
 import {ROOT} from '../source-files.ts';
 import {MUTANTS} from './all.ts';
-import {mutated} from './mutant.ts';
+import {mutated, mutatedFiles} from './mutant.ts';
 
-test('each mutant changes one place of the server, and names a scenario of `run all`', () => {
+const read = (file: string) => readFileSync(join(ROOT, 'server-core', file), 'utf8');
+
+test('each mutant changes the server, and names a scenario of `run all`', () => {
   const scenarios = SCENARIOS.map(({name}) => name);
   for (const mutant of MUTANTS) {
-    const text = readFileSync(join(ROOT, 'server-core', mutant.file), 'utf8');
-    expect(mutated(mutant, text), mutant.name).not.toBe(text);
+    for (const [file, text] of mutatedFiles(mutant, read)) expect(text === read(file), mutant.name).toBe(false);
     expect(scenarios, mutant.name).toContain(mutant.scenario);
   }
 });
@@ -26,4 +27,16 @@ test('a mutant whose text has changed is an error', () => {
   if (mutant === undefined) throw new Error('no mutants');
   expect(() => mutated(mutant, 'other code')).toThrow(`mutant ${mutant.name}: its text occurs 0 times`);
   expect(() => mutated(mutant, mutant.before.repeat(2))).toThrow('occurs 2 times');
+});
+
+test('a mutant can change several places and files, and import what it needs', () => {
+  const more = [
+    {file: 'a.ts', before: 'two', after: '2'},
+    {file: 'b.ts', before: 'one', after: 'I'},
+  ];
+  const mutant = {name: 'x', file: 'a.ts', before: 'one', after: '1', more, imports: 'import x;'};
+  expect(Object.fromEntries(mutatedFiles(mutant, () => 'one two\n'))).toEqual({
+    'a.ts': '1 2\nimport x;\n',
+    'b.ts': 'I two\n',
+  });
 });

@@ -1,14 +1,16 @@
 // tools/mutants/search.ts: searches for one mutant in a copy of the checkout, with the command line of the copy. The checkout itself is never
 // changed.
+import {spawnSync} from 'node:child_process';
 import {cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
+import {InputError} from '../../base/input-error.ts';
 import {DEFAULT_OUT} from '../../cli/save.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 import {ROOT} from '../source-files.ts';
-import type {Defect} from './mutant.ts';
-import {mutated} from './mutant.ts';
+import type {Defect, Patch} from './mutant.ts';
+import {mutatedFiles} from './mutant.ts';
 import {type ProgramEnd, type ProgramOptions, runProgram} from './process.ts';
 
 /** What a campaign needs, and the page of a finding: with all sources of `reports` the page in the cache is used. */
@@ -45,7 +47,7 @@ const RUN_SECONDS_MAX = 60;
 /** The code of a member threw an exception, or loops. Campaigns report it as an error of etcdsim; etcd would panic or hang. */
 export const CRASH = 'a member crashes or hangs';
 /** The message of an event that does not end is the error that was thrown. */
-const isCrash = ({rule, member, message}: Failure): boolean =>
+export const isCrash = ({rule, member, message}: Failure): boolean =>
   rule === 'program-failed' ? member !== undefined : message.startsWith('EndlessEvent');
 
 /** How far the search for a mutant is. */
@@ -81,13 +83,13 @@ export const hasEnded = (progress: Progress, {runsMax, cpuSecondsMax}: SearchLim
   progress.cpuSeconds >= cpuSecondsMax;
 
 /** The fields of `run --json` that are used here. */
-interface Campaign {
+export interface Campaign {
   readonly cpuSeconds: number;
   readonly scenarios: readonly {readonly runCount: number}[];
   readonly failures: readonly Failure[];
 }
 
-interface Failure {
+export interface Failure {
   readonly verdict: VerdictKind;
   readonly rule?: string;
   readonly member?: string;
@@ -122,15 +124,27 @@ export function nextSeeds(scenarios: readonly string[], runCount: number, runsMa
   return {scenarios, first, last: first + Math.max(count, 2) - 1};
 }
 
+/** `git apply` in a folder. Throws InputError with git's reason. */
+export function applyPatch(folder: string, {name, patch}: Patch, ...options: readonly string[]): void {
+  const {status, stderr, error} = spawnSync('git', ['apply', ...options], {
+    cwd: folder,
+    input: patch,
+    encoding: 'utf8',
+  });
+  if (status === 0) return;
+  const reason = error?.message ?? stderr.trim().split('\n').at(-1);
+  throw new InputError(`--patch ${name}: ${reason}; make it with \`git diff\` in the root of the checkout`);
+}
+
 /** A copy of the checkout with one mutant at a time. */
 export class MutantCopy {
   readonly folder = mkdtempSync(join(tmpdir(), 'etcdsim-mutants-'));
 
-  constructor() {
+  constructor(checkout = ROOT) {
     for (const name of COPIED) {
-      cpSync(join(ROOT, name), join(this.folder, name), {recursive: true});
+      cpSync(join(checkout, name), join(this.folder, name), {recursive: true});
     }
-    symlinkSync(join(ROOT, 'node_modules'), join(this.folder, 'node_modules'), 'junction');
+    symlinkSync(join(checkout, 'node_modules'), join(this.folder, 'node_modules'), 'junction');
   }
 
   remove(): void {
@@ -147,15 +161,30 @@ export class MutantCopy {
   }
 
   /** Does something while the copy has the defect. */
-  async with<T>(defect: Defect, act: () => Promise<T>): Promise<T> {
-    const path = join(this.folder, 'server-core', defect.file);
-    const original = readFileSync(path, 'utf8');
-    writeFileSync(path, mutated(defect, original));
+  async with<T>(defect: Omit<Defect, 'scenarios'> | Patch, act: () => Promise<T>): Promise<T> {
+    const undo = 'patch' in defect ? this.patch(defect) : this.replace(defect);
     try {
       return await act();
     } finally {
-      writeFileSync(path, original);
+      undo();
     }
+  }
+
+  private replace(defect: Omit<Defect, 'scenarios'>): () => void {
+    const pathOf = (file: string) => join(this.folder, 'server-core', file);
+    const read = (file: string) => readFileSync(pathOf(file), 'utf8');
+    const write = (texts: Iterable<readonly [string, string]>) => {
+      for (const [file, text] of texts) writeFileSync(pathOf(file), text);
+    };
+    const changed = mutatedFiles(defect, read);
+    const originals = [...changed.keys()].map((file) => [file, read(file)] as const);
+    write(changed);
+    return () => write(originals);
+  }
+
+  private patch(patch: Patch): () => void {
+    applyPatch(this.folder, patch);
+    return () => applyPatch(this.folder, patch, '--reverse');
   }
 
   /** Continues a search until it has ended or `isStopped`. Reports after each process. */

@@ -5,18 +5,18 @@ import {existsSync, mkdirSync, readFileSync, renameSync, writeFileSync} from 'no
 import {join} from 'node:path';
 import {DEFAULT_OUT} from '../../cli/save.ts';
 import {isProductCode, ROOT, sourceFiles} from '../source-files.ts';
-import type {Defect} from './mutant.ts';
+import {type Defect, replacementsOf} from './mutant.ts';
 
 /** One kind of results, by key. */
 export class StateFile<T> {
   private readonly path: string;
   private readonly results: Record<string, T>;
 
-  /** `kind` is part of the name of the file. */
-  constructor(kind: string) {
+  /** `kind` is part of the name of the file; `checkout` has the code that the results are about. */
+  constructor(kind: string, checkout = ROOT) {
     const folder = join(ROOT, DEFAULT_OUT, 'mutants');
     mkdirSync(folder, {recursive: true});
-    this.path = join(folder, `${codeHash()}-${kind}.json`);
+    this.path = join(folder, `${codeHash(checkout)}-${kind}.json`);
     this.results = existsSync(this.path) ? JSON.parse(readFileSync(this.path, 'utf8')) : {};
   }
 
@@ -31,16 +31,20 @@ export class StateFile<T> {
   }
 }
 
-function codeHash(): string {
+function codeHash(checkout: string): string {
   const hash = createHash('sha256');
-  for (const {path, text} of sourceFiles()) {
+  for (const {path, text} of sourceFiles(checkout)) {
     if (isProductCode(path) && !path.startsWith('tools/')) hash.update(`${path}\n${text}`);
   }
   return hash.digest('hex').slice(0, 12);
 }
 
 /** A search starts again if the defect or its scenarios have changed. */
-export function keyOf({name, file, before, after, scenarios}: Defect): string {
-  const hash = createHash('sha256').update(JSON.stringify([file, before, after, scenarios]));
-  return `${name} ${hash.digest('hex').slice(0, 8)}`;
+export function keyOf(defect: Defect): string {
+  return keyWith(defect.name, [replacementsOf(defect), defect.imports, defect.scenarios]);
+}
+
+/** The key of a result that depends on these inputs. */
+export function keyWith(name: string, inputs: unknown): string {
+  return `${name} ${createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 8)}`;
 }
