@@ -113,7 +113,7 @@ test('a member that has lost its leases in a restart has none in the table, and 
       faults: [{kind: 'kill', atUs: 2_000_000, durationUs: 300_000, target: {who: 'all'}}],
       safetyUs: 3_000_000,
     },
-    find: ({findings}) => findings.find(({rule}) => rule === 'state-differs'),
+    find: ({findings}) => findings.find(({rule}) => rule === 'rebuilt-state-differs'),
   });
   expect(cellsOf(story, 'm1')).toMatchObject({leases: ['none']});
   expect(failingOf(story).bar).toBeUndefined();

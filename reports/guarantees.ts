@@ -216,6 +216,11 @@ export const GUARANTEES: Readonly<Record<string, Guarantee>> = {
     'members that applied the same entries hold the same data',
     RAFT,
   ),
+  'rebuilt-state': ofMembers(
+    'A member does not rebuild its state correctly',
+    'a start, a snapshot, a defragmentation and a restore keep the state of a member',
+    'raft thesis, sections 3.8 and 5.1',
+  ),
   'hash-equality': ofMembers('Members hold different data', 'members return the same hash for the same revision', KV),
   durability: ofClients('An acknowledged write was lost', 'a write that was acknowledged is never lost', KV),
   'v2-api': ofClients(

@@ -2,7 +2,8 @@
 // Incremental: members report a digest of their keys with the applied index, and the other parts of their state as one object that they
 // replace when a part changes. Memory is bounded by INDEX_COUNT_MAX.
 import {NewestMap} from '../../base/newest-map.ts';
-import {type Finding, finding} from '../../history/findings/finding.ts';
+import {type Broken, type Finding, finding, findingOf} from '../../history/findings/finding.ts';
+import type {RebuiltRule} from '../../history/findings/rules/rebuilt.ts';
 
 /** Indexes kept at most. The oldest is dropped, and members that reach it later are not compared there. */
 export const INDEX_COUNT_MAX = 4096;
@@ -59,6 +60,14 @@ export class StateAgreement {
     if (first.stateHash !== stateHash) this.report('keys', first, member, appliedIndex, [stateHash, first.stateHash]);
     const known = this.firstEqual(first.parts);
     if (this.firstEqual(parts) !== known) this.compareParts(first, member, appliedIndex, parts, known);
+  }
+
+  /** What a member has rebuilt is wrong. Each part of each member is reported once. */
+  reportRebuilt(broken: Broken<RebuiltRule>): void {
+    const difference = `${broken.rule} ${'part' in broken ? broken.part : ''} of ${broken.member}`;
+    if (this.reported.has(difference)) return;
+    this.reported.add(difference);
+    this.findings.push(findingOf<RebuiltRule>({...broken, ...this.place()}));
   }
 
   private firstEqual(parts: StateParts): StateParts {

@@ -14,6 +14,7 @@ import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {AppliedLog} from './applied-log.ts';
 import type {DurableLog} from './durable-log.ts';
 import {MemberRules} from './member-rules.ts';
+import {type EarlierState, RebuiltState} from './rebuilt-state.ts';
 import type {Recorder} from './recorder.ts';
 import {ReplicatedParts} from './replicated-parts.ts';
 
@@ -41,7 +42,7 @@ export interface RaftWatchOptions {
 }
 
 /** The store of one data directory, over all processes that used it. */
-export interface StoreHistory {
+export interface StoreHistory extends EarlierState {
   /**
    * The last process that read it stores its index with every change. Up to 3.4, the store may be ahead of its index by entries that changed no
    * key (compactions, leases). Files from elsewhere can be of any release.
@@ -84,6 +85,15 @@ export function raftWatch({
     const running = hasLyingDisk() ? undefined : server();
     agreement.observe(identity, index, stateDigest, running && replicated.read(running, knowsCluster));
   };
+  const rebuilt = new RebuiltState({
+    member: identity,
+    release,
+    agreement,
+    leftOut: recorder.leftOut,
+    earlier: history,
+    server,
+    isSound: () => !isForeign && history.isDamaged !== true && !hasLyingDisk(),
+  });
   const observe = (raft: RawNode, appliedIndex: number, changedFrom: number) => {
     const nowRole: MemberRole = raft.isLearner ? 'learner' : raft.role;
     rules?.stepped(nowRole, appliedIndex, changedFrom);
@@ -107,12 +117,27 @@ export function raftWatch({
       observe(raft, restoredIndex, raft.firstIndex);
     },
     stepped: observe,
-    received: (message) => rules?.received(message),
+    started: (isRestarted) => {
+      const running = server();
+      if (running === undefined || isForeign) return;
+      // No entry is replayed up to the index of this store, so nothing else compares it there.
+      const {index} = running.consistentIndex;
+      if (index === appliedIndex && index > history.replayedTo)
+        compare(index, running.applier.store.stateDigest(), false);
+      rebuilt.started(isRestarted);
+    },
+    openedDatabase: (backend) => rebuilt.openedDatabase(backend),
+    savesSnapshot: (metadata) => rebuilt.savesSnapshot(metadata),
+    received: (message) => {
+      rules?.received(message);
+      if (message.snapshot !== undefined) rebuilt.offered(message.snapshot.metadata);
+    },
     synced: () => undefined,
     sent: (messages) => {
       for (const message of messages) rules?.sent(message);
     },
     executed: (entry, store) => {
+      rebuilt.executed(entry.index);
       if (!isForeign) log.add(entry, store, nowUs(), recorder.oldestRelease);
     },
     applied: (entry, stateDigest, store) => {
@@ -121,6 +146,7 @@ export function raftWatch({
       appliedIndex = entry.index;
       applied?.(entry.index);
       if (entry.index > history.replayedTo) compare(entry.index, stateDigest(), entry.index >= listedTo);
+      rebuilt.applied(entry.index);
     },
     installed: (snapshotIndex, stateDigest) => {
       if (isForeign) return;
@@ -128,7 +154,10 @@ export function raftWatch({
       appliedIndex = snapshotIndex;
       compare(snapshotIndex, stateDigest(), true);
     },
-    finishedSnapshot: (index) => recorder.event(noteOf(nowUs(), member, {kind: 'snapshot-installed', index})),
+    finishedSnapshot: (index) => {
+      recorder.event(noteOf(nowUs(), member, {kind: 'snapshot-installed', index}));
+      rebuilt.installed(index);
+    },
     sendsSnapshot: (to) => rules?.snapshotSent(to),
     noted: (text) => recorder.event({kind: 'note', atUs: nowUs(), member, text}),
   };

@@ -1,5 +1,5 @@
 // cluster/evidence/replicated-parts.ts: what the log decides in addition to keys, as state-agreement.ts compares it between members: leases,
-// users, roles, alarms, members and downgrade job. A part is read again only after it has changed.
+// users, roles, alarms, members and downgrade job. A part is read again only after it has changed. rebuilt-parts.ts compares memory with disk.
 // Not compared, because correct members differ:
 // - password hashes: up to 3.4 each member hashes with its own salt (auth/store.go: UserAdd), and 3.3 stores no options of users;
 // - remaining TTLs of leases: only some members store checkpoints (lease/lessor.go: Checkpoint);

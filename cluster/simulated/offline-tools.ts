@@ -41,8 +41,14 @@ export class OfflineTools {
     this.options = options;
   }
 
-  /** `snapshot restore`. `begins` is called before it writes. */
-  restore(name: string, snapshot: Uint8Array, spec: RestoreSpec, begins: () => void): Promised<ToolResult> {
+  /** `snapshot restore`. `begins` is called before it writes, and `ends` when it has succeeded. */
+  restore(
+    name: string,
+    snapshot: Uint8Array,
+    spec: RestoreSpec,
+    begins: () => void,
+    ends: () => void,
+  ): Promised<ToolResult> {
     const {dataDir, walSegmentBytes} = this.options;
     const {release, initialCluster, bumpRevision, markCompacted} = spec;
     try {
@@ -57,7 +63,10 @@ export class OfflineTools {
         markCompacted,
       });
       begins();
-      return this.start(name, 'etcdutl', program);
+      return this.start(name, 'etcdutl', function* (env) {
+        yield* program(env);
+        ends();
+      });
     } catch (error) {
       if (!(error instanceof InputError || error instanceof BackendError)) throw error;
       return resolved(error.message);

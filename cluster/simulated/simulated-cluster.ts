@@ -18,9 +18,11 @@ import {World} from '../../sim/world.ts';
 import {AwaitedStates} from '../evidence/awaited-states.ts';
 import type {ClientExchanges} from '../evidence/client-exchanges.ts';
 import {ClusterRecording} from '../evidence/cluster-recording.ts';
+import {restoredDatabase} from '../evidence/copied-database.ts';
 import {finalStatesOf} from '../evidence/final-state.ts';
 import {type PendingWatches, pendingWatches, writesOf} from '../evidence/late-watches.ts';
 import {LogLineages} from '../evidence/log-lineages.ts';
+import {judgeRebuilt} from '../evidence/rebuilt-state.ts';
 import {recordEnd} from '../evidence/record-end.ts';
 import type {WatchRecording} from '../evidence/record-watch.ts';
 import {Recorder} from '../evidence/recorder.ts';
@@ -297,7 +299,13 @@ export class SimulatedCluster implements ClusterPort {
   };
 
   restore(name: string, snapshot: Uint8Array, spec: RestoreSpec): ReturnType<ClusterPort['restore']> {
-    return this.tools.restore(name, snapshot, spec, () => this.member(name).renew());
+    const compare = () => {
+      if (!this.machines.isObserved || this.machines.machine(name).disk.hasLied) return;
+      const database = must(this.files.read(name, 'member/snap/db'), 'a restore writes a database');
+      const judge = {member: name, agreement: this.lineages.current.agreement, leftOut: this.recorder.leftOut};
+      judgeRebuilt(judge, 'restore', [restoredDatabase(snapshot, database, spec)]);
+    };
+    return this.tools.restore(name, snapshot, spec, () => this.member(name).renew(), compare);
   }
 
   migrate = (name: string, spec: MigrateSpec) => this.tools.migrate(name, spec);

@@ -59,7 +59,8 @@ export function thingOf({part, name, own, other}: Unequal): Thing[] {
 }
 
 export function blamedChanges({steps, finding}: Seen, subject: Subject): Blamed {
-  const parts = finding.rule === 'state-differs' ? BESIDES_KEYS : PARTS[subject.topic];
+  const rebuilt = finding.check === 'rebuilt-state' ? BESIDES_KEYS : [];
+  const parts = finding.rule === 'state-differs' ? BESIDES_KEYS : [...PARTS[subject.topic], ...rebuilt];
   const fromUs = Math.min(subject.untilUs, finding.atUs ?? subject.untilUs);
   const open = steps.changes.all.flatMap((change) =>
     'differences' in change && change.atUs <= subject.untilUs

@@ -155,7 +155,10 @@ test('a snapshot without a commit of the database: the own snapshot of the membe
     faults: [{kind: 'kill', atUs: 3_000_000, durationUs: 100_000, target: {who: 'all'}}],
     safetyUs: 4_000_000,
   };
-  expect(storyOfPlan(plan, 'panic')).toMatch(
+  expect(storyOfPlan(plan, 'rebuilt-state')).toMatch(
+    /! m1 saves a snapshot at index \d+, but has committed its database only/,
+  );
+  expect(storyOfPlan({...plan, continues: true}, 'panic')).toMatch(
     /^! m1 saves a snapshot of its own at entry \d+, but has committed its database only up to entry \d+\n! m1 is killed(.*\n)+! m1 \(3.6.14\) exits: failed to find database snapshot/,
   );
 });

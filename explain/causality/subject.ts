@@ -36,7 +36,7 @@ const OPERATIONS_MAX = 3;
 const JUDGED_WITHIN_US = 20_000;
 
 const TOPICS: readonly (readonly [Topic, RegExp])[] = [
-  ['state', /^(state-agreement|hash-|snapshot)/],
+  ['state', /^(state-agreement|rebuilt-state|hash-|snapshot)/],
   ['watch', /^watch-/],
   ['lease', /^(lease|lock)$/],
   ['auth', /^(permission|login|auth-answers)$/],

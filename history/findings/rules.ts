@@ -14,6 +14,7 @@ import {MIGRATION_RULES} from './rules/migration.ts';
 import {OPERATOR_RULES} from './rules/operator.ts';
 import {ORDER_RULES} from './rules/order.ts';
 import {RAFT_RULES} from './rules/raft.ts';
+import {REBUILT_RULES} from './rules/rebuilt.ts';
 import {UNSIMULATED_RULES} from './rules/unsimulated.ts';
 import {UPGRADE_RULES} from './rules/upgrade.ts';
 import {V2_RULES} from './rules/v2.ts';
@@ -34,6 +35,7 @@ export const RULES = {
   ...ORDER_RULES,
   ...KEY_RULES,
   ...RAFT_RULES,
+  ...REBUILT_RULES,
   ...OPERATOR_RULES,
   ...UPGRADE_RULES,
   ...MIGRATION_RULES,

@@ -14,7 +14,7 @@ const CHECKS: Readonly<Record<string, RegExp>> = {
   'the API answers as documented': /^(audit|alarm|space|rejections)$/,
   'no member exits unexpectedly': /^(panic|member-death)$/,
   'the cluster recovers from faults': /^liveness$/,
-  'members have the same data': /^(state-agreement|hash-.*|snapshot)$/,
+  'members have the same data': /^(state-agreement|rebuilt-state|hash-.*|snapshot)$/,
   'changes of members and versions work':
     /^(cluster-|membership-|downgrade-|(member-attributes|raft-membership|version-progress|storage-progress|schema-conformance)$)/,
   'the expectations of the case hold': /^expectation$/,

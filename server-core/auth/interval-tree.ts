@@ -72,6 +72,13 @@ export class IntervalTree {
     return cover.holds(begin, end);
   }
 
+  /** For observers: all ranges, by their begin. */
+  ranges(): Interval[] {
+    const below = (node: TreeNode | undefined): Interval[] =>
+      node === undefined ? [] : [...below(node.left), node, ...below(node.right)];
+    return below(this.root);
+  }
+
   /** Colours decide the shape, and the shape shows only in the answers for inverted ranges. */
   assertShape(): void {
     assert(this.root?.isRed !== true, 'the root is red');

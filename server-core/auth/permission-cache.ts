@@ -38,6 +38,11 @@ export class PermissionCache {
     return merged;
   }
 
+  /** For observers: unlike permissionsOf(), it adds nothing. */
+  get held(): ReadonlyMap<ByteString, MergedPermissions> {
+    return this.byUser;
+  }
+
   /** From what is stored now, whatever the cache has, which stays as it is. */
   storedPermissionsOf(user: StoredUser): MergedPermissions {
     return mergePermissions(this.rolesOf(user));

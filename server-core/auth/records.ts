@@ -48,6 +48,11 @@ export class AuthRecords {
     this.reads = storage.reads;
   }
 
+  /** For observers: does it write this batch, and do its checks read these reads? */
+  uses(batch: BatchTx, reads: ReadTx): boolean {
+    return this.batch === batch && (this.reads?.() ?? reads) === reads;
+  }
+
   createBuckets(): void {
     this.batch.createBucket('auth');
     this.batch.createBucket('authUsers');

@@ -102,6 +102,11 @@ export class SimpleTokens implements TokenProvider {
     return [...this.holders.values()];
   }
 
+  /** For observers: does it remember the tokens that it creates? */
+  get isEnabled(): boolean {
+    return this.startedUs !== undefined;
+  }
+
   ownerOf(token: string): ByteString | undefined {
     return this.holders.get(token)?.username;
   }

@@ -47,6 +47,10 @@ export class Batch implements BatchTx {
     this.keyTree = bolt.bucket('key');
   }
 
+  uses(bolt: BoltFile): boolean {
+    return this.bolt === bolt && this.keyTree === bolt.bucket('key');
+  }
+
   /** A commit takes all that is pending. */
   take(): void {
     this.pendingCount = 0;

@@ -88,12 +88,18 @@ export function peekV2Members(store: V2Store): MembersAndRemoved {
   return found;
 }
 
+/** As readV2ClusterVersion(), for an observer: nothing is counted. */
+export function peekV2ClusterVersion(store: V2Store): string | undefined {
+  const {getsSuccess, getsFail} = store.stats;
+  const version = readV2ClusterVersion(store);
+  Object.assign(store.stats, {getsSuccess, getsFail});
+  return version;
+}
+
 /** Up to 3.5, a member reads the cluster version from here at its next start. Nothing is counted. */
 export function assertV2Version(store: V2Store | undefined, version: string): void {
   if (store === undefined) return;
-  const {getsSuccess, getsFail} = store.stats;
-  assert(readV2ClusterVersion(store) === version, 'the v2 store has another cluster version', version);
-  Object.assign(store.stats, {getsSuccess, getsFail});
+  assert(peekV2ClusterVersion(store) === version, 'the v2 store has another cluster version', version);
 }
 
 /** nodeToMember. */

@@ -110,6 +110,16 @@ export class MvccStore {
     return this.state.compactRevision;
   }
 
+  /** For observers: does it read and write this batch? */
+  uses(batch: BatchTx): boolean {
+    return this.state.batch === batch;
+  }
+
+  /** For observers. */
+  get keyIndex(): Pick<StoreState['index'], 'find' | 'forEach'> {
+    return this.state.index;
+  }
+
   /** Reads a range. Errors: a compacted or future revision. */
   range(request: RangeRequest): RangeResponse | RpcError {
     return executeRange(this.view, request);

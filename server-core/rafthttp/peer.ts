@@ -66,6 +66,11 @@ export class Peer {
     this.address = address;
   }
 
+  /** For observers. */
+  get dialedAddress(): string {
+    return this.address;
+  }
+
   /** Never waits. If the buffer is full, the message is dropped and raft is notified. etcd: peer.send, peer.pick. */
   send(message: Message): void {
     const {raft, env} = this.context;

@@ -67,6 +67,11 @@ export class Transport {
     for (const id of [...this.peers.keys()]) this.removePeer(id);
   }
 
+  /** For observers. */
+  get allPeers(): readonly Pick<Peer, 'id' | 'dialedAddress'>[] {
+    return [...this.peers.values()];
+  }
+
   /** Monotonic microseconds since which the peer is active; undefined while it is not. */
   activeSinceUs(id: MemberId): number | undefined {
     return this.peers.get(id)?.status.activeSinceUs;

@@ -27,6 +27,11 @@ export class AlarmStore {
     batch.forEach('alarm', (key) => this.raised.push(alarmMember.decode(toBytes(key))));
   }
 
+  /** For observers: does it read and write this batch? */
+  uses(batch: BatchTx): boolean {
+    return this.batch === batch;
+  }
+
   /** Raises one; the alarm that stands, whether it is new or not. */
   activate(memberId: MemberId, alarm: AlarmType | number): AlarmMember {
     const known = this.find(memberId, alarm);

@@ -81,6 +81,7 @@ export function* openServerBackend(env: Env, config: ServerConfig, snapshotPath?
     }
     if (consistentIndex.isAhead) backend.withdrawAtCommit(env.trace.act('13766', {index: consistentIndex.index}));
   });
+  backend.onDefrag = config.observer?.openedDatabase?.(backend);
   env.spawn('backend-commit', backend.commitLoop());
   return {backend, consistentIndex};
 }

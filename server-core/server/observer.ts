@@ -1,8 +1,9 @@
 // server-core/server/observer.ts: how checkers look into a running member, step by step. A server never decides anything by it.
 import type {ClusterId, MemberId} from '../../base/ids.ts';
+import type {Backend} from '../backend/backend.ts';
 import type {RangeRequest, RangeResponse} from '../etcdserverpb/types.ts';
 import type {RawNode} from '../raft/raw-node.ts';
-import type {Entry, Message} from '../raftpb/types.ts';
+import type {Entry, Message, Snapshot} from '../raftpb/types.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 
 /** A member's store, to be read only. */
@@ -32,6 +33,12 @@ export interface ServerObserver {
   readonly did?: (deed: Deed) => void;
   /** Raft was created from the contents of the disk; entries after `appliedIndex` are replayed. */
   readonly restored: (raft: RawNode, appliedIndex: number, cluster: ClusterId) => void;
+  /** All parts are made and the peers are added; no entry is applied yet. `isRestarted`: there was a WAL. */
+  readonly started?: (isRestarted: boolean) => void;
+  /** A database is open, at a start or for a received snapshot. The result observes its defragmentations. */
+  readonly openedDatabase?: (backend: Backend) => Backend['onDefrag'];
+  /** It begins to write a snapshot of its own. */
+  readonly savesSnapshot?: (metadata: Snapshot['metadata']) => void;
   /** Raft took a step. `changedFrom` is the lowest log index that was appended or replaced, 0 for none. */
   readonly stepped: (raft: RawNode, appliedIndex: number, changedFrom: number) => void;
   /** A message of a peer arrived; raft takes it in the next step. */

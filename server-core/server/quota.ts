@@ -53,6 +53,11 @@ export class Quota {
     return quotaBytes === 0 ? QUOTA_DEFAULT_BYTES : quotaBytes;
   }
 
+  /** For observers: the size that it compares with the limit. */
+  get usedBytes(): number {
+    return this.options.sizeBytes();
+  }
+
   /** Does the transaction write, according to the estimate? A store without space rejects it then. */
   growsWith(request: TxnRequest): boolean {
     if (this.costOfTxn(request) === 0 && this.ignoredCostOf(request) > 0) this.options.act('22140');

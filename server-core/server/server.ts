@@ -54,6 +54,7 @@ export class EtcdServer {
   private readonly config: ServerConfig;
   readonly cluster: Cluster;
   private readonly core: RaftCore;
+  private readonly isRestarted: boolean;
   readonly reads: ReadLoop;
   private readonly snapshots: Snapshots;
   private readonly isPublished = new Cell(false);
@@ -80,6 +81,7 @@ export class EtcdServer {
     this.env = env;
     this.config = config;
     this.id = boot.id;
+    this.isRestarted = boot.isRestarted;
     this.consistentIndex = boot.consistentIndex;
     this.cluster = boot.cluster;
     this.behaviours = serverBehaviours(config.release);
@@ -156,6 +158,11 @@ export class EtcdServer {
     return this.core.progress.appliedIndex;
   }
 
+  /** For observers. */
+  get progress(): Readonly<RaftCore['progress']> {
+    return this.core.progress;
+  }
+
   /** The term of the last applied entry. */
   get appliedTerm(): number {
     return this.core.progress.appliedTerm;
@@ -179,6 +186,7 @@ export class EtcdServer {
     const {env, config, core, cluster, raft} = this;
     config.observer?.did?.({kind: 'started'});
     core.run(this.applyLoop);
+    config.observer?.started?.(this.isRestarted);
     env.spawn('read-index', this.reads.run());
     env.spawn('lessor', runLessor(env, this.parts.lessor));
     env.spawn('lease-revoker', runRevoker(this.leases));
