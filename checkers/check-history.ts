@@ -224,11 +224,13 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
 }
 
 /** Findings of the run that the checks did not make again. A record whose run was no success is never "ok". */
-function recordedOnly({findings, verdict}: RunRecord, found: readonly Finding[]): readonly Finding[] {
+function recordedOnly({findings, verdict, earlier}: RunRecord, found: readonly Finding[]): readonly Finding[] {
   if (findings.length === 0 && verdict !== 'ok') {
     return [{...finding('verdict-without-finding', {verdict}), kind: verdict}];
   }
-  return findings.filter((one) => !found.some((other) => isSameFinding(other, one)));
+  // The generations of a record decide about reused revisions. Other versions of etcdsim also reported those that are lost by design.
+  const isDecided = ({check}: Finding) => check === 'revision-reuse' && earlier !== undefined;
+  return findings.filter((one) => !isDecided(one) && !found.some((other) => isSameFinding(other, one)));
 }
 
 /** Another version of etcdsim may have worded the message differently. */

@@ -8,7 +8,7 @@ import type {WatchLog} from '../history/watch-log.ts';
 import {checkAuthAnswers} from './auth/check-answers.ts';
 import {checkPermissions} from './auth/check-permissions.ts';
 import {checkCluster} from './cluster/check-cluster.ts';
-import {checkRevisionReuse, splitByGeneration} from './generations.ts';
+import {splitByGeneration} from './generations.ts';
 import {checkAlarms} from './kv/alarms.ts';
 import {checkRejections} from './kv/check-rejections.ts';
 import {checkCompactAnswers} from './kv/compact-answers.ts';
@@ -24,9 +24,10 @@ import {withLeaseEnds} from './kv/lease-ends.ts';
 import {checkReceivedSnapshots} from './kv/received-snapshots.ts';
 import {withSessionWrites} from './kv/session-writes.ts';
 import {checkSpace} from './kv/space.ts';
-import {checkLeases} from './lease/check-leases.ts';
+import {checkLeases, hasEndlessTime} from './lease/check-leases.ts';
 import {checkLocks} from './lease/check-locks.ts';
 import {excusesInEffect} from './lease/lease-times.ts';
+import {checkRevisionReuse} from './revision-reuse.ts';
 import type {RunEvidence} from './run-evidence.ts';
 import {checkMigrations} from './v2/check-migration.ts';
 import {checkV2} from './v2/check-v2.ts';
@@ -46,7 +47,9 @@ export function checkRunWithGaps(evidence: RunEvidence, leftOut: Set<LeftOutName
   const findings = checkGenerations(evidence, generations, SWEEP_STEPS_MAX_DEFAULT, leftOut);
   for (const generation of findings.length === 0 ? generations : []) {
     const {leases = []} = generation;
-    for (const withoutExcuse of leases.length === 0 ? [] : excusesInEffect({...generation, leases})) {
+    const excuses = leases.length === 0 ? [] : excusesInEffect({...generation, leases});
+    if (hasEndlessTime(generation)) excuses.push('endless-ttl');
+    for (const withoutExcuse of excuses) {
       const strict = checkGeneration({...generation, withoutExcuse}, SWEEP_STEPS_MAX_DEFAULT, new Set());
       if (strict.some(({kind}) => kind === 'violation')) leftOut.add(withoutExcuse);
     }
@@ -71,7 +74,7 @@ function checkGenerations(
   }
   const findings = checked.flatMap(({found}) => found);
   if (generations.length > 1)
-    findings.push(...checkRevisionReuse(generations), ...checkMigrations(generations, evidence));
+    findings.push(...checkRevisionReuse(generations, evidence), ...checkMigrations(generations, evidence));
   if (cluster !== undefined) findings.push(...checkCluster(cluster));
   return findings;
 }
@@ -89,21 +92,22 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<L
   if (applied === undefined) skip('applied-log');
   if (finals === undefined) skip('final-states');
   if (initial !== undefined && hasUsers(evidence)) skip('users-of-old-data');
+  if ((evidence.leases ?? []).length === 0) skip('leases');
   const findings = [
-    ...((evidence.leases ?? []).length === 0 ? skip('leases') : checkLeases(evidence)),
+    ...checkLeases(evidence),
     ...result.findings,
     ...checkPermissions(evidence),
     ...checkAuthAnswers(evidence),
     ...checkRejections(evidence.operations),
     ...checkV2(evidence),
-    ...(compactions === undefined ? skip('compactions') : checkCompactedReads(operations, compactions)),
+    ...(compactions === undefined ? skip('compactions') : checkCompactedReads(operations, compactions, timeline)),
     ...(compactions === undefined ? [] : checkCompactAnswers({calls, operations, compactions})),
-    ...checkAlarms(evidence.operations, calls),
+    ...checkAlarms(evidence),
     ...checkHashAnswers(calls),
     ...checkReceivedSnapshots(calls, applied === undefined ? undefined : result.order?.store),
   ];
   // A cluster that began with data may have alarms from before.
-  if (rooms !== undefined && initial === undefined) {
+  if (rooms !== undefined && (initial === undefined || evidence.beginsWithoutAlarm === true)) {
     const {operations: sent, alarmChanges = []} = evidence;
     findings.push(...checkSpace({operations: sent, calls, rooms, alarmChanges}));
   } else skip(rooms === undefined ? 'space' : 'space-of-old-data');

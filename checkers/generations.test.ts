@@ -1,6 +1,7 @@
 // Each generation of a cluster is judged for itself. Writes that the next one does not have may be lost, revisions may jump, but no revision
 // that clients have seen may get another meaning.
 import {describe, expect, test} from 'vitest';
+import {stepNote} from '../history/notes.ts';
 import type {KeyValue, KvRequest, KvStep, Operation, StepResponse} from '../history/operation.ts';
 import type {StoreState} from '../history/run-record.ts';
 import type {WatchLog} from '../history/watch-log.ts';
@@ -59,8 +60,9 @@ describe('a restored cluster', () => {
 
   test('gives no other meaning to a revision that clients have seen', () => {
     const lines: Line[] = [[200, put('c', '1'), 3, done]];
-    expect(checksOf(lines, snapshot(2))).toEqual(['revision-reuse']);
-    expect(checksOf([[200, put('c', '1'), 4, done]], snapshot(3))).toEqual([]);
+    const timeline = [stepNote(UNTIL_US, undefined, {kind: 'snapshot-restore'})];
+    expect(checksOf(lines, snapshot(2), {timeline})).toEqual(['revision-reuse']);
+    expect(checksOf([[200, put('c', '1'), 4, done]], snapshot(3), {timeline})).toEqual([]);
   });
 
   test('may answer reads of revisions before its first one', () => {

@@ -1,14 +1,13 @@
 // checkers/generations.ts: the generations of a cluster. When one is restored from a snapshot, or one member continues alone with
 // --force-new-cluster, another cluster begins with a part of the data. Writes that it does not have are lost on purpose, and it may start
 // at a higher revision. So each generation is judged for itself, with the store that it began with.
-// What remains a finding is a revision that clients have seen before and that means something else afterwards (Kubernetes #107457).
 
-import {type Finding, finding} from '../history/findings/finding.ts';
 import type {LeaseLog} from '../history/lease-log.ts';
+import {notesAbout} from '../history/notes.ts';
 import type {Operation} from '../history/operation.ts';
-import {isReadOnly, revisionOf} from '../history/operation.ts';
+import {isReadOnly} from '../history/operation.ts';
+import type {OperatorStepKind} from '../history/operator-step.ts';
 import type {WatchLog, WatchLogEntry} from '../history/watch-log.ts';
-import {isEffective} from './models/etcd-kv.ts';
 import type {RunEvidence} from './run-evidence.ts';
 
 /** Times in microseconds. A response at `untilUs` still comes from this generation; what is called then, from the next one. */
@@ -37,6 +36,8 @@ export function splitByGeneration({earlier = [], ...evidence}: RunEvidence): Run
       operations: operations.flatMap((operation) => operationWithin(operation, span)),
       watches: watches.flatMap((watch) => watchWithin(watch, span)),
       leases: leases?.flatMap((lease) => leaseWithin(lease, span)),
+      earlierLeases: leases?.flatMap((lease) => leaseBefore(lease, span)),
+      beginsWithoutAlarm: beginsWithoutAlarm({earlier, timeline}, i),
       calls: calls?.filter(({callUs, returnUs = untilUs}) => callUs >= span.fromUs && returnUs <= untilUs),
       ...(isLast ? {finals, settled} : {}),
     };
@@ -60,6 +61,13 @@ function leaseWithin(lease: LeaseLog, {fromUs, untilUs}: Span): readonly LeaseLo
   const {calledUs, grantedUs = calledUs, renewals} = lease;
   if (grantedUs < fromUs || calledUs >= untilUs) return [];
   return [{...lease, renewals: renewals.filter(({returnUs}) => returnUs <= untilUs)}];
+}
+
+/** A lease that the generation can have inherited. Its time begins again there. */
+function leaseBefore(lease: LeaseLog, {fromUs}: Span): readonly LeaseLog[] {
+  const {calledUs, grantedUs = calledUs, lastSentUs} = lease;
+  if (grantedUs >= fromUs) return [];
+  return [lastSentUs === undefined ? lease : {...lease, lastSentUs: Math.max(lastSentUs, fromUs)}];
 }
 
 /** The part of a watch that this generation answered; a watch belongs to the next one as soon as it is resumed there. */
@@ -86,23 +94,32 @@ export function watchWithin(watch: WatchLog, {fromUs, untilUs}: Span): readonly 
   return [{...watch, ...ended, request, endpoint, openedUs: atUs, entries: entries.slice(start + 1, end)}];
 }
 
-/** Writes that give another meaning to a revision that clients of an earlier generation have seen; at most one finding for each generation. */
-export function checkRevisionReuse(generations: readonly RunEvidence[]): Finding[] {
-  const findings: Finding[] = [];
-  let newest: Operation | undefined;
-  for (const [i, {operations, initial}] of generations.entries()) {
-    const writes = operations.filter(({outcome}) => outcome.kind === 'ok' && isEffective(outcome.response));
-    const [first] = writes
-      .filter((write) => i > 0 && revisionOf(write) > (initial?.revision ?? 1))
-      .sort((a, b) => revisionOf(a) - revisionOf(b));
-    if (first !== undefined && newest !== undefined && revisionOf(first) <= revisionOf(newest)) {
-      const revision = revisionOf(first);
-      const earlier = generations.slice(0, i).flatMap((one) => one.operations);
-      const before = earlier.find((one) => revisionOf(one) === revision) ?? newest;
-      const evidence = {atUs: first.returnUs, operations: [first.id, before.id]};
-      findings.push(finding('revision-reused', {revision, operation: first, other: before, ...evidence}));
-    }
-    for (const operation of operations) if (revisionOf(operation) > revisionOf(newest)) newest = operation;
-  }
-  return findings;
+const BEGINNINGS: readonly OperatorStepKind[] = [
+  'snapshot-restore',
+  'restore',
+  'force-new-cluster',
+  'backup-restore',
+  'migrate',
+];
+
+/** The step with which a later generation began, counted from 0. Undefined: there was none, as in a case that destroys data. */
+export function beginningOf(
+  {earlier = [], timeline = []}: Pick<RunEvidence, 'earlier' | 'timeline'>,
+  generation: number,
+) {
+  const [afterUs = -1, untilUs = -1] = [earlier[generation - 2]?.untilUs, earlier[generation - 1]?.untilUs];
+  return notesAbout(timeline, 'step').findLast(
+    ({about, atUs}) => atUs > afterUs && atUs <= untilUs && BEGINNINGS.includes(about.step.kind),
+  );
+}
+
+/** Has the generation only data of this run, in which no alarm was raised before? A case can bring data of another cluster. */
+function beginsWithoutAlarm(run: Pick<RunEvidence, 'earlier' | 'timeline'>, generation: number): boolean {
+  const before = (run.earlier ?? []).slice(0, generation);
+  if (before.length === 0 || before[0]?.initial !== undefined) return false;
+  return before.every(({applied, alarmChanges = []}, i) => {
+    const kind = beginningOf(run, i + 1)?.about.step.kind;
+    const isOfPlan = kind === 'snapshot-restore' || kind === 'force-new-cluster';
+    return isOfPlan && applied !== undefined && alarmChanges.length === 0;
+  });
 }

@@ -27,6 +27,8 @@ export interface RunEvidence {
   readonly calls?: readonly LoggedCall[] | undefined;
   /** Absent: keys of leases may disappear at any time. */
   readonly leases?: readonly LeaseLog[] | undefined;
+  /** Leases of earlier generations, of which this one may have some. */
+  readonly earlierLeases?: readonly LeaseLog[] | undefined;
   /** Absent: a new leader may give all leases their whole time again. */
   readonly leaseCheckpoints?: LeaseCheckpoints | undefined;
   readonly cluster?: ClusterLog | undefined;
@@ -41,6 +43,8 @@ export interface RunEvidence {
   readonly authEntries?: readonly AuthEntry[] | undefined;
   /** Requests that raise or disarm the alarm NOSPACE, in log order. */
   readonly alarmChanges?: readonly AlarmChange[] | undefined;
+  /** It is known that no alarm came with `initial`. */
+  readonly beginsWithoutAlarm?: boolean | undefined;
   /** Absent: writes may be rejected for want of space at any time. */
   readonly databaseRooms?: readonly DatabaseRoom[] | undefined;
   /** Simple tokens end when they were not used for this time. Absent: not known. */

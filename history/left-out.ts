@@ -68,6 +68,7 @@ const TRAFFIC = {
 const EXCUSES = {
   'paused-leader': excuse('a lease ended early after its leader was paused', '#15247'),
   'clock-step': excuse('a lease expired late after a step of the clock', '#12291'),
+  'endless-ttl': excuse('a lease had 292 years left during a change of the leader', '#17506'),
 };
 
 const ENTRIES = {...CHECKS, ...TRAFFIC, ...EXCUSES};

@@ -29,7 +29,7 @@ export const BY_RULE: readonly (readonly [
     ['expired-lease-renewed', 'revoked-lease-renewed', 'revoked-lease-listed', 'key-attached-to-revoked-lease'],
     'A lease was still there after its end',
   ],
-  ['lease', ['lease-time-too-long'], 'A lease had more time left than it should'],
+  ['lease', ['lease-time-too-long', 'lease-time-above-limit'], 'A lease had more time left than it should'],
   ['lock', ['lock-without-session'], 'A client got a lock without a living lease'],
   [
     'lock',

@@ -1,8 +1,10 @@
 // Steps of an operator change what is allowed: a restored cluster has lost writes and starts at another revision, without being wrong.
 import {describe, expect, test} from 'vitest';
 import {checkHistory} from '../checkers/check-history.ts';
+import {revisionOf} from '../history/operation.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import {runScenario} from './run-scenario.ts';
+import {passUntil} from './testing/plans.ts';
 
 const wait = {kind: 'wait-healthy'};
 const pause = {kind: 'traffic', flow: 'pause'};
@@ -40,12 +42,30 @@ describe('snapshot restore', () => {
   });
 });
 
-test('--force-new-cluster may lose the last write', () => {
-  const spend = {kind: 'spend-revisions', count: 20};
-  const force = [
-    {kind: 'kill', member: 'm1'},
-    {kind: 'force-new-cluster', member: 'm1'},
-  ];
-  const steps = [wait, pause, wait, spend, ...force, wait, resume];
-  expect(checksOf(steps, [{check: 'revision-reuse', why: 'the last write may be lost'}])).toEqual([[], []]);
+describe('--force-new-cluster uses revisions again, which is no finding', () => {
+  const force = {kind: 'force-new-cluster', member: 'm1'};
+  const hasLostWrites = ({initial, earlier, operations}) =>
+    operations.some((one) => one.returnUs <= earlier[0].untilUs && revisionOf(one) > initial.revision);
+  const plan = {
+    cluster: {release: '3.6.14', flags: {'backend-batch-interval': '5s'}},
+    traffic: {clientCount: 3, operationsPerSecond: 50, watcherCount: 2, leaseHolderCount: 1},
+    safetyUs: 1_000_000,
+  };
+
+  // A real member of 3.6.14 does the same if it is killed right after a put.
+  test('after a power failure of its member', () => {
+    const faults = [
+      {kind: 'power-off', atUs: 0, durationUs: 100_000, target: {who: 'same'}, when: {step: 'stop', afterUs: 1}},
+    ];
+    const steps = [wait, {kind: 'wait', us: 500_000}, pause, wait, {kind: 'stop', member: 'm1'}, force, wait, resume];
+    const record = passUntil({...plan, faults, steps}, hasLostWrites);
+    const findings = [{check: 'revision-reuse', rule: 'revision-reused', kind: 'violation', message: 'two meanings'}];
+    const stored = encodeRunRecord({...record, verdict: 'violation', findings});
+    expect(checkHistory(stored, {place: 'run.json'}).verdict).toBe('ok');
+  });
+
+  test('after its member was down while the others wrote', () => {
+    const steps = [wait, {kind: 'stop', member: 'm1'}, {kind: 'wait', us: 4_000_000}, force, wait];
+    passUntil({...plan, steps}, hasLostWrites);
+  });
 });

@@ -62,6 +62,10 @@ test('faults of other members do not matter', () => {
   expect(findings({operations: [read(10)], timeline})).toMatchObject([{check: 'login'}]);
 });
 
+test('after a fault of its member, the time is counted from the end of that', () => {
+  expect(findings({operations: [read(14)], timeline: [leads, paused]})).toMatchObject([{check: 'login'}]);
+});
+
 const watch = {...by, request: {key: 'a'}, openedUs: 7 * SECOND_US, entries: []};
 
 test.each<[string, Partial<RunEvidence>]>([

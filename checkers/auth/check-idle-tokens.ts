@@ -37,8 +37,9 @@ export function checkIdleTokens(evidence: RunEvidence, timeline: AuthTimeline): 
       if (fromUs === 0 || callUs - fromUs <= idleUsMax || by === undefined || !('id' in by)) continue;
       const hasNewToken = uses.some((other) => isLogin(other.by) && other.callUs >= callUs && other.callUs <= returnUs);
       if (hasNewToken || by.outcome.kind !== 'ok' || needsOf(by.request, () => []).length === 0) continue;
-      // Each member has times of its own. After a fault, it may receive a call late, which its client has repeated elsewhere.
-      if (leadership.isDisturbed(by.outcome.response.member, fromUs, returnUs)) continue;
+      // Each member has times of its own. After a fault, it may receive a call late, which its client has repeated elsewhere, or apply the login again.
+      const isDisturbed = leadership.isDisturbed(by.outcome.response.member, fromUs, returnUs);
+      if (isDisturbed && callUs - (leadership.disturbedUntil(fromUs, returnUs) ?? fromUs) <= idleUsMax) continue;
       const states = timeline.statesAt({callUs: fromUs, returnUs, isLocal: false});
       if (states.length === 0 || states.some(({isEnabled}) => !isEnabled)) continue;
       const times = {idleSeconds: Math.floor((callUs - fromUs) / TICK_US), ttlSeconds: tokenTtlUs / TICK_US};

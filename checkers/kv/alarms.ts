@@ -3,7 +3,9 @@
 // Source: etcd documentation, Maintenance, space quota; etcd: apply.go, applierV3Capped.
 import type {LoggedCall} from '../../history/call-log.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
-import type {KvStep, Operation} from '../../history/operation.ts';
+import type {KvStep} from '../../history/operation.ts';
+import {MINOR_3_6, parseMinor} from '../cluster/versions.ts';
+import type {RunEvidence} from '../run-evidence.ts';
 
 const ALARM = 'Maintenance/Alarm';
 
@@ -12,9 +14,12 @@ interface Span {
   readonly untilUs: number;
 }
 
+type AlarmEvidence = Pick<RunEvidence, 'operations' | 'calls' | 'alarmChanges' | 'timeline'>;
+
 /** Accepted requests that an active alarm should have prevented. */
-export function* checkAlarms(operations: readonly Operation[], calls: readonly LoggedCall[]): Generator<Finding> {
-  const spans = spansWithoutSpace(calls);
+export function* checkAlarms(evidence: AlarmEvidence): Generator<Finding> {
+  const {operations, calls = []} = evidence;
+  const spans = spansWithoutSpace(evidence);
   if (spans.length === 0) return;
   const isWithin = ({callUs, returnUs}: {readonly callUs: number; readonly returnUs?: number | undefined}) =>
     returnUs !== undefined && spans.some(({fromUs, untilUs}) => callUs >= fromUs && returnUs <= untilUs);
@@ -36,21 +41,34 @@ function needsSpace(step: KvStep): boolean {
 }
 
 /** When the alarm was certainly active: from a response that lists it until the next request that may disarm one. */
-function spansWithoutSpace(calls: readonly LoggedCall[]): Span[] {
+function spansWithoutSpace(evidence: AlarmEvidence): Span[] {
+  const {calls = [], alarmChanges} = evidence;
   const alarmCalls = calls.filter(({method}) => method === ALARM);
-  // Up to 3.5, a CORRUPT alarm that is disarmed ends the effect of all others.
-  if (alarmCalls.some((call) => alarmsIn(call).includes('corrupt'))) return [];
+  // A request without a response can take effect at any time, unless the log shows when it did.
   const disarming = alarmCalls.filter(({request, outcome}) => {
-    return request['action'] === 'deactivate' && !(outcome.kind === 'error' && outcome.effect === 'none');
+    if (request['action'] !== 'deactivate' || (outcome.kind === 'error' && outcome.effect === 'none')) return false;
+    return outcome.kind === 'ok' || alarmChanges === undefined;
   });
+  const disarmedUs = (alarmChanges ?? []).flatMap(({isRaised, atUs}) => (isRaised ? [] : [atUs]));
+  const replacedUs = replacedFromUs(alarmCalls, evidence);
   return alarmCalls.flatMap((call) => {
     const {callUs, returnUs} = call;
     if (returnUs === undefined || call.request['action'] === 'deactivate' || !alarmsIn(call).includes('nospace'))
       return [];
     const later = disarming.filter((one) => one.outcome.kind !== 'ok' || (one.returnUs ?? callUs) >= callUs);
-    const untilUs = Math.min(Number.POSITIVE_INFINITY, ...later.map((one) => one.callUs));
+    const untilUs = Math.min(replacedUs, ...later.map((one) => one.callUs), ...disarmedUs.filter((us) => us >= callUs));
     return untilUs <= returnUs ? [] : [{fromUs: returnUs, untilUs}];
   });
+}
+
+/** Up to 3.5, a CORRUPT alarm that is disarmed ends the effect of all others (0da0cf479). Infinite: that cannot have happened. */
+function replacedFromUs(alarmCalls: readonly LoggedCall[], {timeline = []}: AlarmEvidence): number {
+  const minors = timeline.flatMap((event) => (event.kind === 'start' ? [parseMinor(event.release) ?? 0] : []));
+  if (minors.length > 0 && minors.every((minor) => minor >= MINOR_3_6)) return Number.POSITIVE_INFINITY;
+  const corrupt = alarmCalls.filter(
+    (call) => call.request['alarm'] === 'corrupt' || alarmsIn(call).includes('corrupt'),
+  );
+  return Math.min(...corrupt.map(({callUs}) => callUs));
 }
 
 /** The types of the alarms in a response. */

@@ -20,24 +20,19 @@ export interface LeaseEvidence {
   readonly operations: readonly Operation[];
   /** Undefined: not recorded. Then keys may disappear at any time. */
   readonly leases?: readonly LeaseLog[] | undefined;
-  readonly initial?: {readonly kvs: readonly KeyValue[]} | undefined;
+  readonly initial?: {readonly revision?: number; readonly kvs: readonly KeyValue[]} | undefined;
+  readonly applied?: readonly KvStep[] | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly calls?: readonly LoggedCall[] | undefined;
   readonly withoutExcuse?: LeaseExcuse | undefined;
 }
 
 /** The operations together with the ends of all leases. Without leases, the same list. */
-export function withLeaseEnds({
-  operations,
-  leases = [],
-  initial,
-  timeline,
-  calls,
-  withoutExcuse,
-}: LeaseEvidence): readonly Operation[] {
+export function withLeaseEnds(evidence: LeaseEvidence): readonly Operation[] {
+  const {operations, leases = [], initial} = evidence;
   const keys = keysByLease(operations, initial?.kvs ?? []);
   if (keys.size === 0 && operations.every(({request}) => request.kind !== 'lease-revoke')) return operations;
-  const times = new LeaseTimes({operations, leases, timeline, calls, withoutExcuse});
+  const times = new LeaseTimes({...evidence, leases});
   const kept: Operation[] = [];
   for (const operation of operations) {
     const {request, outcome} = operation;

@@ -201,3 +201,53 @@ test('an ID is not granted while a lease has it', () => {
   expect(granted(6)).toEqual([expect.stringContaining('although a lease with this ID had not expired')]);
   expect(granted(10)).toEqual([]);
 });
+
+describe('without a sole leader', () => {
+  const timeline = elected(6.05);
+  /** m1 and m2 have answered a read since then. */
+  const readsAt = (second: number) => [read(second), read(second, [], 'm2')];
+  const asked = (second: number, ttl: number, grantedTtl = 5) => [
+    callOf(second, 'Lease/LeaseTimeToLive', {id: LEASE}, {id: LEASE, ttl, grantedTtl}),
+  ];
+  const missed = [expect.stringContaining('did not find lease')];
+  const above = [expect.stringContaining('even with a new leader')];
+
+  test('a lease is found if all that have led have its grant', () => {
+    const leases = [leaseOf([6, 0])];
+    expect(judge({timeline, leases, lines: readsAt(5)})).toEqual(missed);
+    expect(judge({timeline, leases, lines: [read(5)]})).toEqual([]);
+    expect(judge({timeline, calls: asked(6, -1, 0), lines: readsAt(5)})).toEqual(missed);
+    // The former leader has it, and its own count is over.
+    expect(judge({timeline, calls: asked(6, -1), lines: readsAt(5)})).toEqual([]);
+  });
+
+  test('a revoked lease is not renewed if all that have led have the revocation', () => {
+    const given = {timeline, leases: [leaseOf([6, 5])]};
+    expect(judge({...given, lines: [revoke(5), ...readsAt(5.5)]})).toEqual([expect.stringContaining('had revoked')]);
+    expect(judge({...given, lines: [revoke(5), read(5.5)]})).toEqual([]);
+  });
+
+  test('a lease has at most its TTL and an election timeout left, also if it is renewed or granted again', () => {
+    expect(judge({timeline, calls: asked(6, 8)})).toEqual([]);
+    for (const leases of [[leaseOf()], [leaseOf([9, 5])], [leaseOf(), leaseOf()]])
+      expect(judge({timeline, leases, calls: asked(6, 13)})).toEqual(above);
+  });
+
+  test('the time of a lease that is not renewed passes after the election', () => {
+    const given = {timeline, leases: [{...leaseOf(), ttl: 60}]};
+    expect(judge({...given, calls: asked(68, 40, 60)})).toEqual([]);
+    expect(judge({...given, calls: asked(68, 60, 60)})).toEqual(above);
+  });
+});
+
+test('an election before the last renewal does not let a keep-alive renew an expired lease', () => {
+  const leases = [leaseOf([8, 5], [13.5, 5])];
+  expect(judge({leases, timeline: elected(5)})).toEqual([expect.stringContaining('had expired')]);
+  expect(judge({leases, timeline: elected(10)})).toEqual([]);
+});
+
+test('a member that has restarted lists its leases again once it has answered a read', () => {
+  const calls = [callOf(7, 'Lease/LeaseLeases', {}, {leases: []}, 'm2')];
+  const lines = [read(5, [], 'm2'), read(6.5, [], 'm2')];
+  expect(judge({calls, lines, timeline: restarted(6)})).toEqual([expect.stringContaining('m2 does not list lease')]);
+});

@@ -5,35 +5,31 @@ import {z} from 'zod';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
-import type {LeaseCheckpoints, LeaseLog} from '../../history/lease-log.ts';
-import type {LeaseExcuse} from '../../history/left-out.ts';
-import type {KeyValue, Operation} from '../../history/operation.ts';
-import type {TimelineEvent} from '../../history/timeline.ts';
+import type {LeaseLog} from '../../history/lease-log.ts';
+import type {KeyValue} from '../../history/operation.ts';
 import type {FinalState} from '../kv/etcd-history.ts';
+import {MemberKnowledge} from '../member-knowledge.ts';
 import {stepsMade} from '../models/steps-made.ts';
-import {LeaseTimes} from './lease-times.ts';
+import {type LeaseEvents, LeaseTimes} from './lease-times.ts';
 
-export interface LeaseCallEvidence {
-  /** Of clients, in order of ids. */
-  readonly operations: readonly Operation[];
+export interface LeaseCallEvidence extends Omit<LeaseEvents, 'leases'> {
   readonly leases?: readonly LeaseLog[] | undefined;
-  readonly leaseCheckpoints?: LeaseCheckpoints | undefined;
-  readonly calls?: readonly LoggedCall[] | undefined;
-  readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly finals?: readonly FinalState[] | undefined;
   readonly settled?: {readonly atUs: number} | undefined;
-  readonly withoutExcuse?: LeaseExcuse | undefined;
 }
 
 /** A keep-alive reaches the leader within this time, in a cluster without faults. */
 const RENEWAL_US_MAX = 1_000_000;
 /** The leader applies an entry at most this much later than a follower, in a cluster without faults. */
 const APPLY_US_MAX = 1_000_000;
+/** The longest duration of Go, which a member without expiry times has for each lease. */
+const ENDLESS_S = 9_223_372_036;
+const TIME_TO_LIVE = 'Lease/LeaseTimeToLive';
 
 /** One finding at most for each rule. */
 export function checkLeases(evidence: LeaseCallEvidence): Finding[] {
-  const {leases = []} = evidence;
-  if (leases.length === 0) return [];
+  const {leases = [], earlierLeases = []} = evidence;
+  if (leases.length + earlierLeases.length === 0) return [];
   const facts = new Facts(evidence);
   const rules = [lateAttachments, remainingKeys, renewals, ...CALL_RULES];
   return rules.flatMap((rule) => [...rule(facts)].slice(0, 1));
@@ -47,8 +43,7 @@ class Facts {
   readonly keptByMembers: ReadonlySet<string>;
   /** Keep-alives whose stream ended before their response. */
   private readonly unanswered: readonly LoggedCall[];
-  /** Linearizable requests with a response, by the member that answered. */
-  private readonly answered = new Map<string, {readonly callUs: number; readonly returnUs: number}[]>();
+  readonly knowledge: MemberKnowledge;
 
   constructor(evidence: LeaseCallEvidence) {
     this.evidence = evidence;
@@ -57,24 +52,20 @@ class Facts {
     this.unanswered = (evidence.calls ?? []).filter(
       ({method, request}) => method === 'Lease/LeaseKeepAlive' && request['id'] !== undefined,
     );
-    for (const {callUs, returnUs, outcome, request} of evidence.operations) {
-      if (outcome.kind !== 'ok' || returnUs === undefined || request.serializable === true) continue;
-      const {member} = outcome.response;
-      const list = this.answered.get(member);
-      if (list === undefined) this.answered.set(member, [{callUs, returnUs}]);
-      else list.push({callUs, returnUs});
-    }
+    this.knowledge = new MemberKnowledge(evidence.operations, evidence.timeline);
   }
 
-  /** Had the member applied at `beforeUs` everything that was acknowledged until `sinceUs`? It does not forget it until `untilUs`. */
-  hasApplied(member: string | undefined, sinceUs: number, beforeUs: number, untilUs: number): boolean {
-    if (member === undefined) return false;
-    const proof = this.answered.get(member)?.find(({callUs, returnUs}) => callUs >= sinceUs && returnUs <= beforeUs);
-    if (proof === undefined) return false;
-    const {timeline = []} = this.evidence;
-    return !timeline.some((event) => {
-      return event.kind === 'start' && event.member === member && event.atUs >= proof.callUs && event.atUs <= untilUs;
-    });
+  /** Had every member that can have answered as the leader applied what was acknowledged until `sinceUs`? */
+  haveLeadersApplied(sinceUs: number, callUs: number, returnUs: number): boolean {
+    const leaders = this.times.leadership.answering(callUs, returnUs);
+    return leaders.length > 0 && leaders.every((one) => this.knowledge.hasApplied(one, sinceUs, callUs, returnUs));
+  }
+
+  /** Must the leader find the lease in this time? A sole leader has all grants, but a former one may lack some. */
+  mustFind(log: LeaseLog, callUs: number, returnUs: number): boolean {
+    if (log.grantedUs === undefined || !this.isAlive(log, callUs, returnUs)) return false;
+    const isSole = this.times.leadership.soleLeader(callUs, returnUs) !== undefined;
+    return isSole || this.haveLeadersApplied(log.grantedUs, callUs, returnUs);
   }
 
   /** The successful revocation of a lease whose id was granted only once. */
@@ -94,13 +85,18 @@ class Facts {
     if (this.times.logsOf(lease).length !== 1 || this.keptByMembers.has(lease) || grantedUs === undefined) return false;
     const earlier = all.filter(({sentUs}) => sentUs < atUs).map(({returnUs}) => returnUs);
     if (atUs <= Math.max(grantedUs, ...earlier) + ttl * SECOND_US) return false;
+    const {leadership} = this.times;
     const mayHaveRenewed = ({request, callUs}: LoggedCall): boolean =>
-      request['id'] === lease && atUs <= callUs + RENEWAL_US_MAX + ttl * SECOND_US;
+      request['id'] === lease &&
+      (atUs <= callUs + RENEWAL_US_MAX + ttl * SECOND_US || leadership.disturbedUntil(callUs, atUs) !== undefined);
     if (this.unanswered.some(mayHaveRenewed)) return false;
     // The TTL begins when the leader applies the grant, and a follower can answer before that.
     const beganUs = atUs - ttl * SECOND_US;
-    if (beganUs < grantedUs + APPLY_US_MAX && !this.hasApplied(leader, grantedUs, beganUs, atUs)) return false;
-    return this.times.leadership.disturbedUntil(log.calledUs, atUs) === undefined;
+    if (beganUs < grantedUs + APPLY_US_MAX && !this.knowledge.hasApplied(leader, grantedUs, beganUs, atUs))
+      return false;
+    // What happened before the last renewal has no effect on the end.
+    const renewed = all.findLast((one) => one.ttl > 0 && one.returnUs < atUs);
+    return leadership.disturbedUntil(renewed?.sentUs ?? log.calledUs, atUs) === undefined;
   }
 
   /** Did the lease exist during the whole time, with certainty? */
@@ -164,15 +160,16 @@ function* renewals(facts: Facts): Generator<Finding> {
     const revoked = facts.revocationOf(log.lease);
     for (const {sentUs, returnUs, ttl} of log.renewals) {
       const leader = times.leadership.soleLeader(sentUs, returnUs);
-      if (leader === undefined) continue;
       const seen = {lease: log.lease, member: leader, atUs: returnUs};
-      if (ttl === 0 && facts.isAlive(log, sentUs, returnUs)) {
+      if (ttl === 0 && facts.mustFind(log, sentUs, returnUs)) {
         yield finding('lease-ended-early', {...seen, missedBy: 'keep-alive'});
       }
-      if (ttl > 0 && facts.hasExpired(log, leader, sentUs)) {
+      // A new leader gives all leases their time again.
+      if (ttl > 0 && leader !== undefined && facts.hasExpired(log, leader, sentUs)) {
         yield finding('expired-lease-renewed', seen);
       }
-      if (ttl > 0 && revoked !== undefined && facts.hasApplied(leader, revoked.returnUs, sentUs, returnUs)) {
+      if (ttl === 0 || revoked === undefined || revoked.returnUs > sentUs) continue;
+      if (facts.haveLeadersApplied(revoked.returnUs, sentUs, returnUs)) {
         yield finding('revoked-lease-renewed', {...seen, revokedBy: revoked.id, operations: [revoked.id]});
       }
     }
@@ -184,7 +181,7 @@ const sessionRequest = z.object({
   leader: z.object({lease: z.string().optional()}).optional(),
 });
 const timeToLiveRequest = z.object({id: z.string()});
-const timeToLiveResponse = z.object({ttl: z.int()});
+const timeToLiveResponse = z.object({ttl: z.int(), grantedTtl: z.int().default(0)});
 const leasesResponse = z.object({leases: z.array(z.object({id: z.string()}))});
 const grantResponse = z.object({id: z.string()});
 
@@ -216,19 +213,48 @@ const timeToLive: CallRule = (facts, {request, response, member, callUs, returnU
   if (!asked.success || !got.success) return undefined;
   const {leadership} = facts.times;
   const [log, ...others] = facts.times.logsOf(asked.data.id);
-  if (log === undefined || others.length > 0 || leadership.soleLeader(callUs, returnUs) === undefined) return undefined;
-  const {ttl} = got.data;
+  if (log === undefined || others.length > 0) return undefined;
+  const {ttl, grantedTtl} = got.data;
+  const isSole = leadership.soleLeader(callUs, returnUs) !== undefined;
   const seen = {lease: log.lease, member, atUs: returnUs};
   if (ttl < 0) {
-    if (!facts.isAlive(log, callUs, returnUs)) return undefined;
+    // A former leader has not heard of later renewals. It finds the lease, with a time that is over.
+    if ((!isSole && grantedTtl > 0) || !facts.mustFind(log, callUs, returnUs)) return undefined;
     return finding('lease-ended-early', {...seen, missedBy: 'time-to-live'});
   }
   const {lastSentUs} = log;
-  if (lastSentUs === undefined || lastSentUs > callUs) return undefined;
+  // timeAboveLimit() has the bound for all other answers.
+  if (!isSole || lastSentUs === undefined || lastSentUs > callUs) return undefined;
   if (leadership.disturbedUntil(lastSentUs, returnUs) !== undefined) return undefined;
   if (callUs + ttl * SECOND_US <= lastSentUs + log.ttl * SECOND_US + RENEWAL_US_MAX) return undefined;
   return finding('lease-time-too-long', {...seen, leftSeconds: ttl, ttl: log.ttl, renewedAgoUs: callUs - lastSentUs});
 };
+
+/** No leader gives a lease more than its TTL and an election timeout, during any fault. */
+const timeAboveLimit: CallRule = ({times, evidence, keptByMembers}, {request, response, member, callUs, returnUs}) => {
+  const lease = timeToLiveRequest.safeParse(request).data?.id;
+  const got = timeToLiveResponse.safeParse(response).data;
+  if (lease === undefined || got === undefined) return undefined;
+  const {leadership} = times;
+  const isExcused = got.ttl === ENDLESS_S && evidence.withoutExcuse !== 'endless-ttl';
+  if (isExcused && leadership.mayReportEndlessTime(callUs, returnUs)) return undefined;
+  const logs = times.logsOf(lease);
+  // A member with a longer election timeout raises short TTLs.
+  const ttl = Math.max(got.grantedTtl, ...logs.map((log) => log.ttl));
+  const [{grantedUs, lastSentUs} = {}] = logs;
+  const isLeftAlone = logs.length === 1 && lastSentUs === grantedUs && !keptByMembers.has(lease);
+  const untouchedUs =
+    isLeftAlone && grantedUs !== undefined ? (leadership.disturbedUntil(grantedUs, returnUs) ?? grantedUs) : undefined;
+  const limitSeconds = Math.ceil(times.leftUsMax(ttl, callUs, untouchedUs) / SECOND_US);
+  if (ttl === 0 || got.ttl <= limitSeconds) return undefined;
+  return finding('lease-time-above-limit', {lease, member, atUs: returnUs, leftSeconds: got.ttl, ttl, limitSeconds});
+};
+
+/** Has a client received the time of a lease without an end? */
+export const hasEndlessTime = ({calls = []}: Pick<LeaseCallEvidence, 'calls'>): boolean =>
+  calls.some(
+    ({method, outcome}) => method === TIME_TO_LIVE && outcome.kind === 'ok' && outcome.response['ttl'] === ENDLESS_S,
+  );
 
 /** A member lists the leases that it has applied. */
 const listing: CallRule = (facts, {response, member, callUs, returnUs}) => {
@@ -237,13 +263,13 @@ const listing: CallRule = (facts, {response, member, callUs, returnUs}) => {
   const listed = new Set(got.data.leases.map(({id}) => id));
   for (const id of listed) {
     const revoked = facts.revocationOf(id);
-    if (revoked !== undefined && facts.hasApplied(member, revoked.returnUs, callUs, returnUs)) {
+    if (revoked !== undefined && facts.knowledge.hasApplied(member, revoked.returnUs, callUs, returnUs)) {
       return finding('revoked-lease-listed', {member, lease: id, revokedBy: revoked.id, atUs: returnUs});
     }
   }
   const missing = facts.evidence.leases?.find((log) => {
     if (listed.has(log.lease) || !facts.isAlive(log, callUs, returnUs)) return false;
-    return facts.hasApplied(member, log.grantedUs ?? returnUs, callUs, returnUs);
+    return facts.knowledge.hasApplied(member, log.grantedUs ?? returnUs, callUs, returnUs);
   });
   return missing && finding('lease-not-listed', {member, lease: missing.lease, atUs: returnUs});
 };
@@ -261,7 +287,7 @@ const granting: CallRule = ({times}, {response, member, callUs, returnUs}) => {
 };
 
 const CALL_RULES = [
-  forCalls('Lease/LeaseTimeToLive', timeToLive),
+  forCalls(TIME_TO_LIVE, (facts, answer) => timeToLive(facts, answer) ?? timeAboveLimit(facts, answer)),
   forCalls('Lease/LeaseLeases', listing),
   forCalls('Lease/LeaseGrant', granting),
 ];

@@ -3,7 +3,7 @@
 
 import type {LoggedCall} from '../../history/call-log.ts';
 import {isDelayAt, type TimelineEvent} from '../../history/timeline.ts';
-import {actsAfterPause, expiresByWallClock} from './lease-bugs.ts';
+import {actsAfterPause, expiresByWallClock, reportsEndlessTime} from './lease-bugs.ts';
 
 /** Times in microseconds; `untilUs` is infinite for what lasts to the end. */
 export interface Span {
@@ -32,6 +32,7 @@ export interface ClockStep extends Span {
 const RECOVERY_US = 2_000_000;
 
 export class Leadership {
+  private readonly timeline: readonly TimelineEvent[];
   private readonly terms: readonly Term[];
   private readonly disturbances: readonly (Span & {readonly members: readonly string[]})[];
   /** Faults of members, each with the time that these need to recover. */
@@ -46,6 +47,7 @@ export class Leadership {
   private readonly slowRenewals: readonly Span[];
 
   constructor(timeline: readonly TimelineEvent[], calls: readonly LoggedCall[] = []) {
+    this.timeline = timeline;
     this.terms = termsIn(timeline);
     const ofEvents = timeline.flatMap((event) => {
       const members = event.kind === 'fault' ? event.members : 'member' in event ? [event.member] : [];
@@ -78,6 +80,34 @@ export class Leadership {
     if (this.terms.some((term) => term.fromUs > only.fromUs && term.fromUs <= untilUs)) return undefined;
     if (only.fromUs > fromUs || only.untilUs < untilUs) return undefined;
     return this.hasSlowRival(only.member, {fromUs, untilUs}) ? undefined : only.member;
+  }
+
+  /**
+   * The members that can have answered as the leader in this time; none: it is not known. Without a sole leader, these are all that have led and
+   * run: a member that lags still forwards requests to a former one.
+   */
+  answering(fromUs: number, untilUs: number): string[] {
+    const sole = this.soleLeader(fromUs, untilUs);
+    if (sole !== undefined) return [sole];
+    const isDown = (member: string): boolean => {
+      const last = this.timeline.findLast(
+        (event) =>
+          (event.kind === 'start' || event.kind === 'stop') && event.member === member && event.atUs <= untilUs,
+      );
+      return last?.kind === 'stop' && last.atUs < fromUs;
+    };
+    const led = new Set(this.terms.filter((term) => term.fromUs <= untilUs).map(({member}) => member));
+    return [...led].filter((member) => !isDown(member));
+  }
+
+  /** Can a member with #17506 have answered as the leader in this time? Nothing shows when it has expiry times. */
+  mayReportEndlessTime(fromUs: number, untilUs: number): boolean {
+    const {timeline} = this;
+    const started = timeline.flatMap((event) => (event.kind === 'start' ? [event.member] : []));
+    const led = this.terms.filter((term) => term.fromUs <= untilUs).map(({member}) => member);
+    const hasBug = (member: string) =>
+      [fromUs, untilUs].some((us) => reportsEndlessTime(releaseAt(timeline, member, us)));
+    return started.length === 0 || (led.length === 0 ? started : led).some(hasBug);
   }
 
   /**

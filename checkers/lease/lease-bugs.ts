@@ -17,3 +17,9 @@ export function expiresByWallClock(release: string | undefined): boolean {
   const [major, minor] = numbersOf(release ?? '');
   return major !== 3 || minor === 0 || minor === 4;
 }
+
+/** Does a member that has no expiry times answer LeaseTimeToLive with the longest duration of Go (#17506)? */
+export function reportsEndlessTime(release: string | undefined): boolean {
+  const [major, minor = 0, patch = 0] = numbersOf(release ?? '');
+  return major !== 3 || minor < 4 || (minor === 4 && patch < 32) || (minor === 5 && patch < 14);
+}

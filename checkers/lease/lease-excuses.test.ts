@@ -1,10 +1,10 @@
-// The two known bugs that the checks of leases let pass: a history inside each excuse, and violations just outside of it.
+// The known bugs that the checks of leases let pass: a history inside each excuse, and violations just outside of it.
 import {describe, expect, test} from 'vitest';
 import type {LeaseLog} from '../../history/lease-log.ts';
 import type {LeftOutName} from '../../history/left-out.ts';
-import type {KeyValue, KvRequest, Operation, StepResponse} from '../../history/operation.ts';
+import type {KeyValue, KvRequest, KvStep, Operation, StepResponse} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
-import {checkRunWithGaps} from '../check-run.ts';
+import {checkRun, checkRunWithGaps} from '../check-run.ts';
 
 const LEASE = '0000000000000064';
 const us = (second: number) => Math.round(second * 1_000_000);
@@ -108,6 +108,29 @@ describe('a lease ends early', () => {
     expect(judge(paused(), leaseOf(4, 15, [9, 14, 20, 28, 31]), 32, false)).toEqual(['paused-leader']);
   });
 
+  describe('not once the lease has outlived the old leader without a renewal', () => {
+    const lease = leaseOf(4, 18, [9, 14, 20, 28]);
+    const put: KvStep = {kind: 'put', key: 'a', value: '1', lease: LEASE};
+    const kv: KeyValue = {key: 'a', value: '1', createRevision: 2, modRevision: 2, version: 1, lease: LEASE};
+    const got = (id: number, second: number, key: string, revision: number, ...kvs: KeyValue[]) =>
+      operation(id, us(second), {kind: 'range', key}, revision, {kind: 'range', kvs, count: kvs.length, more: false});
+    const checksWith = (between: Operation, applied?: KvStep[]) => {
+      const operations = [operation(0, us(4.2), put, 2, {kind: 'put'}), between, got(2, 40, 'a', 3)];
+      return checkRun({operations, timeline: paused(), leases: [lease], applied}).map(({check}) => check);
+    };
+
+    test('a read shows its key', () => {
+      expect(checksWith(got(1, 37, 'a', 2, kv))).toEqual(EARLY);
+      expect(checksWith(got(1, 31, 'a', 2, kv))).toEqual([]);
+    });
+
+    test('the log has its end after another request', () => {
+      const applied: KvStep[] = [put, {kind: 'lease-revoke', lease: LEASE}];
+      expect(checksWith(got(1, 37, 'b', 2), applied)).toEqual(EARLY);
+      expect(checksWith(got(1, 37, 'b', 3), applied)).toEqual([]);
+    });
+  });
+
   test('a renewal that the old leader can have answered does not count', () => {
     expect(judge(paused(), leaseOf(4, 30, [9, 29.95]), 45, false)).toEqual(['paused-leader']);
     expect(judge(paused(), leaseOf(4, 30, [9, 30.1]), 45, false)).toEqual(EARLY);
@@ -159,5 +182,26 @@ describe('a lease expires late', () => {
     const timeline = [...stepped('3.4.23'), role(30, 'm1', 'follower'), role(30, 'm2', 'leader')];
     expect(judge(timeline, lease, 35, true)).toEqual(['clock-step']);
     expect(judge(timeline, lease, 50, true)).toEqual(LATE);
+  });
+});
+
+describe('a lease has 292 years left during an election', () => {
+  const judgeTime = (release: string, ttl: number): string[] => {
+    const outcome = {kind: 'ok', response: {id: LEASE, ttl, grantedTtl: 2}, member: 'm1'} as const;
+    const call = {client: 0, method: 'Lease/LeaseTimeToLive', request: {id: LEASE}, callUs: us(5), returnUs: us(6)};
+    const timeline = [...begin(release), role(5.5, 'm1', 'follower'), role(5.9, 'm2', 'leader')];
+    const leftOut = new Set<LeftOutName>();
+    const run = {operations: [], timeline, leases: [leaseOf(4, 2)], calls: [{...call, outcome}]};
+    const rules = checkRunWithGaps(run, leftOut).map(({rule}) => rule);
+    return leftOut.has('endless-ttl') ? [...rules, 'endless-ttl'] : rules;
+  };
+
+  test.each(['3.3.25', '3.4.31', '3.5.13'])('passes in %s, but no other time does', (release) => {
+    expect(judgeTime(release, 9_223_372_036)).toEqual(['endless-ttl']);
+    expect(judgeTime(release, 60)).toEqual(['lease-time-above-limit']);
+  });
+
+  test.each(['3.4.32', '3.5.14', '3.6.0', '3.7.1'])('not in %s', (release) => {
+    expect(judgeTime(release, 9_223_372_036)).toEqual(['lease-time-above-limit']);
   });
 });

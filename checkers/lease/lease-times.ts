@@ -6,8 +6,9 @@ import {SECOND_US} from '../../base/time-units.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import type {LeaseCheckpoints, LeaseLog, LeaseRenewal} from '../../history/lease-log.ts';
 import type {LeaseExcuse} from '../../history/left-out.ts';
-import type {Operation} from '../../history/operation.ts';
+import type {KvStep, Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
+import {stepsMade} from '../models/steps-made.ts';
 import {type ClockStep, Leadership, type ResumedLeader, type Span} from './leadership.ts';
 
 /**
@@ -21,6 +22,8 @@ const TTL_SHARE_MAX = 1.15;
 const REVOCATION_US = 3_000_000;
 /** The shortest TTL is 1.5 election timeouts, so this part of any TTL is no less than one. etcd: NewServer, minTTL. */
 const TTL_SHARE_OF_ELECTION = 2 / 3;
+/** The same with an odd number of ticks, whose half is rounded down. */
+const TTL_SHARE_OF_ELECTION_MAX = 3 / 4;
 /** Leases that a leader revokes in a second. etcd: leaseRevokeRate. */
 const REVOCATIONS_PER_SECOND = 500;
 /** A revocation can need a commit of the database. A thousand leases then keep members with slow disks busy, and are revoked at the lower rate. */
@@ -35,6 +38,11 @@ const REQUEST_US = 5_000_000;
 export interface LeaseEvents {
   readonly operations: readonly Operation[];
   readonly leases: readonly LeaseLog[];
+  /** Of earlier generations of the cluster. */
+  readonly earlierLeases?: readonly LeaseLog[] | undefined;
+  /** Every write that changed the store since `initial`, in log order. */
+  readonly applied?: readonly KvStep[] | undefined;
+  readonly initial?: {readonly revision?: number} | undefined;
   readonly leaseCheckpoints?: LeaseCheckpoints | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly calls?: readonly LoggedCall[] | undefined;
@@ -51,7 +59,11 @@ interface Term {
 
 export class LeaseTimes {
   readonly leadership: Leadership;
+  private readonly events: LeaseEvents;
   private readonly logs = new Map<string, LeaseLog[]>();
+  private readonly earlierLogs = new Map<string, LeaseLog[]>();
+  /** See lastAliveUs(); made when it is needed. */
+  private aliveUs: ReadonlyMap<string, number> | undefined;
   private readonly revocations = new Map<string, Operation[]>();
   /** From the end of a TTL until the revocation is applied, without faults. */
   private readonly revocationUs: number;
@@ -59,14 +71,18 @@ export class LeaseTimes {
   private readonly clockSteps: readonly ClockStep[];
   private readonly checkpoints: LeaseCheckpoints | undefined;
 
-  constructor({operations, leases, leaseCheckpoints, timeline = [], calls, withoutExcuse}: LeaseEvents) {
+  constructor(events: LeaseEvents) {
+    const {operations, leases, earlierLeases = [], leaseCheckpoints, timeline = [], calls, withoutExcuse} = events;
+    this.events = events;
     this.leadership = new Leadership(timeline, calls);
     this.resumedLeaders = withoutExcuse === 'paused-leader' ? [] : this.leadership.resumedLeaders;
     this.clockSteps = withoutExcuse === 'clock-step' ? [] : this.leadership.clockSteps;
-    const rate = leases.length < CROWD_SIZE ? REVOCATIONS_PER_SECOND : COMMITS_PER_SECOND;
-    this.revocationUs = REVOCATION_US + (leases.length / rate) * SECOND_US;
+    const count = leases.length + earlierLeases.length;
+    const rate = count < CROWD_SIZE ? REVOCATIONS_PER_SECOND : COMMITS_PER_SECOND;
+    this.revocationUs = REVOCATION_US + (count / rate) * SECOND_US;
     this.checkpoints = leaseCheckpoints;
     for (const log of leases) append(this.logs, log.lease, log);
+    for (const log of earlierLeases) append(this.earlierLogs, log.lease, log);
     for (const operation of operations) {
       if (operation.request.kind === 'lease-revoke') append(this.revocations, operation.request.lease, operation);
     }
@@ -114,7 +130,7 @@ export class LeaseTimes {
 
   /**
    * When a leader that was paused can revoke the lease although its successor renews it (#15247); infinite: never. It must know the id, its own count of
-   * the TTL must end before it steps down, and no renewal may show that the lease has outlived its revocations.
+   * the TTL must end before it steps down, and nothing may show that the lease has outlived its revocations.
    */
   private revokedAfterPauseUs(log: LeaseLog, leader: ResumedLeader): number {
     const ends = this.logsOf(log.lease)
@@ -129,18 +145,33 @@ export class LeaseTimes {
     if (ends.length === 0 || expiredUs > leader.untilUs) return Number.POSITIVE_INFINITY;
     const appliedUs = this.leadership.calmUntil(leader.untilUs, this.revocationUs);
     const hasSurvived =
-      log.calledUs > appliedUs ||
-      (this.logsOf(log.lease).length === 1 &&
-        log.renewals.some(
-          ({sentUs, returnUs, ttl}) =>
-            ttl > 0 && sentUs > appliedUs && this.leadership.soleLeader(sentUs, returnUs) !== undefined,
-        ));
+      log.calledUs > appliedUs || (this.logsOf(log.lease).length === 1 && this.existsAfter(log, appliedUs));
     return hasSurvived ? Number.POSITIVE_INFINITY : Math.max(leader.fromUs, expiredUs, log.calledUs);
+  }
+
+  /** Does a renewal, a request on its keys or the log show that the lease existed after this time? */
+  private existsAfter({lease, renewals}: LeaseLog, afterUs: number): boolean {
+    this.aliveUs ??= lastAliveUs(this.events);
+    if ((this.aliveUs.get(lease) ?? 0) > afterUs) return true;
+    return renewals.some(
+      ({sentUs, returnUs, ttl}) =>
+        ttl > 0 && sentUs > afterUs && this.leadership.soleLeader(sentUs, returnUs) !== undefined,
+    );
+  }
+
+  /**
+   * The most time that a lease of `ttl` seconds can have left at `atUs`, with any leader. A new leader adds an election timeout, and spreads the ends of
+   * many leases. `untouchedUs`: since then no client has renewed it and nothing has disturbed the cluster.
+   */
+  leftUsMax(ttl: number, atUs: number, untouchedUs = atUs): number {
+    const passedUs = Math.max(0, atUs - untouchedUs) * TTL_SHARE_MIN;
+    return Math.max(0, ttl * (1 + TTL_SHARE_OF_ELECTION_MAX) * SECOND_US + this.revocationUs - passedUs);
   }
 
   /** After this time no key is attached to a lease with this id. Infinite: nothing is known about that. */
   latestEndUs(lease: string): number {
-    const logs = this.logsOf(lease);
+    // An id is granted again only after the inherited lease has ended.
+    const logs = this.logs.get(lease) ?? this.earlierLogs.get(lease) ?? [];
     if (logs.length === 0) return Number.POSITIVE_INFINITY;
     return Math.max(...logs.map((log) => this.latestEndOf(log)));
   }
@@ -195,6 +226,34 @@ function delaysBy(steps: readonly ClockStep[], ttl: number): Span[] {
   const delays = steps.map(({stepUs = Number.NEGATIVE_INFINITY}) => (stepUs < 0 ? -stepUs : retryUs));
   const totalUs = delays.reduce((sum, us) => sum + us, 0) * TTL_SHARE_MAX;
   return steps.map(({fromUs, untilUs}) => ({fromUs, untilUs: Math.min(untilUs, fromUs + totalUs)}));
+}
+
+/** By lease: the last call of a linearizable request that took effect while the lease existed. */
+function lastAliveUs({operations, applied = [], initial}: LeaseEvents): Map<string, number> {
+  const times = new Map<string, number>();
+  const seen = (lease: string | undefined, callUs: number): void => {
+    if (lease !== undefined) times.set(lease, Math.max(callUs, times.get(lease) ?? 0));
+  };
+  /** By revision: the last call that was answered with it. */
+  const calledAt = new Map<number, number>();
+  for (const {request, outcome, callUs} of operations) {
+    if (outcome.kind !== 'ok' || request.serializable === true) continue;
+    const {response} = outcome;
+    calledAt.set(response.revision, Math.max(callUs, calledAt.get(response.revision) ?? 0));
+    for (const step of stepsMade(request, response)) if (step.kind === 'put') seen(step.lease, callUs);
+    if (request.kind !== 'range' || response.kind !== 'range' || (request.revision ?? 0) > 0) continue;
+    for (const {lease} of response.kvs) seen(lease, callUs);
+  }
+  // Each applied write makes one revision. A lease existed at all revisions before the one that deleted its keys.
+  let lastUs = 0;
+  const ended = new Set<string>();
+  for (const [place, step] of applied.entries()) {
+    lastUs = Math.max(lastUs, calledAt.get((initial?.revision ?? 1) + place) ?? 0);
+    if (step.kind !== 'lease-revoke' || ended.has(step.lease)) continue;
+    ended.add(step.lease);
+    seen(step.lease, lastUs);
+  }
+  return times;
 }
 
 function append<T>(lists: Map<string, T[]>, key: string, item: T): void {

@@ -72,6 +72,11 @@ export const LEASE_RULES = {
     (facts: OfLease & {readonly leftSeconds: number; readonly ttl: number; readonly renewedAgoUs: number}) =>
       `Lease/LeaseTimeToLive: lease ${facts.lease} has ${facts.leftSeconds} s left, but its TTL is ${facts.ttl} s and its last renewal was ${seconds(facts.renewedAgoUs)} s before`,
   ),
+  'lease-time-above-limit': rule(
+    'lease',
+    (facts: OfLease & {readonly leftSeconds: number; readonly ttl: number; readonly limitSeconds: number}) =>
+      `Lease/LeaseTimeToLive: lease ${facts.lease} has ${facts.leftSeconds} s left, but its TTL is ${facts.ttl} s, and even with a new leader it has at most ${facts.limitSeconds} s`,
+  ),
   'revoked-lease-listed': rule(
     'lease',
     ({member, lease, revokedBy}: Revoked & {readonly member: string}) =>
