@@ -134,8 +134,6 @@ const FLAGS_NOT_SET: Readonly<Record<string, string>> = {
   'experimental-warning-apply-duration': 'only what a member logs',
   'experimental-warning-unary-request-duration': 'only what a member logs',
   'enable-grpc-gateway': 'the clients of scenarios do not use the gateway',
-  'listen-client-http-urls': 'only where HTTP is served',
-  'listen-metrics-urls': 'only where HTTP is served',
   metrics: 'only what /metrics has',
   'max-snapshots': 'only which old files stay',
   'compaction-sleep-interval': 'failpoints slow a compaction down',

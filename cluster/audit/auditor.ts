@@ -16,6 +16,7 @@ import {isServed} from '../../server-core/api/methods.ts';
 import type {Call, CallResult} from '../../server-core/client/client.ts';
 import {Client} from '../../server-core/client/client.ts';
 import {ClientStream} from '../../server-core/client/client-stream.ts';
+import type {User} from '../../server-core/client/credentials.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
@@ -305,6 +306,13 @@ export class Auditor {
   /** A client whose calls are not recorded, for those that concern no key. */
   unrecorded(member: string): Client {
     return this.connect(member, () => new Client(this.env, this.optionsOf(member)));
+  }
+
+  /** A client of the release of the members, which logs in by itself. */
+  withPassword(user: User): Client {
+    const {running, release, recorder} = this.cluster;
+    const options = {...this.optionsOf(this.random.pick(running())), release, user, dialTimeoutUs: TIMEOUT_US};
+    return this.connect(`user ${user.name}`, () => new RecordedClient(this.env, options, recorder, this.number));
   }
 
   private *missingRead(member: string): Fiber<string | undefined> {

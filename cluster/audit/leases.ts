@@ -10,6 +10,7 @@ import type {
 } from '../../server-core/etcdserverpb/lease-messages.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {ERR_LEASE_EXISTS, ERR_LEASE_NOT_FOUND, ERR_LEASE_TTL_TOO_LARGE} from '../../server-core/rpctypes/errors.ts';
+import {requestTimeoutUsOf} from '../steps/audit-settings.ts';
 import type {Audit, Auditor, Route} from './auditor.ts';
 import {expectBetween, expectEqual, forbidden, OK} from './expect.ts';
 import {askBusyLeader, askWithoutQuorum} from './lease-races.ts';
@@ -33,8 +34,6 @@ const NOT_FOUND = ERR_LEASE_NOT_FOUND.message;
 const TTL_MAX = 9_000_000_000;
 /** The leader looks for expired leases this often. etcd: lessor.runLoop. */
 const LOOK_US = 500_000;
-/** A request also gets two election timeouts. etcd: ServerConfig.ReqTimeout. */
-const REQUEST_TIMEOUT_US = 5 * SECOND_US;
 /** More than twice the 16 revocations that a leader proposes at a time. etcd: maxPendingRevokes. */
 const GROUP_SIZE = 48;
 const ACTIONS = 70;
@@ -354,7 +353,7 @@ export class LeaseAudit implements Audit {
         stream,
         'expired-keep-alive',
         what,
-        REQUEST_TIMEOUT_US + 4 * settings.electionUs,
+        requestTimeoutUsOf(settings) + 2 * settings.electionUs,
       );
       if (typeof got !== 'string') expectEqual('expired-keep-alive-ttl', `the TTL in ${what}`, got.ttl, 0);
       yield* askWithoutQuorum(auditor, member, long);

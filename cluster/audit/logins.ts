@@ -20,7 +20,9 @@ import {type Expected, expectBetween, expectEqual, OK} from './expect.ts';
 import {partsOfToken, variantsOf} from './signed-tokens.ts';
 
 const INVALID = ERR_INVALID_AUTH_TOKEN.message;
-const FAILED = 'authentication failed';
+/** Some calls return these errors with another prefix. */
+export const FAILED = 'authentication failed';
+export const DENIED = 'permission denied';
 /** Users or roles have changed since the token was made or read. */
 export const OUTDATED = [ERR_AUTH_OLD_REVISION.message, ownText(ERR_AUTH_OLD_REVISION)];
 /** {"alg":"none","typ":"JWT"} */

@@ -21,6 +21,7 @@ import {
 } from '../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Rpc} from './auditor.ts';
 import {type Expected, expectEqual, expectResult, forbidden, OK} from './expect.ts';
+import {auditLoneMember} from './lone-member.ts';
 
 type Listed = MembersResponse['members'][number];
 
@@ -86,6 +87,7 @@ export class MemberAudit implements Audit {
 
   *finish(): Fiber<void> {
     for (const {id} of this.members.filter((member) => !hasStarted(member))) yield* this.remove(id);
+    yield* auditLoneMember(this.auditor);
   }
 
   private get voters(): readonly Listed[] {

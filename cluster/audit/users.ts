@@ -30,7 +30,8 @@ import {
 } from '../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Rpc} from './auditor.ts';
 import {expectBetween, expectEqual, expectResult, OK, wrongResult} from './expect.ts';
-import {Logins, OUTDATED} from './logins.ts';
+import {DENIED, Logins, OUTDATED} from './logins.ts';
+import {auditPasswordClient} from './password-client.ts';
 
 /** Some have no other key between them and the one before. */
 const KEYS = Array.from({length: 14}, (_, place) =>
@@ -40,8 +41,6 @@ const END = 'av';
 const USERS = ['ann', 'ben', 'cy'];
 /** Before and after `root`: a user's roles are sorted. */
 const ROLES = ['dev', 'ops', 'test'];
-/** Some calls return these errors with another prefix. */
-const DENIED = 'permission denied';
 const NO_USER = [ERR_USER_EMPTY.message, ownText(ERR_USER_EMPTY)];
 const CHANGES = 14;
 const REQUESTS_PER_CHANGE = 8;
@@ -107,7 +106,7 @@ export class UserAudit implements Audit {
     yield* auditor.sleep((ttl + 1) * SECOND_US + auditor.cluster.settings.delayUsMax);
     const {keys} = yield* auditor.list(END, `${END}0`, yield* logins.of(ROOT));
     expectEqual('keys-of-expired-lease', 'the keys of an expired lease', keys, []);
-    yield* logins.awaitExpiry();
+    yield* auditPasswordClient(auditor, logins, (call) => this.change(call));
     yield* this.change(['Auth/AuthDisable', {}]);
     for (const name of this.state.users.keys()) yield* this.change(['Auth/UserDelete', {name}]);
     for (const role of this.state.roles.keys()) yield* this.change(['Auth/RoleDelete', {role}]);

@@ -1,5 +1,7 @@
 // cluster/steps/audit-settings.ts: the parts of the API that have an audit, and the settings of a cluster that decide what is right.
 
+import {SECOND_US} from '../../base/time-units.ts';
+
 export const AUDIT_PARTS = ['keys', 'watches', 'leases', 'users', 'members'] as const;
 export type AuditPart = (typeof AUDIT_PARTS)[number];
 
@@ -33,3 +35,6 @@ export interface AuditSettings {
   /** False: the members can be built with any Go, which may sort equal values in a new way. */
   readonly hasKnownSort: boolean;
 }
+
+/** How long a member works on a request at most. etcd: ServerConfig.ReqTimeout. */
+export const requestTimeoutUsOf = ({electionUs}: AuditSettings): number => 5 * SECOND_US + 2 * electionUs;

@@ -24,6 +24,7 @@ const OLD_RELEASES = ['3.0.17', '3.1.20', '3.2.32'];
 /** Each is 15 s. */
 const TTLS = ['0.25m', '15s', '14s1000ms'];
 const ROUNDS = 3;
+const OWN_PORTS = {'listen-client-http-urls': 'http://127.0.0.1:2382', 'listen-metrics-urls': 'http://127.0.0.1:2381'};
 
 interface Audited {
   /** What the client does, and what must hold. */
@@ -71,7 +72,7 @@ const AUDITED: Readonly<Record<AuditPart, Audited>> = {
   members: {
     summary: 'adds, changes and removes members that never start',
     promise: 'all members list the result, and reject changes that endanger the quorum',
-    flags: () => [{}, {'max-learners': '2'}],
+    flags: () => [{}, {'max-learners': '2', ...OWN_PORTS}],
   },
 };
 

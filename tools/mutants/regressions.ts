@@ -33,7 +33,7 @@ export const REGRESSIONS: readonly Mutant[] = [
     ],
     rule: 'a member that no longer hears its leader reports that it has none',
     source: 'etcd 23731bf9b, #8334',
-    scenario: 'partition-leader',
+    scenario: 'audit-members',
   },
   {
     name: 'old-prevote-unanswered',
@@ -170,7 +170,7 @@ export const REGRESSIONS: readonly Mutant[] = [
     });`,
     rule: 'the leader applies entries while a renewal waits for its checkpoint',
     source: 'etcd e20b9d9e1, #10492',
-    scenario: 'long-leases',
+    scenario: 'audit-leases',
   },
   {
     name: 'lock-ignores-failed-wait',
@@ -290,7 +290,7 @@ export const REGRESSIONS: readonly Mutant[] = [
     after: 'yield* until(this.published);\n      if (drain !== undefined)',
     rule: 'SIGTERM ends a member that still waits for its cluster',
     source: 'etcd 93b01af66, #19041',
-    scenario: 'swarm',
+    scenario: 'audit-members',
   },
   {
     name: 'stop-with-http-port-exits',
@@ -301,7 +301,7 @@ export const REGRESSIONS: readonly Mutant[] = [
     imports: END_MEMBER,
     rule: 'a member with --listen-client-http-urls stops without a panic',
     source: 'etcd 66713f69a, #16195',
-    scenario: 'rare-setups',
+    scenario: 'audit-members',
   },
   {
     name: 'downgrade-exits-at-v2-entry',
@@ -348,7 +348,7 @@ export const REGRESSIONS: readonly Mutant[] = [
     after: 'return false;',
     rule: 'a client with a password logs in again if its token is invalid',
     source: 'etcd 55ef9cc1d, #9860',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'client-hides-failed-login',
@@ -379,7 +379,7 @@ export const REGRESSIONS: readonly Mutant[] = [
     ],
     rule: 'a client uses its new tokens, also after a maintenance call has opened another connection',
     source: 'etcd ab8e5a4f8, #12992',
-    scenario: 'swarm',
+    scenario: 'audit-users',
   },
   {
     name: 'client-hides-watch-denial',
