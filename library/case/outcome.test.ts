@@ -5,12 +5,17 @@ import type {CaseRun} from '../api/case.ts';
 import {outcomeOf} from './outcome.ts';
 
 function reasonOf(check: () => void): string {
+  // As for a case (import-case.ts): with source maps, assert.ok() of Node 26 throws a TypeError.
+  const hasSourceMaps = process.sourceMapsEnabled;
+  process.setSourceMapsEnabled(false);
   try {
     check();
   } catch (failure) {
     if (failure instanceof Error)
       failure.stack = failure.stack?.replaceAll(/outcome\.test\.ts[^:]*/g, 'my.case.ts') ?? '';
     return outcomeOf({failure, findings: [], virtualUs: 0} as unknown as CaseRun, {}).reason;
+  } finally {
+    process.setSourceMapsEnabled(hasSourceMaps);
   }
   throw new Error('the check did not fail');
 }
