@@ -10,6 +10,9 @@ import {releasesIn} from './release-range.ts';
 
 /** A case that a file exports by default, for `etcdsim run`, `bisect` and sweep(). Throws InputError for options that cannot be used. */
 export function defineCase(title: string, options: CaseOptions, run: CaseBody): Case {
+  // Types are not checked when a case loads. Without this, the mistake would fail in the run, as a violation.
+  if (typeof options !== 'object' || options === null || typeof run !== 'function')
+    throw new InputError("defineCase takes three arguments; write defineCase('title', {}, async ({client}) => {…})");
   // Here, so that every output has the title on one line and without commands for a terminal.
   const shown = printable(String(title).trim());
   checkOptions(options, shown);
