@@ -26,7 +26,6 @@ import {causeToAccept} from './causes/attribute.ts';
 import {withCommit} from './code-commit.ts';
 import {withRepeated} from './repeat-record.ts';
 import {claimFolder, runFolder, withOwnPlanFile} from './run-folder.ts';
-import {runPlanOnBinaries} from './run-on-binaries.ts';
 import {recordedSteps} from './run-steps.ts';
 
 /** The run to make. Plain data, because it is sent to another thread. */
@@ -179,6 +178,8 @@ async function runOnce({scenario, caseFile = scenario, seed, plant, overrides, p
   if (!isCasePath(scenario)) {
     const options = {seed, plant, overrides};
     if (etcd === undefined) return plan === undefined ? runScenario(scenario, options) : runPlan(plan, options).record;
+    // Only here: threads of simulated runs start sooner without gRPC and HTTP.
+    const {runPlanOnBinaries} = await import('./run-on-binaries.ts');
     return (await runPlanOnBinaries(plan ?? planOf(scenario, options), etcd, options)).record;
   }
   const release = overrides.find(({path}) => path === 'cluster.release')?.value;

@@ -23,8 +23,6 @@ import {caseNames, isCasePath, namedCase, releaseOn} from '../library/case/run-f
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
-import {compareCases} from './compare-case.ts';
-import {compareRunCommand} from './compare-run.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {explainCommand} from './explain.ts';
 import {parseJobs} from './jobs.ts';
@@ -167,6 +165,7 @@ async function compareOne(
   if (etcd === undefined) throw new InputError('--compare needs real binaries: add --etcd RELEASE=PATH');
   if (plan === undefined || others.length > 0 || first !== last)
     throw new InputError('--compare takes one scenario and one seed');
+  const {compareRunCommand} = await import('./compare-run.ts');
   return compareRunCommand(plan, etcd, {seed: first, json});
 }
 
@@ -206,6 +205,7 @@ async function compareInBothWorlds(
   if (etcd === undefined) throw new InputError('--compare needs real binaries: add --etcd RELEASE=PATH');
   if (seed !== last) throw new InputError('--compare takes one seed');
   const cases = await Promise.all(names.map(namedCase));
+  const {compareCases} = await import('./compare-case.ts');
   return compareCases(cases, etcd, {seed, json, release});
 }
 

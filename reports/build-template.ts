@@ -6,8 +6,6 @@ import {mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync} from 'n
 import {dirname, join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {threadId} from 'node:worker_threads';
-import {build} from 'vite';
-import {viteSingleFile} from 'vite-plugin-singlefile';
 
 /** The pages: entry in reports/page/, and file name in a published package. */
 const TEMPLATES = {
@@ -56,6 +54,8 @@ export async function writeTemplates(directory: string): Promise<void> {
 /** One page with all its code and style inside. */
 async function buildTemplate(name: TemplateName): Promise<string> {
   const {entry} = TEMPLATES[name];
+  // Only here: with a page in the cache, loading them would be most of the work.
+  const [{build}, {viteSingleFile}] = await Promise.all([import('vite'), import('vite-plugin-singlefile')]);
   const nodeEnv = process.env['NODE_ENV'];
   try {
     const result = await build({
