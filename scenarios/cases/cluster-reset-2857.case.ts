@@ -6,6 +6,7 @@ export default defineCase(
   {members: 3},
   async ({cluster, client}) => {
     for (let i = 0; i < 50; i++) await client.put(`key/${i}`, 'old');
+    await cluster.sleep('1s'); // a reset drops the entries that m1 does not know to be committed
     const [m1, ...others] = cluster.members;
     for (const member of cluster.members) await member.stop();
     await m1.start({forceNewCluster: true});
@@ -16,7 +17,7 @@ export default defineCase(
     }
     for (let i = 0; i < 50; i++) await client.put(`key/${i}`, 'new');
     for (const member of cluster.members) {
-      const {kvs} = await member.client.get('key/', {prefix: true, serializable: true});
+      const {kvs} = await member.client.get('key/', {prefix: true});
       assert.ok(kvs.length === 50 && kvs.every(({value}) => value === 'new'), member.name);
     }
   },

@@ -5,6 +5,8 @@ export default defineCase(
   '#20547: a lease that was revoked is renewed successfully',
   {
     members: 1,
+    // With some timings, the renewal comes before the revocation, and rightly succeeds.
+    seed: 1,
     flags: {'experimental-enable-lease-checkpoint': true, '3.4:logger': 'zap'},
     // In between, a renewal contacts a quorum first, so a revocation at the same time is applied before it: #18439.
     appliesTo: '3.4.0-3.4.30, 3.4.34+, 3.5.0-3.5.12, 3.5.16+, 3.6',
