@@ -34,7 +34,9 @@ const STEP_KINDS = [
   'force-new-cluster',
   'damage-value',
   'wait-corrupt-alarm',
+  'raise-alarm',
   'disarm-alarms',
+  'read-history',
   'audit',
   'wait',
   // A request of a case that changes members or users.

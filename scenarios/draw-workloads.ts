@@ -38,6 +38,8 @@ const CONDITIONS: Partial<Record<WorkloadName, (plan: Plan, releases: readonly s
   v2Users: () => false,
   // The scenario rare-faults has them, with releases that have fixed #20221.
   futureWatchers: () => false,
+  // The scenario chain-races has them, with faults that keep their requests in the leader.
+  leaseReaders: () => false,
   // An operator's change fails while another one is in progress, and members of other releases may come later.
   memberUpdaters: ({steps, cluster}) => steps.length === 0 && cluster.memberCount > 1,
   // A leader that is elected then spreads the ends of the leases.
@@ -63,7 +65,7 @@ export function undrawnWorkloads(plan: Plan): TrafficName[] {
   return quotaFillers === undefined && alarmEndsPermissions(releases) ? ['users-without-space'] : [];
 }
 
-const alarmEndsPermissions = (releases: readonly string[]): boolean =>
+export const alarmEndsPermissions = (releases: readonly string[]): boolean =>
   releases.some((release) => switchesOf(MAINTENANCE_CHANGES, release).bypassesAuthDuringAlarm);
 
 /** Small enough for a run of seconds. */

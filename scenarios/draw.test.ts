@@ -116,7 +116,7 @@ test('--release is the path of a scenario that needs only one release', () => {
   expect(planOf('grow-with-learners', {seed: 2, overrides})).toEqual(
     planOf('grow-with-learners', {seed: 2, overrides: byPath}),
   );
-  expect(() => planOf('rolling-upgrade', {seed: 2, overrides})).toThrow('name them with --path');
+  expect(() => planOf('skip-minor', {seed: 2, overrides})).toThrow('name them with --path');
 });
 
 test('a cluster that is too small for a scenario is rejected', () => {

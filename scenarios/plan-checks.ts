@@ -52,7 +52,9 @@ const V3_STEPS: readonly StepKind[] = [
   'spend-revisions',
   'damage-value',
   'wait-corrupt-alarm',
+  'raise-alarm',
   'disarm-alarms',
+  'read-history',
 ];
 
 /** A cluster that begins with 2.x has only the v2 API for a part of the run, or all of it. */

@@ -77,7 +77,7 @@ function withBinaries(scenario: Scenario, choice: DrawChoice, releases: readonly
   const problem = problemOf(scenario, through);
   if (problem === undefined) return through;
   const stays = {...choice, release};
-  if (problemOf(scenario, stays) === undefined) return stays;
+  if (scenario.changesRelease !== true && problemOf(scenario, stays) === undefined) return stays;
   throw new InputError(problem.replace('--path', '--etcd: the path'));
 }
 

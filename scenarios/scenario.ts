@@ -27,6 +27,8 @@ export interface Scenario {
   readonly hasPlainTraffic?: boolean;
   /** Faults, traffic and flags belong together: no situations and flags are drawn in addition. */
   readonly isComplete?: boolean;
+  /** Members get another binary. `--release` names the newer one, and the other is the newest patch of the minor before it. */
+  readonly changesRelease?: boolean;
   /** The scenario shows this problem, so every run is a violation until etcd has fixed it. */
   readonly knownProblem?: KnownProblem;
 }
@@ -40,7 +42,7 @@ export interface DrawChoice {
   readonly safetyUs?: number | undefined;
   /** Initial members, as in `--members 5`. */
   readonly memberCount?: number | undefined;
-  /** One release for the whole run, as in `--release 3.5.16`. */
+  /** One release for the whole run, as in `--release 3.5.16`; see also `changesRelease`. */
   readonly release?: string | undefined;
   /** Releases in order, as in `--path 3.4.23,3.5.16,3.6.0`. */
   readonly path?: readonly string[] | undefined;

@@ -31,7 +31,7 @@ test('a write to a key with more watches than a stream holds fills the stream, a
 
 test('some seeds draw each workload, and some draw none', () => {
   const drawn = Array.from({length: 300}, (_, seed) => Object.keys(planOf('swarm', {seed}).traffic.workloads));
-  expect(new Set([...drawn.flat(), 'v2Users', 'futureWatchers'])).toEqual(new Set(WORKLOAD_NAMES));
+  expect(new Set([...drawn.flat(), 'v2Users', 'futureWatchers', 'leaseReaders'])).toEqual(new Set(WORKLOAD_NAMES));
   expect(drawn.some((names) => names.length === 0)).toBe(true);
 });
 

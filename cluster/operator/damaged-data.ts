@@ -7,9 +7,6 @@ import {fromBytes, fromUtf8Text} from '../../base/byte-string.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
-import type {AlarmMember, AlarmResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
-import {alarmRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
-import {command, rejection} from '../etcdctl/commands.ts';
 import {missingHealth, untilMet} from '../members/expectations.ts';
 import type {Member} from '../members/members.ts';
 import type {ClusterPort} from '../port.ts';
@@ -17,7 +14,6 @@ import type {WriteOptions} from './operator-writes.ts';
 import {putOwnValue} from './operator-writes.ts';
 
 const DATABASE = 'member/snap/db';
-const ALARM = '/etcdserverpb.Maintenance/Alarm';
 
 /**
  * Writes a value, stops the member, and changes one bit of the value in its database. From now on the member may differ from the others. Returns what
@@ -56,42 +52,3 @@ function placesOf(wanted: ByteString, text: ByteString): number[] {
   for (let at = text.indexOf(wanted); at >= 0; at = text.indexOf(wanted, at + 1)) places.push(at);
   return places;
 }
-
-/** Lists the alarms and looks at them, until `look` finds nothing missing. */
-const withAlarms = (
-  env: Env,
-  {endpoints, recorder, limitUs}: WriteOptions,
-  look: (raised: readonly AlarmMember[]) => Fiber<StepFailure | undefined>,
-): Fiber<StepFailure | undefined> =>
-  untilMet(
-    env,
-    function* () {
-      const answer = yield* command<AlarmResponse>(
-        env,
-        endpoints,
-        ALARM,
-        alarmRequest.make(),
-        undefined,
-        recorder.root,
-      );
-      return answer.kind === 'ok' ? yield* look(answer.response.alarms) : rejection(answer);
-    },
-    limitUs,
-  );
-
-/** Waits until the members have found that their data differs. */
-export const waitForCorruptAlarm = (env: Env, calls: WriteOptions): Fiber<StepFailure | undefined> =>
-  withAlarms(env, calls, function* (raised) {
-    return raised.some(({alarm}) => alarm === 'corrupt') ? undefined : {kind: 'no-corrupt-alarm'};
-  });
-
-/** `etcdctl alarm disarm`: all of them. */
-export const disarmAlarms = (env: Env, calls: WriteOptions): Fiber<StepFailure | undefined> =>
-  withAlarms(env, calls, function* (raised) {
-    for (const {memberId, alarm} of raised) {
-      const request = alarmRequest.make({action: 'deactivate', memberId, alarm});
-      const answer = yield* command(env, calls.endpoints, ALARM, request, undefined, calls.recorder.root);
-      if (answer.kind === 'error') return rejection(answer);
-    }
-    return undefined;
-  });

@@ -45,6 +45,10 @@ export function* spendRevisions(env: Env, options: SpendOptions): Fiber<StepFail
 export const putOwnValue = (env: Env, value: string, options: WriteOptions): Fiber<StepFailure | undefined> =>
   execute(env, [{kind: 'put', key: KEY, value}], options);
 
+/** A number in the history that no client with an operation has. */
+export const nextClientNumber = ({operations}: Recorder): number =>
+  1 + operations.reduce((max, {client}) => Math.max(max, client), -1);
+
 /** Makes the writes one after the other. A write with an unknown effect ends them. */
 function* execute(
   env: Env,
@@ -52,7 +56,7 @@ function* execute(
   {recorder, endpoints, limitUs}: WriteOptions,
 ): Fiber<StepFailure | undefined> {
   const endUs = env.clock.monotonicUs() + limitUs;
-  const number = 1 + recorder.operations.reduce((max, {client}) => Math.max(max, client), -1);
+  const number = nextClientNumber(recorder);
   const {root} = recorder;
   const client = new Client(env, {
     endpoints: endpoints.map(clientAddress),

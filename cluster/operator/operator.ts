@@ -25,8 +25,9 @@ import type {ClusterPort} from '../port.ts';
 import type {AuditSettings} from '../steps/audit-settings.ts';
 import type {CurrentStep, Step, StepOf} from '../steps/steps.ts';
 import {joinersOf, nameInStep} from '../steps/steps.ts';
+import {disarmAlarms, raiseAlarm, waitForCorruptAlarm} from './alarms.ts';
 import {ClusterChanges} from './cluster-changes.ts';
-import {damageValue, disarmAlarms, waitForCorruptAlarm} from './damaged-data.ts';
+import {damageValue} from './damaged-data.ts';
 import {waitDowngradeReady, waitHealthy} from './health.ts';
 import type {SeenStep, StepComparison} from './look.ts';
 import {settledLook} from './look.ts';
@@ -44,6 +45,7 @@ import {
   startOnBackup,
   updatePeerUrl,
 } from './procedures.ts';
+import {readHistory} from './read-history.ts';
 import {Supervised} from './supervised.ts';
 
 /** How long a step may take, without and with faults around it. */
@@ -277,6 +279,12 @@ export class Operator {
         return yield* this.changes.moveLeader(env, member, (name) => members.named(name).release, step.refused);
       case 'defragment':
         return yield* this.changes.defragment(env, member.name);
+      case 'raise-alarm':
+        return yield* raiseAlarm(env, member.name, this.writing);
+      case 'read-history': {
+        const releases = members.all.map(({release}) => release);
+        return yield* readHistory(env, member.name, {port, releases, limitUs: this.stepUsMax});
+      }
     }
   }
 

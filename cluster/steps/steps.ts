@@ -127,7 +127,13 @@ export const stepSchema = z.discriminatedUnion('kind', [
     'the operator writes a key of its own and stops the member; one bit of the value changes in its database, and clients no longer use it',
   ),
   step('wait-corrupt-alarm', {}, 'waits until the members have found that their data differs'),
+  step('raise-alarm', {member}, 'raises the alarm NOSPACE in the name of this member, as a full database does'),
   step('disarm-alarms', {}, '`etcdctl alarm disarm`'),
+  step(
+    'read-history',
+    {member},
+    'waits until this voter has caught up; then the operator reads and watches old revisions there, from the last compaction on',
+  ),
   step(
     'audit',
     {part: z.enum(AUDIT_PARTS), rounds: z.int().min(1).max(100)},

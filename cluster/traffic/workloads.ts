@@ -10,6 +10,7 @@ import {kvOptionsUser} from './workloads/kv-options.ts';
 import {largeWriter} from './workloads/large-writer.ts';
 import {leaseCrowd} from './workloads/lease-crowd.ts';
 import {leaseHolder} from './workloads/lease-holder.ts';
+import {leaseReader} from './workloads/lease-reader.ts';
 import {locker} from './workloads/locker.ts';
 import {longLeaseHolder} from './workloads/long-lease-holder.ts';
 import {maintainer} from './workloads/maintainer.ts';
@@ -37,4 +38,5 @@ export const PROGRAMS: Readonly<Record<WorkloadName, WorkloadProgram>> = {
   v2Users: v2User,
   memberUpdaters: memberUpdater,
   futureWatchers: futureWatcher,
+  leaseReaders: leaseReader,
 };

@@ -45,6 +45,8 @@ const SENTENCES: {readonly [Kind in OperatorStepKind]?: (step: Named) => string}
   migrate: ({members = []}) => `etcdctl migrate runs on ${members.join(', ')}`,
   'force-new-cluster': ({member}) => `${member} is started with --force-new-cluster`,
   'damage-value': ({member}) => `one bit of a value changes in the database of ${member}`,
+  'raise-alarm': ({member}) => `the alarm NOSPACE is raised for ${member}`,
+  'read-history': ({member}) => `old revisions are read from ${member}`,
   'spend-revisions': ({count}) => `writes raise the revision by ${count}`,
   call: ({method = ''}) => CALLS[method] ?? `the operator calls ${method}`,
 };

@@ -39,6 +39,7 @@ export const mixedForever = lifeScenario({
   summary: 'members of two releases run together; each becomes leader, is compacted, defragmented and restarted',
   promise: 'the cluster version stays at the older release, and clients lose no data',
   paths: TWO_RELEASES,
+  direction: 'up',
   checkPath: checkOneHop,
   memberCounts: [3, 3, 5],
   steps: ({path: [older = '', newer = ''], rolling, newName, lot}) => {

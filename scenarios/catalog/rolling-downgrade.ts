@@ -13,6 +13,7 @@ export const rollingDowngrade = lifeScenario({
   promise:
     'cluster and storage versions are lowered before the first member is replaced, the job ends on its own, and clients lose no data',
   paths: DOWNGRADE_PATHS,
+  direction: 'down',
   checkPath: checkDowngradePath,
   memberCounts: [3, 3, 3, 5, 1],
   steps: ({path, rolling}) => [

@@ -8,6 +8,7 @@ export const rollingUpgrade = lifeScenario({
   summary: 'members get newer binaries, one after the other, minor by minor, during traffic',
   promise: 'the checks of the upgrade guides pass after every member, and clients lose no data',
   paths: UPGRADE_PATHS,
+  direction: 'up',
   checkPath: (scenario, path) => checkUpgradePath(scenario, path, 'v2-and-v3'),
   memberCounts: [3, 3, 3, 5, 1],
   steps: ({path, rolling}) => path.slice(1).flatMap((release) => rollingSteps(release, rolling)),

@@ -23,6 +23,7 @@ export const upgradeThenRollback = lifeScenario({
   summary: 'all members but one are upgraded, rolled back to the old binary, and upgraded again',
   promise: 'rollback works until the last old member is replaced, and clients lose no data',
   paths: TWO_RELEASES,
+  direction: 'up',
   checkPath: checkOneHop,
   memberCounts: [3, 3, 5],
   steps: ({path: [older = '', newer = ''], rolling}) => {

@@ -5,6 +5,8 @@ import {InputError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
+import {minorOf} from '../../server-core/release/release.ts';
+import {newestOf, PLAYABLE_MINORS} from '../../server-core/release/released.ts';
 import type {Named} from '../draw.ts';
 import {between, faultArbitraries, planArbitrary, trafficArbitrary, watcherCount} from '../draw.ts';
 import type {Plan} from '../plan-schema.ts';
@@ -32,6 +34,8 @@ export interface LifeParts {
   readonly paths: fc.Arbitrary<readonly string[]>;
   /** The scenario also works with one release, so `--release` is a path. */
   readonly takesOneRelease?: boolean;
+  /** With `--release`, the path leads up to that release from the minor before it, or down from it. */
+  readonly direction?: 'up' | 'down';
   /** Throws InputError for a path that the scenario cannot take. */
   readonly checkPath: (scenario: string, path: readonly string[]) => void;
   readonly memberCounts: readonly number[];
@@ -72,7 +76,13 @@ const faults: fc.Arbitrary<Fault[]> = fc.oneof(
 
 /** A scenario whose plans have a path of releases and steps. */
 export const lifeScenario = ({name, summary, promise, ...parts}: Named & Omit<LifeParts, 'scenario'>): Scenario =>
-  scenario({name, summary, promise, plansFor: (choice) => lifeArbitrary({...parts, scenario: name}, choice)});
+  scenario({
+    name,
+    summary,
+    promise,
+    changesRelease: parts.direction !== undefined,
+    plansFor: (choice) => lifeArbitrary({...parts, scenario: name}, choice),
+  });
 
 /** Plans of a scenario with a path of releases; what the user did not fix is drawn. */
 export function lifeArbitrary(parts: LifeParts, choice: DrawChoice): fc.Arbitrary<Plan> {
@@ -121,10 +131,13 @@ function checkPath(parts: LifeParts, path: readonly string[], option: string): v
 }
 
 /** The path that the user fixed; undefined: it is drawn. */
-function pathOf({scenario, paths, takesOneRelease = false}: LifeParts, {path, release}: DrawChoice) {
+function pathOf({scenario, paths, direction, takesOneRelease = false}: LifeParts, {path, release}: DrawChoice) {
   if (release === undefined) return path;
   if (path !== undefined) throw new InputError('give --release or --path, not both');
   if (takesOneRelease) return [release];
+  const minorBefore = PLAYABLE_MINORS[PLAYABLE_MINORS.indexOf(minorOf(release)) - 1];
+  if (direction !== undefined && minorBefore !== undefined)
+    return direction === 'up' ? [newestOf(minorBefore), release] : [release, newestOf(minorBefore)];
   const [example = []] = fc.sample(paths, {seed: 1, numRuns: 1});
   throw new InputError(
     `--release: ${scenario} needs several; name them with --path, as in --path ${example.join(',')}`,

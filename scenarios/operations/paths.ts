@@ -131,7 +131,7 @@ export const swapSteps = (
  * Status returns the storage version before the backend has written it. A crash loses the batch with it, and the older binary then rejects
  * the newer store. This is enough for some batches, also on a slow disk. etcd: UpdateStorageVersion (no ForceCommit).
  */
-const BATCHES_US = 2_000_000;
+export const BATCHES_US = 2_000_000;
 
 const pause = (us: number): Step[] => (us === 0 ? [] : [{kind: 'wait', us}]);
 

@@ -145,6 +145,7 @@ function wrongFor(kind: StepKind, name: string, now: ProcessState | undefined, i
     case 'kill':
     case 'restart':
     case 'defragment':
+    case 'read-history':
     case 'snapshot-save':
     case 'damage-value':
     case 'update-peer-url':

@@ -10,7 +10,9 @@ import {describeStep} from '../../history/operator-step.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
 import {kindOf} from '../../library/case/faults.ts';
 import type {Member} from '../../library/case/member.ts';
+import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
+import {findScenario} from '../../scenarios/scenario.ts';
 import {faultLine} from './language.ts';
 import type {Machines} from './machines.ts';
 import {StepRunner, servableSteps} from './operator-steps.ts';
@@ -54,6 +56,9 @@ export interface ChaosPlan {
 
 /** Throws InputError. */
 export function drawChaos({scenario, seed, members, release, path, isFaultsOnly = false}: ChaosChoice): ChaosPlan {
+  // Here it is the release with which the cluster begins, and not the aim of an upgrade.
+  if (release !== undefined && path === undefined && findScenario(ALL_SCENARIOS, scenario).changesRelease === true)
+    throw new InputError(`--release: ${scenario} needs several; name them with --path`);
   const overrides: PlanOverride[] = [
     {path: 'cluster.memberCount', value: members},
     ...(release === undefined ? [] : [{path: 'cluster.release', value: release}]),

@@ -18,6 +18,7 @@ const SKIPPED: readonly StepKind[] = [
   'traffic',
   'spend-revisions',
   'audit',
+  'read-history',
   'compact',
   'update-peer-url',
   'snapshot-save',
@@ -31,6 +32,7 @@ const ENDING: readonly StepKind[] = [
   'force-new-cluster',
   'damage-value',
   'wait-corrupt-alarm',
+  'raise-alarm',
   'disarm-alarms',
 ];
 
