@@ -42,13 +42,29 @@ test('only plans of runs that reached something new are changed', () => {
   for (const job of later.filter(isChanged)) expect(parents).toContainEqual(planOf('swarm', job).cluster);
 });
 
+test('a new pair of situations is enough to keep a plan', () => {
+  const changesAfter = (pairs: readonly string[]) => {
+    const guide = new Guide({out: 'out'});
+    guide.learn({...resultOf(guide.choose(jobOf(1)), []), pairs});
+    return Array.from({length: 10}, (_, i) => guide.choose(jobOf(2 + i))).some(isChanged);
+  };
+  expect([changesAfter([]), changesAfter(['restarted, then became the leader'])]).toEqual([false, true]);
+});
+
 test('growth stops when a quarter of the runs reached nothing new, but not in the first 50', () => {
   const guide = new Guide({out: 'out'});
   const run = (count: number, mark: (index: number) => string) => {
     for (let i = 0; i < count; i++) guide.learn(resultOf(guide.choose(jobOf(guide.growth.runs)), [mark(i)]));
     return guide.growth;
   };
-  expect(run(30, () => 'same')).toEqual({runs: 30, marks: 1, situations: 0, lastNewRun: 1, hasStopped: false});
+  expect(run(30, () => 'same')).toEqual({
+    runs: 30,
+    marks: 1,
+    situations: 0,
+    pairs: 0,
+    lastNewRun: 1,
+    hasStopped: false,
+  });
   expect(run(300, (i) => `new ${i}`)).toMatchObject({marks: 301, lastNewRun: 330, hasStopped: false});
   expect(run(80, () => 'same').hasStopped).toBe(false);
   expect(run(40, () => 'same').hasStopped).toBe(true);

@@ -1,8 +1,9 @@
 // campaign/guide.ts: chooses the runs of a guided campaign. Half of them are new seeds. The others are changed plans of runs that reached something
-// new: a marked place in the code, or a fault in a situation in which there was none before.
+// new: a marked place in the code, a pair of situations, or a fault in a situation in which there was none before.
 import {join} from 'node:path';
 import {Random} from '../base/random.ts';
 import {planFileOverride} from '../history/overrides.ts';
+import {isCasePath} from '../library/case/run-file.ts';
 import {changedPlan} from '../scenarios/change-plan.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
@@ -24,6 +25,8 @@ export interface Growth {
   readonly marks: number;
   /** Different combinations of fault, role, phase of the store and call. */
   readonly situations: number;
+  /** Different pairs of situations. */
+  readonly pairs: number;
   /** The number of the run that reached something new last; 0: none. */
   readonly lastNewRun: number;
   readonly hasStopped: boolean;
@@ -38,6 +41,7 @@ export class Guide {
   private readonly out: string;
   private readonly marks = new Set<string>();
   private readonly situations = new Set<string>();
+  private readonly pairs = new Set<string>();
   private readonly kept = new Map<string, Plan[]>();
   /** Jobs without a result yet, and those that failed, by scenario and seed. */
   private readonly chosen = new Map<string, Job>();
@@ -62,17 +66,20 @@ export class Guide {
 
   /** Remembers what the run has reached. */
   learn(result: JobResult): void {
-    const {marks, situations = [], verdict} = result;
+    const {marks, situations = [], pairs = [], verdict} = result;
     const job = this.chosen.get(nameOf(result));
     if (job === undefined) return;
     if (verdict === 'ok') this.chosen.delete(nameOf(result));
     else this.chosen.set(nameOf(result), {...job, overrides: this.overridesOf(result) ?? job.overrides});
     this.runs++;
-    const before = this.marks.size + this.situations.size;
+    const reachedCount = (): number => this.marks.size + this.situations.size + this.pairs.size;
+    const before = reachedCount();
     for (const mark of Object.keys(marks)) this.marks.add(mark);
     for (const situation of situations) this.situations.add(situation);
-    if (this.marks.size + this.situations.size === before) return;
+    for (const pair of pairs) this.pairs.add(pair);
+    if (reachedCount() === before) return;
     this.lastNewRun = this.runs;
+    if (isCasePath(job.scenario)) return;
     const kept = this.kept.get(job.scenario) ?? [];
     this.kept.set(job.scenario, [...kept, planOf(job.scenario, job)].slice(-KEPT_MAX));
   }
@@ -87,7 +94,14 @@ export class Guide {
   get growth(): Growth {
     const {runs, lastNewRun} = this;
     const hasStopped = runs - lastNewRun >= Math.max(QUIET_MIN, runs / QUIET_PARTS);
-    return {runs, marks: this.marks.size, situations: this.situations.size, lastNewRun, hasStopped};
+    return {
+      runs,
+      marks: this.marks.size,
+      situations: this.situations.size,
+      pairs: this.pairs.size,
+      lastNewRun,
+      hasStopped,
+    };
   }
 }
 

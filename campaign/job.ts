@@ -24,6 +24,7 @@ import {runPlan} from '../scenarios/run-plan.ts';
 import {planOf, runScenario} from '../scenarios/run-scenario.ts';
 import {causeToAccept} from './causes/attribute.ts';
 import {withCommit} from './code-commit.ts';
+import {pairsOf} from './pairs.ts';
 import {withRepeated} from './repeat-record.ts';
 import {claimFolder, runFolder, withOwnPlanFile} from './run-folder.ts';
 import {recordedSteps} from './run-steps.ts';
@@ -81,6 +82,8 @@ export interface JobResult {
   readonly availability?: Availability | undefined;
   /** What faults met; absent if the run did not finish. */
   readonly situations?: readonly string[] | undefined;
+  /** Pairs of situations; absent if the run did not finish. */
+  readonly pairs?: readonly string[] | undefined;
   /** What the verdict does not cover; absent if the run did not finish. */
   readonly leftOut?: readonly LeftOut[] | undefined;
   /** Faults of the plan that did nothing; absent: none. */
@@ -121,6 +124,7 @@ export async function runJob(job: Job): Promise<JobResult> {
       marks,
       availability,
       situations,
+      pairs: pairsOf(run),
       leftOut: run.leftOut,
       idleFaults: idleFaults(run.timeline),
       notes: isCasePath(scenario) ? readCasePlan(run.plan, scenario).notes : [],

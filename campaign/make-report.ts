@@ -66,6 +66,7 @@ export function makeReport(input: ReportInput): CampaignReport {
       shards,
       isInterrupted: !isFinished(file),
       undecidedRuns: tally.undecided,
+      pairCount: tally.pairs.size,
       situations: isSimulated
         ? {count: KNOWN_MARKS.length, neverReached: KNOWN_MARKS.filter((mark) => !tally.reached.has(mark))}
         : undefined,

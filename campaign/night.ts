@@ -10,7 +10,7 @@ import {makeReport, type ReportInput} from './make-report.ts';
 import type {LocalFiles} from './queue/local-files.ts';
 import type {ResultLine} from './result-line.ts';
 import {CAUSES_FOLDER} from './save-explanation.ts';
-import {type CampaignSpec, scenariosOf} from './spec.ts';
+import {type CampaignSpec, inTurnsOf, scenariosOf} from './spec.ts';
 import {recordNight} from './state/record-night.ts';
 import {Tally} from './tally.ts';
 
@@ -33,7 +33,7 @@ export class Night {
     removeUnfinished(options.out, saved);
     this.options = options;
     this.causes = new CampaignCauses({...options, saved: [saved]});
-    this.tally = new Tally(scenariosOf(options.spec));
+    this.tally = new Tally(scenariosOf(options.spec), inTurnsOf(options.spec));
   }
 
   /** The causes that fail the job. */

@@ -28,6 +28,8 @@ export interface ResultLine {
   readonly eventCount?: number;
   /** Marks that the run reached. Those that an earlier line has can be omitted, so only all lines together say something. */
   readonly reached?: readonly string[];
+  /** Pairs of situations, omitted in the same way. */
+  readonly pairs?: readonly string[];
   /** By `run --accept`. */
   readonly accepted?: boolean;
   /** Has run.json, or error.txt; relative to the file. */

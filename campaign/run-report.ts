@@ -43,6 +43,7 @@ export function runReport(summary: CampaignSummary, facts: RunFacts): CampaignRe
     trust: {
       isInterrupted,
       undecidedRuns: undecided.map((run) => reportedRun(run, run.message, facts)),
+      pairCount: summary.pairCount,
       // Real binaries have no marks.
       situations:
         Object.keys(marks).length === 0

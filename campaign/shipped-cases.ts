@@ -18,6 +18,13 @@ const NUMBER = /^#?\d+$/;
 
 const pathOf = (file: string): string => relative('.', join(FOLDER, file));
 
+/** The paths of all files with cases, relative to the current folder. */
+export const shippedCaseFiles = (): string[] =>
+  readdirSync(FOLDER)
+    .filter((file) => CASE_FILE.test(file))
+    .sort()
+    .map(pathOf);
+
 /** The files that have the number in their name or title. */
 function filesNumbered(text: string): string[] {
   if (!NUMBER.test(text)) return [];

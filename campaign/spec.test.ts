@@ -26,6 +26,27 @@ test.each([1, 3, 10])('%i shards have each run once', (count) => {
   expect(shards.flatMap((order) => foreign.flatMap((run) => order.numberOf(run) ?? []))).toEqual([]);
 });
 
+test.each([1, 3])('the first seed has all targets that take turns, and later ones the next few: %i shards', (count) => {
+  const cases = Array.from({length: 11}, (_, at) => ({scenario: `case ${at}`, takesTurns: true as const}));
+  const spec = {targets: [{scenario: 'a'}, ...cases, {scenario: 'b'}], seeds: {first: 5, last: 11}};
+  const runs = Array.from({length: count}, (_, at) => new RunOrder({...spec, shard: {index: at + 1, count}})).flatMap(
+    (order) => {
+      const own = Array.from({length: order.count}, (_, number) => order.at(number));
+      expect(own.map((run) => order.numberOf(run))).toEqual([...own.keys()]);
+      expect(order.numberOf({scenario: 'case 2', seed: 6})).toBeUndefined();
+      return own;
+    },
+  );
+  const namesOf = (seed: number) => runs.filter((run) => run.seed === seed).map(({scenario}) => scenario);
+  expect(namesOf(5)).toEqual(spec.targets.map(({scenario}) => scenario));
+  expect([6, 7, 11].map(namesOf)).toEqual([
+    ['a', 'b', 'case 0', 'case 1'],
+    ['a', 'b', 'case 2', 'case 3'],
+    ['a', 'b', 'case 10', 'case 0'],
+  ]);
+  expect(runs).toHaveLength(13 + 6 * 4);
+});
+
 test('the ids of ten years of builds have a million seeds each', () => {
   const firsts = Array.from({length: 3_650}, (_, at) => firstSeedOf(String(19_000_000_000 + at))).sort((a, b) => a - b);
   expect(firsts.filter((first, at) => first - (firsts[at - 1] ?? 0) < 1_000_000)).toEqual([]);

@@ -11,8 +11,10 @@ export const SPEC_SCHEMA = z.object({
   id: z.string(),
   /** Version and commit of etcdsim, see codeName(). */
   code: z.string(),
-  /** Each seed runs on all of them, in this order. A case has its path from the folder of the command as its name. Without a release: its own. */
-  targets: z.array(z.object({scenario: z.string(), release: z.string().optional()})).min(1),
+  /** Each seed runs on all of them, in this order. A case has its path from the folder of the command as its name. Without a release: its own. `takesTurns`: see RunOrder. */
+  targets: z
+    .array(z.object({scenario: z.string(), release: z.string().optional(), takesTurns: z.literal(true).optional()}))
+    .min(1),
   /** The files of the cases. `hash`: see hashOfFile(). `text`: the contents, if they are data and no code. */
   cases: z.array(z.object({name: z.string(), hash: z.string(), text: z.string().optional()})),
   /** Not empty: all members are real. */
@@ -30,6 +32,8 @@ export const SPEC_SCHEMA = z.object({
 
 export type CampaignSpec = Readonly<z.infer<typeof SPEC_SCHEMA>>;
 
+type Targets = CampaignSpec['targets'];
+
 /** What identifies a run in a campaign. */
 export interface RunKey {
   readonly scenario: string;
@@ -46,6 +50,10 @@ export const scenariosOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] 
   ...new Set(targets.map(({scenario}) => scenario)),
 ];
 
+/** Those of them that a shard or a short campaign need not run. */
+export const inTurnsOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] =>
+  scenariosOf({targets: targets.filter(({takesTurns}) => takesTurns === true)});
+
 /** The seeds of an id begin at a multiple of this, plus one. */
 const SEEDS_PER_ID = 1_000_000;
 const PLACES = 9_000_000_000;
@@ -56,38 +64,70 @@ export function firstSeedOf(id: string): number {
   return (place + 1) * SEEDS_PER_ID + 1;
 }
 
-/** The runs of one shard, numbered from 0 in the order in which they start. Shard 3/16 has the third seed and every 16th after it. */
+/** Each later seed has this part of the targets that take turns. */
+const TURN_PARTS = 8;
+
+/**
+ * The runs of one shard, numbered from 0 in the order in which they start. Shard 3/16 has the third seed and every 16th after it. The first seed of the
+ * campaign runs on all targets. Later seeds have only the next few of those that take turns: the many shipped cases, in which a seed changes only the timing.
+ */
 export class RunOrder {
   /** Infinity if the seeds have no end. */
   readonly count: number;
-  private readonly targets: CampaignSpec['targets'];
-  private readonly places: ReadonlyMap<string, number>;
+  private readonly targets: Targets;
+  private readonly steady: Targets;
+  private readonly inTurns: Targets;
+  private readonly turnCount: number;
+  private readonly campaignFirst: number;
   private readonly first: number;
   private readonly step: number;
+  /** Runs of each seed, and how many more the first seed of this shard has. */
+  private readonly length: number;
+  private readonly extraCount: number;
 
   constructor({targets, seeds, shard}: Pick<CampaignSpec, 'targets' | 'seeds' | 'shard'>) {
     this.targets = targets;
-    this.places = new Map(targets.map((target, place) => [nameOf(target), place]));
+    this.steady = targets.filter(({takesTurns}) => takesTurns !== true);
+    this.inTurns = targets.filter(({takesTurns}) => takesTurns === true);
+    this.turnCount = Math.ceil(this.inTurns.length / TURN_PARTS);
+    this.campaignFirst = seeds.first;
     this.first = seeds.first + shard.index - 1;
     this.step = shard.count;
+    this.length = this.steady.length + this.turnCount;
+    this.extraCount = shard.index === 1 ? targets.length - this.length : 0;
     const last = seeds.last ?? Number.POSITIVE_INFINITY;
-    this.count = Math.max(0, Math.floor((last - this.first) / this.step) + 1) * targets.length;
+    const seedCount = Math.floor((last - this.first) / this.step) + 1;
+    this.count = seedCount > 0 ? seedCount * this.length + this.extraCount : 0;
   }
 
   at(number: number): RunKey {
-    const {length} = this.targets;
-    const target = must(this.targets[number % length], 'a campaign has a target');
-    return {...target, seed: this.first + Math.floor(number / length) * this.step};
+    const round = Math.max(0, Math.floor((number - this.extraCount) / this.length));
+    const seed = this.first + round * this.step;
+    const target = this.targetsOf(seed)[number - this.startOf(round)];
+    const {takesTurns: _, ...key} = must(target, 'a campaign has a target');
+    return {...key, seed};
   }
 
   /** Undefined: it is no run of this shard. */
   numberOf(run: RunKey): number | undefined {
-    const place = this.places.get(nameOf(run));
     const round = (run.seed - this.first) / this.step;
-    if (place === undefined || !Number.isInteger(round) || round < 0) return undefined;
-    const number = round * this.targets.length + place;
-    return number < this.count ? number : undefined;
+    if (!Number.isInteger(round) || round < 0) return undefined;
+    const place = this.targetsOf(run.seed).findIndex(
+      ({scenario, release}) => scenario === run.scenario && release === run.release,
+    );
+    const number = this.startOf(round) + place;
+    return place >= 0 && number < this.count ? number : undefined;
+  }
+
+  private startOf(round: number): number {
+    return round === 0 ? 0 : round * this.length + this.extraCount;
+  }
+
+  private targetsOf(seed: number): Targets {
+    const {inTurns, turnCount} = this;
+    if (seed === this.campaignFirst || turnCount === 0) return this.targets;
+    const from = ((seed - this.campaignFirst - 1) * turnCount) % inTurns.length;
+    const due = inTurns.slice(from, from + turnCount);
+    return [...this.steady, ...due, ...inTurns.slice(0, turnCount - due.length)];
   }
 }
-
-const nameOf = ({scenario, release = ''}: Omit<RunKey, 'seed'>): string => `${release} ${scenario}`;

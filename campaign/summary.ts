@@ -69,6 +69,7 @@ export class CampaignSummary {
   private readonly kept = new Map<string, FailedSeed[]>();
   private readonly lines = new WeakMap<FailedSeed, ResultLine>();
   private readonly markCounts = new Map<string, number>();
+  private readonly pairs = new Set<string>();
   private readonly leftOutCounts = new Map<LeftOutName, number>();
   private readonly digests: Map<string, string> | undefined;
 
@@ -119,6 +120,7 @@ export class CampaignSummary {
     for (const [mark, count] of Object.entries(result.marks)) {
       this.markCounts.set(mark, (this.markCounts.get(mark) ?? 0) + count);
     }
+    for (const pair of result.pairs ?? []) this.pairs.add(pair);
     if (result.digest !== undefined) this.digests?.set(`${result.scenario} ${result.seed}`, result.digest);
     const {verdict} = result;
     for (const {name} of verdict === 'ok' ? (result.leftOut ?? []) : [])
@@ -192,6 +194,11 @@ export class CampaignSummary {
   /** How often each mark was reached in all runs, by name. */
   get marks(): Record<string, number> {
     return Object.fromEntries([...this.markCounts].sort(([a], [b]) => (a < b ? -1 : 1)));
+  }
+
+  /** Different pairs of situations in all runs. */
+  get pairCount(): number {
+    return this.pairs.size;
   }
 
   /** One line for each run, sorted: equal campaigns print equal lines. Empty unless digests are kept. */

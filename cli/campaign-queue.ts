@@ -4,7 +4,7 @@ import type {Address} from '../campaign/queue/postgres-address.ts';
 import {Database} from '../campaign/queue/postgres-database.ts';
 import {PostgresPlanner} from '../campaign/queue/postgres-planner.ts';
 import type {PlannedQueue} from '../campaign/queue/queue.ts';
-import type {CampaignSpec} from '../campaign/spec.ts';
+import {type CampaignSpec, inTurnsOf} from '../campaign/spec.ts';
 import type {Stopper} from '../campaign/stopper.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {programName} from './program-name.ts';
@@ -29,8 +29,12 @@ export async function connectQueue(address: Address, warn: (line: string) => voi
 }
 
 /** Without workers, the campaign makes no run. */
-export function workerLine({shown}: Address, {cases, binaries}: CampaignSpec): string {
-  const code = cases.filter(({text}) => text === undefined).map(({name}) => shellWord(name));
+export function workerLine({shown}: Address, {cases, binaries, targets}: CampaignSpec): string {
+  // Each worker has the shipped cases.
+  const shipped = inTurnsOf({targets});
+  const code = cases
+    .filter(({name, text}) => text === undefined && !shipped.includes(name))
+    .map(({name}) => shellWord(name));
   const etcd = binaries.map(({release}) => `--etcd ${release}=PATH`);
   return `on each machine, run: ${[programName(), 'worker', ...code, '--queue', shellWord(shown), ...etcd].join(' ')}`;
 }

@@ -3,9 +3,14 @@ import {mkdtempSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, relative} from 'node:path';
 import {expect, test} from 'vitest';
+import {allInOrder} from '../campaign/all.ts';
+import type {Address} from '../campaign/queue/postgres-address.ts';
+import {inTurnsOf, scenariosOf} from '../campaign/spec.ts';
+import {Tally} from '../campaign/tally.ts';
 import {binaryOverride} from '../history/overrides.ts';
 import {SCENARIOS} from '../scenarios/catalog.ts';
 import {newestOf, PLAYABLE_MINORS} from '../server-core/release/released.ts';
+import {workerLine} from './campaign-queue.ts';
 import {type SpecArguments, wantedCampaign} from './campaign-spec.ts';
 import {targetsOf} from './campaign-targets.ts';
 
@@ -15,11 +20,23 @@ const wanted = (names: string[], given: Partial<SpecArguments> = {}, env = {}) =
 test('without arguments: ten minutes of all scenarios, each once before any comes again, on three releases', async () => {
   const {targets, limits} = (await wanted([])).specFor(undefined);
   const first = targets.slice(0, SCENARIOS.length);
-  expect(first.map(({scenario}) => scenario)).toEqual(SCENARIOS.map(({name}) => name));
+  expect(first.map(({scenario}) => scenario)).toEqual(allInOrder());
   const releases = PLAYABLE_MINORS.slice(-3).map((minor) => newestOf(minor));
   expect(first.map(({release}) => release)).toEqual(expect.arrayContaining(releases));
   expect(targets.flatMap(({scenario, release}) => (scenario === 'swarm' ? release : [])).sort()).toEqual(releases);
   expect(limits).toEqual({timeMs: 600_000, stopAfter: 10});
+});
+
+test('all with --release has upgrades, downgrades, and the cases that each release must pass, in turns', async () => {
+  const spec = (await wanted(['all'], {release: ['3.5.4,3.6.14']})).specFor('id');
+  const of = (part: string) => spec.targets.filter(({scenario}) => scenario.includes(part));
+  expect(of('chain-upgrade').map(({release}) => release)).toHaveLength(2);
+  expect(of('chain-downgrade')).toEqual([{scenario: 'chain-downgrade', release: '3.6.14'}]);
+  expect(of('14370')).toEqual([{scenario: expect.any(String), release: '3.6.14', takesTurns: true}]);
+  expect(spec.cases.map(({name}) => name)).toContain(of('14370')[0]?.scenario);
+  // A shard has only some of them, and that is enough.
+  expect([...new Tally(scenariosOf(spec), inTurnsOf(spec)).scenarios.keys()].join()).not.toContain('14370');
+  expect(workerLine({shown: 'URL'} as Address, spec)).toMatch(/worker --queue URL$/);
 });
 
 test('the id comes from the option, the CI system, the folder, or chance', async () => {

@@ -1,6 +1,7 @@
 // cli/campaign-targets.ts: what a campaign runs with each seed: the scenarios and cases that the user named, each on the releases that it can have.
 import {relative, sep} from 'node:path';
 import {InputError} from '../base/input-error.ts';
+import {allInOrder, casesOfAll, NO_CASES_NOTE} from '../campaign/all.ts';
 import {hashOfFile} from '../campaign/queue/local-files.ts';
 import {requireRunnable} from '../campaign/run-on-binaries.ts';
 import type {CampaignSpec} from '../campaign/spec.ts';
@@ -8,7 +9,7 @@ import {readText} from '../cluster/files/files.ts';
 import {binariesIn, type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {releasesIn} from '../library/case/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../library/case/run-file.ts';
-import {ALL_SCENARIOS, SCENARIOS} from '../scenarios/catalog.ts';
+import {ALL_SCENARIOS} from '../scenarios/catalog.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {findScenario} from '../scenarios/scenario.ts';
 import {ALL_RELEASES, newestOf, PLAYABLE_MINORS} from '../server-core/release/released.ts';
@@ -34,6 +35,7 @@ interface Fit {
   readonly scenario: string;
   readonly releases: readonly (string | undefined)[];
   readonly refused: readonly {readonly release: string | undefined; readonly error: InputError}[];
+  readonly takesTurns?: true;
 }
 
 export interface Targets extends Pick<CampaignSpec, 'targets' | 'cases'> {
@@ -45,14 +47,18 @@ export interface Targets extends Pick<CampaignSpec, 'targets' | 'cases'> {
 export async function targetsOf(names: readonly string[], choice: TargetChoice): Promise<Targets> {
   const given = names.flatMap((name) => (isCasePath(name) ? [] : name.split(',')));
   const isOwnPlan = planFileIn(choice.overrides) !== undefined;
+  const shipped = given.includes('all') ? await shippedFits(choice) : {fits: [], notes: []};
   const named = given.flatMap((name) => {
-    if (name === 'all') return SCENARIOS.map((one) => one.name);
+    if (name === 'all') return allInOrder(shipped.fits.map(({scenario}) => scenario));
     return isOwnPlan ? [name] : [findScenario(ALL_SCENARIOS, name).name];
   });
-  const files = [...new Set(names.filter(isCasePath).map(fromHere))];
-  const cases = (await Promise.all(files.map(caseNames))).flat();
+  const own = [...new Set(names.filter(isCasePath).map(fromHere))];
+  const cases = (await Promise.all(own.map(caseNames))).flat();
+  const files = [...new Set([...own, ...shipped.fits.map(({scenario}) => scenario.replace(/#\d+$/, ''))])];
   const fits = [
-    ...[...new Set(named)].map((name) => fitOfScenario(name, choice)),
+    ...[...new Set(named)]
+      .filter((name) => !cases.includes(name))
+      .map((name) => shipped.fits.find(({scenario}) => scenario === name) ?? fitOfScenario(name, choice)),
     ...(await Promise.all(cases.map((name) => fitOfCase(name, choice)))),
   ];
   const unfit = fits.filter(({releases}) => releases.length === 0);
@@ -65,8 +71,22 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
       hash: hashOfFile(name),
       ...(DATA_FILE.test(name) ? {text: readText(name)} : {}),
     })),
-    notes: notesOn(fits),
+    notes: [...notesOn(fits), ...shipped.notes],
   };
+}
+
+/** The shipped cases of `all`, each on those of the named releases that must pass it. */
+async function shippedFits({
+  releases,
+  overrides,
+}: TargetChoice): Promise<{readonly fits: Fit[]; readonly notes: string[]}> {
+  if (overrides.length > 0) return {fits: [], notes: releases.length === 0 ? [] : [NO_CASES_NOTE]};
+  const all = await Promise.all(releases.map(casesOfAll));
+  const fits = [...new Set(all.flatMap(({names}) => names))].map((name): Fit => {
+    const passing = releases.filter((_, at) => all[at]?.names.includes(name));
+    return {scenario: fromHere(name), releases: passing, refused: [], takesTurns: true};
+  });
+  return {fits, notes: all.flatMap(({notes}) => notes)};
 }
 
 /** The same name on every machine that has the same checkout. */
@@ -85,7 +105,9 @@ function fitOfScenario(scenario: string, {releases, overrides}: TargetChoice): F
   if (releases.length > 0) return fitOf(scenario, releases, check);
   const isChosen =
     etcd !== undefined || planFileIn(overrides) !== undefined || overrides.some(({path}) => path === 'cluster.release');
-  const usual = isChosen ? [] : fitOf(scenario, defaultReleases(), check).releases;
+  // The paths that such a scenario draws cover more upgrades than three releases.
+  const drawsPaths = !isChosen && findScenario(ALL_SCENARIOS, scenario).changesRelease === true;
+  const usual = isChosen || drawsPaths ? [] : fitOf(scenario, defaultReleases(), check).releases;
   return usual.length > 0 ? {scenario, releases: usual, refused: []} : fitOf(scenario, [undefined], check);
 }
 
@@ -121,10 +143,10 @@ function fitOf(scenario: string, releases: Fit['releases'], check: (release: str
 function inTurns(fits: readonly Fit[]): Target[] {
   const turnCount = Math.max(...fits.map(({releases}) => releases.length));
   return Array.from({length: turnCount}, (_, turn) =>
-    fits.flatMap(({scenario, releases}, place): Target[] => {
+    fits.flatMap(({scenario, releases, takesTurns}, place): Target[] => {
       if (turn >= releases.length) return [];
       const release = releases[(place + turn) % releases.length];
-      return [release === undefined ? {scenario} : {scenario, release}];
+      return [{scenario, ...(release === undefined ? {} : {release}), ...(takesTurns && {takesTurns})}];
     }),
   ).flat();
 }

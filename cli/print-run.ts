@@ -2,6 +2,7 @@
 
 import pc from 'picocolors';
 import type {CampaignOutcome} from '../campaign/campaign.ts';
+import {inOrder} from '../campaign/causes/describe.ts';
 import type {Job, JobResult} from '../campaign/job.ts';
 import {decidingFinding} from '../campaign/job.ts';
 import type {ResultStore, SavedRun} from '../campaign/result-store.ts';
@@ -101,21 +102,24 @@ export function campaignLines(
     readonly page: string | undefined;
     /** True: violations are omitted, because they follow by cause. */
     readonly isExplained?: boolean;
+    /** The shipped cases of `all`, which share one row. */
+    readonly inTurns?: readonly string[];
   },
 ): string[] {
   const {summary} = outcome;
-  const {store, reproduce, page, isExplained = false} = options;
+  const {store, reproduce, page, isExplained = false, inTurns = []} = options;
   const lines: string[] = [];
   if (outcome.stoppedBy !== undefined) {
     lines.push(`${stopLine(outcome)}${store.hasAllLines ? ` All results so far are saved in ${store.out}.` : ''}`);
   }
-  lines.push(...scenarioTable(summary));
+  lines.push(...scenarioTable(withCasesTogether(summary, inTurns)));
   const simulatedUs = summary.scenarios.reduce((sum, row) => sum + row.simulatedUs, 0);
   lines.push(
     `${counted(summary.runCount, 'run')}, ${seconds(simulatedUs)} of virtual time in ${outcome.seconds.toFixed(1)} s: ${verdictText(outcome.verdict)}`,
   );
   if (outcome.verdict !== summary.verdict) lines.push(`no run failed, but that is no pass: ${partialText(outcome)}`);
   lines.push(availabilityText(summary.availability));
+  lines.push(`${counted(summary.pairCount, 'pair')} of situations reached`);
   lines.push(...leftOutLines(summary.leftOut));
   lines.push(...summary.scenarios.flatMap(acceptedLines));
   if (page !== undefined) lines.push(`page ${page}`);
@@ -149,7 +153,29 @@ function acceptedLines({scenario, acceptedCount, acceptedSeeds}: ScenarioSummary
   return [`${scenario}: ${counted(acceptedCount, 'run')} failed in a way that is accepted by --accept: ${seeds}`];
 }
 
-function scenarioTable({scenarios}: CampaignSummary): string[] {
+const SUMMED = [
+  'runCount',
+  'okCount',
+  'violationCount',
+  'acceptedCount',
+  'errorCount',
+  'unknownCount',
+  'operationCount',
+  'simulatedUs',
+] as const;
+
+/** The list of failures names each case that has one. */
+function withCasesTogether({scenarios}: CampaignSummary, inTurns: readonly string[]): readonly ScenarioSummary[] {
+  const cases = scenarios.filter(({scenario}) => inTurns.includes(scenario));
+  const [first] = cases;
+  if (first === undefined) return scenarios;
+  const releases = inOrder(cases.flatMap((row) => row.releases));
+  const total = {...first, scenario: counted(cases.length, 'shipped case'), releases};
+  for (const name of SUMMED) total[name] = cases.reduce((sum, row) => sum + row[name], 0);
+  return [...scenarios.filter((row) => !cases.includes(row)), total];
+}
+
+function scenarioTable(scenarios: readonly ScenarioSummary[]): string[] {
   const ifAccepted = (cell: string): string[] => (scenarios.some((row) => row.acceptedCount > 0) ? [cell] : []);
   const rows = scenarios.map((row) => [
     row.scenario,

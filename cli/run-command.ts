@@ -33,9 +33,9 @@ import {withPath} from './release-path.ts';
 import {repeatAndTell} from './repeat.ts';
 import {replayCommand} from './replay-command.ts';
 import {runSeed} from './run-seed.ts';
-import {runSeeds} from './run-seeds.ts';
+import {type NamedRuns, runSeeds} from './run-seeds.ts';
 import {DEFAULT_OUT} from './save.ts';
-import {scenarioNames} from './scenario-names.ts';
+import {namesAll, scenarioNames, shippedCasesIn} from './scenario-names.ts';
 import type {SeedRange} from './values.ts';
 import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeed, parseSeeds, parseTimeLimitMs} from './values.ts';
 
@@ -143,15 +143,19 @@ async function runNamed(names: readonly string[], given: RunArguments): Promise<
   const chosen = [...(own === undefined ? [] : [own.override]), ...overridesOf(given), ...binaries];
   if (given.plant !== undefined) findPlant(given.plant);
   const range = rangeOf(given);
-  const scenarios = own === undefined ? scenarioNames(names, {seed: range.first, overrides: chosen}) : [own.scenario];
+  const options = {seed: range.first, overrides: chosen};
+  const cases = await shippedCasesIn(names, options);
+  const scenarios = own === undefined ? scenarioNames(names, options, cases) : [own.scenario];
   // A plan of the user stays as it is.
   const isForReport = given.robustnessReport !== undefined && own === undefined && scenarios.length === 1;
   const overrides = isForReport ? reportableOverrides(scenarios[0] ?? '', range.first, chosen) : chosen;
-  const plans = scenarios.map((scenario) => planOf(scenario, {seed: range.first, overrides})); // rejects what is invalid before anything runs
+  const plans = scenarios
+    .filter((name) => !cases.includes(name))
+    .map((scenario) => planOf(scenario, {seed: range.first, overrides})); // rejects what is invalid before anything runs
   if (given.robustnessReport !== undefined && own !== undefined)
     requireReportable(plans.flatMap(releasesOf), 'the plan');
   if (given.compare === true) return compareOne(plans, range, overrides, given);
-  return runAll(scenarios, range, overrides, given);
+  return runAll({scenarios, inTurns: cases, words: namesAll(names) ? names : scenarios}, range, overrides, given);
 }
 
 /** `--compare`: one scenario and one seed in both worlds. */
@@ -183,7 +187,7 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
   const range = hasRange ? rangeOf(given) : {first: own ?? 1, last: own ?? 1};
   if (given.robustnessReport !== undefined) await requireReportableCase(names[0] ?? '', given.release);
   if (given.compare === true) return compareInBothWorlds(names, range, overrides, given);
-  return runAll(names, range, overrides, given);
+  return runAll({scenarios: names, inTurns: [], words: names}, range, overrides, given);
 }
 
 /** Throws InputError if the initial members of the case have a release without a robustness report. */
@@ -225,11 +229,12 @@ function parseBinaryOverride(text: string): PlanOverride {
 
 /** Runs scenarios or cases with these seeds. */
 async function runAll(
-  scenarios: readonly string[],
+  named: NamedRuns,
   range: SeedRange,
   overrides: readonly PlanOverride[],
   given: RunArguments,
 ): Promise<number> {
+  const {scenarios, words} = named;
   // Real members that wait for a core or a disk miss their timeouts.
   const threadCount = parseJobs(given.jobs, binariesIn(overrides) === undefined ? undefined : 1);
   const limits = limitsOf(given);
@@ -238,7 +243,7 @@ async function runAll(
   const isGuided = given.guided === true;
   if (
     isGuided &&
-    (binariesIn(overrides) !== undefined || planFileIn(overrides) !== undefined || scenarios.some(isCasePath))
+    (binariesIn(overrides) !== undefined || planFileIn(overrides) !== undefined || words.some(isCasePath))
   )
     throw new InputError('--guided takes scenarios with simulated members, not cases, plan files or --etcd');
   if (isGuided && isOne) throw new InputError('--guided takes more than one seed: use --seeds 1..500 or --time 20m');
@@ -264,7 +269,7 @@ async function runAll(
   const stopper = new Stopper(limits);
   try {
     if (isOne) return await runSeed({...base, scenario: scenarios[0] ?? '', seed: range.first}, {...given, stopper});
-    return await runSeeds({scenarios, range, base, threadCount, isGuided}, {...given, stopper, accepted});
+    return await runSeeds({...named, range, base, threadCount, isGuided}, {...given, stopper, accepted});
   } finally {
     stopper.close();
   }

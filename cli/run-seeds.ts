@@ -13,10 +13,9 @@ import {GUIDE_AHEAD, Guide} from '../campaign/guide.ts';
 import type {Job} from '../campaign/job.ts';
 import {ResultStore} from '../campaign/result-store.ts';
 import {EXPLAIN_SECONDS_MIN} from '../campaign/save-explanation.ts';
-import type {RunKey} from '../campaign/spec.ts';
+import {type RunKey, RunOrder} from '../campaign/spec.ts';
 import type {Stopper} from '../campaign/stopper.ts';
 import type {CauseOf, LinesOf} from '../campaign/summary.ts';
-import {SCENARIOS} from '../scenarios/catalog.ts';
 import {showsProgress} from './busy.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {exitCodeOf} from './exit-code.ts';
@@ -33,9 +32,18 @@ type Base = Pick<Job, 'plant' | 'overrides' | 'twice'>;
 /** After a violation, the last third of --time is for its cause, and at most this long. */
 const KEPT_SECONDS_MAX = 120;
 
-/** The runs of a campaign. */
-export interface SeedsToRun {
+/** What the user has named. */
+export interface NamedRuns {
+  /** Scenarios and cases, in the order of their runs. */
   readonly scenarios: readonly string[];
+  /** The shipped cases of `all` among them. */
+  readonly inTurns: readonly string[];
+  /** For the command that repeats the campaign. */
+  readonly words: readonly string[];
+}
+
+/** The runs of a campaign. */
+export interface SeedsToRun extends NamedRuns {
   readonly range: SeedRange;
   readonly base: Base;
   readonly threadCount: number;
@@ -59,8 +67,12 @@ export interface SeedsOutput {
 
 /** Runs the seeds and prints the results; returns the exit code. */
 export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<number> {
-  const {scenarios, range, base, threadCount} = runs;
-  const progress = new Progress(isEndless(range) ? undefined : scenarios.length * (range.last - range.first + 1));
+  const {scenarios, inTurns, range, base, threadCount} = runs;
+  const targets = scenarios.map((scenario) =>
+    inTurns.includes(scenario) ? {scenario, takesTurns: true as const} : {scenario},
+  );
+  const order = new RunOrder({targets, seeds: range, shard: {index: 1, count: 1}});
+  const progress = new Progress(isEndless(range) ? undefined : order.count);
   const warn = (line: string) => progress.note(line);
   const out = given.out ?? DEFAULT_OUT;
   const guide = runs.isGuided === true ? new Guide({out}) : undefined;
@@ -73,7 +85,7 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
   try {
     outcome = await runCampaign({
       scenarios,
-      jobs: guide === undefined ? jobsOf(runs) : guided(jobsOf(runs), guide),
+      jobs: guide === undefined ? jobsOf(order, base) : guided(jobsOf(order, base), guide),
       threadCount,
       ahead: guide && GUIDE_AHEAD,
       stopper: given.stopper,
@@ -126,7 +138,7 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
       ),
     );
   else {
-    for (const line of campaignLines(outcome, {store, reproduce, page, isExplained})) console.log(line);
+    for (const line of campaignLines(outcome, {store, reproduce, page, isExplained, inTurns})) console.log(line);
     if (isExplained)
       for (const line of ['', ...causeLines(causes, campaign, given.stopper.secondsLeft < EXPLAIN_SECONDS_MIN)])
         console.log(line);
@@ -138,10 +150,8 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
   return exitCodeOf(outcome.verdict);
 }
 
-function* jobsOf({scenarios, range: {first, last}, base}: SeedsToRun): Generator<Job> {
-  for (let seed = first; seed <= last; seed++) {
-    for (const scenario of scenarios) yield {...base, scenario, seed, wantRecord: false};
-  }
+function* jobsOf(order: RunOrder, base: Base): Generator<Job> {
+  for (let number = 0; number < order.count; number++) yield {...base, ...order.at(number), wantRecord: false};
 }
 
 /** Each job is chosen with the results up to GUIDE_AHEAD places before it. */
@@ -149,8 +159,8 @@ function* guided(jobs: Iterable<Job>, guide: Guide): Generator<Job> {
   for (const job of jobs) yield guide.choose(job);
 }
 
-function growthLines({runs, marks, situations, lastNewRun, hasStopped}: Growth): string[] {
-  const reached = `guided: ${marks} marked places and ${situations} situations of faults reached; run ${lastNewRun} of ${runs} was the last with a new one`;
+function growthLines({runs, marks, situations, pairs, lastNewRun, hasStopped}: Growth): string[] {
+  const reached = `guided: ${marks} marked places, ${situations} situations of faults and ${pairs} pairs reached; run ${lastNewRun} of ${runs} was the last with a new one`;
   return hasStopped
     ? [reached, 'growth has stopped: more runs of these scenarios will rarely show something new']
     : [reached];
@@ -190,16 +200,16 @@ function documentOf(
     ),
     leftOut: summary.leftOut,
     marks: summary.marks,
+    pairCount: summary.pairCount,
     ...(guide === undefined ? {} : {guided: guide.growth}),
     ...(digests === true ? {digests: summary.digestLines()} : {}),
   };
 }
 
 /** The command that repeats the campaign. */
-function commandLine({scenarios, range, base, isGuided = false}: SeedsToRun, {time}: SeedsOutput): string {
-  const names = scenarios.length === SCENARIOS.length ? 'all' : scenarios.join(' ');
+function commandLine({words, range, base, isGuided = false}: SeedsToRun, {time}: SeedsOutput): string {
   const seeds = isEndless(range) ? `--time ${time}` : `--seeds ${range.first}..${range.last}`;
-  return [`${programName()} run`, names, seeds, ...(isGuided ? ['--guided'] : []), ...optionsLine(base)].join(' ');
+  return [`${programName()} run`, ...words, seeds, ...(isGuided ? ['--guided'] : []), ...optionsLine(base)].join(' ');
 }
 
 /** True if only the time limit ends the campaign. */

@@ -1,15 +1,55 @@
 // What `all` means with options that not every scenario takes.
+import {basename} from 'node:path';
 import {expect, onTestFinished, test, vi} from 'vitest';
-import {scenarioNames} from './scenario-names.ts';
+import {binaryOverride} from '../history/overrides.ts';
+import {scenarioNames, shippedCasesIn} from './scenario-names.ts';
 
-test('all with --release has the scenarios of one release, and names the others', () => {
+const on = (release: string) => ({seed: 1, overrides: [{path: 'cluster.release', value: release}]});
+
+function printing() {
   const printed = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   onTestFinished(() => printed.mockRestore());
-  const options = {seed: 1, overrides: [{path: 'cluster.release', value: '3.5.33'}]};
-  const names = scenarioNames(['all'], options);
-  expect(names).toEqual(expect.arrayContaining(['swarm', 'replace-all-members', 'v2-clients']));
-  expect(names).not.toContain('rolling-upgrade');
-  expect(printed).toHaveBeenLastCalledWith(expect.stringMatching(/cannot run with these options.*: rolling-upgrade, /));
+  return printed;
+}
+
+test('all with --release has the scenarios of that release and the upgrade to it, and names the others', () => {
+  const printed = printing();
+  const names = scenarioNames(['all'], on('3.5.33'));
+  expect(names).toEqual(expect.arrayContaining(['swarm', 'v2-clients', 'rolling-upgrade', 'chain-upgrade']));
+  expect(names).not.toContain('rolling-downgrade');
+  expect(printed).toHaveBeenLastCalledWith(
+    expect.stringMatching(/cannot run with these options.*: rolling-downgrade, /),
+  );
   // It reports the mistake itself then.
-  expect(scenarioNames(['all,rolling-upgrade'], options)).toContain('rolling-upgrade');
+  expect(scenarioNames(['all,rolling-downgrade'], on('3.5.33'))).toContain('rolling-downgrade');
+});
+
+test('it has the downgrade and the cases that the release must pass; cheap runs come first', async () => {
+  const printed = printing();
+  const cases = await shippedCasesIn(['all'], on('3.6.14'));
+  expect(printed.mock.calls.flat()).toEqual([
+    expect.stringMatching(/because 3\.6\.14 has their bugs: .*txn-future-revision-18667/),
+    expect.stringMatching(/because they cannot run on 3\.6\.14: .*created-on-0\.4/),
+    expect.stringMatching(/because they need the timing of their own seed: .*20547/),
+  ]);
+  const names = scenarioNames(['all'], on('3.6.14'), cases).map((name) => basename(name));
+  const some = [
+    'audit-keys',
+    'chain-downgrade',
+    'listed-alarms-14382.case.ts',
+    'rolling-downgrade',
+    'etcd-operator.case.ts',
+  ];
+  expect(names.filter((name) => some.includes(name))).toEqual(some);
+  expect(names.join()).not.toMatch(/18667|created-on/);
+});
+
+test('it has no cases without a release or with settings, and no upgrade without its binary', async () => {
+  const printed = printing();
+  expect(await shippedCasesIn(['all'], {overrides: []})).toEqual([]);
+  expect(await shippedCasesIn(['swarm'], on('3.6.14'))).toEqual([]);
+  const real = {seed: 1, overrides: [...on('3.6.14').overrides, binaryOverride('3.6.14', 'etcd')]};
+  expect(await shippedCasesIn(['all'], real)).toEqual([]);
+  expect(printed.mock.calls.flat()).toEqual([expect.stringContaining("the shipped cases are not part of 'all'")]);
+  expect(scenarioNames(['all'], real).filter((name) => /grade|swarm/.test(name))).toEqual(['swarm']);
 });

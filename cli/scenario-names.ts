@@ -1,15 +1,42 @@
-// cli/scenario-names.ts: the scenarios that the arguments of `run` name.
+// cli/scenario-names.ts: the scenarios and cases that the arguments of `run` name.
 import {InputError} from '../base/input-error.ts';
+import {allInOrder, casesOfAll, NO_CASES_NOTE} from '../campaign/all.ts';
+import {binariesIn} from '../history/overrides.ts';
 import {ALL_SCENARIOS, KNOWN_PROBLEMS, SCENARIOS} from '../scenarios/catalog.ts';
+import {releasesOf} from '../scenarios/plan.ts';
 import type {RunScenarioOptions} from '../scenarios/run-scenario.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {findScenario} from '../scenarios/scenario.ts';
 
-/** `all` means those that can run with the options, such as --release; the others are printed. Throws InputError for an unknown name. */
-export function scenarioNames(names: readonly string[], options: RunScenarioOptions): string[] {
+export const namesAll = (names: readonly string[]): boolean => names.some((name) => name.split(',').includes('all'));
+
+/** The shipped cases that `all` has with `--release`; the others are printed. */
+export async function shippedCasesIn(
+  names: readonly string[],
+  {overrides = []}: Pick<RunScenarioOptions, 'overrides'>,
+): Promise<readonly string[]> {
+  const release = overrides.find(({path}) => path === 'cluster.release')?.value;
+  if (!namesAll(names) || typeof release !== 'string') return [];
+  const cases = overrides.length === 1 ? await casesOfAll(release) : {names: [], notes: [NO_CASES_NOTE]};
+  for (const note of cases.notes) console.error(note);
+  return cases.names;
+}
+
+/**
+ * `all` means `cases`, and the scenarios that can run with the options, such as --release; the others are printed. Throws InputError for an unknown
+ * name.
+ */
+export function scenarioNames(
+  names: readonly string[],
+  options: RunScenarioOptions,
+  cases: readonly string[] = [],
+): string[] {
   const given = names.flatMap((name) => name.split(','));
-  const namesOf = (name: string) =>
-    name === 'all' ? allWith(options, given) : [findScenario(ALL_SCENARIOS, name).name];
+  const namesOf = (name: string) => {
+    if (name !== 'all') return [findScenario(ALL_SCENARIOS, name).name];
+    const possible = [...allWith(options, given), ...cases];
+    return allInOrder(cases).filter((one) => possible.includes(one));
+  };
   return [...new Set(given.flatMap(namesOf))];
 }
 
@@ -31,9 +58,9 @@ function allWith(options: RunScenarioOptions, given: readonly string[]): string[
 }
 
 function takes(scenario: string, options: RunScenarioOptions): boolean {
+  const etcd = binariesIn(options.overrides ?? []);
   try {
-    planOf(scenario, options);
-    return true;
+    return releasesOf(planOf(scenario, options)).every((release) => etcd === undefined || release in etcd);
   } catch (error) {
     if (error instanceof InputError) return false;
     throw error;

@@ -7,7 +7,7 @@ import type {Address} from '../campaign/queue/postgres-address.ts';
 import {Database} from '../campaign/queue/postgres-database.ts';
 import {serveCampaigns} from '../campaign/queue/postgres-serving.ts';
 import type {OwnFiles} from '../campaign/queue/worker-files.ts';
-import {withShippedCases} from '../campaign/shipped-cases.ts';
+import {shippedCaseFiles, withShippedCases} from '../campaign/shipped-cases.ts';
 import type {CampaignSpec} from '../campaign/spec.ts';
 import {Stopper} from '../campaign/stopper.ts';
 import {findEtcd} from '../cluster/real/etcd-binary.ts';
@@ -75,7 +75,7 @@ async function ownFiles(cases: readonly string[], etcd: readonly string[]): Prom
   const binaries = await Promise.all(etcd.map(parseBinary).map(({release, path}) => findEtcd(path, release)));
   const byHash = (paths: readonly string[]) => new Map(paths.map((path) => [hashOfFile(path), path]));
   return {
-    cases: byHash(withShippedCases(cases).map((name) => name.replace(/#\d+$/, ''))),
+    cases: byHash([...shippedCaseFiles(), ...withShippedCases(cases).map((name) => name.replace(/#\d+$/, ''))]),
     binaries: byHash(binaries.map(({path}) => path)),
   };
 }

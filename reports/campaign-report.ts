@@ -91,6 +91,8 @@ export interface Trust {
   readonly isInterrupted?: boolean | undefined;
   /** Some of the runs with an error of etcdsim or without a verdict. */
   readonly undecidedRuns?: readonly ReportedRun[] | undefined;
+  /** Different pairs of situations that a member was in, one soon after the other. */
+  readonly pairCount?: number | undefined;
   /** Marked places of the model; absent with real binaries, which have none. */
   readonly situations?: {readonly count: number; readonly neverReached: readonly string[]} | undefined;
   /** Anything else that a reader must know, in sentences. */

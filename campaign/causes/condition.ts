@@ -1,6 +1,7 @@
 // campaign/causes/condition.ts: "3 of 6 runs fail" looks like chance. Often one property of the cluster decides: then every run with it fails, and no other.
 
 import type {PlanOverride} from '../../history/overrides.ts';
+import {isCasePath} from '../../library/case/run-file.ts';
 import {counted, listed} from '../../reports/format.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {releasesOf} from '../../scenarios/plan.ts';
@@ -51,6 +52,8 @@ export function conditionOf(runs: readonly FailedSeed[], {summary, startOf, seed
   if (first === undefined || runs.length < SIDE_MIN || seeds === undefined || seeds.last - seeds.first >= SEEDS_MAX)
     return undefined;
   const {scenario} = first;
+  // A case has the same cluster with each seed.
+  if (isCasePath(scenario)) return undefined;
   // Failures that the summary does not list would be taken for runs that passed.
   if (runs.some((run) => run.scenario !== scenario) || summary.failureCount > summary.failures.length) return undefined;
   const planFor = (seed: number): Plan => planOf(scenario, {seed, overrides: startOf(first).overrides});

@@ -15,7 +15,7 @@ import {KEPT_MAX} from '../causes/groups.ts';
 import {NumberSet} from '../number-set.ts';
 import type {ResultLine} from '../result-line.ts';
 import {keyOfLine, RESULTS_FILE, readLines} from '../result-line.ts';
-import {RunOrder, scenariosOf} from '../spec.ts';
+import {inTurnsOf, RunOrder, scenariosOf} from '../spec.ts';
 import {Tally} from '../tally.ts';
 import {copyFolder, copyFound} from './copy-files.ts';
 import type {Shard, Shards} from './shards.ts';
@@ -68,7 +68,7 @@ export async function mergeShards(given: Shards, options: Omit<CausesOptions, 's
     return found && copyFound(shard.folder, found, out, explained);
   });
   const causes = new CampaignCauses({...options, saved});
-  const tally = new Tally(scenariosOf(spec));
+  const tally = new Tally(scenariosOf(spec), inTurnsOf(spec));
   const copied = new Map<string, number>();
   const path = join(out, RESULTS_FILE);
   const batch: string[] = [];

@@ -28,7 +28,8 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
         const results = made.map((result, at) => runResultOf(result, block.runs[at]?.release, stored));
         await queue.finish(block, results);
         for (const result of results) {
-          for (const mark of result.line.reached ?? []) stored.add(mark);
+          const {reached = [], pairs = []} = result.line;
+          for (const name of [...reached, ...pairs]) stored.add(name);
           options.onResult?.(result);
         }
       },
@@ -36,12 +37,19 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
   }, options);
 }
 
-/** `stored`: marks that the queue has. All marks in each line would make it twenty times as long. */
+/** `stored`: marks and pairs that the queue has. All of them in each line would make it twenty times as long. */
 export function runResultOf(result: JobResult, release: string | undefined, stored: ReadonlySet<string>): RunResult {
   const {verdict, record, eventCount, findings} = result;
   const reached = Object.keys(result.marks).filter((mark) => !stored.has(mark));
+  const pairs = (result.pairs ?? []).filter((pair) => !stored.has(pair));
   const {run, ...rest} = lineOf(result);
-  const line = {run, release, ...rest, ...(reached.length === 0 ? {} : {reached})};
+  const line = {
+    run,
+    release,
+    ...rest,
+    ...(reached.length === 0 ? {} : {reached}),
+    ...(pairs.length === 0 ? {} : {pairs}),
+  };
   if (verdict === 'ok') return {line};
   const error = findings.find(({kind}) => kind === 'error');
   return {line: {...line, findings: identitiesOf(result), eventCount}, record, stack: error?.stack ?? error?.message};

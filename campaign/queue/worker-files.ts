@@ -1,5 +1,5 @@
 // campaign/queue/worker-files.ts: whether a worker can take part in a campaign, and with which of its files.
-// Guarantee: a campaign cannot make a worker execute anything but the cases and binaries on the worker's own command line.
+// Guarantee: a campaign cannot make a worker execute anything but its own shipped cases, and the cases and binaries on its command line.
 import {writeFileSync} from 'node:fs';
 import {basename, extname, join} from 'node:path';
 import {InputError} from '../../base/input-error.ts';

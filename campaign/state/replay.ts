@@ -48,12 +48,14 @@ export function smallCaseOf(record: RunRecord, scenario: string): SmallCase {
   const {overrides = [], seed, plan, releases} = record;
   const etcd = binariesIn(overrides);
   const named = overrides.flatMap(({path, value}) => (path === 'cluster.release' ? [String(value)] : []));
+  // The releases of an upgrade belong together: one of another minor cannot take the place of the named one.
+  const chosen = named.length > 0 && releases.length > 1 ? releases : named;
   const finding = mainFinding(record);
   return {
     scenario,
     seed,
     plan: isCasePlan(plan) ? undefined : plan,
-    releases: etcd === undefined ? named : Object.keys(etcd).filter((release) => releases.includes(release)),
+    releases: etcd === undefined ? chosen : Object.keys(etcd).filter((release) => releases.includes(release)),
     symptom: finding === undefined ? '' : symptomOf(finding),
     isReal: etcd !== undefined,
     isSmall: false,

@@ -186,7 +186,7 @@ export interface TrustRow {
 
 /** The answers, in a fixed order. */
 export function trustRows(report: CampaignReport): TrustRow[] {
-  const {situations, warnings = []} = report.trust;
+  const {situations, pairCount, warnings = []} = report.trust;
   const counts = (label: string, count: number, tone: TrustRow['tone']): TrustRow => ({
     label,
     text: grouped(count),
@@ -205,6 +205,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     counts('runs without a verdict', totalOf(report, 'unknownCount'), 'bad'),
     counts('accepted failed runs', totalOf(report, 'acceptedCount'), 'warn'),
     rest > 0 && {label: 'failed runs in no cause', text: `${grouped(rest)}: see results.jsonl`, tone: 'bad'},
+    pairCount !== undefined && {label: 'pairs of situations reached', text: grouped(pairCount), tone: 'good'},
     situations && {
       label: 'situations never reached',
       text: `${grouped(situations.neverReached.length)} of ${grouped(situations.count)}`,
