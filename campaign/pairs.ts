@@ -24,7 +24,7 @@ interface Moment {
 /** Pairs that last too short for a record, by the mark of their place in the model. */
 const MARKED_PAIRS: Readonly<Record<string, string>> = {
   'watch: stream full, compaction not reported yet': 'full watch stream, then compaction',
-  'lease: TTL requested for a lease without expiry': 'lost the leadership, then asked for a TTL',
+  'lease: TTL requested for a lease without expiry': 'lost the leadership, then request for a TTL',
   'watch: synced watchers read a new snapshot': 'open watch, then received a snapshot',
   'lease: revoked lease renewed': 'lease revoked, then renewed',
 };

@@ -40,7 +40,7 @@ export const WORKLOADS = {
   largeWriters: 'write a few values of up to the largest request that etcd accepts, and larger ones',
   memberUpdaters: 'set the peer URLs of members to what they are, several at the same time',
   futureWatchers: 'watch from revisions that do not exist yet',
-  leaseReaders: 'ask one member each for the remaining time of a lease, several times a second',
+  leaseReaders: 'request the remaining time of a lease from one member each, several times a second',
 } as const;
 
 export type WorkloadName = keyof typeof WORKLOADS;

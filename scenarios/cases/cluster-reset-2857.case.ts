@@ -6,7 +6,7 @@ export default defineCase(
   {members: 3},
   async ({cluster, client}) => {
     for (let i = 0; i < 50; i++) await client.put(`key/${i}`, 'old');
-    await cluster.sleep('1s'); // a reset drops the entries that m1 does not know to be committed
+    await cluster.sleep('1s'); // a reset drops all entries after the commit index of m1
     const [m1, ...others] = cluster.members;
     for (const member of cluster.members) await member.stop();
     await m1.start({forceNewCluster: true});

@@ -90,7 +90,7 @@ const members: Chain = {
   name: 'chain-members',
   summary:
     'members are added, promoted, moved and removed while another one is down; it gets a snapshot, leads, sends the next one, and starts again',
-  promise: 'a member knows and reaches all members that its snapshot has, and no others',
+  promise: 'a member lists and reaches all members that its snapshot has, and no others',
   // Otherwise etcd rejects changes while a member is down.
   flags: {'strict-reconfig-check': 'false'},
   // With users, a learner can be promoted only at the leader: #20792.
@@ -177,7 +177,7 @@ const downgrade: Chain = {
   name: 'chain-downgrade',
   summary:
     'a downgrade job begins and ends while a member is down; it gets a snapshot, leads and starts again; then each member returns with the older binary',
-  promise: 'a member knows the downgrade job after a snapshot and after a restart, and completes it as the leader',
+  promise: 'a member has the downgrade job after a snapshot and after a restart, and completes it as the leader',
   direction: 'down',
   flags: {'downgrade-check-time': '1s'},
   steps: ({path: [, release = ''], order, random, how}) => {

@@ -1,5 +1,5 @@
 // scenarios/operations/chain-steps.ts: the links of a chain. A member that has rebuilt its state wrongly often does no harm until it leads, sends a
-// snapshot, starts again or is asked about the past. These steps make it do all of that at once.
+// snapshot, starts again or serves old revisions. These steps make it do all of that at once.
 import type {Random} from '../../base/random.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 

@@ -1,4 +1,4 @@
-// cluster/traffic/workloads/lease-reader.ts: asks one member again and again how long a lease has left. Only the leader knows that, so some request
+// cluster/traffic/workloads/lease-reader.ts: repeatedly requests the remaining time of a lease from one member. Only the leader has it, so some request
 // is in the leader whenever it loses its office (#17506).
 import type {LeaseId} from '../../../base/ids.ts';
 import type {Env} from '../../../env/env.ts';
