@@ -178,5 +178,5 @@ async function emptyJobs(url: string): Promise<Figure[]> {
   const lineCount = fleet.lines().length;
   for (const one of [planner, ...queues, own, ...others, fleet]) await one.close();
   if (jobCount !== JOB_COUNT || lineCount !== JOB_COUNT) throw new Error(`${jobCount} jobs gave ${lineCount} results`);
-  return [{name: '2,000 empty jobs through the queue', value: seconds, unit: 's wall', goal: 10, better: 'lower'}];
+  return [{name: '2,000 empty jobs through the queue', value: seconds, unit: 's wall', better: 'lower'}];
 }

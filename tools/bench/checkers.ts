@@ -56,8 +56,8 @@ function jepsenBenches(folder: string, rounds: number): BenchResult[] {
   const parsed = parse();
   const count = texts.length;
   return [
-    {...timed(`${count} Jepsen logs, parse and check`, rounds, () => judge(parse())), goal: 23},
-    {...timed(`${count} Jepsen logs, check alone`, rounds, () => judge(parsed)), goal: 23},
+    timed(`${count} Jepsen logs, parse and check`, rounds, () => judge(parse())),
+    timed(`${count} Jepsen logs, check alone`, rounds, () => judge(parsed)),
   ];
 }
 
@@ -76,18 +76,12 @@ function kvBenches(folder: string, rounds: number): BenchResult[] {
   const [c50, c10] = [read('c50-ok.txt'), read('c10-ok.txt')];
   const keys = keysOf(c10);
   return [
-    {
-      ...timed('c50-ok partitioned by key, check', rounds, () => {
-        assert(checkCalls(kvByKeyModel, c50).verdict === 'ok', 'wrong verdict on c50-ok');
-      }),
-      goal: 67,
-    },
-    {
-      ...timed('c10-ok unpartitioned, check', rounds, () => {
-        assert(checkCalls(kvWholeModel(keys), c10).verdict === 'ok', 'wrong verdict on c10-ok');
-      }),
-      goal: 1060,
-    },
+    timed('c50-ok partitioned by key, check', rounds, () => {
+      assert(checkCalls(kvByKeyModel, c50).verdict === 'ok', 'wrong verdict on c50-ok');
+    }),
+    timed('c10-ok unpartitioned, check', rounds, () => {
+      assert(checkCalls(kvWholeModel(keys), c10).verdict === 'ok', 'wrong verdict on c10-ok');
+    }),
   ];
 }
 
@@ -116,7 +110,7 @@ function sweepBenches(operationCount: number, rounds: number): BenchResult[] {
       const result = checkByRevision(operations, {stepsMax: 10_000_000});
       assert(result.kind === 'ok', 'wrong verdict of the sweep', {name, kind: result.kind});
     };
-    results.push({...timed(label, rounds, sweep), goal: 1000});
+    results.push(timed(label, rounds, sweep));
     collectGarbage();
     sweep();
     const value = memoryInUse() / 1e6;
@@ -165,7 +159,7 @@ function invariantBenches(rounds: number): BenchResult[] {
     value: (result.value * 1e6) / callCount,
     unit: 'ns',
   });
-  return [{...perCall(idle), goal: 200}, perCall(growing)];
+  return [perCall(idle), perCall(growing)];
 }
 
 /** The median time of a round in milliseconds. */

@@ -1,14 +1,23 @@
-// tools/bench/cpu-ticks.ts: the CPU time of another process, on Linux.
+// tools/bench/cpu-ticks.ts: the CPU time of other processes, on Linux. See proc(5).
 import type {ChildProcess} from 'node:child_process';
 import {readFileSync} from 'node:fs';
 
-/** CPU time of the whole process and of its main thread, in ticks. See proc(5). */
-export function ticksOf({pid}: ChildProcess): {readonly all: number; readonly main: number} {
-  const read = (path: string): number => {
-    const fields = readFileSync(path, 'utf8')
-      .replace(/^.*\) /s, '')
-      .split(' ');
-    return Number(fields[11]) + Number(fields[12]);
-  };
-  return {all: read(`/proc/${pid}/stat`), main: read(`/proc/${pid}/task/${pid}/stat`)};
+/** Linux's USER_HZ. */
+export const TICKS_PER_SECOND = 100;
+/** Places of utime and cutime after the name of the process; the system's time follows each. */
+const [OWN, CHILDREN] = [11, 13];
+
+function read(path: string, at: number): number {
+  const fields = readFileSync(path, 'utf8')
+    .replace(/^.*\) /s, '')
+    .split(' ');
+  return Number(fields[at]) + Number(fields[at + 1]);
 }
+
+/** CPU time of the whole process and of its main thread, in ticks. */
+export function ticksOf({pid}: ChildProcess): {readonly all: number; readonly main: number} {
+  return {all: read(`/proc/${pid}/stat`, OWN), main: read(`/proc/${pid}/task/${pid}/stat`, OWN)};
+}
+
+/** CPU time of all processes that this one has started, and that have ended. */
+export const endedChildrenSeconds = (): number => read('/proc/self/stat', CHILDREN) / TICKS_PER_SECOND;

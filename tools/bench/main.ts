@@ -1,5 +1,6 @@
 // tools/bench/main.ts: `npm run bench`: how fast the simulator and the checkers are. Figures are of one process on one core.
 // Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
+// The goals of speed are ratios against real members: --etcd RELEASE=PATH adds them, and with --only real nothing else runs.
 // Those of whole campaigns (campaigns.ts) and of served clusters (served.ts) run only by their whole name, as in --only growth --time 1h.
 
 import {execFileSync} from 'node:child_process';
@@ -8,10 +9,11 @@ import {join} from 'node:path';
 import {parseArgs} from 'node:util';
 import {sharedFolder} from '../../base/testing/outside.ts';
 import {tableLines} from '../../cli/table.ts';
-import {parseTimeLimitMs} from '../../cli/values.ts';
+import {parseBinary, parseTimeLimitMs} from '../../cli/values.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import {ROOT} from '../source-files.ts';
+import {againstReal} from './against-real.ts';
 import {CAMPAIGN_BENCHES} from './campaigns.ts';
 import {checkerBenches} from './checkers.ts';
 import type {Figure} from './figure.ts';
@@ -51,7 +53,7 @@ function idle(quick: boolean): Figure[] {
     const {simulatedSeconds, seconds} = timed(idlePlan(quick ? 100 : 600), seed);
     return simulatedSeconds / seconds;
   });
-  return [{name: 'idle, 3 members', value: median(rates), unit: '× real time', goal: 1_000, better: 'higher'}];
+  return [{name: 'idle, 3 members', value: median(rates), unit: '× real time', better: 'higher'}];
 }
 
 function swarm(quick: boolean): Figure[] {
@@ -62,9 +64,7 @@ function swarm(quick: boolean): Figure[] {
     simulated += run.simulatedSeconds;
     cpu += run.seconds;
   }
-  return [
-    {name: '100 op/s under swarm, checked', value: simulated / cpu, unit: '× real time', goal: 100, better: 'higher'},
-  ];
+  return [{name: '100 op/s under swarm, checked', value: simulated / cpu, unit: '× real time', better: 'higher'}];
 }
 
 function saturated(quick: boolean): Figure[] {
@@ -77,7 +77,6 @@ function saturated(quick: boolean): Figure[] {
         name: `${name}: checked operations`,
         value: okCount / seconds,
         unit: 'per core-second',
-        goal: 10_000,
         better: 'higher' as const,
       },
       {name: `${name}: events`, value: events / seconds, unit: 'per core-second', better: 'higher' as const},
@@ -112,9 +111,7 @@ function upgrade(quick: boolean): Figure[] {
     execFileSync(etcdsim, ['run', 'rolling-upgrade', ...given], {stdio: ['ignore', 'ignore', 'inherit']});
     return (performance.now() - startedMs) / 1_000;
   });
-  return [
-    {name: 'rolling upgrade, 3 members, 3 minors', value: median(seconds), unit: 's wall', goal: 1, better: 'lower'},
-  ];
+  return [{name: 'rolling upgrade, 3 members, 3 minors', value: median(seconds), unit: 's wall', better: 'lower'}];
 }
 
 const heapMb = (): number => {
@@ -151,6 +148,7 @@ async function main(): Promise<void> {
       quick: {type: 'boolean', default: false},
       only: {type: 'string', default: ''},
       time: {type: 'string', default: '44s'},
+      etcd: {type: 'string'},
     },
   });
   const shared = join(sharedFolder(), 'data');
@@ -166,10 +164,18 @@ async function main(): Promise<void> {
     raft: () => runRaftBench().map((figure) => ({...figure, better: 'higher' as const})),
     checkers: () => checkerBenches({oracles, quick: values.quick}),
   };
-  const figures =
+  const hasRatios = 'real'.includes(values.only);
+  if (hasRatios && values.etcd === undefined) {
+    console.error('bench: the goals of speed need real members: add --etcd RELEASE=PATH');
+    if (values.only === 'real') process.exitCode = 2;
+  }
+  const ratios =
+    hasRatios && values.etcd !== undefined ? await againstReal(parseBinary(values.etcd), values.quick) : [];
+  const others =
     (await SERVED_BENCHES[values.only]?.(values.quick)) ??
     (await CAMPAIGN_BENCHES[values.only]?.(parseTimeLimitMs(values.time, '--time') / 1000)) ??
     Object.entries(parts).flatMap(([name, run]) => (name.includes(values.only) ? run() : []));
+  const figures = [...ratios, ...others];
   if (values.json) console.log(JSON.stringify({node: process.version, figures}));
   else {
     const rows = figures.map(({name, value, unit, goal, better}) => [

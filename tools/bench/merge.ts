@@ -1,5 +1,5 @@
 // tools/bench/merge.ts: `node tools/bench/merge.ts [RUNS [ONE_IN]]`: time and memory of `campaign merge` for a million results in 16 shards, of which one in
-// 100 has failed. The goals are a minute and 500 MB.
+// 100 has failed. The goal is 500 MB.
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -8,7 +8,7 @@ import {bug, fakeFile, fakeSpec, STALE, writeShard} from '../../campaign/testing
 import {ROOT} from '../source-files.ts';
 
 const SHARDS = 16;
-const [SECONDS_MAX, MB_MAX] = [60, 500];
+const MB_MAX = 500;
 const [runCount = 1_000_000, oneIn = 100] = process.argv.slice(2).map(Number);
 /** Prints what the process of the merge has used, when it ends. */
 const USAGE =
@@ -32,11 +32,9 @@ try {
   const {maxRSS, userCPUTime, systemCPUTime} = JSON.parse(usage) as NodeJS.ResourceUsage;
   const mb = Math.round(maxRSS / 1000);
   console.log(stdout.split('\n')[0]);
-  console.log(
-    `${seconds.toFixed(1)} s (CPU: ${((userCPUTime + systemCPUTime) / 1e6).toFixed(1)} s); goal: ${SECONDS_MAX} s`,
-  );
+  console.log(`${seconds.toFixed(1)} s (CPU: ${((userCPUTime + systemCPUTime) / 1e6).toFixed(1)} s)`);
   console.log(`${mb} MB at most; goal: ${MB_MAX} MB`);
-  process.exitCode = seconds < SECONDS_MAX && mb < MB_MAX ? 0 : 1;
+  process.exitCode = mb < MB_MAX ? 0 : 1;
 } finally {
   rmSync(cwd, {recursive: true, force: true});
 }

@@ -92,3 +92,15 @@ export const tenSecondPlan = (): Plan => ({
   ...base,
   traffic: {...base.traffic, clientCount: 5, operationsPerSecond: 100},
 });
+
+/** The same with two faults that real members can have, too: the leader is killed, and later the leader is cut off. */
+export function faultyPlan(): Plan {
+  const lasting = {durationUs: 2 * SECOND_US, target: {who: 'leader'}} as const;
+  return {
+    ...tenSecondPlan(),
+    faults: [
+      {kind: 'kill', atUs: 2 * SECOND_US, ...lasting},
+      {kind: 'partition', atUs: 6 * SECOND_US, ...lasting, shape: 'isolate', clientsToo: false},
+    ],
+  };
+}

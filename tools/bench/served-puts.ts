@@ -13,7 +13,7 @@ import {findRealBinaries} from '../../base/testing/outside.ts';
 import {childEnvironment} from '../../cluster/real/direct.ts';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
 import {callOf, sessionTo} from '../../serve/front/testing/fronted.ts';
-import {ticksOf} from './cpu-ticks.ts';
+import {TICKS_PER_SECOND, ticksOf} from './cpu-ticks.ts';
 import type {Figure} from './figure.ts';
 
 const RELEASE = '3.5.16';
@@ -25,8 +25,6 @@ const GOALS = new Map([
 const PUTS_PER_SECOND = 400;
 const CONNECTIONS_MAX = 10;
 const VALUE = 'x'.repeat(256);
-/** Linux's USER_HZ. */
-const TICKS_PER_SECOND = 100;
 
 interface Servers {
   readonly urls: readonly string[];

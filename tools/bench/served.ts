@@ -79,8 +79,8 @@ async function startAndIdle(): Promise<Figure[]> {
     return ((server.cpuSeconds() - before) * 100_000) / IDLE_MS;
   });
   return [
-    {name: 'serve: until ready', value: median, unit: 's of CPU time', goal: 1, better: 'lower'},
-    {name: 'serve: idle', value: idle, unit: '% of a core', goal: 2, better: 'lower'},
+    {name: 'serve: until ready', value: median, unit: 's of CPU time', better: 'lower'},
+    {name: 'serve: idle', value: idle, unit: '% of a core', better: 'lower'},
   ];
 }
 
