@@ -1,6 +1,7 @@
 // cli/case-command.ts: `etcdsim bisect my.case.ts`: in which releases a case fails. `etcdsim run` runs cases like scenarios.
 
 import pc from 'picocolors';
+import {printable} from '../base/printable.ts';
 import {type BisectResult, bisectEach, casesToBisect, type ReleaseChoice} from '../campaign/bisect-cases.ts';
 import {bisectResultOf, doubtsAbout} from '../campaign/partly-examined.ts';
 import {withShippedCases} from '../campaign/shipped-cases.ts';
@@ -8,7 +9,7 @@ import {leftOutLines} from '../history/left-out.ts';
 import type {Case} from '../library/api/case.ts';
 import type {BisectRow} from '../library/case/bisect.ts';
 import {isAsExpected} from '../library/case/bisect.ts';
-import {describeReleases} from '../library/case/release-range.ts';
+import {describeReleases, releasesIn} from '../library/case/release-range.ts';
 import {EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
@@ -61,14 +62,15 @@ export function exitCodeOfBisect(results: readonly BisectResult[]): number {
 /** `etcdsim run` prints all of it. */
 const REASON_MAX = 110;
 
-function bisectLines({title, options}: Case, rows: readonly BisectRow[]): string[] {
+/** The lines about one case. */
+export function bisectLines({title, options}: Case, rows: readonly BisectRow[]): string[] {
   const lines = rows.flatMap((row) => {
     const {verdict, reason} = row.outcome;
     const word = {ok: 'passes', violation: 'fails', unknown: 'unknown', error: 'error'}[verdict];
     const why = reason.length <= REASON_MAX ? reason : `${reason.slice(0, REASON_MAX)}…`;
     const releases = describeReleases(row.releases);
     return [
-      `  ${word.padEnd(7)} ${releases}${why === '' ? '' : `: ${why}`}${noteOn(row, options.brokenIn)}`,
+      `  ${word.padEnd(7)} ${releases}${why === '' ? '' : `: ${why}`}${noteOn(row, options)}`,
       ...leftOutLines(row.leftOut).map((line) => `${' '.repeat(10)}${line}`),
     ];
   });
@@ -83,9 +85,19 @@ function suggestion({brokenIn}: Case['options'], rows: readonly BisectRow[]): st
 }
 
 /** What is not as the case announces, and where the simulation is known to be wrong. */
-function noteOn({outcome, isAnnounced, notSimulated}: BisectRow, brokenIn: string | undefined): string {
+function noteOn(
+  {releases, outcome, isAnnounced, notSimulated}: BisectRow,
+  {brokenIn, brokenAs}: Case['options'],
+): string {
   if (brokenIn === undefined || (outcome.verdict === 'unknown' && notSimulated === undefined)) return '';
-  const said = `brokenIn says ${brokenIn}`;
+  const broken = releasesIn(brokenIn, 'brokenIn');
+  const isOther = outcome.verdict === 'violation' && !isAnnounced;
+  const said = [
+    ...(isOther && releases.every((one) => broken.includes(one)) ? [] : [`brokenIn says ${brokenIn}`]),
+    ...(isOther && releases.some((one) => broken.includes(one))
+      ? [`another failure than brokenAs: ${printable(String(brokenAs))}`]
+      : []),
+  ].join('; ');
   if (notSimulated === undefined) return isAnnounced ? '' : pc.red(`   <- ${said}`);
   return isAnnounced
     ? pc.red(`   <- as ${said}: remove these releases from notSimulated`)

@@ -11,6 +11,7 @@ import {addDataDir} from './data-dir-program.ts';
 import {recordsForJournals} from './journal-argument.ts';
 import {addKnownBugs} from './known-bugs-program.ts';
 import {jobsOption, listedOption, pathOptions} from './options.ts';
+import {addPorts} from './ports-option.ts';
 import {withProgramName} from './program-name.ts';
 import {addRun} from './run-program.ts';
 import {addServe} from './serve-program.ts';
@@ -64,6 +65,7 @@ export function makeProgram(): Command {
     .addHelpText('after', '\nExample: etcdsim demo --jobs 1')
     .action(exits(async (given) => (await import('./demo-command.ts')).demoCommand(given)));
   addCompletion(program);
+  addPorts(program);
   for (const command of program.commands) {
     const group = Object.keys(GROUPS).find((heading) => GROUPS[heading]?.includes(command.name()));
     if (group !== undefined) command.helpGroup(group);

@@ -74,6 +74,8 @@ export interface RestoreSpec {
   /** --bump-revision; 0: absent. */
   readonly bumpRevision: number;
   readonly markCompacted: boolean;
+  /** --initial-cluster-token. Absent: RESTORED_TOKEN. */
+  readonly token?: string;
 }
 
 /** --initial-cluster-token of clusters that start from a snapshot. */

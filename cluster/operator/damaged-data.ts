@@ -23,13 +23,13 @@ export function* damageValue(
   env: Env,
   member: Member,
   {
-    port: {files, machines, nowUs},
+    port,
     writing,
     stop,
   }: {readonly port: ClusterPort; readonly writing: WriteOptions; readonly stop: () => Fiber<StepFailure | undefined>},
 ): Fiber<StepFailure | undefined> {
   const {name} = member;
-  const value = `written for ${name} at ${nowUs()} us`;
+  const value = `written for ${name} at ${port.nowUs()} us`;
   // /health reads with a quorum, so the member has applied the write.
   const failure =
     (yield* putOwnValue(env, value, writing)) ??
@@ -37,6 +37,11 @@ export function* damageValue(
   if (failure !== undefined) return failure;
   member.isDistrusted = true;
   yield* stop();
+  return flipBit(port, name, value);
+}
+
+/** Changes one bit of the value in the database of a member that is down. */
+export function flipBit({files, machines}: ClusterPort, name: string, value: string): StepFailure | undefined {
   const bytes = files.read(name, DATABASE)?.slice() ?? new Uint8Array(0);
   // Pages that are free still have older copies.
   const places = placesOf(fromUtf8Text(value), fromBytes(bytes));

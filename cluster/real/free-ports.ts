@@ -5,12 +5,10 @@ import {randomInt} from 'node:crypto';
 import {createServer, type Server} from 'node:net';
 import {assert} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
+import {allowedPorts, BLOCK_SIZE, type PortRange} from './port-range.ts';
 
 /** Below the ports that systems give to outgoing connections: one of those could take the port of a member while the member is down. */
-const FIRST_PORT = 10_000;
-const END_PORT = 32_768;
-const BLOCK_SIZE = 64;
-const BLOCK_COUNT = Math.floor((END_PORT - FIRST_PORT) / BLOCK_SIZE);
+const USUAL: PortRange = {first: 10_000, last: 32_767};
 
 /** Ports of 127.0.0.1 that were free a moment ago, and that no other cluster gets. */
 export interface ReservedPorts {
@@ -21,16 +19,20 @@ export interface ReservedPorts {
 /** Reserves this number of ports, at most 63. Throws InputError if no block is left. */
 export async function reservePorts(count: number): Promise<ReservedPorts> {
   assert(count < BLOCK_SIZE, 'more ports than a block has', {count});
-  const start = randomInt(BLOCK_COUNT);
-  for (let tried = 0; tried < BLOCK_COUNT; tried++) {
-    const first = FIRST_PORT + ((start + tried) % BLOCK_COUNT) * BLOCK_SIZE;
+  const range = allowedPorts() ?? USUAL;
+  const blockCount = Math.floor((range.last + 1 - range.first) / BLOCK_SIZE);
+  const start = randomInt(blockCount);
+  for (let tried = 0; tried < blockCount; tried++) {
+    const first = range.first + ((start + tried) % blockCount) * BLOCK_SIZE;
     const guard = await listenOn(first);
     if (guard === undefined) continue;
     const ports = await freePortsAfter(first, count);
     if (ports.length === count) return {ports, release: () => void guard.close()};
     guard.close();
   }
-  throw new InputError(`the ports ${FIRST_PORT} to ${END_PORT - 1} are in use: run fewer real clusters at once`);
+  throw new InputError(
+    `the ports ${range.first} to ${range.last} are in use: each real cluster needs ${BLOCK_SIZE}; run fewer at once, or give more with --ports`,
+  );
 }
 
 /** Up to this number of free ports in the block that begins with `first`. */

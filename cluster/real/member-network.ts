@@ -7,6 +7,7 @@ import type {Random} from '../../base/random.ts';
 import type {LinkDegradation} from '../../sim/link.ts';
 import type {Direction, NetworkHandle} from '../../sim/network.ts';
 import type {NetworkFaults} from '../port.ts';
+import {allowedPorts} from './port-range.ts';
 import {RelayLink} from './relay-link.ts';
 import {canFindOwners, socketOwners} from './socket-owners.ts';
 import type {RelayedConnection, RelayRoute} from './tcp-relay.ts';
@@ -27,6 +28,8 @@ export class MemberNetwork implements NetworkFaults {
   private readonly clients = new Map<string, Promise<TcpRelay>>();
   private readonly relays = new Set<TcpRelay>();
   private readonly pids = new Map<string, number>();
+  /** With limited ports, a relay has the port that it forwards to, and those of clients differ in their address. */
+  private readonly isLimited = allowedPorts() !== undefined;
   private faultCount = 0;
   private isClosed = false;
 
@@ -45,14 +48,18 @@ export class MemberNetwork implements NetworkFaults {
     if (!hasRelays) return network;
     await Promise.all(
       peerPorts.map(async (port) => {
-        network.peers.set(port, await network.relay(port, () => network.peerAccepted(port)));
+        network.peers.set(port, await network.relay(RELAY_HOST, port, () => network.peerAccepted(port)));
       }),
     );
     return network;
   }
 
-  private async relay(port: number, accepted: (connection: RelayedConnection) => void): Promise<TcpRelay> {
-    const relay = await TcpRelay.open(port, accepted);
+  private async relay(
+    host: string,
+    port: number,
+    accepted: (connection: RelayedConnection) => void,
+  ): Promise<TcpRelay> {
+    const relay = await TcpRelay.open(port, accepted, {host, port: this.isLimited ? port : 0});
     this.relays.add(relay);
     if (this.isClosed) relay.close();
     return relay;
@@ -76,10 +83,13 @@ export class MemberNetwork implements NetworkFaults {
     const {host, port} = new URL(clientUrl);
     if (!this.hasRelays) return host;
     const name = `${client}>${member}:${port}`;
+    const {size} = this.clients;
+    const own = this.isLimited ? `127.1.${Math.floor(size / 250)}.${1 + (size % 250)}` : RELAY_HOST;
     const opened =
-      this.clients.get(name) ?? this.relay(Number(port), (connection) => this.assign(connection, client, member));
+      this.clients.get(name) ?? this.relay(own, Number(port), (connection) => this.assign(connection, client, member));
     this.clients.set(name, opened);
-    return `${RELAY_HOST}:${(await opened).port}`;
+    const relay = await opened;
+    return `${relay.host}:${relay.port}`;
   }
 
   /** No data passes in these directions until the fault is lifted. It waits and is sent again afterwards, as TCP does. */

@@ -26,7 +26,7 @@ const environment = (api: ToolApi): NodeJS.ProcessEnv => ({
 });
 
 /** A restore; the tool's own defaults are used for what is absent. */
-export type RestoreRequest = Pick<RestoreSpec, 'release' | 'initialCluster'> & {
+export type RestoreRequest = Pick<RestoreSpec, 'release' | 'initialCluster' | 'token'> & {
   readonly snapshot: Uint8Array;
   readonly bumpRevision?: number | undefined;
   readonly markCompacted?: boolean | undefined;
@@ -101,7 +101,7 @@ export async function runTool(
 export async function restoreReal(
   {name, peerUrl}: ListedMember,
   folder: string,
-  {release, snapshot, initialCluster, bumpRevision = 0, markCompacted = false}: RestoreRequest,
+  {release, snapshot, initialCluster, bumpRevision = 0, markCompacted = false, token = RESTORED_TOKEN}: RestoreRequest,
   binaries: ReadonlyMap<string, EtcdBinary>,
 ): Promise<string | undefined> {
   const file = join(folder, 'snapshot.db');
@@ -113,7 +113,7 @@ export async function restoreReal(
     `--name=${name}`,
     `--data-dir=${join(folder, name)}`,
     `--initial-cluster=${initialCluster.map((one) => `${one.name}=${one.peerUrl}`).join(',')}`,
-    `--initial-cluster-token=${RESTORED_TOKEN}`,
+    `--initial-cluster-token=${token}`,
     `--initial-advertise-peer-urls=${peerUrl}`,
     ...(bumpRevision === 0 ? [] : [`--bump-revision=${bumpRevision}`]),
     ...(!markCompacted ? [] : ['--mark-compacted=true']),

@@ -25,22 +25,33 @@ const unknownLink = (): RelayLink => new RelayLink('', '', Random.fromSeed(0));
 /** Of connections whose other end no fault needed to know so far. Nothing degrades these links. */
 export const UNKNOWN_ROUTE: RelayRoute = {there: unknownLink(), back: unknownLink()};
 
+/** Where a relay listens. Port 0: any free one. */
+export interface RelayAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
 export class TcpRelay {
+  readonly host: string;
   readonly port: number;
   readonly connections = new Set<RelayedConnection>();
   private readonly server: Server;
 
   private constructor(server: Server) {
     this.server = server;
-    this.port = (server.address() as AddressInfo).port;
+    ({address: this.host, port: this.port} = server.address() as AddressInfo);
   }
 
-  /** Listens on a free port and forwards to `targetPort`. `accepted` gives each connection its route. */
-  static async open(targetPort: number, accepted: (connection: RelayedConnection) => void): Promise<TcpRelay> {
+  /** Listens at that address and forwards to `targetPort`. `accepted` gives each connection its route. */
+  static async open(
+    targetPort: number,
+    accepted: (connection: RelayedConnection) => void,
+    at: RelayAddress,
+  ): Promise<TcpRelay> {
     const server = createServer({allowHalfOpen: true, noDelay: true});
     await new Promise<void>((done, fail) => {
       server.once('error', fail);
-      server.listen(0, RELAY_HOST, done);
+      server.listen(at.port, at.host, done);
     });
     const relay = new TcpRelay(server);
     server.on('connection', (near) => {

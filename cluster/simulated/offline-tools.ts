@@ -57,7 +57,7 @@ export class OfflineTools {
         release,
         dataDir,
         ...(walSegmentBytes === undefined ? {} : {walSegmentBytes}),
-        clusterToken: RESTORED_TOKEN,
+        clusterToken: spec.token ?? RESTORED_TOKEN,
         initialCluster: initialCluster.map((one) => ({name: one.name, peerUrls: [one.peerUrl]})),
         bumpRevision,
         markCompacted,

@@ -68,6 +68,11 @@ export interface Cluster {
   discoveryService(state: DiscoveryState): Promise<void>;
   /** Causes a fault: `cluster.fault({kind: 'partition', on: 'leader', for: '5s'})`. */
   fault(fault: FaultSpec): Promise<Fault>;
+  /**
+   * Waits until a member is in this state, and returns it in that moment: `await (await cluster.reached('snapshot-received')).kill()`. Call it before
+   * the step that leads there. `on`: only this member. Default limit: 60 s. Simulation only.
+   */
+  reached(state: AwaitedState, options?: {readonly on?: Member; readonly within?: Duration}): Promise<Member>;
   /** Starts random clients next to the steps of the case. Their operations are checked, too. */
   traffic(options?: TrafficOptions): Traffic;
   /** Starts random faults next to the steps of the case. */
@@ -77,6 +82,17 @@ export interface Cluster {
   /** Real I/O in the middle of a case: `await cluster.real(() => readFile('input'))`. Virtual time stands still. */
   real<T>(io: () => Promise<T>): Promise<T>;
 }
+
+/** Short states of a member, as in `when.state` of a plan's faults. */
+export type AwaitedState =
+  | 'started'
+  | 'elected'
+  | 'voted-late'
+  | 'appended'
+  | 'conf-change-appended'
+  | 'applied'
+  | 'snapshot-sent'
+  | 'snapshot-received';
 
 export interface AnotherOptions {
   /** Number of initial members. Default: 3. */
@@ -105,6 +121,17 @@ export interface ClientOptions {
   readonly timeout?: Duration;
   /** Release of clientv3. Default: the newest one. */
   readonly release?: string;
+  /** For all calls and watches, as with `client.with()`. */
+  readonly requireLeader?: boolean;
+  /** Limit for the first login, and for the first response to the renewal of a lease. Default: none, and 5 s. */
+  readonly dialTimeout?: Duration;
+  /** Replaces the endpoints by those of the member list this often. Simulation only. */
+  readonly autoSyncInterval?: Duration;
+  /**
+   * Pings of gRPC: after `time` of silence, 10 s at least, and the connection ends after `timeout` more. Default: as the probes of TCP, 15 s and 135 s.
+   * Simulation only.
+   */
+  readonly keepAlive?: {readonly time: Duration; readonly timeout: Duration; readonly permitWithoutStream?: boolean};
 }
 
 export interface AddMemberOptions extends StartOptions {
@@ -147,7 +174,23 @@ export interface TrafficOptions {
   readonly rate?: number;
   /** Bytes of each value. Default: 8. */
   readonly valueSize?: number;
+  /** Limit for each request. Default: 3 s. */
+  readonly timeout?: Duration;
+  /** How often they send each kind of request; kinds that are omitted are not sent. Default: all, mostly `put` and `get`. */
+  readonly weights?: Readonly<Partial<Record<TrafficRequest, number>>>;
 }
+
+export type TrafficRequest =
+  | 'put'
+  | 'get'
+  | 'serializableGet'
+  | 'range'
+  | 'pastRange'
+  | 'delete'
+  | 'deleteRange'
+  | 'compareAndSwap'
+  | 'multiTxn'
+  | 'readOnlyTxn';
 
 export interface ChaosOptions {
   /** Default: kill, pause, partition, bad-link, reset-connections. */

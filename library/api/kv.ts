@@ -87,6 +87,16 @@ export interface WatchOptions extends KeyRange {
   /** Let the server send its revision regularly while there are no events. */
   readonly progressNotify?: boolean;
   readonly filters?: readonly ('no-put' | 'no-delete')[];
+  /** Let the server split a response that is larger than its limit for requests; from 3.4. `watch()` joins the parts. */
+  readonly fragment?: boolean;
+  /** End with `etcdserver: no leader` on a member without a leader. Otherwise the watch is silent there. */
+  readonly requireLeader?: boolean;
+}
+
+/** For clients without clientv3. */
+export interface WatchIdOptions {
+  /** The id of the watch on its stream; from 3.4. Default: the server chooses one. */
+  readonly watchId?: number;
 }
 
 /** One message of a watch stream. */
@@ -105,14 +115,15 @@ export interface WatchResponse {
   readonly events: readonly WatchEvent[];
 }
 
-/** One condition of a transaction: `{key: 'a', version: 0}` holds if the key does not exist. `is` defaults to 'equal'. */
-export type TxnCompare = {readonly key: Bytes; readonly is?: 'equal' | 'not-equal' | 'greater' | 'less'} & (
-  | {readonly value: Bytes}
-  | {readonly version: number}
-  | {readonly create: number}
-  | {readonly mod: number}
-  | {readonly lease: string}
-);
+/** One condition of a transaction: `{key: 'a', version: 0}` holds if the key does not exist. `is` defaults to 'equal'. From 3.3, it can be about each key of a range. */
+export type TxnCompare = {readonly key: Bytes; readonly is?: 'equal' | 'not-equal' | 'greater' | 'less'} & KeyRange &
+  (
+    | {readonly value: Bytes}
+    | {readonly version: number}
+    | {readonly create: number}
+    | {readonly mod: number}
+    | {readonly lease: string}
+  );
 
 /** One operation of a transaction: `{put: {key: 'a', value: '1'}}`. */
 export type TxnOp =
@@ -141,6 +152,11 @@ export interface RangeResponse {
   readonly more: boolean;
   /** Number of keys in the range, without regard to `limit`. */
   readonly count: number;
+}
+
+/** One message of RangeStream. Only the last one has a header, `more` and `count`. */
+export interface RangeStreamResponse {
+  readonly rangeResponse: Omit<RangeResponse, 'header'> & {readonly header: ResponseHeader | undefined};
 }
 
 export interface DeleteRangeResponse {

@@ -32,6 +32,8 @@ export interface Member {
   readonly name: string;
   /** The address for other members, as memberAdd() and memberUpdate() need it. */
   readonly peerUrl: string;
+  /** A second URL of the same port, for memberUpdate(). */
+  readonly otherPeerUrl: string;
   /** The release of its binary. Compare it with isAtLeast(), never as a string. */
   readonly release: string;
   /** A client of this member only. */
@@ -81,6 +83,16 @@ export interface Member {
    * the v3 API, from 3.3 on and with the process down.
    */
   backup(options?: {readonly withV3?: boolean}): Promise<DataCopy>;
+  /**
+   * `etcdutl snapshot restore` on this machine alone, in place of its data; the other members continue. The process must be down; start() it
+   * afterwards. `cluster.restore()` replaces the whole cluster.
+   */
+  restore(from: Snapshot, options?: MemberRestoreOptions): Promise<void>;
+  /**
+   * Changes one bit of this value wherever the database has it, as a bad disk does. Use a value of 8 bytes or more that occurs nowhere else. The process
+   * must be down. Its data may differ from that of the others until you remove the member; what clients read, and its final state, are still checked.
+   */
+  damageValue(value: string): Promise<void>;
   /** Deletes the data directory. The process must be down. */
   wipe(): Promise<void>;
   /** Copies the data directory. The process must be down. */
@@ -89,6 +101,18 @@ export interface Member {
   putData(copy: DataCopy): Promise<void>;
   /** The data directory. The process must be down. */
   readonly files: Files;
+}
+
+/** The ids of the member and of its cluster follow from `members` and `token`. With the defaults, an initial member gets the ids that it had. */
+export interface MemberRestoreOptions {
+  /** Names for --initial-cluster. Default: the current members. */
+  readonly members?: readonly string[];
+  /** --initial-cluster-token. Default: etcd-cluster, as in etcd. */
+  readonly token?: string;
+  /** Release of the tool. Default: that of the member. */
+  readonly release?: string;
+  readonly bumpRevision?: number;
+  readonly markCompacted?: boolean;
 }
 
 /** A saved snapshot. */

@@ -95,8 +95,12 @@ export interface LeaderKey {
   readonly lease: string;
 }
 
-/** Fields of a request. Omitted fields have their zero value. Ids are 16 hex digits. */
-type Fields<T> = {readonly [Name in keyof T]?: T[Name]};
+/** Fields of a request. Omitted fields have their zero value, also in a message inside it; `null` omits such a message. Ids are 16 hex digits. */
+type Fields<T> = {
+  readonly [Name in keyof T]?: T[Name] extends readonly unknown[] | string | number | boolean
+    ? T[Name]
+    : Fields<T[Name]> | null;
+};
 
 /** The unary RPCs by their names in etcd, first letter in lower case. */
 export interface Rpcs {
@@ -163,7 +167,7 @@ export interface Rpcs {
   authStatus(): Promise<HeaderResponse & {readonly enabled: boolean; readonly authRevision: number}>;
   /** Returns a token for `cluster.client({token})`. */
   authenticate(fields?: Fields<{name: string; password: string}>): Promise<HeaderResponse & {readonly token: string}>;
-  /** Creates a user. */
+  /** Creates a user. `options` are always sent, as clientv3 does from 3.4 on; `options: null` is the request of an older client. */
   userAdd(
     fields?: Fields<{
       name: string;

@@ -6,7 +6,7 @@ import type {Step} from '../api/case.ts';
 import type {CaseFile} from './case-file.ts';
 import type {ConnectionOptions} from './connection.ts';
 import {LINK_FAULTS} from './faults.ts';
-import type {Input} from './inputs.ts';
+import type {CallSettings, Input} from './inputs.ts';
 import type {KeptEntry} from './judge-journal.ts';
 import type {CasePlan} from './record.ts';
 import {RPC_VERBS} from './rpcs.ts';
@@ -152,7 +152,15 @@ class StepWriter {
       case 'begin-fault':
         return this.fault(entry, input, later);
       case 'watch':
-        return {watch: brief(mapStrings({...input.request}, toText)), ...this.clients.of(input.client)};
+        return {watch: brief(mapStrings({...input.request}, toText)), ...this.by(input)};
+      case 'request-progress':
+        return {requestProgress: {}, ...this.by(input)};
+      case 'keep-alive-once':
+        return {keepAliveOnce: {id: this.reference(input.lease)}, ...this.by(input)};
+      case 'damage-value':
+        return {damageValue: {member: input.member, value: input.value}};
+      case 'set-permissions':
+        return {setPermissions: {member: input.member, permissions: input.permissions}};
       case 'save-snapshot':
         return {snapshot: input.member};
       case 'http': {
@@ -167,15 +175,24 @@ class StepWriter {
       case 'put-data':
         return {putData: {member: input.member, copy: `$copy${input.copy}`}};
       case 'start-traffic': {
-        const {clients, keys, rate, valueSize} = input.spec;
-        return {traffic: {clients, keys, rate, valueSize}};
+        const {clients, keys, rate, valueSize, timeoutUs, weights} = input.spec;
+        const timeout = timeoutUs === undefined ? {} : {timeout: `${timeoutUs}us`};
+        return {traffic: {clients, keys, rate, valueSize, ...timeout, ...(weights && {weights})}};
       }
       case 'remove-file':
-        if (input.path === '') return {wipe: input.member};
-        break;
+        return input.path === '' ? {wipe: input.member} : {removeFile: {member: input.member, path: input.path}};
       default:
     }
     throw new InputError(`case files have no verb for '${input.do}'`);
+  }
+
+  /** The client of a step, and the options of its call. */
+  private by({client, requiresLeader, timeoutUs}: CallSettings & {readonly client: number}): Fields {
+    return {
+      ...this.clients.of(client),
+      ...(requiresLeader === true ? {requireLeader: true} : {}),
+      ...(timeoutUs === undefined ? {} : {timeout: `${timeoutUs}us`}),
+    };
   }
 
   /** With the links and the time that the recorded fault had. */
@@ -229,10 +246,10 @@ class StepWriter {
   }
 
   /** A call, with a name for its answer if later steps may need an id from it. */
-  private call({place}: KeptEntry, {client, method, request}: Of<'call'>): Step {
+  private call({place}: KeptEntry, {method, request, ...caller}: Of<'call'>): Step {
     const isOwn = (text: string): boolean => this.options.owners.get(text) === `lease${place}.id`;
     const fields = mapStrings(request as Fields, (text) => (isOwn(text) ? text : this.reference(toText(text))));
-    const by = this.clients.of(client);
+    const by = this.by(caller);
     if (method === MEMBER_ADD) return {memberAdd: brief(fields), within: READY_WITHIN, as: `member${place}`, ...by};
     const name = method === '/etcdserverpb.Lease/LeaseGrant' ? {as: `lease${place}`} : {};
     return {...callStep(method, fields), ...name, ...by};
@@ -263,6 +280,7 @@ export function callStep(method: Method, request: object): Step {
   const fields = request as Fields;
   if (method === '/etcdserverpb.KV/Put') return {put: {key: '', ...brief(fields)}};
   if (method === '/etcdserverpb.KV/Txn') return {txn: txnOf(fields)};
+  if (method === '/etcdserverpb.Auth/UserAdd') return {userAdd: {...brief(fields), options: fields['options'] ?? null}};
   const verb = VERB_OF.get(method);
   if (verb === undefined) throw new InputError(`case files have no verb for ${method}`);
   return {[verb]: brief(fields)};
@@ -298,9 +316,7 @@ function opOf({kind, request}: Fields): Fields {
 }
 
 function conditionOf({key, rangeEnd, result, target, operand}: Fields): Fields {
-  if (rangeEnd !== undefined && rangeEnd !== '')
-    throw new InputError('case files have no condition on a range of keys');
   const {number = 0, value = '', lease = NO_ID} = (operand ?? {}) as Fields;
   const wanted = target === 'value' ? value : target === 'lease' ? lease : number;
-  return {key, ...(result === 'equal' ? {} : {is: result}), [String(target)]: wanted};
+  return {key, ...(rangeEnd ? {rangeEnd} : {}), ...(result === 'equal' ? {} : {is: result}), [String(target)]: wanted};
 }

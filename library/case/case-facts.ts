@@ -40,7 +40,7 @@ export class CaseFacts {
   constructor(port: ClusterPort, journal: readonly JournalEntry[]) {
     this.port = port;
     for (const {atUs, input} of journal) {
-      if (input.do === 'load-snapshot' || input.do === 'write-file') this.hasForeignData = true;
+      if (['load-snapshot', 'write-file', 'damage-value'].includes(input.do)) this.hasForeignData = true;
       if (input.do === 'start' && input.spec.isOther === true) this.hasForeignData = true;
       if (input.do === 'start' && hasV3Discovery(input.spec)) this.hasRegistrations = true;
       if (input.do === 'add-machine') this.machines.add(input.member);

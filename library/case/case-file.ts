@@ -7,12 +7,14 @@ import {InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {nearestNames} from '../../base/nearest.ts';
 import {printable} from '../../base/printable.ts';
+import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
 import {MEMBERS_MAX} from '../../cluster/setup/limits.ts';
 import {inputSchemaOf, problemsOf} from '../../cluster/setup/problems.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import type {Step} from '../api/case.ts';
 import {FAULT_KINDS, LINK_FAULTS} from './faults.ts';
 import {RPC_VERBS} from './rpcs.ts';
+import {TRAFFIC_REQUESTS} from './traffic.ts';
 
 /** `$lease.id`: a part of an earlier answer that a step named with `as`. */
 const reference = z
@@ -29,6 +31,14 @@ const duration = z.union([
     .string()
     .regex(/^\d+(\.\d+)?(us|ms|s|m|h)$/)
     .meta({examples: ['250us', '20ms', '5s', '2m', '1h']}),
+]);
+/** Forward or back. */
+const shift = z.union([
+  duration,
+  z
+    .string()
+    .regex(/^-\d+(\.\d+)?(us|ms|s|m|h)$/)
+    .meta({examples: ['-10s']}),
 ]);
 const release = z
   .string()
@@ -69,6 +79,18 @@ const getArgs = {
 };
 const deleteArgs = {key: text, ...keyRange, prevKv: z.boolean().optional()};
 
+const watchArgs = {
+  key: text,
+  ...keyRange,
+  startRevision: count.optional(),
+  prevKv: z.boolean().optional(),
+  progressNotify: z.boolean().optional(),
+  filters: z.array(z.enum(['no-put', 'no-delete'])).optional(),
+  fragment: z.boolean().optional(),
+};
+const requireLeader = z.boolean().optional();
+const watchId = orReference(z.int());
+
 const op: z.ZodType<unknown> = z.lazy(() =>
   z.union([
     z.strictObject({put: z.strictObject(putArgs)}),
@@ -79,6 +101,7 @@ const op: z.ZodType<unknown> = z.lazy(() =>
 );
 const condition = z.strictObject({
   key: text,
+  ...keyRange,
   is: z.enum(['equal', 'not-equal', 'greater', 'less']).optional(),
   value: text.optional(),
   version: count.optional(),
@@ -120,16 +143,31 @@ const OWN_VERBS = {
   delete: z.strictObject(deleteArgs),
   txn: z.strictObject(txnArgs),
   /** Stays open until the case ends. The general checks judge what it receives. */
-  watch: z.strictObject({
-    key: text,
-    ...keyRange,
-    startRevision: count.optional(),
-    prevKv: z.boolean().optional(),
-    progressNotify: z.boolean().optional(),
-    filters: z.array(z.enum(['no-put', 'no-delete'])).optional(),
-  }),
-  /** The next event of a watch that a step named with `as`. */
+  watch: z.strictObject({...watchArgs, requireLeader}),
+  watchResponses: z.strictObject({...watchArgs, requireLeader, watchId: watchId.optional()}),
+  watchStream: z.strictObject({}),
+  createWatch: z.strictObject({stream: reference, ...watchArgs, watchId: watchId.optional()}),
+  cancelWatch: z.strictObject({stream: reference, watchId}),
+  /** For the watches of the client, or of one stream. */
+  requestProgress: z.strictObject({stream: reference.optional()}),
+  rangeStream: z.strictObject(getArgs),
+  observe: z.strictObject({name: text}),
+  healthWatch: z.strictObject({service: text.optional()}),
+  /** The next event of a watch, or the next message of a stream, that a step named with `as`. */
   nextEvent: reference,
+  nextProgress: reference,
+  created: reference,
+  keepAlive: z.strictObject({id: text}),
+  keepAliveOnce: z.strictObject({id: text}),
+  /** Why the renewal of a lease has ended. */
+  ended: reference,
+  setEndpoints: z.array(member).min(1),
+  /** Ends a watch, a stream, a renewal, a fault, traffic or chaos. */
+  end: reference,
+  pauseTraffic: reference,
+  resumeTraffic: reference,
+  reached: z.strictObject({state: z.enum(AWAITED_STATE_NAMES), on: member.optional(), within: duration.optional()}),
+  discoveryService: z.enum(['up', 'down', 'hanging', 'ended']),
   sleep: duration,
   leader: z.strictObject({not: member.optional()}),
   healthy: z.strictObject({}),
@@ -140,7 +178,7 @@ const OWN_VERBS = {
   pause: onMember(),
   resume: onMember(),
   powerOff: onMember(),
-  stepClock: z.strictObject({member, by: duration}),
+  stepClock: z.strictObject({member, by: shift}),
   fault,
   /** Random clients until the case ends. */
   traffic: z.strictObject({
@@ -148,6 +186,10 @@ const OWN_VERBS = {
     keys: z.int().min(1).max(100_000).optional(),
     rate: z.number().min(0).optional(),
     valueSize: z.int().min(0).max(1_000_000).optional(),
+    timeout: duration.optional(),
+    weights: z
+      .strictObject(Object.fromEntries(TRAFFIC_REQUESTS.map((name) => [name, z.int().min(0).optional()])))
+      .optional(),
   }),
   /** Random faults until the case ends. */
   chaos: z.strictObject({
@@ -163,6 +205,9 @@ const OWN_VERBS = {
   promote: onMember(),
   remove: onMember(),
   wipe: onMember(),
+  damageValue: z.strictObject({member, value: text}),
+  removeFile: z.strictObject({member, path: text.min(1)}),
+  setPermissions: z.strictObject({member, permissions: z.int().min(0).max(0o777)}),
   copyData: onMember(),
   putData: z.strictObject({member, copy: reference}),
   expectLoss: z.strictObject({}),
@@ -191,6 +236,16 @@ const OWN_VERBS = {
     bumpRevision: count.optional(),
     markCompacted: z.boolean().optional(),
   }),
+  /** `member.restore()`. */
+  restoreMember: z.strictObject({
+    member,
+    from: reference,
+    members: z.array(text).min(1).optional(),
+    token: text.optional(),
+    release: release.optional(),
+    bumpRevision: count.optional(),
+    markCompacted: z.boolean().optional(),
+  }),
   /** Waits for a step that ran in the background. */
   await: text,
 } as const;
@@ -208,13 +263,15 @@ function requestSchema(zero: object): z.ZodType {
 
 const rpcVerbs = [...RPC_VERBS]
   .filter(([verb]) => !(verb in OWN_VERBS))
-  .map(([verb, method]): [string, z.ZodType] => [
-    verb === 'lockAcquire' ? 'lock' : verb,
-    requestSchema(RPCS[method].request.make()),
-  ]);
+  .flatMap(([verb, method]) =>
+    (verb === 'lockAcquire' ? ['lock', verb] : [verb]).map((name): [string, z.ZodType] => [
+      name,
+      requestSchema(RPCS[method].request.make()),
+    ]),
+  );
 
 /** Arguments of every verb. */
-const VERBS: Readonly<Record<string, z.ZodType>> = {...OWN_VERBS, ...Object.fromEntries(rpcVerbs)};
+export const VERBS: Readonly<Record<string, z.ZodType>> = {...OWN_VERBS, ...Object.fromEntries(rpcVerbs)};
 
 /** What may stand next to a verb. */
 const MODIFIERS = {
@@ -224,6 +281,10 @@ const MODIFIERS = {
       "The member that receives the call: m2, leader, follower, 'follower 2', $old. Default: any, with retries",
     ),
   client: text.optional().describe('A client that is declared under `clients`'),
+  requireLeader: requireLeader.describe('A member without a leader rejects the call, or ends its stream'),
+  timeout: duration
+    .optional()
+    .describe('Limit for a call, or for the wait of nextEvent, nextProgress, created and ended'),
   as: z
     .string()
     .regex(/^[A-Za-z_]\w*$/)
@@ -254,6 +315,21 @@ const step = z.strictObject({
   },
 }) as z.ZodType;
 
+/** A step chooses the member with `on`, or several with `setEndpoints`. */
+export const declaredClient = z.strictObject({
+  name: text.optional(),
+  password: text.optional(),
+  token: text.optional(),
+  timeout: duration.optional(),
+  release: release.optional(),
+  requireLeader,
+  dialTimeout: duration.optional(),
+  autoSyncInterval: duration.optional(),
+  keepAlive: z
+    .strictObject({time: duration, timeout: duration, permitWithoutStream: z.boolean().optional()})
+    .optional(),
+});
+
 export const caseFileSchema = z.strictObject({
   title: z.string().min(1),
   cluster: z
@@ -265,9 +341,9 @@ export const caseFileSchema = z.strictObject({
     })
     .optional(),
   clients: z
-    .record(z.string(), z.strictObject({name: text.optional(), password: text.optional(), token: text.optional()}))
+    .record(z.string(), declaredClient)
     .optional()
-    .describe('Clients with a user or a token, by name'),
+    .describe('Clients with a user, a token or other options of cluster.client(), by name'),
   appliesTo: text.optional().describe('The releases in which the case makes sense, for example 3.4-3.7'),
   brokenIn: text.optional().describe('The case must fail in exactly these releases: 3.4.34+, 3.5.16+, 3.6'),
   brokenAs: text.optional().describe('Part of the failure in those releases'),

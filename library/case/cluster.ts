@@ -23,7 +23,7 @@ import type {Duration} from '../api/duration.ts';
 import type {FaultKind, FaultSpec} from '../api/faults.ts';
 import type {DataCopy, Flags, Snapshot, StartOptions} from '../api/member.ts';
 import {openClient} from './client.ts';
-import type {ConnectionOptions} from './connection.ts';
+import {connectionOf} from './client-options.ts';
 import {type DrivenStage, Driver} from './driver.ts';
 import {toUs} from './duration.ts';
 import {NeedsSimulation} from './errors.ts';
@@ -31,17 +31,17 @@ import {CHAOS_KINDS, checkFault, checkFaults, drawFault, LINK_FAULTS} from './fa
 import {flagsOf} from './flags.ts';
 import {awaited, carryOut, handsOf} from './hands.ts';
 import type {Releases} from './inputs.ts';
-import {Member, START_OPTIONS} from './member.ts';
+import {checkBump, Member, START_OPTIONS} from './member.ts';
 import {checkNames} from './names.ts';
 import type {ProgramBody} from './program.ts';
 import {Program} from './program.ts';
+import {firstToReach} from './reached.ts';
 import {releaseNamed} from './release-range.ts';
-import {toByteString} from './text.ts';
+import {WaitedInVain} from './step-failed.ts';
 import type {CaseTime} from './time.ts';
 import type {TrafficMode, TrafficSpec} from './traffic.ts';
-import {TRAFFIC_DEFAULTS} from './traffic.ts';
+import {checkWeights, TRAFFIC_DEFAULTS} from './traffic.ts';
 
-const REQUEST_TIMEOUT: Duration = '20s';
 const WITHIN: Duration = '60s';
 /** Clients of traffic are numbered from here in the history, after those of the case. */
 const TRAFFIC_INDEX = 1_000;
@@ -151,17 +151,10 @@ export class Cluster implements api.Cluster {
   }
 
   client(options: api.ClientOptions = {}): Client {
-    const {members = this.members, name, password = '', token, timeout = REQUEST_TIMEOUT, release, ...rest} = options;
-    checkNames(rest, ['members', 'name', 'password', 'token', 'timeout', 'release'], 'client');
-    const {driver} = this;
-    const connection: ConnectionOptions = {
-      endpoints: members.map(({name}) => clientAddress(name)),
-      requestTimeoutUs: toUs(timeout, 'timeout'),
-      ...(release === undefined ? {} : {release: releaseNamed(release, 'release')}),
-      ...(token === undefined ? {} : {token}),
-      ...(name === undefined ? {} : {user: {name: toByteString(name), password: toByteString(password)}}),
-    };
-    return openClient(driver, connection);
+    const {members = this.members, requireLeader} = options;
+    const endpoints = members.map(({name}) => clientAddress(name));
+    const connection = connectionOf(options, endpoints, this.world === 'real');
+    return openClient(this.driver, connection, requireLeader === undefined ? {} : {requireLeader});
   }
 
   /** Lets that much time pass. */
@@ -188,7 +181,7 @@ export class Cluster implements api.Cluster {
         failure = error;
       }
       const waitedUs = this.port.nowUs() - startUs;
-      if (waitedUs >= withinUs) throw failure ?? new Error(`not true within ${within}: ${String(check)}`);
+      if (waitedUs >= withinUs) throw failure ?? new WaitedInVain(`not true within ${within}: ${String(check)}`);
       await this.time.sleep(nextLookUs(waitedUs, CHECK_AGAIN_US));
     }
   }
@@ -224,13 +217,15 @@ export class Cluster implements api.Cluster {
   }
 
   /** Random clients next to the case's own calls, recorded and judged. They stop when the case ends. */
-  traffic(options: api.TrafficOptions = {}): api.Traffic {
-    checkNames(options, Object.keys(TRAFFIC_DEFAULTS), 'traffic');
+  traffic({timeout, ...options}: api.TrafficOptions = {}): api.Traffic {
+    checkNames(options, [...Object.keys(TRAFFIC_DEFAULTS), 'timeout', 'weights'], 'traffic');
+    if (options.weights !== undefined) checkWeights(options.weights);
     const {driver, members} = this;
     const [first] = members;
     const spec: TrafficSpec = {
       ...TRAFFIC_DEFAULTS,
       ...options,
+      ...(timeout === undefined ? {} : {timeoutUs: toUs(timeout, 'traffic: timeout')}),
       endpoints: members.map(({name}) => clientAddress(name)),
       release: members.map(({release}) => release).sort(byRelease)[0] ?? first.release,
       firstIndex: TRAFFIC_INDEX + this.trafficClients,
@@ -256,6 +251,11 @@ export class Cluster implements api.Cluster {
     const known = from === undefined ? this.members : [...targets, ...(await this.findAll(from))];
     const durationUs = time === undefined ? undefined : toUs(time, 'fault: for');
     return this.beginFault(kind, {targets, known, durationUs});
+  }
+
+  /** The first member that is in this state. */
+  async reached(state: api.AwaitedState, options: Parameters<api.Cluster['reached']>[1] = {}): Promise<Member> {
+    return this.member(await firstToReach(this, state, options));
   }
 
   private async findAll(wanted: NonNullable<FaultSpec['on']>): Promise<readonly Member[]> {
@@ -332,7 +332,7 @@ export class Cluster implements api.Cluster {
   program(name: string, run: ProgramBody): Program {
     const {driver} = this;
     const endpoints = this.members.map(({name}) => clientAddress(name));
-    const options = {endpoints, requestTimeoutUs: toUs(REQUEST_TIMEOUT, 'timeout')};
+    const options = connectionOf({}, endpoints, this.world === 'real');
     const program = new Program(name, {cluster: this, random: this.setup.random}, driver, options, run);
     this.programs.push(program);
     return program;
@@ -428,8 +428,7 @@ export class Cluster implements api.Cluster {
     {members: names, release, bumpRevision = 0, markCompacted = false, ...rest}: api.RestoreOptions,
   ): Promise<Client> {
     checkNames(rest, ['members', 'release', 'bumpRevision', 'markCompacted'], 'restore');
-    if (!Number.isSafeInteger(bumpRevision) || bumpRevision < 0)
-      throw new InputError(`restore: bumpRevision is ${bumpRevision}; use a whole number above 0`);
+    checkBump(bumpRevision);
     const {driver} = this;
     await this.killAll();
     const members = names.map((name) => this.member(name));

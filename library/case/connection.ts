@@ -7,11 +7,10 @@ import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {until} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
-import type {Client, ClientOptions} from '../../server-core/client/client.ts';
+import type {Call, CallResult, Client, ClientOptions} from '../../server-core/client/client.ts';
 import {LeaseClient} from '../../server-core/client/lease-client.ts';
 import type {RecipeClient} from '../../server-core/client/recipe-calls.ts';
 import {Watcher} from '../../server-core/client/watcher.ts';
-import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import {EtcdError} from './etcd-error.ts';
 import type {Stage} from './time.ts';
 
@@ -21,7 +20,7 @@ import type {Stage} from './time.ts';
  */
 const PROBES = {keepAlive: {timeUs: 15_000_000, timeoutUs: 135_000_000, permitWithoutStream: false}};
 
-export type ConnectionOptions = Pick<ClientOptions, 'endpoints' | 'requestTimeoutUs' | 'release' | 'user' | 'token'>;
+export type ConnectionOptions = ClientOptions;
 
 export class Connection {
   readonly index: number;
@@ -29,8 +28,7 @@ export class Connection {
   readonly user: string | undefined;
   private readonly stage: Stage;
   readonly host: Host;
-  /** 'host:port' of the members that it uses. */
-  readonly endpoints: readonly string[];
+  private readonly firstEndpoints: readonly string[];
   private readonly made = new Promised<RecipeClient>();
   private isLoggedIn = false;
 
@@ -38,11 +36,17 @@ export class Connection {
   constructor(stage: Stage, index: number, options: ConnectionOptions) {
     this.stage = stage;
     this.index = index;
-    this.endpoints = options.endpoints;
+    this.firstEndpoints = options.endpoints;
     this.user = userNameOf(options);
     this.host = stage.port.host(`c${index + 1}`);
     const {made} = this;
     this.host.spawn('connect', (env) => this.connect(env, options, made));
+  }
+
+  /** 'host:port' of the members that it uses. */
+  get endpoints(): readonly string[] {
+    const now = this.made.ready() ? this.made.take().client.endpoints : [];
+    return now.length === 0 ? this.firstEndpoints : now;
   }
 
   private *connect(env: Env, options: ConnectionOptions, made: Promised<RecipeClient>): Fiber<void> {
@@ -91,9 +95,14 @@ export class Connection {
   }
 
   /** One unary call. Throws EtcdError. */
-  async call<T extends object>(method: Method, request: object): Promise<T> {
-    const result = await this.run(method, ({client}) => client.call({method, request}));
+  call(call: Call): Promise<object> {
+    return this.ask(call.method, ({client}) => client.call(call));
+  }
+
+  /** The response that the program gets. Throws EtcdError. */
+  async ask(name: string, program: (parts: RecipeClient) => Fiber<CallResult>): Promise<object> {
+    const result = await this.run(name, program);
     if (result.kind === 'error') throw new EtcdError(result.code, result.message, result.effect);
-    return result.response as T;
+    return result.response;
   }
 }

@@ -2,6 +2,7 @@
 // may touch the world.
 
 import {must} from '../../base/assert.ts';
+import type {LeaseId} from '../../base/ids.ts';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
 import {Probe} from '../../cluster/end/probe.ts';
@@ -11,6 +12,7 @@ import {askV2} from '../../cluster/etcdctl/v2-commands.ts';
 import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
 import {untilMet} from '../../cluster/members/expectations.ts';
 import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
+import {flipBit} from '../../cluster/operator/damaged-data.ts';
 import type {Endpoint} from '../../cluster/operator/health.ts';
 import {waitDowngradeReady, waitHealthy, waitServing} from '../../cluster/operator/health.ts';
 import {Gate, OUTSIDE_HOST} from '../../cluster/outside/gate.ts';
@@ -26,83 +28,27 @@ import type {Promised} from '../../env/sync.ts';
 import {resolved} from '../../env/sync.ts';
 import {noteOfInput} from '../../history/case-steps.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
-import type {KeepAliveEnd} from '../../server-core/client/lease-keeper.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
-import type {WatchResponse} from '../api/kv.ts';
 import {CallLog} from './call-log.ts';
 import {tooManyCalls, userLine} from './case-limits.ts';
 import {Connection} from './connection.ts';
 import {EtcdError} from './etcd-error.ts';
 import {CaseFaults} from './faults.ts';
-import type {Inbox} from './inbox.ts';
 import {currentProgram} from './incarnation.ts';
+import type {Results} from './input-results.ts';
 import type {Input, JournalEntry, Releases} from './inputs.ts';
 import type {Action, Omissions} from './omissions.ts';
 import {HeldRecipe} from './recipe.ts';
 import {errorOf} from './step-failed.ts';
+import {CaseStream, openWatchStream} from './streams.ts';
 import {fromBase64} from './text.ts';
 import type {CaseTime, Stage} from './time.ts';
 import type {TrafficMode} from './traffic.ts';
 import {startTraffic} from './traffic.ts';
 import {peerRequest} from './unsimulated.ts';
 import {Watch} from './watch.ts';
-import {openWatchStream} from './watch-responses.ts';
-
-/** What each input gives the case. */
-interface Results {
-  'open-client': Connection;
-  'signal-client': undefined;
-  call: Promise<object>;
-  watch: Watch;
-  'cancel-watch': undefined;
-  'request-progress': Promise<void>;
-  'watch-stream': Inbox<WatchResponse>;
-  'keep-alive': {readonly id: number; readonly ended: Promise<KeepAliveEnd>};
-  'cancel-keep-alive': undefined;
-  recipe: Promise<string>;
-  /** The number of the traffic. */
-  'start-traffic': number;
-  'set-traffic': undefined;
-  http: Promise<HttpAnswer>;
-  /** The name of the leader. */
-  'find-leader': Promise<string>;
-  'wait-healthy': Promise<void>;
-  'wait-serving': Promise<void>;
-  'move-leader': Promise<void>;
-  downgrade: Promise<void>;
-  'wait-downgrade-ready': Promise<void>;
-  'list-members': Promise<readonly MemberMessage[]>;
-  'change-member': Promise<void>;
-  /** The number of the snapshot. */
-  'save-snapshot': Promise<number>;
-  /** The number of the copy. */
-  backup: Promise<number>;
-  migrate: Promise<void>;
-  'give-address': Promise<void>;
-  'load-snapshot': number;
-  restore: Promise<void>;
-  'add-machine': undefined;
-  start: undefined;
-  signal: undefined;
-  'power-off': undefined;
-  'step-clock': undefined;
-  'set-discovery': undefined;
-  /** The number of the fault. */
-  'begin-fault': number;
-  'end-fault': undefined;
-  'write-file': undefined;
-  'remove-file': undefined;
-  'set-permissions': undefined;
-  /** The number of the copy. */
-  'copy-data': number;
-  'put-data': undefined;
-  'new-lineage': undefined;
-  'open-gate': Gate;
-  outside: undefined;
-  probe: Probe;
-}
 
 /** How often the operator of a case looks again. */
 const LOOK_EVERY_US = 20_000;
@@ -139,6 +85,7 @@ export class Driver {
   readonly journal: JournalEntry[] = [];
   readonly connections: Connection[] = [];
   readonly watches: Watch[] = [];
+  readonly streams: CaseStream[] = [];
   private readonly keepAlives: (() => void)[] = [];
   private readonly recipes = new Map<number, HeldRecipe>();
   private readonly snapshots: (Uint8Array | undefined)[] = [];
@@ -246,25 +193,40 @@ export class Driver {
       return connection;
     },
     'signal-client': ({client, signal}) => this.client(client).signal(signal),
-    call: ({client, method, request}) => this.client(client).call(method, request),
-    watch: ({client, request}) => {
+    'set-endpoints': ({client, endpoints}) =>
+      // biome-ignore lint/correctness/useYield: nothing to wait for
+      this.client(client).run('set endpoints', function* (parts) {
+        parts.client.setEndpoints(endpoints);
+      }),
+    call: ({do: _, client, ...call}) => this.client(client).call(call),
+    watch: ({client, request, requiresLeader = false}) => {
       const id = this.watches.length;
-      const watch = new Watch(this.client(client), this, request, () => this.perform({do: 'cancel-watch', id}));
+      const watch = new Watch(this.client(client), this, {request, requiresLeader}, () =>
+        this.perform({do: 'cancel-watch', id}),
+      );
       this.watches.push(watch);
       return watch;
     },
     'cancel-watch': ({id}) => must(this.watches[id], 'no such watch', {id}).close(),
-    'request-progress': ({client}) =>
+    'request-progress': ({client, requiresLeader}) =>
       // biome-ignore lint/correctness/useYield: nothing to wait for
       this.client(client).run('request progress', function* ({watcher}) {
-        watcher.requestProgress();
+        watcher.requestProgress(requiresLeader);
       }),
-    'watch-stream': ({client, create}) => openWatchStream(this.client(client), this.time, create),
-    'keep-alive': ({client, lease}) => {
+    'watch-stream': (input) => openWatchStream(this.client(input.client), this.time, input),
+    'open-stream': (input) => {
+      const stream = new CaseStream(this.client(input.client), this, input);
+      return {id: this.streams.push(stream) - 1, inbox: stream.inbox};
+    },
+    'send-on-stream': ({id, message}) => must(this.streams[id], 'no such stream', {id}).send(message),
+    'cancel-stream': ({id}) => must(this.streams[id], 'no such stream', {id}).cancel(),
+    'keep-alive-once': ({do: _, client, lease, ...settings}) =>
+      this.client(client).ask('keep-alive once', ({leases}) => leases.keepAliveOnce(lease as LeaseId, settings)),
+    'keep-alive': ({client, lease, requiresLeader}) => {
       const id = this.keepAlives.length;
       this.keepAlives.push(() => undefined);
       const ended = this.client(client).run('keep-alive', ({leases}) => {
-        const handle = leases.keepAlive(lease as Parameters<typeof leases.keepAlive>[0]);
+        const handle = leases.keepAlive(lease as LeaseId, requiresLeader);
         this.keepAlives[id] = handle.cancel;
         return (function* () {
           for (;;) {
@@ -276,10 +238,10 @@ export class Driver {
       return {id, ended};
     },
     'cancel-keep-alive': ({id}) => this.keepAlives[id]?.(),
-    recipe: ({client, id, recipe}) => {
+    recipe: ({client, id, recipe, timeoutUs}) => {
       const held = this.recipes.get(id) ?? new HeldRecipe();
       this.recipes.set(id, held);
-      return this.client(client).run(recipe.step, (parts, env) => held.run(parts, env, recipe));
+      return this.client(client).run(recipe.step, (parts, env) => held.run(parts, env, recipe, timeoutUs));
     },
     'start-traffic': ({spec}) => {
       const place = this.step ?? userLine();
@@ -406,6 +368,12 @@ export class Driver {
       const bytes = new Uint8Array(start.length + zeroCount);
       bytes.set(start);
       this.port.files.write(member, path, bytes);
+    },
+    'damage-value': ({member, value}) => {
+      if (flipBit(this.port, member, value) !== undefined)
+        throw new InputError(
+          `damageValue: the database of ${member} does not have this value; write it, then stop() the member`,
+        );
     },
     'remove-file': ({member, path}) => this.port.files.remove(member, path),
     'set-permissions': ({member, permissions}) => this.port.files.setPermissions(member, permissions),

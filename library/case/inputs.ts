@@ -15,30 +15,45 @@ import type {TrafficMode, TrafficSpec} from './traffic.ts';
 
 /** A step of a lock or an election of clientv3/concurrency. */
 export type RecipeStep =
-  | {readonly step: 'lock'; readonly name: string; readonly ttl?: number}
+  | {readonly step: 'lock' | 'try-lock'; readonly name: string; readonly ttl?: number}
   | {readonly step: 'campaign'; readonly name: string; readonly value: string; readonly ttl?: number}
   | {readonly step: 'proclaim'; readonly value: string}
   | {readonly step: 'leader'; readonly name: string}
-  | {readonly step: 'unlock' | 'resign'};
+  | {readonly step: 'unlock' | 'resign' | 'ended'};
+
+/** What `client.with()` adds to a call. Absent: as the client has it. */
+export interface CallSettings {
+  readonly requiresLeader?: boolean;
+  readonly timeoutUs?: number;
+}
+
+/** An input of one client. */
+type OfClient<Fields> = {readonly client: number} & CallSettings & Readonly<Fields>;
 
 /** The release of each member, by name. */
 export type Releases = Readonly<Record<string, string>>;
 
 /**
- * One input. `client` counts the clients of the case from 0. `id` counts what the case holds (watches, keep-alives, sessions, snapshots, copies),
+ * One input. `client` counts the clients of the case from 0. `id` counts what the case holds (watches, streams, keep-alives, sessions, snapshots, copies),
  * each kind from 0. Keys and values are byte strings.
  */
 export type Input =
   | {readonly do: 'open-client'; readonly options: ConnectionOptions}
   | {readonly do: 'signal-client'; readonly client: number; readonly signal: Signal}
-  | {readonly do: 'call'; readonly client: number; readonly method: Method; readonly request: object}
-  | {readonly do: 'watch'; readonly client: number; readonly request: WatchLogRequest}
+  | {readonly do: 'set-endpoints'; readonly client: number; readonly endpoints: readonly string[]}
+  | OfClient<{do: 'call'; method: Method; request: object}>
+  | OfClient<{do: 'watch'; request: WatchLogRequest}>
   | {readonly do: 'cancel-watch'; readonly id: number}
-  | {readonly do: 'request-progress'; readonly client: number}
-  | {readonly do: 'watch-stream'; readonly client: number; readonly create: WatchCreateRequest}
-  | {readonly do: 'keep-alive'; readonly client: number; readonly lease: string}
+  | OfClient<{do: 'request-progress'}>
+  | OfClient<{do: 'watch-stream'; create: WatchCreateRequest}>
+  /** `request`: the only one, for an RPC in which only the server streams. */
+  | OfClient<{do: 'open-stream'; method: Method; request?: object}>
+  | {readonly do: 'send-on-stream'; readonly id: number; readonly message: object}
+  | {readonly do: 'cancel-stream'; readonly id: number}
+  | OfClient<{do: 'keep-alive'; lease: string}>
+  | OfClient<{do: 'keep-alive-once'; lease: string}>
   | {readonly do: 'cancel-keep-alive'; readonly id: number}
-  | {readonly do: 'recipe'; readonly client: number; readonly id: number; readonly recipe: RecipeStep}
+  | OfClient<{do: 'recipe'; id: number; recipe: RecipeStep}>
   | {readonly do: 'start-traffic'; readonly spec: TrafficSpec}
   | {readonly do: 'set-traffic'; readonly id: number; readonly mode: TrafficMode}
   | {
@@ -97,6 +112,7 @@ export type Input =
       /** Number of zero bytes after these. Most of a WAL file and much of a database are preallocated. */
       readonly zeroCount?: number;
     }
+  | {readonly do: 'damage-value'; readonly member: string; readonly value: string}
   | {readonly do: 'remove-file'; readonly member: string; readonly path: string}
   | {readonly do: 'set-permissions'; readonly member: string; readonly permissions: number}
   | {readonly do: 'copy-data'; readonly member: string}

@@ -7,6 +7,7 @@ import {type EndingRun, IDLE_US_MAX, RunEnd} from '../../cluster/end/run-end.ts'
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
 import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
 import type {Exits} from '../../cluster/members/exits.ts';
+import {GIVEN_UP} from '../../cluster/outside/history-calls.ts';
 import type {ClusterPort, MemberEnd} from '../../cluster/port.ts';
 import type {ClusterLog} from '../../history/cluster-log.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -129,6 +130,8 @@ export class CaseEnd implements EndingRun {
     const {port, driver} = this;
     const serving = new Set(port.serving.map(clientAddress));
     const paused = new Set([...this.facts.paused].map(clientAddress));
+    // These do not resume, so they may wait on a dead connection.
+    for (const stream of driver.streams) stream.endRecord(GIVEN_UP);
     for (const watch of port.watches) {
       // A client whose members are all down is cut off for ever, and one whose member is paused may be.
       const endpoints = driver.connections[watch.client]?.endpoints ?? [];

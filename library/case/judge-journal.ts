@@ -88,7 +88,7 @@ export async function judgeJournal(
 }
 
 /** Inputs that start a process on the machine of a member, or replace its files. */
-const NEED_IDLE_MACHINE: readonly Input['do'][] = ['start', 'restore', 'migrate', 'put-data'];
+const NEED_IDLE_MACHINE: readonly Input['do'][] = ['start', 'restore', 'migrate', 'put-data', 'damage-value'];
 
 function checkFits(port: SimulatedCluster, input: Input): void {
   if (NEED_IDLE_MACHINE.includes(input.do) && 'member' in input && isUp(port, input.member))

@@ -20,12 +20,16 @@ import {carryOut} from './hands.ts';
 import {currentProgram, type Incarnation} from './incarnation.ts';
 import {checkNames} from './names.ts';
 import {releaseNamed} from './release-range.ts';
-import {StepFailed} from './step-failed.ts';
-import {toBase64} from './text.ts';
+import {StepFailed, WaitedInVain} from './step-failed.ts';
+import {toBase64, toByteString} from './text.ts';
 import type {CaseTime} from './time.ts';
 
 const SERVE_WITHIN: Duration = '60s';
 const STOP_WITHIN: Duration = '20s';
+/** The default of --initial-cluster-token, in etcd and in its tools. */
+const DEFAULT_TOKEN = 'etcd-cluster';
+/** A shorter value would also be found in the structure of the database. */
+const DAMAGED_SIZE_MIN = 8;
 
 /** The cluster as its members see it. */
 interface MemberCluster {
@@ -35,6 +39,7 @@ interface MemberCluster {
   readonly exits: Exits;
   readonly members: readonly Member[];
   readonly hands: Hands<Member, Promise<unknown>>;
+  member(name: string): Member;
   join(name: string): void;
   newLineage(): void;
   readonly isOther: boolean;
@@ -50,6 +55,12 @@ export const START_OPTIONS: readonly string[] = [
   'forceNewCluster',
   'wait',
 ];
+
+/** Throws InputError for a value that --bump-revision does not take. */
+export function checkBump(bumpRevision: number): void {
+  if (!Number.isSafeInteger(bumpRevision) || bumpRevision < 0)
+    throw new InputError(`restore: bumpRevision is ${bumpRevision}; use a whole number above 0`);
+}
 
 export class Member implements api.Member, ListedMember {
   readonly name: string;
@@ -75,6 +86,10 @@ export class Member implements api.Member, ListedMember {
 
   get peerUrl(): string {
     return this.cluster.port.urls(this.name).peerUrl;
+  }
+
+  get otherPeerUrl(): string {
+    return this.cluster.port.otherPeerUrl(this.name);
   }
 
   /** A client of this endpoint only. */
@@ -234,7 +249,7 @@ export class Member implements api.Member, ListedMember {
   async exited(message?: string | RegExp, {within = SERVE_WITHIN}: {readonly within?: Duration} = {}): Promise<string> {
     const {exits, time} = this.cluster;
     if (!(await time.until(() => this.state.kind === 'exited', toUs(within, 'within')))) {
-      throw new Error(`${this.name} (${this.release}) did not exit within ${within}`);
+      throw new WaitedInVain(`${this.name} (${this.release}) did not exit within ${within}`);
     }
     const {state} = this;
     const said = state.kind === 'exited' ? state.message : '';
@@ -269,6 +284,32 @@ export class Member implements api.Member, ListedMember {
     const problem = backupProblem(release, withV3, this.isRunning);
     if (problem !== undefined) throw new InputError(`backup: ${this.name}: ${describeStepFailure(problem)}`);
     return {copy: await this.cluster.driver.perform({do: 'backup', member: this.name, spec: {release, withV3}})};
+  }
+
+  /** `etcdutl snapshot restore` on this machine alone. The process must be down. */
+  async restore(from: api.Snapshot, options: api.MemberRestoreOptions = {}): Promise<void> {
+    checkNames(options, ['members', 'token', 'release', 'bumpRevision', 'markCompacted'], 'restore');
+    const {cluster, name} = this;
+    const {members = cluster.members.map((one) => one.name), token = DEFAULT_TOKEN} = options;
+    const {release = this.release, bumpRevision = 0, markCompacted = false} = options;
+    this.mustBeDown('restore');
+    checkBump(bumpRevision);
+    if (!members.includes(name))
+      throw new InputError(`restore: ${name} is not among ${members.join(', ')}; add it to members`);
+    cluster.driver.snapshot(from.id); // throws before the data is deleted
+    const initialCluster = members.map((one) => ({name: one, peerUrl: cluster.member(one).peerUrl}));
+    const spec = {release: releaseNamed(release, 'release'), initialCluster, bumpRevision, markCompacted, token};
+    await this.wipe();
+    await cluster.driver.perform({do: 'restore', member: name, snapshot: from.id, spec});
+    this.configure({initialCluster});
+  }
+
+  /** Changes one bit of the value in the database. The process must be down. */
+  async damageValue(value: string): Promise<void> {
+    this.mustBeDown('damageValue');
+    if (toByteString(value).length < DAMAGED_SIZE_MIN)
+      throw new InputError(`damageValue: use a value of at least ${DAMAGED_SIZE_MIN} bytes that occurs nowhere else`);
+    this.cluster.driver.perform({do: 'damage-value', member: this.name, value});
   }
 
   /** Empties the disk. The process must be down. */

@@ -9,6 +9,7 @@ import {verdictOf, withoutAccepted} from '../../history/verdict.ts';
 import type {CaseOptions, CaseRun} from '../api/case.ts';
 import {ExitedAtStart, NeedsSimulation} from './errors.ts';
 import {EtcdError} from './etcd-error.ts';
+import {StepFailed, WaitedInVain} from './step-failed.ts';
 
 export interface CaseOutcome {
   readonly verdict: VerdictKind;
@@ -36,12 +37,20 @@ export function outcomeOf(
   // After a failure of the simulator, the code of the case may have thrown anything.
   const hasFailed = run.findings.some(({rule}) => rule === 'simulator-failed');
   const own = hasFailed || voidsFailure(counted) ? undefined : failureFinding(run.failure, run.virtualUs);
-  const causes = run.failure instanceof EtcdError ? counted.filter(({check}) => check === 'panic') : [];
+  const causes = isWithoutAnswer(run.failure) ? counted.filter(({check}) => check === 'panic') : [];
   const others = counted.filter((finding) => !causes.includes(finding));
   const findings = [...causes, ...(own === undefined ? [] : [own]), ...others];
   const verdict = verdictOf(findings);
   const first = findings.find(({kind}) => kind === verdict);
-  return {verdict, findings, reason: reasonOf(first), accepted};
+  // `brokenAs` can name the step that failed because of the exit.
+  const isExplained = own !== undefined && first === causes[0] && !(run.failure instanceof EtcdError);
+  return {verdict, findings, reason: reasonOf(first) + (isExplained ? `; then: ${own.message}` : ''), accepted};
+}
+
+/** A call or a step has failed, or a wait has ended without its result. An assertion about an answer is something else. */
+function isWithoutAnswer(failure: unknown): boolean {
+  if (failure instanceof EtcdError || failure instanceof StepFailed || failure instanceof WaitedInVain) return true;
+  return failure instanceof Error && failure.cause instanceof EtcdError;
 }
 
 /** What the case expected says enough; other checks are named. */

@@ -127,7 +127,7 @@ test.each<[string, (context: Context) => Promise<void>]>([
     },
   ],
   [
-    'roleGrantPermission: a field is missing or has a wrong type: {"name":"a","perm":{"permType":"read","key":"a"}}',
+    "roleGrantPermission: perm: there is no option 'permType'",
     async ({client}) => {
       await client.roleGrantPermission({name: 'a', perm: {permType: 'read', key: 'a'}} as object);
     },

@@ -1,8 +1,10 @@
 // library/case/play.ts: executes the steps of a case file through the same methods that a TypeScript case calls.
 import {isDeepStrictEqual} from 'node:util';
 import {InputError} from '../../base/input-error.ts';
+import type {DiscoveryState} from '../../cluster/setup/states.ts';
+import {DEADLINE_EXCEEDED} from '../../server-core/rpctypes/grpc-errors.ts';
 import type {Step} from '../api/case.ts';
-import type {Client, Watch} from '../api/client.ts';
+import type {CallOptions, Client, KeepAlive, Watch, WatchStream} from '../api/client.ts';
 import type * as api from '../api/cluster.ts';
 import type {Duration} from '../api/duration.ts';
 import type {FaultSpec} from '../api/faults.ts';
@@ -42,6 +44,8 @@ class Player {
   private readonly declared: Readonly<Record<string, api.ClientOptions>>;
   private readonly clients = new Map<string, Client>();
   private readonly background = new Map<string, Promise<unknown>>();
+  /** Waits that a timeout has ended, by what they read and by verb. The next such step continues them, so that no message is lost. */
+  private readonly waits = new Map<unknown, Map<string, Promise<unknown>>>();
   /** In a step in the background that nothing waits for. */
   private mistake: InputError | undefined;
 
@@ -105,7 +109,7 @@ class Player {
         throw new InputError(`${place}: ${error.message}`);
       }
       if (wantedError === undefined || !isOfEtcd)
-        throw isOfEtcd ? new ExpectationFailed(`${place}: ${error.message}`) : error;
+        throw isOfEtcd ? new ExpectationFailed(`${place}: ${error.message}`, {cause: error}) : error;
       if (error.message.includes(wantedError)) return;
       throw new ExpectationFailed(`${place}: rejected with '${error.message}', expected '${wantedError}'`);
     }
@@ -120,6 +124,14 @@ class Player {
   private async call(step: Step, verb: string, args: unknown): Promise<unknown> {
     const {cluster} = this.context;
     const options = (typeof args === 'object' && args !== null ? args : {}) as Args;
+    const wait = WAITS[verb];
+    if (wait !== undefined) return this.wait(args, verb, wait, step['timeout'] as Duration | undefined);
+    if (RPC_VERBS.has(verb) || Object.hasOwn(CLIENT_VERBS, verb) || verb === 'setEndpoints')
+      return this.callClient(step, verb, args);
+    const unused = CALL_MODIFIERS.find((name) => step[name] !== undefined);
+    if (unused !== undefined) throw new InputError(`${unused} is for the calls of a client; remove it`);
+    const heldVerb = HELD_VERBS[verb];
+    if (heldVerb !== undefined) return heldVerb(args, options);
     const memberVerb = MEMBER_VERBS[verb];
     if (memberVerb !== undefined) {
       const isMember = typeof args === 'string' || args instanceof Member;
@@ -134,8 +146,15 @@ class Player {
         if (running === undefined) throw new InputError(`await: no step in the background is named '${String(args)}'`);
         return running;
       }
-      case 'nextEvent':
-        return (await (args as Watch).next()).value;
+      case 'reached': {
+        const {state, on, ...rest} = options;
+        return cluster.reached(
+          state as api.AwaitedState,
+          on === undefined ? rest : {...rest, on: await this.member(on)},
+        );
+      }
+      case 'discoveryService':
+        return cluster.discoveryService(args as DiscoveryState);
       case 'leader': {
         const not = options['not'] === undefined ? undefined : await this.member(options['not']);
         return cluster.leader(not === undefined ? {} : {not});
@@ -166,8 +185,38 @@ class Player {
         return cluster.restoreBackup(from as DataCopy, rest as unknown as api.RestoreBackupOptions);
       }
       default:
-        return callClient(await this.clientFor(step), verb, options);
+        throw new InputError(`there is no verb '${verb}'`);
     }
+  }
+
+  private async wait(
+    source: unknown,
+    verb: string,
+    begin: (source: unknown) => Promise<unknown>,
+    timeout: Duration | undefined,
+  ): Promise<unknown> {
+    const open = this.waits.get(source) ?? new Map<string, Promise<unknown>>();
+    this.waits.set(source, open);
+    const waited = open.get(verb) ?? begin(source);
+    open.delete(verb);
+    if (timeout === undefined) return waited;
+    const first = await Promise.race([waited, this.context.cluster.sleep(timeout).then(() => LATE)]);
+    if (first !== LATE) return first;
+    open.set(verb, waited);
+    throw new EtcdError(DEADLINE_EXCEEDED.code, DEADLINE_EXCEEDED.message, 'none');
+  }
+
+  private async callClient(step: Step, verb: string, args: unknown): Promise<unknown> {
+    const plain = await this.clientFor(step);
+    const given = CALL_MODIFIERS.filter((name) => step[name] !== undefined).map((name) => [name, step[name]]);
+    const client = given.length === 0 ? plain : plain.with(Object.fromEntries(given));
+    if (verb === 'setEndpoints')
+      return client.setEndpoints(await Promise.all((args as readonly unknown[]).map((one) => this.member(one))));
+    const options = (args ?? {}) as Args;
+    const {key, ...rest} = options;
+    const own = CLIENT_VERBS[verb];
+    if (own !== undefined) return own(client, rest, key as string);
+    return (client as unknown as Record<string, (fields: Args) => Promise<unknown>>)[verb]?.(options);
   }
 
   private async clientFor(step: Step): Promise<Client> {
@@ -224,6 +273,10 @@ const MEMBER_VERBS: Readonly<Record<string, (member: Member, options: Args) => P
   promote: (member) => member.promote(),
   remove: (member) => member.remove(),
   wipe: (member) => member.wipe(),
+  damageValue: (member, {value}) => member.damageValue(String(value)),
+  removeFile: async (member, {path}) => member.files.remove(String(path)),
+  setPermissions: async (member, {permissions}) => member.files.setPermissions(Number(permissions)),
+  restoreMember: (member, {from, ...rest}) => member.restore(from as Snapshot, rest),
   snapshot: (member) => member.snapshot(),
   backup: (member, options) => member.backup(options),
   http: (member, {path, ...rest}) => member.http(String(path), rest),
@@ -233,31 +286,51 @@ const MEMBER_VERBS: Readonly<Record<string, (member: Member, options: Args) => P
   putData: (member, {copy}) => member.putData(copy as DataCopy),
 };
 
-async function callClient(client: Client, verb: string, options: Args): Promise<unknown> {
-  const {key, ...rest} = options as {readonly key: string};
-  switch (verb) {
-    case 'put': {
-      const {value = '', valueSize = 0, ...more} = rest as {readonly value?: string; readonly valueSize?: number};
-      return client.put(key, value.padEnd(valueSize, 'x'), more);
-    }
-    case 'get':
-      return client.get(key, rest);
-    case 'delete':
-      return client.delete(key, rest);
-    case 'txn':
-      return client.txn(options);
-    case 'watch':
-      return client.watch(key, rest);
-    // Steps have no objects that keep a session alive: the lock is on a lease that the case has.
-    case 'lock':
-      return client.lockAcquire(options);
-    default: {
-      if (!RPC_VERBS.has(verb)) throw new InputError(`there is no verb '${verb}'`);
-      return (client as unknown as Record<string, (fields: Args) => Promise<unknown>>)[verb]?.(
-        options,
-      ) as Promise<unknown>;
-    }
-  }
+const CALL_MODIFIERS: readonly (keyof CallOptions)[] = ['requireLeader', 'timeout'];
+
+/** Verbs of Client that are not made from the table of RPCs. */
+const CLIENT_VERBS: Readonly<Record<string, (client: Client, options: Args, key: string) => unknown>> = {
+  put: (client, {value = '', valueSize = 0, ...rest}, key) =>
+    client.put(key, (value as string).padEnd(Number(valueSize), 'x'), rest),
+  get: (client, options, key) => client.get(key, options),
+  delete: (client, options, key) => client.delete(key, options),
+  txn: (client, options) => client.txn(options),
+  watch: (client, options, key) => client.watch(key, options),
+  watchResponses: (client, options, key) => client.watchResponses(key, options),
+  watchStream: (client) => client.watchStream(),
+  requestProgress: (client, {stream}) =>
+    stream === undefined ? client.requestProgress() : held<WatchStream>(stream, 'createWatch').requestProgress(),
+  rangeStream: (client, options, key) => client.rangeStream(key, options),
+  observe: (client, {name}) => client.observe(String(name)),
+  healthWatch: (client, {service = ''}) => client.healthWatch(String(service)),
+  keepAlive: (client, {id}) => client.keepAlive(String(id)),
+  keepAliveOnce: (client, {id}) => client.keepAliveOnce(String(id)),
+  // Steps have no objects that keep a session alive: the lock is on a lease that the case has.
+  lock: (client, options) => client.lockAcquire(options),
+};
+
+/** Verbs that act on the result of an earlier step. */
+const HELD_VERBS: Readonly<Record<string, (named: unknown, options: Args) => void>> = {
+  createWatch: (_, {stream, key, ...rest}) => held<WatchStream>(stream, 'createWatch').createWatch(String(key), rest),
+  cancelWatch: (_, {stream, watchId}) => held<WatchStream>(stream, 'cancelWatch').cancelWatch(Number(watchId)),
+  end: (named) => ('cancel' in Object(named) ? (named as Watch).cancel() : held<api.Fault>(named, 'stop').stop()),
+  pauseTraffic: (named) => held<api.Traffic>(named, 'pause').pause(),
+  resumeTraffic: (named) => held<api.Traffic>(named, 'resume').resume(),
+};
+
+/** Verbs that wait for the result of an earlier step. */
+const WAITS: Readonly<Record<string, (named: unknown) => Promise<unknown>>> = {
+  nextEvent: async (named) => (await held<Watch>(named, 'next').next()).value,
+  nextProgress: (named) => held<Watch>(named, 'nextProgress').nextProgress(),
+  created: (named) => held<Watch>(named, 'created').created(),
+  ended: (named) => held<KeepAlive>(named, 'ended').ended,
+};
+const LATE = Symbol('late');
+
+/** Throws InputError if a reference is to another kind of result. */
+function held<T>(named: unknown, part: keyof T & string): T {
+  if (part in Object(named) && !(named instanceof Member)) return named as T;
+  throw new InputError(`the reference names a result that has no ${part}(); use the \`as\` of another step`);
 }
 
 function errorIn(expected: unknown): string | undefined {

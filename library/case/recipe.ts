@@ -3,6 +3,7 @@
 import {recordedCampaign, recordedLock} from '../../cluster/evidence/recorded-recipes.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
+import {until} from '../../env/fiber.ts';
 import {CallContext} from '../../server-core/client/call-context.ts';
 import type {CallError} from '../../server-core/client/client.ts';
 import {Election, Mutex} from '../../server-core/client/concurrency.ts';
@@ -18,9 +19,9 @@ export class HeldRecipe {
   private mutex: Mutex | undefined;
   private election: Election | undefined;
 
-  /** Executes a step; returns the lock's key, the leader's value, or ''. Throws EtcdError. */
-  *run(parts: RecipeClient, env: Env, step: RecipeStep): Fiber<string> {
-    const context = new CallContext(env.clock, {cancelled: parts.client.closed});
+  /** Executes a step; returns the lock's key, the leader's value, the reason of the end, or ''. Throws EtcdError. */
+  *run(parts: RecipeClient, env: Env, step: RecipeStep, timeoutUs?: number): Fiber<string> {
+    const context = new CallContext(env.clock, {cancelled: parts.client.closed, timeoutUs});
     switch (step.step) {
       case 'lock': {
         const session = yield* this.open(parts, context, step.ttl);
@@ -28,6 +29,16 @@ export class HeldRecipe {
         throwIf(yield* recordedLock(this.mutex, session, step.name, context));
         return this.mutex.key;
       }
+      case 'try-lock': {
+        const session = yield* this.open(parts, context, step.ttl);
+        this.mutex = new Mutex(session, step.name);
+        const failure = yield* this.mutex.tryLock(context);
+        if (failure !== undefined) yield* session.close();
+        throwIf(failure);
+        return this.mutex.key;
+      }
+      case 'ended':
+        return yield* until(this.held(this.session).done);
       case 'unlock':
         throwIf(yield* this.held(this.mutex).unlock(context));
         yield* this.held(this.session).close();

@@ -14,7 +14,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../../history/run-record.ts';
 import type {CaseOptions} from '../api/case.ts';
 import type {JournalEntry} from './inputs.ts';
-import {outcomeOf} from './outcome.ts';
+import {isAnnounced, outcomeOf} from './outcome.ts';
 import type {CaseRun} from './simulate.ts';
 import {fromBase64, toBase64} from './text.ts';
 
@@ -102,10 +102,14 @@ type RecordedRun = Omit<CaseRun, 'verdict' | 'calls' | 'urls' | 'acts'>;
 /** The record of a finished run. Findings that the case accepts are notes. */
 export function recordOf(run: RecordedRun, given: RecordedCase): RunRecord {
   const {title, name, options, seed, plant, overrides, isBroken, notSimulated, served} = given;
-  const {verdict, findings, accepted} = outcomeOf(run, options);
+  const outcome = outcomeOf(run, options);
+  const {verdict, findings, accepted} = outcome;
+  const expectation = isAnnounced(outcome, true, options)
+    ? 'the case expects this failure in this release (brokenIn)'
+    : `the case expects another failure in this release (brokenAs: ${printable(String(options.brokenAs))})`;
   const notes = [
     ...accepted,
-    ...(verdict === 'violation' && isBroken ? ['the case expects this failure in this release (brokenIn)'] : []),
+    ...(verdict === 'violation' && isBroken ? [expectation] : []),
     ...(notSimulated === undefined ? [] : [`this release is not simulated correctly: ${notSimulated}`]),
   ];
   const {operations} = run.evidence;

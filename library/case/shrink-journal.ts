@@ -13,12 +13,13 @@ import type {JudgedJournal, KeptEntry} from './judge-journal.ts';
 import {ANY_EVENT, judgeJournal, RecordedAnswers} from './judge-journal.ts';
 
 /** What inputs number, each kind from 0. */
-type Counted = 'client' | 'watch' | 'keepAlive' | 'traffic' | 'snapshot' | 'copy' | 'fault';
+type Counted = 'client' | 'watch' | 'stream' | 'keepAlive' | 'traffic' | 'snapshot' | 'copy' | 'fault';
 
 /** Inputs that make something with a number. */
 const MAKERS: Partial<Record<Input['do'], Counted>> = {
   'open-client': 'client',
   watch: 'watch',
+  'open-stream': 'stream',
   'keep-alive': 'keepAlive',
   'start-traffic': 'traffic',
   'save-snapshot': 'snapshot',
@@ -33,6 +34,7 @@ export const ENDINGS: readonly Input['do'][] = [
   'end-fault',
   'set-traffic',
   'cancel-watch',
+  'cancel-stream',
   'cancel-keep-alive',
   'probe',
 ];
@@ -45,6 +47,11 @@ const USES: Partial<Record<Input['do'], readonly (readonly [field: string, of: C
   'request-progress': [['client', 'client']],
   'watch-stream': [['client', 'client']],
   'keep-alive': [['client', 'client']],
+  'keep-alive-once': [['client', 'client']],
+  'set-endpoints': [['client', 'client']],
+  'open-stream': [['client', 'client']],
+  'send-on-stream': [['id', 'stream']],
+  'cancel-stream': [['id', 'stream']],
   recipe: [['client', 'client']],
   'cancel-watch': [['id', 'watch']],
   'cancel-keep-alive': [['id', 'keepAlive']],
@@ -59,6 +66,7 @@ export function keepEntries(entries: readonly JournalEntry[], places: ReadonlySe
   const numbers: Record<Counted, Map<number, number>> = {
     client: new Map(),
     watch: new Map(),
+    stream: new Map(),
     keepAlive: new Map(),
     traffic: new Map(),
     snapshot: new Map(),
@@ -68,6 +76,7 @@ export function keepEntries(entries: readonly JournalEntry[], places: ReadonlySe
   const counts: Record<Counted, number> = {
     client: 0,
     watch: 0,
+    stream: 0,
     keepAlive: 0,
     traffic: 0,
     snapshot: 0,

@@ -11,6 +11,9 @@ export class StepFailed extends Error {
   }
 }
 
+/** What the case has waited for did not happen in time. */
+export class WaitedInVain extends Error {}
+
 /** How a failure reaches the code of a case. */
 export const errorOf = (failure: StepFailure): Error =>
   failure.kind === 'step-rejected' && !/^\d/.test(failure.code) // the v2 API has a status of HTTP instead

@@ -7,7 +7,7 @@ export default defineCase(
     const [{release}] = cluster.members;
     const snapshot = await cluster.members[0].snapshot();
     const client = await cluster.restore(snapshot, {members: ['m2'], release: '3.3.27'});
-    await client.userAdd({name: 'root', password: 'pw'});
+    await client.userAdd({name: 'root', password: 'pw', options: null});
     await client.roleAdd({name: 'root'});
     await client.userGrantRole({user: 'root', role: 'root'});
     await client.authEnable();

@@ -7,7 +7,7 @@ export default defineCase(
     const [{release}] = cluster.members;
     const snapshot = await cluster.members[0].snapshot();
     const client = await cluster.restore(snapshot, {members: ['m2'], release: '3.3.27'});
-    await client.userAdd({name: 'alice', password: 'old'});
+    await client.userAdd({name: 'alice', password: 'old', options: null});
     const [m2] = cluster.members;
     await m2.restart({release: '3.4.45'});
     await cluster.healthy();

@@ -10,7 +10,7 @@ export async function enableAuth(
   perm?: Permission,
 ): Promise<ClientOf> {
   for (const name of ['root', 'alice']) {
-    await client.userAdd({name, password: 'pw', options: {noPassword: false}}); // as clientv3 sends it; 3.4.0 to 3.4.3 need the options
+    await client.userAdd({name, password: 'pw'});
     await client.roleAdd({name});
     await client.userGrantRole({user: name, role: name});
   }

@@ -5,7 +5,7 @@ import type {MessageOf} from './message.ts';
 import {int, leaseId, message, nested, text} from './message.ts';
 
 /** What a leader holds: the key it created, and at which revision. */
-const leaderKey = message({name: text(1), key: text(2), revision: int(3), lease: leaseId(4)});
+export const leaderKey = message({name: text(1), key: text(2), revision: int(3), lease: leaseId(4)});
 export const campaignRequest = message({name: text(1), lease: leaseId(2), value: text(3)});
 export const campaignResponse = message({header: nested(1, responseHeader), leader: nested(2, leaderKey)});
 export const leaderRequest = message({name: text(1)});
