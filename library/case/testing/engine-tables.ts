@@ -42,7 +42,9 @@ export const STEPS: Readonly<Record<StepKind, Way>> = {
   'force-new-cluster': ['start'],
   'damage-value': ['damageValue'],
   'wait-corrupt-alarm': ['alarm'],
+  'raise-alarm': ['alarm'],
   'disarm-alarms': ['alarm'],
+  'read-history': ['get', 'watch'],
   audit: {none: 'it is a test of its own, made of calls that a case has'},
   wait: ['sleep'],
 };
