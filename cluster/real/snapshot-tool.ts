@@ -78,6 +78,9 @@ async function askVersion(tool: string, api: ToolApi): Promise<string | undefine
   }
 }
 
+/** Begins the line with the reason. After a panic, the last line is one of its stack. */
+const TOOL_REASON = /^(?:Error|panic): /;
+
 /** Runs the command of that release's own tool. Returns the tool's last line on failure. Throws InputError if there is no such tool. */
 export async function runTool(
   command: ToolCommand,
@@ -92,8 +95,8 @@ export async function runTool(
   } catch (error) {
     const {stderr = ''} = error as {readonly stderr?: string};
     const lines = stderr.trim().split('\n');
-    const line = lines.find((one) => one.startsWith('Error: ')) ?? lines.at(-1) ?? '';
-    return line.replace(/^Error: /, '').slice(0, TROUBLE_SIZE_MAX);
+    const line = lines.find((one) => TOOL_REASON.test(one)) ?? lines.at(-1) ?? '';
+    return line.replace(TOOL_REASON, '').slice(0, TROUBLE_SIZE_MAX);
   }
 }
 

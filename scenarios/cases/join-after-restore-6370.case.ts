@@ -3,7 +3,7 @@ import {defineCase} from 'etcdsim';
 
 export default defineCase(
   '#6370: a member that joins a restored cluster has none of the restored keys',
-  {members: 1, brokenIn: '3.0.0-3.0.7'},
+  {members: 1, brokenIn: '3.0.0-3.0.7', brokenAs: 'received 0'},
   async ({cluster, client}) => {
     await client.put('a', '1');
     await cluster.restore(await cluster.members[0].snapshot(), {members: ['m2']});
