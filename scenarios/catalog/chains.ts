@@ -6,6 +6,7 @@ import {InputError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import {JWT_FLAG} from '../../cluster/setup/token-key.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {canHaveUsers} from '../../cluster/traffic/users.ts';
 import type {FailpointName} from '../../server-core/release/failpoints.ts';
@@ -254,7 +255,9 @@ function withUsers(plan: Plan, prefersUsers: boolean): Plan {
   const hasConflict = alarmEndsPermissions(releases) && plan.steps.some(isOfAlarm);
   if (hasConflict && !prefersUsers) return plan;
   const steps = hasConflict ? plan.steps.filter((step) => !isOfAlarm(step)) : plan.steps;
-  return {...plan, steps, traffic: {...plan.traffic, workloads: {...plan.traffic.workloads, users: 1}}};
+  // A signed token is also valid on a member that has just started.
+  const cluster = {...plan.cluster, flags: {...plan.cluster.flags, 'auth-token': JWT_FLAG}};
+  return {...plan, cluster, steps, traffic: {...plan.traffic, workloads: {...plan.traffic.workloads, users: 1}}};
 }
 
 /** A short log, so that every absence needs a snapshot. With a long batch interval, a crash loses much of the database. */
