@@ -268,6 +268,13 @@ export class Auditor {
     }
   }
 
+  /** The operator repeats a request that gets no response, and kills a member that does not stop. So only the time shows either. */
+  *executeWithin(id: string, what: string, step: Step, limitUs: number): Fiber<void> {
+    const sinceUs = this.nowUs;
+    yield* this.execute([step]);
+    if (this.nowUs - sinceUs > limitUs) throw wrongResult(id, 'audit-response-late', {what, limitUs});
+  }
+
   /** Executes steps of the operator, and waits until the members that run serve clients. */
   *perform(...steps: readonly Step[]): Fiber<void> {
     this.close();

@@ -6,7 +6,7 @@ import type {Fiber} from '../../env/fiber.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {requestTimeoutUsOf} from '../steps/audit-settings.ts';
 import type {Auditor} from './auditor.ts';
-import {expectEqual, wrongResult} from './expect.ts';
+import {expectEqual} from './expect.ts';
 
 /** Throws WrongResult. */
 export function* auditLoneMember(auditor: Auditor): Fiber<void> {
@@ -26,12 +26,10 @@ export function* auditLoneMember(auditor: Auditor): Fiber<void> {
   });
 }
 
-/** The operator kills a member that does not stop, so only the time shows it. It waits at most for its open calls. etcd: stopServers. */
-function* restart(auditor: Auditor, member: string, state: string): Fiber<void> {
+/** A member that stops waits at most for its open calls. etcd: stopServers. */
+function restart(auditor: Auditor, member: string, state: string): Fiber<void> {
   const {settings} = auditor.cluster;
-  const [sinceUs, limitUs] = [auditor.nowUs, requestTimeoutUsOf(settings) + settings.delayUsMax];
-  yield* auditor.execute([{kind: 'restart', member}]);
-  if (auditor.nowUs - sinceUs <= limitUs) return;
   const what = `the exit after SIGTERM of ${member}, which ${state},`;
-  throw wrongResult('stop-without-quorum', 'audit-response-late', {what, limitUs});
+  const limitUs = requestTimeoutUsOf(settings) + settings.delayUsMax;
+  return auditor.executeWithin('stop-without-quorum', what, {kind: 'restart', member}, limitUs);
 }

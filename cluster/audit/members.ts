@@ -20,6 +20,7 @@ import {
   ERR_UNHEALTHY,
 } from '../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Rpc} from './auditor.ts';
+import {auditDowngradeJob} from './downgrade-job.ts';
 import {type Expected, expectEqual, expectResult, forbidden, OK} from './expect.ts';
 import {auditLoneMember} from './lone-member.ts';
 
@@ -88,6 +89,7 @@ export class MemberAudit implements Audit {
   *finish(): Fiber<void> {
     for (const {id} of this.members.filter((member) => !hasStarted(member))) yield* this.remove(id);
     yield* auditLoneMember(this.auditor);
+    yield* auditDowngradeJob(this.auditor);
   }
 
   private get voters(): readonly Listed[] {

@@ -42,7 +42,7 @@ export const REGRESSIONS: readonly Mutant[] = [
     after: '',
     rule: 'a connected quorum elects a leader, also if the member with the longest log has a lower term',
     source: 'etcd 8597361f0, #8525',
-    scenario: 'rare-elections',
+    scenario: 'leader-churn',
   },
   {
     name: 'learner-never-votes',
@@ -115,7 +115,7 @@ export const REGRESSIONS: readonly Mutant[] = [
     ],
     rule: 'entries without an effect advance the stored index too, so that no snapshot is ahead of the database',
     source: 'etcd 47038593e, #13854',
-    scenario: 'swarm',
+    scenario: 'chain-snapshots',
   },
   {
     name: 'failed-copy-exits',
@@ -320,7 +320,7 @@ export const REGRESSIONS: readonly Mutant[] = [
     after: "if (isNew && proposesV3Requests && asked.kind === 'attributes')",
     rule: 'a request to enable or cancel a downgrade is answered when it is applied',
     source: 'etcd 3de5e221a, #13694',
-    scenario: 'rolling-downgrade',
+    scenario: 'audit-members',
   },
   {
     name: 'user-without-options-exits',
