@@ -1,5 +1,5 @@
 // cluster/audit/password-client.ts: a program that gives clientv3 a name and a password, in the audit of users. It continues when its token has
-// ended, and learns why a request is rejected. clientv3 knows an ended token by the exact message of the member.
+// ended, and learns why a request is rejected. clientv3 recognises an ended token by the exact message of the member.
 // etcd: client/v3 retry_interceptor.go (shouldRefreshToken).
 
 import type {Fiber} from '../../env/fiber.ts';

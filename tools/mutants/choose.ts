@@ -8,14 +8,19 @@ import {readText} from '../../cluster/files/files.ts';
 import {MUTANTS} from './all.ts';
 import {type Mutant, mutatedFiles, type Patch} from './mutant.ts';
 import {REGRESSIONS} from './regressions.ts';
+import {KEPT_ASIDE} from './regressions-kept-aside.ts';
 import {applyPatch} from './search.ts';
 
 /** The options that choose written mutants. */
 export interface Choice {
   readonly only?: string | undefined;
   readonly regressions?: boolean;
+  readonly 'kept-aside'?: boolean;
   readonly sample?: {readonly count: number; readonly seed: number} | undefined;
 }
+
+/** Those that are kept aside run only if an option names them. */
+export const NAMED_MUTANTS: readonly Mutant[] = [...MUTANTS, ...KEPT_ASIDE];
 
 /** Those with these names, or all. */
 export function named<M extends {readonly name: string}>(mutants: readonly M[], option: string, names?: string) {
@@ -28,10 +33,16 @@ export function named<M extends {readonly name: string}>(mutants: readonly M[], 
 }
 
 /** All that the options name together; undefined if there is no such option. */
-export function chosenMutants({only, regressions, sample}: Choice): readonly Mutant[] | undefined {
+export function chosenMutants({
+  only,
+  regressions,
+  'kept-aside': keptAside,
+  sample,
+}: Choice): readonly Mutant[] | undefined {
   const parts = [
-    ...(only === undefined ? [] : [named(MUTANTS, '--only', only)]),
+    ...(only === undefined ? [] : [named(NAMED_MUTANTS, '--only', only)]),
     ...(regressions === true ? [REGRESSIONS] : []),
+    ...(keptAside === true ? [KEPT_ASIDE] : []),
     ...(sample === undefined ? [] : [Random.fromSeed(sample.seed).shuffle(MUTANTS).slice(0, sample.count)]),
   ];
   return parts.length === 0 ? undefined : [...new Set(parts.flat())];

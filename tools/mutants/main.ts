@@ -10,7 +10,7 @@ import {parseCount, parseRelease, parseSeed} from '../../cli/values.ts';
 import {runTool} from '../run-tool.ts';
 import {ROOT} from '../source-files.ts';
 import {MUTANTS} from './all.ts';
-import {checkoutAt, chosenMutants, fitted, named, patchIn} from './choose.ts';
+import {checkoutAt, chosenMutants, fitted, NAMED_MUTANTS, named, patchIn} from './choose.ts';
 import {generateMutants} from './generate.ts';
 import {measureGenerated} from './generated.ts';
 import {searchHandWritten} from './hand-written.ts';
@@ -22,6 +22,7 @@ const HELP = `npm run mutants -- [options]: makes small defects in a copy of the
 
   --only NAME,…     only these mutants
   --regressions     only those that undo a fix of etcd
+  --kept-aside      only ten more of that kind, for which nothing was tuned. They run only if an option names them
   --sample N        only N of the written mutants, drawn with --seed S (1). These options add up
   --runs N          runs for each mutant, of the scenario that suits it (500)
   --cpu SECONDS     CPU time for each mutant (no limit; with --all: 120; with --generate: 300)
@@ -51,6 +52,7 @@ Results are kept in etcdsim-out/mutants/, for each version of the code: after an
 const OPTIONS = {
   only: {type: 'string'},
   regressions: {type: 'boolean'},
+  'kept-aside': {type: 'boolean'},
   sample: {type: 'string'},
   runs: {type: 'string'},
   cpu: {type: 'string'},
@@ -96,7 +98,7 @@ const limitsOf = ({runs = '500', cpu}: Values, cpuSeconds: number) => ({
 async function searchWritten(values: Values): Promise<number> {
   refuse(values, ['search-all'], 'needs --generate');
   if (values.sample === undefined) refuse(values, ['seed'], 'needs --generate or --sample');
-  if (values.show !== undefined) return show(named(MUTANTS, '--show', values.show));
+  if (values.show !== undefined) return show(named(NAMED_MUTANTS, '--show', values.show));
   const count = values.sample === undefined ? undefined : parseCount(values.sample, '--sample', 1, MUTANTS.length);
   const sample = count === undefined ? undefined : {count, seed: parseSeed(values.seed ?? '1')};
   const mutants = chosenMutants({...values, sample}) ?? (values.patch === undefined ? MUTANTS : []);
@@ -120,7 +122,7 @@ async function searchWritten(values: Values): Promise<number> {
 }
 
 async function searchGenerated(values: Values, countText: string): Promise<number> {
-  refuse(values, ['all', 'regressions', 'sample'], 'is for written mutants; remove it or --generate');
+  refuse(values, ['all', 'regressions', 'kept-aside', 'sample'], 'is for written mutants; remove it or --generate');
   const options = {...optionsOf(values), limits: limitsOf(values, 300), searchesAll: values['search-all'] === true};
   const generated = generateMutants(parseCount(countText, '--generate', 1, 100_000), parseSeed(values.seed ?? '1'));
   if (values.show !== undefined) return show(named(generated, '--show', values.show));

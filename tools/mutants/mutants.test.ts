@@ -2,24 +2,41 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
+import {Random} from '../../base/random.ts';
 import {SCENARIOS} from '../../scenarios/catalog.ts';
 import {ROOT} from '../source-files.ts';
 import {MUTANTS} from './all.ts';
-import {mutated, mutatedFiles} from './mutant.ts';
+import {chosenMutants, NAMED_MUTANTS} from './choose.ts';
+import {type Mutant, mutated, mutatedFiles} from './mutant.ts';
+import {REGRESSIONS} from './regressions.ts';
+import {KEPT_ASIDE} from './regressions-kept-aside.ts';
+
+/** It was not known when the list of regressions was written. */
+const KEPT_ASIDE_SEED = 0x336b4e6e;
 
 const read = (file: string) => readFileSync(join(ROOT, 'server-core', file), 'utf8');
+const namesOf = (mutants: readonly Mutant[] = []) => mutants.map(({name}) => name);
 
 test('each mutant changes the server, and names a scenario of `run all`', () => {
   const scenarios = SCENARIOS.map(({name}) => name);
-  for (const mutant of MUTANTS) {
+  for (const mutant of NAMED_MUTANTS) {
     for (const [file, text] of mutatedFiles(mutant, read)) expect(text === read(file), mutant.name).toBe(false);
     expect(scenarios, mutant.name).toContain(mutant.scenario);
   }
 });
 
 test('names are unique, and there are at least 80', () => {
-  expect(new Set(MUTANTS.map(({name}) => name)).size).toBe(MUTANTS.length);
+  expect(new Set(namesOf(NAMED_MUTANTS)).size).toBe(NAMED_MUTANTS.length);
   expect(MUTANTS.length).toBeGreaterThanOrEqual(80);
+});
+
+test('the seed draws the regressions that are kept aside, and no sample has them', () => {
+  const all = namesOf([...REGRESSIONS, ...KEPT_ASIDE]).sort();
+  expect(all).toHaveLength(44);
+  const drawn = Random.fromSeed(KEPT_ASIDE_SEED).shuffle(all).slice(0, 10);
+  expect(namesOf(chosenMutants({'kept-aside': true})).sort()).toEqual(drawn.sort());
+  const others = namesOf(chosenMutants({regressions: true, sample: {count: MUTANTS.length, seed: 1}}));
+  expect(others.filter((name) => drawn.includes(name))).toEqual([]);
 });
 
 test('a mutant whose text has changed is an error', () => {

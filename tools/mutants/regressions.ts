@@ -317,7 +317,14 @@ export const REGRESSIONS: readonly Mutant[] = [
     name: 'downgrade-unanswered',
     file: 'server/apply-loop.ts',
     before: 'if (isNew && proposesV3Requests)',
-    after: "if (isNew && proposesV3Requests && asked.kind === 'attributes')",
+    after: 'if (isNew && proposesV3Requests && cluster.downgrade === job)',
+    more: [
+      {
+        file: 'server/apply-loop.ts',
+        before: 'const {hasDowngrades, proposesV3Requests} =',
+        after: 'const job = cluster.downgrade;\n    const {hasDowngrades, proposesV3Requests} =',
+      },
+    ],
     rule: 'a request to enable or cancel a downgrade is answered when it is applied',
     source: 'etcd 3de5e221a, #13694',
     scenario: 'audit-members',
@@ -334,9 +341,9 @@ export const REGRESSIONS: readonly Mutant[] = [
   {
     name: 'old-token-read-hangs',
     file: 'server/state-parts.ts',
-    before: 'const refused = checkRead(auth, caller, body, this);',
-    after: `const refused = checkRead(auth, caller, body, this);
-    if (refused === auth.behaviours.oldRevisionError) yield* this.host.untilApplied(Number.MAX_SAFE_INTEGER);`,
+    before: 'checkRead(auth, caller, body, this);',
+    after: `checkRead(auth, caller, body, this);
+    if (checkRead(auth, caller, body, this) === auth.behaviours.oldRevisionError) yield* this.host.untilApplied(Number.MAX_SAFE_INTEGER);`,
     rule: 'a read with a JWT from before a change of users is rejected, so that its client logs in again',
     source: 'etcd 91e583cba, #10218',
     scenario: 'audit-users',

@@ -1,4 +1,4 @@
-// What counts as found, and which defects the options name. The copy here prints given results instead of running campaigns.
+// When a defect is found, and which defects the options name. The copy here prints given results instead of running campaigns.
 import {mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';

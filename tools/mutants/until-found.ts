@@ -53,7 +53,7 @@ async function documentOf<T>(copy: Copy, args: readonly string[], cpuSecondsMax:
   throw new Error(`etcdsim ${args.join(' ')} has printed no result:\n${end.errors.trim()}`);
 }
 
-/** Searches for one defect, and knows which runs fail without any. */
+/** Searches for one defect, and remembers which runs fail without any. */
 export class Waiter {
   private readonly waiting: Waiting;
   private readonly verdictsWithout = new Map<string, VerdictKind>();
@@ -108,7 +108,7 @@ export class Waiter {
   }
 }
 
-/** A defect that was not found counts as the longest wait. Undefined: the median is such a one, or there is none. */
+/** A defect that was not found is treated as the longest wait. Undefined: the median is such a one, or there is none. */
 export function medianSeconds(waits: readonly Wait[]): number | undefined {
   const found = waits.flatMap(({found, cpuSeconds}) => (found === undefined ? [] : [cpuSeconds])).sort((a, b) => a - b);
   const [low, high] = [found[(waits.length - 1) >> 1], found[waits.length >> 1]];
