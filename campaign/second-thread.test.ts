@@ -1,5 +1,5 @@
 // The second thread of an explanation makes the runs that the first one would make.
-import {expect, test} from 'vitest';
+import {expect, test, vi} from 'vitest';
 import {observe} from '../explain/experiments.ts';
 import {parsePlan} from '../scenarios/plan.ts';
 import {SecondThread} from './second-thread.ts';
@@ -30,6 +30,10 @@ test('runs from the second thread are the same, and it delivers only what was ex
       taken = thread.take(second);
     }
     expect(taken).toEqual(observe(second));
+    // An answer that arrives while the event loop runs is kept.
+    thread.expect([first, second]);
+    await vi.waitUntil(() => thread.answers.size > 0, {timeout: 60_000});
+    expect(thread.take(second)).toEqual(taken);
   } finally {
     await thread.close();
   }

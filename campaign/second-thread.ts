@@ -35,6 +35,11 @@ export class SecondThread implements Lookahead {
 
   constructor(aloneSeconds = ALONE_SECONDS) {
     this.startsAt = workSeconds() + aloneSeconds;
+    // Between two searches the event loop takes the messages.
+    this.channel.onmessage = (message) => {
+      const {id, observed} = (message as {readonly data: Answer}).data;
+      this.answers.set(id, observed);
+    };
   }
 
   expect(experiments: readonly Experiment[]): void {
