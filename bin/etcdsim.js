@@ -21,7 +21,8 @@ if (!existsSync(join(root, 'cli', 'main.ts'))) {
   // Types are stripped and code is compiled once, not at every start. Threads read the variable. Without write access Node continues.
   process.env.NODE_COMPILE_CACHE ??= join(root, 'node_modules', '.cache', 'etcdsim');
   module.enableCompileCache(process.env.NODE_COMPILE_CACHE);
-  await import('../cli/main.ts');
+  const {load} = await import('./checkout.js');
+  await load(new URL('../cli/main.ts', import.meta.url).href);
 }
 
 /** @param {string} message */

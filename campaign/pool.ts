@@ -189,7 +189,12 @@ const startThread: StartWorker = (program, {heapMbMax, eventSecondsMax}, answere
     crashed(error);
     void thread.terminate();
   }, eventSecondsMax);
-  const thread = new Worker(program, {workerData: events.shared, resourceLimits: {maxOldGenerationSizeMb: heapMbMax}});
+  const isCheckout = program.pathname.endsWith('.ts');
+  const thread = new Worker(isCheckout ? new URL('../bin/checkout.js', import.meta.url) : program, {
+    argv: [program.href],
+    workerData: events.shared,
+    resourceLimits: {maxOldGenerationSizeMb: heapMbMax},
+  });
   thread.on('exit', events.stop);
   thread.on('message', answered);
   thread.on('error', crashed);
