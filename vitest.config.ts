@@ -35,7 +35,8 @@ export default defineConfig({
     experimental: {viteModuleRunner: false},
     // Tests compare the text of commands. Where CI is set, as on most CI servers, commands would colour it.
     // On a busy machine, they would print their progress.
-    env: {NO_COLOR: '1', ETCDSIM_PROGRESS: '0'},
+    // Each worker of vitest has one core: a second thread of a command would only load and compile the code again. Tests of threads pass --jobs.
+    env: {NO_COLOR: '1', ETCDSIM_PROGRESS: '0', ETCDSIM_CORES: '1'},
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },

@@ -4,6 +4,7 @@ import {fork} from 'node:child_process';
 import {availableParallelism, totalmem} from 'node:os';
 import {Worker} from 'node:worker_threads';
 import {InputError} from '../base/input-error.ts';
+import {printable} from '../base/printable.ts';
 import {watchEvents} from './endless-event.ts';
 import type {WorkerAnswer} from './serve.ts';
 
@@ -230,7 +231,16 @@ function heapMbPerThread(threadCount: number): number {
 
 /** One thread for each core, if each of them gets enough memory for a long run. */
 export const threadsOfMachine = (): number =>
-  Math.max(1, Math.min(availableParallelism(), Math.floor(memoryMb() / HEAP_MB_WANTED)));
+  Math.max(1, Math.min(coreCount(), Math.floor(memoryMb() / HEAP_MB_WANTED)));
+
+/** ETCDSIM_CORES is for machines that are shared, as by the workers of a test runner. Throws InputError. */
+export function coreCount(): number {
+  const text = process.env['ETCDSIM_CORES'] ?? '';
+  if (text === '') return availableParallelism();
+  if (!/^[1-9]\d*$/.test(text))
+    throw new InputError(`ETCDSIM_CORES=${printable(text)}: write a whole number from 1 on, or remove the variable`);
+  return Number(text);
+}
 
 /** For all threads together. */
 function memoryMb(): number {

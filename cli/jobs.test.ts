@@ -1,5 +1,5 @@
 // `--jobs` has the forms of vitest and Playwright.
-import {expect, test} from 'vitest';
+import {afterEach, expect, test, vi} from 'vitest';
 import {parseJobs} from './jobs.ts';
 
 test.each([
@@ -15,4 +15,15 @@ test.each([
 
 test.each(['0', '0%', '101%', '257', '1.5', 'all', ''])('--jobs %j is a mistake', (text) => {
   expect(() => parseJobs(text)).toThrow('a part of the cores such as 50%, or auto');
+});
+
+afterEach(() => void vi.unstubAllEnvs());
+
+test('ETCDSIM_CORES is the number of cores', () => {
+  vi.stubEnv('ETCDSIM_CORES', '1');
+  expect(parseJobs('auto')).toBe(1);
+  vi.stubEnv('ETCDSIM_CORES', '6');
+  expect(parseJobs('50%')).toBe(3);
+  vi.stubEnv('ETCDSIM_CORES', 'all');
+  expect(() => parseJobs('auto')).toThrow('ETCDSIM_CORES=all: write a whole number');
 });

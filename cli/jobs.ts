@@ -1,12 +1,11 @@
 // cli/jobs.ts: the number of threads that `--jobs` stands for.
-import {availableParallelism} from 'node:os';
 import {InputError} from '../base/input-error.ts';
-import {threadsOfMachine} from '../campaign/pool.ts';
+import {coreCount, threadsOfMachine} from '../campaign/pool.ts';
 
 const JOBS_MAX = 256;
 
 /** `auto`, a part of the cores as in `50%`, or a number. `auto`: what that word means for this command, if not all cores. */
-export function parseJobs(text = 'auto', auto = threadsOfMachine(), cores = availableParallelism()): number {
+export function parseJobs(text = 'auto', auto = threadsOfMachine(), cores = coreCount()): number {
   if (text === 'auto') return Math.min(JOBS_MAX, Math.max(1, auto));
   const [, digits, percent] = /^(\d+)(%)?$/.exec(text) ?? [];
   const value = Number(digits);

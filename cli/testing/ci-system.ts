@@ -142,7 +142,16 @@ export class CiSystem {
   private run([program = '', ...args]: readonly string[], variables: Variables, result: JobResult): Promise<void> {
     const {PATH, TMPDIR} = process.env;
     const npm = {npm_config_offline: 'true', npm_config_update_notifier: 'false'};
-    const env = {PATH, TMPDIR, HOME: this.root, NO_COLOR: '1', ...npm, ...variables, ...this.variables};
+    const env = {
+      PATH,
+      TMPDIR,
+      HOME: this.root,
+      NO_COLOR: '1',
+      ETCDSIM_CORES: '1',
+      ...npm,
+      ...variables,
+      ...this.variables,
+    };
     return new Promise((done) => {
       execFile(program, args, {cwd: result.folder, env}, (error, stdout, stderr) => {
         result.status ||= error === null ? 0 : Number(error.code ?? -1);
