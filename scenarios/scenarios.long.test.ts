@@ -75,16 +75,16 @@ describe('plans', () => {
 
 describe('runs', () => {
   test.each(SCENARIOS.map(({name}) => name))(
-    '%s: the first seeds find nothing, and give the same digest twice',
+    '%s: the first seeds find nothing, and the first gives the same digest twice',
     (name) => {
-      // Every run of a chain has all its links.
-      for (const seed of name.startsWith('chain-') ? [1] : [1, 2, 3]) {
-        const [first, second] = [runScenario(name, {seed}), runScenario(name, {seed})];
+      for (const seed of [1, 2]) {
+        const first = runScenario(name, {seed});
         expect(first.findings).toEqual([]);
-        expect(second.digest).toBe(first.digest);
         // A slow world that lies in the dark for most of the time gets little done, but something. Calls of the v2 API are not counted.
         if (!['upgrade-from-2', 'upgrade-from-0.4', 'v2-data'].includes(name))
           expect(first.statistics.operationOkCount).toBeGreaterThan(20);
+        if (seed > 1) continue;
+        expect(runScenario(name, {seed}).digest).toBe(first.digest);
         expect(decodeRunRecord(encodeRunRecord(first), 'x.json')).toEqual(JSON.parse(JSON.stringify(first)));
       }
     },

@@ -1,7 +1,7 @@
 // Generated mutants: equal seeds give equal lists, and one mutant passes through the unit tests and a campaign.
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {expect, test} from 'vitest';
+import {afterAll, expect, test} from 'vitest';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 import {ROOT} from '../source-files.ts';
 import {generateMutants} from './generate.ts';
@@ -9,6 +9,10 @@ import {diffLines, mutated} from './mutant.ts';
 import {countAt, measureReach, reachIn} from './reach.ts';
 import {CRASH, MutantCopy, NOT_STARTED, nextSeeds} from './search.ts';
 import {runUnitTests} from './unit-tests.ts';
+
+// One for all tests: the first start of a copy must compile all its code.
+const copy = new MutantCopy();
+afterAll(() => copy.remove());
 
 test('equal seeds give equal mutants, a longer list begins with the shorter one, and another seed gives others', () => {
   const mutants = generateMutants(12, 7);
@@ -79,25 +83,20 @@ test('the unit tests and a campaign notice a mutant, and the unit tests pass wit
     after: '',
     scenarios: ['replace-all-members'],
   };
-  const copy = new MutantCopy();
   const limits = {cpuSecondsMax: 600, isStopped: () => false};
   const testsOf = async () => (await runUnitTests(copy.folder, 'membership', limits))?.failure;
-  try {
-    expect(await testsOf()).toBeUndefined();
-    expect(await copy.with(mutant, testsOf)).toContain('membership.test.ts');
-    const search = {from: NOT_STARTED, limits: {runsMax: 4, cpuSecondsMax: 600}, isStopped: () => false};
-    const progress = await copy.search(mutant, search, () => {});
-    expect(progress.problem).toBeUndefined();
-    expect(progress.check).toBeDefined();
-    const wanted = {part: 'membership', scenarios: ['healthy'], seedCount: 2};
-    const reach = (await measureReach(copy, wanted, () => false)) ?? {};
-    const text = readFileSync(join(copy.folder, 'server-core/membership/cluster.ts'), 'utf8');
-    const countOf = (code: string) => countAt(reach, 'membership/cluster.ts', text.indexOf(code));
-    expect(countOf('this.versionsSeen.add(text)')).toBeGreaterThan(0);
-    expect(countOf('this.byId.delete(id)')).toBe(0);
-  } finally {
-    copy.remove();
-  }
+  expect(await testsOf()).toBeUndefined();
+  expect(await copy.with(mutant, testsOf)).toContain('membership.test.ts');
+  const search = {from: NOT_STARTED, limits: {runsMax: 4, cpuSecondsMax: 600}, isStopped: () => false};
+  const progress = await copy.search(mutant, search, () => {});
+  expect(progress.problem).toBeUndefined();
+  expect(progress.check).toBeDefined();
+  const wanted = {part: 'membership', scenarios: ['healthy'], seedCount: 2};
+  const reach = (await measureReach(copy, wanted, () => false)) ?? {};
+  const text = readFileSync(join(copy.folder, 'server-core/membership/cluster.ts'), 'utf8');
+  const countOf = (code: string) => countAt(reach, 'membership/cluster.ts', text.indexOf(code));
+  expect(countOf('this.versionsSeen.add(text)')).toBeGreaterThan(0);
+  expect(countOf('this.byId.delete(id)')).toBe(0);
 });
 
 // The limits are CPU time, which can take minutes on a busy machine.
@@ -111,23 +110,16 @@ test('a campaign reports a member that loops; a run that is stopped before that 
     after: '  setVersion(version: string, isNew = true): void {\n    while (version !== "");\n',
     scenarios: ['healthy'],
   };
-  const copy = new MutantCopy();
   const isStopped = () => false;
-  try {
-    const limits = {runsMax: 4, cpuSecondsMax: 600, runSecondsMax: 10};
-    const progress = await copy.search(mutant, {from: NOT_STARTED, limits, isStopped}, () => {});
-    expect(progress).toMatchObject({problem: 'a run does not end', runCount: 0, errorCount: 0});
-    expect(progress.check).toBeUndefined();
-    const patient = {from: NOT_STARTED, limits: {runsMax: 4, cpuSecondsMax: 600}, isStopped};
-    const {check, message} = await copy.search(mutant, patient, () => {});
-    expect([check, message]).toEqual([CRASH, expect.stringMatching(/^EndlessEvent: .* busy with event \d+ for 20 s/)]);
-    const tests = await copy.with(mutant, () =>
-      runUnitTests(copy.folder, 'membership', {cpuSecondsMax: 10, isStopped}),
-    );
-    expect(tests?.failure).toBe('the tests do not end');
-  } finally {
-    copy.remove();
-  }
+  const limits = {runsMax: 4, cpuSecondsMax: 600, runSecondsMax: 10};
+  const progress = await copy.search(mutant, {from: NOT_STARTED, limits, isStopped}, () => {});
+  expect(progress).toMatchObject({problem: 'a run does not end', runCount: 0, errorCount: 0});
+  expect(progress.check).toBeUndefined();
+  const patient = {from: NOT_STARTED, limits: {runsMax: 4, cpuSecondsMax: 600}, isStopped};
+  const {check, message} = await copy.search(mutant, patient, () => {});
+  expect([check, message]).toEqual([CRASH, expect.stringMatching(/^EndlessEvent: .* busy with event \d+ for 20 s/)]);
+  const tests = await copy.with(mutant, () => runUnitTests(copy.folder, 'membership', {cpuSecondsMax: 10, isStopped}));
+  expect(tests?.failure).toBe('the tests do not end');
 });
 
 test('a failure that a known bug causes is not counted as found', {timeout: 900_000}, async () => {
@@ -135,14 +127,9 @@ test('a failure that a known bug causes is not counted as found', {timeout: 900_
   expect(runScenario('mixed-forever', {seed}).verdict).toBe('violation');
   const text = 'export class Cluster {\n';
   const harmless = {name: 'harmless', file: 'membership/cluster.ts', before: text, after: `${text}\n`};
-  const copy = new MutantCopy();
-  try {
-    const from = {...NOT_STARTED, runCount: seed - 1};
-    const search = {from, limits: {runsMax: seed + 1, cpuSecondsMax: 600}, isStopped: () => false};
-    const progress = await copy.search({...harmless, scenarios: ['mixed-forever']}, search, () => {});
-    expect(progress.check).toBeUndefined();
-    expect(progress.runCount).toBeGreaterThan(seed);
-  } finally {
-    copy.remove();
-  }
+  const from = {...NOT_STARTED, runCount: seed - 1};
+  const search = {from, limits: {runsMax: seed + 1, cpuSecondsMax: 600}, isStopped: () => false};
+  const progress = await copy.search({...harmless, scenarios: ['mixed-forever']}, search, () => {});
+  expect(progress.check).toBeUndefined();
+  expect(progress.runCount).toBeGreaterThan(seed);
 });
