@@ -26,6 +26,8 @@ function record(findings: readonly Finding[], digest = '0000000000000001'): RunR
     digest,
     statistics,
     timeline: [],
+    members: [],
+    operations: [],
   } as unknown as RunRecord;
 }
 

@@ -65,7 +65,8 @@ test('leases that differ after a snapshot stay the failure', async () => {
 
 test('a fix that leaves a failure is possibly the cause, in the text and in the table', () =>
   withHalfFix(async () => {
-    const plan = parsePlan({planVersion: 1, ...STALLED_LEADER}, 'plan');
+    const traffic = {...STALLED_LEADER.traffic, workloads: {leaseHolders: 8}};
+    const plan = parsePlan({planVersion: 1, ...STALLED_LEADER, traffic}, 'plan');
     const failed = failedRunIn(runPlan(plan, {seed: 1}).record, plan);
     if (failed === undefined) throw new Error('the run does not fail');
     const run = withFirstFinding(failed);
@@ -74,7 +75,9 @@ test('a fix that leaves a failure is possibly the cause, in the text and in the 
       certainty: 'possible',
     } as const;
     const sample = {runs: 6, failing: [0, 1, 2, 3, 4, 5]};
-    const failure = proved(run, suspected, sample, () => true);
+    // With the fix, the third and the sixth seed still fail. Two of six are too many for that bug; one of five is not.
+    expect(proved(run, suspected, sample, () => true).certainty).toBe('unknown');
+    const failure = proved(run, suspected, {runs: 5, failing: [0, 1, 2, 3, 4]}, () => true);
     expect(causeOf(failure)).toMatchObject({
       ids: ['15247'],
       certainty: 'possible',
