@@ -25,15 +25,20 @@ const loaded = await Promise.all(
 );
 const cases = loaded.flat();
 
-/** First and last release of every stretch in which the case should behave in one way. */
+/** First and last release of every stretch in which the case should behave in one way, and the last one of each minor. */
 function boundariesOf(one: Case): string[] {
   const {brokenIn, notSimulated} = one.options;
   const broken = new Set(brokenIn === undefined ? [] : releasesIn(brokenIn, one.title));
   const wrong = new Set(notSimulated === undefined ? [] : releasesIn(notSimulated.releases, one.title));
   const all = releasesFor(one);
   const kindOf = (release: string | undefined) =>
-    release === undefined ? '' : `${minorOf(release)} ${broken.has(release)} ${wrong.has(release)}`;
-  return all.filter((release, i) => kindOf(all[i - 1]) !== kindOf(release) || kindOf(all[i + 1]) !== kindOf(release));
+    release === undefined ? '' : `${broken.has(release)} ${wrong.has(release)}`;
+  return all.filter(
+    (release, i) =>
+      kindOf(all[i - 1]) !== kindOf(release) ||
+      kindOf(all[i + 1]) !== kindOf(release) ||
+      minorOf(all[i + 1] ?? release) !== minorOf(release),
+  );
 }
 
 const verified = new Set([...KNOWN_BUGS.values()].map((bug) => `${bug.case}.case.ts`));
