@@ -37,6 +37,7 @@ const MISTAKES = [
   ['partition m1 shape=round', 'fault partition: shape:'],
   ['failpoint m1', 'fault failpoint: name:'],
   ['start m1', 'm1: not down'],
+  ['resume m3', 'm3: not paused'],
   ['restart m1 9.9', '9.9'],
   ['add m4', 'write it as: add [learner]'],
   ['remove all', 'at least one member'],
@@ -53,6 +54,7 @@ test('a mistake gets one message, and changes nothing', async () => {
       expect(error, line).toBeInstanceOf(InputError);
       expect(error.message).toContain(message);
     }
+    expect(await run('promote m2')).toBe('m2 is a voter');
     expect([states(), cluster.named]).toEqual([Array(3).fill('serving'), ['m1', 'm2', 'm3']]);
   });
 });

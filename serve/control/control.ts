@@ -134,6 +134,8 @@ export class Control {
         const release = second === undefined ? undefined : releaseNamed(second, verb);
         const members = await this.machines.named(first);
         await this.onMembers(verb, members, release);
+        // A client can have promoted it before, so only the result is certain.
+        if (verb === 'promote') return members.map(({name}) => `${name} is a voter`).join('\n');
         return `${verb} ${members.map(({name}) => name).join()}${release === undefined ? '' : ` ${release}`}`;
       }
     }
@@ -150,6 +152,8 @@ export class Control {
       if (down.length === 0) throw new InputError(`${members.map(({name}) => name).join()}: not down; use restart`);
       return this.start(down, release);
     }
+    if (verb === 'resume' && !members.some((member) => machines.isPaused(member)))
+      throw new InputError(`${members.map(({name}) => name).join()}: not paused; heal ends all other faults`);
     if (verb === 'move-leader' && members.length > 1) throw new InputError('name one member');
     if (verb === 'remove' && cluster.members.every((member) => members.includes(member)))
       throw new InputError('a cluster needs at least one member');
