@@ -21,7 +21,7 @@ function* bytesOf(path: string, isDocument: boolean): Generator<Uint8Array> {
   const file = explained(path, 'read', () => openSync(path, 'r'));
   try {
     const stats = fstatSync(file);
-    if (stats.isDirectory()) throw new InputError(`${path}: is a directory`);
+    if (stats.isDirectory()) throw new InputError(`${path}: is a directory; name a file in it`);
     requireSize(stats.size);
     const buffer = Buffer.allocUnsafe(CHUNK_SIZE);
     // A pipe has no size until it ends.
