@@ -1,0 +1,143 @@
+// What all chain scenarios share: their releases, a short log, and few clients of many kinds, which keep the runs cheap.
+import * as fc from 'fast-check';
+import {DEFAULTS} from '../../base/defaults.ts';
+import {InputError} from '../../base/input-error.ts';
+import {Random} from '../../base/random.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import {JWT_FLAG} from '../../cluster/setup/token-key.ts';
+import type {Step} from '../../cluster/steps/steps.ts';
+import {canHaveUsers} from '../../cluster/traffic/users.ts';
+import {isSince, minorOf} from '../../server-core/release/release.ts';
+import type {Flags} from '../../server-core/server/qualify-flags.ts';
+import {between} from '../draw.ts';
+import {forReleases} from '../draw-flags.ts';
+import {alarmEndsPermissions} from '../draw-workloads.ts';
+import type {LifeDraw, LifeParts} from '../operations/draw-life.ts';
+import {lifeScenario} from '../operations/draw-life.ts';
+import {checkDowngradePath, checkOneHop} from '../operations/paths.ts';
+import type {Plan} from '../plan-schema.ts';
+import {releasesOf} from '../plan-schema.ts';
+import type {Scenario} from '../scenario.ts';
+import {scenario} from '../scenario.ts';
+
+/** Older members have no learners, and most have known bugs that every chain would meet. */
+const FIRST = '3.4.0';
+/** Members of older releases give no valid token after a restore or an upgrade: #12165. */
+const hasLastingTokens = (release: string): boolean => isSince(release, '3.4.28');
+
+export interface ChainDraw extends Pick<LifeDraw, 'path' | 'newName'> {
+  /** All members, in a drawn order. */
+  readonly order: readonly string[];
+  readonly random: Random;
+  /** A drawn way to take a member down. */
+  readonly how: () => 'stop' | 'kill';
+}
+
+export interface Chain extends Pick<Scenario, 'name' | 'summary' | 'promise'>, Pick<LifeParts, 'direction'> {
+  readonly steps: (draw: ChainDraw) => Step[];
+  readonly faults?: fc.Arbitrary<Fault[]>;
+  /** With the names of 3.6. */
+  readonly flags?: Flags;
+  /** In place of the usual ones. */
+  readonly workloads?: Plan['traffic']['workloads'];
+}
+
+const USUAL_WORKLOADS = {compactors: 1, leaseHolders: 1, longLeaseHolders: 1};
+
+/** Up to 3.5 an alarm ends the check of permissions, so a run has users or alarms there. */
+function withUsers(plan: Plan, prefersUsers: boolean): Plan {
+  const releases = releasesOf(plan);
+  if (!canHaveUsers(releases) || !releases.every(hasLastingTokens)) return plan;
+  const isOfAlarm = ({kind}: Step): boolean => kind === 'raise-alarm' || kind === 'disarm-alarms';
+  const hasConflict = alarmEndsPermissions(releases) && plan.steps.some(isOfAlarm);
+  if (hasConflict && !prefersUsers) return plan;
+  const steps = hasConflict ? plan.steps.filter((step) => !isOfAlarm(step)) : plan.steps;
+  // A signed token is also valid on a member that has just started.
+  const cluster = {...plan.cluster, flags: {...plan.cluster.flags, 'auth-token': JWT_FLAG}};
+  return {...plan, cluster, steps, traffic: {...plan.traffic, workloads: {...plan.traffic.workloads, users: 1}}};
+}
+
+/** A short log, so that every absence needs a snapshot. With a long batch interval, a crash loses much of the database. */
+function dense(plan: Plan, {faults = fc.constant([]), flags = {}, workloads}: Chain): fc.Arbitrary<Plan> {
+  const drawn = fc.record({
+    faults,
+    snapshotCount: between(8, 14),
+    batchInterval: fc.constantFrom('100ms', '1s', '1s'),
+    prefersUsers: fc.boolean(),
+  });
+  return fc.noBias(drawn).map(({faults, snapshotCount, batchInterval, prefersUsers}) => {
+    const all = {...flags, 'backend-batch-interval': batchInterval, 'compaction-batch-limit': '10'};
+    const lines = Object.entries(all).map(([name, value]) => ({[name]: value}));
+    const changed: Plan = {
+      ...plan,
+      cluster: {
+        ...plan.cluster,
+        snapshotCount,
+        snapshotCatchUpEntries: 2,
+        flags: forReleases(releasesOf(plan), lines, {}),
+      },
+      world: {...DEFAULTS.world},
+      traffic: {
+        ...plan.traffic,
+        clientCount: 3,
+        operationsPerSecond: 30,
+        valueSizeBytes: 8,
+        requestTimeoutUs: SECOND_US,
+        weights: {...DEFAULTS.traffic.weights, put: 50, get: 10, pastRange: 5},
+        watcherCount: 3,
+        leaseHolderCount: 0,
+        workloads: workloads ?? USUAL_WORKLOADS,
+      },
+      faults,
+      steps: [...plan.steps, {kind: 'wait-healthy'}],
+    };
+    return workloads === undefined ? withUsers(changed, prefersUsers) : changed;
+  });
+}
+
+const PATHS = {
+  same: [['3.4.45'], ['3.5.33'], ['3.6.14'], ['3.7.1']],
+  up: [
+    ['3.4.45', '3.5.33'],
+    ['3.5.33', '3.6.14'],
+    ['3.6.14', '3.7.1'],
+  ],
+  down: [
+    ['3.6.14', '3.5.33'],
+    ['3.7.1', '3.6.14'],
+  ],
+};
+
+function checkPath(name: string, path: readonly string[], direction: Chain['direction']): void {
+  if (direction === 'up') checkOneHop(name, path);
+  if (direction === 'down') checkDowngradePath(name, path);
+  const count = direction === undefined ? 1 : 2;
+  if (path.length === count && path.every((release) => isSince(release, FIRST))) return;
+  const wanted = count === 1 ? 'one release' : 'two releases';
+  throw new InputError(`${name} takes ${wanted} from ${minorOf(FIRST)} on, not ${path.join(',')}`);
+}
+
+export function scenarioOf(chain: Chain): Scenario {
+  const {name, summary, promise, direction} = chain;
+  const life = lifeScenario({
+    name,
+    summary,
+    promise,
+    ...(direction === undefined ? {takesOneRelease: true} : {direction}),
+    paths: fc.noBias(fc.constantFrom(...PATHS[direction ?? 'same'])),
+    checkPath: (_, path) => checkPath(name, path, direction),
+    memberCounts: [3],
+    isCalm: () => true,
+    steps: ({path, newName, rolling: {order}, lot}) => {
+      const random = Random.fromSeed(lot).stream(order.join());
+      return chain.steps({path, newName, order, random, how: () => random.pick(['stop', 'kill', 'kill'] as const)});
+    },
+  });
+  return scenario({
+    ...life,
+    hasPlainTraffic: true,
+    isComplete: true,
+    plansFor: (choice) => life.plansFor(choice).chain((plan) => dense(plan, chain)),
+  });
+}
