@@ -7,7 +7,7 @@ import {LEASE_MUTANTS} from './lease.ts';
 import {MAINTENANCE_MUTANTS} from './maintenance.ts';
 import {MEMBERSHIP_MUTANTS} from './membership.ts';
 import type {Mutant} from './mutant.ts';
-import {REGRESSIONS} from './regressions.ts';
+import {REGRESSIONS} from './regressions/all.ts';
 import {REPLICATION_MUTANTS} from './replication.ts';
 import {STORAGE_MUTANTS} from './storage.ts';
 import {V2_MUTANTS} from './v2.ts';

@@ -6,8 +6,8 @@ import {InputError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
 import {readText} from '../../cluster/files/files.ts';
 import {MUTANTS} from './all.ts';
-import {type Mutant, mutatedFiles, type Patch} from './mutant.ts';
-import {REGRESSIONS} from './regressions.ts';
+import {MisfitError, type Mutant, mutatedFiles, type Patch} from './mutant.ts';
+import {REGRESSIONS} from './regressions/all.ts';
 import {KEPT_ASIDE} from './regressions-kept-aside.ts';
 import {applyPatch} from './search.ts';
 
@@ -63,8 +63,9 @@ export async function fitted(mutants: readonly Mutant[], checkout: string): Prom
     try {
       mutatedFiles(mutant, (file) => readFileSync(join(checkout, 'server-core', file), 'utf8'));
       return true;
-    } catch {
-      return false;
+    } catch (error) {
+      if (error instanceof MisfitError || (error as NodeJS.ErrnoException).code === 'ENOENT') return false;
+      throw error;
     }
   };
   if (mutants.every(fits)) return [...mutants];

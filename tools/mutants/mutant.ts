@@ -42,10 +42,14 @@ export interface Mutant extends Omit<Defect, 'scenarios'> {
 
 type Named = Replacement & Pick<Defect, 'name'>;
 
-/** The text with one replacement. Throws if the code has changed. */
+/** The code has changed since the mutant was written. */
+export class MisfitError extends Error {}
+
+/** The text with one replacement. Throws MisfitError if the code has changed. */
 export function mutated({name, file, before, after}: Named, text: string): string {
   const count = text.split(before).length - 1;
-  if (count !== 1) throw new Error(`mutant ${name}: its text occurs ${count} times in server-core/${file}, not once`);
+  if (count !== 1)
+    throw new MisfitError(`mutant ${name}: its text occurs ${count} times in server-core/${file}, not once`);
   return text.replace(before, () => after);
 }
 

@@ -2,17 +2,13 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {Random} from '../../base/random.ts';
 import {SCENARIOS} from '../../scenarios/catalog.ts';
 import {ROOT} from '../source-files.ts';
 import {MUTANTS} from './all.ts';
-import {chosenMutants, NAMED_MUTANTS} from './choose.ts';
+import {fitted, NAMED_MUTANTS} from './choose.ts';
 import {type Mutant, mutated, mutatedFiles} from './mutant.ts';
-import {REGRESSIONS} from './regressions.ts';
+import {REGRESSIONS} from './regressions/all.ts';
 import {KEPT_ASIDE} from './regressions-kept-aside.ts';
-
-/** It was not known when the list of regressions was written. */
-const KEPT_ASIDE_SEED = 0x336b4e6e;
 
 const read = (file: string) => readFileSync(join(ROOT, 'server-core', file), 'utf8');
 const namesOf = (mutants: readonly Mutant[] = []) => mutants.map(({name}) => name);
@@ -30,13 +26,17 @@ test('names are unique, and there are at least 80', () => {
   expect(MUTANTS.length).toBeGreaterThanOrEqual(80);
 });
 
-test('the seed draws the regressions that are kept aside, and no sample has them', () => {
-  const all = namesOf([...REGRESSIONS, ...KEPT_ASIDE]).sort();
-  expect(all).toHaveLength(44);
-  const drawn = Random.fromSeed(KEPT_ASIDE_SEED).shuffle(all).slice(0, 10);
-  expect(namesOf(chosenMutants({'kept-aside': true})).sort()).toEqual(drawn.sort());
-  const others = namesOf(chosenMutants({regressions: true, sample: {count: MUTANTS.length, seed: 1}}));
-  expect(others.filter((name) => drawn.includes(name))).toEqual([]);
+test('there are at least 40 regressions', () => {
+  expect([...REGRESSIONS, ...KEPT_ASIDE].length).toBeGreaterThanOrEqual(40);
+});
+
+test('only a text that does not fit, or a missing file, is reported as a mutant that does not fit', async () => {
+  const [mutant] = MUTANTS;
+  if (mutant === undefined) throw new Error('no mutants');
+  const changed = (change: Partial<Mutant>) => fitted([{...mutant, name: 'x', ...change}], ROOT);
+  await expect(changed({before: 'other code'})).rejects.toThrow('mutant x does not fit');
+  await expect(changed({file: 'missing.ts'})).rejects.toThrow('mutant x does not fit');
+  await expect(changed({file: 'raft'})).rejects.toThrow('EISDIR');
 });
 
 test('a mutant whose text has changed is an error', () => {

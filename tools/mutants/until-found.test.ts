@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {MUTANTS} from './all.ts';
 import {checkoutAt, chosenMutants, fitted, patchIn} from './choose.ts';
-import {REGRESSIONS} from './regressions.ts';
+import {REGRESSIONS} from './regressions/all.ts';
 import {applyPatch, CRASH, type Failure} from './search.ts';
 import {type Copy, medianSeconds, Waiter} from './until-found.ts';
 
