@@ -47,6 +47,7 @@ export class PostgresPlanner implements PlannedQueue {
   private runSeconds: number | undefined;
   private rejection: string | null = null;
   private isStopped = false;
+  private lastPlan: Promise<void> | undefined;
 
   /** Offers the campaign of the folder to the workers. Throws InputError. */
   static async open(database: Database, folder: FolderQueue): Promise<PostgresPlanner> {
@@ -71,9 +72,12 @@ export class PostgresPlanner implements PlannedQueue {
     this.order = new RunOrder(spec);
   }
 
+  /** Calls take turns: between planning and inserting, a second one would see no jobs, and plan all runs again. */
   async plan(): Promise<void> {
+    const mine = Promise.allSettled([this.lastPlan]).then(() => this.copyAndPlan());
+    this.lastPlan = mine;
     try {
-      await this.copyAndPlan();
+      await mine;
     } catch (error) {
       // stop() follows, and reports it.
       if (!(error instanceof DatabaseProblem && this.database.isEnding)) throw error;

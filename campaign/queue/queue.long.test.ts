@@ -216,6 +216,23 @@ describe.skipIf(programs === undefined)('the database', () => {
     expect([await jobs(planner.key), await queue.take(), queue.ended.aborted]).toEqual([[], 'never', true]);
   });
 
+  test('calls of plan() at the same time plan each run once', async () => {
+    const database = await connect();
+    const planner = kept(await PostgresPlanner.open(database, await openFolder(specOf(3), newOut())));
+    const {insert} = database.boss;
+    let second: Promise<void> | undefined;
+    // The second call comes when the runs are planned, but not inserted. It has half a second to overtake the first.
+    database.boss.insert = async (...given) => {
+      database.boss.insert = insert;
+      second = planner.plan();
+      await Promise.race([second, new Promise((resolve) => setTimeout(resolve, 500))]);
+      return database.boss.insert(...given);
+    };
+    await planner.plan();
+    await second;
+    expect((await jobs(planner.key)).flatMap(({data}) => data.runs).sort()).toEqual([0, 1, 2]);
+  });
+
   test('the job of a killed worker returns, and that of a slow one does not', async () => {
     const spec = specOf(2);
     const one = await openDatabase(spec);
