@@ -2,13 +2,19 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
+import {Random} from '../../base/random.ts';
 import {SCENARIOS} from '../../scenarios/catalog.ts';
 import {ROOT} from '../source-files.ts';
 import {MUTANTS} from './all.ts';
-import {fitted, NAMED_MUTANTS} from './choose.ts';
+import {chosenMutants, fitted, NAMED_MUTANTS} from './choose.ts';
 import {type Mutant, mutated, mutatedFiles} from './mutant.ts';
 import {REGRESSIONS} from './regressions/all.ts';
 import {KEPT_ASIDE} from './regressions-kept-aside.ts';
+
+/** It was not known when the list of the draw was written. */
+const KEPT_ASIDE_SEED = 0x0c41aa1b;
+/** The other regressions that took part in the draw. */
+const NOT_DRAWN = ['logged-put-exits', 'old-version-metric-stays', 'storage-update-blocks-apply'];
 
 const read = (file: string) => readFileSync(join(ROOT, 'server-core', file), 'utf8');
 const namesOf = (mutants: readonly Mutant[] = []) => mutants.map(({name}) => name);
@@ -30,7 +36,15 @@ test('there are at least 40 regressions', () => {
   expect([...REGRESSIONS, ...KEPT_ASIDE].length).toBeGreaterThanOrEqual(40);
 });
 
-test('only a text that does not fit, or a missing file, is reported as a mutant that does not fit', async () => {
+test('the seed draws the regressions that are kept aside, and no sample has them', () => {
+  const all = [...NOT_DRAWN, ...namesOf(KEPT_ASIDE)].sort();
+  const drawn = Random.fromSeed(KEPT_ASIDE_SEED).shuffle(all).slice(0, 10);
+  expect(namesOf(chosenMutants({'kept-aside': true})).sort()).toEqual(drawn.sort());
+  const others = namesOf(chosenMutants({regressions: true, sample: {count: MUTANTS.length, seed: 1}}));
+  expect(all.filter((name) => others.includes(name))).toEqual(NOT_DRAWN.toSorted());
+});
+
+test('only code that differs, or a missing file, is reported as a mutant that does not fit', async () => {
   const [mutant] = MUTANTS;
   if (mutant === undefined) throw new Error('no mutants');
   const changed = (change: Partial<Mutant>) => fitted([{...mutant, name: 'x', ...change}], ROOT);

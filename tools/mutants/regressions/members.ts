@@ -153,4 +153,55 @@ export const MEMBER_REGRESSIONS: readonly Mutant[] = [
     source: 'etcd 758fc0f8a, #13405',
     scenario: 'rolling-downgrade',
   },
+  {
+    name: 'old-version-metric-stays',
+    file: 'api/metrics.ts',
+    before: 'truth(version === current)',
+    after: 'truth(current !== undefined)',
+    rule: 'after an upgrade, etcd_cluster_version is 1 for the new version only',
+    source: 'etcd 9c4194f6e, #11233',
+    scenario: 'rolling-upgrade',
+  },
+  {
+    name: 'storage-update-blocks-apply',
+    file: 'server/version-monitor.ts',
+    before: 'const backend = this.parts.backend();\n    const batch = yield* backend.takeLock();',
+    after: '',
+    more: [
+      {
+        file: 'server/version-monitor.ts',
+        before: 'const walVersion = yield* this.walVersion(current, target);',
+        after: `const backend = this.parts.backend();
+    const batch = yield* backend.takeLock();
+    const walVersion = yield* this.walVersion(current, target);`,
+      },
+      {
+        file: 'server/version-monitor.ts',
+        before: 'migrateSchema(batch, behaviours, options);',
+        after:
+          'migrateSchema(batch, behaviours, options) ?? (cluster.isLocked ? void (yield* waitFor(NO_END)) : undefined);',
+      },
+      {
+        file: 'membership/cluster.ts',
+        before: 'private changes = 0;',
+        after: 'private changes = 0;\n  isLocked = false;',
+      },
+      {
+        file: 'server/apply-loop.ts',
+        before: "yield* backend.takeLock();\n    if (request.kind === 'version')",
+        after:
+          "cluster.isLocked = isNew;\n    yield* backend.takeLock();\n    cluster.isLocked = false;\n    if (request.kind === 'version')",
+      },
+      {
+        file: 'server/apply-loop.ts',
+        before: 'yield* backend.takeLock();\n      config.log?.(changesMember(',
+        after:
+          'cluster.isLocked = isNew;\n      yield* backend.takeLock();\n      cluster.isLocked = false;\n      config.log?.(changesMember(',
+      },
+    ],
+    imports: "import {NEVER as NO_END, until as waitFor} from '../../env/fiber.ts';",
+    rule: 'a member continues if it applies a change of the cluster while it updates its storage version',
+    source: 'etcd 9d47a97b0, #13405',
+    scenario: 'rolling-downgrade',
+  },
 ];

@@ -1,5 +1,6 @@
 // tools/mutants/regressions/storage.ts: undone fixes of keys, leases, the database and its snapshots.
 import type {Mutant} from '../mutant.ts';
+import {END_MEMBER} from '../mutant.ts';
 
 export const STORAGE_REGRESSIONS: readonly Mutant[] = [
   {
@@ -108,5 +109,21 @@ export const STORAGE_REGRESSIONS: readonly Mutant[] = [
     rule: 'an expired lease is revoked, also if the first proposal for that is lost',
     source: 'etcd dc8a31eaf, #10693',
     scenario: 'leader-churn',
+  },
+  {
+    name: 'logged-put-exits',
+    file: 'server/apply-loop.ts',
+    before: 'const tookUs = env.clock.monotonicUs() - startedUs;',
+    after: `const tookUs = env.clock.monotonicUs() - startedUs;
+    const hasValue = (op: RaftRequestBody | {kind: 'none'}): boolean =>
+      op.kind === 'txn'
+        ? op.request.compare.some(({operand}) => operand?.kind === 'value') || [...op.request.success, ...op.request.failure].some(hasValue)
+        : op.kind === 'put';
+    const isLogged = tookUs > config.slowApplyUs || (answer.kind === 'error' && !answer.message.includes('compacted'));
+    if (isLogged && hasValue(request.body)) endMember('a size cannot be printed');`,
+    imports: END_MEMBER,
+    rule: 'a member continues after it has logged a slow or failed put',
+    source: 'etcd ed04d0d98, #12000',
+    scenario: 'slow-disk',
   },
 ];
