@@ -182,8 +182,10 @@ export class Database implements Statements {
       // Many workers can start at once on an empty database.
       await db.executeSql('select pg_advisory_xact_lock(hashtext($1))', [SCHEMA]);
       const own = await this.versionOf(db, SCHEMA, SCHEMA_VERSION);
-      await this.versionOf(db, JOBS_SCHEMA, pgboss.schema);
+      const ofJobs = await this.versionOf(db, JOBS_SCHEMA, pgboss.schema);
       if (own === undefined) await db.executeSql(TABLES);
+      // Not left to pg-boss: this connection remembers that the schema is missing, also after it has waited for pg-boss in another process.
+      if (ofJobs === undefined) await db.executeSql(`create schema if not exists ${JOBS_SCHEMA}`);
     });
     await this.boss.start();
   }

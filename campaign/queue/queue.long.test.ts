@@ -2,7 +2,8 @@
 import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {afterAll, afterEach, beforeAll, describe, expect, test} from 'vitest';
+import pg from 'pg';
+import {afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {findPostgres} from '../../base/testing/outside.ts';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
 import {codeName} from '../code-commit.ts';
@@ -242,7 +243,7 @@ describe.skipIf(programs === undefined)('the database', () => {
     const age = `update etcdsim_jobs.job set heartbeat_on = now() - interval '11 s' where name = $1`;
     await sql(url, age, [one.planner.key]);
     const isFresh = `select from etcdsim_jobs.job where id = $1 and heartbeat_on > now() - interval '10 s'`;
-    await expect.poll(() => sql(url, isFresh, [slow.id]), {timeout: 30_000, interval: 200}).toHaveLength(1);
+    await expect.poll(() => sql(url, isFresh, [slow.id]), {interval: 200}).toHaveLength(1);
     const again = await nextBlock(one);
     expect([again.runs, await one.queue.take()]).toEqual([lost.runs, 'later']);
     for (const block of [again, slow]) await one.queue.finish(block, made(block));
@@ -279,6 +280,7 @@ describe.skipIf(programs === undefined)('the database', () => {
     await one.queue.finish(before, made(before));
     await server.kill();
     const waiting = Promise.all([one.queue.finish(during, made(during)), one.plan()]);
+    await expect.poll(() => warnings).not.toEqual([]);
     await server.restart();
     await waiting;
     await finishAll(one);
@@ -338,6 +340,34 @@ describe.skipIf(programs === undefined)('the database', () => {
       );
       await expect(connect(empty)).rejects.toMatchObject({name: 'InputError', message: expect.stringMatching(message)});
     }
+  });
+
+  test('the one that has created our tables can come second to those of pg-boss', async () => {
+    const empty = await server.newDatabase();
+    const [first, second] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const lockCount = async () =>
+      (await sql(empty, `select from pg_locks where locktype = 'advisory' and not granted`)).length;
+    const holder = new pg.Client({connectionString: empty});
+    await holder.connect();
+    // Each creation by pg-boss waits for its lock, which the test has until both do, the later one in front.
+    const {executeSql} = Database.prototype;
+    let creationCount = 0;
+    const spy = vi.spyOn(Database.prototype, 'executeSql').mockImplementation(async function (text, values) {
+      const [lock] = /SELECT pg_advisory_xact_lock.*/.exec(text) ?? [];
+      if (lock !== undefined && text.includes('CREATE SCHEMA') && ++creationCount === 1) {
+        await holder.query(`begin; ${lock}`);
+        first.resolve();
+        await second.promise;
+      }
+      return executeSql.call(this, text, values);
+    });
+    onTestFinished(() => spy.mockRestore());
+    const opening = [connect(empty), first.promise.then(() => connect(empty))];
+    await expect.poll(lockCount).toBe(1);
+    second.resolve();
+    await expect.poll(lockCount).toBe(2);
+    await holder.end();
+    await expect(Promise.all(opening)).resolves.toHaveLength(2);
   });
 
   test('what is wrong with a database is one message, without the password', async () => {
