@@ -26,7 +26,8 @@ export default defineConfig({
           env: {ETCDSIM_TESTS: 'quick'},
         },
       },
-      {extends: true, test: {name: 'long', include: [LONG]}},
+      // Some take a minute, and several times as long on a busy machine.
+      {extends: true, test: {name: 'long', include: [LONG], testTimeout: 600_000, hookTimeout: 600_000}},
     ],
     maxWorkers: 2,
     setupFiles: ['base/testing/setup.ts'],
@@ -39,5 +40,7 @@ export default defineConfig({
     env: {NO_COLOR: '1', ETCDSIM_PROGRESS: '0', ETCDSIM_CORES: '1'},
     testTimeout: 120_000,
     hookTimeout: 120_000,
+    // The default is one second, which a browser or a new process on a busy machine can miss.
+    expect: {poll: {timeout: 60_000}},
   },
 });

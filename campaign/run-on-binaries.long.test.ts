@@ -1,10 +1,11 @@
 // Scenarios run on real etcd binaries: the same phases, recorded and judged like a simulated run.
 import {spawn, spawnSync} from 'node:child_process';
 import {once} from 'node:events';
+import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
-import {setTimeout as sleep} from 'node:timers/promises';
+import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
-import {describe, expect, test} from 'vitest';
+import {describe, expect, onTestFinished, test} from 'vitest';
 import {InputError} from '../base/input-error.ts';
 import {findRealBinaries} from '../base/testing/outside.ts';
 import {decodeRunRecord, encodeRunRecord} from '../history/record-text.ts';
@@ -14,11 +15,14 @@ import {runPlanOnBinaries} from './run-on-binaries.ts';
 
 const binary = (release: string, path: string) => ({path: `etcd:${release}`, value: path});
 
-/** Has the process started another one, which starts the members? */
-const hasChild = (pid: number | undefined): boolean =>
-  spawnSync('ps', ['-eo', 'ppid='], {encoding: 'utf8'})
-    .stdout.split('\n')
-    .some((parent) => Number(parent) === pid);
+/** Does a member run below this process? Any child is not enough: the shell and git come before the handlers for signals. */
+function hasMember(pid: number | undefined): boolean {
+  const {stdout} = spawnSync('ps', ['-eww', '-o', 'pid=,ppid=,args='], {encoding: 'utf8'});
+  const all = stdout.split('\n').map((line) => line.trim().split(/ +/));
+  const isAbove = (own: string): boolean =>
+    all.some(([id = '', parent, ...args]) => parent === own && (args.join().includes('--data-dir=') || isAbove(id)));
+  return isAbove(String(pid));
+}
 
 describe('a plan for binaries', () => {
   const [old, newer] = [binary('3.4.23', '/a'), binary('3.5.16', '/b')];
@@ -91,15 +95,16 @@ describe.runIf(real.size === 3)('real members', () => {
   test('Ctrl-C, which a terminal sends to all processes, is no failure of the tester', async () => {
     const program = fileURLToPath(new URL('../bin/etcdsim', import.meta.url));
     const args = ['run', 'healthy', '--etcd', `3.5.16=${real.get('3.5.16')}`, '--seeds', '1..3', '--for', '60s'];
-    const child = spawn(program, args, {cwd: tmpdir(), detached: true});
+    const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
+    onTestFinished(() => rmSync(cwd, {recursive: true, force: true, maxRetries: 3}));
+    const child = spawn(program, args, {cwd, detached: true});
     let output = '';
     child.stdout.on('data', (chunk) => {
       output += chunk;
     });
     const ended = once(child, 'close');
     // The program has handlers for signals before it starts members.
-    await expect.poll(() => hasChild(child.pid), {timeout: 60_000}).toBe(true);
-    await sleep(1_000);
+    await expect.poll(() => hasMember(child.pid), {interval: 200}).toBe(true);
     process.kill(-(child.pid ?? 0), 'SIGINT');
     expect([(await ended)[0], output]).toEqual([3, expect.stringMatching(/^Stopped by SIGINT [\s\S]*: unknown/)]);
   });

@@ -64,7 +64,7 @@ test('the end of a run: every acknowledged write is in the log of each member', 
     expect((db?.status.revision ?? 0) + behind).toBeGreaterThanOrEqual(newest);
     expect(db?.content.members.map(({name}) => name).sort()).toEqual([...RECORD.members]);
   }
-}, 30_000);
+});
 
 test('a time in the run, and a power cut, leave less data; the result is deterministic', async () => {
   const early = await exported({at: '2s'});
@@ -76,7 +76,7 @@ test('a time in the run, and a power cut, leave less data; the result is determi
   expect((await exported({at: '4s', crash: 'power'})).db).toEqual({...cut.db, file: expect.any(String)});
   // A power cut may tear the end of the log, which a start repairs; nothing else.
   expect(cut.damages.filter((damage) => damage !== cut.wal?.damage)).toEqual([]);
-}, 30_000);
+});
 
 test('a folder that is not empty is rejected before the run is repeated', async () => {
   await expect(dataDirExportCommand(join(folder, 'no-record'), folder, {member: 'm1', crash: 'kill'})).rejects.toThrow(

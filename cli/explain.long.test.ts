@@ -3,11 +3,8 @@ import {spawnSync} from 'node:child_process';
 import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {afterAll, expect, test, vi} from 'vitest';
+import {afterAll, expect, test} from 'vitest';
 import {LAGGING_FOLLOWERS, planText} from '../scenarios/testing/plans.ts';
-
-// One explanation may need 45 s of CPU time.
-vi.setConfig({testTimeout: 600_000});
 
 const PROGRAM = join(import.meta.dirname, '../bin/etcdsim');
 const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-explain-'));

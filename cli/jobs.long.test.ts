@@ -1,9 +1,10 @@
 // What a command prints and saves does not depend on the number of threads.
 import {spawnSync} from 'node:child_process';
-import {mkdtempSync, readdirSync, readFileSync} from 'node:fs';
+import {mkdtempSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
+import {LAGGING_FOLLOWERS, planText} from '../scenarios/testing/plans.ts';
 
 const PROGRAM = join(import.meta.dirname, '../bin/etcdsim');
 
@@ -27,25 +28,27 @@ function sameWithAnyJobs(command: string) {
 }
 
 test('run: --max-failures ends at the same seed, and the same failure is explained', () => {
-  const command =
-    'run partition-leader --plant commit-without-quorum --release 3.5 --seeds 1..500 --max-failures 2 --json';
+  // Short runs: the explanation must end by itself. Where a time limit ends it depends on the machine.
+  const plan = join(mkdtempSync(join(tmpdir(), 'etcdsim-')), 'lagging.json');
+  writeFileSync(plan, planText({...LAGGING_FOLLOWERS, safetyUs: 1_000_000}));
+  const command = `run ${plan} --plant stale-read --release 3.5 --seeds 1..500 --max-failures 2 --json`;
   const {failures, causes, stoppedBy, releases} = JSON.parse(sameWithAnyJobs(command));
   expect([failures.length, causes.length, stoppedBy]).toEqual([2, 1, '--max-failures']);
   expect([releases, failures[0].releases]).toEqual([['3.5.33'], ['3.5.33']]);
-}, 300_000);
+});
 
 test('run --guided changes the same plans', () => {
   const command = 'run healthy --for 1s --seeds 1..30 --digests --json';
   const guided = JSON.parse(sameWithAnyJobs(`${command} --guided`));
   expect(guided.digests).not.toEqual(JSON.parse(sameWithAnyJobs(command)).digests);
-}, 300_000);
+});
 
 test('upgrade: the same problems, workarounds and number of runs, with a range of seeds', () => {
   const command =
     'upgrade --path 3.5.9,3.6.14 --members 3 --use plain --history fresh,promoted-learner --seeds 5..5 --json';
   const {problems, seeds} = JSON.parse(sameWithAnyJobs(command));
   expect([seeds, problems[0].cause.ids, problems[0].cause.ways[0].seed]).toEqual([{first: 5, last: 5}, ['19557'], 5]);
-}, 300_000);
+});
 
 test('bisect: tables come in the order of the cases, rows in that of the releases', () => {
   // The first case takes longer.

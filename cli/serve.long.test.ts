@@ -70,6 +70,7 @@ steps:
   - {get: {key: a}, on: m3, expect: {count: 1}, within: 10s}
   - {fault: {kind: partition, on: m3}}
   - {put: {key: a, value: new}, on: m1, within: 60s}
+  - {sleep: 1ms}
   - {get: {key: a}, on: m3}`;
 
 test.concurrent('a case causes faults, and a broken guarantee is said to be that of etcd', async ({expect}) => {

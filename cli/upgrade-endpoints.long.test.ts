@@ -2,10 +2,11 @@
 import {existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {afterAll, beforeAll, describe, expect, test} from 'vitest';
+import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
 import {InputError} from '../base/input-error.ts';
 import {findRealBinaries} from '../base/testing/outside.ts';
 import {writeCertificate} from '../cluster/real/certificate.ts';
+import {reservePorts} from '../cluster/real/free-ports.ts';
 import {listener, liveMember, PASSWORD, upgradeProcess, VALUE} from './testing/live-member.ts';
 import type {EndpointsGiven} from './upgrade-endpoints.ts';
 import {withEndpoints} from './upgrade-endpoints.ts';
@@ -104,10 +105,10 @@ describe.skipIf(binary === undefined)('a real member of 3.5.16', () => {
 
   test('each wrong input gets its solution', async () => {
     const other = writeCertificate(folder, 'other', ['127.0.0.1']);
-    const [closed, silent] = [await listener(), await listener(() => undefined)];
-    closed.close();
+    const [closed, silent] = [await reservePorts(1), await listener(() => undefined)];
+    onTestFinished(closed.release);
     const cases: [object, RegExp][] = [
-      [{endpoints: `127.0.0.1:${closed.port}`}, /the connection is refused/],
+      [{endpoints: `127.0.0.1:${closed.ports[0]}`}, /the connection is refused/],
       [{endpoints: `https://127.0.0.1:${silent.port}`, dialTimeout: '50ms'}, /no connection .* raise --dial-timeout/],
       [{endpoints: `http://127.0.0.1:${silent.port}`, commandTimeout: '50ms'}, /no answer .* --command-timeout/],
       [{endpoints: member.url.replace('https', 'http')}, /write https:\/\//],

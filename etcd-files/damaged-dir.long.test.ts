@@ -106,33 +106,29 @@ const REAL = findRealBinaries();
 /** 3.3 reads a database only where it needs it. */
 const RELEASES = [...REAL.keys()].filter((release) => release !== '3.3.25');
 
-test.runIf(REAL.size > 0).each(RELEASES)(
-  'a real %s does what the simulation says',
-  async (release) => {
-    const cluster = {
-      members: 1,
-      etcd: {[release]: `${REAL.get(release)}/etcd`},
-      flags: {'snapshot-count': 20},
-    };
-    const run = await runCase(cluster, async (context) => {
-      const [member] = context.cluster.members;
-      const old = await use(context);
-      const whole = await member.copyData();
-      for (const [name, exit, damage] of DAMAGES) {
-        damage(member, old);
-        const files = new Map(member.files.list().map((path) => [path, read(member, path)]));
-        const [start] = startsOn({root: '', files}, [release]);
-        const real = await tried(member, context);
-        expect.soft(plain(start?.exit ?? start?.acceptsWrites), name).toEqual(plain(real));
-        if (release === '3.5.16' && exit !== null) expect.soft(start?.exit, name).toBe(exit);
-        await member.wipe();
-        await member.putData(whole);
-      }
-    });
-    expect(run.failure).toBeUndefined();
-  },
-  120_000,
-);
+test.runIf(REAL.size > 0).each(RELEASES)('a real %s does what the simulation says', async (release) => {
+  const cluster = {
+    members: 1,
+    etcd: {[release]: `${REAL.get(release)}/etcd`},
+    flags: {'snapshot-count': 20},
+  };
+  const run = await runCase(cluster, async (context) => {
+    const [member] = context.cluster.members;
+    const old = await use(context);
+    const whole = await member.copyData();
+    for (const [name, exit, damage] of DAMAGES) {
+      damage(member, old);
+      const files = new Map(member.files.list().map((path) => [path, read(member, path)]));
+      const [start] = startsOn({root: '', files}, [release]);
+      const real = await tried(member, context);
+      expect.soft(plain(start?.exit ?? start?.acceptsWrites), name).toEqual(plain(real));
+      if (release === '3.5.16' && exit !== null) expect.soft(start?.exit, name).toBe(exit);
+      await member.wipe();
+      await member.putData(whole);
+    }
+  });
+  expect(run.failure).toBeUndefined();
+});
 
 let folder = '';
 beforeEach(() => {

@@ -39,6 +39,8 @@ test('a stale read after 1,000 requests becomes a case file with a few steps', a
       );
     await cluster.fault({kind: 'partition', on: follower ?? 'follower'});
     await writer.call('KV/Put', {key: 'k1', value: 'new'});
+    // A read in the same microsecond would be concurrent.
+    await cluster.sleep('1ms');
     await reader.call('KV/Range', {key: 'k1'});
   });
   expect(record.operations).toHaveLength(1_002);
@@ -48,7 +50,7 @@ test('a stale read after 1,000 requests becomes a case file with a few steps', a
   const {reproduce, plan} = runView(record).head;
   expect(reproduce).toBe('etcdsim replay run.json');
   expect(plan['journal']).toHaveLength(record.plan['journal'].filter(({input}) => input.do !== 'outside').length);
-}, 600_000);
+});
 
 test('a known bug is named as the cause', async () => {
   const {story} = await explained({release: '3.5.8', members: 1}, async (clients, cluster) => {

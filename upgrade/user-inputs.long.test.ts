@@ -24,5 +24,4 @@ test.runIf(ARCHIVE !== undefined)(
     expect((await failureOf({...walk, data: data.members}))?.exit?.message).toContain('too many learner members');
     expect(await failureOf({...walk, data: data.snapshot.withSavedPromotions})).toBeUndefined();
   },
-  120_000,
 );

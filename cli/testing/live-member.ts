@@ -8,6 +8,7 @@ import {setTimeout as sleepMs} from 'node:timers/promises';
 import {writeCertificate} from '../../cluster/real/certificate.ts';
 import {childEnvironment} from '../../cluster/real/direct.ts';
 import {call, type Endpoint} from '../../cluster/real/endpoint.ts';
+import {reservePorts} from '../../cluster/real/free-ports.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 
 export const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
@@ -30,15 +31,14 @@ export async function listener(onSocket: (socket: Socket) => void = (socket) => 
     onSocket(socket.on('error', () => undefined));
   });
   await once(server.listen(0, '127.0.0.1').unref(), 'listening');
-  return {seen, port: (server.address() as AddressInfo).port, close: () => void server.close()};
+  return {seen, port: (server.address() as AddressInfo).port};
 }
 
 /** It has one key, and demands the certificate of `app`. `enableAuth` adds the users root and alice, who has no role. */
 export async function liveMember(binaryFolder: string, folder: string, flags: readonly string[] = []) {
   const files = writeCertificate(folder, 'app', ['127.0.0.1']);
-  const free = [await listener(), await listener()];
-  for (const {close} of free) close();
-  const [url = '', peerUrl = ''] = free.map(({port}) => `https://127.0.0.1:${port}`);
+  const {ports, release} = await reservePorts(2);
+  const [url = '', peerUrl = ''] = ports.map((port) => `https://127.0.0.1:${port}`);
   const tls = [`cert-file=${files.cert}`, `key-file=${files.key}`, `trusted-ca-file=${files.cert}`, 'client-cert-auth'];
   const args = [
     ...['--name=one', `--data-dir=${join(folder, 'one')}`, `--initial-cluster=one=${peerUrl}`],
@@ -47,7 +47,7 @@ export async function liveMember(binaryFolder: string, folder: string, flags: re
     ...tls.flatMap((flag) => [`--${flag}`, `--peer-${flag}`]),
   ];
   const child = spawn(join(binaryFolder, 'etcd'), [...args, ...flags], {stdio: 'ignore', env: childEnvironment()});
-  const ended = once(child, 'exit');
+  const ended = once(child, 'exit').finally(release);
   const stop = async (): Promise<void> => {
     child.kill('SIGTERM');
     await ended;

@@ -48,7 +48,7 @@ test('gRPC and HTTP do not use a proxy', async () => {
   } finally {
     for (const server of [proxy, http, grpc]) server.close();
   }
-}, 60_000);
+});
 
 test('etcd and its tools get no proxy variable', () => {
   const names = ['HTTP_PROXY', 'https_proxy', 'ALL_PROXY', 'grpc_proxy', 'ETCD_NAME'];

@@ -1,7 +1,7 @@
 // The relays between members and from clients to them, without etcd: an echo server is member m1.
 import {type ChildProcess, spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {connect, createServer, type Server, type Socket} from 'node:net';
+import {connect, createServer, type Server, Socket} from 'node:net';
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {afterEach, beforeEach, expect, test} from 'vitest';
 import {Random} from '../../base/random.ts';
@@ -62,7 +62,7 @@ async function dial(client: string) {
   return seen;
 }
 
-const soon = {timeout: 5_000, interval: 5};
+const soon = {interval: 5};
 
 test('bytes and the end of a connection pass in both directions', async () => {
   const big = 'x'.repeat(5_000_000);
@@ -165,10 +165,14 @@ test('connections between members belong to the process that opened them', async
 });
 
 test('nothing stays open after the end', async () => {
-  const ours = (): readonly string[] => process.getActiveResourcesInfo().filter((name) => name === 'TCPSocketWrap');
+  // Other files of tests in this process can have left sockets.
+  const all = () => process._getActiveHandles().filter((handle) => handle instanceof Socket);
+  const before = new Set(all());
+  const ours = () => all().flatMap((socket) => (before.has(socket) ? [] : [socket.localPort]));
   const one = await dial('c1');
   one.socket.write('a');
   await expect.poll(() => one.text, soon).toBe('a');
+  expect(ours()).not.toEqual([]);
   network.cut(BOTH);
   one.socket.write('b');
   network.close();

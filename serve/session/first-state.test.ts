@@ -38,7 +38,9 @@ test.each([
   expect((await writer.call('Auth/UserList', {}, {token})).users).toEqual(['root']);
   await cluster.fault({kind: 'partition', on: follower});
   expect((await writer.call('Lease/LeaseRevoke', {id: lease}, {token})).error).toBeUndefined();
-  await reader.call('KV/Range', {key: 'k'}, {token, withinUs: 100_000});
+  // A read in the same microsecond would be concurrent. Without the defect it gets no response.
+  await cluster.sleep('1ms');
+  await reader.call('KV/Range', {key: 'k'}, {token, withinUs: plant === undefined ? 100_000 : 60_000_000});
   const {findings, leftOut} = await cluster.close();
   expect(findings.map(({check}) => check)).toEqual(checks);
   expect(leftOut).toContainEqual({kind: 'check', name: 'users-of-old-data'});

@@ -16,8 +16,9 @@ async function journal(change: (text: string) => string | Buffer = (same) => sam
   if (text === undefined) {
     const cluster = await served({members: 1});
     for (const value of ['1', '2', '3']) await put(cluster.endpoints[0], 'a', value);
+    const {length} = readFileSync(cluster.journal, 'utf8');
     const open = await sessionTo(cluster.endpoints[0] ?? '');
-    await cluster.eventually(() => /"do":"outside"[\s\S]*"digest"/.test(readFileSync(cluster.journal, 'utf8')));
+    await cluster.eventually(() => readFileSync(cluster.journal, 'utf8').includes('"digest"', length));
     await put(cluster.endpoints[0], 'a', '4');
     text = readFileSync(cluster.journal, 'utf8');
     open.destroy();

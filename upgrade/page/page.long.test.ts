@@ -49,7 +49,7 @@ inChromium((browser) => {
   beforeAll(async () => {
     const answer = await answerOnData();
     await writePage(path, answer, answerDocument(answer));
-  }, 180_000);
+  });
   afterAll(() => rmSync(folder, {recursive: true}));
 
   test('the page has verdict, routes and steps, and leads to the failure and back', async () => {
