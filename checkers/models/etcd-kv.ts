@@ -278,13 +278,10 @@ class PendingTxn implements KvSnapshot {
  * as in etcd. Nor are nested transactions, for which the releases differ. etcd: key.go, checkIntervals and checkRequestDupKeys.
  */
 function changesTwice(steps: readonly KvStep[]): boolean {
-  return steps.some((step, at) => {
-    if (step.kind !== 'put') return false;
-    return steps.some((other, i) => {
-      if (other.kind === 'put') return i > at && other.key === step.key;
-      return other.kind === 'delete-range' && deletes(other, step.key);
-    });
-  });
+  if (steps.length < 2) return false;
+  const keys = steps.flatMap((step) => (step.kind === 'put' ? [step.key] : []));
+  if (new Set(keys).size < keys.length) return true;
+  return steps.some((step) => step.kind === 'delete-range' && keys.some((key) => deletes(step, key)));
 }
 
 const deletes = ({key, end}: DeleteRangeRequest, put: ByteString): boolean =>

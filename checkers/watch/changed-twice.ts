@@ -31,9 +31,11 @@ export function withoutOverwritten(
 
 function overwrittenIn(request: KvStep, response: StepResponse): Overwritten[] {
   const steps = [...stepsMade(request, response)];
+  // A transaction can have thousands of puts, but has few deletions.
+  const deletions = steps.flatMap((step, place) => (step.kind === 'delete-range' ? [{step, place}] : []));
   return steps.flatMap((put, place): Overwritten[] => {
     if (put.kind !== 'put') return [];
-    const deletedAt = steps.findLastIndex((step) => step.kind === 'delete-range' && deletes(step, put.key));
-    return deletedAt < 0 ? [] : [{type: deletedAt > place ? 'put' : 'delete', key: put.key}];
+    const last = deletions.findLast(({step}) => deletes(step, put.key));
+    return last === undefined ? [] : [{type: last.place > place ? 'put' : 'delete', key: put.key}];
   });
 }
