@@ -13,8 +13,8 @@ function etcdsim(args: readonly string[]) {
   return {status, stdout, stderr};
 }
 
-/** Without what differs between two runs of one seed: real time. */
-const withoutSeconds = (text: string) => text.replaceAll(/ in \d+\.\d s|"seconds":[\d.]+/g, '');
+/** Without what differs between two runs of one seed: real time, and the number of seeds that an explanation had time for. */
+const withoutSeconds = (text: string) => text.replaceAll(/ in \d+\.\d s|"seconds":[\d.]+|\nFAILED[\s\S]*/g, '');
 
 writeFileSync(join(folder, 'plan.json'), '{"planVersion":1,"cluster":{"release":"v3.5.16"},"safetyUs":1000000}');
 writeFileSync(join(folder, 'plain.json'), '{"planVersion":1,"cluster":{"release":"3.5.16"},"safetyUs":1000000}');

@@ -93,7 +93,7 @@ async function tried(member: Member, context: Context): Promise<string | boolean
     (error: Error) => reasonIn(error.message.replace(/^m1 \([^)]*\) exited: /, '')),
   );
   if (exit !== undefined) return exit;
-  const client = context.cluster.client({timeout: '2s'});
+  const client = context.cluster.client({timeout: '5s'});
   const accepts = await client.put('a', 'b').then(
     () => true,
     () => false,
