@@ -17,6 +17,8 @@ const FIRST: readonly string[] = [
   'audit-members',
   'chain-races',
   'chain-members',
+  'chain-shapes',
+  'chain-regrowth',
   'chain-downgrade',
   'swarm',
   'partition-leader',

@@ -14,6 +14,7 @@ import {type Finding, finding, type Report} from '../history/findings/finding.ts
 import type {MemberRole} from '../history/timeline.ts';
 import {ElectionRules} from './election-rules.ts';
 import {RaftLedger} from './raft-ledger.ts';
+import {StartRules} from './start-rules.ts';
 
 /** The raft of one incarnation of a member. The log is read only where it changed. */
 export interface RaftReader {
@@ -54,6 +55,10 @@ export const RAFT_FINDINGS_MAX = 100;
 export class RaftInvariants {
   readonly findings: Finding[] = [];
   readonly elections = new ElectionRules((found) => this.report(found));
+  /** After a disk has lost entries, or another rule is broken, no member can know what the cluster has. */
+  readonly starts = new StartRules((found) => {
+    if (this.findings.length + this.forgetful.size === 0) this.report(found);
+  });
   /** Members whose disks lost what they had let others see. Raft allows this to none (thesis 3.8), and no member can notice it alone. */
   readonly forgetful = new Set<string>();
   private readonly place: () => RunPlace;

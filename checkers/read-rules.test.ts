@@ -164,3 +164,16 @@ test.each<[string, broken: string[], responders: string[], answers: string[]]>([
   };
   expect(brokenIn(story)).toEqual(broken);
 });
+
+test.each([
+  [['x'], []],
+  [[], ['read-answered']],
+])('the only voter has the answers %j after the request of a learner', (readAnswers, checks) => {
+  const story: Story = (reads, raft) => {
+    raft.voters = ['a'];
+    reads.requested('x');
+    raft.readAnswers = readAnswers;
+    reads.observe();
+  };
+  expect(brokenIn(story)).toEqual(checks);
+});

@@ -53,6 +53,8 @@ export class ReadWatch {
   /** The context of the response that the current step takes. */
   private confirming: string | undefined;
   private isFromVoter = false;
+  /** The context of the request that the current step takes, if there is one voter. */
+  private answeredAtOnce: string | undefined;
 
   constructor(member: string, raft: LeaderReader, report: Report) {
     this.member = member;
@@ -63,6 +65,7 @@ export class ReadWatch {
   /** A follower requests a read index. */
   requested(context: string): void {
     if (!this.requests.has(context)) this.requests.set(context, this.raft.committed);
+    if (isSingleton([this.raft.voters, this.raft.votersOutgoing])) this.answeredAtOnce = context;
   }
 
   /**
@@ -92,8 +95,12 @@ export class ReadWatch {
 
   /** The leader after a raft step. It must answer once a majority has responded; otherwise the read waits for a later one. */
   observe(): void {
-    const {confirming: context, raft, released} = this;
+    const {confirming: context, answeredAtOnce, raft, released} = this;
     this.confirming = undefined;
+    this.answeredAtOnce = undefined;
+    // The only voter is a majority by itself, also for the read of a learner.
+    if (answeredAtOnce !== undefined && !raft.readAnswers.includes(answeredAtOnce))
+      this.report(finding('read-not-answered', {member: this.member}));
     if (context === undefined) return;
     for (const answered of raft.readAnswers) released.set(answered, true);
     if (!this.requests.has(context) || released.has(context) || !this.isFromVoter) return;

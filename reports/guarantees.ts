@@ -57,6 +57,21 @@ export const GUARANTEES: Readonly<Record<string, Guarantee>> = {
     'learners and removed members do not campaign',
     'raft thesis, section 4.2.1',
   ),
+  'election-timer': ofMembers(
+    'A member did not keep to its election timeout',
+    'a voter campaigns after one to two election timeouts without a leader; a start leaves the leader two ticks',
+    'raft thesis, section 3.4; etcd, adjustTicks',
+  ),
+  'pre-vote': ofMembers(
+    'A member ignored --pre-vote',
+    'a campaign begins with a pre-vote exactly if the member has --pre-vote',
+    'raft thesis, section 9.6',
+  ),
+  'serves-when-ready': ofMembers(
+    'A member served clients before it had caught up',
+    'a member serves clients after it has applied an entry that is newer than its start',
+    'etcd, ReadyNotify',
+  ),
   'campaign-after-change': ofMembers(
     'A member campaigned with an old list of members',
     'a member applies committed changes of members before it campaigns',

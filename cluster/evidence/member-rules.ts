@@ -11,6 +11,7 @@ import {type DutyReader, DutyWatch} from '../../checkers/raft-duties.ts';
 import type {RaftInvariants, RaftMemberWatch, RaftReader} from '../../checkers/raft-invariants.ts';
 import {type LeaderReader, ReadWatch} from '../../checkers/read-rules.ts';
 import {type ReplicationReader, ReplicationWatch} from '../../checkers/replication-rules.ts';
+import {type ElectionSettings, TimerWatch} from '../../checkers/timer-rules.ts';
 import type {MemberRole} from '../../history/timeline.ts';
 import type {RawNode} from '../../server-core/raft/raw-node.ts';
 import type {Message} from '../../server-core/raftpb/types.ts';
@@ -21,6 +22,7 @@ export interface MemberRulesParts {
   /** The name by which raft's invariants follow the member. */
   readonly identity: string;
   readonly raft: RawNode;
+  readonly settings: ElectionSettings;
   readonly invariants: RaftInvariants;
   readonly hasLyingDisk: () => boolean;
   /** Undefined: the disk is not compared with what the member promises. */
@@ -41,6 +43,7 @@ export class MemberRules {
   private readonly reader: Reader;
   private readonly log: RaftMemberWatch;
   private readonly elections: ElectionWatch;
+  private readonly timers: TimerWatch;
   private readonly messages: MessageWatch;
   private readonly duties: DutyWatch;
   private readonly answers: AnswerWatch;
@@ -56,12 +59,13 @@ export class MemberRules {
     | undefined;
 
   constructor(parts: MemberRulesParts) {
-    const {identity, raft, invariants, hasLyingDisk, durableLog} = parts;
+    const {identity, raft, settings, invariants, hasLyingDisk, durableLog} = parts;
     const reader = new NodeReader(raft);
     this.parts = parts;
     this.reader = reader;
     this.log = invariants.start(identity, reader, hasLyingDisk());
     this.elections = invariants.elections.start(identity, reader, raft.term);
+    this.timers = new TimerWatch(identity, reader, settings, invariants.report);
     this.messages = new MessageWatch(identity, reader, invariants.report);
     this.duties = new DutyWatch(identity, reader, invariants.report);
     this.answers = new AnswerWatch(identity, reader, invariants.report);
@@ -74,6 +78,7 @@ export class MemberRules {
   received(message: Message): void {
     const {type, term, from} = message;
     this.messages.received(term, type === 'MsgApp' ? message : undefined);
+    this.timers.received(message);
     this.duties.received(message);
     this.answers.received(message);
     const {leadership} = this;
@@ -96,6 +101,7 @@ export class MemberRules {
     this.log.observe(term, role, vote, committed, appliedIndex, firstIndex, lastIndex, changedFrom);
     // A learner that campaigns keeps its other role here.
     this.elections.observe(term, raft.role, vote, committed, lastIndex);
+    this.timers.observe(term, raft.role);
     this.messages.observe();
     this.duties.observe();
     this.answers.observe();

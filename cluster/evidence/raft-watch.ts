@@ -1,13 +1,16 @@
 // cluster/evidence/raft-watch.ts: lets the checkers look at every raft step of every member, from inside.
 // Translates what a server shows (server-core's types) into the plain numbers that checkers/ takes; the two share no types.
 
+import {must} from '../../base/assert.ts';
 import type {ClusterId} from '../../base/ids.ts';
 import type {StateAgreement} from '../../checkers/kv/state-agreement.ts';
 import type {RaftInvariants} from '../../checkers/raft-invariants.ts';
+import type {ElectionSettings} from '../../checkers/timer-rules.ts';
 import {noteOf} from '../../history/notes.ts';
 import type {MemberRole} from '../../history/timeline.ts';
 import type {RawNode} from '../../server-core/raft/raw-node.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
+import {ERA_CHANGES} from '../../server-core/release/ledger/era.ts';
 import {VERSION_CHANGES} from '../../server-core/release/ledger/version.ts';
 import type {ServerObserver} from '../../server-core/server/observer.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
@@ -54,6 +57,20 @@ export interface StoreHistory extends EarlierState {
   isDamaged?: boolean;
 }
 
+const roleOf = (raft: RawNode): MemberRole => (raft.isLearner ? 'learner' : raft.role);
+
+/** Records a role and its term if one of them has changed. */
+function roleRecorder(member: string, recorder: Recorder, nowUs: () => number) {
+  let lastRole: MemberRole | undefined;
+  let lastTerm = 0;
+  return (role: MemberRole, term: number): void => {
+    if (role === lastRole && term === lastTerm) return;
+    lastRole = role;
+    lastTerm = term;
+    recorder.event({kind: 'role', atUs: nowUs(), member, role, term});
+  };
+}
+
 /** The observer of one incarnation. */
 export function raftWatch({
   member,
@@ -77,8 +94,9 @@ export function raftWatch({
   /** The newest entry that any member had applied when this one started. */
   let listedTo = 0;
   let rules: MemberRules | undefined;
-  let role: MemberRole | undefined;
-  let term = 0;
+  let settings: ElectionSettings | undefined;
+  let judgeServing: ((appliedTerm: number, appliedIndex: number) => void) | undefined;
+  const recordRole = roleRecorder(member, recorder, nowUs);
   const compare = (index: number, stateDigest: string, knowsCluster: boolean) => {
     if (history.isDamaged === true) return;
     // Only the keys of a member whose disk lied are compared.
@@ -95,14 +113,13 @@ export function raftWatch({
     isSound: () => !isForeign && history.isDamaged !== true && !hasLyingDisk(),
   });
   const observe = (raft: RawNode, appliedIndex: number, changedFrom: number) => {
-    const nowRole: MemberRole = raft.isLearner ? 'learner' : raft.role;
-    rules?.stepped(nowRole, appliedIndex, changedFrom);
-    if (nowRole === role && raft.term === term) return;
-    role = nowRole;
-    term = raft.term;
-    recorder.event({kind: 'role', atUs: nowUs(), member, role: nowRole, term: raft.term});
+    rules?.stepped(roleOf(raft), appliedIndex, changedFrom);
+    recordRole(roleOf(raft), raft.term);
   };
   return {
+    configured: ({release: build, electionTicks, preVote}) => {
+      settings = {electionTicks, preVote, checksQuorum: !switchesOf(ERA_CHANGES, build).leadsWithoutQuorum};
+    },
     restored: (raft, restoredIndex, clusterId) => {
       appliedIndex = restoredIndex;
       cluster.id ??= clusterId;
@@ -110,7 +127,9 @@ export function raftWatch({
       if (isForeign) return;
       log.restored(raft.term);
       listedTo = log.length - 1;
-      rules = new MemberRules({identity, raft, invariants, hasLyingDisk, durableLog: durableLog?.(raft)});
+      const parts = {identity, raft, invariants, hasLyingDisk, durableLog: durableLog?.(raft)};
+      rules = new MemberRules({...parts, settings: must(settings, 'a process has settings')});
+      judgeServing = invariants.starts.start(identity, raft.committed);
       // A disk may have lost entries that the store has.
       if (!history.isExact) history.replayedTo = Math.max(raft.lastIndex, hasLyingDisk() ? log.length - 1 : 0);
       history.isExact = switchesOf(VERSION_CHANGES, release).storesIndexBeforeCommits;
@@ -125,6 +144,10 @@ export function raftWatch({
       if (index === appliedIndex && index > history.replayedTo)
         compare(index, running.applier.store.stateDigest(), false);
       rebuilt.started(isRestarted);
+    },
+    serves: () => {
+      const running = server();
+      if (running !== undefined && !hasLyingDisk()) judgeServing?.(running.appliedTerm, running.appliedIndex);
     },
     openedDatabase: (backend) => rebuilt.openedDatabase(backend),
     savesSnapshot: (metadata) => rebuilt.savesSnapshot(metadata),
@@ -144,10 +167,12 @@ export function raftWatch({
       if (isForeign) return;
       log.add(entry, store, nowUs(), recorder.oldestRelease);
       appliedIndex = entry.index;
+      invariants.starts.applied(entry.term, entry.index);
       applied?.(entry.index);
       if (entry.index > history.replayedTo) compare(entry.index, stateDigest(), entry.index >= listedTo);
       rebuilt.applied(entry.index);
     },
+    replayed: ({index}) => rebuilt.replayed(index),
     installed: (snapshotIndex, stateDigest) => {
       if (isForeign) return;
       log.installed(appliedIndex, snapshotIndex, nowUs());

@@ -194,6 +194,11 @@ test.each<[keyof typeof EVENTS, string, () => void, string?]>([
     spoil(Applier, 'startCompaction', ({store}) => Object.assign(store.state, {compactRevision: -1})),
   ],
   ['start', 'has the consistent index', spoil(ConsistentIndex, 'reload', (index) => Object.assign(index, {term: 0}))],
+  [
+    'replay',
+    'while it replays its log, m1 has the member',
+    spoil(Cluster, 'updateAttributes', (cluster) => Object.assign(cluster.members()[0], {peerUrls: ['http://old:1']})),
+  ],
   ['replay', 'lacks the voter', replace(RawNode, 'applyConfChange', (_node, real) => ({...real(), voters: []}))],
   [
     'own snapshot',

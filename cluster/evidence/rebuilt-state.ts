@@ -14,6 +14,7 @@ import type {EtcdServer} from '../../server-core/server/server.ts';
 import {walBehaviours} from '../../server-core/wal/behaviours.ts';
 import {bucketsOf} from './copied-database.ts';
 import {type Comparison, lastingParts, partsOnOtherDatabase, rebuiltParts} from './rebuilt-parts.ts';
+import {ReplayedEntries} from './replayed-entries.ts';
 
 type Metadata = Snapshot['metadata'];
 
@@ -72,6 +73,8 @@ export class RebuiltState {
   /** The consistent index that it has read from a database; the term with it can be one that 3.4 has left. */
   private loadedIndex = 0;
   private executedIndex = 0;
+  /** Undefined: the database is not ahead of the applied index. */
+  private replay: ReplayedEntries | undefined;
   /** Of the process before, until this one has come as far. */
   private awaited: Reached | undefined;
   /** What `earlier.reached` was made from. */
@@ -118,6 +121,7 @@ export class RebuiltState {
 
   private compareRebuilt(server: EtcdServer, occasion: Occasion, hasMembers: boolean): void {
     this.loadedIndex = server.consistentIndex.index;
+    this.replay = this.loadedIndex > server.appliedIndex ? new ReplayedEntries(server) : undefined;
     judgeRebuilt(this.options, occasion, rebuiltParts(server, this.options.release, hasMembers));
     this.reportOtherDatabase(occasion, partsOnOtherDatabase(server));
   }
@@ -132,8 +136,17 @@ export class RebuiltState {
     this.executedIndex = index;
   }
 
+  /** After an entry that the database may have already. */
+  replayed(index: number): void {
+    const {replay} = this;
+    if (replay === undefined) return;
+    if (index <= replay.index && this.options.isSound()) judgeRebuilt(this.options, 'old-entry', replay.compare(index));
+    if (index >= replay.index) this.replay = undefined;
+  }
+
   /** After each entry. It reads the member again only after a change of the cluster. */
   applied(index: number): void {
+    this.replayed(index);
     const {earlier, release, agreement} = this.options;
     const {server} = this;
     if (server === undefined) return;

@@ -28,6 +28,7 @@ import {joinersOf, nameInStep} from '../steps/steps.ts';
 import {disarmAlarms, raiseAlarm, waitForCorruptAlarm} from './alarms.ts';
 import {ClusterChanges} from './cluster-changes.ts';
 import {damageValue} from './damaged-data.ts';
+import {missingAnswer} from './each-member.ts';
 import {waitDowngradeReady, waitHealthy} from './health.ts';
 import type {SeenStep, StepComparison} from './look.ts';
 import {settledLook} from './look.ts';
@@ -189,7 +190,7 @@ export class Operator {
       case 'wait-downgrade-ready':
         return yield* this.waitDowngradeReady(env);
       case 'wait-healthy':
-        return yield* this.waitHealthy(env);
+        return yield* this.waitHealthy(env, step.each ?? false);
       case 'wait':
         yield* sleepUs(env.clock, step.us);
         return undefined;
@@ -399,7 +400,7 @@ export class Operator {
     return this.options.members.all.filter(({isWanted}) => isWanted);
   }
 
-  private *waitHealthy(env: Env): Fiber<Outcome> {
+  private *waitHealthy(env: Env, asksEach: boolean): Fiber<Outcome> {
     const {members, hasFaults, onHealthy} = this.options;
     const {running, stepUsMax, changes} = this;
     const endpoints = running.map(({name, release, version, membership}) => ({
@@ -430,6 +431,9 @@ export class Operator {
       },
     });
     if (failure !== undefined) return failure;
+    const {root} = this.options.port.recorder;
+    const missing = asksEach ? yield* untilMet(env, () => missingAnswer(env, endpoints, root), stepUsMax) : undefined;
+    if (missing !== undefined) return missing;
     this.seenVersion = clusterVersion ?? this.seenVersion;
     onHealthy();
     return undefined;

@@ -40,7 +40,7 @@ export function processConfig(
   const build = buildOf(release, fixes);
   if (isOf0(release))
     return configOf0({...spec, release: build}, {...place, name, ...member.urls, roleChanged: member.roles()});
-  return qualifyServerConfig({
+  const config = qualifyServerConfig({
     bcryptCost: BCRYPT_COST,
     ...(keyFiles === undefined ? {} : {authKeys: keyFiles}),
     ...(walSegmentBytes === undefined ? {} : {walSegmentBytes}),
@@ -61,4 +61,6 @@ export function processConfig(
     forceNewCluster,
     observer: member.observer(),
   });
+  config.observer?.configured?.(config);
+  return config;
 }

@@ -77,7 +77,11 @@ export const stepSchema = z.discriminatedUnion('kind', [
     'a downgrade request to the cluster',
   ),
   step('wait-downgrade-ready', {}, 'waits until cluster version and storage versions are those of the downgrade'),
-  step('wait-healthy', {}, 'waits until all endpoints are healthy, and member lists and versions are as expected'),
+  step(
+    'wait-healthy',
+    {each: z.boolean().optional()},
+    'waits until all endpoints are healthy, and member lists and versions are as expected. each: also until every member, learners too, has applied the log and answers what its role allows',
+  ),
   step(
     'traffic',
     {flow: z.enum(['pause', 'resume'])},

@@ -30,6 +30,11 @@ export const STEP_FAILURES = {
   'member-unhealthy': ({member, status, error}: Of & Said & {readonly status: number}) =>
     `${member} answers /health with ${status} ${error}`,
   'member-reads-nothing': ({member, error}: Of & Said) => `${member} does not serve a linearizable read: ${error}`,
+  'member-rejects': ({member, request, error}: Of & Said & {readonly request: string}) =>
+    `${member} answers the request for ${request} with: ${error}`,
+  'member-reports-otherwise': ({member, what, seen, wanted}: Differs & {readonly what: string}) =>
+    `${member} reports the ${what} ${seen}, expected ${wanted}`,
+  'learner-proposes': ({member}: Of) => `${member} is a learner, but takes a request that needs an entry in the log`,
   'member-without-leader': ({member}: Of) => `${member} has no leader`,
   'cluster-without-leader': () => 'the cluster has no leader',
   'no-leader-to-move': () => 'there is no leader',

@@ -7,7 +7,8 @@ export const OTHER_TEST = 'no other check fails';
 
 const CHECKS: Readonly<Record<string, RegExp>> = {
   'an acknowledged write survives': /^durability$/,
-  'reads and writes are consistent': /^(linearizability|serializable-read|revision-.*|compaction|v2-api)$/,
+  'reads and writes are consistent':
+    /^(linearizability|serializable-read|serves-when-ready|revision-.*|compaction|v2-api)$/,
   'watches keep their guarantees': /^watch-/,
   'leases and locks hold': /^(lease|lock)$/,
   'permissions are enforced': /^(permission|auth-answers|login)$/,

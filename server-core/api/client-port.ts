@@ -71,6 +71,8 @@ export class ClientPort {
   /** Open connections, and the id of the last call on each. */
   private readonly connections = new Map<Connection, number>();
   private isStopping = false;
+  /** For an observer. */
+  onServe: (() => void) | undefined;
 
   constructor(env: Env, services: ClientServices, limit: MessageLimit, only?: OnlyProtocol) {
     this.env = env;
@@ -82,6 +84,7 @@ export class ClientPort {
 
   /** Accepts clients until the listener is closed. */
   *serve(listener: Listener): Fiber<void> {
+    this.onServe?.();
     for (;;) {
       const connection = yield* until(listener.accept);
       if (connection === undefined) return;

@@ -53,6 +53,7 @@ export class MemberPorts {
     } else this.services = new DrainableServices(etcd2Services(env, config, server));
     const port = this.portOf(this.services, http === undefined ? undefined : 'grpc');
     const ofHttp = http && {port: this.portOf(this.services, 'http'), listener: this.listen(http.port)};
+    for (const one of [port, ofHttp?.port]) if (one !== undefined) one.onServe = config.observer?.serves;
     const servePublished = function* (): Fiber<void> {
       yield* until(server.published);
       if (config.log !== undefined) for (const line of [readyToServe(), ...servingLines(config)]) config.log(line);

@@ -31,10 +31,18 @@ export type Deed =
 export interface ServerObserver {
   /** Absent in ordinary runs. */
   readonly did?: (deed: Deed) => void;
+  /** The process gets these settings. */
+  readonly configured?: (settings: {
+    readonly release: string;
+    readonly electionTicks: number;
+    readonly preVote: boolean;
+  }) => void;
   /** Raft was created from the contents of the disk; entries after `appliedIndex` are replayed. */
   readonly restored: (raft: RawNode, appliedIndex: number, cluster: ClusterId) => void;
   /** All parts are made and the peers are added; no entry is applied yet. `isRestarted`: there was a WAL. */
   readonly started?: (isRestarted: boolean) => void;
+  /** A client port begins to take connections. */
+  readonly serves?: () => void;
   /** A database is open, at a start or for a received snapshot. The result observes its defragmentations. */
   readonly openedDatabase?: (backend: Backend) => Backend['onDefrag'];
   /** It begins to write a snapshot of its own. */
@@ -51,6 +59,8 @@ export interface ServerObserver {
   readonly executed: (entry: Entry, store: ObservedStore) => void;
   /** One entry was applied; `store` is the store after it. */
   readonly applied: (entry: Entry, stateDigest: () => string, store: ObservedStore) => void;
+  /** An entry below the consistent index was applied again. */
+  readonly replayed?: (entry: Entry) => void;
   /** The store was replaced by a received snapshot. */
   readonly installed: (snapshotIndex: number, stateDigest: () => string, revision: number) => void;
   /** The member continues after a received snapshot, also if its store has another index. */

@@ -43,6 +43,36 @@ export const RAFT_RULES = {
     ({member, term, counts, newest}: Facts<'term' | 'counts' | 'newest'>) =>
       `${member} still leads term ${term} after ${counts} election timeouts in which a majority followed the leader of term ${newest}`,
   ),
+  'leader-unheard': rule(
+    'leader-without-majority',
+    ({member, term, counts}: Facts<'term' | 'counts'>) =>
+      `${member} still leads term ${term} after ${counts} election timeouts in which no majority has responded`,
+  ),
+  'timer-advanced': rule(
+    'election-timer',
+    ({member, ticks, ticksMax, electionTicks}: Facts<'ticks' | 'ticksMax' | 'electionTicks'>) =>
+      `${member} starts with ${ticks} of the ${electionTicks} ticks of its election timeout gone; with more than ${ticksMax}, it can campaign before a leader reaches it`,
+  ),
+  'campaign-too-early': rule(
+    'election-timer',
+    ({member, term, ticks, electionTicks}: Facts<'term' | 'ticks' | 'electionTicks'>) =>
+      `${member} campaigns for term ${term} after ${ticks} ticks, but its election timeout has ${electionTicks}`,
+  ),
+  'campaign-missed': rule(
+    'election-timer',
+    ({member, ticks, electionTicks}: Facts<'ticks' | 'electionTicks'>) =>
+      `${member} has heard no leader for ${ticks} ticks and does not campaign, but its election timeout has ${electionTicks}`,
+  ),
+  'pre-vote-flag-ignored': rule(
+    'pre-vote',
+    ({member, term, preVote}: Facts<'term'> & {readonly preVote: boolean}) =>
+      `${member} campaigns for term ${term} ${preVote ? 'without' : 'with'} a pre-vote, although it has --pre-vote=${preVote}`,
+  ),
+  'serves-before-ready': rule(
+    'serves-when-ready',
+    ({member, appliedIndex, known}: Facts<'appliedIndex' | 'known'>) =>
+      `${member} serves clients with the entries up to ${appliedIndex}, but ${known} was committed before its start, and it has applied no later one`,
+  ),
   'two-changes-at-once': rule(
     'one-change-at-a-time',
     ({member, index, lastChange}: Facts<'index' | 'lastChange'>) =>

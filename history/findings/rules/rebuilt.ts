@@ -4,6 +4,7 @@ import {type Names, type Numbers, rule} from '../rule.ts';
 const OCCASIONS = {
   start: 'after its start',
   replay: 'after its start and the replay of its log',
+  'old-entry': 'while it replays its log',
   snapshot: 'after it has installed a snapshot',
   'own-snapshot': 'when it saves a snapshot',
   'before-defragmentation': 'when it begins a defragmentation',

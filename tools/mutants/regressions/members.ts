@@ -20,7 +20,7 @@ export const MEMBER_REGRESSIONS: readonly Mutant[] = [
     after: 'return true;',
     rule: 'the member list does not return to an earlier state while the log is replayed',
     source: 'etcd 9c9804399, #16658',
-    scenario: 'faults-in-steps',
+    scenario: 'chain-shapes',
   },
   {
     name: 'replay-writes-database',
@@ -77,7 +77,7 @@ export const MEMBER_REGRESSIONS: readonly Mutant[] = [
     after: 'checkQuorum: !leadsWithoutQuorum && !config.forceNewCluster',
     rule: 'a leader without a quorum steps down, also if it was started with --force-new-cluster',
     source: 'etcd 69357adf3, #9347',
-    scenario: 'disaster-recovery',
+    scenario: 'chain-regrowth',
   },
   {
     name: 'force-removes-all-voters',
@@ -142,7 +142,7 @@ export const MEMBER_REGRESSIONS: readonly Mutant[] = [
     imports: "import {after as inUs, select as firstOf} from '../../env/fiber.ts';",
     rule: 'a member serves no client before it has caught up with its cluster',
     source: 'etcd e31de5e3c, #16677',
-    scenario: 'power-loss',
+    scenario: 'chain-shapes',
   },
   {
     name: 'downgrade-rejects-newer-member',

@@ -49,7 +49,7 @@ export const RAFT_REGRESSIONS: readonly Mutant[] = [
     after: 'if (node.isLearner) return;\n  const granted = mayVoteFor(node, message)',
     rule: 'a connected quorum elects a leader, also if one of its members has not yet applied its own promotion',
     source: 'etcd c30c2e345, #10998',
-    scenario: 'faults-in-steps',
+    scenario: 'chain-shapes',
   },
   {
     name: 'snapshot-omits-learners',
@@ -106,7 +106,7 @@ export const RAFT_REGRESSIONS: readonly Mutant[] = [
     after: 'isSingleton()) return answerRead(node, {...request, from: node.id},',
     rule: 'the only voter confirms the reads of a learner, which its health checks need',
     source: 'etcd 5088d70d6, #10590',
-    scenario: 'grow-with-learners',
+    scenario: 'chain-shapes',
   },
   {
     name: 'restart-hurries-election',
@@ -116,6 +116,6 @@ export const RAFT_REGRESSIONS: readonly Mutant[] = [
       'const node = new RawNode(raftConfig(env, config, id, storage));\n  for (let i = 1; i < config.electionTicks; i++) node.tick();',
     rule: 'a follower that restarts gives the leader time to reach it, and does not replace it',
     source: 'etcd 9680b8a15, #9415',
-    scenario: 'crash-restart',
+    scenario: 'chain-shapes',
   },
 ];
