@@ -1,5 +1,5 @@
 // Audits find known bugs and deliberate defects, and accept only plans in which a request has one right result. scenarios.long.test.ts runs them on
-// correct members, and .ci/run with a mutant for each part.
+// correct members, and .ci/run with a mutant for each part that 3.3 has.
 
 import {expect, test} from 'vitest';
 import {fixableBugsIn} from './known-bugs/catalogue.ts';
@@ -61,6 +61,28 @@ test.each(['keys', 'watches', 'leases', 'users', 'members'])(
     expect(runPlan(plan, {seed: 1, fixes: fixableBugsIn(['3.5.4'])}).record.findings).toEqual([]);
   },
 );
+
+test.each([
+  ['http', '3.4.0', 1],
+  ['locks', '3.4.0', 1],
+  ['clients', '3.4.0', 1],
+  // Its full database rejects a transaction that only deletes.
+  ['maintenance', '3.4.0', 1],
+  // Its members start together, and wait for each other's hashes.
+  ['maintenance', '3.6.14', 3],
+])('the audit of %s accepts a correct %s', (part, value, seed) => {
+  const {findings, timeline} = runScenario(`audit-${part}`, {seed, overrides: [{path: 'cluster.release', value}]});
+  expect(findings).toEqual([]);
+  expect(timeline).toContainEqual(expect.objectContaining({kind: 'note', text: `audit of ${part}`}));
+});
+
+test.each([
+  ['http', {release: '3.3.25'}, 'etcd 3.4 or newer'],
+  ['http', {flags: {'enable-grpc-gateway': 'false'}}, '--enable-grpc-gateway=true'],
+  ['maintenance', {flags: {'quota-backend-bytes': '500000'}}, '--quota-backend-bytes of 1000000 or more'],
+])('the audit of %s rejects %j', (part, cluster, need) => {
+  expect(() => planWith(part, cluster)).toThrow(`an audit needs ${need}`);
+});
 
 test('an audit of a cluster with a stopped member says that it was not executed', () => {
   const steps = [{kind: 'wait-healthy'}, {kind: 'stop', member: 'm3'}, {kind: 'audit', part: 'keys', rounds: 1}];

@@ -6,6 +6,7 @@ import {KEY_FILES} from '../cluster/setup/token-key.ts';
 import {type AuditSettings, firstAuditedOf} from '../cluster/steps/audit-settings.ts';
 import {parseGoDuration} from '../server-core/auth/go-duration.ts';
 import {isSince, minorOf} from '../server-core/release/release.ts';
+import {listenersOf} from '../server-core/server/listeners.ts';
 import {qualifyFlags} from '../server-core/server/qualify-flags.ts';
 import {checkpointsOf} from './lease-checkpoints.ts';
 import type {Plan} from './plan-schema.ts';
@@ -39,6 +40,10 @@ export function auditSettingsOf(plan: Plan, release: string, isReal: boolean): A
     maxTxnOps: flags.maxTxnOps ?? 128,
     maxRequestBytes: flags.maxRequestBytes ?? 1.5 * 2 ** 20,
     maxLearners: flags.maxLearners ?? 1,
+    quotaBytes: flags.quotaBackendBytes || 2 ** 31,
+    hasMetricsPort: listenersOf(release, cluster.flags).some(({name}) => name === 'metrics'),
+    servesV2: flags.enableV2 === true,
+    checksHashesAtStart: flags.initialCorruptCheck === true,
     progressIntervalUs: Math.max(100_000, flags.watchProgressNotifyUs || 600 * SECOND_US),
     signsTokens,
     foreignToken: foreignTokenFor(authToken),
@@ -59,11 +64,9 @@ export function auditProblems(plan: Plan): Problem[] {
   const releases = releasesOf(plan);
   const flags = releases.map((release) => flagsOf(plan, release));
   const settings = releases.map((release) => auditSettingsOf(plan, release, false));
-  const first =
-    plan.steps
-      .flatMap((step) => (step.kind === 'audit' ? [firstAuditedOf(step.part)] : []))
-      .sort()
-      .at(-1) ?? '';
+  const parts = plan.steps.flatMap((step) => (step.kind === 'audit' ? [step.part] : []));
+  const first = parts.map(firstAuditedOf).sort().at(-1) ?? '';
+  const fillsDatabase = parts.every((part) => part === 'maintenance');
   const others = [traffic.watcherCount, traffic.leaseHolderCount, ...Object.values(traffic.workloads)];
   const needs: readonly (readonly [isMet: boolean, at: string, what: string])[] = [
     [releases.every((release) => isSince(release, first)), 'steps', `etcd ${minorOf(first)} or newer`],
@@ -77,9 +80,15 @@ export function auditProblems(plan: Plan): Problem[] {
     [others.every((count) => count === 0), 'traffic', 'watcherCount and leaseHolderCount 0, and no workloads'],
     [flags.every((one) => one.autoCompaction === undefined), 'cluster.flags', 'members without automatic compaction'],
     [
-      flags.every((one) => one.quotaBackendBytes === undefined),
+      fillsDatabase || flags.every((one) => one.quotaBackendBytes === undefined),
       'cluster.flags',
       'the default of --quota-backend-bytes',
+    ],
+    [settings.every((one) => one.quotaBytes >= 1_000_000), 'cluster.flags', '--quota-backend-bytes of 1000000 or more'],
+    [
+      !parts.includes('http') || flags.every((one) => one.enableGrpcGateway !== false),
+      'cluster.flags',
+      '--enable-grpc-gateway=true',
     ],
     [flags.every((one) => !one.compactionBatchLimit), 'cluster.flags', 'the default of --compaction-batch-limit'],
     [flags.every((one) => one.strictReconfigCheck !== false), 'cluster.flags', '--strict-reconfig-check=true'],

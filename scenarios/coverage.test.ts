@@ -133,7 +133,7 @@ const FLAGS_NOT_SET: Readonly<Record<string, string>> = {
   'warning-unary-request-duration': 'only what a member logs',
   'experimental-warning-apply-duration': 'only what a member logs',
   'experimental-warning-unary-request-duration': 'only what a member logs',
-  'enable-grpc-gateway': 'the clients of scenarios do not use the gateway',
+  'enable-grpc-gateway': 'audit-http needs the gateway, which members have by default',
   metrics: 'only what /metrics has',
   'max-snapshots': 'only which old files stay',
   'compaction-sleep-interval': 'failpoints slow a compaction down',

@@ -5,7 +5,7 @@
 import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {Deadline, select, sleepUs, until} from '../../env/fiber.ts';
 import {describeRequest} from '../../history/findings/describe-operation.ts';
 import {show} from '../../history/findings/rules/audit.ts';
@@ -13,7 +13,7 @@ import type {StepFailure} from '../../history/findings/step-failure.ts';
 import {describeStepFailure, subjectOf} from '../../history/findings/step-failure.ts';
 import type {KvRequest, KvResponse} from '../../history/operation.ts';
 import {isServed} from '../../server-core/api/methods.ts';
-import type {Call, CallResult} from '../../server-core/client/client.ts';
+import type {Call, CallResult, ClientOptions} from '../../server-core/client/client.ts';
 import {Client} from '../../server-core/client/client.ts';
 import {ClientStream} from '../../server-core/client/client-stream.ts';
 import type {User} from '../../server-core/client/credentials.ts';
@@ -27,7 +27,7 @@ import {RecordedClient} from '../evidence/recorded-client.ts';
 import type {Recorder} from '../evidence/recorder.ts';
 import {callOf, outcomeOf} from '../evidence/translate.ts';
 import {untilMet} from '../members/expectations.ts';
-import type {AuditSettings} from '../steps/audit-settings.ts';
+import {type AuditSettings, requestTimeoutUsOf} from '../steps/audit-settings.ts';
 import type {Step} from '../steps/steps.ts';
 import {type AvoidedTraffic, maySend} from '../traffic/workloads/known-defects.ts';
 import {
@@ -48,10 +48,9 @@ export const ENDED = 'the stream has ended';
 export type Rpc = AfterLastDot<Method>;
 type AfterLastDot<Text> = Text extends `${string}.${infer Rest}` ? AfterLastDot<Rest> : Text;
 
-const METHODS = Object.fromEntries(Object.keys(RPCS).map((method) => [method.split('.').at(-1), method])) as Record<
-  Rpc,
-  Method
->;
+export const METHODS = Object.fromEntries(
+  Object.keys(RPCS).map((method) => [method.split('.').at(-1), method]),
+) as Record<Rpc, Method>;
 
 /** The cluster of an audit. */
 export interface AuditedCluster {
@@ -80,6 +79,7 @@ const CLIENT_RELEASE = '3.4.18';
 const TIMEOUT_US = 10 * SECOND_US;
 const ELECTIONS_MAX = 20;
 const PUTS_MAX = 100;
+const LOOKS = 10;
 
 /** Who sends a request, and to whom. */
 export interface Route {
@@ -95,7 +95,9 @@ export class Auditor {
   readonly cluster: AuditedCluster;
   /** By member and token. */
   private readonly clients = new Map<string, Client>();
-  private readonly number: number;
+  private readonly kept: {close(): void}[] = [];
+  /** In the history. */
+  readonly number: number;
   /** Since the last step of the operator; 0: no response has shown it. */
   private term = 0;
   private readonly durationsUs: number[] = [];
@@ -201,8 +203,8 @@ export class Auditor {
   }
 
   /** Makes a call that has one request and several responses. */
-  *subscribe(rpc: Rpc, fields: object): Fiber<ClientStream> {
-    const stream = yield* this.open(rpc);
+  *subscribe(rpc: Rpc, fields: object, route: Route = {}): Fiber<ClientStream> {
+    const stream = yield* this.open(rpc, route);
     stream.send(RPCS[METHODS[rpc]].request.make(fields));
     stream.halfClose();
     return stream;
@@ -215,31 +217,49 @@ export class Auditor {
 
   /** The next message of a stream, or the error that ended it. It must arrive within `us` and the delays of the cluster, counted from `sinceUs`. */
   *receive<T>(stream: ClientStream, id: string, what: string, us = 0, sinceUs = this.nowUs): Fiber<T | string> {
-    const limitUs = Math.ceil(us + this.cluster.settings.delayUsMax);
-    const next = yield* select(this.env, {
-      event: stream.receive,
-      late: new Deadline(this.env.clock, sinceUs + limitUs),
-    });
-    if (next.kind === 'late') throw wrongResult(id, 'audit-response-late', {what, limitUs});
-    const event = next.value;
+    const event = yield* this.within(stream.receive, id, what, us, sinceUs);
     if (event.kind === 'message') return event.message as T;
     return (event.kind === 'end' ? event.failure?.message : undefined) ?? ENDED;
+  }
+
+  /** As receive(), for anything that can be awaited. */
+  *within<T>(awaited: Waitable<T>, id: string, what: string, us = 0, sinceUs = this.nowUs): Fiber<T> {
+    const limitUs = Math.ceil(us + this.cluster.settings.delayUsMax);
+    const next = yield* select(this.env, {event: awaited, late: new Deadline(this.env.clock, sinceUs + limitUs)});
+    if (next.kind === 'late') throw wrongResult(id, 'audit-response-late', {what, limitUs});
+    return next.value;
+  }
+
+  /** Reads a value until it is the expected one, which it must be within `us` and the delays of the cluster. */
+  *settle(id: string, what: string, read: () => Fiber<unknown>, expected: unknown, us = 0): Fiber<void> {
+    const limitUs = us + this.cluster.settings.delayUsMax;
+    const endUs = this.nowUs + limitUs;
+    for (;;) {
+      const isLast = this.nowUs >= endUs;
+      const got = yield* read();
+      if (isLast || JSON.stringify(got) === JSON.stringify(expected)) return expectEqual(id, what, got, expected);
+      yield* this.sleep(limitUs / LOOKS);
+    }
   }
 
   /** Waits until each member has applied all that was acknowledged. Members answer some calls by what they have applied. */
   *sync(): Fiber<void> {
     const {running, settings} = this.cluster;
+    // Members that start together wait in vain for the hash of each peer. etcd: getPeerHashKVs.
+    const hashesUs = settings.checksHashesAtStart ? (running().length - 1) * requestTimeoutUsOf(settings) : 0;
+    // After that time, a client may pause for nearly the same time before it connects. gRPC: "Connection Backoff".
+    const limitUs = ELECTIONS_MAX * settings.electionUs + 2 * hashesUs;
     for (const member of running()) {
-      const failure = yield* untilMet(this.env, () => this.missingRead(member), ELECTIONS_MAX * settings.electionUs);
+      const failure = yield* untilMet(this.env, () => this.missingRead(member), limitUs);
       if (failure === undefined) continue;
       throw wrongResult('member-reads', 'audit-members-late', {what: failure.cause, limitUs: failure.limitUs, member});
     }
   }
 
   /** The name of the leader. */
-  *leader(): Fiber<string> {
+  *leader(route: Route = {}): Fiber<string> {
     for (const member of this.cluster.running()) {
-      const {header, leader} = yield* this.ask<StatusResponse>('Maintenance/Status', {}, {member});
+      const {header, leader} = yield* this.ask<StatusResponse>('Maintenance/Status', {}, {...route, member});
       if (header?.memberId === leader) return member;
     }
     throw forbidden('leader-exists', 'no member is the leader');
@@ -308,6 +328,27 @@ export class Auditor {
   close(): void {
     for (const client of this.clients.values()) client.close();
     this.clients.clear();
+  }
+
+  /** Ends what has outlasted the steps of the operator, too. */
+  end(): void {
+    this.close();
+    for (const one of this.kept.splice(0)) one.close();
+  }
+
+  /** It is closed at the end of the audit at the latest. */
+  keep<T extends {close(): void}>(one: T): T {
+    this.kept.push(one);
+    return one;
+  }
+
+  /** The client of a program, of the release of the members. It outlasts their restarts. Those that work at the same time have another `place`. */
+  program(place: number, members: readonly string[], more: Partial<ClientOptions> = {}): Client {
+    const {release, recorder} = this.cluster;
+    const options = {endpoints: members.map(clientAddress), requestTimeoutUs: TIMEOUT_US, release, ...more};
+    const client = new RecordedClient(this.env, options, recorder, this.number + 1 + place);
+    client.start();
+    return this.keep(client);
   }
 
   /** A client whose calls are not recorded, for those that concern no key. */

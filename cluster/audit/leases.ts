@@ -14,7 +14,7 @@ import {requestTimeoutUsOf} from '../steps/audit-settings.ts';
 import type {Audit, Auditor, Route} from './auditor.ts';
 import {expectBetween, expectEqual, forbidden, OK} from './expect.ts';
 import {askBusyLeader, askWithoutQuorum} from './lease-races.ts';
-import {auditLocks} from './locks.ts';
+import {auditLocks} from './lock-leases.ts';
 import {
   auditCrowd,
   auditManyCheckpoints,

@@ -8,15 +8,26 @@ import {requestTimeoutUsOf} from '../steps/audit-settings.ts';
 import type {Auditor} from './auditor.ts';
 import {expectEqual} from './expect.ts';
 
-/** Throws WrongResult. */
-export function* auditLoneMember(auditor: Auditor): Fiber<void> {
+/** Sends requests to one member after it has noticed that all others are down. A single member has no such state. */
+export function* withoutQuorum(
+  auditor: Auditor,
+  requests: (member: string) => Fiber<void>,
+  member = auditor.random.pick(auditor.cluster.running()),
+): Fiber<void> {
   const {running, settings} = auditor.cluster;
-  const member = auditor.random.pick(running());
   const others = running().filter((name) => name !== member);
   if (others.length === 0) return;
   yield* auditor.without(others, function* () {
     // A follower campaigns within two election timeouts, and a leader notices within two that it has no quorum.
     yield* auditor.sleep(3 * settings.electionUs + settings.delayUsMax);
+    yield* requests(member);
+  });
+}
+
+/** Throws WrongResult. */
+export function auditLoneMember(auditor: Auditor): Fiber<void> {
+  const {settings} = auditor.cluster;
+  return withoutQuorum(auditor, function* (member) {
     const {leader} = yield* auditor.ask<StatusResponse>('Maintenance/Status', {}, {member});
     expectEqual('leader-without-quorum', `the leader of ${member}, whose peers are down`, leader, NO_MEMBER);
     auditor.close();

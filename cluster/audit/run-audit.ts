@@ -7,9 +7,13 @@ import {type AuditPart, FIRST_AUDITED} from '../steps/audit-settings.ts';
 import type {StepOf} from '../steps/steps.ts';
 import type {Audit, AuditedCluster} from './auditor.ts';
 import {Auditor} from './auditor.ts';
+import {ClientAudit} from './clients.ts';
 import {WrongResult} from './expect.ts';
+import {HttpAudit} from './http.ts';
 import {KeyAudit} from './keys.ts';
 import {LeaseAudit} from './leases.ts';
+import {LockAudit} from './locks.ts';
+import {MaintenanceAudit} from './maintenance.ts';
 import {MemberAudit} from './members.ts';
 import {OldKeyAudit} from './old-keys.ts';
 import {UserAudit} from './users.ts';
@@ -21,6 +25,10 @@ const AUDITS: Readonly<Record<AuditPart, new (auditor: Auditor) => Audit>> = {
   leases: LeaseAudit,
   users: UserAudit,
   members: MemberAudit,
+  http: HttpAudit,
+  locks: LockAudit,
+  maintenance: MaintenanceAudit,
+  clients: ClientAudit,
 };
 
 /** Audits one part of the API while all other clients pause. Returns the first wrong result; undefined: there was none. */
@@ -48,7 +56,7 @@ export function* runAudit(
     if (error instanceof WrongResult) return error;
     throw error;
   } finally {
-    auditor.close();
+    auditor.end();
   }
 }
 

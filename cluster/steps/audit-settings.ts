@@ -2,14 +2,19 @@
 
 import {SECOND_US} from '../../base/time-units.ts';
 
-export const AUDIT_PARTS = ['keys', 'watches', 'leases', 'users', 'members'] as const;
+/** They need the gateway, the status and the client of 3.4. */
+const LATER_PARTS = ['http', 'locks', 'maintenance', 'clients'] as const;
+export const AUDIT_PARTS = ['keys', 'watches', 'leases', 'users', 'members', ...LATER_PARTS] as const;
 export type AuditPart = (typeof AUDIT_PARTS)[number];
 
 /** Older releases lack calls that audits use. */
 export const FIRST_AUDITED = '3.3.0';
 
 /** The oldest release that has an audit of the part. Keys have a small one before FIRST_AUDITED. */
-export const firstAuditedOf = (part: AuditPart): string => (part === 'keys' ? '3.0.0' : FIRST_AUDITED);
+export function firstAuditedOf(part: AuditPart): string {
+  if (part === 'keys') return '3.0.0';
+  return LATER_PARTS.some((later) => later === part) ? '3.4.0' : FIRST_AUDITED;
+}
 
 /** Flags of the members, with etcd's defaults. Times are in microseconds. */
 export interface AuditSettings {
@@ -17,6 +22,13 @@ export interface AuditSettings {
   readonly maxTxnOps: number;
   readonly maxRequestBytes: number;
   readonly maxLearners: number;
+  readonly quotaBytes: number;
+  /** --listen-metrics-urls is given. */
+  readonly hasMetricsPort: boolean;
+  /** --enable-v2, with which the client port has the /health of the v2 API. */
+  readonly servesV2: boolean;
+  /** A member requests the hashes of its peers before it serves. */
+  readonly checksHashesAtStart: boolean;
   readonly progressIntervalUs: number;
   readonly signsTokens: boolean;
   /** A JWT that another program has signed with the key of the members. */

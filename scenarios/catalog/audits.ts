@@ -26,13 +26,29 @@ const TTLS = ['0.25m', '15s', '14s1000ms'];
 const ROUNDS = 3;
 const OWN_PORTS = {'listen-client-http-urls': 'http://127.0.0.1:2382', 'listen-metrics-urls': 'http://127.0.0.1:2381'};
 
+const HASH_CHECKS = {
+  'corrupt-check-time': '1s',
+  'compact-hash-check-time': '1s',
+  'gate:CompactHashCheck': 'true',
+  'gate:InitialCorruptCheck': 'true',
+};
+
+/** Members of several releases may differ in what a compaction leaves, and raise an alarm. */
+const comparesHashes = (releases: readonly string[]): boolean =>
+  releases.length === 1 && releases.every((release) => isSince(release, '3.6.0'));
+
 interface Audited {
   /** What the client does, and what must hold. */
   readonly summary: string;
   readonly promise: string;
   /** Command lines of which a plan has one, as far as its releases accept it. */
   readonly flags: (releases: readonly string[]) => readonly Flags[];
+  readonly rounds?: number;
+  readonly memberCounts?: number[];
 }
+
+/** For audits that draw little, and need a follower to stop. */
+const SHORT = {rounds: 2, memberCounts: [3]};
 
 function tokenFlags(releases: readonly string[]): Flags[] {
   const switches = releases.map((release) => switchesOf(TOKEN_CHANGES, release));
@@ -72,7 +88,32 @@ const AUDITED: Readonly<Record<AuditPart, Audited>> = {
   members: {
     summary: 'adds, changes and removes members that never start',
     promise: 'all members list the result, and reject changes that endanger the quorum',
+    memberCounts: [3, 3, 3, 1, 2, 4, 5],
     flags: () => [{}, {'max-learners': '2', ...OWN_PORTS}],
+  },
+  http: {
+    ...SHORT,
+    summary: 'uses the JSON gateway, and reads /health, /livez, /readyz, /version and /metrics',
+    promise: 'the gateway answers as gRPC does, and each page shows the state of its member',
+    flags: () => [{'listen-metrics-urls': OWN_PORTS['listen-metrics-urls']}, OWN_PORTS],
+  },
+  locks: {
+    ...SHORT,
+    summary: 'waits for locks and elections in several sessions, some of which give up',
+    promise: 'sessions get their turn in order, and one that gives up gets an error and leaves no key',
+    flags: () => [{}],
+  },
+  maintenance: {
+    ...SHORT,
+    summary: 'reads statuses and snapshots, raises alarms, fills the database and makes room again',
+    promise: 'each member reports its state, and an alarm rejects what it must until it is disarmed',
+    flags: (releases) => [{'quota-backend-bytes': '1000000', ...(comparesHashes(releases) ? HASH_CHECKS : {})}],
+  },
+  clients: {
+    ...SHORT,
+    summary: 'keeps watches and sessions of clientv3 open',
+    promise: 'a watch gets each event once and a lease lives on, or the program learns why not',
+    flags: () => [{'max-request-bytes': '100000'}],
   },
 };
 
@@ -104,14 +145,16 @@ function healthy(plan: Plan, part: AuditPart): fc.Arbitrary<Plan> {
 
 function auditOf(part: AuditPart): Scenario {
   const name = `audit-${part}`;
-  const releases = part === 'keys' ? [...RELEASES, ...RELEASES, ...OLD_RELEASES] : RELEASES;
-  const audit: Step[] = [{kind: 'audit', part, rounds: ROUNDS}, {kind: 'wait-healthy'}];
+  const usual = RELEASES.filter((release) => isSince(release, firstAuditedOf(part)));
+  const releases = part === 'keys' ? [...usual, ...usual, ...OLD_RELEASES] : usual;
+  const {rounds = ROUNDS, memberCounts = [3, 3, 1]} = AUDITED[part];
+  const audit: Step[] = [{kind: 'audit', part, rounds}, {kind: 'wait-healthy'}];
   const parts: Parameters<typeof lifeArbitrary>[0] = {
     scenario: name,
     paths: fc.noBias(fc.constantFrom(...releases.map((release) => [release]))),
     takesOneRelease: true,
     checkPath: (scenario, path) => checkPath(scenario, path, firstAuditedOf(part)),
-    memberCounts: part === 'members' ? [3, 3, 3, 1, 2, 4, 5] : [3, 3, 1],
+    memberCounts,
     isCalm: () => true,
     steps: ({path, rolling}) => [...audit, ...path.slice(1).flatMap((to) => [...rollingSteps(to, rolling), ...audit])],
   };

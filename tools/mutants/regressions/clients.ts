@@ -17,7 +17,7 @@ export const CLIENT_REGRESSIONS: readonly Mutant[] = [
     ],
     rule: 'a client that could not wait for the owner of a lock gets that error, and not the lock',
     source: 'etcd b41711276, #11458',
-    scenario: 'swarm',
+    scenario: 'audit-locks',
   },
   {
     name: 'late-lock-is-released',
@@ -27,7 +27,7 @@ export const CLIENT_REGRESSIONS: readonly Mutant[] = [
       'if (context.ready()) yield* this.unlock(background(this.session));\n    this.lockedHeader = mine.response.header;',
     rule: 'a mutex that is locked without an error has its key',
     source: 'etcd 64e8b2e90, #10153',
-    scenario: 'swarm',
+    scenario: 'audit-locks',
   },
   {
     name: 'user-without-options-exits',
@@ -106,7 +106,7 @@ export const CLIENT_REGRESSIONS: readonly Mutant[] = [
     imports: END_MEMBER,
     rule: 'the JSON gateway serves watches',
     source: 'etcd d2116e82c, #19522',
-    scenario: 'audit-watches',
+    scenario: 'audit-http',
   },
   {
     name: 'repeated-grant-keeps-revision',
