@@ -73,6 +73,7 @@ test('real binaries get no scenario of which some seeds need the simulation', as
   const {targets, notes} = await targetsOf(['all'], {releases: [], overrides});
   const names = targets.map(({scenario}) => scenario);
   expect(['swarm', 'failpoints', 'rare-faults'].map((name) => names.includes(name))).toEqual([true, false, false]);
+  expect(names.join()).not.toMatch(/chain-overlaps|chain-losses/);
   expect(notes.join()).toContain('rare-faults');
   await expect(targetsOf(['swarm', 'failpoints'], {releases: [], overrides})).rejects.toThrow('needs the simulation');
 });

@@ -51,5 +51,5 @@ test('it has no cases without a release or with settings, and no upgrade without
   const real = {seed: 1, overrides: [...on('3.6.14').overrides, binaryOverride('3.6.14', 'etcd')]};
   expect(await shippedCasesIn(['all'], real)).toEqual([]);
   expect(printed.mock.calls.flat()).toEqual([expect.stringContaining("the shipped cases are not part of 'all'")]);
-  expect(scenarioNames(['all'], real).filter((name) => /grade|swarm/.test(name))).toEqual(['swarm']);
+  expect(scenarioNames(['all'], real).filter((name) => /grade|swarm|overlaps|losses/.test(name))).toEqual(['swarm']);
 });

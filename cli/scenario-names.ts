@@ -60,7 +60,12 @@ function allWith(options: RunScenarioOptions, given: readonly string[]): string[
 function takes(scenario: string, options: RunScenarioOptions): boolean {
   const etcd = binariesIn(options.overrides ?? []);
   try {
-    return releasesOf(planOf(scenario, options)).every((release) => etcd === undefined || release in etcd);
+    const plan = planOf(scenario, options);
+    if (etcd === undefined) return true;
+    // Real members do not show their states.
+    return (
+      releasesOf(plan).every((release) => release in etcd) && plan.faults.every(({when}) => when?.state === undefined)
+    );
   } catch (error) {
     if (error instanceof InputError) return false;
     throw error;

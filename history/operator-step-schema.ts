@@ -37,6 +37,7 @@ const STEP_KINDS = [
   'raise-alarm',
   'disarm-alarms',
   'read-history',
+  'send',
   'audit',
   'wait',
   // A request of a case that changes members or users.

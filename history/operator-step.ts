@@ -62,6 +62,8 @@ export function describeStep(step: OperatorStep): string {
       return `backup-restore into ${member} (${release})`;
     case 'spend-revisions':
       return `spend ${step.count} revisions`;
+    case 'send':
+      return `send ${step.action}${step.to === undefined ? '' : ` to ${step.to}`} through ${member}`;
     case 'audit':
       return `audit of ${step.part}`;
     case 'wait':

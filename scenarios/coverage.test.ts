@@ -23,8 +23,6 @@ const SEEDS = Array.from({length: 600}, (_, index) => index + 1);
 
 /** What no scenario draws, with the reason. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
-  'fault disk-error': 'etcdsim disk-faults has a run for every call and kind of file',
-  'failpoint beforeApplyOneConfChange delay': 'faults-in-steps draws crashes there',
   'failpoint beforeRangeStreamChunk': 'only audits call RangeStream, and they have no faults',
 };
 

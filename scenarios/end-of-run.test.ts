@@ -10,6 +10,7 @@ import type {RunRecord} from '../history/run-record.ts';
 import type {WatchLog, WatchLogEntry} from '../history/watch-log.ts';
 import {audits} from './catalog/audits.ts';
 import {chains} from './catalog/chains.ts';
+import {interruptions} from './catalog/interruptions.ts';
 import {shapes} from './catalog/shapes.ts';
 import {SCENARIOS} from './catalog.ts';
 import {planOf, runScenario} from './run-scenario.ts';
@@ -20,7 +21,7 @@ const checksOf = (record: RunRecord) => checkHistory(encodeRunRecord(record), {p
 test('every scenario has between 0 and 3 watchers, drawn from the seed, and more only if a member is cut off from its peers', () => {
   // Leases need a long run without other clients; chains, failpoints and rare faults need the same clients each time; clients of the v2 API replace them.
   const fixed = [
-    ...[...chains, ...shapes].map(({name}) => name),
+    ...[...chains, ...shapes, ...interruptions].map(({name}) => name),
     'long-leases',
     'failpoints',
     'rare-elections',

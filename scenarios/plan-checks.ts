@@ -55,6 +55,7 @@ const V3_STEPS: readonly StepKind[] = [
   'raise-alarm',
   'disarm-alarms',
   'read-history',
+  'send',
 ];
 
 /** A cluster that begins with 2.x has only the v2 API for a part of the run, or all of it. */

@@ -223,15 +223,15 @@ function gapsBetween(terms: readonly Term[]): Span[] {
   });
 }
 
-const MEMBER_CHANGE = /^Cluster\/Member(Add|Remove|Update|Promote)$/;
+const CHANGE = /^(Cluster\/Member(Add|Remove|Update|Promote)|Maintenance\/MoveLeader)$/;
 
 /**
  * raft replaces a membership change by an empty entry while another one is in progress, and its call times out. The leader treats that entry as the
- * first of its term. etcd: stepLeader, applyEntryNormal.
+ * first of its term. During a transfer, the leader drops all proposals, also revocations; if it fails, no event shows it. etcd: stepLeader, applyEntryNormal.
  */
 function droppedChangeOf({method, callUs, returnUs = callUs, outcome}: LoggedCall): Span[] {
   const isAnswered = outcome.kind === 'ok' || (outcome.kind === 'error' && outcome.effect === 'none');
-  return isAnswered || !MEMBER_CHANGE.test(method) ? [] : [{fromUs: callUs, untilUs: returnUs + RECOVERY_US}];
+  return isAnswered || !CHANGE.test(method) ? [] : [{fromUs: callUs, untilUs: returnUs + RECOVERY_US}];
 }
 
 function disturbanceOf(event: TimelineEvent): Span[] {

@@ -64,6 +64,8 @@ export class LeaseTimes {
   private readonly earlierLogs = new Map<string, LeaseLog[]>();
   /** See lastAliveUs(); made when it is needed. */
   private aliveUs: ReadonlyMap<string, number> | undefined;
+  /** Every read of a key needs it. */
+  private readonly latestEnds = new Map<string, number>();
   private readonly revocations = new Map<string, Operation[]>();
   /** From the end of a TTL until the revocation is applied, without faults. */
   private readonly revocationUs: number;
@@ -173,7 +175,9 @@ export class LeaseTimes {
     // An id is granted again only after the inherited lease has ended.
     const logs = this.logs.get(lease) ?? this.earlierLogs.get(lease) ?? [];
     if (logs.length === 0) return Number.POSITIVE_INFINITY;
-    return Math.max(...logs.map((log) => this.latestEndOf(log)));
+    const endUs = this.latestEnds.get(lease) ?? Math.max(...logs.map((log) => this.latestEndOf(log)));
+    this.latestEnds.set(lease, endUs);
+    return endUs;
   }
 
   private latestEndOf({ttl, calledUs, grantedUs, lastSentUs, renewals}: LeaseLog): number {

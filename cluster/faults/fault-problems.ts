@@ -11,7 +11,7 @@ export const faultProblems = (faults: readonly Fault[]): Problem[] =>
   });
 
 function* whenProblems({when, target}: Fault): Generator<Problem> {
-  if (when !== undefined && when.step === undefined && when.state === undefined) {
+  if (when !== undefined && (when.step ?? when.label ?? when.state) === undefined) {
     yield {at: 'when', message: 'name a step or a state'};
   }
   if (when === undefined && target.who === 'same') {

@@ -4,7 +4,7 @@
 import {z} from 'zod';
 import {AWAITED_STATE_NAMES} from '../evidence/awaited-states.ts';
 import {TIME_US_MAX, whole} from '../setup/limits.ts';
-import {STEP_KINDS} from '../steps/steps.ts';
+import {type CurrentStep, labelSchema, STEP_KINDS} from '../steps/steps.ts';
 import {type FaultSettings, planSettings} from './fault-settings.ts';
 
 const us = whole(0, TIME_US_MAX);
@@ -26,10 +26,11 @@ const target = z.discriminatedUnion('who', [
 ]);
 
 /**
- * What a fault waits for after `atUs`: a step of the operator, then a state of any member, then a time. States need simulated members.
+ * What a fault waits for after `atUs`: a step of the operator, by its kind or its label, then a state of any member, then a time. States need simulated members.
  */
 const when = z.strictObject({
   step: z.enum(STEP_KINDS).optional(),
+  label: labelSchema.optional(),
   state: z.enum(AWAITED_STATE_NAMES).optional(),
   afterUs: us.optional(),
 });
@@ -72,3 +73,9 @@ export const faultSchema = z.discriminatedUnion('kind', [
 export type Fault = z.infer<typeof faultSchema>;
 export type Target = Fault['target'];
 export type When = z.infer<typeof when>;
+
+export const waitsForStep = (when: When | undefined): when is When => (when?.step ?? when?.label) !== undefined;
+
+/** Is this the step that a fault waits for? */
+export const isAwaited = (when: When, {kind, label}: Pick<CurrentStep, 'kind' | 'label'>): boolean =>
+  (when.step ?? kind) === kind && (when.label ?? label) === label;

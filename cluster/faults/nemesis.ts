@@ -5,10 +5,11 @@
 import {must, unreachable} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
-import type {CurrentStep, StepKind} from '../steps/steps.ts';
+import type {CurrentStep} from '../steps/steps.ts';
 import type {FaultScene} from './fault-effects.ts';
 import {applyFault, obstacleTo} from './fault-effects.ts';
 import type {Fault, Target, When} from './fault-schema.ts';
+import {isAwaited, waitsForStep} from './fault-schema.ts';
 import {noteIdleFault} from './idle-faults.ts';
 import {interruptionOf, situationOf} from './situations.ts';
 
@@ -35,7 +36,7 @@ export class Nemesis {
   /** Faults that have not started. */
   private readonly pending = new Set<Fault>();
   private step: CurrentStep | undefined;
-  private awaitingStep: {readonly kind: StepKind; readonly proceed: Continue}[] = [];
+  private awaitingStep: {readonly when: When; readonly proceed: Continue}[] = [];
 
   constructor(options: NemesisOptions) {
     this.options = options;
@@ -57,7 +58,7 @@ export class Nemesis {
   stepChanged(step: CurrentStep | undefined): void {
     this.step = step;
     if (step === undefined || this.awaitingStep.length === 0) return;
-    const due = this.awaitingStep.filter(({kind}) => kind === step.kind);
+    const due = this.awaitingStep.filter(({when}) => isAwaited(when, step));
     this.awaitingStep = this.awaitingStep.filter((one) => !due.includes(one));
     for (const {proceed} of due) proceed(step.member);
   }
@@ -69,22 +70,26 @@ export class Nemesis {
     const {port} = this.options;
     const due = [...this.pending].filter(({atUs, when}) => when !== undefined && atUs <= port.nowUs());
     for (const {kind, when} of due) {
-      noteIdleFault(port, `${kind} waited for ${[when?.step, when?.state].filter(Boolean).join(', then ')}`);
+      noteIdleFault(
+        port,
+        `${kind} waited for ${[when?.label ?? when?.step, when?.state].filter(Boolean).join(', then ')}`,
+      );
     }
     const lateCount = this.pending.size - due.length;
     if (lateCount > 0) noteIdleFault(port, `${lateCount} would start after the phase with faults`);
   }
 
-  private awaitStep(fault: Fault, {step, state, afterUs = 0}: When): void {
+  private awaitStep(fault: Fault, when: When): void {
+    const {state, afterUs = 0} = when;
     const {port} = this.options;
     const start: Continue = (member) => port.at(port.nowUs() + afterUs, () => this.due(fault, member));
     const awaitState: Continue = (member) => {
       if (state === undefined) start(member);
       else must(port.machines, 'only simulated members show their states').states.once(state, start);
     };
-    if (step === undefined) awaitState(undefined);
-    else if (this.step?.kind === step) awaitState(this.step.member);
-    else this.awaitingStep.push({kind: step, proceed: awaitState});
+    if (!waitsForStep(when)) awaitState(undefined);
+    else if (this.step !== undefined && isAwaited(when, this.step)) awaitState(this.step.member);
+    else this.awaitingStep.push({when, proceed: awaitState});
   }
 
   /** What the fault waited for has happened; `same`: at this member. */

@@ -26,6 +26,7 @@ import type {AuditSettings} from '../steps/audit-settings.ts';
 import type {CurrentStep, Step, StepOf} from '../steps/steps.ts';
 import {joinersOf, nameInStep} from '../steps/steps.ts';
 import {disarmAlarms, raiseAlarm, waitForCorruptAlarm} from './alarms.ts';
+import {BackgroundRequests} from './background-requests.ts';
 import {ClusterChanges} from './cluster-changes.ts';
 import {damageValue} from './damaged-data.ts';
 import {missingAnswer} from './each-member.ts';
@@ -92,6 +93,7 @@ export class Operator {
   readonly targets: string[] = [];
   private readonly options: OperatorOptions;
   private readonly changes: ClusterChanges;
+  private readonly background: BackgroundRequests;
   /** Member of the step before. */
   private same: Member | undefined;
   private snapshot: Uint8Array | undefined;
@@ -101,6 +103,7 @@ export class Operator {
 
   constructor(options: OperatorOptions) {
     this.options = options;
+    this.background = new BackgroundRequests(options.port);
     const user = () => options.port.recorder.root;
     const releases = () => options.members.all.map(({release}) => release);
     const speaksV2 = () => releases().some(isV2Only);
@@ -116,7 +119,7 @@ export class Operator {
       if (aheadUs > 0) yield* sleepUs(env.clock, aheadUs);
       const member = yield* this.announce(env, step);
       env.trace.mark(`step: ${step.kind}`);
-      this.options.onStep({kind: step.kind, member: member?.name ?? joinersOf(step)[0]});
+      this.options.onStep({kind: step.kind, member: member?.name ?? joinersOf(step)[0], label: step.label});
       const own = yield* step.kind === 'audit' ? this.audit(env, step) : this.carryOut(env, step, member);
       const failure = own ?? this.changes.outdatedList;
       this.options.onStep(undefined);
@@ -125,6 +128,7 @@ export class Operator {
       this.findings.push(this.findingOf(failure, {index, step, member}));
       return;
     }
+    yield* this.background.finish();
   }
 
   private findingOf(
@@ -280,6 +284,9 @@ export class Operator {
         return yield* this.changes.moveLeader(env, member, (name) => members.named(name).release, step.refused);
       case 'defragment':
         return yield* this.changes.defragment(env, member.name);
+      case 'send':
+        this.background.send(env, member.name, step);
+        return undefined;
       case 'raise-alarm':
         return yield* raiseAlarm(env, member.name, this.writing);
       case 'read-history': {

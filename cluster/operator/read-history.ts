@@ -18,7 +18,7 @@ import {maySend} from '../traffic/workloads/known-defects.ts';
 import {nextClientNumber} from './operator-writes.ts';
 
 /** Keys of readers and writers, and those with leases. */
-const KEYS = {key: 'k', rangeEnd: 'n'};
+export const KEYS = {key: 'k', rangeEnd: 'n'};
 /** A member serves watches from past revisions every 100 ms. */
 const WATCH_US = 250_000;
 /** Reads between the oldest revision and the newest one. */

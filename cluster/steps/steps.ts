@@ -34,8 +34,14 @@ const minor = z
   .regex(/^3\.\d{1,2}(\.\d{1,2})?$/)
   .meta({examples: ['3.5']});
 
-/** The step starts at this time at the earliest; absent: when the step before is done. */
-const when = {atUs: z.int().min(0).max(TIME_US_MAX).optional()};
+/** The name of a step, for faults that begin with it. */
+export const labelSchema = z
+  .string()
+  .regex(/^\w[\w.-]{0,63}$/)
+  .meta({examples: ['second-restart']});
+
+/** `atUs`: the step starts at this time at the earliest; absent: when the step before is done. */
+const when = {atUs: z.int().min(0).max(TIME_US_MAX).optional(), label: labelSchema.optional()};
 /** An error message of etcd that the step must cause. The run continues after it, and fails without it. */
 const refusable = {refused: z.string().min(1).optional()};
 /** A member that the step causes to exit, with a part of its last message. */
@@ -43,11 +49,24 @@ const ending = z.strictObject({member: newMember, text: z.string().min(1)});
 /** Exits that the step must cause. The run continues after them, and fails without them. */
 const deadly = {ends: z.array(ending).max(MEMBER_COUNT_MAX).optional()};
 
-/** A kind of step; `atUs` is in all of them. */
+/** A kind of step; `atUs` and `label` are in all of them. */
 const step = <Kind extends string, Fields extends z.core.$ZodLooseShape>(kind: Kind, fields: Fields, meaning: string) =>
   z.strictObject({kind: z.literal(kind), ...fields, ...when}).describe(meaning);
 
 const release = releaseSchema;
+
+const SENT_ACTIONS = [
+  'put',
+  'get',
+  'watch',
+  'compact',
+  'defragment',
+  'snapshot',
+  'hash',
+  'lease',
+  'update-member',
+  'move-leader',
+] as const;
 
 export const stepSchema = z.discriminatedUnion('kind', [
   step('stop', {member}, 'SIGTERM; the supervisor does not restart the member'),
@@ -139,6 +158,17 @@ export const stepSchema = z.discriminatedUnion('kind', [
     'waits until this voter has caught up; then the operator reads and watches old revisions there, from the last compaction on',
   ),
   step(
+    'send',
+    {
+      member,
+      action: z.enum(SENT_ACTIONS),
+      us: z.int().min(1).max(TIME_US_MAX),
+      count: z.int().min(1).max(100_000).optional(),
+      to: newMember.optional(),
+    },
+    'sends a request to this member, and the next step starts at once; the client cancels it after us. put: count writes in a row; lease: one of 2 s with a key, left to expire; update-member: to the URL that it has; move-leader: needs `to`',
+  ),
+  step(
     'audit',
     {part: z.enum(AUDIT_PARTS), rounds: z.int().min(1).max(100)},
     'tests a part of the API while other clients pause: each request has one right result. Members restart after each round',
@@ -155,6 +185,7 @@ export type StepOf<Kind extends StepKind> = Extract<Step, {kind: Kind}>;
 export interface CurrentStep {
   readonly kind: StepKind;
   readonly member: string | undefined;
+  readonly label?: string | undefined;
 }
 
 /** The member that a step is about, as the step names it; undefined: none. */

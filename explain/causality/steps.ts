@@ -47,6 +47,7 @@ const SENTENCES: {readonly [Kind in OperatorStepKind]?: (step: Named) => string}
   'damage-value': ({member}) => `one bit of a value changes in the database of ${member}`,
   'raise-alarm': ({member}) => `the alarm NOSPACE is raised for ${member}`,
   'read-history': ({member}) => `old revisions are read from ${member}`,
+  send: ({member, action}) => `the operator sends "${action}" to ${member}`,
   'spend-revisions': ({count}) => `writes raise the revision by ${count}`,
   call: ({method = ''}) => CALLS[method] ?? `the operator calls ${method}`,
 };

@@ -63,6 +63,10 @@ function statesAfter(
       // etcd must reject a member that it has already.
       if (states.has(joins) && !isRefused) report(`${joins} was part of the cluster already; use a new name`);
     }
+    if (step.kind === 'send' && (step.action === 'move-leader') !== (step.to !== undefined))
+      report('set `to` with the action move-leader, and with no other');
+    if (step.kind === 'send' && step.action !== 'put' && step.count !== undefined)
+      report('only put has a count; remove it');
     if (step.kind === 'snapshot-save') hasSnapshot = true;
     if (step.kind === 'snapshot-restore') {
       if (!hasSnapshot) report('no earlier step saves a snapshot; add snapshot-save');
@@ -127,7 +131,14 @@ function unknownIn(step: Step, states: ReadonlyMap<string, ProcessState>): reado
   const through = step.kind === 'add' && step.through !== undefined ? [step.through] : [];
   const own = nameInStep(step);
   const migrated = step.kind === 'migrate' ? step.members : [];
-  const named = [...migrated, ...ends, ...through, ...(own === undefined || isResolvedLater(own) ? [] : [own])];
+  const target = step.kind === 'send' && step.to !== undefined ? [step.to] : [];
+  const named = [
+    ...migrated,
+    ...target,
+    ...ends,
+    ...through,
+    ...(own === undefined || isResolvedLater(own) ? [] : [own]),
+  ];
   const joins = joinersOf(step);
   return [...new Set(named)].filter((name) => !states.has(name) && !joins.includes(name));
 }

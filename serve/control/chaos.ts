@@ -4,6 +4,7 @@ import {InputError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import {isAwaited, waitsForStep} from '../../cluster/faults/fault-schema.ts';
 import {AFTER_ELECTION_US_MAX, membersHit} from '../../cluster/faults/nemesis.ts';
 import type {CurrentStep, Step} from '../../cluster/steps/steps.ts';
 import {describeStep} from '../../history/operator-step.ts';
@@ -77,7 +78,7 @@ export function drawChaos({scenario, seed, members, release, path, isFaultsOnly 
     const faults = plan.faults.filter(
       ({kind, when}) =>
         !DAMAGING.includes(kind) &&
-        (when?.step === undefined || (index === 0 && steps.some((step) => step.kind === when.step))),
+        (!waitsForStep(when) || (index === 0 && steps.some((step) => isAwaited(when, step)))),
     );
     return {faults, lengthUs: Math.max(plan.safetyUs, ...faults.map(({atUs}) => atUs + SECOND_US))};
   };
@@ -136,7 +137,7 @@ export class Chaos {
       onStep: (current, step) => {
         this.step = current;
         if (!step.kind.startsWith('wait')) this.say(describeStep(step));
-        const due = this.awaitingStep.filter(({when}) => when?.step === current.kind);
+        const due = this.awaitingStep.filter(({when = {}}) => isAwaited(when, current));
         this.awaitingStep = this.awaitingStep.filter((fault) => !due.includes(fault));
         for (const fault of due) this.due(fault, current.member);
       },
@@ -173,10 +174,10 @@ export class Chaos {
   private schedule(index: number): void {
     const {faults, lengthUs} = this.plan.round(index);
     for (const fault of faults) {
-      const step = fault.when?.step;
+      const {when} = fault;
       this.after(fault.atUs, () => {
-        if (step === undefined) this.due(fault, undefined);
-        else if (this.step?.kind === step) this.due(fault, this.step.member);
+        if (!waitsForStep(when)) this.due(fault, undefined);
+        else if (this.step !== undefined && isAwaited(when, this.step)) this.due(fault, this.step.member);
         else this.awaitingStep.push(fault);
       });
     }

@@ -19,6 +19,7 @@ const SKIPPED: readonly StepKind[] = [
   'spend-revisions',
   'audit',
   'read-history',
+  'send',
   'compact',
   'update-peer-url',
   'snapshot-save',
@@ -103,7 +104,7 @@ export class StepRunner {
       if (!this.watcher.isWanted()) return;
       try {
         const member = await this.resolve(step);
-        this.watcher.onStep?.({kind: step.kind, member: member?.name}, step);
+        this.watcher.onStep?.({kind: step.kind, member: member?.name, label: step.label}, step);
         await (member === undefined ? this.onCluster(step) : this.onMember(step, member));
       } catch (error) {
         if (error instanceof Error) error.message = `${describeStep(step)}: ${error.message}`;

@@ -52,7 +52,7 @@ function valuesOf(node: SchemaNode): string {
 function kindsTable(list: SchemaNode | undefined): string[] {
   const rows = (list?.items?.oneOf ?? []).map(({properties = {}, required = [], description = ''}) => {
     const fields = Object.entries(properties)
-      .filter(([name]) => !['kind', 'atUs', 'durationUs', 'target', 'when'].includes(name))
+      .filter(([name]) => !['kind', 'atUs', 'label', 'durationUs', 'target', 'when'].includes(name))
       .map(([name]) => `\`${name}\`${required.includes(name) ? '' : '?'}`);
     return [`\`${String(properties['kind']?.const)}\``, fields.join(', '), description];
   });

@@ -45,6 +45,7 @@ export const STEPS: Readonly<Record<StepKind, Way>> = {
   'raise-alarm': ['alarm'],
   'disarm-alarms': ['alarm'],
   'read-history': ['get', 'watch'],
+  send: ['put', 'get', 'watch', 'compact', 'defragment', 'snapshot', 'memberUpdate', 'moveLeader'],
   audit: {none: 'it is a test of its own, made of calls that a case has'},
   wait: ['sleep'],
 };

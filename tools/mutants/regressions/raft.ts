@@ -83,7 +83,7 @@ export const RAFT_REGRESSIONS: readonly Mutant[] = [
     ],
     rule: 'a follower with a full send window receives a snapshot if its next entries were compacted',
     source: 'etcd-io/raft 76f124981, #31',
-    scenario: 'slow-disk',
+    scenario: 'chain-losses',
   },
   {
     name: 'new-leaders-block-raft',
@@ -97,7 +97,7 @@ export const RAFT_REGRESSIONS: readonly Mutant[] = [
       }`,
     rule: 'raft continues if the leader changes twice while a read waits for entries',
     source: 'etcd f3f642758, #10094',
-    scenario: 'leader-churn',
+    scenario: 'chain-overlaps',
   },
   {
     name: 'learner-read-unanswered',

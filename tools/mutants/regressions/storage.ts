@@ -26,7 +26,7 @@ export const STORAGE_REGRESSIONS: readonly Mutant[] = [
     after: 'if (!isDefragError(error)) throw error;\n        if (this.isDefragmenting) panic(NIL_POINTER);',
     rule: 'a defragmentation that cannot write its copy returns the error',
     source: 'etcd 0b1b82aff, #9119',
-    scenario: 'failpoints',
+    scenario: 'chain-crashes',
   },
   {
     name: 'unopened-copy-breaks-database',
@@ -90,7 +90,7 @@ export const STORAGE_REGRESSIONS: readonly Mutant[] = [
     after: 'applier.replace(backend);\n    if (applier.store.hasCompaction) yield* until(NEVER);',
     rule: 'a member continues after it has received a database with an unfinished compaction',
     source: 'etcd 6e8913b00, #10419',
-    scenario: 'failpoints',
+    scenario: 'chain-overlaps',
   },
   {
     name: 'read-in-defragmentation-exits',
@@ -108,7 +108,7 @@ export const STORAGE_REGRESSIONS: readonly Mutant[] = [
     after: 'queueNowUs + 100_000 * retryUs',
     rule: 'an expired lease is revoked, also if the first proposal for that is lost',
     source: 'etcd dc8a31eaf, #10693',
-    scenario: 'leader-churn',
+    scenario: 'chain-losses',
   },
   {
     name: 'logged-put-exits',
