@@ -162,6 +162,8 @@ function wrongFor(kind: StepKind, name: string, now: ProcessState | undefined, i
     case 'update-peer-url':
       return now === 'up' ? undefined : `${name} does not run`;
     case 'promote':
+      // The leader judges a learner by the last entry that it has acknowledged, also if it is down now. etcd: isLearnerReady.
+      return now === 'up' || now === 'down' || isRefused ? undefined : `${name} does not run`;
     case 'move-leader':
       return now === 'up' || isRefused ? undefined : `${name} does not run`;
     default:
