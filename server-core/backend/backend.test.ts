@@ -68,6 +68,18 @@ test('a commit with nothing pending does no I/O', () => {
   expect([disk.journal, backend.commitCount]).toEqual([[], 0]);
 });
 
+test('work that outlasts the last close of a process writes nothing, and does not fail', () => {
+  const disk = new TestDisk();
+  const {env, runner} = testEnv(disk);
+  const backend = runFiber(openBackend(env, PATH, qualifyBackend({growSizeBytes: 0})));
+  runFiber(backend.close({isForExit: true}));
+  disk.journal = [];
+  backend.batch.createBucket('meta');
+  runner.spawn(backend.commit());
+  runner.run(1_000_000);
+  expect([disk.journal, backend.commitCount]).toEqual([[], 1]);
+});
+
 test('the loop commits at its beat what is pending, sleeps while nothing is, and ends with close()', () => {
   const disk = new TestDisk();
   const {env, runner} = testEnv(disk);

@@ -206,7 +206,7 @@ export class EtcdServer {
       yield* core.stopLoops(this.applyLoop);
     }
     yield* core.close();
-    if (cause === 'asked') yield* this.applier.backend.close();
+    if (cause === 'asked') yield* this.applier.backend.close({isForExit: true});
   }
 
   /** Publishes this member's name and client URLs to the cluster, repeatedly until it is applied. etcd: publishV3. */
