@@ -4,7 +4,7 @@ import type {Cluster, Member} from 'etcdsim';
 /** Flags with which few writes are enough. Real etcd has the second one since 3.5.14. */
 export const FEW_ENTRIES = {'snapshot-count': 20, 'experimental-snapshot-catchup-entries': 5};
 
-/** Separates a follower from its peers, calls `write` 120 times, and connects the follower again. Resolves when it has the snapshot. */
+/** Separates a follower from its peers, calls `write` 120 times, and connects the follower again. Resolves a second later: then it has the snapshot, unless it has forced an election. */
 export async function returnBySnapshot(
   cluster: Cluster,
   follower: Member,

@@ -26,6 +26,8 @@ export default defineCase(
       // The first entries reach the follower as such when it returns, and the last ones may follow the snapshot.
       if (++written === 12) await root.roleRevokePermission({role: 'alice', key: 'a', rangeEnd: ''});
     });
+    // Without pre-vote, the follower can force an election when it returns, and gets the snapshot after that.
+    await cluster.sleep('4s');
     await assert.rejects(alice.get('a', {serializable: true}), /permission denied/);
   },
 );
