@@ -1,5 +1,5 @@
 // base/current-event.ts: shows which event the simulation of this thread is firing, so that another thread can notice one that never ends
-// (campaign/endless-event.ts). The simulation never reads it.
+// (base/host/endless-event.ts). The simulation never reads it.
 
 let shown: Int32Array = new Int32Array(1);
 

@@ -23,5 +23,5 @@ export function load(url) {
   return import(url);
 }
 
-// As the program of a thread (campaign/pool.ts).
+// As the program of a thread (base/host/pool.ts).
 if (!isMainThread) await load(process.argv[2]);

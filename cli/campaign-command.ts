@@ -1,19 +1,20 @@
 // cli/campaign-command.ts: `etcdsim campaign`: checks the options, takes the output folder, and lets the coordinator run the campaign.
+
+import {reasonOf} from '../base/host/file-failure.ts';
+import {requireFolder} from '../base/host/files.ts';
+import {lockFolder} from '../base/host/folder-lock.ts';
+import {makeFolder} from '../base/host/write-file.ts';
 import {InputError} from '../base/input-error.ts';
-import {readAccepted} from '../campaign/accepted-failures.ts';
-import {type ClaimedFolder, claimCampaignFolder} from '../campaign/campaign-folder.ts';
-import {Coordinator} from '../campaign/coordinator.ts';
-import {lockFolder} from '../campaign/folder-lock.ts';
-import {Night, type NightOptions} from '../campaign/night.ts';
-import {jobOf} from '../campaign/queue/local-files.ts';
-import type {Address} from '../campaign/queue/postgres-address.ts';
-import type {RunKey} from '../campaign/spec.ts';
-import {readState} from '../campaign/state/state.ts';
-import {Stopper} from '../campaign/stopper.ts';
-import {printReport} from '../campaign/write-reports.ts';
-import {reasonOf} from '../cluster/files/file-failure.ts';
-import {requireFolder} from '../cluster/files/files.ts';
-import {makeFolder} from '../cluster/files/write-file.ts';
+import {readAccepted} from '../commands/campaign/accepted-failures.ts';
+import {type ClaimedFolder, claimCampaignFolder} from '../commands/campaign/campaign-folder.ts';
+import {Coordinator} from '../commands/campaign/coordinator.ts';
+import {Night, type NightOptions} from '../commands/campaign/night.ts';
+import {jobOf} from '../commands/campaign/queue/local-files.ts';
+import type {Address} from '../commands/campaign/queue/postgres-address.ts';
+import type {RunKey} from '../commands/campaign/spec.ts';
+import {readState} from '../commands/campaign/state/state.ts';
+import {Stopper} from '../commands/campaign/stopper.ts';
+import {printReport} from '../commands/campaign/write-reports.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';

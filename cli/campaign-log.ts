@@ -1,8 +1,8 @@
 // cli/campaign-log.ts: what `etcdsim campaign` prints while it runs: one line for each new cause, one every few minutes, and no progress bar.
 import {join} from 'node:path';
-import type {CampaignFile} from '../campaign/campaign-file.ts';
-import type {CampaignLog} from '../campaign/coordinator.ts';
-import type {CampaignSpec} from '../campaign/spec.ts';
+import type {CampaignFile} from '../commands/campaign/campaign-file.ts';
+import type {CampaignLog} from '../commands/campaign/coordinator.ts';
+import type {CampaignSpec} from '../commands/campaign/spec.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
 import {causeText, isActive, runCountOf, statusWord, totalOf} from '../reports/campaign/words.ts';
 import type {CampaignReport} from '../reports/campaign-report.ts';

@@ -1,21 +1,22 @@
 // cli/campaign-merge.ts: `etcdsim campaign merge`: one result, one report and one night of the state from the folders of the shards.
+
+import {reasonOf} from '../base/host/file-failure.ts';
+import {requireFolder} from '../base/host/files.ts';
+import {lockFolder} from '../base/host/folder-lock.ts';
 import {InputError} from '../base/input-error.ts';
-import {readAccepted} from '../campaign/accepted-failures.ts';
-import {writeCampaignFile} from '../campaign/campaign-file.ts';
-import {claimMergeFolder} from '../campaign/campaign-folder.ts';
-import type {CampaignCauses} from '../campaign/causes/campaign-causes.ts';
-import {CauseThreads} from '../campaign/causes/cause-threads.ts';
-import {codeName} from '../campaign/code-commit.ts';
-import {lockFolder} from '../campaign/folder-lock.ts';
-import {makeReport} from '../campaign/make-report.ts';
-import {interruptedIn, mergedFile, mergeShards} from '../campaign/merge/merge.ts';
-import {findShards} from '../campaign/merge/shards.ts';
-import {recordNight} from '../campaign/state/record-night.ts';
-import {readState} from '../campaign/state/state.ts';
-import {Stopper} from '../campaign/stopper.ts';
-import {printReport, writeReports} from '../campaign/write-reports.ts';
-import {reasonOf} from '../cluster/files/file-failure.ts';
-import {requireFolder} from '../cluster/files/files.ts';
+import {readAccepted} from '../commands/campaign/accepted-failures.ts';
+import {writeCampaignFile} from '../commands/campaign/campaign-file.ts';
+import {claimMergeFolder} from '../commands/campaign/campaign-folder.ts';
+import type {CampaignCauses} from '../commands/campaign/causes/campaign-causes.ts';
+import {CauseThreads} from '../commands/campaign/causes/cause-threads.ts';
+import {makeReport} from '../commands/campaign/make-report.ts';
+import {interruptedIn, mergedFile, mergeShards} from '../commands/campaign/merge/merge.ts';
+import {findShards} from '../commands/campaign/merge/shards.ts';
+import {recordNight} from '../commands/campaign/state/record-night.ts';
+import {readState} from '../commands/campaign/state/state.ts';
+import {Stopper} from '../commands/campaign/stopper.ts';
+import {printReport, writeReports} from '../commands/campaign/write-reports.ts';
+import {codeName} from '../explain/repeat/code-commit.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
 import {isActive, shardRow} from '../reports/campaign/words.ts';
 import {counted, listed} from '../reports/format.ts';

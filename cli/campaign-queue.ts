@@ -1,11 +1,11 @@
 // cli/campaign-queue.ts: `etcdsim campaign --queue`: the database of the coordinator, and the command for its workers.
-import type {FolderQueue} from '../campaign/queue/folder-queue.ts';
-import type {Address} from '../campaign/queue/postgres-address.ts';
-import {Database} from '../campaign/queue/postgres-database.ts';
-import {PostgresPlanner} from '../campaign/queue/postgres-planner.ts';
-import type {PlannedQueue} from '../campaign/queue/queue.ts';
-import {type CampaignSpec, inTurnsOf} from '../campaign/spec.ts';
-import type {Stopper} from '../campaign/stopper.ts';
+import type {FolderQueue} from '../commands/campaign/queue/folder-queue.ts';
+import type {Address} from '../commands/campaign/queue/postgres-address.ts';
+import {Database} from '../commands/campaign/queue/postgres-database.ts';
+import {PostgresPlanner} from '../commands/campaign/queue/postgres-planner.ts';
+import type {PlannedQueue} from '../commands/campaign/queue/queue.ts';
+import {type CampaignSpec, inTurnsOf} from '../commands/campaign/spec.ts';
+import type {Stopper} from '../commands/campaign/stopper.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {programName} from './program-name.ts';
 

@@ -1,15 +1,15 @@
 // cli/campaign-spec.ts: the campaign that the arguments of `etcdsim campaign` describe. Everything is checked here, before anything is written.
 import {randomBytes} from 'node:crypto';
 import {InputError} from '../base/input-error.ts';
-import {codeName} from '../campaign/code-commit.ts';
-import {planOrRecord, readPlan} from '../campaign/plan-file.ts';
-import {hashOfFile, type LocalFiles} from '../campaign/queue/local-files.ts';
-import {withShippedCases} from '../campaign/shipped-cases.ts';
-import {type CampaignSpec, firstSeedOf} from '../campaign/spec.ts';
+import {findEtcd} from '../cluster/binary/etcd-binary.ts';
 import {findPlant} from '../cluster/plants.ts';
-import {findEtcd} from '../cluster/real/etcd-binary.ts';
+import {planOrRecord, readPlan} from '../commands/campaign/plan-file.ts';
+import {hashOfFile, type LocalFiles} from '../commands/campaign/queue/local-files.ts';
+import {withShippedCases} from '../commands/campaign/shipped-cases.ts';
+import {type CampaignSpec, firstSeedOf} from '../commands/campaign/spec.ts';
+import {codeName} from '../explain/repeat/code-commit.ts';
 import {binaryOverride} from '../history/overrides.ts';
-import {isCasePath} from '../library/case/run-file.ts';
+import {isCasePath} from '../library/file/run-file.ts';
 import {counted} from '../reports/format.ts';
 import {fromHere, targetsOf} from './campaign-targets.ts';
 import {overridesOf, type PlanGiven} from './plan-options.ts';

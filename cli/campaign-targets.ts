@@ -1,14 +1,14 @@
 // cli/campaign-targets.ts: what a campaign runs with each seed: the scenarios and cases that the user named, each on the releases that it can have.
 import {relative, sep} from 'node:path';
+import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
-import {allInOrder, casesOfAll, NO_CASES_NOTE} from '../campaign/all.ts';
-import {hashOfFile} from '../campaign/queue/local-files.ts';
-import {requireRunnable} from '../campaign/run-on-binaries.ts';
-import type {CampaignSpec} from '../campaign/spec.ts';
-import {readText} from '../cluster/files/files.ts';
+import {allInOrder, casesOfAll, NO_CASES_NOTE} from '../commands/campaign/all.ts';
+import {hashOfFile} from '../commands/campaign/queue/local-files.ts';
+import {requireRunnable} from '../commands/campaign/run-on-binaries.ts';
+import type {CampaignSpec} from '../commands/campaign/spec.ts';
 import {binariesIn, type PlanOverride, planFileIn} from '../history/overrides.ts';
-import {releasesIn} from '../library/case/release-range.ts';
-import {caseNames, isCasePath, namedCase, releaseOn} from '../library/case/run-file.ts';
+import {releasesIn} from '../library/file/release-range.ts';
+import {caseNames, isCasePath, namedCase, releaseOn} from '../library/file/run-file.ts';
 import {ALL_SCENARIOS} from '../scenarios/catalog.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {findScenario} from '../scenarios/scenario.ts';

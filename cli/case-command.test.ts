@@ -1,11 +1,11 @@
 // What `bisect` and `run` say about a case that fails in another way than it announces.
 import {stripVTControlCharacters} from 'node:util';
 import {expect, test} from 'vitest';
-import {bisect} from '../library/case/bisect.ts';
-import {defineCase} from '../library/case/define-case.ts';
-import {play} from '../library/case/play.ts';
-import {recordOf} from '../library/case/record.ts';
-import {runCase} from '../library/case/simulate.ts';
+import {bisect} from '../library/file/bisect.ts';
+import {play} from '../library/file/play.ts';
+import {recordOf} from '../library/journal/record.ts';
+import {defineCase} from '../library/run/define-case.ts';
+import {runCase} from '../library/run/simulate.ts';
 import {bisectLines} from './case-command.ts';
 
 const failing = (options) =>

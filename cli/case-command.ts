@@ -2,14 +2,14 @@
 
 import pc from 'picocolors';
 import {printable} from '../base/printable.ts';
-import {type BisectResult, bisectEach, casesToBisect, type ReleaseChoice} from '../campaign/bisect-cases.ts';
-import {bisectResultOf, doubtsAbout} from '../campaign/partly-examined.ts';
-import {withShippedCases} from '../campaign/shipped-cases.ts';
+import {type BisectResult, bisectEach, casesToBisect, type ReleaseChoice} from '../commands/campaign/bisect-cases.ts';
+import {bisectResultOf, doubtsAbout} from '../commands/campaign/partly-examined.ts';
+import {withShippedCases} from '../commands/campaign/shipped-cases.ts';
 import {leftOutLines} from '../history/left-out.ts';
 import type {Case} from '../library/api/case.ts';
-import type {BisectRow} from '../library/case/bisect.ts';
-import {isAsExpected} from '../library/case/bisect.ts';
-import {describeReleases, releasesIn} from '../library/case/release-range.ts';
+import type {BisectRow} from '../library/file/bisect.ts';
+import {isAsExpected} from '../library/file/bisect.ts';
+import {describeReleases, releasesIn} from '../library/file/release-range.ts';
 import {EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';

@@ -3,7 +3,7 @@ import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {findPostgres, findRealBinaries} from '../base/testing/outside.ts';
-import {PASSWORD, PostgresServer} from '../campaign/queue/testing/postgres-server.ts';
+import {PASSWORD, PostgresServer} from '../commands/campaign/queue/testing/postgres-server.ts';
 import {CiSystem, exampleFile} from './testing/ci-system.ts';
 
 // The seeds end each campaign, so a slow machine changes nothing.

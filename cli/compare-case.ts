@@ -1,10 +1,10 @@
 // cli/compare-case.ts: `etcdsim run my.case.ts --etcd RELEASE=PATH --compare`: a case on real and on simulated members, call by call.
 
-import type {CallDifference, CaseComparison} from '../fidelity/compare/compare-case.ts';
-import {compareCase, endOf} from '../fidelity/compare/compare-case.ts';
-import {show} from '../fidelity/compare/difference.ts';
+import type {CallDifference, CaseComparison} from '../commands/fidelity/compare/compare-case.ts';
+import {compareCase, endOf} from '../commands/fidelity/compare/compare-case.ts';
+import {show} from '../commands/fidelity/compare/difference.ts';
 import type {Case} from '../library/api/case.ts';
-import {releaseOn} from '../library/case/run-file.ts';
+import {releaseOn} from '../library/file/run-file.ts';
 import {EXIT_ERROR, EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
 
 export interface CompareCaseOptions {

@@ -1,14 +1,14 @@
 // cli/compare-command.ts: `etcdsim compare`: compares the simulated cluster with a real etcd, and prints the
 // differences as a table.
 
+import {threadsOfMachine} from '../base/host/pool.ts';
 import {InputError} from '../base/input-error.ts';
-import {threadsOfMachine} from '../campaign/pool.ts';
-import {type EtcdBinary, findEtcd} from '../cluster/real/etcd-binary.ts';
-import {type Comparison, compareSeed, type WrittenCase} from '../fidelity/compare/compare.ts';
-import {type Difference, show, showOp} from '../fidelity/compare/difference.ts';
-import {RULES, rulesLines} from '../fidelity/compare/rules.ts';
-import {type CompareJob, equalAmong} from '../fidelity/compare-seeds.ts';
-import type {Setting} from '../fidelity/generator/settings.ts';
+import {type EtcdBinary, findEtcd} from '../cluster/binary/etcd-binary.ts';
+import {type Comparison, compareSeed, type WrittenCase} from '../commands/fidelity/compare/compare.ts';
+import {type Difference, show, showOp} from '../commands/fidelity/compare/difference.ts';
+import {RULES, rulesLines} from '../commands/fidelity/compare/rules.ts';
+import {type CompareJob, equalAmong} from '../commands/fidelity/compare-seeds.ts';
+import type {Setting} from '../commands/fidelity/generator/settings.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {checkRelease} from '../server-core/release/released.ts';
 import {pauseBusy, showsProgress} from './busy.ts';

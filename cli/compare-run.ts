@@ -1,8 +1,8 @@
 // cli/compare-run.ts: `etcdsim run SCENARIO --etcd RELEASE=PATH --compare`: the same steps on real and on simulated members, in one table.
 
 import type {SeenStep} from '../cluster/operator/look.ts';
-import type {WorldComparison} from '../fidelity/compare-worlds.ts';
-import {compareWorlds} from '../fidelity/compare-worlds.ts';
+import type {WorldComparison} from '../commands/fidelity/compare-worlds.ts';
+import {compareWorlds} from '../commands/fidelity/compare-worlds.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {verdictOfAll} from '../history/verdict.ts';
 import type {Plan} from '../scenarios/plan.ts';

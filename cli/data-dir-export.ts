@@ -1,10 +1,10 @@
 // cli/data-dir-export.ts: `etcdsim data-dir export <run.json> <dir>`: writes the disk of a member of a run as a real
 // data directory.
 
+import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
-import {exactSeconds, memberDisk} from '../campaign/member-disk.ts';
-import {readText} from '../cluster/files/files.ts';
-import {requireEmpty, writeDataFiles} from '../etcd-files/data-dir-files.ts';
+import {requireEmpty, writeDataFiles} from '../commands/etcd-files/data-dir-files.ts';
+import {exactSeconds, memberDisk} from '../commands/etcd-files/member-disk.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import {exitCodeAfter, repeatAndTell} from './repeat.ts';

@@ -1,6 +1,6 @@
 // The summary of `data-dir inspect` warns about what 3.6 finds in the member list of a database.
 import {expect, test} from 'vitest';
-import {runCase} from '../library/case/simulate.ts';
+import {runCase} from '../library/run/simulate.ts';
 import {inspectFiles} from '../server-core/datadir/inspect.ts';
 import {summaryLines} from './data-dir-summary.ts';
 

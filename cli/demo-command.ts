@@ -1,8 +1,9 @@
 // cli/demo-command.ts: `npm start`: a deliberate defect found and explained, a few healthy runs, and the command for the user's release.
-import type {JobResult} from '../campaign/job.ts';
-import {runJob} from '../campaign/job.ts';
-import type {SavedRun} from '../campaign/result-store.ts';
+
 import {findPlant} from '../cluster/plants.ts';
+import type {JobResult} from '../commands/campaign/job.ts';
+import {runJob} from '../commands/campaign/job.ts';
+import type {SavedRun} from '../commands/campaign/result-store.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {Explanation} from '../reports/stale-read.ts';
 import {explainStaleRead} from '../reports/stale-read.ts';

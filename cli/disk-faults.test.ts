@@ -1,10 +1,10 @@
 // A few cells of docs/disk-faults.md: the table is what the command finds now.
 import {readFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
-import {prepareCells} from '../fidelity/disk/cells.ts';
-import {runChecks} from '../fidelity/disk/checks.ts';
-import {diskFaultPage} from '../fidelity/disk/faults-page.ts';
-import {runRow} from '../fidelity/disk-rows.ts';
+import {prepareCells} from '../commands/fidelity/disk/cells.ts';
+import {runChecks} from '../commands/fidelity/disk/checks.ts';
+import {diskFaultPage} from '../commands/fidelity/disk/faults-page.ts';
+import {runRow} from '../commands/fidelity/disk-rows.ts';
 
 const release = '3.5.16';
 const prepared = prepareCells(release);

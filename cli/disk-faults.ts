@@ -4,11 +4,11 @@
 import {writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {InputError} from '../base/input-error.ts';
-import {prepareCells} from '../fidelity/disk/cells.ts';
-import {runChecks} from '../fidelity/disk/checks.ts';
-import {diskFaultPage} from '../fidelity/disk/faults-page.ts';
-import {DISK_PARTS} from '../fidelity/disk/places.ts';
-import {diskJobs, isRefuted, runRows} from '../fidelity/disk-rows.ts';
+import {prepareCells} from '../commands/fidelity/disk/cells.ts';
+import {runChecks} from '../commands/fidelity/disk/checks.ts';
+import {diskFaultPage} from '../commands/fidelity/disk/faults-page.ts';
+import {DISK_PARTS} from '../commands/fidelity/disk/places.ts';
+import {diskJobs, isRefuted, runRows} from '../commands/fidelity/disk-rows.ts';
 import {EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';

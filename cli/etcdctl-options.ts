@@ -3,7 +3,7 @@ import {createPrivateKey, X509Certificate} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {InputError} from '../base/input-error.ts';
 import type {Endpoint} from '../cluster/real/endpoint.ts';
-import type {Login} from '../upgrade/endpoints/read-cluster.ts';
+import type {Login} from '../commands/upgrade/endpoints/read-cluster.ts';
 import {parseTimeLimitMs} from './values.ts';
 
 /** As typed by the user. */

@@ -1,8 +1,8 @@
 // cli/explain-campaign.ts: the causes of a campaign's failed runs, as they are printed.
 
-import {titleOf} from '../campaign/causes/causes.ts';
-import {type CampaignToExplain, type ExplainedCause, isUnproven} from '../campaign/causes/explain-causes.ts';
-import type {FailedSeed} from '../campaign/summary.ts';
+import {titleOf} from '../commands/campaign/causes/causes.ts';
+import {type CampaignToExplain, type ExplainedCause, isUnproven} from '../commands/campaign/causes/explain-causes.ts';
+import type {FailedSeed} from '../commands/campaign/summary.ts';
 import {counted} from '../reports/format.ts';
 import {guaranteeOf} from '../reports/guarantees.ts';
 import {shellWord} from '../reports/reproduce.ts';

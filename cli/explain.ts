@@ -1,11 +1,11 @@
 // cli/explain.ts: `etcdsim explain run.json`, and how explanations show their progress.
 
 import {dirname} from 'node:path';
+import {cpuSeconds} from '../base/host/cpu-time.ts';
+import {readText} from '../base/host/files.ts';
+import type {UserOutput} from '../base/host/user-output.ts';
 import {InputError} from '../base/input-error.ts';
-import {cpuSeconds} from '../campaign/cpu-time.ts';
-import {explainRecord, obstacleToExplain} from '../campaign/save-explanation.ts';
-import type {UserOutput} from '../campaign/user-output.ts';
-import {readText} from '../cluster/files/files.ts';
+import {explainRecord, obstacleToExplain} from '../explain/save-explanation.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {guaranteeOf} from '../reports/guarantees.ts';

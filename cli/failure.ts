@@ -3,7 +3,7 @@
 import {mkdtempSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {errorReport} from '../campaign/error-report.ts';
+import {errorReport} from '../base/host/error-report.ts';
 
 /** Writes the stack trace into a new file in the folder for temporary files. Returns the lines for standard error. */
 export function failureLines(error: unknown, command: readonly string[]): string[] {

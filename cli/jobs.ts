@@ -1,6 +1,7 @@
 // cli/jobs.ts: the number of threads that `--jobs` stands for.
+
+import {coreCount, threadsOfMachine} from '../base/host/pool.ts';
 import {InputError} from '../base/input-error.ts';
-import {coreCount, threadsOfMachine} from '../campaign/pool.ts';
 
 const JOBS_MAX = 256;
 

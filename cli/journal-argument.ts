@@ -2,7 +2,7 @@
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import type {Command} from 'commander';
-import {isJournal, JOURNAL_FILE, RECORD_FILE} from '../serve/session/journal-name.ts';
+import {isJournal, JOURNAL_FILE, RECORD_FILE} from '../commands/serve/session/journal-name.ts';
 
 /** Their arguments are files of any kind. `serve` reads a journal itself. */
 const WITH_FILES: readonly string[] = ['run', 'check'];
@@ -29,7 +29,7 @@ function fileOfRun(path: string): string {
 
 async function recordFor(journal: string): Promise<string> {
   const [{recordOfJournal}, {printNotice}] = await Promise.all([
-    import('../serve/session/judge-served.ts'),
+    import('../commands/serve/session/judge-served.ts'),
     import('./repeat.ts'),
   ]);
   const {path, notes} = await recordOfJournal(journal);

@@ -1,13 +1,14 @@
 // cli/known-bugs-accept.ts: `etcdsim known-bugs accept run.json`: prints the line with which --accept accepts the failure.
+
+import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
 import {printable} from '../base/printable.ts';
-import {acceptedLines} from '../campaign/accepted-failures.ts';
-import {attribute} from '../campaign/causes/attribute.ts';
-import {fixesOf, nameOfCure, nameOfFinding} from '../campaign/causes/names.ts';
-import {repeatRecord} from '../campaign/repeat-record.ts';
-import {readText} from '../cluster/files/files.ts';
-import type {Diagnosis} from '../explain/failure.ts';
-import {mainFinding} from '../explain/failure.ts';
+import {acceptedLines} from '../commands/campaign/accepted-failures.ts';
+import {attribute} from '../commands/campaign/causes/attribute.ts';
+import {fixesOf, nameOfCure, nameOfFinding} from '../commands/campaign/causes/names.ts';
+import type {Diagnosis} from '../explain/cause/failure.ts';
+import {mainFinding} from '../explain/cause/failure.ts';
+import {repeatRecord} from '../explain/repeat/repeat-record.ts';
 import {binariesIn} from '../history/overrides.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';

@@ -1,9 +1,10 @@
 // cli/known-bugs-cause.ts: `etcdsim known-bugs cause run.json`: which known bug made a run fail.
+
+import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
-import {knownBug} from '../campaign/shipped-cases.ts';
-import {readText} from '../cluster/files/files.ts';
-import {causeOf} from '../explain/cause-of.ts';
-import {knownCauseOf} from '../explain/known-cause.ts';
+import {knownBug} from '../commands/campaign/shipped-cases.ts';
+import {knownCauseOf} from '../explain/cause/known-cause.ts';
+import {causeOf} from '../explain/story/cause-of.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {causeLines} from '../reports/cause-text.ts';
 import {counted} from '../reports/format.ts';

@@ -1,8 +1,15 @@
 // cli/known-bugs-find.ts: `etcdsim known-bugs find <id>`: runs the case of a known bug in a release that has it.
 
-import {bugId, caseOf, knownBug, newestAffected, newestFailing, reportWithCase} from '../campaign/shipped-cases.ts';
-import {releaseNamed} from '../library/case/release-range.ts';
-import {namedCase} from '../library/case/run-file.ts';
+import {
+  bugId,
+  caseOf,
+  knownBug,
+  newestAffected,
+  newestFailing,
+  reportWithCase,
+} from '../commands/campaign/shipped-cases.ts';
+import {releaseNamed} from '../library/file/release-range.ts';
+import {namedCase} from '../library/file/run-file.ts';
 import {Search} from './compat/known-bug-fields.ts';
 import type {RunArguments} from './run-command.ts';
 import {runCommand} from './run-command.ts';

@@ -1,9 +1,10 @@
 // cli/logs-command.ts: `etcdsim logs <run.json>`: what each simulated member logged. The run is replayed for it, because a record holds no logs.
+
+import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
-import {playRecord} from '../campaign/repeat-record.ts';
-import {readText} from '../cluster/files/files.ts';
-import type {LoggedLine} from '../cluster/simulated/simulated-options.ts';
-import {formatLogLine} from '../etcd-files/log-format.ts';
+import type {LoggedLine} from '../cluster/model/simulated-options.ts';
+import {formatLogLine} from '../commands/etcd-files/log-format.ts';
+import {playRecord} from '../explain/repeat/repeat-record.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {exitCodeAfter, repeatAndTell} from './repeat.ts';

@@ -2,7 +2,7 @@
 // mistake of etcdsim one line, a file with the stack trace, and exit code 4.
 import {CommanderError} from 'commander';
 import {InputError} from '../base/input-error.ts';
-import {withoutPasswords} from '../campaign/queue/postgres-address.ts';
+import {withoutPasswords} from '../commands/campaign/queue/postgres-address.ts';
 import {showBusy} from './busy.ts';
 import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN} from './exit-code.ts';
 import {failureLines} from './failure.ts';

@@ -2,8 +2,8 @@
 import {existsSync} from 'node:fs';
 import {relative} from 'node:path';
 import {fileURLToPath} from 'node:url';
+import {writeText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
-import {writeText} from '../cluster/files/files.ts';
 import {programName} from './program-name.ts';
 
 const NAME_LENGTH_MAX = 60;

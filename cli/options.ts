@@ -1,7 +1,7 @@
 // cli/options.ts: options that several commands have, and options whose values the help and the completion list.
 // Import only small modules here: `--help` loads all of them.
 import {Option} from 'commander';
-import {parseAddress} from '../campaign/queue/postgres-address.ts';
+import {parseAddress} from '../commands/campaign/queue/postgres-address.ts';
 import {HISTORY_NAMES} from '../scenarios/operations/history-names.ts';
 
 const VALUES = new WeakMap<Option, readonly string[]>();

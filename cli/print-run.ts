@@ -1,15 +1,15 @@
 // cli/print-run.ts: the text output of a run and of a campaign.
 
 import pc from 'picocolors';
-import type {CampaignOutcome} from '../campaign/campaign.ts';
-import {inOrder} from '../campaign/causes/describe.ts';
-import type {Job, JobResult} from '../campaign/job.ts';
-import {decidingFinding} from '../campaign/job.ts';
-import type {ResultStore, SavedRun} from '../campaign/result-store.ts';
-import type {CampaignSummary, FailedSeed, ScenarioSummary} from '../campaign/summary.ts';
+import type {CampaignOutcome} from '../commands/campaign/campaign.ts';
+import {inOrder} from '../commands/campaign/causes/describe.ts';
+import type {Job, JobResult} from '../commands/campaign/job.ts';
+import {decidingFinding} from '../commands/campaign/job.ts';
+import type {ResultStore, SavedRun} from '../commands/campaign/result-store.ts';
+import type {CampaignSummary, FailedSeed, ScenarioSummary} from '../commands/campaign/summary.ts';
 import {leftOutLines} from '../history/left-out.ts';
 import type {VerdictKind} from '../history/verdict.ts';
-import {isCasePath} from '../library/case/run-file.ts';
+import {isCasePath} from '../library/file/run-file.ts';
 import {availabilityText, counted, longDuration} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {programName} from './program-name.ts';

@@ -1,9 +1,9 @@
 // cli/record-command.ts: `etcdsim run run.json --as-case`: the record of a failing run as a small case for a bug report.
 import {stringify} from 'yaml';
 import {InputError} from '../base/input-error.ts';
+import {smallCaseOf} from '../explain/shrink/small-case.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import {isCasePlan} from '../library/case/record.ts';
-import {smallCaseOf} from '../library/case/small-case.ts';
+import {isCasePlan} from '../library/journal/record.ts';
 import {programName} from './program-name.ts';
 import {exitCodeAfter, repeatAndTell} from './repeat.ts';
 

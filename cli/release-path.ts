@@ -1,7 +1,7 @@
 // cli/release-path.ts: an upgrade path has two forms, `--path a,b,c` and `--from a --via b --to c`. Each command takes both.
 import {InputError} from '../base/input-error.ts';
-import {releaseNamed} from '../library/case/release-range.ts';
-import {pathThrough} from '../upgrade/route.ts';
+import {pathThrough} from '../commands/upgrade/route.ts';
+import {releaseNamed} from '../library/file/release-range.ts';
 
 /** Options as typed by the user. */
 export interface PathGiven {

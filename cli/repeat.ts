@@ -1,6 +1,6 @@
 // cli/repeat.ts: repeats a record for a command, and reports on stderr if the run differs from the recorded one.
-import type {RepeatOptions, Repetition} from '../campaign/repeat-record.ts';
-import {repeatRecord} from '../campaign/repeat-record.ts';
+import type {RepeatOptions, Repetition} from '../explain/repeat/repeat-record.ts';
+import {repeatRecord} from '../explain/repeat/repeat-record.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {EXIT_OK, exitCodeOf} from './exit-code.ts';
 

@@ -1,16 +1,16 @@
 // cli/replay-command.ts: `etcdsim replay <run.json>`: the same run again, from its plan and seed, with its full trace if wanted.
 
+import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
-import {isOfThisCode} from '../campaign/code-commit.ts';
-import type {Job} from '../campaign/job.ts';
-import type {Played} from '../campaign/repeat-record.ts';
-import {playRecord} from '../campaign/repeat-record.ts';
-import {readText} from '../cluster/files/files.ts';
+import type {Job} from '../commands/campaign/job.ts';
+import {isOfThisCode} from '../explain/repeat/code-commit.ts';
+import type {Played} from '../explain/repeat/repeat-record.ts';
+import {playRecord} from '../explain/repeat/repeat-record.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import {isCasePlan, readCasePlan} from '../library/case/record.ts';
-import {replayCase} from '../library/case/replay.ts';
-import {isCasePath} from '../library/case/run-file.ts';
+import {isCasePath} from '../library/file/run-file.ts';
+import {isCasePlan, readCasePlan} from '../library/journal/record.ts';
+import {replayCase} from '../library/journal/replay.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {firstDifference} from '../sim/trace.ts';

@@ -3,12 +3,12 @@
 import {spawn} from 'node:child_process';
 import {existsSync} from 'node:fs';
 import {basename, dirname, join, resolve} from 'node:path';
+import {readText, writeText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
-import {isOfThisCode} from '../campaign/code-commit.ts';
-import {differenceText} from '../campaign/repeat-record.ts';
-import {folderHolds, RUN_FILES} from '../campaign/run-folder.ts';
-import {recordedSteps} from '../campaign/run-steps.ts';
-import {readText, writeText} from '../cluster/files/files.ts';
+import {isOfThisCode} from '../explain/repeat/code-commit.ts';
+import {differenceText} from '../explain/repeat/repeat-record.ts';
+import {folderHolds, RUN_FILES} from '../explain/repeat/run-folder.ts';
+import {recordedSteps} from '../explain/repeat/run-steps.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {linkExplanation, renderRunPage} from '../reports/bundle.ts';
 import {EXIT_ERROR, EXIT_OK} from './exit-code.ts';

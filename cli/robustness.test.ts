@@ -14,13 +14,13 @@ import {
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
-import {reportableOverrides, writeRobustnessReport} from '../campaign/robustness-write.ts';
-import {checkRobustnessReport} from '../etcd-files/robustness-check.ts';
-import {readWal} from '../etcd-files/robustness-log.ts';
+import {reportableOverrides, writeRobustnessReport} from '../commands/campaign/robustness-write.ts';
+import {checkRobustnessReport} from '../commands/etcd-files/robustness-check.ts';
+import {readWal} from '../commands/etcd-files/robustness-log.ts';
 import type {PlanOverride} from '../history/overrides.ts';
 import {readJsonDocuments} from '../history/readers/json-documents.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
-import {runCaseFile} from '../library/case/run-file.ts';
+import {runCaseFile} from '../library/file/run-file.ts';
 import {runScenario} from '../scenarios/run-scenario.ts';
 import {LAGGING_FOLLOWERS} from '../scenarios/testing/plans.ts';
 

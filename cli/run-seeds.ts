@@ -1,21 +1,21 @@
 // cli/run-seeds.ts: `etcdsim run` with many seeds: a campaign. Results are saved while it runs; at the end, also after Ctrl-C, SIGTERM or
 // a limit, come the table, the page and the JUnit file.
 
-import type {AcceptedFailures} from '../campaign/accepted-failures.ts';
-import type {CampaignOutcome} from '../campaign/campaign.ts';
-import {runCampaign} from '../campaign/campaign.ts';
-import {saveCampaign, saveJunit} from '../campaign/campaign-files.ts';
-import type {ExplainedCause} from '../campaign/causes/explain-causes.ts';
-import {causeDocuments, causeNames, explainCampaign, explanations} from '../campaign/causes/explain-causes.ts';
-import {cpuSeconds} from '../campaign/cpu-time.ts';
-import type {Growth} from '../campaign/guide.ts';
-import {GUIDE_AHEAD, Guide} from '../campaign/guide.ts';
-import type {Job} from '../campaign/job.ts';
-import {ResultStore} from '../campaign/result-store.ts';
-import {EXPLAIN_SECONDS_MIN} from '../campaign/save-explanation.ts';
-import {type RunKey, RunOrder} from '../campaign/spec.ts';
-import type {Stopper} from '../campaign/stopper.ts';
-import type {CauseOf, LinesOf} from '../campaign/summary.ts';
+import {cpuSeconds} from '../base/host/cpu-time.ts';
+import type {AcceptedFailures} from '../commands/campaign/accepted-failures.ts';
+import type {CampaignOutcome} from '../commands/campaign/campaign.ts';
+import {runCampaign} from '../commands/campaign/campaign.ts';
+import {saveCampaign, saveJunit} from '../commands/campaign/campaign-files.ts';
+import type {ExplainedCause} from '../commands/campaign/causes/explain-causes.ts';
+import {causeDocuments, causeNames, explainCampaign, explanations} from '../commands/campaign/causes/explain-causes.ts';
+import type {Growth} from '../commands/campaign/guide.ts';
+import {GUIDE_AHEAD, Guide} from '../commands/campaign/guide.ts';
+import type {Job} from '../commands/campaign/job.ts';
+import {ResultStore} from '../commands/campaign/result-store.ts';
+import {type RunKey, RunOrder} from '../commands/campaign/spec.ts';
+import type {Stopper} from '../commands/campaign/stopper.ts';
+import type {CauseOf, LinesOf} from '../commands/campaign/summary.ts';
+import {EXPLAIN_SECONDS_MIN} from '../explain/save-explanation.ts';
 import {showsProgress} from './busy.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {exitCodeOf} from './exit-code.ts';

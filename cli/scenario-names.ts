@@ -1,6 +1,6 @@
 // cli/scenario-names.ts: the scenarios and cases that the arguments of `run` name.
 import {InputError} from '../base/input-error.ts';
-import {allInOrder, casesOfAll, NO_CASES_NOTE} from '../campaign/all.ts';
+import {allInOrder, casesOfAll, NO_CASES_NOTE} from '../commands/campaign/all.ts';
 import {binariesIn} from '../history/overrides.ts';
 import {ALL_SCENARIOS, KNOWN_PROBLEMS, SCENARIOS} from '../scenarios/catalog.ts';
 import {releasesOf} from '../scenarios/plan.ts';

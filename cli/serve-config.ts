@@ -1,13 +1,13 @@
 // cli/serve-config.ts: `etcdsim serve --config`: the release and the flags of a served cluster from the configuration of a real member.
 import {accessSync, constants} from 'node:fs';
 import {ALWAYS_GIVEN} from '../cluster/setup/environment.ts';
-import {releaseNamed} from '../library/case/release-range.ts';
+import type {MemberConfig} from '../commands/upgrade/config/member-config.ts';
+import type {UserFlags} from '../commands/upgrade/flags.ts';
+import {decisiveFlags, uncheckedFlags} from '../commands/upgrade/flags.ts';
+import {releaseNamed} from '../library/file/release-range.ts';
 import {flagsWith, formsOf} from '../server-core/release/flag-forms.ts';
 import {newestOf} from '../server-core/release/released.ts';
 import {LISTENER_FLAGS} from '../server-core/server/listeners.ts';
-import type {MemberConfig} from '../upgrade/config/member-config.ts';
-import type {UserFlags} from '../upgrade/flags.ts';
-import {decisiveFlags, uncheckedFlags} from '../upgrade/flags.ts';
 import {configsGiven, flagsGiven} from './upgrade-config.ts';
 import {withKnownReleases} from './upgrade-releases.ts';
 

@@ -4,9 +4,9 @@ import {InputError} from '../base/input-error.ts';
 import {nearestNames} from '../base/nearest.ts';
 import {printable} from '../base/printable.ts';
 import {MEMBERS_MAX} from '../cluster/setup/limits.ts';
+import type {ListenOptions, ServeOptions} from '../commands/serve/api.ts';
+import type {ChaosPlan} from '../commands/serve/control/chaos.ts';
 import type {Case} from '../library/api/case.ts';
-import type {ListenOptions, ServeOptions} from '../serve/api.ts';
-import type {ChaosPlan} from '../serve/control/chaos.ts';
 import {flagNamed, flagsOf} from '../server-core/release/flags.ts';
 import {newestOf} from '../server-core/release/released.ts';
 import {flagsInWords, wordsOfFlags} from './flag-words.ts';
@@ -113,8 +113,8 @@ const definedOf = <T extends object>(values: T) =>
 
 async function caseOf(name: string): Promise<Case> {
   const [{caseNames, namedCase}, {defaultRelease}] = await Promise.all([
-    import('../library/case/run-file.ts'),
-    import('../library/case/define-case.ts'),
+    import('../library/file/run-file.ts'),
+    import('../library/run/define-case.ts'),
   ]);
   const [first, second] = /#\d+$/.test(name) ? [] : await caseNames(name);
   if (second !== undefined) throw new InputError(`--case ${name}: has several cases; choose one, as in ${first}`);
@@ -131,7 +131,7 @@ async function chaosOf(
     if (path === undefined) return undefined;
     throw new InputError('--path is for a scenario: add --chaos rolling-upgrade, or use --release');
   }
-  const {drawChaos} = await import('../serve/control/chaos.ts');
+  const {drawChaos} = await import('../commands/serve/control/chaos.ts');
   const releases = path === undefined ? undefined : (await import('./release-path.ts')).withPath({path}).path;
   return drawChaos({...cluster, scenario, path: releases});
 }

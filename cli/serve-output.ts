@@ -1,14 +1,14 @@
 // cli/serve-output.ts: what `etcdsim serve` prints, and its exit code.
 import pc from 'picocolors';
 import {printable} from '../base/printable.ts';
+import type {ServedEvent, ServedRun} from '../commands/serve/api.ts';
+import type {Chaos, ChaosPlan} from '../commands/serve/control/chaos.ts';
+import type {Status} from '../commands/serve/control/control.ts';
+import {statusLines} from '../commands/serve/control/control.ts';
+import type {CommandEnd} from '../commands/serve/control/user-command.ts';
 import {type LeftOut, leftOutLines} from '../history/left-out.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
-import type {ServedEvent, ServedRun} from '../serve/api.ts';
-import type {Chaos, ChaosPlan} from '../serve/control/chaos.ts';
-import type {Status} from '../serve/control/control.ts';
-import {statusLines} from '../serve/control/control.ts';
-import type {CommandEnd} from '../serve/control/user-command.ts';
 import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {programName, withProgramName} from './program-name.ts';
 

@@ -4,7 +4,7 @@ import {readFileSync} from 'node:fs';
 import {gunzipSync} from 'node:zlib';
 import {expect, test} from 'vitest';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
-import {eventsOf} from '../explain/events.ts';
+import {eventsOf} from '../explain/story/events.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {plain} from '../reports/story.ts';
 import {runView} from '../reports/view-model.ts';

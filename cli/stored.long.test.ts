@@ -71,7 +71,7 @@ test('a failure that no seed has is unknown, also in the record of that result',
 
 test('another digest is an error only if the same code wrote the record as it is', async () => {
   const at = unpackStored();
-  const {withCommit} = await import('../campaign/code-commit.ts');
+  const {withCommit} = await import('../explain/repeat/code-commit.ts');
   const made = JSON.parse((await etcdsim('replay', at('format-2/passing-run.json'), '--json')).stdout);
   const replay = async (record: object) => {
     writeFileSync(at('run.json'), JSON.stringify(record));

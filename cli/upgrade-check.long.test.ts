@@ -7,7 +7,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest';
 import {findRealBinaries, hasNamespaces} from '../base/testing/outside.ts';
-import type {UpgradeAnswer} from '../upgrade/answer.ts';
+import type {UpgradeAnswer} from '../commands/upgrade/answer.ts';
 import {listener, liveMember, PROGRAM, upgradeProcess} from './testing/live-member.ts';
 import {checkLines} from './upgrade-check.ts';
 import {readGivenData} from './upgrade-data.ts';

@@ -1,14 +1,14 @@
 // cli/upgrade-check.ts: `etcdsim upgrade --check`: its options, and a line for each upgrade on real servers.
 import {InputError} from '../base/input-error.ts';
 import {printable} from '../base/printable.ts';
+import type {UpgradeAnswer} from '../commands/upgrade/answer.ts';
+import type {CopyRun} from '../commands/upgrade/check-on-copies.ts';
+import {checkOnCopies, requireRehearsal} from '../commands/upgrade/check-on-copies.ts';
+import type {Binaries, RealRun} from '../commands/upgrade/check-on-real.ts';
+import {checkOnReal, releasesWithoutBinary} from '../commands/upgrade/check-on-real.ts';
+import type {Upgrade} from '../commands/upgrade/runs.ts';
+import {conditionOf} from '../commands/upgrade/words.ts';
 import {counted} from '../reports/format.ts';
-import type {UpgradeAnswer} from '../upgrade/answer.ts';
-import type {CopyRun} from '../upgrade/check-on-copies.ts';
-import {checkOnCopies, requireRehearsal} from '../upgrade/check-on-copies.ts';
-import type {Binaries, RealRun} from '../upgrade/check-on-real.ts';
-import {checkOnReal, releasesWithoutBinary} from '../upgrade/check-on-real.ts';
-import type {Upgrade} from '../upgrade/runs.ts';
-import {conditionOf} from '../upgrade/words.ts';
 import {parseBinary} from './values.ts';
 
 /** Reads `--etcd RELEASE=PATH`, given several times. */

@@ -1,12 +1,12 @@
 // cli/upgrade-config.ts: the options --config and --flags of `upgrade`.
 import {withOwnKeys} from '../cluster/setup/token-key.ts';
-import type {MemberConfig} from '../upgrade/config/member-config.ts';
-import type {ConfigFlags} from '../upgrade/config/on-route.ts';
-import {flagsOfConfigs} from '../upgrade/config/on-route.ts';
-import {readConfigs} from '../upgrade/config/read-config.ts';
-import {shownValue} from '../upgrade/config/secrets.ts';
-import type {UserFlags} from '../upgrade/flags.ts';
-import {requireFlags} from '../upgrade/flags.ts';
+import type {MemberConfig} from '../commands/upgrade/config/member-config.ts';
+import type {ConfigFlags} from '../commands/upgrade/config/on-route.ts';
+import {flagsOfConfigs} from '../commands/upgrade/config/on-route.ts';
+import {readConfigs} from '../commands/upgrade/config/read-config.ts';
+import {shownValue} from '../commands/upgrade/config/secrets.ts';
+import type {UserFlags} from '../commands/upgrade/flags.ts';
+import {requireFlags} from '../commands/upgrade/flags.ts';
 import {flagsInWords, wordsOfFlags} from './flag-words.ts';
 
 export interface ConfigGiven {

@@ -3,10 +3,10 @@ import {join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {printable} from '../base/printable.ts';
 import {folderOnDisk} from '../cluster/real/temporary-root.ts';
-import {startWatchdog} from '../cluster/real/watchdog.ts';
-import type {ClusterFacts, MemberFacts} from '../upgrade/cluster-facts.ts';
-import {mergeFacts} from '../upgrade/cluster-facts.ts';
-import {readCluster, saveSnapshot} from '../upgrade/endpoints/read-cluster.ts';
+import {startWatchdog} from '../cluster/binary/watchdog.ts';
+import type {ClusterFacts, MemberFacts} from '../commands/upgrade/cluster-facts.ts';
+import {mergeFacts} from '../commands/upgrade/cluster-facts.ts';
+import {readCluster, saveSnapshot} from '../commands/upgrade/endpoints/read-cluster.ts';
 import type {EtcdctlGiven} from './etcdctl-options.ts';
 import {connectionsOf} from './etcdctl-options.ts';
 

@@ -1,7 +1,7 @@
 // cli/upgrade-program.ts: the command `upgrade`.
 import type {Command} from 'commander';
 import {Option} from 'commander';
-import {METHODS, PROPERTIES} from '../upgrade/setting.ts';
+import {METHODS, PROPERTIES} from '../commands/upgrade/setting.ts';
 import type {Exits} from './data-dir-program.ts';
 import {jobsOption, listedOption} from './options.ts';
 import {collect} from './values.ts';

@@ -1,9 +1,9 @@
 // Releases and flags as people write them.
 import {expect, test} from 'vitest';
-import {releaseNamed} from '../library/case/release-range.ts';
-import {configOf, SAMPLES} from '../upgrade/config/testing/samples.ts';
-import {usualIn} from '../upgrade/setting.ts';
-import {failureOf} from '../upgrade/walk.ts';
+import {configOf, SAMPLES} from '../commands/upgrade/config/testing/samples.ts';
+import {usualIn} from '../commands/upgrade/setting.ts';
+import {failureOf} from '../commands/upgrade/walk.ts';
+import {releaseNamed} from '../library/file/release-range.ts';
 import {configsGiven, flagsGiven} from './upgrade-config.ts';
 import {withKnownReleases} from './upgrade-releases.ts';
 

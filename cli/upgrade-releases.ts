@@ -1,9 +1,9 @@
 // cli/upgrade-releases.ts: the releases of `upgrade` as operators name them: by an image, by a version of Kubernetes, or newer than the model.
 import {InputError} from '../base/input-error.ts';
+import type {MemberConfig} from '../commands/upgrade/config/member-config.ts';
+import {etcdOfKubernetes, isKubernetesVersion} from '../commands/upgrade/kubeadm.ts';
 import {compareReleases, minorOf, parseRelease, releaseOf} from '../server-core/release/release.ts';
 import {isPlayable, newestOf, normalizeRelease, releasesOf} from '../server-core/release/released.ts';
-import type {MemberConfig} from '../upgrade/config/member-config.ts';
-import {etcdOfKubernetes, isKubernetesVersion} from '../upgrade/kubeadm.ts';
 import type {PathGiven} from './release-path.ts';
 
 export interface ReleasesGiven extends PathGiven {

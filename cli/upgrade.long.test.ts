@@ -1,4 +1,4 @@
-// `etcdsim upgrade`: its exit codes, messages and plan. The answers themselves are tested in upgrade/upgrade.long.test.ts.
+// `etcdsim upgrade`: its exit codes, messages and plan. The answers themselves are tested in commands/upgrade/upgrade.long.test.ts.
 
 import {spawnSync} from 'node:child_process';
 import {mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
@@ -6,9 +6,9 @@ import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {expect, test} from 'vitest';
 import {findRealBinaries} from '../base/testing/outside.ts';
-import type {Context} from '../library/case/simulate.ts';
-import {runCase} from '../library/case/simulate.ts';
-import type {UpgradeAnswer} from '../upgrade/answer.ts';
+import type {UpgradeAnswer} from '../commands/upgrade/answer.ts';
+import type {Context} from '../library/run/simulate.ts';
+import {runCase} from '../library/run/simulate.ts';
 import {etcdsim, unpackStored} from './testing/stored.ts';
 import {checkLines} from './upgrade-check.ts';
 

@@ -1,6 +1,6 @@
 // cli/values.ts: parses numbers, ranges and durations that the user typed. Every error names the option and its valid values.
 import {InputError} from '../base/input-error.ts';
-import {releaseNamed} from '../library/case/release-range.ts';
+import {releaseNamed} from '../library/file/release-range.ts';
 import type {TakenReleases} from '../server-core/release/released.ts';
 import {checkRelease, normalizeRelease} from '../server-core/release/released.ts';
 

@@ -1,16 +1,16 @@
 // cli/worker-command.ts: `etcdsim worker`: makes runs for the campaigns in a database. Their coordinator judges and reports them.
 
 import {printable} from '../base/printable.ts';
-import {codeName} from '../campaign/code-commit.ts';
-import {hashOfFile} from '../campaign/queue/local-files.ts';
-import type {Address} from '../campaign/queue/postgres-address.ts';
-import {Database} from '../campaign/queue/postgres-database.ts';
-import {serveCampaigns} from '../campaign/queue/postgres-serving.ts';
-import type {OwnFiles} from '../campaign/queue/worker-files.ts';
-import {shippedCaseFiles, withShippedCases} from '../campaign/shipped-cases.ts';
-import type {CampaignSpec} from '../campaign/spec.ts';
-import {Stopper} from '../campaign/stopper.ts';
-import {findEtcd} from '../cluster/real/etcd-binary.ts';
+import {findEtcd} from '../cluster/binary/etcd-binary.ts';
+import {hashOfFile} from '../commands/campaign/queue/local-files.ts';
+import type {Address} from '../commands/campaign/queue/postgres-address.ts';
+import {Database} from '../commands/campaign/queue/postgres-database.ts';
+import {serveCampaigns} from '../commands/campaign/queue/postgres-serving.ts';
+import type {OwnFiles} from '../commands/campaign/queue/worker-files.ts';
+import {shippedCaseFiles, withShippedCases} from '../commands/campaign/shipped-cases.ts';
+import type {CampaignSpec} from '../commands/campaign/spec.ts';
+import {Stopper} from '../commands/campaign/stopper.ts';
+import {codeName} from '../explain/repeat/code-commit.ts';
 import {counted, grouped} from '../reports/format.ts';
 import {pauseBusy} from './busy.ts';
 import {EXIT_OK} from './exit-code.ts';

@@ -3,8 +3,8 @@ import {existsSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
 import {findPostgres} from '../base/testing/outside.ts';
-import {CHEAP_RUNS, Fleet, kill} from '../campaign/queue/testing/fleet.ts';
-import {PASSWORD, PostgresServer, sql} from '../campaign/queue/testing/postgres-server.ts';
+import {CHEAP_RUNS, Fleet, kill} from '../commands/campaign/queue/testing/fleet.ts';
+import {PASSWORD, PostgresServer, sql} from '../commands/campaign/queue/testing/postgres-server.ts';
 
 const programs = findPostgres();
 

@@ -3,20 +3,20 @@
 import {fileURLToPath} from 'node:url';
 import {expect, test, vi} from 'vitest';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
-import {runCaseFile} from '../library/case/run-file.ts';
+import {runCaseFile} from '../library/file/run-file.ts';
 import type {Story} from '../reports/story.ts';
 import {plain} from '../reports/story.ts';
 import {storyLines} from '../reports/story-text.ts';
 import {parsePlan, parseRecordedPlan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
-import {caseStory} from './case-story.ts';
-import {eventsOf} from './events.ts';
+import {failedRunIn, findFailure} from './cause/failure.ts';
+import {untilFailure} from './cause/variants.ts';
 import {explainRun} from './explain.ts';
-import {failedRunIn, findFailure} from './failure.ts';
-import {withMissedRead} from './harm.ts';
-import {lostWriteIn} from './lost-write.ts';
-import {pictureOf} from './picture.ts';
-import {untilFailure} from './variants.ts';
+import {withMissedRead} from './shrink/harm.ts';
+import {caseStory} from './story/case-story.ts';
+import {eventsOf} from './story/events.ts';
+import {lostWriteIn} from './story/lost-write.ts';
+import {pictureOf} from './story/picture.ts';
 
 // Hundreds of runs in one test need minutes on a busy machine.
 vi.setConfig({testTimeout: 600_000});

@@ -8,10 +8,7 @@ import type {RunSize, Story} from '../reports/story.ts';
 import {shrinkText} from '../reports/story-text.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
-import type {ShrinkLimits} from './best-plan.ts';
-import {causeOf} from './cause-of.ts';
-import {costOf, workSeconds} from './experiments.ts';
-import type {Diagnosis, FailedRun} from './failure.ts';
+import type {Diagnosis, FailedRun} from './cause/failure.ts';
 import {
   findFailure,
   findingLike,
@@ -25,19 +22,22 @@ import {
   suspectsIn,
   withFirstFinding,
   without,
-} from './failure.ts';
-import type {Demands} from './failure-trials.ts';
-import {FailureTrials, isRegressionTest, sameFinding} from './failure-trials.ts';
-import {findHarm, withLaterHarm, withMissedRead} from './harm.ts';
-import {lastAnswer} from './later-release.ts';
-import {lostWriteIn} from './lost-write.ts';
-import {neededFlags} from './needed-flags.ts';
-import {withSecondFinding} from './second-finding.ts';
-import type {ShrunkPlan} from './shrink-plan.ts';
-import {MANY_OPERATIONS, shrinkPlan} from './shrink-plan.ts';
-import {storyOf} from './tell.ts';
-import {proved, repeatableOf, sampleOf, untilFailure, variantsOf, WITHOUT_LEARNERS} from './variants.ts';
-import {REMAINS} from './verdict.ts';
+} from './cause/failure.ts';
+import {lastAnswer} from './cause/later-release.ts';
+import {neededFlags} from './cause/needed-flags.ts';
+import {proved, repeatableOf, sampleOf, untilFailure, variantsOf, WITHOUT_LEARNERS} from './cause/variants.ts';
+import {REMAINS} from './cause/verdict.ts';
+import {costOf, workSeconds} from './repeat/experiments.ts';
+import type {ShrinkLimits} from './shrink/best-plan.ts';
+import type {Demands} from './shrink/failure-trials.ts';
+import {FailureTrials, isRegressionTest, sameFinding} from './shrink/failure-trials.ts';
+import {findHarm, withLaterHarm, withMissedRead} from './shrink/harm.ts';
+import type {ShrunkPlan} from './shrink/shrink-plan.ts';
+import {MANY_OPERATIONS, shrinkPlan} from './shrink/shrink-plan.ts';
+import {causeOf} from './story/cause-of.ts';
+import {lostWriteIn} from './story/lost-write.ts';
+import {withSecondFinding} from './story/second-finding.ts';
+import {storyOf} from './story/tell.ts';
 
 export interface ExplainLimits {
   /** Runs of the shrinker, and CPU time for everything. */

@@ -1,4 +1,4 @@
-// history/case-steps.ts: the inputs of a case that are steps of the operator. library/case/inputs.ts declares the inputs.
+// history/case-steps.ts: the inputs of a case that are steps of the operator. library/journal/inputs.ts declares the inputs.
 import {addressOf, hostOf} from '../base/address.ts';
 import {stepNote} from './notes.ts';
 import type {OperatorStep, OperatorStepKind} from './operator-step.ts';

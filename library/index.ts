@@ -1,4 +1,4 @@
-// library/index.ts: the library of cases, which serve/index.ts exports: `import {defineCase, simulate, sweep} from 'etcdsim'`.
+// library/index.ts: the library of cases, which index.ts exports: `import {defineCase, simulate, sweep} from 'etcdsim'`.
 // Its declarations are published. The exported functions therefore use only types of library/api/ and states.ts.
 
 export {InputError} from '../base/input-error.ts';
@@ -12,10 +12,10 @@ export type * from './api/kv.ts';
 export type * from './api/member.ts';
 export type * from './api/random.ts';
 export type * from './api/rpcs.ts';
-export {defineCase} from './case/define-case.ts';
-export {ForeignCall, MemberExited, NeedsSimulation} from './case/errors.ts';
-export {EtcdError} from './case/etcd-error.ts';
-export {isAtLeast} from './case/is-at-least.ts';
-export {play} from './case/play.ts';
-export {CaseFailed, simulate} from './case/simulate-case.ts';
-export {sweep} from './case/sweep.ts';
+export {play} from './file/play.ts';
+export {defineCase} from './run/define-case.ts';
+export {ForeignCall, MemberExited, NeedsSimulation} from './run/errors.ts';
+export {EtcdError} from './run/etcd-error.ts';
+export {isAtLeast} from './run/is-at-least.ts';
+export {CaseFailed, simulate} from './run/simulate-case.ts';
+export {sweep} from './run/sweep.ts';

@@ -1,6 +1,5 @@
 // scenarios/audits.ts: what the step `audit` needs of its plan: a healthy cluster without other clients, and the settings that decide what is right.
 import {SECOND_US} from '../base/time-units.ts';
-import {foreignTokenFor} from '../cluster/audit/foreign-tokens.ts';
 import type {Problem} from '../cluster/setup/problems.ts';
 import {KEY_FILES} from '../cluster/setup/token-key.ts';
 import {type AuditSettings, firstAuditedOf} from '../cluster/steps/audit-settings.ts';
@@ -8,6 +7,7 @@ import {parseGoDuration} from '../server-core/auth/go-duration.ts';
 import {isSince, minorOf} from '../server-core/release/release.ts';
 import {listenersOf} from '../server-core/server/listeners.ts';
 import {qualifyFlags} from '../server-core/server/qualify-flags.ts';
+import {foreignTokenFor} from './audit/foreign-tokens.ts';
 import {checkpointsOf} from './lease-checkpoints.ts';
 import type {Plan} from './plan-schema.ts';
 import {releasesOf} from './plan-schema.ts';

@@ -197,6 +197,6 @@ test('clients or operators call every RPC', () => {
   const missing = Object.keys(RPCS).filter(
     (method) => !text.includes(`'${method}'`) && !callsByVerb(method, text) && !isAudited(method, text),
   );
-  // Their answers are constant, so no fault can change them; fidelity/conformance/wire-details.test.ts has them.
+  // Their answers are constant, so no fault can change them; commands/fidelity/conformance/wire-details.test.ts has them.
   expect(missing).toEqual(['/grpc.health.v1.Health/List', '/grpc.health.v1.Health/Watch']);
 });

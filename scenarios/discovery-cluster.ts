@@ -4,9 +4,9 @@
 import {assert} from '../base/assert.ts';
 import {clientAddress} from '../cluster/etcdctl/commands.ts';
 import {askV2} from '../cluster/etcdctl/v2-commands.ts';
-import {startRegistry, V2_REGISTRY} from '../cluster/simulated/public-discovery.ts';
+import {startRegistry, V2_REGISTRY} from '../cluster/model/public-discovery.ts';
+import {SimulatedEtcd} from '../cluster/model/simulated-etcd.ts';
 import type {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
-import {SimulatedEtcd} from '../cluster/simulated/simulated-etcd.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber} from '../env/fiber.ts';
 import {sleepUs} from '../env/fiber.ts';

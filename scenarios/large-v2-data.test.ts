@@ -1,6 +1,6 @@
 // etcd's guides warn of members that need up to two minutes to catch up with more than 50 MB of v2 data.
 import {expect, test} from 'vitest';
-import {runCase} from '../library/case/simulate.ts';
+import {runCase} from '../library/run/simulate.ts';
 import {alone, Lab} from '../server-core/server/testing/lab.ts';
 import {v2Keys} from './cases/v2-keys.ts';
 

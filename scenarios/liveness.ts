@@ -211,7 +211,7 @@ export class Liveness {
   private slowLogins(): Excuse | undefined {
     const {plan, port} = this.options;
     if (port.world !== 'real' || !hasUsers(plan.traffic)) return undefined;
-    // Real members get the lowest cost if they have the flag: cluster/real/real-flags.ts.
+    // Real members get the lowest cost if they have the flag: cluster/binary/real-flags.ts.
     const release = releasesOf(plan).find((one) => !hasFlagNamed(one, 'bcrypt-cost'));
     return release === undefined ? undefined : {name: 'slow-logins', release};
   }

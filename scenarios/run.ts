@@ -25,6 +25,7 @@ import {Client} from '../server-core/client/client.ts';
 import {knownFieldsOf} from '../server-core/mvcc/known-fields.ts';
 import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {isV2Only} from '../server-core/release/released.ts';
+import {runAudit} from './audit/run-audit.ts';
 import {auditSettingsOf} from './audits.ts';
 import {discoveryOf, proxyEndpointOf} from './discovery-cluster.ts';
 import {initialCheckUsMax} from './initial-check.ts';
@@ -108,7 +109,8 @@ export class Run implements EndingRun {
       onStep: (step) => this.nemesis.stepChanged(step),
       onHealthy: () => port.machines?.recording.look(this.running()),
       onDowngradeCancel: () => port.machines?.recording.onDowngradeCancel(),
-      auditSettings: (release) => auditSettingsOf(plan, release, port.world === 'real'),
+      runAudit: (env, step, cluster) =>
+        runAudit(env, step, {...cluster, settings: auditSettingsOf(plan, cluster.release, port.world === 'real')}),
       comparison,
     });
   }

@@ -1,12 +1,12 @@
 // Data of the v2 API in the hands of a case: `etcdctl migrate`, and `etcdctl backup` with a cluster that starts from it.
 import {expect, test} from 'vitest';
+import {asCaseFile} from '../explain/shrink/as-case.ts';
 import type {Step} from '../library/api/case.ts';
-import {asCaseFile} from '../library/case/as-case.ts';
-import {play} from '../library/case/play.ts';
-import {recordOf} from '../library/case/record.ts';
-import {replayCase} from '../library/case/replay.ts';
-import type {CaseRun} from '../library/case/simulate.ts';
-import {runCase} from '../library/case/simulate.ts';
+import {play} from '../library/file/play.ts';
+import {recordOf} from '../library/journal/record.ts';
+import {replayCase} from '../library/journal/replay.ts';
+import type {CaseRun} from '../library/run/simulate.ts';
+import {runCase} from '../library/run/simulate.ts';
 import {V2_FLAGS, v2Keys} from './cases/v2-keys.ts';
 
 /** Its failure, or that of the checks. */

@@ -3,7 +3,7 @@
 import {expect, test} from 'vitest';
 import type {Cluster} from '../library/api/cluster.ts';
 import type {Member} from '../library/api/member.ts';
-import {runCase} from '../library/case/simulate.ts';
+import {runCase} from '../library/run/simulate.ts';
 import {V2_FLAGS} from './cases/v2-keys.ts';
 
 const discovery = 'https://discovery.etcd.io/3e86b599';

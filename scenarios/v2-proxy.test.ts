@@ -2,8 +2,8 @@
 import {expect, test} from 'vitest';
 import type {Cluster} from '../library/api/cluster.ts';
 import type {Member} from '../library/api/member.ts';
-import {outcomeOf} from '../library/case/outcome.ts';
-import {runCase} from '../library/case/simulate.ts';
+import {outcomeOf} from '../library/run/outcome.ts';
+import {runCase} from '../library/run/simulate.ts';
 
 async function findingsOf(
   release: string,

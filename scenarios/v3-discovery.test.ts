@@ -2,7 +2,7 @@
 import {expect, test} from 'vitest';
 import type {Cluster} from '../library/api/cluster.ts';
 import type {Flags} from '../library/api/member.ts';
-import {runCase} from '../library/case/simulate.ts';
+import {runCase} from '../library/run/simulate.ts';
 
 const FLAGS = {'discovery-token': 'tok', 'discovery-endpoints': 'm1:2379'};
 const ROOT = {'discovery-user': 'root', 'discovery-password': 'pw'};

@@ -1,13 +1,13 @@
 // tools/boundaries.ts: `npm run boundaries -- FOLDER [NAME…]`: runs the probes of the ledger on real servers, FOLDER/RELEASE/etcd, and writes
-// their answers to fidelity/boundaries/recorded.json. A release is used if it is next to a boundary of the change, or if it is given: `NAME@3.7.1`.
+// their answers to commands/fidelity/boundaries/recorded.json. A release is used if it is next to a boundary of the change, or if it is given: `NAME@3.7.1`.
 import {existsSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {InputError} from '../base/input-error.ts';
-import type {Probe} from '../fidelity/boundaries/probe.ts';
-import {answerOf, boundariesOf} from '../fidelity/boundaries/probe.ts';
-import {PROBES} from '../fidelity/boundaries/tables.ts';
-import {NeedsSimulation} from '../library/case/errors.ts';
+import type {Probe} from '../commands/fidelity/boundaries/probe.ts';
+import {answerOf, boundariesOf} from '../commands/fidelity/boundaries/probe.ts';
+import {PROBES} from '../commands/fidelity/boundaries/tables.ts';
+import {NeedsSimulation} from '../library/run/errors.ts';
 import type {Change} from '../server-core/release/ledger/change.ts';
 import type {Part} from '../server-core/release/ledger/ledger.ts';
 import {LEDGER} from '../server-core/release/ledger/ledger.ts';
@@ -18,7 +18,7 @@ function reasonToSkip(error: unknown): Error {
   throw error;
 }
 
-const PATH = fileURLToPath(new URL('../fidelity/boundaries/recorded.json', import.meta.url));
+const PATH = fileURLToPath(new URL('../commands/fidelity/boundaries/recorded.json', import.meta.url));
 const [folder, ...names] = process.argv.slice(2);
 if (folder === undefined || !existsSync(folder)) {
   console.error('usage: npm run boundaries -- FOLDER [NAME…], where FOLDER has RELEASE/etcd for some releases');

@@ -4,16 +4,23 @@ import {readdirSync} from 'node:fs';
 import {cp, writeFile} from 'node:fs/promises';
 import {basename, isAbsolute, join} from 'node:path';
 import {build} from 'rolldown';
-import {COMMIT_FILE, commitIn} from '../campaign/code-commit.ts';
+import {COMMIT_FILE, commitIn} from '../explain/repeat/code-commit.ts';
 import {writeTemplates} from '../reports/build-template.ts';
 import {writeDeclarations} from './declarations.ts';
 import {ROOT} from './source-files.ts';
 
 const DIST = join(ROOT, 'dist');
 
-/** The programs of threads, see workerNamed() in campaign/pool.ts. */
+/** The programs of threads, see workerNamed() in base/host/pool.ts. */
 const workers = Object.fromEntries(
-  ['campaign', 'campaign/causes', 'upgrade', 'fidelity', 'cli'].flatMap((folder) =>
+  [
+    'commands/campaign',
+    'commands/campaign/causes',
+    'commands/upgrade',
+    'commands/fidelity',
+    'explain/repeat',
+    'cli',
+  ].flatMap((folder) =>
     readdirSync(join(ROOT, folder))
       .filter((name) => name.endsWith('worker.ts'))
       .map((name) => [basename(name, '.ts'), `${folder}/${name}`]),
@@ -26,8 +33,8 @@ await build({
   input: {
     main: 'cli/main.ts',
     ...workers,
-    index: 'serve/index.ts',
-    'case-hooks': 'library/case/case-hooks.ts',
+    index: 'index.ts',
+    'case-hooks': 'library/file/case-hooks.ts',
   },
   platform: 'node',
   // Dependencies are installed with the package.

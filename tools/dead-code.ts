@@ -4,7 +4,7 @@ import {importsOf, resolveImport} from './layers.ts';
 import {isProductCode, type SourceFile, type TidyFinding} from './source-files.ts';
 
 /** Files that nothing imports because something outside starts them. */
-const ENTRIES = [/^cli\/main\.ts$/, /^tools\//, /^reports\/page\//, /(worker|-hooks)\.ts$/, /^serve\/index\.ts$/];
+const ENTRIES = [/^cli\/main\.ts$/, /^tools\//, /^reports\/page\//, /(worker|-hooks)\.ts$/, /^index\.ts$/];
 
 /** Kept without a use, with the reason. Only for what a planned change needs or what tests compare with real etcd. */
 const KEPT: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-// The types of the package: users see the types of library/api/ and what serve/index.ts exports, each with its documentation.
+// The types of the package: users see the types of library/api/ and what index.ts exports, each with its documentation.
 import {expect, test} from 'vitest';
 import {declarations} from './declarations.ts';
 
@@ -7,7 +7,9 @@ const published = declarations();
 test('no type of the implementation is published', () => {
   const exported = [...(published.get('library/index.ts') ?? '').matchAll(/from "(.*?)"/g)];
   const named = exported.map(([, path = '']) => new URL(path, 'file:///library/').pathname.slice(1));
-  expect([...published.keys()].sort()).toEqual(['serve/index.ts', 'serve/api.ts', 'library/index.ts', ...named].sort());
+  expect([...published.keys()].sort()).toEqual(
+    ['index.ts', 'commands/serve/api.ts', 'library/index.ts', ...named].sort(),
+  );
 });
 
 /** An exported function or class, or a method. */

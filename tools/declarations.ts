@@ -1,10 +1,10 @@
-// tools/declarations.ts: the library's types for dist/types/: the declarations of serve/index.ts and of what they name, nothing else.
+// tools/declarations.ts: the library's types for dist/types/: the declarations of index.ts and of what they name, nothing else.
 import {mkdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path/posix';
 import {isolatedDeclarationSync} from 'rolldown/experimental';
 import {ROOT} from './source-files.ts';
 
-const ENTRY = 'serve/index.ts';
+const ENTRY = 'index.ts';
 /** Without it, users with an older `lib` would lack Symbol.asyncDispose. */
 const LIB_REFERENCE = /^\/\/\/ <reference lib=.*\n/gm;
 const RELATIVE_IMPORT = /((?:from |import\()['"])(\.[^'"]+)\.ts(['"])/g;

@@ -5,10 +5,10 @@
 import {appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join, resolve} from 'node:path';
 import {parseArgs} from 'node:util';
+import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {parseCount} from '../cli/values.ts';
-import {readText} from '../cluster/files/files.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {Story} from '../reports/story.ts';
 import {storyLines} from '../reports/story-text.ts';

@@ -12,10 +12,10 @@ import {realEtcdFolder} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {tableLines} from '../cli/table.ts';
 import {parseCount} from '../cli/values.ts';
-import {type EtcdBinary, findEtcd} from '../cluster/real/etcd-binary.ts';
-import {compareSeed} from '../fidelity/compare/compare.ts';
-import {show} from '../fidelity/compare/difference.ts';
-import {ClusterStopped} from '../fidelity/wire/compared-cluster.ts';
+import {type EtcdBinary, findEtcd} from '../cluster/binary/etcd-binary.ts';
+import {compareSeed} from '../commands/fidelity/compare/compare.ts';
+import {show} from '../commands/fidelity/compare/difference.ts';
+import {ClusterStopped} from '../commands/fidelity/wire/compared-cluster.ts';
 import {compareReleases, releaseOf} from '../server-core/release/release.ts';
 import {runTool} from './run-tool.ts';
 

@@ -1,8 +1,8 @@
-// tools/gateway-answers.ts: `node tools/gateway-answers.ts FOLDER`: sends the table of fidelity/gateway to each FOLDER/RELEASE/etcd, and writes the
-// answers to fidelity/gateway/recorded.json. Use builds of etcd's own sources: those of Debian have other versions of grpc-gateway.
+// tools/gateway-answers.ts: `node tools/gateway-answers.ts FOLDER`: sends the table of commands/fidelity/gateway to each FOLDER/RELEASE/etcd, and writes the
+// answers to commands/fidelity/gateway/recorded.json. Use builds of etcd's own sources: those of Debian have other versions of grpc-gateway.
 import {existsSync, readdirSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {transcriptOf} from '../fidelity/gateway/testing/transcript.ts';
+import {transcriptOf} from '../commands/fidelity/gateway/testing/transcript.ts';
 
 const [folder] = process.argv.slice(2);
 if (folder === undefined || !existsSync(folder)) {
@@ -12,4 +12,7 @@ if (folder === undefined || !existsSync(folder)) {
 const recorded: Record<string, readonly string[]> = {};
 for (const release of readdirSync(folder).sort())
   recorded[release] = await transcriptOf(release, {etcd: join(folder, release, 'etcd')});
-writeFileSync(new URL('../fidelity/gateway/recorded.json', import.meta.url), `${JSON.stringify(recorded, null, 2)}\n`);
+writeFileSync(
+  new URL('../commands/fidelity/gateway/recorded.json', import.meta.url),
+  `${JSON.stringify(recorded, null, 2)}\n`,
+);

@@ -4,10 +4,10 @@ import {randomInt} from 'node:crypto';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {parseArgs} from 'node:util';
 import seedrandom from 'seedrandom';
-import {CHEAP_RUNS, Fleet, kill, type Started} from '../campaign/queue/testing/fleet.ts';
-import {PASSWORD, type PostgresServer, sql} from '../campaign/queue/testing/postgres-server.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {parseCount, parseSeed} from '../cli/values.ts';
+import {CHEAP_RUNS, Fleet, kill, type Started} from '../commands/campaign/queue/testing/fleet.ts';
+import {PASSWORD, type PostgresServer, sql} from '../commands/campaign/queue/testing/postgres-server.ts';
 import {withServer} from './bench/campaigns.ts';
 import {runTool} from './run-tool.ts';
 

@@ -6,7 +6,7 @@ import {InputError} from '../base/input-error.ts';
 import {findKubernetes} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {parseSeed} from '../cli/values.ts';
-import {etcdsim, runControllerTest} from '../serve/testing/kubernetes.ts';
+import {etcdsim, runControllerTest} from '../commands/serve/testing/kubernetes.ts';
 import {runTool} from './run-tool.ts';
 
 await runTool('kubernetes', async () => {

@@ -2,7 +2,7 @@
 // minor to the sets of releases that reach the newest one; LEDGER_MINORS must not have the minor yet.
 import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {describeReleases} from '../library/case/release-range.ts';
+import {describeReleases} from '../library/file/release-range.ts';
 import type {Change} from '../server-core/release/ledger/change.ts';
 import {releasesOfChange} from '../server-core/release/ledger/change.ts';
 import {PARTLY_EXAMINED} from '../server-core/release/ledger/examined.ts';

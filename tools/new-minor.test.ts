@@ -4,7 +4,7 @@ import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
-import {releasesIn} from '../library/case/release-range.ts';
+import {releasesIn} from '../library/file/release-range.ts';
 import {DOWNGRADE_PATHS, SINGLE_RELEASES, UPGRADE_PATHS} from '../scenarios/operations/default-paths.ts';
 import {FAILPOINTS} from '../server-core/release/failpoints.ts';
 import {flagsOf} from '../server-core/release/flags.ts';
@@ -50,6 +50,6 @@ test.each([
   expect(withNewMinor(code)).toBe(expected);
 });
 
-test.each(['etcd-files/import-data.ts', 'README.md'])('%s names it', (path) => {
+test.each(['commands/etcd-files/import-data.ts', 'README.md'])('%s names it', (path) => {
   expect(readFileSync(join(ROOT, path), 'utf8')).toContain(path.endsWith('.md') ? newest : `'${newest}'`);
 });

@@ -5,13 +5,6 @@
 // Exit codes: 4 if a defect was not found, because the checks cannot be trusted then; else the verdict of the seeds without a defect.
 import {join} from 'node:path';
 import {parseArgs} from 'node:util';
-import type {CampaignOutcome} from '../campaign/campaign.ts';
-import {runCampaign} from '../campaign/campaign.ts';
-import type {Job, JobResult} from '../campaign/job.ts';
-import {decidingFinding} from '../campaign/job.ts';
-import {ResultStore} from '../campaign/result-store.ts';
-import {runJobs} from '../campaign/run-jobs.ts';
-import {Stopper} from '../campaign/stopper.ts';
 import {exitCodeOf} from '../cli/exit-code.ts';
 import {campaignLines, stopLine} from '../cli/print-run.ts';
 import {programName} from '../cli/program-name.ts';
@@ -23,6 +16,13 @@ import {columnWidths, tableLine} from '../cli/table.ts';
 import {parseCount, parseTimeLimitMs} from '../cli/values.ts';
 import type {Plant} from '../cluster/plants.ts';
 import {findPlant, PLANTS} from '../cluster/plants.ts';
+import type {CampaignOutcome} from '../commands/campaign/campaign.ts';
+import {runCampaign} from '../commands/campaign/campaign.ts';
+import type {Job, JobResult} from '../commands/campaign/job.ts';
+import {decidingFinding} from '../commands/campaign/job.ts';
+import {ResultStore} from '../commands/campaign/result-store.ts';
+import {runJobs} from '../commands/campaign/run-jobs.ts';
+import {Stopper} from '../commands/campaign/stopper.ts';
 import {verdictOfAll} from '../history/verdict.ts';
 import {newestOf} from '../server-core/release/released.ts';
 import {runTool} from './run-tool.ts';

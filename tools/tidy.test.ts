@@ -38,9 +38,9 @@ test.each([
   ['const now = Date.now();', 'Date is banned here; use env.clock'],
   ['const x = Math.random();', 'Math.random is banned here; use a named stream of base/random.ts'],
   ['export async function f() {}', 'async is banned here; use a fiber'],
-  ["import fs from 'node:fs';", 'imports node:fs: nothing of Node below campaign/'],
+  ["import fs from 'node:fs';", 'imports node:fs: nothing of Node in a deterministic layer'],
   ['const y = `${process.env}`;', 'process.env is banned here; use an option of the caller'],
-])('below campaign/ this is found: %s', (text, message) => {
+])('in a deterministic layer, this is found: %s', (text, message) => {
   expect(messages('sim/a.ts', text)).toContain(message);
   expect(messages('cli/a.ts', text)).not.toContain(message);
 });

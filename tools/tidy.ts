@@ -10,8 +10,8 @@ import {isProductCode, isTestCode, type SourceFile, type TidyFinding} from './so
 
 /** Layers in which a run must be a pure function of plan, seed and code. */
 const DETERMINISTIC = ['base', 'env', 'history', 'sim', 'server-core', 'checkers', 'scenarios'];
-/** All of cluster/ runs on fibers, except for what reads users' files and starts real processes. */
-const DETERMINISTIC_IN_CLUSTER = /^cluster\/(?!files\/|real\/)|^fidelity\/conformance\//;
+/** All of cluster/ runs on fibers, except for what finds binaries and starts real processes. */
+const DETERMINISTIC_IN_CLUSTER = /^cluster\/(?!binary\/|real\/)|^commands\/fidelity\/conformance\//;
 
 /** A name, and what to use in its place. */
 const BANNED: readonly {readonly pattern: RegExp; readonly instead: string; readonly except?: string}[] = [
@@ -54,7 +54,7 @@ export function tidy(files: readonly SourceFile[]): TidyFinding[] {
 function checkFile({path, text}: SourceFile): TidyFinding[] {
   const findings: TidyFinding[] = [];
   // Cases and probes are written as users write cases: plain async code.
-  const isTest = /\.(test|case)\.ts$|^(scenarios\/cases|fidelity\/boundaries)\//.test(path);
+  const isTest = /\.(test|case)\.ts$|^(scenarios\/cases|commands\/fidelity\/boundaries)\//.test(path);
   const add = (line: number, message: string) => findings.push({file: path, line, message});
   for (const breach of layerBreaches(path, text)) add(breach.line, `imports ${breach.imports}: ${breach.reason}`);
   for (const {line, message} of misplacedTestSupport({path, text})) add(line, message);
@@ -66,9 +66,9 @@ function checkFile({path, text}: SourceFile): TidyFinding[] {
   if (lines.length - 1 > linesMax) add(linesMax, `${lines.length - 1} lines; split it: at most ${linesMax}`);
   if (!isTest && !/^(\/\/|#!|\/\*)/.test(text)) add(1, 'the first line does not say what the file is for');
   const isDeterministic = DETERMINISTIC.includes(path.split('/')[0] ?? '') || DETERMINISTIC_IN_CLUSTER.test(path);
-  if (!isDeterministic || isTest || path.startsWith('base/testing/')) return findings;
+  if (!isDeterministic || isTest || /^base\/(host|testing)\//.test(path)) return findings;
   for (const {target, line} of importsOf(text)) {
-    if (target.startsWith('node:')) add(line, `imports ${target}: nothing of Node below campaign/`);
+    if (target.startsWith('node:')) add(line, `imports ${target}: nothing of Node in a deterministic layer`);
   }
   for (const [index, line] of stripLiterals(text).split('\n').entries()) {
     for (const {pattern, instead, except} of BANNED) {

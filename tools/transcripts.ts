@@ -1,4 +1,4 @@
-// tools/transcripts.ts: `npm run transcripts -- FOLDER RELEASE…`: sends the requests of fidelity/conformance/testing/old-steps.ts to a new member of
+// tools/transcripts.ts: `npm run transcripts -- FOLDER RELEASE…`: sends the requests of commands/fidelity/conformance/testing/old-steps.ts to a new member of
 // FOLDER/RELEASE/etcd, from 0.4 to 2.3, and writes its responses next to them.
 import {spawn} from 'node:child_process';
 import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
@@ -7,8 +7,14 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {fileURLToPath} from 'node:url';
-import type {OldExchange, OldRequest, OldResponse} from '../fidelity/conformance/testing/old-steps.ts';
-import {OLD_MEMBER, OLD_STEPS, OPEN_MS, requestsOf, STILL_OPEN} from '../fidelity/conformance/testing/old-steps.ts';
+import type {OldExchange, OldRequest, OldResponse} from '../commands/fidelity/conformance/testing/old-steps.ts';
+import {
+  OLD_MEMBER,
+  OLD_STEPS,
+  OPEN_MS,
+  requestsOf,
+  STILL_OPEN,
+} from '../commands/fidelity/conformance/testing/old-steps.ts';
 
 const FOLDER = fileURLToPath(new URL('../fidelity/conformance/', import.meta.url));
 const {name, peerUrl, clientUrl} = OLD_MEMBER;

@@ -17,7 +17,7 @@ const PREPARED = Symbol.for('etcdsim: prepared for tests');
 if (!(PREPARED in globalThis)) {
   Object.assign(globalThis, {[PREPARED]: true});
   // Cases import the package by its name, as a user's do.
-  const library = new URL('../../serve/index.ts', import.meta.url).href;
+  const library = new URL('../../index.ts', import.meta.url).href;
   const resolve: ResolveHook = (name, context, next) =>
     name === 'etcdsim' ? {url: library, shortCircuit: true} : next(name, context);
   // The types are those of Node 20, which lacks this function.

@@ -1,9 +1,9 @@
 // cli/compat/known-bug-fields.ts: fields that the JSON of `known-bugs`, `known-bugs show` and `known-bugs find` keeps from etcdsim 0.1.
-import type {JobResult} from '../../campaign/job.ts';
+import type {JobResult} from '../../commands/campaign/job.ts';
 import type {SearchField} from '../../history/search-fields.ts';
 import type {CaseOptions} from '../../library/api/case.ts';
-import {isAnnounced, outcomeOf} from '../../library/case/outcome.ts';
-import {releasesIn} from '../../library/case/release-range.ts';
+import {releasesIn} from '../../library/file/release-range.ts';
+import {isAnnounced, outcomeOf} from '../../library/run/outcome.ts';
 import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
 import type {Change} from '../../server-core/release/ledger/change.ts';
 import {idsOf} from '../../server-core/release/ledger/change.ts';

@@ -1,10 +1,10 @@
 // cli/compat/real-command.ts: `etcdsim real …`: the comparison of `run … --compare`, with the options and the JSON document of etcdsim 0.1.
 import {randomInt} from 'node:crypto';
 import {InputError} from '../../base/input-error.ts';
-import {readPlan} from '../../campaign/plan-file.ts';
 import {joiningNames} from '../../cluster/steps/steps.ts';
-import type {BothWorlds, WorldRun} from '../../fidelity/compare-worlds.ts';
-import {comparisonOf, runInBothWorlds} from '../../fidelity/compare-worlds.ts';
+import {readPlan} from '../../commands/campaign/plan-file.ts';
+import type {BothWorlds, WorldRun} from '../../commands/fidelity/compare-worlds.ts';
+import {comparisonOf, runInBothWorlds} from '../../commands/fidelity/compare-worlds.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {initialNames, releasesOf} from '../../scenarios/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';

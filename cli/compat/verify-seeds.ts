@@ -2,17 +2,17 @@
 // releases would take hours.
 
 import {must} from '../../base/assert.ts';
-import type {BisectResult} from '../../campaign/bisect-cases.ts';
-import {bisectPool} from '../../campaign/bisect-cases.ts';
-import type {BisectJob} from '../../campaign/bisect-worker.ts';
-import {bisectResultOf, doubtsAbout} from '../../campaign/partly-examined.ts';
-import {caseOf, knownBug} from '../../campaign/shipped-cases.ts';
+import type {BisectResult} from '../../commands/campaign/bisect-cases.ts';
+import {bisectPool} from '../../commands/campaign/bisect-cases.ts';
+import type {BisectJob} from '../../commands/campaign/bisect-worker.ts';
+import {bisectResultOf, doubtsAbout} from '../../commands/campaign/partly-examined.ts';
+import {caseOf, knownBug} from '../../commands/campaign/shipped-cases.ts';
 import type {Case} from '../../library/api/case.ts';
-import type {BisectRow} from '../../library/case/bisect.ts';
-import {isAsExpected} from '../../library/case/bisect.ts';
-import {releasesFor, whyNotSimulated} from '../../library/case/define-case.ts';
-import {releasesIn} from '../../library/case/release-range.ts';
-import {namedCase} from '../../library/case/run-file.ts';
+import type {BisectRow} from '../../library/file/bisect.ts';
+import {isAsExpected} from '../../library/file/bisect.ts';
+import {releasesIn} from '../../library/file/release-range.ts';
+import {namedCase} from '../../library/file/run-file.ts';
+import {releasesFor, whyNotSimulated} from '../../library/run/define-case.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {BisectGiven} from '../case-command.ts';
 import {parseJobs} from '../jobs.ts';

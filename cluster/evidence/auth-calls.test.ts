@@ -1,6 +1,6 @@
 // The checks of users count a user with a long password exactly if the release adds it.
 import {expect, test} from 'vitest';
-import {runCase} from '../../library/case/simulate.ts';
+import {runCase} from '../../library/run/simulate.ts';
 
 test.each([
   ['3.4.27', 73, false, ['u']],

@@ -1,7 +1,7 @@
 // cluster/evidence/durable-log.ts: reads from a member's WAL, while it grows, what a power failure would leave of it. Each record is read once.
 import {NO_MEMBER} from '../../base/ids.ts';
 import {WireError, WireReader} from '../../base/wire.ts';
-import type {DurableRaft} from '../../checkers/durable-promises.ts';
+import type {DurableRaft} from '../../checkers/raft/durable-promises.ts';
 import {decodeHardState, readEntry} from '../../server-core/raftpb/codec.ts';
 import type {HardState} from '../../server-core/raftpb/types.ts';
 import {frameAt} from '../../server-core/wal/decoder.ts';

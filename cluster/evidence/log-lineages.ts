@@ -3,7 +3,7 @@
 
 import type {ClusterId} from '../../base/ids.ts';
 import {StateAgreement} from '../../checkers/kv/state-agreement.ts';
-import {RaftInvariants} from '../../checkers/raft-invariants.ts';
+import {RaftInvariants} from '../../checkers/raft/raft-invariants.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {AppliedLog} from './applied-log.ts';
 import type {LoggedGeneration} from './record-end.ts';

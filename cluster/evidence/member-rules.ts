@@ -2,16 +2,16 @@
 
 import {fromBytes} from '../../base/byte-string.ts';
 import type {MemberId} from '../../base/ids.ts';
-import {type AnswerReader, AnswerWatch} from '../../checkers/answer-rules.ts';
-import {PromiseWatch} from '../../checkers/durable-promises.ts';
-import type {ElectionReader, ElectionWatch} from '../../checkers/election-rules.ts';
-import {type MessageReader, MessageWatch} from '../../checkers/message-rules.ts';
-import {type ProgressReader, ProgressWatch} from '../../checkers/progress-rules.ts';
-import {type DutyReader, DutyWatch} from '../../checkers/raft-duties.ts';
-import type {RaftInvariants, RaftMemberWatch, RaftReader} from '../../checkers/raft-invariants.ts';
-import {type LeaderReader, ReadWatch} from '../../checkers/read-rules.ts';
-import {type ReplicationReader, ReplicationWatch} from '../../checkers/replication-rules.ts';
-import {type ElectionSettings, TimerWatch} from '../../checkers/timer-rules.ts';
+import {type AnswerReader, AnswerWatch} from '../../checkers/raft/answer-rules.ts';
+import {PromiseWatch} from '../../checkers/raft/durable-promises.ts';
+import type {ElectionReader, ElectionWatch} from '../../checkers/raft/election-rules.ts';
+import {type MessageReader, MessageWatch} from '../../checkers/raft/message-rules.ts';
+import {type ProgressReader, ProgressWatch} from '../../checkers/raft/progress-rules.ts';
+import {type DutyReader, DutyWatch} from '../../checkers/raft/raft-duties.ts';
+import type {RaftInvariants, RaftMemberWatch, RaftReader} from '../../checkers/raft/raft-invariants.ts';
+import {type LeaderReader, ReadWatch} from '../../checkers/raft/read-rules.ts';
+import {type ReplicationReader, ReplicationWatch} from '../../checkers/raft/replication-rules.ts';
+import {type ElectionSettings, TimerWatch} from '../../checkers/raft/timer-rules.ts';
 import type {MemberRole} from '../../history/timeline.ts';
 import type {RawNode} from '../../server-core/raft/raw-node.ts';
 import type {Message} from '../../server-core/raftpb/types.ts';

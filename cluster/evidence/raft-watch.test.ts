@@ -1,6 +1,6 @@
 // Entries that a member applies again after a restart are compared only if its store was not ahead of them.
 import {expect, test} from 'vitest';
-import {runCase} from '../../library/case/simulate.ts';
+import {runCase} from '../../library/run/simulate.ts';
 
 test('a newer release that exits at once leaves the store of 3.4 ahead of its index', async () => {
   const {findings} = await runCase({members: 3, release: '3.4.45'}, async ({cluster, client}) => {

@@ -4,8 +4,8 @@
 import {must} from '../../base/assert.ts';
 import type {ClusterId} from '../../base/ids.ts';
 import type {StateAgreement} from '../../checkers/kv/state-agreement.ts';
-import type {RaftInvariants} from '../../checkers/raft-invariants.ts';
-import type {ElectionSettings} from '../../checkers/timer-rules.ts';
+import type {RaftInvariants} from '../../checkers/raft/raft-invariants.ts';
+import type {ElectionSettings} from '../../checkers/raft/timer-rules.ts';
 import {noteOf} from '../../history/notes.ts';
 import type {MemberRole} from '../../history/timeline.ts';
 import type {RawNode} from '../../server-core/raft/raw-node.ts';

@@ -1,6 +1,6 @@
 // Each part that a member rebuilds wrongly is a finding of that event. A defect replaces one method of the server, from just before the event on.
 import {afterEach, expect, test, vi} from 'vitest';
-import {type Context, runCase} from '../../library/case/simulate.ts';
+import {type Context, runCase} from '../../library/run/simulate.ts';
 import {PermissionCache} from '../../server-core/auth/permission-cache.ts';
 import {AuthRecords} from '../../server-core/auth/records.ts';
 import {SimpleTokens} from '../../server-core/auth/simple-token.ts';

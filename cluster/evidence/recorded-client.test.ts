@@ -1,6 +1,6 @@
 // The history has the requests as the members read them that responded.
 import {expect, test} from 'vitest';
-import {runCase} from '../../library/case/simulate.ts';
+import {runCase} from '../../library/run/simulate.ts';
 
 test('in a cluster of 3.0 and 3.1, only the members of 3.1 limit a read by revisions', async () => {
   const {findings} = await runCase({members: 3, release: '3.0.17'}, async ({cluster}) => {

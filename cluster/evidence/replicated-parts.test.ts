@@ -1,8 +1,8 @@
 // Each kind of replicated state is compared between members, also where no client sees it. The deliberate defect lets members omit requests, so
 // each case sends requests of one kind only.
 import {expect, test} from 'vitest';
-import type {Context} from '../../library/case/simulate.ts';
-import {runCase} from '../../library/case/simulate.ts';
+import type {Context} from '../../library/run/simulate.ts';
+import {runCase} from '../../library/run/simulate.ts';
 
 const TIMES = Array.from({length: 12}, (_, i) => i);
 

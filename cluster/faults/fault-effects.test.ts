@@ -4,7 +4,7 @@ import {expect, test} from 'vitest';
 import {Leadership} from '../../checkers/lease/leadership.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {failpointSettings} from '../../history/timeline.ts';
-import {runCase} from '../../library/case/simulate.ts';
+import {runCase} from '../../library/run/simulate.ts';
 
 const RENEW = 'beforeCheckpointInLeaseRenew';
 const delaysRenewals = (timeline: readonly TimelineEvent[]) =>

@@ -1,5 +1,5 @@
 // cluster/faults/fault-settings.ts: the one table of the kinds of faults and their settings, with limits and defaults. A plan gives each setting under
-// its name here (fault-schema.ts). A case may omit those with a default, and writes times as durations, without `Us` (library/case/faults.ts).
+// its name here (fault-schema.ts). A case may omit those with a default, and writes times as durations, without `Us` (library/run/faults.ts).
 import {z} from 'zod';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import {DRAWN_US_MAX, HOUR_US, oneIn, whole} from '../setup/limits.ts';

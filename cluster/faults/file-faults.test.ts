@@ -1,8 +1,8 @@
 // Faults of single kinds of files: the member notices what etcd notices, says so in etcd's words, and everything ends with the fault.
 import assert from 'node:assert/strict';
 import {expect, test} from 'vitest';
-import type {Context} from '../../library/case/simulate.ts';
-import {runCase} from '../../library/case/simulate.ts';
+import type {Context} from '../../library/run/simulate.ts';
+import {runCase} from '../../library/run/simulate.ts';
 import {roleOf} from './file-roles.ts';
 
 const play = (body: (context: Context) => Promise<void>) => runCase({members: 1, release: '3.6.14', seed: 2}, body);

@@ -15,17 +15,15 @@ import {describeStepFailure, subjectOf} from '../../history/findings/step-failur
 import {stepNote} from '../../history/notes.ts';
 import {describeStep} from '../../history/operator-step.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
-import type {WrongResult} from '../audit/expect.ts';
-import {runAudit} from '../audit/run-audit.ts';
 import {saveSnapshot} from '../etcdctl/commands.ts';
 import {clusterVersionWanted, describeMember, LOOK_EVERY_US, missingHealth, untilMet} from '../members/expectations.ts';
 import type {Members} from '../members/members.ts';
 import {Member} from '../members/members.ts';
 import type {ClusterPort} from '../port.ts';
-import type {AuditSettings} from '../steps/audit-settings.ts';
 import type {CurrentStep, Step, StepOf} from '../steps/steps.ts';
 import {joinersOf, nameInStep} from '../steps/steps.ts';
 import {disarmAlarms, raiseAlarm, waitForCorruptAlarm} from './alarms.ts';
+import type {RunAudit, WrongAnswer} from './audit-step.ts';
 import {BackgroundRequests} from './background-requests.ts';
 import {ClusterChanges} from './cluster-changes.ts';
 import {damageValue} from './damaged-data.ts';
@@ -60,7 +58,7 @@ const VERSION_RISE_US_MAX = 6_500_000;
 type Outcome = StepFailure | undefined;
 
 /** How an audit can end, too. */
-type AuditFailure = {readonly kind: 'not-auditable'} | {readonly kind: 'wrong-result'; readonly wrong: WrongResult};
+type AuditFailure = {readonly kind: 'not-auditable'} | {readonly kind: 'wrong-result'; readonly wrong: WrongAnswer};
 
 export interface OperatorOptions {
   readonly port: ClusterPort;
@@ -79,8 +77,8 @@ export interface OperatorOptions {
   readonly onHealthy: () => void;
   /** The end of the downgrade job is about to be requested. */
   readonly onDowngradeCancel: () => void;
-  /** The settings of members of a release, for audits. */
-  readonly auditSettings: (release: string) => AuditSettings;
+  /** Executes the step `audit`. */
+  readonly runAudit: RunAudit;
   /** Notes after each step what the members report, to compare it with another run. */
   readonly comparison?: StepComparison | undefined;
 }
@@ -297,14 +295,13 @@ export class Operator {
   }
 
   private *audit(env: Env, step: StepOf<'audit'>): Fiber<AuditFailure | undefined> {
-    const {port, members, auditSettings} = this.options;
+    const {port, members, runAudit} = this.options;
     const {release = ''} = this.running[0] ?? {};
     if (!members.all.every((one) => one.isWanted && one.isForClients && one.release === release))
       return {kind: 'not-auditable'};
     const wrong = yield* runAudit(env, step, {
       recorder: port.recorder,
       release,
-      settings: auditSettings(release),
       running: () => this.endpoints,
       perform: (inner) => this.perform(env, inner),
     });

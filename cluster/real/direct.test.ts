@@ -8,8 +8,8 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {promisify} from 'node:util';
 import {afterEach, expect, test, vi} from 'vitest';
+import {startWatchdog} from '../binary/watchdog.ts';
 import {childEnvironment} from './direct.ts';
-import {startWatchdog} from './watchdog.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 

@@ -1,5 +1,5 @@
 // cluster/real/member-processes.ts: the etcd processes of a real cluster: their ports and files, their start, and how they end. Nothing else starts a real etcd.
-// They bind to 127.0.0.1 only, are ended by process id, and never outlive this process (cluster/real/watchdog.ts).
+// They bind to 127.0.0.1 only, are ended by process id, and never outlive this process (cluster/binary/watchdog.ts).
 
 import {type ChildProcess, spawn} from 'node:child_process';
 import {closeSync, openSync, readFileSync} from 'node:fs';
@@ -10,6 +10,10 @@ import {InputError} from '../../base/input-error.ts';
 import {finding} from '../../history/findings/finding.ts';
 import type {ListenerName} from '../../server-core/server/listeners.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS, otherPortsOf, PAGES_PORT} from '../../server-core/server/listeners.ts';
+import type {EtcdBinary} from '../binary/etcd-binary.ts';
+import {lastWordsIn, reasonIn} from '../binary/last-words.ts';
+import {realFlags} from '../binary/real-flags.ts';
+import type {Watchdog} from '../binary/watchdog.ts';
 import {withDiscovery} from '../members/discovery-flag.ts';
 import type {OtherClusters} from '../members/other-clusters.ts';
 import {REMOVED_DURING_STATUS} from '../members/process-failure.ts';
@@ -18,12 +22,8 @@ import {splitEnvironment} from '../setup/environment.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
 import type {MemberState} from '../setup/states.ts';
 import {childEnvironment, requestDirectly} from './direct.ts';
-import type {EtcdBinary} from './etcd-binary.ts';
 import {isPortTaken, type ReservedPorts} from './free-ports.ts';
-import {lastWordsIn, reasonIn} from './last-words.ts';
 import type {MemberNetwork} from './member-network.ts';
-import {realFlags} from './real-flags.ts';
-import type {Watchdog} from './watchdog.ts';
 
 export const LOOPBACK = '127.0.0.1';
 /** Machines that a run can name. */

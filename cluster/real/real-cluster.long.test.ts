@@ -4,13 +4,13 @@ import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {afterAll, describe, expect, test, vi} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import type {ComparedCluster} from '../../commands/fidelity/wire/compared-cluster.ts';
+import {startCompared} from '../../commands/fidelity/wire/compared-cluster.ts';
+import {memberNames, withRealCluster} from '../../commands/fidelity/wire/fresh-clusters.ts';
 import {sleepUs} from '../../env/fiber.ts';
-import type {ComparedCluster} from '../../fidelity/wire/compared-cluster.ts';
-import {startCompared} from '../../fidelity/wire/compared-cluster.ts';
-import {memberNames, withRealCluster} from '../../fidelity/wire/fresh-clusters.ts';
+import type {EtcdBinary} from '../binary/etcd-binary.ts';
+import {findEtcd} from '../binary/etcd-binary.ts';
 import type {MemberEnd} from '../port.ts';
-import type {EtcdBinary} from './etcd-binary.ts';
-import {findEtcd} from './etcd-binary.ts';
 import {RealCluster} from './real-cluster.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-test-'));
@@ -118,8 +118,8 @@ test('a member that exits at start is reported with its last log line, and its f
 test('processes do not outlive us when we are killed with SIGKILL', async () => {
   // The fake etcd records its process id and keeps running; after the kill only the watchdog can end it.
   const path = fakeEtcd('stays', `echo $$ > "$0.pid"; ${PRINT_DATA_DIR} >> "$0.pid"; exec sleep 600`);
-  const script = `import {startCompared} from '${join(import.meta.dirname, '../../fidelity/wire/compared-cluster.ts')}';
-    import {withRealCluster} from '${join(import.meta.dirname, '../../fidelity/wire/fresh-clusters.ts')}';
+  const script = `import {startCompared} from '${join(import.meta.dirname, '../../commands/fidelity/wire/compared-cluster.ts')}';
+    import {withRealCluster} from '${join(import.meta.dirname, '../../commands/fidelity/wire/fresh-clusters.ts')}';
     await withRealCluster({path: '${path}', release: '3.5.9'}, (port) =>
       startCompared(port, {name: 'real', members: ['m0'], release: '3.5.9'}));`;
   const us = spawn(process.execPath, ['--input-type=module', '-e', script], {stdio: 'ignore'});

@@ -12,6 +12,9 @@ import {Promised} from '../../env/sync.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {LISTENER_PORTS} from '../../server-core/server/listeners.ts';
+import type {EtcdBinary} from '../binary/etcd-binary.ts';
+import {findEtcd} from '../binary/etcd-binary.ts';
+import {startWatchdog} from '../binary/watchdog.ts';
 import {clientAddress} from '../etcdctl/commands.ts';
 import type {PendingWatches} from '../evidence/late-watches.ts';
 import type {WatchRecording} from '../evidence/record-watch.ts';
@@ -32,8 +35,6 @@ import type {
 } from '../port.ts';
 import type {MemberState} from '../setup/states.ts';
 import {dataDirectories} from './data-directories.ts';
-import type {EtcdBinary} from './etcd-binary.ts';
-import {findEtcd} from './etcd-binary.ts';
 import {type ReservedPorts, reservePorts} from './free-ports.ts';
 import {MemberNetwork} from './member-network.ts';
 import {LOOPBACK, MACHINES_MAX, MemberProcesses} from './member-processes.ts';
@@ -44,7 +45,6 @@ import {canFindOwners} from './socket-owners.ts';
 import {StatusWatch} from './status-watch.ts';
 import {temporaryRoot} from './temporary-root.ts';
 import {backupReal, migrateReal} from './v2-data-tools.ts';
-import {startWatchdog} from './watchdog.ts';
 
 /** Port 4001 is that of 0.4, which 2.x has, too. */
 const CLIENT_ADDRESS = /^(\w[\w-]*):(\d+)$/;

@@ -6,10 +6,10 @@ import {existsSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {promisify} from 'node:util';
 import {InputError} from '../../base/input-error.ts';
+import type {EtcdBinary} from '../binary/etcd-binary.ts';
 import type {ListedMember, RestoreSpec} from '../port.ts';
 import {RESTORED_TOKEN} from '../port.ts';
 import {childEnvironment} from './direct.ts';
-import type {EtcdBinary} from './etcd-binary.ts';
 
 const execute = promisify(execFile);
 const TOOL_MS_MAX = 30_000;

@@ -2,9 +2,9 @@
 import {mkdtempSync, rmSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {must} from '../../base/assert.ts';
+import type {EtcdBinary} from '../binary/etcd-binary.ts';
 import type {BackupSpec, MigrateSpec} from '../port.ts';
 import {dataDirectories} from './data-directories.ts';
-import type {EtcdBinary} from './etcd-binary.ts';
 import type {ToolCommand} from './snapshot-tool.ts';
 import {runTool} from './snapshot-tool.ts';
 

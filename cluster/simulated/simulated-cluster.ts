@@ -30,6 +30,12 @@ import {withDiscovery} from '../members/discovery-flag.ts';
 import {OtherClusters} from '../members/other-clusters.ts';
 import {lastWordsOf, testerFailure} from '../members/process-failure.ts';
 import {openOldPorts, recordRoles} from '../members/start-of-0-4.ts';
+import {OfflineTools} from '../model/offline-tools.ts';
+import {CLIENT_PORT, DATA_DIR, PEER_PORT, processConfig} from '../model/process-config.ts';
+import {PublicDiscovery} from '../model/public-discovery.ts';
+import type {SimulatedEtcd} from '../model/simulated-etcd.ts';
+import {SimulatedMember} from '../model/simulated-member.ts';
+import type {SimulatedOptions} from '../model/simulated-options.ts';
 import type {
   BackupSpec,
   ClusterPort,
@@ -48,12 +54,6 @@ import type {
 } from '../port.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
 import type {MemberState} from '../setup/states.ts';
-import {OfflineTools} from './offline-tools.ts';
-import {CLIENT_PORT, DATA_DIR, PEER_PORT, processConfig} from './process-config.ts';
-import {PublicDiscovery} from './public-discovery.ts';
-import type {SimulatedEtcd} from './simulated-etcd.ts';
-import {SimulatedMember} from './simulated-member.ts';
-import type {SimulatedOptions} from './simulated-options.ts';
 
 const MACHINE_ADDRESS = new RegExp(`^m\\d+:${CLIENT_PORT}$`);
 

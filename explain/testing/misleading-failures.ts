@@ -7,9 +7,9 @@ import type {RaftRequestBody} from '../../server-core/etcdserverpb/raft-request.
 import {LeaseApi} from '../../server-core/lease/lease-api.ts';
 import {Lessor} from '../../server-core/lease/lessor.ts';
 import {Applier} from '../../server-core/server/applier.ts';
+import {failedRunIn} from '../cause/failure.ts';
 import type {Explanation} from '../explain.ts';
 import {explainRun} from '../explain.ts';
-import {failedRunIn} from '../failure.ts';
 
 const WRITES = {
   clientCount: 1,

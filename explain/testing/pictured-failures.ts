@@ -4,7 +4,7 @@ import type {Finding} from '../../history/findings/finding.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Story} from '../../reports/story.ts';
 import {runStored, type StoredPlan} from '../../scenarios/testing/plans.ts';
-import {storyOf} from '../tell.ts';
+import {storyOf} from '../story/tell.ts';
 
 interface Failure {
   readonly plan: StoredPlan;

@@ -1,5 +1,5 @@
 // scenarios/known-bugs/catalogue.ts: all known bugs of etcd. How to add one: docs/new-minor.md, part 2.
-import {releasesIn} from '../../library/case/release-range.ts';
+import {releasesIn} from '../../library/file/release-range.ts';
 import {isFixable} from '../../server-core/release/released.ts';
 import {AUTH_BUGS} from './auth.ts';
 import {ETCD_2_BUGS} from './etcd-2.ts';

@@ -147,6 +147,6 @@ export const WATCH_BUGS = {
     workaround: 'Upgrade to 3.0.2 or newer.',
     story: 'A request that neither creates nor cancels a watch ended the process.',
     sources: 'caccf8e5e; v3rpc/watch.go: recvLoop',
-    notShown: 'the clients of a case cannot send such a request; fidelity/boundaries/watch.ts shows it',
+    notShown: 'the clients of a case cannot send such a request; commands/fidelity/boundaries/watch.ts shows it',
   },
 } as const satisfies KnownBugs;

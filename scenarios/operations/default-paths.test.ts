@@ -1,7 +1,7 @@
 // The random paths without --path: every minor occurs in a campaign of a few seeds, including the old ones.
 
 import {describe, expect, test} from 'vitest';
-import {isAtLeast} from '../../library/case/is-at-least.ts';
+import {isAtLeast} from '../../library/run/is-at-least.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {releasesOf} from '../plan.ts';
 import {planOf} from '../run-scenario.ts';

@@ -2,7 +2,7 @@
 // random sequences as the simulated one (etcdsim compare): these are the responses in which they differ from 3.3 and
 // from each other.
 import {describe, expect, test} from 'vitest';
-import {Talk} from '../../fidelity/conformance/testing/talk.ts';
+import {Talk} from '../../commands/fidelity/conformance/testing/talk.ts';
 
 const RELEASES = ['3.0.17', '3.1.20', '3.2.32', '3.3.25'] as const;
 type Answers = readonly [unknown, unknown, unknown, unknown];

@@ -3,7 +3,7 @@
 import * as fc from 'fast-check';
 import {InputError} from '../../base/input-error.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
-import {releaseNamed} from '../../library/case/release-range.ts';
+import {releaseNamed} from '../../library/file/release-range.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 import {isV2Only, newestOf, normalizeRelease, releasesBetween} from '../../server-core/release/released.ts';
 import {CAME_FROM, HISTORY_NAMES} from './history-names.ts';

@@ -1,5 +1,5 @@
 // server-core/api/health.ts: /health, /livez, /readyz, and gRPC's health service, with the responses of each release.
-// etcd: etcdserver/api/etcdhttp (health.go, version.go, metrics.go). fidelity/conformance/http.test.ts has observed responses.
+// etcd: etcdserver/api/etcdhttp (health.go, version.go, metrics.go). commands/fidelity/conformance/http.test.ts has observed responses.
 
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';

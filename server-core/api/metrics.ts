@@ -1,7 +1,7 @@
 // server-core/api/metrics.ts: /metrics in Prometheus' text form: the gauges and counters of the simulation, with the
 // names of the release. etcd: etcdserver/metrics.go, mvcc/metrics.go, membership/metrics.go, etcdhttp/metrics.go.
 // work-metrics.ts has those of disk, network and calls. Not modelled: other histograms, the v2 store, the gRPC proxy, the file system, Go's runtime
-// and version, counters of leases and of read indexes (fidelity/conformance/metrics.test.ts names them all).
+// and version, counters of leases and of read indexes (commands/fidelity/conformance/metrics.test.ts names them all).
 
 import {formatId} from '../../base/ids.ts';
 import type {Measures} from '../../env/measures.ts';

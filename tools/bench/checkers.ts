@@ -9,7 +9,7 @@ import {checkByRevision} from '../../checkers/linearizable/revision.ts';
 import {keysOf, kvByKeyModel, kvWholeModel} from '../../checkers/models/kv.ts';
 import {registerModel} from '../../checkers/models/register.ts';
 import {checkCalls} from '../../checkers/porcupine/check.ts';
-import {RaftInvariants} from '../../checkers/raft-invariants.ts';
+import {RaftInvariants} from '../../checkers/raft/raft-invariants.ts';
 import {type HistoryOptions, randomHistory} from '../../checkers/testing/random-history.ts';
 import {createJepsenReader} from '../../history/readers/jepsen-files.ts';
 import type {RegisterCall} from '../../history/readers/jepsen-register.ts';

@@ -1,9 +1,9 @@
 // tools/bench/large.ts: a world with many keys and many watches: what a put costs there, and what the world weighs.
 
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
-import {startMembers} from '../../fidelity/wire/compared-cluster.ts';
-import type {PendingCall} from '../../fidelity/wire/wire-calls.ts';
-import {WireCalls} from '../../fidelity/wire/wire-calls.ts';
+import {startMembers} from '../../commands/fidelity/wire/compared-cluster.ts';
+import type {PendingCall} from '../../commands/fidelity/wire/wire-calls.ts';
+import {WireCalls} from '../../commands/fidelity/wire/wire-calls.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {putRequest} from '../../server-core/etcdserverpb/types.ts';
 import type {Figure} from './figure.ts';

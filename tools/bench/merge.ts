@@ -4,7 +4,7 @@ import {spawnSync} from 'node:child_process';
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {bug, fakeFile, fakeSpec, STALE, writeShard} from '../../campaign/testing/fake-shards.ts';
+import {bug, fakeFile, fakeSpec, STALE, writeShard} from '../../commands/campaign/testing/fake-shards.ts';
 import {ROOT} from '../source-files.ts';
 
 const SHARDS = 16;

@@ -12,7 +12,7 @@ import {InputError} from '../../base/input-error.ts';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {childEnvironment} from '../../cluster/real/direct.ts';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
-import {callOf, sessionTo} from '../../serve/front/testing/fronted.ts';
+import {callOf, sessionTo} from '../../commands/serve/front/testing/fronted.ts';
 import {TICKS_PER_SECOND, ticksOf} from './cpu-ticks.ts';
 import type {Figure} from './figure.ts';
 

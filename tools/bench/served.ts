@@ -6,7 +6,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {createInterface} from 'node:readline';
 import {setTimeout as sleep} from 'node:timers/promises';
-import {callOf, sessionTo} from '../../serve/front/testing/fronted.ts';
+import {callOf, sessionTo} from '../../commands/serve/front/testing/fronted.ts';
 import {ROOT} from '../source-files.ts';
 import type {Figure} from './figure.ts';
 

@@ -1,7 +1,7 @@
 // tools/docs/schemas.ts: the JSON Schemas of run records, plans and case files.
 import {z} from 'zod';
 import {runRecordSchema} from '../../history/run-record.ts';
-import {caseFileSchema} from '../../library/case/case-file.ts';
+import {caseFileSchema} from '../../library/file/case-file.ts';
 import {planSchema} from '../../scenarios/plan.ts';
 import type {SourceFile} from '../source-files.ts';
 

@@ -10,6 +10,6 @@ export const withSources = (text: string, read: (path: string) => string): strin
 /** The code without what only the repository needs: the header, and imports between declarations. */
 const shown = (code: string): string =>
   code
-    .replace(/^\/\/ (?:library\/api\/|cluster\/setup\/|serve\/api)[^\n]*\n(?:\/\/\/.*\n)?/, '')
+    .replace(/^\/\/ (?:library\/api\/|cluster\/setup\/|commands\/serve\/api)[^\n]*\n(?:\/\/\/.*\n)?/, '')
     .replaceAll(/^import type [^;]*from '\.[^;]*;\n/gm, '')
     .trim();

@@ -5,7 +5,7 @@ import {parse} from 'yaml';
 import {InputError} from '../../base/input-error.ts';
 import {withDiscovery} from '../../cluster/members/discovery-flag.ts';
 import {configOfFlags} from '../../cluster/setup/start-flags.ts';
-import {isOfPorts} from '../../serve/session/member-ports.ts';
+import {isOfPorts} from '../../commands/serve/session/member-ports.ts';
 import {FlagRefusal} from '../../server-core/release/flag-refusal.ts';
 import {flagNamed, hasFlagNamed} from '../../server-core/release/flags.ts';
 import type {InitialMember, ServerConfigInput} from '../../server-core/server/config.ts';

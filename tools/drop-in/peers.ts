@@ -3,13 +3,13 @@ import {rmSync} from 'node:fs';
 import {connect, createServer, type Socket} from 'node:net';
 import {deserialize, serialize} from 'node:v8';
 import {crc32c} from '../../base/crc32c.ts';
+import {addressOfUrl} from '../../commands/serve/front/port.ts';
 import type {Env} from '../../env/env.ts';
 import {after, type Fiber, select} from '../../env/fiber.ts';
 import {bytesOf} from '../../env/file-image.ts';
 import type {Connection, Frame, Listener} from '../../env/network.ts';
 import {NetworkError} from '../../env/network.ts';
 import {Cell, Channel} from '../../env/sync.ts';
-import {addressOfUrl} from '../../serve/front/port.ts';
 import {payloadOf} from '../../server-core/rafthttp/payloads.ts';
 import {type Inject, isLoopback, RealConnection} from './real-connection.ts';
 

@@ -2,8 +2,8 @@
 // crash. Responses are not checked here (`etcdsim compare` does that). They only provide values for later calls, and
 // the newest acknowledged revision, which must survive every crash.
 import {InputError} from '../../base/input-error.ts';
-import type {CallOp} from '../../fidelity/call-sequence.ts';
-import type {Shared} from '../../fidelity/compare/bindings.ts';
+import type {CallOp} from '../../commands/fidelity/call-sequence.ts';
+import type {Shared} from '../../commands/fidelity/compare/bindings.ts';
 import {
   type Bindings,
   bindAnswer,
@@ -13,11 +13,11 @@ import {
   nameAdded,
   noteHeader,
   resolve,
-} from '../../fidelity/compare/bindings.ts';
-import {fixedCall} from '../../fidelity/generator/arbitraries.ts';
-import type {Codec, Plain} from '../../fidelity/rpc/codec.ts';
-import type {ComparedCluster, Reply} from '../../fidelity/wire/compared-cluster.ts';
-import type {PendingCall} from '../../fidelity/wire/wire-calls.ts';
+} from '../../commands/fidelity/compare/bindings.ts';
+import {fixedCall} from '../../commands/fidelity/generator/arbitraries.ts';
+import type {Codec, Plain} from '../../commands/fidelity/rpc/codec.ts';
+import type {ComparedCluster, Reply} from '../../commands/fidelity/wire/compared-cluster.ts';
+import type {PendingCall} from '../../commands/fidelity/wire/wire-calls.ts';
 import {type InFlightRound, ROOT_PASSWORD} from './sequence.ts';
 
 /** Each costs ten seconds; a cluster that no longer responds is useless here. */

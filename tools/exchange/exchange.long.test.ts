@@ -2,10 +2,10 @@
 // simulated clusters.
 import {describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {findEtcd} from '../../cluster/real/etcd-binary.ts';
-import {loadCodec} from '../../fidelity/rpc/codec.ts';
-import {startCompared} from '../../fidelity/wire/compared-cluster.ts';
-import {simulatedLike} from '../../fidelity/wire/fresh-clusters.ts';
+import {findEtcd} from '../../cluster/binary/etcd-binary.ts';
+import {loadCodec} from '../../commands/fidelity/rpc/codec.ts';
+import {startCompared} from '../../commands/fidelity/wire/compared-cluster.ts';
+import {simulatedLike} from '../../commands/fidelity/wire/fresh-clusters.ts';
 import type {DataDirs} from './data-dirs.ts';
 import {readDataDirs, writeDataDirs} from './data-dirs.ts';
 import {beginRounds, drive, learnMembers, startDriving} from './drive.ts';

@@ -4,15 +4,15 @@
 // does not start on the directories is a difference, not a failure of the exchange.
 import {must} from '../../base/assert.ts';
 import {Random} from '../../base/random.ts';
+import type {EtcdBinary} from '../../cluster/binary/etcd-binary.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
-import type {EtcdBinary} from '../../cluster/real/etcd-binary.ts';
 import type {RealCluster} from '../../cluster/real/real-cluster.ts';
 import type {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
-import {firstMismatch} from '../../fidelity/compare/comparison-rules.ts';
-import {type Codec, loadCodec, type Plain} from '../../fidelity/rpc/codec.ts';
-import type {ComparedCluster} from '../../fidelity/wire/compared-cluster.ts';
-import {ClusterStopped, startCompared} from '../../fidelity/wire/compared-cluster.ts';
-import {memberNames, simulatedLike, withRealCluster} from '../../fidelity/wire/fresh-clusters.ts';
+import {firstMismatch} from '../../commands/fidelity/compare/comparison-rules.ts';
+import {type Codec, loadCodec, type Plain} from '../../commands/fidelity/rpc/codec.ts';
+import type {ComparedCluster} from '../../commands/fidelity/wire/compared-cluster.ts';
+import {ClusterStopped, startCompared} from '../../commands/fidelity/wire/compared-cluster.ts';
+import {memberNames, simulatedLike, withRealCluster} from '../../commands/fidelity/wire/fresh-clusters.ts';
 import {type DataDirs, readDataDirs, writeDataDirs} from './data-dirs.ts';
 import {beginRounds, type Driven, drive, type InFlight, learnMembers, startDriving} from './drive.ts';
 import {COMPARED_PARTS, checkSaysSomething, type Observation, type ObservedCounts, observe} from './observe.ts';

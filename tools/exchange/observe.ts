@@ -2,10 +2,10 @@
 // plain data. Two clusters on equal directories must give equal observations. Not included: raft term and index
 // (elections), sizes, leader.
 import {InputError} from '../../base/input-error.ts';
-import {type Fields, fieldsOf, textOf} from '../../fidelity/compare/bindings.ts';
-import type {Codec, Plain} from '../../fidelity/rpc/codec.ts';
-import type {ComparedCluster, Reply} from '../../fidelity/wire/compared-cluster.ts';
-import {ClusterStopped} from '../../fidelity/wire/compared-cluster.ts';
+import {type Fields, fieldsOf, textOf} from '../../commands/fidelity/compare/bindings.ts';
+import type {Codec, Plain} from '../../commands/fidelity/rpc/codec.ts';
+import type {ComparedCluster, Reply} from '../../commands/fidelity/wire/compared-cluster.ts';
+import {ClusterStopped} from '../../commands/fidelity/wire/compared-cluster.ts';
 import {ROOT_PASSWORD} from './sequence.ts';
 
 /** The data of one cluster. The parts are in the order in which they are compared. */

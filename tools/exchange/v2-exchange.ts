@@ -2,10 +2,10 @@
 // keys and is killed; no write is in progress then. Guarantee: equal means that every member of both kinds serves what the first cluster served.
 import {Random} from '../../base/random.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
-import {firstMismatch} from '../../fidelity/compare/comparison-rules.ts';
-import type {Plain} from '../../fidelity/rpc/codec.ts';
-import {ClusterStopped, type ComparedCluster, startCompared} from '../../fidelity/wire/compared-cluster.ts';
-import {memberNames, simulatedLike, withRealCluster} from '../../fidelity/wire/fresh-clusters.ts';
+import {firstMismatch} from '../../commands/fidelity/compare/comparison-rules.ts';
+import type {Plain} from '../../commands/fidelity/rpc/codec.ts';
+import {ClusterStopped, type ComparedCluster, startCompared} from '../../commands/fidelity/wire/compared-cluster.ts';
+import {memberNames, simulatedLike, withRealCluster} from '../../commands/fidelity/wire/fresh-clusters.ts';
 import {readDataDirs, writeDataDirs} from './data-dirs.ts';
 import {type ExchangeDifference, type ExchangeOptions, type ExchangeResult, killAll} from './exchange.ts';
 

@@ -13,7 +13,7 @@ export function declaredIn(root: string, program: Command, plants: readonly {rea
     ['commands', commandEntries(program, program.name())],
     ['deliberate defects', plants.map(({name}): Entry => ['--plant', name])],
     ...SCHEMAS.map((name) => [`schema of ${name}`, schemaEntries(join(root, `docs/${name}.schema.json`))] as const),
-    ['library', libraryEntries(join(root, 'serve/index.ts'))],
+    ['library', libraryEntries(join(root, 'index.ts'))],
   ]);
 }
 

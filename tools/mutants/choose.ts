@@ -2,9 +2,9 @@
 import {existsSync, readFileSync} from 'node:fs';
 import {basename, join, resolve} from 'node:path';
 import {pathToFileURL} from 'node:url';
+import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
-import {readText} from '../../cluster/files/files.ts';
 import {MUTANTS} from './all.ts';
 import {MisfitError, type Mutant, mutatedFiles, type Patch} from './mutant.ts';
 import {REGRESSIONS} from './regressions/all.ts';

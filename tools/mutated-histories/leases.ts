@@ -2,9 +2,9 @@
 
 import type {Operation, PutRequest} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {recordOf} from '../../library/case/record.ts';
-import type {Context} from '../../library/case/simulate.ts';
-import {runCase} from '../../library/case/simulate.ts';
+import {recordOf} from '../../library/journal/record.ts';
+import type {Context} from '../../library/run/simulate.ts';
+import {runCase} from '../../library/run/simulate.ts';
 import type {Answered, EventsEntry, Mutation, Subject} from './mutation.ts';
 import {answeredIn, changeOne, illegal, legal} from './mutation.ts';
 

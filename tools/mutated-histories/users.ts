@@ -2,9 +2,9 @@
 // and rejections of those that may.
 
 import type {RunRecord} from '../../history/run-record.ts';
-import {recordOf} from '../../library/case/record.ts';
-import type {Context} from '../../library/case/simulate.ts';
-import {runCase} from '../../library/case/simulate.ts';
+import {recordOf} from '../../library/journal/record.ts';
+import type {Context} from '../../library/run/simulate.ts';
+import {runCase} from '../../library/run/simulate.ts';
 import {
   ERR_DUPLICATE_KEY,
   ERR_EMPTY_KEY,

@@ -1,0 +1,30 @@
+// base/host/pool-worker.ts: the side of a thread or process of pool.ts: answers one input after the other until its parent ends it.
+import {parentPort, workerData} from 'node:worker_threads';
+import {showEventsIn} from '../current-event.ts';
+import {InputError} from '../input-error.ts';
+
+/** `invalid`: a mistake in the user's input. */
+export type WorkerAnswer<Output> =
+  | {readonly kind: 'result'; readonly result: Output}
+  | {readonly kind: 'invalid'; readonly message: string};
+
+/** Answers each input of the pool with what `work` returns. Both are plain data. */
+export function serve<Input, Output>(work: (input: Input) => Output | Promise<Output>): void {
+  const answer = async (input: Input): Promise<WorkerAnswer<Output>> => {
+    try {
+      return {kind: 'result', result: await work(input)};
+    } catch (error) {
+      // Everything else ends the thread; the pool reports it and starts another one.
+      if (!(error instanceof InputError)) throw error;
+      return {kind: 'invalid', message: error.message};
+    }
+  };
+  const port = parentPort;
+  if (port === null) {
+    process.on('message', async (input) => process.send?.(await answer(input as Input)));
+    process.on('disconnect', () => process.exit());
+  } else {
+    showEventsIn(workerData as Int32Array);
+    port.on('message', async (input: Input) => port.postMessage(await answer(input)));
+  }
+}

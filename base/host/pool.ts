@@ -1,0 +1,254 @@
+// base/host/pool.ts: the threads of every command that makes many runs. Their program calls serve() of serve.ts. The first place with promises.
+// Guarantee: every input is answered or rejected, also if its thread crashes, runs out of memory, or loops in one event. The others continue.
+import {fork} from 'node:child_process';
+import {availableParallelism, totalmem} from 'node:os';
+import {Worker} from 'node:worker_threads';
+import {InputError} from '../input-error.ts';
+import {printable} from '../printable.ts';
+import {watchEvents} from './endless-event.ts';
+import type {WorkerAnswer} from './pool-worker.ts';
+
+export interface PoolOptions<Input> {
+  /** See workerNamed(). */
+  readonly program: URL;
+  /** At most; threads start when they are needed. */
+  readonly threadCount: number;
+  /** Do inputs like this one start real members? */
+  readonly needsProcess?: (input: Input) => boolean;
+  /** Checked before each input; true: no more are started. */
+  readonly stop?: () => boolean;
+  /** Memory for each thread, if not an equal part of what the machine has. */
+  readonly heapMbMax?: number;
+  /** Seconds after which one event of a simulation is treated as endless, if not the default. */
+  readonly eventSecondsMax?: number;
+}
+
+/** The program `name`.ts in the folder of a module. tools/build.ts makes a file of each source whose name ends with `worker.ts`. */
+export const workerNamed = (name: string, moduleUrl: string): URL =>
+  new URL(`./${name}.${moduleUrl.endsWith('.ts') ? 'ts' : 'js'}`, moduleUrl);
+
+/** An input has no output. If its thread crashed, `cause` is the reason. */
+export class NoAnswer extends Error {
+  readonly why: 'crashed' | 'abandoned' | 'not-started';
+  /** How long its thread was busy with it. */
+  readonly seconds: number;
+
+  constructor(why: NoAnswer['why'], seconds = 0, cause?: unknown) {
+    super(cause instanceof Error ? cause.message : String(cause ?? why), {cause});
+    this.why = why;
+    this.seconds = seconds;
+    // A report needs the place in the thread.
+    if (cause instanceof Error) Object.assign(this, {name: cause.name, stack: cause.stack});
+  }
+}
+
+interface Request<Input, Output> {
+  readonly input: Input;
+  readonly resolve: (output: Output) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** The other threads have work during one long run. Their outputs wait in memory until it ends. */
+export const AHEAD_PER_THREAD = 8;
+
+/** Call close() at the end. */
+export class Pool<Input, Output> {
+  private readonly options: PoolOptions<Input>;
+  private readonly waiting: Request<Input, Output>[] = [];
+  private readonly idle: RunningWorker[] = [];
+  /** Each ends its input without an output. */
+  private readonly busy = new Map<RunningWorker, (why: NoAnswer['why'], cause?: unknown) => void>();
+  private readonly answered = new Map<RunningWorker, (answer: WorkerAnswer<Output>) => void>();
+  private closing: Promise<unknown> | undefined;
+
+  constructor(options: PoolOptions<Input>) {
+    this.options = options;
+  }
+
+  /** Would another input start at once? */
+  get hasRoom(): boolean {
+    return !this.isStopped && this.busy.size + this.waiting.length < this.options.threadCount;
+  }
+
+  /** Inputs start in the order of these calls. Rejects with the InputError of the thread, or with NoAnswer. */
+  run(input: Input): Promise<Output> {
+    return new Promise((resolve, reject) => {
+      this.waiting.push({input, resolve, reject});
+      this.startWaiting();
+    });
+  }
+
+  /**
+   * The outputs in the order of the inputs. An input is taken exactly when the output `ahead` places before it has been used. So with a fixed number,
+   * inputs can depend on earlier outputs, and still not on the number of threads. `instead`: replaces an error; without it, the error is thrown in its place.
+   */
+  async *inOrder<Instead = never>(
+    inputs: Iterable<Input>,
+    ahead = this.options.threadCount === 1 ? 1 : this.options.threadCount * AHEAD_PER_THREAD,
+    instead?: (input: Input, error: unknown) => Instead,
+  ): AsyncGenerator<{readonly input: Input; readonly output: Output | Instead}, void, void> {
+    const rest = inputs[Symbol.iterator]();
+    const open: {readonly input: Input; readonly output: Promise<Output>}[] = [];
+    for (;;) {
+      while (open.length < ahead && !this.isStopped) {
+        const next = rest.next();
+        if (next.done === true) break;
+        const output = this.run(next.value);
+        output.catch(() => {}); // reported in its place
+        open.push({input: next.value, output});
+      }
+      const first = open.shift();
+      if (first === undefined) return;
+      const {input} = first;
+      yield {input, output: await first.output.catch(instead && ((error) => instead(input, error)))};
+    }
+  }
+
+  /** Ends the threads immediately. */
+  async close(): Promise<void> {
+    if (this.closing === undefined) {
+      this.closing = Promise.all([...this.idle, ...this.busy.keys()].map((worker) => worker.end()));
+      for (const fail of [...this.busy.values()]) fail('abandoned');
+      this.startWaiting();
+    }
+    await this.closing;
+  }
+
+  get isStopped(): boolean {
+    return this.closing !== undefined || this.options.stop?.() === true;
+  }
+
+  private startWaiting(): void {
+    if (this.isStopped) for (const {reject} of this.waiting.splice(0)) reject(new NoAnswer('not-started'));
+    while (this.busy.size < this.options.threadCount) {
+      const request = this.waiting.shift();
+      if (request === undefined) return;
+      try {
+        this.start(request);
+      } catch (error) {
+        request.reject(error);
+      }
+    }
+  }
+
+  private start({input, resolve, reject}: Request<Input, Output>): void {
+    const worker = this.idle.pop() ?? this.newWorker(input);
+    const startedMs = performance.now();
+    const release = (): void => {
+      this.busy.delete(worker);
+      this.answered.delete(worker);
+      this.startWaiting();
+    };
+    this.busy.set(worker, (why, cause) => {
+      reject(new NoAnswer(why, (performance.now() - startedMs) / 1000, cause));
+      release();
+    });
+    this.answered.set(worker, (answer) => {
+      if (answer.kind === 'result') resolve(answer.result);
+      else reject(new InputError(answer.message));
+      this.idle.push(worker);
+      release();
+    });
+    worker.post(input);
+  }
+
+  private newWorker(input: Input): RunningWorker {
+    const {
+      program,
+      threadCount,
+      heapMbMax = heapMbPerThread(threadCount),
+      eventSecondsMax,
+      needsProcess,
+    } = this.options;
+    const worker: RunningWorker = (needsProcess?.(input) === true ? startProcess : startThread)(
+      program,
+      {heapMbMax, eventSecondsMax},
+      (answer) => this.answered.get(worker)?.(answer as WorkerAnswer<Output>),
+      (error) => {
+        if (this.idle.includes(worker)) this.idle.splice(this.idle.indexOf(worker), 1);
+        this.busy.get(worker)?.('crashed', error);
+      },
+    );
+    return worker;
+  }
+}
+
+/** A thread or a process. */
+interface RunningWorker {
+  readonly post: (input: unknown) => void;
+  readonly end: () => Promise<unknown>;
+}
+type StartWorker = (
+  program: URL,
+  limits: {readonly heapMbMax: number; readonly eventSecondsMax: number | undefined},
+  answered: (answer: unknown) => void,
+  crashed: (error: unknown) => void,
+) => RunningWorker;
+
+const startThread: StartWorker = (program, {heapMbMax, eventSecondsMax}, answered, crashed) => {
+  const events = watchEvents((error) => {
+    crashed(error);
+    void thread.terminate();
+  }, eventSecondsMax);
+  const isCheckout = program.pathname.endsWith('.ts');
+  const thread = new Worker(isCheckout ? new URL('../../bin/checkout.js', import.meta.url) : program, {
+    argv: [program.href],
+    workerData: events.shared,
+    resourceLimits: {maxOldGenerationSizeMb: heapMbMax},
+  });
+  thread.on('exit', events.stop);
+  thread.on('message', answered);
+  thread.on('error', crashed);
+  thread.on('exit', (code) => crashed(new Error(`the worker thread exited unexpectedly with code ${code}`)));
+  return {post: (input) => thread.postMessage(input), end: () => thread.terminate()};
+};
+
+/**
+ * For jobs with real clusters. A thread that had HTTP/2 connections sometimes never ends, and then the program cannot exit either: Node 26 spins
+ * in Environment::CleanupHandles.
+ */
+const startProcess: StartWorker = (program, {heapMbMax}, answered, crashed) => {
+  const execArgv = [...process.execArgv, `--max-old-space-size=${heapMbMax}`];
+  // In a process group of its own: Ctrl-C reaches only this process, which decides what it means.
+  const child = fork(program, {execArgv, serialization: 'advanced', detached: true});
+  const ended = new Promise((resolve) => child.on('exit', resolve));
+  child.on('message', answered);
+  child.on('error', crashed);
+  child.on('exit', (code, signal) =>
+    crashed(new Error(`the worker process exited unexpectedly with ${signal ?? code}`)),
+  );
+  const end = () => {
+    child.kill('SIGKILL');
+    return ended;
+  };
+  return {post: (input) => void child.send(input as object), end};
+};
+
+/** An equal part of the memory, so that one run that needs too much is an error of that run and does not end the whole campaign. */
+function heapMbPerThread(threadCount: number): number {
+  return Math.min(HEAP_MB_MAX, Math.max(HEAP_MB_MIN, Math.floor(memoryMb() / threadCount)));
+}
+
+/** One thread for each core, if each of them gets enough memory for a long run. */
+export const threadsOfMachine = (): number =>
+  Math.max(1, Math.min(coreCount(), Math.floor(memoryMb() / HEAP_MB_WANTED)));
+
+/** ETCDSIM_CORES is for machines that are shared, as by the workers of a test runner. Throws InputError. */
+export function coreCount(): number {
+  const text = process.env['ETCDSIM_CORES'] ?? '';
+  if (text === '') return availableParallelism();
+  if (!/^[1-9]\d*$/.test(text))
+    throw new InputError(`ETCDSIM_CORES=${printable(text)}: write a whole number from 1 on, or remove the variable`);
+  return Number(text);
+}
+
+/** For all threads together. */
+function memoryMb(): number {
+  // Inside a container, constrainedMemory() is its limit; without a limit it is 0 or larger than the memory.
+  const limit = process.constrainedMemory();
+  return ((limit > 0 ? Math.min(limit, totalmem()) : totalmem()) * 0.8) / 2 ** 20;
+}
+
+const HEAP_MB_MIN = 256;
+const HEAP_MB_WANTED = 1024;
+const HEAP_MB_MAX = 4096;

@@ -1,0 +1,32 @@
+// base/host/versioned-file.ts: reads a JSON file that etcdsim wrote and that names its format. What is wrong with it is one message.
+import type {z} from 'zod';
+import {InputError} from '../input-error.ts';
+import {readText} from './files.ts';
+
+interface Format {
+  readonly format: string;
+  readonly formatVersion: number;
+}
+
+/** `solution`: what the user can do about a damaged file. Throws InputError. */
+export function readVersioned<T>(path: string, wanted: Format, schema: z.ZodType<T>, solution: string): T {
+  const damaged = (why: string) => new InputError(`${path}: damaged: ${why}; ${solution}`);
+  const text = readText(path);
+  let json: Partial<Format> | null;
+  try {
+    json = JSON.parse(text) as Partial<Format> | null;
+  } catch {
+    throw damaged('not complete JSON');
+  }
+  if (json?.format !== wanted.format) throw damaged(`its format is not ${wanted.format}`);
+  const {formatVersion} = json;
+  if (typeof formatVersion === 'number' && formatVersion > wanted.formatVersion)
+    throw new InputError(
+      `${path}: a newer etcdsim wrote it (format ${formatVersion}, and this one reads ${wanted.formatVersion}); upgrade etcdsim`,
+    );
+  if (formatVersion !== wanted.formatVersion) throw damaged('formatVersion: not a version');
+  const parsed = schema.safeParse(json);
+  if (parsed.success) return parsed.data;
+  const [issue] = parsed.error.issues;
+  throw damaged(`${issue?.path.join('.')}: ${issue?.message}`);
+}

@@ -1,0 +1,83 @@
+// cluster/binary/real-flags.ts: the command line of a real etcd: the one table of flags that every release needs or must not get.
+import {addressOf} from '../../base/address.ts';
+import {isOf0, minorOf} from '../../server-core/release/release.ts';
+import {flagsOfDiscovery} from '../members/discovery-flag.ts';
+import {peersOf0} from '../members/start-of-0-4.ts';
+import type {MemberUrls, StartSpec} from '../port.ts';
+import {splitEnvironment} from '../setup/environment.ts';
+
+export interface RealStart extends MemberUrls {
+  readonly name: string;
+  /** Peers reach it through the advertised peerUrl. */
+  readonly listenPeerUrl: string;
+  readonly dataDir: string;
+  readonly spec: StartSpec;
+  /** Flags with URLs of this computer; they replace those of the case. */
+  readonly ownUrls?: Readonly<Record<string, string>>;
+}
+
+/** Quiet logs and cheap password hashes, where the release has such flags. --logger=zap gives 3.4 the log format of later releases. */
+const OF_MINOR: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  '2.0': {},
+  '2.1': {},
+  '2.2': {},
+  '2.3': {},
+  '3.0': {},
+  '3.1': {},
+  '3.2': {},
+  '3.3': {},
+  '3.4': {logger: 'zap', 'log-outputs': 'stderr', 'log-level': 'warn', 'bcrypt-cost': '4'},
+};
+const LATER = {'log-level': 'warn', 'bcrypt-cost': '4'};
+const CLUSTER_TOKEN = 'etcd-cluster';
+const SCOPED = /^(?:(\d+\.\d+(?:\.\d+)?):)?(.*)$/;
+
+/** 0.4 has addresses in place of URLs, and no list of initial members. */
+function placeOf0({name, peerUrl, listenPeerUrl, clientUrl, dataDir, spec}: RealStart): Record<string, string> {
+  const peers = peersOf0(name, spec).join(',');
+  return {
+    name,
+    'data-dir': dataDir,
+    addr: addressOf(clientUrl),
+    'bind-addr': addressOf(clientUrl),
+    'peer-addr': addressOf(peerUrl),
+    'peer-bind-addr': addressOf(listenPeerUrl),
+    ...(peers === '' ? {} : {peers}),
+  };
+}
+
+/** The flags that every member gets, from 2.0 on. */
+function placeOf({name, peerUrl, listenPeerUrl, clientUrl, dataDir, spec}: RealStart): Record<string, string> {
+  return {
+    name,
+    'data-dir': dataDir,
+    'listen-peer-urls': listenPeerUrl,
+    'initial-advertise-peer-urls': peerUrl,
+    'listen-client-urls': clientUrl,
+    'advertise-client-urls': clientUrl,
+    ...(spec.discovery === undefined
+      ? {'initial-cluster': spec.initialCluster.map((one) => `${one.name}=${one.peerUrl}`).join(',')}
+      : flagsOfDiscovery(spec.discovery)),
+    'initial-cluster-token': CLUSTER_TOKEN,
+    'initial-cluster-state': spec.initialClusterState,
+    ...(spec.forceNewCluster ? {'force-new-cluster': 'true'} : {}),
+    ...(OF_MINOR[minorOf(spec.release)] ?? LATER),
+  };
+}
+
+/** Arguments for the binary. Flags of the case replace those of the table. */
+export function realFlags(start: RealStart): string[] {
+  const {spec} = start;
+  const minor = minorOf(spec.release);
+  const flags = isOf0(spec.release) ? placeOf0(start) : placeOf(start);
+  // What is limited to a release replaces what is limited to its minor, and that replaces the rest.
+  const own = Object.entries(splitEnvironment(spec.flags).commandLine).map(([key, text]) => {
+    const [, scope = '', flag = key] = SCOPED.exec(key) ?? [];
+    return {scope, flag, text};
+  });
+  own.sort((a, b) => a.scope.length - b.scope.length);
+  for (const {scope, flag, text} of own) {
+    if (scope === '' || scope === spec.release || scope === minor) flags[flag] = text;
+  }
+  return Object.entries({...flags, ...start.ownUrls}).map(([flag, text]) => `--${flag}=${text}`);
+}

@@ -1,0 +1,57 @@
+// cluster/model/simulated-options.ts: what a caller can choose for a simulated cluster, and what it can receive from it.
+import type {FileData} from '../../env/file-image.ts';
+import type {ServerConfig, ServerDefects} from '../../server-core/server/config.ts';
+import type {LogLine} from '../../server-core/server/member-log.ts';
+import type {DiskOptions} from '../../sim/disk.ts';
+import type {WorldOptions} from '../../sim/world.ts';
+import type {StepRecording} from '../evidence/step-recording.ts';
+import type {MemberAddresses} from '../port.ts';
+
+export interface SimulatedOptions extends WorldOptions {
+  readonly disk?: Partial<DiskOptions>;
+  /** Files that flags such as --auth-token name, by path. */
+  readonly keyFiles?: ReadonlyMap<string, Uint8Array>;
+  /** Size of a WAL segment; etcd has no flag for it. */
+  readonly walSegmentBytes?: number;
+  /** The time between two purges of old segments and snapshots; it has none either. */
+  readonly purgeUs?: number;
+  /** How far the wall clocks of all members are ahead of their usual start, which is in 2020. */
+  readonly wallOffsetUs?: number;
+  /** Deliberate defects of all members. */
+  readonly defects?: ServerDefects;
+  /** For all members, whatever their flags say. */
+  readonly overrides?: Partial<Pick<ServerConfig, 'certificateName' | 'quotaBackendBytes'>>;
+  /** Known bugs that no member has, whatever its release is. */
+  readonly fixes?: readonly string[];
+  /** Members whose URLs are those of real ones, because ids are made from URLs. Others get URLs with their name. */
+  readonly addresses?: ReadonlyMap<string, MemberAddresses>;
+  /** False: what members do and store is not recorded for checks, because they start on large data. */
+  readonly isObserved?: boolean;
+  /** Records each step of the members. The run is the same with and without it. */
+  readonly steps?: StepRecording | undefined;
+  /** Receives what the members log. The run is the same with and without it. */
+  readonly log?: ((line: LoggedLine) => void) | undefined;
+}
+
+/** A data directory of a real member. */
+export interface MemberData {
+  /** Its --name. */
+  readonly name: string;
+  readonly addresses: MemberAddresses;
+  /** By path in the data directory. */
+  readonly files: ReadonlyMap<string, FileData>;
+  /** Of its log. It differs between copies that were made at different times. */
+  readonly lastIndex?: number;
+}
+
+/** A line in a member's log, before a logger has written it. */
+export interface LoggedLine {
+  readonly member: string;
+  readonly release: string;
+  /** Of its command line: --logger, --log-level and --log-format. */
+  readonly flags: Readonly<Record<string, string>>;
+  /** Virtual time, and the time on the member's own clock. */
+  readonly atUs: number;
+  readonly wallUs: number;
+  readonly line: LogLine | string;
+}

@@ -1,0 +1,101 @@
+// commands/campaign/all.ts: what `all` means for `run` and `campaign`, in the order of the runs: what finds the most defects for its CPU time comes first.
+// The order follows from the mutants that each scenario finds (tools/mutants/), divided by the time of one of its runs.
+import {basename} from 'node:path';
+import {releasesIn} from '../../library/file/release-range.ts';
+import {caseNames, namedCase} from '../../library/file/run-file.ts';
+import {releasesFor, whyNotSimulated} from '../../library/run/define-case.ts';
+import {SCENARIOS} from '../../scenarios/catalog.ts';
+import {shippedCaseFiles} from './shipped-cases.ts';
+
+/** About a second each. Most shipped cases need a tenth of that, and follow them. */
+const FIRST: readonly string[] = [
+  'audit-keys',
+  'audit-watches',
+  'audit-users',
+  'audit-leases',
+  'audit-members',
+  'partition-leader',
+  'swarm',
+  'crash-restart',
+  'chain-snapshots',
+  'audit-clients',
+  'audit-http',
+  'audit-locks',
+  'audit-maintenance',
+  'chain-races',
+  'chain-members',
+  'chain-shapes',
+  'chain-regrowth',
+  'chain-downgrade',
+  'power-loss',
+  'pause-leader',
+  'chain-losses',
+  'chain-overlaps',
+  'chain-crashes',
+  'chain-restore',
+  'chain-upgrade',
+  'rare-elections',
+  'rare-faults',
+  'failpoints',
+  'disaster-recovery',
+];
+
+/** Scenarios and cases that need several seconds, or find little that others have not found. All others come before them. */
+const LAST: readonly string[] = [
+  'rolling-downgrade',
+  'rolling-upgrade',
+  'faults-in-steps',
+  'grow-with-learners',
+  'healthy',
+  'lying-disks',
+  'upgrade-then-rollback',
+  'mixed-forever',
+  'make-mirror',
+  'too-many-requests-8576',
+  'etcd-operator',
+  'leader-churn',
+  'slow-watch-ends-member-13505',
+];
+
+const shortName = (name: string): string => basename(name).replace(/\.case\.\w+/, '');
+
+/** The scenarios of `all` and these shipped cases. */
+export function allInOrder(cases: readonly string[] = []): string[] {
+  const rankOf = (name: string): number =>
+    FIRST.includes(name) ? FIRST.indexOf(name) - FIRST.length : LAST.indexOf(shortName(name)) + 1;
+  return [...cases, ...SCENARIOS.map(({name}) => name)].sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+export interface CasesOfAll {
+  /** The shipped cases that the release must pass. */
+  readonly names: readonly string[];
+  /** Name the others, for the user. */
+  readonly notes: readonly string[];
+}
+
+export async function casesOfAll(release: string): Promise<CasesOfAll> {
+  const [names, broken, unfit, timed]: [string[], string[], string[], string[]] = [[], [], [], []];
+  for (const name of (await Promise.all(shippedCaseFiles().map(caseNames))).flat()) {
+    const one = await namedCase(name);
+    const {brokenIn, seed} = one.options;
+    if (!releasesFor(one).includes(release) || whyNotSimulated(one, release) !== undefined) unfit.push(name);
+    else if (brokenIn !== undefined && releasesIn(brokenIn, name).includes(release)) broken.push(name);
+    else (seed === undefined ? names : timed).push(name);
+  }
+  const note = (reason: string, leftOut: readonly string[]): string[] =>
+    leftOut.length === 0
+      ? []
+      : [`cases that are not part of 'all', because ${reason}: ${leftOut.map(shortName).join(', ')}`];
+  return {
+    names,
+    notes: [
+      ...note(`${release} has their bugs`, broken),
+      ...note(`they cannot run on ${release}`, unfit),
+      ...note('they need the timing of their own seed', timed),
+    ],
+  };
+}
+
+/** Why `all` has no cases although it has a release. */
+export const NO_CASES_NOTE =
+  "the shipped cases are not part of 'all' with these options: they have their own clusters, which are simulated";

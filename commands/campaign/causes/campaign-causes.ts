@@ -1,0 +1,402 @@
+// commands/campaign/causes/campaign-causes.ts: the causes of a campaign while it runs. It gets each failed run, and gives out the work that finds their causes.
+// It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits.
+import {existsSync, rmdirSync, rmSync} from 'node:fs';
+import {join, relative, sep} from 'node:path';
+import {must} from '../../../base/assert.ts';
+import {namesIn, readText, writeText} from '../../../base/host/files.ts';
+import {InputError} from '../../../base/input-error.ts';
+import type {Diagnosis} from '../../../explain/cause/failure.ts';
+import {mainFinding} from '../../../explain/cause/failure.ts';
+import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../../../explain/save-explanation.ts';
+import type {Identity} from '../../../history/findings/same-failure.ts';
+import {assertionOf, symptomOf} from '../../../history/findings/same-failure.ts';
+import {decodeRunRecord} from '../../../history/record-text.ts';
+import {isCasePath} from '../../../library/file/run-file.ts';
+import {counted} from '../../../reports/format.ts';
+import {replayLine, reproduceLine} from '../../../reports/reproduce.ts';
+import {isFixable} from '../../../server-core/release/released.ts';
+import type {AcceptedFailures} from '../accepted-failures.ts';
+import type {Job} from '../job.ts';
+import type {LocalFiles} from '../queue/local-files.ts';
+import {jobOf} from '../queue/local-files.ts';
+import type {ResultLine} from '../result-line.ts';
+import {identitiesOf, keyOfLine, lineOf} from '../result-line.ts';
+import type {CampaignSpec, RunKey} from '../spec.ts';
+import type {Replayed, ReplayTask} from '../state/replay.ts';
+import {smallCaseOf} from '../state/replay.ts';
+import type {State} from '../state/state.ts';
+import {nightsBefore, pastOf} from '../state/state.ts';
+import type {Attribution} from './attribute.ts';
+import type {Found, Group, KeptRun, Replay} from './found.ts';
+import {runCountOf, writeFound} from './found.ts';
+import {countIn, findingNamesOf, keepIn, keyOfRun, removeFrom, symptomsOf} from './groups.ts';
+import {fixesOf, isNameOfFinding, nameOfCure, nameOfFinding} from './names.ts';
+import type {CauseAnswer, CauseTask, Explained, RunSource} from './tasks.ts';
+
+export interface CausesOptions {
+  readonly out: string;
+  /** The name of the program, for commands. */
+  readonly program: string;
+  readonly spec: CampaignSpec;
+  /** Absent, as in a merge: no case and no binary runs here, and no earlier failure is replayed. */
+  readonly local?: LocalFiles | undefined;
+  /** Makes a run again, if that is not the job that `spec` gives it. */
+  readonly jobOf?: ((run: RunKey) => Job) | undefined;
+  readonly state: State;
+  readonly accepted: AcceptedFailures;
+  /** What readFound() returns for the folder of a campaign that is continued, or for each shard. Their experiments and replays are not made again. */
+  readonly saved?: readonly (Found | undefined)[] | undefined;
+  /** A cause has got its first run. */
+  readonly onCause?: ((name: string) => void) | undefined;
+}
+
+/** Runs with one finding that wait for their experiment. Further ones are counted, and get none. */
+const WAITING_MAX = 1_000;
+const ATTRIBUTE_SECONDS_MAX = 60;
+export const REPLAYS_FOLDER = 'replays';
+const SEEDS_FILE = 'seeds.txt';
+
+export class CampaignCauses {
+  private readonly options: CausesOptions;
+  private readonly causes = new Map<string, Group>();
+  private readonly waiting = new Map<string, Group>();
+  private readonly replays = new Map<string, Replay>();
+  private readonly decided = new Map<string, readonly [name: string, hasOther: boolean]>();
+  /** Runs whose experiment has started, and causes whose explanation has. Neither is tried twice. */
+  private readonly tried = new WeakSet<KeptRun | Group>();
+  private readonly running = new Map<CauseTask, KeptRun | undefined>();
+  private readonly toReplay: ReplayTask[];
+
+  constructor(options: CausesOptions) {
+    this.options = options;
+    const saved = (options.saved ?? []).flatMap((one) => one ?? []);
+    const groups = saved.flatMap(({causes}) => causes).sort((a, b) => rankOf(b) - rankOf(a));
+    for (const group of groups)
+      if (!this.causes.has(group.name)) this.causes.set(group.name, {...group, counts: [], runs: []});
+    // Only an explanation finds the change of a later release, so a shard without one has named such runs by their finding.
+    const renamed = groups.filter(({diagnosis}) => diagnosis?.cure?.kind === 'later-release').flatMap(findingNamesOf);
+    const isFinal = ({name, diagnosis, explanation}: Group) =>
+      diagnosis?.isUndecided !== true && (explanation !== undefined || !renamed.includes(name));
+    for (const [key, name, hasOther] of saved.flatMap(({decided}) => decided))
+      if (isFinal(groupIn(this.causes, name))) this.decided.set(key, [name, hasOther]);
+    for (const replay of saved.flatMap(({replays}) => replays))
+      if (!this.replays.has(replay.name)) this.addReplay(replay, {isQuiet: true});
+    this.toReplay = replayTasks(options).filter(({name}) => !this.replays.has(name));
+  }
+
+  /** Earlier failures run first: seeds wait until this is false. */
+  get isReplaying(): boolean {
+    return this.toReplay.length > 0 || [...this.running.keys()].some(({kind}) => kind === 'replay');
+  }
+
+  /** For --stop-after: the causes that are not accepted; with `new`, only those that are not open. */
+  count(failOn: 'any' | 'new' = 'any'): number {
+    const {state, spec} = this.options;
+    const nights = nightsBefore(state, spec.id);
+    const isOpen = ({name}: Group) => {
+      const past = pastOf([name], nights);
+      return past !== undefined && past.resolvedOn === undefined;
+    };
+    return [...this.causes.values()].filter((one) => this.counts(one) && !(failOn === 'new' && isOpen(one))).length;
+  }
+
+  get found(): Found {
+    const filled = (groups: Map<string, Group>) => [...groups.values()].filter(({counts}) => counts.length > 0);
+    return {
+      causes: filled(this.causes),
+      waiting: filled(this.waiting),
+      replays: [...this.replays.values()],
+      decided: [...this.decided].map(([key, decision]) => [key, ...decision]),
+    };
+  }
+
+  /** Call it once for each line of results.jsonl, also for those that a continued campaign has already. Only violations matter. */
+  add(line: ResultLine): void {
+    const run = this.keptOf(line);
+    if (run !== undefined) this.place(run);
+  }
+
+  /** The violation of the line that names it. */
+  findingOf(line: ResultLine): Identity | undefined {
+    return this.keptOf(line)?.finding;
+  }
+
+  /** The name under which add() counts the line for now. */
+  nameFor(line: ResultLine): string | undefined {
+    const run = this.keptOf(line);
+    return run && (this.decided.get(keyOfRun(run))?.[0] ?? run.findingName);
+  }
+
+  /**
+   * The next task for a thread (cause-worker.ts); undefined: none now, but an answer or a run can bring one. Replays come first, then the experiments that
+   * name causes, then explanations. `explains` false: none of these, which take half a minute each. `isEarly`: they come before the experiments with
+   * further runs of a finding that has a cause, of which there can be thousands.
+   */
+  take(secondsLeft: number, {explains = true, isEarly = false} = {}): CauseTask | undefined {
+    const replay = this.toReplay.shift();
+    const explanation = () => (explains ? this.nextExplanation(secondsLeft) : undefined);
+    const next = () => this.nextAttribution(secondsLeft, isEarly) ?? explanation() ?? this.nextAttribution(secondsLeft);
+    const [task, run] = replay === undefined ? (next() ?? []) : [replay];
+    if (task !== undefined) this.running.set(task, run);
+    return task;
+  }
+
+  /** `answer` undefined: the thread crashed or was ended. */
+  finish(task: CauseTask, answer: CauseAnswer | undefined): void {
+    const run = this.running.get(task);
+    this.running.delete(task);
+    if (task.kind === 'replay') {
+      // A continuation makes the replays that have no answer.
+      if (answer?.kind === 'replay') this.finishReplay(task, answer);
+      else if (answer?.kind === 'none') this.addReplay({name: task.name, result: 'not-run', why: answer.why});
+    } else if (run !== undefined && answer?.kind === 'attribute') {
+      removeFrom(groupIn(this.waiting, run.findingName), run);
+      this.settle(run, answer);
+    } else if (run !== undefined && task.kind === 'explain' && answer?.kind === 'explain')
+      this.finishExplanation(groupIn(this.causes, task.name), run, answer);
+  }
+
+  /** Writes causes.json, and the seeds of each cause. Throws InputError. */
+  save(): void {
+    const {found} = this;
+    for (const group of [...found.causes, ...found.waiting]) group.small ??= this.wholeRunOf(group);
+    writeFound(this.options.out, found);
+    const folder = join(this.options.out, CAUSES_FOLDER);
+    for (const {name, runs, counts} of found.causes) {
+      const dropped = runCountOf(counts) - runs.filter(({replayOf}) => replayOf === undefined).length;
+      const rest = dropped > 0 ? [`# ${counted(dropped, 'longer run')} not listed; results.jsonl has all`] : [];
+      writeText(join(folder, name, SEEDS_FILE), `${[...runs.map(({reproduce}) => reproduce), ...rest].join('\n')}\n`);
+    }
+    // An explanation can give the only run of a cause to another one.
+    for (const {name, counts} of this.causes.values()) {
+      const own = join(folder, name);
+      if (counts.length > 0 || !existsSync(own) || namesIn(own).join() !== SEEDS_FILE) continue;
+      rmSync(join(own, SEEDS_FILE));
+      rmdirSync(own);
+    }
+  }
+
+  private wholeRunOf({runs}: Group): Group['small'] {
+    const run = runs.find(({record, replayOf}) => record !== undefined && replayOf === undefined);
+    if (run?.record === undefined) return undefined;
+    const path = join(this.options.out, run.record);
+    try {
+      const record = decodeRunRecord(readText(path), path);
+      return smallCaseOf(record, run.scenario);
+    } catch (error) {
+      // The report says so if a cause has nothing to replay.
+      if (error instanceof InputError) return undefined;
+      throw error;
+    }
+  }
+
+  private inside(path: string): string {
+    return relative(this.options.out, path).replaceAll(sep, '/');
+  }
+
+  /** Has it a run that is not accepted? */
+  private counts({name, counts}: Group): boolean {
+    const isListed = this.options.spec.plant === undefined && this.options.accepted.hasCause(name);
+    return counts.some(({like}) => !like.isAccepted && (!isListed || like.hasOther === true));
+  }
+
+  private keptOf(line: ResultLine): KeptRun | undefined {
+    const {verdict, releases = [], eventCount = 0, folder, reproduce = ''} = line;
+    if (verdict !== 'violation') return undefined;
+    const findings = (line.findings ?? [line as Identity]).map((one) => ({...one, kind: verdict}));
+    const finding = must(mainFinding({findings}), 'a failed run has a finding');
+    const {scenario, release, seed} = keyOfLine(line);
+    const {plant} = this.options.spec;
+    return {
+      ...{scenario, release, seed, plant, finding, eventCount, reproduce},
+      findingName: nameOfFinding(finding, scenario),
+      releases: [...releases],
+      record: folder === undefined ? undefined : `${folder}/run.json`,
+      isAccepted: this.options.accepted.has({scenario, verdict, findings, releases, plant}),
+    };
+  }
+
+  /** Real runs cannot be repeated, and accepted ones need no experiment: their finding names them. */
+  private place(run: KeptRun, {isQuiet = false} = {}): void {
+    const decision = this.decided.get(keyOfRun(run));
+    if (decision !== undefined) this.join(decision[0], {...run, hasOther: decision[1]}, {isQuiet: true});
+    else if (run.isAccepted || this.options.spec.binaries.length > 0) this.join(run.findingName, run, {isQuiet});
+    else {
+      const group = groupIn(this.waiting, run.findingName);
+      countIn(group, {like: run, count: 1});
+      if (group.runs.length < WAITING_MAX) keepIn(group, [run], WAITING_MAX);
+    }
+  }
+
+  private join(name: string, run: KeptRun, {isQuiet = false} = {}): void {
+    const group = groupIn(this.causes, name);
+    const isFirst = group.counts.length === 0;
+    countIn(group, {like: run, count: 1});
+    keepIn(group, [run]);
+    if (isFirst && !isQuiet) this.options.onCause?.(name);
+  }
+
+  private settle(run: KeptRun, {diagnosis, hasOther}: Attribution): Group {
+    const group = groupIn(this.causes, nameOfCure(diagnosis) ?? run.findingName);
+    if (group.diagnosis === undefined || group.diagnosis.isUndecided === true) group.diagnosis = diagnosis;
+    this.decided.set(keyOfRun(run), [group.name, hasOther]);
+    this.join(group.name, {...run, hasOther});
+    return group;
+  }
+
+  /** Undefined: this machine cannot make the run again. */
+  private sourceOf(run: KeptRun): RunSource | undefined {
+    const {spec, local, out} = this.options;
+    const isCase = isCasePath(run.scenario);
+    if (spec.binaries.length > 0 || (isCase && local === undefined)) return undefined;
+    // The seed of a small plan draws another plan.
+    const job =
+      run.replayOf !== undefined && !isCase ? undefined : (this.options.jobOf?.(run) ?? jobOf(spec, run, local ?? {}));
+    return {scenario: run.scenario, record: run.record && join(out, run.record), job};
+  }
+
+  private nextAttribution(secondsLeft: number, isOnlyFirst = false): [CauseTask, KeptRun] | undefined {
+    const busy = [...this.running].flatMap(([{kind}, run]) => (kind === 'attribute' && run ? [run.findingName] : []));
+    const isNamed = ({name}: Group) => [...this.causes.values()].some((one) => findingNamesOf(one).includes(name));
+    const accepted = this.options.accepted.fixes;
+    // A finding that no cause has yet is the most likely to have a new one. Its other runs wait for that answer, which makes theirs cheap.
+    const groups = [...this.waiting.values()].filter(({runs}) => runs.length > 0);
+    const named = groups.filter(isNamed);
+    for (const group of [
+      ...groups.filter((one) => !named.includes(one) && !busy.includes(one.name)),
+      ...(isOnlyFirst ? [] : named),
+    ]) {
+      for (const run of group.runs) {
+        const source = this.tried.has(run) ? undefined : this.sourceOf(run);
+        if (source === undefined) continue;
+        this.tried.add(run);
+        const own = this.causes.get(group.name)?.diagnosis;
+        const otherwise = own?.isUndecided === true ? undefined : own;
+        const seconds = Math.min(secondsLeft, ATTRIBUTE_SECONDS_MAX);
+        return [{kind: 'attribute', run: source, seconds, likely: this.likelyFor(run), otherwise, accepted}, run];
+      }
+    }
+    return undefined;
+  }
+
+  /** The causes of tonight and of earlier nights that have had the symptom of this run. */
+  private likelyFor(run: KeptRun): Diagnosis[] {
+    const symptom = symptomOf(run.finding);
+    const tonight = [...this.causes.values()].flatMap((one) =>
+      symptomsOf(one).includes(symptom) ? (one.diagnosis ?? []) : [],
+    );
+    const earlier = this.options.state.causes.flatMap(({cure, symptoms}): Diagnosis[] =>
+      symptoms.includes(symptom) && fixesOf({cure}).every(isFixable) ? [{cure, certainty: 'possible'}] : [],
+    );
+    const named = [...tonight, ...earlier].filter((one) => nameOfCure(one) !== undefined);
+    return named.filter((one, at) => named.findIndex((other) => nameOfCure(other) === nameOfCure(one)) === at);
+  }
+
+  private nextExplanation(secondsLeft: number): [CauseTask, KeptRun] | undefined {
+    if (secondsLeft < EXPLAIN_SECONDS_MIN) return undefined;
+    const {out, program, state} = this.options;
+    const isEarlier = ({name}: Group) => Number(state.causes.some((one) => one.name === name));
+    for (const group of [...this.causes.values()].sort((a, b) => isEarlier(a) - isEarlier(b))) {
+      if (group.explanation !== undefined || group.diagnosis === undefined || this.tried.has(group)) continue;
+      if (!this.counts(group)) continue;
+      const run = group.runs.find((one) => this.sourceOf(one) !== undefined);
+      const source = run && this.sourceOf(run);
+      if (run === undefined || source === undefined) continue;
+      this.tried.add(group);
+      // The rest is for the pages.
+      const seconds = secondsLeft * 0.7;
+      const names = {name: group.name, findingName: run.findingName};
+      return [{kind: 'explain', run: source, seconds, out, program, ...names}, run];
+    }
+    return undefined;
+  }
+
+  private finishExplanation(asked: Group, run: KeptRun, {diagnosis, folder, story, lines, small}: Explained): void {
+    let group = asked;
+    // An explanation confirms its cause with many seeds, so it decides over the first experiment, unless its time ran out.
+    const isBetter = diagnosis !== undefined && diagnosis.isUndecided !== true;
+    if (isBetter && (nameOfCure(diagnosis) ?? run.findingName) !== asked.name) {
+      removeFrom(asked, run);
+      asked.small = undefined;
+      group = this.settle(run, {diagnosis, hasOther: run.hasOther === true});
+      if (asked.diagnosis?.cure === undefined) this.examineAgain(asked);
+      this.tried.delete(asked);
+    }
+    if (group.explanation !== undefined) return;
+    if (isBetter) group.diagnosis = diagnosis;
+    const {faults, operations} = story.small;
+    group.explanation = {folder: this.inside(folder), title: story.title, lines: [...lines], faults, operations};
+    // The state has the small case of a replay already, with the releases that are replaced in it.
+    if (run.replayOf === undefined) group.small = small;
+  }
+
+  /** One run of a group without a known cause has got one, so the others wait for an experiment with it. */
+  private examineAgain(group: Group): void {
+    const waiting = groupIn(this.waiting, group.name);
+    const again = (run: KeptRun) => ({...run, hasOther: undefined});
+    for (const {like, count} of group.counts) countIn(waiting, {like: again(like), count});
+    keepIn(waiting, group.runs.map(again), WAITING_MAX);
+    for (const [key, [name]] of this.decided) if (name === group.name) this.decided.delete(key);
+    Object.assign(group, {counts: [], runs: []});
+  }
+
+  private finishReplay({name, folder, small}: ReplayTask, replayed: Replayed): void {
+    if (replayed.result !== 'fails') {
+      this.addReplay({name, result: replayed.result, why: replayed.result === 'not-run' ? replayed.why : undefined});
+      return;
+    }
+    const {run, job, release} = replayed;
+    const {program} = this.options;
+    const record = join(folder, 'run.json');
+    if (run.record !== undefined) writeText(record, run.record);
+    // Real members cannot be replayed, so their run is made again.
+    const isReal = this.options.spec.binaries.length > 0;
+    const reproduce = isReal
+      ? reproduceLine({...job, overrides: [...job.overrides]}, program)
+      : replayLine({program, record});
+    const line = {...lineOf(run, reproduce), release, findings: identitiesOf(run), eventCount: run.eventCount};
+    const failed = must(this.keptOf({...line, folder: this.inside(folder)}), 'the replay has failed');
+    // A small case can show what clients notice of a failure that was found in another way.
+    const isSame =
+      isNameOfFinding(name) && assertionOf(failed.finding) === undefined && symptomOf(failed.finding) === small.symptom;
+    const own = isSame ? {findingName: name} : {};
+    this.addReplay({name, result: 'fails', failed: {...failed, ...own, replayOf: name}});
+  }
+
+  /** A replay that fails needs an experiment like any run: on tonight's release, it can fail for another reason. */
+  private addReplay(replay: Replay, {isQuiet = false} = {}): void {
+    this.replays.set(replay.name, replay);
+    if (replay.failed === undefined) return;
+    const isAccepted =
+      replay.failed.isAccepted ||
+      (replay.failed.plant === undefined && this.options.accepted.hasCause(replay.failed.findingName));
+    this.place({...replay.failed, isAccepted}, {isQuiet});
+  }
+}
+
+function groupIn(groups: Map<string, Group>, name: string): Group {
+  const group = groups.get(name) ?? {name, counts: [], runs: []};
+  groups.set(name, group);
+  return group;
+}
+
+/** Of the shards that have found one cause, the one with the most evidence. */
+const rankOf = ({explanation, diagnosis, small}: Group): number =>
+  (explanation === undefined ? 0 : 8) +
+  (diagnosis === undefined || diagnosis.isUndecided === true ? 0 : 4) +
+  (diagnosis?.certainty === 'proven' ? 2 : 0) +
+  (small === undefined ? 0 : 1);
+
+/** Shards divide them. Open causes come first. */
+function replayTasks({out, state, spec, local}: CausesOptions): ReplayTask[] {
+  if (local === undefined) return [];
+  const tasks = state.causes.flatMap(({name, formerNames, small, cure}): ReplayTask[] => {
+    const isResolved = pastOf([name, ...formerNames], nightsBefore(state, spec.id))?.resolvedOn !== undefined;
+    const folder = join(out, REPLAYS_FOLDER, name);
+    const bugs = cure?.kind === 'fixes' ? cure.ids : [];
+    return small === undefined ? [] : [{kind: 'replay', name, small, spec, local, bugs, isResolved, folder}];
+  });
+  return tasks
+    .sort((a, b) => Number(a.isResolved) - Number(b.isResolved))
+    .filter((_, at) => at % spec.shard.count === spec.shard.index - 1);
+}

@@ -1,0 +1,44 @@
+// commands/campaign/causes/groups.ts: failed runs under one name. All are counted, and only the shortest are kept, so a group does not grow with a campaign.
+import {symptomOf} from '../../../history/findings/same-failure.ts';
+import type {Alike, Group, KeptRun} from './found.ts';
+
+/** Seeds that are kept for each cause. */
+export const KEPT_MAX = 10;
+
+export const keyOfRun = ({
+  scenario,
+  release = '',
+  seed,
+  replayOf = '',
+}: Pick<KeptRun, 'scenario' | 'release' | 'seed' | 'replayOf'>): string =>
+  `${scenario} ${release} ${seed} ${replayOf}`.trimEnd();
+
+export const findingNamesOf = ({counts}: Group): string[] => [...new Set(counts.map(({like}) => like.findingName))];
+
+export const symptomsOf = ({counts}: Group): string[] => [...new Set(counts.map(({like}) => symptomOf(like.finding)))];
+
+/** Those with a record first; the rest of the order depends on no timing. */
+export const shortestFirst = (a: KeptRun, b: KeptRun): number =>
+  Number(a.record === undefined) - Number(b.record === undefined) ||
+  a.eventCount - b.eventCount ||
+  a.seed - b.seed ||
+  (keyOfRun(a) < keyOfRun(b) ? -1 : 1);
+
+const ALIKE = ['scenario', 'release', 'findingName', 'isAccepted', 'hasOther', 'replayOf'] as const;
+
+/** `count` can be negative. */
+export function countIn(group: Group, {like, count}: Alike): void {
+  const same = group.counts.find((one) => ALIKE.every((field) => one.like[field] === like[field]));
+  if (same === undefined) group.counts.push({like, count});
+  else same.count += count;
+  if (count < 0) group.counts = group.counts.filter((one) => one.count > 0);
+}
+
+export function keepIn(group: Group, runs: readonly KeptRun[], keptMax = KEPT_MAX): void {
+  group.runs = [...group.runs, ...runs].sort(shortestFirst).slice(0, keptMax);
+}
+
+export function removeFrom(group: Group, run: KeptRun): void {
+  countIn(group, {like: run, count: -1});
+  group.runs = group.runs.filter((one) => one !== run);
+}

@@ -1,0 +1,105 @@
+// commands/campaign/queue/folder-queue.ts: the queue of one machine: the runs that results.jsonl lacks. The caller has the lock of the folder.
+import {existsSync, statSync, truncateSync} from 'node:fs';
+import {join} from 'node:path';
+import {readText} from '../../../base/host/files.ts';
+import {NumberSet} from '../number-set.ts';
+import {keyOfLine, type ResultLine, readLines} from '../result-line.ts';
+import {ResultStore} from '../result-store.ts';
+import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
+import type {Block, FailureFiles, Queue, RunResult} from './queue.ts';
+
+export interface FolderQueueOptions {
+  /** The command that repeats a run. */
+  readonly reproduce: (run: RunKey) => string;
+  readonly warn: (line: string) => void;
+  /** Gets each result once: first those that the folder has, then each new one, also if the disk is full. */
+  readonly onLine?: (line: ResultLine) => void;
+}
+
+export class FolderQueue implements Queue {
+  readonly spec: CampaignSpec;
+  readonly store: ResultStore;
+  private readonly options: FolderQueueOptions;
+  private readonly order: RunOrder;
+  private readonly done = new NumberSet();
+  /** Taken, and given back without a result. */
+  private readonly returned: number[] = [];
+  private next = 0;
+
+  private constructor(out: string, spec: CampaignSpec, options: FolderQueueOptions) {
+    this.spec = spec;
+    this.options = options;
+    this.order = new RunOrder(spec);
+    this.store = new ResultStore({...options, out, program: ''});
+  }
+
+  /** Reads what earlier attempts have stored, and removes a last line that a crash has cut off. */
+  static async open(out: string, spec: CampaignSpec, options: FolderQueueOptions): Promise<FolderQueue> {
+    const queue = new FolderQueue(out, spec, options);
+    const path = queue.store.results;
+    let [length, damagedCount] = [0, 0];
+    for await (const {line, end} of readLines(path)) {
+      length = end;
+      if (line === undefined) damagedCount++;
+      else if (queue.markDone(line)) {
+        queue.store.countSaved(line);
+        options.onLine?.(line);
+      }
+    }
+    if (existsSync(path) && statSync(path).size > length) truncateSync(path, length);
+    if (damagedCount > 0) options.warn(`warning: ${path}: damaged lines: ${damagedCount}; their runs are made again`);
+    return queue;
+  }
+
+  /** Has every run a result? */
+  get isComplete(): boolean {
+    return this.done.size >= this.order.count;
+  }
+
+  has(run: RunKey): boolean {
+    return this.done.has(this.order.numberOf(run) ?? -1);
+  }
+
+  /** A block is one run, so that each result is stored when it is known. */
+  async take(): Promise<Block | 'later' | 'never'> {
+    let number = this.returned.pop();
+    if (number === undefined) {
+      number = this.done.firstMissing(this.next);
+      if (number >= this.order.count) return this.isComplete ? 'never' : 'later';
+      this.next = number + 1;
+    }
+    return {id: String(number), runs: [this.order.at(number)]};
+  }
+
+  async finish({id}: Block, results: readonly RunResult[]): Promise<void> {
+    for (const result of results) this.add(result);
+    if (!this.done.has(Number(id))) this.returned.push(Number(id));
+  }
+
+  /** Stores a result, unless the folder has one for its run. */
+  add(result: RunResult): void {
+    if (!this.markDone(result.line)) return;
+    const line = this.store.saveRun(result);
+    this.options.onLine?.(line);
+  }
+
+  async *results(cursor: number): AsyncGenerator<{readonly line: ResultLine; readonly cursor: number}> {
+    for await (const {line, end} of readLines(this.store.results, cursor))
+      if (line !== undefined) yield {line, cursor: end};
+  }
+
+  async failure({folder}: ResultLine): Promise<FailureFiles> {
+    const textOf = (name: string): string | undefined => {
+      const path = join(this.store.out, folder ?? '', name);
+      return folder !== undefined && existsSync(path) ? readText(path) : undefined;
+    };
+    return {record: textOf('run.json'), stack: textOf('error.txt')};
+  }
+
+  async close(): Promise<void> {}
+
+  private markDone(line: ResultLine): boolean {
+    const number = this.order.numberOf(keyOfLine(line));
+    return number !== undefined && this.done.add(number);
+  }
+}

@@ -1,0 +1,42 @@
+// commands/campaign/queue/local-files.ts: a run of a campaign as a job on this machine. A campaign names cases and binaries; each machine has its own paths for them.
+import {createHash} from 'node:crypto';
+import {readFileSync} from 'node:fs';
+import {must} from '../../../base/assert.ts';
+import {reasonOf} from '../../../base/host/file-failure.ts';
+import {InputError} from '../../../base/input-error.ts';
+import {binaryOverride} from '../../../history/overrides.ts';
+import {isCasePath} from '../../../library/file/run-file.ts';
+import type {Job} from '../job.ts';
+import type {CampaignSpec, RunKey} from '../spec.ts';
+
+/** Paths on this machine. */
+export interface LocalFiles {
+  /** By the name in the campaign. Absent: the name is the path. */
+  readonly cases?: Readonly<Record<string, string>>;
+  /** By release; all that the campaign names. */
+  readonly binaries?: Readonly<Record<string, string>>;
+}
+
+/** SHA-256, in hex. Throws InputError. */
+export function hashOfFile(path: string): string {
+  try {
+    return createHash('sha256').update(readFileSync(path)).digest('hex');
+  } catch (error) {
+    throw new InputError(`${path}: cannot read it: ${reasonOf(error)}`);
+  }
+}
+
+/** The job of a run. A failed one returns its record, and no page: its cause gets one. */
+export function jobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, local: LocalFiles): Job {
+  const [, file = scenario, number = ''] = /^(.*)(#\d+)$/.exec(scenario) ?? [];
+  const path = local.cases?.[file];
+  const overrides = [
+    ...(isCasePath(scenario) ? [] : spec.overrides),
+    ...(release === undefined ? [] : [{path: 'cluster.release', value: release}]),
+    ...spec.binaries.map((one) =>
+      binaryOverride(one.release, must(local.binaries?.[one.release], 'each binary has a local path')),
+    ),
+  ];
+  const caseFile = path === undefined ? undefined : `${path}${number}`;
+  return {scenario, seed, caseFile, plant: spec.plant, overrides, twice: false, wantRecord: false, hasNoPage: true};
+}

@@ -1,0 +1,65 @@
+// commands/campaign/queue/worker-files.ts: whether a worker can take part in a campaign, and with which of its files.
+// Guarantee: a campaign cannot make a worker execute anything but its own shipped cases, and the cases and binaries on its command line.
+import {writeFileSync} from 'node:fs';
+import {basename, extname, join} from 'node:path';
+import {InputError} from '../../../base/input-error.ts';
+import {codeName} from '../../../explain/repeat/code-commit.ts';
+import {binariesIn} from '../../../history/overrides.ts';
+import {isCasePath} from '../../../library/file/run-file.ts';
+import {type CampaignSpec, SPEC_SCHEMA, scenariosOf} from '../spec.ts';
+import type {LocalFiles} from './local-files.ts';
+
+/** What the user gave to the worker: paths by their hash. */
+export interface OwnFiles {
+  readonly cases: ReadonlyMap<string, string>;
+  readonly binaries: ReadonlyMap<string, string>;
+}
+
+const DATA = /^\.(?:ya?ml|json)$/i;
+
+/** Writes the cases that are data into `folder`. Throws InputError with the reason why this worker cannot make the runs. */
+export function acceptCampaign(
+  offered: {readonly code: string; readonly spec: unknown},
+  own: OwnFiles,
+  folder: string,
+): {readonly spec: CampaignSpec; readonly local: LocalFiles} {
+  if (offered.code !== codeName())
+    throw new InputError(`it needs etcdsim ${offered.code}, and the worker is ${codeName()}; install the same version`);
+  const {data: spec} = SPEC_SCHEMA.safeParse(offered.spec);
+  if (spec?.code !== offered.code || !namesOnlyItsFiles(spec))
+    throw new InputError('its description in the database is damaged; start the campaign again');
+  const cases = spec.cases.map(({name, hash, text}, index) => {
+    const path = own.cases.get(hash);
+    if (path !== undefined) return [name, path];
+    if (text === undefined || !DATA.test(extname(name)))
+      throw new InputError(
+        `it needs the case ${name} with SHA-256 ${short(hash)}; give the worker that file as an argument`,
+      );
+    const copy = join(
+      folder,
+      `${index + 1}-${basename(name)
+        .replaceAll(/[^\w.-]/g, '_')
+        .slice(-100)}`,
+    );
+    writeFileSync(copy, text);
+    return [name, copy];
+  });
+  const binaries = spec.binaries.map(({release, hash}) => {
+    const path = own.binaries.get(hash);
+    if (path !== undefined) return [release, path];
+    throw new InputError(
+      `it needs etcd ${release} with SHA-256 ${short(hash)}; give the worker that binary with --etcd ${release}=PATH`,
+    );
+  });
+  return {spec, local: {cases: Object.fromEntries(cases), binaries: Object.fromEntries(binaries)}};
+}
+
+/** Any other case or binary would be a path on this machine. */
+function namesOnlyItsFiles(spec: CampaignSpec): boolean {
+  const files = scenariosOf(spec)
+    .filter(isCasePath)
+    .map((scenario) => scenario.replace(/#\d+$/, ''));
+  return binariesIn(spec.overrides) === undefined && files.every((file) => spec.cases.some(({name}) => name === file));
+}
+
+const short = (hash: string): string => `${hash.slice(0, 12)}…`;

@@ -1,0 +1,173 @@
+// commands/etcd-files/archive.ts: unpacks tar, tar.gz, zip and gzip files into a temporary folder, as streams. Only regular files are created, so no entry
+// can be written through a link.
+import {closeSync, createReadStream, ftruncateSync, linkSync, mkdirSync, openSync, statSync, writeSync} from 'node:fs';
+import {basename, dirname, join, posix, relative, sep} from 'node:path';
+import type {Readable} from 'node:stream';
+import {pipeline} from 'node:stream';
+import {crc32, createGunzip} from 'node:zlib';
+import {InputError} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
+import {formatOf, formatOfHead, isArchive} from './file-format.ts';
+import {temporaryFolder} from './temporary-folder.ts';
+
+/** An archive, or a part of one: `backup.tar.gz/young/cp1`. */
+export interface ArchivePlace {
+  readonly archive: string;
+  /** Empty for the whole archive. */
+  readonly inner: string;
+}
+
+/** Undefined if the path does not lead to or through an archive. */
+export function archivePlace(path: string): ArchivePlace | undefined {
+  for (let archive = path; archive !== dirname(archive); archive = dirname(archive)) {
+    try {
+      const isFound = statSync(archive).isFile() && isArchive(formatOf(archive));
+      return isFound ? {archive, inner: relative(archive, path).split(sep).join('/')} : undefined;
+    } catch (error) {
+      // Other errors are reported when the path is read.
+      if ((error as NodeJS.ErrnoException).code !== 'ENOTDIR' && (error as NodeJS.ErrnoException).code !== 'ENOENT')
+        return undefined;
+    }
+  }
+  return undefined;
+}
+
+export interface Unpacked {
+  readonly folder: string;
+  /** Of the files in the folder, with `/`. */
+  readonly names: readonly string[];
+}
+
+/** Unpacks the files whose names are wanted. A gzip file that is no tar has one file. Throws InputError. */
+export async function unpack(archive: string, isWanted: (name: string) => boolean): Promise<Unpacked> {
+  const format = formatOf(archive);
+  try {
+    const target = new Target(archive, isWanted);
+    if (format === 'zip') await unpackZip(target);
+    else if (format === 'tar' || (await isCompressedTar(archive))) await unpackTar(target, format === 'gzip');
+    else await target.write(basename(archive).replace(/(?<=[^.])\.gz$/, ''), gunzipped(archive));
+    return {folder: target.folder, names: [...target.names].sort()};
+  } catch (error) {
+    if (error instanceof InputError) throw error;
+    const {message, syscall} = error as NodeJS.ErrnoException;
+    if (syscall !== undefined)
+      throw new InputError(`${archive}: cannot be unpacked (${printable(message)}); TMPDIR chooses another folder`);
+    throw new InputError(`${archive}: the archive is cut off or damaged (${printable(message)}); copy it again`);
+  }
+}
+
+/** An error of either stream reaches the reader. */
+const gunzipped = (path: string): Readable =>
+  pipeline(createReadStream(path), createGunzip({chunkSize: 1 << 18}), () => undefined);
+
+async function isCompressedTar(path: string): Promise<boolean> {
+  for await (const chunk of gunzipped(path)) return formatOfHead(chunk) === 'tar';
+  return false;
+}
+
+const BLOCK_SIZE = 512;
+
+async function unpackTar(target: Target, isCompressed: boolean): Promise<void> {
+  const {archive} = target;
+  const entries = (await import('tar-stream')).extract();
+  let [readBytes, usedBytes] = [0, 0];
+  const source = isCompressed ? gunzipped(archive) : createReadStream(archive, {highWaterMark: 1 << 18});
+  source.on('data', ({length}: Buffer | string) => {
+    readBytes += length;
+  });
+  pipeline(source, entries as unknown as NodeJS.WritableStream, () => undefined);
+  for await (const entry of entries) {
+    const {name, type, size, linkname, pax} = entry.header;
+    usedBytes = entry.offset + BLOCK_SIZE + Math.ceil(size / BLOCK_SIZE) * BLOCK_SIZE;
+    // tar-stream has no type for GNU's old format.
+    if (type === null || Object.keys(pax ?? {}).some((key) => key.startsWith('GNU.sparse.')))
+      throw new InputError(`${archive}: it has sparse files, which cannot be read; unpack it with tar`);
+    const isFile = type === 'file' || type === 'contiguous-file';
+    if (target.wants(name) && isFile) await target.write(name, entry as AsyncIterable<Buffer>);
+    else if (target.wants(name) && type === 'link') target.link(name, linkname);
+    entry.resume();
+  }
+  // Without the zeros that end it, an archive was cut between two files.
+  if (readBytes < usedBytes + BLOCK_SIZE) throw new Error('its end is missing');
+}
+
+async function unpackZip(target: Target): Promise<void> {
+  const {openPromise, getFileNameLowLevel} = (await import('yauzl')).default;
+  // The names are checked here, so that the message is the same for all formats.
+  const zip = await openPromise(target.archive, {decodeStrings: false});
+  for await (const entry of zip.eachEntry()) {
+    const name = getFileNameLowLevel(entry.generalPurposeBitFlag, entry.fileNameRaw, entry.extraFields, false);
+    const isLink = entry.externalFileAttributes >>> 28 === 0xa;
+    if (!target.wants(name) || name.endsWith('/') || isLink) continue;
+    if (entry.isEncrypted()) throw new InputError(`${target.archive}: it is encrypted; unpack it with unzip`);
+    const stream = await zip.openReadStreamPromise(entry);
+    await target.write(name, checked(stream, entry.crc32));
+  }
+}
+
+/** yauzl leaves the checksum to its caller. Damage of the archive must not look like damage of a member. */
+async function* checked(chunks: AsyncIterable<Buffer>, expected: number): AsyncGenerator<Buffer> {
+  let crc = 0;
+  for await (const chunk of chunks) {
+    crc = crc32(chunk, crc);
+    yield chunk;
+  }
+  if (crc !== expected) throw new Error('a file has a wrong checksum');
+}
+
+/** The folder of one archive. */
+class Target {
+  readonly archive: string;
+  readonly folder = temporaryFolder();
+  readonly names = new Set<string>();
+  private readonly isWanted: (name: string) => boolean;
+
+  constructor(archive: string, isWanted: (name: string) => boolean) {
+    this.archive = archive;
+    this.isWanted = isWanted;
+  }
+
+  /** Throws InputError for a name that leaves the folder, also if the file is not wanted. */
+  wants(entry: string): boolean {
+    return this.isWanted(this.nameOf(entry));
+  }
+
+  async write(entry: string, chunks: AsyncIterable<Buffer>): Promise<void> {
+    const file = openSync(this.created(entry), 'w', 0o600);
+    try {
+      let size = 0;
+      for await (const chunk of chunks) {
+        // The zeros of preallocated files need no space.
+        const isZero = chunk[0] === 0 && chunk.subarray(1).equals(chunk.subarray(0, -1));
+        for (let at = 0; !isZero && at < chunk.length; ) at += writeSync(file, chunk, at, chunk.length - at, size + at);
+        size += chunk.length;
+      }
+      ftruncateSync(file, size);
+    } finally {
+      closeSync(file);
+    }
+  }
+
+  /** tar stores the second name of a file as a link to the first. */
+  link(entry: string, first: string): void {
+    const name = this.nameOf(first);
+    if (this.names.has(name) && !this.names.has(this.nameOf(entry)))
+      linkSync(join(this.folder, name), this.created(entry));
+  }
+
+  private created(entry: string): string {
+    const name = this.nameOf(entry);
+    const path = join(this.folder, name);
+    mkdirSync(dirname(path), {recursive: true, mode: 0o700});
+    this.names.add(name);
+    return path;
+  }
+
+  private nameOf(entry: string): string {
+    if (/^([/\\]|[A-Za-z]:)/.test(entry) || entry.split(/[/\\]/).includes('..'))
+      throw new InputError(
+        `${this.archive}: the entry ${printable(entry)} leaves the folder of the archive; pack it with relative names`,
+      );
+    return posix.normalize(entry);
+  }
+}

@@ -1,0 +1,238 @@
+// commands/serve/control/chaos.ts: causes the faults that a scenario draws, plan after plan, and executes the steps of its first plan.
+import {hashText} from '../../../base/digest.ts';
+import {InputError} from '../../../base/input-error.ts';
+import {Random} from '../../../base/random.ts';
+import {SECOND_US} from '../../../base/time-units.ts';
+import type {Fault} from '../../../cluster/faults/fault-schema.ts';
+import {isAwaited, waitsForStep} from '../../../cluster/faults/fault-schema.ts';
+import {AFTER_ELECTION_US_MAX, membersHit} from '../../../cluster/faults/nemesis.ts';
+import type {CurrentStep, Step} from '../../../cluster/steps/steps.ts';
+import {describeStep} from '../../../history/operator-step.ts';
+import type {PlanOverride} from '../../../history/overrides.ts';
+import {kindOf} from '../../../library/run/faults.ts';
+import type {Member} from '../../../library/run/member.ts';
+import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
+import {planOf} from '../../../scenarios/run-scenario.ts';
+import {findScenario} from '../../../scenarios/scenario.ts';
+import {faultLine} from './language.ts';
+import type {Machines} from './machines.ts';
+import {StepRunner, servableSteps} from './operator-steps.ts';
+
+/** Their damage lasts. A scenario limits it to a minority for one plan, but not from plan to plan. */
+const DAMAGING: readonly Fault['kind'][] = ['bad-sectors', 'ignored-directory-fsync'];
+/** A scenario has faults if one of this number of plans has. */
+const PLANS_TRIED = 20;
+const ELECTION_US_MAX = 15 * SECOND_US;
+
+export interface ChaosChoice {
+  readonly scenario: string;
+  readonly seed: number;
+  readonly members: number;
+  readonly release?: string | undefined;
+  /** Releases, separated by commas. */
+  readonly path?: string | undefined;
+  /** The cluster runs already, so steps might not fit it. */
+  readonly isFaultsOnly?: boolean;
+}
+
+interface Round {
+  readonly faults: readonly Fault[];
+  readonly lengthUs: number;
+}
+
+/** What of a scenario can be served. */
+export interface ChaosPlan {
+  readonly scenario: string;
+  readonly seed: number;
+  /** The release with which the steps begin; undefined: there are none. */
+  readonly release: string | undefined;
+  readonly steps: readonly Step[];
+  /** Those that the steps need. */
+  readonly flags: Readonly<Record<string, string>>;
+  /** Sentences about what is not as in `etcdsim run`. */
+  readonly notes: readonly string[];
+  /** The faults of one plan. The first is the plan of the seed itself. */
+  round(index: number): Round;
+}
+
+/** Throws InputError. */
+export function drawChaos({scenario, seed, members, release, path, isFaultsOnly = false}: ChaosChoice): ChaosPlan {
+  // Here it is the release with which the cluster begins, and not the aim of an upgrade.
+  if (release !== undefined && path === undefined && findScenario(ALL_SCENARIOS, scenario).changesRelease === true)
+    throw new InputError(`--release: ${scenario} needs several; name them with --path`);
+  const overrides: PlanOverride[] = [
+    {path: 'cluster.memberCount', value: members},
+    ...(release === undefined ? [] : [{path: 'cluster.release', value: release}]),
+    ...(path === undefined ? [] : [{path: 'path', value: path}]),
+  ];
+  // The past of a cluster would take minutes of real time.
+  if (planOf(scenario, {seed, overrides}).history !== 'fresh') overrides.push({path: 'history', value: 'fresh'});
+  const draw = (index: number) =>
+    planOf(scenario, {seed: index === 0 ? seed : hashText(`${seed}:${index}`), overrides});
+  const first = draw(0);
+  const {steps, omitted} = isFaultsOnly
+    ? {steps: [], omitted: first.steps.length === 0 ? [] : ['its steps']}
+    : servableSteps(first.steps);
+  const round = (index: number): Round => {
+    const plan = draw(index);
+    const faults = plan.faults.filter(
+      ({kind, when}) =>
+        !DAMAGING.includes(kind) &&
+        (!waitsForStep(when) || (index === 0 && steps.some((step) => isAwaited(when, step)))),
+    );
+    return {faults, lengthUs: Math.max(plan.safetyUs, ...faults.map(({atUs}) => atUs + SECOND_US))};
+  };
+  const hasFaults = () => Array.from({length: PLANS_TRIED}).some((_, index) => round(index).faults.length > 0);
+  const lacksSteps = !isFaultsOnly && first.steps.length > 0;
+  if (steps.length === 0 && (lacksSteps ? round(0).faults.length === 0 : !hasFaults()))
+    throw new InputError(`${scenario} has no faults or steps for a served cluster with seed ${seed}; try swarm`);
+  const damaging = DAMAGING.filter((kind) => first.faults.some((fault) => fault.kind === kind));
+  const parts = ['its clients', 'its flags', ...damaging.map((kind) => `the fault ${kind}`), ...omitted];
+  const notes = [`Omitted from ${scenario}: ${parts.join('; ')}.`];
+  if (first.faults.some(({when}) => when?.state !== undefined))
+    notes.push('Faults that would wait for a state of a member begin at their time.');
+  const flags = Object.fromEntries(
+    Object.entries(first.cluster.flags).filter(([name]) => name.endsWith('max-learners')),
+  );
+  return {
+    scenario,
+    seed,
+    steps,
+    notes,
+    round,
+    ...(steps.length === 0 ? {release: undefined, flags: {}} : {release: first.cluster.release, flags}),
+  };
+}
+
+/** It begins at once. */
+export class Chaos {
+  readonly plan: ChaosPlan;
+  faultCount = 0;
+  /** `failed`: a step did not succeed, and `say` has the reason. */
+  steps: 'none' | 'running' | 'done' | 'failed' = 'none';
+  private readonly machines: Machines;
+  private readonly say: (line: string) => void;
+  private readonly random: Random;
+  private isStopped = false;
+  private awaitingStep: Fault[] = [];
+  private step: CurrentStep | undefined;
+
+  constructor(machines: Machines, plan: ChaosPlan, say: (line: string) => void) {
+    this.plan = plan;
+    this.machines = machines;
+    this.say = say;
+    this.random = Random.fromSeed(plan.seed).stream('targets');
+    this.schedule(0);
+    if (plan.steps.length > 0) void this.runSteps();
+  }
+
+  /** No more faults and steps begin. */
+  stop(): void {
+    this.isStopped = true;
+  }
+
+  private async runSteps(): Promise<void> {
+    const runner = new StepRunner(this.machines, {
+      isWanted: () => !this.isStopped,
+      onStep: (current, step) => {
+        this.step = current;
+        if (!step.kind.startsWith('wait')) this.say(describeStep(step));
+        const due = this.awaitingStep.filter(({when = {}}) => isAwaited(when, current));
+        this.awaitingStep = this.awaitingStep.filter((fault) => !due.includes(fault));
+        for (const fault of due) this.due(fault, current.member);
+      },
+    });
+    this.steps = 'running';
+    try {
+      await runner.run(this.plan.steps, this.machines.cluster.port.nowUs());
+      if (this.isStopped) return;
+      this.steps = 'done';
+      this.say('all steps are done');
+    } catch (error) {
+      if (this.isStopped) return;
+      this.steps = 'failed';
+      this.say(`no more steps after ${(error as Error).message}`);
+    } finally {
+      this.step = undefined;
+    }
+  }
+
+  private after(us: number, act: () => Promise<void> | void): void {
+    const {time} = this.machines.cluster;
+    time.after(us, async () => {
+      // Not within an event of the simulation: an input comes between two events.
+      await Promise.resolve();
+      try {
+        if (!this.isStopped) await act();
+      } catch (error) {
+        // The cluster reports a failure of its own.
+        if (!this.isStopped && time.ownFailure === undefined) throw error;
+      }
+    });
+  }
+
+  private schedule(index: number): void {
+    const {faults, lengthUs} = this.plan.round(index);
+    for (const fault of faults) {
+      const {when} = fault;
+      this.after(fault.atUs, () => {
+        if (!waitsForStep(when)) this.due(fault, undefined);
+        else if (this.step !== undefined && isAwaited(when, this.step)) this.due(fault, this.step.member);
+        else this.awaitingStep.push(fault);
+      });
+    }
+    this.after(lengthUs, () => this.scheduleAfterSteps(index + 1));
+  }
+
+  /** The steps were drawn to succeed under the faults of their own plan only. */
+  private scheduleAfterSteps(index: number): void {
+    if (this.steps === 'running') this.after(SECOND_US, () => this.scheduleAfterSteps(index));
+    else this.schedule(index);
+  }
+
+  /** `same`: the member of the step that the fault has waited for. */
+  private due(fault: Fault, same: string | undefined): void {
+    const {port, time} = this.machines.cluster;
+    this.after(fault.when?.afterUs ?? 0, async () => {
+      if (fault.target.who !== 'next-leader') return this.begin(fault, same);
+      const former = port.leader();
+      if (await time.until(() => ![undefined, former].includes(port.leader()), ELECTION_US_MAX))
+        this.after(this.random.below(AFTER_ELECTION_US_MAX), () => this.begin(fault, same));
+    });
+  }
+
+  private async begin(fault: Fault, same: string | undefined): Promise<void> {
+    const {cluster, held} = this.machines;
+    const {kind, target, durationUs} = fault;
+    const possible = cluster.members.filter((one) => !held.has(one) && (kind !== 'failpoint' || one.isRunning));
+    const scene = {names: possible.map(({name}) => name), leader: () => cluster.port.leader(), random: this.random};
+    const hit =
+      target.who !== 'same'
+        ? membersHit(target, scene)
+        : same === undefined
+          ? membersHit({who: 'members', count: 1}, scene)
+          : [same];
+    const on = possible.filter(({name}) => hit.includes(name));
+    if (on.length === 0) return;
+    const spec = kindOf(fault);
+    try {
+      await cluster.fault({...spec, on, for: `${durationUs}us`});
+    } catch (error) {
+      // Another fault has ended the member in the same moment.
+      if (error instanceof InputError && kind === 'failpoint') return;
+      throw error;
+    }
+    this.faultCount++;
+    this.say(faultLine(spec, on, durationUs));
+    this.after(durationUs + SECOND_US, () => this.restart(on));
+  }
+
+  /** As a supervisor does. The end of a fault starts only members that ran at its beginning, and faults overlap. */
+  private restart(members: readonly Member[]): void {
+    const {machines} = this;
+    for (const member of members) {
+      const isWanted = machines.cluster.members.includes(member) && !machines.held.has(member);
+      if (isWanted && !member.isRunning && machines.faultsOn(member).length === 0) member.launch();
+    }
+  }
+}

@@ -1,0 +1,233 @@
+// commands/serve/session/judge-served.ts: the end of a served run. Its journal is replayed with the observers that were absent while it was served, then the run
+// ends and is judged as a case is. Guarantee: a replay that differs from the served run, or covers only a part of it, is never `ok`.
+import {basename, dirname, join} from 'node:path';
+import {setImmediate as turn} from 'node:timers/promises';
+import {getHeapStatistics} from 'node:v8';
+import {writeText} from '../../../base/host/files.ts';
+import {InputError} from '../../../base/input-error.ts';
+import {LIMITS, limitText} from '../../../base/limits.ts';
+import {SECOND_US} from '../../../base/time-units.ts';
+import {Exits} from '../../../cluster/members/exits.ts';
+import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
+import {codeName, withCommit} from '../../../explain/repeat/code-commit.ts';
+import {type Finding, finding} from '../../../history/findings/finding.ts';
+import {encodeRunRecord} from '../../../history/record-text.ts';
+import type {RunRecord} from '../../../history/run-record.ts';
+import {Driver} from '../../../library/journal/driver.ts';
+import type {Input} from '../../../library/journal/inputs.ts';
+import {SteppedTime} from '../../../library/journal/judge-journal.ts';
+import {recordOf, worldOf} from '../../../library/journal/record.ts';
+import {performAgain} from '../../../library/journal/replay.ts';
+import {CaseEnd} from '../../../library/run/judge-case.ts';
+import {Turns} from '../../../library/run/turns.ts';
+import type {Kernel} from '../../../sim/kernel.ts';
+import {type JournalHead, type JournalLine, openJournal} from './journal-file.ts';
+import {JOURNAL_FILE, RECORD_FILE} from './journal-name.ts';
+
+const LINES_AT_ONCE = 1_000;
+/** The checks and the text of the record need the rest. */
+const HEAP_SHARE_MAX = 0.5;
+
+export interface JudgedRun {
+  readonly record: RunRecord;
+  /** False: the record has only the beginning of the journal. */
+  readonly isWhole: boolean;
+  readonly notes: readonly string[];
+}
+
+export interface JudgeOptions {
+  /** What the user's code has thrown. */
+  readonly failure?: unknown;
+  /** Why the journal lacks the end of the run. */
+  readonly endsEarly?: string | undefined;
+  readonly inputCountMax?: number;
+}
+
+/** Throws InputError for a journal that cannot be read. */
+export async function judgeServed(path: string, options: JudgeOptions = {}): Promise<JudgedRun> {
+  const journal = openJournal(path);
+  const replay = new Replay(journal.head, options.inputCountMax ?? LIMITS.servedInputs.value);
+  let cut: string | undefined;
+  let count = 0;
+  for (const line of journal.lines()) {
+    const isPause = ++count % LINES_AT_ONCE === 0;
+    if (isPause) await turn();
+    cut = replay.excess() ?? (isPause ? memoryExcess() : undefined);
+    if (cut !== undefined || !replay.take(line)) break;
+  }
+  const record = await replay.end(cut ?? options.endsEarly, options.failure);
+  const isWhole = cut === undefined && replay.differsFrom === undefined;
+  const {codeVersion} = journal.head;
+  const isOther = replay.differsFrom !== undefined && codeVersion !== codeName();
+  const notes = [
+    ...(journal.head.served.isObserved
+      ? []
+      : ['What clients received was not checked: the members began with data that no history contains.']),
+    ...(isOther
+      ? [`etcdsim ${codeVersion} has served this run; this is the run of ${codeName()} with the same inputs.`]
+      : []),
+    ...(cut === undefined
+      ? []
+      : [`The whole run is in ${path}; \`etcdsim serve ${path} --at TIME\` shows any moment of it.`]),
+  ];
+  return {record, isWhole, notes};
+}
+
+function memoryExcess(): string | undefined {
+  const {used_heap_size: used, heap_size_limit: limit} = getHeapStatistics();
+  if (used < limit * HEAP_SHARE_MAX) return undefined;
+  return `its history needs more than the ${Math.round(limit / 2 ** 20)} MiB that Node may use; NODE_OPTIONS=--max-old-space-size=MIB gives it more`;
+}
+
+/** Fires the events before an input or a mark. With other code the numbers of events differ, and only its time counts. */
+export function runTo(kernel: Kernel, {event, atUs}: {readonly event: number; readonly atUs: number}): void {
+  for (;;) {
+    const nextUs = kernel.nextTimeUs() ?? Number.POSITIVE_INFINITY;
+    if (nextUs > atUs || (nextUs === atUs && kernel.eventCount >= event)) return kernel.advanceTo(atUs);
+    kernel.step();
+  }
+}
+
+class Replay {
+  /** The first digest of the journal that this run did not have. */
+  differsFrom: string | undefined;
+  private readonly head: JournalHead;
+  private readonly inputCountMax: number;
+  private readonly port: SimulatedCluster;
+  private readonly exits: Exits;
+  private readonly time: Turns;
+  private readonly driver: Driver;
+  private readonly caseEnd: CaseEnd;
+  /** What ends the connections and the traffic that the run has left. */
+  private readonly closers = new Map<string, Input>();
+  private trafficCount = 0;
+  private sizeBytes = 0;
+
+  constructor(head: JournalHead, inputCountMax: number) {
+    this.head = head;
+    this.inputCountMax = inputCountMax;
+    const port = new SimulatedCluster(worldOf(head, {keyFiles: {}, served: head.served}));
+    this.port = port;
+    this.exits = new Exits(port);
+    this.time = new Turns(port.sim.kernel, Number.POSITIVE_INFINITY, true);
+    const driver = new Driver({port, time: this.time});
+    this.driver = driver;
+    this.caseEnd = new CaseEnd(driver, this.exits, {
+      ...this.accepted,
+      hasHistory: head.served.isObserved,
+      calm: () => {
+        for (const input of this.closers.values()) driver.perform(input);
+        for (const id of driver.faults.ids) driver.perform({do: 'end-fault', id});
+      },
+    });
+  }
+
+  private get accepted() {
+    const {accept} = this.head;
+    return accept === undefined ? {} : {accept};
+  }
+
+  /** Why no more can be taken; undefined: there is room. */
+  excess(): string | undefined {
+    const limit =
+      this.driver.journal.length > this.inputCountMax
+        ? `${limitText('servedInputs')} inputs`
+        : this.sizeBytes > LIMITS.servedBytes.value
+          ? `${limitText('servedBytes')} of inputs`
+          : undefined;
+    return limit && `it has more than the limit of ${limit}`;
+  }
+
+  /** False: the simulation has failed, and cannot continue. */
+  take(line: JournalLine): boolean {
+    const {sim} = this.port;
+    try {
+      if ('expectedExit' in line) {
+        this.exits.acknowledge(line.expectedExit);
+        return true;
+      }
+      runTo(sim.kernel, line);
+      if ('input' in line) this.perform(line.input, line.sizeBytes);
+      else if (line.failure !== undefined) throw new Error(line.failure);
+      else if (line.digest !== sim.digest()) this.differsFrom ??= line.digest;
+      return true;
+    } catch (error) {
+      this.time.ownFailure ??= error instanceof Error ? error : new Error(String(error));
+      return false;
+    }
+  }
+
+  private perform(input: Input, sizeBytes: number): void {
+    performAgain(this.driver, input);
+    if (input.do === 'start-traffic') {
+      const id = this.trafficCount++;
+      this.closers.set(`traffic ${id}`, {do: 'set-traffic', id, mode: 'stop'});
+    }
+    // The first state has a limit of its own.
+    if (input.do !== 'load-snapshot' && input.do !== 'write-file') this.sizeBytes += sizeBytes;
+    if (input.do !== 'outside') return;
+    const {t, c} = input.input;
+    if (t === 'connect') this.closers.set(`connection ${c}`, {do: 'outside', input: {t: 'close', c}});
+    else if (t === 'close') this.closers.delete(`connection ${c}`);
+  }
+
+  async end(why: string | undefined, failure: unknown): Promise<RunRecord> {
+    const {port, head, differsFrom} = this;
+    const {journal} = this.driver;
+    const own: Finding[] = [];
+    if (why !== undefined)
+      own.push(finding('run-checked-in-part', {seconds: Math.floor(port.nowUs() / SECOND_US), why}));
+    if (differsFrom !== undefined && head.codeVersion === codeName())
+      own.push(finding('run-differs-from-record', {recordedDigest: differsFrom}));
+    const {findings, evidence, leftOut} = await this.caseEnd.judge(new SteppedTime(port));
+    const {kernel, trace} = port.sim;
+    const run = {
+      findings: [...findings, ...own],
+      evidence,
+      leftOut,
+      failure,
+      members: [...new Set(journal.flatMap(({input}) => (input.do === 'start' ? [input.member] : [])))].sort(),
+      releases: head.cluster,
+      keyFiles: new Map(),
+      marks: trace.marks(),
+      journal,
+      eventCount: kernel.eventCount,
+      digest: port.sim.digest(),
+      virtualUs: port.nowUs(),
+    };
+    const {seed, plant, served} = head;
+    const title = 'real clients on a served cluster';
+    return withCommit(
+      recordOf(run, {title, name: 'serve', options: this.accepted, seed, plant, isBroken: false, served}),
+    );
+  }
+}
+
+/** Writes the record of a journal next to it, and leaves the journal as it is: its cluster may still be served. Throws InputError. */
+export async function recordOfJournal(
+  journal: string,
+): Promise<{readonly path: string; readonly notes: readonly string[]}> {
+  const path = basename(journal) === JOURNAL_FILE ? join(dirname(journal), RECORD_FILE) : `${journal}.${RECORD_FILE}`;
+  const {record, notes} = await judgeServed(journal);
+  const why = writeRecord(path, record);
+  if (why === undefined) return {path, notes};
+  const [first] = record.findings;
+  const verdict = first === undefined ? record.verdict : `${record.verdict}, ${first.check}: ${first.message}`;
+  throw new InputError(`${journal}: its record cannot be written: ${why}. Its verdict is ${verdict}`);
+}
+
+/** Returns why the record was not written; undefined: it was. */
+export function writeRecord(path: string, record: RunRecord): string | undefined {
+  const tooLarge = `it would be larger than the limit of ${limitText('documentSize')}`;
+  try {
+    const text = encodeRunRecord(record);
+    if (Buffer.byteLength(text) > LIMITS.documentSize.value) return tooLarge;
+    writeText(path, text);
+    return undefined;
+  } catch (error) {
+    if (error instanceof InputError) return error.message;
+    // Longer than any string.
+    if (error instanceof RangeError) return tooLarge;
+    throw error;
+  }
+}

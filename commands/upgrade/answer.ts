@@ -1,0 +1,154 @@
+// commands/upgrade/answer.ts: "is this upgrade safe?": explores an upgrade and finds a workaround for each problem.
+
+import type {CountedLeftOut} from '../../history/left-out.ts';
+import type {ClusterFacts} from './cluster-facts.ts';
+import type {ChangedConfig, ConfigProblem} from './config/changed-config.ts';
+import type {MemberConfig} from './config/member-config.ts';
+import type {Cost} from './cost.ts';
+import type {SearchResult} from './data-search.ts';
+import {searchOnData} from './data-search.ts';
+import type {Cause, Deciding, Exploration} from './explore.ts';
+import {explore, possibleSettings} from './explore.ts';
+import {fitting} from './fitting.ts';
+import {decisiveFlags, flagStep} from './flags.ts';
+import type {ReleaseNotes} from './release-notes.ts';
+import type {Stage} from './route.ts';
+import {stagesFrom} from './route.ts';
+import type {RunsOptions, Upgrade} from './runs.ts';
+import {Runs, unchanged} from './runs.ts';
+import type {Allowed} from './setting.ts';
+import {PROPERTY_NAMES, usualIn, valuesIn} from './setting.ts';
+import type {Problem} from './solve.ts';
+import {solve} from './solve.ts';
+import type {ClusterState} from './states.ts';
+import {requireRelease, statesOf} from './states.ts';
+import type {Section} from './steps.ts';
+import {stepsOf} from './steps.ts';
+import {flagAdvice, problemOf} from './words.ts';
+
+/** `not-safe-if`: only clusters with a certain property have the problem. `undecided`: no problem was found, but some runs have no result, or a flag is not simulated. */
+export type Safety = 'no-problem-found' | 'not-safe-if' | 'not-safe' | 'undecided';
+
+export type {Problem};
+
+export interface UpgradeAnswer {
+  readonly safety: Safety;
+  readonly upgrade: Upgrade;
+  /** What the user's inputs show about the cluster. */
+  readonly facts?: ClusterFacts;
+  /** The configurations of the user's members, their changes for each release on the way, and what happens without these. */
+  readonly configs?: readonly MemberConfig[];
+  readonly configChanges?: readonly ChangedConfig[];
+  readonly configProblems?: readonly ConfigProblem[];
+  /** What the user wanted to know about. */
+  readonly allowed: Allowed;
+  /** The most serious one first. */
+  readonly problems: readonly Problem[];
+  /** What is wrong before the first member is upgraded. */
+  readonly states?: readonly ClusterState[];
+  /** The route with all workarounds, if it passes with every problem found; undefined: some problem remains. */
+  readonly recommended: readonly Stage[] | undefined;
+  /** What an operator does on the recommended route. */
+  readonly steps: readonly Section[] | undefined;
+  /** The steps end with one more restart on this release. Without it, member lists can lack names and client URLs. */
+  readonly renewsListsOn?: string;
+  readonly settings: Exploration['settings'];
+  /** Why some runs have no result. */
+  readonly undecided: readonly string[];
+  /** Flags of the user that change what clients or members observe, and that no run had. */
+  readonly unsimulatedFlags?: readonly string[];
+  readonly runCount: number;
+  /** What the runs that have passed do not cover. */
+  readonly leftOut?: readonly CountedLeftOut[];
+  /** Both are added by completeAnswer(). */
+  readonly notes?: ReleaseNotes;
+  readonly cost?: Cost;
+}
+
+/** Runs the upgrade in all settings. */
+export async function answerUpgrade(upgrade: Upgrade, options: RunsOptions): Promise<UpgradeAnswer> {
+  // Data directories are read from open files when they are needed; these cannot be sent to a thread.
+  const threads = upgrade.data === undefined ? {} : {threadCount: 1};
+  const runs = new Runs({...options, ...threads, allowed: fitting(options.allowed, upgrade)});
+  try {
+    return await answerWith(upgrade, runs);
+  } finally {
+    await runs.close();
+  }
+}
+
+async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> {
+  const {allowed} = runs;
+  const {data, facts, route} = upgrade;
+  if (data !== undefined && facts !== undefined) requireRelease(facts, route[0]?.release ?? '');
+  const problems = await flagProblems({...upgrade, flags: upgrade.commandLine ?? upgrade.flags}, runs);
+  const {settings, state, ...solution} = await (data === undefined ? searchInPasts : searchOnData)(upgrade, runs);
+  const states = [...(state === undefined ? [] : [state]), ...statesOf(facts, upgrade.flags)];
+  const undecided = [...(state === undefined ? [] : [state.what]), ...runs.undecided];
+  problems.push(...solution.problems);
+  const recommended = problems.every(({workaround}) => workaround !== undefined) ? solution.route : undefined;
+  const [first] = stagesFrom(upgrade.route, upgrade.now);
+  const unsimulatedFlags = first === undefined ? [] : decisiveFlags(first.release, upgrade.flags);
+  const safety = safetyOf(problems, [...undecided, ...unsimulatedFlags]);
+  const steps = recommended === undefined ? undefined : stepsOf(recommended, upgrade);
+  return {
+    safety,
+    upgrade,
+    ...(upgrade.facts === undefined ? {} : {facts: upgrade.facts}),
+    allowed,
+    problems,
+    states,
+    recommended,
+    steps,
+    settings,
+    undecided,
+    unsimulatedFlags,
+    runCount: runs.count,
+    leftOut: runs.leftOut,
+  };
+}
+
+async function searchInPasts(upgrade: Upgrade, runs: Runs): Promise<SearchResult> {
+  const {causes, settings} = await explore(upgrade, runs);
+  return {...(await solve(upgrade, causes, runs)), settings};
+}
+
+/** Flags that a release rejects. All other runs change them on the way, so that they show what else is wrong. */
+async function flagProblems({data: _data, ...upgrade}: Upgrade, runs: Runs): Promise<Problem[]> {
+  const {route, flags, now} = upgrade;
+  const [setting = usualIn(runs.allowed)] = possibleSettings(upgrade, runs.allowed);
+  const problems: Problem[] = [];
+  const stages = stagesFrom(route, now);
+  for (const [i, {release}] of stages.entries()) {
+    const before = stages[i - 1];
+    const step = before === undefined ? undefined : flagStep(before.release, release, flags);
+    if (before === undefined || step === undefined) continue;
+    const hop = unchanged(upgrade, step);
+    const failure = await runs.failureOf(hop, setting);
+    if (failure?.exit === undefined) continue;
+    const changed = await runs.failureOf({...upgrade, route: hop.route}, setting);
+    const deciding = Object.fromEntries(PROPERTY_NAMES.map((name) => [name, valuesIn(runs.allowed, name)]));
+    const way = {
+      setting,
+      seed: runs.firstSeed,
+      failure,
+      deciding: deciding as unknown as Deciding,
+      conditions: [],
+      similar: [],
+    };
+    const cause: Cause = {ids: [], isProven: false, ways: [way]};
+    problems.push({
+      cause,
+      condition: undefined,
+      what: problemOf(cause, hop),
+      flags: step,
+      workaround: changed?.exit?.message === failure.exit.message ? undefined : {advice: flagAdvice(step)},
+    });
+  }
+  return problems;
+}
+
+export function safetyOf(problems: readonly Problem[], undecided: readonly string[]): Safety {
+  if (problems.length === 0) return undecided.length === 0 ? 'no-problem-found' : 'undecided';
+  return problems.some(({condition}) => condition === undefined) ? 'not-safe' : 'not-safe-if';
+}

@@ -1,0 +1,61 @@
+// commands/upgrade/check-on-real.ts: the upgrades of an answer on real servers, to see whether they agree with the simulation.
+import type {Problem, UpgradeAnswer} from './answer.ts';
+import type {WalkFailure} from './failure.ts';
+import type {Stage} from './route.ts';
+import type {Upgrade} from './runs.ts';
+import {unchanged} from './runs.ts';
+import type {Setting} from './setting.ts';
+import {usualIn} from './setting.ts';
+import {failureOf} from './walk.ts';
+
+/** Real binaries by release. */
+export type Binaries = Readonly<Record<string, string>>;
+
+export interface RealRun {
+  readonly upgrade: Upgrade;
+  readonly setting: Setting;
+  /** What it should show. Undefined: it is the recommended route, which should pass. */
+  readonly problem: Problem | undefined;
+  /** Releases without a binary. If there is one, nothing was run. */
+  readonly missing: readonly string[];
+  readonly failure: WalkFailure | undefined;
+  /** It has a result, and that is not the simulated one. */
+  readonly differs: boolean;
+}
+
+export const releasesWithoutBinary = (route: readonly Stage[], etcd: Binaries): string[] =>
+  route.map(({release}) => release).filter((release) => etcd[release] === undefined);
+
+/** Runs the recommended route, and the original route in each problem. */
+export async function checkOnReal(
+  {upgrade, problems, allowed, recommended}: UpgradeAnswer,
+  etcd: Binaries,
+): Promise<RealRun[]> {
+  const wanted = [
+    // Without a recommended route, a problem remains on each: there is nothing that must pass.
+    ...(recommended === undefined
+      ? []
+      : [{upgrade: {...upgrade, route: recommended}, setting: usualIn(allowed), problem: undefined}]),
+    ...problems.map((problem) => ({
+      upgrade:
+        problem.flags === undefined
+          ? {...upgrade, route: problem.foundOn ?? upgrade.route}
+          : unchanged(upgrade, problem.flags),
+      setting: problem.cause.ways[0].setting,
+      problem,
+    })),
+  ];
+  const runs: RealRun[] = [];
+  for (const run of wanted) {
+    const missing = releasesWithoutBinary(run.upgrade.route, etcd);
+    const failure = missing.length > 0 ? undefined : await failureOf({...run.upgrade, setting: run.setting}, {etcd});
+    const hasResult = missing.length === 0 && failure?.isUndecided !== true;
+    runs.push({
+      ...run,
+      missing,
+      failure,
+      differs: hasResult && (failure === undefined) !== (run.problem === undefined),
+    });
+  }
+  return runs;
+}

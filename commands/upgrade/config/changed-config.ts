@@ -1,0 +1,232 @@
+// commands/upgrade/config/changed-config.ts: the configuration that a member needs for another release, and what that release does with the unchanged one.
+import {must} from '../../../base/assert.ts';
+import {flagsWith} from '../../../server-core/release/flag-forms.ts';
+import type {UserFlags} from '../flags.ts';
+import {formsByFlag} from '../flags.ts';
+import type {FileDiff} from './diff.ts';
+import {diffOf} from './diff.ts';
+import type {Edit, NewSetting} from './edit.ts';
+import {addition, edited, newSetting, removal, replacement, sectionOf, settingText} from './edit.ts';
+import type {ConfigSetting, MemberConfig, Source} from './member-config.ts';
+import {configsOf} from './read-config.ts';
+import type {Remark} from './rules.ts';
+import {countingSettings, isOn, readingOf, usesFile} from './rules.ts';
+
+export interface WantedChange {
+  readonly from: string;
+  readonly to: string;
+  /** Flags by name, without dashes. They replace settings of the same name. */
+  readonly added?: UserFlags;
+  readonly removed?: readonly string[];
+}
+
+/** What the new release does with a setting of the unchanged configuration. */
+export interface SettingChange extends Remark {
+  /** What takes its place, as it is written in this form: `ETCD_FEATURE_GATES=InitialCorruptCheck=true`. Empty: it is removed. */
+  readonly by: readonly string[];
+  /** The protection that a member loses without the change, although it starts. */
+  readonly loses?: string;
+}
+
+/** A setting with which a member exits or loses a protection. Flags of a command line are not here: the simulation shows what they do. */
+export interface ConfigProblem extends SettingChange {
+  readonly release: string;
+}
+
+export interface ChangedConfig {
+  readonly from: string;
+  readonly to: string;
+  /** For the next change. */
+  readonly config: MemberConfig;
+  /** Of `config.path`, with secrets: never print it. */
+  readonly text: string;
+  /** Of all files; empty if nothing changes. */
+  readonly diff: string;
+  readonly diffs: readonly FileDiff[];
+  readonly rejected: readonly SettingChange[];
+  readonly warned: readonly SettingChange[];
+  readonly ignored: readonly SettingChange[];
+  /** Settings that the old release ignores, and that have an effect in the new one. */
+  readonly awakened: readonly ConfigSetting[];
+  /** Changes that the diff lacks, because their place in the text is not known: `add --max-learners=2`. */
+  readonly byHand: readonly string[];
+  /** JSON has no text of a file. */
+  readonly toJSON: () => object;
+}
+
+const PROTECTIONS: readonly (readonly [RegExp, string])[] = [
+  [/initial-corrupt-check|InitialCorruptCheck=[t1]/i, 'the check for corruption at its start'],
+  [/corrupt-check-time/, 'the periodic check for corruption'],
+  [/compact-hash-check-enabled|CompactHashCheck=[t1]/i, 'the comparison of hashes after compactions'],
+  [/lease-checkpoint|LeaseCheckpoint\w*=[t1]/i, 'the checkpoints of leases'],
+  [/^auto-compaction-retention/, 'automatic compaction'],
+  [/skip-client-san/, 'the connections of peers whose certificate has another address'],
+  [/ca-file|cert-auth|crl-file|cert-allowed/, 'a check of certificates'],
+  [/^(cipher-suites|tls-m..-version|host-whitelist)/, 'a limit on its connections'],
+];
+
+const MODE = 'auto-compaction-mode';
+
+export function changedConfig(config: MemberConfig, {from, to, added = {}, removed = []}: WantedChange): ChangedConfig {
+  const {settings} = config;
+  const [old, next] = [readingOf(settings, from), readingOf(settings, to)];
+  const counting = countingSettings(settings);
+  const isNew = ({setting, effect}: Remark): boolean =>
+    !old.remarks.some((one) => one.setting === setting && one.effect === effect);
+  const remarks = next.remarks.filter(isNew);
+  const forms = formsByFlag(to, {...next.flags, ...old.flags});
+  // Releases disagree about an empty mode.
+  if (
+    remarks.some(
+      ({setting}) =>
+        counting.includes(setting) &&
+        (setting.name === MODE
+          ? setting.value === ''
+          : setting.name === 'auto-compaction-retention' && setting.name in old.flags),
+    ) &&
+    !(MODE in next.flags)
+  )
+    forms.set(MODE, [{name: MODE, text: 'periodic'}]);
+  const kept = [...forms].filter(([name]) => !removed.includes(name));
+  const wanted = {...flagsWith(kept.flatMap(([, all]) => all)), ...added};
+  const formsFor = (setting: ConfigSetting) => {
+    if (!counting.includes(setting) || isShadowed(setting, settings)) return [];
+    return setting.name === 'auto-compaction-retention' && !(MODE in old.flags)
+      ? [...(forms.get(setting.name) ?? []), ...(forms.get(MODE) ?? [])]
+      : (forms.get(setting.name) ?? []);
+  };
+  const outdated = settings.filter(
+    (setting) =>
+      remarks.some((one) => one.setting === setting) ||
+      (counting.includes(setting) &&
+        (removed.includes(setting.name) ||
+          (setting.name in next.flags && wanted[setting.name] !== next.flags[setting.name]) ||
+          (setting.name in added && added[setting.name] !== setting.value))),
+  );
+  const writer = new Writer(config, to, outdated);
+  for (const [name, value] of Object.entries(wanted)) {
+    const isThere =
+      counting.some((one) => one.name === name && !outdated.includes(one)) &&
+      (next.flags[name] === value || added[name] === value);
+    const origin = outdated.findLast(
+      (one) => one.name === name && counting.includes(one) && !isShadowed(one, settings),
+    );
+    if (!isThere)
+      writer.write(name, value, origin ?? outdated.find((one) => formsFor(one).some((form) => form.name === name)));
+  }
+  const texts = writer.finish(from === to ? undefined : imageEdit(config, to));
+  const changed = must(
+    configsOf(config.files.map((file, i) => ({...file, text: texts[i] ?? ''})))[0],
+    'a changed configuration is one',
+  );
+  const diffs = config.files.filter(({text}, i) => texts[i] !== text).map((file) => diffOf(config, changed, file));
+  const changes = remarks.map((remark): SettingChange => {
+    const {source, name, value} = remark.setting;
+    const by = formsFor(remark.setting)
+      .flatMap((form) => newSetting(source, to, form.name, form.text) ?? [])
+      .map(settingText);
+    const isLost =
+      remark.effect !== 'rejected' &&
+      name in old.flags &&
+      isOn(value) &&
+      !formsFor(remark.setting).some((form) => next.flags[form.name]?.includes(form.text));
+    const loses = isLost ? PROTECTIONS.find(([pattern]) => pattern.test(`${name}=${value}`))?.[1] : undefined;
+    return {...remark, by, ...(loses === undefined ? {} : {loses})};
+  });
+  const shown = {
+    from,
+    to,
+    diff: diffs.map(({diff}) => diff).join(''),
+    diffs,
+    rejected: changes.filter(({effect}) => effect === 'rejected'),
+    warned: changes.filter(({effect}) => effect === 'warned'),
+    ignored: changes.filter(({effect}) => effect === 'ignored'),
+    awakened: old.remarks
+      .map(({setting}) => setting)
+      .filter((one) => one.name in next.flags && next.remarks.every(({setting}) => setting !== one)),
+    byHand: writer.byHand,
+  };
+  return {...shown, config: changed, text: changed.text, toJSON: () => ({path: config.path, ...shown})};
+}
+
+const isShadowed = ({source, name}: ConfigSetting, all: readonly ConfigSetting[]): boolean =>
+  source === 'variable' && all.some((one) => one.source === 'flag' && one.name === name);
+
+/** The tag keeps its style: 3.5.16-0 -> 3.6.14-0. A digest would select the old image. */
+function imageEdit({image, text}: MemberConfig, release: string): Edit | undefined {
+  if (image?.span === undefined) return undefined;
+  const [, repository = '', tag = ''] = /^(.*?)(?::([^/:@]*))?(?:@.*)?$/.exec(image.name) ?? [];
+  const [, prefix = '', suffix = ''] = /^(v?)\d+\.\d+(?:\.\d+)?(.*)$/.exec(tag) ?? [];
+  const {start, end} = image.span;
+  const name = `${repository}:${prefix}${release}${suffix.replace(/^-\d+$/, '-0')}`;
+  return {start, end, text: text.slice(start, end).replace(image.name, () => name)};
+}
+
+/** Collects the edits of all files. Outdated settings that nothing replaces are removed at the end. */
+class Writer {
+  readonly byHand: string[] = [];
+  private readonly config: MemberConfig;
+  private readonly release: string;
+  private readonly outdated: readonly ConfigSetting[];
+  private readonly replaced = new Set<ConfigSetting>();
+  private readonly edits: (Edit & {readonly path: string})[] = [];
+
+  constructor(config: MemberConfig, release: string, outdated: readonly ConfigSetting[]) {
+    this.config = config;
+    this.release = release;
+    this.outdated = outdated;
+  }
+
+  /** In the place of `origin`, if that is free. */
+  write(name: string, value: string, origin: ConfigSetting | undefined): void {
+    const setting = newSetting(origin?.source ?? this.usualSource(), this.release, name, value);
+    if (setting === undefined) return;
+    const isFree = origin !== undefined && !this.replaced.has(origin) && sectionOf(origin) === sectionOf(setting);
+    if (!isFree || origin.span === undefined) return this.add(setting, origin);
+    this.replaced.add(origin);
+    this.edits.push({path: origin.path, ...replacement(this.textOf(origin), origin, origin.span, setting)});
+  }
+
+  /** The new text of each file. */
+  finish(image: Edit | undefined): string[] {
+    for (const setting of this.outdated.filter((one) => !this.replaced.has(one))) {
+      if (setting.span === undefined) this.byHand.push(`remove ${setting.written}`);
+      else this.edits.push({path: setting.path, ...removal(this.textOf(setting), setting.span)});
+    }
+    if (image !== undefined) this.edits.push({path: this.config.path, ...image});
+    return this.config.files.map(({path, text}) =>
+      edited(
+        text,
+        this.edits.filter((edit) => edit.path === path),
+      ),
+    );
+  }
+
+  private add(setting: NewSetting, origin: ConfigSetting | undefined): void {
+    const staying = this.config.settings.filter(
+      (one) =>
+        one.source === setting.source &&
+        one.span !== undefined &&
+        (!this.outdated.includes(one) || this.replaced.has(one)),
+    );
+    const siblings = staying.filter((one) => sectionOf(one) === sectionOf(setting));
+    const other =
+      siblings.find((one) => one === origin) ?? siblings.at(-1) ?? staying.findLast((one) => sectionOf(one) === '');
+    if (other?.span === undefined) this.byHand.push(`add ${settingText(setting)}`);
+    else this.edits.push({path: other.path, ...addition(this.textOf(other), other, other.span, setting)});
+  }
+
+  private usualSource(): Source {
+    const {settings, form} = this.config;
+    if (usesFile(settings)) return 'key';
+    const hasVariables = form === 'environment' || settings.some(({source}) => source === 'variable');
+    return hasVariables && settings.every(({source}) => source !== 'flag') ? 'variable' : 'flag';
+  }
+
+  private textOf({path}: ConfigSetting): string {
+    return must(
+      this.config.files.find((file) => file.path === path),
+      'a setting is in a file',
+    ).text;
+  }
+}

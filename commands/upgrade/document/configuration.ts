@@ -1,0 +1,118 @@
+// commands/upgrade/document/configuration.ts: what an answer says about the user's configuration: settings that a release rejects, ignores, or begins to read.
+import {groupBy} from '../../../base/group-by.ts';
+import {printable} from '../../../base/printable.ts';
+import {listed} from '../../../reports/format.ts';
+import type {UpgradeAnswer} from '../answer.ts';
+import type {ChangedConfig, SettingChange} from '../config/changed-config.ts';
+import type {ConfigSetting, MemberConfig} from '../config/member-config.ts';
+import {isOn, readingOf, usesFile} from '../config/rules.ts';
+import type {Problem} from '../solve.ts';
+import type {AnswerSection} from './document.ts';
+import {bullets} from './document.ts';
+
+const FORMS: Readonly<Record<MemberConfig['form'], string>> = {
+  'static-pod': 'a static pod',
+  'config-file': "etcd's configuration file",
+  environment: 'an environment file',
+  'systemd-unit': 'a systemd unit',
+  'command-line': 'a command line',
+};
+
+function fixOf({by, setting: {written}}: SettingChange): string {
+  if (by.length === 0) return `remove ${written}`;
+  const settings = listed(by.map((one) => `\`${one}\``));
+  return by.some((one) => one.split(/[=:]/)[0] === written)
+    ? `set ${settings}`
+    : `use ${settings} instead of ${written}`;
+}
+
+/** For the verdict. Members with the same setting are one problem. */
+export function configProblemsOf({
+  configProblems = [],
+}: UpgradeAnswer): Pick<Problem, 'condition' | 'what' | 'workaround'>[] {
+  const groups = groupBy(configProblems, ({release, setting}) => `${release} ${setting.written}`);
+  return [...groups.values()].flatMap(([first]) => {
+    if (first === undefined) return [];
+    const fix = printable(fixOf(first));
+    const advice = `${fix.charAt(0).toUpperCase()}${fix.slice(1)} before a member starts with ${first.release}`;
+    const condition = first.loses === undefined ? undefined : `a member must keep ${first.loses}`;
+    return [{condition, what: effectOf(first, first.release), workaround: {advice}}];
+  });
+}
+
+function effectOf({effect, message, loses, setting, by}: SettingChange, release: string): string {
+  if (effect === 'rejected') return `${release} exits with "${message}"`;
+  const ignores = `${release} ignores it ${effect === 'warned' ? 'with a warning' : 'silently'}`;
+  if (loses !== undefined) return `${ignores}, and the member loses ${loses}`;
+  const endsV2 = setting.name === 'enable-v2' && isOn(setting.value) && by.length === 0;
+  return endsV2 ? `${ignores}, and clients of the v2 API stop working` : ignores;
+}
+
+/** Later changes have the lines of a changed text. */
+function placeIn({path, written}: ConfigSetting, configs: readonly MemberConfig[]): string {
+  const original = configs
+    .flatMap(({settings}) => settings)
+    .findLast((one) => one.path === path && one.written === written);
+  return `${written} (${path}${original === undefined ? '' : `:${original.line}`})`;
+}
+
+function changeItems(
+  {from, to, rejected, warned, ignored, awakened, byHand}: ChangedConfig,
+  configs: readonly MemberConfig[],
+): string[] {
+  return [
+    ...[...rejected, ...warned, ...ignored].map(
+      (change) =>
+        `${placeIn(change.setting, configs)}: ${effectOf(change, to)}. ${change.by.length === 0 ? 'Remove it' : `Use ${listed(change.by.map((one) => `\`${one}\``))}`}.`,
+    ),
+    ...awakened.map((setting) => `${placeIn(setting, configs)}: ${from} ignores it, and with ${to} it takes effect.`),
+    ...byHand.map((change) => `The diff for ${to} lacks one change; make it by hand: ${change}.`),
+  ];
+}
+
+function readItems({path, form, files, missingFiles, settings}: MemberConfig, release: string): string[] {
+  const others = files.slice(1).map((file) => file.path);
+  const unused = readingOf(settings, release).remarks.map(({setting}) => setting);
+  const turnedOff = unused.filter(({source}) => source !== 'key' && usesFile(settings));
+  const unknown = unused.filter((one) => !turnedOff.includes(one));
+  const names = (some: readonly ConfigSetting[]): string => [...new Set(some.map(({written}) => written))].join(' ');
+  return [
+    `${path} is ${FORMS[form]}${others.length === 0 ? '' : `, with ${listed(others)}`}.`,
+    ...(form === 'command-line' && settings.every(({source}) => source === 'flag')
+      ? ['A command line does not show ETCD_* variables. If the member has some, add their file with --config.']
+      : []),
+    ...missingFiles.map(
+      (missing) => `Not read: ${missing}, which is not here. If the machine has it, add a copy with --config.`,
+    ),
+    ...(turnedOff.length === 0 ? [] : [`The configuration file turns off ${names(turnedOff)}.`]),
+    ...(unknown.length === 0 ? [] : [`Without effect already on ${release}: ${names(unknown)}.`]),
+  ];
+}
+
+/** Each member has its own name, addresses and files. */
+const OWN = /^name$|-urls$|-file$|-dir$|^initial-cluster/;
+
+function differences(configs: readonly MemberConfig[], release: string): string[] {
+  const all = configs.map(({settings}) => readingOf(settings, release).flags);
+  const names = [...new Set(all.flatMap(Object.keys))].filter(
+    (name) => !OWN.test(name) && new Set(all.map((flags) => flags[name])).size > 1,
+  );
+  return names.length === 0
+    ? []
+    : [`The members differ in ${listed(names)}. All simulated members have the first value that was given.`];
+}
+
+export function configurationSection({configs = [], configChanges = [], upgrade}: UpgradeAnswer): AnswerSection {
+  const now = upgrade.now ?? upgrade.route[0]?.release ?? '';
+  const changes = configChanges.flatMap((change) => changeItems(change, configs));
+  const isChanged = configChanges.some(
+    ({rejected, warned, ignored}) => rejected.length + warned.length + ignored.length > 0,
+  );
+  const items = [
+    ...configs.flatMap((config) => readItems(config, now)),
+    ...differences(configs, now),
+    ...changes,
+    ...(isChanged ? ['The upgrade was simulated with these changes.'] : []),
+  ];
+  return {name: 'configuration', title: 'Your configuration', blocks: bullets(items.map(printable))};
+}

@@ -1,0 +1,172 @@
+// commands/upgrade/document/problems.ts: the problems of an upgrade: what happens, whom it affects, and what helps.
+import {bugLabel} from '../../../reports/format.ts';
+import {KNOWN_BUGS} from '../../../scenarios/known-bugs/catalogue.ts';
+import type {Problem, UpgradeAnswer} from '../answer.ts';
+import type {Cause, Occurrence} from '../explore.ts';
+import {isPossible} from '../explore.ts';
+import type {Stage} from '../route.ts';
+import type {Upgrade} from '../runs.ts';
+import type {Property, Setting} from '../setting.ts';
+import {PROPERTY_NAMES, usualIn, valuesIn} from '../setting.ts';
+import {conditionOf, extentOf, labelOf, reasonOf} from '../words.ts';
+import type {AnswerSection, Block, RouteRow} from './document.ts';
+import {paragraph} from './document.ts';
+
+const NO_WORKAROUND = 'None of the changes that were tried helps';
+
+/** In the order of the answer. The first problem that is not about flags has the table. */
+export function problemSections(answer: UpgradeAnswer): AnswerSection[] {
+  const {problems, upgrade} = answer;
+  const main = problems.find(({flags}) => flags === undefined);
+  return problems.flatMap((problem): AnswerSection[] => {
+    const isBrief = problem !== main && problem !== problems[0];
+    const blocks = isBrief ? [briefly(problem, upgrade)] : explanation(problem, answer);
+    return [
+      {
+        name: 'problem',
+        blocks: [
+          ...(problem === main ? [(upgrade.data === undefined ? table : tableForData)(problem, answer)] : []),
+          ...blocks,
+        ],
+      },
+    ];
+  });
+}
+
+export const pathText = (route: Upgrade['route']): string => route.map(({release}) => release).join(' -> ');
+
+/** The values of the property that decides, and the way around the problem. */
+function table({cause, workaround}: Problem, {upgrade, problems, allowed, recommended}: UpgradeAnswer): Block {
+  const usual = usualIn(allowed);
+  const [way] = cause.ways;
+  const [property = 'members'] = way.conditions;
+  const failing = way.deciding[property] as readonly string[];
+  const shown = valuesIn(allowed, property).filter(
+    (value) => property === 'past' || value === usual[property] || failing.includes(value),
+  );
+  const ways = problems.flatMap((one) => (one.foundOn === undefined ? one.cause.ways : []));
+  const rows: RouteRow[] = shown
+    .filter((value) => isPossible({...usual, [property]: value}, upgrade))
+    .map((value, i) => ({
+      path: i === 0 ? pathText(upgrade.route) : '',
+      ...labelOf(property, value),
+      result: failing.includes(value)
+        ? extentOf(way, allowed)
+        : resultOf({...usual, [property]: value}, property, ways, upgrade),
+    }));
+  if (workaround?.route !== undefined) {
+    const [value = ''] = failing;
+    const {label} = labelOf(property, value);
+    const by = workaround.by === undefined ? '' : `, ${workaround.by}`;
+    // Only the recommended route is known to pass as a whole.
+    const result = recommended !== undefined || isAlone(problems) ? 'ok' : 'avoids this problem';
+    rows.push({path: `${routeText(recommended ?? workaround.route)}${by}`, label, result});
+  }
+  return {kind: 'routes', rows};
+}
+
+/** No other problem can remain after the workaround of the first: flags are changed in all runs. */
+const isAlone = (problems: readonly Problem[]): boolean =>
+  problems.filter(({flags}) => flags === undefined).length <= 1;
+
+/** There is only one cluster, the user's. */
+function tableForData({condition, workaround}: Problem, {upgrade, recommended}: UpgradeAnswer): Block {
+  const label = 'your cluster';
+  const failing = {path: pathText(upgrade.route), label, result: condition === undefined ? 'fails' : 'can fail'};
+  const route = workaround?.by === undefined ? recommended : workaround.route;
+  if (route === undefined || workaround?.route === undefined) return {kind: 'routes', rows: [failing]};
+  const by = workaround.by === undefined ? '' : `, ${workaround.by}`;
+  return {kind: 'routes', rows: [failing, {path: `${routeText(route)}${by}`, label, result: 'ok'}]};
+}
+
+/** What an operator does on a release before the upgrade continues, in a few words. */
+const DONE: Readonly<Record<Exclude<keyof Stage, 'release'>, string>> = {
+  again: 'one more restart',
+  snapshot: 'snapshot',
+  emptiesV2: 'without v2 keys',
+  servesV2: '--enable-v2',
+  urls: 'member update',
+};
+
+export const doneOn = (stage: Stage): string[] =>
+  Object.entries(DONE).flatMap(([what, text]) => (stage[what as keyof typeof DONE] ? [text] : []));
+
+/** `3.5.16 -> 3.5.33 (one more restart) -> 3.6.14`. */
+export const routeText = (route: Upgrade['route']): string =>
+  route
+    .map((stage) => {
+      const done = doneOn(stage);
+      return done.length === 0 ? stage.release : `${stage.release} (${done.join(', ')})`;
+    })
+    .join(' -> ');
+
+/** A value that does not fail alone can fail together with another one. */
+function resultOf(setting: Setting, property: Property, ways: readonly Occurrence[], upgrade: Upgrade): string {
+  const isIn = ({deciding}: Occurrence, name: Property) =>
+    (deciding[name] as readonly string[]).includes(setting[name]);
+  if (ways.some((way) => PROPERTY_NAMES.every((name) => isIn(way, name)))) return 'fails';
+  const partly = ways.find(
+    (way) => way.setting[property] === setting[property] && way.conditions.includes(property) && !isIn(way, property),
+  );
+  const other = partly ?? ways.find((way) => isIn(way, property) && way.conditions.includes(property));
+  if (other === undefined) return 'ok';
+  const rest = {...other, conditions: other.conditions.filter((name) => name !== property)};
+  const condition = conditionOf(rest, upgrade);
+  return condition === undefined ? 'fails' : `ok, except if ${condition}`;
+}
+
+/** A cause can have several ways, and the headline names the first. */
+function otherConditions({ways}: Cause, first: string | undefined, upgrade: Upgrade): string[] {
+  if (first === undefined) return [];
+  const texts = ways.slice(1).flatMap((way) => conditionOf(way, upgrade) ?? []);
+  return [...new Set(texts)].filter((text) => text !== first);
+}
+
+function explanation(
+  {cause, condition, what, flags, workaround}: Problem,
+  {upgrade, problems}: UpgradeAnswer,
+): Block[] {
+  // The verdict has the advice; that about flags is too long to repeat.
+  if (flags !== undefined) {
+    const change =
+      workaround === undefined
+        ? `${NO_WORKAROUND}.`
+        : 'Change the flags as said above. This was tried, and the member starts.';
+    return [paragraph(`${what}.`, 'Problem'), paragraph(change, 'Workaround')];
+  }
+  const result = isAlone(problems) ? 'it passes' : 'it avoids this problem';
+  const advice =
+    workaround === undefined ? `${NO_WORKAROUND}.` : `${workaround.advice}. This was tried, and ${result}.`;
+  return [
+    paragraph(`${what}.`, 'Problem'),
+    ...otherConditions(cause, condition, upgrade).map((text) => paragraph(`It also happens if ${text}.`)),
+    paragraph(knownBugText(cause)),
+    ...(upgrade.data === undefined ? affected(cause) : []).map((text) => paragraph(text, 'Affected')),
+    paragraph(advice, 'Workaround'),
+    ...(workaround === undefined ? unconfirmed(cause).map((text) => paragraph(text)) : []),
+  ];
+}
+
+const bugsOf = ({ids}: Cause) => ids.flatMap((id) => KNOWN_BUGS.get(id) ?? []);
+const affected = (cause: Cause): string[] => bugsOf(cause).map(({affects}) => affects);
+const unconfirmed = (cause: Cause): string[] =>
+  bugsOf(cause).map((bug) => `Recommended for this bug, but not confirmed here: ${bug.workaround}`);
+
+/** `Known bug: etcd #19557.` */
+function knownBugText(cause: Cause): string {
+  const {ids, isProven} = cause;
+  if (ids.length === 0) return `${reasonOf(cause) ?? 'No known bug explains it'}.`;
+  const names = ids.map((id) => bugLabel(id) ?? `"${KNOWN_BUGS.get(id)?.title}"`);
+  const isByDesign = ids.every((id) => KNOWN_BUGS.get(id)?.isByDesign === true);
+  if (isByDesign) return `By design, not a bug: ${names.join(' and ')}. See etcdsim known-bugs show ${ids[0]}`;
+  const proof = isProven ? 'the same upgrades pass if only this is fixed' : 'possibly';
+  return `Known bug: ${names.join(' and ')} (${proof}). See etcdsim known-bugs show ${ids[0]}`;
+}
+
+/** Another problem of the same upgrade, in a few lines. The verdict has its advice. */
+function briefly({cause, condition, what, flags, foundOn}: Problem, upgrade: Upgrade): Block {
+  const conditions = [...(condition === undefined ? [] : [condition]), ...otherConditions(cause, condition, upgrade)];
+  const name = foundOn === undefined ? 'Problem' : 'Problem after that';
+  const intro = conditions.length === 0 ? name : `${name} if ${conditions.join(', or if ')}`;
+  return paragraph(`${what}.${flags === undefined ? ` ${knownBugText(cause)}` : ''}`, intro);
+}

@@ -1,0 +1,133 @@
+// commands/upgrade/document/scope.ts: the limits of an answer: what was tried, what was assumed, and what was not tried.
+import {leftOutLines} from '../../../history/left-out.ts';
+import {counted, listed} from '../../../reports/format.ts';
+import {minorOf} from '../../../server-core/release/release.ts';
+import type {UpgradeAnswer} from '../answer.ts';
+import {isOnlySnapshot} from '../cluster-facts.ts';
+import {uncheckedFlags} from '../flags.ts';
+import {stagesFrom} from '../route.ts';
+import type {Upgrade} from '../runs.ts';
+import type {Allowed} from '../setting.ts';
+import {PROPERTIES, valuesIn} from '../setting.ts';
+import type {AnswerSection, Block, Circumstances} from './document.ts';
+import {paragraph} from './document.ts';
+
+export function scopeSection(
+  answer: UpgradeAnswer,
+  {isReleaseAssumed, hasPlan = false, notes = []}: Circumstances,
+): AnswerSection {
+  const {upgrade} = answer;
+  const [first] = upgrade.route;
+  const hasData = upgrade.data !== undefined;
+  // A snapshot has no log, so clusters without the user's data stand for it, too.
+  const isSnapshot = hasData && answer.facts?.cannotShow.includes('log') === true;
+  const assumed = [
+    ...(hasData && !isSnapshot
+      ? []
+      : [`the cluster was created on ${first?.release}. Was it older? Add --was with its earlier releases.`]),
+    ...(isReleaseAssumed === true ? [`your members run ${upgrade.now}. If they do not, add --from.`] : []),
+  ];
+  const blocks = [
+    ...(isSnapshot ? triedWithSnapshot(answer) : hasData ? triedWithData(answer) : tried(answer)),
+    ...assumed.map((text) => paragraph(text, 'Assumed')),
+    ...notes.map((text) => paragraph(text)),
+    paragraph(`${listed(notTried(upgrade))}.`, 'Not tried'),
+    ...leftOutLines(answer.leftOut).map((line) => paragraph(`${line}.`, 'Omitted')),
+    ...flagNotes(upgrade),
+    ...nextStep(answer, hasPlan),
+  ];
+  return {name: 'scope', blocks};
+}
+
+function tried({settings, runCount, allowed, facts}: UpgradeAnswer): Block[] {
+  const limits = limitsOf(allowed);
+  return [
+    paragraph(
+      `${counted(runCount, 'simulated upgrade')}. ${settings.ok} of ${settings.run} settings pass: sizes, pasts and uses of the cluster, the order of ` +
+        'the members, crashes and membership changes on the way, each alone and in the pairs that affect each other.',
+      'Tried',
+    ),
+    ...(limits.length === 0
+      ? []
+      : [
+          paragraph(
+            `${limits.join(' ')}.`,
+            facts?.members === undefined ? 'Only what you chose was tried' : 'Only what fits your cluster was tried',
+          ),
+        ]),
+  ];
+}
+
+/** The user's own data: its past is known, and everything happened to copies. */
+function triedWithData({runCount, allowed, facts}: UpgradeAnswer): Block[] {
+  if (isOnlySnapshot(facts))
+    return [
+      paragraph(
+        `${counted(runCount, 'simulated upgrade')} of the cluster that the snapshot came from: members on its database, and clusters with the logs that it can have. The file was only read.`,
+        'Tried',
+      ),
+    ];
+  const how =
+    valuesIn(allowed, 'first').length > 1
+      ? 'exactly as they are, and after more writes; in both orders, with and without a crash'
+      : 'exactly as they are, and after more writes; the leader last, and no restart or new member at the end (they are large)';
+  const text = `${counted(runCount, 'simulated upgrade')} of copies of your data directories, ${how}. The directories were only read, not changed.`;
+  return [paragraph(text, 'Tried')];
+}
+
+function triedWithSnapshot({runCount}: UpgradeAnswer): Block[] {
+  const text = `${counted(runCount, 'simulated upgrade')}: of members on copies of your database, with logs that etcdsim made, and of clusters that fit what was read.`;
+  return [paragraph(text, 'Tried')];
+}
+
+function notTried({data, flags}: Upgrade): string[] {
+  return [
+    'TLS',
+    data === undefined ? 'databases above 100 MB' : 'your own clients',
+    Object.keys(flags).length === 0
+      ? 'your flags (add --config or --flags: a release can reject them)'
+      : 'flags that you did not give',
+  ];
+}
+
+function nextStep({upgrade: {data, route}, safety}: UpgradeAnswer, hasPlan: boolean): Block[] {
+  if (safety === 'no-problem-found' && hasPlan) return [];
+  if (safety === 'no-problem-found')
+    return [
+      paragraph(
+        'etcdctl snapshot save backup.db. Then move one member at a time; --plan has the steps.',
+        'Before you start',
+      ),
+    ];
+  if (data !== undefined) return [];
+  return [paragraph(`etcdsim upgrade --to ${route.at(-1)?.release} --data-dir /var/lib/etcd`, 'Your own data')];
+}
+
+/** What the user has excluded from the search, as options. */
+function limitsOf(allowed: Allowed): string[] {
+  const options = {members: '--members', past: '--history', use: '--use'} as const;
+  return (['members', 'past', 'use'] as const).flatMap((name) => {
+    const values = valuesIn(allowed, name);
+    return values.length === PROPERTIES[name].length ? [] : [`${options[name]} ${values.join(',')}`];
+  });
+}
+
+/** What the simulation does not do with the user's flags. */
+function flagNotes({route, now, flags}: Upgrade): Block[] {
+  const stages = stagesFrom(route, now).map(({release}) => release);
+  const names = uncheckedFlags(stages[0] ?? '', flags);
+  const leaves35 = stages.some((release, i) => minorOf(release) === '3.5' && (stages[i + 1] ?? release) > release);
+  const hasV2 = names.includes('--enable-v2') && leaves35;
+  return [
+    ...(names.length === 0
+      ? []
+      : [paragraph(`${names.join(' ')}. Only whether each release has them was checked.`, 'Not simulated')]),
+    ...(hasV2
+      ? [
+          paragraph(
+            'If clients have written with the v2 API, 3.6 does not start. The plan has the command that checks it.',
+          ),
+        ]
+      : []),
+  ];
+}

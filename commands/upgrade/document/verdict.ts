@@ -1,0 +1,142 @@
+// commands/upgrade/document/verdict.ts: the first lines of an answer. They must be enough to decide.
+import {counted} from '../../../reports/format.ts';
+import {hopOf} from '../../../scenarios/operations/paths.ts';
+import {compareReleases, isSince, releaseOf} from '../../../server-core/release/release.ts';
+import type {Problem, Safety, UpgradeAnswer} from '../answer.ts';
+import {stagesFrom} from '../route.ts';
+import type {Upgrade} from '../runs.ts';
+import {configProblemsOf} from './configuration.ts';
+import type {Circumstances, Verdict} from './document.ts';
+import {bullets} from './document.ts';
+import {minimumText, regressionsOf} from './notes.ts';
+import {pathText, routeText} from './problems.ts';
+import {stateText} from './read.ts';
+
+const WORDS: Readonly<Record<Safety, string>> = {
+  'no-problem-found': 'NO PROBLEM FOUND',
+  'not-safe-if': 'NOT SAFE',
+  'not-safe': 'NOT SAFE',
+  undecided: 'UNDECIDED',
+};
+
+/** Something that makes the upgrade unsafe. */
+interface Reason {
+  /** Undefined: for every cluster. */
+  readonly condition: string | undefined;
+  /** What to do, or else what happens. */
+  readonly text: string;
+  /** The index of the stage that fails. */
+  readonly stage: number;
+}
+
+export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstances): Verdict {
+  const {safety, upgrade, notes, states = []} = answer;
+  const need = downgradeNeed(upgrade);
+  const reasons = reasonsOf(answer);
+  // What every cluster needs decides the verdict. It is listed in the order in which it is done.
+  const certain = reasons.filter(({condition}) => condition === undefined).sort((a, b) => a.stage - b.stage);
+  // What every cluster must do anyway, alone or as the start of longer advice, is not said again.
+  const isCovered = (one: Reason): boolean =>
+    certain.some(({text}) => text.startsWith(`${one.text};`) || (text === one.text && one.condition !== undefined));
+  const conditional = reasons.filter(({condition}) => condition !== undefined);
+  const [first, ...others] = [...certain, ...conditional].filter((one) => !isCovered(one));
+  const items = [
+    // In the headline, the need of a downgrade has the place of the advice.
+    ...(need === undefined || first === undefined ? [] : [`${first.text}.`]),
+    ...states.filter(({preventsVerdict}) => preventsVerdict).map(stateText),
+    ...others.filter(({text, condition}) => condition !== undefined || text !== first?.text).map(also),
+    ...passingRoute(answer),
+    ...outdatedLists(answer),
+    ...whyUndecided(answer),
+    ...(need === undefined
+      ? []
+      : [
+          `Without ${need.replace(', and then', ' and')}, members of the older release do not start.${hasPlan ? '' : ' Add --plan for the steps.'}`,
+        ]),
+    ...(notes?.minimumPatches ?? []).filter(({isMet}) => !isMet).map(minimumText),
+    ...regressionWarning(answer),
+  ];
+  return {safety, headline: headlineOf(answer, first, need), blocks: bullets([...new Set(items)])};
+}
+
+function headlineOf({safety, upgrade}: UpgradeAnswer, reason: Reason | undefined, need: string | undefined): string {
+  if (reason === undefined) {
+    const start = `${WORDS[safety]}  ${pathText(upgrade.route)}`;
+    return need === undefined
+      ? start
+      : `${start}, ${safety === 'no-problem-found' ? 'but only with' : 'which needs'} ${need}`;
+  }
+  const start = reason.condition === undefined ? 'NOT SAFE.' : `NOT SAFE IF ${reason.condition}.`;
+  return need === undefined ? `${start} ${reason.text}.` : `${start} It needs ${need}.`;
+}
+
+function reasonsOf(answer: UpgradeAnswer): Reason[] {
+  const {route} = answer.upgrade;
+  const reason = (
+    {condition, what, workaround}: Pick<Problem, 'condition' | 'what' | 'workaround'>,
+    stage: number,
+  ): Reason => ({
+    condition,
+    text: workaround?.advice ?? `No workaround was found: ${what}`,
+    stage,
+  });
+  // Flags change together with the binary, so after all that is done on the release before.
+  const stageOf = ({flags, cause}: Problem): number =>
+    flags === undefined ? cause.ways[0].failure.stage : route.findIndex(({release}) => release === flags.release) + 0.5;
+  return [
+    ...answer.problems.map((problem) => reason(problem, stageOf(problem))),
+    ...configProblemsOf(answer).map((problem) => reason(problem, route.length)),
+  ];
+}
+
+/** The recommended route, unless the advice for a single problem describes all of it. */
+function passingRoute({problems, recommended, upgrade}: UpgradeAnswer): string[] {
+  if (problems.some(({workaround}) => workaround === undefined || workaround.by !== undefined)) return [];
+  if (recommended === undefined)
+    return problems.length < 2 ? [] : ['No route was found on which all of this passes together.'];
+  const textOf = (route: Upgrade['route']): string => routeText(stagesFrom(route, upgrade.now));
+  const [only, ...others] = problems;
+  const described = (others.length === 0 ? only?.workaround?.route : undefined) ?? upgrade.route;
+  return textOf(recommended) === textOf(described) ? [] : [`The route that passes: ${textOf(recommended)}`];
+}
+
+const outdatedLists = ({renewsListsOn}: UpgradeAnswer): string[] =>
+  renewsListsOn === undefined
+    ? []
+    : [
+        `On ${renewsListsOn}, restart every member once more. Otherwise, one of them can later list the others without names or client URLs (etcd #19557).`,
+      ];
+
+const also = ({condition, text}: Reason): string =>
+  `${condition === undefined ? 'Also' : `Also if ${condition}`}: ${text}.`;
+
+/** The runs do not show regressions. Those with a fix decide which patch to take. */
+function regressionWarning(answer: UpgradeAnswer): string[] {
+  const all = regressionsOf(answer);
+  const fixes = all.flatMap(({fixedIn}) => fixedIn ?? []).sort((a, b) => compareReleases(releaseOf(a), releaseOf(b)));
+  if (fixes.length === 0) return [];
+  const which = fixes.length < all.length ? `${fixes.length} of them` : all.length === 1 ? 'it' : 'them';
+  const fix = ` ${fixes.at(-1)} fixes ${which}.`;
+  return [
+    `${answer.notes?.to} has ${counted(all.length, 'bug')} that ${answer.notes?.from} has not (see below).${fix}`,
+  ];
+}
+
+/** Without it, members of the older minor do not start on the data. Undefined: the route has no such step. */
+function downgradeNeed({route, now}: Upgrade): string | undefined {
+  const stages = stagesFrom(route, now).map(({release}) => release);
+  const left = stages.filter((release, i) => hopOf(release, stages[i + 1] ?? release) === 'down');
+  const needs = left.map((release) =>
+    isSince(release, '3.6.0') ? 'a downgrade job (etcdctl downgrade enable)' : '--next-cluster-version-compatible',
+  );
+  return needs.length === 0 ? undefined : [...new Set(needs)].join(', and then ');
+}
+
+function whyUndecided({safety, undecided: all, states = [], unsimulatedFlags = []}: UpgradeAnswer): string[] {
+  const undecided = all.filter((text) => !states.some(({what}) => what === text));
+  const [reason] = undecided;
+  if (reason !== undefined) return [`${counted(undecided.length, 'run')} without a result: ${reason}`];
+  if (unsimulatedFlags.length === 0) return [];
+  const result = safety === 'undecided' && all.length === 0 ? ' The runs without found no problem.' : '';
+  return [`etcdsim does not simulate ${unsimulatedFlags.join(' ')}, which can change the result.${result}`];
+}

@@ -1,0 +1,234 @@
+// commands/upgrade/explore.ts: runs an upgrade in all settings, and finds for each problem its cause and the properties that decide whether a cluster
+// has it.
+import {must} from '../../base/assert.ts';
+import type {Repeat} from '../../explain/cause/prove-cause.ts';
+import {causeAmong, confirmCause} from '../../explain/cause/prove-cause.ts';
+import {symptomOf} from '../../history/findings/same-failure.ts';
+import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
+import {isOf0, isSince} from '../../server-core/release/release.ts';
+import {isV2Only} from '../../server-core/release/released.ts';
+import {hasActOf, mayHaveCaused, type WalkFailure} from './failure.ts';
+import {stagesFrom} from './route.ts';
+import type {Attempt, Failed, Runs, Upgrade} from './runs.ts';
+import type {Allowed, Property, Setting} from './setting.ts';
+import {allSettings, bundled, neighboursOf, PROPERTIES, PROPERTY_NAMES, usualIn} from './setting.ts';
+
+export type {Failed};
+
+/** The values of each property with which an upgrade fails, if the other properties are as in one failed run. */
+export type Deciding = {readonly [P in Property]: readonly Setting[P][]};
+
+/** A failed run, with the properties that decide whether a cluster fails like it. */
+export interface Occurrence extends Failed {
+  readonly deciding: Deciding;
+  /** Properties whose usual value does not fail. */
+  readonly conditions: readonly Property[];
+  /** Runs that differ in one property and fail, too. */
+  readonly similar: readonly Failed[];
+}
+
+/** Why an upgrade fails. */
+export interface Cause {
+  /** Known bugs: the upgrade passes without them. Empty: no known bug explains it. */
+  readonly ids: readonly string[];
+  /** False: variations of the run do not confirm the known bugs. */
+  readonly isProven: boolean;
+  readonly ways: readonly [Occurrence, ...Occurrence[]];
+}
+
+export interface Exploration {
+  readonly causes: readonly Cause[];
+  /** How many settings there are, how many of them were run, and how many of these passed. */
+  readonly settings: {readonly all: number; readonly run: number; readonly ok: number};
+}
+
+/** What a cluster that begins with etcd 2 can have been through, and what its clients can do. */
+const OF_2: {readonly past: readonly string[]; readonly use: readonly string[]} = {
+  past: ['fresh', 'replaced-member', 'forced-new'],
+  use: ['plain', 'health'],
+};
+
+/** Can a cluster have these properties on this way? */
+export function isPossible({members, past, use, trouble}: Setting, {route, by, now}: Upgrade): boolean {
+  const [first] = route;
+  const {release} = must(first, 'a route has a stage');
+  if (isV2Only(release) && !(OF_2.past.includes(past) && OF_2.use.includes(use))) return false;
+  if (isOf0(release) && (past !== 'fresh' || use !== 'plain' || trouble === 'back')) return false;
+  if (past === 'promoted-learner' && !isSince(release, '3.4.0')) return false;
+  if (trouble === 'learner') {
+    const hasLearners = stagesFrom(route, now).map((stage) => isSince(stage.release, '3.4.0'));
+    return hasLearners.includes(true) && hasLearners.includes(false);
+  }
+  // With the last member the cluster version rises, and then no member can go back.
+  return trouble !== 'back' || (by === 'in-place' && members !== '1');
+}
+
+/** The settings that an exploration tries; the usual one is the first. */
+export const possibleSettings = (upgrade: Upgrade, allowed: Allowed): Setting[] =>
+  allSettings(allowed).filter((setting) => isPossible(setting, upgrade));
+
+/** Runs the upgrade in every setting that no cause explains yet. */
+export async function explore(upgrade: Upgrade, runs: Runs): Promise<Exploration> {
+  const settings = possibleSettings(upgrade, runs.allowed);
+  const causes: Cause[] = [];
+  let [run, ok] = [0, 0];
+  const isOpen = (setting: Setting): boolean => !causes.some(({ways}) => ways.some((way) => isExplained(setting, way)));
+  const bundles = bundled(settings, usualIn(runs.allowed));
+  function* attempts(): Generator<Attempt> {
+    for (const {parts, whole} of bundles)
+      for (let i = 0; i < runs.seeds; i++)
+        for (const setting of parts.every(isOpen) && isOpen(whole) ? [whole] : parts.filter(isOpen))
+          yield {setting, seed: runs.firstSeed + i};
+  }
+  const passes = async (setting: Setting): Promise<boolean> => {
+    const found = await firstFailed(upgrade, setting, runs);
+    if (found !== undefined) await attribute(upgrade, found, runs, causes);
+    return found === undefined;
+  };
+  await runs.expecting(upgrade, attempts(), async () => {
+    for (const {parts, whole} of bundles) {
+      const isBundle = parts.length > 1 && parts.every(isOpen) && isOpen(whole);
+      const doesPass = isBundle && (await firstFailed(upgrade, whole, runs)) === undefined;
+      const okBefore = ok;
+      for (const setting of parts) {
+        if (!isOpen(setting)) continue;
+        run++;
+        if (doesPass || (await passes(setting))) ok++;
+      }
+      // Only all of its values together fail.
+      if (isBundle && !doesPass && ok - okBefore === parts.length) {
+        run++;
+        await passes(whole);
+      }
+    }
+  });
+  return {causes, settings: {all: settings.length, run, ok}};
+}
+
+/** Adds a failed run to the cause that it belongs to, or to a new one. */
+export function attribute(upgrade: Upgrade, found: Failed, runs: Runs, causes: Cause[]): Promise<void> {
+  // The search for the cause needs one run after the other. In the meantime, the other threads run the similar settings.
+  const similar = neighboursOf(found.setting, runs.allowed).filter((other) => isPossible(other.setting, upgrade));
+  const expected = similar.map(({setting}) => ({setting, seed: found.seed}));
+  return runs.expecting(upgrade, expected, () => new Attribution(upgrade, found, runs).addTo(causes));
+}
+
+async function firstFailed(upgrade: Upgrade, setting: Setting, runs: Runs): Promise<Failed | undefined> {
+  for (let seed = runs.firstSeed; seed < runs.firstSeed + runs.seeds; seed++) {
+    const failure = await runs.failureOf(upgrade, setting, {seed});
+    if (failure !== undefined) return {setting, seed, failure};
+  }
+  return undefined;
+}
+
+export const isExplained = (setting: Setting, {deciding}: Occurrence): boolean =>
+  PROPERTY_NAMES.every((name) => (deciding[name] as readonly string[]).includes(setting[name]));
+
+/** This number of similar settings proves a cause without other seeds. */
+const CONFIRMING = 10;
+
+/** The search for the cause of one failed run. */
+class Attribution {
+  private readonly upgrade: Upgrade;
+  private readonly found: Failed;
+  private readonly runs: Runs;
+
+  constructor(upgrade: Upgrade, found: Failed, runs: Runs) {
+    this.upgrade = upgrade;
+    this.found = found;
+    this.runs = runs;
+  }
+
+  /** The failure of a run that differs from the failed one. What stops a later move once bugs are fixed is another problem, which solve.ts finds. */
+  private async failureOf(
+    changes: Partial<Failed> & {readonly fixes?: readonly string[]} = {},
+  ): Promise<WalkFailure | undefined> {
+    const {setting, seed, failure: unfixed, fixes = []} = {...this.found, ...changes};
+    const failure = await this.runs.failureOf(this.upgrade, setting, {seed, fixes});
+    return fixes.length > 0 && failure !== undefined && failure.stage > unfixed.stage ? undefined : failure;
+  }
+
+  /** Adds the run to the cause that it belongs to, or to a new one. */
+  async addTo(causes: Cause[]): Promise<void> {
+    const {failure} = this.found;
+    const known = fixableBugsIn(this.upgrade.route.map(({release}) => release));
+    let at = -1;
+    for (const [index, {ids}] of causes.entries()) {
+      const mayBe = ids.some((id) => mayHaveCaused(failure, id));
+      if (at < 0 && mayBe && (await this.failureOf({fixes: ids})) === undefined) at = index;
+    }
+    const ids = causes[at]?.ids ?? (await this.cure(known)) ?? [];
+    if (at < 0 && ids.length === 0)
+      at = causes.findIndex((one) => one.ids.length === 0 && isSame(one.ways[0].failure, failure));
+    const way = await this.way(ids);
+    const cause = causes[at];
+    if (cause === undefined) {
+      const isProven = hasActOf(failure, ids) && (await this.isConfirmed(way, ids));
+      causes.push({ids, isProven, ways: [way]});
+    } else causes[at] = {...cause, ways: [...cause.ways, way]};
+  }
+
+  private readonly repeat: Repeat = async (fixes, variation) => {
+    const failure = await this.failureOf({fixes, seed: this.found.seed + variation});
+    return failure && nameOf(failure);
+  };
+
+  /** The known bugs without which the upgrade works; undefined: it fails without all of them, too. One bug can hide another. */
+  private async cure(known: readonly string[]): Promise<readonly string[] | undefined> {
+    const fixes: string[] = [];
+    let failure: WalkFailure | undefined = this.found.failure;
+    while (failure !== undefined) {
+      const left = failure;
+      const rest = known.filter((id) => !fixes.includes(id) && mayHaveCaused(left, id));
+      const next = await causeAmong(rest, nameOf(left), (more, variation) =>
+        this.repeat([...fixes, ...more], variation),
+      );
+      if (next === undefined) return undefined;
+      fixes.push(...next.ids);
+      failure = await this.failureOf({fixes});
+    }
+    return fixes;
+  }
+
+  /** Settings that differ in one property, and then other seeds, are the variations that prove a cause. */
+  private async isConfirmed({similar}: Occurrence, ids: readonly string[]): Promise<boolean> {
+    const some = [this.found, ...similar].slice(0, CONFIRMING);
+    const fixed = some.map(({setting}) => ({setting, seed: this.found.seed, fixes: ids}));
+    const remains = ({setting, failure}: Failed): boolean =>
+      some.some((one) => one.setting === setting && failure.stage <= one.failure.stage);
+    if ((await this.runs.firstFailed(this.upgrade, fixed, remains)) !== undefined) return false;
+    if (some.length >= CONFIRMING) return true;
+    const failure = nameOf(this.found.failure);
+    return (await confirmCause(ids, {candidates: ids, failure}, this.repeat))?.isProven === true;
+  }
+
+  /** Changes one property of the failed run at a time. */
+  private async way(fixes: readonly string[]): Promise<Occurrence> {
+    const {found, upgrade} = this;
+    const {allowed} = this.runs;
+    const similar: Failed[] = [];
+    const values = new Map<Property, string[]>(PROPERTY_NAMES.map((name) => [name, [found.setting[name]]]));
+    for (const {property, setting} of neighboursOf(found.setting, allowed)) {
+      if (!isPossible(setting, upgrade)) continue;
+      const failure = await this.failureOf({setting});
+      if (failure === undefined) continue;
+      const isSameCause =
+        isSame(failure, found.failure) ||
+        (fixes.length > 0 && (await this.failureOf({setting, failure, fixes})) === undefined);
+      if (!isSameCause) continue;
+      values.get(property)?.push(setting[property]);
+      similar.push({...found, setting, failure});
+    }
+    // In the order of the table.
+    const inOrder = (name: Property) => PROPERTIES[name].filter((value) => values.get(name)?.includes(value));
+    const deciding = Object.fromEntries(PROPERTY_NAMES.map((name) => [name, inOrder(name)])) as unknown as Deciding;
+    const usual = usualIn(allowed);
+    const conditions = PROPERTY_NAMES.filter((name) => !(deciding[name] as readonly string[]).includes(usual[name]));
+    return {...found, deciding, conditions, similar};
+  }
+}
+
+/** Equal for the same failure in two runs. */
+const nameOf = (failure: WalkFailure): string => `${failure.stage} ${symptomOf(failure)}`;
+
+export const isSame = (one: WalkFailure, other: WalkFailure): boolean => nameOf(one) === nameOf(other);

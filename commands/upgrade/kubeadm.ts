@@ -1,0 +1,46 @@
+// commands/upgrade/kubeadm.ts: the etcd that kubeadm installs with a version of Kubernetes.
+// Kubernetes: DefaultEtcdVersion in cmd/kubeadm/app/constants/constants.go, at the tags of the table.
+import {InputError} from '../../base/input-error.ts';
+
+/** For each minor: the etcd of its patch 0, the newest patch that was looked up, and the etcd of that. */
+const KUBEADM: Readonly<Record<string, readonly [first: string, patch: number, last: string]>> = {
+  '1.29': ['3.5.10', 6, '3.5.12'],
+  '1.30': ['3.5.12', 14, '3.5.15'],
+  '1.31': ['3.5.15', 14, '3.5.24'],
+  '1.32': ['3.5.16', 13, '3.5.24'],
+  '1.33': ['3.5.21', 13, '3.5.24'],
+  '1.34': ['3.6.4', 4, '3.6.5'],
+  '1.35': ['3.6.6', 12, '3.6.6'],
+  '1.36': ['3.6.8', 8, '3.6.8'],
+  '1.37': ['3.7.0', 3, '3.7.0'],
+};
+
+/** No etcd has the major 1. */
+export const isKubernetesVersion = (text: string): boolean => /^v?1\.\d+(\.\d+)?([+-].*)?$/.test(text.trim());
+
+/** The release, and a sentence that says which patch of Kubernetes was assumed. Without one, a start has the first, and a target the newest. */
+export function etcdOfKubernetes(text: string, isStart: boolean): {readonly release: string; readonly note: string} {
+  const [, minor = '', patch, suffix] = /^v?(\d+\.\d+)(?:\.(\d+))?([+-].*)?$/.exec(text.trim()) ?? [];
+  const row = Object.hasOwn(KUBEADM, minor) ? KUBEADM[minor] : undefined;
+  const option = isStart ? '--from' : '--to';
+  if (suffix !== undefined)
+    throw new InputError(
+      `--kubernetes ${text}: only kubeadm's etcd is known; give the etcd of this distribution with ${option}`,
+    );
+  if (row === undefined) {
+    const minors = Object.keys(KUBEADM);
+    throw new InputError(
+      `--kubernetes ${text}: kubeadm's etcd is known for ${minors[0]} to ${minors.at(-1)}; give the release that \`kubeadm config images list\` prints with ${option}`,
+    );
+  }
+  const [first, newest, last] = row;
+  const isNewest = patch === undefined ? !isStart : Number(patch) >= newest;
+  const [assumed, release] = isNewest ? [newest, last] : [0, first];
+  const fact = `kubeadm ${minor}.${assumed} installs etcd ${release}`;
+  if (patch !== undefined && Number(patch) === assumed) return {release, note: `${fact}.`};
+  const other = first === last ? '' : ` ${minor}.${isNewest ? 0 : newest} has ${isNewest ? first : last}.`;
+  return {
+    release,
+    note: `Kubernetes ${text.trim()} was taken as ${minor}.${assumed}: ${fact}.${other} \`kubeadm config images list\` prints yours.`,
+  };
+}

@@ -1,0 +1,97 @@
+// commands/upgrade/plan/site-of.ts: what the configuration and the facts of a cluster say about how its members are run and reached.
+import type {ClusterFacts} from '../cluster-facts.ts';
+import type {MemberConfig, TlsFiles} from '../config/member-config.ts';
+import type {UserFlags} from '../flags.ts';
+import type {ClientTls, Manager, Site} from './site.ts';
+import {UNKNOWN_SITE} from './site.ts';
+
+const KUBEADM_PKI = '/etc/kubernetes/pki/etcd';
+const KUBEADM_CERT = `${KUBEADM_PKI}/server.crt`;
+const KUBEADM_MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
+
+/** The parts of an answer that describe the cluster. */
+export interface SiteInputs {
+  readonly upgrade: {readonly flags: UserFlags};
+  readonly facts?: ClusterFacts | undefined;
+  readonly configs?: readonly MemberConfig[] | undefined;
+  readonly states?: Site['states'];
+}
+
+export function siteOf({upgrade: {flags}, facts, configs = [], states}: SiteInputs): Site {
+  const [config] = configs;
+  const members = (facts?.members ?? []).map(({name, id, clientUrls}) => ({
+    name: name || id,
+    clientUrl: clientUrls[0],
+  }));
+  const [url] = [
+    ...members.flatMap(({clientUrl}) => clientUrl ?? []),
+    ...(flags['advertise-client-urls']?.split(',') ?? []),
+  ];
+  const names = [flags['name'], ...members.map(({name}) => name)];
+  const dirs = (name: 'dataDir' | 'walDir', flag: string) =>
+    config === undefined ? [flags[flag] || undefined] : configs.map((one) => one[name]);
+  const walDirs = dirs('walDir', 'wal-dir');
+  return {
+    manager: managerOf(flags, config),
+    members,
+    clientUrl: members.length === 1 ? url : commonLocalUrl(flags),
+    tls: tlsOf(config?.tls ?? filesOf(flags, ''), config?.peerTls ?? filesOf(flags, 'peer-'), url),
+    hasAuth: facts?.hasAuth,
+    dataDir: commonPath(dirs('dataDir', 'data-dir'), names),
+    ...(walDirs.some((dir) => dir !== undefined) ? {wal: {dir: commonPath(walDirs, names)}} : {}),
+    configs,
+    states,
+  };
+}
+
+/** Only a path that is the same on every machine, and from every folder. */
+function commonPath(
+  [path, ...others]: readonly (string | undefined)[],
+  names: readonly (string | undefined)[],
+): string | undefined {
+  const isOwn = names.some((name) => name !== undefined && name !== 'etcd' && path?.includes(name));
+  return path?.startsWith('/') && !isOwn && others.every((other) => other === path) ? path : undefined;
+}
+
+/** A member that listens on loopback besides its own address, as kubeadm's do, has that URL on every machine. */
+function commonLocalUrl(flags: UserFlags): string | undefined {
+  const urls = flags['listen-client-urls']?.split(',') ?? [];
+  const local = urls.filter((url) => /^https?:\/\/(127\.0\.0\.1|localhost):2379$/.test(url));
+  return local.length < urls.length ? local[0] : undefined;
+}
+
+function managerOf(flags: UserFlags, config: MemberConfig | undefined): Manager {
+  const [, name] = /\/rancher\/(k3s|rke2)\//.exec(flags['data-dir'] ?? '') ?? [];
+  if (name !== undefined)
+    return {kind: 'systemd', unit: 'etcd', reloads: false, embeddedIn: name === 'k3s' ? 'k3s' : 'RKE2'};
+  const {form = 'command-line', path = ''} = config ?? {};
+  if (form === 'systemd-unit') {
+    const [, unit = 'etcd'] = /([^/\\]+)\.service(?:\.d[/\\][^/\\]+)?$/.exec(path) ?? [];
+    return {kind: 'systemd', unit, reloads: true};
+  }
+  // The user's file can be a copy, which says nothing about kubelet's folder.
+  if (form === 'static-pod')
+    return {kind: 'static-pod', manifest: /^\/etc\/.*\/manifests\/[^/]+$/.test(path) ? path : KUBEADM_MANIFEST};
+  const isKubeadm = form === 'command-line' && flags['cert-file'] === KUBEADM_CERT;
+  return isKubeadm ? {kind: 'static-pod', manifest: KUBEADM_MANIFEST} : UNKNOWN_SITE.manager;
+}
+
+function filesOf(flags: UserFlags, prefix: '' | 'peer-'): TlsFiles {
+  const [caFile, certFile, keyFile] = ['trusted-ca-file', 'cert-file', 'key-file'].map(
+    (name) => flags[prefix + name] || undefined,
+  );
+  return {caFile, certFile, keyFile, needsCertificate: flags[`${prefix}client-cert-auth`] === 'true'};
+}
+
+function tlsOf(server: TlsFiles, peer: TlsFiles, url: string | undefined): ClientTls | 'none' | undefined {
+  const {caFile: ca, certFile, needsCertificate} = server;
+  if (url?.startsWith('http:')) return 'none';
+  if (url?.startsWith('https:') !== true && certFile === undefined) return undefined;
+  if (certFile === KUBEADM_CERT)
+    return {ca, client: {cert: `${KUBEADM_PKI}/healthcheck-client.crt`, key: `${KUBEADM_PKI}/healthcheck-client.key`}};
+  // With a trusted CA, etcd requires a certificate also without --client-cert-auth (TLSInfo.ServerConfig).
+  if (certFile !== undefined && ca === undefined && !needsCertificate) return {ca};
+  // A peer certificate is always one for clients, too; that of the server need not be.
+  const isPeerTrusted = ca !== undefined && ca === peer.caFile;
+  return {ca, client: isPeerTrusted ? {cert: peer.certFile, key: peer.keyFile} : {cert: undefined, key: undefined}};
+}

@@ -1,0 +1,34 @@
+// commands/upgrade/plan/site.ts: how the user's members are run and reached, as far as the inputs show it. The commands of a plan are written for it.
+import type {MemberConfig} from '../config/member-config.ts';
+import type {ClusterState} from '../states.ts';
+
+/** What starts and stops a member. */
+export type Manager =
+  /** `embeddedIn`: k3s or RKE2, which bring their own etcd. */
+  | {readonly kind: 'systemd'; readonly unit: string; readonly reloads: boolean; readonly embeddedIn?: string}
+  | {readonly kind: 'static-pod'; readonly manifest: string};
+
+/** Files for etcdctl. Undefined: the server needs it, but no input names it. */
+export interface ClientTls {
+  readonly ca: string | undefined;
+  /** Absent: the server requires no certificate. */
+  readonly client?: {readonly cert: string | undefined; readonly key: string | undefined};
+}
+
+export interface Site {
+  readonly manager: Manager;
+  readonly members: readonly {readonly name: string; readonly clientUrl: string | undefined}[];
+  /** This and the folders: only if they are the same on every machine. */
+  readonly clientUrl?: string | undefined;
+  /** Undefined here and below: no input shows it. */
+  readonly tls?: ClientTls | 'none' | undefined;
+  readonly hasAuth?: boolean | undefined;
+  readonly dataDir?: string | undefined;
+  /** Absent: the log is in the data directory. */
+  readonly wal?: {readonly dir: string | undefined};
+  readonly configs: readonly MemberConfig[];
+  /** What the operator must end before the first step. */
+  readonly states?: readonly ClusterState[] | undefined;
+}
+
+export const UNKNOWN_SITE: Site = {manager: {kind: 'systemd', unit: 'etcd', reloads: false}, members: [], configs: []};

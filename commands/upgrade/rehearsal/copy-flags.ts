@@ -1,0 +1,33 @@
+// commands/upgrade/rehearsal/copy-flags.ts: which of the user's flags a member on a copy gets. None may name a file or a socket of the real member.
+import type {CertificateFiles} from '../../../cluster/real/certificate.ts';
+import {ALWAYS_GIVEN} from '../../../cluster/setup/environment.ts';
+import {hasFlagNamed} from '../../../server-core/release/flags.ts';
+import {flagsInScope} from '../../../server-core/server/qualify-flags.ts';
+import type {FlagStep, UserFlags} from '../flags.ts';
+
+/** Paths, addresses, and what decides whether the throw-away certificate is accepted. */
+const OF_THE_MACHINE =
+  /-(?:file|dir|urls|address)$|cert-a|auto-tls|cipher-suites|^tls-|log-output|log-rotation|tracing|discovery|^proxy-|^(?:host-whitelist|experimental-enable-v2v3)$/;
+
+/** The user's flags for a member of that release. */
+export function flagsOfCopy(release: string, flags: UserFlags, {cert, key}: CertificateFiles): UserFlags {
+  const own = [...flagsInScope(release, flags)].flatMap(([name, {text, scope}]) => {
+    if (scope !== '' && !hasFlagNamed(release, name)) return [];
+    // A release rejects a flag that it does not have, whatever the value is.
+    if (ALWAYS_GIVEN.includes(name) || OF_THE_MACHINE.test(name))
+      return hasFlagNamed(release, name) ? [] : [[name, '']];
+    const isSigned = name === 'auth-token' && text.startsWith('jwt');
+    return [[name, isSigned ? `jwt,pub-key=${cert},priv-key=${key},sign-method=RS256` : text]];
+  });
+  return Object.fromEntries(own);
+}
+
+/** The flags after the change that the plan prints. */
+export function changedFlags(flags: UserFlags, {removed, replaced, by}: FlagStep): UserFlags {
+  const entryOf = (typed: string): [string, string] => {
+    const [, name = '', text = 'true'] = /^--([^=]*)(?:=(.*))?$/s.exec(typed) ?? [];
+    return [name, text];
+  };
+  const gone = [...removed, ...replaced].map((typed) => entryOf(typed)[0]);
+  return Object.fromEntries([...Object.entries(flags).filter(([name]) => !gone.includes(name)), ...by.map(entryOf)]);
+}

@@ -1,0 +1,128 @@
+// commands/upgrade/walk.ts: one upgrade of one cluster, and the first thing that goes wrong. Its steps are those of cases, so they also run on
+// real servers.
+
+import {must} from '../../base/assert.ts';
+import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import {conditionAmong} from '../../explain/cause/verdict.ts';
+import {finding} from '../../history/findings/finding.ts';
+import type {RuleName} from '../../history/findings/rules.ts';
+import {identityOf} from '../../history/findings/same-failure.ts';
+import type {LeftOutName} from '../../history/left-out.ts';
+import {outcomeOf} from '../../library/run/outcome.ts';
+import type {CaseRun} from '../../library/run/simulate.ts';
+import {runCase} from '../../library/run/simulate.ts';
+import {Clients} from './clients.ts';
+import {Executor} from './execute.ts';
+import type {WalkFailure} from './failure.ts';
+import {walkFailureOf} from './failure.ts';
+import {flagsOnRoute} from './flags.ts';
+import type {DataSetting} from './on-data.ts';
+import {OnData} from './on-data.ts';
+import {makePast, snapshotFlags, userFlagsIn} from './past.ts';
+import type {Stage} from './route.ts';
+import {currentStage} from './route.ts';
+import type {StepOptions} from './steps.ts';
+import {pastStepsOf, stepsOf} from './steps.ts';
+import {Trial} from './trial.ts';
+
+export interface Walk extends StepOptions {
+  /** The first stage is what the cluster was created with. */
+  readonly route: readonly Stage[];
+  readonly setting: DataSetting;
+  /** The members start on these data directories instead of new ones. */
+  readonly data?: readonly MemberData[];
+  /** Receives each step, as text. With large data, one takes many seconds. */
+  readonly onStep?: (text: string) => void;
+}
+
+export interface WalkOptions {
+  readonly seed?: number;
+  /** Known bugs that no member has. */
+  readonly fixes?: readonly string[];
+  /** Real binaries by release. */
+  readonly etcd?: Readonly<Record<string, string>>;
+}
+
+/** A list can lack the name and client URLs of a member until that one starts again. Only the examination shows whether they return. */
+const UNTIL_RESTART: readonly RuleName[] = ['attributes-missing', 'stored-attributes-missing'];
+
+/** How an upgrade ended. */
+export interface WalkResult {
+  readonly failure: WalkFailure | undefined;
+  /** What its checks do not cover. */
+  readonly leftOut: readonly LeftOutName[];
+}
+
+/** As failureOf(), with what its checks omit. */
+export async function resultOf(walk: Walk, options: WalkOptions): Promise<WalkResult> {
+  const leftOut: LeftOutName[] = [];
+  const failure = await failureOf(walk, options, (run) => leftOut.push(...run.leftOut.map(({name}) => name)));
+  return {failure, leftOut};
+}
+
+/** Runs the upgrade. Undefined: nothing went wrong. Throws an Error if etcdsim itself failed. */
+export async function failureOf(
+  walk: Walk,
+  options: WalkOptions = {},
+  onRun?: (run: CaseRun) => void,
+): Promise<WalkFailure | undefined> {
+  const {route, now, setting, keepsFlags = false, data = [], onStep} = walk;
+  const flags = userFlagsIn(setting, walk.flags);
+  const position = {stage: 0, done: 0};
+  const current = currentStage(route, now);
+  const [first] = route;
+  const cluster = {
+    members: data.length || Number(setting.members),
+    release: must(first, 'a route has a stage').release,
+    flags: {
+      ...flagsOnRoute(
+        route.map(({release}) => release),
+        flags,
+        keepsFlags,
+      ),
+      ...snapshotFlags(setting, route, options.etcd !== undefined),
+    },
+    ...(data.length === 0 ? {} : {data}),
+    ...options,
+  };
+  const run = await runCase(cluster, async (context) => {
+    const clients = new Clients(context.cluster, setting.use);
+    const executor = new Executor(context.cluster, clients, flags);
+    executor.firstMember = setting.firstMember;
+    const onData = data.length === 0 ? undefined : new OnData(executor, clients, data, setting);
+    const trial = new Trial(executor, clients, setting, onData?.life === 'as-it-is');
+    const {length} = context.cluster.members;
+    await (onData === undefined ? makePast(context.cluster, clients, setting) : onData.begin());
+    if (executor.firstStart === undefined) onStep?.(`all members run ${cluster.release}`);
+    for (const section of [...pastStepsOf(route, walk), ...stepsOf(route, walk)]) {
+      const {stage, release} = section;
+      if (section.purpose !== 'move') {
+        await executor.execute(section.steps);
+        continue;
+      }
+      Object.assign(position, {stage, done: 0});
+      await trial.move(section, stage <= current, () => {
+        position.done++;
+        onStep?.(`${position.done} of ${length} members run ${release}`);
+      });
+      await onData?.checkV2Keys(route.slice(0, stage));
+    }
+    if (setting.skipsExamination !== true) await trial.examine();
+  });
+  onRun?.(run);
+  const findings = run.findings.filter(({rule}) => setting.skipsExamination !== true || !UNTIL_RESTART.includes(rule));
+  const outcome = outcomeOf({...run, findings}, {});
+  if (outcome.verdict === 'ok') return undefined;
+  if (outcome.verdict !== 'error' && position.stage > 0 && position.stage <= current) {
+    const unreached = finding('past-not-reached', {release: route[current]?.release});
+    return {...position, ...identityOf(unreached), isUndecided: true};
+  }
+  const failure = walkFailureOf(outcome, run.failure, position);
+  // What a step has thrown has its rule only in the failure.
+  const all = outcome.findings.map((one) => (one.rule === 'case-failed' ? {...one, rule: failure.rule} : one));
+  const observed = {acts: run.acts, record: run.evidence};
+  const acted = [...new Set(run.acts.map(({change}) => change))].filter(
+    (id) => conditionAmong([id], all, observed).kind === 'occurred',
+  );
+  return acted.length === 0 ? failure : {...failure, acted};
+}

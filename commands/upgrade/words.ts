@@ -1,0 +1,210 @@
+// commands/upgrade/words.ts: the properties and problems of an upgrade as an operator would say them.
+import {must} from '../../base/assert.ts';
+import {symptomOf} from '../../history/findings/same-failure.ts';
+import {listed} from '../../reports/format.ts';
+import {PAST_CONDITIONS} from '../../reports/pasts.ts';
+import {releaseOf} from '../../server-core/release/release.ts';
+import type {Cause, Deciding, Failed, Occurrence} from './explore.ts';
+import type {FlagStep, UserFlags} from './flags.ts';
+import type {Stage} from './route.ts';
+import type {Upgrade} from './runs.ts';
+import type {Allowed, Property, Setting} from './setting.ts';
+import {valuesIn} from './setting.ts';
+
+interface Words {
+  /** After "NOT SAFE IF". */
+  readonly condition: string;
+  /** In a table. */
+  readonly label: string;
+  /** Who does this. */
+  readonly note?: string;
+  /** How to avoid it on the way. `{to}` is the release of the stage. */
+  readonly avoid?: string;
+  /** Why an upgrade fails if, and only if, it has this value: a limit of etcd, and no bug. */
+  readonly reason?: string;
+}
+
+type Vocabulary = {readonly [P in Property]: {readonly [V in Setting[P]]: Words}};
+
+/** `{from}` is the first release. */
+const WORDS: Vocabulary = {
+  members: {
+    3: {condition: 'the cluster has 3 members', label: '3 members'},
+    1: {condition: 'the cluster has one member', label: 'one member'},
+    5: {condition: 'the cluster has 5 members', label: '5 members'},
+  },
+  past: {
+    fresh: {condition: 'the members have not changed', label: 'initial members only'},
+    'replaced-member': {condition: PAST_CONDITIONS['replaced-member'], label: 'one member replaced'},
+    'promoted-learner': {
+      condition: PAST_CONDITIONS['promoted-learner'],
+      label: 'joined as learners',
+      note: 'kubeadm and k3s do this',
+    },
+    restored: {condition: PAST_CONDITIONS.restored, label: 'restored from a snapshot'},
+    'forced-new': {
+      condition: PAST_CONDITIONS['forced-new'],
+      label: 'recovered with --force-new-cluster',
+      note: 'k3s and rke2: --cluster-reset',
+    },
+    'moved-member': {condition: 'the peer URL of a member was changed', label: 'peer URL changed'},
+  },
+  writes: {
+    many: {condition: 'the cluster has many writes', label: 'many writes'},
+    few: {condition: 'the cluster has few writes', label: 'few writes'},
+    'many-before': {condition: 'the cluster had many writes, and has few now', label: 'many writes before, few now'},
+  },
+  use: {
+    plain: {condition: 'clients only read and write', label: 'reads and writes only'},
+    health: {
+      condition: 'a client called /health while {from} was running (kubelet, load balancer)',
+      label: '/health was called',
+    },
+    users: {
+      condition: 'a user or a password is changed while members of both releases run',
+      label: 'users or passwords changed',
+      avoid: 'Do not change users or passwords until all members run {to}',
+    },
+    tokens: {
+      condition: 'clients log in with simple tokens, the default, and reach members of both releases',
+      label: 'clients with simple tokens',
+      avoid: 'Connect each client to only one member until all members run {to}, or use JWT',
+    },
+    'auth-status': {
+      condition: '`etcdctl auth status` is called while members of both releases run',
+      label: 'auth status called',
+      avoid: 'Do not call `etcdctl auth status` until all members run {to}',
+    },
+    leases: {condition: 'clients have leases of more than five minutes', label: 'long leases'},
+  },
+  first: {
+    follower: {condition: 'a follower is the first member', label: 'followers first'},
+    leader: {
+      condition: 'the leader is the first member to get the new release',
+      label: 'leader first',
+      avoid: 'Start with the followers, and move the leader last',
+    },
+  },
+  trouble: {
+    none: {condition: 'nothing else happens', label: 'nothing else happens'},
+    kill: {condition: 'a member crashes while members of both releases run', label: 'crashes'},
+    'power-off': {condition: 'a machine loses power while members of both releases run', label: 'power failures'},
+    join: {
+      condition: 'a member is added while members of both releases run',
+      label: 'member added',
+      avoid: 'Do not add members until all members run {to}',
+    },
+    learner: {
+      condition: 'a learner is added while members of both releases run',
+      label: 'learner added',
+      avoid: 'Do not add learners until all members run {to}',
+      reason: 'Learners exist from 3.4 on. A member of 3.3 exits on the entry that adds one',
+    },
+    back: {
+      condition: 'a member returns to its old release',
+      label: 'one member back',
+      avoid: 'Do not return to the old release; continue instead',
+    },
+  },
+};
+
+const wordsOf = (name: Property, value: string): Words =>
+  must((WORDS[name] as Readonly<Record<string, Words>>)[value], 'each value has words', {name, value});
+
+/** The label of a value in a table, and who does this. */
+export const labelOf = (name: Property, value: string): Pick<Words, 'label' | 'note'> => wordsOf(name, value);
+
+/** How many log entries a member writes before it takes a snapshot: 100,000 from 3.2 to 3.5, otherwise 10,000 (#7160, #15408). */
+function snapshotCount(release: string, {'snapshot-count': own}: UserFlags): string {
+  const {minor} = releaseOf(release);
+  return Number(own ?? (minor >= 2 && minor <= 5 ? 100_000 : 10_000)).toLocaleString('en-US');
+}
+
+/** `Remove --enable-v2 before a member starts with 3.6.14`. */
+export function flagAdvice({release, ...step}: FlagStep): string {
+  const change = flagChange(step);
+  return `${change.charAt(0).toUpperCase()}${change.slice(1)} before a member starts with ${release}`;
+}
+
+/** `remove --enable-v2, and use --log-level=debug instead of --debug`. */
+export function flagChange({removed, replaced, by}: Omit<FlagStep, 'release'>): string {
+  const instead =
+    replaced.length === 0 ? `add ${by.join(' ')}` : `use ${by.join(' ')} instead of ${replaced.join(' ')}`;
+  return [...(removed.length === 0 ? [] : [`remove ${removed.join(' ')}`]), ...(by.length === 0 ? [] : [instead])].join(
+    ', and ',
+  );
+}
+
+/** When an upgrade fails, after "NOT SAFE IF"; undefined: always. */
+export function conditionOf(way: Occurrence, {route, flags}: Upgrade): string | undefined {
+  const names = way.conditions;
+  const {stage} = way.failure;
+  const texts = names
+    .filter((name) => name !== 'writes')
+    .map((name) =>
+      listed(
+        way.deciding[name].map((value) => wordsOf(name, value).condition),
+        'or',
+      ),
+    );
+  if (names.includes('writes'))
+    texts.push(
+      way.deciding.writes.includes('few')
+        ? fewWrites({route, flags}, stage, texts.length > 0)
+        : wordsOf('writes', way.setting.writes).condition,
+    );
+  return texts.length === 0 ? undefined : texts.join(' and ').replaceAll('{from}', releaseAt(route, 0));
+}
+
+function fewWrites({route, flags}: Pick<Upgrade, 'route' | 'flags'>, stage: number, isSecond: boolean): string {
+  const count = snapshotCount(releaseAt(route, stage - 1), flags);
+  if (isSecond) return `fewer than ${count} entries were written since`;
+  if (stage < 2) return `fewer than ${count} entries were ever written`;
+  return stage === 2 && route.length === 3
+    ? 'the second upgrade follows soon after the first'
+    : `the upgrade to ${releaseAt(route, stage)} follows soon after the one to ${releaseAt(route, stage - 1)}`;
+}
+
+const releaseAt = (route: readonly Stage[], stage: number): string => route[Math.max(0, stage)]?.release ?? '';
+
+/** How to avoid a problem that needs something while members of both releases run; undefined: it is in the past of the cluster. */
+export function avoidanceOf(way: Occurrence, {route}: Upgrade): string | undefined {
+  for (const name of way.conditions) {
+    const [value = ''] = way.deciding[name];
+    const {avoid} = wordsOf(name, value);
+    if (avoid !== undefined) return avoid.replace('{to}', releaseAt(route, way.failure.stage));
+  }
+  return undefined;
+}
+
+/** The limit of etcd that explains a problem, as a sentence without a period; undefined: none does. */
+export const reasonOf = ({ways: [{conditions, setting}]}: Cause): string | undefined =>
+  conditions.map((name) => wordsOf(name, setting[name]).reason).find((reason) => reason !== undefined);
+
+/** `every cluster of 3 or 5 members fails`, or which clusters in other words. `allowed`: what the user wanted to know about. */
+export function extentOf({deciding}: {readonly deciding: Deciding}, allowed: Allowed): string {
+  const {members} = deciding;
+  if (members.length === valuesIn(allowed, 'members').length) return 'every cluster fails';
+  return `every cluster of ${listed([...members].sort(), 'or')} ${members.join() === '1' ? 'member' : 'members'} fails`;
+}
+
+/** What goes wrong, as a sentence without a period. A member that exits comes first. */
+export function problemOf({ways}: Cause, {route}: Upgrade): string {
+  const failed = ways.flatMap((way) => [way, ...way.similar]);
+  const exits = failed.filter(({failure}) => failure.exit !== undefined);
+  const [first, ...others] = [...exits, ...failed];
+  if (first === undefined) return '';
+  const other = others.findLast(({failure}) => symptomOf(failure) !== symptomOf(first.failure));
+  return [first, ...(other === undefined ? [] : [other])].map((one) => eventOf(one, route)).join('; or ');
+}
+
+function eventOf({setting, failure}: Failed, route: readonly Stage[]): string {
+  const {exit, done, stage, message} = failure;
+  const to = releaseAt(route, stage);
+  if (exit === undefined)
+    return message.replace(/\bm\d+\b(?: \([\d.]+\))?/, `a member on ${to}`).replace(/\bm\d+\b/g, 'another one');
+  const {release, message: last} = exit;
+  const which = setting.trouble === 'join' ? 'a new' : done === 0 ? 'the first' : 'a';
+  const who = release === to ? `${which} member on ${to} exits` : `members on ${release} exit`;
+  return `${who} with "${last}"`;
+}

@@ -1,0 +1,84 @@
+// The search in later releases, with runs whose answer is known.
+import {expect, test} from 'vitest';
+import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
+import type {Difference, Ending, Repeatable} from './later-release.ts';
+import {lastAnswer} from './later-release.ts';
+
+const ALWAYS = {runs: 10, failing: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]};
+const RARELY = {runs: 60, failing: [0, 10, 20, 30, 40, 50]};
+const isFrom = (first: string, {move}: Difference) =>
+  move !== undefined && compareReleases(releaseOf(move.to), releaseOf(first)) >= 0;
+
+function answerOf(
+  release: string,
+  endingOf: (difference: Difference, variation: number) => Ending,
+  {
+    sample = ALWAYS,
+    hasTime = () => true,
+    ...rest
+  }: Partial<Repeatable> & {sample?: typeof ALWAYS; hasTime?: () => boolean} = {},
+) {
+  const run: Repeatable = {
+    releases: [release],
+    bugs: [],
+    conditionOf: () => ({kind: 'no-place'}),
+    endingOf: async (...one) => endingOf(...one),
+    ...rest,
+  };
+  return lastAnswer(run, sample, hasTime);
+}
+
+const fixedIn =
+  (first: string, id: string) =>
+  (difference: Difference): Ending =>
+    isFrom(first, difference) || difference.fixes?.includes(id) ? 'passes' : 'fails';
+
+test('the first release without the failure, and its change', async () => {
+  expect(await answerOf('3.4.10', fixedIn('3.4.16', '94634fc25'))).toMatchObject({
+    cure: {kind: 'later-release', from: '3.4.10', release: '3.4.16', change: '94634fc25'},
+    certainty: 'proven',
+  });
+});
+
+test('after the newest patch of a minor come the later minors', async () => {
+  const {cure} = await answerOf('3.3.27', fixedIn('3.5.0', '12735'));
+  expect(cure).toMatchObject({release: '3.5.0', change: '12735'});
+});
+
+test('a rare failure is not fixed because its seeds pass on another release', async () => {
+  const moved = ({move}: Difference, variation: number): Ending =>
+    move !== undefined && variation === 75 ? 'fails' : 'passes';
+  expect(await answerOf('3.6.0', moved, {sample: RARELY})).toMatchObject({
+    cure: undefined,
+    certainty: 'unknown',
+    alsoIn: ['3.6.14', '3.7.1'],
+  });
+  const once = {runs: 60, failing: [0]};
+  expect(await answerOf('3.6.0', () => 'passes', {sample: once})).toMatchObject({cure: undefined, isUndecided: true});
+});
+
+test('a release that fails earlier in another way, or that has the failure again later, fixes nothing', async () => {
+  expect((await answerOf('3.6.0', () => 'open')).cure).toBeUndefined();
+  const hidden = ({move}: Difference): Ending => (move?.to.startsWith('3.6.') ? 'passes' : 'fails');
+  expect((await answerOf('3.5.33', hidden)).cure).toBeUndefined();
+});
+
+test('a release on which no run gets to the place of the failure fixes nothing; single runs may miss it', async () => {
+  const missing = ({move}: Difference): Ending => (move === undefined ? 'fails' : 'misses');
+  expect(await answerOf('3.3.27', missing)).toMatchObject({cure: undefined, alsoIn: []});
+  const mostly = (difference: Difference, variation: number): Ending =>
+    isFrom('3.4.0', difference) ? (variation === 3 ? 'passes' : 'misses') : 'fails';
+  expect((await answerOf('3.3.27', mostly)).cure).toMatchObject({release: '3.4.0'});
+});
+
+test('a change whose bug did not occur is not named', async () => {
+  const answer = await answerOf('3.6.14', fixedIn('3.7.0', '18667'), {
+    bugs: ['18667'],
+    conditionOf: (ids) => ({kind: ids.includes('18667') ? 'absent' : 'no-place'}),
+  });
+  expect(answer).toMatchObject({cure: undefined, certainty: 'unknown', hiddenBy: expect.stringContaining('.go')});
+});
+
+test('without time, no cause is called new', async () => {
+  expect(await answerOf('3.4.10', () => 'fails', {hasTime: () => false})).toMatchObject({isUndecided: true});
+});

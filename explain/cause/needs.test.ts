@@ -1,0 +1,35 @@
+// The title of a failure names what the run needs: an upgrade, the past of the cluster, flags. Parts that can be removed are not named.
+
+import {expect, test} from 'vitest';
+import {stepNote} from '../../history/notes.ts';
+import {recordOf} from '../../reports/testing/sample-record.ts';
+import {upgradeRecord} from '../../reports/testing/upgrade-record.ts';
+import {needsText} from './needs.ts';
+
+const upgraded = upgradeRecord();
+const EXIT = 'A member exited on its own';
+
+test.each([
+  [EXIT, true, ' in an upgrade from 3.5.19 to 3.6.14 if a member was replaced'],
+  ['etcd 3.6.14 does not start on the data of 3.5.19', true, ' if a member was replaced'],
+  // Some of the steps may have nothing to do with the failure.
+  [EXIT, false, ''],
+])('%s, needed steps: %s', (title, steps, expected) => {
+  expect(needsText(title, upgraded, {flags: {}, steps})).toBe(expected);
+});
+
+test('a downgrade, and the most particular step', () => {
+  const start = (atUs: number, release: string) => ({kind: 'start' as const, atUs, member: 'm1', release});
+  const steps = (['remove', 'add', 'promote'] as const).map((kind) => stepNote(5, 'm4', {kind, member: 'm4'}));
+  const record = recordOf({
+    timeline: [start(0, '3.6.14'), ...steps, start(9, '3.5.33')],
+  });
+  expect(needsText(EXIT, record, {flags: {}, steps: true})).toBe(
+    ' in a downgrade from 3.6.14 to 3.5.33 if a member joined as a learner',
+  );
+});
+
+test('flags of all members, and those of one minor', () => {
+  const flags = {'snapshot-count': '10', '3.6:max-learners': '2'};
+  expect(needsText(EXIT, recordOf(), {flags, steps: true})).toBe(' with --snapshot-count=10 and --max-learners=2');
+});

@@ -1,0 +1,46 @@
+// explain/cause/needs.ts: what a run needs to fail: flags, an upgrade, and what the cluster has been through. The small run decides, because nothing can be
+// removed from it.
+import type {OperatorStepKind} from '../../history/operator-step.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {listed} from '../../reports/format.ts';
+import {operatorSteps} from '../../reports/operator-steps.ts';
+import {PAST_CONDITIONS, type Past} from '../../reports/pasts.ts';
+import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
+
+/** Steps that show what a cluster has been through, the most particular one first. */
+const PASTS: readonly (readonly [steps: readonly OperatorStepKind[], past: Past])[] = [
+  [['force-new-cluster'], 'forced-new'],
+  [['snapshot-restore', 'restore'], 'restored'],
+  [['promote'], 'promoted-learner'],
+  [['replace-member', 'remove'], 'replaced-member'],
+];
+
+/** What cannot be removed from a small run. */
+export interface Needed {
+  /** Of the command line of all members. */
+  readonly flags: Readonly<Record<string, string>>;
+  /** False: some steps of the operator may have nothing to do with the failure. */
+  readonly steps: boolean;
+}
+
+/**
+ * Follows the title of a failure: ' with --snapshot-count=10', ' in an upgrade from 3.5.19 to 3.6.14 if a member joined as a learner'; '' if it needs
+ * nothing particular.
+ */
+export function needsText(title: string, record: RunRecord, {flags, steps}: Needed): string {
+  const given = Object.entries(flags).map(([name, value]) => `--${name.replace(/^[\d.]+:/, '')}=${value}`);
+  const withFlags = given.length === 0 ? '' : ` with ${listed(given)}`;
+  const releases = new Set(record.timeline.flatMap((event) => (event.kind === 'start' ? [event.release ?? ''] : [])));
+  if (releases.size < 2 || !steps) return withFlags;
+  const taken = operatorSteps(record).map(({step}) => step.kind);
+  const past = PASTS.find(([kinds]) => taken.some((kind) => kinds.includes(kind)))?.[1];
+  const change = title.includes(' the data of ') ? '' : ` in ${changeText([...releases])}`;
+  return `${withFlags}${change}${past === undefined ? '' : ` if ${PAST_CONDITIONS[past]}`}`;
+}
+
+/** 'an upgrade from 3.5.19 to 3.6.14' */
+function changeText(releases: readonly string[]): string {
+  const [first = '', last = ''] = [releases[0], releases.at(-1)];
+  const isUp = compareReleases(releaseOf(first), releaseOf(last)) < 0;
+  return `${isUp ? 'an upgrade' : 'a downgrade'} from ${first} to ${last}`;
+}

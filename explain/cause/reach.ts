@@ -1,0 +1,43 @@
+// explain/cause/reach.ts: did a run get to the place of a failure? A release that lacks the service or the failpoint passes, but has fixed nothing.
+
+import type {Finding} from '../../history/findings/finding.ts';
+import {notesAbout} from '../../history/notes.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+
+/** What is kept of an experiment. `reached`: the services that have served a request, and the failpoints that have had their effect. */
+export interface Result extends Pick<RunRecord, 'findings'> {
+  readonly reached: readonly string[];
+}
+
+/** The services that a finding is about, by its check. */
+const SERVICES: readonly (readonly [checks: RegExp, service: string])[] = [
+  [/^v2-api$/, 'V2'],
+  [/^watch-/, 'Watch'],
+  [/^lease$/, 'Lease'],
+  [/^(permission|login|auth-answers)$/, 'Auth'],
+];
+
+const FAILPOINT = 'a failpoint';
+
+export function resultOf({findings, calls = [], watches = [], timeline}: RunRecord): Result {
+  const reached = new Set<string>();
+  for (const {method, outcome} of calls) {
+    // The v2 API answers with a status of HTTP also where it is off, but then without its index.
+    const isServed = outcome.kind === 'ok' && (!method.startsWith('V2/') || Number(outcome.response['index']) > 0);
+    if (isServed) reached.add(method.slice(0, method.indexOf('/')));
+  }
+  if (watches.some(({entries}) => entries.some(({kind}) => kind === 'created'))) reached.add('Watch');
+  const idle = notesAbout(timeline, 'idle-fault');
+  for (const event of timeline) {
+    if (event.kind !== 'fault' || event.fault !== 'failpoint') continue;
+    const isHit = (name: string) => !idle.some(({member, atUs}) => member === name && atUs === event.untilUs);
+    if (event.members.some(isHit)) reached.add(FAILPOINT);
+  }
+  return {findings, reached: [...reached]};
+}
+
+/** What the failed run has reached, as far as its failure depends on it. */
+export function needsOf({check}: Finding, record: RunRecord): string[] {
+  const needed = [FAILPOINT, ...SERVICES.flatMap(([checks, service]) => (checks.test(check) ? [service] : []))];
+  return resultOf(record).reached.filter((one) => needed.includes(one));
+}

@@ -1,0 +1,132 @@
+// explain/explain-case.ts: explains the failed run of a case for `explain`: writes a small case file, its run, and the page of the failure.
+
+import {existsSync} from 'node:fs';
+import {join} from 'node:path';
+import {cpuSeconds} from '../base/host/cpu-time.ts';
+import {writeText} from '../base/host/files.ts';
+import type {UserOutput} from '../base/host/user-output.ts';
+import {InputError} from '../base/input-error.ts';
+import {findPlant} from '../cluster/plants.ts';
+import {isExit} from '../history/findings/same-failure.ts';
+import {encodeRunRecord} from '../history/record-text.ts';
+import type {RunRecord} from '../history/run-record.ts';
+import {runCaseFile} from '../library/file/run-file.ts';
+import {isServedPlan} from '../library/journal/record.ts';
+import {replayLine, reproduceLine, shellWord} from '../reports/reproduce.ts';
+import type {Story} from '../reports/story.ts';
+import {renderStoryPage} from '../reports/story-page.ts';
+import {shrinkText, storyLines} from '../reports/story-text.ts';
+import type {Diagnosis} from './cause/failure.ts';
+import {without} from './cause/failure.ts';
+import {knownCauseOf} from './cause/known-cause.ts';
+import {withCommit} from './repeat/code-commit.ts';
+import {shrinkCode} from './shrink/shrink-code.ts';
+import type {ShrinkLimits} from './shrink/shrink-journal.ts';
+import type {SmallCase} from './shrink/small-case.ts';
+import {smallCaseOf} from './shrink/small-case.ts';
+import {caseStory} from './story/case-story.ts';
+
+const TRIES_MAX = 300;
+/** CPU time since the start, after which: only the seeds that a proof needs are run; the cause is no longer confirmed; the case gets no smaller. */
+const ALL_SEEDS_SECONDS_MAX = 5;
+const CAUSE_SECONDS_MAX = 20;
+const SHRINK_SECONDS_MAX = 32;
+const SEEDS = 10;
+const SMALL_CASE = 'small.case.yaml';
+
+type Small = Pick<SmallCase, 'record' | 'file' | 'tries' | 'isEarly'>;
+
+/** Writes `small.case.yaml`, `small.json` and `index.html` to the folder, next to the record by default. */
+export async function explainCase(
+  record: RunRecord,
+  path: string,
+  folder: string,
+  {program, progress}: UserOutput,
+): Promise<
+  | {readonly story: Story; readonly failure: Diagnosis; readonly lines: readonly string[]; readonly page: string}
+  | undefined
+> {
+  let startedAt = cpuSeconds();
+  const hasTime = () => cpuSeconds() - startedAt < CAUSE_SECONDS_MAX;
+  const wantsMore = (seeds: number) => seeds < SEEDS && cpuSeconds() - startedAt < ALL_SEEDS_SECONDS_MAX;
+  progress.show('looking for the cause');
+  // A record from another machine has no code, but its journal can be made smaller.
+  const source = record.scenario.replace(/#\d+$/, '');
+  const isServed = isServedPlan(record.plan);
+  const missingFile = isServed || existsSync(source) ? undefined : source;
+  const isSearched = (record.plant ?? missingFile) === undefined;
+  let known = isSearched && !isServed ? await knownCauseOf(record, path, hasTime, wantsMore) : undefined;
+  const small = await smallCase(record, path, {
+    triesMax: TRIES_MAX,
+    msMax: (startedAt + SHRINK_SECONDS_MAX - cpuSeconds()) * 1_000,
+    now: () => cpuSeconds() * 1_000,
+    causes: known === undefined ? [] : (without(known.failure).fixes ?? []),
+    onTry: (tries) => progress.show(shrinkText(tries, TRIES_MAX)),
+  });
+  if (isServed && isSearched && typeof small !== 'string') {
+    // Each run of a served cluster takes seconds, so its small run goes first.
+    startedAt = cpuSeconds();
+    known = await knownCauseOf(small.record, path, hasTime, wantsMore);
+  }
+  const file = join(folder, SMALL_CASE);
+  if (typeof small !== 'string' && small.file.text !== undefined) writeText(file, small.file.text);
+  const isVerified = typeof small !== 'string' && small.file.isVerified === true;
+  const run =
+    typeof small === 'string' ? record : isVerified ? await smallRunOf(file, record) : withCommit(small.record);
+  const runPath = join(folder, 'small.json');
+  writeText(runPath, encodeRunRecord(run));
+  const command = isServed ? replayLine({program, record: path}) : reproduceLine(record, program);
+  const trials = typeof small === 'string' ? 0 : small.tries;
+  const isMinimal = typeof small !== 'string' && !small.isEarly;
+  const story = caseStory({
+    original: record,
+    small: run,
+    known,
+    missingFile,
+    isMinimal,
+    trials,
+    command,
+    place: runPath,
+  });
+  if (story === undefined) return undefined;
+  const page = join(folder, 'index.html');
+  const replay = replayLine({program, record: runPath});
+  const places = isVerified ? [{label: 'small case', href: SMALL_CASE}] : [];
+  writeText(page, await renderStoryPage(story, {replay, places, trace: `${replay} --trace`}));
+  const reproduce = isVerified ? `${program} run ${shellWord(file)}` : replay;
+  const {plant} = record;
+  const failure = known?.failure ?? {
+    plant,
+    cure: plant === undefined ? undefined : {kind: 'no-defect'},
+    certainty: story.cause.certainty,
+  };
+  return {story, failure, page, lines: [...storyLines(story, {page, reproduce}), ...noteOn(small, file)]};
+}
+
+/** The run of the small case file: with the same defect, and without what the user had changed. */
+async function smallRunOf(file: string, {plant}: RunRecord): Promise<RunRecord> {
+  const defect = plant === undefined ? undefined : {name: plant, defects: findPlant(plant).defects};
+  return withCommit(await runCaseFile(file, {seed: undefined, plant: defect, overrides: undefined}));
+}
+
+/** The small case, or why there is none. */
+async function smallCase(record: RunRecord, path: string, limits: ShrinkLimits): Promise<Small | string> {
+  try {
+    // Without the code of the case, the general checks report a member that exits at its start.
+    if (record.findings.some((one) => one.kind === 'violation' && (one.check !== 'expectation' || isExit(one))))
+      return await smallCaseOf(record, path, limits);
+    if (isServedPlan(record.plan))
+      return 'etcd has kept its guarantees, and the record does not have the code that failed';
+    return {...(await shrinkCode(record, limits)), file: {why: `the assertion is in the code of ${record.scenario}`}};
+  } catch (error) {
+    if (error instanceof InputError) return error.message;
+    throw error;
+  }
+}
+
+function noteOn(small: Small | string, file: string): string[] {
+  if (typeof small === 'string') return [`There is no smaller case: ${small}`];
+  const {text, isVerified, why} = small.file;
+  if (text === undefined) return [`There is no case file of it: ${why}`];
+  return isVerified ? [] : [`${file} has the same steps, but does not fail in the same way`];
+}

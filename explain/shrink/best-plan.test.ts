@@ -1,0 +1,67 @@
+// Which changed plans replace the best one, and how many runs that takes. The trials are tables, not simulations.
+import {expect, test} from 'vitest';
+import {parsePlan} from '../../scenarios/plan.ts';
+import {runPlan} from '../../scenarios/run-plan.ts';
+import {BestPlan} from './best-plan.ts';
+import {set} from './plan-changes.ts';
+
+const plan = parsePlan({planVersion: 1, cluster: {release: '3.6.0', memberCount: 1}, traffic: {keyCount: 9}}, 'test');
+const {record} = runPlan({...plan, safetyUs: 1, livenessUs: 1}, {seed: 1});
+const keys = (keyCount: number) => set('traffic', {keyCount});
+
+/** `fails`: by the number of keys and the seed. Each plan has a run of its own, unless `isSame`. */
+function searchOf(fails: (keyCount: number, seed: number) => boolean, limits = {}, isSame = false) {
+  const seeds: number[] = [];
+  const search = new BestPlan(
+    {plan, seed: 1, record},
+    ({traffic: {keyCount}}, seed) => {
+      seeds.push(seed);
+      return fails(keyCount, seed) ? {...record, ...(isSame ? {} : {digest: `${keyCount}`})} : undefined;
+    },
+    {trialsMax: 1_000, cpuSecondsMax: 1, cpuSeconds: () => 0, ...limits},
+  );
+  // Its own seeds are not counted.
+  const {isRare} = search;
+  seeds.length = 0;
+  return {search, seeds, isRare};
+}
+
+test('a plan that fails only with the seeds of the best one does not replace a firm one', () => {
+  const {search, isRare} = searchOf((keyCount, seed) =>
+    keyCount === 9 ? seed % 2 === 1 : search.witnesses.some((one) => one.seed === seed),
+  );
+  expect([isRare, search.witnesses.length]).toEqual([false, 3]);
+  expect(search.attempt(keys(1), 'much')).toBe(false);
+});
+
+test('a change that moves the failure to other seeds is found, with seeds that the proof does not use', () => {
+  const {search} = searchOf((keyCount, seed) => (keyCount === 9 ? seed % 2 === 1 : seed % 2 === 0));
+  expect(search.attempt(keys(1), 'much')).toBe(true);
+  expect(search.witnesses.map(({seed}) => seed % 2 === 0 && seed > 160)).toEqual([true, true, true]);
+});
+
+test('a failure of every seed needs one run to reject a change, and that change is not tried again', () => {
+  const {search, seeds} = searchOf((keyCount) => keyCount > 1);
+  expect([search.attempt(keys(1)), seeds.length]).toEqual([false, 1]);
+  expect([search.attempt(keys(2)), seeds.length]).toEqual([true, 3]);
+  expect(search.attempt(set('traffic', {valueSizeBytes: 9}))).toBe(true);
+  seeds.length = 0;
+  expect([search.attempt(keys(1)), seeds.length]).toEqual([false, 0]);
+});
+
+test('a setting without an effect on the run needs one run', () => {
+  const {search, seeds} = searchOf((_, seed) => seed % 2 === 1, {}, true);
+  expect([search.attempt(keys(1)), seeds]).toEqual([true, [1]]);
+});
+
+test('a change for more failures must make a rare plan firm', () => {
+  const {search, isRare} = searchOf((keyCount, seed) => seed === 1 || keyCount === 12);
+  expect(isRare).toBe(true);
+  expect([search.attempt(keys(11), 'firmer'), search.attempt(keys(12), 'firmer')]).toEqual([false, true]);
+  expect(search.isRare).toBe(false);
+});
+
+test('a plan that fails for another reason is rejected', () => {
+  const {search} = searchOf(() => true, {hasCause: () => false});
+  expect([search.attempt(keys(1)), search.best.plan]).toEqual([false, plan]);
+});

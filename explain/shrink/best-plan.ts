@@ -1,0 +1,297 @@
+// explain/shrink/best-plan.ts: the smallest plan until now, and the runs that decide whether a changed plan replaces it.
+// A change moves the random draws, so one run says little about a failure that depends on timing. The best plan therefore has witnesses: a few seeds that
+// fail. A changed plan runs with them first, then with new seeds, and needs new witnesses. The less its runs cost, the more seeds it gets.
+
+import {InputError} from '../../base/input-error.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import type {Plan} from '../../scenarios/plan.ts';
+import {costOf, workEvents} from '../repeat/experiments.ts';
+import type {Change} from './plan-changes.ts';
+import {validPlan} from './valid-plan.ts';
+
+/** Runs the plan with the seed. Returns the record if it fails in the same way. A run with more events than `eventCountMax` does not count. */
+export type Trial = (plan: Plan, seed: number, eventCountMax?: number) => RunRecord | undefined;
+
+export interface PlanRun {
+  readonly plan: Plan;
+  readonly seed: number;
+}
+
+export interface Witness extends PlanRun {
+  readonly record: RunRecord;
+}
+
+export interface ShrinkLimits {
+  readonly trialsMax: number;
+  readonly cpuSecondsMax: number;
+  /** CPU time that this process has used until now. */
+  readonly cpuSeconds: () => number;
+  /** Called before each trial. */
+  readonly onProgress?: ((trials: number, best: Witness) => void) | undefined;
+  /** A hint that these trials follow, unless an earlier one decides. */
+  readonly expect?: ((runs: readonly PlanRun[], eventCountMax: number) => void) | undefined;
+  /** The last question before a run becomes the best one: does it fail for the same reason? */
+  readonly hasCause?: ((plan: Plan, record: RunRecord) => boolean) | undefined;
+  /** True ends the search: the run is small enough. */
+  readonly isEnough?: ((best: RunRecord) => boolean) | undefined;
+}
+
+/** How many seeds a change is worth before one of them fails. `firmer`: the change is only wanted if the plan fails more often, and may cost more for that. */
+export type Effort = 'once' | 'usual' | 'much' | 'firmer';
+
+/** How many seeds of a plan fail. A plan that fails rarely explains nothing, so it never replaces a firm one. `unknown`: runs cost too much to count. */
+type Frequency = 'unknown' | 'rare' | 'firm' | 'certain';
+
+/** Seeds that may pass before the first one fails. */
+const PASSES_BEFORE: Readonly<Record<Frequency, Readonly<Record<Effort, number>>>> = {
+  unknown: {once: 1, usual: 2, much: 8, firmer: 4},
+  rare: {once: 1, usual: 2, much: 10, firmer: 4},
+  firm: {once: 1, usual: 3, much: 6, firmer: 4},
+  certain: {once: 1, usual: 1, much: 3, firmer: 4},
+};
+/** What these may cost: a number of runs of the best plan, or of events. */
+const COST_BEFORE: Readonly<Record<Effort, {readonly runs: number; readonly events: number}>> = {
+  once: {runs: 0, events: 0},
+  usual: {runs: 0.9, events: 6_000},
+  much: {runs: 1.5, events: 16_000},
+  firmer: {runs: 3, events: 16_000},
+};
+/** Seeds that may pass before a plan has its witnesses. Fewer if they would cost more than PASSES_COST: the proof needs the same share of them. */
+const PASSES_MAX: Readonly<Record<Effort, number>> = {once: 5, usual: 5, much: 7, firmer: 5};
+const PASSES_MIN = 3;
+const PASSES_COST = 14_000;
+
+const WITNESSES = 3;
+/** From these costs on, a plan may have one witness less, or just one. */
+const SMALL_COST = 4_000;
+const MEDIUM_COST = 10_000;
+
+interface Found {
+  readonly witnesses: readonly Witness[];
+  readonly frequency: Frequency;
+}
+
+/** New seeds begin after those of the proof, which must not be chosen because they fail. */
+const FIRST_NEW_SEED = 1_000;
+/** More than one plan ever gets. */
+const SEEDS_MAX = 24;
+/** Runs that are announced for the second thread. */
+const EXPECTED_MAX = 6;
+
+const TINY_EVENT_COUNT = 2_000;
+/** How much longer a run may become by one change. */
+const GROWTH_MAX = 1.5;
+const GROWTH_OF_FIRMER = 2.5;
+/** A change that did not work is tried again when a run costs this share, or has fewer faults and steps. */
+const RETRY_SHARE = 0.5;
+/** A smaller plan never has more operations than the original one, or than this. */
+const FEW_OPERATIONS = 20;
+
+const operationsOf = ({record}: Witness): number => record.statistics.operationCount;
+const partsOf = ({faults, steps}: Plan): number => faults.length + steps.length;
+
+export class BestPlan {
+  /** Of the witnesses, the one with the fewest operations. */
+  best: Witness;
+  /** With `best`, which is the first. */
+  witnesses: readonly Witness[];
+  trials = 1;
+  /** A limit ended the search. */
+  isEarly = false;
+  private frequency: Frequency = 'unknown';
+  private newSeed = FIRST_NEW_SEED;
+  private readonly tried = new Set<string>();
+  /** By what a change has set: the size of the plan with which it did not work. */
+  private readonly rejected = new Map<string, {readonly cost: number; readonly parts: number}>();
+  private readonly operationsMax: number;
+  private readonly startedAt: number;
+  private readonly trial: Trial;
+  private readonly limits: ShrinkLimits;
+
+  constructor(first: Witness, trial: Trial, limits: ShrinkLimits) {
+    [this.best, this.witnesses, this.trial, this.limits] = [first, [first], trial, limits];
+    this.operationsMax = Math.max(FEW_OPERATIONS, operationsOf(first));
+    this.startedAt = limits.cpuSeconds();
+  }
+
+  /** Runs the changed plan. True: it is the best one now. `later`: the changes that follow if it is not. */
+  attempt(change: Change, effort: Effort = 'usual', later: readonly Change[] = []): boolean {
+    const candidate = this.candidateOf(change, effort);
+    if (candidate === undefined || this.isOver()) return false;
+    const {plan, text, difference} = candidate;
+    this.count();
+    this.tried.add(text);
+    this.rejected.set(difference, {cost: this.cost, parts: partsOf(this.best.plan)});
+    const found = this.search(plan, effort, later);
+    const [best, ...others] = found?.witnesses ?? [];
+    if (found === undefined || best === undefined || operationsOf(best) > this.operationsMax) return false;
+    if (this.limits.hasCause?.(plan, best.record) === false) return false;
+    this.rejected.delete(difference);
+    [this.best, this.witnesses, this.frequency] = [best, [best, ...others], found.frequency];
+    return true;
+  }
+
+  private get cost(): number {
+    return costOf(this.best.record);
+  }
+
+  /** Undefined: the change is not worth a run. */
+  private candidateOf(change: Change, effort: Effort) {
+    const changed = change(this.best.plan);
+    if (changed === undefined) return undefined;
+    const set = differenceOf(this.best.plan, changed);
+    const [text, difference] = [`${effort} ${JSON.stringify(changed)}`, `${effort} ${set}`];
+    const before = this.rejected.get(difference);
+    const hasFewerParts = before !== undefined && partsOf(this.best.plan) < before.parts;
+    const isHopeless = before !== undefined && this.cost > RETRY_SHARE * before.cost && !hasFewerParts;
+    const plan = set === '' || isHopeless || this.tried.has(text) ? undefined : validPlan(changed);
+    return plan && {plan, text, difference};
+  }
+
+  /** Does the best plan fail with few seeds? */
+  get isRare(): boolean {
+    this.count();
+    return this.frequency === 'rare';
+  }
+
+  /** Finds out how often the best plan fails, as soon as that costs little. */
+  private count(): void {
+    if (this.frequency !== 'unknown' || this.cost >= SMALL_COST || this.isOver()) return;
+    ({witnesses: this.witnesses, frequency: this.frequency} = this.gather(this.best, 0, 'usual'));
+  }
+
+  private newSeeds(): number[] {
+    return Array.from({length: SEEDS_MAX}, () => this.newSeed++);
+  }
+
+  /** Undefined: the plan fails too rarely. */
+  private search(plan: Plan, effort: Effort, later: readonly Change[]): Found | undefined {
+    const seeds = [...this.witnesses.map(({seed}) => seed), ...this.newSeeds()];
+    const {first, passes: before} = this.firstFailure(plan, seeds, effort, later);
+    if (first === undefined) return undefined;
+    const {frequency} = this;
+    const isPlain = before === 0 && effort !== 'firmer';
+    // A setting that has no effect on this run needs no other seeds.
+    if (isPlain && isSameRun(first, this.best)) return {witnesses: [first, ...this.witnesses.slice(1)], frequency};
+    if (isPlain && frequency === 'rare' && effort !== 'much') return {witnesses: [first], frequency};
+    const found = this.gather(first, before, effort);
+    const mustBeFirm = frequency === 'firm' || frequency === 'certain' || effort === 'firmer';
+    // One failure among many seeds can be luck.
+    if (found.frequency === 'rare' && (mustBeFirm || (before > 0 && found.witnesses.length === 1))) return undefined;
+    return {...found, witnesses: found.witnesses.toSorted((a, b) => operationsOf(a) - operationsOf(b))};
+  }
+
+  private firstFailure(plan: Plan, seeds: readonly number[], effort: Effort, later: readonly Change[]) {
+    const {runs, events} = COST_BEFORE[effort];
+    const [startedAt, costMax] = [workEvents(), Math.max(events, runs * this.cost)];
+    const passesMax = PASSES_BEFORE[this.frequency][effort];
+    // Until a run shows otherwise, it costs as much as one of the best plan.
+    const likely = Math.max(1, Math.min(passesMax, Math.floor(costMax / this.cost)));
+    const next = this.limits.expect === undefined ? [] : this.firstRunsOf(later, effort);
+    let passes = 0;
+    for (const seed of seeds.slice(0, passesMax)) {
+      const spent = workEvents() - startedAt;
+      if (this.isOver() || (passes > 0 && spent + spent / passes > costMax)) break;
+      const own = seeds.slice(passes, Math.max(likely, Math.min(passesMax, 2 * passes + 1)));
+      this.expect([...own.map((one) => ({plan, seed: one})), ...next], effort);
+      const first = this.run(plan, seed, effort);
+      if (first !== undefined) return {first, passes};
+      passes++;
+    }
+    return {first: undefined, passes};
+  }
+
+  private firstRunsOf(changes: readonly Change[], effort: Effort): PlanRun[] {
+    const runs: PlanRun[] = [];
+    for (const change of changes) {
+      const plan = runs.length < 2 ? this.candidateOf(change, effort)?.plan : undefined;
+      if (plan !== undefined) runs.push({plan, seed: this.best.seed});
+    }
+    return runs;
+  }
+
+  /** Further witnesses of the plan of the first one. They are new seeds: else the plan would be fitted to a few. `before`: seeds that have passed. */
+  private gather(first: Witness, before: number, effort: Effort): Found {
+    const {plan, record} = first;
+    const cost = costOf(record);
+    if (cost >= MEDIUM_COST) return {witnesses: [first], frequency: 'unknown'};
+    const affordable = Math.floor(Math.max(PASSES_COST, COST_BEFORE[effort].runs * this.cost) / cost);
+    const passesMax = Math.max(before + 1, Math.min(PASSES_MAX[effort], Math.max(PASSES_MIN, affordable)));
+    const seeds = this.newSeeds();
+    const witnesses = [first];
+    let passes = before;
+    const mayBeCertain = (): boolean => passes === 0 && (this.frequency === 'certain' || this.frequency === 'unknown');
+    const wanted = (): number => {
+      if (mayBeCertain()) return this.frequency === 'certain' ? WITNESSES - 1 : WITNESSES;
+      return cost < SMALL_COST || passes > PASSES_MIN ? WITNESSES : WITNESSES - 1;
+    };
+    for (const [at, seed] of seeds.entries()) {
+      if (witnesses.length >= wanted() || passes > passesMax || this.isOver()) break;
+      this.expect(
+        seeds.slice(at, at + WITNESSES).map((one) => ({plan, seed: one})),
+        effort,
+      );
+      const next = this.run(plan, seed, effort);
+      if (next === undefined) passes++;
+      else witnesses.push(next);
+    }
+    return {witnesses, frequency: witnesses.length < wanted() ? 'rare' : mayBeCertain() ? 'certain' : 'firm'};
+  }
+
+  private expect(runs: readonly PlanRun[], effort: Effort): void {
+    this.limits.expect?.(runs.slice(0, EXPECTED_MAX), this.eventCountMax(effort));
+  }
+
+  private isOver(): boolean {
+    const {cpuSeconds, cpuSecondsMax, trialsMax, isEnough} = this.limits;
+    this.isEarly ||=
+      this.trials >= trialsMax ||
+      cpuSeconds() - this.startedAt >= cpuSecondsMax ||
+      isEnough?.(this.best.record) === true;
+    return this.isEarly;
+  }
+
+  /** A simpler plan can give a longer run: with fewer requests per second, clients need more time to prove that the cluster recovered. */
+  private eventCountMax(effort: Effort): number {
+    const longest = Math.max(...this.witnesses.map(({record}) => record.statistics.eventCount));
+    return Math.max(TINY_EVENT_COUNT, Math.ceil(longest * (effort === 'firmer' ? GROWTH_OF_FIRMER : GROWTH_MAX)));
+  }
+
+  /** Undefined: it passes, or is no better. */
+  private run(plan: Plan, seed: number, effort: Effort): Witness | undefined {
+    this.trials++;
+    this.limits.onProgress?.(this.trials, this.best);
+    try {
+      const record = this.trial(plan, seed, this.eventCountMax(effort));
+      const run = record && {plan, seed, record};
+      return run === undefined || (effort !== 'firmer' && this.isDearer(run)) ? undefined : run;
+    } catch (error) {
+      // Some steps show only in the run that they cannot work.
+      if (error instanceof InputError) return undefined;
+      throw error;
+    }
+  }
+
+  /** A default is not worth runs that cost much more. */
+  private isDearer(run: Witness): boolean {
+    const isSmaller = partsOf(run.plan) < partsOf(this.best.plan) || operationsOf(run) < operationsOf(this.best);
+    const costMax = GROWTH_MAX * Math.max(...this.witnesses.map(({record}) => costOf(record)));
+    return run.plan !== this.best.plan && !isSmaller && costOf(run.record) > costMax;
+  }
+}
+
+/** Faults and times matter to other seeds, even if they do not to this one. */
+const isSameRun = (run: Witness, best: Witness): boolean =>
+  run.record.digest === best.record.digest &&
+  run.plan.safetyUs === best.plan.safetyUs &&
+  JSON.stringify([run.plan.faults, run.plan.steps]) === JSON.stringify([best.plan.faults, best.plan.steps]);
+
+/** The fields that the changed plan has set, with their values. Empty: none. */
+function differenceOf(plan: Plan, changed: Plan): string {
+  const fieldsOf = ({cluster, world, traffic, ...rest}: Plan): string[] =>
+    [cluster, world, traffic, rest].flatMap((part) => Object.entries(part).map((field) => JSON.stringify(field)));
+  const before = new Set(fieldsOf(plan));
+  return fieldsOf(changed)
+    .filter((field) => !before.has(field))
+    .join();
+}

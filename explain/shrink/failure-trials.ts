@@ -1,0 +1,180 @@
+// explain/shrink/failure-trials.ts: which changed plans have the same failure as a run: the same first finding, no exit or finding that the run does not have,
+// and none without the cause.
+
+import type {Finding} from '../../history/findings/finding.ts';
+import {isAlike, isWrongData, masked, signatureOf} from '../../history/findings/same-failure.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
+import type {Plan} from '../../scenarios/plan.ts';
+import {releasesOf} from '../../scenarios/plan.ts';
+import type {Changes, Diagnosis, FailedRun} from '../cause/failure.ts';
+import {
+  expectRuns,
+  findingLike,
+  findingsOf,
+  findingsWith,
+  isExplainedBy,
+  isHidden,
+  mainFinding,
+  without,
+} from '../cause/failure.ts';
+import {isBroken} from '../repeat/broken-runs.ts';
+import {expectExperiments, runExperiment} from '../repeat/experiments.ts';
+import type {PlanRun} from './best-plan.ts';
+
+const SLOW_DISK_SEEDS = 12;
+
+type Found = Pick<RunRecord, 'findings'>;
+
+const violationsIn = ({findings}: Found): Finding[] => findings.filter(({kind}) => kind === 'violation');
+
+/** The last messages of members that exited on their own. Some are expected, and so no finding. */
+const exitsIn = ({timeline}: RunRecord): string[] =>
+  timeline.flatMap((event) =>
+    event.kind === 'stop' && event.how === 'panic' ? [masked(event.lastWords ?? event.message ?? '')] : [],
+  );
+
+/** The finding of the same check; between members, of the same rule, because it names the state that is wrong. */
+export const sameFinding = (like: Finding, {findings}: Found): Finding | undefined =>
+  findingLike(like, {
+    findings: findings.filter(({check, rule}) => check === like.check && (rule === like.rule || !isHidden(like))),
+  });
+
+/** A release without the cause, and without the other known bugs. */
+function onFixedRelease(failure: Diagnosis, plan: Plan): Changes {
+  const {plant, cure} = failure;
+  if (cure?.kind !== 'later-release') return {...without(failure), fixes: fixableBugsIn(releasesOf(plan))};
+  const {from, release: to} = cure;
+  return {plant, move: {from, to}, fixes: fixableBugsIn([...releasesOf(plan), to])};
+}
+
+/** With one seed, a second failure of the plan can be absent by chance. */
+const OTHER_SEEDS = [1, 2, 3, 4, 5];
+
+const passes = (found: Found): boolean => mainFinding(found) === undefined && !isBroken(found);
+
+/** Does the plan pass on a fixed release? */
+export const isRegressionTest = ({plan, seed}: FailedRun, failure: Diagnosis): boolean =>
+  [without(failure), onFixedRelease(failure, plan)].some((fixed) =>
+    [seed, ...OTHER_SEEDS].every((one) => passes(findingsOf(plan, {seed: one, ...fixed}))),
+  );
+
+export interface Demands {
+  /** Without the cause, a trial must pass, even if the original run then has other findings. */
+  readonly mustPass?: boolean | undefined;
+  /** Trials continue after the first finding, to show what follows from it. */
+  readonly addsHarm?: boolean | undefined;
+  /** Trials before the cause is known are kept here, because the search with the cause repeats many of them. */
+  readonly made?: Map<string, RunRecord> | undefined;
+}
+
+/** Runs changed plans, and recognizes the failure. */
+export class FailureTrials {
+  private readonly original: FailedRun;
+  private readonly failure: Diagnosis | undefined;
+  private readonly demands: Demands;
+  private readonly exits: ReadonlySet<string>;
+  /** Plans whose cause was checked: their other seeds need no second run. */
+  private readonly checked = new Set<string>();
+  private isSlowDiskSafe: boolean | undefined;
+
+  /** Without `failure`, the cause is not known yet. It must then be checked with the original run later. */
+  constructor(original: FailedRun, failure?: Diagnosis, demands: Demands = {}) {
+    [this.original, this.failure, this.demands] = [original, failure, demands];
+    this.exits = new Set(exitsIn(original.record));
+  }
+
+  /** The trial with the findings that stand for the original ones; undefined: it lacks one. */
+  failedRun(plan: Plan, record: RunRecord): FailedRun | undefined {
+    const {original} = this;
+    // No experiment can show the cause of a new failure, so its signature must stay the same.
+    const same = violationsIn(record).filter(
+      (one) => !this.isUnexplained || signatureOf(one) === signatureOf(original.finding),
+    );
+    // Harm that was added can show in any check of wrong data. Only the first finding must stay the same.
+    const isAdded = original.plan.continues === true && original.kept !== undefined && isHidden(original.kept);
+    const finding = (isAdded ? findingLike : sameFinding)(original.finding, {findings: same});
+    const kept = original.kept && sameFinding(original.kept, record);
+    if (finding === undefined || (original.kept !== undefined && kept === undefined)) return undefined;
+    return {plan, seed: record.seed, plant: original.plant, record, finding, kept};
+  }
+
+  private get isUnexplained(): boolean {
+    return this.failure !== undefined && this.failure.cure === undefined;
+  }
+
+  /** A hint that these runs are made next. */
+  readonly expect = (runs: readonly PlanRun[], untilEvent?: number): void =>
+    expectExperiments(runs.map(({plan, seed}) => ({plan, seed, plant: this.original.plant, untilEvent})));
+
+  /** Runs the plan; returns the record if it fails for the same reason. */
+  repeat(plan: Plan, seed: number): RunRecord | undefined {
+    const record = this.failsAlike(plan, seed);
+    return record !== undefined && this.hasCause(plan, record) ? record : undefined;
+  }
+
+  /** Runs the plan; returns the record if it fails in the same way. */
+  readonly failsAlike = (plan: Plan, seed: number, eventCountMax?: number): RunRecord | undefined => {
+    const {original} = this;
+    if (plan === original.plan && seed === original.seed) return original.record;
+    // With too little time to recover, a cluster fails without any bug.
+    if (this.isUnexplained && plan.livenessUs < original.plan.livenessUs) return undefined;
+    if (plan.world.fsyncUsMin > original.plan.world.fsyncUsMin && !this.allowsSlowDisk(plan)) return undefined;
+    const key = JSON.stringify([seed, eventCountMax, plan]);
+    const {made} = this.demands;
+    const record =
+      made?.get(key) ?? runExperiment({plan, seed, plant: original.plant, untilEvent: eventCountMax}).record;
+    if (this.failure === undefined) made?.set(key, record);
+    const run = record.verdict === 'violation' ? this.failedRun(plan, record) : undefined;
+    const isCut = record.statistics.eventCount === eventCountMax;
+    return run === undefined || isCut || this.hasMore(record) ? undefined : record;
+  };
+
+  /** For a record of failsAlike(). */
+  readonly hasCause = (plan: Plan, record: RunRecord): boolean => {
+    const key = JSON.stringify(plan);
+    if (record === this.original.record || this.checked.has(key)) return true;
+    const run = this.failedRun(plan, record);
+    if (run === undefined || !this.needsCause(run)) return false;
+    this.checked.add(key);
+    return true;
+  };
+
+  /** Has it an exit or a finding that the original run does not have? Those that follow from a broken rule are many, and differ with each seed. */
+  private hasMore(record: RunRecord): boolean {
+    const {original, demands} = this;
+    if (exitsIn(record).some((exit) => !this.exits.has(exit))) return true;
+    const continues = demands.addsHarm === true || original.plan.continues === true;
+    // Which rule between members stops a run with wrong data depends on timing. The experiment with the cause shows that it is the same failure.
+    const isAnyRule = this.failure?.cure !== undefined && isWrongData(original.finding) && original.kept === undefined;
+    const known = violationsIn(original.record);
+    return violationsIn(record).some(
+      (one) =>
+        !((continues || isAnyRule) && isHidden(one)) &&
+        !known.some((like) => isAlike(like, one) || (isWrongData(one) && like.check === one.check)),
+    );
+  }
+
+  /** A slower disk can show another bug with the same symptom, which has no part in the original run. */
+  private allowsSlowDisk(plan: Plan): boolean {
+    const {failure, original} = this;
+    if (failure?.cure === undefined) return false;
+    if (this.isSlowDiskSafe !== undefined) return this.isSlowDiskSafe;
+    const runs = Array.from({length: SLOW_DISK_SEEDS}, (_, at) => ({seed: at + 1, ...without(failure)}));
+    expectRuns(plan, runs);
+    this.isSlowDiskSafe = !runs.some((one) => findingLike(original.finding, findingsOf(plan, one)));
+    return this.isSlowDiskSafe;
+  }
+
+  private needsCause(run: FailedRun): boolean {
+    const {failure, original, demands} = this;
+    if (failure?.cure === undefined) return true;
+    if (!isExplainedBy(run, failure)) return false;
+    if (demands.mustPass === true) return isRegressionTest(run, failure);
+    const isNoWorse = (fixed: Changes): boolean =>
+      violationsIn(findingsWith(run, fixed)).every(
+        (one) => findingLike(one, findingsWith(original, fixed)) !== undefined,
+      );
+    return isNoWorse(without(failure)) || isNoWorse(onFixedRelease(failure, run.plan));
+  }
+}

@@ -1,0 +1,288 @@
+// explain/shrink/shrink-plan.ts: makes the plan of a failed run smaller, as long as the run still fails for the same reason. The changes that save most come
+// first, because they make all later trials fast. ddmin for faults and steps (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input").
+// Guarantee: the result was run, and failed for the same reason. It is the smallest plan that was tried, not the smallest possible one.
+
+import {partsByHalves, withoutPart} from '../../base/halves.ts';
+import {notesAbout} from '../../history/notes.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {NO_WEIGHTS} from '../../scenarios/draw.ts';
+import type {Plan} from '../../scenarios/plan.ts';
+import {isAboutUsers} from '../cause/failure.ts';
+import type {Effort, ShrinkLimits, Trial, Witness} from './best-plan.ts';
+import {BestPlan} from './best-plan.ts';
+import type {Change} from './plan-changes.ts';
+import {
+  allOf,
+  EARLIER,
+  LESS_PATIENT,
+  LESS_TRAFFIC,
+  lower,
+  moreChances,
+  REST_US,
+  SHORTER,
+  SIMPLER,
+  set,
+  simplerFault,
+  singleFaults,
+  untilLastFault,
+  WITHOUT_WRITES,
+  withEarlySnapshots,
+  withKills,
+  withLittleTraffic,
+  withOneRound,
+  withoutCounting,
+  withoutRestore,
+  withoutTheRest,
+  withSlowFsync,
+} from './plan-changes.ts';
+
+export interface ShrunkPlan extends Witness {
+  readonly trials: number;
+  /** A limit ended the search. */
+  readonly isEarly: boolean;
+  /** Without any one of the steps, the run does not fail. */
+  readonly hasNeededSteps: boolean;
+}
+
+const ROUNDS_MAX = 4;
+/** Each cut loses the seeds that would fail later, so it must be worth it. */
+const CUT_SHARE = 0.85;
+const RATES = [1, 2, 5, 10, 20, 50, 100];
+/** For a failure that needs minutes. */
+const RATES_OF_LONG = [0.01, 0.1];
+/** A case with more operations is too long to read. */
+export const MANY_OPERATIONS = 50;
+
+/** Shrinks the plan; undefined: the run no longer fails. */
+export function shrinkPlan(plan: Plan, seed: number, trial: Trial, limits: ShrinkLimits): ShrunkPlan | undefined {
+  const record = trial(plan, seed);
+  return record === undefined ? undefined : new Shrinker(new BestPlan({plan, seed, record}, trial, limits)).run();
+}
+
+class Shrinker {
+  private hasNeededSteps = false;
+  private readonly search: BestPlan;
+
+  constructor(search: BestPlan) {
+    this.search = search;
+  }
+
+  run(): ShrunkPlan {
+    const {search} = this;
+    if (hasSideFinding(this.record)) this.firstOf(WITHOUT_WRITES, 'once');
+    if (this.plan.faults.length === 0) this.each([lower('cluster', 'memberCount', [1])], 'once');
+    search.attempt(withOneRound, 'much');
+    this.cutTraffic();
+    this.cutEnd();
+    this.removeLastSteps();
+    if (this.isLong && this.plan.faults.length > 0) this.removeTraffic();
+    for (let round = 0; round < ROUNDS_MAX && !search.isEarly; round++) {
+      const before = this.plan;
+      this.removeFaultsAndTime();
+      this.makeFirm();
+      // A few requests less are not worth a failure that is too rare for a proof.
+      if (this.isLong || !search.isRare) this.removeTraffic();
+      else this.removeWorkloads();
+      this.makeFirm();
+      this.removeFrom('steps');
+      this.hasNeededSteps ||= !search.isEarly;
+      this.each([...this.plan.faults.flatMap((_, index) => simplerFault(index)), ...SIMPLER]);
+      if (this.plan === before) break;
+    }
+    return {...search.best, trials: search.trials, isEarly: search.isEarly, hasNeededSteps: this.hasNeededSteps};
+  }
+
+  private get plan(): Plan {
+    return this.search.best.plan;
+  }
+
+  private get record(): RunRecord {
+    return this.search.best.record;
+  }
+
+  private get isLong(): boolean {
+    return this.record.statistics.operationCount > MANY_OPERATIONS;
+  }
+
+  /** A guess: a member has received one before the failure. */
+  private get needsSnapshot(): boolean {
+    return notesAbout(this.record.timeline, 'snapshot-installed').some(({atUs}) => atUs <= this.endUs);
+  }
+
+  /** When the failure has shown with each witness. */
+  private get endUs(): number {
+    const endOf = ({plan, record: {findings, statistics}}: Witness): number => {
+      const times = findings.map(({atUs}) => atUs ?? statistics.simulatedUs);
+      // A run that continues is about what follows its first finding.
+      return plan.continues === true ? Math.max(...times) : Math.min(...times);
+    };
+    return Math.max(...this.search.witnesses.map(endOf));
+  }
+
+  /** The faults after the end stay: without them, all random draws are others. */
+  private cutEnd(): void {
+    const safetyUs = this.endUs + REST_US;
+    if (safetyUs < CUT_SHARE * this.plan.safetyUs) this.search.attempt((plan) => ({...plan, safetyUs}), 'once');
+  }
+
+  private removeFaultsAndTime(): void {
+    const {search} = this;
+    this.each([[(plan) => ({...plan, faults: []})], [withoutRestore]], 'once');
+    this.removeMembers();
+    this.firstOf(lower('cluster', 'memberCount', [1, 2, 3, 5]));
+    if (this.record.findings.some(({check}) => check === 'liveness')) this.firstOf(LESS_PATIENT);
+    this.firstOf(singleFaults(this.plan, this.endUs), 'much');
+    const {endUs} = this;
+    if (this.plan.faults.some(({atUs}) => atUs >= endUs + REST_US))
+      search.attempt((plan) => withoutTheRest(plan, endUs + REST_US), 'much');
+    // With steps, a run lasts until they are done.
+    if (this.plan.steps.length === 0) this.firstOf(SHORTER);
+    this.removeFrom('faults');
+    search.attempt(withKills);
+    this.firstOf(EARLIER, 'much');
+    if (this.isLong || !search.isRare) search.attempt(untilLastFault);
+    this.cutEnd();
+  }
+
+  /** Most failures need one kind of clients at most. Such runs cost little, even if they pass. */
+  private cutTraffic(): void {
+    const {plan, record} = this;
+    const {workloads, operationsPerSecond, clientCount} = plan.traffic;
+    const rate = plan.steps.length > 0 ? 2 : Math.min(10, operationsPerSecond || 10);
+    if (clientCount <= 2 && operationsPerSecond <= rate && Object.keys(workloads).length <= 1) return;
+    // Less traffic may need more time.
+    const short = {...plan, safetyUs: Math.min(plan.safetyUs, 2 * this.endUs + REST_US)};
+    const eager = allOf([withoutCounting, ...(this.needsSnapshot ? [withEarlySnapshots] : [])]);
+    const little: Change = (one) => eager(withLittleTraffic(one, rate));
+    const fromShort =
+      (...changes: readonly Change[]): Change =>
+      () =>
+        allOf(changes)(short);
+    const [likely = [], ...others] = clientsToTry(plan, record).map((clients) => [fromShort(little, clients)]);
+    if (this.firstOf(likely, 'much') || this.firstOf(others.flat(), 'once')) return;
+    // A race needs a longer window, or many requests. Rare kinds of requests fail more often if they are the only ones.
+    const {weights, keyCount, watcherCount} = plan.traffic;
+    const rare = Object.entries(weights).flatMap(([kind, weight]) => (weight > 0 && kind !== 'get' ? [[kind, 1]] : []));
+    const busy: Change = (one) => withLittleTraffic(one, operationsPerSecond);
+    const allKinds = set('traffic', {
+      weights: {...NO_WEIGHTS, ...Object.fromEntries(rare)},
+      keyCount,
+      valueSizeBytes: 8,
+      watcherCount: Math.min(1, watcherCount),
+    });
+    if (!this.search.attempt(() => withSlowFsync(withLittleTraffic(short, 2 * rate)), 'much'))
+      this.firstOf([fromShort(busy), fromShort(busy, allKinds)]);
+    // Of all workloads, this one costs most.
+    const {largeWriters: _, ...light} = this.plan.traffic.workloads;
+    this.search.attempt(set('traffic', {workloads: light}));
+  }
+
+  /** Gives a rare failure more chances in each run. */
+  private makeFirm(): void {
+    if (this.search.isRare) this.firstOf(moreChances(this.record.findings), 'firmer');
+  }
+
+  private removeTraffic(): void {
+    const {search} = this;
+    // What steps find needs no other requests, mostly.
+    const least = allOf([set('traffic', {workloads: {}}), ...LESS_TRAFFIC.flatMap((choices) => choices.slice(0, 1))]);
+    if (this.plan.steps.length > 0) search.attempt(allOf([least, ...lower('traffic', 'operationsPerSecond', [1])]));
+    this.removeWorkloads();
+    this.each(LESS_TRAFFIC);
+    search.attempt(withoutCounting);
+    if (this.needsSnapshot && this.isLong) search.attempt(withEarlySnapshots, 'much');
+    this.lowerRate();
+  }
+
+  /** The first of these changes that keeps the failure. False: none does. */
+  private firstOf(choices: readonly Change[], effort?: Effort, later: readonly Change[] = []): boolean {
+    return choices.some((change, at) => this.search.attempt(change, effort, [...choices.slice(at + 1), ...later]));
+  }
+
+  private each(groups: readonly (readonly Change[])[], effort?: Effort): void {
+    for (const [at, choices] of groups.entries()) this.firstOf(choices, effort, groups.slice(at + 1).flat());
+  }
+
+  /** The lowest number of requests per second that keeps the failure, found by halving. */
+  private lowerRate(): void {
+    const now = this.plan.traffic.operationsPerSecond;
+    // 0 is no limit: each client sends its next request at once.
+    for (let rates = RATES.filter((rate) => rate < now || now === 0); rates.length > 0; ) {
+      const half = Math.floor((rates.length - 1) / 2);
+      const slower = set('traffic', {operationsPerSecond: rates[half] ?? now});
+      rates = this.search.attempt(slower, this.isLong ? 'much' : 'usual')
+        ? rates.slice(0, half)
+        : rates.slice(half + 1);
+    }
+    if (this.plan.traffic.operationsPerSecond === 1 && this.isLong)
+      this.firstOf(lower('traffic', 'operationsPerSecond', RATES_OF_LONG));
+  }
+
+  /** All of them, or else each one alone. The rest gets one client each. */
+  private removeWorkloads(): void {
+    const keep = (change: (all: [string, number][]) => [string, number][]): Change[] => [
+      (plan) => set('traffic', {workloads: Object.fromEntries(change(Object.entries(plan.traffic.workloads)))})(plan),
+    ];
+    this.each([
+      keep(() => []),
+      ...Object.keys(this.plan.traffic.workloads).map((name) => keep((all) => all.filter(([one]) => one !== name))),
+      keep((all) => all.map(([name]) => [name, 1])),
+    ]);
+  }
+
+  /** Steps that come after the failure, found by halving. */
+  private removeLastSteps(): void {
+    let needed = 0;
+    while (needed < this.plan.steps.length && !this.search.isEarly) {
+      const kept = Math.floor((needed + this.plan.steps.length) / 2);
+      if (!this.search.attempt((plan) => ({...plan, steps: plan.steps.slice(0, kept)}), 'once')) needed = kept + 1;
+    }
+  }
+
+  /** All steps of one member at a time: most of them make no sense alone. */
+  private removeMembers(): void {
+    const names = new Set(JSON.stringify(this.plan.steps).match(/"m\d+"/g));
+    const without = (name: string): Change[] => [
+      (plan) => ({...plan, steps: plan.steps.filter((step) => !JSON.stringify(step).includes(name))}),
+    ];
+    this.each([...names].toReversed().map(without));
+  }
+
+  /** Halves first, then smaller parts, at last each one alone. */
+  private removeFrom(list: 'faults' | 'steps'): void {
+    const {search} = this;
+    const without =
+      (start: number, end: number): Change =>
+      (plan) => ({...plan, [list]: withoutPart<unknown>(plan[list], {start: Math.max(0, start), end})});
+    for (const {start, end} of partsByHalves(() => this.plan[list].length, {isOver: () => search.isEarly})) {
+      // Without a fault all draws are others, so it needs more seeds than a step.
+      const effort = list === 'steps' ? 'usual' : 'much';
+      search.attempt(without(start, end), effort, [without(2 * start - end, start)]);
+    }
+  }
+}
+
+/** Only a later finding is about requests. Without writes it can disappear, and with it a reason to fail on a fixed release. */
+const hasSideFinding = ({findings: [first, ...others]}: RunRecord): boolean =>
+  first?.operations === undefined && others.some(({operations}) => operations !== undefined);
+
+/** The clients that join those of little traffic, one kind at a time. Those that the findings are about come first. */
+function clientsToTry({traffic}: Plan, {findings}: RunRecord): Change[] {
+  const names = Object.keys(traffic.workloads);
+  const users = findings.some(isAboutUsers) && names.includes('users') ? {users: 1} : {};
+  const isOfLease = findings[0]?.lease !== undefined;
+  const isOfWatch = findings.some(({watch}) => watch !== undefined);
+  const watcherCount = Math.min(1, traffic.watcherCount);
+  // Few watches or leases are of the right kind and member. So all of them stay at first.
+  const kinds: readonly (readonly [isLikely: boolean, Partial<Plan['traffic']>])[] = [
+    ...names.map((name) => {
+      const isLikely = name in users || (isOfLease && name === 'leaseHolders');
+      const count = isLikely && isOfLease ? (traffic.workloads.leaseHolders ?? 1) : 1;
+      return [isLikely, {watcherCount, workloads: {...users, [name]: count}}] as const;
+    }),
+    [isOfLease && traffic.leaseHolderCount > 0, {leaseHolderCount: traffic.leaseHolderCount}],
+    [isOfWatch && watcherCount > 0, {watcherCount: traffic.watcherCount}],
+  ];
+  const those = (isLikely: boolean) => kinds.flatMap(([is, clients]) => (is === isLikely ? [clients] : []));
+  return [...those(true), {}, ...those(false)].map((clients) => set('traffic', clients));
+}

@@ -1,0 +1,88 @@
+// explain/story/case-story.ts: explains the failed run of a case. Its small case file is made by explain/shrink/small-case.ts.
+
+import {StepRecording} from '../../cluster/evidence/step-recording.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import type {CasePlan} from '../../library/journal/record.ts';
+import {isServedPlan, readCasePlan} from '../../library/journal/record.ts';
+import {replayCase} from '../../library/journal/replay.ts';
+import {operatorSteps} from '../../reports/operator-steps.ts';
+import type {Cause, RunSize, Story} from '../../reports/story.ts';
+import {mainFinding} from '../cause/failure.ts';
+import type {RecordedCause} from '../cause/known-cause.ts';
+import {MANY_OPERATIONS} from '../shrink/shrink-plan.ts';
+import {causeOf} from './cause-of.ts';
+import {storyOf} from './tell.ts';
+
+export interface CaseToExplain {
+  /** The run that the user made. */
+  readonly original: RunRecord;
+  /** A smaller run that fails in the same way, or the original one if there is none. */
+  readonly small: RunRecord;
+  /** Undefined: no cause was searched. */
+  readonly known: RecordedCause | undefined;
+  /** The file of the case, if it is missing: then no cause was searched. */
+  readonly missingFile?: string | undefined;
+  /** None of its steps can be removed. */
+  readonly isMinimal: boolean;
+  /** How often the case was run to make it small. */
+  readonly trials: number;
+  /** The command that makes the original run again. */
+  readonly command: string;
+  /** The record of the small run, for messages. */
+  readonly place: string;
+}
+
+const NEW: Cause = {kind: 'new', certainty: 'unknown'};
+
+/** The story; undefined: the run has no violation. */
+export function caseStory(given: CaseToExplain): Story | undefined {
+  const {original, small, known, missingFile, isMinimal, trials, command, place} = given;
+  const finding = mainFinding(small);
+  if (finding === undefined) return undefined;
+  const {plant} = small;
+  const steps = new StepRecording();
+  replayCase(small, place, {steps});
+  const unknown: Cause = {kind: 'undecided', certainty: 'unknown', missingFile};
+  const failure =
+    plant === undefined ? known?.failure : ({plant, cure: {kind: 'no-defect'}, certainty: 'proven'} as const);
+  const cause =
+    failure === undefined
+      ? missingFile === undefined && !isServedPlan(original.plan)
+        ? NEW
+        : unknown
+      : causeOf(failure);
+  // Cases restore a snapshot to get data of an older release, which is no condition of the failure.
+  const isRestored = operatorSteps(small).some(({step}) => step.kind === 'restore');
+  return storyOf(
+    {record: small, steps, finding},
+    {
+      cause,
+      variants: known?.variants ?? [],
+      harmsClients: true,
+      originalRun: original,
+      // The flags of a case are a part of it, and no run was made without them.
+      needed: {flags: {}, steps: isMinimal && finding.check !== 'expectation' && !isRestored},
+      command,
+      title: finding.check === 'expectation' ? `The case "${caseTitle(original)}" failed` : undefined,
+      original: sizeOf(original),
+      small: {
+        ...sizeOf(small),
+        trials,
+        cpuSeconds: 0,
+        isUnfinished: trials > 0 && !isMinimal && small.statistics.operationCount > MANY_OPERATIONS,
+      },
+    },
+  );
+}
+
+const caseTitle = (record: RunRecord): string => readCasePlan(record.plan, 'the record').title;
+
+function sizeOf(record: RunRecord): RunSize {
+  const {journal}: CasePlan = readCasePlan(record.plan, 'the record');
+  return {
+    faults: journal.filter(({input}) => input.do === 'begin-fault').length,
+    steps: operatorSteps(record).filter(({isWait}) => !isWait).length,
+    members: record.members.length,
+    operations: record.statistics.operationCount,
+  };
+}

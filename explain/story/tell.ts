@@ -1,0 +1,86 @@
+// explain/story/tell.ts: makes the document of a failure (reports/story.ts) from the run that shows it.
+
+import type {RunRecord} from '../../history/run-record.ts';
+import {guaranteeOf} from '../../reports/guarantees.ts';
+import type {Cause, Story, Text} from '../../reports/story.ts';
+import type {Needed} from '../cause/needs.ts';
+import {needsText} from '../cause/needs.ts';
+import {shortened} from './causality/phrases.ts';
+import {eventsOf, startFailure} from './events.ts';
+import {isOutdated, lostWriteIn} from './lost-write.ts';
+import {pictureOf} from './picture.ts';
+import {sayingOf} from './saying.ts';
+import type {Seen} from './seen.ts';
+
+/** The part of a title that says what is wrong. */
+const BAD_WORDS =
+  /does not start|did not work|exited on its own|lost|old data|same revision|missed an event|without permission|contradict each other|did not recover|different \w+|rejected|wrong \w+|twice|too early|too late|in parts|cannot read|beyond the quota|damaged|went back|ignored|failed$/;
+
+/** What the run alone does not say. */
+export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' | 'original' | 'small'> {
+  readonly originalRun: RunRecord;
+  /** The command that makes the original run again. */
+  readonly command: string;
+  /** In place of the title that the check gives. */
+  readonly title?: string | undefined;
+  /** Becomes a part of the title. */
+  readonly needed: Needed;
+}
+
+/** `seen`: the small run. */
+export function storyOf(found: Seen, {originalRun, command, title: given, needed, ...rest}: Told): Story {
+  const seen = {...found, finding: asLostWrite(found)};
+  const {record, finding} = seen;
+  const events = eventsOf({...found, bugIds: changesOf(rest.cause)});
+  const guarantee = guaranteeOf(finding);
+  const failedStart = startFailure(record, finding);
+  const title = given ?? failedStart ?? oldDataTitle(seen) ?? guarantee.title;
+  const {rule, source} = failedStart === undefined ? guarantee : UPGRADE;
+  const {scenario, seed, releases, codeVersion, digest} = originalRun;
+  return {
+    ...rest,
+    title: `${title}${needsText(title, record, needed)}`,
+    emphasis: BAD_WORDS.exec(title)?.[0],
+    why: whyOf(rest.cause, found),
+    run: {scenario, seed, releases, command, codeVersion, digest},
+    events,
+    guarantee: {text: rule, source, check: found.finding.check},
+    picture: pictureOf(seen, events),
+  };
+}
+
+/** The changes of the ledger whose absence is the cause. */
+function changesOf(cause: Cause): readonly string[] {
+  if (cause.kind === 'later-release') return cause.change === undefined ? [] : [cause.change.id];
+  return cause.kind === 'known-bug' ? cause.ids : [];
+}
+
+const UPGRADE = {
+  rule: 'a healthy cluster can change its release in the documented way, one member at a time',
+  source: 'etcd documentation, "Upgrading etcd clusters"',
+};
+
+/** Undefined: the finding is not about a read that misses the last write. */
+function oldDataTitle({record, finding: {check, operations = []}}: Seen): string | undefined {
+  const isOld = record.operations.some((one) => one.id === operations[0] && isOutdated(one, record));
+  return check === 'linearizability' && isOld ? 'A read returned old data' : undefined;
+}
+
+/** A lost write is explained as one, whichever check noticed it. */
+function asLostWrite({record, finding}: Seen): Seen['finding'] {
+  const lost = lostWriteIn(record, finding);
+  if (lost === undefined) return finding;
+  // A compacted deletion leaves nothing in the store, so a lower revision does not show that data is lost.
+  const isCompacted =
+    record.calls?.some(({method}) => method === 'KV/Compact') === true &&
+    record.operations.findLast(({request}) => request.kind !== 'range')?.request.kind === 'delete-range';
+  if (isCompacted && finding.rule === 'write-lost-at-end')
+    return {...finding, check: 'revision-monotonic', atUs: record.statistics.simulatedUs};
+  return {...finding, check: 'durability', operations: [lost.write.id, ...(finding.operations ?? [])]};
+}
+
+function whyOf(cause: Cause, {finding, steps}: Seen): Text {
+  if (cause.kind === 'defect') return [`Deliberate defect: ${cause.summary}.`];
+  if (cause.kind === 'later-release' && cause.change !== undefined) return [cause.change.what];
+  return cause.kind === 'known-bug' ? [`${cause.title}.`] : shortened([sayingOf(finding)], steps);
+}

@@ -1,0 +1,116 @@
+// library/file/run-file.ts: runs a case from its file, by name, so that a worker thread can do it: functions do not cross threads.
+
+import {InputError} from '../../base/input-error.ts';
+import {findPlant} from '../../cluster/plants.ts';
+import type {BugAct} from '../../history/acts.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import type {TakenReleases} from '../../server-core/release/released.ts';
+import {ALL_RELEASES, isV2Only} from '../../server-core/release/released.ts';
+import type {ServerDefects} from '../../server-core/server/config.ts';
+import type {Case} from '../api/case.ts';
+import {recordOf} from '../journal/record.ts';
+import {defaultRelease, whyNotSimulated} from '../run/define-case.ts';
+import type {Omissions} from '../run/omissions.ts';
+import {runCase} from '../run/simulate.ts';
+import {loadCases} from './load-case.ts';
+import {releaseNamed, releasesIn} from './release-range.ts';
+
+/** Does this name a case file, and not a scenario? */
+export const isCasePath = (name: string): boolean =>
+  /\.(ts|mts|js|mjs|ya?ml|json)(#\d+)?$/i.test(name) || /[/\\]/.test(name);
+
+/** The names of all cases in a file: its path, or `path#2` for the second of several. */
+export async function caseNames(path: string): Promise<string[]> {
+  const cases = await loadCases(path);
+  return cases.length === 1 ? [path] : cases.map((_, index) => `${path}#${index + 1}`);
+}
+
+/** The case with this name. Throws InputError. */
+export async function namedCase(name: string): Promise<Case> {
+  const [, path = name, number = '1'] = /^(.*)#(\d+)$/.exec(name) ?? [];
+  const found = (await loadCases(path))[Number(number) - 1];
+  if (found === undefined) throw new InputError(`${path}: there is no case ${number} in this file`);
+  return found;
+}
+
+export interface CaseFileRun {
+  /** Default: that of the case. */
+  readonly seed: number | undefined;
+  /** Default: that of the case, or the newest one in which it makes sense. */
+  readonly release?: string | undefined;
+  /** Paths of real binaries, by release. */
+  readonly etcd?: Readonly<Record<string, string>> | undefined;
+  readonly plant?: {readonly name: string; readonly defects: ServerDefects} | undefined;
+  /** Known bugs that no member has. */
+  readonly fixes?: readonly string[];
+  /** Actions of the case that are not executed. */
+  readonly omissions?: Omissions;
+  /** Receives the acts of known bugs, which a record does not have. */
+  readonly onActs?: (acts: readonly BugAct[]) => void;
+  /** What differs from the file, for the command that repeats the run. */
+  readonly overrides: RunRecord['overrides'];
+}
+
+/** A case for etcd 2 says so, because its clients need the v2 API. */
+const takenBy = ({options: {appliesTo = ALL_RELEASES}, title}: Case): TakenReleases =>
+  releasesIn(appliesTo, `${title}: appliesTo`).some(isV2Only) ? 'v2-and-v3' : 'v3';
+
+/** Runs a case once. */
+export async function runCaseFile(name: string, given: CaseFileRun): Promise<RunRecord> {
+  const {etcd, plant, overrides, fixes = []} = given;
+  const one = await namedCase(name);
+  const {options, title, run} = one;
+  const release =
+    given.release === undefined ? releaseOn(one, etcd) : releaseNamed(given.release, '--release', takenBy(one));
+  const seed = given.seed ?? options.seed ?? 1;
+  const done = await runCase(
+    {
+      ...options,
+      seed,
+      release,
+      fixes,
+      ...(etcd === undefined ? {} : {etcd}),
+      ...(plant === undefined ? {} : {defects: plant.defects}),
+    },
+    run,
+    given.omissions,
+  );
+  given.onActs?.(done.acts);
+  const broken = options.brokenIn === undefined ? [] : releasesIn(options.brokenIn, `${title}: brokenIn`);
+  const isBroken = typeof release === 'string' && broken.includes(release);
+  const isSimulated = typeof release === 'string' && etcd === undefined;
+  const notSimulated = isSimulated ? whyNotSimulated(one, release) : undefined;
+  return recordOf(done, {title, name, options, seed, plant: plant?.name, overrides, isBroken, notSimulated});
+}
+
+/** Runs the case of a record again from its file, with these changes. */
+export function runCaseAgain(
+  {scenario, seed, plant, overrides}: RunRecord,
+  changes: Partial<CaseFileRun>,
+): Promise<RunRecord> {
+  const release = overrides?.find(({path}) => path === 'cluster.release')?.value;
+  return runCaseFile(scenario, {
+    seed,
+    overrides,
+    release: typeof release === 'string' ? release : undefined,
+    plant: plant === undefined ? undefined : {name: plant, defects: findPlant(plant).defects},
+    ...changes,
+  });
+}
+
+/** Without --release, a case runs on the newest of the given binaries in which it makes sense. */
+export function releaseOn(
+  one: Case,
+  etcd: Readonly<Record<string, string>> | undefined,
+): ReturnType<typeof defaultRelease> {
+  if (etcd === undefined) return defaultRelease(one);
+  const given = Object.keys(etcd);
+  const {options, title} = one;
+  if (typeof options.release === 'string' && given.includes(options.release)) return options.release;
+  const possible = releasesIn(options.appliesTo ?? ALL_RELEASES, `${title}: appliesTo`);
+  const newest = possible.findLast((release) => given.includes(release));
+  if (newest !== undefined) return newest;
+  throw new InputError(
+    `${title}: makes sense in ${options.appliesTo}; add --etcd RELEASE=PATH for one of these releases`,
+  );
+}

@@ -1,0 +1,61 @@
+// library/run/call-log.ts: the calls that the code of a case made, and what it received, so that runs in two worlds can be compared.
+import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
+import {EtcdError} from './etcd-error.ts';
+
+/** One call of a case. Strings in requests and responses hold one character a byte. */
+export interface LoggedCall {
+  /** Number of the client, from 0, in the order in which the case opened them. */
+  readonly client: number;
+  /** The member that the client is limited to; undefined: any member may answer. */
+  readonly member: string | undefined;
+  readonly method: Method;
+  readonly request: object;
+  /** Undefined: it did not end. */
+  outcome: {readonly response: object} | {readonly error: string} | undefined;
+  /** Microseconds since the start of the run. */
+  endedUs: number;
+  /** Another call was open at the same time, and one of the two writes: the response may depend on who was first. */
+  isRacing: boolean;
+}
+
+const READS =
+  /\/(Range|MemberList|Status|Hash|HashKV|Lease(TimeToLive|Leases)|AuthStatus|Authenticate|User(Get|List)|Role(Get|List)|Leader)$/;
+
+/** Can this RPC change the state of the cluster? */
+export const isWrite = (method: Method): boolean => !READS.test(method);
+
+export class CallLog {
+  readonly calls: LoggedCall[] = [];
+  private readonly open = new Set<LoggedCall>();
+  private readonly nowUs: () => number;
+
+  constructor(nowUs: () => number) {
+    this.nowUs = nowUs;
+  }
+
+  /** Makes the call and logs it. */
+  async made<T extends object>(
+    call: Pick<LoggedCall, 'client' | 'member' | 'method' | 'request'>,
+    act: () => Promise<T>,
+  ): Promise<T> {
+    const logged: LoggedCall = {...call, outcome: undefined, endedUs: 0, isRacing: false};
+    for (const other of this.open) {
+      if (!isWrite(call.method) && !isWrite(other.method)) continue;
+      other.isRacing = true;
+      logged.isRacing = true;
+    }
+    this.calls.push(logged);
+    this.open.add(logged);
+    try {
+      const response = await act();
+      logged.outcome = {response};
+      return response;
+    } catch (error) {
+      if (error instanceof EtcdError) logged.outcome = {error: `${error.code}: ${error.message}`};
+      throw error;
+    } finally {
+      logged.endedUs = this.nowUs();
+      this.open.delete(logged);
+    }
+  }
+}

@@ -1,0 +1,27 @@
+// library/run/names.ts: misspelled names. TypeScript finds them; JavaScript would ignore them.
+import {InputError} from '../../base/input-error.ts';
+import {nearestNames} from '../../base/nearest.ts';
+
+/** Throws InputError if an object has another name than these. */
+export function checkNames(given: object, names: readonly string[], place: string): void {
+  for (const name of Object.keys(given)) checkName(name, names, `${place}: there is no option`);
+}
+
+/** Throws InputError if the name is not one of these. */
+export function checkName(name: string, names: readonly string[], problem: string): void {
+  if (names.includes(name)) return;
+  const [nearest] = nearestNames(name, names);
+  throw new InputError(`${problem} '${name}'${nearest === undefined ? '' : `; the nearest is ${nearest}`}`);
+}
+
+/** Throws InputError for a field or a value that a message does not have. `received`: the message after it was encoded and decoded. */
+export function checkFields(given: object, received: object, place: string): void {
+  checkNames(given, Object.keys(received), place);
+  for (const [name, value] of Object.entries(given)) {
+    const arrived: unknown = Reflect.get(received, name);
+    if (typeof value === 'object' && value !== null) checkFields(value, Object(arrived), `${place}: ${name}`);
+    else if (value !== undefined && value !== arrived) {
+      throw new InputError(`${place}: ${name}: ${JSON.stringify(value)} is not a value of this field`);
+    }
+  }
+}

@@ -1,0 +1,30 @@
+// library/run/reached.ts: waits for a short state of a member. Only an observer looks for it, so the journal needs no entry.
+import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
+import type {AwaitedState, Cluster} from '../api/cluster.ts';
+import {toUs} from './duration.ts';
+import {NeedsSimulation} from './errors.ts';
+import {checkName, checkNames} from './names.ts';
+import {WaitedInVain} from './step-failed.ts';
+import type {Stage} from './time.ts';
+
+/** The name of the first member of this cluster that is in the state. `named`: its machines. */
+export async function firstToReach(
+  cluster: Stage & {readonly named: readonly string[]},
+  state: AwaitedState,
+  {on, within = '60s', ...rest}: NonNullable<Parameters<Cluster['reached']>[1]>,
+): Promise<string> {
+  checkNames(rest, ['on', 'within'], 'reached');
+  checkName(state, AWAITED_STATE_NAMES, 'reached: there is no state');
+  const {machines} = cluster.port;
+  if (machines === undefined) throw new NeedsSimulation('reached needs the simulation');
+  const withinUs = toUs(within, 'within');
+  let found: string | undefined;
+  const look = (name: string): void => {
+    if (on === undefined ? cluster.named.includes(name) : on.name === name) found = name;
+    else machines.states.once(state, look);
+  };
+  machines.states.once(state, look);
+  await cluster.time.until(() => found !== undefined, withinUs);
+  if (found !== undefined) return found;
+  throw new WaitedInVain(`the state '${state}' was not reached${on ? ` on ${on.name}` : ''} within ${within}`);
+}

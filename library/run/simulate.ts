@@ -1,0 +1,261 @@
+// library/run/simulate.ts: runs a case once: starts the cluster, runs the case's code, judges everything that happened.
+
+import {readFileSync} from 'node:fs';
+import {resolve} from 'node:path';
+import {InputError} from '../../base/input-error.ts';
+import {LIMITS} from '../../base/limits.ts';
+import type {Random} from '../../base/random.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import type {JudgedRecord} from '../../checkers/run-evidence.ts';
+import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {MemberUrls} from '../../cluster/port.ts';
+import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
+import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import type {BugAct} from '../../history/acts.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import type {LeftOut} from '../../history/left-out.ts';
+import {verdictOf} from '../../history/verdict.ts';
+import {newestOf} from '../../server-core/release/released.ts';
+import type {ServerDefects} from '../../server-core/server/config.ts';
+import type * as api from '../api/case.ts';
+import type * as apiCluster from '../api/cluster.ts';
+import type {DrivenStage} from '../journal/driver.ts';
+import type {JournalEntry} from '../journal/inputs.ts';
+import type {LoggedCall} from './call-log.ts';
+import {tooLong} from './case-limits.ts';
+import {Cluster} from './cluster.ts';
+import {checkOptions} from './define-case.ts';
+import {endless} from './endless-code.ts';
+import {MemberExited} from './errors.ts';
+import {CaseEnd} from './judge-case.ts';
+import type {Omissions} from './omissions.ts';
+import {voidsFailure} from './outcome.ts';
+import {rejectionsReported, withRejections} from './rejections.ts';
+import {RealTime} from './time.ts';
+import {Turns} from './turns.ts';
+import {reportUnsimulatedMetrics} from './unsimulated.ts';
+import {withVirtualTime} from './virtual-globals.ts';
+
+const KEY_FILE = /(?:priv-key|pub-key)=([^,]+)/g;
+const MEMBERS = 3;
+const SEED = 1;
+/** No password of the real cluster is known, and its quota need not be: clients are root by their certificate, and there is no quota. */
+const ON_REAL_DATA = {certificateName: 'root', quotaBackendBytes: -1};
+const NO_DIGEST = '0000000000000000';
+
+/** The cluster of a case, with what only this project needs. */
+export interface ClusterOptions extends api.ClusterOptions, Pick<api.CaseOptions, 'accept' | 'endsBroken'> {
+  /** Deliberate defects of all members, to see what the checks find. */
+  readonly defects?: ServerDefects;
+  /** Known bugs that no member has. */
+  readonly fixes?: readonly string[];
+  /**
+   * The initial members, m1 and on, get these data directories, and the code starts them. The checks of histories lack what is in them, so only the other
+   * checks run.
+   */
+  readonly data?: readonly MemberData[];
+}
+
+/** What a case's code receives. */
+export interface Context extends apiCluster.Context {
+  readonly cluster: Cluster;
+  readonly random: Random;
+}
+
+/** One run of a case, with what a record and a replay need. */
+export interface CaseRun extends api.CaseRun {
+  readonly findings: readonly Finding[];
+  /** What the findings were made from. */
+  readonly evidence: JudgedRecord;
+  /** What they do not cover. */
+  readonly leftOut: LeftOut[];
+  /** Every member that the case named, in order. */
+  readonly members: readonly string[];
+  /** Releases of the initial members. */
+  readonly releases: Readonly<Record<string, string>>;
+  /** Files that flags name, by path. */
+  readonly keyFiles: ReadonlyMap<string, Uint8Array>;
+  /** How often each marked place in the code was reached. */
+  readonly marks: Readonly<Record<string, number>>;
+  /** Where known bugs took their wrong branch. Empty in the real world. */
+  readonly acts: readonly BugAct[];
+  /** With seed and cluster, enough to run it again. Empty in the real world. */
+  readonly journal: readonly JournalEntry[];
+  readonly eventCount: number;
+  /** What the case called, in order. */
+  readonly calls: readonly LoggedCall[];
+  /** URLs of the members that it named. */
+  readonly urls: Readonly<Record<string, MemberUrls>>;
+}
+
+type CaseBody = (context: Context) => Promise<void>;
+
+/** Runs the case once. Never throws for a failing case: the result says what failed. Throws InputError for mistakes in the case. */
+export async function runCase(options: ClusterOptions, body: CaseBody, omissions?: Omissions): Promise<CaseRun> {
+  checkOptions(options, 'cluster');
+  return options.etcd === undefined ? runSimulated(options, body, omissions) : runReal(options, options.etcd, body);
+}
+
+async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?: Omissions): Promise<CaseRun> {
+  const keyFiles = keyFilesOf(options);
+  const {seed = SEED, defects, fixes = [], data = []} = options;
+  const addresses = new Map(data.map((one, i) => [nameOf(i), one.addresses]));
+  const isObserved = data.length === 0;
+  const world = {seed, keyFiles, fixes, addresses, isObserved, ...(defects === undefined ? {} : {defects})};
+  const port = new SimulatedCluster(data.length === 0 ? world : {...world, overrides: ON_REAL_DATA});
+  const time = new Turns(port.sim.kernel, omissions?.untilUs ?? LIMITS.caseTime.value * SECOND_US);
+  const random = port.random('case');
+  return withVirtualTime({nowUs: port.nowUs, after: time.after, random: random.stream('globals')}, async () => {
+    try {
+      const run = await runIn({port, time, omissions}, options, random, body);
+      const {kernel, trace} = port.sim;
+      const traced = {marks: trace.marks(), acts: trace.acts()};
+      return {...run, keyFiles, ...traced, digest: port.sim.digest(), eventCount: kernel.eventCount};
+    } finally {
+      time.close();
+    }
+  });
+}
+
+async function runReal(
+  options: ClusterOptions,
+  etcd: Readonly<Record<string, string>>,
+  body: CaseBody,
+): Promise<CaseRun> {
+  // gRPC's library takes a tenth of a second to load.
+  const {RealCluster} = await import('../../cluster/real/real-cluster.ts');
+  const port = await RealCluster.open(etcd, {directory: options.directory, seed: options.seed ?? SEED});
+  const time = new RealTime(port);
+  try {
+    const run = await runIn({port, time}, {release: Object.keys(etcd)[0] ?? '', ...options}, port.random('case'), body);
+    const traced = {marks: Object.fromEntries(port.marks), acts: []};
+    return {...run, keyFiles: new Map(), ...traced, digest: NO_DIGEST, eventCount: 0};
+  } finally {
+    time.close();
+    port.close();
+  }
+}
+
+/** The name of an initial member. */
+const nameOf = (index: number): string => `m${index + 1}`;
+
+/** The files that --auth-token names, by the path in the flag. */
+function keyFilesOf({flags = {}, directory = '.'}: ClusterOptions): ReadonlyMap<string, Uint8Array> {
+  const texts = Object.entries(flags).filter(([name]) => name.endsWith('auth-token'));
+  const paths = texts.flatMap(([, text]) => [...String(text).matchAll(KEY_FILE)].map((match) => match[1] ?? ''));
+  return new Map(paths.map((path) => [path, ownKey(path) ?? readKey(resolve(directory, path))]));
+}
+
+const ownKey = (path: string): Uint8Array | undefined =>
+  path.startsWith(OWN_KEY) ? KEY_FILES.get(path.slice(OWN_KEY.length)) : undefined;
+
+function readKey(path: string): Uint8Array {
+  try {
+    return new Uint8Array(readFileSync(path));
+  } catch {
+    throw new InputError(`--auth-token: the key ${path} cannot be read`);
+  }
+}
+
+async function runIn(
+  stage: DrivenStage,
+  {data = [], members = data.length || MEMBERS, release = newestOf(), flags = {}, ...options}: ClusterOptions,
+  random: Random,
+  body: CaseBody,
+): Promise<Omit<CaseRun, 'digest' | 'eventCount' | 'keyFiles' | 'marks' | 'acts'>> {
+  const {port} = stage;
+  const names = Array.from({length: members}, (_, index) => nameOf(index));
+  const cluster = new Cluster({stage, names, release, flags, random});
+  const end = new CaseEnd(cluster.driver, cluster.exits, {
+    ...options,
+    hasHistory: data.length === 0,
+    calm: () => cluster.calm(),
+  });
+  let failure: unknown;
+  const rejected: unknown[] = [];
+  try {
+    if (data.length === 0) await bootstrap(cluster);
+    else cluster.load(data);
+    const context = {cluster, client: cluster.client(), random};
+    const run = () => runBody(cluster, () => body(context));
+    await withRejections(
+      (reason) => rejected.push(reason),
+      // With large data, a single step can take longer than an endless loop may.
+      () => (data.length === 0 ? endless(run) : run()),
+    );
+  } catch (error) {
+    failure = error;
+  }
+  await stage.time.real(rejectionsReported);
+  // A mistake in the case says nothing about etcd.
+  const mistake = [failure, ...rejected].find((error) => error instanceof InputError);
+  if (mistake !== undefined) throw mistake;
+  if (rejected.length > 0) failure ??= unhandled(rejected[0]);
+  const failed = cluster.programs.find((program) => program.failure !== undefined);
+  if (failed !== undefined) failure ??= new Error(`program ${failed.name}: ${String(failed.failure)}`);
+  stage.time.thrown(failure);
+  if (stage.time instanceof Turns) stage.time.removeLimit();
+  const releases = Object.fromEntries(names.map((name) => [name, cluster.initialRelease(name)]));
+  reportUnsimulatedMetrics(port, cluster.driver.journal, String(body));
+  const {findings, evidence, leftOut} = await end.judge(stage.time);
+  return {
+    verdict:
+      failure === undefined || voidsFailure(findings) || verdictOf(findings) === 'error'
+        ? verdictOf(findings)
+        : 'violation',
+    findings,
+    failure,
+    evidence,
+    leftOut,
+    members: cluster.named,
+    releases,
+    virtualUs: port.nowUs(),
+    journal: cluster.driver.journal,
+    calls: cluster.driver.log.calls,
+    urls: Object.fromEntries(cluster.named.map((name) => [name, port.urls(name)])),
+  };
+}
+
+/** A flag that the release does not have is a mistake in the case. */
+async function bootstrap(cluster: Cluster): Promise<void> {
+  try {
+    await cluster.bootstrap();
+  } catch (error) {
+    if (!(error instanceof MemberExited && /flag provided but not defined/.test(error.message))) throw error;
+    throw new InputError(`flags: ${error.message}; limit the case with appliesTo to releases that have it`);
+  }
+}
+
+/** Throws InputError if the body exceeds a limit, or ends before any of its calls is answered. */
+async function runBody(cluster: Cluster, body: () => Promise<void>): Promise<void> {
+  const {port, driver, time} = cluster;
+  const startUs = port.nowUs();
+  const inputCount = driver.journal.length;
+  try {
+    await new Promise<void>((done, fail) => {
+      driver.onLimit = (error) => {
+        fail(error);
+        // Traffic would continue until the end of the case's wait.
+        if (time instanceof Turns) time.interrupt();
+      };
+      // A smaller run of the case has a shorter time, which is no mistake of the user.
+      if (time instanceof Turns && driver.omissions?.untilUs === undefined)
+        time.onLimit = (line) => fail(tooLong(driver.step ?? line));
+      Promise.resolve(body()).then(done, fail);
+    });
+  } finally {
+    driver.onLimit = undefined;
+    if (time instanceof Turns) time.onLimit = undefined;
+  }
+  const isWaiting = port.nowUs() === startUs && driver.journal.slice(inputCount).some(({input}) => input.do === 'call');
+  if (isWaiting) {
+    throw new InputError('the case ended before its first call was answered; write await: await client.put(…)');
+  }
+}
+
+function unhandled(reason: unknown): Error {
+  const message = reason instanceof Error ? reason.message : String(reason);
+  return new Error(`${message} (nothing handles this error: write await before the call, or .catch() after it)`, {
+    cause: reason,
+  });
+}

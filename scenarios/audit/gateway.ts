@@ -1,0 +1,163 @@
+// scenarios/audit/gateway.ts: calls of an audit through the JSON gateway. They are part of the history, as those over gRPC are.
+// etcd documentation: "Why gRPC gateway"; the paths are those of rpc.proto, and the statuses those of google.rpc.Code.
+
+import {must} from '../../base/assert.ts';
+import {clientAddress} from '../../cluster/etcdctl/commands.ts';
+import {loggedFields} from '../../cluster/evidence/auth-calls.ts';
+import {recordCall} from '../../cluster/evidence/record-call.ts';
+import {callOf} from '../../cluster/evidence/translate.ts';
+import type {Fiber} from '../../env/fiber.ts';
+import {TOKEN_OWNER} from '../../history/call-log.ts';
+import {show} from '../../history/findings/rules/audit.ts';
+import type {KvRequest} from '../../history/operation.ts';
+import {effectOf} from '../../server-core/client/effects.ts';
+import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
+import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
+import {gatewayAnswersOf} from '../../server-core/gateway/exchange.ts';
+import {routeTo} from '../../server-core/gateway/routes.ts';
+import {messageJson} from '../../server-core/gateway/write-json.ts';
+import {switchesOf} from '../../server-core/release/ledger/change.ts';
+import {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
+import type {GrpcCode} from '../../server-core/rpctypes/code.ts';
+import {type Auditor, ENDED, METHODS, type Route, type Rpc} from './auditor.ts';
+import {type Expected, expectEqual, expectResult, forbidden, OK} from './expect.ts';
+import {type Arriving, requestOf} from './http-response.ts';
+
+/** Not taken from the server, so that a wrong route there is found. */
+const PATHS = {
+  'KV/Range': 'kv/range',
+  'KV/Put': 'kv/put',
+  'KV/DeleteRange': 'kv/deleterange',
+  'KV/Txn': 'kv/txn',
+  'KV/Compact': 'kv/compaction',
+  'Watch/Watch': 'watch',
+  'Lease/LeaseGrant': 'lease/grant',
+  'Lease/LeaseKeepAlive': 'lease/keepalive',
+  'Lease/LeaseRevoke': 'lease/revoke',
+  'Lease/LeaseTimeToLive': 'kv/lease/timetolive',
+  'Lease/LeaseLeases': 'lease/leases',
+  'Cluster/MemberList': 'cluster/member/list',
+  'Cluster/MemberRemove': 'cluster/member/remove',
+  'Maintenance/Alarm': 'maintenance/alarm',
+  'Maintenance/Status': 'maintenance/status',
+  'Maintenance/Defragment': 'maintenance/defragment',
+  'Maintenance/Hash': 'maintenance/hash',
+  'Maintenance/HashKV': 'maintenance/hashkv',
+  'Maintenance/Snapshot': 'maintenance/snapshot',
+  'Auth/AuthStatus': 'auth/status',
+  'Auth/Authenticate': 'auth/authenticate',
+  'Auth/UserGet': 'auth/user/get',
+  'Auth/UserList': 'auth/user/list',
+  'Auth/RoleGet': 'auth/role/get',
+  'Auth/RoleList': 'auth/role/list',
+  'Lock/Lock': 'lock/lock',
+  'Lock/Unlock': 'lock/unlock',
+  'Election/Campaign': 'election/campaign',
+  'Election/Proclaim': 'election/proclaim',
+  'Election/Leader': 'election/leader',
+  'Election/Observe': 'election/observe',
+  'Election/Resign': 'election/resign',
+} as const satisfies Partial<Record<Rpc, string>>;
+
+export type GatewayRpc = keyof typeof PATHS;
+
+const STATUSES: Partial<Record<GrpcCode, number>> = {
+  Unknown: 500,
+  InvalidArgument: 400,
+  FailedPrecondition: 400,
+  OutOfRange: 400,
+  Unauthenticated: 401,
+  PermissionDenied: 403,
+  NotFound: 404,
+  Unavailable: 503,
+};
+
+/** With more headers. */
+type HttpRoute = Route & {readonly headers?: Readonly<Record<string, string>>};
+
+/** The next message of a stream, or the error that ended it. */
+export interface JsonStream<T> {
+  next(): Fiber<T | string>;
+  close(): void;
+}
+
+export class Gateway {
+  private readonly auditor: Auditor;
+
+  constructor(auditor: Auditor) {
+    this.auditor = auditor;
+  }
+
+  /** As Auditor.call(). */
+  *call<T>(rpc: GatewayRpc, fields: object, expected: Expected, route: HttpRoute = {}): Fiber<T | undefined> {
+    const {cluster, number, random} = this.auditor;
+    const {member = random.pick(cluster.running()), token} = route;
+    const method = METHODS[rpc];
+    const what = `a request to the JSON gateway (${rpc} ${show(loggedFields(fields))})`;
+    const caller = {recorder: cluster.recorder, client: number, user: token === undefined ? undefined : TOKEN_OWNER};
+    const returned = recordCall(caller, {method, request: RPCS[method].request.make(fields)});
+    const {status, body} = yield* (yield* this.post(rpc, [fields], {...route, member})).whole();
+    const [answer] = gatewayAnswersOf(method, status, body);
+    if (answer === undefined) throw forbidden('gateway-json', `${what} got no JSON of its response (${show(body)})`);
+    const isOk = answer.kind === 'ok';
+    returned(isOk ? {...answer, endpoint: clientAddress(member)} : {...answer, effect: effectOf(answer, method)});
+    expectResult(`gateway ${rpc}`, what, isOk ? undefined : answer.message, expected);
+    expectEqual('gateway-status', `the HTTP status for ${what}`, status, isOk ? 200 : STATUSES[answer.code]);
+    return isOk ? (answer.response as T) : undefined;
+  }
+
+  *ask<T>(rpc: GatewayRpc, fields: object, route: HttpRoute = {}): Fiber<T> {
+    return (yield* this.call<T>(rpc, fields, OK, route)) as T;
+  }
+
+  /** The checks of all runs judge the response. */
+  *operate(request: KvRequest, expected: Expected = OK, route: HttpRoute = {}): Fiber<void> {
+    const call = callOf(request);
+    yield* this.call(rpcOf(call.method), call.request, expected, route);
+  }
+
+  /** Requests from one member, in both ways, something that does not change. `without`: fields that do. */
+  *compare(rpc: GatewayRpc, fields: object, route: Route = {}, without: readonly string[] = []): Fiber<void> {
+    const {auditor} = this;
+    const same = {member: auditor.random.pick(auditor.cluster.running()), ...route};
+    const {response: codec} = RPCS[METHODS[rpc]];
+    const stable = (response: object) =>
+      Object.entries(codec.decode(codec.encode(response))).filter(([name]) => !without.includes(name));
+    const overGrpc = stable(yield* auditor.ask<object>(rpc, fields, same));
+    const got = stable(yield* this.ask<object>(rpc, fields, same));
+    expectEqual('gateway-as-grpc', `the response of the JSON gateway (${rpc})`, got, overGrpc);
+  }
+
+  /** All requests are in the body. */
+  *stream<T>(rpc: GatewayRpc, requests: readonly object[], route: HttpRoute = {}): Fiber<JsonStream<T>> {
+    const response = yield* this.post(rpc, requests, route);
+    return {
+      *next() {
+        const line = yield* response.line();
+        const [answer] = gatewayAnswersOf(METHODS[rpc], response.status, line);
+        if (answer === undefined) return line || ENDED;
+        return answer.kind === 'ok' ? (answer.response as T) : answer.message;
+      },
+      close: response.close,
+    };
+  }
+
+  private post(rpc: GatewayRpc, requests: readonly object[], route: HttpRoute): Fiber<Arriving> {
+    const {auditor} = this;
+    const {random, cluster} = auditor;
+    const {member = random.pick(cluster.running()), token} = route;
+    const {request: codec} = RPCS[METHODS[rpc]];
+    const {request: name} = must(routeTo(METHODS[rpc]), 'the gateway has the RPC');
+    const switches = switchesOf(HTTP_CHANGES, cluster.release);
+    const body = requests.map((fields) => messageJson(switches, name, codec.encode(codec.make(fields)))).join('\n');
+    const login = token === undefined ? {} : {[auditor.oneIn(4) ? 'grpc-metadata-token' : 'authorization']: token};
+    const target = `${auditor.oneIn(4) ? '/v3beta' : '/v3'}/${PATHS[rpc]}`;
+    return requestOf(auditor, member, {method: 'POST', target, body, headers: {...login, ...route.headers}});
+  }
+}
+
+const rpcOf = (method: Method): GatewayRpc =>
+  must(
+    (Object.keys(PATHS) as GatewayRpc[]).find((rpc) => METHODS[rpc] === method),
+    'the audit has the path',
+  );

@@ -1,0 +1,81 @@
+// scenarios/audit/run-audit.ts: the step `audit`: rounds of requests, and what happens to the members between them.
+
+import {type AuditPart, FIRST_AUDITED} from '../../cluster/steps/audit-settings.ts';
+import type {StepOf} from '../../cluster/steps/steps.ts';
+import type {Env} from '../../env/env.ts';
+import type {Fiber} from '../../env/fiber.ts';
+import {isSince} from '../../server-core/release/release.ts';
+import type {Audit, AuditedCluster} from './auditor.ts';
+import {Auditor} from './auditor.ts';
+import {ClientAudit} from './clients.ts';
+import {WrongResult} from './expect.ts';
+import {HttpAudit} from './http.ts';
+import {KeyAudit} from './keys.ts';
+import {LeaseAudit} from './leases.ts';
+import {LockAudit} from './locks.ts';
+import {MaintenanceAudit} from './maintenance.ts';
+import {MemberAudit} from './members.ts';
+import {OldKeyAudit} from './old-keys.ts';
+import {UserAudit} from './users.ts';
+import {WatchAudit} from './watches.ts';
+
+const AUDITS: Readonly<Record<AuditPart, new (auditor: Auditor) => Audit>> = {
+  keys: KeyAudit,
+  watches: WatchAudit,
+  leases: LeaseAudit,
+  users: UserAudit,
+  members: MemberAudit,
+  http: HttpAudit,
+  locks: LockAudit,
+  maintenance: MaintenanceAudit,
+  clients: ClientAudit,
+};
+
+/** Audits one part of the API while all other clients pause. Returns the first wrong result; undefined: there was none. */
+export function* runAudit(
+  env: Env,
+  {part, rounds}: StepOf<'audit'>,
+  cluster: AuditedCluster,
+): Fiber<WrongResult | undefined> {
+  const auditor = new Auditor(env, env.random.stream(`audit of ${part} in ${cluster.release}`), cluster);
+  const isOld = !isSince(cluster.release, FIRST_AUDITED);
+  const audit = isOld ? new OldKeyAudit(auditor) : new AUDITS[part](auditor);
+  try {
+    yield* auditor.perform({kind: 'traffic', flow: 'pause'});
+    for (let round = 0; round < rounds; round++) {
+      // Old releases cannot move the leadership.
+      const canMissOne = !isOld && cluster.running().length >= 3;
+      yield* canMissOne && auditor.oneIn(3) ? withoutFollower(auditor, audit) : beforeRestart(auditor, audit);
+    }
+    yield* audit.finish();
+    auditor.checkSpeed();
+    yield* auditor.sync();
+    yield* auditor.execute([{kind: 'traffic', flow: 'resume'}]);
+    return undefined;
+  } catch (error) {
+    if (error instanceof WrongResult) return error;
+    throw error;
+  } finally {
+    auditor.end();
+  }
+}
+
+/** A follower gets the changes of the round later, as entries or as a snapshot. Then it becomes the leader. */
+function* withoutFollower(auditor: Auditor, audit: Audit): Fiber<void> {
+  const all = auditor.cluster.running();
+  yield* auditor.perform({kind: 'stop', member: 'follower'});
+  const [member = ''] = all.filter((name) => !auditor.cluster.running().includes(name));
+  yield* audit.round();
+  const sinceUs = auditor.nowUs;
+  yield* auditor.perform({kind: 'start', member});
+  yield* auditor.perform({kind: 'move-leader', to: member});
+  yield* audit.review(sinceUs);
+}
+
+/** All members read the changes of the round from their disks. */
+function* beforeRestart(auditor: Auditor, audit: Audit): Fiber<void> {
+  yield* audit.round();
+  const sinceUs = auditor.nowUs;
+  yield* auditor.restartAll();
+  yield* audit.review(sinceUs);
+}

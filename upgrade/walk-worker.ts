@@ -1,6 +1,0 @@
-// upgrade/walk-worker.ts: a thread that runs simulated upgrades for runs.ts.
-import {serve} from '../campaign/serve.ts';
-import type {WalkJob} from './runs.ts';
-import {resultOf} from './walk.ts';
-
-serve(({walk, options}: WalkJob) => resultOf(walk, options));
