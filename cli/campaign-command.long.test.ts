@@ -2,7 +2,7 @@
 import {appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {readCampaignFile} from '../commands/campaign/campaign-file.ts';
+import {readManifest} from '../commands/campaign/output/manifest.ts';
 import {LOST_WRITE, planText} from '../scenarios/testing/plans.ts';
 import {CHEAP_RUNS, expectEachResultOnce, newFolder, resultsIn, startEtcdsim} from './testing/campaigns.ts';
 
@@ -33,11 +33,11 @@ test('a second campaign is kept out; Ctrl-C is no pass, and the same command con
   );
   expect(stdout).toMatch(/\nINTERRUPTED {2}after [\d,]+ runs?; run the same command to continue\n/);
   expect(readFileSync(join(out, 'junit.xml'), 'utf8')).toMatch(/<(error|failure) /);
-  const id = readCampaignFile(out)?.spec.id;
+  const id = readManifest(out)?.spec.id;
   // The first attempt has used that time.
   const last = await start('--time', '1s', '--json').end();
   expect([last.code, JSON.parse(last.stdout).outcome, resultsIn(out).length]).toEqual([0, 'passed', length]);
-  expect(readCampaignFile(out)).toMatchObject({spec: {id}, ended: 'time'});
+  expect(readManifest(out)).toMatchObject({spec: {id}, ended: 'time'});
   expect(readdirSync(out).filter((name) => name.startsWith('.'))).toEqual([]);
 });
 

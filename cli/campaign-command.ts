@@ -5,16 +5,16 @@ import {requireFolder} from '../base/host/files.ts';
 import {lockFolder} from '../base/host/folder-lock.ts';
 import {makeFolder} from '../base/host/write-file.ts';
 import {InputError} from '../base/input-error.ts';
-import {readAccepted} from '../commands/campaign/accepted-failures.ts';
-import {type ClaimedFolder, claimCampaignFolder} from '../commands/campaign/campaign-folder.ts';
 import {Coordinator} from '../commands/campaign/coordinator.ts';
-import {Night, type NightOptions} from '../commands/campaign/night.ts';
+import {type ClaimedFolder, claimCampaignFolder} from '../commands/campaign/output/claim-folder.ts';
+import {printReport} from '../commands/campaign/output/write-reports.ts';
 import {jobOf} from '../commands/campaign/queue/local-files.ts';
 import type {Address} from '../commands/campaign/queue/postgres-address.ts';
+import {readAccepted} from '../commands/campaign/results/accepted-failures.ts';
+import {CampaignResults, type ResultsOptions} from '../commands/campaign/results/campaign-results.ts';
 import type {RunKey} from '../commands/campaign/spec.ts';
 import {readState} from '../commands/campaign/state/state.ts';
 import {Stopper} from '../commands/campaign/stopper.ts';
-import {printReport} from '../commands/campaign/write-reports.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
@@ -87,7 +87,7 @@ async function runIn(
     notes,
     earlier,
     threadCount,
-  }: WantedCampaign & {readonly earlier: Pick<NightOptions, 'state' | 'accepted'>; readonly threadCount: number},
+  }: WantedCampaign & {readonly earlier: Pick<ResultsOptions, 'state' | 'accepted'>; readonly threadCount: number},
   given: CampaignArguments,
   queue: CampaignQueue | undefined,
 ): Promise<number> {
@@ -99,7 +99,7 @@ async function runIn(
   const reproduce = (run: RunKey): string => reproduceLine(run, jobOf(spec, run, local));
   const program = programName();
   const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');
-  const night = new Night({
+  const night = new CampaignResults({
     ...earlier,
     out,
     program,

@@ -1,7 +1,7 @@
 // cli/campaign-log.ts: what `etcdsim campaign` prints while it runs: one line for each new cause, one every few minutes, and no progress bar.
 import {join} from 'node:path';
-import type {CampaignFile} from '../commands/campaign/campaign-file.ts';
 import type {CampaignLog} from '../commands/campaign/coordinator.ts';
+import type {Manifest} from '../commands/campaign/output/manifest.ts';
 import type {CampaignSpec} from '../commands/campaign/spec.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
 import {causeText, isActive, runCountOf, statusWord, totalOf} from '../reports/campaign/words.ts';
@@ -40,7 +40,7 @@ export function campaignLog(out: string, seconds: () => number, print: (line: st
   };
   return {
     continued: (runCount) => tell(`continuing after ${counted(runCount, 'run')}`),
-    selfCheck: ({isFound, runCount}: NonNullable<CampaignFile['selfCheck']>) =>
+    selfCheck: ({isFound, runCount}: NonNullable<Manifest['selfCheck']>) =>
       tell(`self-check: deliberate defect ${isFound ? 'found after' : 'not found in'} ${counted(runCount, 'run')}`),
     replays: ({count, passCount, failCount}) => {
       const rest = count - passCount - failCount;

@@ -4,18 +4,18 @@ import {reasonOf} from '../base/host/file-failure.ts';
 import {requireFolder} from '../base/host/files.ts';
 import {lockFolder} from '../base/host/folder-lock.ts';
 import {InputError} from '../base/input-error.ts';
-import {readAccepted} from '../commands/campaign/accepted-failures.ts';
-import {writeCampaignFile} from '../commands/campaign/campaign-file.ts';
-import {claimMergeFolder} from '../commands/campaign/campaign-folder.ts';
 import type {CampaignCauses} from '../commands/campaign/causes/campaign-causes.ts';
 import {CauseThreads} from '../commands/campaign/causes/cause-threads.ts';
-import {makeReport} from '../commands/campaign/make-report.ts';
 import {interruptedIn, mergedFile, mergeShards} from '../commands/campaign/merge/merge.ts';
 import {findShards} from '../commands/campaign/merge/shards.ts';
+import {claimMergeFolder} from '../commands/campaign/output/claim-folder.ts';
+import {writeManifest} from '../commands/campaign/output/manifest.ts';
+import {printReport, writeReports} from '../commands/campaign/output/write-reports.ts';
+import {readAccepted} from '../commands/campaign/results/accepted-failures.ts';
+import {makeReport} from '../commands/campaign/results/make-report.ts';
 import {recordNight} from '../commands/campaign/state/record-night.ts';
 import {readState} from '../commands/campaign/state/state.ts';
 import {Stopper} from '../commands/campaign/stopper.ts';
-import {printReport, writeReports} from '../commands/campaign/write-reports.ts';
 import {codeName} from '../explain/repeat/code-commit.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
 import {isActive, shardRow} from '../reports/campaign/words.ts';
@@ -75,7 +75,7 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
     });
     await writeReports(out, report, warn);
     recordNight(given.state, night);
-    writeCampaignFile(out, file);
+    writeManifest(out, file);
     const totals = [
       counted(tally.total('runCount'), 'run'),
       counted(tally.total('violationCount'), 'failure'),

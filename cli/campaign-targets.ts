@@ -4,7 +4,7 @@ import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
 import {allInOrder, casesOfAll, NO_CASES_NOTE} from '../commands/campaign/all.ts';
 import {hashOfFile} from '../commands/campaign/queue/local-files.ts';
-import {requireRunnable} from '../commands/campaign/run-on-binaries.ts';
+import {requireRunnable} from '../commands/campaign/runs/run-on-binaries.ts';
 import type {CampaignSpec} from '../commands/campaign/spec.ts';
 import {binariesIn, type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {releasesIn} from '../library/file/release-range.ts';

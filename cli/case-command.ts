@@ -2,8 +2,13 @@
 
 import pc from 'picocolors';
 import {printable} from '../base/printable.ts';
-import {type BisectResult, bisectEach, casesToBisect, type ReleaseChoice} from '../commands/campaign/bisect-cases.ts';
-import {bisectResultOf, doubtsAbout} from '../commands/campaign/partly-examined.ts';
+import {
+  type BisectResult,
+  bisectEach,
+  casesToBisect,
+  type ReleaseChoice,
+} from '../commands/campaign/bisect/bisect-cases.ts';
+import {bisectResultOf, doubtsAbout} from '../commands/campaign/bisect/partly-examined.ts';
 import {withShippedCases} from '../commands/campaign/shipped-cases.ts';
 import {leftOutLines} from '../history/left-out.ts';
 import type {Case} from '../library/api/case.ts';

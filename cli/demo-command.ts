@@ -1,9 +1,9 @@
 // cli/demo-command.ts: `npm start`: a deliberate defect found and explained, a few healthy runs, and the command for the user's release.
 
 import {findPlant} from '../cluster/plants.ts';
-import type {JobResult} from '../commands/campaign/job.ts';
-import {runJob} from '../commands/campaign/job.ts';
-import type {SavedRun} from '../commands/campaign/result-store.ts';
+import type {SavedRun} from '../commands/campaign/output/result-store.ts';
+import type {JobResult} from '../commands/campaign/runs/job.ts';
+import {runJob} from '../commands/campaign/runs/job.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {Explanation} from '../reports/stale-read.ts';
 import {explainStaleRead} from '../reports/stale-read.ts';

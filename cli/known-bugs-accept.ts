@@ -3,9 +3,9 @@
 import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
 import {printable} from '../base/printable.ts';
-import {acceptedLines} from '../commands/campaign/accepted-failures.ts';
 import {attribute} from '../commands/campaign/causes/attribute.ts';
 import {fixesOf, nameOfCure, nameOfFinding} from '../commands/campaign/causes/names.ts';
+import {acceptedLines} from '../commands/campaign/results/accepted-failures.ts';
 import type {Diagnosis} from '../explain/cause/failure.ts';
 import {mainFinding} from '../explain/cause/failure.ts';
 import {repeatRecord} from '../explain/repeat/repeat-record.ts';

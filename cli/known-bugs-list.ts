@@ -1,6 +1,6 @@
 // cli/known-bugs-list.ts: `etcdsim known-bugs` and `etcdsim known-bugs show <id>`: lists the known bugs of etcd, and explains them.
 
-import {partlyExaminedLines, partlyExaminedOf} from '../commands/campaign/partly-examined.ts';
+import {partlyExaminedLines, partlyExaminedOf} from '../commands/campaign/bisect/partly-examined.ts';
 import {bugId, caseOf, knownBug, reportWithCase} from '../commands/campaign/shipped-cases.ts';
 import {releaseNamed, releasesIn} from '../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';

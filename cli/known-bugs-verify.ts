@@ -2,9 +2,9 @@
 import {writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {InputError} from '../base/input-error.ts';
-import type {BisectResult} from '../commands/campaign/bisect-cases.ts';
+import type {BisectResult} from '../commands/campaign/bisect/bisect-cases.ts';
+import {trackRecordPage} from '../commands/campaign/bisect/track-record.ts';
 import {caseOf, casesOf} from '../commands/campaign/shipped-cases.ts';
-import {trackRecordPage} from '../commands/campaign/track-record.ts';
 import {ACT_RULES} from '../scenarios/known-bugs/acts.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {bisectCases, exitCodeOfBisect} from './case-command.ts';

@@ -3,9 +3,9 @@
 import pc from 'picocolors';
 import type {CampaignOutcome} from '../commands/campaign/campaign.ts';
 import {inOrder} from '../commands/campaign/causes/describe.ts';
-import type {Job, JobResult} from '../commands/campaign/job.ts';
-import {decidingFinding} from '../commands/campaign/job.ts';
-import type {ResultStore, SavedRun} from '../commands/campaign/result-store.ts';
+import type {ResultStore, SavedRun} from '../commands/campaign/output/result-store.ts';
+import type {Job, JobResult} from '../commands/campaign/runs/job.ts';
+import {decidingFinding} from '../commands/campaign/runs/job.ts';
 import type {CampaignSummary, FailedSeed, ScenarioSummary} from '../commands/campaign/summary.ts';
 import {leftOutLines} from '../history/left-out.ts';
 import type {VerdictKind} from '../history/verdict.ts';

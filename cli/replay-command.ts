@@ -2,7 +2,7 @@
 
 import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
-import type {Job} from '../commands/campaign/job.ts';
+import type {Job} from '../commands/campaign/runs/job.ts';
 import {isOfThisCode} from '../explain/repeat/code-commit.ts';
 import type {Played} from '../explain/repeat/repeat-record.ts';
 import {playRecord} from '../explain/repeat/repeat-record.ts';

@@ -1,5 +1,5 @@
 // cli/reproduce.ts: the commands that are printed to reproduce a run. They work as printed in the current folder.
-import type {Job} from '../commands/campaign/job.ts';
+import type {Job} from '../commands/campaign/runs/job.ts';
 import {reproduceLine as lineOf, replayLine as replayLineOf} from '../reports/reproduce.ts';
 import {programName} from './program-name.ts';
 

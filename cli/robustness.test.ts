@@ -14,7 +14,7 @@ import {
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
-import {reportableOverrides, writeRobustnessReport} from '../commands/campaign/robustness-write.ts';
+import {reportableOverrides, writeRobustnessReport} from '../commands/campaign/runs/robustness-write.ts';
 import {checkRobustnessReport} from '../commands/etcd-files/robustness-check.ts';
 import {readWal} from '../commands/etcd-files/robustness-log.ts';
 import type {PlanOverride} from '../history/overrides.ts';

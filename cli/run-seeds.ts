@@ -2,16 +2,16 @@
 // a limit, come the table, the page and the JUnit file.
 
 import {cpuSeconds} from '../base/host/cpu-time.ts';
-import type {AcceptedFailures} from '../commands/campaign/accepted-failures.ts';
 import type {CampaignOutcome} from '../commands/campaign/campaign.ts';
 import {runCampaign} from '../commands/campaign/campaign.ts';
 import {saveCampaign, saveJunit} from '../commands/campaign/campaign-files.ts';
 import type {ExplainedCause} from '../commands/campaign/causes/explain-causes.ts';
 import {causeDocuments, causeNames, explainCampaign, explanations} from '../commands/campaign/causes/explain-causes.ts';
-import type {Growth} from '../commands/campaign/guide.ts';
-import {GUIDE_AHEAD, Guide} from '../commands/campaign/guide.ts';
-import type {Job} from '../commands/campaign/job.ts';
-import {ResultStore} from '../commands/campaign/result-store.ts';
+import {ResultStore} from '../commands/campaign/output/result-store.ts';
+import type {AcceptedFailures} from '../commands/campaign/results/accepted-failures.ts';
+import type {Growth} from '../commands/campaign/runs/guide.ts';
+import {GUIDE_AHEAD, Guide} from '../commands/campaign/runs/guide.ts';
+import type {Job} from '../commands/campaign/runs/job.ts';
 import {type RunKey, RunOrder} from '../commands/campaign/spec.ts';
 import type {Stopper} from '../commands/campaign/stopper.ts';
 import type {CauseOf, LinesOf} from '../commands/campaign/summary.ts';

@@ -1,8 +1,8 @@
 // cli/save.ts: where results go by default, and the files of a single run for the demo.
 
-import type {JobResult} from '../commands/campaign/job.ts';
-import type {SavedRun} from '../commands/campaign/result-store.ts';
-import {ResultStore} from '../commands/campaign/result-store.ts';
+import type {SavedRun} from '../commands/campaign/output/result-store.ts';
+import {ResultStore} from '../commands/campaign/output/result-store.ts';
+import type {JobResult} from '../commands/campaign/runs/job.ts';
 import {programName} from './program-name.ts';
 import {reproduceLine} from './reproduce.ts';
 

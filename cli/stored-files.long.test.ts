@@ -2,7 +2,7 @@
 import {spawnSync} from 'node:child_process';
 import {mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
-import {parseAccepted} from '../commands/campaign/accepted-failures.ts';
+import {parseAccepted} from '../commands/campaign/results/accepted-failures.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {etcdsim, jsonIn, STORED_NAMES, unpackStored} from './testing/stored.ts';
 

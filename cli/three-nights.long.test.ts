@@ -2,14 +2,14 @@
 import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {AcceptedFailures} from '../commands/campaign/accepted-failures.ts';
-import {writeCampaignFile} from '../commands/campaign/campaign-file.ts';
 import {doCauseTask} from '../commands/campaign/causes/tasks.ts';
-import {runJob} from '../commands/campaign/job.ts';
-import {Night} from '../commands/campaign/night.ts';
+import {writeManifest} from '../commands/campaign/output/manifest.ts';
+import {identitiesOf, lineOf} from '../commands/campaign/output/result-line.ts';
 import {FolderQueue} from '../commands/campaign/queue/folder-queue.ts';
 import {jobOf} from '../commands/campaign/queue/local-files.ts';
-import {identitiesOf, lineOf} from '../commands/campaign/result-line.ts';
+import {AcceptedFailures} from '../commands/campaign/results/accepted-failures.ts';
+import {CampaignResults} from '../commands/campaign/results/campaign-results.ts';
+import {runJob} from '../commands/campaign/runs/job.ts';
 import {readState} from '../commands/campaign/state/state.ts';
 import {fakeFile} from '../commands/campaign/testing/fake-shards.ts';
 import {LOST_WRITE, planText} from '../scenarios/testing/plans.ts';
@@ -25,7 +25,15 @@ async function shard(id: string, release: string, index: number): Promise<string
   const given = {id, release: [release], shard: `${index}/4`, etcd: [], set: [], stopAfter: '10'};
   const {specFor, local} = await wantedCampaign([plan], given, {});
   const [spec, out, state] = [specFor(undefined), join(root, id, `${index}`), readState(stateFolder)];
-  const night = new Night({out, spec, local, state, stateFolder, accepted: new AcceptedFailures(), program: 'etcdsim'});
+  const night = new CampaignResults({
+    out,
+    spec,
+    local,
+    state,
+    stateFolder,
+    accepted: new AcceptedFailures(),
+    program: 'etcdsim',
+  });
   const queue = await FolderQueue.open(out, spec, {reproduce: () => '', onLine: (line) => night.add(line)});
   const take = () => night.causes.take(600, {explains: false});
   const work = async () => {
@@ -39,7 +47,7 @@ async function shard(id: string, release: string, index: number): Promise<string
   night.causes.save();
   const file = fakeFile(spec, {ended: 'time'});
   night.record(file);
-  writeCampaignFile(out, file);
+  writeManifest(out, file);
   expect(readState(stateFolder), 'a shard only reads the state').toEqual(state);
   runs.push(...resultsIn(out).map(({run}) => run));
   return out;

@@ -1,5 +1,5 @@
 // cli/compat/known-bug-fields.ts: fields that the JSON of `known-bugs`, `known-bugs show` and `known-bugs find` keeps from etcdsim 0.1.
-import type {JobResult} from '../../commands/campaign/job.ts';
+import type {JobResult} from '../../commands/campaign/runs/job.ts';
 import type {SearchField} from '../../history/search-fields.ts';
 import type {CaseOptions} from '../../library/api/case.ts';
 import {releasesIn} from '../../library/file/release-range.ts';

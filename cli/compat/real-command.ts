@@ -2,7 +2,7 @@
 import {randomInt} from 'node:crypto';
 import {InputError} from '../../base/input-error.ts';
 import {joiningNames} from '../../cluster/steps/steps.ts';
-import {readPlan} from '../../commands/campaign/plan-file.ts';
+import {readPlan} from '../../commands/campaign/runs/plan-file.ts';
 import type {BothWorlds, WorldRun} from '../../commands/fidelity/compare-worlds.ts';
 import {comparisonOf, runInBothWorlds} from '../../commands/fidelity/compare-worlds.ts';
 import type {Plan} from '../../scenarios/plan.ts';

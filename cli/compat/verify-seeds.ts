@@ -2,10 +2,10 @@
 // releases would take hours.
 
 import {must} from '../../base/assert.ts';
-import type {BisectResult} from '../../commands/campaign/bisect-cases.ts';
-import {bisectPool} from '../../commands/campaign/bisect-cases.ts';
-import type {BisectJob} from '../../commands/campaign/bisect-worker.ts';
-import {bisectResultOf, doubtsAbout} from '../../commands/campaign/partly-examined.ts';
+import type {BisectResult} from '../../commands/campaign/bisect/bisect-cases.ts';
+import {bisectPool} from '../../commands/campaign/bisect/bisect-cases.ts';
+import type {BisectJob} from '../../commands/campaign/bisect/bisect-worker.ts';
+import {bisectResultOf, doubtsAbout} from '../../commands/campaign/bisect/partly-examined.ts';
 import {caseOf, knownBug} from '../../commands/campaign/shipped-cases.ts';
 import type {Case} from '../../library/api/case.ts';
 import type {BisectRow} from '../../library/file/bisect.ts';

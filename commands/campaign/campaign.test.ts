@@ -6,9 +6,9 @@ import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {junitXml} from '../../reports/campaign/junit.ts';
 import {runCampaign} from './campaign.ts';
-import type {Job} from './job.ts';
-import {ResultStore} from './result-store.ts';
+import {ResultStore} from './output/result-store.ts';
 import {runReport} from './run-report.ts';
+import type {Job} from './runs/job.ts';
 import {Stopper} from './stopper.ts';
 
 const program = new URL('./testing/fake-worker.ts', import.meta.url);
@@ -148,7 +148,7 @@ test('200 failures with a record of 1 MB each fit into a heap of 100 MB', () => 
   const place = (file: string) => JSON.stringify(new URL(file, import.meta.url));
   const script = `
     const {runCampaign} = await import(${place('./campaign.ts')});
-    const {ResultStore} = await import(${place('./result-store.ts')});
+    const {ResultStore} = await import(${place('./output/result-store.ts')});
     const {Stopper} = await import(${place('./stopper.ts')});
     const jobs = Array.from({length: 200}, (_, seed) => ({scenario: 'violation', seed, overrides: []}));
     const store = new ResultStore({out: ${JSON.stringify(out)}, program: 'etcdsim', reproduce: () => '', warn: console.log});

@@ -1,10 +1,10 @@
 // commands/campaign/campaign.ts: many runs with everything that a long one needs: results are saved at once, in the order of the jobs, and the campaign can end early.
 import {InputError} from '../../base/input-error.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
-import type {AcceptedFailures} from './accepted-failures.ts';
-import type {Job, JobResult} from './job.ts';
-import type {ResultStore, SavedRun} from './result-store.ts';
-import {runJobs} from './run-jobs.ts';
+import type {ResultStore, SavedRun} from './output/result-store.ts';
+import type {AcceptedFailures} from './results/accepted-failures.ts';
+import type {Job, JobResult} from './runs/job.ts';
+import {runJobs} from './runs/run-jobs.ts';
 import type {Stopper} from './stopper.ts';
 import {CampaignSummary} from './summary.ts';
 

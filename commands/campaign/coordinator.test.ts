@@ -4,11 +4,11 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, test, vi} from 'vitest';
 import {firstLine} from '../../reports/campaign/words.ts';
-import {AcceptedFailures} from './accepted-failures.ts';
-import {readCampaignFile} from './campaign-file.ts';
-import {claimCampaignFolder} from './campaign-folder.ts';
 import {type CampaignLog, Coordinator} from './coordinator.ts';
-import {Night} from './night.ts';
+import {claimCampaignFolder} from './output/claim-folder.ts';
+import {readManifest} from './output/manifest.ts';
+import {AcceptedFailures} from './results/accepted-failures.ts';
+import {CampaignResults} from './results/campaign-results.ts';
 import type {CampaignSpec} from './spec.ts';
 import {readState} from './state/state.ts';
 import {Stopper} from './stopper.ts';
@@ -42,7 +42,7 @@ async function campaign(
   const selfCheck = hasSelfCheck === true ? {} : {selfCheck: {plant: 'stale-read', isFound: true, runCount: 1}};
   const stateFolder = join(out, 'state');
   const common = {out, local: {}, state: readState(stateFolder), accepted: new AcceptedFailures()};
-  const night = new Night({
+  const night = new CampaignResults({
     ...common,
     spec,
     stateFolder,
@@ -63,7 +63,7 @@ async function campaign(
     .finally(() => stopper.close());
   return {
     line: firstLine(report),
-    ended: readCampaignFile(out)?.ended,
+    ended: readManifest(out)?.ended,
     nights: readState(stateFolder).nights,
     out,
     log,
@@ -95,7 +95,7 @@ test('--min-runs', async () => {
 test('input that does not fit a seed keeps the results, and the campaign stays unfinished', async () => {
   const out = newFolder();
   await expect(campaign(['ok', 'invalid'], {out})).rejects.toThrow('invalid seed 1: no such fault');
-  expect([runsIn(out), readCampaignFile(out)?.ended]).toEqual([['ok/1'], 'interrupted']);
+  expect([runsIn(out), readManifest(out)?.ended]).toEqual([['ok/1'], 'interrupted']);
   expect(readFileSync(join(out, 'summary.md'), 'utf8')).toContain('INTERRUPTED');
 });
 

@@ -3,24 +3,24 @@
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
 import type {CampaignReport, ReportedCause, Trust} from '../../reports/campaign-report.ts';
-import {type CampaignFile, writeCampaignFile} from './campaign-file.ts';
-import type {ClaimedFolder} from './campaign-folder.ts';
 import {CauseThreads} from './causes/cause-threads.ts';
-import type {Night} from './night.ts';
+import type {ClaimedFolder} from './output/claim-folder.ts';
+import {type Manifest, writeManifest} from './output/manifest.ts';
+import type {ResultLine} from './output/result-line.ts';
+import {writeReports} from './output/write-reports.ts';
 import {FolderQueue} from './queue/folder-queue.ts';
 import type {LocalFiles} from './queue/local-files.ts';
 import type {PlannedQueue} from './queue/queue.ts';
 import {work} from './queue/work.ts';
-import type {ResultLine} from './result-line.ts';
+import type {CampaignResults} from './results/campaign-results.ts';
 import {selfCheck} from './self-check.ts';
 import type {RunKey} from './spec.ts';
 import type {Stopper} from './stopper.ts';
-import {writeReports} from './write-reports.ts';
 
 /** What a user wants to know while it runs. */
 export interface CampaignLog {
   readonly continued: (runCount: number) => void;
-  readonly selfCheck: (result: NonNullable<CampaignFile['selfCheck']>) => void;
+  readonly selfCheck: (result: NonNullable<Manifest['selfCheck']>) => void;
   readonly replays: (replays: NonNullable<Trust['replays']>) => void;
   readonly cause: (cause: ReportedCause, report: CampaignReport) => void;
   readonly explaining: (name: string, number: number, count: number) => void;
@@ -30,7 +30,7 @@ export interface CampaignLog {
 
 export interface CoordinatorOptions extends ClaimedFolder {
   readonly out: string;
-  readonly night: Night;
+  readonly night: CampaignResults;
   readonly local: LocalFiles;
   readonly threadCount: number;
   readonly stopper: Stopper;
@@ -68,7 +68,7 @@ export class Coordinator {
   private readonly due = {causes: 0, save: 0, report: 0, progress: 0};
   private folder: FolderQueue | undefined;
   private queue: PlannedQueue | undefined;
-  private file: CampaignFile;
+  private file: Manifest;
   /** Of this attempt. */
   private runSeconds = 0;
   private explainedCount = 0;
@@ -115,7 +115,7 @@ export class Coordinator {
     })().catch((error: unknown) => {
       this.failure = {error};
     });
-    let ended: CampaignFile['ended'] = 'interrupted';
+    let ended: Manifest['ended'] = 'interrupted';
     try {
       ended = await this.search(folder);
     } catch (error) {
@@ -136,7 +136,7 @@ export class Coordinator {
     return report;
   }
 
-  private async search(folder: FolderQueue): Promise<CampaignFile['ended']> {
+  private async search(folder: FolderQueue): Promise<Manifest['ended']> {
     const {stopper, log, program, openQueue, local, threadCount, night} = this.options;
     const stop = (): boolean => stopper.reason !== undefined || this.failure !== undefined;
     const {abandon} = stopper;
@@ -254,6 +254,6 @@ export class Coordinator {
   }
 
   private save(): void {
-    this.folder?.store.attempt(() => writeCampaignFile(this.options.out, this.file));
+    this.folder?.store.attempt(() => writeManifest(this.options.out, this.file));
   }
 }

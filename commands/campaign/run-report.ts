@@ -9,7 +9,7 @@ import {guaranteeOf} from '../../reports/guarantees.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {ExplainedCause} from './causes/explain-causes.ts';
 import {causeMessages, isUnproven} from './causes/explain-causes.ts';
-import {KNOWN_MARKS} from './known-marks.ts';
+import {KNOWN_MARKS} from './results/known-marks.ts';
 import type {CampaignSummary, FailedSeed} from './summary.ts';
 
 export interface RunFacts {

@@ -2,9 +2,9 @@
 // threads, clients and checks.
 import {planFileOverride} from '../../history/overrides.ts';
 import {PLAN_VERSION} from '../../scenarios/plan-schema.ts';
-import type {CampaignFile} from './campaign-file.ts';
-import type {Job} from './job.ts';
-import {type BlocksOptions, runJobs} from './run-jobs.ts';
+import type {Manifest} from './output/manifest.ts';
+import type {Job} from './runs/job.ts';
+import {type BlocksOptions, runJobs} from './runs/run-jobs.ts';
 
 const PLANT = 'stale-read';
 const RUNS_MAX = 20;
@@ -22,7 +22,7 @@ const PLAN = {
 /** Undefined: it was stopped before it had a result. */
 export async function selfCheck(
   options: Pick<BlocksOptions, 'stop' | 'abandon' | 'program'>,
-): Promise<CampaignFile['selfCheck']> {
+): Promise<Manifest['selfCheck']> {
   const base = {scenario: PLAN.scenario, plant: PLANT, overrides: [planFileOverride('self-check', PLAN)]};
   const jobs = Array.from(
     {length: RUNS_MAX},

@@ -1,7 +1,7 @@
 // Nights never repeat a seed, the shards of one night divide its runs, and finished runs are remembered as ranges.
 import {expect, test} from 'vitest';
 import {Random} from '../../base/random.ts';
-import {NumberSet} from './number-set.ts';
+import {NumberSet} from './queue/number-set.ts';
 import {firstSeedOf, RunOrder} from './spec.ts';
 
 const targets = [{scenario: 'a', release: '3.5.16'}, {scenario: 'a', release: '3.6.0'}, {scenario: 'b'}];

@@ -3,8 +3,8 @@ import {expect, test} from 'vitest';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {junitXml} from '../../reports/campaign/junit.ts';
-import type {JobResult} from './job.ts';
 import {runReport} from './run-report.ts';
+import type {JobResult} from './runs/job.ts';
 import {CampaignSummary} from './summary.ts';
 
 function result(scenario: string, seed: number, verdict: VerdictKind): JobResult {

@@ -8,10 +8,10 @@ import type {Identity} from '../../history/findings/same-failure.ts';
 import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../../history/left-out.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {verdictOfAll} from '../../history/verdict.ts';
-import type {JobResult} from './job.ts';
-import {decidingIdentity} from './job.ts';
-import {identitiesOf, lineOf, type ResultLine} from './result-line.ts';
-import type {SavedRun} from './result-store.ts';
+import {identitiesOf, lineOf, type ResultLine} from './output/result-line.ts';
+import type {SavedRun} from './output/result-store.ts';
+import type {JobResult} from './runs/job.ts';
+import {decidingIdentity} from './runs/job.ts';
 
 type Mutable<T> = {-readonly [Name in keyof T]: T[Name]};
 

@@ -7,7 +7,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import type {RunOutcome} from '../../scenarios/run-plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
-import {runPlanOnBinaries} from '../campaign/run-on-binaries.ts';
+import {runPlanOnBinaries} from '../campaign/runs/run-on-binaries.ts';
 
 /** Something that the two worlds report differently. */
 export interface WorldDifference {

@@ -8,9 +8,9 @@ import WATCH from '../../scenarios/cases/watch-after-snapshot-8411.case.ts';
 import {parsePlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import {LAGGING_FOLLOWERS, LOST_WRITE} from '../../scenarios/testing/plans.ts';
-import {AcceptedFailures, acceptedLines} from '../campaign/accepted-failures.ts';
 import {nameOfFinding} from '../campaign/causes/names.ts';
-import {decidingIdentity} from '../campaign/job.ts';
+import {AcceptedFailures, acceptedLines} from '../campaign/results/accepted-failures.ts';
+import {decidingIdentity} from '../campaign/runs/job.ts';
 import {usualIn} from './setting.ts';
 import {failureOf} from './walk.ts';
 

@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {planFileOverride} from '../../../history/overrides.ts';
 import {LAGGING_FOLLOWERS, planText} from '../../../scenarios/testing/plans.ts';
-import {runJob} from '../job.ts';
+import {runJob} from '../runs/job.ts';
 import {CampaignSummary} from '../summary.ts';
 import {titleOf} from './causes.ts';
 import {explainCampaign} from './explain-causes.ts';

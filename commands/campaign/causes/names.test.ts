@@ -2,7 +2,7 @@
 import {expect, test} from 'vitest';
 import {RULES} from '../../../history/findings/rules.ts';
 import {KNOWN_BUGS} from '../../../scenarios/known-bugs/catalogue.ts';
-import {AcceptedFailures, parseAccepted} from '../accepted-failures.ts';
+import {AcceptedFailures, parseAccepted} from '../results/accepted-failures.ts';
 import {bug, STALE} from '../testing/fake-shards.ts';
 import {isNameOfCure, isNameOfFinding, NAME_PATTERN, nameOfCure, nameOfFinding} from './names.ts';
 

@@ -1,6 +1,6 @@
 // A finding that thousands of runs have does not keep its cause from being explained.
 import {expect, test} from 'vitest';
-import {AcceptedFailures} from '../accepted-failures.ts';
+import {AcceptedFailures} from '../results/accepted-failures.ts';
 import {NO_STATE} from '../state/state.ts';
 import {bug, fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
 import {CampaignCauses} from './campaign-causes.ts';

@@ -5,18 +5,18 @@ import {join} from 'node:path';
 import {groupBy} from '../../../base/group-by.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {counted, grouped} from '../../../reports/format.ts';
-import type {CampaignFile} from '../campaign-file.ts';
-import {isFinished} from '../campaign-file.ts';
 import type {CausesOptions} from '../causes/campaign-causes.ts';
 import {CampaignCauses} from '../causes/campaign-causes.ts';
 import type {Found} from '../causes/found.ts';
 import {readFound} from '../causes/found.ts';
 import {KEPT_MAX} from '../causes/groups.ts';
-import {NumberSet} from '../number-set.ts';
-import type {ResultLine} from '../result-line.ts';
-import {keyOfLine, RESULTS_FILE, readLines} from '../result-line.ts';
+import type {Manifest} from '../output/manifest.ts';
+import {isFinished} from '../output/manifest.ts';
+import type {ResultLine} from '../output/result-line.ts';
+import {keyOfLine, RESULTS_FILE, readLines} from '../output/result-line.ts';
+import {NumberSet} from '../queue/number-set.ts';
+import {Tally} from '../results/tally.ts';
 import {inTurnsOf, RunOrder, scenariosOf} from '../spec.ts';
-import {Tally} from '../tally.ts';
 import {copyFolder, copyFound} from './copy-files.ts';
 import type {Shard, Shards} from './shards.ts';
 import {indexOf} from './shards.ts';
@@ -39,7 +39,7 @@ export const interruptedIn = ({shards}: Shards): number[] =>
     .map(indexOf);
 
 /** campaign.json of all shards together. `minRuns` undefined: the sum of theirs. */
-export function mergedFile(given: Shards, minRuns: number | undefined): CampaignFile {
+export function mergedFile(given: Shards, minRuns: number | undefined): Manifest {
   const {spec, missing, repeated} = given;
   const files = firstCopies(given.shards).map(({file}) => file);
   const checks = given.shards.flatMap(({file}) => file.selfCheck ?? []);

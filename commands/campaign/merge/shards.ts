@@ -5,14 +5,14 @@ import {isFolder} from '../../../base/host/files.ts';
 import {fingerprintOf} from '../../../base/host/fingerprint.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {listed} from '../../../reports/format.ts';
-import type {CampaignFile} from '../campaign-file.ts';
-import {CAMPAIGN_FILE, isFinished, readCampaignFile} from '../campaign-file.ts';
+import type {Manifest} from '../output/manifest.ts';
+import {isFinished, MANIFEST_FILE, readManifest} from '../output/manifest.ts';
 import type {CampaignSpec} from '../spec.ts';
 import {campaignKey} from '../spec.ts';
 
 export interface Shard {
   readonly folder: string;
-  readonly file: CampaignFile;
+  readonly file: Manifest;
 }
 
 export interface Shards {
@@ -45,8 +45,8 @@ function differences(a: CampaignSpec, b: CampaignSpec): string {
 /** The shard, or why the folder is none. */
 function shardIn(folder: string): Shard | string {
   try {
-    const file = isFolder(folder) === true ? readCampaignFile(folder) : undefined;
-    if (file === undefined) return `${folder} has no ${CAMPAIGN_FILE}`;
+    const file = isFolder(folder) === true ? readManifest(folder) : undefined;
+    if (file === undefined) return `${folder} has no ${MANIFEST_FILE}`;
     return file.merged === undefined ? {folder, file} : `${folder} is the result of a merge`;
   } catch (error) {
     if (error instanceof InputError) return error.message.replace(/; use .*/, '');
@@ -59,7 +59,7 @@ export function findShards(folders: readonly string[], out: string): Shards {
   const absent = folders.find((folder) => isFolder(folder) === undefined);
   if (absent !== undefined) throw new InputError(`${absent}: no such folder; name the --out folder of each shard`);
   const isOut = (folder: string) => isFolder(out) === true && realpathSync(folder) === realpathSync(out);
-  const all = folders.filter((folder) => !isOut(folder) || readCampaignFile(out)?.merged === undefined).map(shardIn);
+  const all = folders.filter((folder) => !isOut(folder) || readManifest(out)?.merged === undefined).map(shardIn);
   const leftOut = all.filter((one) => typeof one === 'string');
   const keyOf = ({file: {spec}}: Shard) => `${campaignKey(spec)} ${spec.shard.count}`;
   const read = all.filter((one) => typeof one !== 'string');

@@ -2,10 +2,10 @@
 import {existsSync, statSync, truncateSync} from 'node:fs';
 import {join} from 'node:path';
 import {readText} from '../../../base/host/files.ts';
-import {NumberSet} from '../number-set.ts';
-import {keyOfLine, type ResultLine, readLines} from '../result-line.ts';
-import {ResultStore} from '../result-store.ts';
+import {keyOfLine, type ResultLine, readLines} from '../output/result-line.ts';
+import {ResultStore} from '../output/result-store.ts';
 import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
+import {NumberSet} from './number-set.ts';
 import type {Block, FailureFiles, Queue, RunResult} from './queue.ts';
 
 export interface FolderQueueOptions {

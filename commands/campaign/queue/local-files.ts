@@ -6,7 +6,7 @@ import {reasonOf} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {binaryOverride} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
-import type {Job} from '../job.ts';
+import type {Job} from '../runs/job.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
 
 /** Paths on this machine. */

@@ -3,7 +3,7 @@
 import {randomUUID} from 'node:crypto';
 import {InputError} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
-import {keyOfLine} from '../result-line.ts';
+import {keyOfLine} from '../output/result-line.ts';
 import {type CampaignSpec, campaignKey, RunOrder} from '../spec.ts';
 import type {FolderQueue} from './folder-queue.ts';
 import {type Database, DatabaseProblem} from './postgres-database.ts';

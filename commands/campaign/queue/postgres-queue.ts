@@ -3,8 +3,8 @@
 import {promisify} from 'node:util';
 import {gunzip, gzip} from 'node:zlib';
 import {InputError} from '../../../base/input-error.ts';
-import {failedResult} from '../job.ts';
-import {keyOfLine, type ResultLine} from '../result-line.ts';
+import {keyOfLine, type ResultLine} from '../output/result-line.ts';
+import {failedResult} from '../runs/job.ts';
 import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
 import type {Database} from './postgres-database.ts';
 import {type CampaignState, HAS_COORDINATOR, JOB_SCHEMA, type JobData, SCHEMA} from './postgres-schema.ts';

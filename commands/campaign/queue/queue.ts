@@ -1,6 +1,6 @@
 // commands/campaign/queue/queue.ts: what stands between a campaign and the threads that make its runs: the output folder, or a database.
 // Guarantee of every queue: a run has one stored result, however often it is taken and finished, and whichever process is killed.
-import type {ResultLine} from '../result-line.ts';
+import type {ResultLine} from '../output/result-line.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
 
 /** Runs that one thread makes, one after the other. */

@@ -1,8 +1,9 @@
 // commands/campaign/queue/work.ts: makes the runs of a queue in the threads of this machine, for `campaign` and for `worker`.
-import type {JobResult} from '../job.ts';
-import {identitiesOf, lineOf} from '../result-line.ts';
-import type {BlocksOptions} from '../run-jobs.ts';
-import {runBlocks} from '../run-jobs.ts';
+
+import {identitiesOf, lineOf} from '../output/result-line.ts';
+import type {JobResult} from '../runs/job.ts';
+import type {BlocksOptions} from '../runs/run-jobs.ts';
+import {runBlocks} from '../runs/run-jobs.ts';
 import type {LocalFiles} from './local-files.ts';
 import {jobOf} from './local-files.ts';
 import type {Queue, RunResult} from './queue.ts';

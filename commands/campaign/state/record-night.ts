@@ -1,18 +1,19 @@
 // commands/campaign/state/record-night.ts: adds a night to the state. Guarantee: a night that runs or is merged twice is there once.
-import type {AcceptedFailures} from '../accepted-failures.ts';
-import type {CampaignFile} from '../campaign-file.ts';
+
 import {factsOf} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
 import {entriesOf, groupsOf} from '../causes/entries.ts';
 import type {Found} from '../causes/found.ts';
 import {runCountOf} from '../causes/found.ts';
 import {findingNamesOf, symptomsOf} from '../causes/groups.ts';
-import type {Tally} from '../tally.ts';
+import type {Manifest} from '../output/manifest.ts';
+import type {AcceptedFailures} from '../results/accepted-failures.ts';
+import type {Tally} from '../results/tally.ts';
 import type {EarlierCause, State, StoredNight} from './state.ts';
 import {changeState} from './state.ts';
 
 export interface NightInput {
-  readonly file: CampaignFile;
+  readonly file: Manifest;
   readonly tally: Tally;
   readonly found: Found;
   readonly accepted: AcceptedFailures;

@@ -12,10 +12,10 @@ import {fixableBugsIn} from '../../../scenarios/known-bugs/catalogue.ts';
 import {parseRecordedPlan} from '../../../scenarios/plan.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import type {SmallCase} from '../causes/found.ts';
-import type {Job, JobResult} from '../job.ts';
-import {runJob} from '../job.ts';
 import type {LocalFiles} from '../queue/local-files.ts';
 import {jobOf} from '../queue/local-files.ts';
+import type {Job, JobResult} from '../runs/job.ts';
+import {runJob} from '../runs/job.ts';
 import type {CampaignSpec} from '../spec.ts';
 
 export interface ReplayTask {

@@ -4,12 +4,12 @@ import {join} from 'node:path';
 import {makeFolder} from '../../../base/host/write-file.ts';
 import type {Diagnosis} from '../../../explain/cause/failure.ts';
 import type {Identity} from '../../../history/findings/same-failure.ts';
-import {AcceptedFailures} from '../accepted-failures.ts';
-import type {CampaignFile} from '../campaign-file.ts';
-import {writeCampaignFile} from '../campaign-file.ts';
 import {CampaignCauses} from '../causes/campaign-causes.ts';
-import type {ResultLine} from '../result-line.ts';
-import {RESULTS_FILE} from '../result-line.ts';
+import type {Manifest} from '../output/manifest.ts';
+import {writeManifest} from '../output/manifest.ts';
+import type {ResultLine} from '../output/result-line.ts';
+import {RESULTS_FILE} from '../output/result-line.ts';
+import {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {CampaignSpec} from '../spec.ts';
 import {RunOrder} from '../spec.ts';
 import {NO_STATE} from '../state/state.ts';
@@ -35,7 +35,7 @@ export const fakeSpec = (changes: Partial<CampaignSpec> = {}): CampaignSpec => (
   ...changes,
 });
 
-export const fakeFile = (spec: CampaignSpec, changes: Partial<CampaignFile> = {}): CampaignFile => ({
+export const fakeFile = (spec: CampaignSpec, changes: Partial<Manifest> = {}): Manifest => ({
   spec,
   startedAt: '2026-12-03T02:00:00.000Z',
   seconds: 60,
@@ -76,12 +76,12 @@ export interface FakeShard {
 
 export function writeShard(
   out: string,
-  file: CampaignFile,
+  file: Manifest,
   {findingOf = () => undefined, diagnosis}: FakeShard = {},
 ): void {
   const {spec} = file;
   makeFolder(out);
-  writeCampaignFile(out, file);
+  writeManifest(out, file);
   const causes = new CampaignCauses({out, spec, program: 'etcdsim', state: NO_STATE, accepted: new AcceptedFailures()});
   const batch: string[] = [];
   const flush = () => appendFileSync(join(out, RESULTS_FILE), batch.splice(0).join(''));

@@ -4,7 +4,7 @@ import {must} from '../../../base/assert.ts';
 import {showEvent, showEventsIn} from '../../../base/current-event.ts';
 import type {WorkerAnswer} from '../../../base/host/pool-worker.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
-import type {Job, JobResult} from '../job.ts';
+import type {Job, JobResult} from '../runs/job.ts';
 
 /** A record of the usual size, so that a test sees whether memory grows with the number of failures. */
 const RECORD_LENGTH = 1_000_000;

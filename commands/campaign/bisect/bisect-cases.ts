@@ -1,0 +1,86 @@
+// commands/campaign/bisect/bisect-cases.ts: runs the cases of files on every release, several at once.
+
+import {must} from '../../../base/assert.ts';
+import {Pool, workerNamed} from '../../../base/host/pool.ts';
+import type {JobCounter} from '../../../base/host/user-output.ts';
+import type {Case} from '../../../library/api/case.ts';
+import type {BisectRow} from '../../../library/file/bisect.ts';
+import {joinRows} from '../../../library/file/bisect.ts';
+import {edgeReleases} from '../../../library/file/edge-releases.ts';
+import {loadCases} from '../../../library/file/load-case.ts';
+import {releasesFor} from '../../../library/run/define-case.ts';
+import type {PartlyExamined} from '../../../server-core/release/ledger/examined.ts';
+import type {BisectJob} from './bisect-worker.ts';
+
+/** In which releases a case fails. */
+export interface BisectResult {
+  readonly title: string;
+  /** Its file. */
+  readonly path: string;
+  readonly rows: readonly BisectRow[];
+  /** Of the releases that pass: real ones may fail. */
+  readonly partlyExamined: readonly PartlyExamined[];
+}
+
+/** Threads that run one case on one release each. */
+export const bisectPool = (threadCount: number): Pool<BisectJob, BisectRow[]> =>
+  new Pool({program: workerNamed('bisect-worker', import.meta.url), threadCount});
+
+/** Most runs of cases take milliseconds, and their rows are small. */
+const AHEAD_PER_THREAD = 64;
+
+interface CaseToBisect {
+  readonly one: Case;
+  /** Its file, and its place there. */
+  readonly path: string;
+  readonly index: number;
+  readonly releases: readonly string[];
+}
+
+/** Which releases run. */
+export interface ReleaseChoice {
+  /** Only those of this range. */
+  readonly releases?: string;
+  /** Only those of edgeReleases(). */
+  readonly edges?: boolean;
+}
+
+/** Throws InputError. */
+export async function casesToBisect(paths: readonly string[], choice: ReleaseChoice): Promise<CaseToBisect[]> {
+  const chosen = (one: Case): string[] => {
+    const releases = releasesFor(one, choice.releases);
+    return choice.edges === true ? edgeReleases(one, releases) : releases;
+  };
+  const loaded = await Promise.all(
+    paths.map(async (path) => (await loadCases(path)).map((one, index) => ({path, one, index, releases: chosen(one)}))),
+  );
+  return loaded.flat();
+}
+
+/** The cases in their order, each as soon as it has run on all its releases. */
+export async function* bisectEach(
+  cases: readonly CaseToBisect[],
+  threadCount: number,
+  progress: JobCounter,
+  bugsOf: (path: string) => readonly string[] = () => [],
+): AsyncGenerator<CaseToBisect & {readonly rows: readonly BisectRow[]}> {
+  const jobs = cases.flatMap(({path, index, releases}) => {
+    const bugs = bugsOf(path);
+    return releases.map((release) => ({path, index, release, bugs}));
+  });
+  const pool = bisectPool(threadCount);
+  try {
+    const outputs = pool.inOrder(jobs, threadCount * AHEAD_PER_THREAD);
+    for (const next of cases) {
+      const single: BisectRow[] = [];
+      for (const _ of next.releases) {
+        const {output} = must((await outputs.next()).value ?? undefined, 'an output for each job');
+        single.push(...output);
+        progress.add(output.some(({outcome}) => outcome.verdict !== 'ok'));
+      }
+      yield {...next, rows: joinRows(single)};
+    }
+  } finally {
+    await pool.close();
+  }
+}

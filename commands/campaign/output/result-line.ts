@@ -1,0 +1,100 @@
+// commands/campaign/output/result-line.ts: the line of a run in results.jsonl, and how that file is read.
+import {createReadStream, existsSync} from 'node:fs';
+import {type Identity, identityOf, signatureOf} from '../../../history/findings/same-failure.ts';
+import type {VerdictKind} from '../../../history/verdict.ts';
+import {decidingFinding, decidingIdentity, type JobResult} from '../runs/job.ts';
+import type {RunKey} from '../spec.ts';
+
+export const RESULTS_FILE = 'results.jsonl';
+
+export interface ResultLine {
+  /** `scenario/seed` */
+  readonly run: string;
+  /** The release that the campaign chose; absent: that of the scenario or case. */
+  readonly release?: string | undefined;
+  readonly verdict: VerdictKind;
+  /** These three are of the finding that decides a verdict other than ok. */
+  readonly check?: string;
+  readonly message?: string;
+  readonly rule?: string;
+  readonly reproduce?: string;
+  /** Of all members during the run. */
+  readonly releases?: readonly string[] | undefined;
+  readonly digest?: string | undefined;
+  readonly seconds: number;
+  /** Of a run of `campaign` that is not ok: one finding of each signature that has the kind of the verdict, the deciding one first. */
+  readonly findings?: readonly Identity[];
+  /** Of such a run: what it costs to repeat it. */
+  readonly eventCount?: number;
+  /** Marks that the run reached. Those that an earlier line has can be omitted, so only all lines together say something. */
+  readonly reached?: readonly string[];
+  /** Pairs of situations, omitted in the same way. */
+  readonly pairs?: readonly string[];
+  /** By `run --accept`. */
+  readonly accepted?: boolean;
+  /** Has run.json, or error.txt; relative to the file. */
+  readonly folder?: string;
+}
+
+/** The fields that every command writes. */
+export function lineOf(result: JobResult, reproduce?: string): ResultLine {
+  const {scenario, seed, verdict, releases, digest, seconds} = result;
+  const command = reproduce === undefined ? {} : {reproduce};
+  return {
+    run: `${scenario}/${seed}`,
+    verdict,
+    ...(verdict === 'ok' ? {} : {...decidingFinding(result), rule: decidingIdentity(result).rule, ...command}),
+    releases,
+    digest,
+    seconds: Math.round(seconds * 1000) / 1000,
+  };
+}
+
+/** What `findings` of a line has. */
+export function identitiesOf({verdict, findings}: JobResult): Identity[] {
+  const bySignature = new Map<string, Identity>();
+  for (const finding of findings.filter(({kind}) => kind === verdict)) {
+    const identity = decidingIdentity({verdict, findings: [finding]});
+    if (!bySignature.has(signatureOf(identity))) bySignature.set(signatureOf(identity), identityOf(identity));
+  }
+  return bySignature.size === 0 ? [decidingIdentity({verdict, findings})] : [...bySignature.values()];
+}
+
+export function keyOfLine({run, release}: Pick<ResultLine, 'run' | 'release'>): RunKey {
+  const at = run.lastIndexOf('/');
+  return {scenario: run.slice(0, at), ...(release === undefined ? {} : {release}), seed: Number(run.slice(at + 1))};
+}
+
+const NEWLINE = 10;
+const VERDICTS: readonly unknown[] = ['ok', 'violation', 'error', 'unknown'] satisfies VerdictKind[];
+
+/**
+ * The lines from the byte `start` on, each with the place after it. A last line without an end is one that a crash has cut off, or that is just being
+ * written, and is skipped. `line` is undefined for a damaged one.
+ */
+export async function* readLines(
+  path: string,
+  start = 0,
+): AsyncGenerator<{readonly line: ResultLine | undefined; readonly end: number}> {
+  if (!existsSync(path)) return;
+  let [rest, place] = [Buffer.alloc(0), start];
+  for await (const chunk of createReadStream(path, {start})) {
+    const bytes = Buffer.concat([rest, chunk as Buffer]);
+    let from = 0;
+    for (let to = bytes.indexOf(NEWLINE); to >= 0; to = bytes.indexOf(NEWLINE, from)) {
+      const line = parsed(bytes.toString('utf8', from, to));
+      from = to + 1;
+      yield {line, end: place + from};
+    }
+    [rest, place] = [bytes.subarray(from), place + from];
+  }
+}
+
+function parsed(text: string): ResultLine | undefined {
+  try {
+    const line = JSON.parse(text) as ResultLine;
+    return typeof line.run === 'string' && VERDICTS.includes(line.verdict) ? line : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,147 @@
+// commands/campaign/results/make-report.ts: judges a campaign, a shard or a merge, and makes its report. Guarantee: it passes only if it has come to its end, with enough runs
+// and all its shards, and every failed run is accepted or, with --fail-on new, of an open cause.
+import type {CampaignReport, Night, ReportedScenario} from '../../../reports/campaign-report.ts';
+import {counted, listed} from '../../../reports/format.ts';
+import type {Place} from '../causes/describe.ts';
+import {inOrder, reportedCause} from '../causes/describe.ts';
+import type {Entry} from '../causes/entries.ts';
+import {entriesOf, groupsOf, isOpen, namesOf, replayOf} from '../causes/entries.ts';
+import type {Found} from '../causes/found.ts';
+import {runCountOf} from '../causes/found.ts';
+import {findingNamesOf} from '../causes/groups.ts';
+import {partsOf} from '../causes/names.ts';
+import type {Manifest} from '../output/manifest.ts';
+import {isFinished} from '../output/manifest.ts';
+import {nightOf} from '../state/record-night.ts';
+import type {State} from '../state/state.ts';
+import {nightsBefore, pastOf} from '../state/state.ts';
+import type {AcceptedFailures} from './accepted-failures.ts';
+import {KNOWN_MARKS} from './known-marks.ts';
+import type {Tally} from './tally.ts';
+
+export interface ReportInput extends Place {
+  readonly file: Manifest;
+  readonly tally: Tally;
+  /** CampaignCauses.found */
+  readonly found: Found;
+  /** As it was before this campaign. */
+  readonly state: State;
+  readonly accepted: AcceptedFailures;
+  readonly failOn: 'any' | 'new';
+  /** Quoted for a shell. */
+  readonly command: string;
+  /** Of a merge: which shards did not run to their end, and why else it is no pass; without full stops. */
+  readonly interruption?: string | undefined;
+  readonly doubts?: readonly string[] | undefined;
+  readonly warnings?: readonly string[] | undefined;
+}
+
+const NIGHTS_SHOWN = 30;
+
+export function makeReport(input: ReportInput): CampaignReport {
+  const {file, tally, found, failOn, command, interruption, doubts = []} = input;
+  const {spec, selfCheck, seconds, merged: shards} = file;
+  const entries = entriesOf({...input, id: spec.id});
+  const tonight = nightOf(input, entries);
+  const isSimulated = spec.binaries.length === 0;
+  const resultCount = (result: string) => found.replays.filter((one) => one.result === result).length;
+  return {
+    ...outcomeOf(input, entries),
+    failOn,
+    command,
+    codeVersion: spec.code,
+    releases: inOrder(tally.releases),
+    date: tonight.date,
+    seconds,
+    shard: spec.shard.count > 1 ? `${spec.shard.index}/${spec.shard.count}` : undefined,
+    causes: entries.map((entry) => reportedCause(entry, input, {date: tonight.date, isReal: !isSimulated})),
+    scenarios: [...tally.scenarios.values()].map((row) => withAccepted(row, entries)),
+    nights: [...earlierNights(input, entries), tonight].map(({date, runCount, scenarios, causes}) => ({
+      ...{date, runCount, scenarios, causes},
+    })),
+    trust: {
+      selfCheck: selfCheck && {defect: selfCheck.plant, isFound: selfCheck.isFound, runCount: selfCheck.runCount},
+      runsMin: spec.limits.minRuns,
+      replays: {count: found.replays.length, passCount: resultCount('passes'), failCount: resultCount('fails')},
+      shards,
+      isInterrupted: !isFinished(file),
+      undecidedRuns: tally.undecided,
+      pairCount: tally.pairs.size,
+      situations: isSimulated
+        ? {count: KNOWN_MARKS.length, neverReached: KNOWN_MARKS.filter((mark) => !tally.reached.has(mark))}
+        : undefined,
+      warnings: [
+        ...[interruption ?? [], doubts].flat().map((text) => `${text}.`),
+        ...(input.warnings ?? []),
+        ...warningsOf(input, entries),
+      ],
+    },
+  };
+}
+
+function withAccepted(row: ReportedScenario, entries: readonly Entry[]): ReportedScenario {
+  const own = entries.flatMap(({accepted}) => accepted).filter(({like}) => like.scenario === row.scenario);
+  const acceptedCount = runCountOf(own);
+  return {...row, acceptedCount, violationCount: row.violationCount - acceptedCount};
+}
+
+/** With the names that their causes have today. */
+function earlierNights({state, file}: ReportInput, entries: readonly Entry[]): Night[] {
+  const today = new Map([...state.causes, ...entries].flatMap((one) => one.formerNames.map((old) => [old, one.name])));
+  return nightsBefore(state, file.spec.id)
+    .slice(1 - NIGHTS_SHOWN)
+    .map((night) => {
+      const causes = new Map<string, number>();
+      for (const [old, count] of Object.entries(night.causes)) {
+        const name = today.get(old) ?? old;
+        causes.set(name, (causes.get(name) ?? 0) + count);
+      }
+      return {...night, causes: Object.fromEntries(causes)};
+    });
+}
+
+/** Open causes that this night has neither found nor resolved. A shard replays only some. */
+function unchecked({state, file, found}: ReportInput, entries: readonly Entry[]) {
+  const nights = nightsBefore(state, file.spec.id);
+  const names = entries.flatMap(namesOf);
+  return state.causes
+    .filter((one) => isOpen(pastOf(namesOf(one), nights)) && !names.includes(one.name))
+    .map(({name}) => ({name, replay: replayOf(found, name)}))
+    .filter(({replay}) => file.spec.shard.count === 1 || replay !== undefined);
+}
+
+/** A finding decides first: whatever else is missing, it is one. */
+function outcomeOf(input: ReportInput, entries: readonly Entry[]): Pick<CampaignReport, 'outcome' | 'reason'> {
+  const {file, tally, failOn, interruption, doubts: [doubt] = []} = input;
+  const {minRuns} = file.spec.limits;
+  if (file.selfCheck?.isFound === false) return {outcome: 'etcdsim-failed'};
+  if (entries.some(({status}) => status === 'new' || (status === 'open' && failOn === 'any')))
+    return {outcome: 'failed'};
+  if (tally.total('errorCount') > 0) return {outcome: 'etcdsim-failed'};
+  if ((file.merged?.missing.length ?? 0) > 0) return {outcome: 'not-enough'};
+  if (!isFinished(file)) return {outcome: 'interrupted', reason: interruption};
+  if (doubt !== undefined) return {outcome: 'undecided', reason: doubt};
+  const hasIdle = [...tally.scenarios.values()].some(({runCount}) => runCount === 0);
+  if (minRuns === undefined ? hasIdle : tally.total('runCount') < minRuns) return {outcome: 'not-enough'};
+  if (tally.total('unknownCount') > 0) return {outcome: 'undecided'};
+  const inDoubt = entries.flatMap((one) => one.inDoubt).reduce((sum, {count}) => sum + count, 0);
+  if (inDoubt === 0) return {outcome: 'passed'};
+  const runs = counted(inDoubt, 'failed run looks', 'failed runs look');
+  return {outcome: 'undecided', reason: `${runs} like a known cause, but no experiment has confirmed that`};
+}
+
+function warningsOf(input: ReportInput, entries: readonly Entry[]): string[] {
+  const {accepted, file} = input;
+  const warnings = unchecked(input, entries).map(({name, replay}) => {
+    const why =
+      replay?.result === 'fails'
+        ? 'its small case fails for another cause'
+        : `its small case has no result${replay?.why === undefined ? '' : `: ${replay.why}`}`;
+    return `The cause ${name} stays open: ${why}.`;
+  });
+  const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);
+  const unused = accepted.names.filter((name) => !used.includes(name));
+  if (unused.length > 0 && file.spec.shard.count === 1)
+    warnings.push(`The accept file lists ${listed(unused)}, which no run had.`);
+  return warnings;
+}

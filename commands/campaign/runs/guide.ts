@@ -1,0 +1,108 @@
+// commands/campaign/runs/guide.ts: chooses the runs of a guided campaign. Half of them are new seeds. The others are changed plans of runs that reached something
+// new: a marked place in the code, a pair of situations, or a fault in a situation in which there was none before.
+import {join} from 'node:path';
+import {Random} from '../../../base/random.ts';
+import {runFolder, withOwnPlanFile} from '../../../explain/repeat/run-folder.ts';
+import {planFileOverride} from '../../../history/overrides.ts';
+import {isCasePath} from '../../../library/file/run-file.ts';
+import {changedPlan} from '../../../scenarios/change-plan.ts';
+import type {Plan} from '../../../scenarios/plan.ts';
+import {planOf} from '../../../scenarios/run-scenario.ts';
+import type {Job, JobResult} from './job.ts';
+
+/** Plans that are kept for each scenario; the oldest ones are replaced. */
+const KEPT_MAX = 200;
+/** Growth has stopped if this part of all runs, and at least QUIET_MIN, reach nothing new in a row. */
+const QUIET_PARTS = 4;
+const QUIET_MIN = 50;
+
+/** A run is chosen when the run this number of places before it has ended, with any number of threads. So no more run at once. */
+export const GUIDE_AHEAD = 16;
+
+/** What a guided campaign has reached. */
+export interface Growth {
+  readonly runs: number;
+  readonly marks: number;
+  /** Different combinations of fault, role, phase of the store and call. */
+  readonly situations: number;
+  /** Different pairs of situations. */
+  readonly pairs: number;
+  /** The number of the run that reached something new last; 0: none. */
+  readonly lastNewRun: number;
+  readonly hasStopped: boolean;
+}
+
+export interface GuideOptions {
+  /** Where the records of the campaign are saved: the page of a run names its plan there. */
+  readonly out: string;
+}
+
+export class Guide {
+  private readonly out: string;
+  private readonly marks = new Set<string>();
+  private readonly situations = new Set<string>();
+  private readonly pairs = new Set<string>();
+  private readonly kept = new Map<string, Plan[]>();
+  /** Jobs without a result yet, and those that failed, by scenario and seed. */
+  private readonly chosen = new Map<string, Job>();
+  private runs = 0;
+  private lastNewRun = 0;
+
+  constructor({out}: GuideOptions) {
+    this.out = out;
+  }
+
+  /** The job as it is, or with a changed plan. */
+  choose(job: Job): Job {
+    const random = Random.fromSeed(job.seed).stream(`guide ${job.scenario}`);
+    const kept = this.kept.get(job.scenario) ?? [];
+    const isChanged = kept.length > 0 && random.below(2) === 0;
+    const plan = isChanged ? changedPlan(random.pick(kept), random.pick(kept), random) : undefined;
+    const record = join(runFolder(this.out, job), 'run.json');
+    const chosen = plan === undefined ? job : {...job, overrides: [planFileOverride(record, plan)]};
+    this.chosen.set(nameOf(job), chosen);
+    return chosen;
+  }
+
+  /** Remembers what the run has reached. */
+  learn(result: JobResult): void {
+    const {marks, situations = [], pairs = [], verdict} = result;
+    const job = this.chosen.get(nameOf(result));
+    if (job === undefined) return;
+    if (verdict === 'ok') this.chosen.delete(nameOf(result));
+    else this.chosen.set(nameOf(result), {...job, overrides: this.overridesOf(result) ?? job.overrides});
+    this.runs++;
+    const reachedCount = (): number => this.marks.size + this.situations.size + this.pairs.size;
+    const before = reachedCount();
+    for (const mark of Object.keys(marks)) this.marks.add(mark);
+    for (const situation of situations) this.situations.add(situation);
+    for (const pair of pairs) this.pairs.add(pair);
+    if (reachedCount() === before) return;
+    this.lastNewRun = this.runs;
+    if (isCasePath(job.scenario)) return;
+    const kept = this.kept.get(job.scenario) ?? [];
+    this.kept.set(job.scenario, [...kept, planOf(job.scenario, job)].slice(-KEPT_MAX));
+  }
+
+  /** With these overrides, the seed of a run that failed repeats it. */
+  overridesOf(run: Pick<JobResult, 'scenario' | 'seed' | 'folder'>): Job['overrides'] | undefined {
+    const job = this.chosen.get(nameOf(run));
+    if (job === undefined || run.folder === undefined) return job?.overrides;
+    return withOwnPlanFile(job.overrides, runFolder(this.out, job), run.folder);
+  }
+
+  get growth(): Growth {
+    const {runs, lastNewRun} = this;
+    const hasStopped = runs - lastNewRun >= Math.max(QUIET_MIN, runs / QUIET_PARTS);
+    return {
+      runs,
+      marks: this.marks.size,
+      situations: this.situations.size,
+      pairs: this.pairs.size,
+      lastNewRun,
+      hasStopped,
+    };
+  }
+}
+
+const nameOf = ({scenario, seed}: Pick<Job, 'scenario' | 'seed'>): string => `${scenario} ${seed}`;

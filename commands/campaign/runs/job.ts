@@ -1,0 +1,259 @@
+// commands/campaign/runs/job.ts: one seed of one scenario as a job for a worker thread, and its result.
+// Guarantee: every job has a result. An exception in the simulator or in a checker is a result too, with the verdict 'error'.
+
+import {join} from 'node:path';
+import {InputError} from '../../../base/input-error.ts';
+import {LIMITS, limitText} from '../../../base/limits.ts';
+import {idleFaults} from '../../../cluster/faults/idle-faults.ts';
+import {findPlant} from '../../../cluster/plants.ts';
+import {withCommit} from '../../../explain/repeat/code-commit.ts';
+import {withRepeated} from '../../../explain/repeat/repeat-record.ts';
+import {claimFolder, runFolder, withOwnPlanFile} from '../../../explain/repeat/run-folder.ts';
+import {recordedSteps} from '../../../explain/repeat/run-steps.ts';
+import type {Availability} from '../../../history/availability.ts';
+import {type Finding, finding} from '../../../history/findings/finding.ts';
+import {type Identity, identityOf} from '../../../history/findings/same-failure.ts';
+import type {LeftOut} from '../../../history/left-out.ts';
+import type {PlanOverride} from '../../../history/overrides.ts';
+import {binariesIn} from '../../../history/overrides.ts';
+import {encodeRunRecord} from '../../../history/record-text.ts';
+import type {Repeated, RunRecord} from '../../../history/run-record.ts';
+import type {VerdictKind} from '../../../history/verdict.ts';
+import {verdictOf} from '../../../history/verdict.ts';
+import {isCasePath, runCaseFile} from '../../../library/file/run-file.ts';
+import {readCasePlan} from '../../../library/journal/record.ts';
+import {renderRunPage} from '../../../reports/bundle.ts';
+import type {Plan} from '../../../scenarios/plan.ts';
+import {runPlan} from '../../../scenarios/run-plan.ts';
+import {planOf, runScenario} from '../../../scenarios/run-scenario.ts';
+import {causeToAccept} from '../causes/attribute.ts';
+import {pairsOf} from './pairs.ts';
+
+/** The run to make. Plain data, because it is sent to another thread. */
+export interface Job {
+  readonly scenario: string;
+  readonly seed: number;
+  /** Where this machine has the case, if its name is not its path. */
+  readonly caseFile?: string | undefined;
+  readonly plant?: string | undefined;
+  readonly overrides: readonly PlanOverride[];
+  /** Runs in place of the plan of the seed. That of a record need not pass the checks of a new plan. */
+  readonly plan?: Plan | undefined;
+  /** Known bugs that the user accepts. If the run fails, experiments find its cause. */
+  readonly acceptedFixes?: readonly string[] | undefined;
+  /** Run it a second time and compare the digests. */
+  readonly twice: boolean;
+  /** Return the record even if there is no finding. */
+  readonly wantRecord: boolean;
+  /** Return the page even if there is no finding. */
+  readonly wantPage?: boolean | undefined;
+  /** Return no page even if there is a finding. */
+  readonly hasNoPage?: boolean | undefined;
+  /** The page of a finding has the messages between members. That takes a second run. */
+  readonly wantMessages?: boolean | undefined;
+  /** The run repeats a record, and differs from it. */
+  readonly repeated?: Repeated | undefined;
+  /** For the commands on the page: the name of the program, and the folder in which the results are saved. */
+  readonly commands?: {readonly program: string; readonly out: string} | undefined;
+}
+
+/** The result of a run. With a finding, `record` and `page` are set unless they are too large. */
+export interface JobResult {
+  readonly scenario: string;
+  readonly seed: number;
+  readonly plant?: string | undefined;
+  readonly verdict: VerdictKind;
+  readonly findings: readonly Finding[];
+  /** With `acceptedFixes`: the name of the cause, if experiments found one and it explains all violations. */
+  readonly cause?: string | undefined;
+  /** Of all members during the run; absent if it did not finish. */
+  readonly releases?: readonly string[] | undefined;
+  /** Absent if the run did not finish. */
+  readonly digest?: string | undefined;
+  /** The digest of the second run, if it was requested and differs. */
+  readonly otherDigest?: string | undefined;
+  /** Real time, in contrast to `simulatedUs`. */
+  readonly seconds: number;
+  readonly simulatedUs: number;
+  readonly eventCount: number;
+  readonly operationCount: number;
+  readonly marks: Readonly<Record<string, number>>;
+  /** Absent if the run did not finish. */
+  readonly availability?: Availability | undefined;
+  /** What faults met; absent if the run did not finish. */
+  readonly situations?: readonly string[] | undefined;
+  /** Pairs of situations; absent if the run did not finish. */
+  readonly pairs?: readonly string[] | undefined;
+  /** What the verdict does not cover; absent if the run did not finish. */
+  readonly leftOut?: readonly LeftOut[] | undefined;
+  /** Faults of the plan that did nothing; absent: none. */
+  readonly idleFaults?: readonly string[] | undefined;
+  /** Of a case: what it accepted, what was not judged, and whether it expected the failure. */
+  readonly notes?: readonly string[] | undefined;
+  /** The run record as JSON text. */
+  readonly record?: string | undefined;
+  /** The run as an HTML page. */
+  readonly page?: string | undefined;
+  /** The folder that was claimed for the files, because the page names it. */
+  readonly folder?: string | undefined;
+  /** Why there is no record although one was wanted. */
+  readonly recordProblem?: string | undefined;
+}
+
+/** A message can contain keys and values of any size. The record has all of it. */
+const MESSAGE_LENGTH_MAX = 2_000;
+
+/** Runs the job in this thread. Rejects only with an InputError: then the plan of this seed cannot be changed as requested. */
+export async function runJob(job: Job): Promise<JobResult> {
+  const startedMs = performance.now();
+  const seconds = () => (performance.now() - startedMs) / 1000;
+  try {
+    const {run, otherDigest} = await runOnceOrTwice(job);
+    const {scenario, seed, verdict, findings, releases, digest} = run;
+    const {simulatedUs, eventCount, operationCount, marks, situations, availability} = run.statistics;
+    const result = {
+      scenario,
+      seed,
+      plant: job.plant,
+      releases,
+      digest,
+      otherDigest,
+      simulatedUs,
+      eventCount,
+      operationCount,
+      marks,
+      availability,
+      situations,
+      pairs: pairsOf(run),
+      leftOut: run.leftOut,
+      idleFaults: idleFaults(run.timeline),
+      notes: isCasePath(scenario) ? readCasePlan(run.plan, scenario).notes : [],
+    };
+    try {
+      const documents = await documentsOf(run, job);
+      const cause = await causeToAccept({...run, scenario: job.caseFile ?? scenario}, job.acceptedFixes);
+      return {...result, verdict, findings, ...documents, ...cause, seconds: seconds()};
+    } catch (error) {
+      const all = [...findings, failureOf(error)];
+      return {...result, verdict: verdictOf(all), findings: all, seconds: seconds()};
+    }
+  } catch (error) {
+    if (error instanceof InputError) throw error;
+    return failedResult(job, error, seconds());
+  }
+}
+
+/** The result of a job that threw an exception, or whose thread crashed. */
+export function failedResult({scenario, seed, plant}: Job, error: unknown, seconds: number): JobResult {
+  const findings = [failureOf(error)];
+  return {
+    scenario,
+    seed,
+    plant,
+    verdict: verdictOf(findings),
+    findings,
+    seconds,
+    simulatedUs: 0,
+    eventCount: 0,
+    operationCount: 0,
+    marks: {},
+  };
+}
+
+/** The finding that decides the verdict of a run, for lists. */
+export function decidingFinding({verdict, findings}: Pick<JobResult, 'verdict' | 'findings'>): {
+  readonly check: string;
+  readonly message: string;
+} {
+  const {check, message} = findings.find(({kind}) => kind === verdict) ?? {check: verdict, message: 'no finding'};
+  const isLong = message.length > MESSAGE_LENGTH_MAX;
+  return {check, message: isLong ? `${message.slice(0, MESSAGE_LENGTH_MAX)}…` : message};
+}
+
+/** Which failure that finding is, to group runs. */
+export function decidingIdentity(result: Pick<JobResult, 'verdict' | 'findings'>): Identity {
+  const first = result.findings.find(({kind}) => kind === result.verdict);
+  return identityOf({rule: 'verdict-without-finding', ...first, ...decidingFinding(result)});
+}
+
+/** One run of a scenario or of a case. */
+async function runOnce({scenario, caseFile = scenario, seed, plant, overrides, plan}: Job): Promise<RunRecord> {
+  const etcd = binariesIn(overrides);
+  if (!isCasePath(scenario)) {
+    const options = {seed, plant, overrides};
+    if (etcd === undefined) return plan === undefined ? runScenario(scenario, options) : runPlan(plan, options).record;
+    // Only here: threads of simulated runs start sooner without gRPC and HTTP.
+    const {runPlanOnBinaries} = await import('./run-on-binaries.ts');
+    return (await runPlanOnBinaries(plan ?? planOf(scenario, options), etcd, options)).record;
+  }
+  const release = overrides.find(({path}) => path === 'cluster.release')?.value;
+  const record = await runCaseFile(caseFile, {
+    seed,
+    overrides: [...overrides],
+    ...(typeof release === 'string' ? {release} : {}),
+    ...(etcd === undefined ? {} : {etcd}),
+    ...(plant === undefined ? {} : {plant: findPlant(plant)}),
+  });
+  return {...record, scenario};
+}
+
+/** The run; if a second one was requested and differs, with a finding that says so. */
+async function runOnceOrTwice(job: Job): Promise<{readonly run: RunRecord; readonly otherDigest?: string}> {
+  const made = await runOnce(job);
+  const run = job.repeated === undefined ? made : withRepeated(made, job.repeated);
+  const otherDigest = job.twice ? (await runOnce(job)).digest : run.digest;
+  if (otherDigest === run.digest) return {run};
+  const findings = [...run.findings, finding('runs-differ', {digest: run.digest, otherDigest})];
+  return {run: {...run, findings, verdict: verdictOf(findings)}, otherDigest};
+}
+
+function failureOf(error: unknown): Finding {
+  const thrown = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+  const stack = error instanceof Error ? error.stack : undefined;
+  return finding('simulator-failed', {thrown, stack});
+}
+
+/** The run with its folder. If none can be made, the store reports that. */
+function placed(run: RunRecord, out: string): {readonly run: RunRecord; readonly folder?: string} {
+  const wanted = runFolder(out, run);
+  try {
+    const folder = claimFolder({wanted}, run);
+    const {overrides} = run;
+    return {
+      run: overrides === undefined ? run : {...run, overrides: withOwnPlanFile(overrides, wanted, folder)},
+      folder,
+    };
+  } catch {
+    return {run};
+  }
+}
+
+type Documents = Pick<JobResult, 'record' | 'page' | 'folder' | 'recordProblem'>;
+
+async function documentsOf(made: RunRecord, job: Job): Promise<Documents> {
+  const {wantRecord, wantPage = false, wantMessages = false, commands} = job;
+  const hasFinding = made.findings.length > 0;
+  if (!(hasFinding || wantRecord || wantPage)) return {};
+  const sealed = withCommit(made);
+  const {run, folder} =
+    commands !== undefined && (hasFinding || wantPage) ? placed(sealed, commands.out) : {run: sealed};
+  try {
+    const record = encodeRunRecord(run);
+    if (Buffer.byteLength(record) > LIMITS.documentSize.value) return {folder, recordProblem: tooLarge()};
+    if (job.hasNoPage === true || !(hasFinding || wantPage)) return {record};
+    const place = commands && {
+      program: commands.program,
+      record: join(folder ?? runFolder(commands.out, job), 'run.json'),
+    };
+    const steps = hasFinding && wantMessages ? recordedSteps(run) : undefined;
+    return {record, folder, page: await renderRunPage(run, place, steps)};
+  } catch (error) {
+    // V8 limits the length of a string. Large values in a long run reach it; that is no mistake of the simulator.
+    if (error instanceof RangeError && error.message === 'Invalid string length')
+      return {folder, recordProblem: tooLarge()};
+    throw error;
+  }
+}
+
+const tooLarge = (): string =>
+  `the record is larger than ${limitText('documentSize')}; a smaller traffic.valueSizeBytes or a shorter --for gives a record`;

@@ -1,0 +1,81 @@
+// commands/campaign/runs/run-on-binaries.ts: runs a plan on real etcd binaries in real time: the phases, clients, faults and checks of a simulated run.
+
+import {setTimeout as sleepMs} from 'node:timers/promises';
+import {InputError} from '../../../base/input-error.ts';
+import type {Phases} from '../../../cluster/end/phases.ts';
+import {withKeyFile} from '../../../cluster/real/key-file.ts';
+import {RealCluster} from '../../../cluster/real/real-cluster.ts';
+import type {Plan} from '../../../scenarios/plan.ts';
+import {releasesOf} from '../../../scenarios/plan.ts';
+import {Run} from '../../../scenarios/run.ts';
+import type {RunOrigin, RunOutcome} from '../../../scenarios/run-plan.ts';
+import {recordOf} from '../../../scenarios/run-plan.ts';
+
+/** How often a run looks for findings. */
+const LOOK_EVERY_MS = 5;
+/** Real runs are never equal. */
+const NO_DIGEST = '0000000000000000';
+
+/**
+ * Runs a plan on real binaries (paths by release) and judges it. Faults that only simulated machines have do nothing, and the run says so.
+ * Throws InputError if a binary is missing, or for a plan that no real cluster can follow: only simulated members show their states.
+ */
+export async function runPlanOnBinaries(
+  plan: Plan,
+  etcd: Readonly<Record<string, string>>,
+  origin: RunOrigin,
+): Promise<Omit<RunOutcome, 'trace' | 'acts'>> {
+  if (origin.plant !== undefined)
+    throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
+  requireRunnable(plan, etcd);
+  return withKeyFile((directory) => runIn(directory, plan, etcd, origin));
+}
+
+/** Throws InputError if these binaries cannot follow the plan. */
+export function requireRunnable(plan: Plan, etcd: Readonly<Record<string, string>>): void {
+  const missing = releasesOf(plan).filter((release) => !(release in etcd));
+  if (missing.length > 0)
+    throw new InputError(
+      `this run needs etcd ${missing.join(', ')}: add ${missing.map((one) => `--etcd ${one}=PATH`).join(' ')}`,
+    );
+  const unseen = plan.faults.findIndex(({when}) => when?.state !== undefined);
+  if (unseen >= 0) {
+    const state = plan.faults[unseen]?.when?.state;
+    throw new InputError(
+      `faults.${unseen}.when.state: waiting for '${state}' needs the simulation; use when.step or atUs`,
+    );
+  }
+}
+
+async function runIn(
+  directory: string,
+  plan: Plan,
+  etcd: Readonly<Record<string, string>>,
+  origin: RunOrigin,
+): Promise<Omit<RunOutcome, 'trace' | 'acts'>> {
+  const port = await RealCluster.open(etcd, {seed: origin.seed, directory});
+  try {
+    const run = new Run(plan, port, origin.comparison);
+    await playReal(run.phases(), port, () => !run.hasFinding());
+    await playReal(run.end.read(), port, () => true);
+    const record = recordOf(run, plan, origin, {
+      isWhole: true,
+      eventCount: 0,
+      marks: Object.fromEntries(port.marks),
+      digest: NO_DIGEST,
+    });
+    return {record, operator: run.operator};
+  } finally {
+    port.close();
+  }
+}
+
+/** Lets real time pass up to the times that the phases want. */
+async function playReal(phases: Phases, port: RealCluster, mayContinue: () => boolean): Promise<void> {
+  for (let next = phases.next(); next.done !== true; next = phases.next(mayContinue())) {
+    const {untilUs} = next.value;
+    while (port.nowUs() < untilUs && mayContinue()) {
+      await sleepMs(Math.max(0, Math.min(LOOK_EVERY_MS, (untilUs - port.nowUs()) / 1000)));
+    }
+  }
+}

@@ -1,0 +1,14 @@
+// commands/campaign/runs/worker.ts: a thread or process that runs the jobs of a campaign.
+
+import {serve} from '../../../base/host/pool-worker.ts';
+import {InputError} from '../../../base/input-error.ts';
+import type {Job} from './job.ts';
+import {runJob} from './job.ts';
+
+serve(async (job: Job) => {
+  try {
+    return await runJob(job);
+  } catch (error) {
+    throw error instanceof InputError ? new InputError(`${job.scenario} seed ${job.seed}: ${error.message}`) : error;
+  }
+});
