@@ -13,16 +13,9 @@ const DIST = join(ROOT, 'dist');
 
 /** The programs of threads, see workerNamed() in base/host/pool.ts. */
 const workers = Object.fromEntries(
-  [
-    'commands/campaign',
-    'commands/campaign/causes',
-    'commands/upgrade',
-    'commands/fidelity',
-    'explain/repeat',
-    'cli',
-  ].flatMap((folder) =>
-    readdirSync(join(ROOT, folder))
-      .filter((name) => name.endsWith('worker.ts'))
+  ['commands', 'explain', 'cli'].flatMap((folder) =>
+    readdirSync(join(ROOT, folder), {recursive: true, encoding: 'utf8'})
+      .filter((name) => name.endsWith('worker.ts') && !name.includes('testing'))
       .map((name) => [basename(name, '.ts'), `${folder}/${name}`]),
   ),
 );
