@@ -5,8 +5,13 @@ import {requireFolder} from '../base/host/files.ts';
 import {lockFolder} from '../base/host/folder-lock.ts';
 import {makeFolder} from '../base/host/write-file.ts';
 import {InputError} from '../base/input-error.ts';
+import {readFound} from '../commands/campaign/causes/found.ts';
 import {Coordinator} from '../commands/campaign/coordinator.ts';
-import {type ClaimedFolder, claimCampaignFolder} from '../commands/campaign/output/claim-folder.ts';
+import {
+  type ClaimedFolder,
+  claimCampaignFolder,
+  removeUnfinishedExplanations,
+} from '../commands/campaign/output/claim-folder.ts';
 import {printReport} from '../commands/campaign/output/write-reports.ts';
 import {jobOf} from '../commands/campaign/queue/local-files.ts';
 import type {Address} from '../commands/campaign/queue/postgres-address.ts';
@@ -99,13 +104,16 @@ async function runIn(
   const reproduce = (run: RunKey): string => reproduceLine(run, jobOf(spec, run, local));
   const program = programName();
   const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');
-  const night = new CampaignResults({
+  const saved = readFound(out);
+  removeUnfinishedExplanations(out, saved);
+  const results = new CampaignResults({
     ...earlier,
     out,
     program,
     command,
     spec,
     local,
+    saved: [saved],
     failOn: given.failOn,
     stateFolder: given.state,
   });
@@ -125,7 +133,7 @@ async function runIn(
     onSignal: log.stopped,
   });
   try {
-    const options = {...claimed, out, night, local, threadCount, stopper, seconds, reproduce, log, warn};
+    const options = {...claimed, out, results, local, threadCount, stopper, seconds, reproduce, log, warn};
     const report = await new Coordinator({...options, openQueue: queue?.opener(stopper)}).run();
     if (json) console.log(JSON.stringify(report));
     else print('');

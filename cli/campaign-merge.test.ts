@@ -61,12 +61,60 @@ const changed = (folder: string, name: string, change: (path: string) => void) =
   return folder;
 };
 
+const without = (run: string) => (path: string) =>
+  writeFileSync(path, readFileSync(path, 'utf8').replace(new RegExp(`^.*"${run}".*\n`, 'm'), ''));
+
+const BY_TIME = {ended: 'time', runCount: 10};
+/** As etcdsim 0.2.0 wrote it. */
+const OLD_BY_TIME = {ended: 'time'};
+
+test.each([BY_TIME, OLD_BY_TIME])(
+  'a failure whose line is lost fails the merge, and enters the state: %j',
+  async (file) => {
+    const {at, shard, merge} = newNight();
+    const findingOf = (seed: number) => (seed === 9 ? STALE : undefined);
+    const lossy = changed(shard(3, {file, findingOf, diagnosis: bug('14370')}), 'results.jsonl', without('swarm/9'));
+    const shards = [shard(1), shard(2), lossy];
+    expect(await merge(...shards)).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining('FAILED  1 cause in 30 runs'),
+    });
+    expect(readFileSync(at('out/junit.xml'), 'utf8')).toContain('<failure ');
+    expect(readState(at('state')).nights).toMatchObject([{causes: {14370: 1}}]);
+    // Other lines can be lost too, so accepting the cause does not make it a pass.
+    writeFileSync(at('accept.txt'), '14370');
+    expect((await merge(...shards, '--accept', at('accept.txt'))).status).toBe(3);
+  },
+);
+
+test('the first line counts the scenarios that did not run or were skipped, and --require-all demands the former', async () => {
+  const {shard, merge} = newNight();
+  const targets = [{scenario: 'swarm'}, {scenario: 'healthy'}];
+  const spec = {targets, skipped: ['power-loss'], seeds: {first: 1, last: 1}, shard: {index: 1, count: 1}};
+  const short = changed(shard(1, {spec, file: {ended: 'time', runCount: 1}}), 'results.jsonl', without('healthy/1'));
+  const untried = '; 1 of 2 scenarios did not run; 1 scenario skipped\n';
+  for (const [args, status, text] of [
+    [['--min-runs', '1'], 0, 'PASSED  1 run, no failure'],
+    [['--min-runs', '1', '--require-all'], 3, 'NOT ENOUGH  1 run in 60 seconds'],
+    [[], 3, 'NOT ENOUGH  1 run in 60 seconds'],
+  ])
+    expect(await merge(short, ...args)).toMatchObject({status, stdout: expect.stringContaining(`${text}${untried}`)});
+});
+
 test.each([
   [(shard) => [shard(3)], 0, 'PASSED  30 runs, no failure'],
   [(shard) => [shard(3), '--min-runs', '31'], 3, '--min-runs requires 31'],
   [() => [], 3, '2 of 3 shards; shard 3 is missing. 20 runs'],
   [(shard) => [shard(3), shard(3, {name: 'again'})], 0, '3 of 3 shards; given twice: 3. 30 runs'],
-  [(shard) => [shard(3), shard(3, {name: 'again', ...FAILING})], 3, 'but not in another copy of that shard'],
+  [(shard) => [shard(3), shard(3, {name: 'again', ...FAILING})], 1, 'FAILED  1 cause in 30 runs'],
+  [(shard) => [changed(shard(3, {file: BY_TIME}), 'results.jsonl', without('swarm/30'))], 3, 'it has 9 of its 10 runs'],
+  [
+    (shard) => [changed(shard(3, {file: OLD_BY_TIME}), 'results.jsonl', (path) => truncateSync(path, 300))],
+    3,
+    'damaged',
+  ],
+  [(shard) => [shard(3, {file: OLD_BY_TIME})], 0, 'The number of runs is not stored in'],
+  [(shard) => [shard(3, {file: {replayCount: 1}})], 3, 'its causes.json lacks 1 replay'],
   [(shard) => [shard(3, {file: {ended: undefined}})], 3, 'INTERRUPTED  shard 3 did not run to the end'],
   [(shard) => [shard(3, {spec: {id: 'yesterday'}})], 3, 'shard-3 is of another campaign: it differs in its id'],
   [(shard) => [shard(3), shard(1, {name: 'x', spec: {code: 'old'}})], 3, 'it differs in the version of etcdsim'],

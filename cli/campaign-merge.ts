@@ -4,22 +4,19 @@ import {reasonOf} from '../base/host/file-failure.ts';
 import {requireFolder} from '../base/host/files.ts';
 import {lockFolder} from '../base/host/folder-lock.ts';
 import {InputError} from '../base/input-error.ts';
-import type {CampaignCauses} from '../commands/campaign/causes/campaign-causes.ts';
-import {CauseThreads} from '../commands/campaign/causes/cause-threads.ts';
-import {interruptedIn, mergedFile, mergeShards} from '../commands/campaign/merge/merge.ts';
+import {mergedFile, mergeShards} from '../commands/campaign/merge/merge.ts';
 import {findShards} from '../commands/campaign/merge/shards.ts';
 import {claimMergeFolder} from '../commands/campaign/output/claim-folder.ts';
 import {writeManifest} from '../commands/campaign/output/manifest.ts';
 import {printReport, writeReports} from '../commands/campaign/output/write-reports.ts';
 import {readAccepted} from '../commands/campaign/results/accepted-failures.ts';
-import {makeReport} from '../commands/campaign/results/make-report.ts';
-import {recordNight} from '../commands/campaign/state/record-night.ts';
+import type {CampaignResults} from '../commands/campaign/results/campaign-results.ts';
 import {readState} from '../commands/campaign/state/state.ts';
 import {Stopper} from '../commands/campaign/stopper.ts';
 import {codeName} from '../explain/repeat/code-commit.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
 import {isActive, shardRow} from '../reports/campaign/words.ts';
-import {counted, listed} from '../reports/format.ts';
+import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {exitCodeOfOutcome} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
@@ -33,6 +30,7 @@ export interface MergeArguments {
   readonly failOn: 'any' | 'new';
   readonly accept?: string;
   readonly minRuns?: string;
+  readonly requireAll?: boolean;
   readonly time: string;
   readonly jobs?: string;
   readonly json?: boolean;
@@ -46,9 +44,10 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
   const limits = {threadCount: parseJobs(given.jobs), timeMs: parseTimeLimitMs(given.time, '--time')};
   const minRuns =
     given.minRuns === undefined ? undefined : parseCount(given.minRuns, '--min-runs', 1, Number.MAX_SAFE_INTEGER);
-  const [accepted, state] = [readAccepted(given.accept), readState(given.state)];
+  const accepted = readAccepted(given.accept);
+  const state = readState(given.state);
   const shards = findShards(folders, out);
-  const file = mergedFile(shards, minRuns);
+  const file = mergedFile(shards, {minRuns, requireAll: given.requireAll});
   requireFolder(given.state, '--state');
   requireFolder(out, '--out');
   const release = await lockFolder(out);
@@ -57,25 +56,19 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
     const program = programName();
     const movedTo = claimMergeFolder(out, file);
     if (movedTo !== undefined) print(logLine(`the merge that was in ${out} is now in ${movedTo}`));
-    const {tally, causes, doubts} = await mergeShards(shards, {out, program, spec: file.spec, state, accepted});
+    const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');
+    const options = {out, program, command, spec: file.spec, state, stateFolder: given.state, accepted, failOn};
+    const {results, warnings = [], ...reservations} = await mergeShards(shards, options);
     // Another version makes other runs of the same seeds.
     const isSameCode = file.spec.code === codeName();
-    if (isSameCode) await findRest(causes, limits, print);
-    causes.save();
-    const interrupted = interruptedIn(shards).map(String);
-    const night = {file, tally, found: causes.found, accepted};
-    const report = makeReport({
-      ...{...night, out, program, state, failOn, doubts},
-      command: [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' '),
-      interruption:
-        interrupted.length === 0
-          ? undefined
-          : `${interrupted.length === 1 ? 'shard' : 'shards'} ${listed(interrupted)} did not run to the end`,
-      warnings: isSameCode ? [] : [`The shards ran etcdsim ${file.spec.code}, so this merge made no experiment.`],
-    });
+    if (isSameCode) await findRest(results, limits, print);
+    results.causes.save();
+    const otherCode = isSameCode ? [] : [`The shards ran etcdsim ${file.spec.code}, so this merge made no experiment.`];
+    const report = results.report(file, {...reservations, warnings: [...warnings, ...otherCode]});
     await writeReports(out, report, warn);
-    recordNight(given.state, night);
-    writeManifest(out, file);
+    results.record(file);
+    writeManifest(out, {...file, ...results.counts});
+    const {tally} = results;
     const totals = [
       counted(tally.total('runCount'), 'run'),
       counted(tally.total('violationCount'), 'failure'),
@@ -97,19 +90,17 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
 
 /** Makes the experiments and explanations that no shard had time for. */
 async function findRest(
-  causes: CampaignCauses,
+  results: CampaignResults,
   {threadCount, timeMs}: {readonly threadCount: number; readonly timeMs: number},
   print: (line: string) => void,
 ): Promise<void> {
   const stopper = new Stopper({timeMs});
-  const threads = new CauseThreads(causes, {
-    ...{threadCount, stopper, warn},
-    onStart: (task) => task.kind === 'explain' && print(`explaining ${task.name}`),
-  });
-  try {
-    await threads.drain();
-  } finally {
-    await threads.close();
-    stopper.close();
-  }
+  await results
+    .findCauses({
+      threadCount,
+      stopper,
+      warn,
+      onStart: (task) => task.kind === 'explain' && print(`explaining ${task.name}`),
+    })
+    .finally(() => stopper.close());
 }

@@ -1,4 +1,5 @@
 // What the arguments of `etcdsim campaign` mean, and which of them are mistakes.
+
 import {mkdtempSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, relative} from 'node:path';
@@ -6,7 +7,7 @@ import {expect, test} from 'vitest';
 import {allInOrder} from '../commands/campaign/all.ts';
 import type {Address} from '../commands/campaign/queue/postgres-address.ts';
 import {Tally} from '../commands/campaign/results/tally.ts';
-import {inTurnsOf, scenariosOf} from '../commands/campaign/spec.ts';
+import {scenariosOf} from '../commands/campaign/spec.ts';
 import {binaryOverride} from '../history/overrides.ts';
 import {SCENARIOS} from '../scenarios/catalog.ts';
 import {newestOf, PLAYABLE_MINORS} from '../server-core/release/released.ts';
@@ -35,7 +36,12 @@ test('all with --release has upgrades, downgrades, and the cases that each relea
   expect(of('14370')).toEqual([{scenario: expect.any(String), release: '3.6.14', takesTurns: true}]);
   expect(spec.cases.map(({name}) => name)).toContain(of('14370')[0]?.scenario);
   // A shard has only some of them, and that is enough.
-  expect([...new Tally(scenariosOf(spec), inTurnsOf(spec)).scenarios.keys()].join()).not.toContain('14370');
+  const demanded = (changes: object) => new Tally({...spec, ...changes}).scenarios.map(({scenario}) => scenario).join();
+  const limits = {requireAll: true};
+  expect(demanded({})).not.toContain('14370');
+  expect(demanded({limits, shard: {index: 2, count: 2}})).not.toContain('14370');
+  expect(demanded({limits})).toContain('14370');
+  expect([...scenariosOf(spec), ...spec.skipped]).toEqual(expect.arrayContaining(allInOrder()));
   expect(workerLine({shown: 'URL'} as Address, spec)).toMatch(/worker --queue URL$/);
 });
 

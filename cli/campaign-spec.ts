@@ -1,9 +1,8 @@
 // cli/campaign-spec.ts: the campaign that the arguments of `etcdsim campaign` describe. Everything is checked here, before anything is written.
 import {randomBytes} from 'node:crypto';
 import {InputError} from '../base/input-error.ts';
-import {findEtcd} from '../cluster/binary/etcd-binary.ts';
 import {findPlant} from '../cluster/plants.ts';
-import {hashOfFile, type LocalFiles} from '../commands/campaign/queue/local-files.ts';
+import {checkedBinary, type LocalFiles} from '../commands/campaign/queue/local-files.ts';
 import {planOrRecord, readPlan} from '../commands/campaign/runs/plan-file.ts';
 import {withShippedCases} from '../commands/campaign/shipped-cases.ts';
 import {type CampaignSpec, firstSeedOf} from '../commands/campaign/spec.ts';
@@ -26,6 +25,7 @@ export interface SpecArguments extends Pick<PlanGiven, 'members' | 'for' | 'plan
   readonly shard?: string;
   readonly stopAfter: string;
   readonly minRuns?: string;
+  readonly requireAll?: boolean;
 }
 
 export interface WantedCampaign {
@@ -56,22 +56,23 @@ export async function wantedCampaign(
   if (given.plant !== undefined) findPlant(given.plant);
   if (given.plant !== undefined && given.etcd.length > 0)
     throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
-  const binaries = await Promise.all(given.etcd.map(checkedBinary));
+  const binaries = await Promise.all(given.etcd.map(parseBinary).map(checkedBinary));
   const real = binaries.map(({release}) => release);
   const texts = given.release.flatMap((text) => text.split(','));
   const releases = [...new Set(texts.map((text) => parseRelease(text, real, 'v2-and-v3')))];
   const missing = real.length === 0 ? undefined : releases.find((release) => !real.includes(release));
   if (missing !== undefined) throw new InputError(`--release ${missing}: add its binary with --etcd ${missing}=PATH`);
   const {names, overrides} = namesAndOverrides(withShippedCases(typed), given);
-  const {targets, cases, notes} = await targetsOf(names, {
+  const {targets, skipped, cases, notes} = await targetsOf(names, {
     releases,
     overrides: [...overrides, ...binaries.map(({release, path}) => binaryOverride(release, path))],
   });
   const fixed = {
     code: codeName(),
     targets,
+    skipped,
     cases,
-    binaries: binaries.map(({release, path}) => ({release, hash: hashOfFile(path)})),
+    binaries: binaries.map(({release, hash}) => ({release, hash})),
     overrides,
     ...(given.plant === undefined ? {} : {plant: given.plant}),
   };
@@ -83,12 +84,6 @@ export async function wantedCampaign(
     local: {binaries: Object.fromEntries(binaries.map(({release, path}) => [release, path]))},
     notes: [...notes, oneSeedNote(given.seeds)].filter((note) => note !== undefined),
   };
-}
-
-/** A binary that does not start is a mistake in the input, not a night of errors. */
-async function checkedBinary(text: string): Promise<{readonly release: string; readonly path: string}> {
-  const {release, path} = parseBinary(text);
-  return {release, path: (await findEtcd(path, release)).path};
 }
 
 function namesAndOverrides(typed: readonly string[], given: SpecArguments) {
@@ -113,6 +108,7 @@ function limitsOf({seeds, time = seeds === undefined ? DEFAULT_TIME : undefined,
     ...(time === undefined ? {} : {timeMs: parseTimeLimitMs(time, '--time')}),
     stopAfter: count(given.stopAfter, '--stop-after'),
     ...(given.minRuns === undefined ? {} : {minRuns: count(given.minRuns, '--min-runs')}),
+    ...(given.requireAll === true ? {requireAll: true} : {}),
   };
 }
 

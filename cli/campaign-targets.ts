@@ -38,7 +38,7 @@ interface Fit {
   readonly takesTurns?: true;
 }
 
-export interface Targets extends Pick<CampaignSpec, 'targets' | 'cases'> {
+export interface Targets extends Pick<CampaignSpec, 'targets' | 'skipped' | 'cases'> {
   /** What was skipped, for the user. */
   readonly notes: readonly string[];
 }
@@ -66,6 +66,7 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
   if (wrong !== undefined) throw wrong.refused[0]?.error;
   return {
     targets: inTurns(fits),
+    skipped: unfit.length === 0 ? undefined : unfit.map(({scenario}) => scenario),
     cases: files.map((name) => ({
       name,
       hash: hashOfFile(name),

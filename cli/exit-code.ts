@@ -24,13 +24,16 @@ export function exitCodeOf(verdict: VerdictKind): number {
   }
 }
 
-const OF_OUTCOME: Readonly<Record<Outcome, number>> = {
-  passed: EXIT_OK,
-  failed: EXIT_VIOLATION,
-  'not-enough': EXIT_UNKNOWN,
-  interrupted: EXIT_UNKNOWN,
-  undecided: EXIT_UNKNOWN,
-  'etcdsim-failed': EXIT_ERROR,
+const VERDICT_OF_OUTCOME: Readonly<Record<Outcome, VerdictKind>> = {
+  passed: 'ok',
+  failed: 'violation',
+  'not-enough': 'unknown',
+  interrupted: 'unknown',
+  undecided: 'unknown',
+  'etcdsim-failed': 'error',
 };
 
-export const exitCodeOfOutcome = (outcome: Outcome): number => OF_OUTCOME[outcome];
+/** `run` names the outcome of its campaign by a verdict. */
+export const verdictOfOutcome = (outcome: Outcome): VerdictKind => VERDICT_OF_OUTCOME[outcome];
+
+export const exitCodeOfOutcome = (outcome: Outcome): number => exitCodeOf(verdictOfOutcome(outcome));

@@ -1,17 +1,19 @@
 // cli/print-run.ts: the text output of a run and of a campaign.
 
 import pc from 'picocolors';
-import type {CampaignOutcome} from '../commands/campaign/campaign.ts';
 import {inOrder} from '../commands/campaign/causes/describe.ts';
 import type {ResultStore, SavedRun} from '../commands/campaign/output/result-store.ts';
+import type {FailedRun, ScenarioTotals, Tally} from '../commands/campaign/results/tally.ts';
 import type {Job, JobResult} from '../commands/campaign/runs/job.ts';
 import {decidingFinding} from '../commands/campaign/runs/job.ts';
-import type {CampaignSummary, FailedSeed, ScenarioSummary} from '../commands/campaign/summary.ts';
+import type {RunsEnd} from '../commands/campaign/runs/store-runs.ts';
 import {leftOutLines} from '../history/left-out.ts';
 import type {VerdictKind} from '../history/verdict.ts';
 import {isCasePath} from '../library/file/run-file.ts';
+import type {Outcome} from '../reports/campaign-report.ts';
 import {availabilityText, counted, longDuration} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
+import {verdictOfOutcome} from './exit-code.ts';
 import {programName} from './program-name.ts';
 import {replayLine, reproduceLine} from './reproduce.ts';
 import {tableLines} from './table.ts';
@@ -75,7 +77,7 @@ export function runLines(result: JobResult, job: Job, saved: SavedRun | undefine
 
 /** An error of the simulator or the tester: one line with all that a report needs. */
 function errorLine(
-  {scenario, seed, message, saved}: Pick<FailedSeed, 'scenario' | 'seed' | 'message' | 'saved'>,
+  {scenario, seed, message, saved}: Pick<FailedRun, 'scenario' | 'seed' | 'saved'> & {readonly message: string},
   reproduce: string,
 ): string {
   const trace = saved?.error === undefined ? '' : `; stack trace: ${saved.error}`;
@@ -84,51 +86,49 @@ function errorLine(
 }
 
 /** Why and when a campaign ended early. */
-export function stopLine({
-  stoppedBy,
-  seconds: time,
-  abandonedCount = 0,
-}: Pick<CampaignOutcome, 'stoppedBy' | 'seconds'> & {readonly abandonedCount?: number}): string {
+export function stopLine({stoppedBy, seconds: time, abandonedCount}: RunsEnd): string {
   const open = abandonedCount === 0 ? '' : ` ${counted(abandonedCount, 'run')} in progress had no result yet.`;
   return `Stopped by ${stoppedBy} after ${longDuration(Math.round(time * 1_000_000))}.${open}`;
 }
 
+export interface TableOptions {
+  readonly outcome: Outcome;
+  readonly store: ResultStore;
+  readonly page: string | undefined;
+  /** True: violations are omitted, because they follow by cause. */
+  readonly isExplained: boolean;
+  /** The shipped cases of `all`, which share one row. */
+  readonly inTurns: readonly string[];
+}
+
 /** Many runs: a table by scenario, then the failures. */
-export function campaignLines(
-  outcome: CampaignOutcome,
-  options: {
-    readonly store: ResultStore;
-    readonly reproduce: (failure: FailedSeed) => string;
-    readonly page: string | undefined;
-    /** True: violations are omitted, because they follow by cause. */
-    readonly isExplained?: boolean;
-    /** The shipped cases of `all`, which share one row. */
-    readonly inTurns?: readonly string[];
-  },
-): string[] {
-  const {summary} = outcome;
-  const {store, reproduce, page, isExplained = false, inTurns = []} = options;
+export function campaignLines(tally: Tally, end: RunsEnd, options: TableOptions): string[] {
+  const {outcome, store, page, isExplained, inTurns} = options;
   const lines: string[] = [];
-  if (outcome.stoppedBy !== undefined) {
-    lines.push(`${stopLine(outcome)}${store.hasAllLines ? ` All results so far are saved in ${store.out}.` : ''}`);
-  }
-  lines.push(...scenarioTable(withCasesTogether(summary, inTurns)));
-  const simulatedUs = summary.scenarios.reduce((sum, row) => sum + row.simulatedUs, 0);
+  if (end.stoppedBy !== undefined)
+    lines.push(`${stopLine(end)}${store.hasAllLines ? ` All results so far are saved in ${store.out}.` : ''}`);
+  lines.push(...scenarioTable(withCasesTogether(tally, inTurns)));
+  const time = `${seconds(tally.total('simulatedUs'))} of virtual time in ${end.seconds.toFixed(1)} s`;
+  lines.push(`${counted(tally.total('runCount'), 'run')}, ${time}: ${verdictText(verdictOfOutcome(outcome))}`);
+  if (outcome === 'interrupted' || outcome === 'not-enough')
+    lines.push(`no run failed, but that is no pass: ${partialText(tally, outcome)}`);
   lines.push(
-    `${counted(summary.runCount, 'run')}, ${seconds(simulatedUs)} of virtual time in ${outcome.seconds.toFixed(1)} s: ${verdictText(outcome.verdict)}`,
+    availabilityText({
+      leaderChangeCount: tally.total('leaderChangeCount'),
+      leaderlessUs: tally.total('leaderlessUs'),
+      rejectedCount: tally.total('rejectedCount'),
+    }),
+    `${counted(tally.pairs.size, 'pair')} of situations reached`,
+    ...leftOutLines(tally.leftOut),
+    ...tally.scenarios.flatMap(acceptedLines),
   );
-  if (outcome.verdict !== summary.verdict) lines.push(`no run failed, but that is no pass: ${partialText(outcome)}`);
-  lines.push(availabilityText(summary.availability));
-  lines.push(`${counted(summary.pairCount, 'pair')} of situations reached`);
-  lines.push(...leftOutLines(summary.leftOut));
-  lines.push(...summary.scenarios.flatMap(acceptedLines));
   if (page !== undefined) lines.push(`page ${page}`);
-  const mismatches = summary.scenarios.reduce((sum, {mismatchCount}) => sum + mismatchCount, 0);
+  const mismatches = tally.total('mismatchCount');
   if (mismatches > 0) lines.push(pc.red(`${counted(mismatches, 'digest')} differed in the second run`));
-  const listed = summary.failures.filter(({verdict}) => !isExplained || verdict !== 'violation');
+  const listed = tally.failures.filter(({line}) => !isExplained || line.verdict !== 'violation');
   const shown = listed.slice(0, FAILURES_SHOWN);
-  for (const failure of shown) lines.push('', ...failedRunLines(failure, reproduce(failure)));
-  const more = (isExplained ? listed.length : summary.failureCount) - shown.length;
+  for (const failure of shown) lines.push('', ...failedRunLines(failure));
+  const more = (isExplained ? listed.length : tally.failureCount) - shown.length;
   if (more > 0) lines.push('', `… and ${more} more${store.hasAllLines ? `, all in ${store.results}` : ''}`);
   if (store.omittedCount > 0) {
     lines.push(
@@ -138,14 +138,14 @@ export function campaignLines(
   return lines;
 }
 
-function partialText({summary, isInterrupted}: CampaignOutcome): string {
-  const idleCount = summary.scenarios.filter(({runCount}) => runCount === 0).length;
-  return isInterrupted
+function partialText({scenarios}: Tally, outcome: Outcome): string {
+  const idleCount = scenarios.filter(({runCount}) => runCount === 0).length;
+  return outcome === 'interrupted'
     ? 'the campaign was interrupted'
     : `${counted(idleCount, 'scenario has', 'scenarios have')} no run`;
 }
 
-function acceptedLines({scenario, acceptedCount, acceptedSeeds}: ScenarioSummary): string[] {
+function acceptedLines({scenario, acceptedCount, acceptedSeeds}: ScenarioTotals): string[] {
   if (acceptedCount === 0) return [];
   const shown = acceptedSeeds.slice(0, FAILURES_SHOWN);
   const more = acceptedCount > shown.length ? ', … (all in results.jsonl)' : '';
@@ -165,7 +165,7 @@ const SUMMED = [
 ] as const;
 
 /** The list of failures names each case that has one. */
-function withCasesTogether({scenarios}: CampaignSummary, inTurns: readonly string[]): readonly ScenarioSummary[] {
+function withCasesTogether({scenarios}: Tally, inTurns: readonly string[]): readonly ScenarioTotals[] {
   const cases = scenarios.filter(({scenario}) => inTurns.includes(scenario));
   const [first] = cases;
   if (first === undefined) return scenarios;
@@ -175,7 +175,7 @@ function withCasesTogether({scenarios}: CampaignSummary, inTurns: readonly strin
   return [...scenarios.filter((row) => !cases.includes(row)), total];
 }
 
-function scenarioTable(scenarios: readonly ScenarioSummary[]): string[] {
+function scenarioTable(scenarios: readonly ScenarioTotals[]): string[] {
   const ifAccepted = (cell: string): string[] => (scenarios.some((row) => row.acceptedCount > 0) ? [cell] : []);
   const rows = scenarios.map((row) => [
     row.scenario,
@@ -211,11 +211,12 @@ const releasesText = (releases: readonly string[]): string =>
   releases.length <= 2 ? releases.join(', ') : `${releases.length} from ${releases[0]} to ${releases.at(-1)}`;
 
 /** A failure in a list. */
-function failedRunLines(failure: FailedSeed, reproduce: string): string[] {
-  const {scenario, seed, verdict, check, message, saved} = failure;
-  if (verdict === 'error') return [errorLine(failure, reproduce)];
-  const lines = [`${scenario} seed ${seed}: ${pc.bold(check)}: ${message}`];
-  if (failure.releases?.length) lines.push(`  etcd       ${failure.releases.join(', ')}`);
+function failedRunLines(failure: FailedRun): string[] {
+  const {scenario, seed, finding, saved} = failure;
+  const {verdict, releases = [], reproduce = ''} = failure.line;
+  if (verdict === 'error') return [errorLine({...failure, message: finding.message}, reproduce)];
+  const lines = [`${scenario} seed ${seed}: ${pc.bold(finding.check)}: ${finding.message}`];
+  if (releases.length > 0) lines.push(`  etcd       ${releases.join(', ')}`);
   if (saved?.page !== undefined) lines.push(`  page       ${saved.page}`);
   return [...lines, `  reproduce: ${reproduce}`];
 }

@@ -6,6 +6,7 @@ import {dirname} from 'node:path';
 import {readText, requireFolder} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
 import {findPlant} from '../cluster/plants.ts';
+import {allInOrder} from '../commands/campaign/all.ts';
 import {requireNoCampaign} from '../commands/campaign/output/claim-folder.ts';
 import {AcceptedFailures, parseAccepted} from '../commands/campaign/results/accepted-failures.ts';
 import {planOrRecord, readPlan} from '../commands/campaign/runs/plan-file.ts';
@@ -155,7 +156,9 @@ async function runNamed(names: readonly string[], given: RunArguments): Promise<
   if (given.robustnessReport !== undefined && own !== undefined)
     requireReportable(plans.flatMap(releasesOf), 'the plan');
   if (given.compare === true) return compareOne(plans, range, overrides, given);
-  return runAll({scenarios, inTurns: cases, words: namesAll(names) ? names : scenarios}, range, overrides, given);
+  if (!namesAll(names)) return runAll({scenarios, words: scenarios}, range, overrides, given);
+  const skipped = allInOrder().filter((name) => !scenarios.includes(name));
+  return runAll({scenarios, inTurns: cases, skipped, words: names}, range, overrides, given);
 }
 
 /** `--compare`: one scenario and one seed in both worlds. */
@@ -187,7 +190,7 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
   const range = hasRange ? rangeOf(given) : {first: own ?? 1, last: own ?? 1};
   if (given.robustnessReport !== undefined) await requireReportableCase(names[0] ?? '', given.release);
   if (given.compare === true) return compareInBothWorlds(names, range, overrides, given);
-  return runAll({scenarios: names, inTurns: [], words: names}, range, overrides, given);
+  return runAll({scenarios: names, words: names}, range, overrides, given);
 }
 
 /** Throws InputError if the initial members of the case have a release without a robustness report. */

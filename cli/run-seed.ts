@@ -2,20 +2,21 @@
 
 import {dirname} from 'node:path';
 import {InputError} from '../base/input-error.ts';
-import type {CampaignOutcome} from '../commands/campaign/campaign.ts';
-import {runCampaign} from '../commands/campaign/campaign.ts';
-import {saveJunit} from '../commands/campaign/campaign-files.ts';
+import type {ResultLine} from '../commands/campaign/output/result-line.ts';
 import type {SavedRun} from '../commands/campaign/output/result-store.ts';
 import {ResultStore} from '../commands/campaign/output/result-store.ts';
-import {unexplained} from '../commands/campaign/run-report.ts';
+import {writeJunit} from '../commands/campaign/output/write-reports.ts';
+import type {RunDetails} from '../commands/campaign/results/tally.ts';
 import type {Job, JobResult} from '../commands/campaign/runs/job.ts';
 import {writeRobustnessReport} from '../commands/campaign/runs/robustness-write.ts';
+import {type RunsEnd, storeRuns} from '../commands/campaign/runs/store-runs.ts';
 import type {Stopper} from '../commands/campaign/stopper.ts';
 import {runFolder} from '../explain/repeat/run-folder.ts';
 import type {ExplainedRun} from '../explain/save-explanation.ts';
 import {EXPLAIN_SECONDS_MAX, explainRecord, obstacleToExplain} from '../explain/save-explanation.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {isCasePlan} from '../library/journal/record.ts';
+import type {CampaignReport} from '../reports/campaign-report.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {exitCodeOf} from './exit-code.ts';
 import {announceFailure, explainOutput} from './explain.ts';
@@ -23,6 +24,7 @@ import {runLines, stopLine} from './print-run.ts';
 import {programName} from './program-name.ts';
 import {differenceLines, printTrace} from './replay-command.ts';
 import {reproduceLine} from './reproduce.ts';
+import {resultsFor} from './run-results.ts';
 import {DEFAULT_OUT} from './save.ts';
 
 /** Options of `run` that concern the output. */
@@ -39,6 +41,8 @@ export interface SeedOutput {
   readonly repeated?: Job['repeated'];
 }
 
+type FinishedRun = RunDetails & {readonly line: ResultLine};
+
 /** Runs the seed and prints the result; returns the exit code. */
 export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: SeedOutput): Promise<number> {
   const isKept = given.out !== undefined;
@@ -48,28 +52,28 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
   const warn = (line: string) => console.error(line);
   const out = given.out ?? DEFAULT_OUT;
   const store = new ResultStore({out, program: programName(), reproduce, warn, findingsOnly: !isKept});
-  let finished: {readonly result: JobResult; readonly saved: SavedRun | undefined} | undefined;
-  const outcome = await runCampaign({
-    scenarios: [job.scenario],
+  let finished: FinishedRun | undefined;
+  const end = await storeRuns({
     jobs: [job],
     threadCount: 1,
     stopper: given.stopper,
     store,
-    onResult: (result, saved) => {
-      finished = {result, saved};
-      given.search?.add(result);
+    onResult: (line, details) => {
+      finished = {...details, line};
+      given.search?.add(details.result);
     },
   });
-  if (outcome.invalid !== undefined) throw outcome.invalid;
-  const options = {out, command: reproduce(job), reproduce, warn, isInterrupted: outcome.stoppedBy !== undefined};
-  if (given.junit !== undefined) saveJunit(given.junit, outcome.summary, options);
+  if (end.invalid !== undefined) throw end.invalid;
+  const {junit} = given;
+  if (junit !== undefined) await writeJunit(junit, await campaignReportOf(job, {out, end, finished}));
   const result = finished?.result;
+  const verdict = result?.verdict ?? 'unknown';
   const written = reportOf(job, result, given.robustnessReport);
   if (given.json === true) {
-    const text = result?.record ?? `${JSON.stringify(withoutRecord(job, result, outcome))}\n`;
+    const text = result?.record ?? `${JSON.stringify(withoutRecord(job, result, end))}\n`;
     process.stdout.write(given.search?.withFields(text) ?? text);
   } else if (result === undefined) {
-    console.log(`${stopLine({...outcome, abandonedCount: 0})} ${job.scenario} seed ${job.seed} has no result.`);
+    console.log(`${stopLine({...end, abandonedCount: 0})} ${job.scenario} seed ${job.seed} has no result.`);
   } else {
     // A run that did not finish has no trace either: its exception would come again.
     if (given.trace === true && result.digest !== undefined) printTrace(job, result.record);
@@ -83,14 +87,8 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
     const hasTime = given.stopper.secondsLeft > EXPLAIN_SECONDS_MAX;
     const explains = given.explain !== false && given.trace !== true && hasTime;
     const explained = explains ? await explanationOf(result, {saved, out, ownLines}) : undefined;
-    if (explained !== undefined && given.junit !== undefined) {
-      const cause = {
-        ...unexplained(outcome.summary.failures),
-        failure: explained.failure,
-        explained: {...explained, title: explained.story.title},
-      };
-      saveJunit(given.junit, outcome.summary, {...options, causes: [cause]});
-    }
+    if (explained !== undefined && junit !== undefined)
+      await writeJunit(junit, await campaignReportOf(job, {out, end, finished, explained}));
     if (explained === undefined) ownLines(false);
     else for (const line of [...(isPrinted ? [''] : []), ...explained.lines]) console.log(line);
     if (!(written instanceof InputError)) for (const line of written) console.log(line);
@@ -98,10 +96,29 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
   }
   if (written instanceof InputError) {
     // The exit code of a failed run matters more than that of a missing report.
-    if (outcome.summary.verdict === 'ok') throw written;
+    if (verdict === 'ok') throw written;
     warn(`etcdsim: ${written.message}`);
   }
-  return exitCodeOf(outcome.summary.verdict);
+  return exitCodeOf(verdict);
+}
+
+interface SeedEnd {
+  readonly out: string;
+  readonly end: RunsEnd;
+  /** Undefined: the run was stopped. */
+  readonly finished: FinishedRun | undefined;
+  readonly explained?: ExplainedRun;
+}
+
+/** For JUnit: the run as a campaign of one seed. */
+async function campaignReportOf(job: Job, {out, end, finished, explained}: SeedEnd): Promise<CampaignReport> {
+  const runs = {scenarios: [job.scenario], range: {first: job.seed, last: job.seed}, base: job};
+  const results = await resultsFor(runs, {out, command: reproduceLine(job, job)});
+  if (finished !== undefined) results.add(finished.line, finished);
+  const report = results.report({...end, spec: results.options.spec});
+  if (explained === undefined) return report;
+  const told = {title: explained.story.title, lines: explained.lines, isExplained: true};
+  return {...report, causes: report.causes.map((cause) => ({...cause, ...told}))};
 }
 
 /** Writes the robustness report, if there is a folder for it. Returns its lines, or why there is none: the result of the run is printed first. */
@@ -145,8 +162,8 @@ async function explanationOf(
 }
 
 /** The document of --json for a run that has no record: it was stopped, it threw an exception, or its record is too large. */
-function withoutRecord(job: Job, result: JobResult | undefined, {summary, stoppedBy}: CampaignOutcome) {
+function withoutRecord(job: Job, result: JobResult | undefined, {stoppedBy}: RunsEnd) {
   const {scenario, seed} = job;
   const reproduce = reproduceLine(job, job);
-  return {scenario, seed, verdict: summary.verdict, findings: [], ...result, stoppedBy, reproduce};
+  return {scenario, seed, verdict: 'unknown', findings: [], ...result, stoppedBy, reproduce};
 }

@@ -1,51 +1,45 @@
-// cli/run-seeds.ts: `etcdsim run` with many seeds: a campaign. Results are saved while it runs; at the end, also after Ctrl-C, SIGTERM or
-// a limit, come the table, the page and the JUnit file.
+// cli/run-seeds.ts: `etcdsim run` with many seeds: a campaign without a state. Results are saved while it runs. At the
+// end, also after Ctrl-C, SIGTERM or a limit, come the table, the page and the JUnit file.
 
 import {cpuSeconds} from '../base/host/cpu-time.ts';
-import type {CampaignOutcome} from '../commands/campaign/campaign.ts';
-import {runCampaign} from '../commands/campaign/campaign.ts';
-import {saveCampaign, saveJunit} from '../commands/campaign/campaign-files.ts';
-import type {ExplainedCause} from '../commands/campaign/causes/explain-causes.ts';
-import {causeDocuments, causeNames, explainCampaign, explanations} from '../commands/campaign/causes/explain-causes.ts';
+import {keyOfRun} from '../commands/campaign/causes/groups.ts';
 import {ResultStore} from '../commands/campaign/output/result-store.ts';
+import {writeJunit, writeSharedPage} from '../commands/campaign/output/write-reports.ts';
 import type {AcceptedFailures} from '../commands/campaign/results/accepted-failures.ts';
+import type {CampaignResults} from '../commands/campaign/results/campaign-results.ts';
+import type {FailedRun} from '../commands/campaign/results/tally.ts';
 import type {Growth} from '../commands/campaign/runs/guide.ts';
 import {GUIDE_AHEAD, Guide} from '../commands/campaign/runs/guide.ts';
 import type {Job} from '../commands/campaign/runs/job.ts';
+import {type RunsEnd, storeRuns} from '../commands/campaign/runs/store-runs.ts';
 import {type RunKey, RunOrder} from '../commands/campaign/spec.ts';
 import type {Stopper} from '../commands/campaign/stopper.ts';
-import type {CauseOf, LinesOf} from '../commands/campaign/summary.ts';
 import {EXPLAIN_SECONDS_MIN} from '../explain/save-explanation.ts';
+import type {Outcome} from '../reports/campaign-report.ts';
 import {showsProgress} from './busy.ts';
 import type {Search} from './compat/known-bug-fields.ts';
-import {exitCodeOf} from './exit-code.ts';
-import {causeLines} from './explain-campaign.ts';
+import {exitCodeOfOutcome, verdictOfOutcome} from './exit-code.ts';
 import {campaignLines} from './print-run.ts';
 import {programName} from './program-name.ts';
 import {Progress} from './progress.ts';
 import {optionsLine, reproduceLine} from './reproduce.ts';
+import {causeDocument, causeLines, type ListedCause, labelOf, listedCauses, withRunDetails} from './run-causes.ts';
+import {resultsFor, type SeedRuns} from './run-results.ts';
 import {DEFAULT_OUT} from './save.ts';
 import type {SeedRange} from './values.ts';
 
-type Base = Pick<Job, 'plant' | 'overrides' | 'twice'>;
-
 /** After a violation, the last third of --time is for its cause, and at most this long. */
 const KEPT_SECONDS_MAX = 120;
+/** An explanation takes about half a minute, and a user is waiting. Further causes get the command that explains them. */
+const EXPLANATIONS_MAX = 5;
 
 /** What the user has named. */
-export interface NamedRuns {
-  /** Scenarios and cases, in the order of their runs. */
-  readonly scenarios: readonly string[];
-  /** The shipped cases of `all` among them. */
-  readonly inTurns: readonly string[];
+export interface NamedRuns extends Pick<SeedRuns, 'scenarios' | 'inTurns' | 'skipped'> {
   /** For the command that repeats the campaign. */
   readonly words: readonly string[];
 }
 
-/** The runs of a campaign. */
-export interface SeedsToRun extends NamedRuns {
-  readonly range: SeedRange;
-  readonly base: Base;
+export interface SeedsToRun extends NamedRuns, SeedRuns {
   readonly threadCount: number;
   /** Changes plans that reached something new. */
   readonly isGuided?: boolean;
@@ -65,98 +59,120 @@ export interface SeedsOutput {
   readonly explain?: boolean;
 }
 
+/** A campaign after its runs. */
+interface Finished {
+  readonly results: CampaignResults;
+  readonly store: ResultStore;
+  readonly end: RunsEnd;
+  readonly guide: Guide | undefined;
+  /** With --digests, one line for each run. They are sorted, so that equal campaigns print equal lines. */
+  readonly digests: readonly string[];
+}
+
 /** Runs the seeds and prints the results; returns the exit code. */
 export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<number> {
-  const {scenarios, inTurns, range, base, threadCount} = runs;
-  const targets = scenarios.map((scenario) =>
-    inTurns.includes(scenario) ? {scenario, takesTurns: true as const} : {scenario},
-  );
-  const order = new RunOrder({targets, seeds: range, shard: {index: 1, count: 1}});
-  const progress = new Progress(isEndless(range) ? undefined : order.count);
-  const warn = (line: string) => progress.note(line);
-  const out = given.out ?? DEFAULT_OUT;
-  const guide = runs.isGuided === true ? new Guide({out}) : undefined;
-  const reproduce = (failure: {scenario: string; seed: number}) =>
-    reproduceLine(failure, {...base, overrides: guide?.overridesOf(failure) ?? base.overrides});
-  const store = new ResultStore({out, program: programName(), reproduce, warn});
-  const keptSeconds = given.explain === false ? 0 : Math.min(KEPT_SECONDS_MAX, given.stopper.secondsLeft / 3);
-  let hasViolation = false;
-  let outcome: CampaignOutcome;
-  try {
-    outcome = await runCampaign({
-      scenarios,
-      jobs: guide === undefined ? jobsOf(order, base) : guided(jobsOf(order, base), guide),
-      threadCount,
-      ahead: guide && GUIDE_AHEAD,
-      stopper: given.stopper,
-      store,
-      accepted: given.accepted,
-      keepDigests: given.digests,
-      onResult: (result) => {
-        hasViolation ||= result.verdict === 'violation' && !given.accepted.has(result);
-        if (hasViolation && given.stopper.secondsLeft < keptSeconds) given.stopper.stopRuns('--time');
-        guide?.learn(result);
-        given.search?.add(result);
-        progress.add(result.verdict !== 'ok');
-      },
-    });
-  } finally {
-    progress.stop();
-  }
-  const {summary} = outcome;
-  const {isInterrupted} = given.stopper;
-  const isExplained =
-    given.explain !== false && !isInterrupted && summary.scenarios.some(({violationCount}) => violationCount > 0);
-  const campaign = {
-    summary,
-    out: store.out,
-    reproduce,
-    startOf: (run: RunKey) => ({...base, overrides: guide?.overridesOf(run) ?? base.overrides}),
-    seeds: guide === undefined && outcome.stoppedBy === undefined ? range : undefined,
+  const finished = await makeRuns(runs, given);
+  const {results, store, end, guide, digests} = finished;
+  const {tally} = results;
+  const {stopper} = given;
+  const wantsPage = given.out !== undefined || tally.failureCount > 0;
+  const save = async (causes: readonly ListedCause[]) => {
+    const report = withRunDetails(results.report({...end, spec: results.options.spec}), results, causes);
+    if (given.junit !== undefined) await writeJunit(given.junit, report);
+    const folders = tally.failures.map(({saved, line}) => saved?.folder ?? line.reproduce).sort();
+    return {outcome: report.outcome, page: wantsPage ? await writeSharedPage(store.out, report, folders) : undefined};
   };
-  const wantsPage = given.out !== undefined || summary.failureCount > 0;
-  const command = commandLine(runs, given);
-  const save = async (causes?: readonly ExplainedCause[]): Promise<string | undefined> => {
-    const options = {out: store.out, reproduce, command, warn, isInterrupted: outcome.isInterrupted, causes};
-    if (given.junit !== undefined) saveJunit(given.junit, summary, options);
-    return wantsPage ? await saveCampaign(summary, options) : undefined;
-  };
-  // The search for causes takes a while. If etcdsim is killed during it, the results exist already.
-  let page = await save();
-  const onExplanation = (number: number, count: number): void => {
-    if (showsProgress()) console.error(`explaining ${number} of ${count}`);
-  };
-  const how = {threadCount, stopper: given.stopper, program: programName(), warn, onExplanation};
-  const causes = isExplained ? await explainCampaign(campaign, how) : [];
-  const causeOf = causeNames(causes);
-  const linesOf = explanations(causes);
-  if (causes.length > 0) page = await save(causes);
+  // The search for causes takes a while. If etcdsim is killed during it, the reports exist already.
+  const early = await save([]);
+  const isExplained = given.explain !== false && !stopper.isInterrupted && tally.total('violationCount') > 0;
+  const causes = isExplained ? await findCauses(finished, runs, stopper) : [];
+  const {outcome, page} = isExplained ? await save(causes) : early;
   if (given.json === true)
-    console.log(
-      JSON.stringify(
-        documentOf(outcome, {...given, range}, {reproduce, guide, causeOf, linesOf, causes: causeDocuments(causes)}),
-      ),
-    );
+    console.log(JSON.stringify(documentOf(finished, {...given, range: runs.range, outcome, causes})));
   else {
-    for (const line of campaignLines(outcome, {store, reproduce, page, isExplained, inTurns})) console.log(line);
-    if (isExplained)
-      for (const line of ['', ...causeLines(causes, campaign, given.stopper.secondsLeft < EXPLAIN_SECONDS_MIN)])
-        console.log(line);
-    for (const line of guide === undefined ? [] : growthLines(guide.growth)) console.log(line);
-    for (const line of summary.digestLines()) console.log(line);
+    const lines = [
+      ...campaignLines(tally, end, {outcome, store, page, isExplained, inTurns: runs.inTurns ?? []}),
+      ...(isExplained ? ['', ...causeLines(causes, tally, stopper.secondsLeft < EXPLAIN_SECONDS_MIN)] : []),
+      ...(guide === undefined ? [] : growthLines(guide.growth)),
+      ...digests,
+    ];
+    for (const line of lines) console.log(line);
   }
   // The table above has the runs before the seed that does not fit.
-  if (outcome.invalid !== undefined) throw outcome.invalid;
-  return exitCodeOf(outcome.verdict);
+  if (end.invalid !== undefined) throw end.invalid;
+  return exitCodeOfOutcome(outcome);
 }
 
-function* jobsOf(order: RunOrder, base: Base): Generator<Job> {
-  for (let number = 0; number < order.count; number++) yield {...base, ...order.at(number), wantRecord: false};
+async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished> {
+  const {range, base, threadCount} = runs;
+  const {stopper, accepted, out = DEFAULT_OUT} = given;
+  const guide = runs.isGuided === true ? new Guide({out}) : undefined;
+  const jobOf = ({scenario, seed}: RunKey): Job => ({...base, scenario, seed, wantRecord: false});
+  const jobAsRun = (run: RunKey): Job => ({...jobOf(run), overrides: guide?.overridesOf(run) ?? base.overrides});
+  const results = await resultsFor(runs, {
+    out,
+    command: commandLine(runs, given),
+    jobOf: (run) => ({...jobAsRun(run), twice: false, hasNoPage: true}),
+  });
+  const order = new RunOrder(results.options.spec);
+  // The guide chooses each job with the results up to GUIDE_AHEAD places before it.
+  function* jobs(): Generator<Job> {
+    for (let number = 0; number < order.count; number++) {
+      const job = jobOf(order.at(number));
+      yield guide?.choose(job) ?? job;
+    }
+  }
+  const progress = new Progress(isEndless(range) ? undefined : order.count);
+  const store = new ResultStore({
+    out,
+    program: programName(),
+    reproduce: (run) => reproduceLine(run, jobAsRun(run)),
+    warn: (line) => progress.note(line),
+  });
+  const keptSeconds = given.explain === false ? 0 : Math.min(KEPT_SECONDS_MAX, stopper.secondsLeft / 3);
+  const digests: string[] = [];
+  const end = await storeRuns({
+    jobs: jobs(),
+    threadCount,
+    ahead: guide && GUIDE_AHEAD,
+    stopper,
+    store,
+    accepted,
+    onResult: (line, details) => {
+      const {result} = details;
+      results.add(line, details);
+      if (stopper.secondsLeft < keptSeconds && results.expectsFailures) stopper.stopRuns('--time');
+      if (given.digests === true && result.digest !== undefined)
+        digests.push(`${result.scenario} ${result.seed} ${result.digest}`);
+      guide?.learn(result);
+      given.search?.add(result);
+      progress.add(result.verdict !== 'ok');
+    },
+  }).finally(() => progress.stop());
+  return {results, store, end, guide, digests: digests.sort()};
 }
 
-/** Each job is chosen with the results up to GUIDE_AHEAD places before it. */
-function* guided(jobs: Iterable<Job>, guide: Guide): Generator<Job> {
-  for (const job of jobs) yield guide.choose(job);
+/** The experiments follow the runs, so that the same seeds give the same groups with any number of threads. */
+async function findCauses(
+  {results, end, guide}: Finished,
+  {threadCount, range, base}: SeedsToRun,
+  stopper: Stopper,
+): Promise<ListedCause[]> {
+  const explained = new Set<string>();
+  await results.findCauses({
+    threadCount,
+    stopper,
+    explanationsMax: EXPLANATIONS_MAX,
+    warn: console.error,
+    onStart: (task) => {
+      if (task.kind !== 'explain' || task.run.job === undefined) return;
+      explained.add(keyOfRun(task.run.job));
+      const count = Math.max(explained.size, Math.min(EXPLANATIONS_MAX, results.causes.count()));
+      if (showsProgress()) console.error(`explaining ${explained.size} of ${count}`);
+    },
+  });
+  const hasAllSeeds = guide === undefined && end.ended === 'seeds';
+  return listedCauses(results, explained, {overrides: base.overrides, seeds: hasAllSeeds ? range : undefined});
 }
 
 function growthLines({runs, marks, situations, pairs, lastNewRun, hasStopped}: Growth): string[] {
@@ -166,43 +182,40 @@ function growthLines({runs, marks, situations, pairs, lastNewRun, hasStopped}: G
     : [reached];
 }
 
-function documentOf(
-  {summary, verdict, seconds, stoppedBy, abandonedCount}: CampaignOutcome,
-  {digests, search, range}: SeedsOutput & Pick<SeedsToRun, 'range'>,
-  {
-    reproduce,
-    guide,
-    causeOf,
-    linesOf,
-    causes,
-  }: {
-    readonly reproduce: (failure: {scenario: string; seed: number}) => string;
-    readonly guide: Guide | undefined;
-    readonly causeOf: CauseOf;
-    readonly linesOf: LinesOf;
-    readonly causes: readonly object[];
-  },
-) {
+interface DocumentOptions extends SeedsOutput {
+  readonly range: SeedRange;
+  readonly outcome: Outcome;
+  readonly causes: readonly ListedCause[];
+}
+
+function documentOf({results: {tally}, end, guide, digests}: Finished, given: DocumentOptions): object {
+  const {range, causes} = given;
+  const {stoppedBy, abandonedCount} = end;
+  const failureDocument = (run: FailedRun): object => {
+    const {scenario, seed, finding, saved} = run;
+    const {releases, digest, seconds, eventCount, verdict, reproduce} = run.line;
+    const own = causes.find(({runs}) => runs.includes(run));
+    const cause = own && labelOf(own);
+    return {scenario, seed, releases, digest, seconds, eventCount, ...finding, verdict, saved, cause, reproduce};
+  };
   return {
-    ...search?.fields(),
-    verdict,
-    releases: summary.releases,
+    ...given.search?.fields(),
+    verdict: verdictOfOutcome(given.outcome),
+    releases: tally.releases,
     seeds: isEndless(range) ? {first: range.first} : range,
-    seconds: Math.round(seconds * 1000) / 1000,
+    seconds: Math.round(end.seconds * 1000) / 1000,
     cpuSeconds: Math.round(cpuSeconds() * 1000) / 1000,
     ...(stoppedBy === undefined ? {} : {stoppedBy, abandonedCount}),
-    scenarios: summary.scenarios,
-    failureCount: summary.failureCount,
-    failures: summary.failures.map((failure) => ({...failure, cause: causeOf(failure), reproduce: reproduce(failure)})),
-    causes,
-    explanations: Object.fromEntries(
-      [...new Set(summary.failures.flatMap((failure) => causeOf(failure) ?? []))].map((name) => [name, linesOf(name)]),
-    ),
-    leftOut: summary.leftOut,
-    marks: summary.marks,
-    pairCount: summary.pairCount,
-    ...(guide === undefined ? {} : {guided: guide.growth}),
-    ...(digests === true ? {digests: summary.digestLines()} : {}),
+    scenarios: tally.scenarios,
+    failureCount: tally.failureCount,
+    failures: tally.failures.map(failureDocument),
+    causes: causes.map(causeDocument),
+    explanations: Object.fromEntries(causes.map((cause) => [labelOf(cause), cause.explanation?.lines])),
+    leftOut: tally.leftOut,
+    marks: Object.fromEntries([...tally.marks].sort(([a], [b]) => (a < b ? -1 : 1))),
+    pairCount: tally.pairs.size,
+    guided: guide?.growth,
+    digests: given.digests === true ? digests : undefined,
   };
 }
 

@@ -12,5 +12,6 @@ export const DEFAULT_OUT = 'etcdsim-out';
 /** Writes the record and the page of one run to a folder in `out`. */
 export function saveRecord(result: JobResult, out: string): SavedRun | undefined {
   const reproduce = (run: {scenario: string; seed: number}) => reproduceLine(run, {plant: result.plant, overrides: []});
-  return new ResultStore({out, program: programName(), reproduce, warn: (line) => console.error(line)}).save(result);
+  return new ResultStore({out, program: programName(), reproduce, warn: (line) => console.error(line)}).save(result)
+    .saved;
 }

@@ -4,7 +4,7 @@ import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {doCauseTask} from '../commands/campaign/causes/tasks.ts';
 import {writeManifest} from '../commands/campaign/output/manifest.ts';
-import {identitiesOf, lineOf} from '../commands/campaign/output/result-line.ts';
+import {lineOf} from '../commands/campaign/output/result-line.ts';
 import {FolderQueue} from '../commands/campaign/queue/folder-queue.ts';
 import {jobOf} from '../commands/campaign/queue/local-files.ts';
 import {AcceptedFailures} from '../commands/campaign/results/accepted-failures.ts';
@@ -42,7 +42,7 @@ async function shard(id: string, release: string, index: number): Promise<string
   await work();
   const [run] = (await queue.take()).runs;
   const result = await runJob(jobOf(spec, run, local));
-  queue.add({line: {...lineOf(result), release, findings: identitiesOf(result)}, record: result.record});
+  queue.add({line: {...lineOf(result), release}, record: result.record});
   await work();
   night.causes.save();
   const file = fakeFile(spec, {ended: 'time'});

@@ -120,6 +120,8 @@ export interface CampaignReport {
   readonly causes: readonly ReportedCause[];
   /** Also those without a run. */
   readonly scenarios: readonly ReportedScenario[];
+  /** Scenarios and cases that were named, as by `all`, but cannot run with these options. */
+  readonly skipped?: readonly string[] | undefined;
   /** Oldest first; the last one is this night. */
   readonly nights: readonly Night[];
   readonly trust: Trust;

@@ -1,9 +1,11 @@
 // A campaign with threads that do what a test needs: how it ends, and what its folder says then.
-import {appendFileSync, mkdtempSync, readFileSync} from 'node:fs';
+
+import {appendFileSync, mkdtempSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, test, vi} from 'vitest';
 import {firstLine} from '../../reports/campaign/words.ts';
+import {readFound} from './causes/found.ts';
 import {type CampaignLog, Coordinator} from './coordinator.ts';
 import {claimCampaignFolder} from './output/claim-folder.ts';
 import {readManifest} from './output/manifest.ts';
@@ -12,6 +14,7 @@ import {CampaignResults} from './results/campaign-results.ts';
 import type {CampaignSpec} from './spec.ts';
 import {readState} from './state/state.ts';
 import {Stopper} from './stopper.ts';
+import {fakeFile, fakeSpec, STALE, writeShard} from './testing/fake-shards.ts';
 
 const newFolder = () => mkdtempSync(join(tmpdir(), 'etcdsim-'));
 const runsIn = (out: string) => readFileSync(join(out, 'results.jsonl'), 'utf8').match(/(?<=^\{"run":")[^"]+/gm);
@@ -42,10 +45,11 @@ async function campaign(
   const selfCheck = hasSelfCheck === true ? {} : {selfCheck: {plant: 'stale-read', isFound: true, runCount: 1}};
   const stateFolder = join(out, 'state');
   const common = {out, local: {}, state: readState(stateFolder), accepted: new AcceptedFailures()};
-  const night = new CampaignResults({
+  const results = new CampaignResults({
     ...common,
     spec,
     stateFolder,
+    saved: [readFound(out)],
     program: 'etcdsim',
     command: 'etcdsim campaign',
     failOn: 'any',
@@ -55,7 +59,7 @@ async function campaign(
   const log = {...Object.fromEntries(names.map((name) => [name, vi.fn()])), ...onLog?.(stopper)} as CampaignLog;
   const warn = vi.fn();
   const report = await new Coordinator({
-    ...{...claimed, ...common, night, stopper, log, warn, seconds, threadCount: 1, reproduce: () => 'etcdsim run'},
+    ...{...claimed, ...common, results, stopper, log, warn, seconds, threadCount: 1, reproduce: () => 'etcdsim run'},
     file: {...claimed.file, ...selfCheck},
     program: new URL('./testing/fake-worker.ts', import.meta.url),
   })
@@ -73,7 +77,7 @@ async function campaign(
 
 test('a self-check that finds nothing ends the campaign, and is no night', async () => {
   expect(await campaign(['ok'], {hasSelfCheck: true})).toMatchObject({
-    line: 'ETCDSIM FAILED  deliberate defect not found in 20 runs: do not trust this result',
+    line: 'ETCDSIM FAILED  deliberate defect not found in 20 runs: do not trust this result; 1 of 1 scenario did not run',
     ended: 'self-check',
     nights: [],
   });
@@ -81,7 +85,7 @@ test('a self-check that finds nothing ends the campaign, and is no night', async
 
 test('the time limit ends a thread that never answers, and a scenario without a run is no pass', async () => {
   expect(await campaign(['hangs'], {limits: {stopAfter: 10, timeMs: 300}})).toMatchObject({
-    line: 'NOT ENOUGH  0 runs in 1 second; no run of hangs',
+    line: 'NOT ENOUGH  0 runs in 1 second; 1 of 1 scenario did not run',
     ended: 'time',
   });
 });
@@ -114,6 +118,16 @@ test('a continuation makes exactly the missing runs: after gaps, a damaged line 
   expect([first, runsIn(out)]).toEqual(['PASSED  5 runs, no failure', ['ok/4', 'ok/2', 'ok/1', 'ok/3', 'ok/5']]);
   expect(log.continued).toHaveBeenCalledWith(2);
   expect(warn.mock.calls).toEqual([[expect.stringContaining('damaged lines: 1')]]);
+});
+
+test('a continuation keeps a failure whose line was lost, and the folder says how many runs it has', async () => {
+  const out = newFolder();
+  const spec = fakeSpec({targets: [{scenario: 'ok'}], seeds: {first: 1, last: 3}});
+  const findingOf = (seed: number) => (seed === 2 ? STALE : undefined);
+  writeShard(out, fakeFile(spec, {ended: undefined}), {findingOf});
+  rmSync(join(out, 'results.jsonl'));
+  expect((await campaign([], {...spec, out})).line).toMatch(/^FAILED/);
+  expect([runsIn(out), readManifest(out)?.runCount]).toEqual([['ok/2', 'ok/1', 'ok/3'], 3]);
 });
 
 test('while it runs, the reports are written again every minute, and say that it has not ended', async () => {

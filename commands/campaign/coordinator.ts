@@ -1,10 +1,12 @@
 // commands/campaign/coordinator.ts: one campaign from its self-check to its last report. Runs and the search for causes share the threads, and the time limit ends both.
 // Guarantee: the folder is complete at any moment. Until the very last step, it says that the campaign has not ended.
+
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
 import type {CampaignReport, ReportedCause, Trust} from '../../reports/campaign-report.ts';
 import {CauseThreads} from './causes/cause-threads.ts';
 import type {ClaimedFolder} from './output/claim-folder.ts';
+import {failedLinesIn} from './output/failed-lines.ts';
 import {type Manifest, writeManifest} from './output/manifest.ts';
 import type {ResultLine} from './output/result-line.ts';
 import {writeReports} from './output/write-reports.ts';
@@ -30,7 +32,7 @@ export interface CampaignLog {
 
 export interface CoordinatorOptions extends ClaimedFolder {
   readonly out: string;
-  readonly night: CampaignResults;
+  readonly results: CampaignResults;
   readonly local: LocalFiles;
   readonly threadCount: number;
   readonly stopper: Stopper;
@@ -49,7 +51,7 @@ const TICK_MS = 100;
 const PLAN_EVERY_MS = 1_000;
 /** After kill -9, at most this part of the time limit is used twice. */
 const SAVE_EVERY_SECONDS = 5;
-/** A look at the causes makes a report, and every run can fail. */
+/** Looking for new causes builds a whole report. That would be too slow after each run if most runs fail. */
 const CAUSES_EVERY_SECONDS = 1;
 const REPORT_EVERY_SECONDS = 60;
 const FIRST_PROGRESS_SECONDS = 60;
@@ -75,15 +77,15 @@ export class Coordinator {
   /** A run has failed, or a task has ended, since the last look at the causes. */
   private isChanged = false;
   private isReplayed = false;
-  private hasToldSignal = false;
-  /** Of the work next to the runs. */
+  private hasSeenSignal = false;
+  /** The first error of the search or of the periodic work next to it. It ends the campaign. */
   private failure: {readonly error: unknown} | undefined;
 
   constructor(options: CoordinatorOptions) {
-    const {file, night, threadCount, stopper, warn, log} = options;
+    const {file, results, threadCount, stopper, warn, log} = options;
     this.options = options;
     this.file = file;
-    this.threads = new CauseThreads(night.causes, {
+    this.threads = new CauseThreads(results.causes, {
       threadCount,
       stopper,
       warn,
@@ -91,7 +93,7 @@ export class Coordinator {
         if (task.kind !== 'explain') return;
         if (this.tellCauses()) this.due.report = 0;
         this.explainedCount++;
-        log.explaining(task.name, this.explainedCount, Math.max(this.explainedCount, night.causes.count()));
+        log.explaining(task.name, this.explainedCount, Math.max(this.explainedCount, results.causes.count()));
       },
       onFinish: ({kind}) => {
         this.isChanged = true;
@@ -103,11 +105,13 @@ export class Coordinator {
 
   /** Returns the last report, which is in the folder. If it throws, the same command continues the campaign. */
   async run(): Promise<CampaignReport> {
-    const {out, file, night, reproduce, warn, log, seconds, isContinued} = this.options;
+    const {out, file, results, reproduce, warn, log, seconds, isContinued} = this.options;
     const folder = await FolderQueue.open(out, file.spec, {reproduce, warn, onLine: (line) => this.add(line)});
     this.folder = folder;
+    // A full disk can have lost the line of a failed run, and the same seed need not fail again on real members.
+    for (const line of (results.options.saved ?? []).flatMap(failedLinesIn)) folder.add({line});
     this.runSeconds = 0;
-    if (isContinued) log.continued(night.tally.total('runCount'));
+    if (isContinued) log.continued(results.tally.total('runCount'));
     this.due.progress = seconds() + FIRST_PROGRESS_SECONDS;
     let isAtWork = true;
     const watching = (async () => {
@@ -125,7 +129,7 @@ export class Coordinator {
     await Promise.all([watching, this.threads.close()]);
     if (this.failure !== undefined) ended = 'interrupted';
     this.file = {...this.file, seconds: seconds(), ended};
-    const report = night.report(this.file);
+    const report = results.report(this.file);
     this.tellCauses();
     await this.write(report);
     if (ended !== 'interrupted') this.record();
@@ -137,7 +141,7 @@ export class Coordinator {
   }
 
   private async search(folder: FolderQueue): Promise<Manifest['ended']> {
-    const {stopper, log, program, openQueue, local, threadCount, night} = this.options;
+    const {stopper, log, program, openQueue, local, threadCount, results} = this.options;
     const stop = (): boolean => stopper.reason !== undefined || this.failure !== undefined;
     const {abandon} = stopper;
     if (this.file.selfCheck === undefined) {
@@ -147,15 +151,18 @@ export class Coordinator {
       log.selfCheck(result);
     }
     if (this.file.selfCheck?.isFound !== true) return 'self-check';
-    await this.threads.drain(() => night.causes.isReplaying);
+    await this.threads.drain(() => results.causes.isReplaying);
     this.checkLimits();
     if (openQueue === undefined)
       await work(folder, {threadCount, local, stop, abandon, program, lentCount: () => this.threads.busyCount});
     else {
       // Also if no run is left: an attempt that was killed can have left jobs, and workers that wait.
       this.queue = await openQueue(folder);
-      for (await this.queue.plan(); !folder.isComplete && !stop(); await this.queue.plan())
+      await this.queue.plan();
+      while (!folder.isComplete && !stop()) {
         await sleepMs(PLAN_EVERY_MS);
+        await this.queue.plan();
+      }
       await this.queue.stop(false);
     }
     await this.threads.drain(() => this.failure === undefined);
@@ -166,10 +173,10 @@ export class Coordinator {
 
   private add(line: ResultLine): void {
     this.runSeconds += line.seconds;
-    this.options.night.add(line);
+    this.options.results.add(line);
     if (line.verdict !== 'violation') return;
     this.isChanged = true;
-    // Before the thread of this run takes the next one.
+    // Start its experiment now, before the thread of this run takes the next run.
     this.share();
   }
 
@@ -179,7 +186,9 @@ export class Coordinator {
     if (this.folder === undefined || this.file.selfCheck?.isFound !== true) return;
     const isLate = stopper.secondsLeft < Math.min(CAUSES_FIRST_SECONDS, this.limitSeconds / 3);
     const hasShare = this.threads.explainedSeconds < this.runSeconds + HEAD_START_SECONDS;
-    this.threads.fill(isLate || openQueue !== undefined ? threadCount : hasShare ? Math.ceil(threadCount / 2) : 0);
+    const needsNoThreadForRuns = isLate || openQueue !== undefined;
+    if (needsNoThreadForRuns) this.threads.fill(threadCount);
+    else this.threads.fill(hasShare ? Math.ceil(threadCount / 2) : 0);
   }
 
   private get limitSeconds(): number {
@@ -187,24 +196,29 @@ export class Coordinator {
   }
 
   private checkLimits(): void {
-    const {stopper, night} = this.options;
-    if (night.failingCount >= this.file.spec.limits.stopAfter) stopper.stopRuns('--stop-after');
+    const {stopper, results} = this.options;
+    if (results.failingCount >= this.file.spec.limits.stopAfter) stopper.stopRuns('--stop-after');
     const isLast = stopper.secondsLeft < Math.min(NO_RUNS_SECONDS, this.limitSeconds / 10);
-    if (isLast && night.expectsFailures) stopper.stopRuns('--time');
+    if (isLast && results.expectsFailures) stopper.stopRuns('--time');
   }
 
   /** Does what is due. */
   private async look(): Promise<void> {
-    const {night, stopper, log, seconds} = this.options;
+    const {results, stopper, log, seconds} = this.options;
     const {due} = this;
     const now = seconds();
     this.file = {...this.file, seconds: now};
     this.checkLimits();
     this.share();
-    // The next signal can come at any moment.
-    if (stopper.isInterrupted && !this.hasToldSignal) [this.hasToldSignal, due.report, due.save] = [true, 0, 0];
+    // A second signal ends the process at any moment, so everything is written as soon as the first one has come.
+    if (stopper.isInterrupted && !this.hasSeenSignal) {
+      this.hasSeenSignal = true;
+      due.report = now;
+      due.save = now;
+    }
     if (this.isChanged && now >= due.causes) {
-      [this.isChanged, due.causes] = [false, now + CAUSES_EVERY_SECONDS];
+      this.isChanged = false;
+      due.causes = now + CAUSES_EVERY_SECONDS;
       if (this.tellCauses()) due.report = 0;
     }
     if (now >= due.save) {
@@ -213,20 +227,20 @@ export class Coordinator {
     }
     if (now >= due.report) {
       due.report = now + REPORT_EVERY_SECONDS;
-      await this.write(night.report(this.file));
+      await this.write(results.report(this.file));
     }
     if (now >= due.progress) {
       due.progress = (Math.floor(now / PROGRESS_EVERY_SECONDS) + 1) * PROGRESS_EVERY_SECONDS;
-      log.progress(night.reportSoFar(this.file));
+      log.progress(results.reportSoFar(this.file));
     }
   }
 
   /** True: there was news. */
   private tellCauses(): boolean {
-    const {log, night} = this.options;
-    const report = night.reportSoFar(this.file);
+    const {log, results} = this.options;
+    const report = results.reportSoFar(this.file);
     const {replays} = report.trust;
-    const hasReplayed = !this.isReplayed && !night.causes.isReplaying && replays !== undefined && replays.count > 0;
+    const hasReplayed = !this.isReplayed && !results.causes.isReplaying && replays !== undefined && replays.count > 0;
     if (hasReplayed) log.replays(replays);
     this.isReplayed ||= hasReplayed;
     const news = report.causes.filter(({name, status}) => status !== 'resolved' && !this.told.has(name));
@@ -238,15 +252,15 @@ export class Coordinator {
   }
 
   private async write(report: CampaignReport): Promise<void> {
-    const {out, night, warn} = this.options;
-    this.folder?.store.attempt(() => night.causes.save());
+    const {out, results, warn} = this.options;
+    this.folder?.store.attempt(() => results.causes.save());
     await writeReports(out, report, warn);
   }
 
-  /** The verdict stands without it. */
+  /** A state that cannot be written does not change the outcome. */
   private record(): void {
     try {
-      this.options.night.record(this.file);
+      this.options.results.record(this.file);
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
       this.options.warn(`warning: the state lacks this night: ${error.message}`);
@@ -254,6 +268,7 @@ export class Coordinator {
   }
 
   private save(): void {
-    this.folder?.store.attempt(() => writeManifest(this.options.out, this.file));
+    const {out, results} = this.options;
+    this.folder?.store.attempt(() => writeManifest(out, {...this.file, ...results.counts}));
   }
 }

@@ -15,6 +15,8 @@ export const SPEC_SCHEMA = z.object({
   targets: z
     .array(z.object({scenario: z.string(), release: z.string().optional(), takesTurns: z.literal(true).optional()}))
     .min(1),
+  /** Scenarios and cases that were named, as by `all`, but cannot run with these options. */
+  skipped: z.array(z.string()).optional(),
   /** The files of the cases. `hash`: see hashOfFile(). `text`: the contents, if they are data and no code. */
   cases: z.array(z.object({name: z.string(), hash: z.string(), text: z.string().optional()})),
   /** Not empty: all members are real. */
@@ -26,8 +28,13 @@ export const SPEC_SCHEMA = z.object({
   seeds: z.object({first: whole, last: whole.optional()}),
   /** `index` counts from 1. */
   shard: z.object({index: whole.min(1), count: whole.min(1)}),
-  /** They can change when a campaign is continued. Without `minRuns`: each scenario once. */
-  limits: z.object({timeMs: z.number().optional(), stopAfter: whole, minRuns: whole.optional()}),
+  /** They can change when a campaign is continued. Each scenario must run with `requireAll`, or without `minRuns`. */
+  limits: z.object({
+    timeMs: z.number().optional(),
+    stopAfter: whole,
+    minRuns: whole.optional(),
+    requireAll: z.boolean().optional(),
+  }),
 });
 
 export type CampaignSpec = Readonly<z.infer<typeof SPEC_SCHEMA>>;

@@ -52,7 +52,7 @@ const OUTCOMES = [
     {...PASSED, outcome: 'not-enough', trust: {shards: {count: 16, missing: [7]}}},
   ],
   [
-    'NOT ENOUGH  9 runs in 20 minutes; no run of power-loss',
+    'NOT ENOUGH  9 runs in 20 minutes; 1 of 2 scenarios did not run',
     {...PASSED, outcome: 'not-enough', trust: {}, scenarios: [scenario('swarm', 9), scenario('power-loss', 0)]},
   ],
   ['UNDECIDED  4 runs have no verdict', {...PASSED, outcome: 'undecided', scenarios: withSwarm({unknownCount: 4})}],

@@ -29,8 +29,18 @@ export const isActive = ({status}: ReportedCause): boolean => status === 'new' |
 export const isFailing = (cause: ReportedCause, {failOn}: CampaignReport): boolean =>
   cause.status === 'new' || (cause.status === 'open' && failOn === 'any');
 
-/** The first line after its first word. */
+/** The first line after its first word. Whatever the outcome is, it says how many scenarios were not tried. */
 export function reasonText(report: CampaignReport): string {
+  const {scenarios, skipped = []} = report;
+  const idleCount = idleScenarios(report).length;
+  return [
+    outcomeText(report),
+    ...(idleCount === 0 ? [] : [`${idleCount} of ${counted(scenarios.length, 'scenario')} did not run`]),
+    ...(skipped.length === 0 ? [] : [`${counted(skipped.length, 'scenario')} skipped`]),
+  ].join('; ');
+}
+
+function outcomeText(report: CampaignReport): string {
   if (report.reason !== undefined) return report.reason;
   const runs = counted(totalOf(report, 'runCount'), 'run');
   const causeCount = report.causes.filter(isActive).length;
@@ -45,7 +55,8 @@ export function reasonText(report: CampaignReport): string {
     case 'not-enough':
       return shortageText(report);
     case 'interrupted':
-      return `after ${runs}; run the same command to continue`;
+      // `run`, which has no state, cannot be continued.
+      return report.date === undefined ? `after ${runs}` : `after ${runs}; run the same command to continue`;
     case 'undecided':
       return `${counted(totalOf(report, 'unknownCount'), 'run has', 'runs have')} no verdict`;
     case 'etcdsim-failed':
@@ -68,9 +79,7 @@ function shortageText(report: CampaignReport): string {
   const runCount = totalOf(report, 'runCount');
   const runs = `${counted(runCount, 'run')}${report.seconds === undefined ? '' : ` in ${timeText(report.seconds)}`}`;
   if (shards !== undefined && shards.missing.length > 0) return `${runs}; ${missingText(shards.missing)}`;
-  if (runCount < runsMin) return `${runs}; --min-runs requires ${grouped(runsMin)}`;
-  const idle = idleScenarios(report);
-  return idle.length === 0 ? runs : `${runs}; no run of ${someOf(idle)}`;
+  return runCount < runsMin ? `${runs}; --min-runs requires ${grouped(runsMin)}` : runs;
 }
 
 const NAMES_SHOWN = 5;
@@ -200,6 +209,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     shardRow(report),
     minimumRow(report),
     scenarioRow(report),
+    skippedRow(report),
     replayRow(report),
     counts('errors of etcdsim itself', totalOf(report, 'errorCount'), 'bad'),
     counts('runs without a verdict', totalOf(report, 'unknownCount'), 'bad'),
@@ -255,13 +265,23 @@ function minimumRow(report: CampaignReport): TrustRow | undefined {
 }
 
 function scenarioRow(report: CampaignReport): TrustRow {
-  const label = 'runs for each scenario';
   const idle = idleScenarios(report);
-  if (idle.length > 0) return {label, text: `none of ${someOf(idle)}`, tone: 'bad'};
+  if (idle.length > 0) return {label: 'scenarios that did not run', text: someOf(idle), tone: 'bad'};
+  const label = 'runs for each scenario';
   const counts = report.scenarios.map(({runCount}) => runCount);
   return counts.length === 0
     ? {label, text: 'none', tone: 'bad'}
     : {label, text: `at least ${grouped(Math.min(...counts))}`, tone: 'good'};
+}
+
+function skippedRow({skipped = []}: CampaignReport): TrustRow | undefined {
+  if (skipped.length === 0) return undefined;
+  return {
+    label: 'scenarios that cannot run with these options',
+    text: grouped(skipped.length),
+    tone: 'warn',
+    items: skipped,
+  };
 }
 
 function replayRow({trust: {replays}}: CampaignReport): TrustRow | undefined {

@@ -16,7 +16,7 @@ import {counted} from '../../../reports/format.ts';
 import {replayLine, reproduceLine} from '../../../reports/reproduce.ts';
 import {isFixable} from '../../../server-core/release/released.ts';
 import type {ResultLine} from '../output/result-line.ts';
-import {identitiesOf, keyOfLine, lineOf} from '../output/result-line.ts';
+import {keyOfLine, lineOf} from '../output/result-line.ts';
 import type {LocalFiles} from '../queue/local-files.ts';
 import {jobOf} from '../queue/local-files.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
@@ -114,11 +114,6 @@ export class CampaignCauses {
   add(line: ResultLine): void {
     const run = this.keptOf(line);
     if (run !== undefined) this.place(run);
-  }
-
-  /** The violation of the line that names it. */
-  findingOf(line: ResultLine): Identity | undefined {
-    return this.keptOf(line)?.finding;
   }
 
   /** The name under which add() counts the line for now. */
@@ -354,7 +349,7 @@ export class CampaignCauses {
     const reproduce = isReal
       ? reproduceLine({...job, overrides: [...job.overrides]}, program)
       : replayLine({program, record});
-    const line = {...lineOf(run, reproduce), release, findings: identitiesOf(run), eventCount: run.eventCount};
+    const line = {...lineOf(run, reproduce), release};
     const failed = must(this.keptOf({...line, folder: this.inside(folder)}), 'the replay has failed');
     // A small case can show what clients notice of a failure that was found in another way.
     const isSame =

@@ -10,6 +10,8 @@ import {startsRealMembers} from './tasks.ts';
 export interface CauseThreadsOptions {
   readonly threadCount: number;
   readonly stopper: Pick<Stopper, 'secondsLeft' | 'isOver' | 'over'>;
+  /** No more explanations than this are started. */
+  readonly explanationsMax?: number;
   readonly warn: (line: string) => void;
   readonly onStart?: (task: CauseTask) => void;
   /** After the causes have got the answer. */
@@ -25,8 +27,8 @@ export class CauseThreads {
   private readonly running = new Set<Promise<void>>();
   private readonly errors: unknown[] = [];
   private explainingCount = 0;
-  /** Real time of all finished tasks, and of the explanations among them. */
-  seconds = 0;
+  private startedExplanationCount = 0;
+  /** Real time of all finished explanations. */
   explainedSeconds = 0;
 
   constructor(causes: CampaignCauses, options: CauseThreadsOptions) {
@@ -48,13 +50,15 @@ export class CauseThreads {
   /** Starts tasks until all threads are busy, and at most this number with explanations. Throws what the causes have thrown at an answer. */
   fill(explainingMax = this.options.threadCount): void {
     if (this.errors.length > 0) throw this.errors[0];
-    const {threadCount, stopper, onStart} = this.options;
+    const {threadCount, stopper, onStart, explanationsMax = Number.POSITIVE_INFINITY} = this.options;
     while (this.running.size < threadCount && !stopper.isOver) {
       const {secondsLeft} = stopper;
       // Neither kind of task may take all the time of the other.
       const isEarly = this.explainedSeconds < secondsLeft && this.explainingCount < threadCount / 2;
-      const task = this.causes.take(secondsLeft, {explains: this.explainingCount < explainingMax, isEarly});
+      const explains = this.explainingCount < explainingMax && this.startedExplanationCount < explanationsMax;
+      const task = this.causes.take(secondsLeft, {explains, isEarly});
       if (task === undefined) return;
+      if (task.kind === 'explain') this.startedExplanationCount++;
       onStart?.(task);
       const running: Promise<void> = this.answerOf(task)
         .then((answer) => {
@@ -99,11 +103,9 @@ export class CauseThreads {
       this.options.warn(`warning: could not ${task.kind} ${about}: ${why}`);
       return {kind: 'none', why};
     } finally {
-      const seconds = (performance.now() - startedMs) / 1000;
-      this.seconds += seconds;
       if (task.kind === 'explain') {
         this.explainingCount--;
-        this.explainedSeconds += seconds;
+        this.explainedSeconds += (performance.now() - startedMs) / 1000;
       }
     }
   }

@@ -1,25 +1,15 @@
 // A property that separates the failed runs from the others is named; chance is not.
 import {expect, test} from 'vitest';
 import {planOf} from '../../../scenarios/run-scenario.ts';
-import type {FailedSeed} from '../summary.ts';
 import {conditionOf} from './condition.ts';
 
 const SEEDS = {first: 1, last: 12};
-const failure = (seed: number): FailedSeed => ({
-  scenario: 'swarm',
-  seed,
-  verdict: 'violation',
-  check: 'panic',
-  message: 'm1 exited',
-  digest: undefined,
-  seconds: 1,
-  saved: undefined,
-});
+const failure = (seed: number) => ({scenario: 'swarm', seed});
 
-const conditionFor = (failures: readonly FailedSeed[], isWhole = true) =>
+const conditionFor = (failures, isWhole = true) =>
   conditionOf(failures, {
-    summary: {failures, failureCount: failures.length},
-    startOf: () => ({overrides: []}),
+    tally: {failures, failureCount: failures.length},
+    overrides: [],
     seeds: isWhole ? SEEDS : undefined,
   });
 

@@ -6,13 +6,7 @@ import {counted, listed} from '../../../reports/format.ts';
 import type {Plan} from '../../../scenarios/plan.ts';
 import {releasesOf} from '../../../scenarios/plan.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
-import type {CampaignSummary, FailedSeed} from '../summary.ts';
-
-/** How the runs of the campaign were started. */
-export interface RunsStarted {
-  readonly plant?: string | undefined;
-  readonly overrides: readonly PlanOverride[];
-}
+import type {FailedRun, Tally} from '../results/tally.ts';
 
 interface Property {
   readonly of: (plan: Plan) => string;
@@ -40,24 +34,24 @@ const RUNS_MIN = 6;
 const SIDE_MIN = 2;
 
 export interface WholeCampaign {
-  readonly summary: Pick<CampaignSummary, 'failures' | 'failureCount'>;
-  readonly startOf: (run: FailedSeed) => RunsStarted;
+  readonly tally: Pick<Tally, 'failures' | 'failureCount'>;
+  readonly overrides: readonly PlanOverride[];
   /** Undefined: not all seeds were run. */
   readonly seeds: {readonly first: number; readonly last: number} | undefined;
 }
 
 /** 'every cluster of 3 or 5 members: 5 of 5 runs'; undefined: no property separates these runs from those that passed. */
-export function conditionOf(runs: readonly FailedSeed[], {summary, startOf, seeds}: WholeCampaign): string | undefined {
+export function conditionOf(runs: readonly FailedRun[], {tally, overrides, seeds}: WholeCampaign): string | undefined {
   const [first] = runs;
   if (first === undefined || runs.length < SIDE_MIN || seeds === undefined || seeds.last - seeds.first >= SEEDS_MAX)
     return undefined;
   const {scenario} = first;
   // A case has the same cluster with each seed.
   if (isCasePath(scenario)) return undefined;
-  // Failures that the summary does not list would be taken for runs that passed.
-  if (runs.some((run) => run.scenario !== scenario) || summary.failureCount > summary.failures.length) return undefined;
-  const planFor = (seed: number): Plan => planOf(scenario, {seed, overrides: startOf(first).overrides});
-  const notOk = new Set(summary.failures.filter((run) => run.scenario === scenario).map(({seed}) => seed));
+  // Failures that the tally does not list would be taken for runs that passed.
+  if (runs.some((run) => run.scenario !== scenario) || tally.failureCount > tally.failures.length) return undefined;
+  const planFor = (seed: number): Plan => planOf(scenario, {seed, overrides});
+  const notOk = new Set(tally.failures.filter((run) => run.scenario === scenario).map(({seed}) => seed));
   const all = Array.from({length: seeds.last - seeds.first + 1}, (_, at) => seeds.first + at);
   const passed = all.filter((seed) => !notOk.has(seed)).map(planFor);
   if (passed.length < SIDE_MIN || passed.length + runs.length < RUNS_MIN) return undefined;

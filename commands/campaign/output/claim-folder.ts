@@ -1,12 +1,16 @@
 // commands/campaign/output/claim-folder.ts: what a campaign does with the one that its output folder has: continues it, moves it aside, or does not start.
 // Guarantee: the results of two campaigns are never mixed, nothing is deleted, and no report of an earlier campaign stays in its place.
+
 import {existsSync, readdirSync, renameSync, rmSync} from 'node:fs';
 import {join} from 'node:path';
+import {namesIn} from '../../../base/host/files.ts';
 import {fingerprintOf} from '../../../base/host/fingerprint.ts';
 import {makeFolder} from '../../../base/host/write-file.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {CLAIM_FILE} from '../../../explain/repeat/run-folder.ts';
+import {CAUSES_FOLDER} from '../../../explain/save-explanation.ts';
 import {listed} from '../../../reports/format.ts';
+import type {Found} from '../causes/found.ts';
 import type {CampaignSpec} from '../spec.ts';
 import {isFinished, MANIFEST_FILE, type Manifest, readManifest, writeManifest} from './manifest.ts';
 import {RESULTS_FILE} from './result-line.ts';
@@ -70,6 +74,14 @@ function replace(out: string, before: Manifest | undefined, file: Manifest): str
     throw new InputError(`--out ${out}: has ${listed(foreign)} of another command; use another folder`);
   writeManifest(out, file);
   return movedTo;
+}
+
+/** An explanation that was killed has claimed the folder of its cause, which the next one needs. */
+export function removeUnfinishedExplanations(out: string, saved: Found | undefined): void {
+  const folder = join(out, CAUSES_FOLDER);
+  const finished = saved?.causes.map(({explanation}) => explanation?.folder) ?? [];
+  for (const name of existsSync(folder) ? namesIn(folder) : [])
+    if (!finished.includes(`${CAUSES_FOLDER}/${name}`)) rmSync(join(folder, name), {recursive: true, force: true});
 }
 
 /** For commands that would mix their results with those of a campaign. Throws InputError. */

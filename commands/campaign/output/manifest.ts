@@ -22,6 +22,12 @@ const SCHEMA = z.object({
    * else ran. `interrupted`: by a signal or an error; only then, or without an end, the same command continues it.
    */
   ended: z.enum(['seeds', 'time', 'causes', 'self-check', 'interrupted']).optional(),
+  /**
+   * The runs and the replays of earlier failures that had a result, whether or not the disk took it. A merge compares
+   * them with results.jsonl and causes.json. Absent in the files of etcdsim 0.2.0.
+   */
+  runCount: z.number().optional(),
+  replayCount: z.number().optional(),
   /** Absent: it has no result yet. */
   selfCheck: z.object({plant: z.string(), isFound: z.boolean(), runCount: z.number()}).optional(),
   /** It is the result of a merge of this number of shards; the lists have the numbers of shards. */

@@ -2,7 +2,7 @@
 import {createReadStream, existsSync} from 'node:fs';
 import {type Identity, identityOf, signatureOf} from '../../../history/findings/same-failure.ts';
 import type {VerdictKind} from '../../../history/verdict.ts';
-import {decidingFinding, decidingIdentity, type JobResult} from '../runs/job.ts';
+import {decidingIdentity, type JobResult} from '../runs/job.ts';
 import type {RunKey} from '../spec.ts';
 
 export const RESULTS_FILE = 'results.jsonl';
@@ -22,7 +22,7 @@ export interface ResultLine {
   readonly releases?: readonly string[] | undefined;
   readonly digest?: string | undefined;
   readonly seconds: number;
-  /** Of a run of `campaign` that is not ok: one finding of each signature that has the kind of the verdict, the deciding one first. */
+  /** Of a run that is not ok: one finding of each signature that has the kind of the verdict, the deciding one first. */
   readonly findings?: readonly Identity[];
   /** Of such a run: what it costs to repeat it. */
   readonly eventCount?: number;
@@ -38,20 +38,17 @@ export interface ResultLine {
 
 /** The fields that every command writes. */
 export function lineOf(result: JobResult, reproduce?: string): ResultLine {
-  const {scenario, seed, verdict, releases, digest, seconds} = result;
+  const {scenario, seed, verdict, releases, digest, eventCount} = result;
+  const head = {run: `${scenario}/${seed}`, verdict};
+  const tail = {releases, digest, seconds: Math.round(result.seconds * 1000) / 1000};
+  if (verdict === 'ok') return {...head, ...tail};
+  const {check, message, rule} = decidingIdentity(result);
   const command = reproduce === undefined ? {} : {reproduce};
-  return {
-    run: `${scenario}/${seed}`,
-    verdict,
-    ...(verdict === 'ok' ? {} : {...decidingFinding(result), rule: decidingIdentity(result).rule, ...command}),
-    releases,
-    digest,
-    seconds: Math.round(seconds * 1000) / 1000,
-  };
+  return {...head, check, message, rule, ...command, ...tail, findings: identitiesOf(result), eventCount};
 }
 
 /** What `findings` of a line has. */
-export function identitiesOf({verdict, findings}: JobResult): Identity[] {
+function identitiesOf({verdict, findings}: JobResult): Identity[] {
   const bySignature = new Map<string, Identity>();
   for (const finding of findings.filter(({kind}) => kind === verdict)) {
     const identity = decidingIdentity({verdict, findings: [finding]});

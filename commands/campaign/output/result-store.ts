@@ -79,18 +79,21 @@ export class ResultStore {
     this.results = join(options.out, RESULTS_FILE);
   }
 
-  /** Writes a result; returns the files of its own, if there are any. `isAccepted`: the campaign does not count its failure. */
-  save(result: JobResult, {isAccepted = false} = {}): SavedRun | undefined {
-    if (this.options.findingsOnly === true && result.verdict === 'ok') return undefined;
+  /** Writes a result of `run`. `saved`: the files of its own, if any. `isAccepted`: its failure does not count. */
+  save(
+    result: JobResult,
+    {isAccepted = false} = {},
+  ): {readonly line: ResultLine; readonly saved?: SavedRun | undefined} {
+    if (this.options.findingsOnly === true && result.verdict === 'ok') return {line: lineOf(result)};
     const saved = this.saveFolder(result);
     const {folder: claimed} = result;
     if (saved === undefined && claimed !== undefined) this.attempt(() => releaseFolder(claimed));
-    this.append({
+    const line = this.append({
       ...lineOf(result, result.verdict === 'ok' ? undefined : this.options.reproduce(result)),
       ...(isAccepted ? {accepted: true} : {}),
       ...(saved?.folder === undefined ? {} : {folder: basename(saved.folder)}),
     });
-    return saved;
+    return {line, saved};
   }
 
   /** Writes a result of `campaign`, which has the folder for itself. The line comes last, so it never names files that a crash has prevented. */

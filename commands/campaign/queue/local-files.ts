@@ -1,9 +1,11 @@
 // commands/campaign/queue/local-files.ts: a run of a campaign as a job on this machine. A campaign names cases and binaries; each machine has its own paths for them.
+
 import {createHash} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {must} from '../../../base/assert.ts';
 import {reasonOf} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {findEtcd} from '../../../cluster/binary/etcd-binary.ts';
 import {binaryOverride} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {Job} from '../runs/job.ts';
@@ -24,6 +26,17 @@ export function hashOfFile(path: string): string {
   } catch (error) {
     throw new InputError(`${path}: cannot read it: ${reasonOf(error)}`);
   }
+}
+
+interface Binary {
+  readonly release: string;
+  readonly path: string;
+}
+
+/** Throws InputError: a binary that does not start is a mistake in the input, not a campaign full of errors. */
+export async function checkedBinary(given: Binary): Promise<Binary & {readonly hash: string}> {
+  const {path} = await findEtcd(given.path, given.release);
+  return {release: given.release, path, hash: hashOfFile(path)};
 }
 
 /** The job of a run. A failed one returns its record, and no page: its cause gets one. */

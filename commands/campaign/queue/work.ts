@@ -1,6 +1,6 @@
 // commands/campaign/queue/work.ts: makes the runs of a queue in the threads of this machine, for `campaign` and for `worker`.
 
-import {identitiesOf, lineOf} from '../output/result-line.ts';
+import {lineOf} from '../output/result-line.ts';
 import type {JobResult} from '../runs/job.ts';
 import type {BlocksOptions} from '../runs/run-jobs.ts';
 import {runBlocks} from '../runs/run-jobs.ts';
@@ -40,7 +40,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
 
 /** `stored`: marks and pairs that the queue has. All of them in each line would make it twenty times as long. */
 export function runResultOf(result: JobResult, release: string | undefined, stored: ReadonlySet<string>): RunResult {
-  const {verdict, record, eventCount, findings} = result;
+  const {verdict, record, findings} = result;
   const reached = Object.keys(result.marks).filter((mark) => !stored.has(mark));
   const pairs = (result.pairs ?? []).filter((pair) => !stored.has(pair));
   const {run, ...rest} = lineOf(result);
@@ -53,5 +53,5 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
   };
   if (verdict === 'ok') return {line};
   const error = findings.find(({kind}) => kind === 'error');
-  return {line: {...line, findings: identitiesOf(result), eventCount}, record, stack: error?.stack ?? error?.message};
+  return {line, record, stack: error?.stack ?? error?.message};
 }

@@ -1,39 +1,25 @@
-// commands/campaign/results/campaign-results.ts: what the results of one campaign mean: their totals and causes, judged with the earlier nights and the accept file.
-import {existsSync, rmSync} from 'node:fs';
-import {join} from 'node:path';
-import {namesIn} from '../../../base/host/files.ts';
-import {CAUSES_FOLDER} from '../../../explain/save-explanation.ts';
+// commands/campaign/results/campaign-results.ts: what the runs of a campaign mean: their totals and causes, judged with
+// the earlier campaigns and the accept file. `campaign`, `campaign merge` and `run` all give their lines to this class.
 import type {CampaignReport} from '../../../reports/campaign-report.ts';
-import {CampaignCauses} from '../causes/campaign-causes.ts';
-import {type Found, readFound} from '../causes/found.ts';
+import {CampaignCauses, type CausesOptions} from '../causes/campaign-causes.ts';
+import {CauseThreads, type CauseThreadsOptions} from '../causes/cause-threads.ts';
 import type {Manifest} from '../output/manifest.ts';
 import type {ResultLine} from '../output/result-line.ts';
-import type {LocalFiles} from '../queue/local-files.ts';
-import {type CampaignSpec, inTurnsOf, scenariosOf} from '../spec.ts';
 import {recordNight} from '../state/record-night.ts';
-import {makeReport, type ReportInput} from './make-report.ts';
-import {Tally} from './tally.ts';
+import {makeReport, type ReportInput, type Reservations} from './make-report.ts';
+import {type RunDetails, Tally} from './tally.ts';
 
-export interface ResultsOptions
-  extends Pick<ReportInput, 'out' | 'program' | 'command' | 'state' | 'accepted' | 'failOn'> {
-  readonly spec: CampaignSpec;
-  readonly local: LocalFiles;
-  /** Where `state` is from. */
-  readonly stateFolder: string;
-}
+export type ResultsOptions = CausesOptions & Pick<ReportInput, 'command' | 'failOn' | 'stateFolder'>;
 
 export class CampaignResults {
   readonly causes: CampaignCauses;
   readonly tally: Tally;
-  private readonly options: ResultsOptions;
+  readonly options: ResultsOptions;
 
-  /** Takes the experiments that earlier attempts have left in the folder. Throws InputError. */
   constructor(options: ResultsOptions) {
-    const saved = readFound(options.out);
-    removeUnfinished(options.out, saved);
     this.options = options;
-    this.causes = new CampaignCauses({...options, saved: [saved]});
-    this.tally = new Tally(scenariosOf(options.spec), inTurnsOf(options.spec));
+    this.causes = new CampaignCauses(options);
+    this.tally = new Tally(options.spec);
   }
 
   /** The causes that fail the job. */
@@ -41,19 +27,30 @@ export class CampaignResults {
     return this.causes.count(this.options.failOn);
   }
 
-  /** Have runs failed, tonight or before? */
+  /** Have runs failed, in this campaign or in an earlier one? */
   get expectsFailures(): boolean {
     const {state, accepted} = this.options;
     return state.causes.length + accepted.names.length + this.tally.total('violationCount') > 0;
   }
 
-  add(line: ResultLine): void {
-    this.tally.add(line);
-    this.causes.add(line);
+  /** For the manifest. */
+  get counts(): Pick<Manifest, 'runCount' | 'replayCount'> {
+    return {runCount: this.tally.total('runCount'), replayCount: this.causes.found.replays.length};
   }
 
-  report(file: Manifest): CampaignReport {
-    return makeReport({...this.options, file, tally: this.tally, found: this.causes.found});
+  add(line: ResultLine, details?: RunDetails): void {
+    this.tally.add(line, details);
+    if (line.accepted !== true) this.causes.add(line);
+  }
+
+  /** After the last run: makes the experiments and explanations that are still missing. */
+  async findCauses(options: CauseThreadsOptions): Promise<void> {
+    const threads = new CauseThreads(this.causes, options);
+    await threads.drain().finally(() => threads.close());
+  }
+
+  report(file: Manifest, reservations: Reservations = {}): CampaignReport {
+    return makeReport({...this.options, ...reservations, file, tally: this.tally, found: this.causes.found});
   }
 
   /** For the log: without the causes of runs that wait for their experiment, whose names can change. */
@@ -61,17 +58,10 @@ export class CampaignResults {
     return makeReport({...this.options, file, tally: this.tally, found: {...this.causes.found, waiting: []}});
   }
 
-  /** Adds it to the state. Throws InputError. */
+  /** Adds the campaign to the state, if there is one. Throws InputError. */
   record(file: Manifest): void {
     const {stateFolder, accepted} = this.options;
+    if (stateFolder === undefined) return;
     recordNight(stateFolder, {file, accepted, tally: this.tally, found: this.causes.found});
   }
-}
-
-/** An explanation that was killed has claimed the folder of its cause, which the next one needs. */
-function removeUnfinished(out: string, saved: Found | undefined): void {
-  const folder = join(out, CAUSES_FOLDER);
-  const finished = saved?.causes.map(({explanation}) => explanation?.folder) ?? [];
-  for (const name of existsSync(folder) ? namesIn(folder) : [])
-    if (!finished.includes(`${CAUSES_FOLDER}/${name}`)) rmSync(join(folder, name), {recursive: true, force: true});
 }

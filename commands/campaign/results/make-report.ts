@@ -1,9 +1,11 @@
-// commands/campaign/results/make-report.ts: judges a campaign, a shard or a merge, and makes its report. Guarantee: it passes only if it has come to its end, with enough runs
-// and all its shards, and every failed run is accepted or, with --fail-on new, of an open cause.
-import type {CampaignReport, Night, ReportedScenario} from '../../../reports/campaign-report.ts';
+// commands/campaign/results/make-report.ts: judges a campaign, a shard, a merge or the seeds of `run`, and makes its
+// report. Guarantee: it passes only if it has come to its end, with enough runs and all its shards, and every failed
+// run is accepted or, with --fail-on new, of an open cause.
+import {groupBy} from '../../../base/group-by.ts';
+import type {CampaignReport, Night, ReportedRun, ReportedScenario} from '../../../reports/campaign-report.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import type {Place} from '../causes/describe.ts';
-import {inOrder, reportedCause} from '../causes/describe.ts';
+import {reportedCause} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
 import {entriesOf, groupsOf, isOpen, namesOf, replayOf} from '../causes/entries.ts';
 import type {Found} from '../causes/found.ts';
@@ -19,24 +21,32 @@ import type {AcceptedFailures} from './accepted-failures.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
 import type {Tally} from './tally.ts';
 
-export interface ReportInput extends Place {
+/** What a merge has noticed about its shards. */
+export interface Reservations {
+  /** Which shards did not run to their end, and why else it is no pass; without full stops. */
+  readonly interruption?: string | undefined;
+  readonly doubts?: readonly string[] | undefined;
+  readonly warnings?: readonly string[] | undefined;
+}
+
+export interface ReportInput extends Place, Reservations {
   readonly file: Manifest;
   readonly tally: Tally;
   /** CampaignCauses.found */
   readonly found: Found;
   /** As it was before this campaign. */
   readonly state: State;
+  /** Where `state` is from. Undefined: the command has no state, so there are no nights and no cause is new. */
+  readonly stateFolder: string | undefined;
   readonly accepted: AcceptedFailures;
   readonly failOn: 'any' | 'new';
   /** Quoted for a shell. */
   readonly command: string;
-  /** Of a merge: which shards did not run to their end, and why else it is no pass; without full stops. */
-  readonly interruption?: string | undefined;
-  readonly doubts?: readonly string[] | undefined;
-  readonly warnings?: readonly string[] | undefined;
 }
 
 const NIGHTS_SHOWN = 30;
+/** For each scenario. */
+const UNDECIDED_SHOWN = 10;
 
 export function makeReport(input: ReportInput): CampaignReport {
   const {file, tally, found, failOn, command, interruption, doubts = []} = input;
@@ -44,31 +54,34 @@ export function makeReport(input: ReportInput): CampaignReport {
   const entries = entriesOf({...input, id: spec.id});
   const tonight = nightOf(input, entries);
   const isSimulated = spec.binaries.length === 0;
+  const hasState = input.stateFolder !== undefined;
+  const nights = hasState ? [...earlierNights(input, entries), tonight] : [];
   const resultCount = (result: string) => found.replays.filter((one) => one.result === result).length;
   return {
     ...outcomeOf(input, entries),
     failOn,
     command,
     codeVersion: spec.code,
-    releases: inOrder(tally.releases),
-    date: tonight.date,
+    releases: tally.releases,
+    date: hasState ? tonight.date : undefined,
     seconds,
     shard: spec.shard.count > 1 ? `${spec.shard.index}/${spec.shard.count}` : undefined,
     causes: entries.map((entry) => reportedCause(entry, input, {date: tonight.date, isReal: !isSimulated})),
-    scenarios: [...tally.scenarios.values()].map((row) => withAccepted(row, entries)),
-    nights: [...earlierNights(input, entries), tonight].map(({date, runCount, scenarios, causes}) => ({
-      ...{date, runCount, scenarios, causes},
-    })),
+    scenarios: tally.scenarios.map((row) => withAccepted(row, entries)),
+    skipped: spec.skipped,
+    nights: nights.map(({date, runCount, scenarios, causes}) => ({date, runCount, scenarios, causes})),
     trust: {
       selfCheck: selfCheck && {defect: selfCheck.plant, isFound: selfCheck.isFound, runCount: selfCheck.runCount},
       runsMin: spec.limits.minRuns,
-      replays: {count: found.replays.length, passCount: resultCount('passes'), failCount: resultCount('fails')},
+      replays: hasState
+        ? {count: found.replays.length, passCount: resultCount('passes'), failCount: resultCount('fails')}
+        : undefined,
       shards,
       isInterrupted: !isFinished(file),
-      undecidedRuns: tally.undecided,
+      undecidedRuns: undecidedRuns(tally),
       pairCount: tally.pairs.size,
       situations: isSimulated
-        ? {count: KNOWN_MARKS.length, neverReached: KNOWN_MARKS.filter((mark) => !tally.reached.has(mark))}
+        ? {count: KNOWN_MARKS.length, neverReached: KNOWN_MARKS.filter((mark) => !tally.marks.has(mark))}
         : undefined,
       warnings: [
         ...[interruption ?? [], doubts].flat().map((text) => `${text}.`),
@@ -79,10 +92,19 @@ export function makeReport(input: ReportInput): CampaignReport {
   };
 }
 
+/** Moves the runs that experiments have accepted out of the violations. */
 function withAccepted(row: ReportedScenario, entries: readonly Entry[]): ReportedScenario {
-  const own = entries.flatMap(({accepted}) => accepted).filter(({like}) => like.scenario === row.scenario);
-  const acceptedCount = runCountOf(own);
-  return {...row, acceptedCount, violationCount: row.violationCount - acceptedCount};
+  const {scenario, runCount, violationCount, acceptedCount, errorCount, unknownCount, seconds} = row;
+  const count = runCountOf(entries.flatMap(({accepted}) => accepted).filter(({like}) => like.scenario === scenario));
+  const counts = {violationCount: violationCount - count, acceptedCount: acceptedCount + count};
+  return {scenario, runCount, ...counts, errorCount, unknownCount, seconds};
+}
+
+function undecidedRuns({failures}: Tally): ReportedRun[] {
+  const undecided = failures.filter(({line}) => line.verdict !== 'violation');
+  return [...groupBy(undecided, ({scenario}) => scenario).values()]
+    .flatMap((runs) => runs.slice(0, UNDECIDED_SHOWN))
+    .map(({scenario, seed, line}) => ({scenario, seed, message: line.message, command: line.reproduce}));
 }
 
 /** With the names that their causes have today. */
@@ -113,7 +135,7 @@ function unchecked({state, file, found}: ReportInput, entries: readonly Entry[])
 /** A finding decides first: whatever else is missing, it is one. */
 function outcomeOf(input: ReportInput, entries: readonly Entry[]): Pick<CampaignReport, 'outcome' | 'reason'> {
   const {file, tally, failOn, interruption, doubts: [doubt] = []} = input;
-  const {minRuns} = file.spec.limits;
+  const {minRuns, requireAll = minRuns === undefined} = file.spec.limits;
   if (file.selfCheck?.isFound === false) return {outcome: 'etcdsim-failed'};
   if (entries.some(({status}) => status === 'new' || (status === 'open' && failOn === 'any')))
     return {outcome: 'failed'};
@@ -121,8 +143,8 @@ function outcomeOf(input: ReportInput, entries: readonly Entry[]): Pick<Campaign
   if ((file.merged?.missing.length ?? 0) > 0) return {outcome: 'not-enough'};
   if (!isFinished(file)) return {outcome: 'interrupted', reason: interruption};
   if (doubt !== undefined) return {outcome: 'undecided', reason: doubt};
-  const hasIdle = [...tally.scenarios.values()].some(({runCount}) => runCount === 0);
-  if (minRuns === undefined ? hasIdle : tally.total('runCount') < minRuns) return {outcome: 'not-enough'};
+  if (requireAll && tally.scenarios.some(({runCount}) => runCount === 0)) return {outcome: 'not-enough'};
+  if (tally.total('runCount') < (minRuns ?? 1)) return {outcome: 'not-enough'};
   if (tally.total('unknownCount') > 0) return {outcome: 'undecided'};
   const inDoubt = entries.flatMap((one) => one.inDoubt).reduce((sum, {count}) => sum + count, 0);
   if (inDoubt === 0) return {outcome: 'passed'};

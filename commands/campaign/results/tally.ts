@@ -1,52 +1,169 @@
-// commands/campaign/results/tally.ts: the totals of the lines of results.jsonl, for a report. Its size does not depend on their number.
-import type {ReportedRun, ReportedScenario} from '../../../reports/campaign-report.ts';
-import type {ResultLine} from '../output/result-line.ts';
-import {keyOfLine} from '../output/result-line.ts';
+// commands/campaign/results/tally.ts: the totals of a campaign by scenario, and its first failed runs. They do not
+// depend on the order in which results arrive, and their size does not grow with the number of runs.
+import type {Availability} from '../../../history/availability.ts';
+import {type Identity, identityOf} from '../../../history/findings/same-failure.ts';
+import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../../../history/left-out.ts';
+import type {ReportedScenario} from '../../../reports/campaign-report.ts';
+import {inOrder} from '../causes/describe.ts';
+import {keyOfLine, type ResultLine} from '../output/result-line.ts';
+import type {SavedRun} from '../output/result-store.ts';
+import type {JobResult} from '../runs/job.ts';
+import {type CampaignSpec, inTurnsOf, scenariosOf} from '../spec.ts';
 
-type Row = {-readonly [Name in keyof ReportedScenario]: ReportedScenario[Name]};
+type Mutable<T> = {-readonly [Name in keyof T]: T[Name]};
 
-const UNDECIDED_MAX = 10;
+/** The sums that results.jsonl does not have. They stay 0 unless add() gets the whole result of each run. */
+interface Statistics extends Availability {
+  /** Runs whose second run had another digest. */
+  readonly mismatchCount: number;
+  readonly simulatedUs: number;
+  readonly operationCount: number;
+  readonly eventCount: number;
+}
+
+/** All runs of one scenario. A run that is accepted later, by an experiment, stays in `violationCount`. */
+export interface ScenarioTotals extends Mutable<ReportedScenario & Statistics> {
+  /** Of all members in all runs, oldest first. */
+  releases: readonly string[];
+  okCount: number;
+  /** The lowest seeds of the accepted runs. */
+  acceptedSeeds: readonly number[];
+}
+
+type Sum = Exclude<keyof ScenarioTotals, 'scenario' | 'releases' | 'acceptedSeeds'>;
+
+/** A run that is neither ok nor accepted. */
+export interface FailedRun {
+  readonly scenario: string;
+  readonly seed: number;
+  /** The one that decides its verdict. */
+  readonly finding: Identity;
+  readonly line: ResultLine;
+  /** Its files, if they were written by this process. */
+  readonly saved: SavedRun | undefined;
+}
+
+/** What `etcdsim run` knows about a run besides its line. */
+export interface RunDetails {
+  readonly result: JobResult;
+  readonly saved?: SavedRun | undefined;
+}
+
+/** The order in which failures are listed. */
+const VERDICTS = ['violation', 'error', 'unknown'] as const;
+/** Failures that are kept for each scenario and verdict; the others are counted. */
+const KEPT_MAX = 100;
 
 export class Tally {
-  /** Accepted runs are among the violations here: experiments can accept a run later. */
-  readonly scenarios = new Map<string, Row>();
-  readonly releases = new Set<string>();
-  readonly reached = new Set<string>();
+  /** How often each mark was reached. Lines omit repetitions, so only whole results give the exact numbers. */
+  readonly marks = new Map<string, number>();
   readonly pairs = new Set<string>();
-  /** The first runs with an error or without a verdict. */
-  readonly undecided: ReportedRun[] = [];
+  private readonly rows: ReadonlyMap<string, ScenarioTotals>;
+  /** Cases that take turns, and are therefore listed only once they have run. */
+  private readonly optional: ReadonlySet<string>;
+  private readonly kept = new Map<string, readonly FailedRun[]>();
+  private readonly leftOutCounts = new Map<LeftOutName, number>();
 
-  private readonly inTurns: ReadonlySet<string>;
-
-  /** Lists these scenarios in this order, also without a run; those that are `inTurns`, from their first run on. */
-  constructor(scenarios: readonly string[], inTurns: readonly string[] = []) {
-    this.inTurns = new Set(inTurns);
-    for (const scenario of scenarios) if (!this.inTurns.has(scenario)) this.list(scenario);
+  constructor(spec: Pick<CampaignSpec, 'targets' | 'shard' | 'limits'>) {
+    this.rows = new Map(scenariosOf(spec).map((scenario) => [scenario, emptyRow(scenario)]));
+    const needsEveryCase = spec.limits.requireAll === true && spec.shard.count === 1;
+    this.optional = new Set(needsEveryCase ? [] : inTurnsOf(spec));
   }
 
-  private list(scenario: string): void {
-    const counts = {runCount: 0, violationCount: 0, acceptedCount: 0, errorCount: 0, unknownCount: 0};
-    this.scenarios.set(scenario, {scenario, ...counts, seconds: 0});
-  }
-
-  add(line: ResultLine): void {
-    const {verdict, seconds, releases = [], reached = [], pairs = [], message, reproduce} = line;
+  add(line: ResultLine, details?: RunDetails): void {
     const {scenario, seed} = keyOfLine(line);
-    if (this.inTurns.has(scenario) && !this.scenarios.has(scenario)) this.list(scenario);
-    const row = this.scenarios.get(scenario);
+    const row = this.rows.get(scenario);
     if (row === undefined) return;
+    const {verdict, releases = []} = line;
     row.runCount++;
-    row.seconds += seconds;
-    for (const release of releases) this.releases.add(release);
-    for (const mark of reached) this.reached.add(mark);
-    for (const pair of pairs) this.pairs.add(pair);
-    if (verdict === 'ok') return;
+    row.seconds += line.seconds;
+    if (releases.some((release) => !row.releases.includes(release)))
+      row.releases = inOrder([...row.releases, ...releases]);
+    for (const mark of line.reached ?? []) increase(this.marks, mark, 1);
+    for (const pair of line.pairs ?? []) this.pairs.add(pair);
+    if (details !== undefined) this.addStatistics(row, details.result);
+    if (line.accepted === true) {
+      row.acceptedCount++;
+      row.acceptedSeeds = [...row.acceptedSeeds, seed].sort((a, b) => a - b).slice(0, KEPT_MAX);
+      return;
+    }
     row[`${verdict}Count`]++;
-    if (verdict !== 'violation' && this.undecided.length < UNDECIDED_MAX)
-      this.undecided.push({scenario, seed, message, command: reproduce});
+    if (verdict === 'ok') return;
+    const finding = line.findings?.[0] ?? identityOf(line as Identity);
+    this.keep({scenario, seed, finding, line, saved: details?.saved});
   }
 
-  total(count: 'runCount' | 'violationCount' | 'errorCount' | 'unknownCount'): number {
-    return [...this.scenarios.values()].reduce((sum, row) => sum + row[count], 0);
+  /** In the order of the campaign, also those that did not run. */
+  get scenarios(): readonly ScenarioTotals[] {
+    return [...this.rows.values()].filter(({scenario, runCount}) => runCount > 0 || !this.optional.has(scenario));
+  }
+
+  total(sum: Sum): number {
+    return this.scenarios.reduce((total, row) => total + row[sum], 0);
+  }
+
+  /** Of all members in all runs, oldest first. */
+  get releases(): readonly string[] {
+    return inOrder(this.scenarios.flatMap(({releases}) => releases));
+  }
+
+  /** Runs that are neither ok nor accepted, also those that are not in `failures`. */
+  get failureCount(): number {
+    return this.total('runCount') - this.total('okCount') - this.total('acceptedCount');
+  }
+
+  /** The first failures by verdict, scenario and seed. */
+  get failures(): readonly FailedRun[] {
+    const scenarios = [...this.rows.keys()];
+    return VERDICTS.flatMap((verdict) => scenarios.flatMap((name) => this.kept.get(`${name} ${verdict}`) ?? []));
+  }
+
+  /** What the runs that are ok do not cover. */
+  get leftOut(): CountedLeftOut[] {
+    const counts = this.leftOutCounts;
+    return leftOutOf(counts.keys()).map((part) => ({...part, runCount: counts.get(part.name) ?? 0}));
+  }
+
+  private addStatistics(row: ScenarioTotals, result: JobResult): void {
+    if (result.otherDigest !== undefined) row.mismatchCount++;
+    row.simulatedUs += result.simulatedUs;
+    row.operationCount += result.operationCount;
+    row.eventCount += result.eventCount;
+    row.leaderChangeCount += result.availability?.leaderChangeCount ?? 0;
+    row.leaderlessUs += result.availability?.leaderlessUs ?? 0;
+    row.rejectedCount += result.availability?.rejectedCount ?? 0;
+    for (const [mark, count] of Object.entries(result.marks)) increase(this.marks, mark, count);
+    for (const pair of result.pairs ?? []) this.pairs.add(pair);
+    if (result.verdict === 'ok') for (const {name} of result.leftOut ?? []) increase(this.leftOutCounts, name, 1);
+  }
+
+  private keep(failure: FailedRun): void {
+    const key = `${failure.scenario} ${failure.line.verdict}`;
+    const all = [...(this.kept.get(key) ?? []), failure];
+    this.kept.set(key, all.sort((a, b) => a.seed - b.seed).slice(0, KEPT_MAX));
   }
 }
+
+function increase<Key>(counts: Map<Key, number>, key: Key, count: number): void {
+  counts.set(key, (counts.get(key) ?? 0) + count);
+}
+
+const emptyRow = (scenario: string): ScenarioTotals => ({
+  scenario,
+  releases: [],
+  runCount: 0,
+  okCount: 0,
+  violationCount: 0,
+  acceptedCount: 0,
+  acceptedSeeds: [],
+  errorCount: 0,
+  unknownCount: 0,
+  mismatchCount: 0,
+  simulatedUs: 0,
+  operationCount: 0,
+  eventCount: 0,
+  leaderChangeCount: 0,
+  leaderlessUs: 0,
+  rejectedCount: 0,
+  seconds: 0,
+});

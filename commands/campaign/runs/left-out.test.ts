@@ -1,4 +1,5 @@
 // An ok says which checks did not apply and which traffic was not sent, in its record and in the summary of a campaign.
+
 import {expect, test} from 'vitest';
 import {must} from '../../../base/assert.ts';
 import {checkHistory} from '../../../checkers/check-history.ts';
@@ -9,7 +10,8 @@ import {loadData} from '../../../library/file/load-case.ts';
 import {runCase} from '../../../library/run/simulate.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {undrawnTraffic} from '../../../scenarios/undrawn.ts';
-import {CampaignSummary} from '../summary.ts';
+import {lineOf} from '../output/result-line.ts';
+import {fakeResults} from '../testing/fake-shards.ts';
 import {runJob} from './job.ts';
 
 function run(release: string, watcherCount: number) {
@@ -31,9 +33,9 @@ test('the record has what this run skipped, and a campaign counts it', async () 
   expect(leftOut).toContainEqual({kind: 'check', name: 'watches'});
   expect(leftOut).toContainEqual({kind: 'traffic', name: 'negative-lease-ids', bugs: ['#12535']});
   expect(recent.leftOut).toEqual([]);
-  const summary = new CampaignSummary(['healthy']);
-  for (const result of [old, old, recent, {...old, verdict: 'unknown' as const}]) summary.add(result);
-  expect(summary.leftOut).toContainEqual({kind: 'check', name: 'watches', runCount: 2});
+  const {tally} = fakeResults(['healthy']);
+  for (const result of [old, old, recent, {...old, verdict: 'unknown' as const}]) tally.add(lineOf(result), {result});
+  expect(tally.leftOut).toContainEqual({kind: 'check', name: 'watches', runCount: 2});
 });
 
 test('plans with steps have no users', () => {

@@ -1,10 +1,11 @@
 // Which pairs of situations a record has, and that campaigns count each once.
+
 import {expect, test} from 'vitest';
 import {noteOf} from '../../../history/notes.ts';
 import type {TimelineEvent} from '../../../history/timeline.ts';
+import {lineOf} from '../output/result-line.ts';
 import {runResultOf} from '../queue/work.ts';
-import {Tally} from '../results/tally.ts';
-import {CampaignSummary} from '../summary.ts';
+import {fakeResults} from '../testing/fake-shards.ts';
 import {runJob} from './job.ts';
 import {pairsOf} from './pairs.ts';
 
@@ -46,12 +47,13 @@ test('run and campaign count the same pairs, also if lines omit those that are s
   const result = await runJob({scenario: 'chain-races', seed: 1, overrides: [], twice: false, wantRecord: false});
   const {pairs: all = []} = result;
   expect(all).toContain('defragmented, then became the leader');
-  const [summary, tally] = [new CampaignSummary(['chain-races']), new Tally(['chain-races'])];
+  const ofRun = fakeResults(['chain-races']).tally;
+  const ofCampaign = fakeResults(['chain-races']).tally;
   const lines = [all.slice(5), all.slice(0, 5)].map((stored) => runResultOf(result, undefined, new Set(stored)).line);
   expect(lines[0]?.pairs).toEqual(all.slice(0, 5));
   for (const line of lines) {
-    tally.add(line);
-    summary.add(result);
+    ofCampaign.add(line);
+    ofRun.add(lineOf(result), {result});
   }
-  expect([summary.pairCount, tally.pairs.size]).toEqual([all.length, all.length]);
+  expect([ofRun.pairs.size, ofCampaign.pairs.size]).toEqual([all.length, all.length]);
 });

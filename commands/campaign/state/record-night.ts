@@ -25,7 +25,7 @@ export function nightOf({file, tally}: NightInput, entries: readonly Entry[]): S
     id: file.spec.id,
     date: file.startedAt.slice(0, 'YYYY-MM-DD'.length),
     runCount: tally.total('runCount'),
-    scenarios: Object.fromEntries([...tally.scenarios].map(([name, {runCount}]) => [name, runCount])),
+    scenarios: Object.fromEntries(tally.scenarios.map(({scenario, runCount}) => [scenario, runCount])),
     causes: Object.fromEntries(found.map((one) => [one.name, runCountOf(groupsOf(one).flatMap(({counts}) => counts))])),
     resolved: entries.filter((one) => !found.includes(one)).map(({name}) => name),
   };

@@ -1,4 +1,5 @@
 // commands/campaign/testing/fake-shards.ts: output folders of campaigns that have made no run, for tests and benchmarks of causes, states and merges.
+
 import {appendFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {makeFolder} from '../../../base/host/write-file.ts';
@@ -10,6 +11,7 @@ import {writeManifest} from '../output/manifest.ts';
 import type {ResultLine} from '../output/result-line.ts';
 import {RESULTS_FILE} from '../output/result-line.ts';
 import {AcceptedFailures} from '../results/accepted-failures.ts';
+import {CampaignResults} from '../results/campaign-results.ts';
 import type {CampaignSpec} from '../spec.ts';
 import {RunOrder} from '../spec.ts';
 import {NO_STATE} from '../state/state.ts';
@@ -73,6 +75,19 @@ export interface FakeShard {
   /** Absent: it had no time for experiments. */
   readonly diagnosis?: Diagnosis;
 }
+
+/** The results of a campaign without a state, in which each of these scenarios must run. */
+export const fakeResults = (scenarios: readonly string[]): CampaignResults =>
+  new CampaignResults({
+    spec: fakeSpec({targets: scenarios.map((scenario) => ({scenario}))}),
+    out: '.',
+    program: 'etcdsim',
+    command: 'etcdsim run',
+    state: NO_STATE,
+    stateFolder: undefined,
+    accepted: new AcceptedFailures(),
+    failOn: 'any',
+  });
 
 export function writeShard(
   out: string,

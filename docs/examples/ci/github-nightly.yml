@@ -69,7 +69,7 @@ jobs:
           pattern: etcdsim-shard-*
           merge-multiple: true
           path: shards
-      - run: npx etcdsim campaign merge shards/* --min-runs "$MIN_RUNS" --state .etcdsim --fail-on new --out report
+      - run: npx etcdsim campaign merge shards/* --min-runs "$MIN_RUNS" --require-all --state .etcdsim --fail-on new --out report
       # Also after a failed night, whose causes the next one must know. A cache cannot be replaced, so each attempt has its own.
       - uses: actions/cache/save@v5
         if: always()

@@ -42,7 +42,7 @@ etcdsim-merge:
   resource_group: etcdsim-state
   timeout: 20m
   script:
-    - npx etcdsim campaign merge shards/* --min-runs "$MIN_RUNS" --state .etcdsim --fail-on new --out report
+    - npx etcdsim campaign merge shards/* --min-runs "$MIN_RUNS" --require-all --state .etcdsim --fail-on new --out report
   # Also after a failed night, whose causes the next one must know.
   cache:
     policy: pull-push

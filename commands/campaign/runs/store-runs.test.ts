@@ -4,14 +4,14 @@ import {existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {junitXml} from '../../reports/campaign/junit.ts';
-import {runCampaign} from './campaign.ts';
-import {ResultStore} from './output/result-store.ts';
-import {runReport} from './run-report.ts';
-import type {Job} from './runs/job.ts';
-import {Stopper} from './stopper.ts';
+import {junitXml} from '../../../reports/campaign/junit.ts';
+import {ResultStore} from '../output/result-store.ts';
+import {Stopper} from '../stopper.ts';
+import {fakeResults} from '../testing/fake-shards.ts';
+import type {Job} from './job.ts';
+import {storeRuns} from './store-runs.ts';
 
-const program = new URL('./testing/fake-worker.ts', import.meta.url);
+const program = new URL('../testing/fake-worker.ts', import.meta.url);
 const reproduce = ({scenario, seed}: {scenario: string; seed: number}) => `etcdsim run ${scenario} --seed ${seed}`;
 
 async function run(runs: readonly (readonly [scenario: string, seed: number])[], out: string) {
@@ -20,17 +20,21 @@ async function run(runs: readonly (readonly [scenario: string, seed: number])[],
   const store = new ResultStore({out, program: 'etcdsim', reproduce, warn: (line) => warnings.push(line)});
   const stopper = new Stopper();
   const jobs = runs.map(([scenario, seed]): Job => ({scenario, seed, overrides: [], twice: false, wantRecord: false}));
-  const outcome = await runCampaign({
-    scenarios: [...new Set(runs.map(([scenario]) => scenario)), 'not-started'],
+  const results = fakeResults([...runs.map(([scenario]) => scenario), 'not-started']);
+  const end = await storeRuns({
     jobs,
     threadCount: 1,
     program,
     stopper,
     store,
-    onResult: () => linesSeen.push(existsSync(store.results) ? linesOf(store.results).length : 0),
+    onResult: (line, details) => {
+      results.add(line, details);
+      linesSeen.push(existsSync(store.results) ? linesOf(store.results).length : 0);
+    },
   });
   stopper.close();
-  return {...outcome, store, warnings, linesSeen};
+  const report = results.report({...end, spec: results.options.spec});
+  return {...end, report, runCount: results.tally.total('runCount'), store, warnings, linesSeen};
 }
 
 const newFolder = () => mkdtempSync(join(tmpdir(), 'etcdsim-'));
@@ -59,6 +63,8 @@ test('each result is saved before the next run starts', async () => {
       folder: 'violation-2',
       digest: '00000000000000ff',
       seconds: 0.25,
+      findings: [{check: 'durability', rule: 'write-lost-at-end', message: 'write 2 was lost'}],
+      eventCount: expect.any(Number),
     },
     expect.objectContaining({run: 'throws/3', verdict: 'error', message: 'TypeError: not a function'}),
   ]);
@@ -69,8 +75,8 @@ test('each result is saved before the next run starts', async () => {
 });
 
 test('a scenario without a run is no pass, although all runs are ok', async () => {
-  const {summary, verdict} = await run([['ok', 1]], newFolder());
-  expect([summary.verdict, verdict]).toEqual(['ok', 'unknown']);
+  const {report} = await run([['ok', 1]], newFolder());
+  expect(report.outcome).toBe('not-enough');
 });
 
 test('results are appended; a line that a crash cut off does not damage the next one', async () => {
@@ -83,7 +89,7 @@ test('results are appended; a line that a crash cut off does not damage the next
 test('if nothing can be written, there is one warning, and each finding as text', async () => {
   const file = join(newFolder(), 'file');
   writeFileSync(file, '');
-  const {summary, warnings} = await run(
+  const {report, runCount, warnings} = await run(
     [
       ['violation', 1],
       ['ok', 2],
@@ -96,7 +102,7 @@ test('if nothing can be written, there is one warning, and each finding as text'
     'not saved: violation/1 violation: write 1 was lost',
     'not saved: violation/3 violation: write 3 was lost',
   ]);
-  expect([summary.verdict, summary.runCount]).toEqual(['violation', 3]);
+  expect([report.outcome, runCount]).toEqual(['failed', 3]);
 });
 
 test('records stop at a total size; the lines continue', () => {
@@ -109,12 +115,12 @@ test('records stop at a total size; the lines continue', () => {
     record: 'x'.repeat(1_000),
     ...statistics,
   } as const;
-  const saved = [1, 2, 3].map((seed) => store.save({...found, seed})?.record !== undefined);
+  const saved = [1, 2, 3].map((seed) => store.save({...found, seed}).saved?.record !== undefined);
   expect([saved, store.omittedCount, linesOf(store.results).length]).toEqual([[true, true, false], 1, 3]);
 });
 
 test('input that does not fit a seed ends the campaign and keeps the results', async () => {
-  const {summary, invalid, stoppedBy} = await run(
+  const {report, runCount, invalid, stoppedBy} = await run(
     [
       ['ok', 1],
       ['invalid', 2],
@@ -122,11 +128,12 @@ test('input that does not fit a seed ends the campaign and keeps the results', a
     ],
     newFolder(),
   );
-  expect([summary.runCount, invalid?.message, stoppedBy]).toEqual([1, 'invalid seed 2: no such fault', undefined]);
+  expect(report.outcome).toBe('interrupted');
+  expect([runCount, invalid?.message, stoppedBy]).toEqual([1, 'invalid seed 2: no such fault', undefined]);
 });
 
 test('JUnit: failures, errors and scenarios without a run', async () => {
-  const {summary} = await run(
+  const {report} = await run(
     [
       ['violation', 1],
       ['ok', 2],
@@ -134,9 +141,11 @@ test('JUnit: failures, errors and scenarios without a run', async () => {
     ],
     newFolder(),
   );
-  const xml = junitXml(runReport(summary, {command: 'etcdsim run', out: '.', reproduce, isInterrupted: false}));
+  const xml = junitXml(report);
   expect(xml).toContain('<testsuite name="violation" tests="14" failures="1" errors="0" skipped="0" time="0.250">');
-  expect(xml).toMatch(/<failure type="durability" [^<]*\nwrite 1 was lost\netcdsim run violation --seed 1<\/failure>/);
+  expect(xml).toMatch(
+    /<failure type="durability" [^<]*\nwrite 1 was lost\netcdsim explain violation-1\/run.json\netcdsim run violation --seed 1<\/failure>/,
+  );
   expect(xml).toMatch(/<testsuite name="throws" tests="14" failures="0" errors="1" skipped="0" time="\d+\.\d{3}">/);
   expect(xml).toContain('>seed 3: TypeError: not a function\netcdsim run throws --seed 3</error>');
   expect(xml).toContain('<testsuite name="ok" tests="14" failures="0" errors="0" skipped="0" time="0.250">');
@@ -147,16 +156,18 @@ test('200 failures with a record of 1 MB each fit into a heap of 100 MB', () => 
   const out = newFolder();
   const place = (file: string) => JSON.stringify(new URL(file, import.meta.url));
   const script = `
-    const {runCampaign} = await import(${place('./campaign.ts')});
-    const {ResultStore} = await import(${place('./output/result-store.ts')});
-    const {Stopper} = await import(${place('./stopper.ts')});
+    const {storeRuns} = await import(${place('./store-runs.ts')});
+    const {fakeResults} = await import(${place('../testing/fake-shards.ts')});
+    const {ResultStore} = await import(${place('../output/result-store.ts')});
+    const {Stopper} = await import(${place('../stopper.ts')});
     const jobs = Array.from({length: 200}, (_, seed) => ({scenario: 'violation', seed, overrides: []}));
     const store = new ResultStore({out: ${JSON.stringify(out)}, program: 'etcdsim', reproduce: () => '', warn: console.log});
-    const program = new URL(${place('./testing/fake-worker.ts')});
+    const program = new URL(${place('../testing/fake-worker.ts')});
     const stopper = new Stopper();
-    const {summary} = await runCampaign({scenarios: ['violation'], jobs, threadCount: 2, stopper, store, program});
+    const results = fakeResults(['violation']);
+    await storeRuns({jobs, threadCount: 2, stopper, store, program, onResult: (line, run) => results.add(line, run)});
     stopper.close();
-    console.log(summary.failureCount);`;
+    console.log(results.tally.failureCount);`;
   const file = join(out, 'campaign.mjs');
   writeFileSync(file, script);
   const options = ['--disable-warning=ExperimentalWarning', '--max-old-space-size=100'];
