@@ -2,6 +2,8 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import type {Command} from 'commander';
+import {VERBS} from '../../commands/serve/control/language.ts';
+import {FAULT_KINDS} from '../../library/run/faults.ts';
 import {libraryEntries} from './library.ts';
 import type {Entry, Sections} from './list.ts';
 
@@ -12,6 +14,10 @@ export function declaredIn(root: string, program: Command, plants: readonly {rea
   return new Map([
     ['commands', commandEntries(program, program.name())],
     ['deliberate defects', plants.map(({name}): Entry => ['--plant', name])],
+    [
+      'commands of a served cluster',
+      [...Object.keys(VERBS), ...Object.keys(FAULT_KINDS)].map((verb): Entry => ['verbs', verb]),
+    ],
     ...SCHEMAS.map((name) => [`schema of ${name}`, schemaEntries(join(root, `docs/${name}.schema.json`))] as const),
     ['library', libraryEntries(join(root, 'index.ts'))],
   ]);

@@ -5,7 +5,7 @@ import {PLANTS} from '../../cluster/plants.ts';
 import {ROOT} from '../source-files.ts';
 import {commandEntries, declaredIn} from './declared.ts';
 import {ADVICE, missingEntries, readList} from './list.ts';
-import {fieldsOf, PROBES, REAL_PROBES} from './outputs.ts';
+import {fieldsOf, PROBES, REAL_PROBES, titlesOf} from './outputs.ts';
 
 const promised = readList();
 const declared = declaredIn(ROOT, makeProgram(), PLANTS);
@@ -15,7 +15,7 @@ test('nothing that a release declared was removed', () => {
 });
 
 test('every section of the list is checked', () => {
-  const probed = [...PROBES, ...REAL_PROBES].map(({line, file}) => (file ? `${file}, after ${line}` : line));
+  const probed = [...PROBES, ...REAL_PROBES].flatMap(titlesOf);
   const checked = ['accepted values', ...declared.keys(), ...probed];
   expect([...promised.keys()].filter((title) => !checked.includes(title))).toEqual([]);
   for (const title of declared.keys()) expect(promised.get(title)?.length, title).toBeGreaterThan(0);

@@ -6,6 +6,7 @@ import {join, resolve} from 'node:path';
 import {parseArgs} from 'node:util';
 import {EXIT_ERROR, EXIT_INPUT} from '../../cli/exit-code.ts';
 import {makeProgram} from '../../cli/program.ts';
+import {withoutUserCommand} from '../../cli/serve-program.ts';
 import {PLANTS} from '../../cluster/plants.ts';
 import {caseOf} from '../../commands/campaign/shipped-cases.ts';
 import {ROOT} from '../source-files.ts';
@@ -24,7 +25,7 @@ async function etcdsim(given: readonly string[]): Promise<string> {
   const parts: unknown[] = [];
   process.stdout.write = (part) => parts.push(part) > 0;
   try {
-    await makeProgram().parseAsync(args, {from: 'user'});
+    await makeProgram().parseAsync(withoutUserCommand(['node', 'etcdsim', ...args]));
   } catch (cause) {
     throw new Error(`etcdsim ${given.join(' ')}: failed`, {cause});
   } finally {

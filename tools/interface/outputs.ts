@@ -9,14 +9,15 @@ export type Etcdsim = (args: readonly string[]) => Promise<string>;
 export interface Probe {
   /** The arguments, separated by spaces. They are also the title of the section. */
   readonly line: string;
-  /** The last line of this file is the document, in place of the output. */
-  readonly file?: string;
+  /** Files that the command writes, each with a section of its own. Of a .jsonl file, the last line is the document. */
+  readonly files?: readonly string[];
   /** The values of this field, in a list, are names that users type. */
   readonly names?: string;
 }
 
 const lines = (...all: readonly string[]): Probe[] => all.map((line) => ({line}));
 const HISTORIES = ['fresh', 'promoted-learner', 'replaced-member', 'restored', 'forced-new', 'came-from:3.4.23'];
+const SHARD = 'campaign BUG --release 3.5.16 --seeds 1..2 --json --shard';
 const UPGRADE = 'upgrade --from 3.5.16 --use plain --json';
 
 /** In order: later ones read what earlier ones wrote. */
@@ -34,8 +35,8 @@ export const PROBES: readonly Probe[] = [
     'run --plan plan.json --seeds 1..2 --digests --json',
     'run healthy --seeds 1..2 --for 1s --members 1 --guided --json',
   ),
-  {line: 'run --plan plan.json --seeds 1..2 --out many', file: 'many/results.jsonl'},
-  {line: 'run BUG --release 3.5.16 --seeds 1..2 --no-explain --out failed', file: 'failed/results.jsonl'},
+  {line: 'run --plan plan.json --seeds 1..2 --out many', files: ['many/results.jsonl']},
+  {line: 'run BUG --release 3.5.16 --seeds 1..2 --no-explain --out failed', files: ['failed/results.jsonl']},
   ...lines(
     'replay one/healthy-1/run.json --json',
     'check one/healthy-1/run.json --format etcdsim --model etcd --json',
@@ -55,7 +56,16 @@ export const PROBES: readonly Probe[] = [
     `${UPGRADE} --to 3.5.33 --members 1 --history fresh --by in-place --plan`,
     `${UPGRADE} --to 3.6.4 --members 3 --history promoted-learner`,
     'upgrade --from 3.5.16 --to 3.5.33 --data-dir data --json',
+    `${SHARD} 1/2 --out shard-1`,
+    `${SHARD} 2/2 --out shard-2`,
   ),
+  {
+    line: 'campaign merge shard-1 shard-2 --min-runs 2 --out merged --json',
+    files: ['merged/results.jsonl', 'merged/campaign.json'],
+  },
+  // The state has the cause of the merge, which this release resolves.
+  {line: 'campaign BUG --release 3.7.0 --seeds 1..1 --time 5m --out night --json', files: ['night/results.jsonl']},
+  {line: 'serve --members 1 --release 3.5.16 --json -- node ask-api.mjs', files: ['api.json']},
 ];
 
 /** `ETCD/` is the folder with real releases. They follow PROBES. */
@@ -74,16 +84,38 @@ const NOT_ENTERED = new Set(
   ),
 );
 
+/** The titles of the sections that a probe fills with fields. */
+export const titlesOf = ({line, files = []}: Probe): string[] => [
+  ...(line.includes('--json') ? [line] : []),
+  ...files.map((file) => `${file}, after ${line}`),
+];
+
 /** The entries of one probe. */
-export async function outputOf({line, file, names}: Probe, etcdsim: Etcdsim): Promise<Sections> {
+export async function outputOf(probe: Probe, etcdsim: Etcdsim): Promise<Sections> {
+  const {line, files = [], names} = probe;
   const printed = await etcdsim(line.split(' '));
-  if (file === undefined && !line.includes('--json')) return new Map([['accepted values', [['etcdsim', line]]]]);
-  const document = JSON.parse(
-    file === undefined ? printed : (readFileSync(file, 'utf8').trim().split('\n').at(-1) ?? ''),
-  );
-  const values =
-    names === undefined ? [] : document.map((one: Record<string, string>) => [`values of ${names}`, one[names]]);
-  return new Map([[file === undefined ? line : `${file}, after ${line}`, [...fieldsOf(document, '$', ''), ...values]]]);
+  const documents = [...(line.includes('--json') ? [printedDocument(printed)] : []), ...files.map(documentIn)];
+  if (documents.length === 0) return new Map([['accepted values', [['etcdsim', line]]]]);
+  const values: Entry[] =
+    names === undefined
+      ? []
+      : JSON.parse(printed).map((one: Record<string, string>) => [`values of ${names}`, one[names]]);
+  return new Map(titlesOf(probe).map((title, at) => [title, [...fieldsOf(documents[at], '$', ''), ...values]]));
+}
+
+/** `serve` prints several documents, one in each line. They become the fields of one, named by their `kind`. */
+function printedDocument(text: string): unknown {
+  if (!text.includes('}\n{')) return JSON.parse(text);
+  const documents: {readonly kind: string}[] = text
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  return Object.fromEntries(documents.map((one) => [one.kind, one]));
+}
+
+function documentIn(file: string): unknown {
+  const text = readFileSync(file, 'utf8').trim();
+  return JSON.parse(file.endsWith('.jsonl') ? text.slice(text.lastIndexOf('\n') + 1) : text);
 }
 
 /** null says nothing about the type that a field has otherwise, so it is no entry. */
