@@ -1,10 +1,11 @@
-// reports/rule-titles.ts: the rules whose failures have another title than their check (guarantees.ts).
+// reports/rule-titles.ts: the rules whose failures have another title than their check (history/findings/checks.ts).
 
+import type {CheckName} from '../history/findings/checks.ts';
 import type {RuleName} from '../history/findings/rules.ts';
 
-/** Failures of one check that users name differently; `guaranteed` if the rule of the check is about the opposite failure. */
+/** `guaranteed` is given if the guarantee of the check is about the opposite failure. */
 export const BY_RULE: readonly (readonly [
-  check: string,
+  check: CheckName,
   rules: readonly RuleName[],
   title: string,
   guaranteed?: string,
@@ -12,18 +13,18 @@ export const BY_RULE: readonly (readonly [
   [
     'space',
     ['put-beyond-quota'],
-    'A put was accepted beyond the quota',
+    'A put was accepted *beyond the quota*',
     'a member rejects puts when its database has reached its quota',
   ],
   ['alarm', ['write-during-alarm', 'lease-during-alarm'], 'A request was accepted in spite of the alarm NOSPACE'],
-  ['compaction', ['read-rejected-as-compacted'], 'A read was rejected for a compaction that had not happened'],
+  ['compaction', ['read-rejected-as-compacted'], 'A read was *rejected* for a compaction that had not happened'],
   [
     'rejections',
     ['wrong-request-accepted', 'future-read-accepted'],
-    'A wrong request succeeded',
+    'A *wrong request* succeeded',
     'a request that the API forbids is rejected',
   ],
-  ['rejections', ['right-request-rejected', 'read-rejected-as-future'], 'A correct request was rejected'],
+  ['rejections', ['right-request-rejected', 'read-rejected-as-future'], 'A correct request was *rejected*'],
   [
     'lease',
     ['expired-lease-renewed', 'revoked-lease-renewed', 'revoked-lease-listed', 'key-attached-to-revoked-lease'],
@@ -34,14 +35,14 @@ export const BY_RULE: readonly (readonly [
   [
     'lock',
     ['elected-out-of-turn', 'proclaimed-without-leading', 'wrong-election-leader'],
-    'An election had a wrong leader',
+    'An election had a *wrong leader*',
     'the oldest candidate whose lease is alive leads an election',
   ],
   ['watch-compaction', ['compaction-not-reported', 'compaction-skipped'], 'A compaction was not reported to a watch'],
-  ['panic', ['store-unreadable'], 'A member cannot read its own keys', 'a member serves the keys that it has stored'],
-  ['linearizability', ['revision-of-two-writes'], 'Two writes received the same revision'],
-  ['linearizability', ['stale-read'], 'A read returned old data'],
-  ['linearizability', ['lease-keys-deleted-early'], 'A lease ended too early'],
+  ['panic', ['store-unreadable'], 'A member *cannot read* its own keys', 'a member serves the keys that it has stored'],
+  ['linearizability', ['revision-of-two-writes'], 'Two writes received the *same revision*'],
+  ['linearizability', ['stale-read'], 'A read returned *old data*'],
+  ['linearizability', ['lease-keys-deleted-early'], 'A lease ended *too early*'],
   ['linearizability', ['revision-without-write'], 'The store changed without a request'],
   ['durability', ['revision-without-write'], 'The store changed without a request'],
   [
@@ -54,15 +55,15 @@ export const BY_RULE: readonly (readonly [
       'compact-rejected-as-future',
       'compact-rejected-as-compacted',
     ],
-    'A compaction was answered in a wrong way',
+    'A compaction was answered in a *wrong way*',
   ],
-  ['lease', ['lease-expired-late'], 'A lease expired too late'],
+  ['lease', ['lease-expired-late'], 'A lease expired *too late*'],
   ['v2-api', ['v2-event-omitted', 'v2-event-too-old', 'v2-events-not-kept'], 'A watch of the v2 API omitted an event'],
   ['v2-api', ['migration-lost-key', 'migration-wrong-value'], 'etcdctl migrate did not copy a key of the v2 API'],
-  ['permission', ['denied-despite-permission'], 'A user was rejected although its roles allow the request'],
+  ['permission', ['denied-despite-permission'], 'A user was *rejected* although its roles allow the request'],
   [
     'permission',
     ['access-without-permission', 'call-without-permission'],
-    'A user received or changed data without permission',
+    'A user received or changed data *without permission*',
   ],
 ];

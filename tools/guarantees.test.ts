@@ -1,14 +1,16 @@
 // Every check has a title, a rule and a source for users, and no two rules have one name.
+
 import {expect, test} from 'vitest';
+import {ETCD_CHECKS} from '../history/findings/checks.ts';
 import {RULES} from '../history/findings/rules.ts';
-import {GUARANTEES, guaranteeOf} from '../reports/guarantees.ts';
+import {guaranteeOf} from '../reports/guarantees.ts';
 import {sourceFiles} from './source-files.ts';
 
-test('reports/guarantees.ts describes each check that can find a violation', () => {
+test('each check that can find a violation names a guarantee of etcd', () => {
   const checks = new Set(Object.values(RULES).flatMap(({check, kind}) => (kind === 'violation' ? [check] : [])));
   expect(checks.size).toBeGreaterThan(40);
   // A record without findings names no guarantee.
-  expect([...checks].filter((check) => !(check in GUARANTEES))).toEqual(['verdict']);
+  expect([...checks].filter((check) => !(check in ETCD_CHECKS))).toEqual(['verdict']);
 });
 
 test('no table of rules replaces a rule of another one', async () => {
@@ -33,3 +35,10 @@ test('opposite failures of one check have titles of their own', () => {
   ])
     expect(titleOf(one)).not.toBe(titleOf(opposite));
 });
+
+test.each(['watch-of-another-version', 'constructor'])(
+  'the unknown check %s of a stored record has a title',
+  (check) => {
+    expect(guaranteeOf({check, rule: 'unrecognized'})).toMatchObject({title: 'A check failed', emphasis: 'failed'});
+  },
+);

@@ -15,6 +15,7 @@ import type {
   MembershipSource,
 } from '../../history/cluster-log.ts';
 import {differingCopies} from '../../history/cluster-log.ts';
+import type {CheckName} from '../../history/findings/checks.ts';
 import {
   describeCopy,
   type ListDifference,
@@ -25,7 +26,7 @@ import {type Finding, finding} from '../../history/findings/finding.ts';
 
 /** A difference without harm: it went away, or no release reads it. */
 export interface MemberListNote {
-  readonly check: string;
+  readonly check: CheckName | 'unread-backend' | 'unread-v2store';
   readonly atUs: number;
   readonly member: string;
   readonly text: string;
@@ -74,7 +75,7 @@ interface RunFacts {
 
 type Difference =
   | {readonly harms: 'at-once' | 'if-it-stays'; readonly found: Finding}
-  | {readonly harms: 'nobody'; readonly found: Pick<Finding, 'check' | 'message'>};
+  | {readonly harms: 'nobody'; readonly found: Pick<MemberListNote, 'check'> & Pick<Finding, 'message'>};
 
 function* differencesIn(snapshot: MemberSnapshot, {published, readers}: RunFacts): Generator<Difference> {
   const {member, release, atUs, members, membersReadFrom, raft} = snapshot;

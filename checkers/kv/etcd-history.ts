@@ -6,6 +6,7 @@
 // One sweep checks the first three together: a final state is a read of all keys after everything else, and a serializable read has a
 // place in the order, but no lower bound in time. Only if that fails, sweeps over less find out which guarantee is broken.
 
+import type {CheckName} from '../../history/findings/checks.ts';
 import {type Finding, finding, findingOf} from '../../history/findings/finding.ts';
 import type {LostWrites, SweepRule} from '../../history/findings/rules/order.ts';
 import {type KeyValue, type KvStep, type Operation, revisionOf} from '../../history/operation.ts';
@@ -156,7 +157,7 @@ export function lostWrites(
 }
 
 function toFinding(
-  check: string,
+  check: CheckName,
   result: Exclude<SweepResult, {readonly kind: 'ok'}>,
   operations: readonly Operation[],
   final?: FinalState,

@@ -2,10 +2,10 @@
 // simulated release, and a later release can replace it; every other failure is recognized by its signature.
 
 import type {BugAct} from '../../history/acts.ts';
+import {checkNamed, rankOf} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isAlike, isWrongData, symptomOf} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {guaranteeOf} from '../../reports/guarantees.ts';
 import type {Certainty} from '../../reports/story.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan.ts';
@@ -72,27 +72,9 @@ export interface Diagnosis {
 /** Ends a search for a cause whose time is over. */
 class TimeIsUp extends Error {}
 
-/** Wrong data first, then other failures that clients notice. */
-const RANKS: Readonly<Record<string, number>> = {
-  durability: 0,
-  panic: 2,
-  'member-death': 3,
-  liveness: 3,
-  'cluster-life': 3,
-  // What the code of a case noticed; the checks say more.
-  expectation: 3.5,
-};
-
-/** A broken rule that only members notice. */
-const HIDDEN = 4;
-
-/** From 0, wrong data, to HIDDEN. */
-const severityOf = (finding: Finding): number =>
-  guaranteeOf(finding).isForClients ? (RANKS[finding.check] ?? 1) : HIDDEN;
-
 /** The finding that users care about most: wrong data, then a cluster that does not serve them, then a broken rule between members. */
 export function mainFinding({findings}: Pick<RunRecord, 'findings'>): Finding | undefined {
-  return findings.filter(({kind}) => kind === 'violation').toSorted((a, b) => severityOf(a) - severityOf(b))[0];
+  return findings.filter(({kind}) => kind === 'violation').toSorted((a, b) => rankOf(a.check) - rankOf(b.check))[0];
 }
 
 /** The finding of a run that has the symptom of `like`, whatever else went wrong in it. */
@@ -288,7 +270,7 @@ function sameBeforeOf(run: FailedRun): IsSameBefore | undefined {
 
 /** Is it about a user, or does an error of etcd speak of one? */
 export const isAboutUsers = ({check, user, error = ''}: Finding): boolean =>
-  user !== undefined || ['permission', 'login', 'auth-answers'].includes(check) || /\b(user|auth)\b/.test(error);
+  user !== undefined || checkNamed(check).topic === 'auth' || /\b(user|auth)\b/.test(error);
 
 /** Did only members notice it? */
-export const isHidden = (finding: Finding): boolean => severityOf(finding) === HIDDEN;
+export const isHidden = (finding: Finding): boolean => checkNamed(finding.check).harm === 'hidden';

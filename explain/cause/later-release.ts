@@ -2,6 +2,7 @@
 // first, then the later minors; then the first release without the failure, and the change of the ledger that is enough alone.
 // Another release moves all random draws. So it passes only with as many seeds as give twelve failures on the release that failed.
 
+import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {minorOf, versionOf} from '../../server-core/release/release.ts';
@@ -28,12 +29,10 @@ export function endingIn(like: Finding, found: Result, needs: readonly string[])
   if (findingLike(like, found) !== undefined) return 'fails';
   // What is found in the history afterwards has not cut the run short.
   const isCut = ({kind, check, atEvent}: Finding): boolean =>
-    kind === 'error' || (kind === 'violation' && (atEvent !== undefined || ENDING_CHECKS.includes(check)));
+    kind === 'error' || (kind === 'violation' && (atEvent !== undefined || checkNamed(check).endsRun === true));
   if (found.findings.some(isCut)) return 'open';
   return needs.every((one) => found.reached.includes(one)) ? 'passes' : 'misses';
 }
-
-const ENDING_CHECKS = ['cluster-life', 'expectation'];
 
 /** A failed run of a plan or a case. Variation 0 is the run itself; the others have other seeds. */
 export interface Repeatable {

@@ -7,15 +7,15 @@ import {upgradeRecord} from '../../reports/testing/upgrade-record.ts';
 import {needsText} from './needs.ts';
 
 const upgraded = upgradeRecord();
-const EXIT = 'A member exited on its own';
+const EXIT = {namesReleases: false};
 
 test.each([
   [EXIT, true, ' in an upgrade from 3.5.19 to 3.6.14 if a member was replaced'],
-  ['etcd 3.6.14 does not start on the data of 3.5.19', true, ' if a member was replaced'],
+  [{namesReleases: true}, true, ' if a member was replaced'],
   // Some of the steps may have nothing to do with the failure.
   [EXIT, false, ''],
-])('%s, needed steps: %s', (title, steps, expected) => {
-  expect(needsText(title, upgraded, {flags: {}, steps})).toBe(expected);
+])('%o, needed steps: %s', (title, steps, expected) => {
+  expect(needsText(upgraded, {flags: {}, steps}, title)).toBe(expected);
 });
 
 test('a downgrade, and the most particular step', () => {
@@ -24,12 +24,12 @@ test('a downgrade, and the most particular step', () => {
   const record = recordOf({
     timeline: [start(0, '3.6.14'), ...steps, start(9, '3.5.33')],
   });
-  expect(needsText(EXIT, record, {flags: {}, steps: true})).toBe(
+  expect(needsText(record, {flags: {}, steps: true}, EXIT)).toBe(
     ' in a downgrade from 3.6.14 to 3.5.33 if a member joined as a learner',
   );
 });
 
 test('flags of all members, and those of one minor', () => {
   const flags = {'snapshot-count': '10', '3.6:max-learners': '2'};
-  expect(needsText(EXIT, recordOf(), {flags, steps: true})).toBe(' with --snapshot-count=10 and --max-learners=2');
+  expect(needsText(recordOf(), {flags, steps: true}, EXIT)).toBe(' with --snapshot-count=10 and --max-learners=2');
 });

@@ -27,14 +27,14 @@ export interface Needed {
  * Follows the title of a failure: ' with --snapshot-count=10', ' in an upgrade from 3.5.19 to 3.6.14 if a member joined as a learner'; '' if it needs
  * nothing particular.
  */
-export function needsText(title: string, record: RunRecord, {flags, steps}: Needed): string {
+export function needsText(record: RunRecord, {flags, steps}: Needed, title: {readonly namesReleases: boolean}): string {
   const given = Object.entries(flags).map(([name, value]) => `--${name.replace(/^[\d.]+:/, '')}=${value}`);
   const withFlags = given.length === 0 ? '' : ` with ${listed(given)}`;
   const releases = new Set(record.timeline.flatMap((event) => (event.kind === 'start' ? [event.release ?? ''] : [])));
   if (releases.size < 2 || !steps) return withFlags;
   const taken = operatorSteps(record).map(({step}) => step.kind);
   const past = PASTS.find(([kinds]) => taken.some((kind) => kinds.includes(kind)))?.[1];
-  const change = title.includes(' the data of ') ? '' : ` in ${changeText([...releases])}`;
+  const change = title.namesReleases ? '' : ` in ${changeText([...releases])}`;
   return `${withFlags}${change}${past === undefined ? '' : ` if ${PAST_CONDITIONS[past]}`}`;
 }
 

@@ -1,5 +1,6 @@
 // explain/cause/reach.ts: did a run get to the place of a failure? A release that lacks the service or the failpoint passes, but has fixed nothing.
 
+import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -8,14 +9,6 @@ import type {RunRecord} from '../../history/run-record.ts';
 export interface Result extends Pick<RunRecord, 'findings'> {
   readonly reached: readonly string[];
 }
-
-/** The services that a finding is about, by its check. */
-const SERVICES: readonly (readonly [checks: RegExp, service: string])[] = [
-  [/^v2-api$/, 'V2'],
-  [/^watch-/, 'Watch'],
-  [/^lease$/, 'Lease'],
-  [/^(permission|login|auth-answers)$/, 'Auth'],
-];
 
 const FAILPOINT = 'a failpoint';
 
@@ -38,6 +31,6 @@ export function resultOf({findings, calls = [], watches = [], timeline}: RunReco
 
 /** What the failed run has reached, as far as its failure depends on it. */
 export function needsOf({check}: Finding, record: RunRecord): string[] {
-  const needed = [FAILPOINT, ...SERVICES.flatMap(([checks, service]) => (checks.test(check) ? [service] : []))];
+  const needed = [FAILPOINT, checkNamed(check).service];
   return resultOf(record).reached.filter((one) => needed.includes(one));
 }

@@ -1,6 +1,6 @@
 // explain/shrink/harm.ts: a broken rule of raft means little to a user. The small run continues until a client notices something: a lost write, a
 // stale read, a member that exited.
-import type {Finding} from '../../history/findings/finding.ts';
+import {checkNamed} from '../../history/findings/checks.ts';
 import {NO_WEIGHTS} from '../../scenarios/draw.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import type {Diagnosis, FailedRun} from '../cause/failure.ts';
@@ -26,7 +26,7 @@ const AFTER_US = 1_000_000;
 const LATER_EVENTS = 5_000;
 
 /** Members that exit or a cluster that does not recover are bad, but wrong data is worse. */
-const UNAVAILABLE: ReadonlySet<Finding['check']> = new Set(['panic', 'member-death', 'liveness', 'cluster-life']);
+const isUnavailable = (check: string): boolean => ['exit', 'outage'].includes(checkNamed(check).harm);
 
 const seedsTo = (last: number): number[] => Array.from({length: last}, (_, at) => at + 1);
 
@@ -43,9 +43,8 @@ export function findHarm(
   let found: FailedRun | undefined;
   for (const next of harmfulRuns(run, [...harmfulPlans(run, original)], hasTime)) {
     // An exit next to wrong data would stay in the small case, and has no part in its story.
-    const isWorst = !next.record.findings.some(({kind, check}) => kind === 'violation' && UNAVAILABLE.has(check));
-    const isBetter =
-      found === undefined || (UNAVAILABLE.has(found.finding.check) && !UNAVAILABLE.has(next.finding.check));
+    const isWorst = !next.record.findings.some(({kind, check}) => kind === 'violation' && isUnavailable(check));
+    const isBetter = found === undefined || (isUnavailable(found.finding.check) && !isUnavailable(next.finding.check));
     if (!(isWorst || isBetter) || !hasSameCause(next, failure)) continue;
     if (isWorst) return next;
     found = next;

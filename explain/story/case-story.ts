@@ -63,7 +63,10 @@ export function caseStory(given: CaseToExplain): Story | undefined {
       // The flags of a case are a part of it, and no run was made without them.
       needed: {flags: {}, steps: isMinimal && finding.check !== 'expectation' && !isRestored},
       command,
-      title: finding.check === 'expectation' ? `The case "${caseTitle(original)}" failed` : undefined,
+      title:
+        finding.check === 'expectation'
+          ? {title: `The case "${caseTitle(original)}" failed`, emphasis: 'failed'}
+          : undefined,
       original: sizeOf(original),
       small: {
         ...sizeOf(small),

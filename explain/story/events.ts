@@ -1,6 +1,7 @@
 // explain/story/events.ts: the three to nine events of a run that explain its failure. causality/ makes events of everything that happened, and
 // follows back what the finding depends on. Nothing is invented: each sentence is filled in from this run.
 
+import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -118,7 +119,7 @@ const START_US = 500_000;
 
 /** The title for a member that exits soon after its binary was replaced; undefined: none did. */
 export function startFailure(record: RunRecord, {check}: Finding): string | undefined {
-  if (check !== 'panic' && check !== 'member-death') return undefined;
+  if (checkNamed(check).topic !== 'exit') return undefined;
   const {timeline} = record;
   for (const event of timeline) {
     if (event.kind !== 'stop' || event.how !== 'panic') continue;
@@ -128,7 +129,7 @@ export function startFailure(record: RunRecord, {check}: Finding): string | unde
     const [last, before] = [starts.at(-1), starts.at(-2)];
     if (last?.kind !== 'start' || before?.kind !== 'start' || last.release === before.release) continue;
     if (event.atUs - last.atUs < START_US)
-      return `etcd ${last.release} does not start on the data of ${before.release}`;
+      return `etcd ${last.release} *does not start* on the data of ${before.release}`;
   }
   return undefined;
 }

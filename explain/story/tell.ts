@@ -1,7 +1,7 @@
 // explain/story/tell.ts: makes the document of a failure (reports/story.ts) from the run that shows it.
 
 import type {RunRecord} from '../../history/run-record.ts';
-import {guaranteeOf} from '../../reports/guarantees.ts';
+import {guaranteeOf, type Headline, headline} from '../../reports/guarantees.ts';
 import type {Cause, Story, Text} from '../../reports/story.ts';
 import type {Needed} from '../cause/needs.ts';
 import {needsText} from '../cause/needs.ts';
@@ -12,17 +12,13 @@ import {pictureOf} from './picture.ts';
 import {sayingOf} from './saying.ts';
 import type {Seen} from './seen.ts';
 
-/** The part of a title that says what is wrong. */
-const BAD_WORDS =
-  /does not start|did not work|exited on its own|lost|old data|same revision|missed an event|without permission|contradict each other|did not recover|different \w+|rejected|wrong \w+|twice|too early|too late|in parts|cannot read|beyond the quota|damaged|went back|ignored|failed$/;
-
 /** What the run alone does not say. */
 export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' | 'original' | 'small'> {
   readonly originalRun: RunRecord;
   /** The command that makes the original run again. */
   readonly command: string;
   /** In place of the title that the check gives. */
-  readonly title?: string | undefined;
+  readonly title?: Headline | undefined;
   /** Becomes a part of the title. */
   readonly needed: Needed;
 }
@@ -34,13 +30,14 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
   const events = eventsOf({...found, bugIds: changesOf(rest.cause)});
   const guarantee = guaranteeOf(finding);
   const failedStart = startFailure(record, finding);
-  const title = given ?? failedStart ?? oldDataTitle(seen) ?? guarantee.title;
+  const ofRun = failedStart ?? oldDataTitle(seen);
+  const {title, emphasis} = given ?? (ofRun === undefined ? guarantee : headline(ofRun));
   const {rule, source} = failedStart === undefined ? guarantee : UPGRADE;
   const {scenario, seed, releases, codeVersion, digest} = originalRun;
   return {
     ...rest,
-    title: `${title}${needsText(title, record, needed)}`,
-    emphasis: BAD_WORDS.exec(title)?.[0],
+    title: `${title}${needsText(record, needed, {namesReleases: given === undefined && failedStart !== undefined})}`,
+    emphasis,
     why: whyOf(rest.cause, found),
     run: {scenario, seed, releases, command, codeVersion, digest},
     events,
@@ -63,7 +60,7 @@ const UPGRADE = {
 /** Undefined: the finding is not about a read that misses the last write. */
 function oldDataTitle({record, finding: {check, operations = []}}: Seen): string | undefined {
   const isOld = record.operations.some((one) => one.id === operations[0] && isOutdated(one, record));
-  return check === 'linearizability' && isOld ? 'A read returned old data' : undefined;
+  return check === 'linearizability' && isOld ? 'A read returned *old data*' : undefined;
 }
 
 /** A lost write is explained as one, whichever check noticed it. */

@@ -1,4 +1,5 @@
 // history/findings/finding.ts: what a check reports: a rule and its fields. The sentence is made from them, and only people read it.
+import type {CheckName} from './checks.ts';
 import type {ExcuseName} from './excuses.ts';
 import type {Evidence, FindingKind, Rule, Subject} from './rule.ts';
 import {type FactsOf, RULES, type RuleName} from './rules.ts';
@@ -6,7 +7,7 @@ import {sentenceOf} from './sentence.ts';
 
 export interface Finding extends Subject, Evidence {
   readonly rule: RuleName;
-  readonly check: string;
+  readonly check: CheckName;
   readonly kind: FindingKind;
   readonly message: string;
   /** For watches and permissions: what went wrong, without who, where and when. Only people read it. */

@@ -1,4 +1,5 @@
 // history/findings/rule.ts: what a rule is: one way in which a check can fail, with the facts that show it and the sentence for them.
+import type {CheckName} from './checks.ts';
 
 /** What a finding is about. Code reads these fields and the name of the rule, never the sentence. */
 export interface Subject {
@@ -44,8 +45,7 @@ export interface Evidence {
 export type FindingKind = 'violation' | 'unknown' | 'error';
 
 export interface Rule<Facts> {
-  /** The name of the check, kebab-case: 'linearizability', 'election-safety', 'durability', … Users' files name it. */
-  readonly check: string;
+  readonly check: CheckName;
   readonly kind: FindingKind;
   /** One sentence for the user: what was expected, what was observed, where. */
   readonly say: (facts: Facts) => string;
@@ -55,7 +55,7 @@ export interface Rule<Facts> {
 
 /** `say` names the facts that a check must give. Those of Subject and Evidence are kept in the finding; the others are only for the sentence. */
 export const rule = <Facts>(
-  check: string,
+  check: CheckName,
   say: (facts: Facts) => string,
   kind: FindingKind = 'violation',
 ): Rule<Facts> => ({

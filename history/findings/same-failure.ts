@@ -1,6 +1,7 @@
 // history/findings/same-failure.ts: when two findings are the same failure. Both levels read the rule and a few fields, and no sentence of ours.
 // - signature: the same failure with other members, numbers, keys and times. It groups runs, and is what an accept file lists.
 // - symptom: also the same if clients send other requests, as they do in a run that is shrunk or has a fix.
+import {checkNamed} from './checks.ts';
 import type {Finding} from './finding.ts';
 import type {RuleName} from './rules.ts';
 
@@ -61,14 +62,11 @@ export function signatureOf(finding: Identity): string {
 export const isExit = ({rule, error}: Identity): boolean =>
   rule === 'member-exited' || (rule === 'case-failed' && error !== undefined);
 
-/** Which of these checks notices wrong data depends on what clients happen to send next. */
-const DATA_CHECKS = new Set(['durability', 'linearizability', 'revision-monotonic', 'serializable-read']);
-
-/** Did a client receive wrong data from the KV service? */
-export const isWrongData = ({check}: Pick<Finding, 'check'>): boolean => DATA_CHECKS.has(check);
-
-/** The name of these checks says little, so each of their rules is a symptom. */
-const BROAD_CHECKS = new Set(['panic', 'member-death', 'cluster-life', 'audit', 'expectation', 'v2-api']);
+/** Did a client receive wrong data from the KV service? Which check notices it depends on what clients send next. */
+export function isWrongData({check}: Pick<Finding, 'check'>): boolean {
+  const {harm} = checkNamed(check);
+  return harm === 'lost-write' || harm === 'wrong-data';
+}
 
 /** Rules that are a symptom together, apart from the other rules of their check. */
 const SYMPTOMS: Readonly<Record<string, readonly RuleName[]>> = {
@@ -93,12 +91,12 @@ export function symptomOf(finding: Identity): string {
   if (named !== undefined) return named[0];
   if (isWrongData(finding)) return 'wrong data';
   // A plan with fewer steps can show the same failure in another one.
-  if (BROAD_CHECKS.has(check)) return signatureOf({...finding, step: undefined, excuse: undefined});
+  if (checkNamed(check).isBroad) return signatureOf({...finding, step: undefined, excuse: undefined});
   return joined(check, watch === undefined ? undefined : 'watch', /^\D*/.exec(error)?.[0]);
 }
 
 /** Has `other` the symptom of `like`? What the record of another version does not say about `like` can be anything. */
 export function isAlike(like: Identity, other: Identity): boolean {
-  if (like.rule === 'unrecognized' && BROAD_CHECKS.has(like.check)) return like.check === other.check;
+  if (like.rule === 'unrecognized' && checkNamed(like.check).isBroad) return like.check === other.check;
   return symptomOf(like) === symptomOf(like.expectation === undefined ? {...other, expectation: undefined} : other);
 }

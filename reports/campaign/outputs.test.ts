@@ -1,10 +1,11 @@
 // The outputs of a campaign say the same, keep their names and limits, and leave users' text as text.
+
 import {spawnSync} from 'node:child_process';
 import {marked} from 'marked';
 import {SaxesParser} from 'saxes';
 import {describe, expect, test} from 'vitest';
 import {printable} from '../../base/printable.ts';
-import {GUARANTEES} from '../guarantees.ts';
+import {ETCD_CHECKS} from '../../history/findings/checks.ts';
 import {shellWord} from '../reproduce.ts';
 import {annotationLines} from './annotations.ts';
 import {junitXml} from './junit.ts';
@@ -132,10 +133,10 @@ describe('JUnit', () => {
   });
 
   test('every check has its test', () => {
-    const checks = Object.keys(GUARANTEES);
+    const checks = Object.keys(ETCD_CHECKS);
     expect(checks.filter((check) => testOf(check) === OTHER_TEST)).toEqual(['checker-disagreement']);
     const ofRaft = checks.filter((check) => testOf(check).endsWith('raft'));
-    expect(ofRaft.filter((check) => !/raft/i.test(GUARANTEES[check].source))).toEqual([]);
+    expect(ofRaft.filter((check) => !/raft/i.test(ETCD_CHECKS[check].source))).toEqual([]);
   });
 });
 

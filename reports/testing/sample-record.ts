@@ -317,7 +317,7 @@ function plantStaleRead(operations: Operation[], random: Random): Finding[] {
       operations: writer === undefined ? [] : [writer.id],
     },
     {
-      check: 'serializable-reads',
+      check: 'serializable-read',
       rule: 'revisions-not-decided',
       kind: 'unknown',
       message: 'the budget ran out before every serializable read was placed',

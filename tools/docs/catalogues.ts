@@ -1,13 +1,14 @@
 // tools/docs/catalogues.ts: tables and counts of what the code lists: scenarios, checks, deliberate defects, known bugs, changes of etcd.
+
 import {readdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {PLANTS} from '../../cluster/plants.ts';
+import {ETCD_CHECKS} from '../../history/findings/checks.ts';
 import type {Case} from '../../library/api/case.ts';
 import {loadCases} from '../../library/file/load-case.ts';
 import {describeReleases, releasesIn} from '../../library/file/release-range.ts';
 import {releasesFor} from '../../library/run/define-case.ts';
-import {GUARANTEES} from '../../reports/guarantees.ts';
 import {ALL_SCENARIOS, KNOWN_PROBLEMS, SCENARIOS} from '../../scenarios/catalog.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
@@ -52,7 +53,7 @@ export async function catalogueSections(): Promise<Sections> {
       ]),
     ),
     'scenario-count': ALL_SCENARIOS.length,
-    'check-count': Object.keys(GUARANTEES).length,
+    'check-count': Object.keys(ETCD_CHECKS).length,
     'known-bug-count': bugs.length,
     'shown-bug-count': bugs.filter((bug) => bug.case !== undefined).length,
     'change-count': changes.length,
@@ -84,9 +85,9 @@ const scenarioTable = (scenarios: readonly Scenario[]): string[] =>
 const checkTable = (isForClients: boolean): string[] =>
   tableOf(
     ['check', 'what etcd guarantees', 'source'],
-    Object.entries(GUARANTEES)
-      .filter(([, guarantee]) => guarantee.isForClients === isForClients)
-      .map(([name, {rule, source}]) => [code(name), plain(rule), plain(source)]),
+    Object.entries(ETCD_CHECKS)
+      .filter(([, {harm}]) => (harm !== 'hidden') === isForClients)
+      .map(([name, {guarantee, source}]) => [code(name), plain(guarantee), plain(source)]),
   );
 
 const releasesOf = ({releases, isOpen, isByDesign}: KnownBug): string =>

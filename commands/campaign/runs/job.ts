@@ -173,7 +173,12 @@ export function decidingFinding({verdict, findings}: Pick<JobResult, 'verdict' |
 /** Which failure that finding is, to group runs. */
 export function decidingIdentity(result: Pick<JobResult, 'verdict' | 'findings'>): Identity {
   const first = result.findings.find(({kind}) => kind === result.verdict);
-  return identityOf({rule: 'verdict-without-finding', ...first, ...decidingFinding(result)});
+  return identityOf({
+    rule: 'verdict-without-finding',
+    check: 'verdict',
+    ...first,
+    message: decidingFinding(result).message,
+  });
 }
 
 /** One run of a scenario or of a case. */

@@ -1,15 +1,17 @@
 // explain/story/causality/differences.ts: the event after which a member first held something else than the same entries gave before, as far as the finding
 // depends on that. Differences that have healed, or are in another part of the state, are omitted: some releases have them by design.
+
 import {describeBytes} from '../../../base/byte-string.ts';
 import type {Difference, MemberChange} from '../../../cluster/evidence/change-recording.ts';
 import type {Aspects, HeldPart, Unequal} from '../../../cluster/evidence/held-things.ts';
+import type {Topic} from '../../../history/findings/checks/check.ts';
 import {listed} from '../../../reports/format.ts';
 import {strong} from '../../../reports/story.ts';
 import type {Seen} from '../seen.ts';
 import {meaningOf} from './entry-meaning.ts';
 import {DIRECT, FAR, type Happening, need, Thing} from './happening.ts';
 import {isInRange} from './phrases.ts';
-import type {Subject, Topic} from './subject.ts';
+import type {Subject} from './subject.ts';
 
 /** The events to blame, each with its differences; the one that matters most is first. */
 export type Blamed = ReadonlyMap<MemberChange, readonly Difference[]>;

@@ -1,5 +1,7 @@
 // explain/story/causality/failure.ts: where the way back begins: the finding as an event, and what each part of its subject depends on.
+
 import {SECOND_US} from '../../../base/time-units.ts';
+import {checkNamed} from '../../../history/findings/checks.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
 import {strong, type Text} from '../../../reports/story.ts';
 import {clientName, type Seen} from '../seen.ts';
@@ -23,12 +25,6 @@ import {logsText} from './raft.ts';
 import type {Subject} from './subject.ts';
 
 const MESSAGE_SIZE_MAX = 320;
-/** Checks that find a wrong message. */
-const ABOUT_MESSAGES = ['vote-granted', 'one-vote-per-term', 'term-monotonic', 'vote-for-newer-log'];
-/** Checks of raft that are about who leads. The others are about the log. */
-const ABOUT_ELECTIONS = /vote|^term-|^campaign-|^election-|^leader-(stays|timer|without|completeness)/;
-/** Checks whose finding depends on what several members have in their logs. */
-const ABOUT_LOGS = /^commit-|^log-matching|^leader-completeness|^state-machine-safety/;
 
 /** What the check found. */
 export function findingHappening(seen: Seen, subject: Subject): Happening {
@@ -40,7 +36,7 @@ export function findingHappening(seen: Seen, subject: Subject): Happening {
 /** The state against which a reader can judge the finding. */
 function heldText(seen: Seen, {topic, users: [user], members: [member], ranges, call}: Subject, atUs: number): string {
   const {check} = seen.finding;
-  const logs = ABOUT_LOGS.test(check) ? logsText(seen, atUs) : '';
+  const logs = checkNamed(check).dependsOn?.includes('logs') ? logsText(seen, atUs) : '';
   if (logs !== '') return `Logs: ${logs}`;
   // Without keys, only a call that needs the role root is about a permission.
   const isPermission = ranges.length > 0 || (call !== undefined && !/^(Lease\/|Auth\/Authenticate)/.test(call.method));
@@ -60,7 +56,7 @@ function foundEvent(seen: Seen, subject: Subject): Happening {
       text,
       isBad: true,
       touches: ['failure'],
-      ...(ABOUT_MESSAGES.includes(check) ? {messages: 'sent'} : {}),
+      ...(checkNamed(check).dependsOn?.includes('message') ? {messages: 'sent'} : {}),
     });
   const own = members[0] ?? record.members[0] ?? '';
   if (rule === 'write-lost-by-member')
@@ -147,8 +143,10 @@ function dataNeeds({finding}: Seen, subject: Subject, entries: readonly AppliedE
   const needs = revision === undefined ? [] : [need(DIRECT, Thing.revision(revision), answered)];
   const fromUs = watch?.openedUs;
   const readsPast = operations.some(({request}) => request.kind === 'range' && (request.revision ?? 0) > 0);
-  if (readsPast || topic === 'watch' || /compaction|^hash-/.test(check))
-    needs.push(need(readsPast || check.includes('compaction') ? DIRECT : FAR, 'compaction'));
+  const showsCompaction = checkNamed(check).shows.includes('compaction');
+  // A compaction changes hashes, but is seldom the reason why they differ between members.
+  if (readsPast || (showsCompaction && topic !== 'state')) needs.push(need(DIRECT, 'compaction'));
+  else if (showsCompaction || topic === 'watch') needs.push(need(FAR, 'compaction'));
   const written = entries.flatMap(({change}) =>
     change.changed.filter(({part}) => part === 'key').map(({name}) => name),
   );
@@ -245,7 +243,7 @@ function raftNeeds(seen: Seen, {topic, members: [member], untilUs}: Subject): Ne
     need(FAR, Thing.files(member)),
   ];
   const leads = state?.role === 'leader';
-  if (ABOUT_ELECTIONS.test(check)) {
+  if (checkNamed(check).dependsOn?.includes('elections')) {
     const since = seen.record.timeline.find((one) => one.kind === 'role' && one.term === state?.term)?.atUs;
     const own = leads ? Thing.support(member) : Thing.vote(member);
     const elected: Thing[] = ['new leader', 'first leader'];
@@ -256,7 +254,7 @@ function raftNeeds(seen: Seen, {topic, members: [member], untilUs}: Subject): Ne
       need(NEAR, elected, {count: 2}),
     ];
   }
-  const index = check.startsWith('commit-') ? state?.commitIndex : undefined;
+  const index = checkNamed(check).dependsOn?.includes('commit') ? state?.commitIndex : undefined;
   return [
     ...common,
     ...(index === undefined ? [] : [need(DIRECT, Thing.append(index))]),

@@ -1,6 +1,8 @@
 // explain/story/causality/raft.ts: elections, the way of an entry to the disks, and how a read gets its read index.
+
 import {groupBy} from '../../../base/group-by.ts';
 import type {HeldState, SentMessage} from '../../../cluster/evidence/step-recording.ts';
+import {checkNamed} from '../../../history/findings/checks.ts';
 import {isReadOnly, type Operation} from '../../../history/operation.ts';
 import {duration, listed} from '../../../reports/format.ts';
 import {strong, type Text} from '../../../reports/story.ts';
@@ -113,7 +115,7 @@ export function breakingMessage({steps, finding}: Seen, {topic, members: [lane]}
   const isOfRaft = topic === 'raft' || (topic === 'exit' && RAFT_PANIC.test(error));
   if (!isOfRaft || lane === undefined || atUs === undefined) return [];
   // The answer to a read is judged when it leaves, which is a little after its step.
-  const withinUs = check.startsWith('read-') ? ANSWERED_WITHIN_US : 0;
+  const withinUs = checkNamed(check).dependsOn?.includes('read') ? ANSWERED_WITHIN_US : 0;
   const message = steps.messages.findLast(
     ({to, receivedUs = -1}) => receivedUs <= atUs && receivedUs >= atUs - withinUs && steps.nameOf(to) === lane,
   );

@@ -1,7 +1,9 @@
 // explain/story/causality/subject.ts: what a finding is about: its requests, members, keys, leases and users. It is taken from the fields of the finding, and
 // from the request that was answered at its time.
+
 import {type LoggedCall, TOKEN_OWNER} from '../../../history/call-log.ts';
-import {RAFT_RULES} from '../../../history/findings/rules/raft.ts';
+import type {Topic} from '../../../history/findings/checks/check.ts';
+import {checkNamed} from '../../../history/findings/checks.ts';
 import {isExit, isWrongData} from '../../../history/findings/same-failure.ts';
 import type {Operation} from '../../../history/operation.ts';
 import type {WatchLog} from '../../../history/watch-log.ts';
@@ -10,9 +12,6 @@ import {endOf, type Seen} from '../seen.ts';
 import {auditedWatch} from './audit-streams.ts';
 import {tokenOwner} from './permissions.ts';
 import {type KeyRange, leasesOf, memberOf, rangesOf} from './phrases.ts';
-
-/** The part of etcd whose state the finding depends on. */
-export type Topic = 'data' | 'watch' | 'lease' | 'auth' | 'space' | 'state' | 'raft' | 'exit' | 'cluster' | 'other';
 
 export interface Subject {
   readonly topic: Topic;
@@ -35,23 +34,10 @@ const OPERATIONS_MAX = 3;
 /** An auditor judges a response as soon as it has it. */
 const JUDGED_WITHIN_US = 20_000;
 
-const TOPICS: readonly (readonly [Topic, RegExp])[] = [
-  ['state', /^(state-agreement|rebuilt-state|hash-|snapshot)/],
-  ['watch', /^watch-/],
-  ['lease', /^(lease|lock)$/],
-  ['auth', /^(permission|login|auth-answers)$/],
-  ['space', /^(alarm|space)$/],
-  ['data', /^(compaction|rejections|serializable-read)$/],
-  ['exit', /^(panic|member-death)$/],
-  ['cluster', /^(member|raft-membership|cluster-version|version-|storage-|schema-|downgrade-)/],
-];
-
 function topicOf({finding}: Seen, call: LoggedCall | undefined): Topic {
-  const named = TOPICS.find(([, checks]) => checks.test(finding.check))?.[0];
-  if (named !== undefined) return named;
+  const {topic} = checkNamed(finding.check);
+  if (topic !== 'other') return topic;
   if (isExit(finding)) return 'exit';
-  if (finding.rule in RAFT_RULES) return 'raft';
-  if (isWrongData(finding)) return 'data';
   if (finding.lease !== undefined || call?.method.startsWith('Lease/')) return 'lease';
   return call?.method.startsWith('Auth/') ? 'auth' : 'other';
 }

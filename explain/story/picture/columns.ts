@@ -4,13 +4,14 @@ import {describeBytes} from '../../../base/byte-string.ts';
 import type {HeldLease, HeldParts} from '../../../cluster/evidence/held-things.ts';
 import type {HeldState} from '../../../cluster/evidence/step-recording.ts';
 import type {MemberList} from '../../../history/cluster-log.ts';
+import type {ShownState} from '../../../history/findings/checks/check.ts';
 import {describeKeys} from '../../../reports/describe.ts';
 import {listed, shortSeconds} from '../../../reports/format.ts';
 import {describeMemberList} from '../../../reports/member-view.ts';
 import {rangesOf, shortId} from '../causality/phrases.ts';
 import {subjectOf} from '../causality/subject.ts';
 import {type Seen, shortValue} from '../seen.ts';
-import {type Topic, topicsOf, topicsOfCall} from './topics.ts';
+import {topicsOf, topicsOfCall} from './topics.ts';
 
 /** All that one member holds at one time. */
 export interface Held {
@@ -54,7 +55,7 @@ const ofParts =
 const endText = (endUs: number, atUs: number): string =>
   `${endUs <= atUs ? 'expired' : 'expires'} at ${shortSeconds(Math.max(0, endUs))}`;
 
-const COLUMNS: Readonly<Record<Topic, (seen: Seen) => Column[]>> = {
+const COLUMNS: Readonly<Record<ShownState, (seen: Seen) => Column[]>> = {
   logs: () => [],
   keys: keyColumns,
   compaction: () => [
@@ -90,7 +91,7 @@ export function columnsOf(
   const ofCall = seen.finding.check === 'audit' ? topicsOfCall(subjectOf(seen).call?.method) : [];
   const topics = [named, ofCall].find(({length}) => length > 0) ?? topicsOfRun(seen, atFailure);
   // A compaction decides which events a watch can still get.
-  const related: Topic[] = seen.finding.watch !== undefined && topics.includes('keys') ? ['compaction'] : [];
+  const related: ShownState[] = seen.finding.watch !== undefined && topics.includes('keys') ? ['compaction'] : [];
   const columns = [...new Set([...topics, ...related])].flatMap((topic) => COLUMNS[topic](seen));
   // Nothing is red unless the finding itself is about it.
   const isNamed = named.length > 0 || seen.finding.check === 'state-agreement';
@@ -101,15 +102,15 @@ export function columnsOf(
 }
 
 /** For a finding that names no state: that in which members differ; or else what the run has used. */
-function topicsOfRun(seen: Seen, atFailure: readonly Held[]): Topic[] {
-  const differing = (Object.keys(COLUMNS) as Topic[]).filter((topic) =>
+function topicsOfRun(seen: Seen, atFailure: readonly Held[]): ShownState[] {
+  const differing = (Object.keys(COLUMNS) as ShownState[]).filter((topic) =>
     COLUMNS[topic](seen).some(({lines, isReplicated, wrong}) => {
       const texts = new Set(atFailure.map((held) => lines(held).join()));
       return (isReplicated === true && texts.size > 1) || atFailure.some((held) => (wrong?.(held).length ?? 0) > 0);
     }),
   );
   const {parts} = seen.steps;
-  const used: Topic[] = [
+  const used: ShownState[] = [
     ...(parts.some(({alarms}) => alarms.length > 0) ? (['alarms'] as const) : []),
     ...(parts.some(({leases}) => leases?.length !== 0) ? (['leases'] as const) : []),
     ...(parts.some(({isAuthEnabled}) => isAuthEnabled) ? (['auth'] as const) : []),

@@ -1,61 +1,75 @@
-// explain/story/picture/topics.ts: which state of the members a finding is about. It is read from the finding's rule, check and fields, and from etcd's own error.
+// explain/story/picture/topics.ts: which state of the members a finding is about. Its check says most; its rule, its fields
+// and etcd's own error can add to that.
 
+import type {ShownState} from '../../../history/findings/checks/check.ts';
+import {checkNamed} from '../../../history/findings/checks.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
-import {RAFT_RULES} from '../../../history/findings/rules/raft.ts';
-import {isWrongData} from '../../../history/findings/same-failure.ts';
-
-export type Topic = 'logs' | 'keys' | 'compaction' | 'leases' | 'auth' | 'alarms' | 'members' | 'versions';
+import type {RuleName} from '../../../history/findings/rules.ts';
+import type {OperatorStepKind} from '../../../history/operator-step.ts';
 
 interface Signs {
-  /** Names of checks and rules, and kinds of steps. */
-  readonly names: RegExp;
+  /** Of checks whose rules are about different things. */
+  readonly rules?: readonly RuleName[];
+  readonly steps?: readonly OperatorStepKind[];
+  readonly field?: 'key' | 'lease' | 'user';
   /** What etcd says in errors and when it exits. */
   readonly errors: RegExp;
-  readonly has?: (finding: Finding) => boolean;
 }
 
-/** One response is wrong for the keys that all members agree on. */
-const isMisfit = ({check, rule}: Finding): boolean => check === 'linearizability' && rule === 'response-does-not-fit';
-
-const SIGNS: Readonly<Record<Topic, Signs>> = {
-  logs: {
-    names: /^(durability|revision-reuse|no-leader|members-not-idle)$/,
-    errors: /raft|\bwal\b|tocommit|index|snapshot|entr(y|ies)/i,
-    has: (finding) =>
-      (isWrongData(finding) && !isMisfit(finding)) ||
-      (finding.rule in RAFT_RULES && finding.check !== 'state-agreement'),
-  },
+const SIGNS: Readonly<Record<ShownState, Signs>> = {
+  logs: {rules: ['no-leader', 'members-not-idle'], errors: /raft|\bwal\b|tocommit|index|snapshot|entr(y|ies)/i},
   keys: {
-    names: /^(watch-|revision-|hash-|migration-|compaction$|snapshot$)/,
+    rules: ['migration-lost-key', 'migration-wrong-value'],
+    field: 'key',
     errors: /mvcc: (?!database space)|revision/i,
-    has: (finding) => isWrongData(finding) || finding.key !== undefined,
   },
-  compaction: {names: /compact|^hash-/, errors: /compact/i},
-  leases: {names: /^(lease|lock)$/, errors: /\blease/i, has: ({lease}) => lease !== undefined},
-  auth: {
-    names: /^(permission|login|auth-answers)$/,
-    errors: /auth|permission denied|\buser\b|token/i,
-    has: ({user}) => user !== undefined,
+  compaction: {steps: ['compact'], errors: /compact/i},
+  leases: {field: 'lease', errors: /\blease/i},
+  auth: {field: 'user', errors: /auth|permission denied|\buser\b|token/i},
+  alarms: {
+    rules: ['no-corrupt-alarm', 'alarm-before-upgrade'],
+    steps: ['wait-corrupt-alarm', 'raise-alarm', 'disarm-alarms'],
+    errors: /space exceeded|corrupt cluster|alarm/i,
   },
-  alarms: {names: /alarm|^space$/, errors: /space exceeded|corrupt cluster|alarm/i},
   members: {
-    names:
-      /membership|member-attributes|other-members|unlisted|lists?-(differ|outdated)|only-member|^(add|promote|remove|replace-member|update-peer-url)$/,
+    rules: [
+      'other-members',
+      'other-members-too-long',
+      'lists-differ',
+      'list-outdated',
+      'member-unlisted',
+      'added-member-unlisted',
+      'not-the-only-member',
+    ],
+    steps: ['add', 'promote', 'remove', 'replace-member', 'update-peer-url'],
     errors: /member(ship| count| not found| has)|learner|peer ?url|cluster id|removed/i,
   },
-  versions: {names: /version|downgrade|schema|storage-progress/, errors: /version|downgrade|schema/i},
+  versions: {
+    rules: ['other-cluster-version', 'other-storage-version', 'other-version-too-long', 'no-downgrade-enabled'],
+    steps: ['downgrade', 'wait-downgrade-ready'],
+    errors: /version|downgrade|schema/i,
+  },
 };
 
 /** Empty: the finding does not say, as for an assertion of a case. */
-export function topicsOf(finding: Finding): Topic[] {
-  const {check, rule, step = '', error = ''} = finding;
-  return (Object.keys(SIGNS) as Topic[]).filter((topic) => {
-    const {names, errors, has} = SIGNS[topic];
-    return [check, rule, step].some((name) => names.test(name)) || errors.test(error) || has?.(finding) === true;
+export function topicsOf(finding: Finding): ShownState[] {
+  const {check, rule, step, error = ''} = finding;
+  // One response is wrong for keys that all members agree on, so their logs explain nothing.
+  const isMisfit = check === 'linearizability' && rule === 'response-does-not-fit';
+  const ofCheck: readonly ShownState[] = isMisfit ? ['keys'] : checkNamed(check).shows;
+  return (Object.keys(SIGNS) as ShownState[]).filter((state) => {
+    const {rules = [], steps = [], field, errors} = SIGNS[state];
+    return (
+      ofCheck.includes(state) ||
+      rules.includes(rule) ||
+      steps.some((kind) => kind === step) ||
+      (field !== undefined && finding[field] !== undefined) ||
+      errors.test(error)
+    );
   });
 }
 
-const SERVICES: readonly (readonly [methods: RegExp, topic: Topic])[] = [
+const SERVICES: readonly (readonly [methods: RegExp, topic: ShownState])[] = [
   [/^Cluster\//, 'members'],
   [/^(Lease|Lock|Election)\//, 'leases'],
   [/^Auth\//, 'auth'],
@@ -64,5 +78,5 @@ const SERVICES: readonly (readonly [methods: RegExp, topic: Topic])[] = [
 ];
 
 /** What a call is about, for a finding that has only its response. */
-export const topicsOfCall = (method = ''): Topic[] =>
+export const topicsOfCall = (method = ''): ShownState[] =>
   SERVICES.flatMap(([methods, topic]) => (methods.test(method) ? [topic] : []));

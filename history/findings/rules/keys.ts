@@ -1,9 +1,11 @@
 // history/findings/rules/keys.ts: the rules for requests that etcd must reject, and for compactions.
+
 import type {Operation} from '../../operation.ts';
+import type {CheckName} from '../checks.ts';
 import {nameOperation} from '../describe-operation.ts';
 import {type Names, type Numbers, rule} from '../rule.ts';
 
-const ofOperation = <Facts>(check: string, say: (facts: Facts) => string) =>
+const ofOperation = <Facts>(check: CheckName, say: (facts: Facts) => string) =>
   rule(check, (facts: Facts & {readonly operation: Operation}) => `${nameOperation(facts.operation)} ${say(facts)}`);
 
 const ofCompact = <Facts>(say: (facts: Facts) => string) =>

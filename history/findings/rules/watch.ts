@@ -1,6 +1,8 @@
 // history/findings/rules/watch.ts: the rules for watches. The check of each is `watch-` and the guarantee that it belongs to.
+
 import type {KeyValue, Operation} from '../../operation.ts';
 import type {WatchLog, WatchLogEvent} from '../../watch-log.ts';
+import type {CheckName} from '../checks.ts';
 import {describePairDifference} from '../describe-difference.ts';
 import {describeOperation} from '../describe-operation.ts';
 import {describeEvent, describePlace, describeTime, describeWatch, type Stream} from '../describe-watch.ts';
@@ -23,7 +25,7 @@ type Missed = One & {readonly by: WatchLog | undefined};
 /** The part of a response that has its highest revision: an event, the revision of a compaction, or else the header. */
 type Received = Numbers<'revision'> & Names<'kind'> & {readonly part: WatchLogEvent | 'compaction' | 'header'};
 
-const ofWatch = <Facts>(check: string, brief: (facts: Facts) => string): Rule<Facts & OfWatch> => ({
+const ofWatch = <Facts>(check: CheckName, brief: (facts: Facts) => string): Rule<Facts & OfWatch> => ({
   ...rule(check, (facts: Facts & OfWatch) => {
     const {log, attempt, atUs, more = 0} = facts;
     const place = attempt === undefined ? '' : describePlace(attempt);
@@ -32,7 +34,7 @@ const ofWatch = <Facts>(check: string, brief: (facts: Facts) => string): Rule<Fa
   brief,
 });
 
-const ofEvent = <Facts>(check: string, why: (facts: Facts) => string) =>
+const ofEvent = <Facts>(check: CheckName, why: (facts: Facts) => string) =>
   ofWatch(check, (facts: Facts & One) => `received ${describeEvent(facts.event)}, ${why(facts)}`);
 
 const notified = (revision: number): string => `received a progress notification at revision ${revision}`;

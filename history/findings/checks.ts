@@ -1,0 +1,50 @@
+// history/findings/checks.ts: the one table of checks. Code that treats checks differently reads a column of it, and
+// never guesses from a name. Records and users' accept lists contain the names, so a released name never changes.
+import {type Check, checksWith, type Harm} from './checks/check.ts';
+import {CLIENT_CHECKS} from './checks/clients.ts';
+import {CLUSTER_CHECKS} from './checks/cluster.ts';
+import {RAFT_CHECKS} from './checks/raft.ts';
+
+/** The checks that judge etcd. */
+export const ETCD_CHECKS = {...RAFT_CHECKS, ...CLUSTER_CHECKS, ...CLIENT_CHECKS};
+
+const NO_GUARANTEE: Check = checksWith({
+  topic: 'other',
+  needs: 'clients',
+  harm: 'wrong-answer',
+  group: 'other',
+  shows: [],
+})('A check *failed*', 'see the message of the check', 'this version of etcdsim');
+
+const CHECKS = {
+  ...ETCD_CHECKS,
+  // These say why a run has no verdict about etcd, or repeat the verdict of another program.
+  simulator: NO_GUARANTEE,
+  determinism: NO_GUARANTEE,
+  'recorded-failure': NO_GUARANTEE,
+  'run-size': NO_GUARANTEE,
+  'not-simulated': NO_GUARANTEE,
+  'missing-server': NO_GUARANTEE,
+  'missing-client': NO_GUARANTEE,
+  verdict: NO_GUARANTEE,
+};
+
+export type CheckName = keyof typeof CHECKS;
+
+/** Takes any name, because a record of another version can have checks that this version lacks. */
+export const checkNamed = (name: string): Check =>
+  Object.hasOwn(CHECKS, name) ? CHECKS[name as CheckName] : NO_GUARANTEE;
+
+const RANKS: Readonly<Record<Harm, number>> = {
+  'lost-write': 0,
+  'wrong-data': 1,
+  'wrong-answer': 1,
+  exit: 2,
+  outage: 3,
+  // The general checks say more than an assertion of a case about the same failure.
+  assertion: 4,
+  hidden: 5,
+};
+
+/** Users care most about the findings with the lowest rank. */
+export const rankOf = (name: string): number => RANKS[checkNamed(name).harm];

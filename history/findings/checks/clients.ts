@@ -1,0 +1,174 @@
+// history/findings/checks/clients.ts: the checks of what clients receive.
+import {checksWith} from './check.ts';
+
+const KV = 'etcd documentation, "KV API guarantees"';
+const WATCH = 'etcd documentation, "Watch API guarantees"';
+const ROLES = 'etcd documentation, "Role-based access control"';
+
+const ANSWER = {needs: 'clients', harm: 'wrong-answer'} as const;
+
+const data = checksWith({...ANSWER, topic: 'data', harm: 'wrong-data', group: 'consistency', shows: ['logs', 'keys']});
+const watch = checksWith({...ANSWER, topic: 'watch', group: 'watches', shows: ['keys'], service: 'Watch'});
+const lease = checksWith({...ANSWER, topic: 'lease', group: 'leases', shows: ['leases']});
+const auth = checksWith({...ANSWER, topic: 'auth', group: 'permissions', shows: ['auth'], service: 'Auth'});
+const space = checksWith({...ANSWER, topic: 'space', group: 'api', shows: ['alarms']});
+const other = checksWith({...ANSWER, topic: 'other', group: 'other', shows: []});
+
+export const CLIENT_CHECKS = {
+  durability: data('An acknowledged write was *lost*', 'a write that was acknowledged is never lost', KV, {
+    harm: 'lost-write',
+    group: 'durability',
+  }),
+  'v2-api': other(
+    'A client of the v2 API received old or *wrong data*',
+    'writes and quorum reads of the v2 API are linearizable, and a watch omits no event that is still kept',
+    'etcd 2 documentation, "etcd API"',
+    {group: 'consistency', service: 'V2', isBroad: true},
+  ),
+  linearizability: data(
+    'Responses to clients *contradict each other*',
+    'each request takes effect at one moment between request and response',
+    KV,
+  ),
+  'serializable-read': data(
+    'A serializable read returned data that never existed',
+    'a serializable read returns the data of some revision',
+    KV,
+  ),
+  'revision-monotonic': data('The revision *went back*', 'the revision that one member reports never decreases', KV),
+  'revision-reuse': other(
+    'A restored cluster used revisions again',
+    'with --bump-revision, a restored cluster uses higher revisions than the old one',
+    'etcd documentation, "Disaster recovery"',
+    {group: 'consistency', shows: ['logs', 'keys']},
+  ),
+  expectation: other(
+    'The case received something else than it expects',
+    'what the case expects',
+    'the code of the case',
+    {harm: 'assertion', group: 'case', isBroad: true, endsRun: true},
+  ),
+  'checker-disagreement': other(
+    'Two checks disagree about the history',
+    'a history is correct or it is not',
+    'checkers/linearizable',
+  ),
+  compaction: data(
+    'A read *ignored* a compaction',
+    'revisions below the compacted one are rejected, and no others',
+    'etcd documentation, "History compaction"',
+    {needs: 'inside', harm: 'wrong-answer', shows: ['keys', 'compaction']},
+  ),
+  alarm: space(
+    'Requests were *rejected* without an alarm, or accepted in spite of one',
+    'while an alarm is active, the cluster rejects what the alarm forbids',
+    'etcd documentation, "Space quota"',
+  ),
+  space: space(
+    'A request failed for want of space that there was',
+    'requests fail for want of space only after a quota was reached',
+    'etcd documentation, "Space quota"',
+    {needs: 'inside'},
+  ),
+  lease: lease(
+    'A lease did not last as long as it should',
+    'keys are deleted when their lease ends, and not before',
+    'etcd documentation, "Lease API"',
+    {service: 'Lease'},
+  ),
+  lock: lease(
+    'Two clients held the same lock',
+    'a lock has one owner as long as its lease is alive',
+    'etcd documentation, "Lock API"',
+    {needs: 'inside'},
+  ),
+  permission: auth(
+    'A user had other permissions than its roles say',
+    'a request is allowed if the roles of the user allow it at that moment',
+    ROLES,
+  ),
+  'auth-answers': auth(
+    'A list of users or roles was wrong, or a change of them was answered in a *wrong way*',
+    'the Auth service answers by the users and roles of that moment',
+    ROLES,
+  ),
+  audit: other(
+    'A healthy cluster answered a request in a *wrong way*',
+    'a request to a healthy cluster has the result that the API describes',
+    'etcd documentation, "API reference"',
+    {group: 'api', isBroad: true},
+  ),
+  rejections: data(
+    'A *wrong request* succeeded, or a correct one was rejected',
+    'a request is rejected only for the reason that the error names',
+    'etcd documentation, "API reference"',
+    {harm: 'wrong-answer', group: 'api', shows: []},
+  ),
+  login: auth(
+    'A login was answered in a *wrong way*',
+    'a login succeeds with the right password, and only with it',
+    'etcd documentation, "Authentication"',
+  ),
+  'watch-ordered': watch('A watch received events in a *wrong order*', 'events are ordered by revision', WATCH),
+  'watch-unique': watch('A watch received an event *twice*', 'no event is received twice', WATCH),
+  'watch-atomic': watch(
+    'A watch received one revision *in parts*',
+    'all events of a revision are in one response',
+    WATCH,
+  ),
+  'watch-reliable': watch('A watch *missed an event*', 'no event between two received ones is missing', WATCH),
+  'watch-resumable': watch(
+    'A watch *missed an event* at its start',
+    'a watch begins with the first event at or after its revision',
+    WATCH,
+  ),
+  'watch-bookmarkable': watch(
+    'A progress notification came *too early*',
+    'after a progress notification, no older event follows',
+    WATCH,
+  ),
+  'watch-filter': watch(
+    'A watch received events of other keys',
+    'a watch receives only events of its keys and types',
+    WATCH,
+  ),
+  'watch-start-revision': watch(
+    'A watch received events from before its revision',
+    'no event below the requested revision is received',
+    WATCH,
+  ),
+  'watch-compaction': watch(
+    'A compaction ended the *wrong watch*',
+    'a compaction ends exactly the watches that still need the compacted revisions',
+    WATCH,
+    {shows: ['keys', 'compaction']},
+  ),
+  'watch-is-create': watch(
+    'An event says wrongly whether it created its key',
+    'an event says whether it created its key',
+    WATCH,
+  ),
+  'watch-prev-kv': watch(
+    'An event has a *wrong previous* value',
+    'an event has the previous value of its key if it was requested',
+    WATCH,
+  ),
+  'watch-content': watch('An event differs from the write', 'an event has what was written', WATCH),
+  'watch-agreement': watch(
+    'Two watches received *different events* for the same revision',
+    'all watches receive the same events',
+    WATCH,
+  ),
+  'watch-header': watch(
+    'A watch response has a revision below that of its events',
+    'the revision of a response is not below that of its events',
+    WATCH,
+  ),
+  'watch-causality': watch(
+    'A watch received an event before the write was requested',
+    'an event follows the request that caused it',
+    WATCH,
+  ),
+  'watch-end': watch('A watch received events after its end', 'nothing follows the end of a watch', WATCH),
+  'watch-delivery': watch('A watch *missed an event*', 'an open watch receives every event', WATCH),
+};

@@ -1,0 +1,122 @@
+// history/findings/checks/cluster.ts: the checks of the members' states, exits, lists and versions.
+import {checksWith} from './check.ts';
+
+const PROPERTIES = 'raft thesis, figure 3.2';
+const KV = 'etcd documentation, "KV API guarantees"';
+const FAILURES = 'etcd documentation, "Failure modes"';
+const MEMBERS = 'etcd documentation, "Runtime reconfiguration"';
+const UPGRADES = 'etcd documentation, "Upgrading etcd clusters"';
+const DOWNGRADES = 'etcd documentation, "Downgrading etcd clusters"';
+
+/** These checks read the cluster log. */
+const OF_LOG = {topic: 'cluster', needs: 'inside', harm: 'wrong-answer', group: 'operations'} as const;
+
+const state = checksWith({topic: 'state', needs: 'inside', harm: 'hidden', group: 'agreement', shows: []});
+const exit = checksWith({topic: 'exit', needs: 'clients', harm: 'exit', group: 'exits', shows: [], isBroad: true});
+const outage = checksWith({topic: 'other', needs: 'clients', harm: 'outage', group: 'recovery', shows: []});
+const members = checksWith({...OF_LOG, shows: ['members']});
+const versions = checksWith({...OF_LOG, shows: ['versions']});
+
+export const CLUSTER_CHECKS = {
+  'state-agreement': state(
+    'Members hold *different data*',
+    'members that applied the same entries hold the same data',
+    PROPERTIES,
+  ),
+  'rebuilt-state': state(
+    'A member does not rebuild its state correctly',
+    'a start, a snapshot, a defragmentation and a restore keep the state of a member',
+    'raft thesis, sections 3.8 and 5.1',
+  ),
+  'hash-equality': state('Members hold *different data*', 'members return the same hash for the same revision', KV, {
+    shows: ['keys', 'compaction'],
+  }),
+  snapshot: state(
+    'A received snapshot is *damaged*',
+    'a snapshot is complete and holds the store at its revision',
+    'etcd documentation, "Disaster recovery"',
+    {needs: 'clients', harm: 'wrong-answer', shows: ['keys']},
+  ),
+  'hash-answers': state(
+    'Members return *different hashes* for the same revision',
+    'members return the same hash for the same revision',
+    'etcd documentation, "Data corruption"',
+    {needs: 'clients', harm: 'wrong-answer', shows: ['keys', 'compaction']},
+  ),
+  liveness: outage(
+    'The cluster *did not recover*',
+    'a cluster with a majority of healthy members serves requests',
+    FAILURES,
+  ),
+  panic: exit('A member *exited on its own*', 'a member continues as long as its disk is good', FAILURES),
+  'member-death': exit('A member *exited on its own*', 'a member continues as long as its disk is good', FAILURES, {
+    needs: 'inside',
+    harm: 'outage',
+  }),
+  'cluster-life': outage('A step of the operator *did not work*', 'documented steps of an operator work', MEMBERS, {
+    group: 'operations',
+    isBroad: true,
+    endsRun: true,
+  }),
+  'membership-agreement': members(
+    'Members list *different members*',
+    'all members report the same member list',
+    MEMBERS,
+  ),
+  'membership-equality': members(
+    'Members store *different member* lists',
+    'all members store the same member list',
+    MEMBERS,
+    {harm: 'hidden'},
+  ),
+  'member-attributes': members(
+    'A member list lacks names or URLs',
+    'a member that runs is listed with its name and its URLs',
+    MEMBERS,
+  ),
+  'raft-membership': members('Raft and the member list differ', 'raft works with the listed members', MEMBERS, {
+    harm: 'hidden',
+  }),
+  'cluster-version': versions(
+    'The cluster version is wrong',
+    'the cluster version is that of the oldest member',
+    UPGRADES,
+  ),
+  'cluster-version-agreement': versions(
+    'Members report *different cluster* versions',
+    'all members report the same cluster version',
+    UPGRADES,
+  ),
+  'version-progress': versions(
+    'The cluster version did not follow the members',
+    'the cluster version rises after the last member was upgraded',
+    UPGRADES,
+  ),
+  'storage-progress': versions(
+    'A storage version did not follow the cluster version',
+    'the storage version follows the cluster version',
+    UPGRADES,
+    {harm: 'hidden'},
+  ),
+  'schema-conformance': versions(
+    'A database does not fit its version',
+    'a database has exactly the fields of its storage version',
+    UPGRADES,
+    {harm: 'hidden'},
+  ),
+  'downgrade-job': versions(
+    'A downgrade job is in a *wrong state*',
+    'a downgrade lasts until all members run the older release',
+    DOWNGRADES,
+  ),
+  'downgrade-agreement': versions(
+    'Members report *different downgrade* jobs',
+    'all members report the same downgrade job',
+    DOWNGRADES,
+  ),
+  'downgrade-progress': versions(
+    'A downgrade did not end',
+    'a downgrade ends when all members run the older release',
+    DOWNGRADES,
+  ),
+};

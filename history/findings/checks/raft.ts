@@ -1,0 +1,238 @@
+// history/findings/checks/raft.ts: the checks of the rules of raft.
+import {checksWith} from './check.ts';
+
+const ALGORITHM = 'raft thesis, figure 3.1';
+const PROPERTIES = 'raft thesis, figure 3.2';
+
+const raft = checksWith({topic: 'raft', needs: 'raft', harm: 'hidden', group: 'raft', shows: ['logs']});
+
+export const RAFT_CHECKS = {
+  'election-safety': raft('Two members were the leader of one term', 'a term has at most one leader', PROPERTIES, {
+    dependsOn: ['elections'],
+  }),
+  'one-vote-per-term': raft('A member voted *twice* in one term', 'a member has one vote in each term', PROPERTIES, {
+    dependsOn: ['message', 'elections'],
+  }),
+  'vote-for-newer-log': raft(
+    'A member voted for a candidate with an older log',
+    'a vote goes to a log that is at least as new',
+    'raft thesis, section 3.6.1',
+    {dependsOn: ['message', 'elections']},
+  ),
+  'term-without-campaign': raft(
+    'A member entered a term without a campaign',
+    'only a campaign begins a term, and a pre-vote does not',
+    'raft thesis, sections 3.4 and 9.6',
+    {dependsOn: ['elections']},
+  ),
+  'vote-despite-leader': raft(
+    'A member voted against a leader that it had just heard',
+    'a member that hears its leader ignores other candidates for an election timeout',
+    'raft thesis, section 4.2.3',
+    {needs: 'inside', dependsOn: ['elections']},
+  ),
+  'campaign-of-voter': raft(
+    'A member that is no voter wanted to lead',
+    'learners and removed members do not campaign',
+    'raft thesis, section 4.2.1',
+    {dependsOn: ['elections']},
+  ),
+  'election-timer': raft(
+    'A member did not keep to its election timeout',
+    'a voter campaigns after one to two election timeouts without a leader; a start leaves the leader two ticks',
+    'raft thesis, section 3.4; etcd, adjustTicks',
+    {needs: 'inside', dependsOn: ['elections']},
+  ),
+  'pre-vote': raft(
+    'A member *ignored* --pre-vote',
+    'a campaign begins with a pre-vote exactly if the member has --pre-vote',
+    'raft thesis, section 9.6',
+    {needs: 'inside', dependsOn: ['elections']},
+  ),
+  'serves-when-ready': raft(
+    'A member served clients before it had caught up',
+    'a member serves clients after it has applied an entry that is newer than its start',
+    'etcd, ReadyNotify',
+    {needs: 'inside', group: 'consistency'},
+  ),
+  'campaign-after-change': raft(
+    'A member campaigned with an old list of members',
+    'a member applies committed changes of members before it campaigns',
+    'etcd raft, hasUnappliedConfChanges',
+    {needs: 'inside', dependsOn: ['elections']},
+  ),
+  'old-message-ignored': raft(
+    'A member was changed by a message of an earlier term',
+    'members ignore votes and entries of earlier terms',
+    'raft thesis, sections 3.3 and 3.4',
+  ),
+  'log-replaced-by-conflict': raft(
+    'A follower removed entries without a reason',
+    'a follower removes entries only if they differ from those of its leader',
+    ALGORITHM,
+  ),
+  'follows-leader': raft(
+    'A member *ignored* its leader',
+    'a follower takes the term, the entries and the commit index of its leader',
+    ALGORITHM,
+  ),
+  'vote-granted': raft(
+    'A member *rejected* a candidate without a reason',
+    'the first candidate whose log is new enough gets the vote',
+    ALGORITHM,
+    {dependsOn: ['message', 'elections']},
+  ),
+  'commit-at-majority': raft(
+    'A leader did not commit an entry',
+    'an entry of the current term is committed when a majority has stored it',
+    ALGORITHM,
+    {dependsOn: ['commit', 'logs']},
+  ),
+  'leader-replicates': raft(
+    'A leader did not send entries to a follower that lacks them',
+    'a leader repeats its entries until every follower has them',
+    'raft thesis, section 3.5',
+  ),
+  'flow-control': raft(
+    'A leader sent too many appends to a slow follower',
+    'at most 512 appends to a follower are not acknowledged',
+    'raft thesis, section 10.2.2',
+  ),
+  'right-answer': raft(
+    'A member gave a *wrong answer* to a leader or candidate, or none',
+    'a member says which entries it has, and whether it grants its vote',
+    ALGORITHM,
+  ),
+  'follower-progress': raft(
+    'A leader drew a *wrong conclusion* from the response of a follower',
+    'a leader continues after the last entry that a follower can have',
+    'raft thesis, section 3.5',
+    {needs: 'inside'},
+  ),
+  'leader-timer': raft(
+    'A leader missed a heartbeat or a timeout',
+    'a leader sends heartbeats at each tick, and gives a transfer one election timeout',
+    'raft thesis, sections 3.4 and 3.10',
+    {needs: 'inside', dependsOn: ['elections']},
+  ),
+  'read-answered': raft(
+    'A leader did not answer a confirmed read',
+    'a leader answers a read when a majority has responded to its heartbeat',
+    'raft thesis, section 6.4',
+    {dependsOn: ['read']},
+  ),
+  'leader-stays': raft(
+    'A leader stepped down without a reason',
+    'a leader stays while a majority responds',
+    'raft thesis, section 6.2',
+    {dependsOn: ['elections']},
+  ),
+  'commit-of-received': raft(
+    'A follower committed more than its leader had confirmed',
+    'a follower commits at most up to the last entry that it has just received',
+    ALGORITHM,
+    {dependsOn: ['commit', 'logs']},
+  ),
+  'read-by-majority': raft(
+    'A leader answered a read that no majority had confirmed',
+    'a majority confirms the leader after a linearizable read has come',
+    'raft thesis, section 6.4',
+    {dependsOn: ['read']},
+  ),
+  'read-index-committed': raft(
+    'A read got an index from before it',
+    'a linearizable read sees all that was committed when it came',
+    'raft thesis, section 6.4',
+    {dependsOn: ['read']},
+  ),
+  'read-after-first-commit': raft(
+    'A new leader answered a read *too early*',
+    'a leader commits an entry of its term before it answers reads',
+    'raft thesis, section 6.4',
+    {dependsOn: ['read']},
+  ),
+  'vote-durable': raft(
+    'A vote was sent before it was durable',
+    'a vote survives a power failure',
+    'raft thesis, section 3.8',
+    {dependsOn: ['elections']},
+  ),
+  'append-durable': raft(
+    'Entries were acknowledged before they were durable',
+    'acknowledged entries survive a power failure',
+    'raft thesis, section 3.8',
+  ),
+  'leader-begins-term': raft(
+    'A leader began its term without an entry',
+    'a new leader adds an entry of its term, which also commits the entries before it',
+    'raft thesis, section 6.4',
+  ),
+  'leader-without-majority': raft(
+    'A leader stayed although a majority followed another one',
+    'a leader that hears no majority for an election timeout steps down',
+    'raft thesis, section 6.2',
+    {dependsOn: ['elections']},
+  ),
+  'one-change-at-a-time': raft(
+    'Two changes of members were under way at the same time',
+    'a change of members begins when the previous one is committed',
+    'raft thesis, section 4.1',
+  ),
+  'term-monotonic': raft('A member *went back* to an older term', 'the term of a member never decreases', PROPERTIES, {
+    dependsOn: ['message', 'elections'],
+  }),
+  'leader-append-only': raft('A leader changed its own log', 'a leader only appends to its log', PROPERTIES),
+  'log-matching': raft(
+    'Two members have *different entries* before one that they share',
+    'logs with the same entry have the same entries before it',
+    PROPERTIES,
+    {dependsOn: ['logs']},
+  ),
+  'leader-completeness': raft(
+    'A leader lacks committed entries',
+    'a leader has every entry that was committed before its election',
+    PROPERTIES,
+    {dependsOn: ['elections', 'logs']},
+  ),
+  'state-machine-safety': raft(
+    'Two members applied *different entries* at the same index',
+    'all members apply the same entry at an index',
+    PROPERTIES,
+    {dependsOn: ['logs']},
+  ),
+  'acknowledged-append': raft(
+    'A member has *lost* entries that it had acknowledged',
+    'an entry that a member acknowledged is in its log after a restart',
+    'raft thesis, section 3.8',
+  ),
+  'commit-by-majority': raft(
+    'An entry was committed that no majority had stored',
+    'an entry is committed when a majority of the voters has stored it',
+    'raft thesis, section 3.5',
+    {dependsOn: ['commit', 'logs']},
+  ),
+  'commit-in-own-term': raft(
+    'A leader committed an entry of an older term by counting copies',
+    'a leader counts copies only for entries of its own term',
+    'raft thesis, section 3.6.2',
+    {dependsOn: ['commit', 'logs']},
+  ),
+  'commit-monotonic': raft('The commit index of a member *went back*', 'the commit index never decreases', PROPERTIES, {
+    dependsOn: ['commit', 'logs'],
+  }),
+  'commit-within-log': raft(
+    'A member committed entries that it does not have',
+    'the commit index is within the log',
+    PROPERTIES,
+    {dependsOn: ['commit', 'logs']},
+  ),
+  'applied-within-commit': raft(
+    'A member applied an entry before it was committed',
+    'only committed entries are applied',
+    PROPERTIES,
+    {needs: 'inside'},
+  ),
+  'applied-monotonic': raft('A member applied entries again', 'each entry is applied once', PROPERTIES, {
+    needs: 'inside',
+  }),
+};
