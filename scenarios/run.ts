@@ -106,7 +106,7 @@ export class Run implements EndingRun {
         },
         isQuiet: () => port.recorder.operations.every(({outcome}) => outcome.kind !== 'open'),
       },
-      onStep: (step) => this.nemesis.stepChanged(step),
+      onStep: (step) => this.nemesis.schedule.stepChanged(step),
       onHealthy: () => port.machines?.recording.look(this.running()),
       onDowngradeCancel: () => port.machines?.recording.onDowngradeCancel(),
       runAudit: (env, step, cluster) =>
@@ -203,7 +203,7 @@ export class Run implements EndingRun {
     const {recorder} = port;
     recorder.event({kind: 'phase', atUs: 0, phase: 'safety'});
     members.startAll();
-    nemesis.schedule(plan.faults);
+    nemesis.schedule.add(plan.faults);
     const operating = plan.steps.length === 0 ? undefined : this.startOperator();
     if (!(yield {untilUs: plan.safetyUs})) return;
     while (operating?.isAlive === true) if (!(yield {untilUs: port.nowUs() + LOOK_EVERY_US})) return;

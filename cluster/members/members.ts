@@ -9,7 +9,7 @@ import {isOf0, versionOf} from '../../server-core/release/release.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {FaultedMembers, Release} from '../faults/fault-effects.ts';
 import type {ClusterPort, MemberEnd, StartSpec} from '../port.ts';
-import {REMOVED_DURING_STATUS} from './process-failure.ts';
+import {isFailedJoin, REMOVED_DURING_STATUS} from './process-failure.ts';
 
 /** How long the supervisor waits before it restarts a crashed member. */
 const RESTART_US = 500_000;
@@ -297,18 +297,11 @@ export class Members implements FaultedMembers {
   }
 }
 
-/**
- * A joining member requests the member list from any member, and one that lags does not have it yet; or none responds.
- * etcd exits, and is started again.
- * etcd: GetClusterFromRemotePeers, ValidateClusterAndAssignIDs. In 0.4, initial members join, too: FindCluster.
- */
+/** etcd exits then, and is started again. In 0.4, initial members join, too: FindCluster. */
 function isJoinTooEarly({isInitial}: Member, {message = '', hadStarted}: MemberEnd): boolean {
   if (hadStarted) return false;
   if (message.includes('fail joining the cluster via given peers')) return true;
-  return (
-    !isInitial &&
-    (message.includes('error validating peerURLs') || message.includes('cannot fetch cluster info from peer urls'))
-  );
+  return !isInitial && isFailedJoin(message);
 }
 
 const isExpected = ({expectedEnd}: Member, message: string): boolean =>

@@ -10,6 +10,13 @@ import type {ClusterPort} from '../port.ts';
 /** The panic of a member of 3.4 or 3.5 that gets a request for its status in the second between its removal and its exit. etcd #21966. */
 export const REMOVED_DURING_STATUS = 'failed to find local ID';
 
+/**
+ * The last words of a joining member whose peers do not list it yet, or do not respond. Another start can succeed.
+ * etcd: GetClusterFromRemotePeers, ValidateClusterAndAssignIDs.
+ */
+export const isFailedJoin = (message: string): boolean =>
+  message.includes('error validating peerURLs') || message.includes('cannot fetch cluster info from peer urls');
+
 type Panic = Extract<ProcessEnd, {how: 'panic'}>;
 
 /** What etcd itself said when a simulated process ended. */

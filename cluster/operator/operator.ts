@@ -3,7 +3,7 @@
 // members' machines. A step that does not succeed in time, or that succeeds although an error is expected, is a finding
 // and ends the run.
 
-import {InvariantError} from '../../base/assert.ts';
+import {InvariantError, unreachable} from '../../base/assert.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
@@ -28,23 +28,15 @@ import {BackgroundRequests} from './background-requests.ts';
 import {ClusterChanges} from './cluster-changes.ts';
 import {damageValue} from './damaged-data.ts';
 import {missingAnswer} from './each-member.ts';
-import {waitDowngradeReady, waitHealthy} from './health.ts';
+import {executeStep, isOperating, type OperatingStep} from './execute-step.ts';
+import {waitHealthy} from './health.ts';
 import type {SeenStep, StepComparison} from './look.ts';
 import {settledLook} from './look.ts';
 import type {Backup, Machines} from './offline-tools.ts';
 import {restoreOnMachine, saveBackup} from './offline-tools.ts';
 import type {WriteOptions} from './operator-writes.ts';
 import {spendRevisions} from './operator-writes.ts';
-import {
-  addMember,
-  forceNewCluster,
-  migrateData,
-  promoteMember,
-  removeMember,
-  restoreSnapshot,
-  startOnBackup,
-  updatePeerUrl,
-} from './procedures.ts';
+import {forceNewCluster, migrateData, restoreSnapshot, startOnBackup, updatePeerUrl} from './procedures.ts';
 import {readHistory} from './read-history.ts';
 import {Supervised} from './supervised.ts';
 
@@ -158,6 +150,8 @@ export class Operator {
       ...this.machines,
       changes: this.changes,
       setClientEndpoints: this.options.setClientEndpoints,
+      onDowngradeCancel: this.options.onDowngradeCancel,
+      waitHealthy: (asksEach) => this.waitHealthy(env, asksEach),
     });
   }
 
@@ -183,19 +177,10 @@ export class Operator {
   }
 
   private *carryOut(env: Env, step: Step, member: Member | undefined): Fiber<Outcome> {
+    if (isOperating(step)) return yield* this.operate(env, step, member);
     switch (step.kind) {
       case 'compact':
         return yield* this.changes.compact(env, step.physical);
-      case 'downgrade':
-        if (step.action === 'cancel') this.options.onDowngradeCancel();
-        return yield* this.changes.downgrade(env, step);
-      case 'wait-downgrade-ready':
-        return yield* this.waitDowngradeReady(env);
-      case 'wait-healthy':
-        return yield* this.waitHealthy(env, step.each ?? false);
-      case 'wait':
-        yield* sleepUs(env.clock, step.us);
-        return undefined;
       case 'traffic':
         return yield* this.turnTraffic(env, step.flow);
       case 'snapshot-restore':
@@ -216,27 +201,21 @@ export class Operator {
     }
   }
 
+  private *operate(env: Env, step: OperatingStep, member: Member | undefined): Fiber<Outcome> {
+    const hands = this.hands(env);
+    if (step.kind !== 'add') return yield* executeStep(hands, step, member);
+    const endings = hands.expectEnds(step.ends);
+    return (yield* executeStep(hands, step, member)) ?? (yield* hands.waitForEnds(endings));
+  }
+
   private *withMember(
     env: Env,
-    step: Extract<Step, {member: string} | {to: string; kind: 'move-leader'}>,
+    step: Exclude<Extract<Step, {member: string}>, OperatingStep>,
     member: Member,
   ): Fiber<Outcome> {
     const {members, port} = this.options;
     const hands = this.hands(env);
     switch (step.kind) {
-      case 'stop':
-      case 'kill':
-        return yield* hands.takeDown(step.kind, member);
-      case 'replace-binary':
-        if (member.isUp) return {kind: 'binary-in-use', member: member.name};
-        member.release = step.release;
-        return undefined;
-      case 'start':
-        return yield* hands.start(member, step);
-      case 'restart':
-        yield* hands.takeDown('stop', member);
-        members.letRun(member);
-        return undefined;
       case 'snapshot-save':
         return (yield* this.save(env, member)) === undefined ? undefined : yield* this.saveAgain(env, member);
       case 'damage-value':
@@ -257,31 +236,12 @@ export class Operator {
         return yield* startOnBackup(hands, member, step.release);
       case 'force-new-cluster':
         return yield* forceNewCluster(hands, member);
-      case 'add': {
-        const endings = hands.expectEnds(step.ends);
-        const failure = yield* this.add(hands, member, step);
-        hands.tellClients();
-        return failure ?? (yield* hands.waitForEnds(endings));
-      }
-      case 'promote': {
-        const failure = yield* promoteMember(hands, member, {refused: step.refused});
-        hands.tellClients();
-        return failure;
-      }
       case 'update-peer-url': {
         const {nextPeerUrl} = member;
         const failure = yield* updatePeerUrl(hands, member, nextPeerUrl);
         if (failure === undefined) member.peerUrl = nextPeerUrl;
         return failure;
       }
-      case 'remove':
-        return yield* removeMember(hands, member, {refused: step.refused});
-      case 'replace-member':
-        return yield* this.replace(hands, member, step);
-      case 'move-leader':
-        return yield* this.changes.moveLeader(env, member, (name) => members.named(name).release, step.refused);
-      case 'defragment':
-        return yield* this.changes.defragment(env, member.name);
       case 'send':
         this.background.send(env, member.name, step);
         return undefined;
@@ -291,6 +251,8 @@ export class Operator {
         const releases = members.all.map(({release}) => release);
         return yield* readHistory(env, member.name, {port, releases, limitUs: this.stepUsMax});
       }
+      default:
+        return unreachable(step);
     }
   }
 
@@ -373,24 +335,6 @@ export class Operator {
     return failure !== undefined || endings === undefined ? failure : yield* hands.waitForEnds(endings);
   }
 
-  private *add(hands: Supervised, member: Member, step: Omit<StepOf<'add'>, 'kind' | 'member'>): Fiber<Outcome> {
-    const {release, learner, refused, through} = step;
-    hands.takeForceAway();
-    const failure = yield* addMember(hands, member, {learner, refused, through});
-    if (failure === undefined && refused === undefined) member.release = release;
-    return failure;
-  }
-
-  private *replace(hands: Supervised, old: Member, {by, release}: StepOf<'replace-member'>): Fiber<Outcome> {
-    const {members} = this.options;
-    const joining = members.named(by);
-    const failure = (yield* removeMember(hands, old)) ?? (yield* this.add(hands, joining, {release, learner: false}));
-    if (failure !== undefined) return failure;
-    members.letRun(joining);
-    hands.tellClients();
-    return undefined;
-  }
-
   private named(names: readonly string[]): readonly Member[] {
     return names.map((name) => this.options.members.named(name));
   }
@@ -441,12 +385,6 @@ export class Operator {
     this.seenVersion = clusterVersion ?? this.seenVersion;
     onHealthy();
     return undefined;
-  }
-
-  private *waitDowngradeReady(env: Env): Fiber<Outcome> {
-    const {job} = this.changes;
-    if (job === undefined) return {kind: 'no-downgrade-enabled'};
-    return yield* waitDowngradeReady(env, this.running, job, {limitUs: this.stepUsMax});
   }
 }
 

@@ -12,7 +12,7 @@ const REMOVED_US_MAX = 5_000_000;
 /** Work that yields what it waits for. Returns what went wrong; undefined: nothing. */
 export type Work<Wait, Result = StepFailure | undefined> = Generator<Wait, Result, void>;
 
-export interface Machine extends ListedMember {
+export interface OperatedMember extends ListedMember {
   readonly release: string;
 }
 
@@ -25,7 +25,7 @@ export interface NewCluster {
 }
 
 /** The single moves of an operator. */
-export interface Hands<Member extends Machine, Wait> {
+export interface Hands<Member extends OperatedMember, Wait> {
   /** The members of the cluster now. */
   members(): readonly Member[];
   isUp(member: Member): boolean;
@@ -49,7 +49,7 @@ export interface Hands<Member extends Machine, Wait> {
 type Request = Pick<MemberChange, 'through' | 'refused'>;
 
 /** MemberAdd. The start of the new member is a step of its own. */
-export function* addMember<M extends Machine, W>(
+export function* addMember<M extends OperatedMember, W>(
   hands: Hands<M, W>,
   member: M,
   {learner, ...request}: Request & {readonly learner: boolean},
@@ -60,14 +60,22 @@ export function* addMember<M extends Machine, W>(
   return failure;
 }
 
-export function* promoteMember<M extends Machine, W>(hands: Hands<M, W>, member: M, request: Request = {}): Work<W> {
+export function* promoteMember<M extends OperatedMember, W>(
+  hands: Hands<M, W>,
+  member: M,
+  request: Request = {},
+): Work<W> {
   const failure = yield* hands.change(member, {kind: 'promote', peerUrl: member.peerUrl, ...request});
   if (failure === undefined && request.refused === undefined) hands.place(member, 'voter');
   return failure;
 }
 
 /** MemberRemove, and the end of the process. */
-export function* removeMember<M extends Machine, W>(hands: Hands<M, W>, member: M, request: Request = {}): Work<W> {
+export function* removeMember<M extends OperatedMember, W>(
+  hands: Hands<M, W>,
+  member: M,
+  request: Request = {},
+): Work<W> {
   const failure = yield* hands.change(member, {kind: 'remove', peerUrl: member.peerUrl, ...request});
   if (failure !== undefined || request.refused !== undefined) return failure;
   hands.place(member, 'outside');
@@ -76,11 +84,18 @@ export function* removeMember<M extends Machine, W>(hands: Hands<M, W>, member: 
   return undefined;
 }
 
-export const updatePeerUrl = <M extends Machine, W>(hands: Hands<M, W>, member: M, newPeerUrl: string): Work<W> =>
-  hands.change(member, {kind: 'update', peerUrl: member.peerUrl, newPeerUrl});
+export const updatePeerUrl = <M extends OperatedMember, W>(
+  hands: Hands<M, W>,
+  member: M,
+  newPeerUrl: string,
+): Work<W> => hands.change(member, {kind: 'update', peerUrl: member.peerUrl, newPeerUrl});
 
 /** All other members end for good, and these begin a new cluster with the data that they have. */
-function* replaceCluster<M extends Machine, W>(hands: Hands<M, W>, members: readonly M[], how: NewCluster): Work<W> {
+function* replaceCluster<M extends OperatedMember, W>(
+  hands: Hands<M, W>,
+  members: readonly M[],
+  how: NewCluster,
+): Work<W> {
   for (const old of hands.members()) if (!members.includes(old)) yield* hands.retire(old);
   return yield* hands.startCluster(members, how);
 }
@@ -95,7 +110,7 @@ export interface Restoring<M, W> extends Pick<RestoreSpec, 'bumpRevision' | 'mar
 }
 
 /** Restores a snapshot on each of these machines, and starts them in place of the cluster. */
-export function* restoreSnapshot<M extends Machine, W>(
+export function* restoreSnapshot<M extends OperatedMember, W>(
   hands: Hands<M, W>,
   members: readonly M[],
   {release, bumpRevision, markCompacted, refused, tool}: Restoring<M, W>,
@@ -116,18 +131,26 @@ export function* restoreSnapshot<M extends Machine, W>(
 }
 
 /** A new cluster of this member alone, which is down, with the data that it has. */
-export function* forceNewCluster<M extends Machine, W>(hands: Hands<M, W>, member: M, release?: string): Work<W> {
+export function* forceNewCluster<M extends OperatedMember, W>(
+  hands: Hands<M, W>,
+  member: M,
+  release?: string,
+): Work<W> {
   if (hands.isUp(member)) return {kind: 'member-runs-already', member: member.name};
   return yield* replaceCluster(hands, [member], {release, isForced: true});
 }
 
 /** A new cluster of one member that has the files of a backup. --force-new-cluster lists it as http://localhost:2380. */
-export function* startOnBackup<M extends Machine, W>(hands: Hands<M, W>, member: M, release?: string): Work<W> {
+export function* startOnBackup<M extends OperatedMember, W>(hands: Hands<M, W>, member: M, release?: string): Work<W> {
   return (yield* forceNewCluster(hands, member, release)) ?? (yield* hands.giveAddress(member));
 }
 
 /** `etcdctl migrate` for each of these members, with the tool of its release. All members must be down. */
-export function* migrateData<M extends Machine, W>(hands: Hands<M, W>, members: readonly M[], noTtl: boolean): Work<W> {
+export function* migrateData<M extends OperatedMember, W>(
+  hands: Hands<M, W>,
+  members: readonly M[],
+  noTtl: boolean,
+): Work<W> {
   const running = hands.members().find((member) => hands.isUp(member));
   if (running !== undefined) return {kind: 'data-in-use', member: running.name};
   for (const member of members) {

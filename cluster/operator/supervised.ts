@@ -1,15 +1,18 @@
 // cluster/operator/supervised.ts: the hands of a plan's operator: its members have a supervisor, which must know what should run and what may exit.
+
 import type {Env} from '../../env/env.ts';
 import type {Fiber, Wait} from '../../env/fiber.ts';
-import {after, condition, select} from '../../env/fiber.ts';
+import {after, condition, select, sleepUs} from '../../env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {Member, Membership} from '../members/members.ts';
 import type {MigrateSpec} from '../port.ts';
 import type {StepOf} from '../steps/steps.ts';
 import type {ClusterChanges, MemberChange} from './cluster-changes.ts';
+import type {StepHands} from './execute-step.ts';
+import {waitDowngradeReady} from './health.ts';
 import type {Machines} from './offline-tools.ts';
 import {migrateOnMachine} from './offline-tools.ts';
-import type {Hands, NewCluster} from './procedures.ts';
+import type {NewCluster} from './procedures.ts';
 
 /** How long an operator waits for a member to stop in order, before SIGKILL. */
 const STOP_US_MAX = 15_000_000;
@@ -24,9 +27,13 @@ export interface SupervisedOptions extends Machines {
   readonly changes: ClusterChanges;
   /** Who serves clients now, by name. */
   readonly setClientEndpoints: (members: readonly string[]) => void;
+  /** The end of the downgrade job is about to be requested. */
+  readonly onDowngradeCancel: () => void;
+  /** What is healthy depends on the steps before, which the operator knows. */
+  readonly waitHealthy: (asksEach: boolean) => Fiber<StepFailure | undefined>;
 }
 
-export class Supervised implements Hands<Member, Wait> {
+export class Supervised implements StepHands<Member, Wait> {
   private readonly env: Env;
   private readonly options: SupervisedOptions;
 
@@ -39,11 +46,16 @@ export class Supervised implements Hands<Member, Wait> {
     return this.options.members.all;
   }
 
+  named(name: string): Member {
+    return this.options.members.named(name);
+  }
+
   isUp(member: Member): boolean {
     return member.isUp;
   }
 
   change(member: Member, change: MemberChange): Fiber<StepFailure | undefined> {
+    if (change.kind === 'add' || change.kind === 'add-learner') this.takeForceAway();
     return this.options.changes.member(this.env, change, () => {
       // From here on the supervisor must not restart it: it would only get the error that it was removed.
       if (change.kind === 'remove' && change.refused === undefined) member.hold();
@@ -98,7 +110,6 @@ export class Supervised implements Hands<Member, Wait> {
     this.options.port.startLineage(true);
   }
 
-  /** Clients get the members that serve them now. */
   tellClients(): void {
     const serving = this.members().filter(({isForClients}) => isForClients);
     this.options.setClientEndpoints(serving.map(({name}) => name));
@@ -122,8 +133,49 @@ export class Supervised implements Hands<Member, Wait> {
     return undefined;
   }
 
+  // biome-ignore lint/correctness/useYield: a binary is replaced at once
+  *replaceBinary(member: Member, release: string): Fiber<StepFailure | undefined> {
+    if (member.isUp) return {kind: 'binary-in-use', member: member.name};
+    member.release = release;
+    return undefined;
+  }
+
+  moveLeader(to: Member, refused: string | undefined): Fiber<StepFailure | undefined> {
+    return this.options.changes.moveLeader(this.env, to, (name) => this.named(name).release, refused);
+  }
+
+  defragment({name}: Member): Fiber<StepFailure | undefined> {
+    return this.options.changes.defragment(this.env, name);
+  }
+
+  downgrade(step: StepOf<'downgrade'>): Fiber<StepFailure | undefined> {
+    if (step.action === 'cancel') this.options.onDowngradeCancel();
+    return this.options.changes.downgrade(this.env, step);
+  }
+
+  *waitDowngradeReady(): Fiber<StepFailure | undefined> {
+    const {changes, limitUs} = this.options;
+    if (changes.job === undefined) return {kind: 'no-downgrade-enabled'};
+    const running = this.members().filter(({isWanted}) => isWanted);
+    return yield* waitDowngradeReady(this.env, running, changes.job, {limitUs});
+  }
+
+  waitHealthy({each = false}: StepOf<'wait-healthy'>): Fiber<StepFailure | undefined> {
+    return this.options.waitHealthy(each);
+  }
+
+  *sleep(us: number): Fiber<undefined> {
+    yield* sleepUs(this.env.clock, us);
+    return undefined;
+  }
+
   /** Starts a member. If etcd should reject this, or others should exit because of it, waits for that. */
-  *start(member: Member, {refused, ends = [], endsCountMin}: StepOf<'start'>): Fiber<StepFailure | undefined> {
+  *start(member: Member, step?: StepOf<'start'>): Fiber<StepFailure | undefined> {
+    if (step === undefined) {
+      this.options.members.letRun(member);
+      return undefined;
+    }
+    const {refused, ends = [], endsCountMin} = step;
     if (member.isUp) return {kind: 'member-runs-already', member: member.name};
     member.expectedEnd = undefined;
     member.endedWith = undefined;

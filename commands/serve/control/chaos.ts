@@ -1,12 +1,13 @@
 // commands/serve/control/chaos.ts: causes the faults that a scenario draws, plan after plan, and executes the steps of its first plan.
+
 import {hashText} from '../../../base/digest.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
+import {FaultSchedule} from '../../../cluster/faults/fault-schedule.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import {isAwaited, waitsForStep} from '../../../cluster/faults/fault-schema.ts';
-import {AFTER_ELECTION_US_MAX, membersHit} from '../../../cluster/faults/nemesis.ts';
-import type {CurrentStep, Step} from '../../../cluster/steps/steps.ts';
+import type {OperatingStep} from '../../../cluster/operator/execute-step.ts';
 import {describeStep} from '../../../history/operator-step.ts';
 import type {PlanOverride} from '../../../history/overrides.ts';
 import {kindOf} from '../../../library/run/faults.ts';
@@ -16,13 +17,12 @@ import {planOf} from '../../../scenarios/run-scenario.ts';
 import {findScenario} from '../../../scenarios/scenario.ts';
 import {faultLine} from './language.ts';
 import type {Machines} from './machines.ts';
-import {StepRunner, servableSteps} from './operator-steps.ts';
+import {runSteps, servableSteps} from './operator-steps.ts';
 
 /** Their damage lasts. A scenario limits it to a minority for one plan, but not from plan to plan. */
 const DAMAGING: readonly Fault['kind'][] = ['bad-sectors', 'ignored-directory-fsync'];
 /** A scenario has faults if one of this number of plans has. */
 const PLANS_TRIED = 20;
-const ELECTION_US_MAX = 15 * SECOND_US;
 
 export interface ChaosChoice {
   readonly scenario: string;
@@ -46,7 +46,7 @@ export interface ChaosPlan {
   readonly seed: number;
   /** The release with which the steps begin; undefined: there are none. */
   readonly release: string | undefined;
-  readonly steps: readonly Step[];
+  readonly steps: readonly OperatingStep[];
   /** Those that the steps need. */
   readonly flags: Readonly<Record<string, string>>;
   /** Sentences about what is not as in `etcdsim run`. */
@@ -114,15 +114,15 @@ export class Chaos {
   private readonly say: (line: string) => void;
   private readonly random: Random;
   private isStopped = false;
-  private awaitingStep: Fault[] = [];
-  private step: CurrentStep | undefined;
+  /** Of the plan whose turn it is. */
+  private schedule: FaultSchedule;
 
   constructor(machines: Machines, plan: ChaosPlan, say: (line: string) => void) {
     this.plan = plan;
     this.machines = machines;
     this.say = say;
     this.random = Random.fromSeed(plan.seed).stream('targets');
-    this.schedule(0);
+    this.schedule = this.beginRound(0);
     if (plan.steps.length > 0) void this.runSteps();
   }
 
@@ -132,19 +132,15 @@ export class Chaos {
   }
 
   private async runSteps(): Promise<void> {
-    const runner = new StepRunner(this.machines, {
-      isWanted: () => !this.isStopped,
-      onStep: (current, step) => {
-        this.step = current;
-        if (!step.kind.startsWith('wait')) this.say(describeStep(step));
-        const due = this.awaitingStep.filter(({when = {}}) => isAwaited(when, current));
-        this.awaitingStep = this.awaitingStep.filter((fault) => !due.includes(fault));
-        for (const fault of due) this.due(fault, current.member);
-      },
-    });
     this.steps = 'running';
     try {
-      await runner.run(this.plan.steps, this.machines.cluster.port.nowUs());
+      await runSteps(this.machines, this.plan.steps, {
+        isWanted: () => !this.isStopped,
+        onStep: (current, step) => {
+          if (!step.kind.startsWith('wait')) this.say(describeStep(step));
+          this.schedule.stepChanged(current);
+        },
+      });
       if (this.isStopped) return;
       this.steps = 'done';
       this.say('all steps are done');
@@ -153,7 +149,7 @@ export class Chaos {
       this.steps = 'failed';
       this.say(`no more steps after ${(error as Error).message}`);
     } finally {
-      this.step = undefined;
+      this.schedule.stepChanged(undefined);
     }
   }
 
@@ -171,48 +167,44 @@ export class Chaos {
     });
   }
 
-  private schedule(index: number): void {
-    const {faults, lengthUs} = this.plan.round(index);
-    for (const fault of faults) {
-      const {when} = fault;
-      this.after(fault.atUs, () => {
-        if (!waitsForStep(when)) this.due(fault, undefined);
-        else if (this.step !== undefined && isAwaited(when, this.step)) this.due(fault, this.step.member);
-        else this.awaitingStep.push(fault);
-      });
-    }
-    this.after(lengthUs, () => this.scheduleAfterSteps(index + 1));
-  }
-
-  /** The steps were drawn to succeed under the faults of their own plan only. */
-  private scheduleAfterSteps(index: number): void {
-    if (this.steps === 'running') this.after(SECOND_US, () => this.scheduleAfterSteps(index));
-    else this.schedule(index);
-  }
-
-  /** `same`: the member of the step that the fault has waited for. */
-  private due(fault: Fault, same: string | undefined): void {
-    const {port, time} = this.machines.cluster;
-    this.after(fault.when?.afterUs ?? 0, async () => {
-      if (fault.target.who !== 'next-leader') return this.begin(fault, same);
-      const former = port.leader();
-      if (await time.until(() => ![undefined, former].includes(port.leader()), ELECTION_US_MAX))
-        this.after(this.random.below(AFTER_ELECTION_US_MAX), () => this.begin(fault, same));
+  private beginRound(index: number): FaultSchedule {
+    const {random} = this;
+    const {port} = this.machines.cluster;
+    const schedule = new FaultSchedule({
+      random,
+      nowUs: () => port.nowUs(),
+      at: (timeUs, act) => this.after(timeUs - port.nowUs(), act),
+      leader: () => port.leader(),
+      candidates: (fault) => this.candidates(fault).map(({name}) => name),
+      // Nothing observes the states of served members, so the fault does not wait, and any member can be meant.
+      awaitState: (_state, proceed, ofStep) => proceed(ofStep ?? random.pick(this.machines.cluster.members).name),
+      begin: (fault, targets) => this.after(0, () => this.begin(fault, targets)),
     });
+    const {faults, lengthUs} = this.plan.round(index);
+    schedule.add(faults, port.nowUs());
+    this.after(lengthUs, () => this.endRound(index));
+    return schedule;
   }
 
-  private async begin(fault: Fault, same: string | undefined): Promise<void> {
+  /** The next plan waits for the steps, because they were generated to succeed under the faults of their own plan only. */
+  private endRound(index: number): void {
+    if (this.steps === 'running') {
+      this.after(SECOND_US, () => this.endRound(index));
+      return;
+    }
+    this.schedule.stop();
+    this.schedule = this.beginRound(index + 1);
+  }
+
+  private candidates({kind}: Fault): Member[] {
     const {cluster, held} = this.machines;
-    const {kind, target, durationUs} = fault;
-    const possible = cluster.members.filter((one) => !held.has(one) && (kind !== 'failpoint' || one.isRunning));
-    const scene = {names: possible.map(({name}) => name), leader: () => cluster.port.leader(), random: this.random};
-    const hit =
-      target.who !== 'same'
-        ? membersHit(target, scene)
-        : same === undefined
-          ? membersHit({who: 'members', count: 1}, scene)
-          : [same];
-    const on = possible.filter(({name}) => hit.includes(name));
+    return cluster.members.filter((one) => !held.has(one) && (kind !== 'failpoint' || one.isRunning));
+  }
+
+  private async begin(fault: Fault, targets: readonly string[]): Promise<void> {
+    const {cluster} = this.machines;
+    const {kind, durationUs} = fault;
+    const on = this.candidates(fault).filter(({name}) => targets.includes(name));
     if (on.length === 0) return;
     const spec = kindOf(fault);
     try {

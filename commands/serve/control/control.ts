@@ -1,9 +1,11 @@
 // commands/serve/control/control.ts: executes commands (language.ts) and cases on a served cluster.
+
 import {unreachable} from '../../../base/assert.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {parseYamlDocuments} from '../../../base/parse-yaml.ts';
 import {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
+import {addMember, promoteMember, removeMember} from '../../../cluster/operator/procedures.ts';
 import {MEMBERS_MAX} from '../../../cluster/setup/limits.ts';
 import type {Context} from '../../../library/api/cluster.ts';
 import type {Duration} from '../../../library/api/duration.ts';
@@ -11,6 +13,7 @@ import {checkCaseFile} from '../../../library/file/case-file.ts';
 import {play} from '../../../library/file/play.ts';
 import {releaseNamed} from '../../../library/file/release-range.ts';
 import {toUs} from '../../../library/run/duration.ts';
+import {carryOut} from '../../../library/run/hands.ts';
 import {Member} from '../../../library/run/member.ts';
 import {compareReleases, isSince, releaseOf} from '../../../server-core/release/release.ts';
 import type {ServedUrls} from '../api.ts';
@@ -19,7 +22,7 @@ import type {FaultCommand, VERBS} from './language.ts';
 import {faultLine, helpLines, parseCommand} from './language.ts';
 import type {Served} from './machines.ts';
 import {Machines} from './machines.ts';
-import {routeTo, StepRunner, stepsOfMove} from './operator-steps.ts';
+import {routeTo, runSteps, stepsOfMove} from './operator-steps.ts';
 
 export interface MemberStatus extends ServedUrls {
   readonly name: string;
@@ -160,8 +163,8 @@ export class Control {
     for (const member of members) {
       if (verb === 'stop' || verb === 'restart') await machines.takeDown(member, 'stop');
       else if (verb === 'resume') await member.resume();
-      else if (verb === 'promote') await machines.promote(member);
-      else if (verb === 'remove') await machines.remove(member);
+      else if (verb === 'promote') await carryOut(promoteMember(machines.hands, member));
+      else if (verb === 'remove') await carryOut(removeMember(machines.hands, member));
       else if (verb === 'move-leader') await machines.moveLeader(member);
       else unreachable(verb);
       if (verb === 'restart') await this.start([member], release);
@@ -218,14 +221,13 @@ export class Control {
       throw new InputError(`all members have ${release} already`);
     const stopped = cluster.members.find((member) => machines.held.has(member));
     if (stopped !== undefined) throw new InputError(`${stopped.name} is down; start it before an upgrade`);
-    const runner = new StepRunner(machines, {isWanted: () => !this.isClosed});
     this.isUpgrading = true;
     try {
       for (const next of routeTo(this.oldestRelease, release)) {
         const leader = await machines.leader();
         const members = [...cluster.members.filter((member) => member !== leader), leader];
         const order = members.filter((member) => member.release !== next).map(({name}) => name);
-        await runner.run(stepsOfMove(this.oldestRelease, next, order));
+        await runSteps(machines, stepsOfMove(this.oldestRelease, next, order), {isWanted: () => !this.isClosed});
       }
     } finally {
       this.isUpgrading = false;
@@ -238,7 +240,8 @@ export class Control {
     if (learner && !isSince(oldestRelease, '3.4.0')) throw new InputError(`etcd ${oldestRelease} has no learners`);
     if (cluster.members.length >= MEMBERS_MAX) throw new InputError(`a cluster has at most ${MEMBERS_MAX} members`);
     const member = cluster.member(machines.newName());
-    await machines.announce(member, oldestRelease, learner);
+    await carryOut(addMember(machines.hands, member, {learner}));
+    machines.replaceBinary(member, oldestRelease);
     await machines.start([member]);
     return `added ${member.name} at ${cluster.urls(member.name).clientUrl}`;
   }

@@ -1,10 +1,15 @@
 // commands/serve/control/machines.ts: the members of a served cluster as commands and scenarios handle them: by role, and with waits that cannot hang.
+
 import {InputError} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
+import {isFailedJoin} from '../../../cluster/members/process-failure.ts';
+import type {MemberChange} from '../../../cluster/operator/cluster-changes.ts';
+import type {Hands} from '../../../cluster/operator/procedures.ts';
 import type {StartOptions} from '../../../library/api/member.ts';
 import type {Cluster} from '../../../library/run/cluster.ts';
 import {ExitedAtStart} from '../../../library/run/errors.ts';
+import {awaited, carryOut} from '../../../library/run/hands.ts';
 import type {Member} from '../../../library/run/member.ts';
 import {StepFailed} from '../../../library/run/step-failed.ts';
 import {flagsWith, formsIn, formsOf} from '../../../server-core/release/flag-forms.ts';
@@ -15,20 +20,29 @@ export type Served = Cluster & Pick<ServedCluster, 'urls' | 'endpoints'>;
 
 const LEADER_US_MAX = 10 * SECOND_US;
 const SERVE_US_MAX = 30 * SECOND_US;
-/** The member that a new one contacts may lag, and not list it yet. etcd exits then: ValidateClusterAndAssignIDs. */
-const JOINED_TOO_EARLY = /error validating peerURLs|cannot fetch cluster info from peer urls/;
 const JOIN_ATTEMPTS = 30;
 
 export class Machines {
   readonly cluster: Served;
   /** Stopped on purpose: the end of a scenario's fault does not start them. */
   readonly held = new Set<Member>();
+  /** The hands of a case, which also keep track of learners and of members that join or leave. */
+  readonly hands: Hands<Member, Promise<unknown>>;
   private readonly learners = new Set<Member>();
   /** How each added member starts for the first time. */
   private readonly joining = new Map<Member, StartOptions>();
 
   constructor(cluster: Served) {
     this.cluster = cluster;
+    this.hands = {
+      ...cluster.hands,
+      change: (member, change) => awaited(this.change(member, change)),
+      place: (member, membership) => {
+        if (membership === 'learner') this.learners.add(member);
+        else this.learners.delete(member);
+        cluster.hands.place(member, membership);
+      },
+    };
   }
 
   /** `m2`, `m1,m2`, `leader`, `follower`, `followers` or `all`. Throws InputError. */
@@ -114,7 +128,7 @@ export class Machines {
       if (state.kind === 'down') throw new StepFailed({kind: 'member-is-down', member: name});
       if (state.kind === 'starting')
         throw new StepFailed({kind: 'member-did-not-serve', member: name, within: `${SERVE_US_MAX / SECOND_US}s`});
-      const isTooEarly = JOINED_TOO_EARLY.test(state.message) && attempt < JOIN_ATTEMPTS;
+      const isTooEarly = isFailedJoin(state.message) && attempt < JOIN_ATTEMPTS;
       if (isTooEarly || mayExit) cluster.exits.acknowledge(name);
       if (!isTooEarly) throw new ExitedAtStart({member: name, release, error: state.message});
       await cluster.sleep('1s');
@@ -122,17 +136,27 @@ export class Machines {
     }
   }
 
-  /** MemberAdd; start() then lets it join. */
-  async announce(member: Member, release: string, learner: boolean): Promise<void> {
-    const others = await this.cluster.announce(member, {learner});
-    if (learner) this.learners.add(member);
-    this.replaceBinary(member, release);
-    this.joining.set(member, {initialCluster: [...others, member], initialClusterState: 'existing'});
-  }
-
-  async promote(member: Member): Promise<void> {
-    await member.promote();
-    this.learners.delete(member);
+  private async change(member: Member, change: MemberChange): Promise<void> {
+    const {cluster} = this;
+    if (change.kind === 'add' || change.kind === 'add-learner') {
+      const others = await cluster.announce(member, {learner: change.kind === 'add-learner'});
+      this.joining.set(member, {initialCluster: [...others, member], initialClusterState: 'existing'});
+      return;
+    }
+    const wasHeld = this.held.has(member);
+    if (change.kind === 'remove') {
+      this.held.add(member);
+      // The end of a fault would start the removed member again.
+      this.endFaults(member);
+    }
+    try {
+      // Throws if a real client has removed the member.
+      await member.id();
+      await carryOut(cluster.hands.change(member, change));
+    } catch (error) {
+      if (!wasHeld) this.held.delete(member);
+      throw error;
+    }
   }
 
   /** Of the voters that should run. A learner lists no members, and the cluster version does not rise while a member is down. */
@@ -148,19 +172,6 @@ export class Machines {
   newName(): string {
     const {named} = this.cluster;
     for (let number = 1; ; number++) if (!named.includes(`m${number}`)) return `m${number}`;
-  }
-
-  async remove(member: Member): Promise<void> {
-    const wasHeld = this.held.has(member);
-    this.held.add(member);
-    // The end of a fault would start the removed member again.
-    this.endFaults(member);
-    try {
-      await member.remove();
-    } catch (error) {
-      if (!wasHeld) this.held.delete(member);
-      throw error;
-    }
   }
 
   async moveLeader({name}: Member): Promise<void> {

@@ -1,10 +1,18 @@
 // commands/serve/control/operator-steps.ts: executes the operator's steps of a plan on a served cluster, so that each move is in its journal.
-import {must} from '../../../base/assert.ts';
+
 import {InputError} from '../../../base/input-error.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
+import {
+  executeStep,
+  isOperating,
+  type OperatingKind,
+  type OperatingStep,
+  type StepHands,
+} from '../../../cluster/operator/execute-step.ts';
 import type {CurrentStep, Step, StepKind} from '../../../cluster/steps/steps.ts';
 import {nameInStep} from '../../../cluster/steps/steps.ts';
 import {describeStep} from '../../../history/operator-step.ts';
+import {awaited, carryOut} from '../../../library/run/hands.ts';
 import type {Member} from '../../../library/run/member.ts';
 import {downgradeSteps, hopOf, rollingSteps} from '../../../scenarios/operations/paths.ts';
 import {isSince} from '../../../server-core/release/release.ts';
@@ -13,46 +21,48 @@ import type {Machines} from './machines.ts';
 
 const WITHIN_US = 90 * SECOND_US;
 
-/** They are for the clients of the scenario, or change what real clients have. The steps after them work without them. */
-const SKIPPED: readonly StepKind[] = [
-  'traffic',
-  'spend-revisions',
-  'audit',
-  'read-history',
-  'send',
-  'compact',
-  'update-peer-url',
-  'snapshot-save',
-];
-/** They replace or damage the data, which no client expects. The steps after them depend on them. */
-const ENDING: readonly StepKind[] = [
-  'snapshot-restore',
-  'migrate',
-  'backup-save',
-  'backup-restore',
-  'force-new-cluster',
-  'damage-value',
-  'wait-corrupt-alarm',
-  'raise-alarm',
-  'disarm-alarms',
-];
+/**
+ * The steps that a served cluster does not execute.
+ * - `skipped`: it is for the clients of the scenario, or changes what real clients have. Later steps work without it.
+ * - `ending`: it replaces or damages the data, which no client expects. Later steps depend on it.
+ */
+const UNSERVED: Readonly<Record<Exclude<StepKind, OperatingKind>, 'skipped' | 'ending'>> = {
+  traffic: 'skipped',
+  'spend-revisions': 'skipped',
+  audit: 'skipped',
+  'read-history': 'skipped',
+  send: 'skipped',
+  compact: 'skipped',
+  'update-peer-url': 'skipped',
+  'snapshot-save': 'skipped',
+  'snapshot-restore': 'ending',
+  migrate: 'ending',
+  'backup-save': 'ending',
+  'backup-restore': 'ending',
+  'force-new-cluster': 'ending',
+  'damage-value': 'ending',
+  'wait-corrupt-alarm': 'ending',
+  'raise-alarm': 'ending',
+  'disarm-alarms': 'ending',
+};
 
 /** The steps of a plan that make sense under real clients, and the names of the others. */
-export function servableSteps(steps: readonly Step[]): {readonly steps: Step[]; readonly omitted: string[]} {
-  const kept: Step[] = [];
+export function servableSteps(steps: readonly Step[]): {readonly steps: OperatingStep[]; readonly omitted: string[]} {
+  const kept: OperatingStep[] = [];
   const omitted = new Set<string>();
   for (const step of steps) {
     const isRejected = 'refused' in step && step.refused !== undefined;
     const isFatal = ('ends' in step && step.ends !== undefined) || (isRejected && step.kind === 'start');
-    if (isFatal || (ENDING.includes(step.kind) && !isRejected)) {
+    const isEnding = !isOperating(step) && UNSERVED[step.kind] === 'ending';
+    if (isFatal || (isEnding && !isRejected)) {
       // The cluster stays as it was when it was healthy last.
       kept.length = kept.findLastIndex(({kind}) => kind === 'wait-healthy') + 1;
       omitted.add(`all steps from ${isFatal ? `the ${step.kind} that ends members` : step.kind} on`);
       break;
     }
     if (isRejected) omitted.add('steps that etcd must reject');
-    else if (SKIPPED.includes(step.kind)) omitted.add(`the step ${step.kind}`);
-    else kept.push(step);
+    else if (isOperating(step)) kept.push(step);
+    else omitted.add(`the step ${step.kind}`);
   }
   const doesNothing = kept.every(({kind}) => kind === 'wait' || kind === 'wait-healthy');
   return {steps: doesNothing ? [] : kept, omitted: [...omitted]};
@@ -70,9 +80,10 @@ export function routeTo(from: string, to: string): string[] {
 }
 
 /** One move as in etcd's guides: member by member, in this order. */
-export function stepsOfMove(from: string, to: string, order: readonly string[]): Step[] {
+export function stepsOfMove(from: string, to: string, order: readonly string[]): OperatingStep[] {
   const stepsTo = hopOf(from, to) === 'down' ? downgradeSteps : rollingSteps;
-  return [{kind: 'wait-healthy'}, ...stepsTo(to, {order, how: 'stop', leaderLast: false, downUs: 0})];
+  return servableSteps([{kind: 'wait-healthy'}, ...stepsTo(to, {order, how: 'stop', leaderLast: false, downUs: 0})])
+    .steps;
 }
 
 export interface StepWatcher {
@@ -82,107 +93,78 @@ export interface StepWatcher {
   onStep?(current: CurrentStep, step: Step): void;
 }
 
-export class StepRunner {
-  private readonly machines: Machines;
-  private readonly watcher: StepWatcher;
-  private same: Member | undefined;
-  /** Binaries for the next start. */
-  private readonly binaries = new Map<Member, string>();
-  private downgradeTarget = '';
-
-  constructor(machines: Machines, watcher: StepWatcher) {
-    this.machines = machines;
-    this.watcher = watcher;
-  }
-
-  /** `beginUs`: the time from which `atUs` counts. Throws an error that names the step. */
-  async run(steps: readonly Step[], beginUs = 0): Promise<void> {
-    const {port, time} = this.machines.cluster;
-    for (const step of steps) {
-      const aheadUs = beginUs + (step.atUs ?? 0) - port.nowUs();
-      if (aheadUs > 0) await time.sleep(aheadUs);
-      if (!this.watcher.isWanted()) return;
-      try {
-        const member = await this.resolve(step);
-        this.watcher.onStep?.({kind: step.kind, member: member?.name, label: step.label}, step);
-        await (member === undefined ? this.onCluster(step) : this.onMember(step, member));
-      } catch (error) {
-        if (error instanceof Error) error.message = `${describeStep(step)}: ${error.message}`;
-        throw error;
-      }
+/** `atUs` of the steps counts from now. Throws an error that names the step. */
+export async function runSteps(
+  machines: Machines,
+  steps: readonly OperatingStep[],
+  watcher: StepWatcher,
+): Promise<void> {
+  const {cluster} = machines;
+  const hands = servedHands(machines);
+  const beginUs = cluster.port.nowUs();
+  let same: Member | undefined;
+  for (const step of steps) {
+    const aheadUs = beginUs + (step.atUs ?? 0) - cluster.port.nowUs();
+    if (aheadUs > 0) await cluster.time.sleep(aheadUs);
+    if (!watcher.isWanted()) return;
+    try {
+      const name = nameInStep(step);
+      if (name === 'leader' || name === 'follower') [same] = await machines.named(name);
+      else if (name !== undefined && name !== 'same') same = cluster.member(name);
+      const member = name === undefined ? undefined : same;
+      watcher.onStep?.({kind: step.kind, member: member?.name, label: step.label}, step);
+      await carryOut(executeStep(hands, step, member));
+    } catch (error) {
+      if (error instanceof Error) error.message = `${describeStep(step)}: ${error.message}`;
+      throw error;
     }
   }
+}
 
-  private async resolve(step: Step): Promise<Member | undefined> {
-    const name = nameInStep(step);
-    if (name === undefined) return undefined;
-    if (name === 'leader' || name === 'follower') [this.same] = await this.machines.named(name);
-    else if (name !== 'same') this.same = this.machines.cluster.member(name);
-    return must(this.same, 'a step before names the member');
-  }
-
-  private async onCluster(step: Step): Promise<void> {
-    const {cluster} = this.machines;
-    const members = cluster.members.map(({name}) => name);
-    if (step.kind === 'wait') return cluster.time.sleep(step.us);
-    if (step.kind === 'wait-healthy') return this.machines.healthy(WITHIN_US);
-    if (step.kind === 'downgrade') {
-      this.downgradeTarget = step.action === 'cancel' ? '' : step.to;
-      return cluster.driver.perform({do: 'downgrade', members, request: {action: step.action, to: step.to}});
-    }
-    must(step.kind === 'wait-downgrade-ready' || undefined, 'the step can be served', {kind: step.kind});
-    const target = this.downgradeTarget;
-    return cluster.driver.perform({do: 'wait-downgrade-ready', members, target, withinUs: WITHIN_US});
-  }
-
-  private async onMember(step: Step, member: Member): Promise<void> {
-    const {machines} = this;
-    switch (step.kind) {
-      case 'stop':
-      case 'kill':
-        return machines.takeDown(member, step.kind);
-      case 'replace-binary':
-        return void this.binaries.set(member, step.release);
-      case 'restart':
-        await machines.takeDown(member, 'stop');
-        return this.start(member);
-      case 'add':
-        return machines.announce(member, step.release, step.learner);
-      case 'promote':
-        return machines.promote(member);
-      case 'remove':
-        return machines.remove(member);
-      case 'replace-member': {
-        await machines.remove(member);
-        const joining = machines.cluster.member(step.by);
-        await machines.announce(joining, step.release, false);
-        return this.start(joining);
-      }
-      case 'move-leader':
-        return machines.moveLeader(member);
-      case 'defragment':
-        await machines.cluster.eventually(() => member.client.defragment());
-        return;
-      default:
-        must(step.kind === 'start' || undefined, 'the step can be served', {kind: step.kind});
-        return this.start(member);
-    }
-  }
-
-  private async start(member: Member): Promise<void> {
-    const {machines} = this;
-    const release = this.binaries.get(member);
+/** Each of these moves is an input of the journal. */
+function servedHands(machines: Machines): StepHands<Member, Promise<unknown>> {
+  const {cluster} = machines;
+  const {driver} = cluster;
+  const names = (): string[] => cluster.members.map(({name}) => name);
+  /** They are installed at the next start, because the end of a fault can start the old binary before that. */
+  const binaries = new Map<Member, string>();
+  let downgradeTarget = '';
+  const start = async (member: Member): Promise<void> => {
+    const release = binaries.get(member);
     if (release !== undefined) {
-      this.binaries.delete(member);
-      // The end of a fault has started the old binary again.
+      binaries.delete(member);
       if (member.isRunning) await member.kill();
       machines.replaceBinary(member, release);
     }
     try {
       await machines.start([member]);
     } catch (error) {
-      // A fault is the reason, and its end starts the member. The next wait for health decides.
+      // If a fault is the reason, its end starts the member. The next wait for health decides.
       if (machines.faultsOn(member).length === 0 && !member.isRunning) throw error;
     }
-  }
+  };
+  return {
+    ...machines.hands,
+    named: (name) => cluster.member(name),
+    takeDown: (how, member) => awaited(machines.takeDown(member, how)),
+    replaceBinary(member, release) {
+      binaries.set(member, release);
+      return awaited(Promise.resolve());
+    },
+    start: (member) => awaited(start(member)),
+    // Real clients have their own lists of endpoints.
+    tellClients: () => undefined,
+    moveLeader: (member) => awaited(machines.moveLeader(member)),
+    defragment: (member) => awaited(cluster.eventually(() => member.client.defragment())),
+    downgrade({action, to}) {
+      downgradeTarget = action === 'cancel' ? '' : to;
+      return awaited(driver.perform({do: 'downgrade', members: names(), request: {action, to}}));
+    },
+    waitDowngradeReady: () =>
+      awaited(
+        driver.perform({do: 'wait-downgrade-ready', members: names(), target: downgradeTarget, withinUs: WITHIN_US}),
+      ),
+    waitHealthy: () => awaited(machines.healthy(WITHIN_US)),
+    sleep: (us) => awaited(cluster.time.sleep(us)),
+  };
 }
