@@ -5,14 +5,13 @@ import {InputError} from '../../base/input-error.ts';
 import type {Judgement} from '../../cluster/end/judge.ts';
 import {Exits} from '../../cluster/members/exits.ts';
 import type {SimulatedOptions} from '../../cluster/model/simulated-options.ts';
-import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import type {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import {CaseEnd} from '../run/judge-case.ts';
 import {mapStrings} from '../run/text.ts';
 import {Turns} from '../run/turns.ts';
-import {Driver} from './driver.ts';
 import type {Input, JournalEntry} from './inputs.ts';
-import {ignoreRejections} from './replay.ts';
+import {ignoreRejections, JournalPlayer} from './replay.ts';
 
 /** In place of the number of events before an input: an earlier input was removed, so only its time is known. */
 export const ANY_EVENT = -1;
@@ -51,11 +50,10 @@ export async function judgeJournal(
   {entries, endUs, awaitsIds = false}: RecordedInputs,
   record: RecordedAnswers,
 ): Promise<JudgedJournal> {
-  const port = new SimulatedCluster(options);
+  const player = new JournalPlayer(options);
+  const {port, driver} = player;
   const exits = new Exits(port);
   const {kernel} = port.sim;
-  const time = new Turns(kernel, Number.POSITIVE_INFINITY, true);
-  const driver = new Driver({port, time});
   const inputs = entries.filter(({input}) => input.do !== 'probe');
   const end = new CaseEnd(driver, exits, {
     hasHistory: options.isObserved !== false,
@@ -66,12 +64,7 @@ export async function judgeJournal(
   });
   for (const entry of inputs) {
     const {event, atUs} = entry;
-    while (kernel.eventCount < event) kernel.step();
-    const timeUs = event === ANY_EVENT && atUs > 0 ? atUs + SLACK_US : atUs;
-    // With a known bug fixed, the run has other events than the recorded one, also before the first removed input.
-    const dueUs = event === ANY_EVENT ? timeUs : timeUs - 1;
-    while ((kernel.nextTimeUs() ?? Number.POSITIVE_INFINITY) <= dueUs) kernel.step();
-    if (kernel.nowUs < timeUs) kernel.advanceTo(timeUs);
+    player.reach(event === ANY_EVENT ? afterEventsAt(atUs > 0 ? atUs + SLACK_US : atUs) : entry);
     const input = await record.inThisRun(entry);
     if (event === ANY_EVENT && input.do === 'start') awaitEnd(port, input.member);
     checkFits(port, input);
@@ -86,6 +79,8 @@ export async function judgeJournal(
   const judged = await end.judge(new SteppedTime(port));
   return {...judged, port, journal: driver.journal};
 }
+
+const afterEventsAt = (atUs: number): Omit<JournalEntry, 'input'> => ({event: Number.POSITIVE_INFINITY, atUs});
 
 /** Inputs that start a process on the machine of a member, or replace its files. */
 const NEED_IDLE_MACHINE: readonly Input['do'][] = ['start', 'restore', 'migrate', 'put-data', 'damage-value'];
@@ -190,7 +185,7 @@ function ownerOf({input, place}: KeptEntry): string | undefined {
 function awaitEnd(port: SimulatedCluster, member: string): void {
   const {kernel} = port.sim;
   const endUs = kernel.nowUs + STOP_US_MAX;
-  while (isUp(port, member) && kernel.nowUs < endUs) kernel.step();
+  while (isUp(port, member) && kernel.nowUs < endUs) if (!kernel.step()) return;
 }
 
 /** The time of the judge: it runs the simulation itself while it waits. */

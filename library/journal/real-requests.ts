@@ -5,16 +5,13 @@ import type {SimulatedOptions} from '../../cluster/model/simulated-options.ts';
 import type {SeenRpc} from '../../cluster/outside/history.ts';
 import type {RecordedRpc} from '../../cluster/outside/history-calls.ts';
 import {loggedRequest} from '../../cluster/outside/history-watches.ts';
-import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import type * as pb from '../../server-core/etcdserverpb/types.ts';
 import type {WatchRequest} from '../../server-core/etcdserverpb/watch-messages.ts';
 import type {ConnectionOptions} from '../run/connection.ts';
-import {Turns} from '../run/turns.ts';
-import {Driver} from './driver.ts';
 import type {Input, JournalEntry} from './inputs.ts';
-import {performAgain} from './replay.ts';
+import {JournalPlayer} from './replay.ts';
 
 type OfClient = Extract<Input, {do: 'call' | 'watch' | 'request-progress'}>;
 
@@ -33,9 +30,8 @@ export interface RealRequest {
 
 /** Replays the entries, and returns the unary calls and the watches of real clients. */
 export function realRequestsIn(options: SimulatedOptions, entries: readonly JournalEntry[]): RealRequest[] {
-  const port = new SimulatedCluster(options);
-  const {kernel} = port.sim;
-  const driver = new Driver({port, time: new Turns(kernel, Number.POSITIVE_INFINITY, true)});
+  const player = new JournalPlayer(options);
+  const {port, driver} = player;
   const requests: RealRequest[] = [];
   const logins = new Map<number, User>();
   driver.outside.listener = ({client, member, method, token, user}: SeenRpc): RecordedRpc => {
@@ -56,11 +52,7 @@ export function realRequestsIn(options: SimulatedOptions, entries: readonly Jour
       ended: () => undefined,
     };
   };
-  for (const {event, atUs, input} of entries) {
-    while (kernel.eventCount < event) kernel.step();
-    kernel.advanceTo(atUs);
-    performAgain(driver, input);
-  }
+  player.play(entries);
   return requests;
 }
 

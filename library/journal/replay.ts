@@ -7,8 +7,60 @@ import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {Turns} from '../run/turns.ts';
 import {Driver} from './driver.ts';
-import type {JournalEntry} from './inputs.ts';
+import type {Input, JournalEntry} from './inputs.ts';
 import {readCasePlan, worldOf} from './record.ts';
+
+/** When an input came: after so many kernel events, at that virtual time. */
+type Moment = Pick<JournalEntry, 'event' | 'atUs'>;
+
+/** A new world that takes the inputs of a journal. Everything that replays a journal does so with this class. */
+export class JournalPlayer {
+  readonly port: SimulatedCluster;
+  readonly time: Turns;
+  readonly driver: Driver;
+
+  /** `write`: receives the inputs in place of the driver's journal, which would keep them in memory. */
+  constructor(options: SimulatedOptions, write?: (entry: JournalEntry) => void) {
+    const port = new SimulatedCluster(options);
+    this.port = port;
+    this.time = new Turns(port.sim.kernel, Number.POSITIVE_INFINITY, true);
+    this.driver = new Driver({port, time: this.time, ...(write === undefined ? {} : {write})});
+  }
+
+  /**
+   * The one rule for when an input is due: at its time. The number of events only decides its place among the events of
+   * the same microsecond, because another version or a fixed bug has other numbers. Returns false if the run has reached
+   * `lastEvent` before that.
+   */
+  reach({event, atUs}: Moment, lastEvent = Number.POSITIVE_INFINITY): boolean {
+    const {kernel} = this.port.sim;
+    for (;;) {
+      const nextUs = kernel.nextTimeUs();
+      if (nextUs === undefined || nextUs > atUs || (nextUs === atUs && kernel.eventCount >= event)) break;
+      if (kernel.eventCount >= lastEvent) return false;
+      kernel.step();
+    }
+    kernel.advanceTo(atUs);
+    return true;
+  }
+
+  /** An input that was rejected is in the journal too, and its caller may have continued. */
+  perform(input: Input): void {
+    try {
+      ignoreRejections(this.driver.perform(input));
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+    }
+  }
+
+  /** Performs each entry when it is due, up to that kernel event. */
+  play(entries: Iterable<JournalEntry>, lastEvent = Number.POSITIVE_INFINITY): void {
+    for (const entry of entries) {
+      if (entry.event > lastEvent || !this.reach(entry, lastEvent)) return;
+      this.perform(entry.input);
+    }
+  }
+}
 
 /** Runs the entries and stops after that kernel event; returns the world as it is then. */
 export function replayInputs(
@@ -16,20 +68,11 @@ export function replayInputs(
   entries: readonly JournalEntry[],
   lastEvent: number,
 ): SimulatedCluster {
-  const port = new SimulatedCluster(options);
-  const driver = new Driver({port, time: new Turns(port.sim.kernel, Number.POSITIVE_INFINITY, true)});
-  const {kernel} = port.sim;
-  const runTo = (event: number): void => {
-    while (kernel.eventCount < event) assert(kernel.step(), 'a replay ended before its inputs', {event});
-  };
-  for (const {event, atUs, input} of entries) {
-    if (event > lastEvent) break;
-    runTo(event);
-    kernel.advanceTo(atUs);
-    performAgain(driver, input);
-  }
-  runTo(lastEvent);
-  return port;
+  const player = new JournalPlayer(options);
+  player.play(entries, lastEvent);
+  const {kernel} = player.port.sim;
+  while (kernel.eventCount < lastEvent) assert(kernel.step(), 'a replay ended before its last event', {lastEvent});
+  return player.port;
 }
 
 export interface ReplayOptions {
@@ -47,15 +90,6 @@ export function replayCase(record: RunRecord, place: string, options: ReplayOpti
   const plan = readCasePlan(record.plan, place);
   const {traced = false, lastEvent = plan.eventCount, log, steps} = options;
   return replayInputs({...worldOf(record, plan), traced, log, steps}, plan.journal, lastEvent);
-}
-
-/** An input that was rejected is in the journal too, and its caller may have continued. */
-export function performAgain(driver: Driver, input: JournalEntry['input']): void {
-  try {
-    ignoreRejections(driver.perform(input));
-  } catch (error) {
-    if (!(error instanceof InputError)) throw error;
-  }
 }
 
 /** Nothing waits for the results of a replay. */

@@ -1,6 +1,7 @@
 // commands/serve/session/journal-file.ts: the journal of a served cluster as a file of JSON lines (docs/formats.md).
-// Guarantee: an input is in the file before a client can see its effect, and a file that `kill -9` has cut off is read up to its last whole line.
-import {closeSync, openSync, readSync, writeFileSync} from 'node:fs';
+// Guarantee: an input is in the file before a client can see its effect, so `kill -9` loses nothing that clients saw.
+// A file that lacks the rest of its run ends within a line.
+import {closeSync, fstatSync, ftruncateSync, openSync, readSync, writeFileSync} from 'node:fs';
 import {z} from 'zod';
 import {explained, reasonOf} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
@@ -44,7 +45,7 @@ export class JournalWriter {
   /** Throws InputError. */
   constructor(path: string, head: Omit<JournalHead, 'format' | 'formatVersion'>) {
     this.path = path;
-    const file = explained(path, 'write', () => openSync(path, 'wx'));
+    const file = explained(path, 'write', () => openSync(path, 'wx+'));
     this.file = file;
     const line = JSON.stringify({format: JOURNAL_FORMAT, formatVersion: JOURNAL_VERSION, ...head});
     explained(path, 'write', () => writeFileSync(file, `${line}\n`));
@@ -70,6 +71,7 @@ export class JournalWriter {
       writeFileSync(file, text);
     } catch (error) {
       this.problem = reasonOf(error);
+      leaveUnfinishedLine(file);
     }
   }
 
@@ -80,11 +82,37 @@ export class JournalWriter {
   }
 }
 
+/** A full disk has no room for a note, and a write can fail between two lines. Removing the last newline needs no room. */
+function leaveUnfinishedLine(file: number): void {
+  try {
+    if (!endsWithinLine(file)) ftruncateSync(file, fstatSync(file).size - 1);
+  } catch {
+    // The file cannot be changed at all. The verdict of the served run still reports the failed write.
+  }
+}
+
+function endsWithinLine(file: number): boolean {
+  const last = Buffer.alloc(1);
+  readSync(file, last, 0, 1, fstatSync(file).size - 1);
+  return last[0] !== NEWLINE;
+}
+
+function isCutOff(path: string): boolean {
+  const file = explained(path, 'read', () => openSync(path, 'r'));
+  try {
+    return explained(path, 'read', () => endsWithinLine(file));
+  } finally {
+    closeSync(file);
+  }
+}
+
 /** One line after the first. */
 export type JournalLine = (JournalEntry & {readonly sizeBytes: number}) | JournalMark;
 
 export interface Journal {
   readonly head: JournalHead;
+  /** The run went on after the last whole line. */
+  readonly isCutOff: boolean;
   /** Reads the file again, in little memory. Throws InputError at a damaged line. */
   lines(): Generator<JournalLine>;
 }
@@ -101,6 +129,7 @@ export function openJournal(path: string): Journal {
   if (!head.success) throw damaged(`${path}:1`);
   return {
     head: head.data,
+    isCutOff: isCutOff(path),
     *lines() {
       let number = 0;
       for (const line of linesOf(path)) if (++number > 1) yield lineOf(line, `${path}:${number}`);

@@ -1,10 +1,12 @@
 // The journal of a served run, as `kill -9` leaves it, damaged, or too long.
+
 import {readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test, vi} from 'vitest';
 import {makeProgram} from '../../../cli/program.ts';
 import {playRecord} from '../../../explain/repeat/repeat-record.ts';
 import {sessionTo} from '../front/testing/fronted.ts';
+import {JournalWriter, openJournal} from './journal-file.ts';
 import {judgeServed, writeRecord} from './judge-served.ts';
 import {serveMoment} from './moment.ts';
 import {folder, get, put, recordAt, served} from './testing/served.ts';
@@ -28,8 +30,8 @@ async function journal(change: (text: string) => string | Buffer = (same) => sam
   return path;
 }
 
-test('the journal has every write that was answered; a command takes it in place of a record, also with half a last line', async () => {
-  const path = await journal((whole) => Buffer.concat([Buffer.from(`${whole}[9,9,{"do":"`), Buffer.from([0xc3])]));
+test('the journal has every write that was answered; a command takes it in place of a record', async () => {
+  const path = await journal();
   const printed = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   const told = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   try {
@@ -43,6 +45,30 @@ test('the journal has every write that was answered; a command takes it in place
     vi.restoreAllMocks();
   }
   expect(recordAt(path.replace('journal.jsonl', 'run.json')).applied).toHaveLength(4);
+});
+
+test('a journal that ends within a line, even within a character, is never ok, and says when it ends', async () => {
+  const path = await journal((whole) => Buffer.concat([Buffer.from(`${whole}[9,9,{"do":"`), Buffer.from([0xc3])]));
+  const {record, isWhole, notes} = await judgeServed(path);
+  expect(record).toMatchObject({
+    verdict: 'unknown',
+    findings: [{message: expect.stringMatching(/^only the first [\d.]+ s .* its journal ends early/)}],
+  });
+  expect([isWhole, record.applied.length]).toEqual([false, 4]);
+  expect(notes).toEqual([expect.stringMatching(/has only the beginning of the run: it ends early, at [\d.]+ s/)]);
+  await expect(serveMoment(path, 3_600_000_000)).rejects.toThrow('--at: the journal ends early, at');
+});
+
+test('a write that fails between two lines leaves a journal that ends early', async () => {
+  const path = join(folder(), 'journal.jsonl');
+  const writer = new JournalWriter(path, openJournal(await journal()).head);
+  writer.mark({event: 0, atUs: 0, digest: 'none'});
+  writer.flush();
+  expect(openJournal(path).isCutOff).toBe(false);
+  // Node refuses to write a number, so this write fails before its first byte, as on a disk without a free block.
+  writer.text = 1;
+  writer.close();
+  expect([writer.problem, openJournal(path).isCutOff]).toEqual([expect.any(String), true]);
 });
 
 test('a replay that differs from the served run is an error of etcdsim; of another version it is a run with a note', async () => {

@@ -1,36 +1,34 @@
 // commands/serve/session/judge-served.ts: the end of a served run. Its journal is replayed with the observers that were absent while it was served, then the run
 // ends and is judged as a case is. Guarantee: a replay that differs from the served run, or covers only a part of it, is never `ok`.
+
 import {basename, dirname, join} from 'node:path';
 import {setImmediate as turn} from 'node:timers/promises';
 import {getHeapStatistics} from 'node:v8';
 import {writeText} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
-import {SECOND_US} from '../../../base/time-units.ts';
 import {Exits} from '../../../cluster/members/exits.ts';
-import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
 import {codeName, withCommit} from '../../../explain/repeat/code-commit.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
 import {encodeRunRecord} from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
-import {Driver} from '../../../library/journal/driver.ts';
 import type {Input} from '../../../library/journal/inputs.ts';
 import {SteppedTime} from '../../../library/journal/judge-journal.ts';
 import {recordOf, worldOf} from '../../../library/journal/record.ts';
-import {performAgain} from '../../../library/journal/replay.ts';
+import {JournalPlayer} from '../../../library/journal/replay.ts';
 import {CaseEnd} from '../../../library/run/judge-case.ts';
-import {Turns} from '../../../library/run/turns.ts';
-import type {Kernel} from '../../../sim/kernel.ts';
+import {exactSeconds} from '../../etcd-files/member-disk.ts';
 import {type JournalHead, type JournalLine, openJournal} from './journal-file.ts';
 import {JOURNAL_FILE, RECORD_FILE} from './journal-name.ts';
 
 const LINES_AT_ONCE = 1_000;
 /** The checks and the text of the record need the rest. */
 const HEAP_SHARE_MAX = 0.5;
+const CUT_OFF = 'its journal ends early, in the middle of a line, as on a full disk';
 
 export interface JudgedRun {
   readonly record: RunRecord;
-  /** False: the record has only the beginning of the journal. */
+  /** False: the record has only the beginning of the run, or is of another run. */
   readonly isWhole: boolean;
   readonly notes: readonly string[];
 }
@@ -55,8 +53,10 @@ export async function judgeServed(path: string, options: JudgeOptions = {}): Pro
     cut = replay.excess() ?? (isPause ? memoryExcess() : undefined);
     if (cut !== undefined || !replay.take(line)) break;
   }
-  const record = await replay.end(cut ?? options.endsEarly, options.failure);
-  const isWhole = cut === undefined && replay.differsFrom === undefined;
+  const endsEarly = options.endsEarly ?? (journal.isCutOff ? CUT_OFF : undefined);
+  const endUs = replay.port.nowUs();
+  const record = await replay.end(cut ?? endsEarly, options.failure);
+  const isWhole = cut === undefined && endsEarly === undefined && replay.differsFrom === undefined;
   const {codeVersion} = journal.head;
   const isOther = replay.differsFrom !== undefined && codeVersion !== codeName();
   const notes = [
@@ -66,9 +66,16 @@ export async function judgeServed(path: string, options: JudgeOptions = {}): Pro
     ...(isOther
       ? [`etcdsim ${codeVersion} has served this run; this is the run of ${codeName()} with the same inputs.`]
       : []),
+    ...(endsEarly === undefined
+      ? []
+      : [
+          `${path} has only the beginning of the run: it ends early${cut === undefined ? `, at ${exactSeconds(endUs)}` : ''}.`,
+        ]),
     ...(cut === undefined
       ? []
-      : [`The whole run is in ${path}; \`etcdsim serve ${path} --at TIME\` shows any moment of it.`]),
+      : [
+          `${endsEarly === undefined ? `The whole run is in ${path}` : 'It has more than the record'}; \`etcdsim serve ${path} --at TIME\` shows any moment of it.`,
+        ]),
   ];
   return {record, isWhole, notes};
 }
@@ -79,24 +86,12 @@ function memoryExcess(): string | undefined {
   return `its history needs more than the ${Math.round(limit / 2 ** 20)} MiB that Node may use; NODE_OPTIONS=--max-old-space-size=MIB gives it more`;
 }
 
-/** Fires the events before an input or a mark. With other code the numbers of events differ, and only its time counts. */
-export function runTo(kernel: Kernel, {event, atUs}: {readonly event: number; readonly atUs: number}): void {
-  for (;;) {
-    const nextUs = kernel.nextTimeUs() ?? Number.POSITIVE_INFINITY;
-    if (nextUs > atUs || (nextUs === atUs && kernel.eventCount >= event)) return kernel.advanceTo(atUs);
-    kernel.step();
-  }
-}
-
-class Replay {
+class Replay extends JournalPlayer {
   /** The first digest of the journal that this run did not have. */
   differsFrom: string | undefined;
   private readonly head: JournalHead;
   private readonly inputCountMax: number;
-  private readonly port: SimulatedCluster;
   private readonly exits: Exits;
-  private readonly time: Turns;
-  private readonly driver: Driver;
   private readonly caseEnd: CaseEnd;
   /** What ends the connections and the traffic that the run has left. */
   private readonly closers = new Map<string, Input>();
@@ -104,14 +99,11 @@ class Replay {
   private sizeBytes = 0;
 
   constructor(head: JournalHead, inputCountMax: number) {
+    super(worldOf(head, {keyFiles: {}, served: head.served}));
     this.head = head;
     this.inputCountMax = inputCountMax;
-    const port = new SimulatedCluster(worldOf(head, {keyFiles: {}, served: head.served}));
-    this.port = port;
+    const {port, driver} = this;
     this.exits = new Exits(port);
-    this.time = new Turns(port.sim.kernel, Number.POSITIVE_INFINITY, true);
-    const driver = new Driver({port, time: this.time});
-    this.driver = driver;
     this.caseEnd = new CaseEnd(driver, this.exits, {
       ...this.accepted,
       hasHistory: head.served.isObserved,
@@ -146,8 +138,8 @@ class Replay {
         this.exits.acknowledge(line.expectedExit);
         return true;
       }
-      runTo(sim.kernel, line);
-      if ('input' in line) this.perform(line.input, line.sizeBytes);
+      this.reach(line);
+      if ('input' in line) this.takeInput(line.input, line.sizeBytes);
       else if (line.failure !== undefined) throw new Error(line.failure);
       else if (line.digest !== sim.digest()) this.differsFrom ??= line.digest;
       return true;
@@ -157,8 +149,8 @@ class Replay {
     }
   }
 
-  private perform(input: Input, sizeBytes: number): void {
-    performAgain(this.driver, input);
+  private takeInput(input: Input, sizeBytes: number): void {
+    this.perform(input);
     if (input.do === 'start-traffic') {
       const id = this.trafficCount++;
       this.closers.set(`traffic ${id}`, {do: 'set-traffic', id, mode: 'stop'});
@@ -176,7 +168,7 @@ class Replay {
     const {journal} = this.driver;
     const own: Finding[] = [];
     if (why !== undefined)
-      own.push(finding('run-checked-in-part', {seconds: Math.floor(port.nowUs() / SECOND_US), why}));
+      own.push(finding('run-checked-in-part', {seconds: Math.floor(port.nowUs() / 1_000) / 1_000, why}));
     if (differsFrom !== undefined && head.codeVersion === codeName())
       own.push(finding('run-differs-from-record', {recordedDigest: differsFrom}));
     const {findings, evidence, leftOut} = await this.caseEnd.judge(new SteppedTime(port));

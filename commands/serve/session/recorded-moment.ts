@@ -9,11 +9,9 @@ import {codeName, isOfThisCode} from '../../../explain/repeat/code-commit.ts';
 import {repeatRecord} from '../../../explain/repeat/repeat-record.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
-import {Driver} from '../../../library/journal/driver.ts';
 import type {JournalEntry} from '../../../library/journal/inputs.ts';
 import {isCasePlan, readCasePlan, worldOf} from '../../../library/journal/record.ts';
-import {performAgain, replayCase} from '../../../library/journal/replay.ts';
-import {Turns} from '../../../library/run/turns.ts';
+import {JournalPlayer, replayCase} from '../../../library/journal/replay.ts';
 import {parseRecordedPlan} from '../../../scenarios/plan.ts';
 import {planUntil} from '../../../scenarios/run-plan.ts';
 import {isV2Only} from '../../../server-core/release/released.ts';
@@ -21,7 +19,7 @@ import type {EtcdServer} from '../../../server-core/server/server.ts';
 import {exactSeconds} from '../../etcd-files/member-disk.ts';
 import {type JournalMark, openJournal} from './journal-file.ts';
 import {isJournal} from './journal-name.ts';
-import {judgeServed, runTo} from './judge-served.ts';
+import {judgeServed} from './judge-served.ts';
 
 /** Microseconds since the start of the run, or the moment of its first finding. */
 export type MomentWanted = number | 'failure';
@@ -99,11 +97,11 @@ async function recordUntil(recorded: RunRecord, path: string, at: MomentWanted):
 
 /** In little memory, so also beyond the part of a long run that has a record. */
 async function journalUntil(path: string, at: MomentWanted): Promise<Stopped> {
-  const {head, lines} = openJournal(path);
+  const {head, lines, isCutOff} = openJournal(path);
   const atUs = at === 'failure' ? failureOf((await judgeServed(path)).record, path).atUs : at;
   const world = {...worldOf(head, {keyFiles: {}, served: head.served}), isObserved: false};
   const {port, lastUs, isSame} = inputsUntil(world, lines(), atUs);
-  if (at !== 'failure') requireWithin(atUs, lastUs);
+  if (at !== 'failure') requireWithin(atUs, lastUs, isCutOff ? 'the journal ends early,' : 'the run ends');
   return {
     port,
     notes: isSame
@@ -116,21 +114,17 @@ async function journalUntil(path: string, at: MomentWanted): Promise<Stopped> {
 
 /** `lastUs`: the time of the first line after the moment, or else of the last one. */
 function inputsUntil(world: SimulatedOptions, lines: Iterable<JournalEntry | JournalMark>, atUs: number) {
-  const port = new SimulatedCluster(world);
+  const player = new JournalPlayer(world, () => undefined);
+  const {port} = player;
   const {sim} = port;
-  const driver = new Driver({
-    port,
-    time: new Turns(sim.kernel, Number.POSITIVE_INFINITY, true),
-    write: () => undefined,
-  });
   let lastUs = 0;
   let isSame = true;
   for (const line of lines) {
     if ('expectedExit' in line) continue;
     lastUs = line.atUs;
     if (lastUs > atUs) break;
-    runTo(sim.kernel, line);
-    if ('input' in line) performAgain(driver, line.input);
+    player.reach(line);
+    if ('input' in line) player.perform(line.input);
     else isSame &&= line.digest === sim.digest();
   }
   // A mistyped time must not be simulated.
@@ -138,8 +132,8 @@ function inputsUntil(world: SimulatedOptions, lines: Iterable<JournalEntry | Jou
   return {port, lastUs, isSame};
 }
 
-function requireWithin(atUs: number, endUs: number): void {
-  if (atUs > endUs) throw new InputError(`--at: the run ends at ${exactSeconds(endUs)}`);
+function requireWithin(atUs: number, endUs: number, ending = 'the run ends'): void {
+  if (atUs > endUs) throw new InputError(`--at: ${ending} at ${exactSeconds(endUs)}`);
 }
 
 /** When the first finding shows. A lost write shows in the final states. */

@@ -305,7 +305,7 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     const {problem} = parts.journal;
     const {record, isWhole, notes} = await judgeServed(this.journal, {
       failure: failed && new Error(`program ${failed.name}: ${String(failed.failure)}`),
-      endsEarly: problem && `its journal could not be written: ${problem}`,
+      endsEarly: problem && `its journal ends early, because it could not be written: ${problem}`,
     });
     const {verdict, findings, leftOut = [], digest, operations} = record;
     const result = {
@@ -329,7 +329,10 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
         ...result,
         record: undefined,
         journal: this.journal,
-        notes: [...notes, `There is no record: ${why}. The run is in ${this.journal}.`],
+        notes: [
+          ...notes,
+          `There is no record: ${why}.${problem === undefined ? ` The run is in ${this.journal}.` : ''}`,
+        ],
       };
     if (isWhole) rmSync(this.journal);
     return {...result, record: path, journal: isWhole ? undefined : this.journal, notes};
