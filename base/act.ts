@@ -9,6 +9,8 @@ export interface ActSubject {
   readonly revision?: number | undefined;
   /** Of an entry of the raft log. */
   readonly index?: number | undefined;
+  /** The act was also about the entries from this one up to `index`. */
+  readonly firstIndex?: number | undefined;
   /** 16 hexadecimal digits. */
   readonly lease?: string | undefined;
   /** The id of a watch in its stream, which is not its id in a record. */

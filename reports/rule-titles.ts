@@ -3,6 +3,8 @@
 import type {CheckName} from '../history/findings/checks.ts';
 import type {RuleName} from '../history/findings/rules.ts';
 
+const ONLY_WRITES = 'each revision comes from one write';
+
 /** `guaranteed` is given if the guarantee of the check is about the opposite failure. */
 export const BY_RULE: readonly (readonly [
   check: CheckName,
@@ -44,7 +46,30 @@ export const BY_RULE: readonly (readonly [
   ['linearizability', ['stale-read'], 'A read returned *old data*'],
   ['linearizability', ['lease-keys-deleted-early'], 'A lease ended *too early*'],
   ['linearizability', ['revision-without-write'], 'The store changed without a request'],
-  ['durability', ['revision-without-write'], 'The store changed without a request'],
+  ['linearizability', ['revision-beyond-writes'], 'The store has *more revisions* than clients wrote', ONLY_WRITES],
+  // A final state that fits no order of the history does not show that a write is lost.
+  ['durability', ['revision-without-write'], 'The store changed without a request', ONLY_WRITES],
+  ['durability', ['revision-beyond-writes'], 'The store has *more revisions* than clients wrote', ONLY_WRITES],
+  [
+    'durability',
+    [
+      'response-does-not-fit',
+      'operation-fits-no-order',
+      'operation-out-of-order',
+      'revision-below-start',
+      'revision-of-two-writes',
+      'stale-read',
+      'read-from-future',
+    ],
+    'A member ended with *other data* than clients wrote',
+    'every member ends with the data that the writes produce',
+  ],
+  [
+    'durability',
+    ['lease-keys-deleted-early'],
+    'A lease ended *too early*',
+    'keys are deleted when their lease ends, and not before',
+  ],
   [
     'compaction',
     [

@@ -7,9 +7,10 @@ import type {Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Picture, StoryEvent} from '../../reports/story.ts';
 import {actsOf, withActsMerged} from './causality/acts.ts';
+import {appliedTwice, secondApplication} from './causality/applied-twice.ts';
 import {type Blamed, blamedChanges} from './causality/differences.ts';
 import {failureNeeds, findingHappening} from './causality/failure.ts';
-import {followBack, Thing} from './causality/happening.ts';
+import {followBack, Thing, withoutEchoes} from './causality/happening.ts';
 import {expiryHappenings, tokenHappenings} from './causality/leases-and-tokens.ts';
 import {type AppliedEntry, appliedEntries, entryHappenings} from './causality/log.ts';
 import {shortened} from './causality/phrases.ts';
@@ -62,7 +63,8 @@ export function eventsOf(seen: Seen): StoryEvent[] {
     contradicted.length > 0 ||
     (topic === 'exit' && exits.length > 0) ||
     (seen.finding.check === 'state-agreement' && blamed.size > 0);
-  const acted = actsOf(seen);
+  const acted = actsOf(seen, written?.index);
+  const twice = appliedTwice(seen, subject);
   const all = [
     ...beginningOf(seen),
     ...steps,
@@ -78,6 +80,7 @@ export function eventsOf(seen: Seen): StoryEvent[] {
     ...restartHappenings(restarts, subject, {blamed, lostIndex: isOutOfLog ? written.index : undefined, isStep}),
     ...storageHappenings(seen, subject, blamed),
     ...entryHappenings(entries, blamed),
+    ...(twice === undefined ? [] : [secondApplication(twice)]),
     ...operationHappenings(
       seen,
       subject,
@@ -90,8 +93,8 @@ export function eventsOf(seen: Seen): StoryEvent[] {
     ...exits,
     ...(isTold ? [] : [findingHappening(seen, subject)]),
   ];
-  const chosen = followBack(withActsMerged(all, acted), failureNeeds(seen, subject, entries));
-  return chosen.map(({touches: _touches, needs: _needs, deed: _deed, ...event}) => ({
+  const chosen = followBack(withActsMerged(withoutEchoes(all), acted), failureNeeds(seen, subject, entries));
+  return chosen.map(({touches: _touches, needs: _needs, deed: _deed, action: _action, ...event}) => ({
     ...event,
     text: shortened(event.text, seen.steps),
   }));
@@ -117,7 +120,7 @@ export function entryOfStory(seen: Seen): Picture['entry'] {
 /** How soon after its start a member exits that cannot use its data. */
 const START_US = 500_000;
 
-/** The title for a member that exits soon after its binary was replaced; undefined: none did. */
+/** The title, as headline() takes it, for a member that exits soon after its binary was replaced; undefined: none did. */
 export function startFailure(record: RunRecord, {check}: Finding): string | undefined {
   if (checkNamed(check).topic !== 'exit') return undefined;
   const {timeline} = record;

@@ -3,6 +3,7 @@
 
 import {groupBy} from '../../base/group-by.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {RULES} from '../../history/findings/rules.ts';
 import {isWrongData} from '../../history/findings/same-failure.ts';
 import {isReadOnly, type Operation} from '../../history/operation.ts';
 import type {OperatorStepKind} from '../../history/operator-step.ts';
@@ -49,9 +50,9 @@ export function lostWriteIn(record: RunRecord, finding: Finding): LostWrite | un
           stopsUs.some((us) => write.callUs < us && us < (one.returnUs ?? 0)) &&
           one.callUs >= (write.returnUs ?? 0),
       );
-  const named = operations.find(
-    ({id, request}) => finding.check === 'durability' && id === finding.operations?.[0] && !isReadOnly(request),
-  );
+  // The check `durability` also reports final states that fit no order. Only its own rules name a lost write.
+  const namesLoss = finding.check === 'durability' && RULES[finding.rule]?.check !== 'linearizability';
+  const named = operations.find(({id, request}) => namesLoss && id === finding.operations?.[0] && !isReadOnly(request));
   if (named === undefined && operatorSteps(record).some(({step}) => GOES_BACK.includes(step.kind))) return undefined;
   const write = named ?? writes.find(reuseOf);
   if (write === undefined) return undefined;

@@ -1,11 +1,13 @@
 // explain/story/tell.ts: makes the document of a failure (reports/story.ts) from the run that shows it.
 
 import type {RunRecord} from '../../history/run-record.ts';
-import {guaranteeOf, type Headline, headline} from '../../reports/guarantees.ts';
+import {type Guarantee, guaranteeOf, type Headline, headline} from '../../reports/guarantees.ts';
 import type {Cause, Story, Text} from '../../reports/story.ts';
 import type {Needed} from '../cause/needs.ts';
 import {needsText} from '../cause/needs.ts';
+import {appliedTwice} from './causality/applied-twice.ts';
 import {shortened} from './causality/phrases.ts';
+import {subjectOf} from './causality/subject.ts';
 import {eventsOf, startFailure} from './events.ts';
 import {isOutdated, lostWriteIn} from './lost-write.ts';
 import {pictureOf} from './picture.ts';
@@ -28,11 +30,10 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
   const seen = {...found, finding: asLostWrite(found)};
   const {record, finding} = seen;
   const events = eventsOf({...found, bugIds: changesOf(rest.cause)});
-  const guarantee = guaranteeOf(finding);
   const failedStart = startFailure(record, finding);
-  const ofRun = failedStart ?? oldDataTitle(seen);
-  const {title, emphasis} = given ?? (ofRun === undefined ? guarantee : headline(ofRun));
-  const {rule, source} = failedStart === undefined ? guarantee : UPGRADE;
+  const broken = failedStart === undefined ? brokenGuarantee(found) : {...headline(failedStart), ...UPGRADE};
+  const {title, emphasis} = given ?? broken;
+  const {rule, source} = broken;
   const {scenario, seed, releases, codeVersion, digest} = originalRun;
   return {
     ...rest,
@@ -57,10 +58,17 @@ const UPGRADE = {
   source: 'etcd documentation, "Upgrading etcd clusters"',
 };
 
-/** Undefined: the finding is not about a read that misses the last write. */
-function oldDataTitle({record, finding: {check, operations = []}}: Seen): string | undefined {
-  const isOld = record.operations.some((one) => one.id === operations[0] && isOutdated(one, record));
-  return check === 'linearizability' && isOld ? 'A read returned *old data*' : undefined;
+const ONCE = {rule: 'each request takes effect once', source: 'etcd documentation, "KV API guarantees"'};
+
+/** What the events of the story show. That can be more than the check knows, which sees only one symptom. */
+export function brokenGuarantee(found: Seen): Omit<Guarantee, 'isForClients'> {
+  const {record} = found;
+  if (appliedTwice(found, subjectOf(found)) !== undefined) return {...headline('A write was applied *twice*'), ...ONCE};
+  const finding = asLostWrite(found);
+  if (finding.check === 'durability' && lostWriteIn(record, found.finding) !== undefined)
+    return guaranteeOf({check: 'durability', rule: 'write-lost-at-end'});
+  const isOld = record.operations.some((one) => one.id === finding.operations?.[0] && isOutdated(one, record));
+  return guaranteeOf(finding.check === 'linearizability' && isOld ? {...finding, rule: 'stale-read'} : finding);
 }
 
 /** A lost write is explained as one, whichever check noticed it. */

@@ -162,7 +162,7 @@ export class RaftLoop {
     message.from = node.id;
     message.term = node.term;
     message.index = node.lastIndex;
-    this.withdrawUnstored = this.parts.env.trace.act('14370', {index: node.lastIndex});
+    this.withdrawUnstored = this.parts.env.trace.act('14370', {firstIndex: node.committed + 1, index: node.lastIndex});
     node.step(message);
   }
 

@@ -20,13 +20,23 @@ function revisionOf({finding, record}: Seen): number | undefined {
   return finding.revision ?? (wrong?.kind === 'events' ? wrong.events[0]?.modRevision : undefined);
 }
 
-export function actsOf(seen: Seen): Acted[] {
+/** The acts that include this entry, each as if it had been about that entry alone. */
+function actsAbout(entry: number | undefined, acts: readonly BugAct[]): BugAct[] {
+  return acts.flatMap((act) => {
+    const {index, firstIndex = index} = act.about;
+    if (entry === undefined || index === undefined || firstIndex === undefined) return [];
+    return firstIndex <= entry && entry <= index ? [{...act, about: {...act.about, index: entry}}] : [];
+  });
+}
+
+/** `lostIndex`: the entry of the write that is lost. */
+export function actsOf(seen: Seen, lostIndex: number | undefined): Acted[] {
   const {bugIds = [], finding, record, steps} = seen;
   return bugIds.flatMap((id) => {
     const acts = steps.changes.acts.filter(({change}) => change === id);
-    // A bug can act for many revisions of a key, and for many watches.
+    // A bug can act for many entries, revisions and watches. The story follows one of them.
     const exact = acts.filter(({about}) => about.revision !== undefined && about.revision === revisionOf(seen));
-    const conditions = [exact, acts].map((some) => ownCondition(id, finding, some, record));
+    const conditions = [actsAbout(lostIndex, acts), exact, acts].map((some) => ownCondition(id, finding, some, record));
     const own = conditions.find(({kind}) => kind === 'occurred');
     if (own?.kind !== 'occurred') return [];
     const {act, sentence} = own;

@@ -80,6 +80,8 @@ export interface Happening extends StoryEvent {
   readonly needs: readonly Need[];
   /** The act of a known bug can be this very deed. Then both are one event. */
   readonly deed?: Deed | undefined;
+  /** Names an action that is recorded twice: as the step of the operator, and as the work of the member. */
+  readonly action?: 'defragmentation' | undefined;
 }
 
 /** What identifies a deed in addition to its member and time, and what remains to say after the sentence of the act. */
@@ -107,6 +109,26 @@ export const happening = (
   needs: [],
   ...given,
 });
+
+/** A member begins the work of a step within this time. */
+const ECHO_US_MAX = 1_000_000;
+
+/** A step and the member's own record of the same action become one event, that of the member. */
+export function withoutEchoes(all: readonly Happening[]): Happening[] {
+  const replaced = new Map<Happening, Happening[]>();
+  for (const step of all.filter(({action, touches}) => action !== undefined && touches.includes('step'))) {
+    const work = all.find(
+      (one) =>
+        one.action === step.action &&
+        !one.touches.includes('step') &&
+        (one.lane === step.lane || step.lane === 'operator') &&
+        one.atUs >= step.atUs &&
+        one.atUs - step.atUs <= ECHO_US_MAX,
+    );
+    if (work !== undefined) replaced.set(step, []).set(work, [{...work, touches: [...work.touches, ...step.touches]}]);
+  }
+  return all.flatMap((one) => replaced.get(one) ?? [one]);
+}
 
 export const EVENTS_MIN = 3;
 export const EVENTS_MAX = 9;

@@ -136,12 +136,14 @@ export function restartHappenings(
 }
 
 /** Marked places whose passing changes the files or the watchers of a member. */
-export const TOLD_MARKS: Readonly<Record<string, readonly [thing: (member: string) => Thing, text: string]>> = {
+export const TOLD_MARKS: Readonly<
+  Record<string, readonly [thing: (member: string) => Thing, text: string, action?: Happening['action']]>
+> = {
   'wal: segment cut': [Thing.files, 'continues its WAL in a new file'],
   'wal: torn tail repaired': [Thing.files, 'cuts a torn record from the end of its WAL'],
   'snap: broken file renamed': [Thing.files, 'sets a broken snapshot file aside'],
   'purge: old file deleted': [Thing.files, 'purges an old file'],
-  'backend: defragmentation': [Thing.files, 'defragments its database'],
+  'backend: defragmentation': [Thing.files, 'defragments its database', 'defragmentation'],
   'bootstrap: database restored from a received snapshot': [
     Thing.files,
     'finds its database older than its last snapshot, and looks for a received one',
@@ -187,7 +189,7 @@ export function storageHappenings({steps}: Seen, {topic}: Subject, blamed: Blame
       return [event([saves, ...behind], [Thing.ownSnapshot(member)], {isBad, deed})];
     }
     const told = change.kind === 'mark' ? TOLD_MARKS[change.name] : undefined;
-    return told === undefined ? [] : [event([`${member} ${told[1]}`], [told[0](member)])];
+    return told === undefined ? [] : [event([`${member} ${told[1]}`], [told[0](member)], {action: told[2]})];
   });
 }
 

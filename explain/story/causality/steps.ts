@@ -57,6 +57,9 @@ const sentenceOf = ({step, member}: NotedStep): string =>
 
 const isOneOf = ({step}: NotedStep, ...kinds: readonly OperatorStepKind[]): boolean => kinds.includes(step.kind);
 
+const isDefragmentation = ({kind, action, method}: OperatorStep): boolean =>
+  kind === 'defragment' || action === 'defragment' || method === 'Defragment';
+
 /** The steps, and the promotions that the databases do not have. Changes of users are shown by their entries. */
 export function stepHappenings(seen: Seen): Happening[] {
   const all = operatorSteps(seen.record).filter(({atUs, isWait}) => !isWait && atUs <= endOf(seen));
@@ -77,7 +80,8 @@ export function stepHappenings(seen: Seen): Happening[] {
       : isOneOf(step, ...STOPS)
         ? [Thing.fault(member)]
         : [];
-    return sentence === undefined ? [] : [happening({atUs, lane, text: [sentence], touches: ['step', ...own]})];
+    const action = isDefragmentation(step.step) ? 'defragmentation' : undefined;
+    return sentence === undefined ? [] : [happening({atUs, lane, text: [sentence], touches: ['step', ...own], action})];
   });
   return [...promotions, ...withoutRepeats(events)];
 }

@@ -1,11 +1,14 @@
 // Stories show the mechanism of a failure: the entry, snapshot, lease or token that caused its symptom.
+
 import {readdirSync, readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {afterEach, expect, test, vi} from 'vitest';
 import {StepRecording} from '../../../cluster/evidence/step-recording.ts';
 import {runCaseFile} from '../../../library/file/run-file.ts';
 import {replayCase} from '../../../library/journal/replay.ts';
+import {guaranteeOf} from '../../../reports/guarantees.ts';
 import {plain} from '../../../reports/story.ts';
+import {NO_WEIGHTS} from '../../../scenarios/draw.ts';
 import {KNOWN_BUGS} from '../../../scenarios/known-bugs/catalogue.ts';
 import {parsePlan} from '../../../scenarios/plan.ts';
 import {runPlan} from '../../../scenarios/run-plan.ts';
@@ -15,6 +18,7 @@ import {Snapshots} from '../../../server-core/server/snapshots.ts';
 import {Watcher} from '../../../server-core/watch/watcher.ts';
 import {mainFinding} from '../../cause/failure.ts';
 import {eventsOf} from '../events.ts';
+import {brokenGuarantee} from '../tell.ts';
 import {EVENTS_MAX, EVENTS_MIN} from './happening.ts';
 import {TOLD_MARKS} from './processes.ts';
 
@@ -44,13 +48,15 @@ function storyOfPlan(fields, check, {plant = undefined, bugIds = []} = {}) {
   throw new Error(`no run fails the check ${check}`);
 }
 
-async function storyOfCase(name, release, bugId) {
+async function seenInCase(name, release, bugId) {
   const file = fileURLToPath(new URL(`../../../scenarios/cases/${name}.case.ts`, import.meta.url));
   const record = await runCaseFile(file, {seed: 1, release, overrides: undefined});
   const steps = new StepRecording();
   replayCase(record, name, {steps});
-  return told({record, steps, finding: mainFinding(record), bugIds: [bugId]});
+  return {record, steps, finding: mainFinding(record), bugIds: [bugId]};
 }
+
+const storyOfCase = async (name, release, bugId) => told(await seenInCase(name, release, bugId));
 
 const FEW_WRITES = {clientCount: 1, keyCount: 1, operationsPerSecond: 1};
 const WRITES = {clientCount: 1, keyCount: 2, operationsPerSecond: 40};
@@ -64,6 +70,44 @@ test('#13766: the index is stored without its data, and the restart shows two di
   expect(Number(other)).toBe(Number(own) + 1);
   // A follower may lose an entry that the others keep.
   expect(story).not.toContain('restarts without');
+});
+
+test('#14685: the headline says what the events show, and the defragmentation is one event', async () => {
+  const seen = await seenInCase('defragment-then-crash-14685', '3.5.0', '14685');
+  const finding = seen.record.findings.find(({rule}) => rule === 'revision-beyond-writes');
+  const story = told({...seen, finding});
+  expect(brokenGuarantee({...seen, finding})).toMatchObject({title: 'A write was applied twice', emphasis: 'twice'});
+  expect(story).toMatch(/! m\d applies entry \d+ \(put .*\) a second time, as revision \d+; it was revision \d+\n/);
+  expect(story).toMatch(/! m\d is at revision \d+, but clients wrote only up to \d+$/);
+  expect(story.match(/defragments its database|is defragmented|a defragmentation begins/g)).toHaveLength(1);
+  // Without the events, only the symptom is known.
+  expect(guaranteeOf({...finding, check: 'durability'}).title).toBe('The store has more revisions than clients wrote');
+});
+
+test('a replay after a restart is not called a second application', async () => {
+  const seen = await seenInCase('index-before-data-13766', '3.5.2', '13766');
+  expect(told(seen)).not.toContain('a second time');
+});
+
+test('#14370: of the entries that are committed too early, the story follows the one that is lost', () => {
+  const plan = {
+    cluster: {memberCount: 1, release: '3.4.10'},
+    world: {fsyncUsMin: 3_000},
+    traffic: {clientCount: 18, keyCount: 1, operationsPerSecond: 1_000, weights: {...NO_WEIGHTS, put: 1}},
+    faults: [
+      {
+        kind: 'power-off-before-fsync',
+        atUs: 2_000_000,
+        durationUs: 100_000,
+        target: {who: 'all'},
+        file: 'wal',
+        afterWrites: 1,
+      },
+    ],
+    safetyUs: 2_300_000,
+  };
+  const story = storyOfPlan(plan, 'durability', {bugIds: ['14370']});
+  expect(story).toMatch(/it becomes entry (\d+)\n(.*\n)*.* counts entry \1 as committed(.*\n)+.* without entry \1\n/);
 });
 
 test('#20418: the read index is outdated; that the old leader lags is legal', async () => {

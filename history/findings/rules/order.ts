@@ -34,6 +34,16 @@ const noVerdict = <Facts>(say: (facts: Facts) => string) =>
 const calledAfter = ({operation, other}: Two): string =>
   `${nameOf(operation)} was called after a later one had returned: ${nameOf(other)}`;
 
+/** `possible`: the highest revision that the writes of all clients can have made. */
+type Excess = One & Numbers<'possible'>;
+
+/** Also for a final state, which is put in order as a read that no client sent. */
+function isAtRevision(operation: Operation): string {
+  const {outcome} = operation;
+  if (outcome.kind !== 'ok' || isLeaseEnd(operation)) return `there was ${nameOf(operation)}`;
+  return `${outcome.response.member} is at revision ${outcome.response.revision}`;
+}
+
 interface Misfit extends One {
   readonly isWrite: boolean;
   readonly revision: number;
@@ -57,10 +67,13 @@ const SWEEP_RULES = {
   'revision-below-start': noOrder(
     ({operation}: One) => `${nameOf(operation)} has a revision below the one before the first write`,
   ),
-  'revision-beyond-writes': noOrder(
-    ({operation, possible}: One & Numbers<'possible'>) =>
-      `${nameOf(operation)}, but the clients sent writes for at most ${possible} revisions`,
-  ),
+  'revision-beyond-writes': {
+    ...noOrder(
+      ({operation, possible}: Excess) =>
+        `${nameOf(operation)}, but the clients sent writes for at most ${possible} revisions`,
+    ),
+    brief: ({operation, possible}: Excess) => `${isAtRevision(operation)}, but clients wrote only up to ${possible}`,
+  },
   'revision-of-two-writes': noOrder(
     ({operation, other}: Two) => `two writes have the same revision: ${nameOf(other)}; ${nameOf(operation)}`,
   ),
@@ -82,10 +95,14 @@ const SWEEP_RULES = {
       return `${subject} ${doesNotFit(facts)}: ${compared === undefined ? differenceOf(facts) : describeComparisons(compared)}`;
     },
   },
-  'revision-without-write': noOrder(
-    ({operation, revision}: One & Numbers<'revision'>) =>
-      `revision ${revision} has no write: none without a response can have made it, but it exists because of ${nameOf(operation)}`,
-  ),
+  'revision-without-write': {
+    ...noOrder(
+      ({operation, revision}: One & Numbers<'revision'>) =>
+        `revision ${revision} has no write: none without a response can have made it, but it exists because of ${nameOf(operation)}`,
+    ),
+    brief: ({operation, revision}: One & Numbers<'revision'>) =>
+      `${isAtRevision(operation)}, but no write of a client can have made revision ${revision}`,
+  },
   'operation-fits-no-order': noOrder(
     ({operation}: One) => `${nameOf(operation)} fits no order, whichever writes without a response took effect`,
   ),
