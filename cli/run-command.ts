@@ -3,12 +3,12 @@
 import {randomInt} from 'node:crypto';
 import {statSync} from 'node:fs';
 import {dirname} from 'node:path';
-import {readText, requireFolder} from '../base/host/files.ts';
+import {requireFolder} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
 import {findPlant} from '../cluster/plants.ts';
 import {allInOrder} from '../commands/campaign/all.ts';
 import {requireNoCampaign} from '../commands/campaign/output/claim-folder.ts';
-import {AcceptedFailures, parseAccepted} from '../commands/campaign/results/accepted-failures.ts';
+import {readAccepted} from '../commands/campaign/results/accepted-failures.ts';
 import {planOrRecord, readPlan} from '../commands/campaign/runs/plan-file.ts';
 import {reportableOverrides, requireReportable} from '../commands/campaign/runs/robustness-write.ts';
 import {withShippedCases} from '../commands/campaign/shipped-cases.ts';
@@ -264,9 +264,7 @@ async function runAll(
     throw new InputError(`--junit ${given.junit}: is a folder; name a file, such as junit.xml`);
   if (given.accept !== undefined && isOne)
     throw new InputError('--accept takes more than one seed: use --seeds 1..500 or --time 20m');
-  const accepted = new AcceptedFailures(
-    given.accept === undefined ? [] : parseAccepted(readText(given.accept), given.accept),
-  );
+  const accepted = readAccepted(given.accept);
   const note = oneSeedNote(given.seeds);
   if (note !== undefined && given.json !== true) console.log(note);
   const stopper = new Stopper(limits);

@@ -3,6 +3,7 @@
 import {
   findChromium,
   findKubernetes,
+  findPgBouncer,
   findPostgres,
   findRealBinaries,
   findShared,
@@ -22,6 +23,7 @@ await runTool('outside', async () => {
           findShared('data'),
           findChromium(),
           findPostgres(),
+          findPgBouncer(),
           findWorkflowChecks(),
           findKubernetes(),
           hasNamespaces() || undefined,

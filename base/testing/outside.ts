@@ -73,6 +73,13 @@ export function findPostgres(environment: Environment = process.env): string | u
   return path && dirname(path);
 }
 
+/** The program pgbouncer: on the PATH, or where Debian has it. */
+export function findPgBouncer(environment: Environment = process.env): string | undefined {
+  const folders = [...(environment['PATH'] ?? '').split(delimiter), '/usr/sbin'];
+  const paths = folders.map((folder) => join(folder, 'pgbouncer'));
+  return found({what: 'PgBouncer', paths, remedy: 'install the package pgbouncer'}, environment);
+}
+
 /** The folder with actionlint, check-jsonschema and kubernetes-validate, which check the files for CI systems. */
 export function findWorkflowChecks(environment: Environment = process.env): string | undefined {
   const folder = join(

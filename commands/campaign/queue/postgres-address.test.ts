@@ -8,6 +8,10 @@ test.each([
   ['postgres://me:Ze@b:ra@db/night', 'postgres://me@db/night'],
   ['postgres://:Zebra@db', 'postgres://db'],
   ['postgres://db/night?password=Zebra&sslmode=verify-full', 'postgres://db/night?sslmode=verify-full'],
+  [
+    'postgres://db?ssl=true&options=-cx&sslpassword=Zebra&uselibpqcompat=true',
+    'postgres://db?ssl=true&options=-cx&uselibpqcompat=true',
+  ],
   ['postgres://db/night?pass%77ord=Ze&bra&sslpassword=Zebra&user=me', 'postgres://db/night?user=me'],
 ])('%s is shown as %s, and reaches the database whole', (given, shown) => {
   expect(withoutPasswords(['--queue', given, `--queue=${given}`, given, `--qeue=${given}`])).toEqual([

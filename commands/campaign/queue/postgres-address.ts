@@ -1,5 +1,6 @@
 // commands/campaign/queue/postgres-address.ts: the URL of a queue. Guarantee: its password goes to the database only. It is removed from the
 // arguments before any command reads them, so no message, file or printed command can have it.
+
 import {InputError} from '../../../base/input-error.ts';
 
 export interface Address {
@@ -10,8 +11,19 @@ export interface Address {
 }
 
 const SCHEME = /postgres(?:ql)?:\/\//i;
+/** What postgres-tls.ts reads, except for sslpassword. The last two are those of the package pg. */
+export const TLS_PARAMETERS = [
+  'sslmode',
+  'sslrootcert',
+  'sslcrl',
+  'sslcert',
+  'sslkey',
+  'sslnegotiation',
+  'ssl',
+  'uselibpqcompat',
+];
 /** Only these are shown: after a password with an `&`, any other parameter could be its rest. */
-const PUBLIC_PARAMETERS = ['host', 'port', 'user', 'sslmode', 'sslrootcert', 'sslcert', 'sslkey'];
+const PUBLIC_PARAMETERS = ['host', 'port', 'user', 'application_name', 'options', ...TLS_PARAMETERS];
 /** In an address that cannot be read, any part could be the password. */
 const UNREADABLE = '(hidden)';
 

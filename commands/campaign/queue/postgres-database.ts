@@ -1,13 +1,16 @@
 // commands/campaign/queue/postgres-database.ts: the connection to PostgreSQL and to pg-boss, and the versions of both schemas.
 // Guarantee: what is wrong with the database is one InputError. After the start, a database that is down is waited for.
+
 import {createHash} from 'node:crypto';
 import {createRequire} from 'node:module';
 import {setTimeout as sleep} from 'node:timers/promises';
 import type {Pool, PoolClient, QueryConfig} from 'pg';
 import type {PgBoss} from 'pg-boss';
+import {must} from '../../../base/assert.ts';
 import {InputError} from '../../../base/input-error.ts';
 import type {Address} from './postgres-address.ts';
 import {JOBS_SCHEMA, SCHEMA, SCHEMA_VERSION, TABLES} from './postgres-schema.ts';
+import {type Connection, connectionsTo} from './postgres-tls.ts';
 
 /** Runs statements: on any connection, or in one transaction. The form is that of pg-boss. */
 export interface Statements {
@@ -35,12 +38,25 @@ export class DatabaseProblem extends InputError {}
 /** One statement has failed in the database or the network. */
 class DatabaseFailure extends Error {
   readonly code: string;
+  /** No connection to the host came about. */
+  readonly isUnreachable: boolean;
 
   constructor(cause: unknown) {
     // Node reports a host with several addresses as an AggregateError without a message.
     const error: NodeJS.ErrnoException = cause instanceof AggregateError ? cause.errors[0] : cause;
     super(error.message);
     this.code = error.code ?? '';
+    this.isUnreachable = error.syscall === 'connect' || error.syscall === 'getaddrinfo';
+  }
+
+  /** The server does not take this kind of connection: it has no TLS, or its pg_hba.conf has no entry for it. */
+  get isRefusal(): boolean {
+    return this.code === '28000' || /does not support SSL/.test(this.message);
+  }
+
+  /** Could the other way to connect, with or without TLS, succeed? PgBouncer reports every refusal as 08P01. */
+  get dependsOnTls(): boolean {
+    return isSqlState(this.code) ? ['28000', '08P01'].includes(this.code) : !this.isUnreachable;
   }
 
   /** By SQLSTATE: lost connections, deadlocks, too many connections, timeouts, shutdown, and a standby during a failover. */
@@ -58,26 +74,21 @@ export class Database implements Statements {
   private readonly pool: Pool;
   private readonly options: DatabaseOptions;
   private isDown = false;
+  /** False behind a pooler such as PgBouncer, where each transaction can get another session of the server. */
+  private keepsSession = false;
 
   /** Connects, and creates the tables if they are missing. Throws InputError. */
   static async open(address: Address, options: DatabaseOptions): Promise<Database> {
-    const [{PgBoss: Boss}, {default: pg}] = await Promise.all([loadBoss(), import('pg')]);
-    const pool = new pg.Pool({
-      connectionString: address.secret(),
-      application_name: 'etcdsim',
-      max: CONNECTION_COUNT,
-      connectionTimeoutMillis: CONNECT_MS_MAX,
-      query_timeout: STATEMENT_MS_MAX,
-    });
-    // The next statement reports a broken connection.
-    pool.on('error', () => {}).on('connect', (client) => client.on('error', () => {}));
+    const {PgBoss: Boss} = await loadBoss();
+    const {pool, keepsSession} = await openPool(address);
     const database = new Database(address.shown, pool, Boss, options);
+    database.keepsSession = keepsSession;
     try {
       await database.prepare();
       return database;
     } catch (error) {
       await database.close();
-      throw error instanceof DatabaseFailure ? database.explained(error) : error;
+      throw error instanceof DatabaseFailure ? explained(address.shown, error) : error;
     }
   }
 
@@ -129,7 +140,7 @@ export class Database implements Statements {
         const failure = error instanceof Error && error.cause instanceof DatabaseFailure ? error.cause : error;
         if (!(failure instanceof DatabaseFailure)) throw error;
         const isTooLong = performance.now() - startedMs > OUTAGE_MS_MAX;
-        if (!failure.mayPass || isTooLong || this.isEnding) throw this.explained(failure);
+        if (!failure.mayPass || isTooLong || this.isEnding) throw explained(this.shown, failure);
         if (!this.isDown)
           warn(`${this.shown} does not answer (${failure.message}); waiting at most ${OUTAGE_MS_MAX / 60_000} minutes`);
         this.isDown = true;
@@ -167,7 +178,9 @@ export class Database implements Statements {
     try {
       const result = await act({
         executeSql: (text, values) =>
-          failing(() => client.query({text, values, name: nameOf(text, values)} as QueryConfig)),
+          failing(() =>
+            client.query({text, values, name: this.keepsSession ? nameOf(text, values) : undefined} as QueryConfig),
+          ),
       } as Statements);
       isBroken = false;
       return result;
@@ -202,20 +215,70 @@ export class Database implements Statements {
         `supports ${newest}). Update etcdsim, or use another database`,
     );
   }
+}
 
-  private explained({code, message}: DatabaseFailure): DatabaseProblem {
-    const problem = (): string => {
-      if (code === '28P01') return 'wrong user or password. Give the password in PGPASSWORD, or in the URL';
-      if (/client password must be/.test(message))
-        return 'a password is required. Give it in PGPASSWORD, or in the URL';
-      if (code === '3D000') return `${message}. Create it with createdb`;
-      if (code === '42501')
-        return `${message}. The user must own the schemas ${SCHEMA} and ${JOBS_SCHEMA}, or may create them`;
-      if (isSqlState(code) && !code.startsWith('57P')) return `the database reports: ${message}`;
-      return `the database cannot be reached (${message}). Check host and port, and that PostgreSQL is running`;
-    };
-    return new DatabaseProblem(`--queue ${this.shown}: ${problem()}`);
+interface OpenPool {
+  readonly pool: Pool;
+  readonly keepsSession: boolean;
+}
+
+/** Tries the ways to connect that the sslmode has, and keeps the first that works. Throws InputError. */
+async function openPool({shown, secret}: Address): Promise<OpenPool> {
+  const failures: DatabaseFailure[] = [];
+  try {
+    for (const connection of connectionsTo(secret())) {
+      const opened = await tryPool(connection).catch((error: unknown) => new DatabaseFailure(error));
+      if (!(opened instanceof DatabaseFailure)) return opened;
+      failures.push(opened);
+      if (!opened.dependsOnTls) break;
+    }
+  } catch (error) {
+    throw error instanceof InputError ? new DatabaseProblem(`--queue ${shown}: ${error.message}`) : error;
   }
+  // If the server refuses one way, the failure of the other one says what is wrong.
+  const telling = failures.findLast(({isRefusal}) => !isRefusal) ?? failures.find(({code}) => isSqlState(code));
+  throw explained(shown, must(telling ?? failures[0], 'each sslmode has an attempt'));
+}
+
+async function tryPool(connection: Connection): Promise<OpenPool> {
+  const {default: pg} = await import('pg');
+  // pg tells programmers that its next version will not read ~/.pgpass. Users can do nothing about that.
+  process.noDeprecation ||= true;
+  const pool = new pg.Pool({
+    ...connection,
+    application_name: 'etcdsim',
+    max: CONNECTION_COUNT,
+    connectionTimeoutMillis: CONNECT_MS_MAX,
+    query_timeout: STATEMENT_MS_MAX,
+  });
+  // The next statement reports a broken connection.
+  pool.on('error', () => {}).on('connect', (client) => client.on('error', () => {}));
+  try {
+    const client: PoolClient & {readonly processID?: number} = await pool.connect();
+    const {rows} = await client.query('select pg_backend_pid() as pid').finally(() => client.release());
+    // At the start of a connection, PostgreSQL announces the id of its process. A pooler announces an invented one.
+    return {pool, keepsSession: rows[0]?.pid === client.processID};
+  } catch (error) {
+    await pool.end();
+    throw error;
+  }
+}
+
+function explained(shown: string, failure: DatabaseFailure): DatabaseProblem {
+  return new DatabaseProblem(`--queue ${shown}: ${problemOf(failure)}`);
+}
+
+function problemOf({code, message, isRefusal}: DatabaseFailure): string {
+  if (code === '28P01') return 'wrong user or password. Give the password in PGPASSWORD, or in the URL';
+  if (/client password must be/.test(message)) return 'a password is required. Give it in PGPASSWORD, or in the URL';
+  if (code === '3D000') return `${message}. Create it with createdb`;
+  if (code === '42501')
+    return `${message}. The user must own the schemas ${SCHEMA} and ${JOBS_SCHEMA}, or may create them`;
+  if (isSqlState(code) && !code.startsWith('57P')) return `the database reports: ${message}`;
+  if (isRefusal) return 'the server does not support SSL. Enable it there, or choose another sslmode';
+  if (/CERT|SIGNATURE|CRL|SSL/.test(code))
+    return `TLS has failed (${message}). Check sslmode, and that sslrootcert has the CA of the server's certificate`;
+  return `the database cannot be reached (${message}). Check host and port, and that PostgreSQL is running`;
 }
 
 /** A statement with a name is prepared once for each connection. Without that, planning takes half of the database's time. */

@@ -1,10 +1,11 @@
 // One set of tests for both queues, and then what only the database has.
+
 import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import pg from 'pg';
 import {afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest';
-import {findPostgres} from '../../../base/testing/outside.ts';
+import {findPgBouncer, findPostgres} from '../../../base/testing/outside.ts';
 import {reservePorts} from '../../../cluster/real/free-ports.ts';
 import {codeName} from '../../../explain/repeat/code-commit.ts';
 import type {CampaignSpec} from '../spec.ts';
@@ -15,27 +16,32 @@ import {PostgresPlanner} from './postgres-planner.ts';
 import {PostgresQueue} from './postgres-queue.ts';
 import type {Block, Queue, RunResult} from './queue.ts';
 import {emptyResult, emptySpec} from './testing/empty-runs.ts';
+import {type PgBouncer, startPgBouncer} from './testing/pgbouncer.ts';
 import {PASSWORD, PostgresServer, sql} from './testing/postgres-server.ts';
 import {work} from './work.ts';
 
 const programs = findPostgres();
+const pgbouncer = findPgBouncer();
 const root = mkdtempSync(join(tmpdir(), 'etcdsim-queue-'));
 const opened: {close(): Promise<void>}[] = [];
 const warnings: string[] = [];
 let server: PostgresServer;
 let url: string;
+let pooled: PgBouncer;
 let count = 0;
 
 beforeAll(async () => {
   if (programs === undefined) return;
   server = await PostgresServer.start(programs);
   url = await server.newDatabase();
+  if (pgbouncer !== undefined) pooled = await startPgBouncer(pgbouncer, await server.newDatabase());
 });
 afterEach(async () => {
   for (const one of opened.splice(0).reverse()) await one.close();
   warnings.length = 0;
 });
 afterAll(async () => {
+  await pooled?.close();
   await server?.stop();
   rmSync(root, {recursive: true});
 });
@@ -71,6 +77,7 @@ async function openDatabase(spec: CampaignSpec, out = newOut(), given = url) {
 const QUEUES: Record<string, (spec: CampaignSpec, out: string) => Promise<Opened>> = {
   folder: async (spec, out) => ({queue: await openFolder(spec, out), plan: async () => {}}),
   postgres: openDatabase,
+  ...(pgbouncer && {pgbouncer: (spec, out) => openDatabase(spec, out, pooled.url)}),
 };
 
 async function next({queue, plan}: Opened): Promise<Block | 'never'> {
@@ -108,7 +115,7 @@ const runs = (last: number) =>
 const FAILED = {verdict: 'violation', message: 'NUL \u0000, \ud800 and \' " \\ {}', findings: []} as const;
 
 describe.for(Object.entries(QUEUES))('%s', ([name, open]) => {
-  const it = test.skipIf(name === 'postgres' && programs === undefined);
+  const it = test.skipIf(name !== 'folder' && programs === undefined);
 
   it('threads that take at the same time get each run once', async () => {
     const one = await open(specOf(40), newOut());
@@ -382,6 +389,8 @@ describe.skipIf(programs === undefined)('the database', () => {
       [`${url.replace(`:${secret}`, '')}x?password=${secret}`, 'does not exist. Create it with createdb'],
       [other.replace('etcdsim:', 'guest:'), 'permission denied'],
       [`${url}?sslmode=verify-full`, 'does not support SSL'],
+      [`${url}?sslmode=yes`, 'sslmode or PGSSLMODE: use disable, allow'],
+      [`${url}?sslrootcert=${root}/ca.crt`, 'ca.crt'],
     ] as const) {
       const error = await connect(given).catch((thrown) => thrown);
       expect([error.name, error.message]).toEqual(['InputError', expect.stringContaining(message)]);

@@ -1,7 +1,7 @@
 // A line of the list accepts the violations of one run, and no part of them.
 import {expect, test} from 'vitest';
 import type {Finding} from '../../../history/findings/finding.ts';
-import {AcceptedFailures, acceptedLines} from './accepted-failures.ts';
+import {AcceptedFailures, acceptedLines, parseAccepted} from './accepted-failures.ts';
 
 const TIMEOUT: Finding = {check: 'liveness', rule: 'no-leader', kind: 'violation', message: 'm1 does not respond'};
 const EXIT: Finding = {check: 'panic', rule: 'member-exited', kind: 'violation', message: 'm2 exited'};
@@ -25,4 +25,16 @@ test.each<[what: string, listed: Finding[][], findings: Finding[], release: stri
 ])('a run has %s', (_what, listed, findings, release, isAccepted) => {
   const lines = listed.flatMap((known) => acceptedLines({findings: known, releases: ['3.5.0']}));
   expect(new AcceptedFailures(lines).has({verdict: 'violation', findings, releases: [release]})).toBe(isAccepted);
+});
+
+test.each([
+  ['14370, 19557', ['14370'], ['line 1: 19557 is ignored']],
+  ['14370 and #19557,stale-read', ['14370'], ['19557 is ignored', 'stale-read is ignored']],
+  ['\n#14370', [], ['line 2: #14370 is a comment']],
+  ['# 13766\n#ours\n14370  # like 19557', ['14370'], []],
+  ['14370 like 19557\n19557', ['14370', '19557'], []],
+])('%j accepts %j, and warns about what it ignores', (text, entries, warnings) => {
+  const printed: string[] = [];
+  expect(parseAccepted(text, 'a.txt', (line) => printed.push(line))).toEqual(entries);
+  expect(printed).toEqual(warnings.map((part) => expect.stringContaining(part)));
 });

@@ -84,18 +84,37 @@ export class AcceptedFailures {
   }
 }
 
-/** Reads a list: a name or a hash in each line, then any text. Empty lines and lines with # are skipped. Throws InputError. */
-export function parseAccepted(text: string, path: string): string[] {
-  const lines = text.split('\n').map((line, i) => ({words: line.trim().split(/\s+/), place: `${path}, line ${i + 1}`}));
-  return lines
-    .filter(({words: [first = '']}) => first !== '' && !first.startsWith('#'))
-    .map(({words: [first = ''], place}) => {
-      const name = first.replace(/[:,]$/, '');
-      if (HASH.test(name) || isNameOfCure(name) || isNameOfFinding(name)) return name;
+const isEntry = (word: string): boolean => HASH.test(word) || isNameOfCure(word) || isNameOfFinding(word);
+
+/**
+ * Reads a list: a name or a hash in each line, then any text. Empty lines and lines with # are skipped. `warn` gets a
+ * line for each further word that looks like an entry. Throws InputError.
+ */
+export function parseAccepted(text: string, path: string, warn: (line: string) => void = console.error): string[] {
+  const entries: string[] = [];
+  const ignored: {readonly name: string; readonly message: string}[] = [];
+  for (const [index, line] of text.split('\n').entries()) {
+    const place = `${path}, line ${index + 1}`;
+    const [first = '', ...rest] = line.trim().split(/\s+/);
+    const name = first.replace(/[:,]$/, '');
+    if (first === '' || first.startsWith('#')) {
+      // Reports write the number of a bug as #14370.
+      const id = name.slice(1);
+      const advice = `write ${id} without # to accept it, or put a space after # to keep it as a comment`;
+      if (isNameOfCure(id)) ignored.push({name: id, message: `${place}: ${name} is a comment; ${advice}`});
+      continue;
+    }
+    if (!isEntry(name))
       throw new InputError(
         `${place}: not the number of a known bug, the name of a cause, or a hash; \`etcdsim known-bugs accept run.json\` prints the line of a failed run`,
       );
-    });
+    entries.push(name);
+    const [beforeComment = ''] = rest.join(' ').split(/#(?!\d)/, 1);
+    for (const word of beforeComment.split(/[\s,;#]+/).filter(isEntry))
+      ignored.push({name: word, message: `${place}: ${word} is ignored; to accept it, give it a line of its own`});
+  }
+  for (const {name, message} of ignored) if (!entries.includes(name)) warn(`warning: ${message}`);
+  return entries;
 }
 
 /** The value of --accept. Throws InputError. */

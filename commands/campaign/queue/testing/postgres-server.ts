@@ -1,4 +1,5 @@
 // commands/campaign/queue/testing/postgres-server.ts: a PostgreSQL for tests and benchmarks: on loopback and a free port, in a temporary folder, never as root.
+
 import type {ChildProcess} from 'node:child_process';
 import {execFile, execFileSync, spawn} from 'node:child_process';
 import {once} from 'node:events';
@@ -8,6 +9,7 @@ import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {promisify} from 'node:util';
 import pg from 'pg';
+import type {CertificateFiles} from '../../../../cluster/real/certificate.ts';
 import type {ReservedPorts} from '../../../../cluster/real/free-ports.ts';
 import {reservePorts} from '../../../../cluster/real/free-ports.ts';
 
@@ -15,21 +17,29 @@ import {reservePorts} from '../../../../cluster/real/free-ports.ts';
 export const PASSWORD = 'Zebra@9/k#w&q%';
 const START_SECONDS_MAX = 90;
 
+export interface ServerTls {
+  readonly certificate: CertificateFiles;
+  /** Clients without TLS are refused. */
+  readonly isRequired: boolean;
+}
+
 /** Call stop() at the end. */
 export class PostgresServer {
   private readonly reserved: ReservedPorts;
   private readonly programs: string;
   private readonly folder = mkdtempSync(join(tmpdir(), 'etcdsim-postgres-'));
-  private readonly user = process.getuid?.() === 0 ? {uid: idOfNobody('-u'), gid: idOfNobody('-g')} : {};
+  private readonly user = serverUser();
   private readonly atExit = (): void => void this.server?.kill('SIGQUIT');
   private server: ChildProcess | undefined;
   private databaseCount = 0;
+  private hasTls = false;
 
   /** `programs`: the folder with initdb and postgres. */
-  static async start(programs: string): Promise<PostgresServer> {
+  static async start(programs: string, tls?: ServerTls): Promise<PostgresServer> {
     const made = new PostgresServer(programs, await reservePorts(1));
     try {
       await made.create();
+      if (tls !== undefined) made.enableTls(tls);
       await made.restart();
     } catch (error) {
       await made.stop();
@@ -47,7 +57,7 @@ export class PostgresServer {
   /** The URL of a new, empty database, with the password. */
   async newDatabase(): Promise<string> {
     const name = `trial${++this.databaseCount}`;
-    await sql(this.urlOf('postgres'), `create database ${name}`);
+    await sql(this.ownUrl, `create database ${name}`);
     return this.urlOf(name);
   }
 
@@ -78,7 +88,7 @@ export class PostgresServer {
         });
         this.server = server;
       }
-      if (await sql(this.urlOf('postgres'), 'select').catch(() => false)) return;
+      if (await sql(this.ownUrl, 'select').catch(() => false)) return;
     }
     throw new Error(`PostgreSQL did not start:\n${log}`);
   }
@@ -91,6 +101,10 @@ export class PostgresServer {
     rmSync(this.folder, {recursive: true, force: true});
   }
 
+  private get ownUrl(): string {
+    return `${this.urlOf('postgres')}${this.hasTls ? '?sslmode=no-verify' : ''}`;
+  }
+
   private urlOf(database: string): string {
     return `postgres://etcdsim:${encodeURIComponent(PASSWORD)}@127.0.0.1:${this.reserved.ports[0]}/${database}`;
   }
@@ -98,12 +112,28 @@ export class PostgresServer {
   private async create(): Promise<void> {
     const {folder, user} = this;
     writeFileSync(join(folder, 'password'), PASSWORD, {mode: 0o644});
-    if (user.uid !== undefined) chownSync(folder, user.uid, user.gid);
+    chownSync(folder, user.uid ?? -1, user.gid ?? -1);
     const args = ['-D', 'data', '-U', 'etcdsim', '-A', 'scram-sha-256', '--pwfile', 'password', '-E', 'UTF8'];
     await promisify(execFile)(join(this.programs, 'initdb'), [...args, '--no-locale', '--no-sync'], {
       ...user,
       cwd: folder,
     });
+  }
+
+  private enableTls({certificate, isRequired}: ServerTls): void {
+    const {uid = -1, gid = -1} = this.user;
+    const files = {
+      'server.crt': certificate.cert,
+      'server.key': certificate.key,
+      'postgresql.auto.conf': 'ssl = on\n',
+      'pg_hba.conf': `${isRequired ? 'hostssl' : 'host'} all all 127.0.0.1/32 scram-sha-256\n`,
+    };
+    for (const [name, text] of Object.entries(files)) {
+      const path = join(this.folder, 'data', name);
+      writeFileSync(path, text, {mode: 0o600});
+      chownSync(path, uid, gid);
+    }
+    this.hasTls = true;
   }
 
   private async end(signal: NodeJS.Signals): Promise<void> {
@@ -127,3 +157,7 @@ export async function sql<Row extends object>(url: string, text: string, values:
 }
 
 const idOfNobody = (which: '-u' | '-g'): number => Number(execFileSync('id', [which, 'nobody'], {encoding: 'utf8'}));
+
+/** The options of spawn() for a server: PostgreSQL and PgBouncer do not run as root. */
+export const serverUser = (): {readonly uid?: number; readonly gid?: number} =>
+  process.getuid?.() === 0 ? {uid: idOfNobody('-u'), gid: idOfNobody('-g')} : {};
