@@ -1,5 +1,4 @@
 // tools/bench/campaigns.ts: whole campaigns and their queue, as processes on all cores. They need an idle Linux machine, and some PostgreSQL.
-import {readFileSync} from 'node:fs';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
 import {findPostgres} from '../../base/testing/outside.ts';
@@ -9,15 +8,13 @@ import {Database} from '../../commands/campaign/queue/postgres-database.ts';
 import {PostgresPlanner} from '../../commands/campaign/queue/postgres-planner.ts';
 import {PostgresQueue} from '../../commands/campaign/queue/postgres-queue.ts';
 import {emptyResult, emptySpec} from '../../commands/campaign/queue/testing/empty-runs.ts';
-import {Fleet, type Started} from '../../commands/campaign/queue/testing/fleet.ts';
+import {Fleet} from '../../commands/campaign/queue/testing/fleet.ts';
 import {PostgresServer} from '../../commands/campaign/queue/testing/postgres-server.ts';
-import {ticksOf} from './cpu-ticks.ts';
 import type {Figure} from './figure.ts';
 import {servedPuts} from './served-puts.ts';
 
 /** Runs of about equal cost, so that a few seconds give a rate. */
 const EVEN_RUNS = ['healthy', '--release', '3.5.33', '--members', '3', '--for', '5s'];
-const USUAL_RUNS = ['swarm', '--release', '3.5.33'];
 /** For compiling, which uses a second core even with one thread. */
 const WARM_PART = 0.35;
 const JOB_COUNT = 2_000;
@@ -27,11 +24,8 @@ export const CAMPAIGN_BENCHES: Readonly<Record<string, (seconds: number) => Prom
   threads: (seconds) => scaling('thread', (count) => rate(seconds / 2, count)),
   workers: (seconds) =>
     withServer((server) => scaling('worker', async (count) => rate(seconds / 2, count, await server.newDatabase()))),
-  'cpu-share': cpuShare,
   queue: () => withServer(async (server) => emptyJobs(await server.newDatabase())),
   'served-puts': servedPuts,
-  growth: (seconds) => growth(seconds),
-  'queue-growth': (seconds) => withServer(async (server) => growth(seconds, await server.newDatabase())),
 };
 
 /** Throws InputError if PostgreSQL is not installed. */
@@ -43,18 +37,15 @@ export async function withServer<T>(use: (server: PostgresServer) => Promise<T>)
 }
 
 /** A campaign without an end, on this number of threads, or of workers with one thread. */
-async function withCampaign<T>(
-  {runs, count, url}: {readonly runs: readonly string[]; readonly count: number; readonly url?: string | undefined},
-  use: (fleet: Fleet, coordinator: Started, workers: readonly Started[]) => Promise<T>,
-): Promise<T> {
+async function withCampaign<T>(count: number, url: string | undefined, use: (fleet: Fleet) => Promise<T>): Promise<T> {
   const fleet = new Fleet();
   try {
     const queue = url === undefined ? [] : ['--queue', url];
-    const coordinator = fleet.campaign([...runs, '--seeds', '1..100000000', '--jobs', String(count), ...queue]);
+    const coordinator = fleet.campaign([...EVEN_RUNS, '--seeds', '1..100000000', '--jobs', String(count), ...queue]);
     const length = url === undefined ? 0 : count;
     const workers = Array.from({length}, () => fleet.start(['worker', '--jobs', '1', ...queue]));
     await fleet.until(() => fleet.lines().length > 0, coordinator);
-    const result = await use(fleet, coordinator, workers);
+    const result = await use(fleet);
     const ended = [coordinator, ...workers].find(({isRunning}) => !isRunning());
     if (ended !== undefined) throw new Error(`etcdsim has ended too early:\n${ended.output()}`);
     return result;
@@ -78,7 +69,7 @@ async function sampled<T>(seconds: number, count: number, read: () => T): Promis
 
 /** Runs in a second. Results of workers arrive in blocks, so it is the slope of a line through many counts. */
 function rate(seconds: number, count: number, url?: string): Promise<number> {
-  return withCampaign({runs: EVEN_RUNS, count, url}, async (fleet) => {
+  return withCampaign(count, url, async (fleet) => {
     await sleep(seconds * WARM_PART * 1000);
     const points = await sampled(seconds * (1 - WARM_PART), 40, () => ({
       x: performance.now() / 1000,
@@ -96,56 +87,6 @@ async function scaling(what: string, rateOf: (count: number) => Promise<number>)
     {name: `campaign, 2 ${what}s`, value: two, unit: 'runs a second', better: 'higher'},
     {name: `2 ${what}s against 1`, value: two / one, unit: '×', goal: 1.7, better: 'higher'},
   ];
-}
-
-/** Not in runs: all before the first result, and the main thread after it. The other threads make runs, and compile and collect for them. */
-function cpuShare(seconds: number): Promise<Figure[]> {
-  return withCampaign({runs: USUAL_RUNS, count: 2}, async (fleet, coordinator) => {
-    const before = ticksOf(coordinator.child);
-    await sleep(seconds * 1000);
-    const after = ticksOf(coordinator.child);
-    if (fleet.lines().some(({verdict}) => verdict !== 'ok')) throw new Error('this needs a campaign without failures');
-    const inRuns = after.all - before.all - (after.main - before.main);
-    const share = {unit: '%', goal: 90, better: 'higher'} as const;
-    return [
-      {name: `CPU time in runs, ${seconds} s with start and self-check`, value: (100 * inRuns) / after.all, ...share},
-      {name: 'CPU time in runs, after the first result', value: (100 * inRuns) / (after.all - before.all), ...share},
-    ];
-  });
-}
-
-const residentMb = ({child}: Started): number =>
-  Number(/^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1]) / 1024;
-
-/** The first quarter is for loading and compiling. */
-function growth(seconds: number, url?: string): Promise<Figure[]> {
-  return withCampaign(
-    {runs: USUAL_RUNS, count: url === undefined ? 2 : 1, url},
-    async (fleet, coordinator, workers) => {
-      const samples = await sampled(seconds, 200, () => [coordinator, ...workers].map(residentMb));
-      const names = url === undefined ? ['campaign'] : ['coordinator', 'worker'];
-      const figures = names.flatMap((name, index): Figure[] => {
-        const quarter = (number: number): number =>
-          mean(samples.slice((number - 1) * 50, number * 50).map((all) => all[index] ?? Number.NaN));
-        return [
-          ...[2, 3, 4].map((number) => ({
-            name: `${name}: resident memory in quarter ${number}`,
-            value: quarter(number),
-            unit: 'MB',
-            better: 'lower' as const,
-          })),
-          {
-            name: `${name}: growth from quarter 2 to 4`,
-            value: 100 * (quarter(4) / quarter(2) - 1),
-            unit: '%',
-            goal: 10,
-            better: 'lower',
-          },
-        ];
-      });
-      return [{name: `runs in ${seconds} s`, value: fleet.lines().length, unit: 'runs', better: 'higher'}, ...figures];
-    },
-  );
 }
 
 /** From the first plan until the folder has the last result. Two workers with two threads each; the coordinator plans once a second, as usual. */

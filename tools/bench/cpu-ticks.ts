@@ -14,10 +14,8 @@ function read(path: string, at: number): number {
   return Number(fields[at]) + Number(fields[at + 1]);
 }
 
-/** CPU time of the whole process and of its main thread, in ticks. */
-export function ticksOf({pid}: ChildProcess): {readonly all: number; readonly main: number} {
-  return {all: read(`/proc/${pid}/stat`, OWN), main: read(`/proc/${pid}/task/${pid}/stat`, OWN)};
-}
+/** CPU time of the whole process, in ticks. */
+export const ticksOf = ({pid}: ChildProcess): number => read(`/proc/${pid}/stat`, OWN);
 
 /** CPU time of all processes that this one has started, and that have ended. */
 export const endedChildrenSeconds = (): number => read('/proc/self/stat', CHILDREN) / TICKS_PER_SECOND;

@@ -1,7 +1,7 @@
 // tools/bench/main.ts: `npm run bench`: how fast the simulator and the checkers are. Figures are of one process on one core.
 // Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
 // The goals of speed are ratios against real members: --etcd RELEASE=PATH adds them, and with --only real nothing else runs.
-// Those of whole campaigns (campaigns.ts) and of served clusters (served.ts) run only by their whole name, as in --only growth --time 1h.
+// Those of whole campaigns and of served clusters (campaigns.ts) run only by their whole name, as in --only threads.
 
 import {execFileSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
@@ -20,7 +20,6 @@ import type {Figure} from './figure.ts';
 import {runLargeBench} from './large.ts';
 import {idlePlan, saturatedPlan, swarmPlan, tenSecondPlan} from './plans.ts';
 import {runRaftBench} from './raft.ts';
-import {SERVED_BENCHES} from './served.ts';
 
 interface Timed {
   readonly seconds: number;
@@ -172,7 +171,6 @@ async function main(): Promise<void> {
   const ratios =
     hasRatios && values.etcd !== undefined ? await againstReal(parseBinary(values.etcd), values.quick) : [];
   const others =
-    (await SERVED_BENCHES[values.only]?.(values.quick)) ??
     (await CAMPAIGN_BENCHES[values.only]?.(parseTimeLimitMs(values.time, '--time') / 1000)) ??
     Object.entries(parts).flatMap(([name, run]) => (name.includes(values.only) ? run() : []));
   const figures = [...ratios, ...others];

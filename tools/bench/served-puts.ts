@@ -40,7 +40,7 @@ async function put(session: http2.ClientHttp2Session, number: number): Promise<v
 async function putsPerCpuSecond({urls, processes}: Servers, inFlight: number, total: number): Promise<number> {
   const count = Math.min(inFlight, CONNECTIONS_MAX);
   const sessions = await Promise.all(Array.from({length: count}, (_, at) => sessionTo(urls[at % urls.length] ?? '')));
-  const cpuSeconds = () => processes.reduce((sum, child) => sum + ticksOf(child).all, 0) / TICKS_PER_SECOND;
+  const cpuSeconds = () => processes.reduce((sum, child) => sum + ticksOf(child), 0) / TICKS_PER_SECOND;
   const before = cpuSeconds();
   let done = 0;
   const loop = async (_: unknown, at: number) => {
