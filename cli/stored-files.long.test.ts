@@ -8,7 +8,7 @@ import {etcdsim, jsonIn, STORED_NAMES, unpackStored} from './testing/stored.ts';
 
 const RECORDS = STORED_NAMES.filter((name) => /run.*\.json$|small\.json$/.test(name));
 
-test('all stored records are tested', () => expect(RECORDS).toHaveLength(9));
+test('all stored records are tested', () => expect(RECORDS).toHaveLength(14));
 
 test.each(RECORDS)('%s is read whole, keeps its verdict, and has a page', async (name) => {
   const at = unpackStored();

@@ -1,5 +1,5 @@
 // cli/testing/stored.ts: files that releases of etcdsim wrote, and commands that run in the process of the test. The files in stored/ are
-// never written again: each folder has what users keep of one format of records.
+// never written again: each folder has what users keep of one format of records, or of one release.
 import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
