@@ -1,4 +1,5 @@
-// cli/campaign-command.ts: `etcdsim campaign`: checks the options, takes the output folder, and lets the coordinator run the campaign.
+// cli/campaign-command.ts: `etcdsim campaign`: checks the options, takes the output folder, and lets the coordinator
+// run the campaign.
 
 import {reasonOf} from '../base/host/file-failure.ts';
 import {requireFolder} from '../base/host/files.ts';

@@ -1,4 +1,5 @@
-// cli/campaign-log.ts: what `etcdsim campaign` prints while it runs: one line for each new cause, one every few minutes, and no progress bar.
+// cli/campaign-log.ts: what `etcdsim campaign` prints while it runs: one line for each new cause, one every few
+// minutes, and no progress bar.
 import {join} from 'node:path';
 import type {CampaignLog} from '../commands/campaign/coordinator.ts';
 import type {Manifest} from '../commands/campaign/output/manifest.ts';

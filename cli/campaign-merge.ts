@@ -1,4 +1,5 @@
-// cli/campaign-merge.ts: `etcdsim campaign merge`: one result, one report and one night of the state from the folders of the shards.
+// cli/campaign-merge.ts: `etcdsim campaign merge`: one result, one report and one night of the state from the folders
+// of the shards.
 
 import {reasonOf} from '../base/host/file-failure.ts';
 import {requireFolder} from '../base/host/files.ts';

@@ -1,4 +1,5 @@
-// cli/campaign-spec.ts: the campaign that the arguments of `etcdsim campaign` describe. Everything is checked here, before anything is written.
+// cli/campaign-spec.ts: the campaign that the arguments of `etcdsim campaign` describe. Everything is checked here,
+// before anything is written.
 import {randomBytes} from 'node:crypto';
 import {InputError} from '../base/input-error.ts';
 import {findPlant} from '../cluster/plants.ts';

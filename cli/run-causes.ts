@@ -87,7 +87,9 @@ export function withRunDetails(
   };
 }
 
-/** What the JSON of `run` calls a cause: the known bug, the defect, or what failed and how. Users' programs compare it. */
+/**
+ * What the JSON of `run` calls a cause: the known bug, the defect, or what failed and how. Users' programs compare it.
+ */
 export function labelOf({diagnosis, runs: [{finding}]}: ListedCause): string {
   const cure = diagnosis?.cure;
   if (cure?.kind === 'no-defect') return `deliberate defect ${diagnosis?.plant}`;

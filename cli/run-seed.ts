@@ -121,7 +121,10 @@ async function campaignReportOf(job: Job, {out, end, finished, explained}: SeedE
   return {...report, causes: report.causes.map((cause) => ({...cause, ...told}))};
 }
 
-/** Writes the robustness report, if there is a folder for it. Returns its lines, or why there is none: the result of the run is printed first. */
+/**
+ * Writes the robustness report, if there is a folder for it. Returns its lines, or why there is none: the result of the
+ * run is printed first.
+ */
 function reportOf(job: Job, result: JobResult | undefined, folder: string | undefined): string[] | InputError {
   try {
     return folder === undefined ? [] : writeRobustnessReport(job, result?.record, folder);
@@ -131,7 +134,10 @@ function reportOf(job: Job, result: JobResult | undefined, folder: string | unde
   }
 }
 
-/** The explanation of a failed run; undefined: there is none. `ownLines` are printed first if it is a case: its author reads its own message first. */
+/**
+ * The explanation of a failed run; undefined: there is none. `ownLines` are printed first if it is a case: its author
+ * reads its own message first.
+ */
 async function explanationOf(
   result: JobResult,
   {
@@ -161,7 +167,10 @@ async function explanationOf(
   }
 }
 
-/** The document of --json for a run that has no record: it was stopped, it threw an exception, or its record is too large. */
+/**
+ * The document of --json for a run that has no record: it was stopped, it threw an exception, or its record is too
+ * large.
+ */
 function withoutRecord(job: Job, result: JobResult | undefined, {stoppedBy}: RunsEnd) {
   const {scenario, seed} = job;
   const reproduce = reproduceLine(job, job);

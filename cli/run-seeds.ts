@@ -30,7 +30,9 @@ import type {SeedRange} from './values.ts';
 
 /** After a violation, the last third of --time is for its cause, and at most this long. */
 const KEPT_SECONDS_MAX = 120;
-/** An explanation takes about half a minute, and a user is waiting. Further causes get the command that explains them. */
+/**
+ * An explanation takes about half a minute, and a user is waiting. Further causes get the command that explains them.
+ */
 const EXPLANATIONS_MAX = 5;
 
 /** What the user has named. */

@@ -1,4 +1,5 @@
-// cli/worker-command.ts: `etcdsim worker`: makes runs for the campaigns in a database. Their coordinator judges and reports them.
+// cli/worker-command.ts: `etcdsim worker`: makes runs for the campaigns in a database. Their coordinator judges and
+// reports them.
 
 import {printable} from '../base/printable.ts';
 import {findEtcd} from '../cluster/binary/etcd-binary.ts';
@@ -28,11 +29,13 @@ export interface WorkerArguments {
 const PROGRESS_MS = 300_000;
 
 export async function workerCommand(cases: readonly string[], given: WorkerArguments): Promise<number> {
-  const [simulated, real] = [parseJobs(given.jobs), parseJobs(given.jobs, 1)];
+  const simulated = parseJobs(given.jobs);
+  const real = parseJobs(given.jobs, 1);
   const threadCountFor = ({binaries}: CampaignSpec): number => (binaries.length === 0 ? simulated : real);
   const waitMs = parseTimeLimitMs(given.wait, '--wait');
   const own = await ownFiles(cases, given.etcd);
-  let [runCount, failedCount] = [0, 0];
+  let runCount = 0;
+  let failedCount = 0;
   const done = (): string => `${counted(runCount, 'run')}, ${grouped(failedCount)} not ok`;
   const resume = pauseBusy();
   const stopper = new Stopper();

@@ -1,5 +1,6 @@
-// commands/campaign/all.ts: what `all` means for `run` and `campaign`, in the order of the runs: what finds the most defects for its CPU time comes first.
-// The order follows from the mutants that each scenario finds (tools/mutants/), divided by the time of one of its runs.
+// commands/campaign/all.ts: what `all` means for `run` and `campaign`, in the order of the runs: what finds the most
+// defects for its CPU time comes first. The order follows from the mutants that each scenario finds (tools/mutants/),
+// divided by the time of one of its runs.
 import {basename} from 'node:path';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {caseNames, namedCase} from '../../library/file/run-file.ts';
@@ -40,7 +41,10 @@ const FIRST: readonly string[] = [
   'disaster-recovery',
 ];
 
-/** Scenarios and cases that need several seconds, or find little that others have not found. All others come before them. */
+/**
+ * Scenarios and cases that need several seconds, or find little that others have not found. All others come before
+ * them.
+ */
 const LAST: readonly string[] = [
   'rolling-downgrade',
   'rolling-upgrade',
@@ -74,7 +78,10 @@ export interface CasesOfAll {
 }
 
 export async function casesOfAll(release: string): Promise<CasesOfAll> {
-  const [names, broken, unfit, timed]: [string[], string[], string[], string[]] = [[], [], [], []];
+  const names: string[] = [];
+  const broken: string[] = [];
+  const unfit: string[] = [];
+  const timed: string[] = [];
   for (const name of (await Promise.all(shippedCaseFiles().map(caseNames))).flat()) {
     const one = await namedCase(name);
     const {brokenIn, seed} = one.options;

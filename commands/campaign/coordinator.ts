@@ -1,5 +1,6 @@
-// commands/campaign/coordinator.ts: one campaign from its self-check to its last report. Runs and the search for causes share the threads, and the time limit ends both.
-// Guarantee: the folder is complete at any moment. Until the very last step, it says that the campaign has not ended.
+// commands/campaign/coordinator.ts: one campaign from its self-check to its last report. Runs and the search for causes
+// share the threads, and the time limit ends both. Guarantee: the folder is complete at any moment. Until the very last
+// step, it says that the campaign has not ended.
 
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
@@ -60,7 +61,10 @@ const PROGRESS_EVERY_SECONDS = 300;
 const HEAD_START_SECONDS = 60;
 /** In the last third of the time, and at most this long, explanations come before runs. */
 const CAUSES_FIRST_SECONDS = 90;
-/** If failures are to be expected, no run begins in the last tenth, and at most this long: a failure needs time to get its cause. */
+/**
+ * If failures are to be expected, no run begins in the last tenth, and at most this long: a failure needs time to get
+ * its cause.
+ */
 const NO_RUNS_SECONDS = 15;
 
 export class Coordinator {
@@ -180,7 +184,10 @@ export class Coordinator {
     this.share();
   }
 
-  /** Experiments always come before runs: a failed run without its cause leaves the campaign undecided. Explanations get their share. */
+  /**
+   * Experiments always come before runs: a failed run without its cause leaves the campaign undecided. Explanations get
+   * their share.
+   */
   private share(): void {
     const {threadCount, stopper, openQueue} = this.options;
     if (this.folder === undefined || this.file.selfCheck?.isFound !== true) return;

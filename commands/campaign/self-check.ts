@@ -1,5 +1,5 @@
-// commands/campaign/self-check.ts: before a campaign says that it found nothing, it shows that it can find something: a deliberate defect, through the same
-// threads, clients and checks.
+// commands/campaign/self-check.ts: before a campaign says that it found nothing, it shows that it can find something: a
+// deliberate defect, through the same threads, clients and checks.
 import {planFileOverride} from '../../history/overrides.ts';
 import {PLAN_VERSION} from '../../scenarios/plan-schema.ts';
 import type {Manifest} from './output/manifest.ts';
@@ -28,7 +28,8 @@ export async function selfCheck(
     {length: RUNS_MAX},
     (_, at): Job => ({...base, seed: at + 1, twice: false, wantRecord: false, hasNoPage: true}),
   );
-  let [isFound, runCount] = [false, 0];
+  let isFound = false;
+  let runCount = 0;
   await runJobs({
     ...options,
     jobs,

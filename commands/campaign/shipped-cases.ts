@@ -1,4 +1,5 @@
-// commands/campaign/shipped-cases.ts: known bugs and the cases that come with etcdsim, by the id or number that a user types.
+// commands/campaign/shipped-cases.ts: known bugs and the cases that come with etcdsim, by the id or number that a user
+// types.
 
 import {existsSync, readdirSync, readFileSync} from 'node:fs';
 import {join, relative} from 'node:path';
@@ -29,13 +30,16 @@ export const shippedCaseFiles = (): string[] =>
 function filesNumbered(text: string): string[] {
   if (!NUMBER.test(text)) return [];
   const number = text.replace('#', '');
-  const [inName, inTitle] = [new RegExp(`(?<!CVE-.*)-${number}[-.]\\D`), new RegExp(`#${number}\\b`)];
+  const inName = new RegExp(`(?<!CVE-.*)-${number}[-.]\\D`);
+  const inTitle = new RegExp(`#${number}\\b`);
   const titlesIn = (file: string) => readFileSync(join(FOLDER, file), 'utf8').match(TITLE)?.join() ?? '';
   const files = readdirSync(FOLDER).filter((file) => CASE_FILE.test(file));
   return files.filter((file) => inName.test(file) || inTitle.test(titlesIn(file))).sort();
 }
 
-/** The known bugs that the user means: the one with this id, with or without '#', or those whose case has this number. */
+/**
+ * The known bugs that the user means: the one with this id, with or without '#', or those whose case has this number.
+ */
 function idsOf(text: string): string[] {
   const id = text.replace(/^#/, '');
   if (KNOWN_BUGS.has(id)) return [id];
@@ -77,7 +81,10 @@ export function casesOf(text: string): string[] {
   return files.length > 0 ? files.map(pathOf) : [caseOf(text)];
 }
 
-/** Arguments of `run` and `bisect`, in which a bug's id or number, or `scenarios/cases/FILE`, becomes the path of the case. */
+/**
+ * Arguments of `run` and `bisect`, in which a bug's id or number, or `scenarios/cases/FILE`, becomes the path of the
+ * case.
+ */
 export function withShippedCases(names: readonly string[]): string[] {
   return names.flatMap((name) => {
     if (NUMBER.test(name) || KNOWN_BUGS.has(name.replace(/^#/, ''))) return casesOf(name);

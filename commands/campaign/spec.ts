@@ -1,5 +1,6 @@
-// commands/campaign/spec.ts: everything about a campaign as plain JSON, and the runs that follow from it. It has no absolute path and no password, so it can be
-// sent to other machines. Guarantee: the shards of one campaign have no run in common, and together they have all.
+// commands/campaign/spec.ts: everything about a campaign as plain JSON, and the runs that follow from it. It has no
+// absolute path and no password, so it can be sent to other machines. Guarantee: the shards of one campaign have no run
+// in common, and together they have all.
 import {createHash} from 'node:crypto';
 import {z} from 'zod';
 import {must} from '../../base/assert.ts';
@@ -11,7 +12,10 @@ export const SPEC_SCHEMA = z.object({
   id: z.string(),
   /** Version and commit of etcdsim, see codeName(). */
   code: z.string(),
-  /** Each seed runs on all of them, in this order. A case has its path from the folder of the command as its name. Without a release: its own. `takesTurns`: see RunOrder. */
+  /**
+   * Each seed runs on all of them, in this order. A case has its path from the folder of the command as its name.
+   * Without a release: its own. `takesTurns`: see RunOrder.
+   */
   targets: z
     .array(z.object({scenario: z.string(), release: z.string().optional(), takesTurns: z.literal(true).optional()}))
     .min(1),
@@ -57,7 +61,7 @@ export const scenariosOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] 
   ...new Set(targets.map(({scenario}) => scenario)),
 ];
 
-/** Those of them that a shard or a short campaign need not run. */
+/** The cases that take turns (see RunOrder). A shard or a short campaign need not run all of them. */
 export const inTurnsOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] =>
   scenariosOf({targets: targets.filter(({takesTurns}) => takesTurns === true)});
 
@@ -75,8 +79,9 @@ export function firstSeedOf(id: string): number {
 const TURN_PARTS = 8;
 
 /**
- * The runs of one shard, numbered from 0 in the order in which they start. Shard 3/16 has the third seed and every 16th after it. The first seed of the
- * campaign runs on all targets. Later seeds have only the next few of those that take turns: the many shipped cases, in which a seed changes only the timing.
+ * The runs of one shard, numbered from 0 in the order in which they start. Shard 3/16 has the third seed and every 16th
+ * after it. The first seed of the campaign runs on all targets. Later seeds have only the next few of those that take
+ * turns: the many shipped cases, in which a seed changes only the timing.
  */
 export class RunOrder {
   /** Infinity if the seeds have no end. */

@@ -1,4 +1,5 @@
-// A campaign ends early at a signal or a limit: once, with time for running seeds, and the next signal ends the process.
+// A campaign ends early at a signal or a limit: once, with time for running seeds, and the next signal ends the
+// process.
 import {afterEach, beforeEach, expect, test, vi} from 'vitest';
 import {Stopper} from './stopper.ts';
 

@@ -1,5 +1,6 @@
-// commands/campaign/stopper.ts: ends a campaign early: after a signal, at a time limit, or after a number of failed runs or causes.
-// The first signal lets running seeds finish, so that the results so far can be printed. The second one ends the process.
+// commands/campaign/stopper.ts: ends a campaign early: after a signal, at a time limit, or after a number of failed
+// runs or causes. The first signal lets running seeds finish, so that the results so far can be printed. The second one
+// ends the process.
 import type {VerdictKind} from '../../history/verdict.ts';
 
 export interface StopLimits {
@@ -15,7 +16,10 @@ export interface StopLimits {
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
-/** npm and timeout(1) send a signal twice, to the process and to its group. The second one within this time is the same request. */
+/**
+ * npm and timeout(1) send a signal twice, to the process and to its group. The second one within this time is the same
+ * request.
+ */
 const SAME_SIGNAL_MS = 500;
 /** CI systems kill a job a few seconds after the signal. */
 const GRACE_AFTER_SIGNAL_MS = 2_000;

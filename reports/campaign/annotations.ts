@@ -1,4 +1,5 @@
-// reports/campaign/annotations.ts: a campaign as workflow commands of GitHub Actions: one annotation for each cause, new ones first.
+// reports/campaign/annotations.ts: a campaign as workflow commands of GitHub Actions: one annotation for each cause,
+// new ones first.
 import {printable} from '../../base/printable.ts';
 import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
 import {counted} from '../format.ts';

@@ -1,5 +1,5 @@
-// reports/campaign/junit-names.ts: the tests that JUnit has for every scenario, one for each group of checks. CI systems
-// keep the history of a test under its name, so a name never changes.
+// reports/campaign/junit-names.ts: the tests that JUnit has for every scenario, one for each group of checks. CI
+// systems keep the history of a test under its name, so a name never changes.
 import type {CheckGroup} from '../../history/findings/checks/check.ts';
 import {checkNamed} from '../../history/findings/checks.ts';
 

@@ -1,4 +1,5 @@
-// reports/campaign/junit.ts: a campaign as JUnit XML. The names of the tests depend only on the scenarios, and the file is green exactly if the campaign has passed.
+// reports/campaign/junit.ts: a campaign as JUnit XML. The names of the tests depend only on the scenarios, and the file
+// is green exactly if the campaign has passed.
 import type {CampaignReport, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 import {counted} from '../format.ts';
 import {OTHER_TEST, TEST_NAMES, testOf} from './junit-names.ts';
@@ -87,7 +88,8 @@ function ownTests(causes: readonly ReportedCause[], report: CampaignReport): Tes
   ];
   if (report.date === undefined) return always;
   const problemOf = (row: TrustRow) => errorIf(row.tone === 'bad', `${row.label}: ${row.text}`);
-  const [selfCheck, shards] = [selfCheckRow(report), shardRow(report)];
+  const selfCheck = selfCheckRow(report);
+  const shards = shardRow(report);
   return [
     ...always,
     {name: 'the self-check finds its defect', problem: selfCheck && problemOf(selfCheck)},

@@ -1,4 +1,5 @@
-// reports/campaign/markdown.ts: a campaign as GitHub's Markdown, for summary.md and the job summary. It has no links: a job summary has no files next to it.
+// reports/campaign/markdown.ts: a campaign as GitHub's Markdown, for summary.md and the job summary. It has no links: a
+// job summary has no files next to it.
 import {printable} from '../../base/printable.ts';
 import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
 import {counted, grouped} from '../format.ts';
@@ -47,7 +48,8 @@ function within(parts: readonly string[], bytesMax: number): string {
 }
 
 function causePart(cause: ReportedCause, report: CampaignReport): string {
-  const [share, small] = [shareText(cause, report), smallText(cause)];
+  const share = shareText(cause, report);
+  const small = smallText(cause);
   const facts = [
     `Name: ${cause.name}.`,
     causeText(cause, report),

@@ -1,4 +1,5 @@
-// tools/interface/declared.ts: the part of the interface that is known without a run: commands, names, and the schemas of files.
+// tools/interface/declared.ts: the part of the interface that is known without a run: commands, names, and the schemas
+// of files.
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import type {Command} from 'commander';
@@ -9,7 +10,10 @@ import type {Entry, Sections} from './list.ts';
 
 const SCHEMAS = ['run-record', 'plan', 'case'];
 
-/** What the checkout in `root` declares. Its published schemas are read; tools/schema.test.ts keeps them equal to the code. */
+/**
+ * What the checkout in `root` declares. Its published schemas are read; tools/schema.test.ts keeps them equal to the
+ * code.
+ */
 export function declaredIn(root: string, program: Command, plants: readonly {readonly name: string}[]): Sections {
   return new Map([
     ['commands', commandEntries(program, program.name())],
@@ -63,7 +67,9 @@ interface Schema {
   readonly additionalProperties?: Schema | boolean;
 }
 
-/** Every field with each type and each fixed text that it can have. A definition that contains itself is followed once. */
+/**
+ * Every field with each type and each fixed text that it can have. A definition that contains itself is followed once.
+ */
 function schemaEntries(path: string): Entry[] {
   const top: Schema = JSON.parse(readFileSync(path, 'utf8'));
   const entries: Entry[] = [];

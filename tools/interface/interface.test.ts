@@ -1,4 +1,5 @@
-// Commands, options, schemas and the library still have everything in released.txt. outputs.long.test.ts checks the JSON outputs.
+// Commands, options, schemas and the library still have everything in released.txt. outputs.long.test.ts checks the
+// JSON outputs.
 import {expect, test} from 'vitest';
 import {makeProgram} from '../../cli/program.ts';
 import {PLANTS} from '../../cluster/plants.ts';

@@ -1,5 +1,6 @@
-// tools/interface/main.ts: runs etcdsim's commands, and prints the entries of released.txt that they no longer offer; exit code 1 if there is one.
-// `--etcd FOLDER` includes commands that need FOLDER/RELEASE/etcd. `--add` adds all that is offered today to the list.
+// tools/interface/main.ts: runs etcdsim's commands, and prints the entries of released.txt that they no longer offer;
+// exit code 1 if there is one. `--etcd FOLDER` includes commands that need FOLDER/RELEASE/etcd. `--add` adds all that
+// is offered today to the list.
 import {cpSync, mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';

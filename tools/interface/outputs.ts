@@ -1,9 +1,13 @@
-// tools/interface/outputs.ts: the part of the interface that only runs show: the fields of each JSON output, and values that options accept.
-// The runs use the stored files in inputs/ and the case of a known bug, so that their fields do not depend on what a seed draws.
+// tools/interface/outputs.ts: the part of the interface that only runs show: the fields of each JSON output, and values
+// that options accept. The runs use the stored files in inputs/ and the case of a known bug, so that their fields do
+// not depend on what a seed draws.
 import {readFileSync} from 'node:fs';
 import type {Entry, Sections} from './list.ts';
 
-/** Runs etcdsim in a folder with the files of inputs/, and returns what it printed. Throws for invalid arguments and for a failure of etcdsim. */
+/**
+ * Runs etcdsim in a folder with the files of inputs/, and returns what it printed. Throws for invalid arguments and for
+ * a failure of etcdsim.
+ */
 export type Etcdsim = (args: readonly string[]) => Promise<string>;
 
 export interface Probe {

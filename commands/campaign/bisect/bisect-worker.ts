@@ -1,4 +1,5 @@
-// commands/campaign/bisect/bisect-worker.ts: a thread that runs cases for `bisect` and `known-bugs verify`, each on one release.
+// commands/campaign/bisect/bisect-worker.ts: a thread that runs cases for `bisect` and `known-bugs verify`, each on one
+// release.
 
 import {must} from '../../../base/assert.ts';
 import {serve} from '../../../base/host/pool-worker.ts';

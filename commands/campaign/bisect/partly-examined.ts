@@ -1,4 +1,5 @@
-// commands/campaign/bisect/partly-examined.ts: which releases of an answer have changes that the ledger may lack, as data and as lines.
+// commands/campaign/bisect/partly-examined.ts: which releases of an answer have changes that the ledger may lack, as
+// data and as lines.
 import type {BisectRow} from '../../../library/file/bisect.ts';
 import {describeReleases} from '../../../library/file/release-range.ts';
 import type {PartlyExamined} from '../../../server-core/release/ledger/examined.ts';
@@ -14,7 +15,10 @@ export function partlyExaminedOf(releases: readonly string[]): PartlyExamined[] 
   });
 }
 
-/** What follows an answer about these releases; nothing if all were examined. `consequence`: what that means for the answer. */
+/**
+ * What follows an answer about these releases; nothing if all were examined. `consequence`: what that means for the
+ * answer.
+ */
 export function partlyExaminedLines(releases: readonly string[], consequence: string): string[] {
   const parts = partlyExaminedOf(releases);
   if (parts.length === 0) return [];

@@ -1,4 +1,5 @@
-// commands/campaign/bisect/track-record.ts: the text of docs/track-record.md: in which releases the case of each known bug fails, and how.
+// commands/campaign/bisect/track-record.ts: the text of docs/track-record.md: in which releases the case of each known
+// bug fails, and how.
 import {basename} from 'node:path';
 import {CODE_VERSION} from '../../../base/code-version.ts';
 import {describeReleases} from '../../../library/file/release-range.ts';

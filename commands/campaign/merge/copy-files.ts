@@ -1,4 +1,5 @@
-// commands/campaign/merge/copy-files.ts: copies what a merge keeps of its shards: the explanation of each cause, replays that fail, and the first failed runs.
+// commands/campaign/merge/copy-files.ts: copies what a merge keeps of its shards: the explanation of each cause,
+// replays that fail, and the first failed runs.
 import {copyFileSync, existsSync, readdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {makeFolder} from '../../../base/host/write-file.ts';
@@ -24,7 +25,10 @@ function withPaths(line: string, folder: string, out: string): string {
   });
 }
 
-/** What a shard has found, with its files in `out`. `explained`: the causes whose explanation is copied already; it grows. */
+/**
+ * What a shard has found, with its files in `out`. `explained`: the causes whose explanation is copied already; it
+ * grows.
+ */
 export function copyFound(shard: string, found: Found, out: string, explained: Set<string>): Found {
   const causes = found.causes.map(({explanation, ...group}): Group => {
     if (explanation === undefined || explained.has(group.name)) return group;

@@ -1,4 +1,5 @@
-// commands/campaign/merge/shards.ts: which of the given folders are the shards of one campaign, and which shards are missing, repeated or foreign.
+// commands/campaign/merge/shards.ts: which of the given folders are the shards of one campaign, and which shards are
+// missing, repeated or foreign.
 import {realpathSync} from 'node:fs';
 import {groupBy} from '../../../base/group-by.ts';
 import {isFolder} from '../../../base/host/files.ts';
@@ -54,7 +55,10 @@ function shardIn(folder: string): Shard | string {
   }
 }
 
-/** The campaign is the one with most shards. `out` is skipped if it has an earlier merge, because a pattern can name it. Throws InputError. */
+/**
+ * The campaign is the one with most shards. `out` is skipped if it has an earlier merge, because a pattern can name it.
+ * Throws InputError.
+ */
 export function findShards(folders: readonly string[], out: string): Shards {
   const absent = folders.find((folder) => isFolder(folder) === undefined);
   if (absent !== undefined) throw new InputError(`${absent}: no such folder; name the --out folder of each shard`);

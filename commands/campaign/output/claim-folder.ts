@@ -1,5 +1,6 @@
-// commands/campaign/output/claim-folder.ts: what a campaign does with the one that its output folder has: continues it, moves it aside, or does not start.
-// Guarantee: the results of two campaigns are never mixed, nothing is deleted, and no report of an earlier campaign stays in its place.
+// commands/campaign/output/claim-folder.ts: what happens if the output folder already contains a campaign: it is
+// continued, it is moved aside, or the new one does not start. Guarantee: the results of two campaigns are never mixed,
+// nothing is deleted, and no report of an earlier campaign stays in its place.
 
 import {existsSync, readdirSync, renameSync, rmSync} from 'node:fs';
 import {join} from 'node:path';
@@ -40,8 +41,8 @@ export interface ClaimedFolder {
 }
 
 /**
- * Makes the folder that of the campaign; the caller has its lock. `specFor` gets the id of an unfinished campaign in the folder, for a command that names
- * none. Throws InputError, and what the file system throws.
+ * Makes the folder that of the campaign; the caller has its lock. `specFor` gets the id of an unfinished campaign in
+ * the folder, for a command that names none. Throws InputError, and what the file system throws.
  */
 export function claimCampaignFolder(out: string, specFor: (keptId: string | undefined) => CampaignSpec): ClaimedFolder {
   const before = readManifest(out);

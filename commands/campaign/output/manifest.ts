@@ -1,4 +1,5 @@
-// commands/campaign/output/manifest.ts: campaign.json in the output folder: which campaign the folder has, and how far it has come.
+// commands/campaign/output/manifest.ts: the manifest of an output folder, campaign.json: which campaign the folder
+// contains, and how far it has come.
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {z} from 'zod';
@@ -18,8 +19,9 @@ const SCHEMA = z.object({
   /** Real time of all attempts. */
   seconds: z.number(),
   /**
-   * Absent: it is running, or was killed. `seeds`: every run has a result. `time`, `causes`: by --time or --stop-after. `self-check`: it failed, and nothing
-   * else ran. `interrupted`: by a signal or an error; only then, or without an end, the same command continues it.
+   * Absent: it is running, or was killed. `seeds`: every run has a result. `time`, `causes`: by --time or --stop-after.
+   * `self-check`: it failed, and nothing else ran. `interrupted`: by a signal or an error; only then, or without an
+   * end, the same command continues it.
    */
   ended: z.enum(['seeds', 'time', 'causes', 'self-check', 'interrupted']).optional(),
   /**

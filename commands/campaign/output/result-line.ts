@@ -22,11 +22,16 @@ export interface ResultLine {
   readonly releases?: readonly string[] | undefined;
   readonly digest?: string | undefined;
   readonly seconds: number;
-  /** Of a run that is not ok: one finding of each signature that has the kind of the verdict, the deciding one first. */
+  /**
+   * Of a run that is not ok: one finding of each signature that has the kind of the verdict, the deciding one first.
+   */
   readonly findings?: readonly Identity[];
   /** Of such a run: what it costs to repeat it. */
   readonly eventCount?: number;
-  /** Marks that the run reached. Those that an earlier line has can be omitted, so only all lines together say something. */
+  /**
+   * Marks that the run reached. Those that an earlier line has can be omitted, so only all lines together say
+   * something.
+   */
   readonly reached?: readonly string[];
   /** Pairs of situations, omitted in the same way. */
   readonly pairs?: readonly string[];
@@ -66,15 +71,16 @@ const NEWLINE = 10;
 const VERDICTS: readonly unknown[] = ['ok', 'violation', 'error', 'unknown'] satisfies VerdictKind[];
 
 /**
- * The lines from the byte `start` on, each with the place after it. A last line without an end is one that a crash has cut off, or that is just being
- * written, and is skipped. `line` is undefined for a damaged one.
+ * The lines from the byte `start` on, each with the place after it. A last line without an end is one that a crash has
+ * cut off, or that is just being written, and is skipped. `line` is undefined for a damaged one.
  */
 export async function* readLines(
   path: string,
   start = 0,
 ): AsyncGenerator<{readonly line: ResultLine | undefined; readonly end: number}> {
   if (!existsSync(path)) return;
-  let [rest, place] = [Buffer.alloc(0), start];
+  let rest = Buffer.alloc(0);
+  let place = start;
   for await (const chunk of createReadStream(path, {start})) {
     const bytes = Buffer.concat([rest, chunk as Buffer]);
     let from = 0;
@@ -83,7 +89,8 @@ export async function* readLines(
       from = to + 1;
       yield {line, end: place + from};
     }
-    [rest, place] = [bytes.subarray(from), place + from];
+    rest = bytes.subarray(from);
+    place += from;
   }
 }
 

@@ -1,6 +1,7 @@
-// commands/campaign/output/result-store.ts: writes each result as soon as it is known: one line in results.jsonl for every run; record, page and stack
-// trace for every run that is not ok. So a campaign that is killed loses only the runs that were not reported yet (run-jobs.ts).
-// Guarantee: a full disk or a folder without write permission ends no campaign. The user gets one warning, and all findings as text.
+// commands/campaign/output/result-store.ts: writes each result as soon as it is known: one line in results.jsonl for
+// every run; record, page and stack trace for every run that is not ok. So a campaign that is killed loses only the
+// runs that were not reported yet (run-jobs.ts). Guarantee: a full disk or a folder without write permission ends no
+// campaign. The user gets one warning, and all findings as text.
 
 import {appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync, statSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
@@ -46,12 +47,15 @@ export interface ResultStoreOptions {
 }
 
 /**
- * Records and pages of a campaign need at most this number of characters, about as many bytes. A record has 0.5 to 20 MB, so thousands of
- * findings would fill the disk, and each can be repeated from its seed.
+ * Records and pages of a campaign need at most this number of characters, about as many bytes. A record has 0.5 to 20
+ * MB, so thousands of findings would fill the disk, and each can be repeated from its seed.
  */
 const LENGTH_MAX = 2 ** 30;
 
-/** Beyond that limit, `campaign` keeps this number of each signature: one frequent failure must not take the records of a rare one. */
+/**
+ * Beyond that limit, `campaign` keeps this number of each signature: one frequent failure must not take the records of
+ * a rare one.
+ */
 const RECORDS_MIN = 3;
 
 /** In the output of `campaign`; it has a folder for each run that is not ok. */
@@ -96,7 +100,10 @@ export class ResultStore {
     return {line, saved};
   }
 
-  /** Writes a result of `campaign`, which has the folder for itself. The line comes last, so it never names files that a crash has prevented. */
+  /**
+   * Writes a result of `campaign`, which has the folder for itself. The line comes last, so it never names files that a
+   * crash has prevented.
+   */
   saveRun({line: given, record, stack}: RunResult): ResultLine {
     if (given.verdict === 'ok') return this.append(given);
     const run = keyOfLine(given);

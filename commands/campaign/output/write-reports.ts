@@ -83,7 +83,10 @@ export interface FinalOutput {
   readonly env?: Readonly<Record<string, string | undefined>>;
 }
 
-/** Once, after the last writeReports(): prints the final text; in GitHub Actions also the annotations and the job summary. */
+/**
+ * Once, after the last writeReports(): prints the final text; in GitHub Actions also the annotations and the job
+ * summary.
+ */
 export function printReport(folder: string, report: CampaignReport, output: FinalOutput = {}): void {
   const {print = console.log, printError = console.error, env = process.env} = output;
   for (const line of finalLines(report, join(folder, PAGE))) print(line);

@@ -1,4 +1,5 @@
-// commands/campaign/queue/folder-queue.ts: the queue of one machine: the runs that results.jsonl lacks. The caller has the lock of the folder.
+// commands/campaign/queue/folder-queue.ts: the queue of one machine: the runs that results.jsonl lacks. The caller has
+// the lock of the folder.
 import {existsSync, statSync, truncateSync} from 'node:fs';
 import {join} from 'node:path';
 import {readText} from '../../../base/host/files.ts';
@@ -37,7 +38,8 @@ export class FolderQueue implements Queue {
   static async open(out: string, spec: CampaignSpec, options: FolderQueueOptions): Promise<FolderQueue> {
     const queue = new FolderQueue(out, spec, options);
     const path = queue.store.results;
-    let [length, damagedCount] = [0, 0];
+    let length = 0;
+    let damagedCount = 0;
     for await (const {line, end} of readLines(path)) {
       length = end;
       if (line === undefined) damagedCount++;

@@ -1,4 +1,5 @@
-// commands/campaign/queue/local-files.ts: a run of a campaign as a job on this machine. A campaign names cases and binaries; each machine has its own paths for them.
+// commands/campaign/queue/local-files.ts: a run of a campaign as a job on this machine. A campaign names cases and
+// binaries; each machine has its own paths for them.
 
 import {createHash} from 'node:crypto';
 import {readFileSync} from 'node:fs';

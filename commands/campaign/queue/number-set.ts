@@ -1,4 +1,5 @@
-// commands/campaign/queue/number-set.ts: a set of whole numbers that is kept as ranges, so that the finished runs of a long campaign need no more memory than its gaps.
+// commands/campaign/queue/number-set.ts: a set of whole numbers that is kept as ranges, so that the finished runs of a
+// long campaign need no more memory than its gaps.
 
 export class NumberSet {
   size = 0;
@@ -17,7 +18,8 @@ export class NumberSet {
   /** False: the set had it. */
   add(number: number): boolean {
     const place = this.countUpTo(number);
-    const [before, after] = [this.ranges[place - 1], this.ranges[place]];
+    const before = this.ranges[place - 1];
+    const after = this.ranges[place];
     if (before !== undefined && number < before.end) return false;
     if (before?.end === number && after?.start === number + 1) {
       before.end = after.end;
@@ -31,7 +33,8 @@ export class NumberSet {
 
   /** How many ranges start at or below the number. */
   private countUpTo(number: number): number {
-    let [low, high] = [0, this.ranges.length];
+    let low = 0;
+    let high = this.ranges.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.ranges[middle]?.start ?? 0) <= number) low = middle + 1;

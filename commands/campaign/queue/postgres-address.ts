@@ -1,5 +1,5 @@
-// commands/campaign/queue/postgres-address.ts: the URL of a queue. Guarantee: its password goes to the database only. It is removed from the
-// arguments before any command reads them, so no message, file or printed command can have it.
+// commands/campaign/queue/postgres-address.ts: the URL of a queue. Guarantee: its password goes to the database only.
+// It is removed from the arguments before any command reads them, so no message, file or printed command can have it.
 
 import {InputError} from '../../../base/input-error.ts';
 
@@ -30,7 +30,10 @@ const UNREADABLE = '(hidden)';
 /** What the user gave, by what has replaced it in the arguments. */
 const originals = new Map<string, string>();
 
-/** The arguments without passwords: in the value of --queue, and in such a URL at a wrong place. parseAddress() still finds them. */
+/**
+ * The arguments without passwords: in the value of --queue, and in such a URL at a wrong place. parseAddress() still
+ * finds them.
+ */
 export function withoutPasswords(args: readonly string[]): string[] {
   return args.map((arg, index) => {
     const start =

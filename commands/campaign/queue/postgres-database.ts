@@ -1,5 +1,6 @@
-// commands/campaign/queue/postgres-database.ts: the connection to PostgreSQL and to pg-boss, and the versions of both schemas.
-// Guarantee: what is wrong with the database is one InputError. After the start, a database that is down is waited for.
+// commands/campaign/queue/postgres-database.ts: the connection to PostgreSQL and to pg-boss, and the versions of both
+// schemas. Guarantee: what is wrong with the database is one InputError. After the start, a database that is down is
+// waited for.
 
 import {createHash} from 'node:crypto';
 import {createRequire} from 'node:module';
@@ -59,7 +60,10 @@ class DatabaseFailure extends Error {
     return isSqlState(this.code) ? ['28000', '08P01'].includes(this.code) : !this.isUnreachable;
   }
 
-  /** By SQLSTATE: lost connections, deadlocks, too many connections, timeouts, shutdown, and a standby during a failover. */
+  /**
+   * By SQLSTATE: lost connections, deadlocks, too many connections, timeouts, shutdown, and a standby during a
+   * failover.
+   */
   get mayPass(): boolean {
     return !isSqlState(this.code) || /^(?:08|40|53300|55P03|57|25P03|25006)/.test(this.code);
   }
@@ -197,7 +201,8 @@ export class Database implements Statements {
       const own = await this.versionOf(db, SCHEMA, SCHEMA_VERSION);
       const ofJobs = await this.versionOf(db, JOBS_SCHEMA, pgboss.schema);
       if (own === undefined) await db.executeSql(TABLES);
-      // Not left to pg-boss: this connection remembers that the schema is missing, also after it has waited for pg-boss in another process.
+      // Not left to pg-boss: this connection remembers that the schema is missing, also after it has waited for pg-boss
+      // in another process.
       if (ofJobs === undefined) await db.executeSql(`create schema if not exists ${JOBS_SCHEMA}`);
     });
     await this.boss.start();
@@ -281,7 +286,10 @@ function problemOf({code, message, isRefusal}: DatabaseFailure): string {
   return `the database cannot be reached (${message}). Check host and port, and that PostgreSQL is running`;
 }
 
-/** A statement with a name is prepared once for each connection. Without that, planning takes half of the database's time. */
+/**
+ * A statement with a name is prepared once for each connection. Without that, planning takes half of the database's
+ * time.
+ */
 const nameOf = (text: string, values: unknown[] | undefined): string | undefined =>
   values === undefined || text.includes(';') ? undefined : createHash('sha1').update(text).digest('hex');
 

@@ -1,5 +1,6 @@
-// commands/campaign/queue/postgres-planner.ts: the queue of many machines as the coordinator has it: plans jobs, and copies their results to the output folder.
-// It keeps no plan of its own: the jobs are the runs that the folder lacks. So it continues after any crash, also with a new folder or a new database.
+// commands/campaign/queue/postgres-planner.ts: the queue of many machines as the coordinator has it: plans jobs, and
+// copies their results to the output folder. It keeps no plan of its own: the jobs are the runs that the folder lacks.
+// So it continues after any crash, also with a new folder or a new database.
 import {randomUUID} from 'node:crypto';
 import {InputError} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
@@ -84,7 +85,9 @@ export class PostgresPlanner implements PlannedQueue {
     }
   }
 
-  /** A database that is down does not change the result of the campaign: without a coordinator, workers leave it too. */
+  /**
+   * A database that is down does not change the result of the campaign: without a coordinator, workers leave it too.
+   */
   async stop(isFinished: boolean): Promise<void> {
     const isFirst = !this.isStopped;
     this.isStopped = true;
@@ -109,10 +112,12 @@ export class PostgresPlanner implements PlannedQueue {
     await database.retried(() => database.boss.supervise(key));
     const [{waiting = 0, active = 0} = {}] = await database.rows<{waiting: number; active: number}>(JOB_COUNTS, [key]);
     await this.copy();
-    // Only if the database has lost something, as after a failover.
-    if (waiting + active === 0 && this.next >= this.order.count && !this.folder.isComplete)
-      [this.next, this.cursor] = [0, 0];
-    // If none waits, the workers would have taken more.
+    // All runs are planned and no job is left, but results are missing: the database has lost them, as in a failover.
+    if (waiting + active === 0 && this.next >= this.order.count && !this.folder.isComplete) {
+      this.next = 0;
+      this.cursor = 0;
+    }
+    // An empty queue means that the workers could have taken more jobs than it had, so plan for twice as many.
     const takenCount = (this.waitingCount - waiting) * (waiting === 0 ? 2 : 1);
     const wanted = Math.max(WAITING_MIN, active + AHEAD * takenCount);
     // With ids, the insert can be repeated.

@@ -1,5 +1,6 @@
-// commands/campaign/queue/postgres-queue.ts: the jobs and results of one campaign in PostgreSQL, as each machine has them.
-// Guarantee: a job ends in the transaction that stores its results, and their primary key lets in one for each run.
+// commands/campaign/queue/postgres-queue.ts: the jobs and results of one campaign in PostgreSQL, as each machine has
+// them. Guarantee: a job ends in the transaction that stores its results, and their primary key lets in one for each
+// run.
 import {promisify} from 'node:util';
 import {gunzip, gzip} from 'node:zlib';
 import {InputError} from '../../../base/input-error.ts';
@@ -20,7 +21,10 @@ const PAGE_LENGTH = 1_000;
 
 const STATE = `select state, ${HAS_COORDINATOR} as "hasCoordinator" from ${SCHEMA}.campaigns where key = $1`;
 
-/** The lock on the row of the campaign lasts until the commit. So positions become visible in their order, and a cursor misses none. */
+/**
+ * The lock on the row of the campaign lasts until the commit. So positions become visible in their order, and a cursor
+ * misses none.
+ */
 const STORE = `
 with campaign as (
   update ${SCHEMA}.campaigns set position = position + cardinality($2::text[]) where key = $1 and state <> 'finished'

@@ -1,4 +1,5 @@
-// commands/campaign/queue/postgres-schema.ts: what etcdsim keeps in a database: its own tables, and the jobs that pg-boss has for it.
+// commands/campaign/queue/postgres-schema.ts: what etcdsim keeps in a database: its own tables, and the jobs that
+// pg-boss has for it.
 import {z} from 'zod';
 
 export const SCHEMA = 'etcdsim';
@@ -43,9 +44,15 @@ create table ${SCHEMA}.results (
   unique (campaign, position)
 )`;
 
-/** The version of etcdsim, and runs by their numbers in the campaign (RunOrder). So a job cannot name anything that its campaign does not. */
+/**
+ * The version of etcdsim, and runs by their numbers in the campaign (RunOrder). So a job cannot name anything that its
+ * campaign does not.
+ */
 export const JOB_SCHEMA = z.object({code: z.string(), runs: z.array(z.int().min(0))});
 export type JobData = z.infer<typeof JOB_SCHEMA>;
 
-/** In SQL. A coordinator writes `seen_at` every second. Without that, it was killed or is cut off, and workers leave its campaign. */
+/**
+ * In SQL. A coordinator writes `seen_at` every second. Without that, it was killed or is cut off, and workers leave its
+ * campaign.
+ */
 export const HAS_COORDINATOR = `seen_at > now() - interval '30 seconds'`;

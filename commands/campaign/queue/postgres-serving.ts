@@ -1,4 +1,5 @@
-// commands/campaign/queue/postgres-serving.ts: what a worker does: makes the runs of the campaigns in a database, the oldest campaign first.
+// commands/campaign/queue/postgres-serving.ts: what a worker does: makes the runs of the campaigns in a database, the
+// oldest campaign first.
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
@@ -37,15 +38,16 @@ const FINISHED = `select from ${SCHEMA}.campaigns where key = $1 and state = 'fi
 const POLL_MS = 500;
 
 /**
- * Returns why it ends. `finished`: its last campaign is, and no other one is running. `idle`: there was none in time. Throws InputError, also if it
- * can take part in none of the running campaigns.
+ * Returns why it ends. `finished`: its last campaign is, and no other one is running. `idle`: there was none in time.
+ * Throws InputError, also if it can take part in none of the running campaigns.
  */
 export async function serveCampaigns(
   database: Database,
   options: ServingOptions,
 ): Promise<'finished' | 'idle' | 'stopped'> {
   const rejected = new Map<string, string>();
-  let [isWaiting, idleSinceMs] = [false, performance.now()];
+  let isWaiting = false;
+  let idleSinceMs = performance.now();
   let lastKey: string | undefined;
   while (options.stopper.reason === undefined) {
     const running = await database.rows<Offered>(RUNNING);

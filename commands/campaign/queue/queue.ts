@@ -1,5 +1,6 @@
-// commands/campaign/queue/queue.ts: what stands between a campaign and the threads that make its runs: the output folder, or a database.
-// Guarantee of every queue: a run has one stored result, however often it is taken and finished, and whichever process is killed.
+// commands/campaign/queue/queue.ts: what stands between a campaign and the threads that make its runs: the output
+// folder, or a database. Guarantee of every queue: a run has one stored result, however often it is taken and finished,
+// and whichever process is killed.
 import type {ResultLine} from '../output/result-line.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
 
@@ -26,7 +27,10 @@ export interface Queue {
   readonly spec: CampaignSpec;
   /** `later`: there is no block now. `never`: there will be none. */
   take(): Promise<Block | 'later' | 'never'>;
-  /** Stores the results that are new. Runs of the block that have none, because the work was stopped, can be taken again. */
+  /**
+   * Stores the results that are new. Runs of the block that have none, because the work was stopped, can be taken
+   * again.
+   */
   finish(block: Block, results: readonly RunResult[]): Promise<void>;
   /** The stored results after this cursor, each with its own. 0 is the start. */
   results(cursor: number): AsyncIterable<{readonly line: ResultLine; readonly cursor: number}>;
@@ -35,7 +39,10 @@ export interface Queue {
   close(): Promise<void>;
 }
 
-/** A queue of many machines, as the coordinator has it. It copies the results to the output folder, and ends when that has all. */
+/**
+ * A queue of many machines, as the coordinator has it. It copies the results to the output folder, and ends when that
+ * has all.
+ */
 export interface PlannedQueue {
   /** Called about every second: adds blocks if few are waiting. */
   plan(): Promise<void>;

@@ -1,4 +1,5 @@
-// commands/campaign/queue/work.ts: makes the runs of a queue in the threads of this machine, for `campaign` and for `worker`.
+// commands/campaign/queue/work.ts: makes the runs of a queue in the threads of this machine, for `campaign` and for
+// `worker`.
 
 import {lineOf} from '../output/result-line.ts';
 import type {JobResult} from '../runs/job.ts';
@@ -15,8 +16,8 @@ export interface WorkOptions extends BlocksOptions {
 }
 
 /**
- * Resolves when the queue has no more blocks, or after `stop`. Rejects with what the queue throws, and with an InputError if the options of the campaign
- * do not fit a seed.
+ * Resolves when the queue has no more blocks, or after `stop`. Rejects with what the queue throws, and with an
+ * InputError if the options of the campaign do not fit a seed.
  */
 export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, options: WorkOptions): Promise<void> {
   const stored = new Set<string>();

@@ -1,5 +1,6 @@
 // commands/campaign/queue/worker-files.ts: whether a worker can take part in a campaign, and with which of its files.
-// Guarantee: a campaign cannot make a worker execute anything but its own shipped cases, and the cases and binaries on its command line.
+// Guarantee: a campaign cannot make a worker execute anything but its own shipped cases, and the cases and binaries on
+// its command line.
 import {writeFileSync} from 'node:fs';
 import {basename, extname, join} from 'node:path';
 import {InputError} from '../../../base/input-error.ts';
@@ -17,7 +18,9 @@ export interface OwnFiles {
 
 const DATA = /^\.(?:ya?ml|json)$/i;
 
-/** Writes the cases that are data into `folder`. Throws InputError with the reason why this worker cannot make the runs. */
+/**
+ * Writes the cases that are data into `folder`. Throws InputError with the reason why this worker cannot make the runs.
+ */
 export function acceptCampaign(
   offered: {readonly code: string; readonly spec: unknown},
   own: OwnFiles,

@@ -1,5 +1,6 @@
-// commands/campaign/results/accepted-failures.ts: failures that a campaign does not count, because the user lists them with --accept. There is no other list.
-// A line is the name of a cause, or a hash, which shows nothing. A bug's number accepts only runs that an experiment has attributed to that bug.
+// commands/campaign/results/accepted-failures.ts: failures that a campaign does not count, because the user lists them
+// with --accept. There is no other list. A line is the name of a cause, or a hash, which shows nothing. A bug's number
+// accepts only runs that an experiment has attributed to that bug.
 
 import {createHash} from 'node:crypto';
 import {readText} from '../../../base/host/files.ts';
@@ -28,8 +29,9 @@ const violationsIn = ({findings}: Pick<RunRecord, 'findings'>): readonly Finding
   findings.filter(({kind}) => kind === 'violation');
 
 /**
- * The hashes that accept the failure of a run, one for each minor release. A line stands for all violations together: one of them alone, such as
- * a timeout, can have many other causes. A record of format 1 or 2 lacks some fields of a signature, so it gives the lines of its time.
+ * The hashes that accept the failure of a run, one for each minor release. A line stands for all violations together:
+ * one of them alone, such as a timeout, can have many other causes. A record of format 1 or 2 lacks some fields of a
+ * signature, so it gives the lines of its time.
  */
 export function acceptedLines(
   record: Pick<RunRecord, 'findings' | 'releases'> & Partial<Pick<RunRecord, 'formatVersion'>>,
@@ -62,8 +64,8 @@ export class AcceptedFailures {
   }
 
   /**
-   * Is the run accepted: by the name of its finding, by the hashes of its violations together or each alone, or by the cause that an experiment has found? A
-   * deliberate defect is never accepted, because the run tests the checks.
+   * Is the run accepted: by the name of its finding, by the hashes of its violations together or each alone, or by the
+   * cause that an experiment has found? A deliberate defect is never accepted, because the run tests the checks.
    */
   has(
     run: Pick<JobResult, 'verdict' | 'findings' | 'releases' | 'plant' | 'cause'> &

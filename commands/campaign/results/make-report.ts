@@ -107,7 +107,7 @@ function undecidedRuns({failures}: Tally): ReportedRun[] {
     .map(({scenario, seed, line}) => ({scenario, seed, message: line.message, command: line.reproduce}));
 }
 
-/** With the names that their causes have today. */
+/** The earlier campaigns for the chart. A cause that has been renamed since then is counted under its new name. */
 function earlierNights({state, file}: ReportInput, entries: readonly Entry[]): Night[] {
   const today = new Map([...state.causes, ...entries].flatMap((one) => one.formerNames.map((old) => [old, one.name])));
   return nightsBefore(state, file.spec.id)
@@ -132,7 +132,7 @@ function unchecked({state, file, found}: ReportInput, entries: readonly Entry[])
     .filter(({replay}) => file.spec.shard.count === 1 || replay !== undefined);
 }
 
-/** A finding decides first: whatever else is missing, it is one. */
+/** A violation decides before missing shards or runs do, because more runs could not take it back. */
 function outcomeOf(input: ReportInput, entries: readonly Entry[]): Pick<CampaignReport, 'outcome' | 'reason'> {
   const {file, tally, failOn, interruption, doubts: [doubt] = []} = input;
   const {minRuns, requireAll = minRuns === undefined} = file.spec.limits;

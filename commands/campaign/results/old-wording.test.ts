@@ -1,4 +1,5 @@
-// Lines that etcdsim wrote for records of format 2 still accept their failures. If a new wording fails this, see history/legacy/findings.ts.
+// Lines that etcdsim wrote for records of format 2 still accept their failures. If a new wording fails this, see
+// history/legacy/findings.ts.
 import {readdirSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';

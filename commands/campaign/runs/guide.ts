@@ -1,5 +1,6 @@
-// commands/campaign/runs/guide.ts: chooses the runs of a guided campaign. Half of them are new seeds. The others are changed plans of runs that reached something
-// new: a marked place in the code, a pair of situations, or a fault in a situation in which there was none before.
+// commands/campaign/runs/guide.ts: chooses the runs of a guided campaign. Half of them are new seeds. The others are
+// changed plans of runs that reached something new: a marked place in the code, a pair of situations, or a fault in a
+// situation in which there was none before.
 import {join} from 'node:path';
 import {Random} from '../../../base/random.ts';
 import {runFolder, withOwnPlanFile} from '../../../explain/repeat/run-folder.ts';
@@ -16,7 +17,10 @@ const KEPT_MAX = 200;
 const QUIET_PARTS = 4;
 const QUIET_MIN = 50;
 
-/** A run is chosen when the run this number of places before it has ended, with any number of threads. So no more run at once. */
+/**
+ * A run is chosen when the run this number of places before it has ended, with any number of threads. So no more run at
+ * once.
+ */
 export const GUIDE_AHEAD = 16;
 
 /** What a guided campaign has reached. */

@@ -1,5 +1,6 @@
-// commands/campaign/runs/pairs.ts: the pairs of situations in a run: one member was in the first, and soon after that in the second. Most defects that survive simple
-// runs need such a pair, as in "received a snapshot, then became the leader". They are read from the record, so counting them does not change a run.
+// commands/campaign/runs/pairs.ts: the pairs of situations in a run: one member was in the first, and soon after that
+// in the second. Most defects that survive simple runs need such a pair, as in "received a snapshot, then became the
+// leader". They are read from the record, so counting them does not change a run.
 import {groupBy} from '../../../base/group-by.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {OperatorStepKind} from '../../../history/operator-step.ts';
@@ -101,7 +102,8 @@ function* momentsOfTimeline(timeline: readonly TimelineEvent[]): Generator<Momen
       yield {situation: 'received a snapshot', atUs, member};
       if (newestLeader !== undefined) yield {situation: 'sent a snapshot', atUs, member: newestLeader};
     } else if (event.kind === 'note' && event.about?.kind === 'step') {
-      const [own, common] = [OWN_STEPS[event.about.step.kind], COMMON_STEPS[event.about.step.kind]];
+      const own = OWN_STEPS[event.about.step.kind];
+      const common = COMMON_STEPS[event.about.step.kind];
       if (own !== undefined) yield {situation: own, atUs, member};
       if (common !== undefined) yield {situation: common, atUs};
     }

@@ -30,7 +30,10 @@ export function planOrRecord(
 const parseText = (file: string, text: string): unknown =>
   (extname(file).toLowerCase() === '.json' ? parseJson : parseYaml)(text, file);
 
-/** The plan in a file, alone or as `plan` of a larger document, as an override that replaces the whole plan. Throws InputError. */
+/**
+ * The plan in a file, alone or as `plan` of a larger document, as an override that replaces the whole plan. Throws
+ * InputError.
+ */
 export function readPlan(file: string): {readonly scenario: string; readonly override: PlanOverride} {
   const json = parseText(file, readText(file));
   const wrapped = typeof json === 'object' && json !== null && 'plan' in json ? json.plan : undefined;

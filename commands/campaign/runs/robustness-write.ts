@@ -1,5 +1,6 @@
-// commands/campaign/runs/robustness-write.ts: `etcdsim run … --robustness-report DIR`: writes a run as a report of etcd's robustness tests, which etcd's own checker
-// can judge: what clients requested and received, and the WAL files of the members. A record has no files, so the run is replayed.
+// commands/campaign/runs/robustness-write.ts: `etcdsim run … --robustness-report DIR`: writes a run as a report of
+// etcd's robustness tests, which etcd's own checker can judge: what clients requested and received, and the WAL files
+// of the members. A record has no files, so the run is replayed.
 
 import {must} from '../../../base/assert.ts';
 import {DEFAULTS} from '../../../base/defaults.ts';
@@ -25,8 +26,8 @@ import {readLogs, readWal} from '../../etcd-files/robustness-log.ts';
 import type {Job} from './job.ts';
 
 /**
- * Settings that a drawn plan needs for a report: clients send only writes that etcd's checker has a model for, and members keep their whole
- * log.
+ * Settings that a drawn plan needs for a report: clients send only writes that etcd's checker has a model for, and
+ * members keep their whole log.
  */
 const REPORTABLE: readonly PlanOverride[] = [
   {path: 'traffic.weights.deleteRange', value: 0},
@@ -38,8 +39,8 @@ const REPORTABLE: readonly PlanOverride[] = [
 ];
 
 /**
- * The overrides, and the settings that the user does not choose: those above, and a cluster that begins with an empty store. Throws InputError
- * if a release of the run has no report.
+ * The overrides, and the settings that the user does not choose: those above, and a cluster that begins with an empty
+ * store. Throws InputError if a release of the run has no report.
  */
 export function reportableOverrides(scenario: string, seed: number, given: readonly PlanOverride[]): PlanOverride[] {
   const isOpen = ({path}: PlanOverride) => !given.some((other) => path.startsWith(other.path));
@@ -53,7 +54,10 @@ export function reportableOverrides(scenario: string, seed: number, given: reado
   return [...given, ...REPORTABLE.filter(isOpen), ...history];
 }
 
-/** Throws InputError if a run with these releases can have no report. `source`: where they come from, such as "the plan". */
+/**
+ * Throws InputError if a run with these releases can have no report. `source`: where they come from, such as "the
+ * plan".
+ */
 export function requireReportable(releases: readonly string[], source: string): void {
   // 3.0 sends linearizable reads through the log, and etcd's checker panics at them.
   const old = releases.find((release) => !isSince(release, '3.1.0'));
@@ -63,7 +67,10 @@ export function requireReportable(releases: readonly string[], source: string): 
   );
 }
 
-/** Replays the run and writes its report to the folder, which must be empty or new. Returns the lines to print. Throws InputError. */
+/**
+ * Replays the run and writes its report to the folder, which must be empty or new. Returns the lines to print. Throws
+ * InputError.
+ */
 export function writeRobustnessReport(job: Job, recordText: string | undefined, folder: string): string[] {
   if (recordText === undefined) throw new InputError('--robustness-report: the run has no record, so it has no report');
   const record = decodeRunRecord(recordText, job.scenario);
@@ -84,8 +91,8 @@ export function writeRobustnessReport(job: Job, recordText: string | undefined, 
 }
 
 /**
- * The writes with which a case demands progress at its end, as a client whose responses are unknown: etcd's checker rejects a log with a write that
- * no client has sent. etcd: validatePersistedRequestMatchClientRequests.
+ * The writes with which a case demands progress at its end, as a client whose responses are unknown: etcd's checker
+ * rejects a log with a write that no client has sent. etcd: validatePersistedRequestMatchClientRequests.
  */
 function probesIn(writes: readonly KvStep[], {plan, scenario, operations, watches = []}: RunRecord): Operation[] {
   const probes = writes.filter((write) => write.kind === 'delete-range' && write.key === PROBE_KEY);

@@ -1,6 +1,7 @@
-// commands/campaign/runs/run-jobs.ts: the one loop that runs jobs in the threads of a pool: as blocks come from a queue, or with results in the order of the jobs.
-// Guarantee: every job has exactly one result, also if its thread crashes, runs out of memory, or loops in one event. The other jobs continue.
-// The main thread runs no job, so it can react to signals at any time.
+// commands/campaign/runs/run-jobs.ts: the one loop that runs jobs in the threads of a pool: as blocks come from a
+// queue, or with results in the order of the jobs. Guarantee: every job has exactly one result, also if its thread
+// crashes, runs out of memory, or loops in one event. The other jobs continue. The main thread runs no job, so it can
+// react to signals at any time.
 
 import type {PoolOptions} from '../../../base/host/pool.ts';
 import {AHEAD_PER_THREAD, NoAnswer, Pool, workerNamed} from '../../../base/host/pool.ts';
@@ -31,7 +32,9 @@ interface JobBlock {
 /** A thread without work tries again after this time, or when another one has finished a block. */
 const ASK_AGAIN_MS = 250;
 
-/** Runs blocks until there are none or the work is stopped. Returns the number of jobs that were started but abandoned. */
+/**
+ * Runs blocks until there are none or the work is stopped. Returns the number of jobs that were started but abandoned.
+ */
 export async function runBlocks(
   take: () => Promise<JobBlock | 'later' | 'never'>,
   options: BlocksOptions,
@@ -47,7 +50,8 @@ export async function runBlocks(
   abandon?.addEventListener('abort', close, {once: true});
   const errors: unknown[] = [];
   const waiting = new Set<() => void>();
-  let [abandonedCount, busyCount] = [0, 0];
+  let abandonedCount = 0;
+  let busyCount = 0;
 
   const resultOf = (job: Job): Promise<JobResult | undefined> =>
     pool.run(job).catch((error: unknown) => {
@@ -124,8 +128,8 @@ export interface JobsOutcome {
 }
 
 /**
- * Reports the results in the order of the jobs, whatever the number of threads is. Resolves when all jobs have a result or the work was stopped.
- * Rejects with an InputError if the input does not fit a seed.
+ * Reports the results in the order of the jobs, whatever the number of threads is. Resolves when all jobs have a result
+ * or the work was stopped. Rejects with an InputError if the input does not fit a seed.
  */
 export async function runJobs(options: JobsOptions): Promise<JobsOutcome> {
   const {threadCount, ahead = threadCount === 1 ? 1 : threadCount * AHEAD_PER_THREAD} = options;
@@ -136,7 +140,9 @@ export async function runJobs(options: JobsOptions): Promise<JobsOutcome> {
   const end = (): void => ending.abort();
   if (options.abandon?.aborted === true) end();
   options.abandon?.addEventListener('abort', end, {once: true});
-  let [hasMore, hasGap, isEnough] = [true, false, false];
+  let hasMore = true;
+  let hasGap = false;
+  let isEnough = false;
   // A job is chosen exactly when the result `ahead` places before it has been reported.
   const fill = (): void => {
     while (hasMore && open.length < ahead && !ending.signal.aborted && options.stop?.() !== true) {

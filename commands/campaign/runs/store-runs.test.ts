@@ -1,4 +1,5 @@
-// A campaign with threads that do what a test needs: each result is on disk when it is known, and failures of etcdsim stay apart.
+// A campaign with threads that do what a test needs: each result is on disk when it is known, and failures of etcdsim
+// stay apart.
 import {spawnSync} from 'node:child_process';
 import {existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';

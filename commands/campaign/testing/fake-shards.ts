@@ -1,4 +1,5 @@
-// commands/campaign/testing/fake-shards.ts: output folders of campaigns that have made no run, for tests and benchmarks of causes, states and merges.
+// commands/campaign/testing/fake-shards.ts: output folders of campaigns that have made no run, for tests and benchmarks
+// of causes, states and merges.
 
 import {appendFileSync} from 'node:fs';
 import {join} from 'node:path';

@@ -1,4 +1,5 @@
-// commands/campaign/testing/fake-worker.ts: in place of worker.ts in tests: the name of the scenario says what happens instead of a simulation.
+// commands/campaign/testing/fake-worker.ts: in place of worker.ts in tests: the name of the scenario says what happens
+// instead of a simulation.
 import {parentPort, workerData} from 'node:worker_threads';
 import {must} from '../../../base/assert.ts';
 import {showEvent, showEventsIn} from '../../../base/current-event.ts';

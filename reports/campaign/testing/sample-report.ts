@@ -1,4 +1,5 @@
-// reports/campaign/testing/sample-report.ts: reports of campaigns for tests: a night with every kind of cause, and one whose texts all look like markup.
+// reports/campaign/testing/sample-report.ts: reports of campaigns for tests: a night with every kind of cause, and one
+// whose texts all look like markup.
 import type {CampaignReport, ReportedCause, ReportedScenario} from '../../campaign-report.ts';
 
 export const scenario = (name: string, runCount: number, counts: Partial<ReportedScenario> = {}): ReportedScenario => ({

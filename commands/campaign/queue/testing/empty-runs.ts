@@ -1,4 +1,5 @@
-// commands/campaign/queue/testing/empty-runs.ts: a campaign and results that cost nothing, for tests and benchmarks of queues.
+// commands/campaign/queue/testing/empty-runs.ts: a campaign and results that cost nothing, for tests and benchmarks of
+// queues.
 import {codeName} from '../../../../explain/repeat/code-commit.ts';
 import type {CampaignSpec, RunKey} from '../../spec.ts';
 import type {RunResult} from '../queue.ts';

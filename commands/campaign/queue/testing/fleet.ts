@@ -1,4 +1,5 @@
-// commands/campaign/queue/testing/fleet.ts: coordinators and workers as processes, started as a user starts them, for tests and benchmarks.
+// commands/campaign/queue/testing/fleet.ts: coordinators and workers as processes, started as a user starts them, for
+// tests and benchmarks.
 import type {ChildProcess} from 'node:child_process';
 import {spawn} from 'node:child_process';
 import {existsSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs';

@@ -1,4 +1,5 @@
-// commands/campaign/queue/testing/postgres-server.ts: a PostgreSQL for tests and benchmarks: on loopback and a free port, in a temporary folder, never as root.
+// commands/campaign/queue/testing/postgres-server.ts: a PostgreSQL for tests and benchmarks: on loopback and a free
+// port, in a temporary folder, never as root.
 
 import type {ChildProcess} from 'node:child_process';
 import {execFile, execFileSync, spawn} from 'node:child_process';
