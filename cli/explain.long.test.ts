@@ -88,3 +88,13 @@ test('the record of a case is made smaller without its file', () => {
   expect([status, stdout]).toEqual([1, expect.stringContaining('other.case.ts does not exist')]);
   expect(stdout).toMatch(/Smallest case: 4 steps.*original run: 8 steps/);
 });
+
+test('a deliberate defect is not the cause of a case that fails without it too', () => {
+  const steps = [{put: {key: 'a', value: '1'}}, {get: {key: 'a'}, expect: {count: 2}}];
+  writeFileSync(
+    join(cwd, 'wrong.case.json'),
+    JSON.stringify({title: 'a wrong expectation', cluster: {members: 1}, steps}),
+  );
+  const {status, stdout} = etcdsim('run', 'wrong.case.json', '--plant', 'vote-twice', '--out', 'wrong');
+  expect([status, stdout]).toEqual([1, expect.stringContaining('\nCause: unknown.')]);
+});

@@ -16,8 +16,6 @@ import {guaranteeOf} from '../reports/guarantees.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {EXIT_OK} from './exit-code.ts';
 
-const SEARCH_MS_MAX = 60_000;
-
 /** Runs the command. */
 export async function knownBugsAcceptCommand(path: string, {hash = false}: {readonly hash?: boolean}): Promise<number> {
   const record = decodeRunRecord(readText(path), path);
@@ -42,12 +40,10 @@ export async function knownBugsAcceptCommand(path: string, {hash = false}: {read
 /** Undefined: the run cannot be repeated, or no known bug explains all of its violations. */
 async function causeOf(recorded: RunRecord, path: string): Promise<Diagnosis | undefined> {
   if (binariesIn(recorded.overrides ?? []) !== undefined) return undefined;
-  const untilMs = performance.now() + SEARCH_MS_MAX;
   try {
     const {record, repeated} = await repeatRecord(recorded, path, {runsCode: true});
     if (record.verdict !== 'violation' || repeated?.failure === 'other') return undefined;
-    const hasTime = () => performance.now() < untilMs;
-    const {diagnosis, hasOther} = await attribute(record, path, {likely: [], accepted: [], hasTime});
+    const {diagnosis, hasOther} = await attribute(record, path, {changes: [], accepted: []});
     return hasOther ? undefined : diagnosis;
   } catch (error) {
     if (error instanceof InputError) return undefined;

@@ -3,7 +3,10 @@
 import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
 import {knownBug} from '../commands/campaign/shipped-cases.ts';
-import {knownCauseOf} from '../explain/cause/known-cause.ts';
+import {diagnose} from '../explain/cause/diagnose.ts';
+import {repeatableOf} from '../explain/cause/record-repeatable.ts';
+import {variantsOf} from '../explain/cause/variants.ts';
+import {UNLIMITED} from '../explain/repeat/budget.ts';
 import {causeOf} from '../explain/story/cause-of.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {causeLines} from '../reports/cause-text.ts';
@@ -22,21 +25,24 @@ export async function knownBugsCauseCommand(path: string, {json = false}: {reado
     else console.log(`${verdict}: the recorded failure was not found again, so its cause cannot be tested`);
     return exitCodeOf(verdict);
   }
-  const {failure, variations, failing, variants} = await knownCauseOf(record, path);
-  const {cure, certainty, doubt} = failure;
+  if (record.plant !== undefined) throw new InputError(`${path}: this run has the deliberate defect ${record.plant}`);
+  const found = await diagnose(await repeatableOf(record, path), UNLIMITED);
+  const {cure, certainty, doubt} = found.diagnosis;
   if (cure?.kind !== 'fixes') {
     if (json) console.log('null');
-    else for (const line of causeLines(causeOf(failure), variants)) console.log(line);
+    else for (const line of causeLines(causeOf(found.diagnosis), variantsOf(found))) console.log(line);
     return EXIT_VIOLATION;
   }
   const {ids} = cure;
+  const variations = found.sample.runs;
+  const failing = found.sample.failing.length;
   const isProven = certainty === 'proven';
   if (json) console.log(JSON.stringify({ids, variations, failing, isProven, certainty, repeated}));
   else {
     for (const id of ids) console.log(`${isProven ? 'known bug' : 'possibly'} ${id}: ${knownBug(id).title}`);
-    console.log(
-      `${counted(variations, 'run')} with other seeds: ${failing} fail in this way${isProven ? ', none with the fix' : `; ${doubt ?? 'no proof'}`}`,
-    );
+    const fixed = `, ${found.cured?.failing.length || 'none'} with the fix`;
+    const end = isProven ? fixed : `; ${doubt}`;
+    console.log(`${counted(variations, 'run')} with different seeds: ${failing} fail in this way${end}`);
   }
   return EXIT_OK;
 }

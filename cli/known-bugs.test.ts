@@ -89,7 +89,9 @@ test('the cause of a failed run is found by repeating it with single bugs fixed'
   const {code, text} = await run(() => knownBugsCauseCommand(path, {}));
   expect([code, text]).toEqual([
     0,
-    expect.stringMatching(/^known bug 15271: .*\n\d+ runs with other seeds: 6 fail in this way, none with the fix$/),
+    expect.stringMatching(
+      /^known bug 15271: .*\n\d+ runs with different seeds: ([6-9]|10) fail in this way, none with the fix$/,
+    ),
   ]);
 });
 

@@ -1,6 +1,8 @@
 // cli/record-command.ts: `etcdsim run run.json --as-case`: the record of a failing run as a small case for a bug report.
+
 import {stringify} from 'yaml';
 import {InputError} from '../base/input-error.ts';
+import {Budget, EXPLANATION_EVENTS} from '../explain/repeat/budget.ts';
 import {smallCaseOf} from '../explain/shrink/small-case.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {isCasePlan} from '../library/journal/record.ts';
@@ -8,7 +10,8 @@ import {programName} from './program-name.ts';
 import {exitCodeAfter, repeatAndTell} from './repeat.ts';
 
 const TRIES_MAX = 2_000;
-const SHRINK_MS_MAX = 120_000;
+/** A bug report is worth more work than an explanation. */
+const SHRINK_EVENTS = 4 * EXPLANATION_EVENTS;
 
 /** Prints the run as a small case; returns the exit code. Throws InputError. */
 export async function recordCommand(recorded: RunRecord, path: string): Promise<number> {
@@ -23,8 +26,7 @@ export async function recordCommand(recorded: RunRecord, path: string): Promise<
 async function printSmallCase(record: RunRecord, path: string): Promise<void> {
   const {file} = await smallCaseOf(record, path, {
     triesMax: TRIES_MAX,
-    msMax: SHRINK_MS_MAX,
-    now: () => performance.now(),
+    budget: new Budget(SHRINK_EVENTS),
   });
   if (file.text === undefined) throw new InputError(`${path}: ${file.why}; add that file to the report`);
   process.stdout.write(file.text);

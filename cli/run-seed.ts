@@ -85,8 +85,10 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
     };
     // An explanation in this thread cannot be ended, so it needs all its time.
     const hasTime = given.stopper.secondsLeft > EXPLAIN_SECONDS_MAX;
-    const explains = given.explain !== false && given.trace !== true && hasTime;
-    const explained = explains ? await explanationOf(result, {saved, out, ownLines}) : undefined;
+    const isWanted = given.explain !== false && given.trace !== true;
+    if (isWanted && !hasTime && result.verdict === 'violation')
+      warn('--time leaves too little time to search for the cause: run `explain` on the record');
+    const explained = isWanted && hasTime ? await explanationOf(result, {saved, out, ownLines}) : undefined;
     if (explained !== undefined && junit !== undefined)
       await writeJunit(junit, await campaignReportOf(job, {out, end, finished, explained}));
     if (explained === undefined) ownLines(false);

@@ -2,7 +2,6 @@
 
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
-import {cpuSeconds} from '../base/host/cpu-time.ts';
 import {writeText} from '../base/host/files.ts';
 import type {UserOutput} from '../base/host/user-output.ts';
 import {InputError} from '../base/input-error.ts';
@@ -16,58 +15,55 @@ import {replayLine, reproduceLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story.ts';
 import {renderStoryPage} from '../reports/story-page.ts';
 import {shrinkText, storyLines} from '../reports/story-text.ts';
+import {diagnose} from './cause/diagnose.ts';
 import type {Diagnosis} from './cause/failure.ts';
-import {without} from './cause/failure.ts';
-import {knownCauseOf} from './cause/known-cause.ts';
+import type {Verdict} from './cause/proof.ts';
+import {repeatableOf} from './cause/record-repeatable.ts';
+import {without} from './cause/repeatable.ts';
+import {Budget, EXPLANATION_EVENTS} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
 import {shrinkCode} from './shrink/shrink-code.ts';
-import type {ShrinkLimits} from './shrink/shrink-journal.ts';
+import type {CaseShrinkLimits} from './shrink/shrink-journal.ts';
 import type {SmallCase} from './shrink/small-case.ts';
 import {smallCaseOf} from './shrink/small-case.ts';
 import {caseStory} from './story/case-story.ts';
 
 const TRIES_MAX = 300;
-/** CPU time since the start, after which: only the seeds that a proof needs are run; the cause is no longer confirmed; the case gets no smaller. */
-const ALL_SEEDS_SECONDS_MAX = 5;
-const CAUSE_SECONDS_MAX = 20;
-const SHRINK_SECONDS_MAX = 32;
-const SEEDS = 10;
+/** Of the budget. The rest, and what the search for the cause does not need, is for the shrinker. */
+const CAUSE_SHARE = 2 / 3;
 const SMALL_CASE = 'small.case.yaml';
 
 type Small = Pick<SmallCase, 'record' | 'file' | 'tries' | 'isEarly'>;
 
-/** Writes `small.case.yaml`, `small.json` and `index.html` to the folder, next to the record by default. */
+/** Writes `small.case.yaml`, `small.json` and `index.html` to the folder that `folderFor` chooses. */
 export async function explainCase(
   record: RunRecord,
   path: string,
-  folder: string,
+  folderFor: (failure: Diagnosis) => string,
   {program, progress}: UserOutput,
 ): Promise<
   | {readonly story: Story; readonly failure: Diagnosis; readonly lines: readonly string[]; readonly page: string}
   | undefined
 > {
-  let startedAt = cpuSeconds();
-  const hasTime = () => cpuSeconds() - startedAt < CAUSE_SECONDS_MAX;
-  const wantsMore = (seeds: number) => seeds < SEEDS && cpuSeconds() - startedAt < ALL_SEEDS_SECONDS_MAX;
   progress.show('looking for the cause');
   // A record from another machine has no code, but its journal can be made smaller.
   const source = record.scenario.replace(/#\d+$/, '');
   const isServed = isServedPlan(record.plan);
   const missingFile = isServed || existsSync(source) ? undefined : source;
-  const isSearched = (record.plant ?? missingFile) === undefined;
-  let known = isSearched && !isServed ? await knownCauseOf(record, path, hasTime, wantsMore) : undefined;
+  const causeIn = async (run: RunRecord): Promise<Verdict> =>
+    diagnose(await repeatableOf(run, path), new Budget(EXPLANATION_EVENTS * CAUSE_SHARE));
+  const budget = new Budget(EXPLANATION_EVENTS);
+  let known = isServed || missingFile !== undefined ? undefined : await causeIn(record);
   const small = await smallCase(record, path, {
     triesMax: TRIES_MAX,
-    msMax: (startedAt + SHRINK_SECONDS_MAX - cpuSeconds()) * 1_000,
-    now: () => cpuSeconds() * 1_000,
-    causes: known === undefined ? [] : (without(known.failure).fixes ?? []),
+    budget,
+    causes: without(known?.diagnosis.cure).fixes ?? [],
     onTry: (tries) => progress.show(shrinkText(tries, TRIES_MAX)),
   });
-  if (isServed && isSearched && typeof small !== 'string') {
-    // Each run of a served cluster takes seconds, so its small run goes first.
-    startedAt = cpuSeconds();
-    known = await knownCauseOf(small.record, path, hasTime, wantsMore);
-  }
+  // Each run of a served cluster takes seconds, so its cause is searched in the small run.
+  if (isServed && typeof small !== 'string') known = await causeIn(small.record);
+  const failure = known?.diagnosis ?? {plant: record.plant, cure: undefined, certainty: 'unknown', isUndecided: true};
+  const folder = folderFor(failure);
   const file = join(folder, SMALL_CASE);
   if (typeof small !== 'string' && small.file.text !== undefined) writeText(file, small.file.text);
   const isVerified = typeof small !== 'string' && small.file.isVerified === true;
@@ -94,12 +90,6 @@ export async function explainCase(
   const places = isVerified ? [{label: 'small case', href: SMALL_CASE}] : [];
   writeText(page, await renderStoryPage(story, {replay, places, trace: `${replay} --trace`}));
   const reproduce = isVerified ? `${program} run ${shellWord(file)}` : replay;
-  const {plant} = record;
-  const failure = known?.failure ?? {
-    plant,
-    cure: plant === undefined ? undefined : {kind: 'no-defect'},
-    certainty: story.cause.certainty,
-  };
   return {story, failure, page, lines: [...storyLines(story, {page, reproduce}), ...noteOn(small, file)]};
 }
 
@@ -110,7 +100,7 @@ async function smallRunOf(file: string, {plant}: RunRecord): Promise<RunRecord> 
 }
 
 /** The small case, or why there is none. */
-async function smallCase(record: RunRecord, path: string, limits: ShrinkLimits): Promise<Small | string> {
+async function smallCase(record: RunRecord, path: string, limits: CaseShrinkLimits): Promise<Small | string> {
   try {
     // Without the code of the case, the general checks report a member that exits at its start.
     if (record.findings.some((one) => one.kind === 'violation' && (one.check !== 'expectation' || isExit(one))))

@@ -9,10 +9,13 @@ import {plain} from '../reports/story.ts';
 import {storyLines} from '../reports/story-text.ts';
 import {parsePlan, parseRecordedPlan} from '../scenarios/plan.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
-import {failedRunIn, findFailure} from './cause/failure.ts';
-import {untilFailure} from './cause/variants.ts';
+import {findSuspect} from './cause/diagnose.ts';
+import {failedRunIn} from './cause/failure.ts';
+import {planRepeatable} from './cause/plan-runs.ts';
 import {explainRun} from './explain.ts';
+import {Budget, UNLIMITED} from './repeat/budget.ts';
 import {withMissedRead} from './shrink/harm.ts';
+import {untilFailure} from './shrink/until-failure.ts';
 import {caseStory} from './story/case-story.ts';
 import {eventsOf} from './story/events.ts';
 import {lostWriteIn} from './story/lost-write.ts';
@@ -22,7 +25,7 @@ import {pictureOf} from './story/picture.ts';
 vi.setConfig({testTimeout: 600_000});
 
 /** A fixed number of trials, so that the result does not depend on the machine. */
-const limits = {trialsMax: 120, cpuSecondsMax: 1_000, cpuSeconds: () => 0};
+const limits = {trialsMax: 120, budget: UNLIMITED};
 
 const SEEDS = Array.from({length: 60}, (_, at) => at + 1);
 const POWER_CUTS = [3, 5, 7].map((second) => ({
@@ -223,16 +226,14 @@ test('requests after the failure are removed, and a search that a limit ended sa
     'stale-read',
   );
   const failure = {plant: 'stale-read', cure: {kind: 'no-defect'}, certainty: 'proven'} as const;
-  const short = untilFailure(run, failure, () => true);
+  const short = await untilFailure(run, failure, UNLIMITED);
   expect(short.finding.atUs).toBe(run.finding.atUs);
   expect(short.record.operations.length).toBeLessThan(run.record.operations.length / 2);
-  let seconds = 0;
-  // The time is over before the first trial.
-  const cpuSeconds = () => (seconds += 1_000);
-  const {story} = (await explainRun(run, {command: '', limits: {...limits, cpuSeconds}})) ?? {};
-  expect(story && storyLines(story, {reproduce: '', shrink: 'again'}).at(-1)).toBe(
-    'A limit ended the search for a smaller case. To continue: again',
-  );
+  const {story} = await explainRun(run, {command: '', limits: {...limits, budget: new Budget(0)}});
+  const lines = storyLines(story, {reproduce: '', shrink: 'again'});
+  expect(lines.at(-1)).toBe('A limit ended the search for a smaller case. To continue: again');
+  expect(lines.join('\n')).toContain('\nNot reduced: ');
+  expect(lines.join('\n')).not.toContain('Smallest case');
 });
 
 test('a read that misses a lost write is not added if it costs hundreds of requests', () => {
@@ -257,7 +258,7 @@ test('a read that misses a lost write is not added if it costs hundreds of reque
     cure: {kind: 'fixes', ids: ['14355'], needs: [], evidence: 'likely'},
     certainty: 'possible',
   } as const;
-  expect(run && withMissedRead(run, failure, () => true).record.operations.length).toBeLessThanOrEqual(50);
+  expect(run && withMissedRead(run, failure, UNLIMITED).record.operations.length).toBeLessThanOrEqual(50);
 });
 
 test('a watch that is rejected for its token belongs to #12385, not to the other fix of the same release', async () => {
@@ -275,7 +276,7 @@ test('clients that stay without a valid token on 3.3 belong to #12165', async ()
     safetyUs: 5_000_000,
   });
   expect(run.finding.message).toContain('invalid auth token');
-  expect((await findFailure(run, () => true)).cure).toMatchObject({ids: ['12165']});
+  expect((await findSuspect(planRepeatable(run), UNLIMITED)).cure).toMatchObject({ids: ['12165']});
 });
 
 test('the bug of a smaller run is not blamed if its fix helps the original run only by chance', async () => {

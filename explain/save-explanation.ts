@@ -2,7 +2,6 @@
 
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
-import {cpuSeconds, threadCpuSeconds} from '../base/host/cpu-time.ts';
 import {reasonOf} from '../base/host/file-failure.ts';
 import {readText, writeText} from '../base/host/files.ts';
 import type {UserOutput} from '../base/host/user-output.ts';
@@ -19,22 +18,19 @@ import {storyLines} from '../reports/story-text.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import type {Diagnosis, FailedRun} from './cause/failure.ts';
 import {failedRunIn} from './cause/failure.ts';
-import type {Explanation} from './explain.ts';
 import {explainRun} from './explain.ts';
 import {explainCase} from './explain-case.ts';
 import {takeErrorWarning} from './repeat/broken-runs.ts';
+import {Budget, EXPLANATION_EVENTS} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
 import type {FolderChoice} from './repeat/run-folder.ts';
 import {claimFolder, runFolder} from './repeat/run-folder.ts';
 import {recordedSteps} from './repeat/run-steps.ts';
-import {withSecondThread} from './repeat/second-thread.ts';
 
-/** Trials of the shrinker, and CPU time for the experiments of one explanation of a campaign. With the run itself and the pages, it takes at most 45 s. */
 const TRIALS_MAX = 300;
+/** About the longest that an explanation takes on an idle machine. It limits no search, only whether one begins. */
 export const EXPLAIN_SECONDS_MAX = 38;
-/** The work for an explanation that a user waits for. */
-const SINGLE_SECONDS_MAX = 30;
-/** With less time, an explanation would have little to say. */
+/** With less time left, an explanation would hardly finish. */
 export const EXPLAIN_SECONDS_MIN = 15;
 
 /** In the output of a campaign; it has a folder for each cause. */
@@ -48,20 +44,18 @@ export interface ExplainedRun {
   readonly page?: string | undefined;
 }
 
-/**
- * Explains the run in that CPU time, and writes `small.json` and `index.html` to a folder, whose name can contain the cause. Undefined: the run does not fail a
- * second time.
- */
-export async function explainAndSave(
+/** Where an explanation is saved. The name of the folder can contain the cause. */
+type FolderFor = (failure: Diagnosis) => FolderChoice;
+
+/** Explains the run of a plan, and writes `small.json` and `index.html`. Undefined: it does not fail a second time. */
+async function explainPlanRun(
   run: FailedRun,
-  folderFor: (explanation: Explanation) => FolderChoice,
+  folderFor: FolderFor,
   {program, progress, warn}: UserOutput,
-  cpuSecondsMax = EXPLAIN_SECONDS_MAX,
-  clock = cpuSeconds,
 ): Promise<ExplainedRun | undefined> {
   const command = reproduceLine(run.record, program);
   try {
-    const limits = {trialsMax: TRIALS_MAX, cpuSecondsMax, cpuSeconds: clock, onProgress: progress.show};
+    const limits = {trialsMax: TRIALS_MAX, budget: new Budget(EXPLANATION_EVENTS), onProgress: progress.show};
     const explained = await explainRun(run, {command, limits});
     const warning = takeErrorWarning();
     if (warning !== undefined) {
@@ -71,7 +65,7 @@ export async function explainAndSave(
     if (explained === undefined) return undefined;
     const {story, failure, small} = explained;
     try {
-      const folder = claimFolder(folderFor(explained), run.record);
+      const folder = claimFolder(folderFor(failure), run.record);
       const record = join(folder, 'small.json');
       const page = join(folder, 'index.html');
       const reproduce = replayLine({program, record});
@@ -121,17 +115,16 @@ export function obstacleToExplain({overrides = [], verdict}: RunRecord): string 
 export async function explainRecord(
   record: RunRecord,
   path: string,
-  out: string,
+  out: string | FolderFor,
   output: UserOutput,
 ): Promise<ExplainedRun | undefined> {
-  const choice = {wanted: out, otherwise: runFolder(out, record)};
+  const folderFor: FolderFor = typeof out === 'string' ? () => ({wanted: out, otherwise: runFolder(out, record)}) : out;
   if (!isCasePlan(record.plan)) {
     const run = failedRunIn(record, parseRecordedPlan(record.plan, path));
-    // The work ends the search. The CPU time is a limit for slow machines, and for runs with large values.
-    const clock = () => threadCpuSeconds() / 2;
-    return run && withSecondThread(() => explainAndSave(run, () => choice, output, SINGLE_SECONDS_MAX, clock));
+    return run && explainPlanRun(run, folderFor, output);
   }
-  return explainCase(record, path, claimedFolder(choice, record), output).finally(output.progress.clear);
+  const claim = (failure: Diagnosis): string => claimedFolder(folderFor(failure), record);
+  return explainCase(record, path, claim, output).finally(output.progress.clear);
 }
 
 function claimedFolder(choice: FolderChoice, record: RunRecord): string {

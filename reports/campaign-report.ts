@@ -35,6 +35,8 @@ export interface ReportedCause {
   readonly certainty: 'proven' | 'possible' | 'unknown';
   /** False: "not yet explained", and `command` explains it. */
   readonly isExplained: boolean;
+  /** These runs only share a symptom: no search for their cause has ended. They do not count as a cause. */
+  readonly hasNoCauseYet?: boolean | undefined;
   /** Real members failed. Their runs cannot be repeated, so no explanation will come. */
   readonly isReal?: boolean | undefined;
   /** The failed runs of this night, by scenario. Empty: only its small case fails, or it is resolved. */

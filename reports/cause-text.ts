@@ -14,7 +14,7 @@ export function causeLines(cause: Cause, variants: readonly Variant[]): string[]
     case 'undecided':
       return [
         cause.missingFile === undefined
-          ? 'Cause: unknown. It can be a known or a fixed bug, but too few runs fail, or there was no time for enough of them. `known-bugs cause` tries longer.'
+          ? 'Cause: unknown. It can be a known or a fixed bug, but too few runs fail, or the search reached its limit of work. `known-bugs cause` tries longer.'
           : `Cause: unknown. The search needs the code of the case, and ${cause.missingFile} does not exist.`,
       ];
     case 'new':

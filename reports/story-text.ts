@@ -3,7 +3,7 @@
 import {causeLines, secondNote} from './cause-text.ts';
 import {counted} from './format.ts';
 import type {RunSize, Story, Variant} from './story.ts';
-import {plain} from './story.ts';
+import {isReduced, plain} from './story.ts';
 
 /** Where the files of the story are, as the user's shell takes them. */
 export interface StoryPlaces {
@@ -50,7 +50,9 @@ export function storyLines(story: Story, {page, reproduce, shrink}: StoryPlaces)
   // The unchanged run alone says nothing about what makes it pass.
   if (variants.length > 1) lines.push(variantsText(variants));
   if (cause.kind === 'known-bug') lines.push(`Affected: ${cause.affects}`, `What to do: ${cause.workaround}`);
-  lines.push('', `Smallest case: ${sizeText(small)}${originalText(original, small)}`);
+  // A run from which nothing was removed is the smallest one only if the search has tried everything.
+  const isSmall = isReduced(story) || (small.trials > 0 && small.isUnfinished !== true);
+  lines.push('', `${isSmall ? 'Smallest case' : 'Not reduced'}: ${sizeText(small)}${originalText(original, small)}`);
   if (page !== undefined) lines.push(`  open       ${page}`);
   lines.push(`  reproduce  ${reproduce}`, `  original   ${run.command}`, `  etcd       ${run.releases.join(', ')}`);
   if (small.isUnfinished === true)

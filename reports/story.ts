@@ -97,6 +97,10 @@ export interface RunSize {
   readonly operations: number;
 }
 
+/** Has the search for a smaller run removed anything? */
+export const isReduced = ({original, small}: {readonly original: RunSize; readonly small: RunSize}): boolean =>
+  (['faults', 'steps', 'members', 'operations'] as const).some((part) => small[part] < original[part]);
+
 export interface Story {
   /** What failed, as a user sees it, without a full stop: 'An acknowledged write was lost'. */
   readonly title: string;
@@ -127,7 +131,10 @@ export interface Story {
   /** Another finding of the small run: the first one of the original run, or the harm to a client that follows. */
   readonly second?: {readonly role: 'first' | 'harm'; readonly title: string; readonly message: string};
   readonly original: RunSize;
-  /** The smallest run that fails in the same way, and what it cost to find. `isUnfinished`: it is still large, because a limit ended the search. */
+  /**
+   * The smallest run that fails in the same way, and what it cost to find; `cpuSeconds` is estimated from simulated
+   * events. `isUnfinished`: it is still large or not reduced at all, because a limit ended the search.
+   */
   readonly small: RunSize & {readonly trials: number; readonly cpuSeconds: number; readonly isUnfinished?: boolean};
   readonly picture: Picture;
 }

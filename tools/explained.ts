@@ -2,12 +2,11 @@
 // name the right bug and no other, and its small case must be small and fail again. The commands are those of a user.
 // It prints each explanation, because only a reader can judge its words.
 // Finished rows are kept in etcdsim-out/explained.json as long as the code is the same.
-// Options: --jobs N (1), --only TEXT (rows that contain it; then no table is written), --saved (writes the table with the finished rows alone), --rest (measures
-// the rows that the table does not call right; the others stay as they are).
+// Options: --jobs N (1), --only TEXT (rows that contain it; then no table is written), --saved (writes the table with the finished rows alone).
 // Exit codes: 1 if an explanation is wrong, 4 if etcdsim failed.
 
 import {execFile} from 'node:child_process';
-import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {parseArgs, promisify} from 'node:util';
@@ -92,17 +91,6 @@ interface Result {
   readonly problems: readonly string[];
 }
 
-/** The lines of the present table that are right, by command. */
-function rightLines(): ReadonlyMap<string, string> {
-  const lines = readFileSync(TABLE, 'utf8').split('\n');
-  return new Map(
-    lines.flatMap((line) => {
-      const command = /^\| `(.*?)` \|.*\| right \|$/.exec(line)?.[1];
-      return command === undefined ? [] : [[command, `${line}\n`] as const];
-    }),
-  );
-}
-
 /** Runs the command of a user in a process of its own. A violation is no error. */
 async function etcdsim(args: readonly string[]): Promise<{readonly code: number; readonly stdout: string}> {
   try {
@@ -179,18 +167,14 @@ async function main(): Promise<number> {
       jobs: {type: 'string', default: '1'},
       only: {type: 'string', default: ''},
       saved: {type: 'boolean', default: false},
-      rest: {type: 'boolean', default: false},
     },
   });
   const jobCount = parseCount(values.jobs, '--jobs', 1, 64);
   const rows = ROWS.filter((row) => `${row.bug} ${commandOf(row)}`.includes(values.only));
   const saved = new SavedAnswers<Result>('explained');
   const resultOf = (row: Row): Result | undefined => saved.answers[commandOf(row)];
-  const kept = values.rest ? rightLines() : new Map<string, string>();
   // A wrong answer is tried again.
-  const waiting = values.saved
-    ? []
-    : rows.filter((row) => !kept.has(commandOf(row)) && resultOf(row)?.problems.length !== 0);
+  const waiting = values.saved ? [] : rows.filter((row) => resultOf(row)?.problems.length !== 0);
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-explained-'));
   const work = async (): Promise<void> => {
     for (let row = waiting.shift(); row !== undefined; row = waiting.shift()) {
@@ -205,9 +189,9 @@ async function main(): Promise<number> {
   } finally {
     rmSync(folder, {recursive: true, force: true});
   }
-  const lines = rows.map((row) => kept.get(commandOf(row)) ?? lineOf(row, resultOf(row)));
+  const lines = rows.map((row) => lineOf(row, resultOf(row)));
   if (values.only === '') writeFileSync(TABLE, `${HEAD}${lines.join('')}`);
-  const isGood = rows.every((row) => kept.has(commandOf(row)) || resultOf(row)?.problems.length === 0);
+  const isGood = rows.every((row) => resultOf(row)?.problems.length === 0);
   return isGood ? EXIT_OK : EXIT_VIOLATION;
 }
 

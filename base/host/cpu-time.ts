@@ -10,9 +10,3 @@ export function cpuSeconds(): number {
   const {user, system} = process.cpuUsage();
   return (user + system) / 1_000_000;
 }
-
-/** Of the calling thread alone. Node before 23.9 has no such figure, so half of the whole is taken. */
-export function threadCpuSeconds(): number {
-  const usage = (process as {threadCpuUsage?: () => NodeJS.CpuUsage}).threadCpuUsage?.();
-  return usage === undefined ? cpuSeconds() / 2 : (usage.user + usage.system) / 1_000_000;
-}

@@ -194,7 +194,9 @@ export class Coordinator {
     const isLate = stopper.secondsLeft < Math.min(CAUSES_FIRST_SECONDS, this.limitSeconds / 3);
     const hasShare = this.threads.explainedSeconds < this.runSeconds + HEAD_START_SECONDS;
     const needsNoThreadForRuns = isLate || openQueue !== undefined;
-    if (needsNoThreadForRuns) this.threads.fill(threadCount);
+    // Without a time limit, explanations follow the last run. Then no timing decides which run each one takes.
+    if (!Number.isFinite(stopper.secondsLeft)) this.threads.fill(0);
+    else if (needsNoThreadForRuns) this.threads.fill(threadCount);
     else this.threads.fill(hasShare ? Math.ceil(threadCount / 2) : 0);
   }
 

@@ -25,7 +25,7 @@ async function explained(options: ServeOptions, body: (clients: WireClients, clu
   const {record: path = '', verdict} = await cluster.close();
   expect(verdict).toBe('violation');
   const record = decodeRunRecord(readFileSync(path, 'utf8'), path);
-  const result = await explainCase(record, path, out, OUTPUT);
+  const result = await explainCase(record, path, () => out, OUTPUT);
   return {record, path, story: result?.story, text: result?.lines.join('\n'), out};
 }
 

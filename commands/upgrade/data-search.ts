@@ -1,13 +1,14 @@
 // commands/upgrade/data-search.ts: the problems of an upgrade of the user's own data, and one route without them. The past is in the data, and a run can
 // take many seconds, so there are only a few.
-import type {Repeat} from '../../explain/cause/prove-cause.ts';
-import {causeAmong} from '../../explain/cause/prove-cause.ts';
+
+import {diagnose, findSuspect} from '../../explain/cause/diagnose.ts';
+import {UNLIMITED} from '../../explain/repeat/budget.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
-import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {Cause, Deciding, Exploration, Occurrence} from './explore.ts';
-import {hasActOf, mayHaveCaused, type WalkFailure} from './failure.ts';
+import type {WalkFailure} from './failure.ts';
 import type {DataSetting} from './on-data.ts';
+import {upgradeRepeatable} from './repeatable.ts';
 import type {Alternative, Stage} from './route.ts';
 import {alternativesFrom, stageIn} from './route.ts';
 import type {Failed, Runs, Upgrade} from './runs.ts';
@@ -32,8 +33,6 @@ interface FailedOnData extends Failed {
 
 /** Each workaround changes the route, so the search would end without this limit, too. */
 const PROBLEMS_MAX = 8;
-/** What is in the data fails with every seed. A cause is proven if this number of other seeds fail with the bug, and none without it. */
-const VARIATIONS = 2;
 const AFTER_SNAPSHOT = 'the members take a raft snapshot before the upgrade';
 
 export const searchOnData = (upgrade: Upgrade, runs: Runs): Promise<SearchResult> => new Search(upgrade, runs).result();
@@ -192,26 +191,22 @@ class Search {
   /** Repeats the run with single bugs fixed, up to the failing move. */
   private async knownBugs(route: readonly Stage[], failed: FailedOnData): Promise<Omit<Cause, 'ways'>> {
     const short = {...this.upgrade, route: route.slice(0, failed.failure.stage + 1)};
-    const candidates = fixableBugsIn(short.route.map(({release}) => release));
-    const failure = symptomOf(failed.failure);
     // A fix of the present release has an effect only if that release runs, and reads its log again.
     const {life = 'in-use'} = failed.setting;
     for (const change of [{life, skipsExamination: true}, {skipsExamination: true}, {}] as const) {
-      const run = (fixes: readonly string[], variation: number) =>
+      const failureOf = (fixes: readonly string[], variation: number) =>
         this.runs.failureOf(short, {...failed.setting, ...change}, {fixes, seed: failed.seed + variation});
-      const repeat: Repeat = async (fixes, variation) => {
-        const again = await run(fixes, variation);
-        return again && symptomOf(again);
-      };
-      const first = await run([], 0);
-      if (first === undefined || symptomOf(first) !== failure) continue;
-      const suspects = candidates.filter((id) => mayHaveCaused(first, id));
-      const ids = (await causeAmong(suspects, failure, repeat))?.ids ?? [];
-      let isProven = hasActOf(first, ids);
-      for (let variation = 1; variation <= VARIATIONS && isProven; variation++)
-        isProven =
-          this.isSmall && (await repeat([], variation)) === failure && (await repeat(ids, variation)) !== failure;
-      return {ids, isProven};
+      const first = await failureOf([], 0);
+      if (first === undefined || !isAlike(first, failed.failure)) continue;
+      const run = upgradeRepeatable(short.route, first, async (fixes, variation) => {
+        const again = await failureOf(fixes, variation);
+        return again !== undefined && isAlike(again, first);
+      });
+      // The dozen runs of a proof would take minutes with large data.
+      const {cure, certainty} = this.isSmall
+        ? (await diagnose(run, UNLIMITED)).diagnosis
+        : await findSuspect(run, UNLIMITED);
+      return {ids: cure?.kind === 'fixes' ? cure.ids : [], isProven: certainty === 'proven'};
     }
     return {ids: [], isProven: false};
   }

@@ -1,13 +1,15 @@
 // commands/upgrade/explore.ts: runs an upgrade in all settings, and finds for each problem its cause and the properties that decide whether a cluster
 // has it.
+
 import {must} from '../../base/assert.ts';
-import type {Repeat} from '../../explain/cause/prove-cause.ts';
-import {causeAmong, confirmCause} from '../../explain/cause/prove-cause.ts';
+import {diagnose, findSuspect, suspicionOf} from '../../explain/cause/diagnose.ts';
+import {FAILING_WANTED} from '../../explain/cause/proof.ts';
+import {UNLIMITED} from '../../explain/repeat/budget.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
-import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import {isOf0, isSince} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
-import {hasActOf, mayHaveCaused, type WalkFailure} from './failure.ts';
+import {mayHaveCaused, type WalkFailure} from './failure.ts';
+import {upgradeRepeatable} from './repeatable.ts';
 import {stagesFrom} from './route.ts';
 import type {Attempt, Failed, Runs, Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
@@ -124,9 +126,6 @@ async function firstFailed(upgrade: Upgrade, setting: Setting, runs: Runs): Prom
 export const isExplained = (setting: Setting, {deciding}: Occurrence): boolean =>
   PROPERTY_NAMES.every((name) => (deciding[name] as readonly string[]).includes(setting[name]));
 
-/** This number of similar settings proves a cause without other seeds. */
-const CONFIRMING = 10;
-
 /** The search for the cause of one failed run. */
 class Attribution {
   private readonly upgrade: Upgrade;
@@ -151,55 +150,59 @@ class Attribution {
   /** Adds the run to the cause that it belongs to, or to a new one. */
   async addTo(causes: Cause[]): Promise<void> {
     const {failure} = this.found;
-    const known = fixableBugsIn(this.upgrade.route.map(({release}) => release));
     let at = -1;
     for (const [index, {ids}] of causes.entries()) {
       const mayBe = ids.some((id) => mayHaveCaused(failure, id));
       if (at < 0 && mayBe && (await this.failureOf({fixes: ids})) === undefined) at = index;
     }
-    const ids = causes[at]?.ids ?? (await this.cure(known)) ?? [];
+    const ids = causes[at]?.ids ?? (await this.bugsBehind());
     if (at < 0 && ids.length === 0)
       at = causes.findIndex((one) => one.ids.length === 0 && isSame(one.ways[0].failure, failure));
     const way = await this.way(ids);
     const cause = causes[at];
     if (cause === undefined) {
-      const isProven = hasActOf(failure, ids) && (await this.isConfirmed(way, ids));
+      const isProven = ids.length > 0 && (await this.isProven(way, ids));
       causes.push({ids, isProven, ways: [way]});
     } else causes[at] = {...cause, ways: [...cause.ways, way]};
   }
 
-  private readonly repeat: Repeat = async (fixes, variation) => {
-    const failure = await this.failureOf({fixes, seed: this.found.seed + variation});
-    return failure && nameOf(failure);
-  };
+  private async failsLike(like: WalkFailure, fixes: readonly string[], seed: number): Promise<boolean> {
+    const failure = await this.failureOf({fixes, seed});
+    return failure !== undefined && isSame(failure, like);
+  }
 
-  /** The known bugs without which the upgrade works; undefined: it fails without all of them, too. One bug can hide another. */
-  private async cure(known: readonly string[]): Promise<readonly string[] | undefined> {
+  /**
+   * The known bugs without which the upgrade works; none if it fails without all of them too. One bug can hide another,
+   * so the search is repeated with the failure that is left.
+   */
+  private async bugsBehind(): Promise<readonly string[]> {
+    const {upgrade, found} = this;
     const fixes: string[] = [];
-    let failure: WalkFailure | undefined = this.found.failure;
-    while (failure !== undefined) {
+    for (let failure: WalkFailure | undefined = found.failure; failure; failure = await this.failureOf({fixes})) {
       const left = failure;
-      const rest = known.filter((id) => !fixes.includes(id) && mayHaveCaused(left, id));
-      const next = await causeAmong(rest, nameOf(left), (more, variation) =>
-        this.repeat([...fixes, ...more], variation),
+      const run = upgradeRepeatable(upgrade.route, left, (more, variation) =>
+        this.failsLike(left, [...fixes, ...more], found.seed + variation),
       );
-      if (next === undefined) return undefined;
-      fixes.push(...next.ids);
-      failure = await this.failureOf({fixes});
+      const {cure} = await findSuspect({...run, bugs: run.bugs.filter((id) => !fixes.includes(id))}, UNLIMITED);
+      if (cure?.kind !== 'fixes') return [];
+      fixes.push(...cure.ids);
     }
     return fixes;
   }
 
-  /** Settings that differ in one property, and then other seeds, are the variations that prove a cause. */
-  private async isConfirmed({similar}: Occurrence, ids: readonly string[]): Promise<boolean> {
-    const some = [this.found, ...similar].slice(0, CONFIRMING);
-    const fixed = some.map(({setting}) => ({setting, seed: this.found.seed, fixes: ids}));
-    const remains = ({setting, failure}: Failed): boolean =>
-      some.some((one) => one.setting === setting && failure.stage <= one.failure.stage);
-    if ((await this.runs.firstFailed(this.upgrade, fixed, remains)) !== undefined) return false;
-    if (some.length >= CONFIRMING) return true;
-    const failure = nameOf(this.found.failure);
-    return (await confirmCause(ids, {candidates: ids, failure}, this.repeat))?.isProven === true;
+  /** The variations of the proof are the similar settings that fail, which have run already, and then other seeds. */
+  private async isProven({similar}: Occurrence, ids: readonly string[]): Promise<boolean> {
+    const {upgrade, found, runs} = this;
+    const failed = [found, ...similar];
+    const run = upgradeRepeatable(upgrade.route, found.failure, async (fixes, variation) => {
+      const known = failed[variation];
+      if (known !== undefined) return (await this.failureOf({...known, fixes})) !== undefined;
+      return this.failsLike(found.failure, fixes, found.seed + variation - similar.length);
+    });
+    const suspected = suspicionOf(run, {kind: 'fixes', ids, needs: [], evidence: 'likely'});
+    const expected = failed.slice(0, FAILING_WANTED).map(({setting, seed}) => ({setting, seed, fixes: ids}));
+    const {diagnosis} = await runs.expecting(upgrade, expected, () => diagnose(run, UNLIMITED, suspected));
+    return diagnosis.certainty === 'proven';
   }
 
   /** Changes one property of the failed run at a time. */

@@ -42,10 +42,6 @@ export interface WalkFailure extends Position, Identity {
 export const mayHaveCaused = ({acted = []}: WalkFailure, id: string): boolean =>
   acted.includes(id) || ACT_RULES[id] === undefined;
 
-/** Without an act, a cause is at most possible. */
-export const hasActOf = ({acted = []}: WalkFailure, ids: readonly string[]): boolean =>
-  ids.some((id) => acted.includes(id));
-
 /** Of a run that has failed. `thrown`: what ended its steps. Throws an Error if etcdsim itself failed. */
 export function walkFailureOf({verdict, findings}: CaseOutcome, thrown: unknown, position: Position): WalkFailure {
   const first = must(

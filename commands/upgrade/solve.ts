@@ -8,7 +8,7 @@ import type {Alternative, Stage} from './route.ts';
 import {mergedRoute, stageIn} from './route.ts';
 import type {Runs, Upgrade} from './runs.ts';
 import {isPast, usualIn} from './setting.ts';
-import {avoidanceOf, conditionOf, problemOf} from './words.ts';
+import {avoidableIn, avoidanceOf, conditionOf, problemOf} from './words.ts';
 import {attemptsFor, workaroundFor} from './workaround.ts';
 
 export interface Problem {
@@ -60,22 +60,25 @@ export async function solve(upgrade: Upgrade, causes: readonly Cause[], runs: Ru
 
 /** One problem for each workaround that the cause needs. */
 async function problemsOf(upgrade: Upgrade, cause: Cause, runs: Runs): Promise<Problem[]> {
-  const byAdvice = new Map<string, Problem>();
+  const byWorkaround = new Map<string, Problem>();
   for (const part of partsOf(cause)) {
     const [way] = part.ways;
-    const route = await workaroundFor(upgrade, part, runs);
+    const alternative = await workaroundFor(upgrade, part, runs);
     const advice = avoidanceOf(way, upgrade);
-    const workaround = route ?? (advice === undefined ? undefined : {advice});
-    const key = workaround?.advice ?? '';
-    const whole = joined(byAdvice.get(key)?.cause, part);
-    byAdvice.set(key, {
+    const workaround = alternative ?? (advice === undefined ? undefined : {advice});
+    const avoided = avoidableIn(way);
+    const key = JSON.stringify(
+      alternative ? [alternative.route, alternative.by] : [avoided, avoided && way.failure.stage],
+    );
+    const whole = joined(byWorkaround.get(key)?.cause, part);
+    byWorkaround.set(key, {
       cause: whole,
       condition: conditionOf(whole.ways[0], upgrade),
       what: problemOf(whole, upgrade),
       workaround,
     });
   }
-  return [...byAdvice.values()];
+  return [...byWorkaround.values()];
 }
 
 /** All workarounds together. What can be avoided during the upgrade needs no other route. */

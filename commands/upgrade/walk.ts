@@ -3,7 +3,7 @@
 
 import {must} from '../../base/assert.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
-import {conditionAmong} from '../../explain/cause/verdict.ts';
+import {conditionAmong} from '../../explain/cause/own-condition.ts';
 import {finding} from '../../history/findings/finding.ts';
 import type {RuleName} from '../../history/findings/rules.ts';
 import {identityOf} from '../../history/findings/same-failure.ts';

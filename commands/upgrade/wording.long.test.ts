@@ -1,7 +1,9 @@
 // Other words for every finding change no verdict, group or story: of plans, of a case, and of an upgrade.
+
 import {expect, test, vi} from 'vitest';
 import {failedRunIn} from '../../explain/cause/failure.ts';
 import {explainRun} from '../../explain/explain.ts';
+import {UNLIMITED} from '../../explain/repeat/budget.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {bisect} from '../../library/file/bisect.ts';
 import WATCH from '../../scenarios/cases/watch-after-snapshot-8411.case.ts';
@@ -63,7 +65,7 @@ test.each([PLANS[0], PLANS[3]])('the story of a plan: %#', async (fields, plant)
   const [usual, other] = await withBothWordings(async () => {
     const plan = planOf(fields);
     const run = [1, 2, 3].map((seed) => failedRunIn(runPlan(plan, {seed, plant}).record, plan)).find(Boolean);
-    const limits = {trialsMax: 3, cpuSecondsMax: 1_000, cpuSeconds: () => 0};
+    const limits = {trialsMax: 3, budget: UNLIMITED};
     return (run && (await explainRun(run, {command: '', limits})))?.story;
   });
   expect(usual?.events.length).toBeGreaterThan(1);

@@ -167,14 +167,16 @@ function fewWrites({route, flags}: Pick<Upgrade, 'route' | 'flags'>, stage: numb
 
 const releaseAt = (route: readonly Stage[], stage: number): string => route[Math.max(0, stage)]?.release ?? '';
 
-/** How to avoid a problem that needs something while members of both releases run; undefined: it is in the past of the cluster. */
+/** The first condition of a problem that the operator can avoid during the upgrade; undefined: all are in the past. */
+export const avoidableIn = ({conditions, deciding}: Occurrence): readonly [Property, string] | undefined =>
+  conditions
+    .map((name) => [name, deciding[name][0] ?? ''] as const)
+    .find((condition) => wordsOf(...condition).avoid !== undefined);
+
+/** The advice for that condition. */
 export function avoidanceOf(way: Occurrence, {route}: Upgrade): string | undefined {
-  for (const name of way.conditions) {
-    const [value = ''] = way.deciding[name];
-    const {avoid} = wordsOf(name, value);
-    if (avoid !== undefined) return avoid.replace('{to}', releaseAt(route, way.failure.stage));
-  }
-  return undefined;
+  const condition = avoidableIn(way);
+  return condition && wordsOf(...condition).avoid?.replace('{to}', releaseAt(route, way.failure.stage));
 }
 
 /** The limit of etcd that explains a problem, as a sentence without a period; undefined: none does. */

@@ -1,10 +1,12 @@
 // Failures whose cause is easy to get wrong: fixed bugs that no list has, new defects in the code of a known bug, and fixes that help in part.
+
 import {expect, test, vi} from 'vitest';
 import {THE_CAUSE} from '../../reports/cause-text.ts';
 import {storyLines} from '../../reports/story-text.ts';
 import {parsePlan, parseRecordedPlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import type {Explanation} from '../explain.ts';
+import {UNLIMITED} from '../repeat/budget.ts';
 import {causeOf} from '../story/cause-of.ts';
 import {
   CUT_RECORD,
@@ -19,7 +21,9 @@ import {
 } from '../testing/misleading-failures.ts';
 import {failedRunIn, withFirstFinding} from './failure.ts';
 import {movedPlan} from './other-release.ts';
-import {proved, variantsOf} from './variants.ts';
+import {planRepeatable} from './plan-runs.ts';
+import {prove} from './proof.ts';
+import {variantsOf} from './variants.ts';
 
 vi.setConfig({testTimeout: 600_000});
 
@@ -69,23 +73,25 @@ test('a fix that leaves a failure is possibly the cause, in the text and in the 
     const plan = parsePlan({planVersion: 1, ...STALLED_LEADER, traffic}, 'plan');
     const failed = failedRunIn(runPlan(plan, {seed: 1}).record, plan);
     if (failed === undefined) throw new Error('the run does not fail');
-    const run = withFirstFinding(failed);
+    const run = planRepeatable(withFirstFinding(failed));
     const suspected = {
       cure: {kind: 'fixes', ids: ['15247'], needs: [], evidence: 'likely'},
       certainty: 'possible',
     } as const;
     const sample = {runs: 6, failing: [0, 1, 2, 3, 4, 5]};
     // With the fix, the third and the sixth seed still fail. Two of six are too many for that bug; one of five is not.
-    expect(proved(run, suspected, sample, () => true).certainty).toBe('unknown');
-    const failure = proved(run, suspected, {runs: 5, failing: [0, 1, 2, 3, 4]}, () => true);
+    expect((await prove(run, suspected, sample, UNLIMITED)).diagnosis.certainty).toBe('unknown');
+    const verdict = await prove(run, suspected, {runs: 5, failing: [0, 1, 2, 3, 4]}, UNLIMITED);
+    const failure = verdict.diagnosis;
     expect(causeOf(failure)).toMatchObject({
       ids: ['15247'],
       certainty: 'possible',
       doubt: expect.stringContaining('with its fix too'),
     });
     expect(failure.act?.change).toBe('15247');
-    const rows = variantsOf(run, failure, sample, () => true);
-    expect(rows.length).toBeGreaterThan(1);
+    // The table needs six seeds that fail.
+    const rows = variantsOf({...verdict, sample, cured: {...verdict.cured, runs: 6}});
+    expect(rows.map(({failed}) => failed)).toEqual([6, 1]);
     expect(rows.filter(({note}) => note === THE_CAUSE)).toEqual([]);
   }));
 

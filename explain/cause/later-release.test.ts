@@ -1,31 +1,31 @@
 // The search in later releases, with runs whose answer is known.
+
 import {expect, test} from 'vitest';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
-import type {Difference, Ending, Repeatable} from './later-release.ts';
-import {lastAnswer} from './later-release.ts';
+import {Budget, UNLIMITED} from '../repeat/budget.ts';
+import {searchLaterReleases} from './later-release.ts';
+import {prove} from './proof.ts';
+import type {Difference, Ending, Repeatable} from './repeatable.ts';
 
 const ALWAYS = {runs: 10, failing: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]};
 const RARELY = {runs: 60, failing: [0, 10, 20, 30, 40, 50]};
 const isFrom = (first: string, {move}: Difference) =>
   move !== undefined && compareReleases(releaseOf(move.to), releaseOf(first)) >= 0;
 
-function answerOf(
+async function answerOf(
   release: string,
   endingOf: (difference: Difference, variation: number) => Ending,
-  {
-    sample = ALWAYS,
-    hasTime = () => true,
-    ...rest
-  }: Partial<Repeatable> & {sample?: typeof ALWAYS; hasTime?: () => boolean} = {},
+  {sample = ALWAYS, budget = UNLIMITED, ...rest}: Partial<Repeatable> & {sample?: typeof ALWAYS; budget?: Budget} = {},
 ) {
   const run: Repeatable = {
     releases: [release],
     bugs: [],
+    isCheap: true,
     conditionOf: () => ({kind: 'no-place'}),
     endingOf: async (...one) => endingOf(...one),
     ...rest,
   };
-  return lastAnswer(run, sample, hasTime);
+  return (await prove(run, await searchLaterReleases(run, sample, budget), sample, budget)).diagnosis;
 }
 
 const fixedIn =
@@ -58,7 +58,7 @@ test('a rare failure is not fixed because its seeds pass on another release', as
 });
 
 test('a release that fails earlier in another way, or that has the failure again later, fixes nothing', async () => {
-  expect((await answerOf('3.6.0', () => 'open')).cure).toBeUndefined();
+  expect((await answerOf('3.6.0', () => 'cut-short')).cure).toBeUndefined();
   const hidden = ({move}: Difference): Ending => (move?.to.startsWith('3.6.') ? 'passes' : 'fails');
   expect((await answerOf('3.5.33', hidden)).cure).toBeUndefined();
 });
@@ -79,6 +79,6 @@ test('a change whose bug did not occur is not named', async () => {
   expect(answer).toMatchObject({cure: undefined, certainty: 'unknown', hiddenBy: expect.stringContaining('.go')});
 });
 
-test('without time, no cause is called new', async () => {
-  expect(await answerOf('3.4.10', () => 'fails', {hasTime: () => false})).toMatchObject({isUndecided: true});
+test('without a budget, no cause is called new', async () => {
+  expect(await answerOf('3.4.10', () => 'fails', {budget: new Budget(0)})).toMatchObject({isUndecided: true});
 });

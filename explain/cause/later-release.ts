@@ -1,73 +1,34 @@
-// explain/cause/later-release.ts: the last question before a cause is called unknown: does a later release still fail? The newest patch of the minor is tried
-// first, then the later minors; then the first release without the failure, and the change of the ledger that is enough alone.
-// Another release moves all random draws. So it passes only with as many seeds as give twelve failures on the release that failed.
+// explain/cause/later-release.ts: the last question before a cause is called unknown: does a later release still fail?
+// The newest patch of the minor is tried first, then the later minors. If one passes, the search looks for the first
+// release without the failure, and for the change of the ledger that is enough alone.
+// Another release changes all random choices of a run, so the seeds that failed mean nothing there. A release passes
+// only with as many seeds as give twelve failures on the release that failed.
 
-import {checkNamed} from '../../history/findings/checks.ts';
-import type {Finding} from '../../history/findings/finding.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {minorOf, versionOf} from '../../server-core/release/release.ts';
 import {SIMULATED} from '../../server-core/release/released.ts';
+import type {Budget} from '../repeat/budget.ts';
+import {BudgetSpent} from '../repeat/budget.ts';
 import type {Diagnosis} from './failure.ts';
-import {findingLike} from './failure.ts';
 import {changeNamed, changesBetween} from './ledger-changes.ts';
 import type {Move} from './other-release.ts';
-import type {OwnCondition} from './own-condition.ts';
-import {FAILING_WANTED} from './prove-cause.ts';
-import type {Result} from './reach.ts';
+import type {Sample} from './proof.ts';
+import {FAILING_WANTED} from './proof.ts';
+import type {Difference, Ending, Repeatable} from './repeatable.ts';
 
-/** What differs from the run that failed. */
-export interface Difference {
-  readonly move?: Move | undefined;
-  readonly fixes?: readonly string[] | undefined;
-}
-
-/** `open`: something else ended the run, so it shows nothing. `misses`: it passes, but has not reached the place of the failure. `impossible`: there is no such run. */
-export type Ending = 'fails' | 'passes' | 'misses' | 'open' | 'impossible';
-
-/** How a run ends that may have the failure of `like`. `needs`: see needsOf(). */
-export function endingIn(like: Finding, found: Result, needs: readonly string[]): Ending {
-  if (findingLike(like, found) !== undefined) return 'fails';
-  // What is found in the history afterwards has not cut the run short.
-  const isCut = ({kind, check, atEvent}: Finding): boolean =>
-    kind === 'error' || (kind === 'violation' && (atEvent !== undefined || checkNamed(check).endsRun === true));
-  if (found.findings.some(isCut)) return 'open';
-  return needs.every((one) => found.reached.includes(one)) ? 'passes' : 'misses';
-}
-
-/** A failed run of a plan or a case. Variation 0 is the run itself; the others have other seeds. */
-export interface Repeatable {
-  readonly releases: readonly string[];
-  /** The known bugs of these releases. */
-  readonly bugs: readonly string[];
-  readonly endingOf: (difference: Difference, variation: number) => Promise<Ending>;
-  /** A hint that these runs follow. */
-  readonly expect?: (runs: readonly (readonly [Difference, variation: number])[]) => void;
-  /** Did the bug with one of these ids take its wrong branch in the run? */
-  readonly conditionOf: (ids: readonly string[]) => OwnCondition;
-}
-
-/** The unchanged run with other seeds. */
-export interface Sample {
-  readonly runs: number;
-  /** The variations that fail. */
-  readonly failing: readonly number[];
-}
-
-export type LastAnswer = Omit<Diagnosis, 'plant'>;
+type ReleaseAnswer = Omit<Diagnosis, 'plant'>;
 
 /** With fewer failing seeds, even hundreds of runs that pass say nothing. */
 const FAILING_MIN = 3;
 const RUNS_MAX = 320;
 
-class TimeIsUp extends Error {}
-
-/** The later release that fixes the failure, or what is known about a failure that none fixes. Without time, it is undecided. */
-export async function lastAnswer(run: Repeatable, sample: Sample, hasTime: () => boolean): Promise<LastAnswer> {
-  const search = new Search(run, sample, hasTime);
+/** The later release that seems to fix the failure, or what is known about a failure that none fixes. */
+export async function searchLaterReleases(run: Repeatable, sample: Sample, budget: Budget): Promise<ReleaseAnswer> {
+  const search = new Search(run, sample, budget);
   try {
     return await search.answer();
   } catch (error) {
-    if (!(error instanceof TimeIsUp)) throw error;
+    if (!(error instanceof BudgetSpent)) throw error;
     return search.best;
   }
 }
@@ -75,23 +36,24 @@ export async function lastAnswer(run: Repeatable, sample: Sample, hasTime: () =>
 const UNKNOWN = {cure: undefined, certainty: 'unknown'} as const;
 
 class Search {
-  /** The answer if the time ends now. */
-  best: LastAnswer = {...UNKNOWN, isUndecided: true};
+  /** The answer if the budget is spent now. */
+  best: ReleaseAnswer = {...UNKNOWN, isUndecided: true};
   private readonly run: Repeatable;
   private readonly sample: Sample;
-  private readonly hasTime: () => boolean;
+  private readonly budget: Budget;
 
-  constructor(run: Repeatable, sample: Sample, hasTime: () => boolean) {
-    [this.run, this.sample, this.hasTime] = [run, sample, hasTime];
+  constructor(run: Repeatable, sample: Sample, budget: Budget) {
+    this.run = run;
+    this.sample = sample;
+    this.budget = budget;
   }
 
-  async answer(): Promise<LastAnswer> {
-    // A later release has that fix too, and would look like the answer.
+  async answer(): Promise<ReleaseAnswer> {
+    // If the fix of an unrelated bug hides the failure, every later release with that fix would look like the answer.
     const hiddenBy = await this.hidingCode();
     if (hiddenBy !== undefined) return {...UNKNOWN, hiddenBy};
     const moves = movesFrom(this.run.releases);
     const alsoIn: string[] = [];
-    this.expectEach(moves.map((move) => ({move})));
     for (const [at, move] of moves.entries()) {
       const ending = await this.endingOf({move});
       if (ending === 'fails') alsoIn.push(move.to);
@@ -104,9 +66,9 @@ class Search {
   }
 
   /** `move` passes. Undefined: that release only hides the failure, which is in a later one again. */
-  private async narrowed(move: Move, later: readonly Move[]): Promise<LastAnswer | undefined> {
+  private async narrowed(move: Move, later: readonly Move[]): Promise<ReleaseAnswer | undefined> {
     const {from} = move;
-    const fixedIn = (release: string): LastAnswer => ({
+    const fixedIn = (release: string): ReleaseAnswer => ({
       cure: {kind: 'later-release', from, release},
       certainty: 'possible',
     });
@@ -124,11 +86,10 @@ class Search {
     const {ids, condition} = found;
     const change = this.nameOf(ids);
     if (condition.kind === 'absent') return {...UNKNOWN, hiddenBy: changeNamed(change, from)?.where};
-    const act = condition.kind === 'occurred' ? condition.act : undefined;
+    const {act} = condition;
     if (this.run.bugs.includes(change))
       return {cure: {kind: 'fixes', ids: [change], needs: [], evidence: 'likely'}, certainty: 'possible', act};
-    const certainty = this.sample.failing.length >= FAILING_WANTED ? 'proven' : 'possible';
-    return {cure: {kind: 'later-release', from, release, change}, certainty, act};
+    return {cure: {kind: 'later-release', from, release, change}, certainty: 'possible', act};
   }
 
   /** The last release that fails and the first one that passes, by halving the patches of its minor. */
@@ -155,7 +116,6 @@ class Search {
   }
 
   private async firstThatCures<T>(all: readonly T[], idOf: (one: T) => string): Promise<T | undefined> {
-    this.expectEach(all.map((one) => ({fixes: [idOf(one)]})));
     for (const one of all) if ((await this.endingOf({fixes: [idOf(one)]})) === 'passes') return one;
     return undefined;
   }
@@ -165,27 +125,27 @@ class Search {
     return ids.find((id) => this.run.bugs.includes(id)) ?? ids.find((id) => KNOWN_BUGS.has(id)) ?? ids[0] ?? '';
   }
 
-  private expectEach(differences: readonly Difference[]): void {
-    this.run.expect?.(differences.map((difference) => [difference, 0]));
-  }
-
-  /** Of as many variations as give `failures` without the difference. The first one that fails decides, so those that failed before come first. */
+  /**
+   * Runs as many variations as give that number of `failures` without the difference. A single failure decides, so the
+   * variations that failed before come first.
+   */
   private async endingOf(difference: Difference, failures = 2 * FAILING_WANTED): Promise<Ending> {
     const {runs, failing} = this.sample;
     const wanted = Math.min(RUNS_MAX, Math.ceil((failures * runs) / Math.max(1, failing.length)));
     const variations = [...new Set([...failing, ...Array(2 * wanted).keys()])];
-    let [passed, hasReached] = [0, false];
+    let passed = 0;
+    let hasReached = false;
     for (const [at, variation] of variations.entries()) {
-      if (!this.hasTime()) throw new TimeIsUp();
-      if (at === 1) this.run.expect?.(variations.slice(1, wanted).map((one) => [difference, one]));
+      this.budget.demand();
       const ending = await this.run.endingOf(difference, variation);
       if (ending === 'fails' || ending === 'impossible') return ending;
       // Single seeds miss the place on the release that fails, too.
-      hasReached ||= ending === 'passes';
-      if (ending !== 'open' && ++passed === wanted) return hasReached ? 'passes' : 'misses';
+      hasReached ||= ending === 'passes' || ending === 'fails-otherwise';
+      const isWhole = ending !== 'cut-short' && ending !== 'broken';
+      if (isWhole && ++passed === wanted) return hasReached ? 'passes' : 'misses';
       if (at + 1 - passed > Math.max(FAILING_MIN, passed)) break;
     }
-    return 'open';
+    return 'cut-short';
   }
 }
 

@@ -1,9 +1,11 @@
 // A title names a flag only if the failure needs it.
+
 import {expect, test} from 'vitest';
 import {must} from '../../base/assert.ts';
 import {parsePlan} from '../../scenarios/plan.ts';
 import {PLAN_VERSION} from '../../scenarios/plan-schema.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
+import {Budget, UNLIMITED} from '../repeat/budget.ts';
 import {failedRunIn} from './failure.ts';
 import {neededFlags} from './needed-flags.ts';
 
@@ -13,6 +15,6 @@ test('#13508 needs lease checkpoints, and no limit of transactions', () => {
   const steps = [{kind: 'wait-healthy'}, {kind: 'audit', part: 'leases', rounds: 1}];
   const plan = parsePlan({planVersion: PLAN_VERSION, cluster, steps, safetyUs: 1_000_000}, 'plan');
   const run = must(failedRunIn(runPlan(plan, {seed: 1}).record, plan), 'the run fails');
-  expect(neededFlags(run, () => true)).toEqual(needed);
-  expect(neededFlags(run, () => false)).toEqual({});
+  expect(neededFlags(run, UNLIMITED)).toEqual(needed);
+  expect(neededFlags(run, new Budget(0))).toEqual({});
 });

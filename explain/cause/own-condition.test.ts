@@ -48,6 +48,11 @@ describe('matching', () => {
   const found = (fields: Partial<Finding>) => ({check: 'watch-reliable', atUs: 20, ...fields}) as Finding;
   const kindOf = (one: BugAct, fields: Partial<Finding>) => ownCondition(one.change, found(fields), [one]).kind;
 
+  test('an act counts until the check notices, also if the finding has the time of an earlier write', () => {
+    const late = act('14370', {}, 30);
+    expect([kindOf(late, {atEvent: 40}), kindOf(late, {atEvent: 25})]).toEqual(['occurred', 'absent']);
+  });
+
   test.each<[string, BugAct, Partial<Finding>, string]>([
     ['the same lease', act('15247', {lease: 'a'}), {lease: 'a'}, 'occurred'],
     ['another lease', act('15247', {lease: 'a'}), {lease: 'b'}, 'absent'],

@@ -47,7 +47,9 @@ export function ownCondition(
   const subjects = subjectsOf(finding, record);
   let best: {readonly act: BugAct; readonly shared: number} | undefined;
   for (const act of acts) {
-    if (act.change !== bugId || act.atUs > subjects.untilUs) continue;
+    // The finding about a lost write has the time of that write, but the bug can lose it until the check notices.
+    const isBefore = act.atUs <= subjects.untilUs || act.atEvent <= (finding.atEvent ?? 0);
+    if (act.change !== bugId || !isBefore) continue;
     if (rule.onlyFor?.[act.about.how ?? '']?.includes(finding.rule) === false) continue;
     const same = compare(act, subjects);
     if (rule.same?.some((subject) => same[subject] === false)) continue;
@@ -57,6 +59,16 @@ export function ownCondition(
   return best === undefined
     ? {kind: 'absent'}
     : {kind: 'occurred', act: best.act, sentence: sentenceOf(rule, best.act)};
+}
+
+/** For several bugs and all findings of one failure: one act is enough, and a bug without acts makes it `absent`. */
+export function conditionAmong(
+  ids: readonly string[],
+  findings: readonly Finding[],
+  {record, acts}: {readonly record: Evidence; readonly acts: readonly BugAct[]},
+): OwnCondition {
+  const all = findings.flatMap((finding) => ids.map((id) => ownCondition(id, finding, acts, record)));
+  return all.find(({kind}) => kind === 'occurred') ?? all.find(({kind}) => kind === 'absent') ?? {kind: 'no-place'};
 }
 
 const isAboutData = (finding: Finding): boolean => isWrongData(finding) || finding.check === 'state-agreement';

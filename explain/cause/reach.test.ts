@@ -3,9 +3,8 @@ import {expect, test} from 'vitest';
 import {finding} from '../../history/findings/finding.ts';
 import {parsePlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
-import {endingIn} from './later-release.ts';
 import {movedPlan} from './other-release.ts';
-import {needsOf, resultOf} from './reach.ts';
+import {endingIn, needsOf, resultOf} from './reach.ts';
 
 const planOf = (release: string, workloads: object, faults: object[] = []) =>
   parsePlan(

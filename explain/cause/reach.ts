@@ -1,9 +1,13 @@
-// explain/cause/reach.ts: did a run get to the place of a failure? A release that lacks the service or the failpoint passes, but has fixed nothing.
+// explain/cause/reach.ts: how a repeated run ends, and whether it got to the place of the failure at all. A
+// release that lacks the service or the failpoint passes, but has fixed nothing.
 
 import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {isBroken} from '../repeat/broken-runs.ts';
+import {findingLike} from './failure.ts';
+import type {Ending} from './repeatable.ts';
 
 /** What is kept of an experiment. `reached`: the services that have served a request, and the failpoints that have had their effect. */
 export interface Result extends Pick<RunRecord, 'findings'> {
@@ -33,4 +37,15 @@ export function resultOf({findings, calls = [], watches = [], timeline}: RunReco
 export function needsOf({check}: Finding, record: RunRecord): string[] {
   const needed = [FAILPOINT, checkNamed(check).service];
   return resultOf(record).reached.filter((one) => needed.includes(one));
+}
+
+/** How a run ends that may have the failure of `like`. `needs`: see needsOf(). */
+export function endingIn(like: Finding, found: Result, needs: readonly string[]): Ending {
+  if (findingLike(like, found) !== undefined) return 'fails';
+  if (isBroken(found)) return 'broken';
+  const violations = found.findings.filter(({kind}) => kind === 'violation');
+  // What is found in the history afterwards has not cut the run short.
+  if (violations.some(({check, atEvent}) => atEvent !== undefined || checkNamed(check).endsRun === true)) return 'cut-short';
+  if (!needs.every((one) => found.reached.includes(one))) return 'misses';
+  return violations.length === 0 ? 'passes' : 'fails-otherwise';
 }

@@ -1,4 +1,5 @@
 // A member whose store cannot be read is a finding, and an exception in an experiment costs only that experiment.
+
 import {afterEach, expect, test, vi} from 'vitest';
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
@@ -7,9 +8,11 @@ import {NO_WEIGHTS} from '../../scenarios/draw.ts';
 import {parsePlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import {MvccStore} from '../../server-core/mvcc/store.ts';
-import {failedRunIn, isExplainedBy} from '../cause/failure.ts';
+import {failedRunIn} from '../cause/failure.ts';
+import {isExplainedBy} from '../cause/plan-runs.ts';
 import {explainRun} from '../explain.ts';
 import {takeErrorWarning} from './broken-runs.ts';
+import {UNLIMITED} from './budget.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -56,7 +59,7 @@ test('experiments that throw neither end the explanation nor prove anything, and
   });
   const cure = {kind: 'later-release', from: '3.7.1', release: '3.7.1', change: '22376'} as const;
   expect(isExplainedBy(run, {cure, certainty: 'possible'})).toBe(false);
-  const limits = {trialsMax: 2, cpuSecondsMax: 1_000, cpuSeconds: () => 0};
+  const limits = {trialsMax: 2, budget: UNLIMITED};
   const {story} = await explainRun(run, {command: '', limits});
   expect(story).toMatchObject({title: 'A member cannot read its own keys', cause: {certainty: 'unknown'}});
   expect(takeErrorWarning()).toMatch(/failed in \d+ of its experiments.*TypeError: a mistake of ours$/);

@@ -1,55 +1,20 @@
-// explain/repeat/experiments.ts: makes the runs of an explanation, and counts their work. A second thread can make those that are expected next.
-// Guarantee: results and work are the same with and without that thread.
+// explain/repeat/experiments.ts: runs a plan or a journal for an explanation, and charges the run to the budget.
 
-import type {RunRecord} from '../../history/run-record.ts';
+import type {JudgedJournal} from '../../library/journal/judge-journal.ts';
+import {judgeJournal} from '../../library/journal/judge-journal.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import type {RunOptions, RunOutcome} from '../../scenarios/run-plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import {brokenRecord, noteError} from './broken-runs.ts';
+import {costOf, costOfRun, spend} from './budget.ts';
 
-/** Plain data, because it is sent to another thread. */
 export interface Experiment extends Pick<RunOptions, 'seed' | 'plant' | 'fixes' | 'untilEvent'> {
   readonly plan: Plan;
 }
 
 export type Observed = Pick<RunOutcome, 'record' | 'acts'>;
 
-/** Makes runs before they are needed. */
-export interface Lookahead {
-  /** These come next, in this order, unless an earlier one decides the question. They replace those that were expected before. */
-  readonly expect: (experiments: readonly Experiment[]) => void;
-  /** Undefined: the caller must make the run. */
-  readonly take: (experiment: Experiment) => Observed | undefined;
-}
-
-/** What a run costs, in events of a warm engine. */
-const EVENTS_PER_SECOND = 40_000;
-const EVENTS_OF_START = 300;
-/** Each member copies and checksums a value several times. */
-const BYTES_PER_EVENT = 1_000;
-
-let lookahead: Lookahead | undefined;
-let eventCount = 0;
-
-/** For all experiments of this thread, from now on. */
-export function useLookahead(next: Lookahead | undefined): void {
-  lookahead = next;
-}
-
-/** The work of all experiments until now, as the seconds that a usual machine needs. Unlike CPU time, it is the same everywhere. */
-export const workSeconds = (): number => eventCount / EVENTS_PER_SECOND;
-
-/** The same as a number of events. */
-export const workEvents = (): number => eventCount;
-
-/** What it costs to repeat a run, as a number of events. */
-export function costOf({statistics, operations, members}: RunRecord): number {
-  const bytes = operations.reduce((sum, {request}) => sum + (request.kind === 'put' ? request.value.length : 0), 0);
-  return EVENTS_OF_START + statistics.eventCount + Math.round((bytes * members.length) / BYTES_PER_EVENT);
-}
-
-/** The run alone, in any thread. */
-export function observe({plan, ...options}: Experiment): Observed {
+function observe({plan, ...options}: Experiment): Observed {
   try {
     const {record, acts} = runPlan(plan, options);
     return {record, acts};
@@ -59,13 +24,16 @@ export function observe({plan, ...options}: Experiment): Observed {
 }
 
 export function runExperiment(experiment: Experiment): Observed {
-  const observed = lookahead?.take(experiment) ?? observe(experiment);
-  eventCount += costOf(observed.record);
+  const observed = observe(experiment);
+  spend(costOf(observed.record));
   noteError(observed.record);
   return observed;
 }
 
-/** A hint; see Lookahead. */
-export function expectExperiments(experiments: readonly Experiment[]): void {
-  if (experiments.length > 1) lookahead?.expect(experiments);
+/** The bytes of the inputs count too: they can contain large values, or a whole snapshot. */
+export async function runJournal(...given: Parameters<typeof judgeJournal>): Promise<JudgedJournal> {
+  const [, {entries}] = given;
+  const judged = await judgeJournal(...given);
+  spend(costOfRun(judged.port.sim.kernel.eventCount, JSON.stringify(entries).length));
+  return judged;
 }

@@ -1,7 +1,9 @@
 // Which changed plans replace the best one, and how many runs that takes. The trials are tables, not simulations.
+
 import {expect, test} from 'vitest';
 import {parsePlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
+import {UNLIMITED} from '../repeat/budget.ts';
 import {BestPlan} from './best-plan.ts';
 import {set} from './plan-changes.ts';
 
@@ -18,7 +20,7 @@ function searchOf(fails: (keyCount: number, seed: number) => boolean, limits = {
       seeds.push(seed);
       return fails(keyCount, seed) ? {...record, ...(isSame ? {} : {digest: `${keyCount}`})} : undefined;
     },
-    {trialsMax: 1_000, cpuSecondsMax: 1, cpuSeconds: () => 0, ...limits},
+    {trialsMax: 1_000, budget: UNLIMITED, ...limits},
   );
   // Its own seeds are not counted.
   const {isRare} = search;

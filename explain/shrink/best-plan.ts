@@ -5,31 +5,25 @@
 import {InputError} from '../../base/input-error.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan.ts';
-import {costOf, workEvents} from '../repeat/experiments.ts';
+import {Budget, costOf} from '../repeat/budget.ts';
 import type {Change} from './plan-changes.ts';
 import {validPlan} from './valid-plan.ts';
 
 /** Runs the plan with the seed. Returns the record if it fails in the same way. A run with more events than `eventCountMax` does not count. */
 export type Trial = (plan: Plan, seed: number, eventCountMax?: number) => RunRecord | undefined;
 
-export interface PlanRun {
+/** A run that shows the failure. */
+export interface Witness {
   readonly plan: Plan;
   readonly seed: number;
-}
-
-export interface Witness extends PlanRun {
   readonly record: RunRecord;
 }
 
 export interface ShrinkLimits {
   readonly trialsMax: number;
-  readonly cpuSecondsMax: number;
-  /** CPU time that this process has used until now. */
-  readonly cpuSeconds: () => number;
+  readonly budget: Budget;
   /** Called before each trial. */
   readonly onProgress?: ((trials: number, best: Witness) => void) | undefined;
-  /** A hint that these trials follow, unless an earlier one decides. */
-  readonly expect?: ((runs: readonly PlanRun[], eventCountMax: number) => void) | undefined;
   /** The last question before a run becomes the best one: does it fail for the same reason? */
   readonly hasCause?: ((plan: Plan, record: RunRecord) => boolean) | undefined;
   /** True ends the search: the run is small enough. */
@@ -49,20 +43,23 @@ const PASSES_BEFORE: Readonly<Record<Frequency, Readonly<Record<Effort, number>>
   firm: {once: 1, usual: 3, much: 6, firmer: 4},
   certain: {once: 1, usual: 1, much: 3, firmer: 4},
 };
-/** What these may cost: a number of runs of the best plan, or of events. */
+/** What those seeds may cost together: so many runs of the best plan, or so many events if that is more. */
 const COST_BEFORE: Readonly<Record<Effort, {readonly runs: number; readonly events: number}>> = {
   once: {runs: 0, events: 0},
   usual: {runs: 0.9, events: 6_000},
   much: {runs: 1.5, events: 16_000},
   firmer: {runs: 3, events: 16_000},
 };
-/** Seeds that may pass before a plan has its witnesses. Fewer if they would cost more than PASSES_COST: the proof needs the same share of them. */
+/**
+ * Seeds that may pass while the witnesses of a plan are gathered. Expensive plans get fewer (PASSES_COST), because the
+ * proof will later have to run as many passing seeds for each one that fails.
+ */
 const PASSES_MAX: Readonly<Record<Effort, number>> = {once: 5, usual: 5, much: 7, firmer: 5};
 const PASSES_MIN = 3;
 const PASSES_COST = 14_000;
 
 const WITNESSES = 3;
-/** From these costs on, a plan may have one witness less, or just one. */
+/** A run that costs SMALL_COST or more needs one witness less; from MEDIUM_COST on, a single one is enough. */
 const SMALL_COST = 4_000;
 const MEDIUM_COST = 10_000;
 
@@ -75,8 +72,6 @@ interface Found {
 const FIRST_NEW_SEED = 1_000;
 /** More than one plan ever gets. */
 const SEEDS_MAX = 24;
-/** Runs that are announced for the second thread. */
-const EXPECTED_MAX = 6;
 
 const TINY_EVENT_COUNT = 2_000;
 /** How much longer a run may become by one change. */
@@ -104,30 +99,33 @@ export class BestPlan {
   /** By what a change has set: the size of the plan with which it did not work. */
   private readonly rejected = new Map<string, {readonly cost: number; readonly parts: number}>();
   private readonly operationsMax: number;
-  private readonly startedAt: number;
   private readonly trial: Trial;
   private readonly limits: ShrinkLimits;
 
   constructor(first: Witness, trial: Trial, limits: ShrinkLimits) {
-    [this.best, this.witnesses, this.trial, this.limits] = [first, [first], trial, limits];
+    this.best = first;
+    this.witnesses = [first];
+    this.trial = trial;
+    this.limits = limits;
     this.operationsMax = Math.max(FEW_OPERATIONS, operationsOf(first));
-    this.startedAt = limits.cpuSeconds();
   }
 
-  /** Runs the changed plan. True: it is the best one now. `later`: the changes that follow if it is not. */
-  attempt(change: Change, effort: Effort = 'usual', later: readonly Change[] = []): boolean {
+  /** Runs the changed plan. True: it is the best one now. */
+  attempt(change: Change, effort: Effort = 'usual'): boolean {
     const candidate = this.candidateOf(change, effort);
     if (candidate === undefined || this.isOver()) return false;
     const {plan, text, difference} = candidate;
-    this.count();
+    this.measureFrequency();
     this.tried.add(text);
     this.rejected.set(difference, {cost: this.cost, parts: partsOf(this.best.plan)});
-    const found = this.search(plan, effort, later);
+    const found = this.search(plan, effort);
     const [best, ...others] = found?.witnesses ?? [];
     if (found === undefined || best === undefined || operationsOf(best) > this.operationsMax) return false;
     if (this.limits.hasCause?.(plan, best.record) === false) return false;
     this.rejected.delete(difference);
-    [this.best, this.witnesses, this.frequency] = [best, [best, ...others], found.frequency];
+    this.best = best;
+    this.witnesses = [best, ...others];
+    this.frequency = found.frequency;
     return true;
   }
 
@@ -140,7 +138,8 @@ export class BestPlan {
     const changed = change(this.best.plan);
     if (changed === undefined) return undefined;
     const set = differenceOf(this.best.plan, changed);
-    const [text, difference] = [`${effort} ${JSON.stringify(changed)}`, `${effort} ${set}`];
+    const text = `${effort} ${JSON.stringify(changed)}`;
+    const difference = `${effort} ${set}`;
     const before = this.rejected.get(difference);
     const hasFewerParts = before !== undefined && partsOf(this.best.plan) < before.parts;
     const isHopeless = before !== undefined && this.cost > RETRY_SHARE * before.cost && !hasFewerParts;
@@ -150,12 +149,12 @@ export class BestPlan {
 
   /** Does the best plan fail with few seeds? */
   get isRare(): boolean {
-    this.count();
+    this.measureFrequency();
     return this.frequency === 'rare';
   }
 
   /** Finds out how often the best plan fails, as soon as that costs little. */
-  private count(): void {
+  private measureFrequency(): void {
     if (this.frequency !== 'unknown' || this.cost >= SMALL_COST || this.isOver()) return;
     ({witnesses: this.witnesses, frequency: this.frequency} = this.gather(this.best, 0, 'usual'));
   }
@@ -165,9 +164,9 @@ export class BestPlan {
   }
 
   /** Undefined: the plan fails too rarely. */
-  private search(plan: Plan, effort: Effort, later: readonly Change[]): Found | undefined {
+  private search(plan: Plan, effort: Effort): Found | undefined {
     const seeds = [...this.witnesses.map(({seed}) => seed), ...this.newSeeds()];
-    const {first, passes: before} = this.firstFailure(plan, seeds, effort, later);
+    const {first, passes: before} = this.firstFailure(plan, seeds, effort);
     if (first === undefined) return undefined;
     const {frequency} = this;
     const isPlain = before === 0 && effort !== 'firmer';
@@ -181,19 +180,15 @@ export class BestPlan {
     return {...found, witnesses: found.witnesses.toSorted((a, b) => operationsOf(a) - operationsOf(b))};
   }
 
-  private firstFailure(plan: Plan, seeds: readonly number[], effort: Effort, later: readonly Change[]) {
+  private firstFailure(plan: Plan, seeds: readonly number[], effort: Effort) {
     const {runs, events} = COST_BEFORE[effort];
-    const [startedAt, costMax] = [workEvents(), Math.max(events, runs * this.cost)];
+    const costMax = Math.max(events, runs * this.cost);
+    const work = new Budget(costMax);
     const passesMax = PASSES_BEFORE[this.frequency][effort];
-    // Until a run shows otherwise, it costs as much as one of the best plan.
-    const likely = Math.max(1, Math.min(passesMax, Math.floor(costMax / this.cost)));
-    const next = this.limits.expect === undefined ? [] : this.firstRunsOf(later, effort);
     let passes = 0;
     for (const seed of seeds.slice(0, passesMax)) {
-      const spent = workEvents() - startedAt;
-      if (this.isOver() || (passes > 0 && spent + spent / passes > costMax)) break;
-      const own = seeds.slice(passes, Math.max(likely, Math.min(passesMax, 2 * passes + 1)));
-      this.expect([...own.map((one) => ({plan, seed: one})), ...next], effort);
+      // The next run will cost about as much as those before it.
+      if (this.isOver() || (passes > 0 && work.used + work.used / passes > costMax)) break;
       const first = this.run(plan, seed, effort);
       if (first !== undefined) return {first, passes};
       passes++;
@@ -201,16 +196,10 @@ export class BestPlan {
     return {first: undefined, passes};
   }
 
-  private firstRunsOf(changes: readonly Change[], effort: Effort): PlanRun[] {
-    const runs: PlanRun[] = [];
-    for (const change of changes) {
-      const plan = runs.length < 2 ? this.candidateOf(change, effort)?.plan : undefined;
-      if (plan !== undefined) runs.push({plan, seed: this.best.seed});
-    }
-    return runs;
-  }
-
-  /** Further witnesses of the plan of the first one. They are new seeds: else the plan would be fitted to a few. `before`: seeds that have passed. */
+  /**
+   * Looks for further witnesses of a changed plan. It takes new seeds, because otherwise the plan would be fitted to
+   * the same few. `before`: the number of seeds that passed before `first` failed.
+   */
   private gather(first: Witness, before: number, effort: Effort): Found {
     const {plan, record} = first;
     const cost = costOf(record);
@@ -225,12 +214,8 @@ export class BestPlan {
       if (mayBeCertain()) return this.frequency === 'certain' ? WITNESSES - 1 : WITNESSES;
       return cost < SMALL_COST || passes > PASSES_MIN ? WITNESSES : WITNESSES - 1;
     };
-    for (const [at, seed] of seeds.entries()) {
+    for (const seed of seeds) {
       if (witnesses.length >= wanted() || passes > passesMax || this.isOver()) break;
-      this.expect(
-        seeds.slice(at, at + WITNESSES).map((one) => ({plan, seed: one})),
-        effort,
-      );
       const next = this.run(plan, seed, effort);
       if (next === undefined) passes++;
       else witnesses.push(next);
@@ -238,16 +223,9 @@ export class BestPlan {
     return {witnesses, frequency: witnesses.length < wanted() ? 'rare' : mayBeCertain() ? 'certain' : 'firm'};
   }
 
-  private expect(runs: readonly PlanRun[], effort: Effort): void {
-    this.limits.expect?.(runs.slice(0, EXPECTED_MAX), this.eventCountMax(effort));
-  }
-
   private isOver(): boolean {
-    const {cpuSeconds, cpuSecondsMax, trialsMax, isEnough} = this.limits;
-    this.isEarly ||=
-      this.trials >= trialsMax ||
-      cpuSeconds() - this.startedAt >= cpuSecondsMax ||
-      isEnough?.(this.best.record) === true;
+    const {budget, trialsMax, isEnough} = this.limits;
+    this.isEarly ||= this.trials >= trialsMax || budget.isSpent || isEnough?.(this.best.record) === true;
     return this.isEarly;
   }
 
@@ -264,7 +242,7 @@ export class BestPlan {
     try {
       const record = this.trial(plan, seed, this.eventCountMax(effort));
       const run = record && {plan, seed, record};
-      return run === undefined || (effort !== 'firmer' && this.isDearer(run)) ? undefined : run;
+      return run === undefined || (effort !== 'firmer' && this.isMuchSlower(run)) ? undefined : run;
     } catch (error) {
       // Some steps show only in the run that they cannot work.
       if (error instanceof InputError) return undefined;
@@ -272,8 +250,11 @@ export class BestPlan {
     }
   }
 
-  /** A default is not worth runs that cost much more. */
-  private isDearer(run: Witness): boolean {
+  /**
+   * Resetting a setting to its default simplifies the plan, but removes no fault, step or request. Such a change is
+   * rejected if the run then costs much more, because every later trial would pay for it.
+   */
+  private isMuchSlower(run: Witness): boolean {
     const isSmaller = partsOf(run.plan) < partsOf(this.best.plan) || operationsOf(run) < operationsOf(this.best);
     const costMax = GROWTH_MAX * Math.max(...this.witnesses.map(({record}) => costOf(record)));
     return run.plan !== this.best.plan && !isSmaller && costOf(run.record) > costMax;

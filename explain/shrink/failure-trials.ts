@@ -7,20 +7,13 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {releasesOf} from '../../scenarios/plan.ts';
-import type {Changes, Diagnosis, FailedRun} from '../cause/failure.ts';
-import {
-  expectRuns,
-  findingLike,
-  findingsOf,
-  findingsWith,
-  isExplainedBy,
-  isHidden,
-  mainFinding,
-  without,
-} from '../cause/failure.ts';
+import type {Diagnosis, FailedRun} from '../cause/failure.ts';
+import {findingLike, isHidden, mainFinding} from '../cause/failure.ts';
+import {findingsOf, findingsSoon, isExplainedBy} from '../cause/plan-runs.ts';
+import type {Difference} from '../cause/repeatable.ts';
+import {without} from '../cause/repeatable.ts';
 import {isBroken} from '../repeat/broken-runs.ts';
-import {expectExperiments, runExperiment} from '../repeat/experiments.ts';
-import type {PlanRun} from './best-plan.ts';
+import {runExperiment} from '../repeat/experiments.ts';
 
 const SLOW_DISK_SEEDS = 12;
 
@@ -41,11 +34,10 @@ export const sameFinding = (like: Finding, {findings}: Found): Finding | undefin
   });
 
 /** A release without the cause, and without the other known bugs. */
-function onFixedRelease(failure: Diagnosis, plan: Plan): Changes {
-  const {plant, cure} = failure;
-  if (cure?.kind !== 'later-release') return {...without(failure), fixes: fixableBugsIn(releasesOf(plan))};
+function onFixedRelease({cure}: Diagnosis, plan: Plan): Difference {
+  if (cure?.kind !== 'later-release') return {...without(cure), fixes: fixableBugsIn(releasesOf(plan))};
   const {from, release: to} = cure;
-  return {plant, move: {from, to}, fixes: fixableBugsIn([...releasesOf(plan), to])};
+  return {move: {from, to}, fixes: fixableBugsIn([...releasesOf(plan), to])};
 }
 
 /** With one seed, a second failure of the plan can be absent by chance. */
@@ -54,9 +46,9 @@ const OTHER_SEEDS = [1, 2, 3, 4, 5];
 const passes = (found: Found): boolean => mainFinding(found) === undefined && !isBroken(found);
 
 /** Does the plan pass on a fixed release? */
-export const isRegressionTest = ({plan, seed}: FailedRun, failure: Diagnosis): boolean =>
-  [without(failure), onFixedRelease(failure, plan)].some((fixed) =>
-    [seed, ...OTHER_SEEDS].every((one) => passes(findingsOf(plan, {seed: one, ...fixed}))),
+export const isRegressionTest = ({plan, seed, plant}: FailedRun, failure: Diagnosis): boolean =>
+  [without(failure.cure), onFixedRelease(failure, plan)].some((fixed) =>
+    [seed, ...OTHER_SEEDS].every((one) => passes(findingsOf({plan, seed: one, plant}, fixed))),
   );
 
 export interface Demands {
@@ -80,7 +72,9 @@ export class FailureTrials {
 
   /** Without `failure`, the cause is not known yet. It must then be checked with the original run later. */
   constructor(original: FailedRun, failure?: Diagnosis, demands: Demands = {}) {
-    [this.original, this.failure, this.demands] = [original, failure, demands];
+    this.original = original;
+    this.failure = failure;
+    this.demands = demands;
     this.exits = new Set(exitsIn(original.record));
   }
 
@@ -103,10 +97,6 @@ export class FailureTrials {
     return this.failure !== undefined && this.failure.cure === undefined;
   }
 
-  /** A hint that these runs are made next. */
-  readonly expect = (runs: readonly PlanRun[], untilEvent?: number): void =>
-    expectExperiments(runs.map(({plan, seed}) => ({plan, seed, plant: this.original.plant, untilEvent})));
-
   /** Runs the plan; returns the record if it fails for the same reason. */
   repeat(plan: Plan, seed: number): RunRecord | undefined {
     const record = this.failsAlike(plan, seed);
@@ -127,7 +117,7 @@ export class FailureTrials {
     if (this.failure === undefined) made?.set(key, record);
     const run = record.verdict === 'violation' ? this.failedRun(plan, record) : undefined;
     const isCut = record.statistics.eventCount === eventCountMax;
-    return run === undefined || isCut || this.hasMore(record) ? undefined : record;
+    return run === undefined || isCut || this.hasOtherFailure(record) ? undefined : record;
   };
 
   /** For a record of failsAlike(). */
@@ -140,8 +130,11 @@ export class FailureTrials {
     return true;
   };
 
-  /** Has it an exit or a finding that the original run does not have? Those that follow from a broken rule are many, and differ with each seed. */
-  private hasMore(record: RunRecord): boolean {
+  /**
+   * Does the trial have an exit or a finding that the original run lacks? In a run that continues, further broken rules
+   * of raft are tolerated: many follow from the first one, and they differ with each seed.
+   */
+  private hasOtherFailure(record: RunRecord): boolean {
     const {original, demands} = this;
     if (exitsIn(record).some((exit) => !this.exits.has(exit))) return true;
     const continues = demands.addsHarm === true || original.plan.continues === true;
@@ -160,9 +153,8 @@ export class FailureTrials {
     const {failure, original} = this;
     if (failure?.cure === undefined) return false;
     if (this.isSlowDiskSafe !== undefined) return this.isSlowDiskSafe;
-    const runs = Array.from({length: SLOW_DISK_SEEDS}, (_, at) => ({seed: at + 1, ...without(failure)}));
-    expectRuns(plan, runs);
-    this.isSlowDiskSafe = !runs.some((one) => findingLike(original.finding, findingsOf(plan, one)));
+    const runs = Array.from({length: SLOW_DISK_SEEDS}, (_, at) => ({plan, seed: at + 1, plant: original.plant}));
+    this.isSlowDiskSafe = !runs.some((run) => findingLike(original.finding, findingsOf(run, without(failure.cure))));
     return this.isSlowDiskSafe;
   }
 
@@ -171,10 +163,10 @@ export class FailureTrials {
     if (failure?.cure === undefined) return true;
     if (!isExplainedBy(run, failure)) return false;
     if (demands.mustPass === true) return isRegressionTest(run, failure);
-    const isNoWorse = (fixed: Changes): boolean =>
-      violationsIn(findingsWith(run, fixed)).every(
-        (one) => findingLike(one, findingsWith(original, fixed)) !== undefined,
+    const isNoWorse = (fixed: Difference): boolean =>
+      violationsIn(findingsSoon(run, fixed)).every(
+        (one) => findingLike(one, findingsSoon(original, fixed)) !== undefined,
       );
-    return isNoWorse(without(failure)) || isNoWorse(onFixedRelease(failure, run.plan));
+    return isNoWorse(without(failure.cure)) || isNoWorse(onFixedRelease(failure, run.plan));
   }
 }

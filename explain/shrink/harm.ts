@@ -4,8 +4,10 @@ import {checkNamed} from '../../history/findings/checks.ts';
 import {NO_WEIGHTS} from '../../scenarios/draw.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import type {Diagnosis, FailedRun} from '../cause/failure.ts';
-import {failedRunIn, hasSameCause, isHidden} from '../cause/failure.ts';
-import {expectExperiments, runExperiment} from '../repeat/experiments.ts';
+import {failedRunIn, isHidden} from '../cause/failure.ts';
+import {hasSameCause} from '../cause/plan-runs.ts';
+import type {Budget} from '../repeat/budget.ts';
+import {runExperiment} from '../repeat/experiments.ts';
 import {lostWriteIn} from '../story/lost-write.ts';
 import {FailureTrials, sameFinding} from './failure-trials.ts';
 import {withLittleTraffic, withSlowFsync} from './plan-changes.ts';
@@ -38,10 +40,10 @@ export function findHarm(
   run: FailedRun,
   original: FailedRun,
   failure: Diagnosis,
-  hasTime: () => boolean,
+  budget: Budget,
 ): FailedRun | undefined {
   let found: FailedRun | undefined;
-  for (const next of harmfulRuns(run, [...harmfulPlans(run, original)], hasTime)) {
+  for (const next of harmfulRuns(run, [...harmfulPlans(run, original)], budget)) {
     // An exit next to wrong data would stay in the small case, and has no part in its story.
     const isWorst = !next.record.findings.some(({kind, check}) => kind === 'violation' && isUnavailable(check));
     const isBetter = found === undefined || (isUnavailable(found.finding.check) && !isUnavailable(next.finding.check));
@@ -56,20 +58,20 @@ export function findHarm(
  * The small run of an unknown cause, continued until a client notices something, if that happens soon. Its finding stays the broken rule: nothing else says
  * what is wrong. It gets no new faults, because no experiment could show that their harm has the same cause.
  */
-export function withLaterHarm(run: FailedRun, hasTime: () => boolean): FailedRun {
+export function withLaterHarm(run: FailedRun, budget: Budget): FailedRun {
   const {plan, seed, record} = run;
   const own = failedRunIn(record, plan)?.finding;
   if (own !== undefined && !isHidden(own)) return {...run, kept: own};
   const [next] = harmfulRuns(
     run,
     [seed, ...seedsTo(HARM_SEEDS)].map((one) => [plan, one]),
-    hasTime,
+    budget,
     LATER_EVENTS + 2 * record.statistics.eventCount,
   );
   if (next === undefined) return run;
   const safetyUs = Math.min(plan.safetyUs, (next.finding.atUs ?? plan.safetyUs) + FAULT_US);
   const short = {...plan, safetyUs, faults: plan.faults.filter(({atUs}) => atUs < safetyUs)};
-  const [shown = next] = safetyUs < plan.safetyUs ? harmfulRuns(run, [[short, next.seed]], hasTime) : [];
+  const [shown = next] = safetyUs < plan.safetyUs ? harmfulRuns(run, [[short, next.seed]], budget) : [];
   const isSmall = shown.record.operations.length <= Math.max(MANY_OPERATIONS, 2 * record.operations.length);
   return isSmall && shown.kept !== undefined ? {...shown, finding: shown.kept, kept: shown.finding} : run;
 }
@@ -78,13 +80,12 @@ export function withLaterHarm(run: FailedRun, hasTime: () => boolean): FailedRun
 function* harmfulRuns(
   {plant, finding}: FailedRun,
   plans: readonly (readonly [Plan, seed: number])[],
-  hasTime: () => boolean,
+  budget: Budget,
   untilEvent?: number,
 ): Generator<FailedRun> {
   const experiments = plans.map(([plan, seed]) => ({plan: {...plan, continues: true}, seed, plant, untilEvent}));
-  expectExperiments(experiments);
   for (const experiment of experiments) {
-    if (!hasTime()) return;
+    if (budget.isSpent) return;
     const {record} = runExperiment(experiment);
     const next = record.statistics.eventCount === untilEvent ? undefined : failedRunIn(record, experiment.plan);
     const kept = sameFinding(finding, record);
@@ -111,7 +112,7 @@ function* harmfulPlans({plan, seed}: FailedRun, original: FailedRun): Generator<
 }
 
 /** If a write is lost, a run like this one in which a client then reads its key. Else, or if there is none, the run itself. */
-export function withMissedRead(run: FailedRun, failure: Diagnosis, hasTime: () => boolean): FailedRun {
+export function withMissedRead(run: FailedRun, failure: Diagnosis, budget: Budget): FailedRun {
   const lost = lostWriteIn(run.record, run.finding);
   if (lost === undefined || lost.read !== undefined) return run;
   const trials = new FailureTrials(run, failure, {addsHarm: true});
@@ -126,9 +127,8 @@ export function withMissedRead(run: FailedRun, failure: Diagnosis, hasTime: () =
     const reading = {...traffic, weights, keyCount: 1, operationsPerSecond: traffic.operationsPerSecond * factor};
     const plan = {...run.plan, continues: true, faults, safetyUs: safetyUs + AFTER_US, traffic: reading};
     const found: FailedRun[] = [];
-    trials.expect(seedsTo(READ_SEEDS).map((seed) => ({plan, seed})));
     for (const seed of seedsTo(READ_SEEDS)) {
-      const record = hasTime() && found.length < READS_WANTED ? trials.repeat(plan, seed) : undefined;
+      const record = !budget.isSpent && found.length < READS_WANTED ? trials.repeat(plan, seed) : undefined;
       const next = record && trials.failedRun(plan, record);
       if (next !== undefined && hasMissedRead(next)) found.push(next);
     }

@@ -1,10 +1,12 @@
 // A case that fails only by its own assertion becomes smaller, and keeps what the assertion is about.
+
 import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {runCaseFile} from '../../library/file/run-file.ts';
 import {replayCase} from '../../library/journal/replay.ts';
+import {UNLIMITED} from '../repeat/budget.ts';
 import {shrinkCode} from './shrink-code.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-shrink-code-'));
@@ -26,7 +28,7 @@ async function shrunk(release: string, lines: string, causes: readonly string[])
   );
   const original = await runCaseFile(file, {seed: 1, overrides: undefined});
   expect(original.findings.map(({check}) => check)).toEqual(['expectation']);
-  const {record} = await shrinkCode(original, {triesMax: 100, msMax: 1, now: () => 0, causes});
+  const {record} = await shrinkCode(original, {triesMax: 100, budget: UNLIMITED, causes});
   expect(record.findings[0]?.message).toBe(original.findings[0]?.message);
   expect(replayCase(record, 'small', {}).sim.digest()).toBe(record.digest);
   const count = (wanted: string) => record.timeline.filter(({kind}) => kind === wanted).length;

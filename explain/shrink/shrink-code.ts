@@ -12,7 +12,8 @@ import {runCaseAgain} from '../../library/file/run-file.ts';
 import {readCasePlan} from '../../library/journal/record.ts';
 import type {Action, Executed} from '../../library/run/omissions.ts';
 import {Omissions} from '../../library/run/omissions.ts';
-import type {ShrinkLimits} from './shrink-journal.ts';
+import {costOf, spend} from '../repeat/budget.ts';
+import type {CaseShrinkLimits} from './shrink-journal.ts';
 
 /** A smaller run may last this much longer. */
 const SLACK_US = 10_000_000;
@@ -37,9 +38,8 @@ const inputCountOf = ({plan}: RunRecord): number => readCasePlan(plan, 'the reco
 /** Omits as much as possible. Throws InputError if the file of the case was removed, or no longer fails in this way. */
 export async function shrinkCode(
   original: RunRecord,
-  {triesMax, msMax, now, causes = [], onTry}: ShrinkLimits,
+  {triesMax, budget, causes = [], onTry}: CaseShrinkLimits,
 ): Promise<ShrunkCode> {
-  const endMs = now() + msMax;
   const untilUs = original.statistics.simulatedUs + SLACK_US;
   const whole = new Omissions([], untilUs);
   let record = await runCaseAgain(original, {omissions: whole});
@@ -54,10 +54,14 @@ export async function shrinkCode(
   const optional = hasCure ? whole.executed : unrelated(whole.executed, record);
   let omitted: readonly Executed[] = [];
   let tries = 1;
-  const isOver = (): boolean => tries >= triesMax || now() >= endMs;
+  const isOver = (): boolean => tries >= triesMax || budget.isSpent;
   const omit = async (part: readonly Executed[]): Promise<boolean> => {
     const more = [...omitted, ...part];
-    const run = (changes = {}) => runCaseAgain(original, {...changes, omissions: new Omissions(more, untilUs)});
+    const run = async (changes = {}): Promise<RunRecord> => {
+      const made = await runCaseAgain(original, {...changes, omissions: new Omissions(more, untilUs)});
+      spend(costOf(made));
+      return made;
+    };
     tries++;
     onTry?.(tries);
     try {

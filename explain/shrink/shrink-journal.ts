@@ -10,7 +10,9 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {Input, JournalEntry} from '../../library/journal/inputs.ts';
 import type {JudgedJournal, KeptEntry} from '../../library/journal/judge-journal.ts';
-import {ANY_EVENT, judgeJournal, RecordedAnswers} from '../../library/journal/judge-journal.ts';
+import {ANY_EVENT, RecordedAnswers} from '../../library/journal/judge-journal.ts';
+import type {Budget} from '../repeat/budget.ts';
+import {runJournal} from '../repeat/experiments.ts';
 
 /** What inputs number, each kind from 0. */
 type Counted = 'client' | 'watch' | 'stream' | 'keepAlive' | 'traffic' | 'snapshot' | 'copy' | 'fault';
@@ -114,11 +116,9 @@ function hasBeginning(input: OutsideInput, begun: Set<string>): boolean {
   return true;
 }
 
-export interface ShrinkLimits {
+export interface CaseShrinkLimits {
   readonly triesMax: number;
-  /** Real time; `now` measures it. */
-  readonly msMax: number;
-  readonly now: () => number;
+  readonly budget: Budget;
   /** The known bugs that are the cause: a smaller journal must not fail without them. */
   readonly causes?: readonly string[];
   /** Called before each try. */
@@ -142,11 +142,11 @@ export interface ShrunkJournal {
 export async function shrinkJournal(
   options: SimulatedOptions,
   {entries, endUs}: {readonly entries: readonly JournalEntry[]; readonly endUs: number},
-  {triesMax, msMax, now, causes = [], onTry}: ShrinkLimits,
+  {triesMax, budget, causes = [], onTry}: CaseShrinkLimits,
 ): Promise<ShrunkJournal> {
   let best: readonly KeptEntry[] = keepEntries(entries, new Set(entries.keys()));
   const answers = new RecordedAnswers();
-  let judged = await judgeJournal(options, {entries: best, endUs}, answers);
+  let judged = await runJournal(options, {entries: best, endUs}, answers);
   const finding = judged.findings.find(({kind}) => kind === 'violation');
   if (finding === undefined) {
     throw new InputError(
@@ -155,18 +155,18 @@ export async function shrinkJournal(
     );
   }
   const wanted = signatureOf(finding);
-  const endMs = now() + msMax;
-  let [tries, isEarly] = [1, false];
+  let tries = 1;
+  let isEarly = false;
   const failedRun = async (
     candidate: readonly KeptEntry[],
     fixes: readonly string[],
   ): Promise<JudgedJournal | undefined> => {
-    if (tries >= triesMax || now() >= endMs) isEarly = true;
+    if (tries >= triesMax || budget.isSpent) isEarly = true;
     if (isEarly) return undefined;
     tries++;
     onTry?.(tries);
     try {
-      const again = await judgeJournal({...options, fixes}, {entries: candidate, endUs}, new RecordedAnswers(answers));
+      const again = await runJournal({...options, fixes}, {entries: candidate, endUs}, new RecordedAnswers(answers));
       const failure = again.findings.find(({kind}) => kind === 'error');
       assert(failure === undefined, 'the simulator failed in a smaller run', failure);
       return again.findings.some((one) => signatureOf(one) === wanted) ? again : undefined;

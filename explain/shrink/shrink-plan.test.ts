@@ -1,13 +1,15 @@
 // A failing plan becomes small and still fails for the same reason; limits end the search.
+
 import {expect, test} from 'vitest';
 import type {Plan} from '../../scenarios/plan.ts';
 import {parsePlan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
+import {UNLIMITED} from '../repeat/budget.ts';
 import type {ShrinkLimits} from './best-plan.ts';
 import {shrinkPlan} from './shrink-plan.ts';
 
-const LIMITS: ShrinkLimits = {trialsMax: 100, cpuSecondsMax: Number.POSITIVE_INFINITY, cpuSeconds: () => 0};
+const LIMITS: ShrinkLimits = {trialsMax: 100, budget: UNLIMITED};
 const SHORT = [
   {path: 'safetyUs', value: 2_000_000},
   {path: 'cluster.flags', value: {}},

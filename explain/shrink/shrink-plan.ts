@@ -5,6 +5,8 @@
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import type {RunSize} from '../../reports/story.ts';
+import {isReduced} from '../../reports/story.ts';
 import {NO_WEIGHTS} from '../../scenarios/draw.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {isAboutUsers} from '../cause/failure.ts';
@@ -52,6 +54,10 @@ const RATES = [1, 2, 5, 10, 20, 50, 100];
 const RATES_OF_LONG = [0.01, 0.1];
 /** A case with more operations is too long to read. */
 export const MANY_OPERATIONS = 50;
+
+/** Would a reader want more, if a limit has ended the search at this size? */
+export const isStillLarge = (small: RunSize, original: RunSize): boolean =>
+  small.operations > MANY_OPERATIONS || !isReduced({small, original});
 
 /** Shrinks the plan; undefined: the run no longer fails. */
 export function shrinkPlan(plan: Plan, seed: number, trial: Trial, limits: ShrinkLimits): ShrunkPlan | undefined {
@@ -195,12 +201,12 @@ class Shrinker {
   }
 
   /** The first of these changes that keeps the failure. False: none does. */
-  private firstOf(choices: readonly Change[], effort?: Effort, later: readonly Change[] = []): boolean {
-    return choices.some((change, at) => this.search.attempt(change, effort, [...choices.slice(at + 1), ...later]));
+  private firstOf(choices: readonly Change[], effort?: Effort): boolean {
+    return choices.some((change) => this.search.attempt(change, effort));
   }
 
   private each(groups: readonly (readonly Change[])[], effort?: Effort): void {
-    for (const [at, choices] of groups.entries()) this.firstOf(choices, effort, groups.slice(at + 1).flat());
+    for (const choices of groups) this.firstOf(choices, effort);
   }
 
   /** The lowest number of requests per second that keeps the failure, found by halving. */
@@ -253,11 +259,11 @@ class Shrinker {
     const {search} = this;
     const without =
       (start: number, end: number): Change =>
-      (plan) => ({...plan, [list]: withoutPart<unknown>(plan[list], {start: Math.max(0, start), end})});
+      (plan) => ({...plan, [list]: withoutPart<unknown>(plan[list], {start, end})});
     for (const {start, end} of partsByHalves(() => this.plan[list].length, {isOver: () => search.isEarly})) {
       // Without a fault all draws are others, so it needs more seeds than a step.
       const effort = list === 'steps' ? 'usual' : 'much';
-      search.attempt(without(start, end), effort, [without(2 * start - end, start)]);
+      search.attempt(without(start, end), effort);
     }
   }
 }

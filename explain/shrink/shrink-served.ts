@@ -1,5 +1,6 @@
 // explain/shrink/shrink-served.ts: where the search for a small case of a served run begins. Such a run has thousands of inputs and lasts minutes, so
 // removing halves would take hours. The finding says when it went wrong: first a short time before it is tried, with simulated clients.
+
 import {InputError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {SimulatedOptions} from '../../cluster/model/simulated-options.ts';
@@ -7,9 +8,11 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {isAlike} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Input, JournalEntry} from '../../library/journal/inputs.ts';
-import {ANY_EVENT, judgeJournal, RecordedAnswers} from '../../library/journal/judge-journal.ts';
+import {ANY_EVENT, RecordedAnswers} from '../../library/journal/judge-journal.ts';
 import {fromRevision, inputsOf, type RealRequest, realRequestsIn} from '../../library/journal/real-requests.ts';
-import {keepEntries, type ShrinkLimits} from './shrink-journal.ts';
+import type {Budget} from '../repeat/budget.ts';
+import {runJournal} from '../repeat/experiments.ts';
+import {keepEntries} from './shrink-journal.ts';
 
 /** Inputs that fail as the recorded ones do. */
 export interface Beginning {
@@ -26,8 +29,6 @@ const PAUSE_US_MAX = 6 * SECOND_US;
 /** Each variation comes a little later, and has other members in the roles. */
 const VARIATION_US = 37_000;
 const VARIATION_COUNT = 3;
-/** The rest of the time is for removing inputs. */
-const TIME_SHARE = 0.5;
 
 /** At worst the recorded run up to the finding. */
 export async function beginningOf(
@@ -37,9 +38,8 @@ export async function beginningOf(
     journal,
     finding,
   }: {readonly record: RunRecord; readonly journal: readonly JournalEntry[]; readonly finding: Finding},
-  {msMax, now}: ShrinkLimits,
+  budget: Budget,
 ): Promise<Beginning> {
-  const endMs = now() + msMax * TIME_SHARE;
   const whole = {entries: journal, endUs: record.statistics.simulatedUs};
   const {atUs: untilUs = whole.endUs} = finding;
   const before = journal.filter(({atUs, input}) => atUs <= untilUs && input.do !== 'probe');
@@ -47,7 +47,7 @@ export async function beginningOf(
   const fails = async ({entries, endUs}: Beginning): Promise<boolean> => {
     try {
       const kept = keepEntries(entries, new Set(entries.keys()));
-      const {findings} = await judgeJournal(options, {entries: kept, endUs}, new RecordedAnswers());
+      const {findings} = await runJournal(options, {entries: kept, endUs}, new RecordedAnswers());
       const first = findings.find(({kind}) => kind === 'violation');
       return first !== undefined && isAlike(finding, first);
     } catch (error) {
@@ -58,7 +58,7 @@ export async function beginningOf(
   };
   const requests = realRequestsIn(options, before);
   for (const entries of candidates(before, requests, {record, finding, untilUs})) {
-    if (now() >= endMs) break;
+    if (budget.isSpent) break;
     const endUs = entries.at(-1)?.atUs ?? 0;
     const candidate = {entries: [...entries, ...probes.map((probe) => ({...probe, atUs: endUs}))], endUs};
     if (await fails(candidate)) return candidate;

@@ -1,14 +1,16 @@
 // A recorded case shrinks to a small file that fails in the same way.
+
 import {fileURLToPath} from 'node:url';
 import {describe, expect, test} from 'vitest';
 import {runCaseFile} from '../../library/file/run-file.ts';
 import type {JournalEntry} from '../../library/journal/inputs.ts';
 import {readCasePlan} from '../../library/journal/record.ts';
 import {replayCase} from '../../library/journal/replay.ts';
+import {UNLIMITED} from '../repeat/budget.ts';
 import {keepEntries} from './shrink-journal.ts';
 import {smallCaseOf} from './small-case.ts';
 
-const LIMITS = {triesMax: 400, msMax: 100_000, now: () => 0};
+const LIMITS = {triesMax: 400, budget: UNLIMITED};
 const caseFile = (name: string) => fileURLToPath(new URL(`../../scenarios/cases/${name}.case.ts`, import.meta.url));
 const record = (name: string, release: string) =>
   runCaseFile(caseFile(name), {seed: undefined, release, overrides: undefined});

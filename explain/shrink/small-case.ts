@@ -10,13 +10,14 @@ import type {RunRecord} from '../../history/run-record.ts';
 import type {CaseOptions} from '../../library/api/case.ts';
 import {loadData} from '../../library/file/load-case.ts';
 import type {JudgedJournal} from '../../library/journal/judge-journal.ts';
-import {ANY_EVENT, judgeJournal, ownersIn, RecordedAnswers} from '../../library/journal/judge-journal.ts';
+import {ANY_EVENT, ownersIn, RecordedAnswers} from '../../library/journal/judge-journal.ts';
 import type {CasePlan} from '../../library/journal/record.ts';
 import {readCasePlan, recordOf, worldOf} from '../../library/journal/record.ts';
 import {outcomeOf} from '../../library/run/outcome.ts';
 import {type CaseRun, runCase} from '../../library/run/simulate.ts';
+import {runJournal} from '../repeat/experiments.ts';
 import {asCaseFile} from './as-case.ts';
-import type {ShrinkLimits, ShrunkJournal} from './shrink-journal.ts';
+import type {CaseShrinkLimits, ShrunkJournal} from './shrink-journal.ts';
 import {shrinkJournal} from './shrink-journal.ts';
 import {beginningOf} from './shrink-served.ts';
 
@@ -38,21 +39,27 @@ export type SmallFile =
   | {readonly text: string; readonly isVerified: boolean; readonly why?: never}
   | {readonly why: string; readonly text?: never; readonly isVerified?: false};
 
+/** Of the budget for a served run. The rest is for removing inputs. */
+const BEGINNING_SHARE = 0.5;
+
 /** Shrinks the record of a case and writes the rest down. Throws InputError for a record that cannot be shrunk. */
-export async function smallCaseOf(record: RunRecord, place: string, limits: ShrinkLimits): Promise<SmallCase> {
+export async function smallCaseOf(record: RunRecord, place: string, limits: CaseShrinkLimits): Promise<SmallCase> {
   const {seed, statistics} = record;
   const plan = readCasePlan(record.plan, place);
   if (plan.eventCount === 0)
     throw new InputError(`${place}: a run on real binaries cannot be shrunk: run the case in the simulation`);
   const defects = defectsOf(record);
   const world = worldOf(record, plan);
-  const endMs = limits.now() + limits.msMax;
   const first = record.findings.find(({kind}) => kind === 'violation');
   const recorded =
     plan.served === undefined || first === undefined
       ? {entries: plan.journal, endUs: statistics.simulatedUs}
-      : await beginningOf(world, {record, journal: plan.journal, finding: first}, limits);
-  const shrunk = await shrinkJournal(world, recorded, {...limits, msMax: endMs - limits.now()});
+      : await beginningOf(
+          world,
+          {record, journal: plan.journal, finding: first},
+          limits.budget.shareOfRest(BEGINNING_SHARE),
+        );
+  const shrunk = await shrinkJournal(world, recorded, limits);
   const {finding, entries, tries, isEarly} = shrunk;
   const inputCounts = [plan.journal.length, entries.length] as const;
   const file = await fileOf(shrunk, {plan, seed, place, defects});
@@ -92,11 +99,7 @@ export async function runInputsAgain(
   const options = {...worldOf({...record, seed}, plan), fixes};
   const answers = new RecordedAnswers({owners: ownersIn(entries, record.calls ?? [])});
   try {
-    const judged = await judgeJournal(
-      options,
-      {entries, endUs: record.statistics.simulatedUs, awaitsIds: true},
-      answers,
-    );
+    const judged = await runJournal(options, {entries, endUs: record.statistics.simulatedUs, awaitsIds: true}, answers);
     onActs?.(judged.port.sim.trace.acts());
     return journalRecord({...record, seed}, plan, judged, record.accept === undefined ? {} : {accept: record.accept});
   } catch (error) {

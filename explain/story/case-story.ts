@@ -8,8 +8,9 @@ import {replayCase} from '../../library/journal/replay.ts';
 import {operatorSteps} from '../../reports/operator-steps.ts';
 import type {Cause, RunSize, Story} from '../../reports/story.ts';
 import {mainFinding} from '../cause/failure.ts';
-import type {RecordedCause} from '../cause/known-cause.ts';
-import {MANY_OPERATIONS} from '../shrink/shrink-plan.ts';
+import type {Verdict} from '../cause/proof.ts';
+import {variantsOf} from '../cause/variants.ts';
+import {isStillLarge} from '../shrink/shrink-plan.ts';
 import {causeOf} from './cause-of.ts';
 import {storyOf} from './tell.ts';
 
@@ -19,7 +20,7 @@ export interface CaseToExplain {
   /** A smaller run that fails in the same way, or the original one if there is none. */
   readonly small: RunRecord;
   /** Undefined: no cause was searched. */
-  readonly known: RecordedCause | undefined;
+  readonly known: Verdict | undefined;
   /** The file of the case, if it is missing: then no cause was searched. */
   readonly missingFile?: string | undefined;
   /** None of its steps can be removed. */
@@ -39,25 +40,18 @@ export function caseStory(given: CaseToExplain): Story | undefined {
   const {original, small, known, missingFile, isMinimal, trials, command, place} = given;
   const finding = mainFinding(small);
   if (finding === undefined) return undefined;
-  const {plant} = small;
   const steps = new StepRecording();
   replayCase(small, place, {steps});
   const unknown: Cause = {kind: 'undecided', certainty: 'unknown', missingFile};
-  const failure =
-    plant === undefined ? known?.failure : ({plant, cure: {kind: 'no-defect'}, certainty: 'proven'} as const);
-  const cause =
-    failure === undefined
-      ? missingFile === undefined && !isServedPlan(original.plan)
-        ? NEW
-        : unknown
-      : causeOf(failure);
+  const unsearched = missingFile === undefined && !isServedPlan(original.plan) ? NEW : unknown;
+  const cause = known === undefined ? unsearched : causeOf(known.diagnosis);
   // Cases restore a snapshot to get data of an older release, which is no condition of the failure.
   const isRestored = operatorSteps(small).some(({step}) => step.kind === 'restore');
   return storyOf(
     {record: small, steps, finding},
     {
       cause,
-      variants: known?.variants ?? [],
+      variants: known === undefined ? [] : variantsOf(known),
       harmsClients: true,
       originalRun: original,
       // The flags of a case are a part of it, and no run was made without them.
@@ -72,7 +66,7 @@ export function caseStory(given: CaseToExplain): Story | undefined {
         ...sizeOf(small),
         trials,
         cpuSeconds: 0,
-        isUnfinished: trials > 0 && !isMinimal && small.statistics.operationCount > MANY_OPERATIONS,
+        isUnfinished: trials > 0 && !isMinimal && isStillLarge(sizeOf(small), sizeOf(original)),
       },
     },
   );

@@ -10,6 +10,7 @@ import {Applier} from '../../server-core/server/applier.ts';
 import {failedRunIn} from '../cause/failure.ts';
 import type {Explanation} from '../explain.ts';
 import {explainRun} from '../explain.ts';
+import {UNLIMITED} from '../repeat/budget.ts';
 
 const WRITES = {
   clientCount: 1,
@@ -68,7 +69,7 @@ export const STALLED_LEADER = {
 /** Explains the first seed that fails. Work is not limited, so `trialsMax` decides how long it takes. */
 export async function explainPlan(fields: object, trialsMax: number, plant?: string): Promise<Explanation> {
   const plan = parsePlan({planVersion: 1, ...fields}, 'test');
-  const limits = {trialsMax, cpuSecondsMax: 1_000, cpuSeconds: () => 0};
+  const limits = {trialsMax, budget: UNLIMITED};
   for (let seed = 1; seed <= 30; seed++) {
     const run = failedRunIn(runPlan(plan, {seed, plant}).record, plan);
     const explanation = run && (await explainRun(run, {command: 'etcdsim run …', limits}));

@@ -1,6 +1,8 @@
 // The end of a case: progress is demanded of what runs, never of what the case has stopped, and no failure of the simulator is lost.
+
 import {describe, expect, test} from 'vitest';
 import {assert} from '../../base/assert.ts';
+import {UNLIMITED} from '../../explain/repeat/budget.ts';
 import {shrinkJournal} from '../../explain/shrink/shrink-journal.ts';
 import {loadData} from '../file/load-case.ts';
 import {outcomeOf} from './outcome.ts';
@@ -69,7 +71,7 @@ describe('a cluster that commits nothing more', () => {
 
   test('is found again from its journal', async () => {
     const {journal, virtualUs} = await run({members: 1, ...LOSES}, fill);
-    const limits = {triesMax: 3, msMax: 1, now: () => 0};
+    const limits = {triesMax: 3, budget: UNLIMITED};
     const {finding} = await shrinkJournal({seed: 1, ...LOSES}, {entries: journal, endUs: virtualUs}, limits);
     expect(finding.rule).toBe('member-without-progress');
   });
@@ -191,7 +193,7 @@ describe('a failed assertion of the simulator', () => {
     const onTry = () => {
       isTry = true;
     };
-    const limits = {triesMax: 3, msMax: 1, now: () => 0, onTry};
+    const limits = {triesMax: 3, budget: UNLIMITED, onTry};
     await expect(shrinkJournal(options, {entries: journal, endUs: virtualUs}, limits)).rejects.toThrow(
       'a mistake of ours',
     );

@@ -49,9 +49,7 @@ function outcomeText(report: CampaignReport): string {
     case 'passed':
       return passedText(report, causeCount);
     case 'failed':
-      return causeCount === 0
-        ? `${grouped(totalOf(report, 'violationCount'))} of ${runs}`
-        : `${counted(causeCount, 'cause')} in ${runs}`;
+      return failedText(report, runs);
     case 'not-enough':
       return shortageText(report);
     case 'interrupted':
@@ -64,6 +62,16 @@ function outcomeText(report: CampaignReport): string {
         ? `deliberate defect not found in ${counted(selfCheck.runCount, 'run')}: do not trust this result`
         : `${grouped(totalOf(report, 'errorCount'))} of ${runs} ended with an error of etcdsim`;
   }
+}
+
+function failedText(report: CampaignReport, runs: string): string {
+  const active = report.causes.filter(isActive);
+  const waiting = active.filter(({hasNoCauseYet}) => hasNoCauseYet === true);
+  const causeCount = active.length - waiting.length;
+  if (causeCount === 0) return `${grouped(totalOf(report, 'violationCount'))} of ${runs}`;
+  const waitingRuns = waiting.reduce((sum, cause) => sum + runCountOf(cause), 0);
+  const rest = waitingRuns === 0 ? '' : `, and ${counted(waitingRuns, 'failed run')} without a cause yet`;
+  return `${counted(causeCount, 'cause')} in ${runs}${rest}`;
 }
 
 function passedText(report: CampaignReport, causeCount: number): string {

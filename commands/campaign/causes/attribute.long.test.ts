@@ -3,7 +3,6 @@ import {expect, test} from 'vitest';
 import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {LAGGING_FOLLOWERS, LOST_WRITE, runStored, runUntil} from '../../../scenarios/testing/plans.ts';
-import {bug} from '../testing/fake-shards.ts';
 import {attribute, causeToAccept} from './attribute.ts';
 
 test('a run is accepted for its own bug, and not for another one of its release', async () => {
@@ -15,7 +14,7 @@ test('a run is accepted for its own bug, and not for another one of its release'
 test('a new defect with the symptom of an accepted bug does not get its number', async () => {
   const plan = {...LAGGING_FOLLOWERS, cluster: {memberCount: 3, release: '3.4.20'}, safetyUs: 1_000_000};
   const record = runStored(plan, {seed: 1, plant: 'stale-read'});
-  const given = {likely: [{...bug('14370'), plant: 'stale-read'}], accepted: ['14370'], hasTime: () => true};
+  const given = {changes: [], accepted: ['14370']};
   const {diagnosis} = await attribute(record, 'the run', given);
   expect([record.verdict, diagnosis.cure]).toEqual(['violation', {kind: 'no-defect'}]);
 });

@@ -5,7 +5,7 @@ import {join, relative, sep} from 'node:path';
 import {must} from '../../../base/assert.ts';
 import {namesIn, readText, writeText} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
-import type {Diagnosis} from '../../../explain/cause/failure.ts';
+import type {Cure} from '../../../explain/cause/failure.ts';
 import {mainFinding} from '../../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../../../explain/save-explanation.ts';
 import type {Identity} from '../../../history/findings/same-failure.ts';
@@ -52,11 +52,12 @@ export interface CausesOptions {
 
 /** Runs with one finding that wait for their experiment. Further ones are counted, and get none. */
 const WAITING_MAX = 1_000;
-const ATTRIBUTE_SECONDS_MAX = 60;
 export const REPLAYS_FOLDER = 'replays';
 const SEEDS_FILE = 'seeds.txt';
 
 export class CampaignCauses {
+  /** Set if the work for causes was ended from outside. */
+  endedBy: Found['endedBy'];
   private readonly options: CausesOptions;
   private readonly causes = new Map<string, Group>();
   private readonly waiting = new Map<string, Group>();
@@ -70,6 +71,8 @@ export class CampaignCauses {
   constructor(options: CausesOptions) {
     this.options = options;
     const saved = (options.saved ?? []).flatMap((one) => one ?? []);
+    // A continued campaign resumes the work that was ended; a merge cannot.
+    if (options.local === undefined) this.endedBy = saved.find(({endedBy}) => endedBy)?.endedBy;
     const groups = saved.flatMap(({causes}) => causes).sort((a, b) => rankOf(b) - rankOf(a));
     for (const group of groups)
       if (!this.causes.has(group.name)) this.causes.set(group.name, {...group, counts: [], runs: []});
@@ -97,7 +100,8 @@ export class CampaignCauses {
       const past = pastOf([name], nights);
       return past !== undefined && past.resolvedOn === undefined;
     };
-    return [...this.causes.values()].filter((one) => this.counts(one) && !(failOn === 'new' && isOpen(one))).length;
+    return [...this.causes.values()].filter((one) => this.hasUnacceptedRun(one) && !(failOn === 'new' && isOpen(one)))
+      .length;
   }
 
   get found(): Found {
@@ -107,6 +111,7 @@ export class CampaignCauses {
       waiting: filled(this.waiting),
       replays: [...this.replays.values()],
       decided: [...this.decided].map(([key, decision]) => [key, ...decision]),
+      endedBy: this.endedBy,
     };
   }
 
@@ -123,14 +128,17 @@ export class CampaignCauses {
   }
 
   /**
-   * The next task for a thread (cause-worker.ts); undefined: none now, but an answer or a run can bring one. Replays come first, then the experiments that
-   * name causes, then explanations. `explains` false: none of these, which take half a minute each. `isEarly`: they come before the experiments with
-   * further runs of a finding that has a cause, of which there can be thousands.
+   * The next task for a thread (cause-worker.ts); undefined: none now, but an answer or a run can bring one. Replays
+   * come first, then the experiments that name causes, then explanations, unless `explains` is false.
+   * An explanation takes the shortest run of its cause, so it waits until every run has its cause: then the choice
+   * depends on no timing. With `isEarly` it does not wait, because a time limit could end the campaign first.
    */
   take(secondsLeft: number, {explains = true, isEarly = false} = {}): CauseTask | undefined {
     const replay = this.toReplay.shift();
-    const explanation = () => (explains ? this.nextExplanation(secondsLeft) : undefined);
-    const next = () => this.nextAttribution(secondsLeft, isEarly) ?? explanation() ?? this.nextAttribution(secondsLeft);
+    const isSorting = [...this.running.keys()].some(({kind}) => kind !== 'explain');
+    const mayExplain = explains && secondsLeft >= EXPLAIN_SECONDS_MIN && (isEarly || !isSorting);
+    const explanation = () => (mayExplain ? this.nextExplanation() : undefined);
+    const next = () => this.nextAttribution(isEarly) ?? explanation() ?? this.nextAttribution(false);
     const [task, run] = replay === undefined ? (next() ?? []) : [replay];
     if (task !== undefined) this.running.set(task, run);
     return task;
@@ -189,8 +197,7 @@ export class CampaignCauses {
     return relative(this.options.out, path).replaceAll(sep, '/');
   }
 
-  /** Has it a run that is not accepted? */
-  private counts({name, counts}: Group): boolean {
+  private hasUnacceptedRun({name, counts}: Group): boolean {
     const isListed = this.options.spec.plant === undefined && this.options.accepted.hasCause(name);
     return counts.some(({like}) => !like.isAccepted && (!isListed || like.hasOther === true));
   }
@@ -250,66 +257,55 @@ export class CampaignCauses {
     return {scenario: run.scenario, record: run.record && join(out, run.record), job};
   }
 
-  private nextAttribution(secondsLeft: number, isOnlyFirst = false): [CauseTask, KeptRun] | undefined {
+  /** `isOnlyNew`: only runs with a finding that no cause has yet. They come first anyway: they may have a new cause. */
+  private nextAttribution(isOnlyNew: boolean): [CauseTask, KeptRun] | undefined {
+    const hasCause = ({name}: Group) => [...this.causes.values()].some((one) => findingNamesOf(one).includes(name));
     const busy = [...this.running].flatMap(([{kind}, run]) => (kind === 'attribute' && run ? [run.findingName] : []));
-    const isNamed = ({name}: Group) => [...this.causes.values()].some((one) => findingNamesOf(one).includes(name));
-    const accepted = this.options.accepted.fixes;
-    // A finding that no cause has yet is the most likely to have a new one. Its other runs wait for that answer, which makes theirs cheap.
-    const groups = [...this.waiting.values()].filter(({runs}) => runs.length > 0);
-    const named = groups.filter(isNamed);
-    for (const group of [
-      ...groups.filter((one) => !named.includes(one) && !busy.includes(one.name)),
-      ...(isOnlyFirst ? [] : named),
-    ]) {
-      for (const run of group.runs) {
-        const source = this.tried.has(run) ? undefined : this.sourceOf(run);
-        if (source === undefined) continue;
-        this.tried.add(run);
-        const own = this.causes.get(group.name)?.diagnosis;
-        const otherwise = own?.isUndecided === true ? undefined : own;
-        const seconds = Math.min(secondsLeft, ATTRIBUTE_SECONDS_MAX);
-        return [{kind: 'attribute', run: source, seconds, likely: this.likelyFor(run), otherwise, accepted}, run];
-      }
+    const groups = [...this.waiting.values()];
+    const fresh = groups.filter((group) => !hasCause(group) && !busy.includes(group.name));
+    for (const run of [...fresh, ...(isOnlyNew ? [] : groups)].flatMap(({runs}) => runs)) {
+      const source = this.tried.has(run) ? undefined : this.sourceOf(run);
+      if (source === undefined) continue;
+      this.tried.add(run);
+      const accepted = this.options.accepted.fixes;
+      return [{kind: 'attribute', run: source, changes: this.changesFor(run), accepted}, run];
     }
     return undefined;
   }
 
-  /** The causes of tonight and of earlier nights that have had the symptom of this run. */
-  private likelyFor(run: KeptRun): Diagnosis[] {
-    const symptom = symptomOf(run.finding);
-    const tonight = [...this.causes.values()].flatMap((one) =>
-      symptomsOf(one).includes(symptom) ? (one.diagnosis ?? []) : [],
-    );
-    const earlier = this.options.state.causes.flatMap(({cure, symptoms}): Diagnosis[] =>
-      symptoms.includes(symptom) && fixesOf({cure}).every(isFixable) ? [{cure, certainty: 'possible'}] : [],
-    );
-    const named = [...tonight, ...earlier].filter((one) => nameOfCure(one) !== undefined);
-    return named.filter((one, at) => named.findIndex((other) => nameOfCure(other) === nameOfCure(one)) === at);
+  /** The changes of later releases that have fixed the symptom of this run, in this campaign or an earlier one. */
+  private changesFor(run: KeptRun): Cure[] {
+    const own = [...this.causes.values()].map((one) => ({cure: one.diagnosis?.cure, symptoms: symptomsOf(one)}));
+    const changes = new Map<string, Cure>();
+    // The state can be from a version that knew other changes.
+    const earlier = this.options.state.causes.filter((one) => fixesOf({cure: one.cure}).every(isFixable));
+    for (const {cure, symptoms} of [...own, ...earlier]) {
+      if (cure?.kind !== 'later-release' || cure.change === undefined) continue;
+      if (symptoms.includes(symptomOf(run.finding))) changes.set(cure.change, cure);
+    }
+    return [...changes.values()];
   }
 
-  private nextExplanation(secondsLeft: number): [CauseTask, KeptRun] | undefined {
-    if (secondsLeft < EXPLAIN_SECONDS_MIN) return undefined;
+  private nextExplanation(): [CauseTask, KeptRun] | undefined {
     const {out, program, state} = this.options;
     const isEarlier = ({name}: Group) => Number(state.causes.some((one) => one.name === name));
     for (const group of [...this.causes.values()].sort((a, b) => isEarlier(a) - isEarlier(b))) {
       if (group.explanation !== undefined || group.diagnosis === undefined || this.tried.has(group)) continue;
-      if (!this.counts(group)) continue;
+      if (!this.hasUnacceptedRun(group)) continue;
       const run = group.runs.find((one) => this.sourceOf(one) !== undefined);
       const source = run && this.sourceOf(run);
       if (run === undefined || source === undefined) continue;
       this.tried.add(group);
-      // The rest is for the pages.
-      const seconds = secondsLeft * 0.7;
       const names = {name: group.name, findingName: run.findingName};
-      return [{kind: 'explain', run: source, seconds, out, program, ...names}, run];
+      return [{kind: 'explain', run: source, out, program, ...names}, run];
     }
     return undefined;
   }
 
   private finishExplanation(asked: Group, run: KeptRun, {diagnosis, folder, story, lines, small}: Explained): void {
     let group = asked;
-    // An explanation confirms its cause with many seeds, so it decides over the first experiment, unless its time ran out.
-    const isBetter = diagnosis !== undefined && diagnosis.isUndecided !== true;
+    // An explanation confirms its cause with many seeds, so it decides over the first experiment, unless it is undecided.
+    const isBetter = diagnosis.isUndecided !== true;
     if (isBetter && (nameOfCure(diagnosis) ?? run.findingName) !== asked.name) {
       removeFrom(asked, run);
       asked.small = undefined;

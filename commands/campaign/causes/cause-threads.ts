@@ -1,5 +1,6 @@
 // commands/campaign/causes/cause-threads.ts: runs the tasks of a campaign's causes in threads, so that the time limit and signals can end them at any moment.
 
+import {EXPLAIN_SECONDS_MIN} from '../../../explain/save-explanation.ts';
 import {NoAnswer, Pool, workerNamed} from '../../../base/host/pool.ts';
 import {InputError} from '../../../base/input-error.ts';
 import type {Stopper} from '../stopper.ts';
@@ -9,7 +10,7 @@ import {startsRealMembers} from './tasks.ts';
 
 export interface CauseThreadsOptions {
   readonly threadCount: number;
-  readonly stopper: Pick<Stopper, 'secondsLeft' | 'isOver' | 'over'>;
+  readonly stopper: Pick<Stopper, 'secondsLeft' | 'isOver' | 'over' | 'isInterrupted'>;
   /** No more explanations than this are started. */
   readonly explanationsMax?: number;
   readonly warn: (line: string) => void;
@@ -53,8 +54,9 @@ export class CauseThreads {
     const {threadCount, stopper, onStart, explanationsMax = Number.POSITIVE_INFINITY} = this.options;
     while (this.running.size < threadCount && !stopper.isOver) {
       const {secondsLeft} = stopper;
-      // Neither kind of task may take all the time of the other.
-      const isEarly = this.explainedSeconds < secondsLeft && this.explainingCount < threadCount / 2;
+      // Under a time limit, neither kind of task may take all the time of the other.
+      const hasShare = this.explainedSeconds < secondsLeft && this.explainingCount < threadCount / 2;
+      const isEarly = hasShare && Number.isFinite(secondsLeft);
       const explains = this.explainingCount < explainingMax && this.startedExplanationCount < explanationsMax;
       const task = this.causes.take(secondsLeft, {explains, isEarly});
       if (task === undefined) return;
@@ -86,6 +88,9 @@ export class CauseThreads {
 
   /** Ends the threads immediately. */
   async close(): Promise<void> {
+    const {isInterrupted, secondsLeft} = this.options.stopper;
+    if (isInterrupted) this.causes.endedBy = 'signal';
+    else if (secondsLeft < EXPLAIN_SECONDS_MIN) this.causes.endedBy = 'time';
     await Promise.all(Object.values(this.pools).map((pool) => pool.close()));
     await Promise.all(this.running);
   }

@@ -14,7 +14,7 @@ import {versionOf} from '../../../server-core/release/release.ts';
 import {RELEASED} from '../../../server-core/release/released.ts';
 import type {Entry} from './entries.ts';
 import {groupsOf} from './entries.ts';
-import type {KeptRun} from './found.ts';
+import type {Found, KeptRun} from './found.ts';
 import {runCountOf} from './found.ts';
 import {KEPT_MAX, shortestFirst} from './groups.ts';
 
@@ -92,7 +92,8 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
     status === 'new' &&
       past?.resolvedOn !== undefined &&
       `It is back: it was resolved on ${dayText(past.resolvedOn, date)}`,
-    likes.some(({replayOf}) => replayOf !== undefined) && 'The small case of an earlier night fails',
+    likes.some(({replayOf}) => replayOf !== undefined) &&
+      `The ${entry.earlier?.small?.isSmall === false ? 'failed run' : 'small case'} of an earlier night fails`,
     unsure > 0 && `No experiment has confirmed ${counted(unsure, 'run that looks', 'runs that look')} like it`,
     others > 0 && `Another failure remains with the fix in ${counted(others, 'run')}`,
   ]
@@ -100,9 +101,17 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
     .join('. ');
 }
 
+/** Says so if the time limit or a signal is why the entry has no explanation. */
+function earlyEndOf(entry: Entry, {endedBy}: Found): string {
+  const isWanted = entry.status === 'new' || entry.status === 'open';
+  if (endedBy === undefined || !isWanted || explanationOf(entry) !== undefined) return '';
+  const search = entry.own === undefined ? 'the search for its cause' : 'the search for a smaller run and a proof';
+  return `${endedBy === 'time' ? 'The time limit' : 'A signal'} ended ${search}`;
+}
+
 export function reportedCause(
   entry: Entry,
-  {out, program}: Place,
+  {out, program, found}: Place & {readonly found: Found},
   {date, isReal}: {readonly date: string; readonly isReal: boolean},
 ): ReportedCause {
   const {name, status, past, accepted, inDoubt} = entry;
@@ -124,7 +133,9 @@ export function reportedCause(
     status,
     title: facts.title,
     check: facts.check,
-    detail: detailOf(entry, facts, date) || undefined,
+    detail:
+      [detailOf(entry, facts, date), isReal ? '' : earlyEndOf(entry, found)].filter(Boolean).join('. ') || undefined,
+    hasNoCauseYet: status === 'new' && entry.own === undefined && facts.cure === undefined,
     knownBug: knownBugOf(facts.cure, facts.releases),
     certainty: facts.certainty,
     isExplained: explanation !== undefined || status === 'resolved',

@@ -48,14 +48,17 @@ export function entriesOf(evidence: Evidence): Entry[] {
     ...settled.map((one) => ({name: one.name, findingNames: findingNamesOf(one), symptoms: symptomsOf(one)})),
     ...open,
   ];
-  for (const group of [...found.causes.filter((one) => !settled.includes(one)), ...found.waiting]) {
+  const unsettled = [...found.causes.filter((one) => !settled.includes(one)), ...found.waiting];
+  for (const group of unsettled.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const symptoms = symptomsOf(group);
-    const {name} =
+    const known =
       looks.find((one) => one.name === group.name) ??
       looks.find((one) => group.counts.every(({like}) => like.replayOf === one.name)) ??
       looks.find(({findingNames}) => findingNames.includes(group.name)) ??
-      looks.find((one) => one.symptoms.some((symptom) => symptoms.includes(symptom))) ??
-      group;
+      looks.find((one) => one.symptoms.some((symptom) => symptoms.includes(symptom)));
+    // Nothing shows that two findings with one symptom have different causes, so the next such group joins this one.
+    if (known === undefined) looks.push({name: group.name, findingNames: [], symptoms});
+    const {name} = known ?? group;
     const parts = byName.get(name) ?? {resembling: []};
     byName.set(name, parts);
     parts.resembling.push(group);

@@ -1,24 +1,24 @@
 // commands/campaign/causes/tasks.ts: the work for causes that threads do. Tasks and answers are plain data, so a thread can be ended at any time.
+
 import {existsSync} from 'node:fs';
 import {dirname, join} from 'node:path';
-import {threadCpuSeconds} from '../../../base/host/cpu-time.ts';
 import {readText} from '../../../base/host/files.ts';
 import type {UserOutput} from '../../../base/host/user-output.ts';
 import {InputError} from '../../../base/input-error.ts';
 import type {Diagnosis} from '../../../explain/cause/failure.ts';
-import {failedRunIn} from '../../../explain/cause/failure.ts';
+import type {FolderChoice} from '../../../explain/repeat/run-folder.ts';
 import {runFolder} from '../../../explain/repeat/run-folder.ts';
-import {CAUSES_FOLDER, EXPLAIN_SECONDS_MAX, explainAndSave, explainRecord} from '../../../explain/save-explanation.ts';
+import {CAUSES_FOLDER, explainRecord} from '../../../explain/save-explanation.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
 import type {Story} from '../../../reports/story.ts';
-import {parseRecordedPlan} from '../../../scenarios/plan.ts';
+import {isReduced} from '../../../reports/story.ts';
 import type {Job} from '../runs/job.ts';
 import {runJob} from '../runs/job.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayEarlier, smallCaseOf} from '../state/replay.ts';
-import type {Attribution, Experiment} from './attribute.ts';
+import type {Attribution, KnownCauses} from './attribute.ts';
 import {attribute} from './attribute.ts';
 import type {SmallCase} from './found.ts';
 import {nameOfCure} from './names.ts';
@@ -31,16 +31,14 @@ export interface RunSource {
   readonly job: Job | undefined;
 }
 
-interface AboutRun {
+interface AttributeTask extends KnownCauses {
+  readonly kind: 'attribute';
   readonly run: RunSource;
-  /** Real time after which no further experiment begins. */
-  readonly seconds: number;
 }
 
-type AttributeTask = AboutRun & Omit<Experiment, 'hasTime'> & {readonly kind: 'attribute'};
-
-interface ExplainTask extends AboutRun {
+interface ExplainTask {
   readonly kind: 'explain';
+  readonly run: RunSource;
   readonly out: string;
   readonly program: string;
   /** Of the cause; and of the finding, in case the explanation finds no bug. */
@@ -51,8 +49,7 @@ interface ExplainTask extends AboutRun {
 export type CauseTask = ReplayTask | AttributeTask | ExplainTask;
 
 export interface Explained {
-  /** Undefined: it stays what it was. */
-  readonly diagnosis: Diagnosis | undefined;
+  readonly diagnosis: Diagnosis;
   readonly folder: string;
   readonly story: Pick<Story, 'title' | 'small'>;
   readonly lines: readonly string[];
@@ -72,12 +69,10 @@ export const startsRealMembers = (task: CauseTask): boolean => task.kind === 're
 export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
   try {
     if (task.kind === 'replay') return {kind: 'replay', ...(await replayEarlier(task))};
-    const untilMs = performance.now() + task.seconds * 1000;
     const record = await recordOf(task.run);
     if (record?.verdict !== 'violation') return {kind: 'none', why: 'it has no record'};
     if (task.kind === 'explain') return await explain(record, task);
-    const hasTime = () => performance.now() < untilMs;
-    return {kind: 'attribute', ...(await attribute(record, placeOf(task.run), {...task, hasTime}))};
+    return {kind: 'attribute', ...(await attribute(record, placeOf(task.run), task))};
   } catch (error) {
     if (error instanceof InputError) return {kind: 'none', why: error.message};
     throw error;
@@ -96,34 +91,23 @@ async function recordOf(run: RunSource): Promise<RunRecord | undefined> {
 }
 
 async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswer> {
-  const {out, program, name, findingName, run, seconds} = task;
+  const {out, program, name, findingName, run} = task;
   let why = 'it does not fail a second time';
   const output: UserOutput = {program, progress: {show: () => {}, clear: () => {}}, warn: (line) => (why = line)};
-  const whole = smallCaseOf(record, run.scenario);
-  if (isCasePlan(record.plan)) {
-    const folder = join(out, CAUSES_FOLDER, name);
-    const told = await explainRecord(record, placeOf(run), folder, output);
-    if (told === undefined || !existsSync(join(folder, 'index.html'))) return {kind: 'none', why};
-    const {title, small} = told.story;
-    return {kind: 'explain', diagnosis: undefined, folder, story: {title, small}, lines: told.lines, small: whole};
-  }
-  const failed = failedRunIn(record, parseRecordedPlan(record.plan, placeOf(run)));
-  const folderFor = ({failure}: {readonly failure: Diagnosis}) => ({
+  const folderFor = (failure: Diagnosis): FolderChoice => ({
     wanted: join(out, CAUSES_FOLDER, failure.isUndecided === true ? name : (nameOfCure(failure) ?? findingName)),
     // A second explanation of one cause must not look like another cause.
     otherwise: runFolder(out, record),
   });
-  const budget = Math.min(EXPLAIN_SECONDS_MAX, seconds);
-  const [cpuBefore, startedMs] = [threadCpuSeconds(), performance.now()];
-  // On a busy machine it takes longer and says the same, unless the campaign has no time for that.
-  const clock = () =>
-    Math.max(threadCpuSeconds() - cpuBefore, (budget * (performance.now() - startedMs)) / 1000 / seconds);
-  const told = failed && (await explainAndSave(failed, folderFor, output, budget, clock));
+  const told = await explainRecord(record, placeOf(run), folderFor, output);
   if (told?.page === undefined) return {kind: 'none', why};
   const folder = dirname(told.page);
+  const story = {title: told.story.title, small: told.story.small};
+  const answer = {kind: 'explain', diagnosis: told.failure, folder, story, lines: told.lines} as const;
+  const whole = smallCaseOf(record, run.scenario);
+  // A later campaign runs a case from its file.
+  if (isCasePlan(record.plan)) return {...answer, small: whole};
   const path = join(folder, 'small.json');
   const {plan, seed, symptom} = smallCaseOf(decodeRunRecord(readText(path), path), run.scenario);
-  const story = {title: told.story.title, small: told.story.small};
-  const small = {...whole, plan, seed, symptom, isSmall: true};
-  return {kind: 'explain', diagnosis: told.failure, folder, story, lines: told.lines, small};
+  return {...answer, small: {...whole, plan, seed, symptom, isSmall: isReduced(told.story)}};
 }

@@ -1,9 +1,11 @@
 // Nights whose runs and experiments are made up: what they mean, and what the state keeps of them.
+
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {symptomOf} from '../../../history/findings/same-failure.ts';
+import {causeText, reasonText} from '../../../reports/campaign/words.ts';
 import {readState} from '../state/state.ts';
 import {attributeAll, bug, fakeFile, fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
 import {AcceptedFailures} from './accepted-failures.ts';
@@ -54,6 +56,7 @@ function night(stateFolder, day, {fails = [], diagnosis = bug('14370'), late = [
   if (diagnosis !== null) attributeAll(causes, diagnosis, hasOther);
   for (const line of lines.slice(fails.length)) one.add(line);
   for (const group of [...causes.found.causes, ...causes.found.waiting]) group.small = SMALL;
+  causes.endedBy = given.endedBy;
   causes.save();
   const file = fakeFile(spec, {startedAt: `2026-12-0${day}T02:00:00.000Z`, ...given.file});
   const report = one.report(file);
@@ -64,6 +67,20 @@ function night(stateFolder, day, {fails = [], diagnosis = bug('14370'), late = [
     says: [report.outcome, ...report.causes.map(({status, name}) => `${status} ${name}`)].join(', '),
   };
 }
+
+test('failures that the time limit leaves without a cause are no further causes, in the report or in the state', () => {
+  const state = newFolder();
+  const lost = (rule) => ({check: 'durability', rule, message: 'acknowledged write lost'});
+  const late = [lost('write-lost-by-member'), lost('write-lost-by-leader')];
+  const report = night(state, 1, {fails: [EXIT], late, endedBy: 'time'});
+  expect(report.says).toBe('failed, new 14370, new write-lost-by-leader');
+  expect(reasonText(report)).toMatch(/^1 cause in \d+ runs, and 2 failed runs without a cause yet/);
+  expect(report.causes.map((cause) => causeText(cause, report))).toEqual([
+    expect.stringContaining('The time limit ended the search for a smaller run and a proof.'),
+    expect.stringContaining('The time limit ended the search for its cause.'),
+  ]);
+  expect(readState(state).causes.map(({name}) => name)).toEqual(['14370', 'write-lost-by-leader']);
+});
 
 test('a cause is new, open, resolved, and new again; a night that runs twice counts once', () => {
   const state = newFolder();
@@ -107,7 +124,7 @@ test('an open bug hides no failure that an experiment has distinguished from it,
   const other = {...STALE, rule: 'revision-of-two-writes'};
   expect(night(state, 2, {late: [other]}).says).toBe('undecided, open 14370');
   expect(night(state, 3, {late: [STALE]}).says).toBe('passed, open 14370');
-  expect(night(state, 4, {late: [STALE, EXIT]}).says).toBe('failed, open 14370, new member-exited-bad-crc');
+  expect(night(state, 4, {late: [STALE, EXIT]}).says).toBe('failed, new member-exited-bad-crc, open 14370');
   expect(night(state, 5, {fails: [STALE], diagnosis: UNKNOWN}).says).toContain('failed, new stale-read');
 });
 
@@ -143,7 +160,7 @@ test('if an explanation finds the change of a later release, the other runs get 
   const told = {folder: join(out, 'causes/abc'), story: {title: 'Old data', small: {}}, lines: [], small: SMALL};
   one.causes.finish(one.causes.take(60), {kind: 'explain', diagnosis, ...told});
   const next = one.causes.take(60);
-  expect(next).toMatchObject({kind: 'attribute', likely: [diagnosis]});
+  expect(next).toMatchObject({kind: 'attribute', changes: [diagnosis.cure]});
   one.causes.finish(next, {kind: 'attribute', diagnosis, hasOther: false});
   expect(one.report(fakeFile(spec)).causes).toMatchObject([
     {

@@ -2,6 +2,7 @@
 
 import {bugLabel, counted, grouped, issueNumber} from '../../format.ts';
 import type {Cause, RunSize, Story} from '../../story.ts';
+import {isReduced} from '../../story.ts';
 import type {StoryLinks} from '../../story-page.ts';
 import {commandLine, h} from '../dom.ts';
 import {emphasized, textNodes} from './text.ts';
@@ -58,6 +59,8 @@ function sizeFact(original: RunSize, small: Story['small']): Fact {
     if (small.trials === 0 || original[part] === small[part]) return [[counted(small[part], noun)]];
     return [[`${counted(original[part], noun)} → `, strong(grouped(small[part]))]];
   });
-  const start = small.trials === 0 ? '' : `shrunk in ${counted(small.trials, 'run')}: `;
-  return [start, ...parts.flatMap((part, index) => (index === 0 ? part : [', ', ...part]))];
+  const outcome = isReduced({original, small}) ? 'shrunk' : 'not reduced';
+  const start = small.trials === 0 ? '' : `${outcome} in ${counted(small.trials, 'run')}: `;
+  const end = small.isUnfinished === true ? ['; a limit ended the search'] : [];
+  return [start, ...parts.flatMap((part, index) => (index === 0 ? part : [', ', ...part])), ...end];
 }

@@ -1,0 +1,120 @@
+// explain/cause/proof.ts: the one rule that says how certain a cause is.
+// - proven: at least six variations of the run fail, and none of the same ones without the cause; or the run without
+//   the cause is identical up to the failure, and then passes. A known bug must also have executed its buggy code.
+// - possible: the run passes without the cause, but a part of the proof is missing.
+// - unknown: no experiment has made the run pass.
+
+import type {Budget} from '../repeat/budget.ts';
+import type {Cure, Diagnosis} from './failure.ts';
+import type {Acted, Difference, Repeatable} from './repeatable.ts';
+import {without} from './repeatable.ts';
+
+/** That this many failures all disappear by chance happens in fewer than 1 of 100 cases. */
+export const FAILING_WANTED = 6;
+/** Cheap runs are sampled in steps of this size, which gives round figures. */
+const SAMPLE_STEP = 10;
+const SAMPLE_MAX = 160;
+/** If no other variation among so many fails, the largest sample will not be enough either. */
+const SAMPLE_OF_HOPELESS = 60;
+
+/** The first variations of the unchanged run. */
+export interface Sample {
+  readonly runs: number;
+  /** The variations that fail; the first is 0, the run itself. */
+  readonly failing: readonly number[];
+}
+
+/** The variations of a sample, repeated with one difference. */
+export interface Comparison extends Sample {
+  /** No run has any violation. */
+  readonly isClean: boolean;
+  /** etcdsim itself failed in some runs, which `runs` does not count. */
+  readonly hasBroken: boolean;
+}
+
+/** A diagnosis with the runs that it rests on. */
+export interface Verdict {
+  readonly diagnosis: Diagnosis;
+  readonly sample: Sample;
+  /** The sample without the cause; absent if there is no cause. */
+  readonly cured?: Comparison | undefined;
+}
+
+/** Runs variations until enough of them fail for a proof, or the budget is spent. */
+export async function sampleOf(run: Repeatable, budget: Budget): Promise<Sample> {
+  const failing = [0];
+  let runs = 1;
+  const wantsMore = (): boolean => {
+    if (run.isCheap && runs % SAMPLE_STEP !== 0) return true;
+    return failing.length < FAILING_WANTED && runs < (failing.length === 1 ? SAMPLE_OF_HOPELESS : SAMPLE_MAX);
+  };
+  for (; wantsMore() && !budget.isSpent; runs++) if ((await run.endingOf({}, runs)) === 'fails') failing.push(runs);
+  return {runs, failing};
+}
+
+/** A change explains something if it prevents three of four failures; less can be chance. */
+export const explains = (changed: Sample, sample: Sample): boolean =>
+  changed.failing.length <= Math.floor(sample.failing.length / 4);
+
+/** Repeats the sample with a difference. It stops early, with fewer runs, if too many fail or the budget is spent. */
+export async function compare(
+  run: Pick<Repeatable, 'endingOf'>,
+  difference: Difference,
+  sample: Sample,
+  budget: Budget,
+): Promise<Comparison> {
+  const result = {runs: 0, failing: [] as number[], isClean: true, hasBroken: false};
+  for (const variation of new Set([...sample.failing, ...Array(sample.runs).keys()])) {
+    if (budget.isSpent || !explains(result, sample)) break;
+    const ending = await run.endingOf(difference, variation);
+    if (ending === 'broken') result.hasBroken = true;
+    else result.runs++;
+    if (ending === 'fails') result.failing.push(variation);
+    result.isClean &&= ending === 'passes';
+  }
+  return result;
+}
+
+/**
+ * Decides how certain a suspected cause is. A known bug is dropped if it did not act in this run, or if the failure
+ * also occurs with all known bugs fixed.
+ */
+export async function prove(run: Repeatable, suspected: Diagnosis, sample: Sample, budget: Budget): Promise<Verdict> {
+  const {plant, cure} = suspected;
+  if (cure === undefined) return {diagnosis: suspected, sample};
+  const dropped: Verdict = {diagnosis: {plant, cure: undefined, certainty: 'unknown'}, sample};
+  const condition = cure.kind === 'fixes' ? run.conditionOf(cure.ids) : undefined;
+  if (condition?.kind === 'absent') return dropped;
+  const cured = await compare(run, without(cure), sample, budget);
+  let isExact = cure.kind === 'fixes' && cure.evidence === 'exact';
+  if (condition !== undefined && !isExact && !(condition.kind === 'occurred' && explains(cured, sample)))
+    for (const variation of cured.failing)
+      if ((await run.endingOf({fixes: run.bugs}, variation)) === 'fails') return dropped;
+  const byChance = doubtAboutChance(sample, cured);
+  // Comparing a run event by event costs two more runs, so it is only done if the variations are too few.
+  if (byChance !== undefined && !isExact && cured.runs > 0 && cured.failing.length === 0 && !cured.hasBroken)
+    isExact = (await run.isSameBefore?.(without(cure))) === true;
+  const doubt = (isExact ? undefined : byChance) ?? doubtAboutCode(cure, condition);
+  const diagnosis: Diagnosis = {
+    plant,
+    cure: cure.kind === 'fixes' && isExact ? {...cure, evidence: 'exact'} : cure,
+    certainty: doubt === undefined ? 'proven' : 'possible',
+    act: condition?.act ?? suspected.act,
+    doubt,
+  };
+  return {diagnosis, sample, cured};
+}
+
+function doubtAboutChance(sample: Sample, cured: Comparison): string | undefined {
+  if (cured.failing.length > 0) return 'some runs fail in this way with its fix too';
+  if (cured.hasBroken) return 'etcdsim itself failed in some runs with the fix';
+  if (cured.runs < sample.runs) return 'the search reached its limit of work before all seeds had run with the fix';
+  if (sample.failing.length >= FAILING_WANTED) return undefined;
+  return `it passes with the fix, but only ${sample.failing.length} of ${sample.runs} seeds fail without it`;
+}
+
+function doubtAboutCode(cure: Cure, condition: Acted | undefined): string | undefined {
+  if (cure.kind === 'later-release' && cure.change === undefined) return 'no single change of that release is enough';
+  if (condition?.kind !== 'no-place') return undefined;
+  return 'it passes with the fix, but the model cannot show that the bug itself occurred';
+}

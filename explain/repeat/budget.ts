@@ -1,0 +1,71 @@
+// explain/repeat/budget.ts: how much work a search may do. Work is counted in simulated events and never in time, so
+// a slow or busy machine makes the same runs and gives the same answer.
+
+import type {RunRecord} from '../../history/run-record.ts';
+
+/** About what one core simulates in a second. */
+export const EVENTS_PER_SECOND = 40_000;
+/** What it costs to set up and to judge a run, however short it is. */
+const EVENTS_OF_START = 300;
+/** Each member copies and checksums a value several times, so this many bytes cost as much as one event. */
+const BYTES_PER_EVENT = 1_000;
+
+/** The work of all experiments of this thread. A thread does one search at a time. */
+let eventCount = 0;
+
+/** Charges an experiment to every budget that is in use. */
+export function spend(events: number): void {
+  eventCount += events;
+}
+
+/** What a run costs, as a number of events. `bytes`: of its requests, times the members that store them. */
+export const costOfRun = (events: number, bytes: number): number =>
+  EVENTS_OF_START + events + Math.round(bytes / BYTES_PER_EVENT);
+
+/** What it costs to repeat a recorded run. */
+export function costOf({statistics, operations, members}: RunRecord): number {
+  const bytes = operations.reduce((sum, {request}) => sum + (request.kind === 'put' ? request.value.length : 0), 0);
+  return costOfRun(statistics.eventCount, bytes * members.length);
+}
+
+/** An amount of work, counted from its creation. A run that has begun is finished, so it can be exceeded by one run. */
+export class Budget {
+  private readonly events: number;
+  private readonly start: number;
+
+  constructor(events: number, start = eventCount) {
+    this.events = events;
+    this.start = start;
+  }
+
+  get used(): number {
+    return eventCount - this.start;
+  }
+
+  get isSpent(): boolean {
+    return this.used >= this.events;
+  }
+
+  /** A budget that is spent as soon as that share of this one is. What earlier phases have not used is left to it. */
+  until(share: number): Budget {
+    return new Budget(this.events * share, this.start);
+  }
+
+  /** That share of what is left now. */
+  shareOfRest(share: number): Budget {
+    return new Budget((this.events - this.used) * share);
+  }
+
+  /** Throws BudgetSpent, for a search that cannot stop half-way with a result. */
+  demand(): void {
+    if (this.isSpent) throw new BudgetSpent();
+  }
+}
+
+export class BudgetSpent extends Error {}
+
+/** Every search also has a limit on its number of runs, so it ends with this budget too. */
+export const UNLIMITED: Budget = new Budget(Number.POSITIVE_INFINITY);
+
+/** The work for the explanation of one failure, whichever command asks for it. */
+export const EXPLANATION_EVENTS: number = 30 * EVENTS_PER_SECOND;
