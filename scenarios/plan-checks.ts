@@ -11,7 +11,7 @@ import type {FlagOutcome, Flags} from '../server-core/server/qualify-flags.ts';
 import {isInScope, qualifyFlags, scopesOf} from '../server-core/server/qualify-flags.ts';
 import {auditProblems} from './audits.ts';
 import {impossibleSettings} from './feasibility.ts';
-import {checkHistory} from './operations/histories.ts';
+import {checkPast} from './operations/histories.ts';
 import {stepProblems} from './operations/step-problems.ts';
 import type {Plan} from './plan-schema.ts';
 import {initialNames, releasesOf} from './plan-schema.ts';
@@ -97,7 +97,7 @@ function historyProblems({history, cluster}: Pick<Plan, 'history' | 'cluster'>):
   if (history.startsWith(CAME_FROM)) {
     return [{at: 'history', message: `${history}, but the initial members run ${cluster.release}`}];
   }
-  return messagesOf('history', () => checkHistory(history, cluster.release, history));
+  return messagesOf('history', () => checkPast(history, cluster.release, history));
 }
 
 /**

@@ -1,4 +1,5 @@
 // cli/compat/real-plans.ts: the plans of `etcdsim real`. They have steps and no faults, because only steps happen at the same place in both worlds.
+
 import {InputError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
@@ -8,7 +9,8 @@ import type {RollingOptions} from '../../scenarios/operations/paths.ts';
 import {checkDowngradePath, checkUpgradePath, downgradeSteps, rollingSteps} from '../../scenarios/operations/paths.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {initialNames, PLAN_VERSION, parsePlan} from '../../scenarios/plan.ts';
-import {minorOf, releaseOf} from '../../server-core/release/release.ts';
+import {isSince, minorOf} from '../../server-core/release/release.ts';
+import {minorsBetween} from '../../server-core/release/released.ts';
 import {ERR_INVALID_DOWNGRADE_TARGET} from '../../server-core/rpctypes/errors.ts';
 
 export type Direction = 'upgrade' | 'downgrade';
@@ -25,8 +27,6 @@ const SNAPSHOT_COUNT = 100;
 const SNAPSHOT: Step = {kind: 'spend-revisions', count: 160};
 const HEALTHY: Step = {kind: 'wait-healthy'};
 const INVALID_TARGET = ERR_INVALID_DOWNGRADE_TARGET.message;
-
-const minorNumber = (release: string): number => releaseOf(release).minor;
 
 /** A rolling upgrade or downgrade, with the requests that etcd must reject on the way. Throws InputError if the path is none. */
 export function rollingPlan(direction: Direction, {path, memberCount, seed, how}: Rolling): Plan {
@@ -58,10 +58,10 @@ export function rollingPlan(direction: Direction, {path, memberCount, seed, how}
 function upgrade(path: readonly string[], rolling: () => RollingOptions): Step[] {
   const [oldest = '', newest = ''] = [path[0], path.at(-1)];
   // 3.6 exits on the v2 reads that health checks up to 3.4 leave in the log, and 3.7 on the v2 entries of 3.5, unless a snapshot covers them.
-  const snapshot = minorNumber(newest) >= 6 && minorNumber(newest) - minorNumber(oldest) >= 2 ? [SNAPSHOT] : [];
+  const snapshot = isSince(newest, '3.6.0') && minorsBetween(oldest, newest) >= 2 ? [SNAPSHOT] : [];
   const swaps = path
     .slice(1)
-    .flatMap((release) => [...(minorNumber(release) >= 6 ? snapshot : []), ...rollingSteps(release, rolling())]);
+    .flatMap((release) => [...(isSince(release, '3.6.0') ? snapshot : []), ...rollingSteps(release, rolling())]);
   const older = path.filter((release) => minorOf(release) !== minorOf(newest));
   const {length: memberCount} = rolling().order;
   return [
@@ -74,8 +74,8 @@ function upgrade(path: readonly string[], rolling: () => RollingOptions): Step[]
 
 /** etcd: membership.mustDetectDowngrade, and from 3.6 on the check of the storage version in bootstrap. */
 function refusalOfNewerData(release: string): string {
-  if (minorNumber(release) <= 4) return 'is lower than determined cluster version';
-  return minorNumber(release) === 5 ? 'invalid downgrade' : 'is not supported';
+  if (!isSince(release, '3.5.0')) return 'is lower than determined cluster version';
+  return minorOf(release) === '3.5' ? 'invalid downgrade' : 'is not supported';
 }
 
 const startOlder = (member: string, release: string, newest: string): Step[] => [

@@ -6,6 +6,7 @@ import {existsSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {promisify} from 'node:util';
 import {InputError} from '../../base/input-error.ts';
+import {isSince} from '../../server-core/release/release.ts';
 import type {EtcdBinary} from '../binary/etcd-binary.ts';
 import type {ListedMember, RestoreSpec} from '../port.ts';
 import {RESTORED_TOKEN} from '../port.ts';
@@ -44,7 +45,7 @@ export interface ToolCommand {
 /** etcdctl of 3.6 cannot restore. */
 const restoreCommand = (release: string): ToolCommand => ({
   name: 'snapshot-restore',
-  tools: Number(release.split('.')[1]) >= 6 ? ['etcdutl'] : ['etcdutl', 'etcdctl'],
+  tools: isSince(release, '3.6.0') ? ['etcdutl'] : ['etcdutl', 'etcdctl'],
   api: '3',
 });
 

@@ -1,9 +1,10 @@
 // commands/upgrade/words.ts: the properties and problems of an upgrade as an operator would say them.
+
 import {must} from '../../base/assert.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
 import {listed} from '../../reports/format.ts';
 import {PAST_CONDITIONS} from '../../reports/pasts.ts';
-import {releaseOf} from '../../server-core/release/release.ts';
+import {isSince} from '../../server-core/release/release.ts';
 import type {Cause, Deciding, Failed, Occurrence} from './explore.ts';
 import type {FlagStep, UserFlags} from './flags.ts';
 import type {Stage} from './route.ts';
@@ -116,8 +117,9 @@ export const labelOf = (name: Property, value: string): Pick<Words, 'label' | 'n
 
 /** How many log entries a member writes before it takes a snapshot: 100,000 from 3.2 to 3.5, otherwise 10,000 (#7160, #15408). */
 function snapshotCount(release: string, {'snapshot-count': own}: UserFlags): string {
-  const {minor} = releaseOf(release);
-  return Number(own ?? (minor >= 2 && minor <= 5 ? 100_000 : 10_000)).toLocaleString('en-US');
+  return Number(own ?? (isSince(release, '3.2.0') && !isSince(release, '3.6.0') ? 100_000 : 10_000)).toLocaleString(
+    'en-US',
+  );
 }
 
 /** `Remove --enable-v2 before a member starts with 3.6.14`. */

@@ -1,7 +1,7 @@
 // A cluster that stays in the middle of an upgrade: members of two releases run together, with all other operations.
 
 import type {Step} from '../../cluster/steps/steps.ts';
-import {releaseOf} from '../../server-core/release/release.ts';
+import {isSince, minorOf} from '../../server-core/release/release.ts';
 import {TWO_RELEASES} from '../operations/default-paths.ts';
 import {lifeScenario} from '../operations/draw-life.ts';
 import {checkOneHop, swapSteps} from '../operations/paths.ts';
@@ -46,7 +46,7 @@ export const mixedForever = lifeScenario({
     const {order} = rolling;
     const upgraded = order.slice(0, Math.ceil(order.length / 2));
     const others = order.slice(upgraded.length);
-    const endsByLearner = lot < 50 && releaseOf(older).minor < 4 && releaseOf(newer).minor === 4;
+    const endsByLearner = lot < 50 && !isSince(older, '3.4.0') && minorOf(newer) === '3.4';
     return [
       ...upgraded.flatMap((member) => swapSteps(member, newer, rolling)),
       // Each member becomes leader once, is compacted and defragmented, and restarts next to members of the other

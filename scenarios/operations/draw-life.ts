@@ -13,7 +13,7 @@ import type {Plan} from '../plan-schema.ts';
 import {initialNames} from '../plan-schema.ts';
 import type {DrawChoice, Scenario} from '../scenario.ts';
 import {scenario} from '../scenario.ts';
-import {checkHistory, histories, pastOf} from './histories.ts';
+import {checkPast, histories, pastOf} from './histories.ts';
 import type {RollingOptions} from './paths.ts';
 
 /** What a path's steps are made from. */
@@ -91,7 +91,7 @@ export function lifeArbitrary(parts: LifeParts, choice: DrawChoice): fc.Arbitrar
   const path = pathOf(parts, choice);
   if (path !== undefined) {
     checkPath(parts, path, choice.release === undefined ? '--path' : '--release');
-    if (history !== undefined) checkHistory(history, path[0] ?? '');
+    if (history !== undefined) checkPast(history, path[0] ?? '');
   }
   return fc
     .record({
@@ -158,7 +158,7 @@ function planOfLife(
 ): Plan {
   const plan = isCalm(path) ? calmed(drawn) : drawn;
   const release = path[0] ?? plan.cluster.release;
-  checkHistory(history, release);
+  checkPast(history, release);
   const past = pastOf(history, release, initialNames(plan));
   const taken = Math.max(...[...past.names, ...initialNames(plan)].map((name) => Number(name.slice(1))));
   const present = steps({

@@ -1,16 +1,17 @@
 // scenarios/operations/histories.ts: what a cluster has been through before the path of its scenario starts. Some bugs need a past that a new
 // cluster does not have. Each history is a list of steps after which the cluster has its initial size again, and all members are healthy.
+
 import * as fc from 'fast-check';
 import {InputError} from '../../base/input-error.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
-import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
+import {compareReleases, isOf0, isSince, minorOf, releaseOf} from '../../server-core/release/release.ts';
 import {isV2Only, newestOf, normalizeRelease, releasesBetween} from '../../server-core/release/released.ts';
 import {CAME_FROM, HISTORY_NAMES} from './history-names.ts';
 import {hopOf, rollingSteps} from './paths.ts';
 
 /** The steps of a history and the cluster after them. */
-export interface Past {
+export interface PastSteps {
   /** The release of the initial members. */
   readonly founding: string;
   readonly steps: readonly Step[];
@@ -22,14 +23,14 @@ export interface Past {
 const PAST_TRAFFIC_US = 1_000_000;
 
 /** Learners exist from 3.4 on. */
-const hasLearners = (release: string): boolean => releaseOf(release).minor >= 4;
+const hasLearners = (release: string): boolean => isSince(release, '3.4.0');
 
 /** The history as plans have it: the release in `came-from:v3.4.45` is 3.4.45. */
 export const normalizeHistory = (history: string): string =>
   history.startsWith(CAME_FROM) ? `${CAME_FROM}${normalizeRelease(history.slice(CAME_FROM.length))}` : history;
 
 /** Rejects an unknown history, and one that a cluster of that release cannot have. `place` begins the message of the InputError. */
-export function checkHistory(history: string, release: string, place = `--history ${history}`): void {
+export function checkPast(history: string, release: string, place = `--history ${history}`): void {
   if (history.startsWith(CAME_FROM)) {
     originPath(history, release, place);
     return;
@@ -59,17 +60,19 @@ export function histories(path: readonly string[], memberCount: number): fc.Arbi
   if (hasLearners(release)) weighted.push({weight: 1, arbitrary: fc.constant<string>('promoted-learner')});
   const {major, minor} = releaseOf(release);
   // A cluster that was upgraded from 3.5 a moment ago cannot be upgraded to 3.7: its log has entries that 3.7 cannot read.
-  const leadsTo37 = path.some((one) => releaseOf(one).minor >= 7);
+  const leadsTo37 = path.some((one) => isSince(one, '3.7.0'));
   // Nor can one from 3.3 be upgraded to 3.6, which exits on entries of health checks in the log.
-  const leadsFrom33To36 = minor === 4 && path.some((one) => releaseOf(one).minor >= 6);
-  if (minor > 0 && !leadsTo37 && !leadsFrom33To36) {
+  const leadsFrom33To36 = minorOf(release) === '3.4' && path.some((one) => isSince(one, '3.6.0'));
+  // 0.4 has neither learners nor a release before it. Their weight goes to `fresh`, so other seeds keep their plans.
+  if (isOf0(release)) weighted.push({weight: 2, arbitrary: fc.constant<string>('fresh')});
+  else if (minor > 0 && !leadsTo37 && !leadsFrom33To36) {
     weighted.push({weight: 1, arbitrary: fc.constant<string>(`${CAME_FROM}${newestOf(`${major}.${minor - 1}`)}`)});
   }
   return fc.oneof(...weighted);
 }
 
 /** The steps of a history that ends with that release. `initial` are the names of the initial members. */
-export function pastOf(history: string, release: string, initial: readonly string[]): Past {
+export function pastOf(history: string, release: string, initial: readonly string[]): PastSteps {
   if (history.startsWith(CAME_FROM)) return cameFrom(originPath(history, release), initial);
   switch (history) {
     case 'promoted-learner':
@@ -88,7 +91,7 @@ export function pastOf(history: string, release: string, initial: readonly strin
 }
 
 /** New members join as learners, as with kubeadm and k3s. In the end all members but one (at least one) have been promoted. */
-function promotedLearners(release: string, initial: readonly string[]): Past {
+function promotedLearners(release: string, initial: readonly string[]): PastSteps {
   const steps: Step[] = [{kind: 'wait-healthy'}];
   const leaving = initial.slice(0, Math.max(1, Math.min(2, initial.length - 1)));
   const promoted = leaving.map((_, index) => `m${initial.length + 1 + index}`);
@@ -101,7 +104,7 @@ function promotedLearners(release: string, initial: readonly string[]): Past {
   return {founding: release, steps, names: [...initial.slice(leaving.length), ...promoted]};
 }
 
-function replacedMember(release: string, initial: readonly string[]): Past {
+function replacedMember(release: string, initial: readonly string[]): PastSteps {
   const [member = '', ...rest] = initial;
   const by = `m${initial.length + 1}`;
   // A single voter can be removed only after the other one has joined, and transfers its leadership first.
@@ -158,7 +161,7 @@ export function forcedSteps(release: string, survivor: string, joining: readonly
   ];
 }
 
-function forcedNew(release: string, initial: readonly string[]): Past {
+function forcedNew(release: string, initial: readonly string[]): PastSteps {
   const [survivor = '', ...lost] = initial;
   const joining = lost.map((_, index) => `m${initial.length + 1 + index}`);
   return {founding: release, steps: forcedSteps(release, survivor, joining), names: [survivor, ...joining]};
@@ -176,7 +179,7 @@ function originPath(history: string, release: string, place = `--history ${histo
   return [...path, release];
 }
 
-function cameFrom([founding = '', ...later]: readonly string[], initial: readonly string[]): Past {
+function cameFrom([founding = '', ...later]: readonly string[], initial: readonly string[]): PastSteps {
   const rolling = {order: initial, how: 'stop', leaderLast: false, downUs: 0} as const;
   const steps: Step[] = [{kind: 'wait-healthy'}, ...later.flatMap((release) => rollingSteps(release, rolling))];
   return {founding, steps, names: initial};

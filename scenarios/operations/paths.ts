@@ -1,8 +1,9 @@
 // scenarios/operations/paths.ts: upgrade and downgrade paths: which are possible, and their steps as in etcd's guides: one member after the other,
 // with a health check after each.
+
 import {InputError} from '../../base/input-error.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
-import {compareReleases, minorOf, releaseOf} from '../../server-core/release/release.ts';
+import {compareReleases, isSince, minorOf, releaseOf} from '../../server-core/release/release.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
 import {checkRelease, minorsBetween} from '../../server-core/release/released.ts';
 
@@ -49,7 +50,7 @@ export function checkDowngradePath(scenario: string, path: readonly string[]): v
     const where = `${scenario} --path: ${from} -> ${to}`;
     if (hopOf(from, to) !== 'down')
       throw new InputError(`${where} is not one minor down, and no other downgrade exists`);
-    if (releaseOf(from).minor < 6) {
+    if (!isSince(from, '3.6.0')) {
       throw new InputError(`${where}: a cluster can be downgraded from 3.6 on; before, only a backup leads back`);
     }
   });
@@ -76,7 +77,7 @@ export function checkLearnerRelease(scenario: string, path: readonly string[]): 
   checkReleases(path, 1);
   const [release = ''] = path;
   if (path.length !== 1) throw new InputError(`${scenario} --path ${path.join(',')}: one release, as in --path 3.5.33`);
-  if (releaseOf(release).minor < 4) {
+  if (!isSince(release, '3.4.0')) {
     throw new InputError(`${scenario} --path ${release}: it has no learners; 3.4 brought them`);
   }
 }
@@ -90,8 +91,8 @@ export function checkReplacementPath(scenario: string, path: readonly string[]):
 /** Three releases: the members to replace, the 3.5 members that replace them, and 3.6 or newer. */
 export function checkReplaceThenUpgradePath(scenario: string, path: readonly string[]): void {
   checkUpgradePath(scenario, path);
-  const minors = path.map((release) => releaseOf(release).minor);
-  if (minors.length === 3 && minors[1] === 5 && minors[2] === 6) return;
+  const minors = path.map((release) => minorOf(release));
+  if (minors.length === 3 && minors[1] === '3.5' && minors[2] === '3.6') return;
   const where = `${scenario} --path ${path.join(',')}`;
   throw new InputError(`${where}: three releases, the second of 3.5 and the third of 3.6, as in 3.5.16,3.5.33,3.6.14`);
 }

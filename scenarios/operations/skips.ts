@@ -4,7 +4,7 @@
 import type {Step} from '../../cluster/steps/steps.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
-import {releaseOf} from '../../server-core/release/release.ts';
+import {isSince, minorOf} from '../../server-core/release/release.ts';
 import type {RollingOptions} from './paths.ts';
 import {rollingSteps} from './paths.ts';
 
@@ -38,13 +38,11 @@ const CATCH_UP_US = 4_000_000;
 
 /** The result of replacing a release by one that is more than a minor away. */
 export function jumpOf(from: string, to: string): Jump {
-  const older = releaseOf(from).minor;
-  const newer = releaseOf(to).minor;
   // 3.7 reads the log before it publishes its name, so it exits first, and the older ones continue.
-  if (newer >= 7) return older <= 5 ? 'newer-member-ends' : 'works';
-  if (newer === 6 && !switchesOf(HTTP_CHANGES, from).healthReadsV3) return 'newer-member-ends-on-reads';
-  if (newer === 6 && older <= 4) return 'older-members-end';
-  return older === 0 && newer >= 4 ? 'newer-members-wait' : 'works';
+  if (isSince(to, '3.7.0')) return isSince(from, '3.6.0') ? 'works' : 'newer-member-ends';
+  if (minorOf(to) === '3.6' && !switchesOf(HTTP_CHANGES, from).healthReadsV3) return 'newer-member-ends-on-reads';
+  if (minorOf(to) === '3.6' && !isSince(from, '3.5.0')) return 'older-members-end';
+  return minorOf(from) === '3.0' && isSince(to, '3.4.0') ? 'newer-members-wait' : 'works';
 }
 
 /** The steps of a jump of the whole cluster. If it does not work, the steps show the damage and the way out. */

@@ -1,13 +1,14 @@
 // scenarios/operations/ways-back.ts: the results of starting an older binary after a newer one: on a member's files after an
 // upgrade (etcd-io/etcd#6457, #9306), and on a restored snapshot of a newer release. etcd: mustDetectDowngrade, schema.Validate.
 // Not predicted: an older binary that is more than one minor behind on a member's files.
+
 import {InputError} from '../../base/input-error.ts';
-import {isSince, releaseOf} from '../../server-core/release/release.ts';
+import {isSince, minorOf} from '../../server-core/release/release.ts';
 import {checkReleases} from './paths.ts';
 
 /** The message of a member of the older minor on files of the next minor, once the cluster version has been raised. */
 export const refusalOfNewerFiles = (older: string): string =>
-  releaseOf(older).minor >= 6 ? UNSUPPORTED : 'is lower than determined cluster version';
+  isSince(older, '3.6.0') ? UNSUPPORTED : 'is lower than determined cluster version';
 
 /**
  * Does the newer binary find its files unchanged, after the older one has exited on them? 3.4 saves the members in the
@@ -16,7 +17,7 @@ export const refusalOfNewerFiles = (older: string): string =>
  * replays them, and 3.5 checks its index first.
  */
 export const survivesOlder = (older: string, newer: string): boolean =>
-  releaseOf(older).minor !== 4 || releaseOf(newer).minor !== 5;
+  minorOf(older) !== '3.4' || minorOf(newer) !== '3.5';
 
 const UNSUPPORTED = 'is not supported';
 const UNSUPPORTED_BY_34 = 'unsupported storage version';
@@ -30,11 +31,10 @@ export type OlderRestore = {readonly kind: 'works' | 'marked'} | {readonly kind:
 
 /** What comes of restoring a snapshot of one release under another. */
 export function restoreUnder(from: string, to: string): OlderRestore {
-  const [own, saved] = [releaseOf(to).minor, releaseOf(from).minor];
   // Stores contain their version from 3.6 on.
-  if (own >= saved || saved < 6) return {kind: 'works'};
-  if (own >= 6) return {kind: 'ends', text: UNSUPPORTED};
-  if (own === 4 && isSince(to, '3.4.31')) return {kind: 'ends', text: UNSUPPORTED_BY_34};
+  if (isSince(to, `${minorOf(from)}.0`) || !isSince(from, '3.6.0')) return {kind: 'works'};
+  if (isSince(to, '3.6.0')) return {kind: 'ends', text: UNSUPPORTED};
+  if (minorOf(to) === '3.4' && isSince(to, '3.4.31')) return {kind: 'ends', text: UNSUPPORTED_BY_34};
   return {kind: 'marked'};
 }
 

@@ -1,21 +1,16 @@
 // commands/fidelity/generator/features.ts: which features a plan may use, from the release and the size of the cluster.
+import {isSince} from '../../../server-core/release/release.ts';
 import type {Features} from './arbitraries.ts';
-
-/** Major and minor of a release such as 3.5.16. */
-function minorOf(release: string): number {
-  const [major = 0, minor = 0] = release.split('.').map(Number);
-  return major * 1000 + minor;
-}
 
 /** In every other seed the servers choose lease ids: see Features.drawnIds. */
 export function featuresOf(release: string, memberCount: number, seed: number): Features {
-  const since34 = minorOf(release) >= 3004;
+  const since34 = isSince(release, '3.4.0');
   return {
     memberCount,
     learners: since34,
     refusesEmptyRole: since34,
-    refusesEmptyOps: minorOf(release) >= 3002,
-    refusesEmptyUser: minorOf(release) >= 3001,
+    refusesEmptyOps: isSince(release, '3.2.0'),
+    refusesEmptyUser: isSince(release, '3.1.0'),
     drawnIds: seed % 2 === 1,
     largeValues: true,
     compactsItself: false,
