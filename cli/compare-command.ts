@@ -212,7 +212,7 @@ function settingText({name, flags, olderRelease}: Setting): string {
 /** The case file for a bug report. */
 function caseLines(written: WrittenCase, {etcd = ''}: CompareGiven): string[] {
   if ('missing' in written) return [`not written as a case: ${written.missing}`];
-  const [, release = ''] = /release: ([\d.]+)/.exec(written.text) ?? [];
+  const {release} = written;
   return [
     'as a case:',
     ...written.text

@@ -7,4 +7,4 @@ export const PAST_CONDITIONS = {
   'forced-new': 'a member was once started with --force-new-cluster',
 } as const;
 
-export type Past = keyof typeof PAST_CONDITIONS;
+export type PastName = keyof typeof PAST_CONDITIONS;

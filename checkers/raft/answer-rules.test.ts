@@ -1,18 +1,18 @@
 // A follower that is set by hand takes one message; each row says whether its answer breaks the rule.
 import {expect, test} from 'vitest';
 import {NO_MEMBER} from '../../base/ids.ts';
-import {type Answer, type AnsweredMessage, type AnswerReader, AnswerWatch} from './answer-rules.ts';
+import {type AnsweredMessage, type AnswerReader, AnswerWatch, type RaftAnswer} from './answer-rules.ts';
 
 type State = Partial<AnswerReader>;
 
 /** Term 3, five entries, two of them committed; b has led, but was not heard for an election timeout. */
 function isBrokenBy(
   message: Partial<AnsweredMessage>,
-  answer?: Partial<Answer>,
+  answer?: Partial<RaftAnswer>,
   after: State = {},
   before: State = {},
 ) {
-  const answers: Answer[] = [];
+  const answers: RaftAnswer[] = [];
   const termAt = (index: number): number => [1, 1, 1, 3, 3][index - 1] ?? 0;
   const state = {
     term: 3,

@@ -16,7 +16,7 @@ export interface AnsweredMessage {
   readonly entries: {readonly length: number};
 }
 
-export interface Answer {
+export interface RaftAnswer {
   readonly term: number;
   readonly index: number;
   readonly reject: boolean;
@@ -27,7 +27,7 @@ export interface Answer {
 /** The raft of one incarnation of a member. */
 export interface AnswerReader extends Omit<DutyReader, 'id' | 'voters'> {
   /** Answers that wait for the disk; a step appends to them. */
-  readonly answers: readonly Answer[];
+  readonly answers: readonly RaftAnswer[];
 }
 
 /** One incarnation of one member under watch. */
@@ -76,7 +76,7 @@ export class AnswerWatch {
     this.report(finding('wrong-answer', {member: this.member, type, from, term, index, isRejection: answer?.reject}));
   }
 
-  private isRight(message: AnsweredMessage, answer: Answer | undefined): boolean {
+  private isRight(message: AnsweredMessage, answer: RaftAnswer | undefined): boolean {
     const {raft} = this;
     const {type, from, term} = message;
     // The sender learns the newer term from the answer.
@@ -94,14 +94,14 @@ export class AnswerWatch {
   }
 
   /** The hint is the last entry that can be equal to one of the leader. */
-  private isRightHint({index, logTerm}: AnsweredMessage, {rejectHint: hint, logTerm: hintTerm}: Answer): boolean {
+  private isRightHint({index, logTerm}: AnsweredMessage, {rejectHint: hint, logTerm: hintTerm}: RaftAnswer): boolean {
     const {raft} = this;
     const last = Math.min(index, raft.lastIndex);
     if (hint > last || hintTerm !== raft.termAt(hint) || hintTerm > logTerm) return false;
     return hint === last || raft.termAt(hint + 1) > logTerm;
   }
 
-  private isRightVote({type, from, term, index, logTerm}: AnsweredMessage, answer: Answer | undefined): boolean {
+  private isRightVote({type, from, term, index, logTerm}: AnsweredMessage, answer: RaftAnswer | undefined): boolean {
     const {raft} = this;
     // A transfer of leadership is an exception, but has no pre-votes.
     if (term > this.term && this.hearsLeader && (type === 'MsgPreVote' || raft.term < term))

@@ -16,7 +16,7 @@ import type {ClusterPort, MigrateSpec, RestoreSpec} from '../port.ts';
 import {ToolInterrupted} from '../port.ts';
 import type {StepOf} from '../steps/steps.ts';
 
-export interface Machines {
+export interface MemberMachines {
   readonly port: ClusterPort;
   readonly members: Members;
   /** How long a tool may be repeated. */
@@ -29,7 +29,7 @@ type Failure = string | InputError | ToolInterrupted | undefined;
 /** Runs a tool on a machine until a fault no longer interrupts it; `clean` is called before each repetition. */
 function* repeated(
   env: Env,
-  {members, limitUs}: Machines,
+  {members, limitUs}: MemberMachines,
   name: string,
   {run, clean}: {readonly run: () => Promised<Failure>; readonly clean?: () => void},
 ): Fiber<Failure> {
@@ -48,7 +48,7 @@ const textOf = (failure: string | Error): string => (typeof failure === 'string'
 /** etcdutl snapshot restore on a new machine. It begins again with an empty folder if a fault interrupts it. */
 export function* restoreOnMachine(
   env: Env,
-  machines: Machines,
+  machines: MemberMachines,
   name: string,
   {snapshot, ...spec}: RestoreSpec & {readonly snapshot: Uint8Array},
 ): Fiber<StepFailure | undefined> {
@@ -62,7 +62,7 @@ export function* restoreOnMachine(
 /** `etcdctl migrate` on the files of a member. */
 export function* migrateOnMachine(
   env: Env,
-  machines: Machines,
+  machines: MemberMachines,
   member: string,
   spec: MigrateSpec,
 ): Fiber<StepFailure | undefined> {
@@ -86,7 +86,7 @@ export function backupProblem(release: string, withV3: boolean, isUp: boolean): 
 
 /** `etcdctl backup` of a member, which may run. */
 export function* saveBackup(
-  {port, members}: Machines,
+  {port, members}: MemberMachines,
   name: string,
   {withV3 = false}: StepOf<'backup-save'>,
 ): Fiber<Backup | StepFailure> {

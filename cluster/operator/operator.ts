@@ -32,7 +32,7 @@ import {executeStep, isOperating, type OperatingStep} from './execute-step.ts';
 import {waitHealthy} from './health.ts';
 import type {SeenStep, StepComparison} from './look.ts';
 import {settledLook} from './look.ts';
-import type {Backup, Machines} from './offline-tools.ts';
+import type {Backup, MemberMachines} from './offline-tools.ts';
 import {restoreOnMachine, saveBackup} from './offline-tools.ts';
 import type {WriteOptions} from './operator-writes.ts';
 import {spendRevisions} from './operator-writes.ts';
@@ -140,7 +140,7 @@ export class Operator {
     this.seen.push({text: describeStep(step), outcome: outcomeOf(failure), members: looks});
   }
 
-  private get machines(): Machines {
+  private get machines(): MemberMachines {
     const {port, members} = this.options;
     return {port, members, limitUs: this.stepUsMax};
   }

@@ -10,7 +10,7 @@ import type {StepOf} from '../steps/steps.ts';
 import type {ClusterChanges, MemberChange} from './cluster-changes.ts';
 import type {StepHands} from './execute-step.ts';
 import {waitDowngradeReady} from './health.ts';
-import type {Machines} from './offline-tools.ts';
+import type {MemberMachines} from './offline-tools.ts';
 import {migrateOnMachine} from './offline-tools.ts';
 import type {NewCluster} from './procedures.ts';
 
@@ -23,7 +23,7 @@ interface Ending {
   readonly text: string;
 }
 
-export interface SupervisedOptions extends Machines {
+export interface SupervisedOptions extends MemberMachines {
   readonly changes: ClusterChanges;
   /** Who serves clients now, by name. */
   readonly setClientEndpoints: (members: readonly string[]) => void;

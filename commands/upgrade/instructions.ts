@@ -13,7 +13,7 @@ import {isSince, minorOf} from '../../server-core/release/release.ts';
 import {changesOnRoute} from './config/on-route.ts';
 import {clusterLines, ON_ALL, OWN_ID, shellLines} from './plan/client.ts';
 import {byHand, prose, shell, until, word, wordOr} from './plan/lines.ts';
-import {Machine, parkedPath} from './plan/machine.ts';
+import {MachineLines, parkedPath} from './plan/machine.ts';
 import type {Site} from './plan/site.ts';
 import {UNKNOWN_SITE} from './plan/site.ts';
 import type {ClusterStep, EachMember, MemberStep, Move, Precaution, Section, WayBack} from './steps.ts';
@@ -30,7 +30,7 @@ export const planLines = (sections: readonly Section[], site: Site = UNKNOWN_SIT
 /** One part for each section. */
 export function planParts(sections: readonly Section[], site: Site): PlanPart[] {
   let tool = sections[0]?.release ?? '';
-  const machine = new Machine(site, tool);
+  const machine = new MachineLines(site, tool);
   return sections.map((section, i) => {
     const needed = toolFor(section, tool);
     const lines = [
@@ -146,7 +146,7 @@ function titleOf(section: Section): string {
 
 interface Context {
   readonly site: Site;
-  readonly machine: Machine;
+  readonly machine: MachineLines;
   /** The release of etcdctl. */
   readonly tool: string;
   /** What a member runs after its turn. */

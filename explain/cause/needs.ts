@@ -4,11 +4,11 @@ import type {OperatorStepKind} from '../../history/operator-step.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {listed} from '../../reports/format.ts';
 import {operatorSteps} from '../../reports/operator-steps.ts';
-import {PAST_CONDITIONS, type Past} from '../../reports/pasts.ts';
+import {PAST_CONDITIONS, type PastName} from '../../reports/pasts.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 
 /** Steps that show what a cluster has been through, the most particular one first. */
-const PASTS: readonly (readonly [steps: readonly OperatorStepKind[], past: Past])[] = [
+const PASTS: readonly (readonly [steps: readonly OperatorStepKind[], past: PastName])[] = [
   [['force-new-cluster'], 'forced-new'],
   [['snapshot-restore', 'restore'], 'restored'],
   [['promote'], 'promoted-learner'],

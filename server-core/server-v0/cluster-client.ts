@@ -7,7 +7,7 @@ import {joinCommand, STORE_VERSION} from './commands.ts';
 import type {Limits, PeerClient, PeerReply, PeerRequest} from './peer-client.ts';
 
 /** A member as /v2/admin/machines shows it. */
-export interface Machine {
+export interface MachineEntry {
   readonly name: ByteString;
   readonly state: 'leader' | 'follower';
   readonly clientURL: ByteString;
@@ -37,8 +37,8 @@ export class ClusterClient {
   }
 
   /** The members that this one lists; undefined: it cannot be reached, or is a standby. */
-  *machines(peerUrl: string): Fiber<readonly Machine[] | undefined> {
-    return yield* this.json<readonly Machine[]>(peerUrl, '/v2/admin/machines');
+  *machines(peerUrl: string): Fiber<readonly MachineEntry[] | undefined> {
+    return yield* this.json<readonly MachineEntry[]>(peerUrl, '/v2/admin/machines');
   }
 
   *settings(peerUrl: string): Fiber<ClusterSettings | undefined> {
@@ -46,7 +46,7 @@ export class ClusterClient {
   }
 
   /** Joins through a member; the index of the entry, or why not. `isListed`: it may have a place already. */
-  *join(peerUrl: string, joiner: Joiner, machines: readonly Machine[]): Fiber<number | JoinProblem> {
+  *join(peerUrl: string, joiner: Joiner, machines: readonly MachineEntry[]): Fiber<number | JoinProblem> {
     const version = yield* this.request(peerUrl, {method: 'GET', path: '/version', body: NO_BODY});
     if (version?.status !== 200) return problem('fail checking join version');
     if (textOf(version) !== String(STORE_VERSION)) return problem('fail passing version compatibility', true);

@@ -9,7 +9,7 @@ import type {Connection, Listener} from '../../env/network.ts';
 import {NetworkError} from '../../env/network.ts';
 import {errorResponse} from '../v2api/key-error.ts';
 import {isV2Error, v2Error} from '../v2store/errors.ts';
-import type {Machine} from './cluster-client.ts';
+import type {MachineEntry} from './cluster-client.ts';
 import {indexBytes} from './cluster-client.ts';
 import type {ClusterSettings} from './commands.ts';
 import {CommandFields, configCommand, joinCommand, jsonOf, removeCommand, STORE_VERSION} from './commands.ts';
@@ -128,6 +128,6 @@ function* changeSettings(member: Etcd0Member, body: Uint8Array): Fiber<void> {
 function machineJson({registry, raft}: Etcd0Member, name: ByteString): string {
   const urls = registry.has(name) ? registry.urlsOf(name) : undefined;
   if (urls === undefined) return 'null';
-  const state: Machine['state'] = name === raft.leader ? 'leader' : 'follower';
+  const state: MachineEntry['state'] = name === raft.leader ? 'leader' : 'follower';
   return jsonOf({name, state, clientURL: urls.clientUrl, peerURL: urls.peerUrl});
 }

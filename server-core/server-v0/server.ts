@@ -11,7 +11,7 @@ import type {HttpRequest, HttpResponse} from '../v2api/http.ts';
 import {errorResponse} from '../v2api/key-error.ts';
 import {v2Error} from '../v2store/errors.ts';
 import {ClientApi} from './client-api.ts';
-import type {Machine} from './cluster-client.ts';
+import type {MachineEntry} from './cluster-client.ts';
 import {ClusterClient} from './cluster-client.ts';
 import type {Etcd0Config} from './config.ts';
 import {limitsOf} from './config.ts';
@@ -23,7 +23,7 @@ import {sentTo} from './requests.ts';
 /** The file `standby_info`, with the names of the Go struct. */
 interface StandbyInfo {
   readonly Running: boolean;
-  readonly Cluster: readonly Machine[] | null;
+  readonly Cluster: readonly MachineEntry[] | null;
   /** Seconds. */
   readonly SyncInterval: number;
 }
@@ -148,7 +148,7 @@ export class Etcd0Server {
     return typeof joined === 'number' ? joined : undefined;
   }
 
-  private get leader(): Machine | undefined {
+  private get leader(): MachineEntry | undefined {
     return this.standby.Cluster?.find(({state}) => state === 'leader');
   }
 

@@ -1,11 +1,11 @@
 // tools/upgrade-truth/ask.ts: runs the command `etcdsim upgrade`, with what an operator has: directories, configuration files and releases.
 import {join} from 'node:path';
 import {ROOT} from '../source-files.ts';
-import {type Machines, run} from './machines.ts';
+import {type RealMachines, run} from './machines.ts';
 import {presentRelease} from './past.ts';
 
 /** The parts of `--json --plan` that the tool reads. */
-export interface Answer {
+export interface PrintedAnswer {
   /** Absent: the command rejected its input or failed, and `error` says why. */
   readonly safety?: string;
   readonly error?: string;
@@ -16,11 +16,11 @@ export interface Answer {
   readonly plan: readonly string[];
 }
 
-interface Printed extends Pick<Partial<Answer>, 'safety' | 'states' | 'plan' | 'renewsListsOn'> {
+interface Printed extends Pick<Partial<PrintedAnswer>, 'safety' | 'states' | 'plan' | 'renewsListsOn'> {
   readonly problems?: readonly {readonly what: string; readonly condition?: string}[];
 }
 
-export function questionOf({past, members}: Machines): string[] {
+export function questionOf({past, members}: RealMachines): string[] {
   const via = past.route.slice(0, -1);
   return [
     // A manifest has the release in its image.
@@ -31,7 +31,10 @@ export function questionOf({past, members}: Machines): string[] {
   ];
 }
 
-export async function ask(question: readonly string[], guard?: Machines['site']['watchdog']): Promise<Answer> {
+export async function ask(
+  question: readonly string[],
+  guard?: RealMachines['site']['watchdog'],
+): Promise<PrintedAnswer> {
   const args = ['upgrade', ...question, '--plan', '--json', '--jobs', '1'];
   const running = run(join(ROOT, 'bin/etcdsim'), args, {maxBuffer: 64 * 1024 * 1024});
   guard?.guard(running.child);

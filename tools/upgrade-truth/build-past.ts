@@ -2,7 +2,7 @@
 import {rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {allServe, call, clusterVersionIs, http, idOf, leaderLast, put, V2_KEY} from './clients.ts';
-import {type Machine, type Machines, run} from './machines.ts';
+import {type RealMachine, type RealMachines, run} from './machines.ts';
 import {type PastEvent, type Settings, SNAPSHOT_COUNT} from './past.ts';
 import {CannotGoOn} from './waiting.ts';
 
@@ -11,7 +11,7 @@ const WRITERS = 20;
 export const MANY = SNAPSHOT_COUNT + WRITERS;
 
 /** Afterwards the members run. */
-export async function buildPast(cluster: Machines): Promise<void> {
+export async function buildPast(cluster: RealMachines): Promise<void> {
   const {created, size, events} = cluster.past;
   cluster.members = Array.from({length: size}, () => cluster.newMachine(created));
   await startNew(cluster, 'first');
@@ -22,7 +22,7 @@ export async function buildPast(cluster: Machines): Promise<void> {
 }
 
 /** One member after the other, the leader last. `change` is done while the member is stopped. */
-export async function roll(cluster: Machines, change: (machine: Machine) => void): Promise<void> {
+export async function roll(cluster: RealMachines, change: (machine: RealMachine) => void): Promise<void> {
   for (const machine of await leaderLast(cluster)) {
     await cluster.stop(machine);
     change(machine);
@@ -32,19 +32,19 @@ export async function roll(cluster: Machines, change: (machine: Machine) => void
   await clusterVersionIs(cluster, memberAt(cluster, 0).release);
 }
 
-export function memberAt({members}: Machines, position: number): Machine {
+export function memberAt({members}: RealMachines, position: number): RealMachine {
   const machine = members[position % members.length];
   if (machine === undefined) throw new CannotGoOn('the cluster has no member');
   return machine;
 }
 
-const initialOf = ({members}: Machines, state: string, token: string): Settings => ({
+const initialOf = ({members}: RealMachines, state: string, token: string): Settings => ({
   'initial-cluster': members.map(({name, peerUrl}) => `${name}=${peerUrl}`).join(),
   'initial-cluster-state': state,
   'initial-cluster-token': token,
 });
 
-async function startNew(cluster: Machines, token: string): Promise<void> {
+async function startNew(cluster: RealMachines, token: string): Promise<void> {
   for (const machine of cluster.members) {
     machine.initial = initialOf(cluster, 'new', token);
     cluster.configure(machine);
@@ -55,7 +55,13 @@ async function startNew(cluster: Machines, token: string): Promise<void> {
 }
 
 /** `done`: the error that says that an earlier attempt has succeeded. */
-function change(cluster: Machines, machine: Machine, path: string, body: object, done = /already/): Promise<unknown> {
+function change(
+  cluster: RealMachines,
+  machine: RealMachine,
+  path: string,
+  body: object,
+  done = /already/,
+): Promise<unknown> {
   return cluster.until(path, () =>
     call(cluster, machine, path, body).catch((error: Error) => {
       if (!done.test(error.message)) throw error;
@@ -63,7 +69,7 @@ function change(cluster: Machines, machine: Machine, path: string, body: object,
   );
 }
 
-async function happen(cluster: Machines, event: PastEvent): Promise<unknown> {
+async function happen(cluster: RealMachines, event: PastEvent): Promise<unknown> {
   const first = memberAt(cluster, 0);
   switch (event.kind) {
     case 'few-writes':
@@ -103,7 +109,7 @@ async function happen(cluster: Machines, event: PastEvent): Promise<unknown> {
   }
 }
 
-export async function write(cluster: Machines, count: number, folder = 'app'): Promise<void> {
+export async function write(cluster: RealMachines, count: number, folder = 'app'): Promise<void> {
   const machine = memberAt(cluster, cluster.members.length - 1);
   const one = (i: number) =>
     cluster.until('a write', () => put(cluster, machine, `/${folder}/${i % 50}`, `${count}-${i}`));
@@ -113,7 +119,7 @@ export async function write(cluster: Machines, count: number, folder = 'app'): P
     await Promise.all(Array.from({length: Math.min(WRITERS, count - done)}, (_, i) => one(done + i)));
 }
 
-async function enableAuth(cluster: Machines, machine: Machine): Promise<void> {
+async function enableAuth(cluster: RealMachines, machine: RealMachine): Promise<void> {
   await change(cluster, machine, 'auth/user/add', {name: 'root', password: PASSWORD});
   await change(cluster, machine, 'auth/user/add', {name: 'app', password: 'secret-of-app'});
   await change(cluster, machine, 'auth/role/add', {name: 'root'});
@@ -122,7 +128,7 @@ async function enableAuth(cluster: Machines, machine: Machine): Promise<void> {
   cluster.password = PASSWORD;
 }
 
-function fill(cluster: Machines, machine: Machine): Promise<void> {
+function fill(cluster: RealMachines, machine: RealMachine): Promise<void> {
   return cluster.until('the quota', async () => {
     try {
       for (let i = 0; i < 40; i++) await put(cluster, machine, '/large', 'x'.repeat(200_000));
@@ -134,7 +140,7 @@ function fill(cluster: Machines, machine: Machine): Promise<void> {
   });
 }
 
-async function move(cluster: Machines, machine: Machine): Promise<void> {
+async function move(cluster: RealMachines, machine: RealMachine): Promise<void> {
   const url = cluster.newUrl();
   await change(cluster, machine, 'cluster/member/update', {ID: await idOf(cluster, machine), peerURLs: [url]});
   await cluster.stop(machine);
@@ -144,7 +150,7 @@ async function move(cluster: Machines, machine: Machine): Promise<void> {
   cluster.start(machine);
 }
 
-async function remove(cluster: Machines, machine: Machine): Promise<void> {
+async function remove(cluster: RealMachines, machine: RealMachine): Promise<void> {
   if (cluster.members.length < 3) throw new CannotGoOn('a member is only removed from three or more');
   const ID = await idOf(cluster, machine);
   await cluster.stop(machine);
@@ -152,7 +158,7 @@ async function remove(cluster: Machines, machine: Machine): Promise<void> {
   await change(cluster, memberAt(cluster, 0), 'cluster/member/remove', {ID}, /not found/);
 }
 
-async function addMember(cluster: Machines, isLearner: boolean): Promise<void> {
+async function addMember(cluster: RealMachines, isLearner: boolean): Promise<void> {
   const first = memberAt(cluster, 0);
   const machine = cluster.newMachine(first.release);
   const body = {peerURLs: [machine.peerUrl], ...(isLearner ? {isLearner} : {})};
@@ -180,7 +186,7 @@ async function addMember(cluster: Machines, isLearner: boolean): Promise<void> {
   if (leader !== undefined) await change(cluster, leader, 'cluster/member/promote', {ID}, /promote a learner member"/);
 }
 
-async function restore(cluster: Machines, first: Machine): Promise<void> {
+async function restore(cluster: RealMachines, first: RealMachine): Promise<void> {
   const file = join(cluster.site.root, 'restored.db');
   const env = {ETCDCTL_API: '3', ...(cluster.password === undefined ? {} : {ETCDCTL_USER: `root:${cluster.password}`})};
   const etcdctl = join(cluster.folderOf(first.release), 'etcdctl');
@@ -201,7 +207,7 @@ async function restore(cluster: Machines, first: Machine): Promise<void> {
   await write(cluster, 3);
 }
 
-async function forceNew(cluster: Machines, first: Machine): Promise<void> {
+async function forceNew(cluster: RealMachines, first: RealMachine): Promise<void> {
   await cluster.stop(first);
   await cluster.killAll();
   cluster.members = [first];

@@ -2,7 +2,7 @@
 import {request} from 'node:http';
 import {text as textOf} from 'node:stream/consumers';
 import {isDeepStrictEqual} from 'node:util';
-import type {Machine, Machines} from './machines.ts';
+import type {RealMachine, RealMachines} from './machines.ts';
 import {minorIn} from './past.ts';
 import {RealFailure} from './waiting.ts';
 
@@ -19,7 +19,7 @@ interface Sent {
 
 /** fetch() would cost more than the members that answer. */
 export function http(
-  machine: Machine,
+  machine: RealMachine,
   path: string,
   {body, ...sent}: Sent = {},
 ): Promise<{status: number; text: string}> {
@@ -33,7 +33,7 @@ export function http(
   });
 }
 
-async function post<T>(machine: Machine, path: string, message: object, token?: string): Promise<T> {
+async function post<T>(machine: RealMachine, path: string, message: object, token?: string): Promise<T> {
   const prefix = minorIn(machine.running?.release ?? machine.release) < 4 ? 'v3beta' : 'v3';
   const headers = token === undefined ? {} : {Authorization: token};
   const body = JSON.stringify(message);
@@ -43,7 +43,12 @@ async function post<T>(machine: Machine, path: string, message: object, token?: 
 }
 
 /** One request as root. A token is used with the process that gave it, and with no other. */
-export async function call<T>(cluster: Machines, machine: Machine, path: string, body: object = {}): Promise<T> {
+export async function call<T>(
+  cluster: RealMachines,
+  machine: RealMachine,
+  path: string,
+  body: object = {},
+): Promise<T> {
   const {running} = machine;
   const {password} = cluster;
   if (running === undefined) throw new Error(`${machine.name} is stopped`);
@@ -55,7 +60,7 @@ export async function call<T>(cluster: Machines, machine: Machine, path: string,
   });
 }
 
-export const put = (cluster: Machines, machine: Machine, key: string, value: string): Promise<unknown> =>
+export const put = (cluster: RealMachines, machine: RealMachine, key: string, value: string): Promise<unknown> =>
   call(cluster, machine, 'kv/put', {key: base64(key), value: base64(value)});
 
 interface Status {
@@ -63,26 +68,26 @@ interface Status {
   readonly leader?: string;
 }
 
-const statusOf = (cluster: Machines, machine: Machine): Promise<Status> =>
+const statusOf = (cluster: RealMachines, machine: RealMachine): Promise<Status> =>
   cluster.until('status', () => call<Status>(cluster, machine, 'maintenance/status'));
 
 /** In decimal. */
-export const idOf = async (cluster: Machines, machine: Machine): Promise<string> =>
+export const idOf = async (cluster: RealMachines, machine: RealMachine): Promise<string> =>
   (await statusOf(cluster, machine)).header.member_id;
 
-export async function leaderLast(cluster: Machines): Promise<Machine[]> {
+export async function leaderLast(cluster: RealMachines): Promise<RealMachine[]> {
   const all = await Promise.all(cluster.members.map((machine) => statusOf(cluster, machine)));
   const leaders = cluster.members.filter((_, i) => all[i]?.leader === all[i]?.header.member_id);
   return [...cluster.members.filter((machine) => !leaders.includes(machine)), ...leaders];
 }
 
 /** Waits until each member answers a linearizable read. */
-export async function allServe(cluster: Machines): Promise<void> {
+export async function allServe(cluster: RealMachines): Promise<void> {
   for (const machine of cluster.members)
     await cluster.until('a member does not serve', () => call(cluster, machine, 'kv/range', {key: base64('health')}));
 }
 
-export async function clusterVersionIs(cluster: Machines, release: string): Promise<void> {
+export async function clusterVersionIs(cluster: RealMachines, release: string): Promise<void> {
   for (const machine of cluster.members)
     await cluster.until('the cluster version', async () => {
       const {etcdcluster} = JSON.parse((await http(machine, '/version')).text) as {etcdcluster: string};
@@ -99,7 +104,7 @@ export interface Belongings {
   readonly alarms: readonly string[];
 }
 
-export async function belongingsAt(cluster: Machines, machine: Machine): Promise<Belongings> {
+export async function belongingsAt(cluster: RealMachines, machine: RealMachine): Promise<Belongings> {
   const ask = <T>(path: string, body?: object): Promise<T> => call<T>(cluster, machine, path, body);
   const {kvs} = await ask<{kvs?: unknown}>('kv/range', {key: base64('/app/'), range_end: base64('/app0')});
   const {users} = await ask<{users?: unknown}>('auth/user/list');
@@ -117,7 +122,7 @@ interface Listed {
 }
 
 /** Throws unless the member lists the machines that run, as voters with their addresses. */
-async function requireList(cluster: Machines, machine: Machine): Promise<void> {
+async function requireList(cluster: RealMachines, machine: RealMachine): Promise<void> {
   const {members} = await call<{members: Listed[]}>(cluster, machine, 'cluster/member/list');
   const wrong = (what: string): RealFailure => new RealFailure('members', what);
   if (members.length > cluster.members.length) throw wrong('a former member is listed');
@@ -135,12 +140,12 @@ async function requireList(cluster: Machines, machine: Machine): Promise<void> {
   }
 }
 
-export async function listsAreRight(cluster: Machines): Promise<void> {
+export async function listsAreRight(cluster: RealMachines): Promise<void> {
   for (const machine of cluster.members) await cluster.until('member list', () => requireList(cluster, machine), 4);
 }
 
 /** Throws RealFailure unless each member serves what clients had, lists the members, and accepts a write. */
-export async function examine(cluster: Machines, had: Belongings): Promise<void> {
+export async function examine(cluster: RealMachines, had: Belongings): Promise<void> {
   await listsAreRight(cluster);
   for (const machine of cluster.members) {
     const has = await cluster.until('a member does not serve', () => belongingsAt(cluster, machine));

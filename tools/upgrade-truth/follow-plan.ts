@@ -2,7 +2,7 @@
 import {appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
 import {leaderLast} from './clients.ts';
-import type {Machine, Machines} from './machines.ts';
+import type {RealMachine, RealMachines} from './machines.ts';
 import {type Action, type Paragraph, paragraphsOf, patched} from './printed-plan.ts';
 import {Shell} from './shell.ts';
 import {CannotGoOn, RealFailure} from './waiting.ts';
@@ -15,7 +15,7 @@ const NEEDS_DIFF = /^(change its flags: |replace the image )/;
 const REMARK = /^(of the member on this machine|shows |continue only if it finds no custom content)/;
 
 /** Returns whether the plan has deleted the keys of the v2 API. */
-export async function followPlan(cluster: Machines, plan: readonly string[]): Promise<boolean> {
+export async function followPlan(cluster: RealMachines, plan: readonly string[]): Promise<boolean> {
   const operator = new Operator(cluster);
   try {
     for (const paragraph of paragraphsOf(plan)) await operator.follow(paragraph);
@@ -27,11 +27,11 @@ export async function followPlan(cluster: Machines, plan: readonly string[]): Pr
 
 class Operator {
   hasLeftV2 = false;
-  private readonly cluster: Machines;
+  private readonly cluster: RealMachines;
   private readonly tools: string;
-  private readonly shells = new Map<Machine, Shell>();
+  private readonly shells = new Map<RealMachine, Shell>();
 
-  constructor(cluster: Machines) {
+  constructor(cluster: RealMachines) {
     this.cluster = cluster;
     this.tools = join(cluster.site.root, 'tools');
     mkdirSync(this.tools, {recursive: true});
@@ -56,7 +56,7 @@ class Operator {
       for (const action of actions) await this.act(machine, action);
   }
 
-  private async act(machine: Machine, action: Action): Promise<void> {
+  private async act(machine: RealMachine, action: Action): Promise<void> {
     if (action.kind === 'diff') return this.edit(machine, action.paths, action.lines);
     this.note(`${machine.name}$ ${action.text}`);
     if (action.kind === 'by-hand') return this.byHand(machine, action.text);
@@ -71,7 +71,7 @@ class Operator {
     appendFileSync(join(this.cluster.site.root, 'logs', 'operator.log'), `${text}\n`);
   }
 
-  private byHand(machine: Machine, text: string): void {
+  private byHand(machine: RealMachine, text: string): void {
     const [, release] = /^replace the binary by etcd (\S+)$/.exec(text) ?? [];
     if (release !== undefined) machine.release = release;
     else if (text.startsWith('copy the keys of v2-keys.json')) this.hasLeftV2 = true;
@@ -79,7 +79,7 @@ class Operator {
   }
 
   /** Real machines have the same paths. Here each has a folder, which also stands for its /etc/kubernetes. */
-  private onMachine(machine: Machine, text: string): string {
+  private onMachine(machine: RealMachine, text: string): string {
     const home = dirname(machine.dataDir);
     return text
       .replaceAll(new RegExp(`${this.cluster.folder}/m\\d+`, 'g'), home)
@@ -89,7 +89,7 @@ class Operator {
       .replaceAll('<WAL-DIR>', machine.walDir ?? '<WAL-DIR>');
   }
 
-  private edit(machine: Machine, paths: readonly string[], lines: readonly string[]): void {
+  private edit(machine: RealMachine, paths: readonly string[], lines: readonly string[]): void {
     const others = this.cluster.members.filter((one) => one !== machine).map(({configPath}) => configPath);
     const named = paths.find((path) => !others.includes(path));
     if (named === undefined) return;
@@ -101,7 +101,7 @@ class Operator {
     writeFileSync(path, patched(readFileSync(path, 'utf8'), lines));
   }
 
-  private async command(machine: Machine, text: string): Promise<void> {
+  private async command(machine: RealMachine, text: string): Promise<void> {
     const [line = '', comment] = this.onMachine(machine, text).split('   # ');
     if (/<[A-Z-]+>/.test(line)) throw new CannotGoOn(`the tool cannot fill in "${line}"`);
     const shell = this.shells.get(machine) ?? new Shell(this.cluster, machine, this.tools);

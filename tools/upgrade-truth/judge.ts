@@ -1,5 +1,5 @@
 // tools/upgrade-truth/judge.ts: compares an answer with what real servers did.
-import type {Answer} from './ask.ts';
+import type {PrintedAnswer} from './ask.ts';
 import type {RealFailure} from './waiting.ts';
 
 export interface Failure {
@@ -28,11 +28,15 @@ export const DISAGREEMENTS = [
 export const OUTDATED_LIST = 'outdated list, as the answer says';
 export type Judgement = 'right' | typeof OUTDATED_LIST | (typeof DISAGREEMENTS)[number];
 
-export function judge({safety, states, renewsListsOn}: Answer, {alarms, plain}: Truth, plan: PlanResult): Judgement {
+export function judge(
+  {safety, states, renewsListsOn}: PrintedAnswer,
+  {alarms, plain}: Truth,
+  plan: PlanResult,
+): Judgement {
   if (safety === undefined) return 'no verdict';
   const named = states.flatMap(({alarm}) => alarm ?? []);
   // Each drawn cluster runs and serves, and only one with an alarm is above its quota.
-  const isReal = ({kind, alarm}: Answer['states'][number]): boolean =>
+  const isReal = ({kind, alarm}: PrintedAnswer['states'][number]): boolean =>
     kind === 'above-quota' ? alarms.includes('NOSPACE') : alarms.includes(alarm ?? '');
   if (!states.every(isReal) || !alarms.every((alarm) => named.includes(alarm))) return 'wrong state';
   if (safety === 'no-problem-found' && plain !== 'passes') {

@@ -8,13 +8,13 @@ import {lastWordsIn, reasonIn} from '../../cluster/binary/last-words.ts';
 import type {Watchdog} from '../../cluster/binary/watchdog.ts';
 import {isPortTaken} from '../../cluster/real/free-ports.ts';
 import {configText, FILE_NAMES, launchOf} from './config-forms.ts';
-import {type Past, type Settings, settingsOn} from './past.ts';
+import {type RealPast, type Settings, settingsOn} from './past.ts';
 import {CannotGoOn, eventually, RealFailure} from './waiting.ts';
 
 /** Folders with etcd and etcdctl, by release. */
 export type Binaries = ReadonlyMap<string, string>;
 
-export interface Machine {
+export interface RealMachine {
   readonly name: string;
   readonly clientUrl: string;
   readonly dataDir: string;
@@ -47,11 +47,11 @@ export async function copyFolder(from: string, to: string): Promise<void> {
   await run('cp', ['-a', '--sparse=always', from, to]);
 }
 
-export class Machines {
-  members: Machine[] = [];
+export class RealMachines {
+  members: RealMachine[] = [];
   /** Of root, once authentication is on. */
   password: string | undefined;
-  readonly past: Past;
+  readonly past: RealPast;
   readonly site: Site;
   /** The files of all machines. */
   readonly folder: string;
@@ -59,7 +59,7 @@ export class Machines {
   private madeCount = 0;
   private startCount = 0;
 
-  constructor(past: Past, site: Site) {
+  constructor(past: RealPast, site: Site) {
     this.past = past;
     this.site = site;
     this.ports = [...site.ports];
@@ -74,7 +74,7 @@ export class Machines {
   }
 
   /** It is not a member yet. */
-  newMachine(release: string): Machine {
+  newMachine(release: string): RealMachine {
     const name = `m${++this.madeCount}`;
     const path = (part: string): string => join(this.folder, name, part);
     return {
@@ -91,7 +91,7 @@ export class Machines {
   }
 
   /** Writes the file with the settings that the installed release accepts. */
-  configure(machine: Machine, more: Settings = {}): void {
+  configure(machine: RealMachine, more: Settings = {}): void {
     const settings = {
       name: machine.name,
       'data-dir': machine.dataDir,
@@ -111,7 +111,7 @@ export class Machines {
   }
 
   /** Another binary or image, and no other change. */
-  install(machine: Machine, release: string): void {
+  install(machine: RealMachine, release: string): void {
     machine.release = release;
     const text = readFileSync(machine.configPath, 'utf8');
     writeFileSync(machine.configPath, text.replace(/(image: \S+:)\S+/, `$1${release}-0`));
@@ -129,7 +129,7 @@ export class Machines {
     return existsSync(path) ? path : join(this.folderOf(release), 'etcdctl');
   }
 
-  start(machine: Machine): void {
+  start(machine: RealMachine): void {
     if (machine.running !== undefined) return;
     const {args, env, release = machine.release} = launchOf(this.past.form, machine.configPath);
     const program = join(this.folderOf(release), 'etcd');
@@ -145,7 +145,7 @@ export class Machines {
     machine.running = {child, release, log};
   }
 
-  async stop(machine: Machine, signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
+  async stop(machine: RealMachine, signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
     if (signal === 'SIGTERM') this.watch();
     const child = machine.running?.child;
     machine.running = undefined;

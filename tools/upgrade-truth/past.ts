@@ -15,7 +15,7 @@ export type PastEvent =
   | {readonly kind: 'join'; readonly asLearner: boolean}
   | {readonly kind: 'upgrade'; readonly release: string};
 
-export interface Past {
+export interface RealPast {
   readonly created: string;
   readonly size: number;
   readonly events: readonly PastEvent[];
@@ -34,7 +34,7 @@ const SMALL_QUOTA_BYTES = 2 * 1024 * 1024;
 export const minorIn = (release: string): number => Number(release.split('.')[1]);
 export const byAge = (one: string, other: string): number => one.localeCompare(other, 'en', {numeric: true});
 
-export const presentRelease = ({created, events}: Past): string =>
+export const presentRelease = ({created, events}: RealPast): string =>
   events.reduce((release, event) => (event.kind === 'upgrade' ? event.release : release), created);
 
 /** What operators set: the name, the value, and the first and last minor that accept it. From `etcd --help` of each. */
@@ -65,7 +65,7 @@ export function settingsOn(release: string, settings: Settings): Settings {
 const percent = (random: Random, numerator: number): boolean => random.chance({numerator, denominator: 100});
 
 /** The same seed and releases give the same past. There must be two minors that follow each other. */
-export function drawPast(seed: number, releases: readonly string[]): Past {
+export function drawPast(seed: number, releases: readonly string[]): RealPast {
   const random = Random.fromSeed(seed).stream('upgrade-truth');
   const {before, route} = drawReleases(random, releases);
   const [created = '', now = ''] = [before[0], before.at(-1)];

@@ -1,8 +1,8 @@
 // tools/upgrade-truth/reduce.ts: drops parts of a past as long as the disagreement stays.
-import type {Past} from './past.ts';
+import type {RealPast} from './past.ts';
 
 /** Each lacks one part. The cluster keeps its present release. */
-function smaller(past: Past): Past[] {
+function smaller(past: RealPast): RealPast[] {
   const {events, settings} = past;
   const first = events.find((event) => event.kind === 'upgrade');
   const younger = first && {...past, created: first.release, events: events.filter((event) => event !== first)};
@@ -17,7 +17,7 @@ function smaller(past: Past): Past[] {
 }
 
 /** One pass, because each try builds a real cluster. */
-export async function reduced(past: Past, stays: (past: Past) => Promise<boolean>): Promise<Past> {
+export async function reduced(past: RealPast, stays: (past: RealPast) => Promise<boolean>): Promise<RealPast> {
   let smallest = past;
   for (let i = 0, next = smaller(past)[0]; next !== undefined; next = smaller(smallest)[i]) {
     if (await stays(next)) smallest = next;

@@ -5,7 +5,7 @@ import {dirname, join} from 'node:path';
 import {createInterface} from 'node:readline';
 import type {Duplex} from 'node:stream';
 import {setTimeout as sleep} from 'node:timers/promises';
-import type {Machine, Machines} from './machines.ts';
+import type {RealMachine, RealMachines} from './machines.ts';
 import {CannotGoOn} from './waiting.ts';
 
 // Descriptor 3 brings the lines, and carries their requests to the machine. A line that reads gets the password.
@@ -18,15 +18,15 @@ while IFS= read -r __line <&3; do eval "$__line" >output 2>&1 <password; echo "e
 const LINE_SECONDS = 45;
 
 export class Shell {
-  private readonly cluster: Machines;
-  private readonly machine: Machine;
+  private readonly cluster: RealMachines;
+  private readonly machine: RealMachine;
   private readonly home: string;
   private readonly child: ChildProcess;
   private readonly pipe: Duplex;
   private readonly requests: AsyncIterator<string>;
 
   /** `tools`: the folder with etcdctl and etcdutl. */
-  constructor(cluster: Machines, machine: Machine, tools: string) {
+  constructor(cluster: RealMachines, machine: RealMachine, tools: string) {
     this.cluster = cluster;
     this.machine = machine;
     this.home = dirname(machine.dataDir);

@@ -5,22 +5,22 @@ import {setTimeout as sleep} from 'node:timers/promises';
 import {startWatchdog} from '../../cluster/binary/watchdog.ts';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
 import {temporaryRoot} from '../../cluster/real/temporary-root.ts';
-import {type Answer, ask, questionOf} from './ask.ts';
+import {ask, type PrintedAnswer, questionOf} from './ask.ts';
 import {buildPast, MANY, memberAt, roll, write} from './build-past.ts';
 import {allServe, type Belongings, belongingsAt, examine, listsAreRight} from './clients.ts';
 import {followPlan} from './follow-plan.ts';
 import {type Failure, type Judgement, judge, type PlanResult, type Truth} from './judge.ts';
-import {type Binaries, copyFolder, Machines, MissingRelease} from './machines.ts';
-import {type Past, presentRelease} from './past.ts';
+import {type Binaries, copyFolder, MissingRelease, RealMachines} from './machines.ts';
+import {presentRelease, type RealPast} from './past.ts';
 import {CannotGoOn, RealFailure} from './waiting.ts';
 
 export interface Measured {
   readonly judgement: Judgement;
-  readonly past: Past;
+  readonly past: RealPast;
   /** The options of the command, and the folder that its paths begin with. */
   readonly question: readonly string[];
   readonly folder: string;
-  readonly answer: Omit<Answer, 'plan'>;
+  readonly answer: Omit<PrintedAnswer, 'plan'>;
   readonly truth: Truth;
   readonly plan: PlanResult;
 }
@@ -28,7 +28,7 @@ export interface Measured {
 /** `the past fails`: real servers did not get as far as the question. */
 export type Result =
   | Measured
-  | {readonly judgement: 'the past fails' | 'the tool fails'; readonly past: Past; readonly why: string};
+  | {readonly judgement: 'the past fails' | 'the tool fails'; readonly past: RealPast; readonly why: string};
 
 export interface TrialOptions {
   readonly binaries: Binaries;
@@ -41,7 +41,7 @@ const PORT_COUNT = 60;
 const COMMIT_MS = 300;
 
 /** A failure that can come from a busy machine, or from the start of the copies, counts only if it happens again. */
-export async function tryPast(past: Past, options: TrialOptions): Promise<Result> {
+export async function tryPast(past: RealPast, options: TrialOptions): Promise<Result> {
   let result = await tryOnce(past, options, false);
   if (isDoubtful(result)) result = await tryOnce(past, options, false);
   const mayBeRepaired = 'truth' in result && result.judgement === 'wrong NOT SAFE' && result.plan !== 'none';
@@ -54,11 +54,11 @@ function isDoubtful(result: Result): boolean {
   return outcomes.some((one) => typeof one === 'object' && ['timeout', 'command'].includes(one.kind));
 }
 
-async function tryOnce(past: Past, {binaries, keepIn}: TrialOptions, isPlainFirst: boolean): Promise<Result> {
+async function tryOnce(past: RealPast, {binaries, keepIn}: TrialOptions, isPlainFirst: boolean): Promise<Result> {
   const root = mkdtempSync(join(temporaryRoot(), 'etcdsim-truth-'));
   const watchdog = startWatchdog(root);
   const {ports, release} = await reservePorts(PORT_COUNT);
-  const cluster = new Machines(past, {root, binaries, ports, watchdog});
+  const cluster = new RealMachines(past, {root, binaries, ports, watchdog});
   try {
     const result = await measure(cluster, isPlainFirst).catch((error: unknown): Result => {
       if (error instanceof RealFailure) return {judgement: 'the past fails', past, why: error.message};
@@ -79,7 +79,7 @@ async function tryOnce(past: Past, {binaries, keepIn}: TrialOptions, isPlainFirs
   }
 }
 
-async function measure(cluster: Machines, isPlainFirst: boolean): Promise<Measured> {
+async function measure(cluster: RealMachines, isPlainFirst: boolean): Promise<Measured> {
   const {past, folder, site} = cluster;
   await buildPast(cluster);
   await listsAreRight(cluster);
@@ -111,7 +111,7 @@ async function measure(cluster: Machines, isPlainFirst: boolean): Promise<Measur
   return {judgement: judge(whole, truth, plan), past, question, folder, answer, truth, plan};
 }
 
-async function startCopies(cluster: Machines): Promise<void> {
+async function startCopies(cluster: RealMachines): Promise<void> {
   await cluster.killAll();
   await copyFolder(join(cluster.site.root, 'asked'), cluster.folder);
   for (const machine of cluster.members) {
@@ -120,7 +120,7 @@ async function startCopies(cluster: Machines): Promise<void> {
   }
 }
 
-async function outcomeOf(cluster: Machines, upgrade: () => Promise<void>): Promise<Failure | 'passes'> {
+async function outcomeOf(cluster: RealMachines, upgrade: () => Promise<void>): Promise<Failure | 'passes'> {
   await allServe(cluster);
   try {
     await upgrade();
@@ -135,7 +135,7 @@ async function outcomeOf(cluster: Machines, upgrade: () => Promise<void>): Promi
  * The cluster must be whole, also after its next snapshot and restart. The log hides an outdated database until that snapshot, and a member
  * that starts repairs its entry in the others. So the one that started last goes first.
  */
-async function examineTwice(cluster: Machines, had: Belongings): Promise<void> {
+async function examineTwice(cluster: RealMachines, had: Belongings): Promise<void> {
   await examine(cluster, had);
   if ('snapshot-count' in cluster.past.settings && had.alarms.length === 0) await write(cluster, MANY, 'later');
   for (const machine of cluster.members.toSorted((one, other) => other.lastStart - one.lastStart)) {
@@ -147,12 +147,12 @@ async function examineTwice(cluster: Machines, had: Belongings): Promise<void> {
   await examine(cluster, had);
 }
 
-async function upgradePlainly(cluster: Machines, had: Belongings): Promise<void> {
+async function upgradePlainly(cluster: RealMachines, had: Belongings): Promise<void> {
   for (const release of cluster.past.route) await roll(cluster, (machine) => cluster.install(machine, release));
   await examineTwice(cluster, had);
 }
 
-async function planResult(cluster: Machines, lines: readonly string[], had: Belongings): Promise<PlanResult> {
+async function planResult(cluster: RealMachines, lines: readonly string[], had: Belongings): Promise<PlanResult> {
   try {
     return await outcomeOf(cluster, async () => {
       const hasLeftV2 = await followPlan(cluster, lines);

@@ -20,7 +20,7 @@ import {compareCase} from './compare-case.ts';
 import {type Difference, showOp} from './difference.ts';
 import {prelude} from './prelude.ts';
 import {type Run, startRun} from './run.ts';
-import {runPlan} from './run-plan.ts';
+import {runSequence} from './run-plan.ts';
 import {shrinkPlan} from './shrink.ts';
 
 export interface CompareOptions {
@@ -64,7 +64,7 @@ export interface MinimalSequence {
 }
 
 /** A case that shows the difference too, or the reason why there is none. */
-export type WrittenCase = {readonly text: string} | {readonly missing: string};
+export type WrittenCase = {readonly text: string; readonly release: string} | {readonly missing: string};
 
 export interface Comparison {
   readonly seed: number;
@@ -159,7 +159,7 @@ async function runBoth(options: Chosen, codec: Codec, plan: readonly Op[], diffe
   const compare = async (left: ComparedCluster, right: ComparedCluster): Promise<Outcome> => {
     const run = startRun(codec, [left, right], {differencesMax, isKept: differencesMax === 1, setting: chosen});
     await prelude(run, self);
-    await runPlan(run, plan);
+    await runSequence(run, plan);
     return run;
   };
   return withKeyFile(async (directory) => {
@@ -244,7 +244,9 @@ async function writtenCase(
       const {differences = []} = one ? await compareCase(one, etcds, {seed}) : {};
       return differences.some(({call}) => call.startsWith(`${rpc} `));
     });
-    return isShown ? {text} : {missing: 'the difference does not appear with the client of a case'};
+    return isShown
+      ? {text, release: started.release}
+      : {missing: 'the difference does not appear with the client of a case'};
   } catch (error) {
     if (error instanceof InputError) return {missing: error.message};
     throw error;

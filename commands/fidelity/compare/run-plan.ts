@@ -36,7 +36,7 @@ const UNAVAILABLE = 14;
 const AFTER_OP_REAL_MS = 12;
 
 /** Runs the whole plan, or as much of it as the number of differences allows. */
-export async function runPlan(run: Run, plan: CallSequence): Promise<void> {
+export async function runSequence(run: Run, plan: CallSequence): Promise<void> {
   for (const [index, op] of flatten(plan).entries()) {
     try {
       await runOp(run, op, index);

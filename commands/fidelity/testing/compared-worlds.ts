@@ -4,7 +4,7 @@ import {KEY_FILES} from '../../../cluster/setup/token-key.ts';
 import type {CallSequence} from '../call-sequence.ts';
 import {prelude} from '../compare/prelude.ts';
 import {type Run, startRun} from '../compare/run.ts';
-import {runPlan} from '../compare/run-plan.ts';
+import {runSequence} from '../compare/run-plan.ts';
 import {DEFAULTS, type Setting} from '../generator/settings.ts';
 import {loadCodec} from '../rpc/codec.ts';
 import {type ComparedCluster, startCompared} from '../wire/compared-cluster.ts';
@@ -34,6 +34,6 @@ export async function compare(
 ): Promise<Run> {
   const run = startRun(codec, worlds, {differencesMax: 10, setting, isKept: true});
   await prelude(run, false);
-  await runPlan(run, plan);
+  await runSequence(run, plan);
   return run;
 }

@@ -8,11 +8,11 @@ import {isPortTaken} from '../../../cluster/real/free-ports.ts';
 import type {HttpExchange} from '../../../cluster/wire/http-exchange.ts';
 import type {Waitable} from '../../../env/fiber.ts';
 import type {HttpRequest} from '../../../server-core/v2api/http.ts';
-import type {Answer, HttpReply, Metadata, PendingCall, WireStream} from './wire-calls.ts';
+import type {HttpReply, Metadata, PendingCall, WireAnswer, WireStream} from './wire-calls.ts';
 import {WireCalls} from './wire-calls.ts';
 
 /** The result of a unary call, or that nothing arrived within the time limit. */
-export type Reply = Answer | {readonly kind: 'silence'};
+export type Reply = WireAnswer | {readonly kind: 'silence'};
 
 /** A member as both clusters know it. */
 export interface MemberAddress extends MemberUrls {

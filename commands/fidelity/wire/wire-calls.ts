@@ -24,13 +24,13 @@ import {CONNECTION_CLOSED, CONNECTION_ERROR, undecodable} from '../../../server-
 import type {HttpRequest} from '../../../server-core/v2api/http.ts';
 
 /** The result of a unary call. */
-export type Answer =
+export type WireAnswer =
   | {readonly kind: 'ok'; readonly response: Uint8Array}
   | {readonly kind: 'error'; readonly code: number; readonly message: string};
 
 /** A unary call under way; it may block on the server (a lock, a campaign). */
 export interface PendingCall {
-  readonly outcome: Answer | undefined;
+  readonly outcome: WireAnswer | undefined;
   /** Ready when there is an outcome. */
   readonly ended: Waitable<unknown>;
   cancel(): void;
@@ -101,7 +101,7 @@ export class WireCalls {
     const sent = endpoint.send(method, message, callMetadata(metadata), request.length);
     if (sent === undefined) return endedCall(failure(CONNECTION_ERROR));
     const {end, id} = sent;
-    let outcome: Answer | undefined;
+    let outcome: WireAnswer | undefined;
     return {
       get outcome() {
         if (end.ready()) outcome ??= answerOf(method, end.take());
@@ -194,19 +194,19 @@ const callMetadata = ({token, hasleader}: Metadata): CallMetadata => ({
   ...(hasleader === 'true' ? {requiresLeader: true} : {}),
 });
 
-const failure = ({code, message}: RpcError): Extract<Answer, {kind: 'error'}> => ({
+const failure = ({code, message}: RpcError): Extract<WireAnswer, {kind: 'error'}> => ({
   kind: 'error',
   code: CODE_NUMBERS[code],
   message,
 });
 
-const endedCall = (outcome: Answer): PendingCall => {
+const endedCall = (outcome: WireAnswer): PendingCall => {
   const ended = new Promised<void>();
   ended.resolve();
   return {outcome, ended, cancel: () => undefined};
 };
 
-function answerOf(method: Method, end: CallEnd): Answer {
+function answerOf(method: Method, end: CallEnd): WireAnswer {
   switch (end.kind) {
     case 'reply':
       return {kind: 'ok', response: bytesOf(end.response) ?? RPCS[method].response.encode(end.response)};

@@ -16,7 +16,7 @@ import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {findScenario} from '../../../scenarios/scenario.ts';
 import {faultLine} from './language.ts';
-import type {Machines} from './machines.ts';
+import type {ServedMachines} from './machines.ts';
 import {runSteps, servableSteps} from './operator-steps.ts';
 
 /** Their damage lasts. A scenario limits it to a minority for one plan, but not from plan to plan. */
@@ -110,14 +110,14 @@ export class Chaos {
   faultCount = 0;
   /** `failed`: a step did not succeed, and `say` has the reason. */
   steps: 'none' | 'running' | 'done' | 'failed' = 'none';
-  private readonly machines: Machines;
+  private readonly machines: ServedMachines;
   private readonly say: (line: string) => void;
   private readonly random: Random;
   private isStopped = false;
   /** Of the plan whose turn it is. */
   private schedule: FaultSchedule;
 
-  constructor(machines: Machines, plan: ChaosPlan, say: (line: string) => void) {
+  constructor(machines: ServedMachines, plan: ChaosPlan, say: (line: string) => void) {
     this.plan = plan;
     this.machines = machines;
     this.say = say;

@@ -8,7 +8,7 @@ import {newestOf} from '../../../server-core/release/released.ts';
 import {Chaos, drawChaos} from './chaos.ts';
 import {Control} from './control.ts';
 import {faultLine, parseCommand} from './language.ts';
-import {Machines} from './machines.ts';
+import {ServedMachines} from './machines.ts';
 import {routeTo, servableSteps} from './operator-steps.ts';
 
 async function controlled(options, body, checks = []) {
@@ -143,7 +143,7 @@ async function underChaos(choice, seconds) {
   const lines = [];
   let chaos: Chaos;
   await controlled(plan.release === undefined ? {} : {release: plan.release}, async ({cluster, run}) => {
-    chaos = new Chaos(new Machines(cluster), plan, (line) => lines.push(line));
+    chaos = new Chaos(new ServedMachines(cluster), plan, (line) => lines.push(line));
     await cluster.sleep(`${seconds}s`);
     await cluster.eventually(() => chaos.steps !== 'running', {within: '5m'});
     chaos.stop();

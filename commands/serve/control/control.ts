@@ -21,7 +21,7 @@ import type {Chaos, ChaosPlan} from './chaos.ts';
 import type {FaultCommand, VERBS} from './language.ts';
 import {faultLine, helpLines, parseCommand} from './language.ts';
 import type {Served} from './machines.ts';
-import {Machines} from './machines.ts';
+import {ServedMachines} from './machines.ts';
 import {routeTo, runSteps, stepsOfMove} from './operator-steps.ts';
 
 export interface MemberStatus extends ServedUrls {
@@ -55,7 +55,7 @@ export class Control {
   /** The scenario that was started last. */
   chaos: Chaos | undefined;
   private readonly cluster: Served;
-  private readonly machines: Machines;
+  private readonly machines: ServedMachines;
   private readonly hooks: ControlHooks;
   private readonly seed: number;
   private opened: Context | undefined;
@@ -64,7 +64,7 @@ export class Control {
 
   constructor(cluster: Served, seed: number, hooks: ControlHooks) {
     this.cluster = cluster;
-    this.machines = new Machines(cluster);
+    this.machines = new ServedMachines(cluster);
     this.seed = seed;
     this.hooks = hooks;
   }

@@ -22,7 +22,7 @@ const LEADER_US_MAX = 10 * SECOND_US;
 const SERVE_US_MAX = 30 * SECOND_US;
 const JOIN_ATTEMPTS = 30;
 
-export class Machines {
+export class ServedMachines {
   readonly cluster: Served;
   /** Stopped on purpose: the end of a scenario's fault does not start them. */
   readonly held = new Set<Member>();

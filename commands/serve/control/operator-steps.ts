@@ -17,7 +17,7 @@ import type {Member} from '../../../library/run/member.ts';
 import {downgradeSteps, hopOf, rollingSteps} from '../../../scenarios/operations/paths.ts';
 import {isSince} from '../../../server-core/release/release.ts';
 import {releasesBetween} from '../../../server-core/release/released.ts';
-import type {Machines} from './machines.ts';
+import type {ServedMachines} from './machines.ts';
 
 const WITHIN_US = 90 * SECOND_US;
 
@@ -95,7 +95,7 @@ export interface StepWatcher {
 
 /** `atUs` of the steps counts from now. Throws an error that names the step. */
 export async function runSteps(
-  machines: Machines,
+  machines: ServedMachines,
   steps: readonly OperatingStep[],
   watcher: StepWatcher,
 ): Promise<void> {
@@ -122,7 +122,7 @@ export async function runSteps(
 }
 
 /** Each of these moves is an input of the journal. */
-function servedHands(machines: Machines): StepHands<Member, Promise<unknown>> {
+function servedHands(machines: ServedMachines): StepHands<Member, Promise<unknown>> {
   const {cluster} = machines;
   const {driver} = cluster;
   const names = (): string[] => cluster.members.map(({name}) => name);

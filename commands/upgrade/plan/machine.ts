@@ -18,7 +18,7 @@ export const parkedPath = (manifest: string): string =>
   posix.join(posix.dirname(posix.dirname(manifest)), posix.basename(manifest));
 
 /** Follows the configuration through a plan. All members take the same steps, so one stands for all. */
-export class Machine {
+export class MachineLines {
   private readonly site: Site;
   private release: string;
   /** By name. */
