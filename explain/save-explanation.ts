@@ -104,8 +104,10 @@ async function writeRunPage(record: RunRecord, folder: string, program: string):
 }
 
 /** Why the run of a record cannot be explained; undefined: it can. */
-export function obstacleToExplain({overrides = [], verdict}: RunRecord): string | undefined {
-  if (verdict !== 'violation') return `this run has the verdict ${verdict}, so there is no failure to explain`;
+export function obstacleToExplain({overrides = [], verdict, findings}: RunRecord): string | undefined {
+  const why = findings.find(({kind}) => kind === verdict)?.message;
+  if (verdict !== 'violation')
+    return `this run has the verdict ${verdict}${why === undefined ? '' : ` (${why})`}, so there is no failure to explain`;
   return binariesIn(overrides) === undefined
     ? undefined
     : 'this run was made by real binaries: run it in the simulation';

@@ -39,6 +39,7 @@ const CHECKS = {
   'open-watches': check('the last events of watches', 'real clients can stop reading'),
   'reused-watch-ids': check('some watches', 'their ids were not unique on their stream'),
   observers: check('what Election.Observe sends', 'no check has it'),
+  metrics: check('some metrics', 'the simulated /metrics lacks them'),
   'v2-directories': check('some requests of the v2 API', 'only plain keys are checked'),
 };
 

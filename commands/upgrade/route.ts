@@ -1,8 +1,9 @@
 // commands/upgrade/route.ts: which releases an upgrade or a downgrade passes, and the changes of a route that can avoid a problem.
+
 import {InputError} from '../../base/input-error.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import {hopOf} from '../../scenarios/operations/paths.ts';
-import {compareReleases, minorOf, releaseOf} from '../../server-core/release/release.ts';
+import {compareReleases, isSince, minorOf, releaseOf} from '../../server-core/release/release.ts';
 import {isV2Only, newestOf, releasesBetween} from '../../server-core/release/released.ts';
 import type {Method} from './setting.ts';
 
@@ -59,7 +60,7 @@ export function pathThrough(given: readonly {readonly release: string; readonly 
 }
 
 function checkHop(from: string, to: string): void {
-  if (hopOf(from, to) !== 'down' || releaseOf(from).minor >= 6) return;
+  if (hopOf(from, to) !== 'down' || isSince(from, '3.6.0')) return;
   const isPossible = minorOf(to) === '3.4' && compareReleases(releaseOf(to), releaseOf(FIRST_WAY_BACK)) >= 0;
   if (isPossible) return;
   throw new InputError(
@@ -74,6 +75,8 @@ export interface Alternative {
   readonly by?: Method;
   /** What to do, as an order: 'Upgrade to 3.5.33 first'. */
   readonly advice: string;
+  /** The advice begins with an upgrade to these patches. `isEnough`: it has nothing else. */
+  readonly first?: {readonly patches: readonly string[]; readonly isEnough: boolean};
 }
 
 /** Changes of the stages that are still to come, with which the problem on the way to this stage can be avoided. The past stays as it is. */
@@ -102,8 +105,12 @@ export function alternatives(route: readonly Stage[], stage: number): Alternativ
     const prepared = (before === undefined ? [] : preparationsOn(before, target)).map(({done, advice}) => ({
       route: base.map((one, i) => (i === at ? {...one, ...done} : one)),
       advice: capitalized([...first, advice].join('; ')),
+      ...(names.length === 0 ? {} : {first: {patches: names, isEnough: false}}),
     }));
-    return [...first.map((advice) => ({route: base, advice: capitalized(advice)})), ...prepared];
+    return [
+      ...first.map((advice) => ({route: base, advice: capitalized(advice), first: {patches: names, isEnough: true}})),
+      ...prepared,
+    ];
   });
   // Of two that are equally long, the one with more patches comes first: they also have other fixes.
   found.sort((a, b) => roundsOf(a.route) - roundsOf(b.route) || b.route.length - a.route.length);

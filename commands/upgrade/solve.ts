@@ -22,7 +22,7 @@ export interface Problem {
   /** The route on which it was found, if an earlier problem hides it on the route of the upgrade. */
   readonly foundOn?: readonly Stage[];
   /** What was tried and helps; undefined: nothing did. */
-  readonly workaround: (Partial<Pick<Alternative, 'route' | 'by'>> & {readonly advice: string}) | undefined;
+  readonly workaround: (Partial<Pick<Alternative, 'route' | 'by' | 'first'>> & {readonly advice: string}) | undefined;
 }
 
 interface Solution {

@@ -60,7 +60,7 @@ const UPGRADE = {
 
 const ONCE = {rule: 'each request takes effect once', source: 'etcd documentation, "KV API guarantees"'};
 
-/** What the events of the story show. That can be more than the check knows, which sees only one symptom. */
+/** What the events of the story show. That can be more than the one symptom that the check has found. */
 export function brokenGuarantee(found: Seen): Omit<Guarantee, 'isForClients'> {
   const {record} = found;
   if (appliedTwice(found, subjectOf(found)) !== undefined) return {...headline('A write was applied *twice*'), ...ONCE};

@@ -6,7 +6,7 @@ import {CLUSTER_CHECKS} from './checks/cluster.ts';
 import {RAFT_CHECKS} from './checks/raft.ts';
 
 /** The checks that judge etcd. */
-export const ETCD_CHECKS = {...RAFT_CHECKS, ...CLUSTER_CHECKS, ...CLIENT_CHECKS};
+export const ETCD_CHECKS = {...RAFT_CHECKS, ...CLIENT_CHECKS, ...CLUSTER_CHECKS};
 
 const NO_GUARANTEE: Check = checksWith({
   topic: 'other',

@@ -196,7 +196,7 @@ async function runIn(
   stage.time.thrown(failure);
   if (stage.time instanceof Turns) stage.time.removeLimit();
   const releases = Object.fromEntries(names.map((name) => [name, cluster.initialRelease(name)]));
-  reportUnsimulatedMetrics(port, cluster.driver.journal, String(body));
+  reportUnsimulatedMetrics(port, cluster.driver.journal, failure);
   const {findings, evidence, leftOut} = await end.judge(stage.time);
   return {
     verdict:

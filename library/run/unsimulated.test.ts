@@ -70,6 +70,21 @@ test('a metric that the page lacks is named', async () => {
   });
 });
 
+const expectMetric = (page: string, name: string): void => assert.match(page, new RegExp(name));
+
+test('a missing metric counts wherever the case has its name, and a run that passes says that some are missing', async () => {
+  const name = ['go', 'goroutines'].join('_');
+  const missing = await runCase({members: 1}, async ({cluster}) => {
+    expectMetric((await cluster.members[0].http('/metrics')).body, name);
+  });
+  expect(missing.verdict).toBe('unknown');
+  const passed = await runCase({members: 1}, async ({cluster}) => {
+    const unused = 'go_goroutines';
+    expect((await cluster.members[0].http('/metrics')).body, unused).toContain('etcd_server_has_leader');
+  });
+  expect([passed.verdict, passed.leftOut.map((one) => one.name)]).toEqual(['ok', expect.arrayContaining(['metrics'])]);
+});
+
 test('the list of simulated metrics is that of the pages', async () => {
   const names = new Set<string>();
   for (const release of ['3.4.23', '3.7.1']) {

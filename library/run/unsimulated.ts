@@ -13,7 +13,7 @@ const PEER_TIMEOUT_US = 5_000_000;
 /** A member with the port, as the journal has it. 7001 is the peer port of 0.4 and 2.x. */
 const AT_PEER_PORT = /^(.*):(2380|7001)$/;
 
-interface Answer {
+interface PeerResponse {
   readonly status: number;
   readonly body: string;
 }
@@ -26,7 +26,7 @@ export function peerRequest(
     path,
     method = 'GET',
   }: {readonly member: string; readonly path: string; readonly method?: string | undefined},
-): ((env: Env) => Fiber<Answer | undefined>) | undefined {
+): ((env: Env) => Fiber<PeerResponse | undefined>) | undefined {
   const {machines} = port;
   const [, member, number] = AT_PEER_PORT.exec(address) ?? [];
   if (machines === undefined || member === undefined || port.stateOf(member).kind !== 'serving') return undefined;
@@ -46,14 +46,21 @@ export function peerRequest(
 const METRIC =
   /\b(?:etcd_(?:server|disk|network|mvcc|debugging|snap|cluster|grpc)|grpc_server|go_(?:gc|memstats)|process|os_fd)_\w+|\bgo_(?:goroutines|threads|info)\b/g;
 
-/** A request for /metrics does not say which line is wanted, but the code of the case that has sent it does. */
-export function reportUnsimulatedMetrics(port: ClusterPort, journal: readonly JournalEntry[], code: string): void {
+/**
+ * A request for /metrics does not say which line is wanted. So the run always says that the page is incomplete, and a
+ * failure of the case that names a missing metric is no verdict about etcd.
+ */
+export function reportUnsimulatedMetrics(port: ClusterPort, journal: readonly JournalEntry[], failure: unknown): void {
   const [member] = journal.flatMap(({input}) =>
     input.do === 'http' && input.path.startsWith('/metrics') ? [input.member] : [],
   );
-  if (member === undefined) return;
-  for (const [name] of code.matchAll(METRIC)) {
+  if (member === undefined || port.machines === undefined) return;
+  port.recorder.leftOut.add('metrics');
+  // Libraries for assertions shorten their messages, but keep the expected value.
+  const said =
+    failure instanceof Error ? `${failure.message} ${'expected' in failure ? String(failure.expected) : ''}` : '';
+  for (const name of new Set(said.match(METRIC))) {
     if (SIMULATED_METRICS.some((known) => known.startsWith(name.replace(/_(bucket|sum|count)$/, '')))) continue;
-    port.machines?.notSimulated(member, 'GET /metrics', `the metric ${name}`);
+    port.machines.notSimulated(member, 'GET /metrics', `the metric ${name}`);
   }
 }

@@ -111,7 +111,7 @@ export type JournalLine = (JournalEntry & {readonly sizeBytes: number}) | Journa
 
 export interface Journal {
   readonly head: JournalHead;
-  /** The run went on after the last whole line. */
+  /** The run continued after the last whole line. */
   readonly isCutOff: boolean;
   /** Reads the file again, in little memory. Throws InputError at a damaged line. */
   lines(): Generator<JournalLine>;

@@ -65,7 +65,7 @@ test('a write that fails between two lines leaves a journal that ends early', as
   writer.mark({event: 0, atUs: 0, digest: 'none'});
   writer.flush();
   expect(openJournal(path).isCutOff).toBe(false);
-  // Node refuses to write a number, so this write fails before its first byte, as on a disk without a free block.
+  // Node cannot write a number, so this write fails before its first byte, as on a disk without a free block.
   writer.text = 1;
   writer.close();
   expect([writer.problem, openJournal(path).isCutOff]).toEqual([expect.any(String), true]);

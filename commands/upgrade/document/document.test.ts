@@ -1,8 +1,11 @@
 // The text of answers without a failed run: the verdict, what was read, and the limits.
+
 import {expect, test} from 'vitest';
 import {upgradeLines} from '../answer-text.ts';
 import {completeAnswer} from '../complete-answer.ts';
+import {alternatives} from '../route.ts';
 import {answerDocument} from './answer-document.ts';
+import {verdictOf} from './verdict.ts';
 
 const member = (name, more = {}) => ({id: name, name, isLearner: false, peerUrls: [], clientUrls: [], ...more});
 const FACTS = {
@@ -78,6 +81,20 @@ test('an answer says what the checks of its runs omitted', async () => {
   expect(textOf({...answer, leftOut})).toContain(
     'Omitted: not checked: the history (the members began with data, or were a discovery service; 4 runs).',
   );
+});
+
+test('advice is not repeated if longer advice begins with it, and a page gets the parts of the headline', async () => {
+  const route = [{release: '3.5.16'}, {release: '3.6.14'}];
+  const all = alternatives(route, 1);
+  const problems = [true, false].map((isEnough) => ({
+    cause: {ids: [], ways: [{failure: {stage: 1}, conditions: [], deciding: {members: ['3']}}]},
+    what: 'a member exits',
+    workaround: {...all.find(({first}) => first?.isEnough === isEnough), advice: isEnough ? 'Short' : 'Long'},
+  }));
+  const answer = await answerOf(['3.5.16', '3.6.14'], {problems, safety: 'not-safe'});
+  const verdict = verdictOf(answer, {});
+  expect(verdict).toMatchObject({headline: 'NOT SAFE. Long.', condition: undefined, summary: 'Long.'});
+  expect(JSON.stringify(verdict)).not.toContain('Short');
 });
 
 test('what every cluster needs is in the order of the route, and each advice stands once', async () => {

@@ -30,6 +30,9 @@ export interface Verdict {
   readonly safety: Safety;
   /** The first line: `NOT SAFE IF a member joined as a learner. Upgrade to 3.5.33 first.` */
   readonly headline: string;
+  /** The parts of the headline, for a page that has the verdict in its title: what follows `IF`, and the rest. */
+  readonly condition: string | undefined;
+  readonly summary: string;
   /** What else is needed to decide. */
   readonly blocks: readonly Block[];
 }

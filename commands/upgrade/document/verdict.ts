@@ -1,8 +1,10 @@
 // commands/upgrade/document/verdict.ts: the first lines of an answer. They must be enough to decide.
+
 import {counted} from '../../../reports/format.ts';
 import {hopOf} from '../../../scenarios/operations/paths.ts';
 import {compareReleases, isSince, releaseOf} from '../../../server-core/release/release.ts';
 import type {Problem, Safety, UpgradeAnswer} from '../answer.ts';
+import type {Alternative} from '../route.ts';
 import {stagesFrom} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
 import {configProblemsOf} from './configuration.ts';
@@ -25,6 +27,7 @@ interface Reason {
   readonly condition: string | undefined;
   /** What to do, or else what happens. */
   readonly text: string;
+  readonly first: Alternative['first'];
   /** The index of the stage that fails. */
   readonly stage: number;
 }
@@ -37,7 +40,7 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstance
   const certain = reasons.filter(({condition}) => condition === undefined).sort((a, b) => a.stage - b.stage);
   // What every cluster must do anyway, alone or as the start of longer advice, is not said again.
   const isCovered = (one: Reason): boolean =>
-    certain.some(({text}) => text.startsWith(`${one.text};`) || (text === one.text && one.condition !== undefined));
+    certain.some((other) => beginsWith(other, one) || (other.text === one.text && one.condition !== undefined));
   const conditional = reasons.filter(({condition}) => condition !== undefined);
   const [first, ...others] = [...certain, ...conditional].filter((one) => !isCovered(one));
   const items = [
@@ -56,18 +59,31 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstance
     ...(notes?.minimumPatches ?? []).filter(({isMet}) => !isMet).map(minimumText),
     ...regressionWarning(answer),
   ];
-  return {safety, headline: headlineOf(answer, first, need), blocks: bullets([...new Set(items)])};
+  return {safety, ...headlineOf(answer, first, need), blocks: bullets([...new Set(items)])};
 }
 
-function headlineOf({safety, upgrade}: UpgradeAnswer, reason: Reason | undefined, need: string | undefined): string {
+/** Does the longer advice begin with the patches that are all of the shorter one? */
+const beginsWith = ({first: longer}: Reason, {first: shorter}: Reason): boolean =>
+  shorter?.isEnough === true && longer?.isEnough === false && longer.patches.join() === shorter.patches.join();
+
+function headlineOf(
+  {safety, upgrade}: UpgradeAnswer,
+  reason: Reason | undefined,
+  need: string | undefined,
+): Pick<Verdict, 'headline' | 'condition' | 'summary'> {
   if (reason === undefined) {
-    const start = `${WORDS[safety]}  ${pathText(upgrade.route)}`;
-    return need === undefined
-      ? start
-      : `${start}, ${safety === 'no-problem-found' ? 'but only with' : 'which needs'} ${need}`;
+    const needs =
+      need === undefined ? '' : `, ${safety === 'no-problem-found' ? 'but only with' : 'which needs'} ${need}`;
+    const headline = `${WORDS[safety]}  ${pathText(upgrade.route)}${needs}`;
+    return {headline, condition: undefined, summary: headline};
   }
-  const start = reason.condition === undefined ? 'NOT SAFE.' : `NOT SAFE IF ${reason.condition}.`;
-  return need === undefined ? `${start} ${reason.text}.` : `${start} It needs ${need}.`;
+  const {condition, text} = reason;
+  const summary = need === undefined ? `${text}.` : `It needs ${need}.`;
+  return {
+    headline: `${condition === undefined ? 'NOT SAFE.' : `NOT SAFE IF ${condition}.`} ${summary}`,
+    condition,
+    summary,
+  };
 }
 
 function reasonsOf(answer: UpgradeAnswer): Reason[] {
@@ -78,6 +94,7 @@ function reasonsOf(answer: UpgradeAnswer): Reason[] {
   ): Reason => ({
     condition,
     text: workaround?.advice ?? `No workaround was found: ${what}`,
+    first: workaround?.first,
     stage,
   });
   // Flags change together with the binary, so after all that is done on the release before.

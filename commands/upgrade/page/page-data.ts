@@ -2,7 +2,6 @@
 import {CODE_VERSION} from '../../../base/code-version.ts';
 import type {Cell, PageBlock, UpgradePage} from '../../../reports/upgrade-page.ts';
 import type {Safety, UpgradeAnswer} from '../answer.ts';
-import {configProblemsOf} from '../document/configuration.ts';
 import type {AnswerDocument, AnswerSection, Block, RouteRow} from '../document/document.ts';
 import {stagesFrom} from '../route.ts';
 import {routesOf} from './routes.ts';
@@ -30,14 +29,14 @@ export function upgradePage(
   steps: UpgradePage['steps'],
   failures: readonly (PageBlock | undefined)[],
 ): UpgradePage {
-  const {upgrade, problems, safety} = answer;
+  const {upgrade, safety} = answer;
   const stages = stagesFrom(upgrade.route, upgrade.now);
   const problemSections = sections.filter(({name}) => name === 'problem');
   const shown = sections.flatMap((section) => {
     if (section.name === 'scope') return [];
     const index = problemSections.indexOf(section);
     const problem = problemSections.length === 1 ? 'The problem' : `Problem ${index + 1} of ${problemSections.length}`;
-    const title = section.title?.replace(/:$/, '') ?? TITLES[section.name] ?? problem;
+    const title = section.title ?? TITLES[section.name] ?? problem;
     const failure = failures[index];
     const tables = section.blocks.filter(({kind}) => kind === 'routes');
     const rest = section.blocks.filter(({kind}) => kind !== 'routes');
@@ -46,15 +45,11 @@ export function upgradePage(
       {title, blocks: [...rest.map(pageBlock), ...(failure === undefined ? [] : [failure])]},
     ].filter(({blocks}) => blocks.length > 0);
   });
-  const condition = safety === 'not-safe-if' ? ` ${[...problems, ...configProblemsOf(answer)][0]?.condition}` : '';
-  // The title has it already.
-  const said = `${VERDICTS[safety].verdict.toUpperCase()}${condition}.`;
-  const advice = verdict.headline.startsWith(said) ? verdict.headline.slice(said.length).trim() : verdict.headline;
   return {
     path: `${stages[0]?.release} → ${stages.at(-1)?.release}`,
     ...VERDICTS[safety],
-    condition,
-    summary: [{kind: 'paragraph', text: advice}, ...verdict.blocks.map(pageBlock)],
+    condition: verdict.condition === undefined ? '' : ` ${verdict.condition}`,
+    summary: [{kind: 'paragraph', text: verdict.summary}, ...verdict.blocks.map(pageBlock)],
     routes: routesOf(answer),
     sections: shown,
     steps,
