@@ -74,13 +74,13 @@ test('a case is named from here, travels with its contents, and runs where it ma
   expect(notes).toEqual([expect.stringMatching(/cannot run on 3\.4\.20 .*a\.case\.yaml$/)]);
 });
 
-test('real binaries get no scenario of which some seeds need the simulation', async () => {
+test('real binaries get no scenario whose faults they cannot have', async () => {
   const overrides = [binaryOverride('3.5.16', 'etcd')];
   const {targets, notes} = await targetsOf(['all'], {releases: [], overrides});
   const names = targets.map(({scenario}) => scenario);
-  expect(['swarm', 'failpoints', 'rare-faults'].map((name) => names.includes(name))).toEqual([true, false, false]);
+  expect(['swarm', 'failpoints', 'power-loss'].map((name) => names.includes(name))).toEqual([true, false, false]);
   expect(names.join()).not.toMatch(/chain-overlaps|chain-losses/);
-  expect(notes.join()).toContain('rare-faults');
+  expect(notes.join()).toContain('power-loss');
   await expect(targetsOf(['swarm', 'failpoints'], {releases: [], overrides})).rejects.toThrow('needs the simulation');
 });
 

@@ -4,21 +4,18 @@ import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
 import {allInOrder, casesOfAll, NO_CASES_NOTE} from '../commands/campaign/all.ts';
 import {hashOfFile} from '../commands/campaign/queue/local-files.ts';
-import {requireRunnable} from '../commands/campaign/runs/run-on-binaries.ts';
 import type {CampaignSpec} from '../commands/campaign/spec.ts';
 import {binariesIn, type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {releasesIn} from '../library/file/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../library/file/run-file.ts';
 import {ALL_SCENARIOS} from '../scenarios/catalog.ts';
-import {planOf} from '../scenarios/run-scenario.ts';
+import {requireRunnable} from '../scenarios/runnable.ts';
 import {findScenario} from '../scenarios/scenario.ts';
 import {ALL_RELEASES, newestOf, PLAYABLE_MINORS} from '../server-core/release/released.ts';
 import {releaseOverride} from './plan-options.ts';
 
 /** etcd maintains its current minor and the two before it. */
 const MAINTAINED_MINORS = 3;
-/** Some seeds of a scenario can draw faults that need the simulation, and the first of them would end the campaign. Each shard tries the same seeds. */
-const SEEDS_TRIED_REAL = 30;
 const DATA_FILE = /\.(json|ya?ml)$/i;
 
 type Target = CampaignSpec['targets'][number];
@@ -97,12 +94,8 @@ const defaultReleases = (): string[] => PLAYABLE_MINORS.slice(-MAINTAINED_MINORS
 
 function fitOfScenario(scenario: string, {releases, overrides}: TargetChoice): Fit {
   const etcd = binariesIn(overrides);
-  const check = (release: string | undefined): void => {
-    for (let seed = 1; seed <= (etcd === undefined ? 1 : SEEDS_TRIED_REAL); seed++) {
-      const plan = planOf(scenario, {seed, overrides: [...overrides, ...releaseOverride(release)]});
-      if (etcd !== undefined) requireRunnable(plan, etcd);
-    }
-  };
+  const check = (release: string | undefined): void =>
+    requireRunnable(scenario, [...overrides, ...releaseOverride(release)]);
   if (releases.length > 0) return fitOf(scenario, releases, check);
   const isChosen =
     etcd !== undefined || planFileIn(overrides) !== undefined || overrides.some(({path}) => path === 'cluster.release');

@@ -1,7 +1,7 @@
 // cli/plan-options.ts: the options of `run` and `campaign` that change plans.
 import {InputError} from '../base/input-error.ts';
 import {MEMBERS_MAX} from '../cluster/setup/limits.ts';
-import type {PlanOverride} from '../history/overrides.ts';
+import {BLACK_BOX_OVERRIDE, type PlanOverride} from '../history/overrides.ts';
 import {parseOverride} from '../scenarios/overrides.ts';
 import {parseCount, parseDurationUs} from './values.ts';
 
@@ -13,6 +13,8 @@ export interface PlanGiven {
   readonly history?: string | undefined;
   readonly plan?: string | undefined;
   readonly for?: string | undefined;
+  readonly blackBox?: boolean | undefined;
+  readonly etcd?: readonly string[] | undefined;
   readonly set: readonly string[];
 }
 
@@ -34,5 +36,12 @@ export function overridesOf(given: PlanGiven): PlanOverride[] {
   if (given.path !== undefined) overrides.push({path: 'path', value: given.path});
   if (given.history !== undefined) overrides.push({path: 'history', value: given.history});
   if (safetyUs !== undefined) overrides.push({path: 'safetyUs', value: safetyUs});
-  return overrides;
+  return [...overrides, ...viewOverride(given)];
+}
+
+/** Throws InputError. */
+export function viewOverride({blackBox, etcd = []}: Pick<PlanGiven, 'blackBox' | 'etcd'>): PlanOverride[] {
+  if (blackBox === true && etcd.length > 0)
+    throw new InputError('--black-box is for the model; real members are always seen from outside, so remove it');
+  return blackBox === true ? [BLACK_BOX_OVERRIDE] : [];
 }

@@ -24,10 +24,11 @@ import {isCasePlan} from '../library/journal/record.ts';
 import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
+import {requireRunnable} from '../scenarios/runnable.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {explainCommand} from './explain.ts';
 import {parseJobs} from './jobs.ts';
-import {overridesOf, releaseOverride} from './plan-options.ts';
+import {overridesOf, releaseOverride, viewOverride} from './plan-options.ts';
 import {recordCommand} from './record-command.ts';
 import type {PathGiven} from './release-path.ts';
 import {withPath} from './release-path.ts';
@@ -156,6 +157,7 @@ async function runNamed(names: readonly string[], given: RunArguments): Promise<
   if (given.robustnessReport !== undefined && own !== undefined)
     requireReportable(plans.flatMap(releasesOf), 'the plan');
   if (given.compare === true) return compareOne(plans, range, overrides, given);
+  for (const {scenario} of plans) requireRunnable(scenario, overrides, range.first);
   if (!namesAll(names)) return runAll({scenarios, words: scenarios}, range, overrides, given);
   const skipped = allInOrder().filter((name) => !scenarios.includes(name));
   return runAll({scenarios, inTurns: cases, skipped, words: names}, range, overrides, given);
@@ -184,7 +186,11 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
     throw new InputError(`--${option} is for scenarios; a case has its own cluster and steps`);
   }
   const names = (await Promise.all(paths.map(caseNames))).flat();
-  const overrides = [...releaseOverride(given.release), ...(given.etcd ?? []).map(parseBinaryOverride)];
+  const overrides = [
+    ...releaseOverride(given.release),
+    ...viewOverride(given),
+    ...(given.etcd ?? []).map(parseBinaryOverride),
+  ];
   const hasRange = (given.seed ?? given.seeds ?? given.time) !== undefined;
   const own = hasRange ? undefined : (await namedCase(names[0] ?? '')).options.seed;
   const range = hasRange ? rangeOf(given) : {first: own ?? 1, last: own ?? 1};

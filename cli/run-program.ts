@@ -81,6 +81,7 @@ function addReal(run: Command): void {
       collect,
       [],
     )
+    .option('--black-box', 'observe the model only from outside, as real members are observed')
     .option('--compare', 'with --etcd: run the steps in the simulation too, and compare what the members report')
     .addOption(new Option('--check', 'the same as --compare').implies({compare: true}));
 }

@@ -1,11 +1,9 @@
 // cli/scenario-names.ts: the scenarios and cases that the arguments of `run` name.
 import {InputError} from '../base/input-error.ts';
 import {allInOrder, casesOfAll, NO_CASES_NOTE} from '../commands/campaign/all.ts';
-import {binariesIn} from '../history/overrides.ts';
 import {ALL_SCENARIOS, KNOWN_PROBLEMS, SCENARIOS} from '../scenarios/catalog.ts';
-import {releasesOf} from '../scenarios/plan.ts';
 import type {RunScenarioOptions} from '../scenarios/run-scenario.ts';
-import {planOf} from '../scenarios/run-scenario.ts';
+import {requireRunnable} from '../scenarios/runnable.ts';
 import {findScenario} from '../scenarios/scenario.ts';
 
 export const namesAll = (names: readonly string[]): boolean => names.some((name) => name.split(',').includes('all'));
@@ -57,15 +55,10 @@ function allWith(options: RunScenarioOptions, given: readonly string[]): string[
   return possible;
 }
 
-function takes(scenario: string, options: RunScenarioOptions): boolean {
-  const etcd = binariesIn(options.overrides ?? []);
+function takes(scenario: string, {seed, overrides = []}: RunScenarioOptions): boolean {
   try {
-    const plan = planOf(scenario, options);
-    if (etcd === undefined) return true;
-    // Real members do not show their states.
-    return (
-      releasesOf(plan).every((release) => release in etcd) && plan.faults.every(({when}) => when?.state === undefined)
-    );
+    requireRunnable(scenario, overrides, seed);
+    return true;
   } catch (error) {
     if (error instanceof InputError) return false;
     throw error;

@@ -1,11 +1,13 @@
-// cluster/port.ts: the border between what is done to a cluster and the world that it runs in: simulated machines or real processes.
-// Everything above this file is written once. Clients, etcdctl and curl are fibers on a `Host`, the same code in both worlds.
+// cluster/port.ts: the border between what is done to a cluster and the engine that runs it (history/engine.ts).
+// Everything above this file is written once. Clients, etcdctl and curl are fibers on a `Host`, and are the same code
+// for every engine.
 import type {InputError} from '../base/input-error.ts';
 import type {Random} from '../base/random.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber, Waitable} from '../env/fiber.ts';
 import type {FileData} from '../env/file-image.ts';
 import type {Promised} from '../env/sync.ts';
+import type {Engine} from '../history/engine.ts';
 import type {Finding} from '../history/findings/finding.ts';
 import type {Generation, RunRecord} from '../history/run-record.ts';
 import type {FindingPlace} from '../history/verdict.ts';
@@ -115,30 +117,40 @@ export interface MemberEnd {
   readonly cause?: 'refusal' | 'crash' | 'disk' | 'tester';
   /** It had read its data directory before. */
   readonly hadStarted: boolean;
+  /** What etcd itself said last, if it exited on its own. */
+  readonly lastWords?: string;
   /** What a check reports if nothing explains the exit. */
   readonly finding?: Finding;
 }
 
 export type Signal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
 
-/** Simulated machines from inside, for faults and checks that real ones do not allow. */
-export interface SimulatedMachines {
-  /** False: nothing is recorded for the checks. */
-  readonly isObserved: boolean;
+/** The machines of a cluster on the virtual clock, for faults that real machines do not allow. */
+export interface VirtualMachines {
   readonly network: SimNetwork;
   machine(member: string): Machine;
   /** Gives a member the URLs of a real one, before it is first named. */
   setAddresses(member: string, addresses: MemberAddresses): void;
+}
+
+/** What only the model offers, however it is observed. */
+export interface ModelControls {
+  /** The member got a request for something that real etcd serves and the model does not. The run has no result. */
+  notSimulated(member: string, request: string, part: string): void;
+  /** Changes what https://discovery.etcd.io does. */
+  setDiscovery(state: DiscoveryState): void;
+}
+
+/** The members of the model, seen from inside. */
+export interface MemberInsides {
+  /** False: nothing is recorded for the checks, because the members began with large data. */
+  readonly isObserved: boolean;
   /** The running server; undefined while it is down or still reads its files. */
   server(member: string): EtcdServer | undefined;
   /** False: its files belong to another cluster, or to the one before a restore. */
   isCurrent(member: string): boolean;
   /** From now on, the data that this member has may differ from that of the others. */
   excuseData(member: string): void;
-  /** The member got a request for something that real etcd serves and the model does not. The run then has no result. */
-  notSimulated(member: string, request: string, part: string): void;
-  /** Changes what https://discovery.etcd.io does. */
-  setDiscovery(state: DiscoveryState): void;
   /** How the state of the cluster changes. */
   readonly recording: ClusterRecording;
   /** The raft logs, and what was found in them. */
@@ -170,16 +182,18 @@ export interface ClusterHistory {
   readonly watches: WatchRecording[];
 }
 
-export interface ClusterPort extends ClusterHistory {
-  /** False for real members outside Linux, where the relays cannot see which process opened a connection. */
-  readonly hasNetworkFaults: boolean;
-  readonly world: 'simulated' | 'real';
+export interface ClusterPort extends ClusterHistory, ClusterView {
+  readonly engine: Engine;
   /** Where a client of this member is recorded. The argument may be its address, such as 'm1:2379'. */
   readonly historyOf: (member: string | undefined) => ClusterHistory;
   readonly trace: {event(host: string, text: string): void; mark(name: string): void};
   readonly network: NetworkFaults;
-  /** Undefined in the real world. */
-  readonly machines: SimulatedMachines | undefined;
+  /** Undefined on the real clock. */
+  readonly machines: VirtualMachines | undefined;
+  /** Undefined if the members are binaries. */
+  readonly model: ModelControls | undefined;
+  /** Undefined if the members are seen only from outside. */
+  readonly inside: MemberInsides | undefined;
   readonly files: DataDirectory;
   /** Microseconds since the start of the run. */
   nowUs(): number;
@@ -222,28 +236,32 @@ export interface ClusterPort extends ClusterHistory {
   migrate(member: string, spec: MigrateSpec): Promised<string | InputError | ToolInterrupted | undefined>;
   /** `etcdctl backup` of a member's data directory: the files of the copy by path, or the tool's message if it fails, or that it is missing. */
   backup(member: string, spec: BackupSpec): Promised<ReadonlyMap<string, FileData> | string | InputError>;
+  /** Members that serve clients, in the order in which they were first named. */
+  readonly serving: readonly string[];
+  /** Why this computer may keep a correct cluster from making progress; undefined: it does not. */
+  readonly slowness: string | undefined;
+}
+
+/** What is known about the members: read from the model's memory, or asked through their API. */
+export interface ClusterView {
   /**
-   * A new cluster begins with data of the old one: from a snapshot, or by force from one member's files. `isSame`: the same members continue with
-   * data that a tool has changed.
+   * A new cluster begins with data of the old one: from a snapshot, or by force from one member's files. `isSame`: the
+   * same members continue with data that a tool has changed.
    */
   startLineage(isSame?: boolean): void;
-  /** The store with which the present cluster began has been recorded. True from the moment in which a simulated member serves. */
+  /** The store with which the present cluster began has been recorded. */
   readonly hasInitialState: boolean;
   /** What was found while members ran: broken invariants of raft, states that differ. */
   readonly observed: readonly Finding[];
   /**
-   * What only the run itself can see of its end. The history ends with this call: clients send and receive nothing more.
-   * `isIdle`: no request is open now, and every member has applied all committed entries.
+   * What only the run itself can see of its end. The history ends with this call: clients send and receive nothing
+   * more. `isIdle`: no request is open now, and every member has applied all committed entries.
    */
   endOfRun(isIdle: boolean): Promised<EndOfRun>;
   /** What open watches must receive of everything that was written until now; undefined: that is not known. */
   pendingWatches(): PendingWatches | undefined;
   /** The leader of the highest term that any member reports. */
   leader(): string | undefined;
-  /** Members that serve clients, in the order in which they were first named. */
-  readonly serving: readonly string[];
-  /** Why this computer may keep a correct cluster from making progress; undefined: it does not. */
-  readonly slowness: string | undefined;
   /** The largest size that the database file of a member has had. */
   databaseBytesMax(member: string): number;
   /** Have these members applied every committed entry? */

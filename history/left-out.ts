@@ -1,19 +1,21 @@
-// history/left-out.ts: what a verdict does not cover: checks that did not apply, traffic that was not sent because of a known bug of etcd, and known
-// bugs that a check let pass. The code that skips something gives its name; this file has the words.
+// history/left-out.ts: what a verdict does not cover: checks that did not apply, faults that these members cannot have,
+// traffic that was not sent because of a known bug of etcd, and known bugs that a check let pass. The code that skips
+// something gives its name; this file has the words.
 import {z} from 'zod';
 
-type Kind = 'check' | 'traffic' | 'excuse';
+type Kind = 'check' | 'fault' | 'traffic' | 'excuse';
 
 interface Entry {
   readonly kind: Kind;
   readonly what: string;
-  /** For a check: why it did not apply. */
+  /** For a check or a fault: why it did not apply. */
   readonly why?: string;
   /** Issues, advisories or commits of etcd. */
   readonly bugs?: readonly string[];
 }
 
 const check = (what: string, why: string): Entry => ({kind: 'check', what, why});
+const fault = (what: string, why: string): Entry => ({kind: 'fault', what, why});
 const traffic = (what: string, ...bugs: string[]): Entry => ({kind: 'traffic', what, bugs});
 const excuse = (what: string, ...bugs: string[]): Entry => ({kind: 'excuse', what, bugs});
 
@@ -23,6 +25,8 @@ const NOT_IDLE = 'the cluster was not idle at the end';
 const CHECKS = {
   history: check('the history', 'the members began with data, or were a discovery service'),
   progress: check('progress at the end', 'not demanded'),
+  raft: check('the rules of raft', NOT_SEEN),
+  'member-states': check('the state after each entry and restart', NOT_SEEN),
   'applied-log': check('applied entries', NOT_SEEN),
   cluster: check('hashes, schemas and versions', NOT_SEEN),
   compactions: check('reads of compacted revisions', NOT_SEEN),
@@ -38,9 +42,19 @@ const CHECKS = {
   'unknown-tokens': check('the permissions of some calls', 'their tokens name no user'),
   'open-watches': check('the last events of watches', 'real clients can stop reading'),
   'reused-watch-ids': check('some watches', 'their ids were not unique on their stream'),
+  discovery: check('the start through discovery', 'binaries get a static member list'),
   observers: check('what Election.Observe sends', 'no check has it'),
   metrics: check('some metrics', 'the simulated /metrics lacks them'),
   'v2-directories': check('some requests of the v2 API', 'only plain keys are checked'),
+};
+
+const NOT_POSSIBLE = 'not possible with these members';
+
+const FAULTS = {
+  'network-faults': fault('network faults', NOT_POSSIBLE),
+  'machine-faults': fault('power, disk and clock faults', NOT_POSSIBLE),
+  failpoints: fault('failpoints', NOT_POSSIBLE),
+  'awaited-states': fault('faults that wait for a state of a member', NOT_POSSIBLE),
 };
 
 const TRAFFIC = {
@@ -69,10 +83,11 @@ const TRAFFIC = {
 const EXCUSES = {
   'paused-leader': excuse('a lease ended early after its leader was paused', '#15247'),
   'clock-step': excuse('a lease expired late after a step of the clock', '#12291'),
+  'panic-after-removal': excuse('a removed member exited with a panic', '#21966'),
   'endless-ttl': excuse('a lease had 292 years left during a change of the leader', '#17506'),
 };
 
-const ENTRIES = {...CHECKS, ...TRAFFIC, ...EXCUSES};
+const ENTRIES = {...CHECKS, ...FAULTS, ...TRAFFIC, ...EXCUSES};
 
 export type TrafficName = keyof typeof TRAFFIC;
 export type LeaseExcuse = keyof typeof EXCUSES;
@@ -82,9 +97,9 @@ export type LeftOutName = keyof typeof ENTRIES;
 const NAMES = Object.keys(ENTRIES) as LeftOutName[];
 
 export const leftOutSchema = z.strictObject({
-  kind: z.enum(['check', 'traffic', 'excuse']),
+  kind: z.enum(['check', 'fault', 'traffic', 'excuse']),
   name: z.enum(NAMES),
-  /** Issues, advisories or commits of etcd; absent for a check. */
+  /** Issues, advisories or commits of etcd; absent for a check or a fault. */
   bugs: z.array(z.string()).optional(),
 });
 
@@ -111,6 +126,7 @@ export const summedLeftOut = (parts: readonly Pick<CountedLeftOut, 'name' | 'run
 
 const HEADS: readonly (readonly [Kind, string])[] = [
   ['check', 'not checked'],
+  ['fault', 'not injected'],
   ['traffic', 'not sent, to avoid known bugs'],
   ['excuse', 'passed as a known bug'],
 ];

@@ -1,5 +1,6 @@
-// history/overrides.ts: what the user chose for a run besides scenario and seed: settings, a plan file, real binaries. Records keep all three in one
-// list of paths and values. Only this file reads and writes the prefixes that distinguish them there.
+// history/overrides.ts: what the user chose for a run besides scenario and seed: settings, a plan file, and the engine.
+// Records keep all of them in one list of paths and values. Only this file reads and writes the prefixes that
+// distinguish them there.
 
 /** As it is stored. For a setting: a place in the plan, dots between the names, and the JSON value to put there. */
 export interface PlanOverride {
@@ -11,7 +12,8 @@ export interface PlanOverride {
 export type Choice =
   | ({readonly kind: 'setting'} & PlanOverride)
   | {readonly kind: 'plan-file'; readonly file: string; readonly plan: unknown}
-  | {readonly kind: 'binary'; readonly release: string; readonly file: string};
+  | {readonly kind: 'binary'; readonly release: string; readonly file: string}
+  | {readonly kind: 'black-box'};
 
 const PLAN_FILE = 'plan:';
 const ETCD_BINARY = 'etcd:';
@@ -28,7 +30,11 @@ export const binaryOverride = (release: string, file: string): PlanOverride => (
   value: file,
 });
 
+/** The model is observed only from outside. */
+export const BLACK_BOX_OVERRIDE: PlanOverride = {path: 'engine:view', value: 'outside'};
+
 export function choiceOf({path, value}: PlanOverride): Choice {
+  if (path === BLACK_BOX_OVERRIDE.path) return {kind: 'black-box'};
   if (path.startsWith(PLAN_FILE)) return {kind: 'plan-file', file: path.slice(PLAN_FILE.length), plan: value};
   if (path.startsWith(ETCD_BINARY))
     return {kind: 'binary', release: path.slice(ETCD_BINARY.length), file: String(value)};
@@ -40,6 +46,9 @@ export function binariesIn(overrides: readonly PlanOverride[]): Readonly<Record<
   const given = overrides.map(choiceOf).filter((choice) => choice.kind === 'binary');
   return given.length === 0 ? undefined : Object.fromEntries(given.map(({release, file}) => [release, file]));
 }
+
+export const isBlackBox = (overrides: readonly PlanOverride[]): boolean =>
+  overrides.some((override) => choiceOf(override).kind === 'black-box');
 
 /** The plan of the user that the overrides contain; undefined: the plan is drawn. */
 export const planFileIn = (overrides: readonly PlanOverride[]): Extract<Choice, {kind: 'plan-file'}> | undefined =>

@@ -6,8 +6,8 @@ export type MemberRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader' |
 /** What a fault hits. */
 export type FaultFamily = 'network' | 'process' | 'disk' | 'clock' | 'other';
 
-/** Every kind of fault. The compiler requires an entry for each kind that plans have: cluster/faults/fault-effects.ts reads the table. */
-export const FAULT_FAMILIES = {
+/** The family of every kind of fault, for pictures. */
+const FAULT_FAMILIES = {
   partition: 'network',
   'bad-link': 'network',
   clog: 'network',

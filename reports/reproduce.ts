@@ -38,6 +38,7 @@ export function reproduceLine(
 function optionFor(choice: Choice): string {
   if (choice.kind === 'plan-file') return `--plan ${shellWord(choice.file)}`;
   if (choice.kind === 'binary') return `--etcd ${shellWord(`${choice.release}=${choice.file}`)}`;
+  if (choice.kind === 'black-box') return '--black-box';
   const {path, value} = choice;
   const option = typeof value === 'string' ? OWN_OPTIONS[path] : undefined;
   return option === undefined

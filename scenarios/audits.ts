@@ -3,6 +3,7 @@ import {SECOND_US} from '../base/time-units.ts';
 import type {Problem} from '../cluster/setup/problems.ts';
 import {KEY_FILES} from '../cluster/setup/token-key.ts';
 import {type AuditSettings, firstAuditedOf} from '../cluster/steps/audit-settings.ts';
+import type {Engine} from '../history/engine.ts';
 import {parseGoDuration} from '../server-core/auth/go-duration.ts';
 import {isSince, minorOf} from '../server-core/release/release.ts';
 import {listenersOf} from '../server-core/server/listeners.ts';
@@ -27,7 +28,8 @@ function flagsOf({cluster}: Plan, release: string) {
 }
 
 /** The settings of members of this release. Defaults: etcd documentation, "Configuration options". */
-export function auditSettingsOf(plan: Plan, release: string, isReal: boolean): AuditSettings {
+export function auditSettingsOf(plan: Plan, release: string, clock: Engine['clock']): AuditSettings {
+  const isReal = clock === 'real';
   const {cluster, world} = plan;
   const flags = flagsOf(plan, release);
   const {authToken = 'simple'} = flags;
@@ -63,7 +65,7 @@ export function auditProblems(plan: Plan): Problem[] {
   const {faults, traffic, world} = plan;
   const releases = releasesOf(plan);
   const flags = releases.map((release) => flagsOf(plan, release));
-  const settings = releases.map((release) => auditSettingsOf(plan, release, false));
+  const settings = releases.map((release) => auditSettingsOf(plan, release, 'virtual'));
   const parts = plan.steps.flatMap((step) => (step.kind === 'audit' ? [step.part] : []));
   const first = parts.map(firstAuditedOf).sort().at(-1) ?? '';
   const fillsDatabase = parts.every((part) => part === 'maintenance');

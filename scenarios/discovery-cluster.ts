@@ -4,8 +4,8 @@
 import {assert} from '../base/assert.ts';
 import {clientAddress} from '../cluster/etcdctl/commands.ts';
 import {askV2} from '../cluster/etcdctl/v2-commands.ts';
+import {ModelEtcd} from '../cluster/model/model-etcd.ts';
 import {startRegistry, V2_REGISTRY} from '../cluster/model/public-discovery.ts';
-import {SimulatedEtcd} from '../cluster/model/simulated-etcd.ts';
 import type {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber} from '../env/fiber.ts';
@@ -67,7 +67,7 @@ export const proxyEndpointOf = ({cluster}: Plan): string | undefined =>
  * findings at the end of the run.
  */
 export function startProxy(port: SimulatedCluster, plan: Plan): () => Finding[] {
-  const proxy = new SimulatedEtcd(port.sim.addMachine(PROXY));
+  const proxy = new ModelEtcd(port.sim.addMachine(PROXY));
   const initialCluster = [{name: PROXY, peerUrls: [`http://${PROXY}:2380`]}];
   let dueUs = Number.POSITIVE_INFINITY;
   const startIfFull = (): void => {

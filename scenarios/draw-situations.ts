@@ -71,8 +71,6 @@ const TRANSFERS_US = [1_000, 5_000, 30_000];
 export interface SituationOptions {
   /** The user has given this setting, or a section with it: `traffic.keyCount`. */
   readonly isFixed: (path: string) => boolean;
-  /** Otherwise faults cannot wait for states of members. */
-  readonly isSimulated: boolean;
 }
 
 /** A part of the plan that is drawn. */
@@ -175,10 +173,10 @@ function withoutQuorum(voters: readonly string[], newMember: string, release: st
 }
 
 /** The transfer of a snapshot breaks off: its receiver is killed, or connections are reset. Only in plans in which members get snapshots. */
-const brokenSnapshot: Situation = (plan, random, {isFixed, isSimulated}) => {
+const brokenSnapshot: Situation = (plan, random, {isFixed}) => {
   const {cluster, faults, steps} = plan;
   const getsSnapshots = cluster.memberCount > 1 && cluster.snapshotCount <= SNAPSHOT_COUNT_MAX;
-  const isPossible = isSimulated && steps.length === 0 && getsSnapshots;
+  const isPossible = steps.length === 0 && getsSnapshots;
   const loses = earlyOf(faults).some(({kind}) => kind === 'kill' || kind === 'power-off');
   if (random.below(BROKEN_SNAPSHOT_ONE_IN) > 0 || !isPossible || !loses || isFixed('faults')) return plan;
   const times = {
@@ -193,9 +191,9 @@ const brokenSnapshot: Situation = (plan, random, {isFixed, isSimulated}) => {
 };
 
 /** The leader fails while a change of members is on its way to the others, several times. Only in plans in which clients request such changes. */
-const brokenChange: Situation = (plan, random, {isFixed, isSimulated}) => {
+const brokenChange: Situation = (plan, random, {isFixed}) => {
   const {faults, traffic} = plan;
-  const isPossible = isSimulated && traffic.workloads.memberUpdaters !== undefined && faults.length > 0;
+  const isPossible = traffic.workloads.memberUpdaters !== undefined && faults.length > 0;
   if (random.below(BROKEN_CHANGE_ONE_IN) > 0 || !isPossible || isFixed('faults') || isFixed('world')) return plan;
   // Requests that wait for a leader then reach the next one before it has committed its first entry.
   const world = {...plan.world, ...SLOW_LINKS};
@@ -213,13 +211,12 @@ const brokenChange: Situation = (plan, random, {isFixed, isSimulated}) => {
 
 /**
  * A member loses power soon after it has voted in a term that it knew before: only its vote was new then. That needs several candidates in one term: five
- * members without pre-votes. Only in plans with elections in quick succession, and only for simulated members, because real ones do not show their votes.
+ * members without pre-votes. Only in plans with elections in quick succession.
  */
-const lateVote: Situation = (plan, random, {isFixed, isSimulated}) => {
+const lateVote: Situation = (plan, random, {isFixed}) => {
   const {cluster, faults} = plan;
   const hasElections = earlyOf(faults).some(({target}) => target.who === 'next-leader');
-  const isPossible =
-    hasElections && isSimulated && releasesOf(plan).every((release) => hasFlagNamed(release, PRE_VOTE));
+  const isPossible = hasElections && releasesOf(plan).every((release) => hasFlagNamed(release, PRE_VOTE));
   const hasFixed = LATE_VOTE_SETTINGS.some(isFixed);
   const hasLargeValues = plan.traffic.valueSizeBytes > VALUE_BYTES_USUAL;
   if (random.below(LATE_VOTE_ONE_IN) > 0 || !isPossible || hasFixed || hasLargeValues) return plan;
@@ -287,12 +284,12 @@ const cutOffMember: Situation = (plan, random, {isFixed}) => {
  * The only member loses power while it writes its log. Nothing else has a copy then, and a cut at a drawn time nearly always meets an idle disk. Only in
  * plans whose faults are all power failures.
  */
-const loneWriter: Situation = (plan, random, {isFixed, isSimulated}) => {
+const loneWriter: Situation = (plan, random, {isFixed}) => {
   const {cluster, faults} = plan;
   const early = earlyOf(faults);
   const cut = early.find(({kind}) => kind === 'power-off');
   const cutsPower = (fault: Fault) => (fault.kind === 'failpoint' ? fault.how : fault.kind) === 'power-off';
-  const isPossible = isSimulated && cluster.memberCount === 1 && early.every(cutsPower) && !isV2Only(cluster.release);
+  const isPossible = cluster.memberCount === 1 && early.every(cutsPower) && !isV2Only(cluster.release);
   if (random.below(LONE_WRITER_ONE_IN) > 0 || cut === undefined || !isPossible || isFixed('faults')) return plan;
   const {atUs, durationUs, target} = cut;
   const inWrite: Fault = {kind: 'power-off-before-fsync', atUs, durationUs, target, file: 'wal', afterWrites: 1};

@@ -210,7 +210,7 @@ export class Liveness {
   /** Members also check the passwords of logins that have timed out, so a queue of them may never get shorter. */
   private slowLogins(): Excuse | undefined {
     const {plan, port} = this.options;
-    if (port.world !== 'real' || !hasUsers(plan.traffic)) return undefined;
+    if (port.engine.clock !== 'real' || !hasUsers(plan.traffic)) return undefined;
     // Real members get the lowest cost if they have the flag: cluster/binary/real-flags.ts.
     const release = releasesOf(plan).find((one) => !hasFlagNamed(one, 'bcrypt-cost'));
     return release === undefined ? undefined : {name: 'slow-logins', release};
@@ -237,10 +237,10 @@ export class Liveness {
 
   private spaceReason({rule, error}: Finding): Excuse | undefined {
     if (rule !== 'unhealthy-too-long' && error?.includes(SPACE_EXCEEDED.message) !== true) return undefined;
-    // The message of a real member is all that can be seen of its alarm.
+    // From outside, the message of a member is all that can be seen of its alarm.
     const {members, port} = this.options;
     const hasAlarm =
-      port.machines === undefined || members.all.some(({server}) => server?.applier.alarms.has('nospace') === true);
+      port.inside === undefined || members.all.some(({server}) => server?.applier.alarms.has('nospace') === true);
     return hasAlarm ? this.reasonFor(SPACE_EXCEEDED) : undefined;
   }
 

@@ -54,7 +54,7 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
     const fixed = new Set(rest.map(({path}) => path));
     const given = new Set(overrides.map(({path}) => path));
     const isFixed = (path: string) => given.has(path) || given.has(path.split('.')[0] ?? path);
-    const rare = withSituations(changed, seedOfPlan, {isFixed, isSimulated: binaries.length === 0});
+    const rare = withSituations(changed, seedOfPlan, {isFixed});
     return withFlags(rare, seedOfPlan, fixed);
   };
   const plan = draw(choice);

@@ -65,7 +65,7 @@ export class Run implements EndingRun {
       joining: joiningNames(plan.steps, names),
       release: cluster.release,
       specOf: (member) => this.specOf(member, names),
-      ended: ({name}, {how, message}, isExplained) => port.machines?.recording.ended(name, how, message, isExplained),
+      ended: ({name}, {how, message}, isExplained) => port.inside?.recording.ended(name, how, message, isExplained),
     });
     const clientHosts = Array.from({length: traffic.clientCount}, (_, i) => `c${i + 1}`);
     this.nemesis = new Nemesis({port, members: this.members, clientHosts, random: port.random('nemesis')});
@@ -78,8 +78,8 @@ export class Run implements EndingRun {
       traffic,
       oldestRelease: oldestReleaseOf(plan),
       releases: releasesOf(plan),
-      // Real members get a static member list.
-      v2Proxy: port.machines === undefined ? undefined : proxyEndpointOf(plan),
+      // Binaries get a static member list.
+      v2Proxy: port.model === undefined ? undefined : proxyEndpointOf(plan),
       port,
       startClient: (host, program) => {
         this.testers.expectToLast(host);
@@ -107,10 +107,10 @@ export class Run implements EndingRun {
         isQuiet: () => port.recorder.operations.every(({outcome}) => outcome.kind !== 'open'),
       },
       onStep: (step) => this.nemesis.schedule.stepChanged(step),
-      onHealthy: () => port.machines?.recording.look(this.running()),
-      onDowngradeCancel: () => port.machines?.recording.onDowngradeCancel(),
+      onHealthy: () => port.inside?.recording.look(this.running()),
+      onDowngradeCancel: () => port.inside?.recording.onDowngradeCancel(),
       runAudit: (env, step, cluster) =>
-        runAudit(env, step, {...cluster, settings: auditSettingsOf(plan, cluster.release, port.world === 'real')}),
+        runAudit(env, step, {...cluster, settings: auditSettingsOf(plan, cluster.release, port.engine.clock)}),
       comparison,
     });
   }
@@ -120,7 +120,7 @@ export class Run implements EndingRun {
     const known = names.includes(member.name) ? names : this.members.names;
     // An operator takes the flags of discovery away with the binary that they were for.
     const asksAround =
-      this.port.machines !== undefined &&
+      this.port.model !== undefined &&
       member.isInitial &&
       names.includes(member.name) &&
       member.release === cluster.release;
@@ -128,7 +128,7 @@ export class Run implements EndingRun {
     const named = discovery === undefined ? known : [member.name];
     return {
       release: member.release,
-      flags: flagsOf(cluster, this.port.world === 'real' ? member.release : undefined),
+      flags: flagsOf(cluster, this.port.engine.program === 'binary' ? member.release : undefined),
       discovery,
       initialCluster: named.map((name) => ({name, peerUrl: this.members.named(name).peerUrl})),
       forceNewCluster: isForced(member, this.port.recorder.timeline),
@@ -203,7 +203,7 @@ export class Run implements EndingRun {
     const {recorder} = port;
     recorder.event({kind: 'phase', atUs: 0, phase: 'safety'});
     members.startAll();
-    nemesis.schedule.add(plan.faults);
+    nemesis.start(plan.faults);
     const operating = plan.steps.length === 0 ? undefined : this.startOperator();
     if (!(yield {untilUs: plan.safetyUs})) return;
     while (operating?.isAlive === true) if (!(yield {untilUs: port.nowUs() + LOOK_EVERY_US})) return;
@@ -240,7 +240,7 @@ export class Run implements EndingRun {
     const {members, operator, port, testers} = this;
     // Called after every event.
     if (members.findings.length > 0 || operator.findings.length > 0 || testers.findings.length > 0) return true;
-    return port.machines?.lineages.hasFinding === true;
+    return port.inside?.lineages.hasFinding === true;
   }
 }
 

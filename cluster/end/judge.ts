@@ -11,7 +11,9 @@ import {type LeftOut, leftOutOf} from '../../history/left-out.ts';
 import {toleratedCount} from '../../sim/fault-atlas.ts';
 import {type RecordedMember, withNotes, withReason} from '../evidence/cluster-recording.ts';
 import {findLostWrites} from '../evidence/lost-writes.ts';
+import type {Fault} from '../faults/fault-schema.ts';
 import type {ClusterPort} from '../port.ts';
+import {notApplicable} from './not-applicable.ts';
 import type {RunEnd} from './run-end.ts';
 
 /** The facts of a run, besides what its port has recorded. */
@@ -26,7 +28,9 @@ export interface FinishedRun {
   readonly first: 'watched' | 'history';
   /** Of a run that continued after its first finding: the writes that were lost at that moment. Later writes can hide the loss. */
   readonly lostBefore?: readonly Finding[] | undefined;
-  /** Undefined for real members. */
+  /** The faults of a plan. A case has none here: it fails at once if it asks for an impossible fault. */
+  readonly faults?: readonly Fault[];
+  /** Undefined if the members are seen only from outside. */
   readonly cluster: ClusterLog | undefined;
   readonly running: readonly RecordedMember[];
   /** `isBroken`: it exits because of its disk. */
@@ -45,12 +49,14 @@ export interface Judgement {
 
 export function judgeRun(run: FinishedRun): Judgement {
   const {cluster} = run;
+  const {engine, recorder} = run.port;
+  for (const name of notApplicable(engine, run.faults)) recorder.leftOut.add(name);
   const evidence = evidenceIn(run);
   // What a history shows after a failure of the simulator proves nothing.
   const failures = run.watched.filter(({kind}) => kind === 'error');
   const excuse = damagedQuorum(run);
   const findings = (failures.length > 0 ? failures : allFindings(run, evidence)).map((one) => excused(one, excuse));
-  const leftOut = leftOutOf(run.port.recorder.leftOut);
+  const leftOut = leftOutOf(recorder.leftOut);
   if (cluster === undefined) return {findings, evidence, leftOut};
   return {
     leftOut,
@@ -79,7 +85,6 @@ function allFindings(run: FinishedRun, evidence: JudgedRecord): Finding[] {
   const {watched, end, history, cluster} = run;
   const {leftOut} = run.port.recorder;
   if (history === 'partial') leftOut.add('history');
-  if (cluster === undefined) leftOut.add('cluster');
   const ofHistory = history === 'whole' ? checkRunWithGaps(evidenceOf(evidence), leftOut) : [];
   const ofCluster = history === 'cut' || cluster === undefined ? [] : checkCluster(cluster);
   const {lostBefore = []} = run;
@@ -96,13 +101,13 @@ function lostWrites({port, end, watched, history, running}: FinishedRun): Findin
 
 /** Acknowledged writes that a running member must have by now, and lacks. */
 export function lostWritesNow(port: ClusterPort, running: FinishedRun['running']): Finding[] {
-  const {machines} = port;
-  if (machines === undefined) return [];
+  const {inside} = port;
+  if (inside === undefined) return [];
   const leader = port.leader();
   const members = running.flatMap(({name, server}) =>
     server === undefined ? [] : [{name, server, isLeader: name === leader}],
   );
-  const {log, sinceUs} = machines.lineages.current;
+  const {log, sinceUs} = inside.lineages.current;
   const {atEvent} = port.place();
   const operations = port.recorder.operations.filter(({callUs}) => callUs >= sinceUs);
   const found = findLostWrites({operations, log, members});
@@ -114,7 +119,7 @@ export function lostWritesNow(port: ClusterPort, running: FinishedRun['running']
  * guarantee (thesis, 3.8). No member can notice it: etcd takes a WAL without its end for one that a crash has cut off.
  */
 function damagedQuorum({port, voters}: FinishedRun): Excuse | undefined {
-  const forgetful = port.machines?.lineages.current.invariants.forgetful ?? new Set();
+  const forgetful = port.inside?.lineages.current.invariants.forgetful ?? new Set();
   const bad = voters.filter(({name, isBroken}) => forgetful.has(name) || isBroken);
   if (forgetful.size === 0 || bad.length <= toleratedCount(voters.length)) return undefined;
   return {name: 'quorum-damaged', members: bad.map(({name}) => name)};

@@ -67,7 +67,7 @@ export class RunEnd {
   /** Ends the history, and reads what the members hold. Also for a run that was stopped. */
   *read(): Phases {
     const {port, run} = this;
-    port.machines?.recording.look(run.running());
+    port.inside?.recording.look(run.running());
     const end = port.endOfRun(this.wasIdle || run.isIdle());
     if ((yield* waitUntil(port, () => end.ready(), {limitUs: READ_US_MAX})) === 'met') this.seen = end.take();
   }

@@ -46,6 +46,10 @@ export class Recorder {
   root: User | undefined;
   /** What the run has skipped. Code that skips something adds it; the record lists it. */
   readonly leftOut = new Set<LeftOutName>();
+  /** When a client last got the result of an operation. */
+  lastReturnUs = 0;
+  /** The peer URLs of members whose removal a case has asked the operator for. Such requests are not among the calls. */
+  readonly removedPeerUrls = new Set<string>();
   private readonly passwords: string[] = [];
   private readonly made: OpenOperation[] = [];
   private readonly events: TimelineEvent[] = [];
@@ -68,6 +72,7 @@ export class Recorder {
   returned(id: number, outcome: Outcome, request?: KvRequest): void {
     const operation = must(this.made[id], 'an operation returns that was never called', {id});
     if (request !== undefined) operation.request = request;
+    this.lastReturnUs = this.now();
     operation.returnUs = this.now();
     operation.outcome = outcome;
   }

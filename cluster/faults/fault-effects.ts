@@ -1,6 +1,6 @@
 // cluster/faults/fault-effects.ts: what each kind of fault does to its targets, and how it ends.
 import {must, unreachable} from '../../base/assert.ts';
-import {FAULT_FAMILIES, type FaultSettings, failpointSettings, partitionSettings} from '../../history/timeline.ts';
+import {type FaultSettings, failpointSettings, partitionSettings} from '../../history/timeline.ts';
 import type {DiskFaultRule, DiskPlace, FaultHandle} from '../../sim/disk-faults.ts';
 import type {FailpointAction} from '../../sim/failpoints.ts';
 import type {Machine} from '../../sim/machine.ts';
@@ -40,17 +40,6 @@ export interface FaultScene {
 }
 
 type Targets = readonly string[];
-
-/** Why this kind of fault cannot be caused in this world, in one line; undefined if it can. */
-export function obstacleTo(
-  kind: Fault['kind'],
-  {machines, hasNetworkFaults}: Pick<ClusterPort, 'machines' | 'hasNetworkFaults'>,
-): string | undefined {
-  if (machines !== undefined) return undefined;
-  if (FAULT_FAMILIES[kind] === 'network')
-    return hasNetworkFaults ? undefined : `fault ${kind} needs the simulation, or Linux`;
-  return kind === 'kill' || kind === 'pause' ? undefined : `fault ${kind} needs the simulation`;
-}
 
 const NOTHING = (): void => undefined;
 

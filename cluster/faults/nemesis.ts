@@ -5,7 +5,8 @@ import {must} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {FaultScene} from './fault-effects.ts';
-import {applyFault, obstacleTo} from './fault-effects.ts';
+import {applyFault} from './fault-effects.ts';
+import {obstacleTo} from './fault-needs.ts';
 import {FaultSchedule} from './fault-schedule.ts';
 import type {Fault} from './fault-schema.ts';
 import {noteIdleFault} from './idle-faults.ts';
@@ -36,9 +37,19 @@ export class Nemesis {
       leader: () => port.leader(),
       candidates: () => members.names,
       awaitState: (state, proceed) =>
-        must(port.machines, 'only simulated members show their states').states.once(state, proceed),
+        must(port.inside, 'the fault can act').states.once(state, proceed),
       begin: (fault, targets) => this.begin(fault, targets),
     });
+  }
+
+  /** Schedules the faults that the engine can inject, and notes the others. */
+  start(faults: readonly Fault[]): void {
+    const {port} = this.options;
+    for (const fault of faults) {
+      const obstacle = obstacleTo(fault, port.engine);
+      if (obstacle === undefined) this.schedule.add([fault]);
+      else noteIdleFault(port, obstacle);
+    }
   }
 
   /** Ends all active faults, and starts no more. */
@@ -67,8 +78,6 @@ export class Nemesis {
       return trace.mark(`nemesis: no target for ${fault.kind}`);
     }
     trace.mark(`nemesis: ${fault.kind}`);
-    const obstacle = obstacleTo(fault.kind, port);
-    if (obstacle !== undefined) return noteIdleFault(port, obstacle);
     for (const target of targets) {
       const situation = situationOf(port, fault.kind, target);
       if (situation !== undefined) this.situations.add(situation);

@@ -4,10 +4,10 @@ import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {ClusterPort} from '../port.ts';
 import type {CurrentStep} from '../steps/steps.ts';
 
-/** `partition: leader, appending, put`; undefined with real members, which do not show it. */
+/** `partition: leader, appending, put`; undefined for members that are seen only from outside. */
 export function situationOf(port: ClusterPort, fault: string, member: string): string | undefined {
-  if (port.machines === undefined) return undefined;
-  const server = port.machines.server(member);
+  if (port.inside === undefined) return undefined;
+  const server = port.inside.server(member);
   const met = server === undefined ? `${port.stateOf(member).kind}, no store` : `${roleOf(server)}, ${phaseOf(server)}`;
   return `${fault}: ${met}, ${port.recorder.newestOpenCall() ?? 'no call'}`;
 }

@@ -9,7 +9,7 @@ import {isOf0, versionOf} from '../../server-core/release/release.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {FaultedMembers, Release} from '../faults/fault-effects.ts';
 import type {ClusterPort, MemberEnd, StartSpec} from '../port.ts';
-import {isFailedJoin, REMOVED_DURING_STATUS} from './process-failure.ts';
+import {isFailedJoin, isPanicOfRemovedMember} from './process-failure.ts';
 
 /** How long the supervisor waits before it restarts a crashed member. */
 const RESTART_US = 500_000;
@@ -95,9 +95,9 @@ export class Member {
     return this.peerUrl === peerUrl ? this.port.otherPeerUrl(this.name) : peerUrl;
   }
 
-  /** The simulated server from inside; undefined while it is down or still reads its files, and in the real world. */
+  /** The simulated server from inside; undefined while it is down or still reads its files, and if it is seen from outside. */
   get server(): EtcdServer | undefined {
-    return this.port.machines?.server(this.name);
+    return this.port.inside?.server(this.name);
   }
 
   /** Why it does not serve, if its disk is the reason: it exits at each start. */
@@ -264,9 +264,10 @@ export class Members implements FaultedMembers {
     const {cause, message = ''} = end;
     const isTooEarly = cause !== undefined && isJoinTooEarly(member, end);
     const isPlanned = cause === 'refusal' && isExpected(member, message);
-    const isRemoved = !member.isWanted && message.includes(REMOVED_DURING_STATUS);
+    const isRemoved = !member.isWanted && isPanicOfRemovedMember(member.ranBefore ?? member.release, end);
     ended(member, end, isPlanned || isRemoved || isTooEarly || cause === 'disk' || cause === 'tester');
     if (isRemoved) {
+      port.recorder.leftOut.add('panic-after-removal');
       const text = 'known bug, etcd #21966: the removed member exited with a panic instead of stopping';
       port.recorder.event({kind: 'note', atUs: port.nowUs(), member: member.name, text});
       return;

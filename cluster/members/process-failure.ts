@@ -4,10 +4,11 @@ import {isSimulatedFailure} from '../../env/program-panic.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {Evidence} from '../../history/findings/rule.ts';
 import type {FindingPlace} from '../../history/verdict.ts';
+import {membershipBehaviours} from '../../server-core/membership/behaviours.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
-import type {ClusterPort} from '../port.ts';
+import type {ClusterPort, MemberEnd} from '../port.ts';
 
-/** The panic of a member of 3.4 or 3.5 that gets a request for its status in the second between its removal and its exit. etcd #21966. */
+/** The message of a member that does not find itself in its member list. */
 export const REMOVED_DURING_STATUS = 'failed to find local ID';
 
 /**
@@ -16,6 +17,13 @@ export const REMOVED_DURING_STATUS = 'failed to find local ID';
  */
 export const isFailedJoin = (message: string): boolean =>
   message.includes('error validating peerURLs') || message.includes('cannot fetch cluster info from peer urls');
+
+/**
+ * Is this the panic of etcd #21966? In the second between its removal and its exit, a member of 3.4 or 3.5 panics at a
+ * request for its status. The caller must check that the member was removed.
+ */
+export const isPanicOfRemovedMember = (release: string, {message = ''}: MemberEnd): boolean =>
+  message.includes(REMOVED_DURING_STATUS) && membershipBehaviours(release).statusExitsWhenRemoved;
 
 type Panic = Extract<ProcessEnd, {how: 'panic'}>;
 

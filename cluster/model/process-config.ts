@@ -3,16 +3,13 @@ import {buildOf, isOf0} from '../../server-core/release/release.ts';
 import {qualifyServerConfig} from '../../server-core/server/config.ts';
 import type {MemberLog} from '../../server-core/server/member-log.ts';
 import type {ServerObserver} from '../../server-core/server/observer.ts';
+import {CLIENT_PORT, DATA_DIR, PEER_PORT} from '../members/member-program.ts';
 import {configOf0, type recordRoles} from '../members/start-of-0-4.ts';
 import type {MemberUrls, StartSpec} from '../port.ts';
 import {configOfFlags} from '../setup/start-flags.ts';
-import type {SimulatedEtcd} from './simulated-etcd.ts';
+import type {ModelEtcd} from './model-etcd.ts';
 import type {SimulatedOptions} from './simulated-options.ts';
 
-export const DATA_DIR = '/etcd';
-/** Every member listens on these ports of its own machine, whatever its URLs are. */
-export const PEER_PORT = 2380;
-export const CLIENT_PORT = 2379;
 /** bcrypt with its default cost takes real seconds and changes no answer. */
 const BCRYPT_COST = 4;
 
@@ -32,7 +29,7 @@ export function processConfig(
   spec: StartSpec,
   options: SimulatedOptions,
   member: ProcessPlace,
-): Parameters<SimulatedEtcd['start']>[0] {
+): Parameters<ModelEtcd['start']>[0] {
   const {keyFiles, walSegmentBytes, purgeUs, defects, fixes = []} = options;
   const {release, flags, initialCluster, initialClusterState, forceNewCluster, discovery} = spec;
   const {name, log, notSimulated, clientUrls} = member;

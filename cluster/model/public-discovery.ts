@@ -13,7 +13,7 @@ import {qualifyServerConfig} from '../../server-core/server/config.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import type {World} from '../../sim/world.ts';
 import type {DiscoveryState} from '../setup/states.ts';
-import {SimulatedEtcd} from './simulated-etcd.ts';
+import {ModelEtcd} from './model-etcd.ts';
 
 const HOST = 'discovery.etcd.io';
 const STORE = `store.${HOST}`;
@@ -26,8 +26,8 @@ const REQUEST_BYTES_MAX = 1_000_000;
 const LOOK_AGAIN_US = 100_000;
 
 /** Starts the only member of a cluster that stores registrations, on a new machine. */
-export function startRegistry(world: World, name: string, release: string): SimulatedEtcd {
-  const registry = new SimulatedEtcd(world.addMachine(name));
+export function startRegistry(world: World, name: string, release: string): ModelEtcd {
+  const registry = new ModelEtcd(world.addMachine(name));
   const initialCluster = [{name, peerUrls: [`http://${name}:2380`]}];
   // It becomes the leader immediately, so that the initial members do not wait for an election.
   registry.start(qualifyServerConfig({name, release, initialCluster, tickMs: 10}));

@@ -1,5 +1,6 @@
 // cluster/model/simulated-options.ts: what a caller can choose for a simulated cluster, and what it can receive from it.
 import type {FileData} from '../../env/file-image.ts';
+import type {VirtualEngine} from '../../history/engine.ts';
 import type {ServerConfig, ServerDefects} from '../../server-core/server/config.ts';
 import type {LogLine} from '../../server-core/server/member-log.ts';
 import type {DiskOptions} from '../../sim/disk.ts';
@@ -8,6 +9,8 @@ import type {StepRecording} from '../evidence/step-recording.ts';
 import type {MemberAddresses} from '../port.ts';
 
 export interface SimulatedOptions extends WorldOptions {
+  /** Default: the model, seen from inside. */
+  readonly engine?: VirtualEngine | undefined;
   readonly disk?: Partial<DiskOptions>;
   /** Files that flags such as --auth-token name, by path. */
   readonly keyFiles?: ReadonlyMap<string, Uint8Array>;

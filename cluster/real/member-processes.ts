@@ -15,8 +15,6 @@ import {lastWordsIn, reasonIn} from '../binary/last-words.ts';
 import {realFlags} from '../binary/real-flags.ts';
 import type {Watchdog} from '../binary/watchdog.ts';
 import {withDiscovery} from '../members/discovery-flag.ts';
-import type {OtherClusters} from '../members/other-clusters.ts';
-import {REMOVED_DURING_STATUS} from '../members/process-failure.ts';
 import type {MemberEnd, MemberUrls, Signal, StartSpec} from '../port.ts';
 import {splitEnvironment} from '../setup/environment.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
@@ -49,8 +47,6 @@ interface RealMember extends MemberUrls {
   isServing: boolean;
   /** The signal that ended it on purpose. */
   takenDown: 'SIGTERM' | 'SIGKILL' | undefined;
-  /** What it logged last, if it exited on its own. */
-  exitMessage: string | undefined;
 }
 
 /** What the processes run in, and who hears of them. */
@@ -64,10 +60,8 @@ export interface ProcessSetup {
   /** For data directories and logs. */
   readonly folder: string;
   readonly watchdog: Watchdog;
-  readonly others: OtherClusters;
   nowUs(): number;
-  started(member: string, isRunning: () => boolean): void;
-  serves(member: string): void;
+  started(member: string, spec: StartSpec): void;
   ended(member: string, end: MemberEnd): void;
 }
 
@@ -110,7 +104,6 @@ export class MemberProcesses {
         startCount: 0,
         isServing: false,
         takenDown: undefined,
-        exitMessage: undefined,
       };
       this.members.set(name, member);
     }
@@ -179,18 +172,13 @@ export class MemberProcesses {
     member.process = child;
     member.isServing = false;
     member.takenDown = undefined;
-    member.exitMessage = undefined;
-    this.setup.others.started(name, spec);
-    this.setup.others
-      .historyOf(name)
-      .recorder.event({kind: 'start', atUs: this.setup.nowUs(), member: name, release: spec.release});
+    this.setup.started(name, spec);
     child.once('error', (error) => this.processEnded(member, child, error.message));
     child.once('exit', (code, signal) => {
       // etcd exits in order when it notices that it was removed from the cluster. main.startEtcdOrProxyV2, EtcdServer.Stop.
       if (code === 0) member.takenDown ??= 'SIGTERM';
       this.processEnded(member, child, signal ?? `exit code ${code}`);
     });
-    this.setup.started(name, () => member.process === child && !this.isClosed);
     void this.watchStart(member, child);
   }
 
@@ -205,18 +193,11 @@ export class MemberProcesses {
     const isFromOutside = FROM_OUTSIDE.includes(how);
     const reason = () => (isFromOutside ? how : reasonIn(lastWordsIn(readFileSync(logPath, 'utf8'))) || how);
     const message = member.takenDown ?? reason();
-    // etcd #21966: a member that is just being removed panics at a request for its status, and StatusWatch sends them all the time.
-    if (message.includes(REMOVED_DURING_STATUS)) member.takenDown = 'SIGTERM';
     const {takenDown} = member;
     const end: MemberEnd =
       takenDown === undefined
-        ? {how: 'panic', message, hadStarted: false, ...blameFor(member, message, atUs)}
+        ? {how: 'panic', message, lastWords: message, hadStarted: false, ...blameFor(member, message, atUs)}
         : {how: takenDown === 'SIGTERM' ? 'stop' : 'kill', message, hadStarted: true};
-    member.exitMessage = takenDown === undefined ? message : undefined;
-    const said = end.how === 'panic' ? {lastWords: message} : {};
-    this.setup.others
-      .historyOf(name)
-      .recorder.event({kind: 'stop', atUs, member: name, how: end.how, message, ...said});
     this.setup.ended(name, end);
   }
 
@@ -227,7 +208,6 @@ export class MemberProcesses {
         const answer = await requestDirectly(`${this.urlAt(member.name, PAGES_PORT)}/version`, 'GET', ANSWER_MS_MAX);
         if (answer.status === 200) {
           member.isServing = member.process === child;
-          if (member.isServing) this.setup.serves(member.name);
           return;
         }
       } catch {
@@ -243,10 +223,10 @@ export class MemberProcesses {
     member.process?.kill(signal);
   }
 
-  stateOf(name: string): MemberState {
-    const {process: child, isServing, exitMessage} = this.member(name);
-    if (child !== undefined) return {kind: isServing ? 'serving' : 'starting'};
-    return exitMessage === undefined ? {kind: 'down'} : {kind: 'exited', message: exitMessage};
+  /** Undefined: the member has no process. */
+  stateOf(name: string): MemberState | undefined {
+    const {process: child, isServing} = this.member(name);
+    return child && {kind: isServing ? 'serving' : 'starting'};
   }
 
   directoryOf(name: string): string {

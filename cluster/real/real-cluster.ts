@@ -9,23 +9,19 @@ import {Random} from '../../base/random.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Engine, onRealMembers} from '../../history/engine.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {LISTENER_PORTS} from '../../server-core/server/listeners.ts';
 import type {EtcdBinary} from '../binary/etcd-binary.ts';
 import {findEtcd} from '../binary/etcd-binary.ts';
 import {startWatchdog} from '../binary/watchdog.ts';
-import {clientAddress} from '../etcdctl/commands.ts';
-import type {PendingWatches} from '../evidence/late-watches.ts';
-import type {WatchRecording} from '../evidence/record-watch.ts';
-import {Recorder} from '../evidence/recorder.ts';
-import {OtherClusters} from '../members/other-clusters.ts';
+import {ObservedCluster} from '../members/observed-cluster.ts';
+import {OutsideView} from '../members/outside-view.ts';
 import {testerFailure} from '../members/process-failure.ts';
 import type {
   BackupSpec,
   ClusterPort,
-  EndOfRun,
-  MemberEnd,
+  DataDirectory,
   MemberUrls,
   MigrateSpec,
   ProgramHandle,
@@ -38,11 +34,8 @@ import {dataDirectories} from './data-directories.ts';
 import {type ReservedPorts, reservePorts} from './free-ports.ts';
 import {MemberNetwork} from './member-network.ts';
 import {LOOPBACK, MACHINES_MAX, MemberProcesses} from './member-processes.ts';
-import {RealEvidence} from './real-evidence.ts';
 import {RealHost} from './real-host.ts';
 import {restoreReal} from './snapshot-tool.ts';
-import {canFindOwners} from './socket-owners.ts';
-import {StatusWatch} from './status-watch.ts';
 import {temporaryRoot} from './temporary-root.ts';
 import {backupReal, migrateReal} from './v2-data-tools.ts';
 
@@ -64,29 +57,22 @@ export interface RealOptions {
   readonly isBare?: boolean;
 }
 
-export class RealCluster implements ClusterPort {
-  readonly hasNetworkFaults: boolean = canFindOwners;
-  readonly world = 'real';
+export class RealCluster extends ObservedCluster implements ClusterPort {
+  readonly engine: Engine;
   readonly machines = undefined;
-  readonly recorder: Recorder;
-  readonly watches: WatchRecording[] = [];
-  readonly observed = [];
-  readonly files;
+  readonly model = undefined;
+  readonly inside = undefined;
+  readonly files: DataDirectory;
   readonly marks = new Map<string, number>();
-  private readonly binaries: ReadonlyMap<string, EtcdBinary>;
   readonly network: MemberNetwork;
+  protected readonly view: OutsideView;
+  private readonly binaries: ReadonlyMap<string, EtcdBinary>;
   private readonly folder: string;
   private readonly streams: Random;
   private readonly startedMs = performance.now();
   private readonly delays = monitorEventLoopDelay({resolution: 10});
-  private readonly others: OtherClusters;
-  readonly historyOf: ClusterPort['historyOf'];
   private readonly processes: MemberProcesses;
-  private readonly evidence: RealEvidence = new RealEvidence(this);
   private readonly hosts: RealHost[] = [];
-  private readonly status: StatusWatch | undefined;
-  private readonly memberListeners: ((member: string, end: MemberEnd) => void)[] = [];
-  private readonly programListeners: ((host: string, failure: Finding | undefined) => void)[] = [];
   private isClosed = false;
 
   private constructor(
@@ -95,15 +81,14 @@ export class RealCluster implements ClusterPort {
     network: MemberNetwork,
     options: RealOptions,
   ) {
+    super();
+    this.engine = onRealMembers(Object.fromEntries([...binaries].map(([release, {path}]) => [release, path])));
     this.binaries = binaries;
     this.network = network;
     this.streams = Random.fromSeed(options.seed);
     this.folder = mkdtempSync(join(temporaryRoot(), 'etcdsim-'));
     this.delays.enable();
     this.files = dataDirectories((member) => this.processes.directoryOf(member));
-    this.recorder = new Recorder(this.nowUs);
-    this.others = new OtherClusters(this, this.nowUs);
-    this.historyOf = this.others.historyOf;
     this.processes = new MemberProcesses({
       binaries,
       reserved,
@@ -111,19 +96,14 @@ export class RealCluster implements ClusterPort {
       directory: resolve(options.directory ?? '.'),
       folder: this.folder,
       watchdog: startWatchdog(this.folder),
-      others: this.others,
       nowUs: this.nowUs,
-      started: (name, isRunning) => {
-        if (!this.others.has(name)) this.status?.follow(name, clientAddress(name), isRunning);
-      },
-      serves: (name) => {
-        if (!this.others.has(name)) this.evidence.readInitialState(name, this.processes.releaseOf(name));
-      },
-      ended: (name, end) => {
-        for (const listener of this.memberListeners) listener(name, end);
-      },
+      started: (name, spec) => this.memberStarts(name, spec),
+      ended: (name, end) => this.memberEnded(name, end),
     });
-    this.status = options.isBare === true ? undefined : new StatusWatch(this, this.host('status'));
+    const stopHosts = (): void => {
+      for (const host of this.hosts) host.stop();
+    };
+    this.view = new OutsideView(this, {asksForStatus: options.isBare !== true, stopHosts});
   }
 
   /** `etcd`: binaries, or their paths, by release. Throws InputError for one that cannot be used. */
@@ -142,7 +122,7 @@ export class RealCluster implements ClusterPort {
     return new RealCluster(binaries, reserved, network, options);
   }
 
-  nowUs = (): number => Math.floor((performance.now() - this.startedMs) * 1000);
+  readonly nowUs = (): number => Math.floor((performance.now() - this.startedMs) * 1000);
   place = () => ({atUs: this.nowUs()});
   random = (name: string): Random => this.streams.stream(name);
 
@@ -190,7 +170,7 @@ export class RealCluster implements ClusterPort {
     const handle = {isAlive: true};
     const ended = (): void => {
       handle.isAlive = false;
-      for (const listener of this.programListeners) listener(name, undefined);
+      this.programEnded(name, undefined);
     };
     host.spawn(label, function* (env) {
       yield* program(env);
@@ -200,16 +180,7 @@ export class RealCluster implements ClusterPort {
   }
 
   private programFailed(host: string, error: unknown): void {
-    const failure = testerFailure(host, {message: String(error), error}, {atUs: this.nowUs()});
-    for (const listener of this.programListeners) listener(host, failure);
-  }
-
-  onMemberEnd(listener: (member: string, end: MemberEnd) => void): void {
-    this.memberListeners.push(listener);
-  }
-
-  onProgramEnd(listener: (host: string, failure: Finding | undefined) => void): void {
-    this.programListeners.push(listener);
+    this.programEnded(host, testerFailure(host, {message: String(error), error}, {atUs: this.nowUs()}));
   }
 
   /** `m1:2379` -> `127.0.0.2:41231`: clients use the same addresses in both worlds. */
@@ -242,7 +213,7 @@ export class RealCluster implements ClusterPort {
     this.processes.signal(name, signal);
   }
 
-  stateOf = (name: string): MemberState => this.processes.stateOf(name);
+  stateOf = (name: string): MemberState => this.processes.stateOf(name) ?? this.stateWithoutProcess(name);
   /** The log of the process that a member runs or ran last. */
   logOf = (name: string): string => this.processes.logOf(name);
 
@@ -255,30 +226,8 @@ export class RealCluster implements ClusterPort {
   backup = (name: string, spec: BackupSpec) =>
     settled(backupReal(this.processes.directoryOf(name), spec, this.binaries));
 
-  startLineage = (): void => this.evidence.startLineage();
-  pendingWatches = (): PendingWatches | undefined => this.evidence.pendingWatches();
-
-  get hasInitialState(): boolean {
-    return this.evidence.hasInitialState;
-  }
-
-  endOfRun(isIdle: boolean): Promised<EndOfRun> {
-    // The checks take final states for the last thing that happened, and reading them takes time.
-    for (const host of this.hosts) host.stop();
-    return this.evidence.endOfRun(isIdle);
-  }
-
   get serving(): readonly string[] {
     return this.processes.serving.filter((name) => !this.others.has(name));
-  }
-
-  leader = (): string | undefined => this.status?.leader();
-
-  databaseBytesMax = (member: string): number => this.status?.databaseBytesMax(member) ?? 0;
-
-  isCaughtUp(members: readonly string[]): boolean {
-    const lastUs = this.recorder.operations.reduce((last, {returnUs = 0}) => Math.max(last, returnUs), 0);
-    return this.status?.isCaughtUp(members, lastUs) === true;
   }
 
   /** Members wait for the processor like this process. Heartbeats that are later than their interval cause elections. */

@@ -1,5 +1,6 @@
-// cluster/simulated/simulated-cluster.ts: a cluster on simulated machines, as cluster/port.ts describes it. Scenarios and cases run on it.
-// Modelled: machines that are made when first named and survive their processes; start options that apply to one process only.
+// cluster/simulated/simulated-cluster.ts: a cluster on the virtual clock, network and disks, as cluster/port.ts
+// describes it. It owns the machines and their files. What runs on them is a MemberProgram, and what is known about the
+// members comes from a view. A member gets its machine when it is first named, and the machine outlives its processes.
 
 import {addressOf} from '../../base/address.ts';
 import {must} from '../../base/assert.ts';
@@ -8,117 +9,82 @@ import type {Env} from '../../env/env.ts';
 import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {Signal as Idle, until} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
-import {type Finding, finding} from '../../history/findings/finding.ts';
-import {isOf0} from '../../server-core/release/release.ts';
+import type {BugAct} from '../../history/acts.ts';
+import {MODEL, type VirtualEngine} from '../../history/engine.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {LISTENER_PORTS, otherPortsOf} from '../../server-core/server/listeners.ts';
+import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {KernelEvent} from '../../sim/kernel.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
-import {AwaitedStates} from '../evidence/awaited-states.ts';
 import type {ClientExchanges} from '../evidence/client-exchanges.ts';
-import {ClusterRecording} from '../evidence/cluster-recording.ts';
-import {restoredDatabase} from '../evidence/copied-database.ts';
-import {finalStatesOf} from '../evidence/final-state.ts';
-import {type PendingWatches, pendingWatches, writesOf} from '../evidence/late-watches.ts';
-import {LogLineages} from '../evidence/log-lineages.ts';
-import {judgeRebuilt} from '../evidence/rebuilt-state.ts';
-import {recordEnd} from '../evidence/record-end.ts';
-import type {WatchRecording} from '../evidence/record-watch.ts';
-import {Recorder} from '../evidence/recorder.ts';
-import {withDiscovery} from '../members/discovery-flag.ts';
-import {OtherClusters} from '../members/other-clusters.ts';
-import {lastWordsOf, testerFailure} from '../members/process-failure.ts';
-import {openOldPorts, recordRoles} from '../members/start-of-0-4.ts';
-import {OfflineTools} from '../model/offline-tools.ts';
-import {CLIENT_PORT, DATA_DIR, PEER_PORT, processConfig} from '../model/process-config.ts';
-import {PublicDiscovery} from '../model/public-discovery.ts';
-import type {SimulatedEtcd} from '../model/simulated-etcd.ts';
-import {SimulatedMember} from '../model/simulated-member.ts';
+import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
+import {type MembersView, ObservedCluster} from '../members/observed-cluster.ts';
+import {OutsideView} from '../members/outside-view.ts';
+import {testerFailure} from '../members/process-failure.ts';
+import type {InsideView} from '../model/inside-view.ts';
+import {ModelProgram} from '../model/model-program.ts';
 import type {SimulatedOptions} from '../model/simulated-options.ts';
 import type {
-  BackupSpec,
   ClusterPort,
   DataDirectory,
   EndOfRun,
   Host,
   MemberAddresses,
-  MemberEnd,
   MemberUrls,
-  MigrateSpec,
   ProgramHandle,
-  RestoreSpec,
   Signal,
-  SimulatedMachines,
   StartSpec,
+  VirtualMachines,
 } from '../port.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
 import type {MemberState} from '../setup/states.ts';
 
 const MACHINE_ADDRESS = new RegExp(`^m\\d+:${CLIENT_PORT}$`);
 
-export class SimulatedCluster implements ClusterPort {
-  readonly hasNetworkFaults: boolean = true;
-  readonly world = 'simulated';
+/** Identifies all events up to a moment. */
+export interface Fingerprint {
+  readonly digest: string;
+  readonly eventCount: number;
+}
+
+export class SimulatedCluster extends ObservedCluster implements ClusterPort, ProgramPlace {
+  readonly engine: VirtualEngine;
+  /** Virtual time does not depend on the computer. */
+  readonly slowness: string | undefined = undefined;
   readonly sim: World;
-  readonly recorder: Recorder;
-  readonly watches: WatchRecording[] = [];
-  readonly lineages: LogLineages;
-  readonly recording: ClusterRecording;
   readonly trace: World['trace'];
   readonly network: World['network'];
+  readonly machines: VirtualMachines;
+  readonly model: ModelProgram | undefined;
+  readonly inside: InsideView | undefined;
+  protected readonly view: MembersView;
+  private readonly etcd: MemberProgram;
   private readonly options: SimulatedOptions;
-  private readonly others: OtherClusters;
-  private readonly discovery: PublicDiscovery;
-  private readonly tools: OfflineTools;
-  readonly historyOf: ClusterPort['historyOf'];
-  private readonly members = new Map<string, SimulatedMember>();
+  private readonly members = new Map<string, Machine>();
+  private readonly hosts: Machine[] = [];
   private readonly addresses: Map<string, MemberAddresses>;
-  /** One finding for each request. */
-  private readonly unsimulated = new Map<string, Finding>();
-  /** What reading the final states has shown. */
-  private unreadable: readonly Finding[] = [];
-  private readonly memberListeners: ((member: string, end: MemberEnd) => void)[] = [];
-  private readonly programListeners: ((host: string, failure: Finding | undefined) => void)[] = [];
+  private endOfHistory: Fingerprint | undefined;
 
   constructor(options: SimulatedOptions) {
+    super();
     this.options = options;
+    this.engine = options.engine ?? MODEL;
     this.addresses = new Map(options.addresses);
     this.sim = new World(options);
     this.trace = this.sim.trace;
-    options.steps?.changes.listen(this.trace, this.nowUs);
     this.network = this.sim.network;
     if (options.steps !== undefined) this.tapClients(options.steps.calls);
-    this.lineages = new LogLineages(this.place);
-    const recording = new ClusterRecording(this.nowUs, this.network.hostAt);
-    this.recording = recording;
-    this.recorder = new Recorder(this.nowUs, (event) => recording.timeline(event));
-    this.others = new OtherClusters(this, this.nowUs);
-    this.historyOf = this.others.historyOf;
-    this.discovery = new PublicDiscovery(this.sim);
     this.machines = {
-      isObserved: options.isObserved !== false,
       network: this.network,
-      setDiscovery: (state) => this.discovery.become(state),
-      machine: (name) => this.member(name).etcd.machine,
+      machine: (name) => this.machineOf(name),
       setAddresses: (name, addresses) => void this.addresses.set(name, addresses),
-      server: (name) => this.member(name).etcd.server,
-      isCurrent: (name) => this.isCurrent(name),
-      excuseData: (name) => {
-        this.member(name).store.isDamaged = true;
-      },
-      notSimulated: (member, request, part) => {
-        const key = `${request} ${part}`;
-        if (!this.unsimulated.has(key))
-          this.unsimulated.set(key, finding('not-simulated', {member, request, part, ...this.place()}));
-      },
-      recording,
-      lineages: this.lineages,
-      states: new AwaitedStates(),
     };
-    const {machine} = this.machines;
-    const {walSegmentBytes} = options;
-    this.tools = new OfflineTools({machine, files: this.files, dataDir: DATA_DIR, walSegmentBytes});
+    this.model = new ModelProgram(this, options);
+    this.etcd = this.model;
+    this.inside = this.model.inside;
+    this.view = this.inside ?? new OutsideView(this, {asksForStatus: true, stopHosts: () => this.stopHosts()});
     this.sim.onProcessEnd((machine, _process, end) => this.processEnded(machine, end));
   }
 
@@ -131,7 +97,7 @@ export class SimulatedCluster implements ClusterPort {
     };
   }
 
-  nowUs = (): number => this.sim.nowUs;
+  readonly nowUs = (): number => this.sim.nowUs;
   place = () => ({atUs: this.sim.nowUs, atEvent: this.sim.kernel.eventCount});
   random = (name: string): Random => this.sim.random.stream(name);
 
@@ -152,13 +118,13 @@ export class SimulatedCluster implements ClusterPort {
   }
 
   program(host: string, label: string, program: (env: Env) => Fiber<void>): ProgramHandle {
-    return this.sim.addMachine(host).start(label, program);
+    return this.addHost(host).start(label, program);
   }
 
   host(name: string): Host {
     const idle = new Idle();
     const started = new Promised<Env>();
-    const process = this.sim.addMachine(name).start('case', function* (env) {
+    const process = this.addHost(name).start('case', function* (env) {
       started.resolve(env);
       for (;;) yield idle;
     });
@@ -172,10 +138,24 @@ export class SimulatedCluster implements ClusterPort {
     };
   }
 
+  private addHost(name: string): Machine {
+    const machine = this.sim.addMachine(name);
+    this.hosts.push(machine);
+    return machine;
+  }
+
+  private stopHosts(): void {
+    for (const {process} of this.hosts) process?.pause();
+  }
+
   urls(member: string): MemberUrls {
-    this.member(member);
+    this.machineOf(member);
     const {peerUrls, clientUrls} = this.addressesOf(member);
     return {peerUrl: must(peerUrls[0], 'a peer URL'), clientUrl: must(clientUrls[0], 'a client URL')};
+  }
+
+  clientUrls(member: string): readonly string[] {
+    return this.addressesOf(member).clientUrls;
   }
 
   otherPeerUrl = (member: string): string => `http://${member}.moved:${PEER_PORT}`;
@@ -185,210 +165,98 @@ export class SimulatedCluster implements ClusterPort {
     return given ?? {peerUrls: [`http://${member}:${PEER_PORT}`], clientUrls: [`http://${member}:${CLIENT_PORT}`]};
   }
 
-  versionOf = (release: string): string => release;
-
-  private member(name: string): SimulatedMember {
-    let member = this.members.get(name);
-    if (member === undefined) {
-      member = new SimulatedMember(this.sim.addMachine(name, this.options.disk ?? {}));
-      this.members.set(name, member);
-      member.etcd.machine.clock.stepWall(this.options.wallOffsetUs ?? 0);
-      const {peerUrls = [], clientUrls = []} = this.addresses.get(name) ?? {};
-      for (const url of [...peerUrls, this.otherPeerUrl(name)])
-        this.network.alias(addressOf(url), `${name}:${PEER_PORT}`);
-      // Clients reach members by the names of their machines, which a real host can have, too.
-      for (const address of clientUrls.map(addressOf))
-        if (!MACHINE_ADDRESS.test(address)) this.network.alias(address, `${name}:${CLIENT_PORT}`);
-    }
-    return member;
+  private machineOf(name: string): Machine {
+    const known = this.members.get(name);
+    if (known !== undefined) return known;
+    const machine = this.sim.addMachine(name, this.options.disk ?? {});
+    this.members.set(name, machine);
+    this.etcd.add(machine);
+    machine.clock.stepWall(this.options.wallOffsetUs ?? 0);
+    const {peerUrls = [], clientUrls = []} = this.addresses.get(name) ?? {};
+    for (const url of [...peerUrls, this.otherPeerUrl(name)])
+      this.network.alias(addressOf(url), `${name}:${PEER_PORT}`);
+    // Clients reach members by the names of their machines, which a real host can have, too.
+    for (const address of clientUrls.map(addressOf))
+      if (!MACHINE_ADDRESS.test(address)) this.network.alias(address, `${name}:${CLIENT_PORT}`);
+    return machine;
   }
 
-  start(name: string, given: StartSpec): void {
-    const member = this.member(name);
-    const spec = withDiscovery(given, name, this.urls(name).peerUrl);
-    if (spec.discovery?.isV2 === true) this.discovery.used(spec.discovery.token, given.initialCluster.length);
-    const {isObserved = true, steps} = this.options;
-    const {release, forceNewCluster} = spec;
-    this.others.started(name, spec);
-    openOldPorts(this.network, name, release, {peer: PEER_PORT, client: CLIENT_PORT});
+  start(name: string, spec: StartSpec): void {
+    this.machineOf(name);
     for (const [port, listener] of otherPortsOf(listenersOfStart(spec)))
       this.network.alias(`${name}:${port}`, `${name}:${LISTENER_PORTS[listener]}`);
-    const isOther = this.others.has(name);
-    const isConverted = isOf0(member.etcd.release ?? release) && !isOf0(release);
-    if (!isOther && [...this.members.values()].every(({lineage}) => lineage === undefined)) this.recording.emptied();
-    if (!isOther && (forceNewCluster || isConverted || member.lineage === undefined))
-      member.lineage = this.lineages.current;
-    this.historyOf(name).recorder.event({kind: 'start', atUs: this.sim.nowUs, member: name, release});
-    if (isConverted) member.lineage?.invariants.continueOther();
-    member.exitMessage = undefined;
-    const {recorder, nowUs, recording} = this;
-    const recordings = {recorder, nowUs, recording, states: this.machines.states, steps};
-    const config = processConfig(spec, this.options, {
-      name,
-      urls: this.urls(name),
-      clientUrls: spec.clientUrls ?? this.addressesOf(name).clientUrls,
-      log: member.log(spec, this.options.log, nowUs),
-      notSimulated: (request, part) => this.machines.notSimulated(name, request, part),
-      roles: () => recordRoles(recorder, nowUs, name),
-      observer: () => (isObserved && !isOther ? member.observer(spec, recordings) : undefined),
-    });
-    member.etcd.start(config);
-    this.machines.states.reached('started', name);
+    this.memberStarts(name, spec);
+    this.etcd.start(name, spec);
   }
 
-  private processEnded(machine: Machine, end: ProcessEnd): void {
-    const member = this.members.get(machine.name);
-    if (member === undefined) {
-      const failure = end.how === 'panic' ? testerFailure(machine.name, end, this.place()) : undefined;
-      for (const listener of this.programListeners) listener(machine.name, failure);
-      return;
-    }
-    if (this.tools.ended(member.name, end)) return;
-    const told = member.etcd.ended(end, this.place());
-    member.ended(end, told.hadStarted);
-    const {recorder} = this.historyOf(member.name);
-    const said = end.how === 'panic' ? {lastWords: lastWordsOf(end)} : {};
-    recorder.event({
-      kind: 'stop',
-      atUs: this.sim.nowUs,
-      member: member.name,
-      how: end.how,
-      message: end.message,
-      ...said,
-    });
-    for (const listener of this.memberListeners) listener(member.name, told);
-  }
-
-  onMemberEnd(listener: (member: string, end: MemberEnd) => void): void {
-    this.memberListeners.push(listener);
-  }
-
-  onProgramEnd(listener: (host: string, failure: Finding | undefined) => void): void {
-    this.programListeners.push(listener);
+  private processEnded({name}: Machine, end: ProcessEnd): void {
+    if (!this.members.has(name))
+      return this.programEnded(name, end.how === 'panic' ? testerFailure(name, end, this.place()) : undefined);
+    const told = this.etcd.ended(name, end);
+    if (told !== undefined) this.memberEnded(name, told);
   }
 
   signal(name: string, signal: Signal): void {
-    const {etcd} = this.member(name);
-    if (signal === 'SIGSTOP') etcd.machine.pause();
-    else if (signal === 'SIGCONT') etcd.machine.resume();
-    else if (signal === 'SIGTERM') etcd.terminate();
-    else etcd.machine.kill();
+    const machine = this.machineOf(name);
+    if (signal === 'SIGSTOP') machine.pause();
+    else if (signal === 'SIGCONT') machine.resume();
+    else if (signal === 'SIGTERM') this.etcd.terminate(name);
+    else machine.kill();
   }
 
   stateOf(name: string): MemberState {
-    const {etcd, exitMessage} = this.member(name);
-    if (etcd.isUp) return {kind: etcd.isServing ? 'serving' : 'starting'};
-    return exitMessage === undefined ? {kind: 'down'} : {kind: 'exited', message: exitMessage};
-  }
-
-  readonly machines: SimulatedMachines;
-
-  readonly files: DataDirectory = {
-    list: (name) => {
-      const prefix = `${DATA_DIR}/`;
-      const paths = this.machines.machine(name).disk.paths();
-      return paths.filter((path) => path.startsWith(prefix)).map((path) => path.slice(prefix.length));
-    },
-    read: (name, path) => this.machines.machine(name).disk.peek(`${DATA_DIR}/${path}`),
-    write: (name, path, bytes) => this.machines.machine(name).disk.importFile(`${DATA_DIR}/${path}`, bytes),
-    remove: (name, path) => {
-      this.machines.machine(name).disk.removePath(path === '' ? DATA_DIR : `${DATA_DIR}/${path}`);
-      if (path === '') this.member(name).renew();
-    },
-    setPermissions: (name, permissions) => this.machines.machine(name).disk.setPermissions(DATA_DIR, permissions),
-  };
-
-  restore(name: string, snapshot: Uint8Array, spec: RestoreSpec): ReturnType<ClusterPort['restore']> {
-    const compare = () => {
-      if (!this.machines.isObserved || this.machines.machine(name).disk.hasLied) return;
-      const database = must(this.files.read(name, 'member/snap/db'), 'a restore writes a database');
-      const judge = {member: name, agreement: this.lineages.current.agreement, leftOut: this.recorder.leftOut};
-      judgeRebuilt(judge, 'restore', [restoredDatabase(snapshot, database, spec)]);
-    };
-    return this.tools.restore(name, snapshot, spec, () => this.member(name).renew(), compare);
-  }
-
-  migrate = (name: string, spec: MigrateSpec) => this.tools.migrate(name, spec);
-  backup = (name: string, spec: BackupSpec) => this.tools.backup(name, spec);
-
-  startLineage(isSame = false): void {
-    const {current} = this.lineages;
-    if (isSame) for (const {name, lineage} of this.members.values()) if (lineage === current) this.member(name).renew();
-    this.lineages.start(isSame);
-    this.recording.recovered();
-  }
-
-  readonly hasInitialState = true;
-
-  get observed(): readonly Finding[] {
-    const {findings} = this.lineages;
-    const {unsimulated, unreadable} = this;
-    return unsimulated.size + unreadable.length === 0
-      ? findings
-      : [...findings, ...unsimulated.values(), ...unreadable];
-  }
-
-  endOfRun(isIdle: boolean): Promised<EndOfRun> {
-    const {lineages, recorder, recording} = this;
-    const done = new Promised<EndOfRun>();
-    // The run does not wait for a member whose disk has made it exit: it may run again, and still lack entries.
-    // Without a history nothing reads the keys, and they can be gigabytes.
-    const read = this.options.isObserved === false ? [] : this.running;
-    const {finalStates, unreadable} = finalStatesOf({
-      all: read.filter(({name}) => this.isCurrent(name) && (!isIdle || this.isCaughtUp([name]))),
-    });
-    this.unreadable = unreadable.slice(0, 1).map((one) => finding('store-unreadable', {...one, atUs: this.nowUs()}));
-    const {generations} = lineages;
-    for (const {name, server} of this.running) if (!this.others.has(name)) recording.seeRoom(name, server);
-    const {operations} = recorder;
-    const {databaseRooms} = recording;
-    done.resolve(recordEnd({operations, generations, finalStates, isIdle, databaseRooms}));
-    return done;
-  }
-
-  pendingWatches(): PendingWatches | undefined {
-    const generation = must(this.lineages.generations.at(-1), 'there is always one');
-    return pendingWatches(this.watches, generation.sinceUs, writesOf(generation));
-  }
-
-  leader(): string | undefined {
-    let found: string | undefined;
-    let term = -1;
-    for (const {name, etcd} of this.members.values()) {
-      const progress = this.isCurrent(name) ? etcd.progress : undefined;
-      if (progress?.isLeader === true && progress.term > term) [found, term] = [name, progress.term];
-    }
-    return found;
+    if (this.machineOf(name).process !== undefined) return {kind: this.etcd.isServing(name) ? 'serving' : 'starting'};
+    return this.stateWithoutProcess(name);
   }
 
   get serving(): readonly string[] {
     return [...this.members.keys()].filter((name) => this.stateOf(name).kind === 'serving' && !this.others.has(name));
   }
 
-  /** Virtual time does not depend on the computer. */
-  readonly slowness: string | undefined = undefined;
+  readonly files: DataDirectory = {
+    list: (name) => {
+      const prefix = `${DATA_DIR}/`;
+      const paths = this.machineOf(name).disk.paths();
+      return paths.filter((path) => path.startsWith(prefix)).map((path) => path.slice(prefix.length));
+    },
+    read: (name, path) => this.machineOf(name).disk.peek(`${DATA_DIR}/${path}`),
+    write: (name, path, bytes) => this.machineOf(name).disk.importFile(`${DATA_DIR}/${path}`, bytes),
+    remove: (name, path) => {
+      this.machineOf(name).disk.removePath(path === '' ? DATA_DIR : `${DATA_DIR}/${path}`);
+      if (path === '') this.etcd.emptied(name);
+    },
+    setPermissions: (name, permissions) => this.machineOf(name).disk.setPermissions(DATA_DIR, permissions),
+  };
 
-  databaseBytesMax = (member: string): number => this.recording.databaseBytesMax(member);
+  versionOf: ClusterPort['versionOf'] = (release) => this.etcd.versionOf(release);
+  restore: ClusterPort['restore'] = (name, snapshot, spec) => this.etcd.restore(name, snapshot, spec);
+  migrate: ClusterPort['migrate'] = (name, spec) => this.etcd.migrate(name, spec);
+  backup: ClusterPort['backup'] = (name, spec) => this.etcd.backup(name, spec);
 
-  isCaughtUp(names: readonly string[]): boolean {
-    const leader = this.leader();
-    const committed = leader === undefined ? undefined : this.member(leader).etcd.progress?.committed;
-    const current = names.filter((name) => this.isCurrent(name));
-    return current.every((name) => (this.member(name).etcd.progress?.applied ?? -1) === committed);
+  override get observed(): readonly Finding[] {
+    return [...super.observed, ...(this.model?.findings ?? [])];
   }
 
-  /** False: it runs with files of the cluster before a restore. */
-  private isCurrent = (name: string): boolean => this.members.get(name)?.lineage === this.lineages.current;
-
-  /** Running servers by name. */
-  get running(): readonly {readonly name: string; readonly server: NonNullable<SimulatedEtcd['server']>}[] {
-    return [...this.members.values()].flatMap(({name, etcd: {server}}) =>
-      server === undefined ? [] : [{name, server}],
-    );
+  override endOfRun(isIdle: boolean): Promised<EndOfRun> {
+    this.endOfHistory = this.fingerprint;
+    return super.endOfRun(isIdle);
   }
 
-  /** For tests of the simulation: the server of a running member. */
-  server(name: string): NonNullable<SimulatedEtcd['server']> {
-    return must(this.machines.server(name), `${name} is down`);
+  /**
+   * Of all events up to the end of the history. Reading the final states from outside takes more events, which the
+   * replay of a journal does not repeat.
+   */
+  get fingerprint(): Fingerprint {
+    return this.endOfHistory ?? {digest: this.sim.digest(), eventCount: this.sim.kernel.eventCount};
+  }
+
+  /** Where known bugs executed their buggy code. That shows only from inside. */
+  get acts(): readonly BugAct[] {
+    return this.inside === undefined ? [] : this.trace.acts();
+  }
+
+  /** For tests and tools that use the model: the server of a running member. */
+  server(name: string): EtcdServer {
+    return must(this.inside?.server(name), `${name} is down`);
   }
 }

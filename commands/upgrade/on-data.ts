@@ -91,7 +91,7 @@ export class OnData {
     const {cluster} = this;
     const client = this.clients.of();
     for (const member of cluster.members) {
-      for (const {memberId, alarm} of cluster.port.machines?.server(member.name)?.applier.alarms.list('none') ?? [])
+      for (const {memberId, alarm} of cluster.port.inside?.server(member.name)?.applier.alarms.list('none') ?? [])
         await cluster.eventually(() => client.alarm({action: 'deactivate', memberId, alarm: alarm as AlarmType}));
     }
     const {members} = await cluster.eventually(() => client.memberList());

@@ -2,7 +2,7 @@
 // neither, so the run is replayed, which takes as long as the run did.
 import {InputError} from '../../base/input-error.ts';
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
-import {binariesIn} from '../../history/overrides.ts';
+import {isRepeatable} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {LogState, MemberMessage, RecordedSteps} from '../../reports/page-steps.ts';
 import {messageText} from '../story/words.ts';
@@ -21,8 +21,7 @@ const SHARE_BEFORE = 0.8;
  * binaries, or this version of etcdsim runs it in another way, which calls `onDifference`.
  */
 export function recordedSteps(record: RunRecord, onDifference?: () => void): RecordedSteps | undefined {
-  if (record.statistics.eventCount > EVENT_COUNT_MAX || binariesIn(record.overrides ?? []) !== undefined)
-    return undefined;
+  if (record.statistics.eventCount > EVENT_COUNT_MAX || !isRepeatable(record)) return undefined;
   const steps = new StepRecording();
   if (replayedDigest(record, steps) !== record.digest) {
     onDifference?.();

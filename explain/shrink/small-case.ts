@@ -100,7 +100,7 @@ export async function runInputsAgain(
   const answers = new RecordedAnswers({owners: ownersIn(entries, record.calls ?? [])});
   try {
     const judged = await runJournal(options, {entries, endUs: record.statistics.simulatedUs, awaitsIds: true}, answers);
-    onActs?.(judged.port.sim.trace.acts());
+    onActs?.(judged.port.acts);
     return journalRecord({...record, seed}, plan, judged, record.accept === undefined ? {} : {accept: record.accept});
   } catch (error) {
     if (error instanceof InputError) return undefined;

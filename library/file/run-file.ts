@@ -3,6 +3,7 @@
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import type {BugAct} from '../../history/acts.ts';
+import {virtualEngineOf} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
 import {ALL_RELEASES, isV2Only} from '../../server-core/release/released.ts';
@@ -69,7 +70,7 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
       seed,
       release,
       fixes,
-      ...(etcd === undefined ? {} : {etcd}),
+      ...(etcd === undefined ? {engine: virtualEngineOf(given)} : {etcd}),
       ...(plant === undefined ? {} : {defects: plant.defects}),
     },
     run,

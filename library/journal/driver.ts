@@ -163,10 +163,10 @@ export class Driver {
 
   /** The simulated members that have files of the cluster under test. */
   running(): RecordedMember[] {
-    const {machines} = this.port;
+    const {inside} = this.port;
     return [...this.specs]
-      .filter(([name]) => machines?.isCurrent(name) === true)
-      .map(([name, {release}]) => ({name, release, server: machines?.server(name)}));
+      .filter(([name]) => inside?.isCurrent(name) === true)
+      .map(([name, {release}]) => ({name, release, server: inside?.server(name)}));
   }
 
   /** A number for another lock or election. */
@@ -287,7 +287,7 @@ export class Driver {
         list: this.changesThrough(() => members).list,
         clusterVersion: version === '' ? undefined : version,
       };
-      const look = () => this.port.machines?.recording.look(this.running());
+      const look = () => this.port.inside?.recording.look(this.running());
       return this.operate<undefined>(function* (env) {
         const failure = yield* waitHealthy(env, healthy);
         // As in plans, the checks of hashes, schemas and member lists see each healthy state, also one with two releases.
@@ -304,7 +304,7 @@ export class Driver {
       return this.operate<undefined>((env) => changes.moveLeader(env, target, releaseOf));
     },
     downgrade: ({members, request}) => {
-      if (request.action === 'cancel') this.port.machines?.recording.onDowngradeCancel();
+      if (request.action === 'cancel') this.port.inside?.recording.onDowngradeCancel();
       const changes = this.changesThrough(() => this.servingOf(members));
       return this.operate<undefined>((env) => changes.downgrade(env, request));
     },
@@ -322,6 +322,7 @@ export class Driver {
       });
     },
     'change-member': ({members, change}) => {
+      if (change.kind === 'remove') this.port.recorder.removedPeerUrls.add(change.peerUrl);
       // One endpoint: a learner rejects these calls, and new members are the last ones.
       const changes = this.changesThrough(() => this.servingOf(members).slice(0, 1));
       return this.operate<undefined>((env) => changes.member(env, change));
@@ -360,7 +361,7 @@ export class Driver {
     signal: ({member, signal}) => this.port.signal(member, signal),
     'power-off': ({member}) => this.machine(member).powerOff(),
     'step-clock': ({member, us}) => this.machine(member).clock.stepWall(us),
-    'set-discovery': ({state}) => must(this.port.machines, 'the service is simulated').setDiscovery(state),
+    'set-discovery': ({state}) => must(this.port.model, 'the service is simulated').setDiscovery(state),
     'begin-fault': (start) => this.faults.begin(start),
     'end-fault': ({id}) => this.faults.end(id),
     'write-file': ({member, path, base64, zeroCount = 0}) => {
@@ -401,7 +402,7 @@ export class Driver {
     if (this.gate !== undefined) return this.gate;
     const {port} = this;
     this.gate = new Gate(port);
-    this.gate.tap = withRootPassword(port.recorder, port.machines?.isObserved === true ? this.outside : undefined);
+    this.gate.tap = withRootPassword(port.recorder, port.inside?.isObserved === true ? this.outside : undefined);
     return this.gate;
   }
 

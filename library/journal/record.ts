@@ -10,6 +10,7 @@ import {findPlant} from '../../cluster/plants.ts';
 import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {availabilityOf} from '../../history/availability.ts';
 import {operationCounts} from '../../history/call-log.ts';
+import {virtualEngineOf} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../../history/run-record.ts';
 import type {CaseOptions} from '../api/case.ts';
@@ -71,13 +72,19 @@ export function readCasePlan(plan: Readonly<Record<string, unknown>>, place: str
 
 /** The world in which the inputs of a record, or of a journal, give the recorded run. Throws InputError for an unknown plant. */
 export function worldOf(
-  {seed, plant}: Pick<RunRecord, 'seed' | 'plant'>,
+  {seed, plant, overrides}: Pick<RunRecord, 'seed' | 'plant' | 'overrides'>,
   {keyFiles, served}: Pick<CasePlan, 'keyFiles' | 'served'>,
 ): SimulatedOptions & {readonly keyFiles: ReadonlyMap<string, Uint8Array>} {
   const files = new Map(Object.entries(keyFiles).map(([path, base64]) => [path, fromBase64(base64)]));
   // The record of a served run names the keys of etcdsim, and does not contain them.
   if (served !== undefined) for (const [path, bytes] of KEY_FILES) files.set(OWN_KEY + path, bytes);
-  return {...served, seed, keyFiles: files, ...(plant === undefined ? {} : {defects: findPlant(plant).defects})};
+  return {
+    ...served,
+    seed,
+    engine: virtualEngineOf({overrides}),
+    keyFiles: files,
+    ...(plant === undefined ? {} : {defects: findPlant(plant).defects}),
+  };
 }
 
 /** How a run was started. */

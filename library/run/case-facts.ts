@@ -88,8 +88,8 @@ export class CaseFacts {
     const isRaised = port.recorder.calls.some(
       ({method, request}) => method === 'Maintenance/Alarm' && request['action'] === 'activate',
     );
-    // The size of a real database is seen only now and then.
-    const mayHaveAlarm = isRaised || !hasHistory || this.hasForeignData || port.world === 'real';
+    // From outside, the size of a database is seen only now and then.
+    const mayHaveAlarm = isRaised || !hasHistory || this.hasForeignData || port.inside === undefined;
     return members === undefined ? [] : rejectedWithoutReason(port, members, mayHaveAlarm);
   }
 

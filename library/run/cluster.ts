@@ -90,7 +90,7 @@ export class Cluster implements api.Cluster {
   }
 
   get world(): 'simulated' | 'real' {
-    return this.port.world;
+    return this.port.engine.clock === 'virtual' ? 'simulated' : 'real';
   }
 
   /** The members of the cluster now, in the order in which they were added. */
@@ -202,7 +202,7 @@ export class Cluster implements api.Cluster {
   async discoveryService(state: DiscoveryState): Promise<void> {
     if (!['up', 'down', 'hanging', 'ended'].includes(state))
       throw new InputError(`discoveryService: ${state} is no state; use up, down, hanging or ended`);
-    if (this.port.machines === undefined) throw new NeedsSimulation('discoveryService needs the simulation');
+    if (this.port.model === undefined) throw new NeedsSimulation('discoveryService needs the simulation');
     this.driver.perform({do: 'set-discovery', state});
   }
 

@@ -50,9 +50,14 @@ export class Connection {
   }
 
   private *connect(env: Env, options: ConnectionOptions, made: Promised<RecipeClient>): Fiber<void> {
-    const {world, historyOf} = this.stage.port;
+    const {engine, historyOf} = this.stage.port;
     const {recorder} = historyOf(this.endpoints[0]);
-    const client = new RecordedClient(env, {...(world === 'real' ? {} : PROBES), ...options}, recorder, this.index);
+    const client = new RecordedClient(
+      env,
+      {...(engine.clock === 'real' ? {} : PROBES), ...options},
+      recorder,
+      this.index,
+    );
     client.start();
     this.isLoggedIn = (yield* client.login()) === undefined;
     made.resolve({client, watcher: new Watcher(client), leases: new LeaseClient(client)});

@@ -26,7 +26,7 @@ export function defaultRelease({title, options}: Case): NonNullable<ClusterOptio
 }
 
 /** Every option, and the deliberate defects of this project's own tests. */
-const OPTIONS: Readonly<Record<keyof CaseOptions | 'defects' | 'fixes' | 'data', true>> = {
+const OPTIONS: Readonly<Record<keyof CaseOptions | 'engine' | 'defects' | 'fixes' | 'data', true>> = {
   members: true,
   release: true,
   flags: true,
@@ -39,6 +39,7 @@ const OPTIONS: Readonly<Record<keyof CaseOptions | 'defects' | 'fixes' | 'data',
   notSimulated: true,
   accept: true,
   endsBroken: true,
+  engine: true,
   defects: true,
   fixes: true,
   data: true,

@@ -5,7 +5,8 @@ import {z} from 'zod';
 import {InputError} from '../../base/input-error.ts';
 import type {Random} from '../../base/random.ts';
 import type {Effect, FaultedMembers, Release} from '../../cluster/faults/fault-effects.ts';
-import {applyFault, obstacleTo} from '../../cluster/faults/fault-effects.ts';
+import {applyFault} from '../../cluster/faults/fault-effects.ts';
+import {obstacleTo} from '../../cluster/faults/fault-needs.ts';
 import {failpointProblems} from '../../cluster/faults/fault-problems.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {FAULT_SETTINGS, type FaultSetting, type FaultSettings} from '../../cluster/faults/fault-settings.ts';
@@ -221,7 +222,7 @@ export class CaseFaults {
 /** Throws NeedsSimulation if one of these faults cannot be caused in this world. */
 export function checkFaults(kinds: readonly Kind[], port: ClusterPort): void {
   for (const kind of kinds) {
-    const obstacle = obstacleTo(kind, port);
+    const obstacle = obstacleTo({kind}, port.engine);
     if (obstacle !== undefined) throw new NeedsSimulation(obstacle);
   }
 }

@@ -23,7 +23,7 @@ const UNDEMANDED_US_MAX = 20_000_000;
  * A watcher needs less to notice a dead connection and to continue elsewhere. In the simulation, where waiting costs nothing, that is the time of
  * all probes (see connection.ts): a machine that was without power for long answers none of them.
  */
-const WATCHES_US_MAX = {real: 30_000_000, simulated: 170_000_000};
+const WATCHES_US_MAX = {real: 30_000_000, virtual: 170_000_000};
 
 export interface CaseEndOptions extends Pick<CaseOptions, 'accept' | 'endsBroken'> {
   /** False: the members started on data that no history contains. */
@@ -51,7 +51,7 @@ export class CaseEnd implements EndingRun {
     port.onMemberEnd((member, end) => {
       if (port.historyOf(member).recorder !== port.recorder) return;
       this.ends.push({...end, member, atUs: port.nowUs()});
-      port.machines?.recording.ended(member, end.how, end.message, false);
+      port.inside?.recording.ended(member, end.how, end.message, false);
     });
   }
 
@@ -138,7 +138,7 @@ export class CaseEnd implements EndingRun {
       const reached = endpoints.filter((endpoint) => serving.has(endpoint));
       if (reached.length === 0 || reached.some((endpoint) => paused.has(endpoint))) watch.closedUs ??= port.nowUs();
     }
-    return WATCHES_US_MAX[port.world];
+    return WATCHES_US_MAX[port.engine.clock];
   }
 
   running(): RecordedMember[] {
@@ -149,7 +149,7 @@ export class CaseEnd implements EndingRun {
   private clusterLog(end: RunEnd, watched: readonly Finding[]): ClusterLog | undefined {
     const {facts, options} = this;
     const hasProgress = this.probe?.isMet() === true && this.probe.proven.length > 0;
-    const log = this.port.machines?.recording.log({
+    const log = this.port.inside?.recording.log({
       calmFromUs: hasProgress ? facts.calmFromUs : undefined,
       isSettled: hasProgress && end.seen.finalStates !== undefined,
     });

@@ -15,15 +15,15 @@ export async function firstToReach(
 ): Promise<string> {
   checkNames(rest, ['on', 'within'], 'reached');
   checkName(state, AWAITED_STATE_NAMES, 'reached: there is no state');
-  const {machines} = cluster.port;
-  if (machines === undefined) throw new NeedsSimulation('reached needs the simulation');
+  const {inside} = cluster.port;
+  if (inside === undefined) throw new NeedsSimulation('reached needs the simulation, with the model seen from inside');
   const withinUs = toUs(within, 'within');
   let found: string | undefined;
   const look = (name: string): void => {
     if (on === undefined ? cluster.named.includes(name) : on.name === name) found = name;
-    else machines.states.once(state, look);
+    else inside.states.once(state, look);
   };
-  machines.states.once(state, look);
+  inside.states.once(state, look);
   await cluster.time.until(() => found !== undefined, withinUs);
   if (found !== undefined) return found;
   throw new WaitedInVain(`the state '${state}' was not reached${on ? ` on ${on.name}` : ''} within ${within}`);

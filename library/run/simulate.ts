@@ -12,6 +12,7 @@ import type {MemberUrls} from '../../cluster/port.ts';
 import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {BugAct} from '../../history/acts.ts';
+import type {VirtualEngine} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {LeftOut} from '../../history/left-out.ts';
 import {verdictOf} from '../../history/verdict.ts';
@@ -45,6 +46,8 @@ const NO_DIGEST = '0000000000000000';
 
 /** The cluster of a case, with what only this project needs. */
 export interface ClusterOptions extends api.ClusterOptions, Pick<api.CaseOptions, 'accept' | 'endsBroken'> {
+  /** Without `etcd`. Default: the model, seen from inside. */
+  readonly engine?: VirtualEngine;
   /** Deliberate defects of all members, to see what the checks find. */
   readonly defects?: ServerDefects;
   /** Known bugs that no member has. */
@@ -98,19 +101,17 @@ export async function runCase(options: ClusterOptions, body: CaseBody, omissions
 
 async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?: Omissions): Promise<CaseRun> {
   const keyFiles = keyFilesOf(options);
-  const {seed = SEED, defects, fixes = [], data = []} = options;
+  const {seed = SEED, engine, defects, fixes = [], data = []} = options;
   const addresses = new Map(data.map((one, i) => [nameOf(i), one.addresses]));
   const isObserved = data.length === 0;
-  const world = {seed, keyFiles, fixes, addresses, isObserved, ...(defects === undefined ? {} : {defects})};
+  const world = {seed, engine, keyFiles, fixes, addresses, isObserved, ...(defects === undefined ? {} : {defects})};
   const port = new SimulatedCluster(data.length === 0 ? world : {...world, overrides: ON_REAL_DATA});
   const time = new Turns(port.sim.kernel, omissions?.untilUs ?? LIMITS.caseTime.value * SECOND_US);
   const random = port.random('case');
   return withVirtualTime({nowUs: port.nowUs, after: time.after, random: random.stream('globals')}, async () => {
     try {
       const run = await runIn({port, time, omissions}, options, random, body);
-      const {kernel, trace} = port.sim;
-      const traced = {marks: trace.marks(), acts: trace.acts()};
-      return {...run, keyFiles, ...traced, digest: port.sim.digest(), eventCount: kernel.eventCount};
+      return {...run, keyFiles, marks: port.trace.marks(), acts: port.acts, ...port.fingerprint};
     } finally {
       time.close();
     }

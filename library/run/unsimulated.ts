@@ -7,6 +7,7 @@ import type {Fiber} from '../../env/fiber.ts';
 import {SIMULATED_METRICS} from '../../server-core/api/metrics.ts';
 import {isSimulatedOnPeerPort} from '../../server-core/api/unsimulated-paths.ts';
 import {askPeer} from '../../server-core/rafthttp/peer-http.ts';
+import {isV2Only} from '../../server-core/release/released.ts';
 import type {JournalEntry} from '../journal/inputs.ts';
 
 const PEER_TIMEOUT_US = 5_000_000;
@@ -27,14 +28,14 @@ export function peerRequest(
     method = 'GET',
   }: {readonly member: string; readonly path: string; readonly method?: string | undefined},
 ): ((env: Env) => Fiber<PeerResponse | undefined>) | undefined {
-  const {machines} = port;
+  const {model, recorder} = port;
   const [, member, number] = AT_PEER_PORT.exec(address) ?? [];
-  if (machines === undefined || member === undefined || port.stateOf(member).kind !== 'serving') return undefined;
-  const isOf3 = machines.server(member) !== undefined;
+  if (model === undefined || member === undefined || port.stateOf(member).kind !== 'serving') return undefined;
+  const isOf3 = !isV2Only(recorder.releaseOf(member) ?? '');
   if (isOf3 && number !== '2380') return undefined;
   return function* (env) {
     if (!isOf3 || !isSimulatedOnPeerPort(method, path)) {
-      machines.notSimulated(member, `${method} ${path}`, 'this request on the peer port');
+      model.notSimulated(member, `${method} ${path}`, 'this request on the peer port');
       return {status: 501, body: 'etcdsim does not simulate this request on the peer port\n'};
     }
     const reply = yield* askPeer(env, address, {path}, PEER_TIMEOUT_US);
@@ -54,13 +55,13 @@ export function reportUnsimulatedMetrics(port: ClusterPort, journal: readonly Jo
   const [member] = journal.flatMap(({input}) =>
     input.do === 'http' && input.path.startsWith('/metrics') ? [input.member] : [],
   );
-  if (member === undefined || port.machines === undefined) return;
+  if (member === undefined || port.model === undefined) return;
   port.recorder.leftOut.add('metrics');
   // Libraries for assertions shorten their messages, but keep the expected value.
   const said =
     failure instanceof Error ? `${failure.message} ${'expected' in failure ? String(failure.expected) : ''}` : '';
   for (const name of new Set(said.match(METRIC))) {
     if (SIMULATED_METRICS.some((known) => known.startsWith(name.replace(/_(bucket|sum|count)$/, '')))) continue;
-    port.machines.notSimulated(member, 'GET /metrics', `the metric ${name}`);
+    port.model.notSimulated(member, 'GET /metrics', `the metric ${name}`);
   }
 }

@@ -129,7 +129,12 @@ async function exchangeOn(port: RealCluster, options: ExchangeOptions): Promise<
 /** Starts members on the data that they have. */
 function startOn(port: ClusterPort, {names, release, sequence}: Start): Promise<ComparedCluster> {
   const flags = {'snapshot-count': `${sequence.snapshotCount}`};
-  return startCompared(port, {name: port.world, members: names, release, flags});
+  return startCompared(port, {
+    name: port.engine.program === 'model' ? 'simulated' : 'real',
+    members: names,
+    release,
+    flags,
+  });
 }
 
 async function driveReal(start: Start): Promise<Crashed> {

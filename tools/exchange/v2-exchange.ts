@@ -28,7 +28,8 @@ const RESPONSE_MS_MAX = 30_000;
 export function exchangeV2Seed({etcd, direction, seed}: Omit<ExchangeOptions, 'tamper'>): Promise<ExchangeResult> {
   const {release} = etcd;
   const members = memberNames(seed % 2 === 0 ? 3 : 1);
-  const start = (port: ClusterPort) => startCompared(port, {name: port.world, members, release, flags: FLAGS});
+  const start = (port: ClusterPort) =>
+    startCompared(port, {name: port.engine.program === 'model' ? 'simulated' : 'real', members, release, flags: FLAGS});
   const servedOn = (port: ClusterPort): Promise<Plain> =>
     start(port)
       .then(readAll)

@@ -60,13 +60,6 @@ describe('a plan for binaries', () => {
     const planted = runPlanOnBinaries(plan, {'3.4.23': '/a', '3.5.16': '/b'}, {seed: 1, plant: 'stale-read'});
     await expect(planted).rejects.toThrow(InputError);
   });
-
-  test('has no fault that waits for a state of a member', async () => {
-    const value = [{kind: 'kill', atUs: 0, durationUs: 1, target: {who: 'same'}, when: {state: 'appended'}}];
-    const plan = planOf('healthy', {seed: 1, overrides: [old, {path: 'faults', value}]});
-    const run = runPlanOnBinaries(plan, {'3.4.23': '/a'}, {seed: 1});
-    await expect(run).rejects.toThrow("faults.0.when.state: waiting for 'appended' needs the simulation");
-  });
 });
 
 const real = findRealBinaries();

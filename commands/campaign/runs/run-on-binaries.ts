@@ -5,11 +5,12 @@ import {InputError} from '../../../base/input-error.ts';
 import type {Phases} from '../../../cluster/end/phases.ts';
 import {withKeyFile} from '../../../cluster/real/key-file.ts';
 import {RealCluster} from '../../../cluster/real/real-cluster.ts';
+import {onRealMembers} from '../../../history/engine.ts';
 import type {Plan} from '../../../scenarios/plan.ts';
-import {releasesOf} from '../../../scenarios/plan.ts';
 import {Run} from '../../../scenarios/run.ts';
 import type {RunOrigin, RunOutcome} from '../../../scenarios/run-plan.ts';
 import {recordOf} from '../../../scenarios/run-plan.ts';
+import {requireBinaries} from '../../../scenarios/runnable.ts';
 
 /** How often a run looks for findings. */
 const LOOK_EVERY_MS = 5;
@@ -17,8 +18,8 @@ const LOOK_EVERY_MS = 5;
 const NO_DIGEST = '0000000000000000';
 
 /**
- * Runs a plan on real binaries (paths by release) and judges it. Faults that only simulated machines have do nothing, and the run says so.
- * Throws InputError if a binary is missing, or for a plan that no real cluster can follow: only simulated members show their states.
+ * Runs a plan on real binaries (paths by release) and judges it. Faults that only simulated members can have do
+ * nothing, and the record says so. Throws InputError if a binary is missing.
  */
 export async function runPlanOnBinaries(
   plan: Plan,
@@ -27,24 +28,8 @@ export async function runPlanOnBinaries(
 ): Promise<Omit<RunOutcome, 'trace' | 'acts'>> {
   if (origin.plant !== undefined)
     throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
-  requireRunnable(plan, etcd);
+  requireBinaries(plan, onRealMembers(etcd));
   return withKeyFile((directory) => runIn(directory, plan, etcd, origin));
-}
-
-/** Throws InputError if these binaries cannot follow the plan. */
-export function requireRunnable(plan: Plan, etcd: Readonly<Record<string, string>>): void {
-  const missing = releasesOf(plan).filter((release) => !(release in etcd));
-  if (missing.length > 0)
-    throw new InputError(
-      `this run needs etcd ${missing.join(', ')}: add ${missing.map((one) => `--etcd ${one}=PATH`).join(' ')}`,
-    );
-  const unseen = plan.faults.findIndex(({when}) => when?.state !== undefined);
-  if (unseen >= 0) {
-    const state = plan.faults[unseen]?.when?.state;
-    throw new InputError(
-      `faults.${unseen}.when.state: waiting for '${state}' needs the simulation; use when.step or atUs`,
-    );
-  }
 }
 
 async function runIn(

@@ -80,7 +80,7 @@ function runCheck(release: string, flags: Flags, {three, writtenByThree}: Prepar
     const revision = bench.written.size;
     yield* client.ask('/etcdserverpb.KV/Compact', compactionRequestMessage.make({revision, physical: true}));
   });
-  const hasAlarm = (): boolean => port.machines.server('m1')?.applier.alarms.has('corrupt') === true;
+  const hasAlarm = (): boolean => port.inside?.server('m1')?.applier.alarms.has('corrupt') === true;
   port.runUntil(hasAlarm, CHECKED_US);
   const first = isWrong ? 'wrong values' : 'right values';
   return hasAlarm() ? `${first} at first, then the alarm CORRUPT: the cluster accepts no more writes` : `**${first}**`;

@@ -103,7 +103,7 @@ export function startMembers(port: ClusterPort, cluster: Started): void {
 /** Starts the members, on data if their directories have any, and returns when all of them serve. Throws ClusterStopped and PortTaken. */
 export async function startCompared(port: ClusterPort, options: ComparedOptions): Promise<ComparedCluster> {
   const {name, members} = options;
-  const isReal = port.world === 'real';
+  const isReal = port.engine.clock === 'real';
   const addresses = members.map((member) => ({name: member, ...port.urls(member)}));
   let stopped: string | undefined;
   port.onMemberEnd((member, {how, message}) => {

@@ -114,7 +114,7 @@ export class WireCalls {
 
   /** Simulated members take messages; real ones get the bytes as they are. */
   private decoded(method: Method, request: Uint8Array): object {
-    if (this.port.world === 'real') return bytesMessage(request);
+    if (this.port.engine.program === 'binary') return bytesMessage(request);
     try {
       return RPCS[method].request.decode(request);
     } catch (error) {
@@ -157,7 +157,7 @@ export class WireCalls {
     const reply = new Promised<HttpReply>();
     const endpoint = this.endpoint(member);
     const name = must(this.members[member], 'no such member', {member});
-    if (port === 'peer' && this.port.world === 'real') {
+    if (port === 'peer' && this.port.engine.clock === 'real') {
       void fetchReply(`${this.port.urls(name).peerUrl}${path}`, method).then((answer) => reply.resolve(answer));
       return reply;
     }

@@ -147,7 +147,7 @@ function failureOf({findings, verdict, operations, statistics}: RunRecord, path:
 }
 
 function stillMember(port: SimulatedCluster, name: string, release: string): StillMember {
-  const running = port.machines.server(name);
+  const running = port.inside?.server(name);
   const monotonicUs = port.machines.machine(name).clock.monotonicUs();
   const wasDown = port.stateOf(name).kind === 'down' || port.stateOf(name).kind === 'exited';
   if (isV2Only(release)) return {name, release, wasDown, monotonicUs, server: `etcd ${release} has no v3 API`};
@@ -168,7 +168,7 @@ function startedAlone({files}: SimulatedCluster, name: string, release: string):
   const initialCluster = [{name, peerUrl: alone.urls(name).peerUrl}];
   alone.start(name, {release, flags: {}, initialCluster, initialClusterState: 'existing', forceNewCluster: false});
   const isDone = (): boolean => {
-    const server = alone.machines.server(name);
+    const server = alone.inside?.server(name);
     return server === undefined
       ? alone.stateOf(name).kind !== 'starting'
       : server.appliedIndex >= server.raft.node.committed;
@@ -176,7 +176,6 @@ function startedAlone({files}: SimulatedCluster, name: string, release: string):
   alone.runUntil(isDone, START_US_MAX);
   const state = alone.stateOf(name);
   return (
-    alone.machines.server(name) ??
-    `it does not start on its files${state.kind === 'exited' ? `: ${state.message}` : ''}`
+    alone.inside?.server(name) ?? `it does not start on its files${state.kind === 'exited' ? `: ${state.message}` : ''}`
   );
 }

@@ -1,4 +1,4 @@
-// cluster/real/final-states.ts: the stores of real members at the end of a run, read through their own API.
+// cluster/members/final-states.ts: the stores of members, read through their own API.
 import type {Env} from '../../env/env.ts';
 import {type Fiber, until} from '../../env/fiber.ts';
 import type {User} from '../../server-core/client/credentials.ts';

@@ -1,4 +1,4 @@
-// cluster/model/simulated-member.ts: one simulated member over all its processes: whose files it has, and what is recorded and logged of it.
+// cluster/model/model-member.ts: one member of the model over all its processes: whose files it has, and what is recorded and logged of it.
 
 import {must} from '../../base/assert.ts';
 import {lastLines} from '../../server-core/server/last-lines.ts';
@@ -13,11 +13,10 @@ import type {LogLineage} from '../evidence/log-lineages.ts';
 import {raftWatch, type StoreHistory} from '../evidence/raft-watch.ts';
 import type {Recorder} from '../evidence/recorder.ts';
 import type {StepRecording} from '../evidence/step-recording.ts';
-import {lastWordsOf} from '../members/process-failure.ts';
+import {DATA_DIR} from '../members/member-program.ts';
 import type {StartSpec} from '../port.ts';
 import {configOfFlags} from '../setup/start-flags.ts';
-import {DATA_DIR} from './process-config.ts';
-import {SimulatedEtcd} from './simulated-etcd.ts';
+import {ModelEtcd} from './model-etcd.ts';
 import type {SimulatedOptions} from './simulated-options.ts';
 
 const WAL_DIR = `${DATA_DIR}/member/wal`;
@@ -33,9 +32,9 @@ interface Recordings {
   readonly steps: StepRecording | undefined;
 }
 
-export class SimulatedMember {
+export class ModelMember {
   readonly name: string;
-  readonly etcd: SimulatedEtcd;
+  readonly etcd: ModelEtcd;
   /** Raft's invariants follow a member by this name; emptying its disk makes it another member. */
   private identity: string;
   private identityCount = 1;
@@ -43,15 +42,13 @@ export class SimulatedMember {
   lineage: LogLineage | undefined;
   /** Of the files that it has now. */
   store: StoreHistory = {isExact: false, replayedTo: 0};
-  /** What it logged last, if it exited on its own. */
-  exitMessage: string | undefined;
   /** Writes the last lines of its process, if its log is read. */
   private logEnd: ((end: ProcessEnd, hadStarted: boolean) => void) | undefined;
 
   constructor(machine: Machine) {
     this.name = machine.name;
     this.identity = machine.name;
-    this.etcd = new SimulatedEtcd(machine);
+    this.etcd = new ModelEtcd(machine);
   }
 
   /** The files belong to another member from now on. Terms and votes of the old one do not bind it. */
@@ -65,7 +62,6 @@ export class SimulatedMember {
   /** Its process has ended. */
   ended(end: ProcessEnd, hadStarted: boolean): void {
     this.logEnd?.(end, hadStarted);
-    this.exitMessage = end.how === 'panic' ? lastWordsOf(end) : undefined;
   }
 
   /** Records what one process does, for the checks. */

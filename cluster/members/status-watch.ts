@@ -1,5 +1,7 @@
-// cluster/real/status-watch.ts: who leads, and how far each member has applied its log, from the members' own status. The simulation sees
-// this from inside. Guarantee: nothing here takes part in a run, except for one small request to each member every 100 ms.
+// cluster/members/status-watch.ts: who leads, and how far each member has applied its log, according to the members'
+// own status. It affects a run only by one small request to each member every 100 ms.
+
+import type {MemberId} from '../../base/ids.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
@@ -8,7 +10,7 @@ import {Client} from '../../server-core/client/client.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {statusRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {v2StatusOf} from '../etcdctl/v2-commands.ts';
-import type {ClusterPort, Host} from '../port.ts';
+import type {ClusterPort} from '../port.ts';
 
 const INTERVAL_US = 100_000;
 const TIMEOUT_US = 1_000_000;
@@ -21,27 +23,37 @@ interface Seen {
   /** Entries in its log, and how many of them it has applied. */
   readonly index: number;
   readonly applied: number;
+  /**
+   * It came from the v2 API. A leader of 2.x appends an entry twice a second, so members that are asked at different
+   * times never report the same index. They only have to reach the index of each other's previous status.
+   */
+  readonly isV2: boolean;
+  readonly previous?: Pick<Seen, 'atUs' | 'index'> | undefined;
 }
 
 export class StatusWatch {
   private readonly port: Pick<ClusterPort, 'nowUs' | 'recorder'>;
-  private readonly host: Host;
   private readonly seen = new Map<string, Seen>();
   private readonly roles = new Map<string, string>();
   private readonly databaseBytes = new Map<string, number>();
+  /** The id that each member reported last. */
+  private readonly ids = new Map<string, MemberId>();
 
-  constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>, host: Host) {
+  constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>) {
     this.port = port;
-    this.host = host;
+  }
+
+  /** The process of a member has ended, so its status no longer holds. */
+  forget(member: string): void {
+    this.seen.delete(member);
+  }
+
+  idOf(member: string): MemberId | undefined {
+    return this.ids.get(member);
   }
 
   /** Requests the status of a member as long as its process runs. */
-  follow(member: string, address: string, isRunning: () => boolean): void {
-    this.seen.delete(member);
-    this.host.spawn(`status of ${member}`, (env) => this.ask(env, member, address, isRunning));
-  }
-
-  private *ask(env: Env, member: string, address: string, isRunning: () => boolean): Fiber<void> {
+  *follow(env: Env, member: string, address: string, isRunning: () => boolean): Fiber<void> {
     const {recorder} = this.port;
     const connect = (): Client => {
       const {root: user} = recorder;
@@ -64,26 +76,27 @@ export class StatusWatch {
       } else {
         // Before all members are 3.0, there is only the v2 API.
         const old = yield* v2StatusOf(env, member);
-        if (old !== undefined && isRunning()) this.noteIndex(member, {...old, atUs, applied: old.index});
+        if (old !== undefined && isRunning()) this.noteIndex(member, {...old, atUs, applied: old.index, isV2: true});
       }
       yield* sleepUs(env.clock, INTERVAL_US);
     }
-    this.seen.delete(member);
     client.close();
   }
 
   private note(member: string, atUs: number, status: StatusResponse): void {
     const {header, leader, raftTerm, raftIndex, raftAppliedIndex, isLearner, dbSize} = status;
     this.databaseBytes.set(member, Math.max(dbSize, this.databaseBytesMax(member)));
+    if (header !== undefined) this.ids.set(member, header.memberId);
     const isLeader = header !== undefined && leader === header.memberId;
     // Releases before 3.4 report one index.
     const applied = raftAppliedIndex || raftIndex;
-    this.noteIndex(member, {atUs, term: raftTerm, isLeader, index: raftIndex, applied}, isLearner);
+    this.noteIndex(member, {atUs, term: raftTerm, isLeader, index: raftIndex, applied, isV2: false}, isLearner);
   }
 
   private noteIndex(member: string, seen: Seen, isLearner = false): void {
     const {atUs, term, isLeader} = seen;
-    this.seen.set(member, seen);
+    const last = this.seen.get(member);
+    this.seen.set(member, {...seen, previous: last && {atUs: last.atUs, index: last.index}});
     const role: MemberRole = isLearner ? 'learner' : isLeader ? 'leader' : 'follower';
     const text = `${role} ${term}`;
     if (this.roles.get(member) === text) return;
@@ -101,10 +114,12 @@ export class StatusWatch {
   /** The largest size of its database file that a member has reported. */
   databaseBytesMax = (member: string): number => this.databaseBytes.get(member) ?? 0;
 
-  /** Have these members applied every entry since that time? */
+  /** Have these members applied every entry that was committed at that time? */
   isCaughtUp(members: readonly string[], sinceUs: number): boolean {
-    const known = members.map((member) => this.seen.get(member));
-    const index = Math.max(...known.map((one) => one?.index ?? 0));
-    return known.every((one) => one !== undefined && one.atUs > sinceUs && one.applied === index);
+    const known = members.flatMap((member) => this.seen.get(member) ?? []);
+    const targets = known.map((one) => (one.isV2 ? one.previous : one));
+    if (known.length < members.length || targets.some((one) => one === undefined || one.atUs <= sinceUs)) return false;
+    const index = Math.max(...targets.map((one) => one?.index ?? 0));
+    return known.every(({applied}) => applied >= index);
   }
 }

@@ -1,4 +1,4 @@
-// cluster/model/simulated-etcd.ts: etcd on one simulated machine, over all its processes. Nothing else starts a simulated etcd.
+// cluster/model/model-etcd.ts: the model of etcd on one machine, over all its processes. Nothing else starts it.
 import {DiskFault} from '../../env/disk.ts';
 import {isSimulatedFailure} from '../../env/program-panic.ts';
 import type {FindingPlace} from '../../history/verdict.ts';
@@ -12,7 +12,7 @@ import type {Etcd0Config} from '../../server-core/server-v0/config.ts';
 import type {Etcd0Server} from '../../server-core/server-v0/server.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
-import {memberFailure} from '../members/process-failure.ts';
+import {lastWordsOf, memberFailure} from '../members/process-failure.ts';
 import type {MemberEnd} from '../port.ts';
 
 /** How far a member is. */
@@ -23,7 +23,7 @@ interface RaftProgress {
   readonly applied: number;
 }
 
-export class SimulatedEtcd {
+export class ModelEtcd {
   readonly machine: Machine;
   /** The server that runs now; undefined while it is down or still reads its files, and for 0.4. */
   running: AnyServer | undefined;
@@ -105,6 +105,7 @@ export class SimulatedEtcd {
       how,
       message,
       hadStarted,
+      lastWords: lastWordsOf(end),
       cause: causeOf(end.error, this.machine),
       finding: memberFailure(this.machine.name, this.release, end, place),
     };

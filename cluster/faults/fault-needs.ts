@@ -1,0 +1,42 @@
+// cluster/faults/fault-needs.ts: what each kind of fault needs from the engine of a run (history/engine.ts).
+import {type Engine, type Need, offers} from '../../history/engine.ts';
+import type {Fault} from './fault-schema.ts';
+
+export type FaultNeed = Exclude<Need, 'clients' | 'raft'>;
+
+const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
+  kill: 'processes',
+  pause: 'processes',
+  partition: 'network',
+  'bad-link': 'network',
+  clog: 'network',
+  'reset-connections': 'network',
+  'power-off': 'machines',
+  'power-off-before-fsync': 'machines',
+  'slow-disk': 'machines',
+  'stall-disk': 'machines',
+  'fsync-error': 'machines',
+  'disk-full': 'machines',
+  'bad-sectors': 'machines',
+  'disk-error': 'machines',
+  'ignored-directory-fsync': 'machines',
+  clock: 'machines',
+  failpoint: 'failpoints',
+};
+
+/** A fault of a plan, or only the kind of a fault. */
+type WantedFault = Pick<Fault, 'kind' | 'when'>;
+
+/** What the fault needs and the engine does not offer; undefined: the fault can act. */
+export function unmetNeedOf({kind, when}: WantedFault, engine: Engine): FaultNeed | undefined {
+  if (!offers(engine, NEEDS[kind])) return NEEDS[kind];
+  return when?.state === undefined || offers(engine, 'inside') ? undefined : 'inside';
+}
+
+/** Why the fault cannot act on this engine, in one line; undefined if it can. */
+export function obstacleTo(fault: WantedFault, engine: Engine): string | undefined {
+  const need = unmetNeedOf(fault, engine);
+  if (need === undefined) return undefined;
+  if (need === 'inside') return `waiting for the state '${fault.when?.state}' needs the model, seen from inside`;
+  return `fault ${fault.kind} needs the simulation${need === 'network' ? ', or Linux' : ''}`;
+}

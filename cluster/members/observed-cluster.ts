@@ -1,0 +1,103 @@
+// cluster/members/observed-cluster.ts: the part of a cluster that is the same on both clocks: its history, the ends of
+// its processes, and the view that says what is known about its members.
+import type {Promised} from '../../env/sync.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import type {TimelineEvent} from '../../history/timeline.ts';
+import type {PendingWatches} from '../evidence/late-watches.ts';
+import type {WatchRecording} from '../evidence/record-watch.ts';
+import {Recorder} from '../evidence/recorder.ts';
+import type {ClusterHistory, ClusterView, EndOfRun, MemberEnd, StartSpec} from '../port.ts';
+import type {MemberState} from '../setup/states.ts';
+import {OtherClusters} from './other-clusters.ts';
+
+/** A view, and what it is told by the cluster. */
+export interface MembersView extends ClusterView {
+  /** Called just before a process of a member of the cluster under test starts. */
+  starting(member: string, spec: StartSpec): void;
+  /** Called when that process has ended. Returns the end as the rest of the run should see it. */
+  ended(member: string, end: MemberEnd): MemberEnd;
+  /** Receives each event of the timeline. */
+  recorded?(event: TimelineEvent): void;
+}
+
+export abstract class ObservedCluster implements ClusterHistory, ClusterView {
+  abstract readonly nowUs: () => number;
+  protected abstract readonly view: MembersView;
+  readonly recorder: Recorder = new Recorder(
+    () => this.nowUs(),
+    (event) => this.view.recorded?.(event),
+  );
+  readonly watches: WatchRecording[] = [];
+  protected readonly others: OtherClusters = new OtherClusters(this, () => this.nowUs());
+  readonly historyOf: (member: string | undefined) => ClusterHistory = this.others.historyOf;
+  /** What members logged last before they exited on their own. */
+  private readonly exitMessages = new Map<string, string>();
+  private readonly memberListeners: ((member: string, end: MemberEnd) => void)[] = [];
+  private readonly programListeners: ((host: string, failure: Finding | undefined) => void)[] = [];
+
+  /** Must be called just before the process of a member starts. */
+  protected memberStarts(member: string, spec: StartSpec): void {
+    this.exitMessages.delete(member);
+    this.others.started(member, spec);
+    if (!this.others.has(member)) this.view.starting(member, spec);
+    this.historyOf(member).recorder.event({kind: 'start', atUs: this.nowUs(), member, release: spec.release});
+  }
+
+  protected memberEnded(member: string, told: MemberEnd): void {
+    const end = this.others.has(member) ? told : this.view.ended(member, told);
+    const {how, message, lastWords} = end;
+    if (lastWords !== undefined) this.exitMessages.set(member, lastWords);
+    const said = lastWords === undefined ? {} : {lastWords};
+    this.historyOf(member).recorder.event({kind: 'stop', atUs: this.nowUs(), member, how, message, ...said});
+    for (const listener of this.memberListeners) listener(member, end);
+  }
+
+  protected stateWithoutProcess(member: string): MemberState {
+    const message = this.exitMessages.get(member);
+    return message === undefined ? {kind: 'down'} : {kind: 'exited', message};
+  }
+
+  protected programEnded(host: string, failure: Finding | undefined): void {
+    for (const listener of this.programListeners) listener(host, failure);
+  }
+
+  onMemberEnd(listener: (member: string, end: MemberEnd) => void): void {
+    this.memberListeners.push(listener);
+  }
+
+  onProgramEnd(listener: (host: string, failure: Finding | undefined) => void): void {
+    this.programListeners.push(listener);
+  }
+
+  startLineage(isSame?: boolean): void {
+    this.view.startLineage(isSame);
+  }
+
+  get hasInitialState(): boolean {
+    return this.view.hasInitialState;
+  }
+
+  get observed(): readonly Finding[] {
+    return this.view.observed;
+  }
+
+  endOfRun(isIdle: boolean): Promised<EndOfRun> {
+    return this.view.endOfRun(isIdle);
+  }
+
+  pendingWatches(): PendingWatches | undefined {
+    return this.view.pendingWatches();
+  }
+
+  leader(): string | undefined {
+    return this.view.leader();
+  }
+
+  databaseBytesMax(member: string): number {
+    return this.view.databaseBytesMax(member);
+  }
+
+  isCaughtUp(members: readonly string[]): boolean {
+    return this.view.isCaughtUp(members);
+  }
+}

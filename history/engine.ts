@@ -1,0 +1,73 @@
+// history/engine.ts: what executes a run. Three questions are separate: which clock the members run on, which program
+// they are, and whether etcdsim can look into them. Faults and checks declare what they need, and the engine says what
+// it offers.
+import {binariesIn, isBlackBox, type PlanOverride} from './overrides.ts';
+
+/** Plain data, so that it can be sent to another thread. */
+export type Engine =
+  | {readonly clock: 'virtual'; readonly program: 'model'; readonly view: 'inside' | 'outside'}
+  | {
+      readonly clock: 'real';
+      readonly program: 'binary';
+      readonly view: 'outside';
+      /** Paths of the binaries, by release. */
+      readonly binaries: Readonly<Record<string, string>>;
+    };
+
+/** An engine whose runs are a function of plan and seed. */
+export type VirtualEngine = Extract<Engine, {readonly clock: 'virtual'}>;
+
+/** The default: the model of etcd, with all its observers. */
+export const MODEL: VirtualEngine = {clock: 'virtual', program: 'model', view: 'inside'};
+
+/** The model, observed like a real member: only through its API, its files and its exits. */
+export const BLACK_BOX: VirtualEngine = {...MODEL, view: 'outside'};
+
+/** Real processes in real time. */
+export const onRealMembers = (binaries: Readonly<Record<string, string>>): Engine => ({
+  clock: 'real',
+  program: 'binary',
+  view: 'outside',
+  binaries,
+});
+
+/** Records, jobs and campaigns store the user's choice of an engine among their overrides. */
+interface WithOverrides {
+  readonly overrides?: readonly PlanOverride[] | undefined;
+}
+
+export function engineOf({overrides = []}: WithOverrides): Engine {
+  const binaries = binariesIn(overrides);
+  return binaries === undefined ? virtualEngineOf({overrides}) : onRealMembers(binaries);
+}
+
+/** The engine that repeats a run. A run in real time cannot be repeated, so the model runs its plan instead. */
+export const virtualEngineOf = ({overrides = []}: WithOverrides): VirtualEngine =>
+  isBlackBox(overrides) ? BLACK_BOX : MODEL;
+
+/** Do the same plan and seed give the same run again? Replays, shrinking and explanations depend on that. */
+export const isRepeatable = (run: WithOverrides): boolean => engineOf(run).clock === 'virtual';
+
+/** A browser has no `process`. */
+const IS_LINUX = (globalThis as {readonly process?: {readonly platform: string}}).process?.platform === 'linux';
+
+/** What a fault or a check can need, and how an engine offers it. */
+const OFFERS = {
+  /** Signals to the members' processes. */
+  processes: () => true,
+  /** Faults of the network. Relays between real members must see who opened a connection, which only Linux shows. */
+  network: ({clock}) => clock === 'virtual' || IS_LINUX,
+  /** Power, disks and clocks of the members' machines. */
+  machines: ({clock}) => clock === 'virtual',
+  failpoints: ({program}) => program === 'model',
+  /** What clients, tools and exits show. */
+  clients: () => true,
+  /** Raft's messages and logs. */
+  raft: ({view}) => view === 'inside',
+  /** The state of a member between two events. */
+  inside: ({view}) => view === 'inside',
+} as const satisfies Record<string, (engine: Engine) => boolean>;
+
+export type Need = keyof typeof OFFERS;
+
+export const offers = (engine: Engine, need: Need): boolean => OFFERS[need](engine);

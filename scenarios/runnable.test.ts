@@ -1,0 +1,56 @@
+// A scenario is refused by members that cannot have its faults, and a run says which faults and checks did not apply.
+import {expect, test} from 'vitest';
+import {BLACK_BOX} from '../history/engine.ts';
+import {BLACK_BOX_OVERRIDE, binaryOverride, planFileOverride} from '../history/overrides.ts';
+import {PLAN_VERSION} from './plan.ts';
+import {planOf} from './run-scenario.ts';
+import {requireRunnable} from './runnable.ts';
+import {runStored} from './testing/plans.ts';
+
+const ETCD = binaryOverride('3.5.16', 'etcd');
+const KILL = {kind: 'kill', atUs: 1_000_000, durationUs: 100_000, target: {who: 'leader'}};
+const AWAITED = {...KILL, target: {who: 'same'}, when: {state: 'appended'}};
+
+test.each([
+  'power-loss',
+  'power-loss-in-write',
+  'slow-disk',
+  'lying-disks',
+  'lying-majority',
+  'chain-races',
+  'chain-crashes',
+])('%s is skipped on real members, and runs on the model', (scenario) => {
+  expect(() => requireRunnable(scenario, [ETCD])).toThrow(`${scenario} is skipped, because these members cannot have`);
+  expect(() => requireRunnable(scenario, [])).not.toThrow();
+});
+
+test.each(['healthy', 'swarm', 'crash-restart', 'partition-leader'])('%s runs on real members', (scenario) => {
+  expect(() => requireRunnable(scenario, [ETCD])).not.toThrow();
+});
+
+test('the plan of a user is refused only if none of its faults can act', () => {
+  const own = (...faults) =>
+    planFileOverride('plan.json', {planVersion: PLAN_VERSION, cluster: {release: '3.5.16'}, faults});
+  expect(() => requireRunnable('mine', [own(AWAITED), ETCD])).toThrow(
+    "waiting for the state 'appended' needs the model",
+  );
+  expect(() => requireRunnable('mine', [own(AWAITED, AWAITED, KILL), ETCD])).not.toThrow();
+  expect(() => requireRunnable('mine', [own(), ETCD])).not.toThrow();
+});
+
+test('a seed has the same plan on every engine', () => {
+  const release = {path: 'cluster.release', value: '3.5.16'};
+  for (let seed = 1; seed <= 20; seed++) {
+    const plan = planOf('partition-leader', {seed, overrides: [release]});
+    expect(planOf('partition-leader', {seed, overrides: [ETCD]})).toEqual(plan);
+    expect(planOf('partition-leader', {seed, overrides: [release, BLACK_BOX_OVERRIDE]})).toEqual(plan);
+  }
+});
+
+test('a run names the faults and checks that its engine does not offer', () => {
+  const plan = {cluster: {memberCount: 3, release: '3.6.14'}, traffic: {clientCount: 2}, faults: [KILL, AWAITED], safetyUs: 3_000_000};
+  const namesOf = (engine) => runStored(plan, {seed: 1, engine}).leftOut.map(({name}) => name);
+  const unseen = ['raft', 'member-states', 'cluster', 'awaited-states'];
+  expect(namesOf(BLACK_BOX)).toEqual(expect.arrayContaining(unseen));
+  expect(namesOf(undefined).filter((name) => unseen.includes(name))).toEqual([]);
+});

@@ -1,0 +1,43 @@
+// scenarios/runnable.ts: whether an engine can run a scenario. A scenario whose faults cannot act would pass without
+// having tested what its name says, so it is refused before it runs.
+import {InputError} from '../base/input-error.ts';
+import {obstacleTo} from '../cluster/faults/fault-needs.ts';
+import {type Engine, engineOf, MODEL} from '../history/engine.ts';
+import {type PlanOverride, planFileIn} from '../history/overrides.ts';
+import {type Plan, releasesOf} from './plan.ts';
+import {planOf} from './run-scenario.ts';
+
+/** The plans of these first seeds stand for a scenario. */
+const SEEDS_TRIED = 30;
+
+/** Throws InputError if the plan has a release whose binary was not given. */
+export function requireBinaries(plan: Plan, engine: Engine): void {
+  if (engine.program === 'model') return;
+  const missing = releasesOf(plan).filter((release) => !(release in engine.binaries));
+  if (missing.length === 0) return;
+  const options = missing.map((release) => `--etcd ${release}=PATH`);
+  throw new InputError(`this run needs etcd ${missing.join(', ')}: add ${options.join(' ')}`);
+}
+
+/**
+ * Throws InputError if the scenario does not take these options, or if their engine cannot inject its faults: in most
+ * of its plans, most faults could not act. The user's own plan is refused only if none of its faults can act.
+ */
+export function requireRunnable(scenario: string, overrides: readonly PlanOverride[], seed = 1): void {
+  const engine = engineOf({overrides});
+  const isOwnPlan = planFileIn(overrides) !== undefined;
+  // The model has every fault and release, so one plan shows whether the options fit.
+  const seeds = engine === MODEL || isOwnPlan ? [seed] : Array.from({length: SEEDS_TRIED}, (_, index) => index + 1);
+  const plans = seeds.map((one) => planOf(scenario, {seed: one, overrides}));
+  for (const plan of plans) requireBinaries(plan, engine);
+  const hindered = plans.flatMap(({faults}) => {
+    const obstacles = faults.flatMap((fault) => obstacleTo(fault, engine) ?? []);
+    const toleratedCount = isOwnPlan ? faults.length - 1 : faults.length / 2;
+    return obstacles.length > toleratedCount ? obstacles.slice(0, 1) : [];
+  });
+  if (hindered.length <= plans.length / 2) return;
+  const option = engine.program === 'model' ? '--black-box' : '--etcd';
+  throw new InputError(
+    `${scenario} is skipped, because these members cannot have its faults (${hindered[0]}); run it without ${option}`,
+  );
+}
