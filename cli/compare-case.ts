@@ -32,7 +32,7 @@ export async function compareCases(
 }
 
 /** The report of one case as text. */
-export function comparisonLines(comparison: CaseComparison): string[] {
+function comparisonLines(comparison: CaseComparison): string[] {
   const {title, real, exactCount, toldCount, differences} = comparison;
   const releases = [...new Set(Object.values(real.releases))].join(', ');
   const racing = toldCount === 0 ? '' : `; of ${toldCount} racing writes, only the outcome`;

@@ -146,7 +146,7 @@ function cut<T>(items: readonly T[], {itemCountMax}: TextLimits, text: (item: T)
  * A response in one line, without the header's revision and member, which are shown elsewhere. `single`: the request
  * has one key.
  */
-export function describeResponse(response: StepResponse, limits: TextLimits, single: boolean): string {
+function describeResponse(response: StepResponse, limits: TextLimits, single: boolean): string {
   switch (response.kind) {
     case 'range': {
       const {kvs, count, more} = response;

@@ -6,7 +6,7 @@ import type {OperatorStep} from '../history/operator-step.ts';
 import type {FaultFamily} from '../history/timeline.ts';
 import type {VerdictKind} from '../history/verdict.ts';
 
-export const ROLES = ['down', 'starting', 'follower', 'pre-candidate', 'candidate', 'leader', 'learner'] as const;
+const ROLES = ['down', 'starting', 'follower', 'pre-candidate', 'candidate', 'leader', 'learner'] as const;
 export type LaneRole = (typeof ROLES)[number];
 
 export const OUTCOMES = ['ok', 'error', 'unknown', 'open'] as const;

@@ -26,9 +26,9 @@ export function sourceFiles(root = ROOT): SourceFile[] {
   return filesEndingWith(/(?<!\.d)\.ts$/, root);
 }
 
-/** All files with texts for people: source, documentation and page templates, sorted by path. */
-export function proseFiles(): SourceFile[] {
-  return filesEndingWith(/(?<!\.d)\.ts$|\.(md|html|css)$/);
+/** All Markdown files of the project, sorted by path. */
+export function markdownFiles(): SourceFile[] {
+  return filesEndingWith(/\.md$/);
 }
 
 function filesEndingWith(ending: RegExp, root = ROOT): SourceFile[] {

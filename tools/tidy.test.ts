@@ -1,9 +1,7 @@
 // The tree is tidy, and each kind of finding is detected.
 import {expect, test} from 'vitest';
 import {CODE_NUMBERS} from '../server-core/rpctypes/code.ts';
-import {deadCode} from './dead-code.ts';
 import {errorCopies} from './error-copies.ts';
-import {importCycles} from './import-cycles.ts';
 import {layerBreaches} from './layers.ts';
 import {sourceFiles} from './source-files.ts';
 import {stripLiterals, tidy} from './tidy.ts';
@@ -75,35 +73,17 @@ test('a file of 501 lines and a file without a purpose are found', () => {
   );
 });
 
-test('code that only tests use is found: files, exports and behaviours', () => {
-  const files = {
-    'sim/a.ts': 'export const used = 1;\nexport function onlyTested() {} // onlyTested',
-    'sim/a.test.ts': "import {onlyTested} from './a.ts';\nimport {b} from './b.ts';",
-    'sim/b.ts': 'export const b = 1;\nconst c = b;',
-    'sim/behaviours.ts': 'export interface B {\n  readonly isRead: boolean;\n  readonly isForgotten: boolean;\n}',
-    'sim/c.ts': 'export const inner = 1;\nexport const outer = inner;',
-    'cli/main.ts':
-      "import {outer} from '../sim/c.ts';\nimport {used} from '../sim/a.ts';\nimport type {B} from '../sim/behaviours.ts';\nused(outer, (b: B) => b.isRead);",
-  };
-  const found = deadCode(Object.entries(files).map(([path, text]) => ({path, text})));
-  expect(found.map(({file, line, message}) => `${file}:${line}: ${message}`)).toEqual([
-    'sim/b.ts:1: the product does not import this file',
-    'sim/a.ts:2: the product does not use onlyTested',
-    'sim/behaviours.ts:3: nothing reads the behaviour isForgotten',
-    'sim/c.ts:1: only this file uses inner: do not export it',
-  ]);
-});
-
-test('files that import each other in a circle are found, types included', () => {
-  const files = {
-    'sim/a.ts': "import type {B} from './b.ts';",
-    'sim/b.ts': "import {c} from './c.ts';\nimport {d} from './d.ts';",
-    'sim/c.ts': "import type {A} from './a.ts';",
-    'sim/d.ts': 'export const d = 1;',
-  };
-  const found = importCycles(Object.entries(files).map(([path, text]) => ({path, text})));
-  expect(found.map(({message}) => message)).toEqual([
-    'imports form a cycle: sim/a.ts -> sim/b.ts, sim/b.ts -> sim/c.ts, sim/c.ts -> sim/a.ts',
+test('a behaviour that no code reads is found', () => {
+  const files = [
+    {
+      path: 'sim/behaviours.ts',
+      text: '// a\ninterface B {\n  readonly isRead: boolean;\n  readonly isForgotten: boolean;\n}',
+    },
+    {path: 'sim/a.ts', text: '// isForgotten\nuse((b: B) => b.isRead);'},
+    {path: 'sim/a.test.ts', text: 'use((b) => b.isForgotten);'},
+  ];
+  expect(tidy(files)).toEqual([
+    {file: 'sim/behaviours.ts', line: 4, message: 'nothing reads the behaviour isForgotten'},
   ]);
 });
 

@@ -1,9 +1,6 @@
-// tools/tidy.ts: checks that no formatter or type checker has: names that are banned where determinism is required,
-// files that are too large, unused code. Function sizes are biome's (noExcessiveLinesPerFunction). Limits only
-// tighten.
+// tools/tidy.ts: the rules of this project that neither Biome, knip nor the type checker has: layers, names that are
+// banned where a run must be deterministic, and switches of releases that nothing reads.
 
-import {deadCode} from './dead-code.ts';
-import {importCycles} from './import-cycles.ts';
 import {importsOf, layerBreaches, resolveImport} from './layers.ts';
 import {sentenceReaders} from './sentence-readers.ts';
 import {isProductCode, isTestCode, type SourceFile, type TidyFinding} from './source-files.ts';
@@ -43,12 +40,31 @@ const BANNED: readonly {readonly pattern: RegExp; readonly instead: string; read
 /** An order between a release in quotes and anything, or between two things named so: it is wrong from patch 10 or minor 10 on. */
 const RELEASE_AS_STRING = / [<>]=? ['"`]\d+\.\d|\d\.\d+['"`] [<>]=? |[rR]elease [<>]=? [\w.]*[rR]elease\b(?!\.)/;
 
+const COMMENT = /\/\/.*|\/\*[\s\S]*?\*\//g;
+
 const FILE_LINES_MAX = 500;
 const TEST_FILE_LINES_MAX = 800;
 
 /** Every finding in these files. */
 export function tidy(files: readonly SourceFile[]): TidyFinding[] {
-  return [...files.flatMap(checkFile), ...files.flatMap(sentenceReaders), ...deadCode(files), ...importCycles(files)];
+  return [...files.flatMap(checkFile), ...files.flatMap(sentenceReaders), ...unreadBehaviours(files)];
+}
+
+const BEHAVIOUR = /^ {2}readonly (\w+)\??:/;
+
+/** A behaviour of a release that no code reads is a difference that the model claims and does not have. */
+function unreadBehaviours(files: readonly SourceFile[]): TidyFinding[] {
+  const product = files.filter(({path}) => isProductCode(path));
+  const isTable = ({path}: SourceFile): boolean => path.endsWith('behaviours.ts');
+  const readers = product.filter((file) => !isTable(file));
+  const words = new Set(readers.flatMap(({text}) => text.replace(COMMENT, '').match(/\w+/g) ?? []));
+  return product.filter(isTable).flatMap(({path, text}) =>
+    text.split('\n').flatMap((line, index) => {
+      const name = BEHAVIOUR.exec(line)?.[1];
+      if (name === undefined || words.has(name)) return [];
+      return [{file: path, line: index + 1, message: `nothing reads the behaviour ${name}`}];
+    }),
+  );
 }
 
 function checkFile({path, text}: SourceFile): TidyFinding[] {

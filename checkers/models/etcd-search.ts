@@ -61,7 +61,7 @@ export function isSerializableRead(operation: Operation): boolean {
   return operation.request.serializable === true && isReadOnly(operation.request);
 }
 
-/** The calls that linearizability is about: no serializable reads, no failures without effect, no unanswered reads. */
+/** The calls that linearizability is about: no serializable reads, no failures without effect, no unanswered reads. @forTests */
 export function toCalls(operations: readonly Operation[]): Call<Operation, KvResponse>[] {
   const calls: Call<Operation, KvResponse>[] = [];
   for (const operation of operations) {

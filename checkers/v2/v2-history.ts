@@ -40,8 +40,7 @@ export interface AnsweredCall extends z.infer<typeof response> {
 }
 
 /** Went through the log: writes, also rejected ones, and quorum reads. */
-export const isOrdered = ({call, request: {quorum}}: AnsweredCall): boolean =>
-  call.method !== 'V2/GET' || quorum === 'true';
+const isOrdered = ({call, request: {quorum}}: AnsweredCall): boolean => call.method !== 'V2/GET' || quorum === 'true';
 
 export const isWatch = ({request: {wait}}: AnsweredCall): boolean => wait === 'true';
 

@@ -22,7 +22,7 @@ const weights = z.strictObject({
 });
 
 /** Clients that use one part of the API, and what they do. */
-export const WORKLOADS = {
+const WORKLOADS = {
   compactors: 'compact the store every few seconds',
   leaseHolders: 'have leases of a few seconds with keys',
   lockers: 'use locks and elections',

@@ -54,7 +54,7 @@ export const describeCompare = ({key, end, target, result, operand}: Compare): s
   `${target}(${describeKeys(key, end)}) ${result} ${operand}`;
 
 /** The response without its revision. */
-export function describeResponse(response: StepResponse): string {
+function describeResponse(response: StepResponse): string {
   switch (response.kind) {
     case 'range': {
       const pairs = response.kvs

@@ -12,7 +12,7 @@ export interface Incarnation {
 }
 
 /** Code of a killed program has called the world. The program does not see this error for long: whatever it waits for next never comes. */
-export class ProgramKilled extends Error {
+class ProgramKilled extends Error {
   override readonly name = 'ProgramKilled';
 }
 

@@ -104,7 +104,7 @@ const missingText = (missing: readonly number[]): string =>
   missing.length === 1 ? `shard ${missing[0]} is missing` : `shards ${someOf(missing.map(String))} are missing`;
 
 /** '45 seconds', '20 minutes'. */
-export const timeText = (seconds: number): string =>
+const timeText = (seconds: number): string =>
   seconds < 120 ? counted(Math.round(seconds), 'second') : counted(Math.round(seconds / 60), 'minute');
 
 const MONTHS = 'January February March April May June July August September October November December'.split(' ');

@@ -8,7 +8,6 @@ import {until} from '../../env/fiber.ts';
 import type {Measures} from '../../env/measures.ts';
 import {measuresOf} from '../../env/measures.ts';
 import type {Connection, Listener} from '../../env/network.ts';
-import {RPCS} from '../etcdserverpb/rpc.ts';
 import type {RangeResponse} from '../etcdserverpb/types.ts';
 import type {Answer, RpcError} from '../rpctypes/error.ts';
 import {CONNECTION_ERROR, DEADLINE_EXCEEDED} from '../rpctypes/grpc-errors.ts';
@@ -253,9 +252,6 @@ export class ClientPort {
     if (open.get(id) === call) open.delete(id);
   }
 }
-
-/** Is the RPC a stream in either direction? */
-export const isStream = (method: Method): boolean => RPCS[method].kind !== 'unary';
 
 /** Bytes that count against bandwidth: the pairs of a range, a constant for the rest. */
 function responseSize(response: object): number {

@@ -1,7 +1,7 @@
 // server-core/client/watcher.ts: watches of a client. Watches with the same metadata share one stream. etcd: client/v3 watch.go.
 import type {Client} from './client.ts';
 import {WatchConnection} from './watch-connection.ts';
-import type {WatchEvent, WatchHandle, WatchOptions} from './watch-subscription.ts';
+import type {WatchHandle, WatchOptions} from './watch-subscription.ts';
 import {WatchSubscription} from './watch-subscription.ts';
 
 export type {WatchEnd, WatchEvent, WatchHandle, WatchOptions} from './watch-subscription.ts';
@@ -47,6 +47,3 @@ export class Watcher {
     return made;
   }
 }
-
-/** Distinguishes the end of a watch from other messages. */
-export const isEnd = (event: WatchEvent): event is Extract<WatchEvent, {kind: 'ended'}> => event.kind === 'ended';

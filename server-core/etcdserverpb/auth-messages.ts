@@ -45,7 +45,7 @@ export const authRoleDeleteRequest = message({role: string(1)});
 export const authRoleGrantPermissionRequest = message({name: string(1), perm: nested(2, permission)});
 export const authRoleRevokePermissionRequest = message({role: string(1), key: text(2), rangeEnd: text(3)});
 
-/** Responses that are a header and nothing more: enable, disable, all changes of users and roles. */
+/** Responses that are a header and nothing more: enable, disable, all changes of users and roles. @forTests */
 export const authHeaderResponse = headerOnly;
 export const authStatusResponse = message({header: nested(1, responseHeader), enabled: bool(2), authRevision: int(3)});
 export const authenticateResponse = message({header: nested(1, responseHeader), token: string(2)});

@@ -15,6 +15,7 @@ export const proclaimRequest = message({leader: nested(1, leaderKey), value: tex
 export const lockRequest = message({name: text(1), lease: leaseId(2)});
 export const lockResponse = message({header: nested(1, responseHeader), key: text(2)});
 export const unlockRequest = message({key: text(1)});
+/** @forTests */
 export const concurrencyHeaderResponse = headerOnly;
 
 export type LeaderKey = MessageOf<typeof leaderKey>;

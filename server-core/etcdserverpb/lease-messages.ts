@@ -13,6 +13,7 @@ export const leaseGrantResponse = message({
 });
 export const leaseRevokeRequest = message({id: leaseId(1)});
 export const leaseRevokeResponse = headerOnly;
+/** @forTests */
 export const leaseCheckpoint = message({id: leaseId(1), remainingTtl: int(2)});
 export const leaseCheckpointRequest = message({checkpoints: list(1, leaseCheckpoint)});
 export const leaseKeepAliveRequest = message({id: leaseId(1)});

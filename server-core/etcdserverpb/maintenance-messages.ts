@@ -20,6 +20,7 @@ export const downgradeInfoSetRequest = message({enabled: bool(1), ver: string(2)
 export const clusterVersionSetRequest = message({ver: string(1)});
 export const downgradeVersionTestRequest = message({ver: string(1)});
 export const statusRequest = message({});
+/** @forTests */
 export const downgradeInfo = message({enabled: bool(1), targetVersion: string(2)});
 export const statusResponse = message({
   header: nested(1, responseHeader),
@@ -54,6 +55,7 @@ export const snapshotResponse = message({
   version: string(4),
 });
 export const moveLeaderRequest = message({targetId: memberId(1)});
+/** @forTests */
 export const maintenanceHeaderResponse = headerOnly;
 
 export type AlarmType = (typeof ALARM_TYPES)[number];

@@ -97,7 +97,7 @@ export function raftRequest(header: RequestHeader, body: RaftRequestBody): Inter
   return {header, id: NO_ID, body, unknown: NO_BYTES};
 }
 
-/** The header of a request without auth. */
+/** The header of a request without auth. @forTests */
 export function requestHeader(id: Id64): RequestHeader {
   return {id, username: '', authRevision: 0};
 }
@@ -165,7 +165,7 @@ function bodySize(body: RaftRequestBody): number {
   return messageSize(fieldOf(body), size);
 }
 
-/** InternalRaftRequest.Size, in bytes: what the limit on request sizes counts. */
+/** InternalRaftRequest.Size, in bytes: what the limit on request sizes counts. @forTests */
 export function sizeInternalRaftRequest(request: InternalRaftRequest): number {
   let size = request.unknown.length;
   if (request.id !== NO_ID) size += 1 + varintIdSize(request.id);

@@ -56,7 +56,7 @@ function describeConfState(state: ConfState): string {
   );
 }
 
-export function describeSnapshot({metadata}: Snapshot): string {
+function describeSnapshot({metadata}: Snapshot): string {
   return `Index:${metadata.index} Term:${metadata.term} ConfState:${describeConfState(metadata.confState)}`;
 }
 
@@ -70,7 +70,7 @@ export function describeConfChange(change: AnyConfChange): string {
 }
 
 /** 'term/index type data': data quoted, a membership change as 'v1 r2'. */
-export function describeEntry(entry: Entry): string {
+function describeEntry(entry: Entry): string {
   const content = describeEntryContent(entry);
   return `${entry.term}/${entry.index} ${entry.type}${content === '' ? '' : ` ${content}`}`;
 }
@@ -124,7 +124,7 @@ function describeReadState(state: ReadState): string {
   return `{${state.index} [${[...(state.requestContext ?? NO_DATA)].join(' ')}]}`;
 }
 
-/** Everything in a Ready, a part a line; '<empty Ready>' (no line end) if there is nothing. */
+/** Everything in a Ready, a part a line; '<empty Ready>' (no line end) if there is nothing. @forTests */
 export function describeReady(ready: Ready): string {
   let text = '';
   if (ready.softState !== undefined) text += `${describeSoftState(ready.softState)}\n`;

@@ -124,7 +124,7 @@ function snapshotApplied(node: RaftNode, snapshot: Snapshot): void {
 }
 
 /** Raises the applied index; a leader leaves a joint configuration by itself once the change that entered it is applied. */
-export function appliedTo(node: RaftNode, index: number, size: number): void {
+function appliedTo(node: RaftNode, index: number, size: number): void {
   const {log, role, tracker} = node;
   const applied = Math.max(index, log.applied);
   log.appliedTo(applied, size);

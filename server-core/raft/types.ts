@@ -36,6 +36,7 @@ export const LOG_DEBUG = 0;
 export const LOG_INFO = 1;
 export const LOG_WARNING = 2;
 export const LOG_ERROR = 3;
+/** @forTests */
 export const LOG_FATAL = 4;
 export const LOG_PANIC = 5;
 export const LOG_NONE = 6;

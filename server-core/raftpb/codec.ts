@@ -47,7 +47,7 @@ export function encodeEntryHead(entry: Entry): Uint8Array {
   return writer.finish();
 }
 
-/** raftpb.Entry.Marshal. */
+/** raftpb.Entry.Marshal. @forTests */
 export function encodeEntry(entry: Entry): Uint8Array {
   const writer = new WireWriter(entrySize(entry));
   writeEntry(writer, entry);
@@ -214,7 +214,7 @@ function writeMessage(writer: WireWriter, message: Message): void {
   }
 }
 
-/** raftpb.Message.Marshal. */
+/** raftpb.Message.Marshal. @forTests */
 export function encodeMessage(message: Message): Uint8Array {
   const writer = new WireWriter(messageSize(message) + 16);
   writeMessage(writer, message);
@@ -248,7 +248,7 @@ function readMessage(reader: WireReader): Message {
   return message;
 }
 
-/** raftpb.Message.Unmarshal; all bytes are copied. Throws WireError. */
+/** raftpb.Message.Unmarshal; all bytes are copied. Throws WireError. @forTests */
 export function decodeMessage(bytes: Uint8Array): Message {
   return readMessage(new WireReader(bytes));
 }

@@ -30,7 +30,7 @@ export function makeConfChange(type: ConfChangeType, nodeId: MemberId, context?:
   return {id: NO_REQUEST, type, nodeId, context};
 }
 
-/** A change of the second form. */
+/** A change of the second form. @forTests */
 export function makeConfChangeV2(
   changes: readonly ConfChangeSingle[],
   fields: Partial<Pick<ConfChangeV2, 'transition' | 'context'>> = {},
@@ -94,7 +94,7 @@ const TYPE_LETTERS: Readonly<Record<ConfChangeType, string>> = {
   ConfChangeUpdateNode: 'u',
 };
 
-/** raftpb.ConfChangesFromString: 'v1 l2 r3 u4' (voter, learner, remove, update), or an error message. */
+/** raftpb.ConfChangesFromString: 'v1 l2 r3 u4' (voter, learner, remove, update), or an error message. @forTests */
 export function parseConfChanges(text: string): ConfChangeSingle[] | string {
   const changes: ConfChangeSingle[] = [];
   const trimmed = text.trim();

@@ -182,7 +182,7 @@ export function draftMessage(type: MessageType, to: MemberId): MessageDraft {
   };
 }
 
-/** A message from some of its fields, the rest zero. For tests and tools; hot paths use draftMessage. */
+/** A message from some of its fields, the rest zero. For tests and tools; hot paths use draftMessage. @forTests */
 export function makeMessage(fields: Partial<Message> & {readonly type: MessageType}): Message {
   return Object.assign(draftMessage(fields.type, NO_MEMBER), fields);
 }

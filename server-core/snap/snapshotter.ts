@@ -21,7 +21,7 @@ const SNAP_SUFFIX = '.snap';
 const DB_SUFFIX = '.snap.db';
 const DEFRAGMENTATION_PREFIX = 'db.tmp';
 
-export const snapName = (term: number, index: number): string => `${hex(term)}-${hex(index)}.snap`;
+const snapName = (term: number, index: number): string => `${hex(term)}-${hex(index)}.snap`;
 const snapDbName = (index: number): string => `${hex(index)}.snap.db`;
 
 /** snappb.Snapshot over raftpb.Snapshot. */

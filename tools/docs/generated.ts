@@ -3,7 +3,7 @@ import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {ledgerPage} from '../ledger-docs.ts';
 import {limitsPage} from '../limits-docs.ts';
-import {proseFiles, ROOT, type SourceFile} from '../source-files.ts';
+import {markdownFiles, ROOT, type SourceFile} from '../source-files.ts';
 import {catalogueSections} from './catalogues.ts';
 import {commandSections} from './commands.ts';
 import {figureSections} from './figures.ts';
@@ -24,7 +24,7 @@ export const readFromRoot = (path: string): string => readFileSync(join(ROOT, pa
 
 /** The pages as they are. `known-bugs verify --write` leaves a report in docs/, which git ignores. */
 export const manualPages = (): SourceFile[] =>
-  proseFiles().filter(({path}) => /^(docs\/.*|[A-Z]+)\.md$/.test(path) && path !== 'docs/track-record.md');
+  markdownFiles().filter(({path}) => /^(docs\/.*|[A-Z]+)\.md$/.test(path) && path !== 'docs/track-record.md');
 
 /** Pages and schemas as they must be. */
 export async function generatedFiles(): Promise<SourceFile[]> {

@@ -25,7 +25,7 @@ export interface Users {
   login(name: string, member?: number): Promise<string>;
 }
 
-export const outcomeOf = (reply: Reply): string => (typeof reply === 'string' ? reply : 'ok');
+const outcomeOf = (reply: Reply): string => (typeof reply === 'string' ? reply : 'ok');
 
 /** Calls without users. */
 export async function callsOf(context: ProbeContext): Promise<{readonly raw: Raw; readonly call: Call}> {

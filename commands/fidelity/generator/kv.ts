@@ -30,7 +30,7 @@ const oddPut = odds<Plain>(
   [1, message({key, value, ignore_lease: yes}, {lease: [6, lease], prev_kv: [2, yes]})],
 );
 
-export const rangeRequest = message(
+const rangeRequest = message(
   {key},
   {
     range_end: [2, rangeEnd],

@@ -104,7 +104,7 @@ export const isInRange = ({key: first, end = ''}: KeyRange, key: string): boolea
   key === first || (key > first && (end === '\0' || key < end));
 
 /** The parts of a request: itself, or the comparisons and steps of a transaction. */
-export const partsOf = (step: KvStep): (KeyRange | KvStep)[] =>
+const partsOf = (step: KvStep): (KeyRange | KvStep)[] =>
   step.kind === 'txn' ? [...step.compare, ...[...step.success, ...step.failure].flatMap(partsOf)] : [step];
 
 export const rangesOf = (step: KvStep): KeyRange[] => partsOf(step).flatMap((part) => ('key' in part ? [part] : []));

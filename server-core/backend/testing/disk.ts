@@ -267,6 +267,6 @@ const NO_FAILPOINTS: Failpoints = {armed: false, hit: () => done(undefined)};
 
 /** A fiber that returns at once. */
 // biome-ignore lint/correctness/useYield: not waiting is the point
-export function* done<T>(value: T): Fiber<T> {
+function* done<T>(value: T): Fiber<T> {
   return value;
 }

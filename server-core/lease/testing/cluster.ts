@@ -39,7 +39,7 @@ import {makeCheckpointer, runRevoker} from '../revoker.ts';
 
 export const SECOND = 1_000_000;
 export const ELECTION_US = SECOND;
-export const REQUEST_TIMEOUT_US = 7 * SECOND;
+const REQUEST_TIMEOUT_US = 7 * SECOND;
 
 /** An id from a signed number, as etcd's clients write them. */
 export function leaseId(value: number): LeaseId {

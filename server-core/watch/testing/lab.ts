@@ -25,7 +25,7 @@ import {WatchableStore} from '../watchable-store.ts';
 const MS = 1000;
 
 /** P:k@5 or D:k@5, with what was there before in brackets. */
-export function describeEvent({type, kv, prevKv}: Event): string {
+function describeEvent({type, kv, prevKv}: Event): string {
   const before = prevKv === undefined ? '' : `(${prevKv.value}@${prevKv.modRevision})`;
   return `${type === 'put' ? 'P' : 'D'}:${kv.key}@${kv.modRevision}${before}`;
 }
