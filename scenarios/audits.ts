@@ -55,7 +55,6 @@ export function auditSettingsOf(plan: Plan, release: string, clock: Engine['cloc
     delayUsMax: isReal ? REAL_DELAY_US : SLOW_SYNCS_US + HOPS * (hopUs + wakeUpUs),
     usualUsMax: isReal ? REAL_DELAY_US : HOPS * (hopUs + wakeUpUs),
     waitUsMax: isReal ? 60 * SECOND_US : Number.POSITIVE_INFINITY,
-    hasKnownSort: !isReal,
   };
 }
 

@@ -44,8 +44,6 @@ export interface AuditSettings {
   readonly usualUsMax: number;
   /** Rules that need a longer wait are not tested: on real members, it takes real time. */
   readonly waitUsMax: number;
-  /** False: the members can be built with any Go, which may sort equal values in a new way. */
-  readonly hasKnownSort: boolean;
 }
 
 /** How long a member works on a request at most. etcd: ServerConfig.ReqTimeout. */

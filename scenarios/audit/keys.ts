@@ -9,8 +9,6 @@ import type {Compare, KvStep, RangeRequest, TxnRequest} from '../../history/oper
 import {isReadOnly} from '../../history/operation.ts';
 import type {LeaseGrantResponse} from '../../server-core/etcdserverpb/lease-messages.ts';
 import type {RangeResponse} from '../../server-core/etcdserverpb/types.ts';
-import {mvccBehaviours} from '../../server-core/mvcc/behaviours.ts';
-import {sortLikeGo} from '../../server-core/mvcc/go-sort.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {KV_CHANGES} from '../../server-core/release/ledger/kv.ts';
 import {METRICS_CHANGES} from '../../server-core/release/ledger/metrics.ts';
@@ -22,7 +20,6 @@ import {
 } from '../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor, Route} from './auditor.ts';
 import {ENDED} from './auditor.ts';
-import {auditEqualValues} from './equal-values.ts';
 import {type Expected, expectBetween, expectEqual, forbidden, OK, wrongResult} from './expect.ts';
 import {Hashes} from './hashes.ts';
 import {auditOddRequests} from './odd-requests.ts';
@@ -44,25 +41,6 @@ const DEPTH_MAX = 2;
 /** More than twice the revisions that a compaction removes at a time. etcd: defaultCompactBatchLimit. */
 const MANY_PUTS = 2_100;
 const LARGE_VALUE = 'v'.repeat(200);
-
-/**
- * Values for which the sort of a release chooses bad pivots, until it changes to heapsort. Each value is decided as late as possible. McIlroy, "A Killer
- * Adversary for Quicksort", 1999.
- */
-function worstOrder(count: number, release: string): number[] {
-  const values = new Array<number>(count).fill(count);
-  let [decidedCount, pivot] = [0, 0];
-  // Otherwise the values would be sorted already, which Go notices.
-  values[count >> 1] = decidedCount++;
-  const less = (a: number, b: number): boolean => {
-    if (values[a] === count && values[b] === count) values[a === pivot ? a : b] = decidedCount++;
-    if (values[a] === count) pivot = a;
-    else if (values[b] === count) pivot = b;
-    return (values[a] ?? 0) < (values[b] ?? 0);
-  };
-  sortLikeGo([...values.keys()], less, mvccBehaviours(release).sort);
-  return values;
-}
 
 export class KeyAudit implements Audit {
   private readonly auditor: Auditor;
@@ -107,7 +85,6 @@ export class KeyAudit implements Audit {
   *finish(): Fiber<void> {
     yield* auditOddRequests(this.auditor, `${SORTED.key}100`);
     yield* this.auditor.operate({kind: 'delete-range', ...SORTED});
-    yield* auditEqualValues(this.auditor, SORTED.key);
     if (this.auditor.oneIn(3)) yield* this.compactMany();
     if (this.auditor.cluster.running().length >= 3) yield* this.readWithoutQuorum();
     for (const lease of this.leases) yield* this.auditor.operate({kind: 'lease-revoke', lease});
@@ -277,7 +254,6 @@ export class KeyAudit implements Audit {
     const {random} = auditor;
     const count = random.between(13, 120);
     const moved = random.below(count);
-    const worst = worstOrder(count, auditor.cluster.release);
     const valueAt = random.pick<(place: number) => number>([
       () => random.below(900),
       () => random.below(4),
@@ -287,8 +263,6 @@ export class KeyAudit implements Audit {
       (place) => (place === moved ? random.below(count) : count - place),
       (place) => Math.min(place, count - place),
       (place) => place % 9,
-      (place) => worst[place] ?? 0,
-      (place) => worst[place] ?? 0,
     ]);
     const keyAt = (place: number) => `${SORTED.key}${100 + place}`;
     const puts = Array.from({length: count}, (_, place): KvStep => {

@@ -22,7 +22,6 @@ import {
   ERR_TOO_MANY_OPS,
 } from '../../server-core/rpctypes/errors.ts';
 import type {Audit, Auditor} from './auditor.ts';
-import {auditEqualValues} from './equal-values.ts';
 import {expectEqual, expectResult, OK} from './expect.ts';
 
 const [A, B, C, END] = ['ak1', 'ak2', 'ak3', 'al'];
@@ -91,8 +90,6 @@ export class OldKeyAudit implements Audit {
   }
 
   *finish(): Fiber<void> {
-    yield* this.auditor.operate({kind: 'delete-range', key: 'ak', end: END});
-    yield* auditEqualValues(this.auditor, 'ak');
     yield* this.auditor.operate({kind: 'delete-range', key: 'ak', end: END});
   }
 

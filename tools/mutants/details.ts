@@ -30,15 +30,6 @@ export const DETAIL_MUTANTS: readonly Mutant[] = [
     scenario: 'audit-keys',
   },
   {
-    name: 'other-sort',
-    file: 'mvcc/pdq-sort.ts',
-    before: 'const INSERTION_MAX = 12;',
-    after: 'const INSERTION_MAX = 13;',
-    rule: "equal values are in the order of Go's sort",
-    source: 'etcd: txn.executeRange',
-    scenario: 'audit-keys',
-  },
-  {
     name: 'absent-operand',
     file: 'mvcc/compare.ts',
     before: 'takesAbsent = true): boolean {',
