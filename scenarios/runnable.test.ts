@@ -48,7 +48,12 @@ test('a seed has the same plan on every engine', () => {
 });
 
 test('a run names the faults and checks that its engine does not offer', () => {
-  const plan = {cluster: {memberCount: 3, release: '3.6.14'}, traffic: {clientCount: 2}, faults: [KILL, AWAITED], safetyUs: 3_000_000};
+  const plan = {
+    cluster: {memberCount: 3, release: '3.6.14'},
+    traffic: {clientCount: 2},
+    faults: [KILL, AWAITED],
+    safetyUs: 3_000_000,
+  };
   const namesOf = (engine) => runStored(plan, {seed: 1, engine}).leftOut.map(({name}) => name);
   const unseen = ['raft', 'member-states', 'cluster', 'awaited-states'];
   expect(namesOf(BLACK_BOX)).toEqual(expect.arrayContaining(unseen));

@@ -38,7 +38,11 @@ test('a real member that panics like this without being removed is a finding', a
 
 test.each([
   ['the operator', (member) => member.remove()],
-  ['a client', async ({name}, client) => client.memberRemove({id: (await client.memberList()).members.find((one) => one.name === name).id})],
+  [
+    'a client',
+    async ({name}, client) =>
+      client.memberRemove({id: (await client.memberList()).members.find((one) => one.name === name).id}),
+  ],
 ])('a member that %s has removed may panic at our own request for its status', async (_who, remove) => {
   const run = await runCase({release: '3.5.16', engine: BLACK_BOX}, async ({cluster, client}) => {
     await cluster.sleep('6s');

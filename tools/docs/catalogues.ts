@@ -84,10 +84,10 @@ const scenarioTable = (scenarios: readonly Scenario[]): string[] =>
 
 const checkTable = (isForClients: boolean): string[] =>
   tableOf(
-    ['check', 'what etcd guarantees', 'source'],
+    ['check', 'what etcd guarantees', 'source', 'needs'],
     Object.entries(ETCD_CHECKS)
       .filter(([, {harm}]) => (harm !== 'hidden') === isForClients)
-      .map(([name, {guarantee, source}]) => [code(name), plain(guarantee), plain(source)]),
+      .map(([name, {guarantee, source, needs}]) => [code(name), plain(guarantee), plain(source), needs]),
   );
 
 const releasesOf = ({releases, isOpen, isByDesign}: KnownBug): string =>
