@@ -1,12 +1,13 @@
 // tools/transcripts.ts: `npm run transcripts -- FOLDER RELEASE…`: sends the requests of commands/fidelity/conformance/testing/old-steps.ts to a new member of
 // FOLDER/RELEASE/etcd, from 0.4 to 2.3, and writes its responses next to them.
-import {spawn} from 'node:child_process';
+
 import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {request} from 'node:http';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {fileURLToPath} from 'node:url';
+import {startEtcd} from '../cluster/real/start-etcd.ts';
 import type {OldExchange, OldRequest, OldResponse} from '../commands/fidelity/conformance/testing/old-steps.ts';
 import {
   OLD_MEMBER,
@@ -80,7 +81,7 @@ async function exchange(step: string): Promise<OldExchange> {
 
 async function record(binary: string, release: string): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'transcript-'));
-  const server = spawn(binary, flagsFor(release, join(directory, 'data')), {stdio: 'ignore'});
+  const server = startEtcd(binary, flagsFor(release, join(directory, 'data')));
   try {
     await sleep(START_MS);
     const exchanges: OldExchange[] = [];

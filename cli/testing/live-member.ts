@@ -1,5 +1,6 @@
 // cli/testing/live-member.ts: one real member on loopback with TLS and users, as an operator has it, and the command as a process.
-import {execFile, spawn} from 'node:child_process';
+
+import {execFile} from 'node:child_process';
 import {once} from 'node:events';
 import {readFileSync} from 'node:fs';
 import {type AddressInfo, createServer, type Server, type Socket} from 'node:net';
@@ -9,6 +10,7 @@ import {writeCertificate} from '../../cluster/real/certificate.ts';
 import {childEnvironment} from '../../cluster/real/direct.ts';
 import {call, type Endpoint} from '../../cluster/real/endpoint.ts';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
+import {plainFlags, startEtcd} from '../../cluster/real/start-etcd.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 
 export const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
@@ -40,13 +42,9 @@ export async function liveMember(binaryFolder: string, folder: string, flags: re
   const {ports, release} = await reservePorts(2);
   const [url = '', peerUrl = ''] = ports.map((port) => `https://127.0.0.1:${port}`);
   const tls = [`cert-file=${files.cert}`, `key-file=${files.key}`, `trusted-ca-file=${files.cert}`, 'client-cert-auth'];
-  const args = [
-    ...['--name=one', `--data-dir=${join(folder, 'one')}`, `--initial-cluster=one=${peerUrl}`],
-    ...[`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`],
-    ...[`--listen-peer-urls=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`],
-    ...tls.flatMap((flag) => [`--${flag}`, `--peer-${flag}`]),
-  ];
-  const child = spawn(join(binaryFolder, 'etcd'), [...args, ...flags], {stdio: 'ignore', env: childEnvironment()});
+  const member = {name: 'one', clientUrl: url, peerUrl};
+  const args = [...plainFlags(member, [member], folder), ...tls.flatMap((flag) => [`--${flag}`, `--peer-${flag}`])];
+  const child = startEtcd(join(binaryFolder, 'etcd'), [...args, ...flags]);
   const ended = once(child, 'exit').finally(release);
   const stop = async (): Promise<void> => {
     child.kill('SIGTERM');

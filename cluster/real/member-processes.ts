@@ -1,8 +1,8 @@
-// cluster/real/member-processes.ts: the etcd processes of a real cluster: their ports and files, their start, and how they end. Nothing else starts a real etcd.
+// cluster/real/member-processes.ts: the etcd processes of a real cluster: their ports and files, their start, and how they end.
 // They bind to 127.0.0.1 only, are ended by process id, and never outlive this process (cluster/binary/watchdog.ts).
 
-import {type ChildProcess, spawn} from 'node:child_process';
-import {closeSync, openSync, readFileSync} from 'node:fs';
+import type {ChildProcess} from 'node:child_process';
+import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {must} from '../../base/assert.ts';
@@ -19,9 +19,10 @@ import type {MemberEnd, MemberUrls, Signal, StartSpec} from '../port.ts';
 import {splitEnvironment} from '../setup/environment.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
 import type {MemberState} from '../setup/states.ts';
-import {childEnvironment, requestDirectly} from './direct.ts';
+import {requestDirectly} from './direct.ts';
 import {isPortTaken, type ReservedPorts} from './free-ports.ts';
 import type {MemberNetwork} from './member-network.ts';
+import {startEtcd} from './start-etcd.ts';
 
 export const LOOPBACK = '127.0.0.1';
 /** Machines that a run can name. */
@@ -163,11 +164,9 @@ export class MemberProcesses {
     const flags = realFlags({...member, dataDir: this.directoryOf(name), spec, ownUrls: Object.fromEntries(own)});
     member.release = spec.release;
     member.logPath = join(this.setup.folder, `${name}.${++member.startCount}.log`);
-    const log = openSync(member.logPath, 'w');
-    const env = {...childEnvironment(), ...splitEnvironment(spec.flags).variables};
-    const child = spawn(binary.path, flags, {stdio: ['ignore', log, log], cwd: this.setup.directory, env});
-    closeSync(log);
-    this.setup.watchdog.guard(child);
+    const {directory: cwd, watchdog} = this.setup;
+    const {variables} = splitEnvironment(spec.flags);
+    const child = startEtcd(binary.path, flags, {cwd, variables, log: {path: member.logPath}, watchdog});
     this.setup.network.processIs(name, child.pid);
     member.process = child;
     member.isServing = false;

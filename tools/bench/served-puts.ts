@@ -1,5 +1,6 @@
 // tools/bench/served-puts.ts: puts per CPU second of three served members, next to three real ones of the same release. Only the servers' CPU time counts.
 // The client is the same for both: at most 10 connections, spread over the members; 1,000 keys with values of 256 bytes.
+
 import {type ChildProcess, spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {mkdtempSync, rmSync} from 'node:fs';
@@ -10,8 +11,8 @@ import {setTimeout as sleepMs} from 'node:timers/promises';
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {findRealBinaries} from '../../base/testing/outside.ts';
-import {childEnvironment} from '../../cluster/real/direct.ts';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
+import {plainFlags, startEtcd} from '../../cluster/real/start-etcd.ts';
 import {callOf, sessionTo} from '../../commands/serve/front/testing/fronted.ts';
 import {TICKS_PER_SECOND, ticksOf} from './cpu-ticks.ts';
 import type {Figure} from './figure.ts';
@@ -77,15 +78,8 @@ async function startServed(folder: string): Promise<Servers> {
 async function startReal(folder: string, binary: string, ports: readonly number[]): Promise<Servers> {
   const all = ports.map((port) => `http://127.0.0.1:${port}`);
   const [urls, peers] = [all.slice(0, 3), all.slice(3)];
-  const processes = urls.map((url, at) => {
-    const args = [
-      ...[`--name=m${at}`, `--data-dir=${join(folder, `m${at}`)}`],
-      `--initial-cluster=${peers.map((peer, other) => `m${other}=${peer}`)}`,
-      ...[`--listen-client-urls=${url}`, `--advertise-client-urls=${url}`],
-      ...[`--listen-peer-urls=${peers[at]}`, `--initial-advertise-peer-urls=${peers[at]}`],
-    ];
-    return spawn(binary, args, {stdio: 'ignore', env: childEnvironment()});
-  });
+  const members = urls.map((clientUrl, at) => ({name: `m${at}`, clientUrl, peerUrl: peers[at] ?? ''}));
+  const processes = members.map((member) => startEtcd(binary, plainFlags(member, members, folder)));
   for (const url of urls) {
     while (
       (await sessionTo(url).then(

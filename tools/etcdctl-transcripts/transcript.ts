@@ -1,4 +1,5 @@
 // tools/etcdctl-transcripts/transcript.ts: runs etcdctl against a real cluster, then against `etcdsim serve` on the same ports, and compares the output.
+
 import type {ChildProcess} from 'node:child_process';
 import {spawn} from 'node:child_process';
 import {once} from 'node:events';
@@ -7,6 +8,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
+import {plainFlags, startEtcd} from '../../cluster/real/start-etcd.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import type {Call} from './commands.ts';
 
@@ -122,17 +124,12 @@ class Etcdctl {
 
 function startReal({folder, memberCount}: Comparison, port: number, tmp: string): ChildProcess[] {
   const url = (index: number, more: number) => `http://127.0.0.1:${port + 2 * index + more}`;
-  const indexes = [...Array(memberCount).keys()];
-  return indexes.map((i) => {
-    const flags = [
-      `--name=m${i + 1}`,
-      `--data-dir=${join(tmp, `m${i + 1}`)}`,
-      ...['listen', 'advertise'].map((verb) => `--${verb}-client-urls=${url(i, 0)}`),
-      ...['listen', 'initial-advertise'].map((verb) => `--${verb}-peer-urls=${url(i, 1)}`),
-      `--initial-cluster=${indexes.map((one) => `m${one + 1}=${url(one, 1)}`).join()}`,
-    ];
-    return spawn(join(folder, 'etcd'), [...flags, ...PATIENT], {stdio: 'ignore', env: {}});
-  });
+  const members = Array.from({length: memberCount}, (_, i) => ({
+    name: `m${i + 1}`,
+    clientUrl: url(i, 0),
+    peerUrl: url(i, 1),
+  }));
+  return members.map((member) => startEtcd(join(folder, 'etcd'), [...plainFlags(member, members, tmp), ...PATIENT]));
 }
 
 function startServed({release, memberCount}: Comparison, port: number, tmp: string): ChildProcess[] {

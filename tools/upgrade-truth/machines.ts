@@ -1,12 +1,14 @@
 // tools/upgrade-truth/machines.ts: the machines of one real cluster on loopback: their files, and their etcd processes.
-import {type ChildProcess, execFile, spawn} from 'node:child_process';
+
+import {type ChildProcess, execFile} from 'node:child_process';
 import {once} from 'node:events';
-import {closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {existsSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {promisify} from 'node:util';
 import {lastWordsIn, reasonIn} from '../../cluster/binary/last-words.ts';
 import type {Watchdog} from '../../cluster/binary/watchdog.ts';
 import {isPortTaken} from '../../cluster/real/free-ports.ts';
+import {startEtcd} from '../../cluster/real/start-etcd.ts';
 import {configText, FILE_NAMES, launchOf} from './config-forms.ts';
 import {type RealPast, type Settings, settingsOn} from './past.ts';
 import {CannotGoOn, eventually, RealFailure} from './waiting.ts';
@@ -134,12 +136,14 @@ export class RealMachines {
     const {args, env, release = machine.release} = launchOf(this.past.form, machine.configPath);
     const program = join(this.folderOf(release), 'etcd');
     const log = join(this.site.root, 'logs', `${++this.startCount}-${machine.name}-${release}.log`);
-    const file = openSync(log, 'w');
     // More threads only cost time where many members share few cores.
-    const options = {cwd: this.folder, env: {...env, GOMAXPROCS: '1'}};
-    const child = spawn(program, args, {...options, stdio: ['ignore', file, file]});
-    closeSync(file);
-    this.site.watchdog.guard(child);
+    const variables = {...env, GOMAXPROCS: '1'};
+    const child = startEtcd(program, args, {
+      cwd: this.folder,
+      variables,
+      log: {path: log},
+      watchdog: this.site.watchdog,
+    });
     machine.release = release;
     machine.lastStart = this.startCount;
     machine.running = {child, release, log};

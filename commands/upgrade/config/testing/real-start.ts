@@ -1,8 +1,9 @@
 // commands/upgrade/config/testing/real-start.ts: starts a real etcd with one row of the table, until it exits or begins to serve.
-import {spawn} from 'node:child_process';
+
 import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
+import {startEtcd} from '../../../../cluster/real/start-etcd.ts';
 import type {Given} from './rule-table.ts';
 
 const PLACE = Object.entries({
@@ -19,14 +20,10 @@ export async function realStart(
   const cwd = mkdtempSync(join(tmpdir(), 'config-'));
   writeFileSync(join(cwd, 'keys'), `${PLACE.map((pair) => `${pair.join(': ')}\n`).join('')}${keys}\n`);
   const place = keys === undefined ? PLACE.map((pair) => `--${pair.join('=')}`) : ['--config-file=keys'];
-  const env = Object.fromEntries(variable === undefined ? [] : [variable.split('=')]);
-  const child = spawn(binary, [...place, ...(flags === undefined ? [] : [flags])], {
-    cwd,
-    env,
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
+  const variables = Object.fromEntries(variable === undefined ? [] : [variable.split('=')]);
+  const child = startEtcd(binary, [...place, ...(flags === undefined ? [] : [flags])], {cwd, variables, log: 'pipe'});
   let [log, starts] = ['', false];
-  child.stderr.on('data', (chunk) => {
+  child.stderr?.on('data', (chunk) => {
     log += chunk;
     starts ||= /starting etcd server|starting server\.\.\./.test(log);
     if (starts) child.kill('SIGKILL');

@@ -1,8 +1,10 @@
 // commands/upgrade/plan/testing/real-pods.ts: real members with TLS and users, a small kubelet that runs them, and an operator who follows a plan with bash.
-import {execFile, execFileSync, spawn} from 'node:child_process';
+
+import {execFile, execFileSync, type spawn} from 'node:child_process';
 import {appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {promisify} from 'node:util';
+import {startEtcd} from '../../../../cluster/real/start-etcd.ts';
 import {until, word} from '../lines.ts';
 
 export const PASSWORD = "it's $ecret";
@@ -83,10 +85,7 @@ export function realPods(folder: string, release: string, ports: number[], binar
         const args = [...text.matchAll(/- (--.*)/g)].map(([, flag = '']) => flag);
         machine.starts.push(`${tag} ${args.filter((flag) => flag.startsWith('--snapshot-count'))}`);
         writeFileSync(running, 'id');
-        machine.process = spawn(join(binaries(tag), 'etcd'), args, {
-          cwd: machine.home,
-          stdio: ['ignore', 'ignore', 'pipe'],
-        });
+        machine.process = startEtcd(join(binaries(tag), 'etcd'), args, {cwd: machine.home, log: 'pipe'});
         machine.process.stderr?.on('data', (chunk) => appendFileSync(join(machine.home, 'log'), chunk));
         machine.process.on('close', () => {
           writeFileSync(running, '');
