@@ -31,7 +31,7 @@ export interface FaultHands {
 }
 
 export class FaultSchedule {
-  /** Faults that have not begun. */
+  /** Faults that have not started. */
   readonly pending = new Set<Fault>();
   /** What the operator does now. */
   step: CurrentStep | undefined;

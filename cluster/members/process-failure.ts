@@ -12,7 +12,7 @@ import type {ClusterPort, MemberEnd} from '../port.ts';
 export const REMOVED_DURING_STATUS = 'failed to find local ID';
 
 /**
- * The last words of a joining member whose peers do not list it yet, or do not respond. Another start can succeed.
+ * The last message of a joining member whose peers do not list it yet, or do not respond. Another start can succeed.
  * etcd: GetClusterFromRemotePeers, ValidateClusterAndAssignIDs.
  */
 export const isFailedJoin = (message: string): boolean =>

@@ -29,7 +29,7 @@ export interface SupervisedOptions extends MemberMachines {
   readonly setClientEndpoints: (members: readonly string[]) => void;
   /** The end of the downgrade job is about to be requested. */
   readonly onDowngradeCancel: () => void;
-  /** What is healthy depends on the steps before, which the operator knows. */
+  /** The operator does this itself, because what is healthy depends on its earlier steps. */
   readonly waitHealthy: (asksEach: boolean) => Fiber<StepFailure | undefined>;
 }
 

@@ -63,7 +63,7 @@ export function eventsOf(seen: Seen): StoryEvent[] {
     contradicted.length > 0 ||
     (topic === 'exit' && exits.length > 0) ||
     (seen.finding.check === 'state-agreement' && blamed.size > 0);
-  const acted = actsOf(seen, written?.index);
+  const acted = actsOf(seen, written);
   const twice = appliedTwice(seen, subject);
   const all = [
     ...beginningOf(seen),

@@ -20,23 +20,28 @@ function revisionOf({finding, record}: Seen): number | undefined {
   return finding.revision ?? (wrong?.kind === 'events' ? wrong.events[0]?.modRevision : undefined);
 }
 
-/** The acts that include this entry, each as if it had been about that entry alone. */
-function actsAbout(entry: number | undefined, acts: readonly BugAct[]): BugAct[] {
+/** The entry of a lost write, and when a member applied it. */
+interface LostEntry {
+  readonly index: number;
+  readonly atUs: number;
+}
+
+/** The acts that include this entry, each as if it had been about that entry alone. Later entries reuse its index. */
+function actsAbout(lost: LostEntry | undefined, acts: readonly BugAct[]): BugAct[] {
   return acts.flatMap((act) => {
     const {index, firstIndex = index} = act.about;
-    if (entry === undefined || index === undefined || firstIndex === undefined) return [];
-    return firstIndex <= entry && entry <= index ? [{...act, about: {...act.about, index: entry}}] : [];
+    if (lost === undefined || index === undefined || firstIndex === undefined || act.atUs > lost.atUs) return [];
+    return firstIndex <= lost.index && lost.index <= index ? [{...act, about: {...act.about, index: lost.index}}] : [];
   });
 }
 
-/** `lostIndex`: the entry of the write that is lost. */
-export function actsOf(seen: Seen, lostIndex: number | undefined): Acted[] {
+export function actsOf(seen: Seen, lost: LostEntry | undefined): Acted[] {
   const {bugIds = [], finding, record, steps} = seen;
   return bugIds.flatMap((id) => {
     const acts = steps.changes.acts.filter(({change}) => change === id);
     // A bug can act for many entries, revisions and watches. The story follows one of them.
     const exact = acts.filter(({about}) => about.revision !== undefined && about.revision === revisionOf(seen));
-    const conditions = [actsAbout(lostIndex, acts), exact, acts].map((some) => ownCondition(id, finding, some, record));
+    const conditions = [actsAbout(lost, acts), exact, acts].map((some) => ownCondition(id, finding, some, record));
     const own = conditions.find(({kind}) => kind === 'occurred');
     if (own?.kind !== 'occurred') return [];
     const {act, sentence} = own;
