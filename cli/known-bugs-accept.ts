@@ -9,7 +9,7 @@ import {acceptedLines} from '../commands/campaign/results/accepted-failures.ts';
 import type {Diagnosis} from '../explain/cause/failure.ts';
 import {mainFinding} from '../explain/cause/failure.ts';
 import {repeatRecord} from '../explain/repeat/repeat-record.ts';
-import {binariesIn} from '../history/overrides.ts';
+import {isRepeatable} from '../history/engine.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {guaranteeOf} from '../reports/guarantees.ts';
@@ -39,7 +39,7 @@ export async function knownBugsAcceptCommand(path: string, {hash = false}: {read
 
 /** Undefined: the run cannot be repeated, or no known bug explains all of its violations. */
 async function causeOf(recorded: RunRecord, path: string): Promise<Diagnosis | undefined> {
-  if (binariesIn(recorded.overrides ?? []) !== undefined) return undefined;
+  if (!isRepeatable(recorded)) return undefined;
   try {
     const {record, repeated} = await repeatRecord(recorded, path, {runsCode: true});
     if (record.verdict !== 'violation' || repeated?.failure === 'other') return undefined;

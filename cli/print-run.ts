@@ -7,6 +7,7 @@ import type {FailedRun, ScenarioTotals, Tally} from '../commands/campaign/result
 import type {Job, JobResult} from '../commands/campaign/runs/job.ts';
 import {decidingFinding} from '../commands/campaign/runs/job.ts';
 import type {RunsEnd} from '../commands/campaign/runs/store-runs.ts';
+import {isRepeatable} from '../history/engine.ts';
 import {leftOutLines} from '../history/left-out.ts';
 import type {VerdictKind} from '../history/verdict.ts';
 import {isCasePath} from '../library/file/run-file.ts';
@@ -38,7 +39,7 @@ export function runLines(result: JobResult, job: Job, saved: SavedRun | undefine
   const count = `${scenario} seed ${seed}: ${verdictText(verdict)}, ${operationCount} operations`;
   const etcd = result.releases?.length ? `, etcd ${result.releases.join(', ')}` : '';
   // Real processes have no events and no digest.
-  const isReal = eventCount === 0;
+  const isReal = !isRepeatable(job);
   const lines = isReal
     ? [`${count} in ${seconds(simulatedUs)} on real binaries${etcd}`]
     : [

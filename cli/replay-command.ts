@@ -81,12 +81,12 @@ export function printTrace({scenario, seed, plant, overrides}: Job, record: stri
     printTraceLines(sim.trace.lines);
     return;
   }
-  printTraceLines(runPlan(planOf(scenario, {seed, overrides}), {seed, plant, traced: true}).trace);
+  printTraceLines(runPlan(planOf(scenario, {seed, overrides}), {seed, plant, overrides, traced: true}).trace);
 }
 
 /** The first event in which two runs of one seed differ; for a digest that was not the same twice. */
 export function differenceLines({scenario, seed, plant, overrides}: Job): string[] {
-  const run = () => runPlan(planOf(scenario, {seed, overrides}), {seed, plant, traced: true}).trace;
+  const run = () => runPlan(planOf(scenario, {seed, overrides}), {seed, plant, overrides, traced: true}).trace;
   const difference = firstDifference(run(), run());
   if (difference === undefined) return ['two traced runs were equal: run it again to catch the difference'];
   const {first = 'nothing', second = 'nothing'} = difference;

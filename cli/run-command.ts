@@ -15,6 +15,7 @@ import {withShippedCases} from '../commands/campaign/shipped-cases.ts';
 import type {StopLimits} from '../commands/campaign/stopper.ts';
 import {Stopper} from '../commands/campaign/stopper.ts';
 import {requireEmpty} from '../commands/etcd-files/data-dir-files.ts';
+import {engineOf} from '../history/engine.ts';
 import type {PlanOverride} from '../history/overrides.ts';
 import {binariesIn, binaryOverride, planFileIn} from '../history/overrides.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
@@ -75,7 +76,7 @@ export interface RunArguments extends PathGiven {
   readonly repeated?: Repeated | undefined;
 }
 
-const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan with simulated members, and one seed';
+const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan and one seed, without --etcd or --black-box';
 
 /** Runs and prints; returns the exit code. */
 export function runCommand(names: readonly string[], typed: RunArguments): Promise<number> {
@@ -244,23 +245,21 @@ async function runAll(
   given: RunArguments,
 ): Promise<number> {
   const {scenarios, words} = named;
+  const engine = engineOf({overrides});
   // Real members that wait for a core or a disk miss their timeouts.
-  const threadCount = parseJobs(given.jobs, binariesIn(overrides) === undefined ? undefined : 1);
+  const threadCount = parseJobs(given.jobs, engine.clock === 'real' ? 1 : undefined);
   const limits = limitsOf(given);
   const base = {plant: given.plant, overrides, twice: given.twice ?? false};
   const isOne = range.first === range.last && scenarios.length === 1;
   const isGuided = given.guided === true;
-  if (
-    isGuided &&
-    (binariesIn(overrides) !== undefined || planFileIn(overrides) !== undefined || words.some(isCasePath))
-  )
+  if (isGuided && (engine.clock === 'real' || planFileIn(overrides) !== undefined || words.some(isCasePath)))
     throw new InputError('--guided takes scenarios with simulated members, not cases, plan files or --etcd');
   if (isGuided && isOne) throw new InputError('--guided takes more than one seed: use --seeds 1..500 or --time 20m');
   if (given.trace === true && !isOne) throw new InputError('--trace goes with one scenario and one seed');
   if (given.trace === true && given.json === true)
     throw new InputError('--trace and --json cannot be combined: the trace is text, not JSON');
   if (given.robustnessReport !== undefined) {
-    if (!isOne || binariesIn(overrides) !== undefined) throw new InputError(`--robustness-report ${ONE_SIMULATED_RUN}`);
+    if (!isOne || engine.view !== 'inside') throw new InputError(`--robustness-report ${ONE_SIMULATED_RUN}`);
     requireEmpty(given.robustnessReport);
   }
   if (given.out !== undefined) requireFolder(given.out, '--out');

@@ -6,12 +6,13 @@ import {writeText} from '../base/host/files.ts';
 import type {UserOutput} from '../base/host/user-output.ts';
 import {InputError} from '../base/input-error.ts';
 import {findPlant} from '../cluster/plants.ts';
+import {overridesFor, virtualEngineOf} from '../history/engine.ts';
 import {isExit} from '../history/findings/same-failure.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {runCaseFile} from '../library/file/run-file.ts';
 import {isServedPlan} from '../library/journal/record.ts';
-import {replayLine, reproduceLine, shellWord} from '../reports/reproduce.ts';
+import {optionsFor, replayLine, reproduceLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story.ts';
 import {renderStoryPage} from '../reports/story-page.ts';
 import {shrinkText, storyLines} from '../reports/story-text.ts';
@@ -89,14 +90,17 @@ export async function explainCase(
   const replay = replayLine({program, record: runPath});
   const places = isVerified ? [{label: 'small case', href: SMALL_CASE}] : [];
   writeText(page, await renderStoryPage(story, {replay, places, trace: `${replay} --trace`}));
-  const reproduce = isVerified ? `${program} run ${shellWord(file)}` : replay;
+  const reproduce = isVerified ? [`${program} run ${shellWord(file)}`, ...optionsFor(run)].join(' ') : replay;
   return {story, failure, page, lines: [...storyLines(story, {page, reproduce}), ...noteOn(small, file)]};
 }
 
-/** The run of the small case file: with the same defect, and without what the user had changed. */
-async function smallRunOf(file: string, {plant}: RunRecord): Promise<RunRecord> {
+/** The run of the small case file: with the same defect and engine, and without what else the user had changed. */
+async function smallRunOf(file: string, record: RunRecord): Promise<RunRecord> {
+  const {plant} = record;
   const defect = plant === undefined ? undefined : {name: plant, defects: findPlant(plant).defects};
-  return withCommit(await runCaseFile(file, {seed: undefined, plant: defect, overrides: undefined}));
+  return withCommit(
+    await runCaseFile(file, {seed: undefined, plant: defect, overrides: overridesFor(virtualEngineOf(record))}),
+  );
 }
 
 /** The small case, or why there is none. */

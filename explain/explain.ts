@@ -244,7 +244,7 @@ export async function explainRun(
   const shrinkEvents = budget.used;
   const {shown, failure, variants} = await confirmed(small, found.failure, search);
   const steps = new StepRecording();
-  const {record} = runPlan(shown.plan, {seed: shown.seed, plant: failure.plant, steps});
+  const {record} = runPlan(shown.plan, {engine: shown.engine, seed: shown.seed, plant: failure.plant, steps});
   const finding = sameFinding(shown.finding, record);
   if (finding === undefined) return undefined;
   const flags = shown.isEarly ? {} : neededFlags(shown, budget);

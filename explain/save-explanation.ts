@@ -6,7 +6,8 @@ import {reasonOf} from '../base/host/file-failure.ts';
 import {readText, writeText} from '../base/host/files.ts';
 import type {UserOutput} from '../base/host/user-output.ts';
 import {InputError} from '../base/input-error.ts';
-import {binariesIn, planFileOverride} from '../history/overrides.ts';
+import {isRepeatable, overridesFor} from '../history/engine.ts';
+import {planFileOverride} from '../history/overrides.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {isCasePlan} from '../library/journal/record.ts';
@@ -71,7 +72,7 @@ async function explainPlanRun(
       const reproduce = replayLine({program, record});
       // Its seed alone draws another plan, so commands that repeat it must name the file.
       const own = planFileOverride(record, small.plan);
-      writeText(record, encodeRunRecord(withCommit({...small, overrides: [own]})));
+      writeText(record, encodeRunRecord(withCommit({...small, overrides: [own, ...overridesFor(run.engine)]})));
       const places = [
         {label: 'small case', href: 'small.json'},
         {label: 'original run', href: 'run.html'},
@@ -108,9 +109,7 @@ export function obstacleToExplain({overrides = [], verdict, findings}: RunRecord
   const why = findings.find(({kind}) => kind === verdict)?.message;
   if (verdict !== 'violation')
     return `this run has the verdict ${verdict}${why === undefined ? '' : ` (${why})`}, so there is no failure to explain`;
-  return binariesIn(overrides) === undefined
-    ? undefined
-    : 'this run was made by real binaries: run it in the simulation';
+  return isRepeatable({overrides}) ? undefined : 'this run was made by real binaries: run it in the simulation';
 }
 
 /** Explains a run that this version repeats exactly. Undefined: it does not fail a second time. */

@@ -1,7 +1,7 @@
 // history/engine.ts: what executes a run. Three questions are separate: which clock the members run on, which program
 // they are, and whether etcdsim can look into them. Faults and checks declare what they need, and the engine says what
 // it offers.
-import {binariesIn, isBlackBox, type PlanOverride} from './overrides.ts';
+import {BLACK_BOX_OVERRIDE, binariesIn, isBlackBox, type PlanOverride} from './overrides.ts';
 
 /** Plain data, so that it can be sent to another thread. */
 export type Engine =
@@ -44,6 +44,9 @@ export function engineOf({overrides = []}: WithOverrides): Engine {
 /** The engine that repeats a run. A run in real time cannot be repeated, so the model runs its plan instead. */
 export const virtualEngineOf = ({overrides = []}: WithOverrides): VirtualEngine =>
   isBlackBox(overrides) ? BLACK_BOX : MODEL;
+
+/** The overrides that choose this engine. */
+export const overridesFor = ({view}: VirtualEngine): PlanOverride[] => (view === 'outside' ? [BLACK_BOX_OVERRIDE] : []);
 
 /** Do the same plan and seed give the same run again? Replays, shrinking and explanations depend on that. */
 export const isRepeatable = (run: WithOverrides): boolean => engineOf(run).clock === 'virtual';

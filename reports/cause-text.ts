@@ -45,13 +45,14 @@ export function causeLines(cause: Cause, variants: readonly Variant[]): string[]
 }
 
 /** What was tried without success, in whole sentences. */
-export function unknownText({alsoIn = [], hiddenBy}: Extract<Cause, {kind: 'new'}>): string {
+export function unknownText({alsoIn = [], hiddenBy, isOpaque}: Extract<Cause, {kind: 'new'}>): string {
   const also = alsoIn.length === 0 ? '' : `, and the small case also fails on ${listed(alsoIn)}`;
   const hidden =
     hiddenBy === undefined
       ? ''
       : ` It disappears with the fix of a bug that did not occur, so look at the code which that fix changes: ${hiddenBy}.`;
-  return `No known bug explains it${also}.${hidden}`;
+  const tried = isOpaque === true ? 'Known bugs cannot be tried from outside' : 'No known bug explains it';
+  return `${tried}${also}.${hidden}`;
 }
 
 /** 'commit 94634fc25 (wal/wal.go: sync): With --unsafe-no-fsync, …' */

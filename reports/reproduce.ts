@@ -32,8 +32,12 @@ export function reproduceLine(
   const isOwn = planFileIn(overrides) !== undefined;
   const parts = [`${program} run`, ...(isOwn ? [] : [shellWord(scenario)]), `--seed ${seed}`];
   if (plant !== undefined) parts.push(`--plant ${shellWord(plant)}`);
-  return [...parts, ...overrides.map(choiceOf).map(optionFor)].join(' ');
+  return [...parts, ...optionsFor({overrides})].join(' ');
 }
+
+/** The options of `run` that give these overrides. */
+export const optionsFor = ({overrides = []}: Pick<RunRecord, 'overrides'>): string[] =>
+  overrides.map(choiceOf).map(optionFor);
 
 function optionFor(choice: Choice): string {
   if (choice.kind === 'plan-file') return `--plan ${shellWord(choice.file)}`;

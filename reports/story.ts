@@ -56,6 +56,8 @@ export type Cause = {readonly certainty: Certainty} & (
       readonly alsoIn?: readonly string[] | undefined;
       /** The fix of another bug hides it: code of etcd that this fix replaces. */
       readonly hiddenBy?: string | undefined;
+      /** Known bugs could not be tried, because the members were seen only from outside. */
+      readonly isOpaque?: boolean | undefined;
     }
   | {
       readonly kind: 'undecided' /** The file of the case, if it is missing. */;

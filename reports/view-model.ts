@@ -4,9 +4,9 @@
 // view.
 
 import {describeBytes} from '../base/byte-string.ts';
+import {engineOf} from '../history/engine.ts';
 import {isNoteAbout} from '../history/notes.ts';
 import type {Operation} from '../history/operation.ts';
-import {binariesIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {describeOutcome, describeRequest, FULL_TEXT, KINDS, kindOf, type TextLimits} from './describe.ts';
 import {findingViews} from './finding-view.ts';
@@ -62,7 +62,7 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     // No seed gives the requests of real clients again.
     reproduce: record.plan['served'] === undefined ? reproduceLine(record, place.program) : replayLine(place),
     replay: replayLine(place),
-    serve: binariesIn(record.overrides ?? []) === undefined ? serveLine(place) : undefined,
+    serve: engineOf(record).view === 'inside' ? serveLine(place) : undefined,
     planSummary: summarizePlan(record.plan),
     plan: shownPlan(record.plan),
     endUs,

@@ -41,6 +41,11 @@ export async function findSuspect(run: Repeatable, budget: Budget): Promise<Diag
 
 /** `suspected`: what findSuspect() has said about this run, or about the run from which this one was shrunk. */
 export async function diagnose(run: Repeatable, budget: Budget, suspected?: Diagnosis): Promise<Verdict> {
+  const verdict = await search(run, budget, suspected);
+  return run.isOpaque === true ? {...verdict, diagnosis: {...verdict.diagnosis, isOpaque: true}} : verdict;
+}
+
+async function search(run: Repeatable, budget: Budget, suspected?: Diagnosis): Promise<Verdict> {
   const suspect = suspected ?? (await findSuspect(run, budget));
   const triesReleases = run.releases.length > 0;
   if (suspect.cure === undefined && !triesReleases) return {diagnosis: suspect, sample: {runs: 1, failing: [0]}};

@@ -1,15 +1,18 @@
 // explain/cause/failure.ts: a failed run, which of its findings is explained, and what is known about its cause.
 
 import type {BugAct} from '../../history/acts.ts';
+import {type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import {checkNamed, rankOf} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isAlike, isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Certainty} from '../../reports/story.ts';
+import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 
 /** A failed run of a plan. */
 export interface FailedRun {
+  readonly engine: VirtualEngine;
   readonly plan: Plan;
   readonly seed: number;
   readonly plant?: string | undefined;
@@ -53,8 +56,8 @@ export interface Diagnosis {
   readonly doubt?: string | undefined;
   readonly alsoIn?: readonly string[] | undefined;
   readonly hiddenBy?: string | undefined;
+  readonly isOpaque?: boolean | undefined;
 }
-
 
 /** The finding that users care about most: wrong data, then a cluster that does not serve them, then a broken rule between members. */
 export function mainFinding({findings}: Pick<RunRecord, 'findings'>): Finding | undefined {
@@ -70,8 +73,13 @@ export function findingLike(like: Finding, {findings}: Pick<RunRecord, 'findings
 export function failedRunIn(record: RunRecord, plan: Plan): FailedRun | undefined {
   const {seed, plant, verdict} = record;
   const finding = mainFinding(record);
-  return verdict === 'violation' && finding !== undefined ? {plan, seed, plant, record, finding} : undefined;
+  if (verdict !== 'violation' || finding === undefined) return undefined;
+  return {engine: virtualEngineOf(record), plan, seed, plant, record, finding};
 }
+
+/** The known bugs that an experiment can switch off. From outside, nothing shows whether a bug took part in a run. */
+export const switchableBugs = ({view}: VirtualEngine, releases: readonly string[]): readonly string[] =>
+  view === 'inside' ? fixableBugsIn(releases) : [];
 
 /**
  * The run with what is explained: its first finding, which `run` prints. The rule between members that stopped it leads if there is one, because it is

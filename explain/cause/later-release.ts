@@ -75,7 +75,8 @@ class Search {
     this.best = fixedIn(move.to);
     const [before, release] = await this.firstPassing(move);
     this.best = fixedIn(release);
-    const changes = changesBetween(from, before, release).map((ids) => ({ids, condition: this.run.conditionOf(ids)}));
+    const candidates = this.run.isOpaque === true ? [] : changesBetween(from, before, release);
+    const changes = candidates.map((ids) => ({ids, condition: this.run.conditionOf(ids)}));
     const acted = changes.filter(({condition}) => condition.kind === 'occurred');
     const found = await this.firstThatCures([...new Set([...acted, ...changes])], ({ids}) => this.nameOf(ids));
     if (found === undefined) {

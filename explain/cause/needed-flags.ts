@@ -10,13 +10,13 @@ import {findingsOf} from './plan-runs.ts';
 const OTHER_SEEDS = [1, 2, 3, 4, 5];
 
 /** The flags without which no tried seed fails in the same way. Flags that the budget leaves untried are omitted. */
-export function neededFlags({plan, seed, plant, finding}: FailedRun, budget: Budget): Flags {
+export function neededFlags({engine, plan, seed, plant, finding}: FailedRun, budget: Budget): Flags {
   const {cluster} = plan;
   const isNeeded = (name: string): boolean => {
     const {[name]: _, ...flags} = cluster.flags;
     const changed = {...plan, cluster: {...cluster, flags}};
     const passes = (one: number): boolean =>
-      !budget.isSpent && findingLike(finding, findingsOf({plan: changed, seed: one, plant})) === undefined;
+      !budget.isSpent && findingLike(finding, findingsOf({engine, plan: changed, seed: one, plant})) === undefined;
     return [seed, ...OTHER_SEEDS].every(passes);
   };
   return Object.fromEntries(Object.entries(cluster.flags).filter(([name]) => isNeeded(name)));

@@ -2,7 +2,6 @@
 
 import {isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan.ts';
 import {releasesOf} from '../../scenarios/plan.ts';
 import {isBroken} from '../repeat/broken-runs.ts';
@@ -10,7 +9,7 @@ import {costOf} from '../repeat/budget.ts';
 import type {Experiment, Observed} from '../repeat/experiments.ts';
 import {runExperiment} from '../repeat/experiments.ts';
 import type {Diagnosis, FailedRun} from './failure.ts';
-import {findingLike} from './failure.ts';
+import {findingLike, switchableBugs} from './failure.ts';
 import {movedPlan} from './other-release.ts';
 import type {OwnCondition} from './own-condition.ts';
 import {conditionAmong} from './own-condition.ts';
@@ -19,7 +18,7 @@ import {endingIn, needsOf, resultOf} from './reach.ts';
 import type {Difference, Repeatable} from './repeatable.ts';
 import {without} from './repeatable.ts';
 
-type PlanRun = Pick<FailedRun, 'plan' | 'seed' | 'plant'>;
+type PlanRun = Pick<FailedRun, 'engine' | 'plan' | 'seed' | 'plant'>;
 
 /** A run that passes lasts longer than one that fails, because clients must show afterwards that the cluster works. */
 const PATIENCE = 2;
@@ -27,8 +26,17 @@ const PATIENCE = 2;
 export const CHEAP_COST_MAX = 4_000;
 
 /** If the other release cannot run the plan, the plan stays as it is, so that the experiment shows no cure. */
-function experimentOf({plan, seed, plant}: PlanRun, {move, fixes = [], isWithoutPlant}: Difference): Experiment {
-  return {plan: (move && movedPlan(plan, move)) ?? plan, seed, plant: isWithoutPlant ? undefined : plant, fixes};
+function experimentOf(
+  {engine, plan, seed, plant}: PlanRun,
+  {move, fixes = [], isWithoutPlant}: Difference,
+): Experiment {
+  return {
+    engine,
+    plan: (move && movedPlan(plan, move)) ?? plan,
+    seed,
+    plant: isWithoutPlant ? undefined : plant,
+    fixes,
+  };
 }
 
 /** Search, proof and shrinker need many of the same runs. */
@@ -81,7 +89,8 @@ export function planRepeatable(run: FailedRun): Repeatable {
   return {
     plant,
     releases,
-    bugs: fixableBugsIn(releases),
+    bugs: switchableBugs(run.engine, releases),
+    isOpaque: run.engine.view === 'outside',
     isCheap: costOf(record) <= CHEAP_COST_MAX,
     conditionOf: (ids) => conditionIn(run, ids),
     endingOf: async (difference, variation, mayStopEarly = false) => {
@@ -103,7 +112,7 @@ const failsWith = (run: FailedRun, difference: Difference): boolean =>
 
 /** Does the run fail with all known bugs fixed, except for these? */
 const failsWithOnly = (run: FailedRun, bugs: readonly string[]): boolean =>
-  failsWith(run, {fixes: fixableBugsIn(releasesOf(run.plan)).filter((id) => !bugs.includes(id))});
+  failsWith(run, {fixes: switchableBugs(run.engine, releasesOf(run.plan)).filter((id) => !bugs.includes(id))});
 
 /** True: no known bug is the cause. */
 export const isNew = (run: FailedRun): boolean => failsWithOnly(run, []);

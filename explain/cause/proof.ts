@@ -114,7 +114,8 @@ function doubtAboutChance(sample: Sample, cured: Comparison): string | undefined
 }
 
 function doubtAboutCode(cure: Cure, condition: Acted | undefined): string | undefined {
-  if (cure.kind === 'later-release' && cure.change === undefined) return 'no single change of that release is enough';
+  if (cure.kind === 'later-release' && cure.change === undefined)
+    return 'no single change of that release was found to be enough';
   if (condition?.kind !== 'no-place') return undefined;
   return 'it passes with the fix, but the model cannot show that the bug itself occurred';
 }

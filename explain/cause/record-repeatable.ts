@@ -4,14 +4,14 @@
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {BugAct} from '../../history/acts.ts';
+import {virtualEngineOf} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {runCaseAgain} from '../../library/file/run-file.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';
-import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import {parseRecordedPlan} from '../../scenarios/plan.ts';
 import {costOf, spend} from '../repeat/budget.ts';
 import {runInputsAgain} from '../shrink/small-case.ts';
-import {failedRunIn, findingLike, mainFinding, withFirstFinding} from './failure.ts';
+import {failedRunIn, findingLike, mainFinding, switchableBugs, withFirstFinding} from './failure.ts';
 import {conditionAmong} from './own-condition.ts';
 import {CHEAP_COST_MAX, findingsOf, planRepeatable} from './plan-runs.ts';
 import type {Result} from './reach.ts';
@@ -45,6 +45,7 @@ async function caseRepeatable(recorded: RunRecord, path: string): Promise<Record
       `${path}: ${recorded.scenario} does not fail as recorded: restore the case that made this record`,
     );
   const {plant, releases, seed} = record;
+  const engine = virtualEngineOf(record);
   // An assertion does not say which key or member it is about, so the subjects of all violations count.
   const violations = [finding, ...record.findings.filter(({kind}) => kind === 'violation')];
   const needs = needsOf(finding, record);
@@ -60,7 +61,8 @@ async function caseRepeatable(recorded: RunRecord, path: string): Promise<Record
   return {
     plant,
     releases,
-    bugs: fixableBugsIn(releases),
+    bugs: switchableBugs(engine, releases),
+    isOpaque: engine.view === 'outside',
     isCheap: costOf(record) <= CHEAP_COST_MAX,
     findingsWith,
     conditionOf: (ids) => conditionAmong(ids, violations, {record, acts}),

@@ -49,6 +49,8 @@ export interface Repeatable {
   readonly plant?: string | undefined;
   /** The known bugs that can be switched off, those of the fewest releases first. Empty: the program cannot be changed. */
   readonly bugs: readonly string[];
+  /** The members are seen only from outside, so no experiment can show that a bug or a change took part. */
+  readonly isOpaque?: boolean;
   /** The releases that a later one can replace. Empty: no other release is tried. */
   readonly releases: readonly string[];
   /** A run costs so little that a proof may have a few more variations than it needs. */

@@ -1,5 +1,6 @@
 // explain/repeat/experiments.ts: runs a plan or a journal for an explanation, and charges the run to the budget.
 
+import type {VirtualEngine} from '../../history/engine.ts';
 import type {JudgedJournal} from '../../library/journal/judge-journal.ts';
 import {judgeJournal} from '../../library/journal/judge-journal.ts';
 import type {Plan} from '../../scenarios/plan.ts';
@@ -10,6 +11,7 @@ import {costOf, costOfRun, spend} from './budget.ts';
 
 export interface Experiment extends Pick<RunOptions, 'seed' | 'plant' | 'fixes' | 'untilEvent'> {
   readonly plan: Plan;
+  readonly engine: VirtualEngine;
 }
 
 export type Observed = Pick<RunOutcome, 'record' | 'acts'>;
@@ -34,6 +36,6 @@ export function runExperiment(experiment: Experiment): Observed {
 export async function runJournal(...given: Parameters<typeof judgeJournal>): Promise<JudgedJournal> {
   const [, {entries}] = given;
   const judged = await judgeJournal(...given);
-  spend(costOfRun(judged.port.sim.kernel.eventCount, JSON.stringify(entries).length));
+  spend(costOfRun(judged.port.fingerprint.eventCount, JSON.stringify(entries).length));
   return judged;
 }

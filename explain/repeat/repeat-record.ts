@@ -4,9 +4,10 @@
 import {existsSync} from 'node:fs';
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
+import {isRepeatable, overridesFor, virtualEngineOf} from '../../history/engine.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {describeAbsence, describeNotFound} from '../../history/findings/rules/end-of-run.ts';
-import {binariesIn, planFileOverride, withoutBinaries} from '../../history/overrides.ts';
+import {planFileOverride, withoutBinaries} from '../../history/overrides.ts';
 import type {Repeated, RunRecord} from '../../history/run-record.ts';
 import {verdictOf} from '../../history/verdict.ts';
 import {runCaseAgain} from '../../library/file/run-file.ts';
@@ -62,7 +63,7 @@ export function playRecord(record: RunRecord, place: string, observers: Observer
     return {record: outcome.record, digest: outcome.record.digest, trace: outcome.trace};
   }
   const {eventCount} = readCasePlan(record.plan, place);
-  if (eventCount === 0) throw new InputError(`${place}: a run on real binaries cannot be replayed`);
+  if (!isRepeatable(record)) throw new InputError(`${place}: a run on real binaries cannot be replayed`);
   try {
     const {sim} = replayCase(record, place, {...observers, lastEvent: observers.untilEvent ?? eventCount});
     return {record, digest: sim.digest(), trace: sim.trace.lines};
@@ -121,7 +122,7 @@ const planRunner = (recorded: RunRecord, place: string): Runner => ({
 /** Another seed or version draws another plan, so commands that repeat this run must name the file. */
 const withPlanFile = (run: RunRecord, place: string): RunRecord => ({
   ...run,
-  overrides: [planFileOverride(place, run.plan)],
+  overrides: [planFileOverride(place, run.plan), ...overridesFor(virtualEngineOf(run))],
 });
 
 /** The file of a case has its expectations. Without it, the general checks judge the recorded inputs. */
@@ -193,7 +194,7 @@ const failsAlike = (recorded: RunRecord, again: RunRecord): boolean =>
 
 /** Why a repetition of this record would differ. */
 function reasonOf(recorded: RunRecord): Repeated['reason'] {
-  if (binariesIn(recorded.overrides ?? []) !== undefined) return 'real-members';
+  if (!isRepeatable(recorded)) return 'real-members';
   if (isChanged(recorded)) return 'changed-record';
   return isOfThisCode(recorded) ? 'not-deterministic' : 'other-version';
 }

@@ -46,9 +46,9 @@ const OTHER_SEEDS = [1, 2, 3, 4, 5];
 const passes = (found: Found): boolean => mainFinding(found) === undefined && !isBroken(found);
 
 /** Does the plan pass on a fixed release? */
-export const isRegressionTest = ({plan, seed, plant}: FailedRun, failure: Diagnosis): boolean =>
+export const isRegressionTest = ({engine, plan, seed, plant}: FailedRun, failure: Diagnosis): boolean =>
   [without(failure.cure), onFixedRelease(failure, plan)].some((fixed) =>
-    [seed, ...OTHER_SEEDS].every((one) => passes(findingsOf({plan, seed: one, plant}, fixed))),
+    [seed, ...OTHER_SEEDS].every((one) => passes(findingsOf({engine, plan, seed: one, plant}, fixed))),
   );
 
 export interface Demands {
@@ -90,7 +90,7 @@ export class FailureTrials {
     const finding = (isAdded ? findingLike : sameFinding)(original.finding, {findings: same});
     const kept = original.kept && sameFinding(original.kept, record);
     if (finding === undefined || (original.kept !== undefined && kept === undefined)) return undefined;
-    return {plan, seed: record.seed, plant: original.plant, record, finding, kept};
+    return {engine: original.engine, plan, seed: record.seed, plant: original.plant, record, finding, kept};
   }
 
   private get isUnexplained(): boolean {
@@ -112,8 +112,8 @@ export class FailureTrials {
     if (plan.world.fsyncUsMin > original.plan.world.fsyncUsMin && !this.allowsSlowDisk(plan)) return undefined;
     const key = JSON.stringify([seed, eventCountMax, plan]);
     const {made} = this.demands;
-    const record =
-      made?.get(key) ?? runExperiment({plan, seed, plant: original.plant, untilEvent: eventCountMax}).record;
+    const {engine, plant} = original;
+    const record = made?.get(key) ?? runExperiment({engine, plan, seed, plant, untilEvent: eventCountMax}).record;
     if (this.failure === undefined) made?.set(key, record);
     const run = record.verdict === 'violation' ? this.failedRun(plan, record) : undefined;
     const isCut = record.statistics.eventCount === eventCountMax;
@@ -153,7 +153,7 @@ export class FailureTrials {
     const {failure, original} = this;
     if (failure?.cure === undefined) return false;
     if (this.isSlowDiskSafe !== undefined) return this.isSlowDiskSafe;
-    const runs = Array.from({length: SLOW_DISK_SEEDS}, (_, at) => ({plan, seed: at + 1, plant: original.plant}));
+    const runs = Array.from({length: SLOW_DISK_SEEDS}, (_, at) => ({...original, plan, seed: at + 1}));
     this.isSlowDiskSafe = !runs.some((run) => findingLike(original.finding, findingsOf(run, without(failure.cure))));
     return this.isSlowDiskSafe;
   }

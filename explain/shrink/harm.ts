@@ -78,12 +78,18 @@ export function withLaterHarm(run: FailedRun, budget: Budget): FailedRun {
 
 /** Those of the runs that have the finding of `run`, and then one that clients notice. */
 function* harmfulRuns(
-  {plant, finding}: FailedRun,
+  {engine, plant, finding}: FailedRun,
   plans: readonly (readonly [Plan, seed: number])[],
   budget: Budget,
   untilEvent?: number,
 ): Generator<FailedRun> {
-  const experiments = plans.map(([plan, seed]) => ({plan: {...plan, continues: true}, seed, plant, untilEvent}));
+  const experiments = plans.map(([plan, seed]) => ({
+    engine,
+    plan: {...plan, continues: true},
+    seed,
+    plant,
+    untilEvent,
+  }));
   for (const experiment of experiments) {
     if (budget.isSpent) return;
     const {record} = runExperiment(experiment);

@@ -4,6 +4,7 @@
 import {stringify} from 'yaml';
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
+import {isRepeatable, virtualEngineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {assertionOf, isExit} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -14,6 +15,7 @@ import {ANY_EVENT, ownersIn, RecordedAnswers} from '../../library/journal/judge-
 import type {CasePlan} from '../../library/journal/record.ts';
 import {readCasePlan, recordOf, worldOf} from '../../library/journal/record.ts';
 import {outcomeOf} from '../../library/run/outcome.ts';
+import type {ClusterOptions} from '../../library/run/simulate.ts';
 import {type CaseRun, runCase} from '../../library/run/simulate.ts';
 import {runJournal} from '../repeat/experiments.ts';
 import {asCaseFile} from './as-case.ts';
@@ -46,9 +48,9 @@ const BEGINNING_SHARE = 0.5;
 export async function smallCaseOf(record: RunRecord, place: string, limits: CaseShrinkLimits): Promise<SmallCase> {
   const {seed, statistics} = record;
   const plan = readCasePlan(record.plan, place);
-  if (plan.eventCount === 0)
+  if (!isRepeatable(record))
     throw new InputError(`${place}: a run on real binaries cannot be shrunk: run the case in the simulation`);
-  const defects = defectsOf(record);
+  const members = membersOf(record);
   const world = worldOf(record, plan);
   const first = record.findings.find(({kind}) => kind === 'violation');
   const recorded =
@@ -62,11 +64,15 @@ export async function smallCaseOf(record: RunRecord, place: string, limits: Case
   const shrunk = await shrinkJournal(world, recorded, limits);
   const {finding, entries, tries, isEarly} = shrunk;
   const inputCounts = [plan.journal.length, entries.length] as const;
-  const file = await fileOf(shrunk, {plan, seed, place, defects});
+  const file = await fileOf(shrunk, {plan, seed, place, members});
   return {record: journalRecord(record, plan, shrunk.judged), file, finding, inputCounts, tries, isEarly};
 }
 
-const defectsOf = ({plant}: RunRecord) => (plant === undefined ? {} : {defects: findPlant(plant).defects});
+/** The options that give a case the engine and the deliberate defect of a recorded run. */
+const membersOf = (record: RunRecord): Pick<ClusterOptions, 'engine' | 'defects'> => ({
+  engine: virtualEngineOf(record),
+  ...(record.plant === undefined ? {} : {defects: findPlant(record.plant).defects}),
+});
 
 /** For the search of a cause. */
 export interface InputChanges {
@@ -116,7 +122,6 @@ function journalRecord(
   options: CaseOptions = {},
 ): RunRecord {
   const {findings, evidence, leftOut, journal, port} = judged;
-  const {kernel, trace} = port.sim;
   const started = new Set(journal.flatMap(({input}) => (input.do === 'start' ? [input.member] : [])));
   const run = {
     findings,
@@ -126,10 +131,9 @@ function journalRecord(
     members: original.members.filter((name) => started.has(name)),
     releases: plan.cluster,
     keyFiles: worldOf(original, plan).keyFiles,
-    marks: trace.marks(),
+    marks: port.trace.marks(),
     journal,
-    eventCount: kernel.eventCount,
-    digest: port.sim.digest(),
+    ...port.fingerprint,
     virtualUs: port.nowUs(),
   };
   const {scenario: name, seed, plant, overrides} = original;
@@ -141,14 +145,14 @@ interface FileToWrite {
   readonly plan: CasePlan;
   readonly seed: number;
   readonly place: string;
-  readonly defects: object;
+  readonly members: object;
 }
 
 /** Units of the times of steps, the one that is easiest to read first. Steps that follow each other have no times, but do not always fail. */
 const UNITS_US = [undefined, 1_000, 1];
 const OTHER_SEEDS = Array.from({length: 20}, (_, at) => at + 2);
 
-async function fileOf(shrunk: ShrunkJournal, {place, defects, ...given}: FileToWrite): Promise<SmallFile> {
+async function fileOf(shrunk: ShrunkJournal, {place, members, ...given}: FileToWrite): Promise<SmallFile> {
   const {finding} = shrunk;
   try {
     const texts = UNITS_US.map((unitUs) => textOf(shrunk, {...given, unitUs}));
@@ -156,7 +160,7 @@ async function fileOf(shrunk: ShrunkJournal, {place, defects, ...given}: FileToW
     const seeds = given.plan.served === undefined ? [] : OTHER_SEEDS;
     const others = seeds.map((seed) => textOf(shrunk, {...given, seed, unitUs: undefined}));
     for (const text of [...texts, ...(shrunk.isEarly ? [] : others)])
-      if (await failsAlike(text, place, {finding, defects})) return {text, isVerified: true};
+      if (await failsAlike(text, place, {finding, members})) return {text, isVerified: true};
     return {text: texts.at(-1) ?? '', isVerified: false};
   } catch (error) {
     if (error instanceof InputError) return {why: error.message};
@@ -179,11 +183,11 @@ const textOf = (
 async function failsAlike(
   text: string,
   place: string,
-  {finding, defects}: {readonly finding: Finding; readonly defects: object},
+  {finding, members}: {readonly finding: Finding; readonly members: object},
 ): Promise<boolean> {
   const [one] = loadData(place, text);
   if (one === undefined) return false;
-  const run = await runCase({...one.options, ...defects}, one.run);
+  const run = await runCase({...one.options, ...members}, one.run);
   const {findings} = outcomeOf(run, one.options);
   const {check, error} = finding;
   // The case can have caught the exit as an error of a request or of a start, with the same last message.

@@ -6,9 +6,10 @@ import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Diagnosis} from '../cause/failure.ts';
 import {changeNamed} from '../cause/ledger-changes.ts';
 
-export function causeOf({plant = '', cure, certainty, isUndecided, doubt, alsoIn, hiddenBy}: Diagnosis): Cause {
+export function causeOf(diagnosis: Diagnosis): Cause {
+  const {plant = '', cure, certainty, isUndecided, doubt, alsoIn, hiddenBy, isOpaque} = diagnosis;
   if (cure === undefined)
-    return isUndecided === true ? {kind: 'undecided', certainty} : {kind: 'new', certainty, alsoIn, hiddenBy};
+    return isUndecided === true ? {kind: 'undecided', certainty} : {kind: 'new', certainty, alsoIn, hiddenBy, isOpaque};
   if (cure.kind === 'no-defect') return {kind: 'defect', certainty, name: plant, summary: findPlant(plant).summary};
   if (cure.kind === 'fixes') return bugCause(cure.ids, {certainty, doubt, isExact: cure.evidence === 'exact'});
   const {from, release, change} = cure;

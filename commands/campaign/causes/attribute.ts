@@ -1,6 +1,7 @@
 // commands/campaign/causes/attribute.ts: the experiments that give one failed run its cause. They cost a few runs, and
 // shrink and prove nothing; that is done once for each cause, by its explanation.
 // Guarantee: the known bug of a run depends only on that run and the accept file, not on the order of the answers.
+
 import {InputError} from '../../../base/input-error.ts';
 import {findSuspect, suspicionOf} from '../../../explain/cause/diagnose.ts';
 import type {Cure, Diagnosis} from '../../../explain/cause/failure.ts';
@@ -10,8 +11,8 @@ import {repeatableOf} from '../../../explain/cause/record-repeatable.ts';
 import {without} from '../../../explain/cause/repeatable.ts';
 import {isPreventedBy} from '../../../explain/cause/suspects.ts';
 import {Budget, EXPLANATION_EVENTS} from '../../../explain/repeat/budget.ts';
+import {isRepeatable} from '../../../history/engine.ts';
 import {symptomOf} from '../../../history/findings/same-failure.ts';
-import {binariesIn} from '../../../history/overrides.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {KNOWN_BUGS} from '../../../scenarios/known-bugs/catalogue.ts';
 import {isFixable} from '../../../server-core/release/released.ts';
@@ -44,7 +45,7 @@ export async function attribute(record: RunRecord, place: string, known: KnownCa
 /** For a campaign that must know at once whether a run is accepted. The search is made only if the accepted fixes help. */
 export async function causeToAccept(record: RunRecord, accepted: readonly string[] = []): Promise<{cause?: string}> {
   const {verdict, plant, overrides = [], scenario} = record;
-  if (accepted.length === 0 || verdict !== 'violation' || plant !== undefined || binariesIn(overrides)) return {};
+  if (accepted.length === 0 || verdict !== 'violation' || plant !== undefined || !isRepeatable({overrides})) return {};
   const run = await repeatableIn(record, scenario);
   if (run === undefined || (await failsDespite(accepted.filter(isFixable), run, record))) return {};
   const cause = nameOfCure((await attributionOf(run, record, {changes: [], accepted})).diagnosis);

@@ -6,7 +6,7 @@
 import type {PoolOptions} from '../../../base/host/pool.ts';
 import {AHEAD_PER_THREAD, NoAnswer, Pool, workerNamed} from '../../../base/host/pool.ts';
 import {InputError} from '../../../base/input-error.ts';
-import {binariesIn} from '../../../history/overrides.ts';
+import {engineOf} from '../../../history/engine.ts';
 import type {Job, JobResult} from './job.ts';
 import {failedResult} from './job.ts';
 
@@ -43,7 +43,7 @@ export async function runBlocks(
   const pool = new Pool<Job, JobResult>({
     ...options,
     program,
-    needsProcess: ({overrides}) => binariesIn(overrides) !== undefined,
+    needsProcess: (job) => engineOf(job).clock === 'real',
   });
   const close = (): void => void pool.close();
   if (abandon?.aborted === true) close();

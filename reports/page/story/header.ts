@@ -36,7 +36,10 @@ export function storyHeader(
 const strong = (text: string): Node => h('strong', {}, text);
 
 function causeFact(cause: Cause): Fact {
-  if (cause.kind === 'new') return [h('span', {class: 'badge violation'}, 'cause unknown: no known bug explains it')];
+  if (cause.kind === 'new') {
+    const text = cause.isOpaque === true ? 'cause unknown' : 'cause unknown: no known bug explains it';
+    return [h('span', {class: 'badge violation'}, text)];
+  }
   if (cause.kind === 'undecided') return [h('span', {class: 'badge'}, 'cause unknown')];
   const possibly = cause.certainty === 'proven' ? '' : 'possibly ';
   if (cause.kind === 'later-release') return [`${possibly}fixed in `, strong(cause.release)];
