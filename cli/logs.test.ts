@@ -4,8 +4,8 @@
 import {readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {expect, test} from 'vitest';
-import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
 import type {LoggedLine} from '../cluster/model/simulated-options.ts';
+import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
 import {formatLogLine} from '../commands/etcd-files/log-format.ts';
 import {DiskFault} from '../env/disk.ts';
 import {NIL_POINTER, ProgramPanic} from '../env/program-panic.ts';

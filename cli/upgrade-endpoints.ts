@@ -2,8 +2,8 @@
 import {join} from 'node:path';
 import {InputError} from '../base/input-error.ts';
 import {printable} from '../base/printable.ts';
-import {folderOnDisk} from '../cluster/real/temporary-root.ts';
 import {startWatchdog} from '../cluster/binary/watchdog.ts';
+import {folderOnDisk} from '../cluster/real/temporary-root.ts';
 import type {ClusterFacts, MemberFacts} from '../commands/upgrade/cluster-facts.ts';
 import {mergeFacts} from '../commands/upgrade/cluster-facts.ts';
 import {readCluster, saveSnapshot} from '../commands/upgrade/endpoints/read-cluster.ts';

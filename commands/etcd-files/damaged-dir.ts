@@ -1,8 +1,8 @@
 // commands/etcd-files/damaged-dir.ts: what etcd will do on a damaged data directory. A simulated member starts on it and logs etcd's own last message, which
 // users can search for. `upgrade`, `data-dir import` and `data-dir inspect` say the same.
 import {lastWordsIn, reasonIn} from '../../cluster/binary/last-words.ts';
-import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {LoggedLine} from '../../cluster/model/simulated-options.ts';
+import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import {pathBelow} from '../../server-core/datadir/inspect.ts';
 import type {Damage} from '../../server-core/datadir/wal-dump.ts';
 import type {NamedFiles} from './data-dir-files.ts';

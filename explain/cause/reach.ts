@@ -45,7 +45,8 @@ export function endingIn(like: Finding, found: Result, needs: readonly string[])
   if (isBroken(found)) return 'broken';
   const violations = found.findings.filter(({kind}) => kind === 'violation');
   // What is found in the history afterwards has not cut the run short.
-  if (violations.some(({check, atEvent}) => atEvent !== undefined || checkNamed(check).endsRun === true)) return 'cut-short';
+  if (violations.some(({check, atEvent}) => atEvent !== undefined || checkNamed(check).endsRun === true))
+    return 'cut-short';
   if (!needs.every((one) => found.reached.includes(one))) return 'misses';
   return violations.length === 0 ? 'passes' : 'fails-otherwise';
 }

@@ -1,8 +1,8 @@
 // commands/campaign/causes/cause-threads.ts: runs the tasks of a campaign's causes in threads, so that the time limit and signals can end them at any moment.
 
-import {EXPLAIN_SECONDS_MIN} from '../../../explain/save-explanation.ts';
 import {NoAnswer, Pool, workerNamed} from '../../../base/host/pool.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {EXPLAIN_SECONDS_MIN} from '../../../explain/save-explanation.ts';
 import type {Stopper} from '../stopper.ts';
 import type {CampaignCauses} from './campaign-causes.ts';
 import type {CauseAnswer, CauseTask} from './tasks.ts';

@@ -1,8 +1,8 @@
 // commands/fidelity/disk/bench.ts: the cluster of `etcdsim disk-faults`: starts members on given files, writes keys, and reads them back.
 import {must} from '../../../base/assert.ts';
 import {clientAddress} from '../../../cluster/etcdctl/commands.ts';
-import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
 import type {LoggedLine} from '../../../cluster/model/simulated-options.ts';
+import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
 import type {Env} from '../../../env/env.ts';
 import type {Fiber} from '../../../env/fiber.ts';
 import {Client} from '../../../server-core/client/client.ts';

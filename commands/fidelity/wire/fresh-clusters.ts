@@ -1,10 +1,10 @@
 // commands/fidelity/wire/fresh-clusters.ts: new clusters for comparisons: real processes, and simulated members that have the addresses of real ones.
 
 import type {EtcdBinary} from '../../../cluster/binary/etcd-binary.ts';
+import type {SimulatedOptions} from '../../../cluster/model/simulated-options.ts';
 import type {ClusterPort} from '../../../cluster/port.ts';
 import {RealCluster} from '../../../cluster/real/real-cluster.ts';
 import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
-import type {SimulatedOptions} from '../../../cluster/model/simulated-options.ts';
 import {PortTaken} from './compared-cluster.ts';
 
 const PORT_TRIES_MAX = 4;
