@@ -68,7 +68,7 @@ export const PROBES: readonly Probe[] = [
     files: ['merged/results.jsonl', 'merged/campaign.json'],
   },
   // The state has the cause of the merge, which this release resolves.
-  {line: 'campaign BUG --release 3.7.0 --seeds 1..1 --time 5m --out night --json', files: ['night/results.jsonl']},
+  {line: 'campaign BUG --release 3.7.0 --seeds 1..1 --out night --json', files: ['night/results.jsonl']},
   {line: 'serve --members 1 --release 3.5.16 --json -- node ask-api.mjs', files: ['api.json']},
 ];
 
