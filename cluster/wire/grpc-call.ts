@@ -1,0 +1,173 @@
+// cluster/wire/grpc-call.ts: one gRPC call or stream on an HTTP/2 connection, as the payloads of our clients.
+import {pooledBytes} from '../../base/byte-pool.ts';
+import {type ByteString, fromUtf8Text, toBytes} from '../../base/byte-string.ts';
+import type {ClientPayload} from '../../server-core/api/payloads.ts';
+import {RPCS, type Rpc} from '../../server-core/etcdserverpb/rpc.ts';
+import {codeOf, type GrpcCode} from '../../server-core/rpctypes/code.ts';
+import {type RpcError, rpcError} from '../../server-core/rpctypes/error.ts';
+import {ByteQueue, ProtocolError} from './byte-queue.ts';
+import {encodeHeader} from './header-block.ts';
+import type {Http2Client, StreamListener} from './http2-client.ts';
+import {numberAt, writeUint32} from './http2-frames.ts';
+import {bytesMessage, bytesOf} from './wire-bytes.ts';
+
+export type CallStart = Extract<ClientPayload, {kind: 'call' | 'open'}>;
+
+/** In front of each message: whether it is compressed, and its size. */
+const PREFIX_SIZE = 5;
+const UTF8 = new TextDecoder('utf-8', {ignoreBOM: true});
+
+/** `:method: POST` and `:scheme: http` from HPACK's static table. */
+const POST_HTTP = '\x83\x86';
+const GRPC_HEADERS = encodeHeader('content-type', 'application/grpc') + encodeHeader('te', 'trailers');
+const REQUIRES_LEADER = encodeHeader('hasleader', 'true');
+
+/** The error codes of HTTP/2, with the status that Go's client makes of each. */
+const RESETS: readonly (readonly [string, GrpcCode])[] = [
+  ['NO_ERROR', 'Internal'],
+  ['PROTOCOL_ERROR', 'Internal'],
+  ['INTERNAL_ERROR', 'Internal'],
+  ['FLOW_CONTROL_ERROR', 'ResourceExhausted'],
+  ['SETTINGS_TIMEOUT', 'Internal'],
+  ['STREAM_CLOSED', 'Internal'],
+  ['FRAME_SIZE_ERROR', 'Internal'],
+  ['REFUSED_STREAM', 'Unavailable'],
+  ['CANCEL', 'Canceled'],
+];
+
+function headerBlockOf({method, metadata}: CallStart, authority: string): Uint8Array {
+  let block = POST_HTTP + encodeHeader(':path', method) + encodeHeader(':authority', authority) + GRPC_HEADERS;
+  if (metadata?.token !== undefined) block += encodeHeader('token', fromUtf8Text(metadata.token));
+  if (metadata?.requiresLeader === true) block += REQUIRES_LEADER;
+  return toBytes(block);
+}
+
+function percentDecoded(text: ByteString): string {
+  const bytes = text.replace(/%([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+  return UTF8.decode(toBytes(bytes));
+}
+
+/** Undefined for success. */
+function errorOf(trailers: ReadonlyMap<ByteString, ByteString> | undefined): RpcError | undefined {
+  const status = trailers?.get('grpc-status');
+  if (status === undefined) return rpcError('Internal', 'server closed the stream without sending trailers');
+  if (status === '0') return undefined;
+  return rpcError(codeOf(Number(status)), percentDecoded(trailers?.get('grpc-message') ?? ''));
+}
+
+export class GrpcCall implements StreamListener {
+  /** Its number in HTTP/2. */
+  readonly stream: number;
+  private readonly http2: Http2Client;
+  private readonly id: number;
+  private readonly rpc: Rpc;
+  private readonly isUnary: boolean;
+  private readonly deliver: (payload: ClientPayload) => void;
+  private readonly unread = new ByteQueue();
+  /** Of the message whose prefix has been read. */
+  private messageSize: number | undefined;
+  private lastHeaders: ReadonlyMap<ByteString, ByteString> | undefined;
+  private response: object | undefined;
+  /** Who sends bytes gets bytes. */
+  private isRaw = false;
+  /** Bytes of messages that the client is willing to take; undefined if it takes everything. */
+  private creditBytes: number | undefined;
+  /** What the server may still send, if there is a limit. */
+  private windowBytes = 0;
+
+  constructor(http2: Http2Client, authority: string, start: CallStart, deliver: (payload: ClientPayload) => void) {
+    this.http2 = http2;
+    this.id = start.id;
+    this.rpc = RPCS[start.method];
+    this.isUnary = start.kind === 'call';
+    this.deliver = deliver;
+    this.creditBytes = start.kind === 'open' ? start.windowBytes : undefined;
+    this.stream = http2.open(headerBlockOf(start, authority), this, this.creditBytes !== undefined);
+    this.updateWindow();
+    if (start.kind === 'call') this.send(start.request);
+  }
+
+  send(message: object): void {
+    const raw = bytesOf(message);
+    this.isRaw ||= raw !== undefined;
+    const bytes = raw ?? this.rpc.request.encode(message);
+    const prefix = writeUint32(pooledBytes(PREFIX_SIZE), 1, bytes.length);
+    this.http2.write(this.stream, [prefix, bytes], this.isUnary || this.rpc.kind !== 'bidirectional');
+  }
+
+  halfClose(): void {
+    this.http2.write(this.stream, [], true);
+  }
+
+  credit(bytes: number): void {
+    if (this.creditBytes !== undefined) this.creditBytes += bytes;
+    this.updateWindow();
+  }
+
+  cancel(): void {
+    this.http2.cancel(this.stream);
+  }
+
+  /** Gives up, and tells both sides. */
+  fail(error: RpcError): void {
+    this.cancel();
+    this.deliver({kind: this.isUnary ? 'failure' : 'end', id: this.id, error});
+  }
+
+  onHeaders(headers: ReadonlyMap<ByteString, ByteString>): void {
+    this.lastHeaders = headers;
+  }
+
+  onData(bytes: Uint8Array): void {
+    const {unread} = this;
+    unread.push(bytes);
+    this.windowBytes -= bytes.length;
+    while (unread.length >= (this.messageSize ?? PREFIX_SIZE)) {
+      if (this.messageSize === undefined) {
+        const prefix = unread.take(PREFIX_SIZE);
+        if (prefix[0] !== 0) throw new ProtocolError('a message is compressed, which we did not ask for');
+        this.messageSize = numberAt(prefix, 1, 4);
+      } else {
+        this.takeMessage(unread.take(this.messageSize));
+        this.messageSize = undefined;
+      }
+    }
+    this.updateWindow();
+  }
+
+  onEnd(): void {
+    const {id, response} = this;
+    const error = errorOf(this.lastHeaders);
+    if (error !== undefined) this.fail(error);
+    else if (!this.isUnary) this.deliver({kind: 'end', id});
+    else if (response === undefined) this.fail(rpcError('Internal', 'the server sent no response message'));
+    else this.deliver({kind: 'reply', id, response});
+  }
+
+  onReset(code: number): void {
+    const [name, status] = RESETS[code] ?? [String(code), 'Internal'];
+    this.fail(rpcError(status, `stream terminated by RST_STREAM with error code: ${name}`));
+  }
+
+  private takeMessage(encoded: Uint8Array): void {
+    const {id} = this;
+    const message = this.isRaw ? bytesMessage(encoded) : this.rpc.response.decode(encoded);
+    if (this.isUnary) this.response = message;
+    else if (this.creditBytes === undefined) this.deliver({kind: 'message', id, message});
+    else {
+      this.creditBytes -= encoded.length;
+      this.deliver({kind: 'message', id, message, encoded});
+    }
+  }
+
+  /** The client gives credit only for whole messages, so a message that has begun may always be completed. */
+  private updateWindow(): void {
+    const {creditBytes, unread, messageSize} = this;
+    if (creditBytes === undefined) return;
+    const hasBegun = messageSize !== undefined || unread.length > 0;
+    const wanted = Math.max(creditBytes, hasBegun ? (messageSize ?? PREFIX_SIZE) : 0) - unread.length;
+    if (wanted <= this.windowBytes) return;
+    this.http2.widen(this.stream, wanted - this.windowBytes);
+    this.windowBytes = wanted;
+  }
+}

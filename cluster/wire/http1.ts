@@ -1,0 +1,129 @@
+// cluster/wire/http1.ts: a request of HTTP/1.1 as bytes, and its response from bytes (RFC 9112).
+import {type ByteString, fromBytes, fromUtf8Text, toBytes} from '../../base/byte-string.ts';
+import type {ClientPayload} from '../../server-core/api/payloads.ts';
+import {ByteQueue, ProtocolError} from './byte-queue.ts';
+
+export type HttpCall = Extract<ClientPayload, {kind: 'http'}>;
+
+const LINE_FEED = 10;
+
+/** The only request of its connection. */
+export function encodeRequest({method, path, headers = {}, body = ''}: HttpCall, host: string): Uint8Array {
+  const content = fromUtf8Text(body);
+  const given = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value] as const);
+  const all = {host, ...Object.fromEntries(given), 'content-length': content.length, connection: 'close'};
+  const lines = Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`);
+  return toBytes(`${fromUtf8Text(`${method} ${path} HTTP/1.1\r\n${lines.join('')}`)}\r\n${content}`);
+}
+
+export interface ResponseHead {
+  readonly status: number;
+  /** By their names in lower case. */
+  readonly headers: ReadonlyMap<string, string>;
+}
+
+type Expected = 'status' | 'header' | 'body' | 'rest' | 'chunk-size' | 'chunk' | 'chunk-end' | 'trailer' | 'nothing';
+
+export class ResponseReader {
+  /** Set when all headers have arrived. */
+  head: ResponseHead | undefined;
+  private readonly method: string;
+  private readonly unread = new ByteQueue();
+  private readonly decoder = new TextDecoder('utf-8', {ignoreBOM: true});
+  private readonly headers = new Map<string, string>();
+  private expected: Expected = 'status';
+  private status = 0;
+  private line: ByteString = '';
+  /** Of the body or the chunk. */
+  private missingBytes = 0;
+
+  /** `method`: of the request. */
+  constructor(method: string) {
+    this.method = method;
+  }
+
+  get isComplete(): boolean {
+    return this.expected === 'nothing';
+  }
+
+  /** Returns the text that these bytes add to the body. No bytes: the server has closed. Throws ProtocolError. */
+  read(bytes: Uint8Array): string {
+    const {unread} = this;
+    if (bytes.length === 0 && !this.isComplete) {
+      if (this.expected !== 'rest') throw new ProtocolError('the connection ended within a response');
+      this.expected = 'nothing';
+    }
+    unread.push(bytes);
+    let text = '';
+    while (unread.length > 0 && !this.isComplete) {
+      if (this.missingBytes > 0) text += this.readContent();
+      else this.readLine();
+    }
+    return this.isComplete ? text + this.decoder.decode() : text;
+  }
+
+  private readContent(): string {
+    const part = this.unread.take(Math.min(this.missingBytes, this.unread.length));
+    this.missingBytes -= part.length;
+    if (this.missingBytes === 0) this.expected = this.expected === 'chunk' ? 'chunk-end' : 'nothing';
+    return this.decoder.decode(part, {stream: true});
+  }
+
+  private readLine(): void {
+    const {unread} = this;
+    const end = unread.front.indexOf(LINE_FEED);
+    this.line += fromBytes(unread.take(end < 0 ? unread.length : end + 1));
+    if (end < 0) return;
+    const line = this.line.replace(/\r?\n$/, '');
+    this.line = '';
+    this.expected = this.afterLine(line);
+  }
+
+  private afterLine(line: ByteString): Expected {
+    switch (this.expected) {
+      case 'status':
+        this.status = numberIn(line, /^HTTP\/1\.[01] (\d{3})/, 10);
+        this.headers.clear();
+        return 'header';
+      case 'header':
+        if (line === '') return this.afterHeaders();
+        this.addHeader(line);
+        return 'header';
+      case 'chunk-size':
+        this.missingBytes = numberIn(line, /^([0-9a-f]+)(?:$|[; ])/i, 16);
+        return this.missingBytes > 0 ? 'chunk' : 'trailer';
+      case 'chunk-end':
+        if (line !== '') throw new ProtocolError('a chunk is longer than announced');
+        return 'chunk-size';
+      default:
+        return line === '' ? 'nothing' : 'trailer';
+    }
+  }
+
+  private addHeader(line: ByteString): void {
+    const colon = line.indexOf(':');
+    if (colon < 0) throw new ProtocolError(`a header has no name: ${line}`);
+    const name = line.slice(0, colon).toLowerCase();
+    const value = line.slice(colon + 1).trim();
+    const earlier = this.headers.get(name);
+    this.headers.set(name, earlier === undefined ? value : `${earlier}, ${value}`);
+  }
+
+  private afterHeaders(): Expected {
+    const {status, headers} = this;
+    if (status < 200) return 'status';
+    this.head = {status, headers};
+    if (this.method === 'HEAD' || status === 204 || status === 304) return 'nothing';
+    if (headers.get('transfer-encoding') === 'chunked') return 'chunk-size';
+    const length = headers.get('content-length');
+    this.missingBytes = length === undefined ? Number.POSITIVE_INFINITY : numberIn(length, /^(\d+)$/, 10);
+    if (length === undefined) return 'rest';
+    return this.missingBytes > 0 ? 'body' : 'nothing';
+  }
+}
+
+function numberIn(line: ByteString, pattern: RegExp, radix: number): number {
+  const digits = pattern.exec(line)?.[1];
+  if (digits === undefined) throw new ProtocolError(`a response has an unexpected line: ${line}`);
+  return Number.parseInt(digits, radix);
+}
