@@ -30,12 +30,12 @@ test('gRPC and HTTP do not use a proxy', async () => {
   const url = `http://${await addressOf(proxy)}`;
   const script = `
     import {requestDirectly} from '${new URL('direct.ts', import.meta.url)}';
-    import {dial} from '${new URL('grpc-connection.ts', import.meta.url)}';
+    import {dialTcp} from '${new URL('tcp-connection.ts', import.meta.url)}';
     console.log((await requestDirectly('http://${await addressOf(http)}/version', 'GET', 20000)).body);
     // As a member's client does: on a busy machine the first try can take too long.
     for (let tries = 0; tries < 10; tries++) {
       try {
-        for (const waited of dial('${await addressOf(grpc)}', 1e6)) await new Promise((done) => setTimeout(done, 10));
+        for (const waited of dialTcp('${await addressOf(grpc)}', 1e6)) await new Promise((done) => setTimeout(done, 10));
         console.log('connected');
         break;
       } catch {}

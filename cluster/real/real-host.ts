@@ -1,5 +1,5 @@
-// cluster/real/real-host.ts: fibers in real time. With the frames of grpc-connection.ts, the simulation's model of clientv3 talks to real etcd
-// servers unchanged: retries, balancing, resumed watches and kept leases included.
+// cluster/real/real-host.ts: fibers in real time. Through cluster/wire, the simulation's model of clientv3 talks
+// to real etcd servers unchanged: retries, balancing, resumed watches and kept leases included.
 
 import {IGNORE_ACTS} from '../../base/act.ts';
 import {assert} from '../../base/assert.ts';
@@ -11,8 +11,8 @@ import type {Connection} from '../../env/network.ts';
 import {NetworkError} from '../../env/network.ts';
 import {Promised} from '../../env/sync.ts';
 import type {Host} from '../port.ts';
-import {dial} from './grpc-connection.ts';
-import {dialHttp} from './http-connection.ts';
+import {withWireProtocols} from '../wire/wire-network.ts';
+import {dialTcp} from './tcp-connection.ts';
 
 const nowUs = (): number => Math.floor(performance.now() * 1000);
 
@@ -71,7 +71,7 @@ export interface RealHostOptions {
   readonly random: Random;
   /** Where this host reaches that address. */
   readonly addressOf: (address: string) => Promise<string>;
-  /** A member of 2.x, which has no gRPC, listens there. */
+  /** No gRPC is served there: it is a member of 2.x, or another port than the one for clients. */
   readonly isHttpOnly: (address: string) => boolean;
   /** An error left a fiber. */
   readonly failed: (error: unknown) => void;
@@ -111,7 +111,7 @@ export class RealHost implements Host {
   }
 
   spawn(_name: string, program: (env: Env) => Fiber<void>): void {
-    this.run(program(this.env));
+    this.run(program(withWireProtocols(this.env, this.options.isHttpOnly)));
   }
 
   private run<T>(fiber: Fiber<T>): FiberHandle<T> {
@@ -124,7 +124,8 @@ export class RealHost implements Host {
     const found = new Promised<string>();
     this.options.addressOf(address).then((actual) => found.resolve(actual), this.options.failed);
     const actual = yield* until(found);
-    const connection = yield* this.options.isHttpOnly(address) ? dialHttp(actual) : dial(actual, timeoutUs);
+    const connection = yield* dialTcp(actual, timeoutUs);
+    for (const old of this.connections) if (old.ending !== undefined) this.connections.delete(old);
     this.connections.add(connection);
     return connection;
   }

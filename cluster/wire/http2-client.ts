@@ -58,6 +58,8 @@ export class Http2Client {
   private readonly reader = new FrameReader();
   private readonly headers = new HeaderDecoder();
   private readonly streams = new Map<number, Stream>();
+  /** For each of our SETTINGS frames that the server has not acknowledged yet: who waits for that. */
+  private readonly unacknowledged: ((() => void) | undefined)[] = [];
   private output: Http2Frame[] = [];
   private nextStream = 1;
   private hasSentPreface = false;
@@ -118,6 +120,12 @@ export class Http2Client {
     if (this.streams.delete(id)) this.emit(FRAME.reset, 0, id, writeUint32(pooledBytes(4), 0, CANCEL));
   }
 
+  /** Asks for a sign of life, with empty settings. etcd ends a connection that sends pings while no call is open. */
+  probe(onAnswer: () => void): void {
+    this.emit(FRAME.settings, 0, 0, NO_BYTES);
+    this.unacknowledged.push(onAnswer);
+  }
+
   /** Throws ProtocolError. */
   receive(bytes: Uint8Array): void {
     const {reader} = this;
@@ -130,13 +138,14 @@ export class Http2Client {
   }
 
   private takeForConnection({type, flags, body}: ReceivedFrame): void {
+    const isAck = (flags & FLAG.ack) !== 0;
     if (type === FRAME.windowUpdate) {
       this.sendWindow += uint31At(body, 0);
       this.sendAllData();
     } else if (type === FRAME.goAway) this.listener.onGoAway(uint31At(body, 0));
-    else if ((flags & FLAG.ack) !== 0) return;
+    else if (type === FRAME.settings && isAck) this.unacknowledged.shift()?.();
     else if (type === FRAME.settings) this.takeSettings(body);
-    else if (type === FRAME.ping) {
+    else if (type === FRAME.ping && !isAck) {
       if (equalBytes(body, BANDWIDTH_PING)) this.owesBandwidthPing = true;
       else this.emit(FRAME.ping, FLAG.ack, 0, body);
     }
@@ -203,6 +212,7 @@ export class Http2Client {
   /** This setting also changes the windows of open streams. */
   private setInitialReceiveWindow(size: number): void {
     this.emit(FRAME.settings, 0, 0, writeUint32(Uint8Array.of(0, INITIAL_WINDOW_SETTING, 0, 0, 0, 0), 2, size));
+    this.unacknowledged.push(undefined);
     for (const [id, stream] of this.streams) {
       if (stream.receiveWindow === undefined) continue;
       stream.receiveWindow = this.refilled(id, stream.receiveWindow + size - this.initialReceiveWindow);

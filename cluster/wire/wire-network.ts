@@ -12,18 +12,22 @@ import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import {clientFrame, clientPayloadOf} from '../../server-core/api/payloads.ts';
 import {CONNECTION_ERROR, DEADLINE_EXCEEDED} from '../../server-core/rpctypes/grpc-errors.ts';
 import {ProtocolError} from './byte-queue.ts';
-import {GrpcCall} from './grpc-call.ts';
+import {type CallStart, GrpcCall} from './grpc-call.ts';
 import {HttpTransfer} from './http-transfer.ts';
 import type {HttpCall} from './http1.ts';
 import {Http2Client} from './http2-client.ts';
 
-/** The same environment, in which each dialled connection speaks the protocols of etcd's client port. */
-export function withWireProtocols(env: Env): Env {
+/**
+ * The same environment, in which each dialled connection speaks the protocols of etcd's client port. `isHttpOnly`: no
+ * gRPC is served at that address.
+ */
+export function withWireProtocols(env: Env, isHttpOnly: (address: string) => boolean = () => false): Env {
   const network: Network = {
     host: env.network.host,
     listen: (port) => env.network.listen(port),
     *dial(address, timeoutUs) {
-      return new WireConnection(env, address, yield* env.network.dial(address, timeoutUs));
+      const socket = yield* env.network.dial(address, timeoutUs);
+      return new WireConnection(env, address, socket, isHttpOnly(address));
     },
   };
   return Object.create(env, {network: {value: network, enumerable: true}});
@@ -40,7 +44,8 @@ class WireConnection implements Connection {
   /** As it was dialled, so it may have a host name. */
   private readonly address: string;
   private readonly socket: Connection;
-  private readonly http2: Http2Client;
+  /** Without it, the socket only shows that the server still runs. */
+  private readonly http2: Http2Client | undefined;
   private readonly calls = new Map<number, GrpcCall>();
   private readonly transfers = new Map<number, {readonly transfer: HttpTransfer; readonly fiber: FiberHandle<void>}>();
   /** What the full buffer of the socket has not taken yet. */
@@ -49,16 +54,15 @@ class WireConnection implements Connection {
   private lastId = 0;
   private isGoingAway = false;
 
-  constructor(env: Env, address: string, socket: Connection) {
+  constructor(env: Env, address: string, socket: Connection, isHttpOnly: boolean) {
     this.env = env;
     this.address = address;
     this.socket = socket;
     this.localAddress = socket.localAddress;
     this.remoteAddress = socket.remoteAddress;
-    this.http2 = new Http2Client({
-      onReady: () => this.deliver({kind: 'settings'}),
-      onGoAway: (lastStream) => this.goAway(lastStream),
-    });
+    const onReady = (): void => this.deliver({kind: 'settings'});
+    if (isHttpOnly) onReady();
+    else this.http2 = new Http2Client({onReady, onGoAway: (lastStream) => this.goAway(lastStream)});
     this.flush();
     env.spawn('wire reader', this.guarded(this.read()));
   }
@@ -88,9 +92,7 @@ class WireConnection implements Connection {
     switch (payload.kind) {
       case 'call':
       case 'open':
-        this.lastId = payload.id;
-        this.calls.set(payload.id, new GrpcCall(this.http2, this.address, payload, this.deliver));
-        return;
+        return this.startGrpc(payload);
       case 'http':
         return this.startHttp(payload);
       case 'message':
@@ -110,10 +112,22 @@ class WireConnection implements Connection {
     }
   }
 
+  private startGrpc(start: CallStart): void {
+    const {id, kind} = start;
+    this.lastId = id;
+    if (this.http2 === undefined)
+      this.deliver({kind: kind === 'call' ? 'failure' : 'end', id, error: CONNECTION_ERROR});
+    else this.calls.set(id, new GrpcCall(this.http2, this.address, start, this.deliver));
+  }
+
   private startHttp(call: HttpCall): void {
+    this.lastId = call.id;
+    // A ping must test this connection: a new one would reach a server that has long forgotten it.
+    if (call.isPing === true && this.http2 !== undefined) {
+      return this.http2.probe(() => this.deliver({kind: 'http-reply', id: call.id, status: 200, body: ''}));
+    }
     const transfer = new HttpTransfer(call, this.deliver);
     const fiber = this.env.spawn('wire http', this.guarded(transfer.run(this.env.network, this.address), call.id));
-    this.lastId = call.id;
     this.transfers.set(call.id, {transfer, fiber});
   }
 
@@ -148,14 +162,14 @@ class WireConnection implements Connection {
     while (!this.isGoingAway || this.calls.size + this.transfers.size > 0) {
       const bytes = (yield* until(socket.receive))?.payload as Uint8Array | undefined;
       if (bytes === undefined || bytes.length === 0 || this.ending !== undefined) break;
-      this.http2.receive(bytes);
+      this.http2?.receive(bytes);
       this.flush();
     }
     this.finish(socket.ending ?? 'closed');
   }
 
   private flush(): void {
-    const bytes = this.http2.takeOutput();
+    const bytes = this.http2?.takeOutput();
     if (bytes === undefined || this.socket.ending !== undefined) return;
     const frame: Frame = {payload: bytes, sizeBytes: bytes.length};
     if (this.unsent.length === 0 && this.socket.trySend(frame)) return;

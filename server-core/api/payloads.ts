@@ -65,6 +65,8 @@ export type ClientPayload =
       readonly commonName?: ByteString;
       /** As for `open`. */
       readonly windowBytes?: number;
+      /** It stands in for a keep-alive ping, and any response will do. */
+      readonly isPing?: true;
     }
   /** Its response. `isOpen`: more of the body follows as `message` frames, up to an `end`. */
   | {
