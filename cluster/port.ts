@@ -149,14 +149,10 @@ export interface MemberInsides {
   server(member: string): EtcdServer | undefined;
   /** False: its files belong to another cluster, or to the one before a restore. */
   isCurrent(member: string): boolean;
-  /** From now on, the data that this member has may differ from that of the others. */
-  excuseData(member: string): void;
   /** How the state of the cluster changes. */
   readonly recording: ClusterRecording;
   /** The raft logs, and what was found in them. */
   readonly lineages: LogLineages;
-  /** For faults that wait for a state of a member. */
-  readonly states: AwaitedStates;
 }
 
 /** Files of a member's data directory while its process is down. Paths are relative to the directory. */
@@ -253,6 +249,12 @@ export interface ClusterView {
   readonly hasInitialState: boolean;
   /** What was found while members ran: broken invariants of raft, states that differ. */
   readonly observed: readonly Finding[];
+  /** Members of the present cluster whose lying disks have lost votes or entries, as far as that can be seen. */
+  readonly forgetful: ReadonlySet<string>;
+  /** For faults that wait for a state of a member. Undefined: no state can be seen. */
+  readonly states: AwaitedStates | undefined;
+  /** From now on, the data that this member has may differ from that of the others. */
+  excuseData(member: string): void;
   /**
    * What only the run itself can see of its end. The history ends with this call: clients send and receive nothing
    * more. `isIdle`: no request is open now, and every member has applied all committed entries.

@@ -65,8 +65,8 @@ const OFFERS = {
   failpoints: ({program}) => program === 'model',
   /** What clients, tools and exits show. */
   clients: () => true,
-  /** Raft's messages and logs. */
-  raft: ({view}) => view === 'inside',
+  /** Raft's messages and logs, and the stored keys. Binaries show them on the virtual network and disks. */
+  raft: ({clock, program, view}) => view === 'inside' || (clock === 'virtual' && program !== 'model'),
   /** The state of a member between two events. */
   inside: ({view}) => view === 'inside',
 } as const satisfies Record<string, (engine: Engine) => boolean>;

@@ -26,6 +26,12 @@ const CHECKS = {
   history: check('the history', 'the members began with data, or were a discovery service'),
   progress: check('progress at the end', 'not demanded'),
   raft: check('the rules of raft', NOT_SEEN),
+  'raft-steps': check('the single steps and timers of raft', NOT_SEEN),
+  'raft-messages': check(
+    'the rules of raft for leaders, votes and acknowledgements',
+    'TLS or an unknown format hides the messages',
+  ),
+  'commit-majority': check('the majority behind each commit', 'the beginning of the log was not seen'),
   'member-states': check('the state after each entry and restart', NOT_SEEN),
   'applied-log': check('applied entries', NOT_SEEN),
   cluster: check('hashes, schemas and versions', NOT_SEEN),

@@ -132,9 +132,9 @@ export class SimDisk {
   /**
    * A file's bytes as processes see them, without faults; undefined if the file does not exist. Takes no virtual time.
    */
-  peek(path: string): Uint8Array | undefined {
+  peek(path: string, offset = 0, length = Number.POSITIVE_INFINITY): Uint8Array | undefined {
     const node = this.device.names.lookup(path, 'peek');
-    return node?.kind === 'file' ? node.content.read(0, node.content.sizeBytes) : undefined;
+    return node?.kind === 'file' ? node.content.read(offset, length) : undefined;
   }
 
   /** The same; a large file that was imported stays where it is, and only its written pages are copied. */

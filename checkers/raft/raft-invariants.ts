@@ -23,6 +23,8 @@ export interface RaftReader {
   readonly voters: readonly string[];
   /** Those of the other majority of a joint configuration; usually none. */
   readonly votersOutgoing: readonly string[];
+  /** Where it cannot be seen which changes the member has applied: the other lists of voters that it may be using. */
+  readonly otherVoters?: readonly (readonly string[])[];
   /** Term of the entry at firstIndex <= index <= lastIndex. */
   termAt(index: number): number;
   /** A 32-bit hash of the entry's kind and data: equal entries, equal hashes, on every member. */
@@ -92,6 +94,17 @@ export class RaftInvariants {
   /** The members continue with a log of another program, from which each has removed another part. */
   continueOther(): void {
     this.ledger.comparesPrefixes = false;
+  }
+
+  /**
+   * A log is about to begin after this entry, whose commit may not have been seen yet. False: no member has shown the
+   * entry, so what follows it cannot be compared.
+   */
+  beginsAfter(index: number, term: number): boolean {
+    const {ledger} = this;
+    const digest = ledger.digestOf(index, term);
+    if (digest !== undefined) ledger.commit(index, digest);
+    return !ledger.comparesPrefixes || (digest !== undefined && ledger.isSame(index, digest));
   }
 
   /**
@@ -398,6 +411,7 @@ export class RaftMemberWatch {
     // A step may both commit and change the configuration.
     if (this.isStored(commit, raft.voters, raft.votersOutgoing)) return;
     if (this.isStored(commit, this.voters, this.votersOutgoing)) return;
+    if (raft.otherVoters?.some((voters) => this.isStored(commit, voters)) === true) return;
     const {voters, votersOutgoing} = raft;
     this.report(finding('commit-without-majority', {member, index: commit, voters, votersOutgoing}));
   }

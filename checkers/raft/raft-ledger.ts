@@ -63,6 +63,11 @@ export class RaftLedger {
     return true;
   }
 
+  /** Undefined: no log had an entry of this index and term. */
+  digestOf(index: number, term: number): number | undefined {
+    return this.terms[index] === term ? this.digests[index] : this.otherTerms.get(`${index}/${term}`);
+  }
+
   /** Notes that the entry at index is committed; false when a different one already is. */
   commit(index: number, digest: number): boolean {
     if (index >= this.terms.length) this.grow(index);

@@ -119,7 +119,7 @@ export function lostWritesNow(port: ClusterPort, running: FinishedRun['running']
  * guarantee (thesis, 3.8). No member can notice it: etcd takes a WAL without its end for one that a crash has cut off.
  */
 function damagedQuorum({port, voters}: FinishedRun): Excuse | undefined {
-  const forgetful = port.inside?.lineages.current.invariants.forgetful ?? new Set();
+  const {forgetful} = port;
   const bad = voters.filter(({name, isBroken}) => forgetful.has(name) || isBroken);
   if (forgetful.size === 0 || bad.length <= toleratedCount(voters.length)) return undefined;
   return {name: 'quorum-damaged', members: bad.map(({name}) => name)};

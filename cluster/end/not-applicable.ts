@@ -20,11 +20,14 @@ const NOT_INJECTED: Readonly<Partial<Record<FaultNeed, LeftOutName>>> = {
   network: 'network-faults',
   machines: 'machine-faults',
   failpoints: 'failpoints',
+  raft: 'awaited-states',
   inside: 'awaited-states',
 };
 
 export function notApplicable(engine: Engine, faults: readonly Fault[] = []): LeftOutName[] {
   const checks = [...CHECK_NEEDS].flatMap((need) => (offers(engine, need) ? [] : NOT_CHECKED[need]));
+  // Where no rule of raft applies, 'raft' says it all.
+  if (offers(engine, 'raft') && !offers(engine, 'inside')) checks.push('raft-steps');
   const unmet = faults.flatMap((fault) => unmetNeedOf(fault, engine) ?? []);
   return [...checks, ...unmet.flatMap((need) => NOT_INJECTED[need] ?? [])];
 }

@@ -30,6 +30,10 @@ interface Place {
   hasEntry?: boolean;
 }
 
+/** With --unsafe-no-fsync, members promise what is not durable. The flag may be limited to a minor. */
+export const promisesDurability = (flags: Readonly<Record<string, string>>): boolean =>
+  !Object.keys(flags).some((flag) => flag.endsWith('unsafe-no-fsync'));
+
 export class DurableLog {
   private readonly disk: SimDisk;
   private readonly directory: string;

@@ -1,8 +1,9 @@
 // cluster/faults/fault-needs.ts: what each kind of fault needs from the engine of a run (history/engine.ts).
 import {type Engine, type Need, offers} from '../../history/engine.ts';
+import type {AwaitedState} from '../evidence/awaited-states.ts';
 import type {Fault} from './fault-schema.ts';
 
-export type FaultNeed = Exclude<Need, 'clients' | 'raft'>;
+export type FaultNeed = Exclude<Need, 'clients'>;
 
 const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
   kill: 'processes',
@@ -24,19 +25,24 @@ const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
   failpoint: 'failpoints',
 };
 
+/** What must be visible to notice a state. Neither a message nor a file shows that an entry was just applied. */
+export const needOfState = (state: AwaitedState): FaultNeed => (state === 'applied' ? 'inside' : 'raft');
+
 /** A fault of a plan, or only the kind of a fault. */
 type WantedFault = Pick<Fault, 'kind' | 'when'>;
 
 /** What the fault needs and the engine does not offer; undefined: the fault can act. */
 export function unmetNeedOf({kind, when}: WantedFault, engine: Engine): FaultNeed | undefined {
   if (!offers(engine, NEEDS[kind])) return NEEDS[kind];
-  return when?.state === undefined || offers(engine, 'inside') ? undefined : 'inside';
+  if (when?.state === undefined || offers(engine, needOfState(when.state))) return undefined;
+  return needOfState(when.state);
 }
 
 /** Why the fault cannot act on this engine, in one line; undefined if it can. */
 export function obstacleTo(fault: WantedFault, engine: Engine): string | undefined {
   const need = unmetNeedOf(fault, engine);
   if (need === undefined) return undefined;
-  if (need === 'inside') return `waiting for the state '${fault.when?.state}' needs the model, seen from inside`;
+  if (need === 'inside' || need === 'raft')
+    return `waiting for the state '${fault.when?.state}' needs the model, seen from inside`;
   return `fault ${fault.kind} needs the simulation${need === 'network' ? ', or Linux' : ''}`;
 }

@@ -36,7 +36,7 @@ export class Nemesis {
       at: (timeUs, act) => port.at(timeUs, act),
       leader: () => port.leader(),
       candidates: () => members.names,
-      awaitState: (state, proceed) => must(port.inside, 'the fault can act').states.once(state, proceed),
+      awaitState: (state, proceed) => must(port.states, 'the fault can act').once(state, proceed),
       begin: (fault, targets) => this.begin(fault, targets),
     });
   }

@@ -16,6 +16,8 @@ export interface MembersView extends ClusterView {
   starting(member: string, spec: StartSpec): void;
   /** Called when that process has ended. Returns the end as the rest of the run should see it. */
   ended(member: string, end: MemberEnd): MemberEnd;
+  /** Called when the data directory of a member was removed. */
+  emptied?(member: string): void;
   /** Receives each event of the timeline. */
   recorded?(event: TimelineEvent): void;
 }
@@ -79,6 +81,18 @@ export abstract class ObservedCluster implements ClusterHistory, ClusterView {
 
   get observed(): readonly Finding[] {
     return this.view.observed;
+  }
+
+  get forgetful(): ReadonlySet<string> {
+    return this.view.forgetful;
+  }
+
+  get states(): ClusterView['states'] {
+    return this.view.states;
+  }
+
+  excuseData(member: string): void {
+    this.view.excuseData(member);
   }
 
   endOfRun(isIdle: boolean): Promised<EndOfRun> {

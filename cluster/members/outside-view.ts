@@ -5,6 +5,7 @@ import {writesInHistory} from '../../checkers/check-run.ts';
 import {sleepUs} from '../../env/fiber.ts';
 import {Promised, resolved} from '../../env/sync.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import type {KvStep} from '../../history/operation.ts';
 import type {StoreState} from '../../history/run-record.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {clientAddress} from '../etcdctl/commands.ts';
@@ -20,7 +21,10 @@ import {StatusWatch} from './status-watch.ts';
 /** How often the view looks whether a member of a restored cluster has begun to serve. */
 const LOOK_EVERY_US = 1_000;
 
-type SeenCluster = Pick<ClusterPort, 'nowUs' | 'host' | 'recorder' | 'watches' | 'serving' | 'urls' | 'otherPeerUrl'>;
+export type SeenCluster = Pick<
+  ClusterPort,
+  'nowUs' | 'host' | 'recorder' | 'watches' | 'serving' | 'urls' | 'otherPeerUrl'
+>;
 
 export interface OutsideViewOptions {
   /** False: members get no requests for their status, so leader() and isCaughtUp() have no answer. */
@@ -34,7 +38,7 @@ interface RunningProcess {
 }
 
 export class OutsideView implements MembersView {
-  readonly observed: readonly Finding[] = [];
+  readonly states: MembersView['states'] = undefined;
   private readonly cluster: SeenCluster;
   private readonly options: OutsideViewOptions;
   private readonly status: StatusWatch;
@@ -49,6 +53,23 @@ export class OutsideView implements MembersView {
     this.cluster = cluster;
     this.options = options;
     this.status = new StatusWatch(cluster);
+  }
+
+  get observed(): readonly Finding[] {
+    return [];
+  }
+
+  get forgetful(): ReadonlySet<string> {
+    return new Set();
+  }
+
+  excuseData(_member: string): void {
+    // No check of this view compares the data of members directly.
+  }
+
+  /** The writes that led the present cluster to these states, in the order of its log; undefined: not known. */
+  protected writesBefore(_finalStates: readonly FinalState[]): readonly KvStep[] | undefined {
+    return undefined;
   }
 
   private get host(): Host {
@@ -116,11 +137,14 @@ export class OutsideView implements MembersView {
     // The checks take the final states for the last thing that happened, and reading them takes time.
     this.options.stopHosts();
     const {serving, recorder} = this.cluster;
-    // What the members have applied cannot be seen.
     const unseen = {writes: undefined, compactions: undefined, authEntries: [], alarmChanges: []};
-    const generations = this.generations.map((one) => ({...one, ...unseen}));
-    const endWith = (finalStates: readonly FinalState[]): EndOfRun =>
-      recordEnd({operations: recorder.operations, generations, finalStates, isIdle});
+    const seen = this.generations.map((one) => ({...one, ...unseen}));
+    const endWith = (finalStates: readonly FinalState[]): EndOfRun => {
+      const generations = seen.map((one) =>
+        one === seen.at(-1) ? {...one, writes: this.writesBefore(finalStates)} : one,
+      );
+      return recordEnd({operations: recorder.operations, generations, finalStates, isIdle});
+    };
     if (!isIdle) return resolved(endWith([]));
     const done = new Promised<EndOfRun>();
     this.cluster.host('end').spawn('final states', function* (env) {

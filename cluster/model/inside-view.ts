@@ -101,6 +101,10 @@ export class InsideView implements MembersView, MemberInsides {
     return this.unreadable.length === 0 ? findings : [...findings, ...this.unreadable];
   }
 
+  get forgetful(): ReadonlySet<string> {
+    return this.lineages.current.invariants.forgetful;
+  }
+
   /** Running servers, with the names of their members. */
   get running(): readonly {readonly name: string; readonly server: EtcdServer}[] {
     return [...this.members.values()].flatMap(({name, etcd: {server}}) =>

@@ -8,7 +8,7 @@ import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import type {AwaitedStates} from '../evidence/awaited-states.ts';
 import type {ClusterRecording} from '../evidence/cluster-recording.ts';
-import {DurableLog} from '../evidence/durable-log.ts';
+import {DurableLog, promisesDurability} from '../evidence/durable-log.ts';
 import type {LogLineage} from '../evidence/log-lineages.ts';
 import {raftWatch, type StoreHistory} from '../evidence/raft-watch.ts';
 import type {Recorder} from '../evidence/recorder.ts';
@@ -20,8 +20,6 @@ import {ModelEtcd} from './model-etcd.ts';
 import type {SimulatedOptions} from './simulated-options.ts';
 
 const WAL_DIR = `${DATA_DIR}/member/wal`;
-/** With this flag, members promise what is not durable. It may be limited to a minor. */
-const UNSAFE_NO_FSYNC = 'unsafe-no-fsync';
 
 /** Where the steps of a process are recorded. */
 interface Recordings {
@@ -68,7 +66,6 @@ export class ModelMember {
   observer({release, flags}: StartSpec, {recorder, nowUs, recording, states, steps}: Recordings): ServerObserver {
     const {name, identity, etcd, lineage, store} = this;
     const {disk} = etcd.machine;
-    const isSynced = !Object.keys(flags).some((flag) => flag.endsWith(UNSAFE_NO_FSYNC));
     const observer = raftWatch({
       member: name,
       identity,
@@ -78,7 +75,7 @@ export class ModelMember {
       release,
       store,
       hasLyingDisk: () => disk.hasLied,
-      ...(isSynced && {
+      ...(promisesDurability(flags) && {
         durableLog: ({term, vote, committed: commit, lastIndex}) =>
           new DurableLog(disk, WAL_DIR, {term, vote, commit, lastIndex}),
       }),

@@ -41,14 +41,15 @@ export function* damageValue(
 }
 
 /** Changes one bit of the value in the database of a member that is down. */
-export function flipBit({files, inside}: ClusterPort, name: string, value: string): StepFailure | undefined {
+export function flipBit(port: ClusterPort, name: string, value: string): StepFailure | undefined {
+  const {files} = port;
   const bytes = files.read(name, DATABASE)?.slice() ?? new Uint8Array(0);
   // Pages that are free still have older copies.
   const places = placesOf(fromUtf8Text(value), fromBytes(bytes));
   if (places.length === 0) return {kind: 'value-not-in-database', member: name};
   for (const at of places) bytes[at] = (bytes[at] ?? 0) ^ 1;
   files.write(name, DATABASE, bytes);
-  inside?.excuseData(name);
+  port.excuseData(name);
   return undefined;
 }
 

@@ -18,6 +18,7 @@ import type {KernelEvent} from '../../sim/kernel.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
+import {BinaryView} from '../binary/binary-view.ts';
 import type {ClientExchanges} from '../evidence/client-exchanges.ts';
 import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
 import {type MembersView, ObservedCluster} from '../members/observed-cluster.ts';
@@ -84,7 +85,8 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     this.model = new ModelProgram(this, options);
     this.etcd = this.model;
     this.inside = this.model.inside;
-    this.view = this.inside ?? new OutsideView(this, {asksForStatus: true, stopHosts: () => this.stopHosts()});
+    const View = this.engine.program === 'model' ? OutsideView : BinaryView;
+    this.view = this.inside ?? new View(this, {asksForStatus: true, stopHosts: () => this.stopHosts()});
     this.sim.onProcessEnd((machine, _process, end) => this.processEnded(machine, end));
   }
 
@@ -223,7 +225,9 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     write: (name, path, bytes) => this.machineOf(name).disk.importFile(`${DATA_DIR}/${path}`, bytes),
     remove: (name, path) => {
       this.machineOf(name).disk.removePath(path === '' ? DATA_DIR : `${DATA_DIR}/${path}`);
-      if (path === '') this.etcd.emptied(name);
+      if (path !== '') return;
+      this.etcd.emptied(name);
+      this.view.emptied?.(name);
     },
     setPermissions: (name, permissions) => this.machineOf(name).disk.setPermissions(DATA_DIR, permissions),
   };

@@ -1,4 +1,4 @@
-// cluster/wire/http1.ts: a request of HTTP/1.1 as bytes, and its response from bytes (RFC 9112).
+// cluster/wire/http1.ts: a request of HTTP/1.1 as bytes, and requests and responses from bytes (RFC 9112).
 import {type ByteString, fromBytes, fromUtf8Text, toBytes} from '../../base/byte-string.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import {ByteQueue, ProtocolError} from './byte-queue.ts';
@@ -24,12 +24,14 @@ export interface ResponseHead {
 
 type Expected = 'status' | 'header' | 'body' | 'rest' | 'chunk-size' | 'chunk' | 'chunk-end' | 'trailer' | 'nothing';
 
-export class ResponseReader {
-  /** Set when all headers have arrived. */
+/** Reads one request or response. */
+export class MessageReader {
+  /** Set when all headers have arrived. A request has the status 0. */
   head: ResponseHead | undefined;
-  private readonly method: string;
+  /** The request line or the status line, once it has arrived. */
+  firstLine: ByteString = '';
+  private readonly method: string | undefined;
   private readonly unread = new ByteQueue();
-  private readonly decoder = new TextDecoder('utf-8', {ignoreBOM: true});
   private readonly headers = new Map<string, string>();
   private expected: Expected = 'status';
   private status = 0;
@@ -37,8 +39,8 @@ export class ResponseReader {
   /** Of the body or the chunk. */
   private missingBytes = 0;
 
-  /** `method`: of the request. */
-  constructor(method: string) {
+  /** `method`: of the request to which the message responds. Undefined: the message is a request. */
+  constructor(method: string | undefined) {
     this.method = method;
   }
 
@@ -46,27 +48,27 @@ export class ResponseReader {
     return this.expected === 'nothing';
   }
 
-  /** Returns the text that these bytes add to the body. No bytes: the server has closed. Throws ProtocolError. */
-  read(bytes: Uint8Array): string {
+  /** Returns what these bytes add to the body. No bytes: the sender has closed. Throws ProtocolError. */
+  readBody(bytes: Uint8Array): Uint8Array[] {
     const {unread} = this;
     if (bytes.length === 0 && !this.isComplete) {
       if (this.expected !== 'rest') throw new ProtocolError('the connection ended within a response');
       this.expected = 'nothing';
     }
     unread.push(bytes);
-    let text = '';
+    const parts: Uint8Array[] = [];
     while (unread.length > 0 && !this.isComplete) {
-      if (this.missingBytes > 0) text += this.readContent();
+      if (this.missingBytes > 0) parts.push(this.readContent());
       else this.readLine();
     }
-    return this.isComplete ? text + this.decoder.decode() : text;
+    return parts;
   }
 
-  private readContent(): string {
+  private readContent(): Uint8Array {
     const part = this.unread.take(Math.min(this.missingBytes, this.unread.length));
     this.missingBytes -= part.length;
     if (this.missingBytes === 0) this.expected = this.expected === 'chunk' ? 'chunk-end' : 'nothing';
-    return this.decoder.decode(part, {stream: true});
+    return part;
   }
 
   private readLine(): void {
@@ -82,7 +84,8 @@ export class ResponseReader {
   private afterLine(line: ByteString): Expected {
     switch (this.expected) {
       case 'status':
-        this.status = numberIn(line, /^HTTP\/1\.[01] (\d{3})/, 10);
+        this.firstLine = line;
+        if (this.method !== undefined) this.status = numberIn(line, /^HTTP\/1\.[01] (\d{3})/, 10);
         this.headers.clear();
         return 'header';
       case 'header':
@@ -111,14 +114,26 @@ export class ResponseReader {
 
   private afterHeaders(): Expected {
     const {status, headers} = this;
-    if (status < 200) return 'status';
+    const isRequest = this.method === undefined;
+    if (!isRequest && status < 200) return 'status';
     this.head = {status, headers};
     if (this.method === 'HEAD' || status === 204 || status === 304) return 'nothing';
     if (headers.get('transfer-encoding') === 'chunked') return 'chunk-size';
-    const length = headers.get('content-length');
+    const length = headers.get('content-length') ?? (isRequest ? '0' : undefined);
     this.missingBytes = length === undefined ? Number.POSITIVE_INFINITY : numberIn(length, /^(\d+)$/, 10);
     if (length === undefined) return 'rest';
     return this.missingBytes > 0 ? 'body' : 'nothing';
+  }
+}
+
+/** Reads a response whose body is text. */
+export class ResponseReader extends MessageReader {
+  private readonly decoder = new TextDecoder('utf-8', {ignoreBOM: true});
+
+  /** Returns the text that these bytes add to the body. No bytes: the server has closed. Throws ProtocolError. */
+  read(bytes: Uint8Array): string {
+    const texts = this.readBody(bytes).map((part) => this.decoder.decode(part, {stream: true}));
+    return texts.join('') + (this.isComplete ? this.decoder.decode() : '');
   }
 }
 

@@ -1,5 +1,7 @@
 // library/run/reached.ts: waits for a short state of a member. Only an observer looks for it, so the journal needs no entry.
 import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
+import {needOfState} from '../../cluster/faults/fault-needs.ts';
+import {offers} from '../../history/engine.ts';
 import type {AwaitedState, Cluster} from '../api/cluster.ts';
 import {toUs} from './duration.ts';
 import {NeedsSimulation} from './errors.ts';
@@ -15,15 +17,16 @@ export async function firstToReach(
 ): Promise<string> {
   checkNames(rest, ['on', 'within'], 'reached');
   checkName(state, AWAITED_STATE_NAMES, 'reached: there is no state');
-  const {inside} = cluster.port;
-  if (inside === undefined) throw new NeedsSimulation('reached needs the simulation, with the model seen from inside');
+  const {states, engine} = cluster.port;
+  if (states === undefined || !offers(engine, needOfState(state)))
+    throw new NeedsSimulation('reached needs the simulation, with the model seen from inside');
   const withinUs = toUs(within, 'within');
   let found: string | undefined;
   const look = (name: string): void => {
     if (on === undefined ? cluster.named.includes(name) : on.name === name) found = name;
-    else inside.states.once(state, look);
+    else states.once(state, look);
   };
-  inside.states.once(state, look);
+  states.once(state, look);
   await cluster.time.until(() => found !== undefined, withinUs);
   if (found !== undefined) return found;
   throw new WaitedInVain(`the state '${state}' was not reached${on ? ` on ${on.name}` : ''} within ${within}`);

@@ -248,7 +248,7 @@ function readMessage(reader: WireReader): Message {
   return message;
 }
 
-/** raftpb.Message.Unmarshal; all bytes are copied. Throws WireError. @forTests */
+/** raftpb.Message.Unmarshal; all bytes are copied. Throws WireError. */
 export function decodeMessage(bytes: Uint8Array): Message {
   return readMessage(new WireReader(bytes));
 }

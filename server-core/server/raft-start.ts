@@ -348,7 +348,8 @@ export function encodeMetadata(id: MemberId, clusterId: Id64): Uint8Array {
   return writer.finish();
 }
 
-function decodeMetadata(bytes: Uint8Array): {readonly id: MemberId; readonly clusterId: ClusterId} {
+/** Throws WireError. */
+export function decodeMetadata(bytes: Uint8Array): {readonly id: MemberId; readonly clusterId: ClusterId} {
   const reader = new WireReader(bytes);
   let id: Id64 = NO_MEMBER;
   let clusterId: Id64 = NO_MEMBER;

@@ -3,8 +3,9 @@
 /**
  * What must be visible for a check to apply.
  * - `clients`: what clients, tools and exits show. The check applies to real members, too.
- * - `raft`: raft's messages and logs.
- * - `inside`: the observers inside the model, such as applied entries, timers, rebuilt state and the cluster log.
+ * - `raft`: raft's messages and logs, and the stored keys. The check applies to binaries on the virtual clock, too.
+ * - `inside`: the observers inside the model, such as single steps of raft, applied entries, timers,
+ *   rebuilt state and the cluster log.
  */
 export type CheckNeeds = 'clients' | 'raft' | 'inside';
 

@@ -80,7 +80,7 @@ export const CLIENT_CHECKS = {
     'Two clients held the same lock',
     'a lock has one owner as long as its lease is alive',
     'etcd documentation, "Lock API"',
-    {needs: 'inside'},
+    {needs: 'raft'},
   ),
   permission: auth(
     'A user had other permissions than its roles say',

@@ -22,6 +22,7 @@ export const CLUSTER_CHECKS = {
     'Members hold *different data*',
     'members that applied the same entries hold the same data',
     PROPERTIES,
+    {needs: 'raft'},
   ),
   'rebuilt-state': state(
     'A member does not rebuild its state correctly',

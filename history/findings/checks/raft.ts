@@ -4,7 +4,12 @@ import {checksWith} from './check.ts';
 const ALGORITHM = 'raft thesis, figure 3.1';
 const PROPERTIES = 'raft thesis, figure 3.2';
 
-const raft = checksWith({topic: 'raft', needs: 'raft', harm: 'hidden', group: 'raft', shows: ['logs']});
+const OF_RAFT = {topic: 'raft', harm: 'hidden', group: 'raft', shows: ['logs']} as const;
+
+/** Messages and logs show whether these hold. */
+const raft = checksWith({...OF_RAFT, needs: 'raft'});
+/** These need the state of a member before and after a single step. */
+const step = checksWith({...OF_RAFT, needs: 'inside'});
 
 export const RAFT_CHECKS = {
   'election-safety': raft('Two members were the leader of one term', 'a term has at most one leader', PROPERTIES, {
@@ -19,133 +24,132 @@ export const RAFT_CHECKS = {
     'raft thesis, section 3.6.1',
     {dependsOn: ['message', 'elections']},
   ),
-  'term-without-campaign': raft(
+  'term-without-campaign': step(
     'A member entered a term without a campaign',
     'only a campaign begins a term, and a pre-vote does not',
     'raft thesis, sections 3.4 and 9.6',
     {dependsOn: ['elections']},
   ),
-  'vote-despite-leader': raft(
+  'vote-despite-leader': step(
     'A member voted against a leader that it had just heard',
     'a member that hears its leader ignores other candidates for an election timeout',
     'raft thesis, section 4.2.3',
-    {needs: 'inside', dependsOn: ['elections']},
+    {dependsOn: ['elections']},
   ),
-  'campaign-of-voter': raft(
+  'campaign-of-voter': step(
     'A member that is no voter wanted to lead',
     'learners and removed members do not campaign',
     'raft thesis, section 4.2.1',
     {dependsOn: ['elections']},
   ),
-  'election-timer': raft(
+  'election-timer': step(
     'A member did not keep to its election timeout',
     'a voter campaigns after one to two election timeouts without a leader; a start leaves the leader two ticks',
     'raft thesis, section 3.4; etcd, adjustTicks',
-    {needs: 'inside', dependsOn: ['elections']},
+    {dependsOn: ['elections']},
   ),
-  'pre-vote': raft(
+  'pre-vote': step(
     'A member *ignored* --pre-vote',
     'a campaign begins with a pre-vote exactly if the member has --pre-vote',
     'raft thesis, section 9.6',
-    {needs: 'inside', dependsOn: ['elections']},
+    {dependsOn: ['elections']},
   ),
-  'serves-when-ready': raft(
+  'serves-when-ready': step(
     'A member served clients before it had caught up',
     'a member serves clients after it has applied an entry that is newer than its start',
     'etcd, ReadyNotify',
-    {needs: 'inside', group: 'consistency'},
+    {group: 'consistency'},
   ),
-  'campaign-after-change': raft(
+  'campaign-after-change': step(
     'A member campaigned with an old list of members',
     'a member applies committed changes of members before it campaigns',
     'etcd raft, hasUnappliedConfChanges',
-    {needs: 'inside', dependsOn: ['elections']},
+    {dependsOn: ['elections']},
   ),
-  'old-message-ignored': raft(
+  'old-message-ignored': step(
     'A member was changed by a message of an earlier term',
     'members ignore votes and entries of earlier terms',
     'raft thesis, sections 3.3 and 3.4',
   ),
-  'log-replaced-by-conflict': raft(
+  'log-replaced-by-conflict': step(
     'A follower removed entries without a reason',
     'a follower removes entries only if they differ from those of its leader',
     ALGORITHM,
   ),
-  'follows-leader': raft(
+  'follows-leader': step(
     'A member *ignored* its leader',
     'a follower takes the term, the entries and the commit index of its leader',
     ALGORITHM,
   ),
-  'vote-granted': raft(
+  'vote-granted': step(
     'A member *rejected* a candidate without a reason',
     'the first candidate whose log is new enough gets the vote',
     ALGORITHM,
     {dependsOn: ['message', 'elections']},
   ),
-  'commit-at-majority': raft(
+  'commit-at-majority': step(
     'A leader did not commit an entry',
     'an entry of the current term is committed when a majority has stored it',
     ALGORITHM,
     {dependsOn: ['commit', 'logs']},
   ),
-  'leader-replicates': raft(
+  'leader-replicates': step(
     'A leader did not send entries to a follower that lacks them',
     'a leader repeats its entries until every follower has them',
     'raft thesis, section 3.5',
   ),
-  'flow-control': raft(
+  'flow-control': step(
     'A leader sent too many appends to a slow follower',
     'at most 512 appends to a follower are not acknowledged',
     'raft thesis, section 10.2.2',
   ),
-  'right-answer': raft(
+  'right-answer': step(
     'A member gave a *wrong answer* to a leader or candidate, or none',
     'a member says which entries it has, and whether it grants its vote',
     ALGORITHM,
   ),
-  'follower-progress': raft(
+  'follower-progress': step(
     'A leader drew a *wrong conclusion* from the response of a follower',
     'a leader continues after the last entry that a follower can have',
     'raft thesis, section 3.5',
-    {needs: 'inside'},
   ),
-  'leader-timer': raft(
+  'leader-timer': step(
     'A leader missed a heartbeat or a timeout',
     'a leader sends heartbeats at each tick, and gives a transfer one election timeout',
     'raft thesis, sections 3.4 and 3.10',
-    {needs: 'inside', dependsOn: ['elections']},
+    {dependsOn: ['elections']},
   ),
-  'read-answered': raft(
+  'read-answered': step(
     'A leader did not answer a confirmed read',
     'a leader answers a read when a majority has responded to its heartbeat',
     'raft thesis, section 6.4',
     {dependsOn: ['read']},
   ),
-  'leader-stays': raft(
+  'leader-stays': step(
     'A leader stepped down without a reason',
     'a leader stays while a majority responds',
     'raft thesis, section 6.2',
     {dependsOn: ['elections']},
   ),
-  'commit-of-received': raft(
+  'commit-of-received': step(
     'A follower committed more than its leader had confirmed',
     'a follower commits at most up to the last entry that it has just received',
     ALGORITHM,
     {dependsOn: ['commit', 'logs']},
   ),
-  'read-by-majority': raft(
+  'read-by-majority': step(
     'A leader answered a read that no majority had confirmed',
     'a majority confirms the leader after a linearizable read has come',
     'raft thesis, section 6.4',
     {dependsOn: ['read']},
   ),
-  'read-index-committed': raft(
+  'read-index-committed': step(
     'A read got an index from before it',
     'a linearizable read sees all that was committed when it came',
     'raft thesis, section 6.4',
     {dependsOn: ['read']},
   ),
-  'read-after-first-commit': raft(
+  'read-after-first-commit': step(
     'A new leader answered a read *too early*',
     'a leader commits an entry of its term before it answers reads',
     'raft thesis, section 6.4',
@@ -162,18 +166,18 @@ export const RAFT_CHECKS = {
     'acknowledged entries survive a power failure',
     'raft thesis, section 3.8',
   ),
-  'leader-begins-term': raft(
+  'leader-begins-term': step(
     'A leader began its term without an entry',
     'a new leader adds an entry of its term, which also commits the entries before it',
     'raft thesis, section 6.4',
   ),
-  'leader-without-majority': raft(
+  'leader-without-majority': step(
     'A leader stayed although a majority followed another one',
     'a leader that hears no majority for an election timeout steps down',
     'raft thesis, section 6.2',
     {dependsOn: ['elections']},
   ),
-  'one-change-at-a-time': raft(
+  'one-change-at-a-time': step(
     'Two changes of members were under way at the same time',
     'a change of members begins when the previous one is committed',
     'raft thesis, section 4.1',
@@ -220,19 +224,16 @@ export const RAFT_CHECKS = {
   'commit-monotonic': raft('The commit index of a member *went back*', 'the commit index never decreases', PROPERTIES, {
     dependsOn: ['commit', 'logs'],
   }),
-  'commit-within-log': raft(
+  'commit-within-log': step(
     'A member committed entries that it does not have',
     'the commit index is within the log',
     PROPERTIES,
     {dependsOn: ['commit', 'logs']},
   ),
-  'applied-within-commit': raft(
+  'applied-within-commit': step(
     'A member applied an entry before it was committed',
     'only committed entries are applied',
     PROPERTIES,
-    {needs: 'inside'},
   ),
-  'applied-monotonic': raft('A member applied entries again', 'each entry is applied once', PROPERTIES, {
-    needs: 'inside',
-  }),
+  'applied-monotonic': step('A member applied entries again', 'each entry is applied once', PROPERTIES),
 };

@@ -1,0 +1,173 @@
+// cluster/binary/binary-view.ts: what is known about binaries on the virtual clock. In addition to what their API shows,
+// it reads raft's messages from the network, and WALs and databases from the disks. Looking changes no event of the run.
+import {must} from '../../base/assert.ts';
+import type {StateAgreement} from '../../checkers/kv/state-agreement.ts';
+import type {Promised} from '../../env/sync.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import type {KvStep} from '../../history/operation.ts';
+import {snapFolder, walFolder} from '../../server-core/datadir/offline-log.ts';
+import type {SimDisk} from '../../sim/disk.ts';
+import {AwaitedStates} from '../evidence/awaited-states.ts';
+import {CommittedLog} from '../evidence/committed-log.ts';
+import {writesUpTo} from '../evidence/committed-writes.ts';
+import {promisesDurability} from '../evidence/durable-log.ts';
+import type {FinalState} from '../evidence/final-state.ts';
+import {LogLineages} from '../evidence/log-lineages.ts';
+import {tapPeers} from '../evidence/peer-tap.ts';
+import {storedKeys} from '../evidence/stored-keys.ts';
+import {type WatchedLineage, WatchedProcess} from '../evidence/watched-process.ts';
+import {DATA_DIR, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
+import {OutsideView, type OutsideViewOptions, type SeenCluster} from '../members/outside-view.ts';
+import type {EndOfRun, MemberEnd, StartSpec} from '../port.ts';
+
+interface Lineage extends WatchedLineage {
+  readonly agreement: StateAgreement;
+}
+
+/** One data directory, over all processes that use it. */
+interface Data {
+  /** Raft's invariants follow a member by this name; emptying its disk makes it another member. */
+  readonly identity: string;
+  readonly disk: SimDisk;
+  /** After a restore, the files of the other machines still belong to the old log. */
+  lineage: Lineage;
+  release: string;
+  /** The latest one, which may have ended. */
+  process?: WatchedProcess;
+  /** Something has changed its database, and etcd cannot notice that. */
+  isDamaged?: boolean;
+}
+
+export class BinaryView extends OutsideView {
+  override readonly states = new AwaitedStates();
+  private readonly place: SeenCluster & ProgramPlace;
+  private readonly lineages: LogLineages;
+  private readonly watched: Lineage[] = [];
+  private readonly data = new Map<string, Data>();
+  private readonly dataCounts = new Map<string, number>();
+  private readonly processes = new Map<string, WatchedProcess>();
+  private areMessagesHidden = false;
+
+  constructor(cluster: SeenCluster & ProgramPlace, options: OutsideViewOptions) {
+    super(cluster, options);
+    this.place = cluster;
+    this.lineages = new LogLineages(() => cluster.place());
+    this.watchLineage();
+    tapPeers(cluster.sim.network, PEER_PORT, {
+      isMember: (host) => this.processes.has(host),
+      sent: (member, message) => this.processes.get(member)?.sent(message),
+      hidden: () => {
+        this.areMessagesHidden = true;
+        cluster.recorder.leftOut.add('raft-messages');
+        for (const process of this.processes.values()) process.hidden();
+      },
+    });
+  }
+
+  private get lineage(): Lineage {
+    return must(this.watched.at(-1), 'there is always one');
+  }
+
+  private watchLineage(): void {
+    this.watched.push({...this.lineages.current, committed: new CommittedLog(), isLost: false});
+  }
+
+  override startLineage(isSame = false): void {
+    super.startLineage();
+    if (isSame) for (const [member, {lineage}] of this.data) if (lineage === this.lineage) this.emptied(member);
+    this.lineages.start(isSame);
+    this.watchLineage();
+  }
+
+  /** The files of the machine belong to another member from now on. Terms and votes of the old one do not bind it. */
+  emptied(member: string): void {
+    this.data.delete(member);
+  }
+
+  override excuseData(member: string): void {
+    must(this.data.get(member), 'a member with data has run').isDamaged = true;
+  }
+
+  override starting(member: string, spec: StartSpec): void {
+    super.starting(member, spec);
+    const data = this.data.get(member) ?? this.newData(member, spec.release);
+    if (spec.forceNewCluster) data.lineage = this.lineage;
+    const {identity, disk, lineage} = data;
+    data.release = spec.release;
+    data.process = new WatchedProcess({
+      identity,
+      lineage,
+      disk,
+      walDirectory: walFolder(DATA_DIR),
+      isSynced: promisesDurability(spec.flags),
+      forcesNewCluster: spec.forceNewCluster,
+      ledIndexBefore: spec.forceNewCluster ? 0 : (data.process?.ledIndex ?? 0),
+      reached: (state) => this.states.reached(state, member),
+    });
+    this.processes.set(member, data.process);
+    if (this.areMessagesHidden) data.process.hidden();
+    this.compareKeys(data);
+    this.states.reached('started', member);
+  }
+
+  private newData(member: string, release: string): Data {
+    const count = (this.dataCounts.get(member) ?? 0) + 1;
+    const identity = count === 1 ? member : `${member}#${count}`;
+    const data = {identity, disk: this.place.sim.machine(member).disk, lineage: this.lineage, release};
+    this.dataCounts.set(member, count);
+    this.data.set(member, data);
+    return data;
+  }
+
+  override ended(member: string, end: MemberEnd): MemberEnd {
+    this.processes.get(member)?.ended();
+    this.processes.delete(member);
+    return super.ended(member, end);
+  }
+
+  private compareKeys({identity, disk, lineage, process, isDamaged}: Data): void {
+    if (isDamaged === true || disk.hasLied || process?.isForeign === true) return;
+    const file = disk.image(`${snapFolder(DATA_DIR)}/db`);
+    const stored = file && storedKeys(file);
+    if (stored === undefined || stored.consistentIndex === 0) return;
+    lineage.agreement.observe(identity, stored.consistentIndex, stored.summary);
+  }
+
+  /** The run goes on, so that the history can show what clients have lost. Later findings only follow from the first. */
+  override get observed(): readonly Finding[] {
+    const {findings} = this.lineages;
+    const first = Math.min(...findings.map(({atEvent = 0}) => atEvent));
+    return findings.filter(({atEvent = 0}) => atEvent === first);
+  }
+
+  /** If the logs cannot be followed, every disk that has lied may have lost something. */
+  override get forgetful(): ReadonlySet<string> {
+    const {invariants, isLost} = this.lineage;
+    const lying = [...this.data].flatMap(([member, {disk}]) => (isLost && disk.hasLied ? [member] : []));
+    return new Set([...invariants.forgetful, ...lying]);
+  }
+
+  override endOfRun(isIdle: boolean): Promised<EndOfRun> {
+    const {leftOut} = this.place.recorder;
+    for (const {isLost, cluster, committed} of this.watched) {
+      if (isLost || cluster.id === undefined) leftOut.add('raft');
+      else if (!committed.isWhole) leftOut.add('commit-majority');
+    }
+    for (const data of this.data.values()) this.compareKeys(data);
+    return super.endOfRun(isIdle);
+  }
+
+  /** The last commit may not have been seen, so the end of each member's own log is tried. */
+  protected override writesBefore(finalStates: readonly FinalState[]): readonly KvStep[] | undefined {
+    const {committed, isLost} = this.lineage;
+    if (this.watched.length > 1 || isLost) return undefined;
+    const newest = Math.max(...finalStates.map(({revision}) => revision));
+    for (const final of finalStates.filter(({revision}) => revision === newest)) {
+      const data = this.data.get(final.member);
+      const rest = data?.process?.entriesAfter(committed.entries.length) ?? [];
+      const writes = data && writesUpTo(final, [...committed.entries, ...rest], data.release);
+      if (writes !== undefined) return writes;
+    }
+    return undefined;
+  }
+}

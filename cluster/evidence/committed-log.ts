@@ -1,0 +1,58 @@
+// cluster/evidence/committed-log.ts: the entries of one raft log whose commit was seen from outside, and the voters that
+// follow from them.
+import type {MemberId} from '../../base/ids.ts';
+import {asConfChangeV2, confChangeOfEntry} from '../../server-core/raftpb/conf-change.ts';
+import type {Entry} from '../../server-core/raftpb/types.ts';
+import type {WrittenLog} from './written-log.ts';
+
+/** The entries with which a new cluster adds its first members have this term. */
+const BOOTSTRAP_TERM = 1;
+
+export class CommittedLog {
+  /** From index 1 on, without a gap. It stays empty if no member had the beginning of the log. */
+  readonly entries: Entry[] = [];
+  /** The members that have run with this log. */
+  readonly started = new Set<MemberId>();
+  private readonly configurations: {readonly index: number; readonly voters: readonly MemberId[]}[] = [];
+  private readonly removed = new Set<MemberId>();
+  private commit = 0;
+
+  /** Has every committed entry been seen? Otherwise the voters are unknown. */
+  get isWhole(): boolean {
+    return this.entries.length >= this.commit;
+  }
+
+  /** The entries of this log are committed up to `commit`. */
+  extend(log: WrittenLog, commit: number): void {
+    this.commit = Math.max(this.commit, commit);
+    for (let index = this.entries.length + 1; index <= commit; index++) {
+      const entry = log.entryAt(index);
+      if (entry === undefined) return;
+      this.entries.push(entry);
+      if (entry.type !== 'EntryNormal') this.changeVoters(entry);
+    }
+  }
+
+  /**
+   * The lists of voters that a member may use which had committed up to `index` when it campaigned; the newest is last.
+   * A member to which leadership is transferred can be one change behind. The log also has additions that etcd has
+   * rejected. Those members never start, so all that have not started are left out, which never raises the majority.
+   */
+  votersSince(index: number): (readonly MemberId[])[] {
+    const {configurations, started} = this;
+    const first = configurations.findLastIndex((one) => one.index <= index) - 1;
+    return configurations.slice(Math.max(0, first)).map(({voters}) => voters.filter((id) => started.has(id)));
+  }
+
+  private changeVoters(entry: Entry): void {
+    const {configurations, removed} = this;
+    const change = confChangeOfEntry(entry);
+    const voters = new Set(configurations.at(-1)?.voters);
+    for (const {type, nodeId} of change === undefined ? [] : asConfChangeV2(change).changes) {
+      if (type === 'ConfChangeAddNode') voters.add(nodeId);
+      if (type === 'ConfChangeRemoveNode') removed.add(nodeId);
+    }
+    if (entry.term === BOOTSTRAP_TERM) configurations.length = 0;
+    configurations.push({index: entry.index, voters: [...voters].filter((id) => !removed.has(id))});
+  }
+}
