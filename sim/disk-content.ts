@@ -4,7 +4,6 @@
 // truncation brings back the whole of what it cut off. Files are sparse: pages that were never written take no memory.
 // Cost: a write copies the base of the sectors it dirties first; an fsync drops those copies.
 
-import {pooledBytes} from '../base/byte-pool.ts';
 import {isZero} from '../base/byte-string.ts';
 import type {Random} from '../base/random.ts';
 import type {FileImage} from '../env/file-image.ts';
@@ -18,6 +17,7 @@ import {
   Page as NewPage,
   PAGE_SIZE,
   putSector,
+  readPages,
   SECTOR_SIZE,
   SECTORS_PER_PAGE,
   sectorOf,
@@ -48,6 +48,12 @@ export interface SizeChange {
   readonly cutIndex: number;
 }
 
+/** A copy of what processes see of a file, for a real program that has mapped it. */
+export interface FileMirror {
+  write(offset: number, bytes: Uint8Array): void;
+  truncate(sizeBytes: number): void;
+}
+
 const OVERWRITTEN_MAX = 256;
 const SIZE_CHANGES_MAX = 64;
 
@@ -71,6 +77,8 @@ export class FileContent {
   former: Map<number, Uint8Array> | undefined;
   /** What pages that were never written contain; undefined: zeros. Durable. */
   private image: FileImage | undefined;
+  /** Each is told every change of what processes see. */
+  mirrors: readonly FileMirror[] = [];
 
   /** Bytes that the file takes on the disk. */
   get usedBytes(): number {
@@ -127,6 +135,7 @@ export class FileContent {
       page.bytes.set(isAll ? bytes : bytes.subarray(at - offset, at - offset + stop - start), start);
       at += stop - start;
     }
+    for (const mirror of this.mirrors) mirror.write(offset, bytes.subarray(0, length));
   }
 
   /** How many pages a write would add; for the disk's capacity. */
@@ -158,6 +167,7 @@ export class FileContent {
       if (page.index === cutIndex && keptInPage > 0) this.adoptCut(page, keptInPage);
     }
     this.dirtyPages = this.dirtyPages.filter((page) => this.isCurrent(page));
+    for (const mirror of this.mirrors) mirror.truncate(sizeBytes);
   }
 
   /** Reserves room up to there and extends the file to it with zeros. */
@@ -204,6 +214,7 @@ export class FileContent {
     if (page.dirtyMask !== 0) this.baseOf(page);
     page.fresh = false;
     page.bytes[at] = change(page.bytes[at] as number);
+    this.mirrorPage(page);
     const bit = 1 << Math.floor(at / SECTOR_SIZE);
     if (((page.dirtyMask | page.divergedMask) & bit) === 0) return;
     const base = this.baseOf(page);
@@ -219,6 +230,7 @@ export class FileContent {
       }
       page.divergedMask = 0;
       this.releaseBase(page);
+      this.mirrorPage(page);
     }
     this.divergedPages.clear();
   }
@@ -273,6 +285,10 @@ export class FileContent {
       if (version.page !== page || keptInSector <= 0) continue;
       this.overwritten.push({...version, page: kept, bytes: version.bytes.slice().fill(0, keptInSector)});
     }
+  }
+
+  private mirrorPage({index, bytes}: Page): void {
+    for (const mirror of this.mirrors) mirror.write(index * PAGE_SIZE, bytes);
   }
 
   private touch(sequence: number): void {
@@ -407,8 +423,10 @@ export class FileContent {
       const base = page.base as Uint8Array;
       const fate = fateOf === undefined ? 'durable' : fateOf(offset);
       if (fate === 'durable') this.former?.set(offset, sectorOf(base, sector));
-      else if (fate === 'dropped') copySector(base, page.bytes, sector);
-      else {
+      else if (fate === 'dropped') {
+        copySector(base, page.bytes, sector);
+        this.mirrorPage(page);
+      } else {
         if (fate === 'corrupted') putSector(base, sector, flipBits(sectorOf(page.bytes, sector), random));
         if (fate === 'misdirected') misdirected.push({from: offset, bytes: sectorOf(page.bytes, sector)});
         if (fate === 'torn') {
@@ -445,32 +463,6 @@ export class FileContent {
     page.divergedMask |= 1 << sector;
     this.divergedPages.add(page);
   }
-}
-
-interface PagedFile {
-  readonly pages: ReadonlyMap<number, {readonly bytes: Uint8Array}>;
-  /** What the other pages contain; undefined: zeros. */
-  readonly image: FileImage | undefined;
-  readonly length: number;
-}
-
-/** A copy of up to `length` bytes. */
-function readPages(file: PagedFile, offset: number, length: number, into?: Uint8Array): Uint8Array {
-  const end = Math.min(offset + length, file.length);
-  if (end <= offset) return new Uint8Array(0);
-  const bytes = into?.subarray(0, end - offset).fill(0) ?? pooledBytes(end - offset);
-  const {image, pages} = file;
-  if (image !== undefined) bytes.set(image.read(offset, end - offset));
-  for (let at = offset; at < end; ) {
-    const index = Math.floor(at / PAGE_SIZE);
-    const start = at - index * PAGE_SIZE;
-    const stop = Math.min(PAGE_SIZE, end - index * PAGE_SIZE);
-    const page = pages.get(index);
-    if (page !== undefined)
-      bytes.set(stop - start === PAGE_SIZE ? page.bytes : page.bytes.subarray(start, stop), at - offset);
-    at += stop - start;
-  }
-  return bytes;
 }
 
 /** Flips one to eight bits of one byte of them, in place. */

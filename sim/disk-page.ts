@@ -1,7 +1,8 @@
 // sim/disk-page.ts: pages of the page cache and their sectors. A page contains what processes see. For each sector that
 // the medium holds in a different form, the page also has a base: the content of the medium. Only those sectors of a
 // base buffer are meaningful.
-import {pooledCopy} from '../base/byte-pool.ts';
+import {pooledBytes, pooledCopy} from '../base/byte-pool.ts';
+import type {FileImage} from '../env/file-image.ts';
 
 export const SECTOR_SIZE = 512;
 export const PAGE_SIZE = 4096;
@@ -96,4 +97,30 @@ export function cutPage(page: Page, keptBytes: number): Page {
   kept.dirtyMask = page.dirtyMask & mask;
   kept.divergedMask = page.divergedMask & mask;
   return kept;
+}
+
+interface PagedFile {
+  readonly pages: ReadonlyMap<number, {readonly bytes: Uint8Array}>;
+  /** What the other pages contain; undefined: zeros. */
+  readonly image: FileImage | undefined;
+  readonly length: number;
+}
+
+/** A copy of up to `length` bytes. */
+export function readPages(file: PagedFile, offset: number, length: number, into?: Uint8Array): Uint8Array {
+  const end = Math.min(offset + length, file.length);
+  if (end <= offset) return new Uint8Array(0);
+  const bytes = into?.subarray(0, end - offset).fill(0) ?? pooledBytes(end - offset);
+  const {image, pages} = file;
+  if (image !== undefined) bytes.set(image.read(offset, end - offset));
+  for (let at = offset; at < end; ) {
+    const index = Math.floor(at / PAGE_SIZE);
+    const start = at - index * PAGE_SIZE;
+    const stop = Math.min(PAGE_SIZE, end - index * PAGE_SIZE);
+    const page = pages.get(index);
+    if (page !== undefined)
+      bytes.set(stop - start === PAGE_SIZE ? page.bytes : page.bytes.subarray(start, stop), at - offset);
+    at += stop - start;
+  }
+  return bytes;
 }

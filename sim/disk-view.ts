@@ -2,20 +2,24 @@
 // share. Operations take effect when they return; the device decides what a kill leaves of an unfinished write. There
 // is one wait per operation, because this is a hot path.
 import {InvariantError} from '../base/assert.ts';
+import {isZero} from '../base/byte-string.ts';
 import type {Disk, DiskFile, FileStat, OpenOptions} from '../env/disk.ts';
 import {DiskFault} from '../env/disk.ts';
 import type {Fiber} from '../env/fiber.ts';
 import type {FileImage} from '../env/file-image.ts';
 import {imageOf} from '../env/file-image.ts';
+import type {FileMirror} from './disk-content.ts';
 import type {DiskDevice, InFlight} from './disk-device.ts';
 import type {FileNode} from './disk-names.ts';
 import {PAGE_SIZE} from './disk-page.ts';
 import type {Process} from './process.ts';
 
+const MIRROR_STEP_BYTES = 64 * PAGE_SIZE;
+
 const isWhole = (value: number): boolean => Number.isSafeInteger(value) && value >= 0;
 
 /** One open file description: its lock is released when it is closed or its process ends. */
-class OpenFile implements DiskFile {
+export class OpenFile implements DiskFile {
   readonly path: string;
   readonly process: Process;
   private readonly view: ProcessDisk;
@@ -137,6 +141,20 @@ class OpenFile implements DiskFile {
     if (needed > 0 && needed > device.roomBytes('preallocate', file, 0, sizeBytes)) this.full('preallocate');
     file.content.preallocate(sizeBytes, ++device.sequence);
     if (device.trace.enabled) this.tell('preallocate', String(sizeBytes));
+  }
+
+  /** See SimDisk.mirror(). */
+  mirror(mirror: FileMirror): () => void {
+    const {content} = this.file;
+    for (let at = 0; at < content.sizeBytes; at += MIRROR_STEP_BYTES) {
+      const bytes = content.read(at, MIRROR_STEP_BYTES);
+      // A new mirror is all zeros, and takes no memory for them.
+      if (!isZero(bytes)) mirror.write(at, bytes);
+    }
+    content.mirrors = [...content.mirrors, mirror];
+    return () => {
+      content.mirrors = content.mirrors.filter((other) => other !== mirror);
+    };
   }
 
   tryLock(): boolean {

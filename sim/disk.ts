@@ -8,9 +8,10 @@
 import {assert} from '../base/assert.ts';
 import {isZero} from '../base/byte-string.ts';
 import type {Random} from '../base/random.ts';
-import type {Disk} from '../env/disk.ts';
+import type {Disk, DiskFile} from '../env/disk.ts';
 import type {Trace} from '../env/env.ts';
 import type {FileData, FileImage} from '../env/file-image.ts';
+import type {FileMirror} from './disk-content.ts';
 import {DiskDevice} from './disk-device.ts';
 import {durableBytes} from './disk-durable.ts';
 import type {DiskFaultRule, DiskPlace, FaultHandle} from './disk-faults.ts';
@@ -20,7 +21,7 @@ import {qualifyDisk} from './disk-options.ts';
 import {PAGE_SIZE} from './disk-page.ts';
 import type {CutCounts, PowerCut} from './disk-power-cut.ts';
 import {cutPower} from './disk-power-cut.ts';
-import {ProcessDisk} from './disk-view.ts';
+import {OpenFile, ProcessDisk} from './disk-view.ts';
 import type {Kernel} from './kernel.ts';
 import type {Process} from './process.ts';
 
@@ -87,6 +88,15 @@ export class SimDisk {
     for (const {node} of device.names.files()) cutPower(node.content, cut, counts);
     device.clearQueue();
     this.tell(cut, counts, names);
+  }
+
+  /**
+   * Copies an open file to the mirror, and then every change of it: writes, truncations, damage, and what a failed sync
+   * drops. Returns a function that ends this. A power cut ends the process, and the next one maps the file again.
+   */
+  mirror(file: DiskFile, mirror: FileMirror): () => void {
+    assert(file instanceof OpenFile, 'a file of another disk');
+    return file.mirror(mirror);
   }
 
   /** A rule is active from now until it is lifted. */

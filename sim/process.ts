@@ -166,6 +166,8 @@ export class Process {
   readonly id: number;
   readonly label: string;
   readonly host: ProcessHost;
+  /** Frees what the process holds outside the simulation. */
+  beforeEnd: (() => void) | undefined;
   private end_: ProcessEnd | undefined;
   private paused = false;
   private kept: {readonly event: KernelEvent; readonly argument: number}[] = [];
@@ -204,6 +206,7 @@ export class Process {
     if (this.end_ !== undefined) return;
     this.end_ = end;
     this.kept = [];
+    this.beforeEnd?.();
     this.onEnd(end);
   }
 

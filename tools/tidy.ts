@@ -83,12 +83,14 @@ function checkFile({path, text}: SourceFile): TidyFinding[] {
   if (!isTest && !/^(\/\/|#!|\/\*)/.test(text)) add(1, 'the first line does not say what the file is for');
   const isDeterministic = DETERMINISTIC.includes(path.split('/')[0] ?? '') || DETERMINISTIC_IN_CLUSTER.test(path);
   if (!isDeterministic || isTest || /^base\/(host|testing)\//.test(path)) return findings;
+  // The supervisor handles real processes and their memory. Clocks, promises and randomness are banned there, too.
+  const isSupervisor = path.startsWith('sim/linux/');
   for (const {target, line} of importsOf(text)) {
-    if (target.startsWith('node:')) add(line, `imports ${target}: nothing of Node in a deterministic layer`);
+    if (target.startsWith('node:') && !isSupervisor) add(line, `imports ${target}: nothing of Node in a deterministic layer`);
   }
   for (const [index, line] of stripLiterals(text).split('\n').entries()) {
     for (const {pattern, instead, except} of BANNED) {
-      if (path === except) continue;
+      if (path === except || (isSupervisor && pattern.test('Buffer'))) continue;
       const match = pattern.exec(line);
       if (match !== null) add(index + 1, `${match[0]} is banned here; use ${instead}`);
     }

@@ -1,0 +1,115 @@
+// sim/linux/calls-process.ts: system calls about threads, signals, time and the identity of the machine.
+import type {Fiber} from '../../env/fiber.ts';
+import {E, getWord, SIG, words} from './abi.ts';
+import {answer, give, type Handlers, unsupported} from './call-support.ts';
+import {type OtherThread, VIRTUAL_PID} from './supervision.ts';
+import {ENDED, type Handler, type Thread} from './thread.ts';
+import {TRANSFER_BYTES_MAX} from './tracee.ts';
+
+const FUTEX = {WAIT: 0, WAKE: 1, WAIT_BITSET: 9, WAKE_BITSET: 10, COMMAND: 0x7f, REALTIME: 256} as const;
+const RLIMIT = {STACK: 3, NOFILE: 7} as const;
+const CLOCK_REALTIME = 0;
+const USER_ID = 1_000;
+const YIELD_US = 20;
+const UTS_FIELD_BYTES = 65;
+
+function readDurationUs({process}: Thread, address: number): number {
+  const time = process.tracee.peekInts(address, 16);
+  return getWord(time, 0) * 1_000_000 + Math.ceil(getWord(time, 8) / 1_000);
+}
+
+const futex: Handler = (thread, [address, operation, value, timeout]) => {
+  const {futexes, tracee, clock} = thread.process;
+  const command = operation & FUTEX.COMMAND;
+  if (command === FUTEX.WAKE || command === FUTEX.WAKE_BITSET) {
+    const woken = futexes.get(address)?.splice(0, value >>> 0) ?? [];
+    for (const waiter of woken) waiter.wake();
+    return woken.length;
+  }
+  if (command !== FUTEX.WAIT && command !== FUTEX.WAIT_BITSET) return unsupported(thread, `futex operation ${command}`);
+  if (tracee.peekInts(address, 4)[0] !== (value | 0)) return E.AGAIN;
+  const timeoutUs = timeout === 0 ? Number.POSITIVE_INFINITY : readDurationUs(thread, timeout);
+  const fromUs = command === FUTEX.WAIT_BITSET ? clock.readUs((operation & FUTEX.REALTIME) !== 0) : 0;
+  return waitOnFutex(thread, address, timeoutUs - fromUs);
+};
+
+function* waitOnFutex(thread: Thread, address: number, timeoutUs: number): Fiber<number> {
+  const {futexes} = thread.process;
+  const waiters = futexes.get(address) ?? [];
+  futexes.set(address, waiters);
+  waiters.push(thread);
+  const result = yield* thread.block(timeoutUs);
+  if (waiters.includes(thread)) waiters.splice(waiters.indexOf(thread), 1);
+  return result;
+}
+
+/** The thread waits for others, or has been busy for a long time. */
+function* letOthersRun(thread: Thread, us: number): Fiber<number> {
+  thread.process.monitor.alert();
+  yield* thread.block(us);
+  return 0;
+}
+
+function* readClock(thread: Thread, clockId: number, into: number): Fiber<number> {
+  yield* letOthersRun(thread, 1);
+  return answer(thread, into, thread.process.clock.timespec(clockId === CLOCK_REALTIME));
+}
+
+function sendSignal({process}: Thread, target: OtherThread | undefined, signal: number): number {
+  if (target === undefined) return E.SRCH;
+  if (signal === SIG.KILL) process.exit({signal});
+  else if (signal !== 0) process.signal(signal, target);
+  return signal === SIG.KILL ? ENDED : 0;
+}
+
+function limitsOf(resource: number): Buffer {
+  if (resource === RLIMIT.STACK) return words(8 << 20, 8 << 20);
+  return resource === RLIMIT.NOFILE ? words(65_536, 65_536) : words(-1, -1);
+}
+
+export const PROCESS_CALLS: Handlers = {
+  futex,
+  nanosleep: (thread, [duration]) => thread.process.monitor.sleep(thread, readDurationUs(thread, duration)),
+  sched_yield: (thread) => letOthersRun(thread, YIELD_US),
+  // Only the vDSO makes this call, when a thread has reached its limit.
+  clock_gettime: (thread, [clockId, into]) => readClock(thread, clockId | 0, into),
+  // The filter lets new threads pass, so this is a new process.
+  clone: (thread) => unsupported(thread, 'starting another process'),
+  exit: (thread) => {
+    const {threads, tracee} = thread.process;
+    // The first thread stays stopped, because the kernel reports its end only with that of the process.
+    if (thread.id !== VIRTUAL_PID) tracee.endThread(thread.tid);
+    threads.splice(threads.indexOf(thread), 1);
+    return ENDED;
+  },
+  exit_group: ({process}, [code]) => {
+    process.exit({code: code & 0xff});
+    return ENDED;
+  },
+  kill: (thread, [pid, signal]) => sendSignal(thread, (pid | 0) === VIRTUAL_PID ? thread : undefined, signal | 0),
+  tgkill: (thread, [, id, signal]) => {
+    const target = thread.process.threads.find((other) => other.id === (id | 0));
+    return sendSignal(thread, target, signal | 0);
+  },
+  getpid: () => VIRTUAL_PID,
+  gettid: ({id}) => id,
+  getppid: () => 1,
+  getuid: () => USER_ID,
+  geteuid: () => USER_ID,
+  getgid: () => USER_ID,
+  getegid: () => USER_ID,
+  getrandom: (thread, [into, length]) =>
+    give(thread, into, thread.process.randomBytes(Math.min(length, TRANSFER_BYTES_MAX))),
+  sched_getaffinity: (thread, [, , into]) => give(thread, into, words(1)),
+  getrlimit: (thread, [resource, into]) => answer(thread, into, limitsOf(resource | 0)),
+  prlimit64: (thread, [, resource, , into]) => answer(thread, into, limitsOf(resource | 0)),
+  setrlimit: () => 0,
+  mlock: () => 0,
+  munlock: () => 0,
+  // Go names its mappings with it, and stops trying after this error.
+  prctl: () => E.INVAL,
+  uname: (thread, [into]) => {
+    const fields = ['Linux', thread.process.machine.name, '6.1.0', '#1', 'x86_64', ''];
+    return answer(thread, into, Buffer.from(fields.map((field) => field.padEnd(UTS_FIELD_BYTES, '\0')).join('')));
+  },
+};

@@ -1,0 +1,123 @@
+// sim/linux/descriptor.ts: what a virtual descriptor is, and the simple kinds: pipes, eventfd, devices and output.
+import {Fifo} from '../../base/fifo.ts';
+import type {Fiber} from '../../env/fiber.ts';
+import {E} from './abi.ts';
+
+export const POLL = {IN: 1, OUT: 4, ERR: 8, HUP: 0x10, RDHUP: 0x2000, EDGE: 1 << 31} as const;
+const O_RDWR = 2;
+
+/** Bytes that were read, or the result of a call that read none. */
+export type ReadResult = Uint8Array | number;
+
+/** Someone who polls a descriptor. */
+export interface Poller {
+  /** `isEvent`: as in Signal.notify(). */
+  changed(isEvent: boolean): void;
+  closed(): void;
+}
+
+/**
+ * By itself, this is /dev/null. Numbers are results of system calls. Only files wait, because Go makes every descriptor
+ * that it can poll non-blocking.
+ */
+export class Descriptor {
+  flags = O_RDWR;
+  readonly pollers = new Set<Poller>();
+
+  read(_bytesMax: number): ReadResult | Fiber<ReadResult> {
+    return 0;
+  }
+
+  /** It may keep the bytes. */
+  write(bytes: Uint8Array): number | Fiber<number> {
+    return bytes.length;
+  }
+
+  /** The events of POLL that hold now; undefined: it cannot be polled. */
+  readiness(): number | undefined {
+    return undefined;
+  }
+
+  close(): void {
+    for (const poller of this.pollers) poller.closed();
+  }
+
+  protected notify(isEvent = false): void {
+    for (const poller of this.pollers) poller.changed(isEvent);
+  }
+}
+
+/** Both ends are one object: Go's runtime uses a pipe only to wake its poller. */
+export class Pipe extends Descriptor {
+  private readonly queue = new Fifo<number>();
+
+  override read(bytesMax: number): ReadResult {
+    if (this.queue.length === 0) return E.AGAIN;
+    return Uint8Array.from({length: Math.min(bytesMax, this.queue.length)}, () => this.queue.shift() ?? 0);
+  }
+
+  override write(bytes: Uint8Array): number {
+    for (const byte of bytes) this.queue.push(byte);
+    this.notify();
+    return bytes.length;
+  }
+
+  override readiness(): number {
+    return POLL.OUT | (this.queue.length > 0 ? POLL.IN : 0);
+  }
+}
+
+export class EventFd extends Descriptor {
+  private count = 0n;
+
+  override read(): ReadResult {
+    if (this.count === 0n) return E.AGAIN;
+    const bytes = new Uint8Array(BigUint64Array.of(this.count).buffer);
+    this.count = 0n;
+    return bytes;
+  }
+
+  override write(bytes: Uint8Array): number {
+    if (bytes.length < 8) return E.INVAL;
+    this.count += new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0, true);
+    this.notify();
+    return 8;
+  }
+
+  override readiness(): number {
+    return POLL.OUT | (this.count > 0n ? POLL.IN : 0);
+  }
+}
+
+/** /dev/urandom. */
+export class RandomDevice extends Descriptor {
+  private readonly draw: (length: number) => Uint8Array;
+
+  constructor(draw: (length: number) => Uint8Array) {
+    super();
+    this.draw = draw;
+  }
+
+  override read(bytesMax: number): ReadResult {
+    return this.draw(bytesMax);
+  }
+}
+
+/** Go's stack traces show addresses that the kernel chose at random. Everything else has an address below these. */
+const RANDOM_ADDRESS = /0x[57][\da-f]{11}\b/g;
+
+/** Standard output and standard error. */
+export class Output extends Descriptor {
+  private readonly receive: (text: string) => void;
+  private readonly decoder = new TextDecoder();
+
+  constructor(receive: (text: string) => void) {
+    super();
+    this.receive = receive;
+  }
+
+  override write(bytes: Uint8Array): number {
+    this.receive(this.decoder.decode(bytes, {stream: true}).replace(RANDOM_ADDRESS, '0x7fffffffffff'));
+    return bytes.length;
+  }
+}

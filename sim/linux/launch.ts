@@ -1,0 +1,192 @@
+// sim/linux/launch.ts: starts a program and leaves it stopped at its entry point, with a stack, a vDSO and a seccomp
+// filter that the supervisor has made.
+import {readFileSync} from 'node:fs';
+import {get64, getWord, NR, PAGE_BYTES, SIG, setWord, words} from './abi.ts';
+import {CLOCK_PAGE, EXECUTABLE_BASE, SHARED_FD, STACK, STACK_BYTES, VDSO} from './layout.ts';
+import {CannotSupervise, HostCallError, scratch, spawnProcess, sys} from './native.ts';
+import {seccompFilter} from './seccomp.ts';
+import {ARGUMENT_REGS, EVENT, REG, stopEvent, stopSignal, Tracee, TraceeEnded} from './tracee.ts';
+import {vdsoImage} from './vdso.ts';
+
+export interface LaunchSpec {
+  readonly path: string;
+  readonly argv: readonly string[];
+  readonly variables: readonly string[];
+  /** 16 bytes for AT_RANDOM: the seed of Go's maps, select statements and math/rand. */
+  readonly random: Uint8Array;
+  /** The memory that the process shares with the supervisor. It begins with the clock page. */
+  readonly sharedFd: number;
+}
+
+/** Keys of the auxiliary vector. */
+const AUX = {PHDR: 3, PHENT: 4, PHNUM: 5, PAGESZ: 6, BASE: 7, ENTRY: 9, CLKTCK: 17, RANDOM: 25, SYSINFO_EHDR: 33};
+const PROT = {READ_WRITE: 3, READ_EXECUTE: 5} as const;
+const MAP = {SHARED: 1, PRIVATE_ANONYMOUS: 0x22, FIXED_NOREPLACE: 0x100000} as const;
+const PRCTL = {SET_TSC: 26, TSC_SIGSEGV: 2, SET_NO_NEW_PRIVS: 38} as const;
+const SECCOMP = {SET_MODE_FILTER: 1, SPEC_ALLOW: 4} as const;
+const MREMAP_TO_FIXED = 3;
+const PT_PHDR = 6;
+const SEGMENT_HEADER_BYTES = 56;
+const BREAKPOINT = 0xcc;
+const HANDSHAKE_FD = 8;
+
+/**
+ * Node cannot fork, so a shell waits until it is traced, and then becomes the program. If the supervisor dies before
+ * that, the shell reads the end of its input, and exits.
+ */
+const SHELL = `echo >&${HANDSHAKE_FD}; read go <&${HANDSHAKE_FD} && exec "$0" ${HANDSHAKE_FD}<&- </dev/null >/dev/null 2>&1`;
+
+type Auxiliary = Map<number, number>;
+
+/** Throws CannotSupervise. */
+export function launch(spec: LaunchSpec): Tracee {
+  const AF_UNIX = 1;
+  const STREAM_CLOEXEC = 0x80001;
+  const pair = scratch();
+  sys(NR.socketpair, AF_UNIX, STREAM_CLOEXEC, 0, pair.address);
+  const [ours = -1, theirs = -1] = pair.ints;
+  let tracee: Tracee | undefined;
+  try {
+    try {
+      const descriptors = new Map([[HANDSHAKE_FD, theirs]]).set(SHARED_FD, spec.sharedFd);
+      tracee = new Tracee(spawnProcess(['/bin/sh', '-c', SHELL, spec.path], descriptors));
+    } finally {
+      sys(NR.close, theirs);
+    }
+    sys(NR.read, ours, scratch().address, 1);
+    seize(tracee);
+    sys(NR.write, ours, scratch('\n').address, 1);
+    if (stopEvent(tracee.wait(tracee.pid)) !== EVENT.EXEC) runToTrap(tracee, EVENT.EXEC);
+    // The event is reported from inside execve, which must end before other calls can be injected.
+    tracee.runToEndOfCall();
+    prepare(tracee, spec);
+    return tracee;
+  } catch (error) {
+    tracee?.kill();
+    if (error instanceof TraceeEnded)
+      throw new CannotSupervise(`it cannot be executed, or lacks a shared library: ${error.message}`);
+    throw error;
+  } finally {
+    sys(NR.close, ours);
+  }
+}
+
+function seize(tracee: Tracee): void {
+  try {
+    tracee.seize();
+  } catch (error) {
+    if (!(error instanceof HostCallError)) throw error;
+    throw new CannotSupervise(
+      `ptrace is forbidden here (errno ${error.errno}): by kernel.yama.ptrace_scope, by a seccomp profile, or by a debugger`,
+    );
+  }
+}
+
+function prepare(tracee: Tracee, spec: LaunchSpec): void {
+  const {pid} = tracee;
+  const anonymous = MAP.FIXED_NOREPLACE | MAP.PRIVATE_ANONYMOUS;
+  inject(tracee, NR.mmap, STACK, CLOCK_PAGE - STACK, PROT.READ_WRITE, anonymous, -1, 0);
+  inject(tracee, NR.mmap, CLOCK_PAGE, PAGE_BYTES, PROT.READ_WRITE, MAP.FIXED_NOREPLACE | MAP.SHARED, SHARED_FD, 0);
+  tracee.poke(VDSO, vdsoImage(CLOCK_PAGE));
+  inject(tracee, NR.mprotect, VDSO, PAGE_BYTES, PROT.READ_EXECUTE);
+  const regs = tracee.getRegs(pid);
+  const auxiliary = readAuxiliary(tracee, getWord(regs, REG.rsp));
+  moveExecutable(tracee, auxiliary);
+  setWord(regs, REG.rsp, writeStack(tracee, spec, auxiliary));
+  tracee.setRegs(pid, regs);
+
+  // The dynamic loader needs the host's files and rdtsc, so it runs before the filter is installed.
+  const entry = auxiliary.get(AUX.ENTRY) ?? 0;
+  if (getWord(regs, REG.rip) !== entry) {
+    const code = tracee.patchCode(entry, Uint8Array.of(BREAKPOINT));
+    runToTrap(tracee);
+    tracee.patchCode(entry, code);
+    setWord(tracee.getRegs(pid, regs), REG.rip, entry);
+    tracee.setRegs(pid, regs);
+  }
+
+  const filter = seccompFilter();
+  tracee.poke(STACK, Buffer.concat([words(filter.length / 8, STACK + 16), filter]));
+  // Old releases of Go seed their random numbers with rdtsc.
+  inject(tracee, NR.prctl, PRCTL.SET_TSC, PRCTL.TSC_SIGSEGV);
+  // With this, a filter needs no privileges.
+  inject(tracee, NR.prctl, PRCTL.SET_NO_NEW_PRIVS, 1);
+  inject(tracee, NR.seccomp, SECCOMP.SET_MODE_FILTER, SECCOMP.SPEC_ALLOW, STACK);
+}
+
+/** Makes the stopped process execute one system call. */
+function inject(tracee: Tracee, call: number, ...args: readonly number[]): void {
+  const {pid} = tracee;
+  const saved = tracee.getRegs(pid);
+  const regs = saved.slice();
+  const rip = getWord(saved, REG.rip);
+  const code = tracee.patchCode(rip, Uint8Array.of(0x0f, 0x05, BREAKPOINT));
+  setWord(regs, REG.rax, call);
+  for (const [index, register] of ARGUMENT_REGS.entries()) setWord(regs, register, args[index] ?? 0);
+  tracee.setRegs(pid, regs);
+  runToTrap(tracee);
+  const result = getWord(tracee.getRegs(pid), REG.rax);
+  if (result < 0) throw new CannotSupervise(`this kernel refuses system call ${call} with errno ${-result}`);
+  tracee.patchCode(rip, code);
+  tracee.setRegs(pid, saved);
+}
+
+function runToTrap(tracee: Tracee, event: number = EVENT.NONE): void {
+  for (;;) {
+    const status = tracee.run(tracee.pid);
+    if (stopSignal(status) === SIG.TRAP && stopEvent(status) === event) return;
+    if (stopSignal(status) === SIG.SEGV) throw new CannotSupervise('it crashed while it was loaded');
+  }
+}
+
+/** The auxiliary vector that the kernel has put after the arguments and the environment. */
+function readAuxiliary(tracee: Tracee, rsp: number): Auxiliary {
+  const word = (index: number): number => get64(tracee.peek(rsp + index * 8, 8), 0);
+  let index = word(0) + 2;
+  while (word(index) !== 0) index++;
+  const vector: Auxiliary = new Map();
+  for (index++; word(index) !== 0; index += 2) vector.set(word(index), word(index + 1));
+  return vector;
+}
+
+/**
+ * Moves a position-independent executable to a fixed address, before the loader relocates it. personality(2) would be
+ * simpler, but Docker refuses ADDR_NO_RANDOMIZE.
+ */
+function moveExecutable(tracee: Tracee, auxiliary: Auxiliary): void {
+  const headers = auxiliary.get(AUX.PHDR) ?? 0;
+  const count = auxiliary.get(AUX.PHNUM) ?? 0;
+  const table = tracee.peek(headers, count * SEGMENT_HEADER_BYTES);
+  const segments = Array.from({length: count}, (_, index) => {
+    const at = index * SEGMENT_HEADER_BYTES;
+    return {type: table.readUInt32LE(at), start: get64(table, at + 16), size: get64(table, at + 40)};
+  });
+  const base = headers - (segments.find(({type}) => type === PT_PHDR)?.start ?? headers);
+  if (base === 0) return;
+  if ((auxiliary.get(AUX.BASE) ?? 0) === 0)
+    throw new CannotSupervise('it is position-independent and has no loader; build it without -static-pie');
+  const end = base + Math.max(...segments.map(({start, size}) => start + size));
+  for (const line of readFileSync(`/proc/${tracee.pid}/maps`, 'latin1').trim().split('\n')) {
+    const [from = 0, to = 0] = line.split(/[- ]/, 2).map((text) => Number.parseInt(text, 16));
+    if (from >= base && from < end)
+      inject(tracee, NR.mremap, from, to - from, to - from, MREMAP_TO_FIXED, from - base + EXECUTABLE_BASE);
+  }
+  for (const key of [AUX.PHDR, AUX.ENTRY]) auxiliary.set(key, (auxiliary.get(key) ?? 0) - base + EXECUTABLE_BASE);
+}
+
+/** Returns the new stack pointer. Nothing on this stack shows the program's path, the user or the host's environment. */
+function writeStack(tracee: Tracee, {argv, variables, random}: LaunchSpec, ofKernel: Auxiliary): number {
+  let top = STACK + STACK_BYTES;
+  const push = (bytes: Uint8Array): number => {
+    top = Math.floor((top - bytes.length) / 16) * 16;
+    tracee.poke(top, bytes);
+    return top;
+  };
+  const pushAll = (texts: readonly string[]): number[] => [...texts.map((text) => push(Buffer.from(`${text}\0`))), 0];
+  const kept = [AUX.PHDR, AUX.PHENT, AUX.PHNUM, AUX.PAGESZ, AUX.BASE, AUX.ENTRY];
+  const auxiliary = [
+    ...kept.flatMap((key) => [key, ofKernel.get(key) ?? 0]),
+    ...[AUX.CLKTCK, 100, AUX.RANDOM, push(random), AUX.SYSINFO_EHDR, VDSO, 0, 0],
+  ];
+  return push(words(argv.length, ...pushAll(argv), ...pushAll(variables), ...auxiliary));
+}

@@ -1,0 +1,19 @@
+// sim/linux/layout.ts: what the supervisor puts at fixed addresses of a process. The kernel would choose random ones, and
+// a program can see addresses: in the order of a map with pointers as keys, for example.
+import {PAGE_BYTES} from './abi.ts';
+
+/** Where a position-independent executable is moved to. */
+export const EXECUTABLE_BASE = 0x1000_0000_0000;
+
+/** Each mapping of a virtual file gets one slot from here on. */
+export const MAPPINGS_BASE = 0x2000_0000_0000;
+export const MAPPING_SLOT_BYTES = 2 ** 38;
+export const MAPPING_SLOTS = 64;
+
+export const STACK = 0x6f00_0000_0000;
+export const STACK_BYTES = 8 << 20;
+export const VDSO = STACK + STACK_BYTES + PAGE_BYTES;
+export const CLOCK_PAGE = VDSO + PAGE_BYTES;
+
+/** The only real descriptor that a process uses: that of the memory that it shares with the supervisor. */
+export const SHARED_FD = 9;

@@ -1,0 +1,188 @@
+// sim/linux/linux-process.ts: a real Go program as the process of a Machine. Each of its threads is a fiber, so the
+// kernel of the simulation chooses their order, and every fault of the machine, its disk and its network acts on them.
+// Guarantee: the run is a pure function of the program's file, its arguments and the seed. The world's digest covers
+// every emulated call with its result, and every byte that the program writes.
+import type {Digest} from '../../base/digest.ts';
+import type {Env} from '../../env/env.ts';
+import {Deadline, type Fiber, NEVER} from '../../env/fiber.ts';
+import type {HostNames} from '../host-names.ts';
+import type {Machine} from '../machine.ts';
+import type {Process} from '../process.ts';
+import {type CallName, E, NR, nameOfCall, SIG, words} from './abi.ts';
+import {unsupported} from './call-support.ts';
+import {DESCRIPTOR_CALLS} from './calls-descriptors.ts';
+import {PATH_CALLS} from './calls-paths.ts';
+import {PROCESS_CALLS} from './calls-process.ts';
+import {SOCKET_CALLS} from './calls-sockets.ts';
+import {Descriptor, Output} from './descriptor.ts';
+import {GoMonitor} from './go-monitor.ts';
+import {launch} from './launch.ts';
+import {scratch, sys} from './native.ts';
+import {shareCore} from './one-core.ts';
+import {ProcessClock} from './process-clock.ts';
+import {SharedMemory} from './shared-memory.ts';
+import {type ExitStatus, type LinuxSpec, type OtherThread, type Supervision, VIRTUAL_PID} from './supervision.ts';
+import {ENDED, type Handler, NATIVE, Thread} from './thread.ts';
+import type {Tracee} from './tracee.ts';
+
+const HANDLERS: (Handler | undefined)[] = Array.from({length: 512});
+for (const [name, handler] of Object.entries({...PROCESS_CALLS, ...DESCRIPTOR_CALLS, ...PATH_CALLS, ...SOCKET_CALLS}))
+  HANDLERS[NR[name as CallName]] = handler;
+
+/** How far a process may be ahead of its machine when it makes a call. */
+const AHEAD_US_MAX = 50;
+const RLIMIT_CPU = 0;
+
+/** A program has ended on its own, and not with exit code 0 or by SIGTERM. */
+export class ProgramExited extends Error {
+  override readonly name = 'ProgramExited';
+  constructor(status: ExitStatus) {
+    super('code' in status ? `exit code ${status.code}` : `signal ${status.signal}`);
+  }
+}
+
+/** A running program, for the one who started it. */
+export interface LinuxProcess {
+  /** SIGTERM. Faults of the machine send the other signals. */
+  terminate(): void;
+  /** Ends the real process without an event in the world, which must not continue afterwards. */
+  release(): void;
+}
+
+/**
+ * Starts the program on the machine. It ends as 'stop' after exit code 0 or SIGTERM, and otherwise as 'panic' with
+ * ProgramExited, ThreadSpins or CannotSupervise.
+ */
+export function startLinuxProcess(machine: Machine, label: string, spec: LinuxSpec): LinuxProcess {
+  let running: SupervisedProcess | undefined;
+  const process = machine.start(label, function* (env): Fiber<void> {
+    running = new SupervisedProcess(machine, process, env, spec);
+    for (;;) yield NEVER;
+  });
+  const release = (): void => running?.release();
+  process.beforeEnd = release;
+  return {terminate: () => (running === undefined ? machine.kill('SIGTERM') : running.signal(SIG.TERM)), release};
+}
+
+/**
+ * With several Ps, Go's runtime has loops that wait for another thread without a system call. Asynchronous preemption
+ * would need signals at arbitrary instructions. The resolver of the C library would read the host's files.
+ */
+function goEnvironment({GODEBUG: given, ...others}: Readonly<Record<string, string>>): string[] {
+  const debug = [...(given === undefined ? [] : [given]), 'asyncpreemptoff=1', 'netdns=go'].join(',');
+  return Object.entries({...others, GOMAXPROCS: '1', GODEBUG: debug}).map(([name, text]) => `${name}=${text}`);
+}
+
+class SupervisedProcess implements Supervision {
+  readonly spec: LinuxSpec;
+  readonly machine: Machine;
+  readonly env: Env;
+  readonly names: HostNames;
+  readonly digest: Digest;
+  readonly tracee: Tracee;
+  readonly memory = new SharedMemory();
+  readonly clock: ProcessClock;
+  readonly monitor: GoMonitor;
+  readonly descriptors: (Descriptor | undefined)[];
+  readonly threads: OtherThread[] = [];
+  readonly futexes = new Map<number, OtherThread[]>();
+  readonly bound = new Set<string>();
+  private readonly process: Process;
+  private readonly leaveCore: () => void;
+  private threadCount = 0;
+  private isReleased = false;
+
+  constructor(machine: Machine, process: Process, env: Env, spec: LinuxSpec) {
+    this.machine = machine;
+    this.process = process;
+    this.env = env;
+    this.spec = spec;
+    this.names = machine.names;
+    this.digest = machine.kernel.digest;
+    this.clock = new ProcessClock(env.clock, this.memory.clockPage);
+    this.monitor = new GoMonitor(machine.kernel);
+    const output = new Output((text) => {
+      this.digest.text(text);
+      spec.output(text);
+    });
+    this.descriptors = [new Descriptor(), output, output];
+    this.leaveCore = shareCore();
+    try {
+      const variables = goEnvironment(spec.variables ?? {});
+      this.tracee = launch({...spec, variables, random: this.randomBytes(16), sharedFd: this.memory.fd});
+    } catch (error) {
+      this.memory.close();
+      this.leaveCore();
+      throw error;
+    }
+    // A soft limit without a hard one sends SIGXCPU after each second of CPU time, which shows a thread that spins.
+    sys(NR.prlimit64, this.tracee.pid, RLIMIT_CPU, scratch(words(1, -1)).address);
+    this.addThread(this.tracee.pid);
+  }
+
+  addThread(tid: number): void {
+    const thread = new Thread(this, tid, VIRTUAL_PID + this.threadCount++);
+    this.threads.push(thread);
+    this.env.spawn(`thread ${thread.id}`, this.run(thread));
+  }
+
+  private *run(thread: Thread): Fiber<void> {
+    const {clock, digest, env} = this;
+    for (let result = NATIVE; result !== ENDED && !this.isReleased; ) {
+      clock.publish();
+      const call = thread.continueWith(result);
+      if (call === undefined) return;
+      clock.collect();
+      const {nowUs} = clock;
+      if (nowUs > clock.machineUs + AHEAD_US_MAX) {
+        const caughtUp = new Deadline(env.clock, nowUs);
+        while (!caughtUp.ready()) yield caughtUp;
+        if (this.isReleased) return;
+      }
+      const outcome = HANDLERS[call]?.(thread, thread.args) ?? unsupported(thread, `system call ${nameOfCall(call)}`);
+      result = typeof outcome === 'number' ? outcome : yield* outcome;
+      digest.u32(nowUs);
+      digest.u32(thread.id * HANDLERS.length + call);
+      digest.u32(result);
+      if (env.trace.enabled) env.trace.event(`thread ${thread.id}: ${nameOfCall(call)} = ${shown(result)}`);
+    }
+  }
+
+  install(descriptor: Descriptor): number {
+    const free = this.descriptors.indexOf(undefined);
+    const fd = free < 0 ? this.descriptors.length : free;
+    this.descriptors[fd] = descriptor;
+    return fd;
+  }
+
+  randomBytes(length: number): Uint8Array {
+    const ints = Int32Array.from({length: (length + 3) >> 2}, () => this.env.random.int32());
+    return new Uint8Array(ints.buffer, 0, length);
+  }
+
+  accepts(port: number): void {
+    this.spec.accepts?.(port);
+  }
+
+  /** The thread is stopped, so the signal arrives at a known instruction: where the thread continues. */
+  signal(signal: number, thread: OtherThread | undefined = this.threads[0]): void {
+    if (this.isReleased || thread === undefined) return;
+    sys(NR.tgkill, this.tracee.pid, thread.tid, signal);
+    thread.wake(false, E.INTR);
+  }
+
+  exit(status: ExitStatus): void {
+    if ('code' in status ? status.code === 0 : status.signal === SIG.TERM) this.process.finish({how: 'stop'});
+    else this.process.panic('main', new ProgramExited(status));
+  }
+
+  release(): void {
+    if (this.isReleased) return;
+    this.isReleased = true;
+    this.tracee.kill();
+    this.memory.close();
+    this.leaveCore();
+  }
+}
+
+const shown = (result: number): string => (result === NATIVE ? 'native' : result === ENDED ? 'ended' : String(result));

@@ -1,0 +1,63 @@
+// sim/linux/shared-memory.ts: one sparse file in memory that a process shares with the supervisor. It begins with the
+// clock page. After that comes a slot for each mapping of a virtual file, with a copy that follows the file. The
+// process's call of mmap is redirected to that slot.
+import {writeSync} from 'node:fs';
+import type {FileMirror} from '../disk-content.ts';
+import {NR, PAGE_BYTES} from './abi.ts';
+import {MAPPING_SLOT_BYTES, MAPPING_SLOTS, MAPPINGS_BASE} from './layout.ts';
+import {mapNative, type NativeMemory, scratch, sys} from './native.ts';
+
+const MFD_CLOEXEC = 1;
+const PUNCH_HOLE_KEEP_SIZE = 3;
+
+/** Where a copy is: in the shared file, and in the process. */
+export interface MappingPlace {
+  readonly fileOffset: number;
+  readonly address: number;
+}
+
+const fileOffsetOf = (slot: number): number => (slot + 1) * MAPPING_SLOT_BYTES;
+
+export class SharedMemory {
+  readonly fd: number;
+  readonly clockPage: NativeMemory;
+  /** For each slot in use, the function that stops following its file. */
+  private readonly slots = new Map<number, () => void>();
+
+  constructor() {
+    this.fd = sys(NR.memfd_create, scratch('etcdsim').address, MFD_CLOEXEC);
+    sys(NR.ftruncate, this.fd, fileOffsetOf(MAPPING_SLOTS));
+    this.clockPage = mapNative(PAGE_BYTES, this.fd);
+  }
+
+  /** `follow` fills the mirror, keeps it up to date, and returns how to end that. Undefined: no slot is free. */
+  map(follow: (mirror: FileMirror) => () => void): MappingPlace | undefined {
+    let slot = 0;
+    while (this.slots.has(slot)) slot++;
+    if (slot === MAPPING_SLOTS) return undefined;
+    const fileOffset = fileOffsetOf(slot);
+    const stop = follow({
+      write: (offset, bytes) => void writeSync(this.fd, bytes, 0, bytes.length, fileOffset + offset),
+      truncate: (sizeBytes) => this.clear(slot, sizeBytes),
+    });
+    this.slots.set(slot, stop);
+    return {fileOffset, address: MAPPINGS_BASE + slot * MAPPING_SLOT_BYTES};
+  }
+
+  unmap(address: number): void {
+    const slot = (address - MAPPINGS_BASE) / MAPPING_SLOT_BYTES;
+    this.slots.get(slot)?.();
+    if (this.slots.delete(slot)) this.clear(slot, 0);
+  }
+
+  private clear(slot: number, from: number): void {
+    sys(NR.fallocate, this.fd, PUNCH_HOLE_KEEP_SIZE, fileOffsetOf(slot) + from, MAPPING_SLOT_BYTES - from);
+  }
+
+  /** The clock page must not be used afterwards. */
+  close(): void {
+    for (const stop of this.slots.values()) stop();
+    sys(NR.munmap, this.clockPage.address, PAGE_BYTES);
+    sys(NR.close, this.fd);
+  }
+}

@@ -1,0 +1,220 @@
+// sim/linux/socket.ts: a TCP socket on the virtual network. Each write becomes one frame whose payload is the bytes. An
+// empty payload says that the sender has shut down its side of the connection.
+import {hostOf} from '../../base/address.ts';
+import type {Env} from '../../env/env.ts';
+import type {Fiber, Task} from '../../env/fiber.ts';
+import {type Connection, type Frame, type Listener, NetworkError} from '../../env/network.ts';
+import type {HostNames} from '../host-names.ts';
+import {E} from './abi.ts';
+import {Descriptor, POLL, type ReadResult} from './descriptor.ts';
+
+export interface SocketAddress {
+  readonly ip: string;
+  readonly port: number;
+}
+
+/** What the sockets of one process share. */
+export interface SocketPlace {
+  readonly env: Env;
+  readonly names: HostNames;
+  /** The addresses on which the process listens, as 'ip:port'. */
+  readonly bound: Set<string>;
+  /** The process asks for a connection to this port. */
+  accepts(port: number): void;
+}
+
+const FRAME_BYTES_MAX = 256 << 10;
+/** Linux sends a SYN seven times in about this many seconds. */
+const CONNECT_SECONDS = 127;
+const SECOND_US = 1_000_000;
+const FIRST_EPHEMERAL_PORT = 32_768;
+const NO_BYTES = new Uint8Array(0);
+
+export class Socket extends Descriptor implements Task {
+  local: SocketAddress = {ip: '0.0.0.0', port: 0};
+  /** Undefined until it is connected. */
+  remote: SocketAddress | undefined;
+  private readonly place: SocketPlace;
+  private listener: Listener | undefined;
+  private isListening = false;
+  private connection: Connection | undefined;
+  /** SO_ERROR, as the result of a call. */
+  private error = 0;
+  /** What a read has left of a frame. */
+  private unread: Uint8Array = NO_BYTES;
+  private hasPeerShutDown = false;
+  private hasShutDown = false;
+  /** Frames that wait for room in the connection. Writes fail with EAGAIN meanwhile. */
+  private readonly unsent: Frame[] = [];
+  private isClosed = false;
+
+  constructor(place: SocketPlace) {
+    super();
+    this.place = place;
+  }
+
+  /** The connection or the listener has news. */
+  wake(isEvent = false): void {
+    if (this.isClosed) return;
+    (this.connection?.receive ?? this.listener?.accept)?.park(this);
+    this.notify(isEvent);
+  }
+
+  wakeAt(): void {}
+
+  listen(): number {
+    const {env, bound} = this.place;
+    if (this.local.port === 0) this.local = {ip: this.local.ip, port: FIRST_EPHEMERAL_PORT + bound.size};
+    const {ip, port} = this.local;
+    if (bound.has(`${ip}:${port}`)) return E.ADDRINUSE;
+    bound.add(`${ip}:${port}`);
+    this.isListening = true;
+    try {
+      this.listener = env.network.listen(port);
+      this.listener.accept.park(this);
+    } catch (error) {
+      // A machine has one address. If the process listens on several, the first listener gets all connections.
+      if (!(error instanceof NetworkError)) throw error;
+    }
+    return 0;
+  }
+
+  accept(): Socket | undefined {
+    this.place.accepts(this.local.port);
+    const connection = this.listener?.accept.ready() === true ? this.listener.accept.take() : undefined;
+    if (connection === undefined) return undefined;
+    const socket = new Socket(this.place);
+    socket.open(connection, this.addressOf(connection.remoteAddress));
+    return socket;
+  }
+
+  connect(to: SocketAddress): number {
+    this.error = E.INPROGRESS;
+    this.place.env.spawn('connect', this.dial(to));
+    return E.INPROGRESS;
+  }
+
+  private *dial(to: SocketAddress): Fiber<void> {
+    const {env, names} = this.place;
+    const address = names.addressAt(to.ip, to.port, env.name);
+    this.error = E.INPROGRESS;
+    for (let second = 1; this.error === E.INPROGRESS && !this.isClosed; second++) {
+      try {
+        const connection = yield* env.network.dial(address, SECOND_US);
+        if (this.isClosed) return connection.close();
+        this.error = 0;
+        this.open(connection, to);
+      } catch (error) {
+        if (!(error instanceof NetworkError)) throw error;
+        if (error.code !== 'timeout') this.error = E.CONNREFUSED;
+        else if (second === CONNECT_SECONDS) this.error = E.TIMEDOUT;
+      }
+    }
+    this.notify();
+  }
+
+  private open(connection: Connection, remote: SocketAddress): void {
+    this.connection = connection;
+    this.local = this.addressOf(connection.localAddress);
+    this.remote = remote;
+    connection.receive.park(this);
+  }
+
+  private addressOf(address: string): SocketAddress {
+    const host = hostOf(address);
+    const port = Number(address.slice(host.length + 1));
+    // The virtual network never uses a port twice.
+    const wrapped = port > 0xffff ? FIRST_EPHEMERAL_PORT + (port % FIRST_EPHEMERAL_PORT) : port;
+    return {ip: this.place.names.ipOf(host), port: wrapped};
+  }
+
+  /** SO_ERROR. */
+  get pendingError(): number {
+    return -this.error;
+  }
+
+  override read(bytesMax: number): ReadResult {
+    const {connection} = this;
+    if (connection === undefined) return E.NOTCONN;
+    const parts: Uint8Array[] = [];
+    let room = bytesMax;
+    while (room > 0 && this.refill(connection)) {
+      const {unread} = this;
+      const isWhole = unread.length <= room;
+      parts.push(isWhole ? unread : unread.subarray(0, room));
+      this.unread = isWhole ? NO_BYTES : unread.subarray(room);
+      room -= Math.min(room, unread.length);
+    }
+    if (parts.length > 0) return parts.length === 1 ? (parts[0] as Uint8Array) : Buffer.concat(parts);
+    if (connection.ending === 'reset') return E.CONNRESET;
+    return connection.ending === 'closed' || this.hasPeerShutDown ? 0 : E.AGAIN;
+  }
+
+  /** Are there bytes to read? */
+  private refill({receive}: Connection): boolean {
+    while (this.unread.length === 0) {
+      const payload = receive.ready() ? receive.take()?.payload : undefined;
+      if (payload === undefined) return false;
+      if (!(payload instanceof Uint8Array)) throw new TypeError('a frame for a real program must consist of bytes');
+      this.unread = payload;
+      if (payload.length === 0) this.hasPeerShutDown = true;
+    }
+    return true;
+  }
+
+  override write(bytes: Uint8Array): number {
+    const {connection} = this;
+    if (connection === undefined) return E.NOTCONN;
+    if (connection.ending !== undefined || this.hasShutDown) return connection.ending === 'reset' ? E.CONNRESET : E.PIPE;
+    if (this.unsent.length > 0) return E.AGAIN;
+    const payload = bytes.length > FRAME_BYTES_MAX ? bytes.slice(0, FRAME_BYTES_MAX) : bytes;
+    if (payload.length > 0) this.send(connection, payload);
+    return payload.length;
+  }
+
+  shutDownWriting(): void {
+    const {connection} = this;
+    if (connection !== undefined && connection.ending === undefined && !this.hasShutDown)
+      this.send(connection, NO_BYTES);
+    this.hasShutDown = true;
+  }
+
+  private send(connection: Connection, payload: Uint8Array): void {
+    const frame = {payload, sizeBytes: payload.length};
+    if (this.unsent.length === 0 && connection.trySend(frame)) return;
+    if (this.unsent.push(frame) === 1) this.place.env.spawn('send', this.sendRest(connection));
+  }
+
+  private *sendRest(connection: Connection): Fiber<void> {
+    try {
+      for (let frame = this.unsent[0]; frame !== undefined; frame = this.unsent[0]) {
+        yield* connection.send(frame);
+        this.unsent.shift();
+      }
+    } catch (error) {
+      if (!(error instanceof NetworkError)) throw error;
+      this.unsent.length = 0;
+    }
+    if (this.isClosed) connection.close();
+    else this.notify();
+  }
+
+  override readiness(): number {
+    const {connection, listener, error} = this;
+    if (this.isListening) return listener?.accept.ready() === true ? POLL.IN : 0;
+    if (connection === undefined) return error === 0 || error === E.INPROGRESS ? 0 : POLL.OUT | POLL.ERR | POLL.HUP;
+    if (connection.ending !== undefined) return POLL.IN | POLL.OUT | POLL.RDHUP;
+    const canRead = this.unread.length > 0 || this.hasPeerShutDown || connection.receive.ready();
+    return (canRead ? POLL.IN : 0) | (this.unsent.length === 0 ? POLL.OUT : 0);
+  }
+
+  override close(): void {
+    super.close();
+    this.isClosed = true;
+    if (this.unsent.length === 0) this.connection?.close();
+    if (this.isListening) this.place.bound.delete(`${this.local.ip}:${this.local.port}`);
+    const {listener} = this;
+    while (listener?.accept.ready() === true) listener.accept.take()?.reset();
+    listener?.close();
+  }
+}

@@ -1,0 +1,63 @@
+// sim/linux/supervision.ts: what the emulated system calls need from the process that makes them.
+import type {Digest} from '../../base/digest.ts';
+import type {DiskFaultCode} from '../../env/disk.ts';
+import type {Machine} from '../machine.ts';
+import type {Descriptor} from './descriptor.ts';
+import type {GoMonitor} from './go-monitor.ts';
+import type {ProcessClock} from './process-clock.ts';
+import type {SharedMemory} from './shared-memory.ts';
+import type {SocketPlace} from './socket.ts';
+import type {Tracee} from './tracee.ts';
+
+/** The id of every process as it sees itself, and of its first thread. */
+export const VIRTUAL_PID = 100;
+
+/** How a program ended on its own. */
+export type ExitStatus = {readonly code: number} | {readonly signal: number};
+
+export interface LinuxSpec {
+  /** The program's file on this computer. */
+  readonly path: string;
+  readonly argv: readonly string[];
+  readonly variables?: Readonly<Record<string, string>>;
+  /** Files that are not on the virtual disk, by absolute path. They are read-only, and the owner may replace them. */
+  readonly files?: ReadonlyMap<string, Uint8Array>;
+  /** A deliberate defect: fsync and fdatasync do nothing. */
+  readonly ignoresSyncs?: boolean;
+  /** Receives standard output and standard error. */
+  output(text: string): void;
+  /** The program asks for a connection to this port. */
+  accepts?(port: number): void;
+  /** The program asked for something that the supervisor does not emulate, and got an error. */
+  unsupported?(what: string): void;
+  /** A call has returned an error of the disk, such as EIO. */
+  diskFailed?(code: DiskFaultCode): void;
+}
+
+/** A thread, as other threads see it. */
+export interface OtherThread {
+  readonly tid: number;
+  readonly id: number;
+  wake(isEvent?: boolean, result?: number): void;
+}
+
+export interface Supervision extends SocketPlace {
+  readonly spec: LinuxSpec;
+  readonly machine: Machine;
+  readonly tracee: Tracee;
+  readonly memory: SharedMemory;
+  readonly clock: ProcessClock;
+  readonly monitor: GoMonitor;
+  /** That of the whole world. */
+  readonly digest: Digest;
+  readonly descriptors: (Descriptor | undefined)[];
+  readonly threads: OtherThread[];
+  /** The threads that wait, by address. */
+  readonly futexes: Map<number, OtherThread[]>;
+  addThread(tid: number): void;
+  /** Returns the descriptor's number. */
+  install(descriptor: Descriptor): number;
+  randomBytes(length: number): Uint8Array;
+  signal(signal: number, thread?: OtherThread): void;
+  exit(status: ExitStatus): void;
+}

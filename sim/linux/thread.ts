@@ -1,0 +1,151 @@
+// sim/linux/thread.ts: one thread of a real process. It is stopped, except while its fiber runs: that continues it up to
+// its next system call, emulates the call, and waits on the virtual clock where the call does.
+import type {Fiber, Task, Wait} from '../../env/fiber.ts';
+import {E, getWord, SIG, setWord} from './abi.ts';
+import type {Supervision} from './supervision.ts';
+import {ARGUMENT_REGS, EVENT, REG, REGS_INTS, stopEvent, stopSignal} from './tracee.ts';
+
+/** In place of a result: the kernel executes the call. */
+export const NATIVE = Number.MIN_SAFE_INTEGER;
+/** In place of a result: the thread or its process has ended. */
+export const ENDED = NATIVE + 1;
+
+export type Arguments = [number, number, number, number, number, number];
+/** Emulates a system call. It returns the result, or a fiber that waits for it. */
+export type Handler = (thread: Thread, args: Readonly<Arguments>) => number | Fiber<number>;
+
+/** CPU seconds that a thread may use between two system calls. */
+const SPIN_SECONDS_MAX = 4;
+const STACK_FRAMES_MAX = 24;
+
+/** A thread keeps running without a system call and without reading the clock, so no other thread gets a turn. */
+export class ThreadSpins extends Error {
+  override readonly name = 'ThreadSpins';
+  /** Where it is, and the return addresses of its callers. */
+  readonly addresses: readonly number[];
+  constructor(addresses: readonly number[]) {
+    super(`a thread used more than ${SPIN_SECONDS_MAX} s of CPU time without a system call`);
+    this.addresses = addresses;
+  }
+}
+
+export class Thread implements Wait {
+  readonly process: Supervision;
+  /** The kernel's id, and the one that the program sees. */
+  readonly tid: number;
+  readonly id: number;
+  readonly args: Arguments = [0, 0, 0, 0, 0, 0];
+  private readonly regs = new Int32Array(REGS_INTS);
+  private task: Task | undefined;
+  private deadlineUs = Number.POSITIVE_INFINITY;
+  /** Of the wait that it is in: undefined while that goes on. */
+  private waitResult: number | undefined = 0;
+
+  constructor(process: Supervision, tid: number, id: number) {
+    this.process = process;
+    this.tid = tid;
+    this.id = id;
+  }
+
+  /** Returns 0 after wake(), EINTR after a signal, or ETIMEDOUT. */
+  *block(timeoutUs: number): Fiber<number> {
+    const {clock} = this.process;
+    this.deadlineUs = clock.nowUs + timeoutUs;
+    this.waitResult = undefined;
+    while (this.waitResult === undefined) {
+      if (clock.machineUs >= this.deadlineUs) this.waitResult = E.TIMEDOUT;
+      else yield this;
+    }
+    return this.waitResult;
+  }
+
+  park(task: Task): void {
+    this.task = task;
+    if (this.deadlineUs !== Number.POSITIVE_INFINITY) task.wakeAt(this.deadlineUs);
+  }
+
+  wake(isEvent = false, result = 0): void {
+    if (this.waitResult !== undefined) return;
+    this.waitResult = result;
+    this.task?.wake(isEvent);
+  }
+
+  /** Changes an argument of a call that the kernel is about to execute. */
+  setArguments(args: Readonly<Arguments>): void {
+    for (const [index, register] of ARGUMENT_REGS.entries()) setWord(this.regs, register, args[index] ?? 0);
+    this.process.tracee.setRegs(this.tid, this.regs);
+  }
+
+  /**
+   * Completes the present call with this result, and runs up to the next one. Returns its number, or undefined if a
+   * signal has ended the process. Throws ThreadSpins.
+   */
+  continueWith(result: number): number | undefined {
+    const {process, regs, tid, args} = this;
+    if (result !== NATIVE) {
+      // The kernel skips a call with this number.
+      setWord(regs, REG.origRax, -1);
+      setWord(regs, REG.rax, result);
+      process.tracee.setRegs(tid, regs);
+    }
+    if (!this.runToCall()) return undefined;
+    process.tracee.getRegs(tid, regs);
+    for (let index = 0; index < 6; index++) args[index] = getWord(regs, ARGUMENT_REGS[index] as number);
+    return getWord(regs, REG.origRax);
+  }
+
+  private runToCall(): boolean {
+    const {process, tid} = this;
+    const {tracee} = process;
+    for (let signal = 0, cpuSeconds = 0; ; ) {
+      const status = tracee.run(tid, signal);
+      const event = stopEvent(status);
+      if (event === EVENT.SECCOMP) return true;
+      if (event === EVENT.CLONE) process.addThread(tracee.newThread(tid));
+      signal = event === EVENT.NONE ? stopSignal(status) : 0;
+      if (signal === SIG.XCPU) {
+        if (++cpuSeconds > SPIN_SECONDS_MAX) throw new ThreadSpins(this.stack());
+        signal = 0;
+      } else if (signal === SIG.SEGV && this.emulateRdtsc()) {
+        signal = 0;
+      } else if (signal !== 0 && !tracee.handles(signal)) {
+        process.exit({signal});
+        return false;
+      }
+    }
+  }
+
+  /** Go keeps frame pointers. */
+  private stack(): number[] {
+    const {tracee} = this.process;
+    const regs = tracee.getRegs(this.tid);
+    const addresses = [getWord(regs, REG.rip)];
+    try {
+      for (let frame = getWord(regs, REG.rbp); frame !== 0 && addresses.length < STACK_FRAMES_MAX; ) {
+        const link = tracee.peekInts(frame, 16);
+        addresses.push(getWord(link, 8));
+        frame = getWord(link, 0);
+      }
+    } catch {
+      // Assembly code may use the register for something else. The frames so far are still true.
+    }
+    return addresses;
+  }
+
+  /** False: the fault has another reason. */
+  private emulateRdtsc(): boolean {
+    const {tracee, clock} = this.process;
+    const regs = tracee.getRegs(this.tid);
+    const rip = getWord(regs, REG.rip);
+    const code = rip < 4096 ? '' : tracee.peek(rip, 3).toString('hex');
+    const isRdtscp = code === '0f01f9';
+    if (!isRdtscp && !code.startsWith('0f31')) return false;
+    const ticks = clock.ticks();
+    setWord(regs, REG.rax, ticks % 2 ** 32);
+    setWord(regs, REG.rdx, Math.floor(ticks / 2 ** 32));
+    if (isRdtscp) setWord(regs, REG.rcx, 0);
+    setWord(regs, REG.rip, rip + (isRdtscp ? 3 : 2));
+    tracee.setRegs(this.tid, regs);
+    return true;
+  }
+}

@@ -1,0 +1,227 @@
+// sim/linux/tracee.ts: a real process under ptrace: stopping and continuing its threads, their registers, and its
+// memory. Everything is synchronous, and must happen on the thread of Node that started the process.
+import {readFileSync} from 'node:fs';
+import {get64, NR, PAGE_BYTES, SIG, setWord} from './abi.ts';
+import {HostCallError, mapNative, type NativeMemory, scratch, sys} from './native.ts';
+
+// biome-ignore format: a table
+const REQUEST = {PEEKTEXT: 1, POKETEXT: 4, CONT: 7, GETREGS: 12, SETREGS: 13, SYSCALL: 24, GETEVENTMSG: 0x4201, SEIZE: 0x4206};
+/** TRACECLONE, TRACEEXEC, TRACESECCOMP and EXITKILL. With the last one, the kernel ends the process if the supervisor dies. */
+const OPTIONS = 0x8 | 0x10 | 0x80 | 0x100000;
+/** __WALL and __WNOTHREAD: threads too, but nothing that another thread of Node has started. */
+const WAIT_FLAGS = 0x40000000 | 0x20000000;
+const ECHILD = 10;
+const O_RDWR_CLOEXEC = 0x80002;
+
+export const EVENT = {NONE: 0, CLONE: 3, EXEC: 4, SECCOMP: 7} as const;
+/** Offsets in user_regs_struct. */
+// biome-ignore format: a table
+export const REG = {rbp: 32, r10: 56, r9: 64, r8: 72, rax: 80, rcx: 88, rdx: 96, rsi: 104, rdi: 112, origRax: 120, rip: 128, rsp: 152} as const;
+export const ARGUMENT_REGS = [REG.rdi, REG.rsi, REG.rdx, REG.r10, REG.r8, REG.r9] as const;
+export const REGS_INTS = 54;
+/** The most that one access to memory moves. */
+export const TRANSFER_BYTES_MAX = 4 << 20;
+
+/** Offsets in the page that holds the arguments of our own calls. */
+const AT = {status: 0, word: 8, localVector: 16, remoteVector: 32, regs: 256} as const;
+
+export const stopSignal = (status: number): number => (status >> 8) & 0xff;
+export const stopEvent = (status: number): number => status >> 16;
+const hasEnded = (status: number): boolean => (status & 0x7f) !== 0x7f;
+
+/** The process has ended while the supervisor expected it to stop. */
+export class TraceeEnded extends Error {
+  override readonly name = 'TraceeEnded';
+  constructor(status: number) {
+    const signal = status & 0x7f;
+    super(signal === 0 ? `it ended with exit code ${status >> 8}` : `it was ended from outside by signal ${signal}`);
+  }
+}
+
+interface Buffers {
+  readonly control: NativeMemory;
+  readonly regs: Int32Array;
+  readonly transfer: NativeMemory;
+  /** False under the seccomp profile of Docker 20.10, which allows ptrace but not process_vm_readv. */
+  movesDirectly: boolean;
+}
+
+let shared: Buffers | undefined;
+
+function sharedBuffers(): Buffers {
+  if (shared !== undefined) return shared;
+  const control = mapNative(PAGE_BYTES);
+  const regs = control.ints.subarray(AT.regs / 4, AT.regs / 4 + REGS_INTS);
+  shared = {control, regs, transfer: mapNative(TRANSFER_BYTES_MAX + PAGE_BYTES), movesDirectly: true};
+  try {
+    moveDirectly(shared, NR.process_vm_readv, process.pid, control.address, 8);
+  } catch {
+    shared.movesDirectly = false;
+  }
+  return shared;
+}
+
+function moveDirectly({control, transfer}: Buffers, call: number, pid: number, at: number, length: number): number {
+  setWord(control.ints, AT.localVector, transfer.address);
+  setWord(control.ints, AT.localVector + 8, length);
+  setWord(control.ints, AT.remoteVector, at);
+  setWord(control.ints, AT.remoteVector + 8, length);
+  return sys(call, pid, control.address + AT.localVector, 1, control.address + AT.remoteVector, 1, 0);
+}
+
+export class Tracee {
+  /** Also the id of its first thread, and of its process group. */
+  readonly pid: number;
+  private readonly buffers = sharedBuffers();
+  private memoryFile: number | undefined;
+  /** A new thread whose first stop was reported before its creation was. */
+  private earlyThread: number | undefined;
+  private isReaped = false;
+
+  constructor(pid: number) {
+    this.pid = pid;
+  }
+
+  seize(): void {
+    sys(NR.ptrace, REQUEST.SEIZE, this.pid, 0, OPTIONS);
+  }
+
+  /** Continues a thread up to its next stop, and returns the status of that stop. */
+  run(tid: number, signal = 0): number {
+    sys(NR.ptrace, REQUEST.CONT, tid, 0, signal);
+    return this.wait(tid);
+  }
+
+  runToEndOfCall(): void {
+    sys(NR.ptrace, REQUEST.SYSCALL, this.pid);
+    this.wait(this.pid);
+  }
+
+  /** Throws TraceeEnded. */
+  wait(tid: number): number {
+    const {control} = this.buffers;
+    for (;;) {
+      // If the process is killed, its first thread is reported only after all others. Waiting for it alone would hang.
+      const found = sys(NR.wait4, tid === this.pid ? -tid : tid, control.address + AT.status, WAIT_FLAGS);
+      const status = control.ints[AT.status / 4] as number;
+      if (hasEnded(status)) {
+        this.isReaped = found === this.pid;
+        throw new TraceeEnded(status);
+      }
+      if (found === tid) return status;
+      this.earlyThread = found;
+    }
+  }
+
+  /** After EVENT.CLONE: the id of the new thread, which is stopped. */
+  newThread(parent: number): number {
+    const {control} = this.buffers;
+    sys(NR.ptrace, REQUEST.GETEVENTMSG, parent, 0, control.address + AT.word);
+    const tid = get64(control.bytes, AT.word);
+    if (this.earlyThread !== tid) this.wait(tid);
+    this.earlyThread = undefined;
+    return tid;
+  }
+
+  /** Lets a thread other than the first complete its call of `exit`. */
+  endThread(tid: number): void {
+    sys(NR.ptrace, REQUEST.CONT, tid);
+    sys(NR.wait4, tid, 0, WAIT_FLAGS);
+  }
+
+  /** Kills the process, and waits until nothing is left of it. */
+  kill(): void {
+    if (this.memoryFile !== undefined) sys(NR.close, this.memoryFile);
+    this.memoryFile = undefined;
+    if (this.isReaped) return;
+    this.isReaped = true;
+    sys(NR.kill, this.pid, SIG.KILL);
+    try {
+      for (;;) sys(NR.wait4, -this.pid, 0, WAIT_FLAGS);
+    } catch (error) {
+      if (!(error instanceof HostCallError && error.errno === ECHILD)) throw error;
+    }
+  }
+
+  getRegs(tid: number, into: Int32Array = new Int32Array(REGS_INTS)): Int32Array {
+    const {control, regs} = this.buffers;
+    sys(NR.ptrace, REQUEST.GETREGS, tid, 0, control.address + AT.regs);
+    into.set(regs);
+    return into;
+  }
+
+  setRegs(tid: number, values: Int32Array): void {
+    const {control, regs} = this.buffers;
+    regs.set(values);
+    sys(NR.ptrace, REQUEST.SETREGS, tid, 0, control.address + AT.regs);
+  }
+
+  /** The result is valid until the next access to the memory of any process. */
+  peek(address: number, length: number): Buffer {
+    this.move(false, address, length);
+    return this.buffers.transfer.bytes.subarray(0, length);
+  }
+
+  /** The same as 32-bit words, without an allocation. The last word is filled up with zeros. */
+  peekInts(address: number, length: number): Int32Array {
+    const {ints} = this.buffers.transfer;
+    ints[length >> 2] = 0;
+    this.move(false, address, length);
+    return ints;
+  }
+
+  /** A copy of the bytes that were read last. */
+  copyOfPeeked(length: number): Uint8Array {
+    const copy = Buffer.allocUnsafe(length);
+    this.buffers.transfer.bytes.copy(copy, 0, 0, length);
+    return new Uint8Array(copy.buffer, copy.byteOffset, length);
+  }
+
+  peekString(address: number): string {
+    const parts: Buffer[] = [];
+    for (let at = address; ; ) {
+      // The next page may not exist.
+      const part = this.peek(at, PAGE_BYTES - (at % PAGE_BYTES));
+      const end = part.indexOf(0);
+      parts.push(Buffer.from(end < 0 ? part : part.subarray(0, end)));
+      if (end >= 0) return Buffer.concat(parts).toString();
+      at += part.length;
+    }
+  }
+
+  poke(address: number, bytes: Uint8Array): void {
+    this.buffers.transfer.bytes.set(bytes);
+    this.move(true, address, bytes.length);
+  }
+
+  /** Replaces up to 8 bytes of read-only code, and returns what was there. */
+  patchCode(address: number, code: Uint8Array): Buffer {
+    const {control} = this.buffers;
+    sys(NR.ptrace, REQUEST.PEEKTEXT, this.pid, address, control.address + AT.word);
+    const word = Buffer.from(control.bytes.subarray(AT.word, AT.word + 8));
+    const before = Buffer.from(word.subarray(0, code.length));
+    word.set(code);
+    sys(NR.ptrace, REQUEST.POKETEXT, this.pid, address, word.readBigInt64LE());
+    return before;
+  }
+
+  /** Does the process catch or ignore the signal? */
+  handles(signal: number): boolean {
+    const masks = readFileSync(`/proc/${this.pid}/status`, 'latin1').matchAll(/^Sig(?:Cgt|Ign):\s*(\w+)/gm);
+    return [...masks].some(([, mask]) => ((BigInt(`0x${mask}`) >> BigInt(signal - 1)) & 1n) === 1n);
+  }
+
+  private move(isWrite: boolean, address: number, length: number): void {
+    if (length === 0) return;
+    const {buffers} = this;
+    let moved: number;
+    if (buffers.movesDirectly) {
+      moved = moveDirectly(buffers, isWrite ? NR.process_vm_writev : NR.process_vm_readv, this.pid, address, length);
+    } else {
+      // The file belongs to one address space, so it must not be opened before the exec.
+      this.memoryFile ??= sys(NR.open, scratch(`/proc/${this.pid}/mem`).address, O_RDWR_CLOEXEC);
+      moved = sys(isWrite ? NR.pwrite64 : NR.pread64, this.memoryFile, buffers.transfer.address, length, address);
+    }
+    if (moved !== length) throw new Error(`only ${moved} of ${length} bytes of the process's memory can be reached`);
+  }
+}
