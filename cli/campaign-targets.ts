@@ -1,11 +1,13 @@
 // cli/campaign-targets.ts: what a campaign runs with each seed: the scenarios and cases that the user named, each on the releases that it can have.
+
 import {relative, sep} from 'node:path';
 import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
 import {allInOrder, casesOfAll, NO_CASES_NOTE} from '../commands/campaign/all.ts';
 import {hashOfFile} from '../commands/campaign/queue/local-files.ts';
 import type {CampaignSpec} from '../commands/campaign/spec.ts';
-import {binariesIn, type PlanOverride, planFileIn} from '../history/overrides.ts';
+import {engineOf, releasesWithBinary} from '../history/engine.ts';
+import {type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {releasesIn} from '../library/file/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../library/file/run-file.ts';
 import {ALL_SCENARIOS} from '../scenarios/catalog.ts';
@@ -93,7 +95,7 @@ export const fromHere = (path: string): string => relative('.', path).replaceAll
 const defaultReleases = (): string[] => PLAYABLE_MINORS.slice(-MAINTAINED_MINORS).map((minor) => newestOf(minor));
 
 function fitOfScenario(scenario: string, {releases, overrides}: TargetChoice): Fit {
-  const etcd = binariesIn(overrides);
+  const etcd = releasesWithBinary(engineOf({overrides}));
   const check = (release: string | undefined): void =>
     requireRunnable(scenario, [...overrides, ...releaseOverride(release)]);
   if (releases.length > 0) return fitOf(scenario, releases, check);
@@ -107,11 +109,11 @@ function fitOfScenario(scenario: string, {releases, overrides}: TargetChoice): F
 
 async function fitOfCase(name: string, {releases, overrides}: TargetChoice): Promise<Fit> {
   const one = await namedCase(name);
-  const etcd = binariesIn(overrides);
+  const etcd = releasesWithBinary(engineOf({overrides}));
   const {appliesTo = ALL_RELEASES, release: own} = one.options;
   const possible = releasesIn(appliesTo, `${one.title}: appliesTo`);
   const check = (release: string | undefined): void => {
-    if (release === undefined) releaseOn(one, etcd);
+    if (release === undefined) releaseOn(one, engineOf({overrides}));
     else if (!possible.includes(release))
       throw new InputError(`${name}: makes sense in ${appliesTo}, not in ${release}`);
   };

@@ -3,6 +3,7 @@
 import type {CallDifference, CaseComparison} from '../commands/fidelity/compare/compare-case.ts';
 import {compareCase, endOf} from '../commands/fidelity/compare/compare-case.ts';
 import {show} from '../commands/fidelity/compare/difference.ts';
+import {onRealMembers} from '../history/engine.ts';
 import type {Case} from '../library/api/case.ts';
 import {releaseOn} from '../library/file/run-file.ts';
 import {EXIT_ERROR, EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
@@ -21,7 +22,7 @@ export async function compareCases(
 ): Promise<number> {
   const comparisons: CaseComparison[] = [];
   for (const one of cases) {
-    const comparison = await compareCase(one, etcd, {seed, release: release ?? releaseOn(one, etcd)});
+    const comparison = await compareCase(one, etcd, {seed, release: release ?? releaseOn(one, onRealMembers(etcd))});
     comparisons.push(comparison);
     if (!json) for (const line of comparisonLines(comparison)) console.log(line);
   }

@@ -15,6 +15,8 @@ export interface PlanGiven {
   readonly for?: string | undefined;
   readonly blackBox?: boolean | undefined;
   readonly etcd?: readonly string[] | undefined;
+  /** What `--binary` has given. */
+  readonly builds?: readonly PlanOverride[] | undefined;
   readonly set: readonly string[];
 }
 
@@ -39,9 +41,12 @@ export function overridesOf(given: PlanGiven): PlanOverride[] {
   return [...overrides, ...viewOverride(given)];
 }
 
-/** Throws InputError. */
-export function viewOverride({blackBox, etcd = []}: Pick<PlanGiven, 'blackBox' | 'etcd'>): PlanOverride[] {
-  if (blackBox === true && etcd.length > 0)
+/** The overrides that choose an engine on the virtual clock. Throws InputError. */
+export function viewOverride(given: Pick<PlanGiven, 'blackBox' | 'etcd' | 'builds'>): PlanOverride[] {
+  const {blackBox, etcd = [], builds = []} = given;
+  if (builds.length > 0 && etcd.length > 0)
+    throw new InputError('--binary runs members on the virtual clock, and --etcd in real time; give only one of them');
+  if (blackBox === true && etcd.length + builds.length > 0)
     throw new InputError('--black-box is for the model; real members are always seen from outside, so remove it');
-  return blackBox === true ? [BLACK_BOX_OVERRIDE] : [];
+  return blackBox === true ? [BLACK_BOX_OVERRIDE] : [...builds];
 }

@@ -15,9 +15,9 @@ import {withShippedCases} from '../commands/campaign/shipped-cases.ts';
 import type {StopLimits} from '../commands/campaign/stopper.ts';
 import {Stopper} from '../commands/campaign/stopper.ts';
 import {requireEmpty} from '../commands/etcd-files/data-dir-files.ts';
-import {engineOf} from '../history/engine.ts';
+import {engineOf, MODEL} from '../history/engine.ts';
 import type {PlanOverride} from '../history/overrides.ts';
-import {binariesIn, binaryOverride, planFileIn} from '../history/overrides.ts';
+import {binariesIn, binaryOverride, buildsIn, planFileIn} from '../history/overrides.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
 import {releaseNamed} from '../library/file/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../library/file/run-file.ts';
@@ -26,6 +26,7 @@ import type {Plan} from '../scenarios/plan.ts';
 import {releasesOf} from '../scenarios/plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {requireRunnable} from '../scenarios/runnable.ts';
+import {useBinaries} from './binary-option.ts';
 import type {Search} from './compat/known-bug-fields.ts';
 import {explainCommand} from './explain.ts';
 import {parseJobs} from './jobs.ts';
@@ -52,6 +53,9 @@ export interface RunArguments extends PathGiven {
   readonly history?: string;
   readonly plan?: string;
   readonly etcd?: readonly string[];
+  readonly binary?: readonly string[];
+  /** No option: what `--binary` has given. */
+  readonly builds?: readonly PlanOverride[];
   readonly compare?: boolean;
   readonly shrink?: boolean;
   readonly asCase?: boolean;
@@ -79,10 +83,11 @@ export interface RunArguments extends PathGiven {
 const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan and one seed, without --etcd or --black-box';
 
 /** Runs and prints; returns the exit code. */
-export function runCommand(names: readonly string[], typed: RunArguments): Promise<number> {
-  const real = (typed.etcd ?? []).map((text) => parseBinary(text).release);
+export async function runCommand(names: readonly string[], typed: RunArguments): Promise<number> {
+  const builds = await useBinaries(typed.binary ?? []);
+  const real = [...(typed.etcd ?? []).map((text) => parseBinary(text).release), ...Object.keys(buildsIn(builds) ?? {})];
   const release = typed.release === undefined ? {} : {release: parseRelease(typed.release, real, 'v2-and-v3')};
-  return runGiven(withShippedCases(names), {...withPath(typed), ...release});
+  return runGiven(withShippedCases(names), {...withPath(typed), ...release, builds});
 }
 
 /** `given` has whole releases, and a path in the form of `--path`. */
@@ -202,7 +207,7 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
 
 /** Throws InputError if the initial members of the case have a release without a robustness report. */
 async function requireReportableCase(name: string, chosen: string | undefined): Promise<void> {
-  const release = chosen ?? releaseOn(await namedCase(name), undefined);
+  const release = chosen ?? releaseOn(await namedCase(name), MODEL);
   const texts = typeof release === 'string' ? [release] : Object.values(release);
   const releases = texts.map((text) => releaseNamed(text, `${name}: release`, 'v2-and-v3'));
   requireReportable(releases, 'the case');

@@ -76,11 +76,11 @@ function addOutput(run: Command): void {
 function addReal(run: Command): void {
   run
     .option(
-      '--etcd <release=path>',
-      'run on this real binary instead of a simulated one; may be repeated, oldest first',
+      '--binary <path>',
+      'run this etcd on the virtual clock: the program, its folder or its archive; may be repeated',
       collect,
-      [],
     )
+    .option('--etcd <release=path>', 'run on this real binary in real time; may be repeated, oldest first', collect, [])
     .option('--black-box', 'observe the model only from outside, as real members are observed')
     .option('--compare', 'with --etcd: run the steps in the simulation too, and compare what the members report')
     .addOption(new Option('--check', 'the same as --compare').implies({compare: true}));

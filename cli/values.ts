@@ -99,4 +99,4 @@ export function parseRelease(text: string, real: readonly string[] = [], taken: 
 }
 
 /** For options that can be repeated. */
-export const collect = (value: string, before: readonly string[]): string[] => [...before, value];
+export const collect = (value: string, before: readonly string[] = []): string[] => [...before, value];

@@ -234,6 +234,8 @@ export interface ClusterPort extends ClusterHistory, ClusterView {
   backup(member: string, spec: BackupSpec): Promised<ReadonlyMap<string, FileData> | string | InputError>;
   /** Members that serve clients, in the order in which they were first named. */
   readonly serving: readonly string[];
+  /** What binaries asked of the system, and the supervisor does not emulate. */
+  readonly unsupported?: readonly string[];
   /** Why this computer may keep a correct cluster from making progress; undefined: it does not. */
   readonly slowness: string | undefined;
 }

@@ -1,11 +1,26 @@
 // history/engine.ts: what executes a run. Three questions are separate: which clock the members run on, which program
 // they are, and whether etcdsim can look into them. Faults and checks declare what they need, and the engine says what
 // it offers.
-import {BLACK_BOX_OVERRIDE, binariesIn, isBlackBox, type PlanOverride} from './overrides.ts';
+import {
+  BLACK_BOX_OVERRIDE,
+  type Build,
+  binariesIn,
+  buildOverride,
+  buildsIn,
+  isBlackBox,
+  type PlanOverride,
+} from './overrides.ts';
 
 /** Plain data, so that it can be sent to another thread. */
 export type Engine =
   | {readonly clock: 'virtual'; readonly program: 'model'; readonly view: 'inside' | 'outside'}
+  | {
+      readonly clock: 'virtual';
+      readonly program: 'binary';
+      readonly view: 'outside';
+      /** By the release that each is judged as. */
+      readonly binaries: Readonly<Record<string, Build>>;
+    }
   | {
       readonly clock: 'real';
       readonly program: 'binary';
@@ -22,6 +37,14 @@ export const MODEL: VirtualEngine = {clock: 'virtual', program: 'model', view: '
 
 /** The model, observed like a real member: only through its API, its files and its exits. */
 export const BLACK_BOX: VirtualEngine = {...MODEL, view: 'outside'};
+
+/** Real processes in the virtual world. */
+export const onBuilds = (binaries: Readonly<Record<string, Build>>): VirtualEngine => ({
+  clock: 'virtual',
+  program: 'binary',
+  view: 'outside',
+  binaries,
+});
 
 /** Real processes in real time. */
 export const onRealMembers = (binaries: Readonly<Record<string, string>>): Engine => ({
@@ -42,11 +65,25 @@ export function engineOf({overrides = []}: WithOverrides): Engine {
 }
 
 /** The engine that repeats a run. A run in real time cannot be repeated, so the model runs its plan instead. */
-export const virtualEngineOf = ({overrides = []}: WithOverrides): VirtualEngine =>
-  isBlackBox(overrides) ? BLACK_BOX : MODEL;
+export function virtualEngineOf({overrides = []}: WithOverrides): VirtualEngine {
+  const builds = buildsIn(overrides);
+  if (builds !== undefined) return onBuilds(builds);
+  return isBlackBox(overrides) ? BLACK_BOX : MODEL;
+}
 
 /** The overrides that choose this engine. */
-export const overridesFor = ({view}: VirtualEngine): PlanOverride[] => (view === 'outside' ? [BLACK_BOX_OVERRIDE] : []);
+export function overridesFor(engine: VirtualEngine): PlanOverride[] {
+  if (engine.program === 'model') return engine.view === 'outside' ? [BLACK_BOX_OVERRIDE] : [];
+  return Object.entries(engine.binaries).map(([release, build]) => buildOverride(release, build));
+}
+
+/** The releases for which the user has given a binary; undefined: the members are the model, which has all. */
+export const releasesWithBinary = (engine: Engine): string[] | undefined =>
+  engine.program === 'model' ? undefined : Object.keys(engine.binaries);
+
+/** The option that gives this engine a binary of a release. */
+export const optionForBinary = ({clock}: Engine, release: string): string =>
+  clock === 'real' ? `--etcd ${release}=PATH` : `--binary PATH (${release})`;
 
 /** Do the same plan and seed give the same run again? Replays, shrinking and explanations depend on that. */
 export const isRepeatable = (run: WithOverrides): boolean => engineOf(run).clock === 'virtual';

@@ -8,15 +8,25 @@ export interface PlanOverride {
   readonly value: unknown;
 }
 
+/** A binary of etcd for the virtual world. The hash identifies it, and the path is where it was. */
+export interface Build {
+  readonly file: string;
+  readonly sha256: string;
+  /** What it says of itself, such as 3.8.0-alpha.0. */
+  readonly version: string;
+}
+
 /** What an override means. */
 export type Choice =
   | ({readonly kind: 'setting'} & PlanOverride)
   | {readonly kind: 'plan-file'; readonly file: string; readonly plan: unknown}
   | {readonly kind: 'binary'; readonly release: string; readonly file: string}
+  | {readonly kind: 'build'; readonly release: string; readonly build: Build}
   | {readonly kind: 'black-box'};
 
 const PLAN_FILE = 'plan:';
 const ETCD_BINARY = 'etcd:';
+const BUILD = 'binary:';
 
 /** Replaces the whole plan. */
 export const planFileOverride = (file: string, plan: unknown): PlanOverride => ({
@@ -24,11 +34,23 @@ export const planFileOverride = (file: string, plan: unknown): PlanOverride => (
   value: plan,
 });
 
-/** Members of this release are real processes. */
+/** Members of this release are real processes in real time. */
 export const binaryOverride = (release: string, file: string): PlanOverride => ({
   path: `${ETCD_BINARY}${release}`,
   value: file,
 });
+
+/** Members of this release are real processes in the virtual world. */
+export const buildOverride = (release: string, build: Build): PlanOverride => ({
+  path: `${BUILD}${release}`,
+  value: build,
+});
+
+/** A record is the user's input, so the value may have any form. */
+function buildIn(value: unknown): Build {
+  const {file, sha256, version} = Object(value) as Readonly<Record<string, unknown>>;
+  return {file: String(file), sha256: String(sha256), version: String(version)};
+}
 
 /** The model is observed only from outside. */
 export const BLACK_BOX_OVERRIDE: PlanOverride = {path: 'engine:view', value: 'outside'};
@@ -38,10 +60,17 @@ export function choiceOf({path, value}: PlanOverride): Choice {
   if (path.startsWith(PLAN_FILE)) return {kind: 'plan-file', file: path.slice(PLAN_FILE.length), plan: value};
   if (path.startsWith(ETCD_BINARY))
     return {kind: 'binary', release: path.slice(ETCD_BINARY.length), file: String(value)};
+  if (path.startsWith(BUILD)) return {kind: 'build', release: path.slice(BUILD.length), build: buildIn(value)};
   return {kind: 'setting', path, value};
 }
 
-/** Paths of the real binaries that the overrides name, by release; undefined: the run is simulated. */
+/** The binaries for the virtual world that the overrides name, by release; undefined: there are none. */
+export function buildsIn(overrides: readonly PlanOverride[]): Readonly<Record<string, Build>> | undefined {
+  const given = overrides.map(choiceOf).filter((choice) => choice.kind === 'build');
+  return given.length === 0 ? undefined : Object.fromEntries(given.map(({release, build}) => [release, build]));
+}
+
+/** Paths of the binaries that the overrides name for real time, by release; undefined: the run is simulated. */
 export function binariesIn(overrides: readonly PlanOverride[]): Readonly<Record<string, string>> | undefined {
   const given = overrides.map(choiceOf).filter((choice) => choice.kind === 'binary');
   return given.length === 0 ? undefined : Object.fromEntries(given.map(({release, file}) => [release, file]));

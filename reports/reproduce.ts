@@ -42,6 +42,7 @@ export const optionsFor = ({overrides = []}: Pick<RunRecord, 'overrides'>): stri
 function optionFor(choice: Choice): string {
   if (choice.kind === 'plan-file') return `--plan ${shellWord(choice.file)}`;
   if (choice.kind === 'binary') return `--etcd ${shellWord(`${choice.release}=${choice.file}`)}`;
+  if (choice.kind === 'build') return `--binary ${shellWord(choice.build.file)}`;
   if (choice.kind === 'black-box') return '--black-box';
   const {path, value} = choice;
   const option = typeof value === 'string' ? OWN_OPTIONS[path] : undefined;

@@ -3,8 +3,9 @@
 import type * as fc from 'fast-check';
 import {hashText} from '../base/digest.ts';
 import {InputError} from '../base/input-error.ts';
+import {engineOf, releasesWithBinary} from '../history/engine.ts';
 import type {PlanOverride} from '../history/overrides.ts';
-import {binariesIn, planFileIn, settingsIn} from '../history/overrides.ts';
+import {planFileIn, settingsIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {normalizeRelease} from '../server-core/release/released.ts';
 import {hasAudit} from './audits.ts';
@@ -37,7 +38,7 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
   if (own !== undefined) return applyOverrides(parsePlan(own.plan, own.file), overrides);
   const scenario = findScenario(ALL_SCENARIOS, scenarioName);
   const {choice: chosen, rest} = splitOverrides(overrides);
-  const binaries = Object.keys(binariesIn(given) ?? {});
+  const binaries = releasesWithBinary(engineOf({overrides: given})) ?? [];
   const choice = withBinaries(scenario, chosen, binaries);
   const isRateFixed = rest.some(({path}) => path === 'traffic' || path === 'traffic.operationsPerSecond');
   // Equal seeds draw different clusters, traffic and flags in each scenario: a campaign over all scenarios sees more of them.

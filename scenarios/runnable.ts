@@ -2,7 +2,7 @@
 // having tested what its name says, so it is refused before it runs.
 import {InputError} from '../base/input-error.ts';
 import {obstacleTo} from '../cluster/faults/fault-needs.ts';
-import {type Engine, engineOf, MODEL} from '../history/engine.ts';
+import {type Engine, engineOf, MODEL, optionForBinary} from '../history/engine.ts';
 import {type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {type Plan, releasesOf} from './plan.ts';
 import {planOf} from './run-scenario.ts';
@@ -15,7 +15,7 @@ export function requireBinaries(plan: Plan, engine: Engine): void {
   if (engine.program === 'model') return;
   const missing = releasesOf(plan).filter((release) => !(release in engine.binaries));
   if (missing.length === 0) return;
-  const options = missing.map((release) => `--etcd ${release}=PATH`);
+  const options = missing.map((release) => optionForBinary(engine, release));
   throw new InputError(`this run needs etcd ${missing.join(', ')}: add ${options.join(' ')}`);
 }
 
@@ -36,7 +36,7 @@ export function requireRunnable(scenario: string, overrides: readonly PlanOverri
     return obstacles.length > toleratedCount ? obstacles.slice(0, 1) : [];
   });
   if (hindered.length <= plans.length / 2) return;
-  const option = engine.program === 'model' ? '--black-box' : '--etcd';
+  const option = engine.program === 'model' ? '--black-box' : engine.clock === 'real' ? '--etcd' : '--binary';
   throw new InputError(
     `${scenario} is skipped, because these members cannot have its faults (${hindered[0]}); run it without ${option}`,
   );

@@ -14,6 +14,8 @@ export interface RealStart extends MemberUrls {
   readonly spec: StartSpec;
   /** Flags with URLs of this computer; they replace those of the case. */
   readonly ownUrls?: Readonly<Record<string, string>>;
+  /** In place of `warn`, where the release has the flag. */
+  readonly logLevel?: string;
 }
 
 /** Quiet logs and cheap password hashes, where the release has such flags. --logger=zap gives 3.4 the log format of later releases. */
@@ -70,6 +72,7 @@ export function realFlags(start: RealStart): string[] {
   const {spec} = start;
   const minor = minorOf(spec.release);
   const flags = isOf0(spec.release) ? placeOf0(start) : placeOf(start);
+  if (start.logLevel !== undefined && 'log-level' in flags) flags['log-level'] = start.logLevel;
   // What is limited to a release replaces what is limited to its minor, and that replaces the rest.
   const own = Object.entries(splitEnvironment(spec.flags).commandLine).map(([key, text]) => {
     const [, scope = '', flag = key] = SCOPED.exec(key) ?? [];

@@ -5,7 +5,7 @@ import {checkCluster} from '../../checkers/cluster/check-cluster.ts';
 import {evidenceOf, type JudgedRecord} from '../../checkers/run-evidence.ts';
 import type {ClusterLog} from '../../history/cluster-log.ts';
 import {type Excuse, excused} from '../../history/findings/excuse.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding as makeFinding} from '../../history/findings/finding.ts';
 import type {LeaseCheckpoints} from '../../history/lease-log.ts';
 import {type LeftOut, leftOutOf} from '../../history/left-out.ts';
 import {toleratedCount} from '../../sim/fault-atlas.ts';
@@ -53,9 +53,10 @@ export function judgeRun(run: FinishedRun): Judgement {
   for (const name of notApplicable(engine, run.faults)) recorder.leftOut.add(name);
   const evidence = evidenceIn(run);
   // What a history shows after a failure of the simulator proves nothing.
-  const failures = run.watched.filter(({kind}) => kind === 'error');
+  const failures = run.watched.filter(({kind, rule}) => kind === 'error' || rule === 'thread-spins');
   const excuse = damagedQuorum(run);
-  const findings = (failures.length > 0 ? failures : allFindings(run, evidence)).map((one) => excused(one, excuse));
+  const found = (failures.length > 0 ? failures : allFindings(run, evidence)).map((one) => excused(one, excuse));
+  const findings = inDoubt(found, run.port.unsupported ?? []);
   const leftOut = leftOutOf(recorder.leftOut);
   if (cluster === undefined) return {findings, evidence, leftOut};
   return {
@@ -63,6 +64,14 @@ export function judgeRun(run: FinishedRun): Judgement {
     findings: findings.map((finding) => withReason(finding, cluster)),
     evidence: {...evidence, cluster, timeline: withNotes(evidence.timeline, cluster)},
   };
+}
+
+/** After a system call that a real kernel would have answered differently, no failure can be blamed on etcd. */
+function inDoubt(findings: readonly Finding[], calls: readonly string[]): readonly Finding[] {
+  const first = findings.find(({kind}) => kind === 'violation');
+  if (first === undefined || calls.length === 0) return findings;
+  const others = findings.filter(({kind}) => kind !== 'violation');
+  return [makeFinding('unsupported-call', {calls, failure: first.message, atUs: first.atUs}), ...others];
 }
 
 function evidenceIn({port, end, history, leaseCheckpoints, tokenTtlUs}: FinishedRun): JudgedRecord {

@@ -3,30 +3,26 @@ import {mkdtempSync, rmSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import type {EtcdBinary} from '../binary/etcd-binary.ts';
+import {backupCommand, migrateCommand} from '../binary/tool-commands.ts';
 import type {BackupSpec, MigrateSpec} from '../port.ts';
 import {dataDirectories} from './data-directories.ts';
-import type {ToolCommand} from './snapshot-tool.ts';
 import {runTool} from './snapshot-tool.ts';
-
-const MIGRATE: ToolCommand = {name: 'migrate', tools: ['etcdctl'], api: '3'};
-const BACKUP: ToolCommand = {name: 'backup', tools: ['etcdctl'], api: '2'};
 
 type Binaries = ReadonlyMap<string, EtcdBinary>;
 
 /** Copies the keys of the v2 API to the v3 store in that data directory. Returns the tool's last line on failure. Throws InputError without a tool. */
-export const migrateReal = (dataDir: string, {release, noTtl}: MigrateSpec, binaries: Binaries) =>
-  runTool(MIGRATE, release, ['migrate', `--data-dir=${dataDir}`, ...(noTtl ? ['--no-ttl'] : [])], binaries);
+export const migrateReal = (dataDir: string, spec: MigrateSpec, binaries: Binaries): Promise<string | undefined> =>
+  runTool(migrateCommand(dataDir, spec), binaries);
 
 /** The files of a backup of that data directory, by path, or the tool's last line on failure. Throws InputError without a tool. */
 export async function backupReal(
   dataDir: string,
-  {release, withV3}: BackupSpec,
+  spec: BackupSpec,
   binaries: Binaries,
 ): Promise<ReadonlyMap<string, Uint8Array> | string> {
   const folder = mkdtempSync(join(dirname(dataDir), 'backup-'));
   try {
-    const given = ['backup', '--data-dir', dataDir, '--backup-dir', folder, ...(withV3 ? ['--with-v3'] : [])];
-    const problem = await runTool(BACKUP, release, given, binaries);
+    const problem = await runTool(backupCommand(dataDir, folder, spec), binaries);
     if (problem !== undefined) return problem;
     const files = dataDirectories(() => folder);
     return new Map(files.list('').map((path) => [path, must(files.read('', path), 'a listed file', {path})]));

@@ -18,6 +18,7 @@ import type {KernelEvent} from '../../sim/kernel.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
+import {BinaryProgram} from '../binary/binary-program.ts';
 import {BinaryView} from '../binary/binary-view.ts';
 import type {ClientExchanges} from '../evidence/client-exchanges.ts';
 import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
@@ -41,6 +42,7 @@ import type {
 } from '../port.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
 import type {MemberState} from '../setup/states.ts';
+import {withWireProtocols} from '../wire/wire-network.ts';
 
 const MACHINE_ADDRESS = new RegExp(`^m\\d+:${CLIENT_PORT}$`);
 
@@ -61,6 +63,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   readonly model: ModelProgram | undefined;
   readonly inside: InsideView | undefined;
   protected readonly view: MembersView;
+  private readonly binaries: BinaryProgram | undefined;
   private readonly etcd: MemberProgram;
   private readonly options: SimulatedOptions;
   private readonly members = new Map<string, Machine>();
@@ -76,15 +79,20 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     this.sim = new World(options);
     this.trace = this.sim.trace;
     this.network = this.sim.network;
-    if (options.steps !== undefined) this.tapClients(options.steps.calls);
+    if (options.steps !== undefined && this.engine.program === 'model') this.tapClients(options.steps.calls);
     this.machines = {
       network: this.network,
       machine: (name) => this.machineOf(name),
       setAddresses: (name, addresses) => void this.addresses.set(name, addresses),
     };
-    this.model = new ModelProgram(this, options);
-    this.etcd = this.model;
-    this.inside = this.model.inside;
+    if (this.engine.program === 'model') {
+      this.model = new ModelProgram(this, options);
+      this.etcd = this.model;
+    } else {
+      this.binaries = new BinaryProgram(this, this.engine.binaries, options);
+      this.etcd = this.binaries;
+    }
+    this.inside = this.model?.inside;
     const View = this.engine.program === 'model' ? OutsideView : BinaryView;
     this.view = this.inside ?? new View(this, {asksForStatus: true, stopHosts: () => this.stopHosts()});
     this.sim.onProcessEnd((machine, _process, end) => this.processEnded(machine, end));
@@ -120,14 +128,20 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   }
 
   program(host: string, label: string, program: (env: Env) => Fiber<void>): ProgramHandle {
-    return this.addHost(host).start(label, program);
+    return this.addHost(host).start(label, (env) => program(this.forClients(env)));
+  }
+
+  /** The model takes the messages of clients as objects, and a binary needs their bytes. */
+  private forClients(env: Env): Env {
+    return this.binaries === undefined ? env : withWireProtocols(env);
   }
 
   host(name: string): Host {
     const idle = new Idle();
     const started = new Promised<Env>();
+    const begin = (env: Env): void => void started.resolve(this.forClients(env));
     const process = this.addHost(name).start('case', function* (env) {
-      started.resolve(env);
+      begin(env);
       for (;;) yield idle;
     });
     const run = function* (program: (env: Env) => Fiber<void>): Fiber<void> {
@@ -192,8 +206,10 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   }
 
   private processEnded({name}: Machine, end: ProcessEnd): void {
-    if (!this.members.has(name))
+    if (!this.members.has(name)) {
+      if (this.binaries?.toolEnded(name, end) === true) return;
       return this.programEnded(name, end.how === 'panic' ? testerFailure(name, end, this.place()) : undefined);
+    }
     const told = this.etcd.ended(name, end);
     if (told !== undefined) this.memberEnded(name, told);
   }
@@ -257,6 +273,15 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   /** Where known bugs executed their buggy code. That shows only from inside. */
   get acts(): readonly BugAct[] {
     return this.inside === undefined ? [] : this.trace.acts();
+  }
+
+  get unsupported(): readonly string[] {
+    return [...(this.binaries?.unsupported ?? [])];
+  }
+
+  /** Ends the real processes, if there are any. The world can be read afterwards, but must not continue. */
+  close(): void {
+    this.binaries?.close();
   }
 
   /** For tests and tools that use the model: the server of a running member. */

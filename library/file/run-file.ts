@@ -3,7 +3,13 @@
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import type {BugAct} from '../../history/acts.ts';
-import {virtualEngineOf} from '../../history/engine.ts';
+import {
+  type Engine,
+  onRealMembers,
+  optionForBinary,
+  releasesWithBinary,
+  virtualEngineOf,
+} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
 import {ALL_RELEASES, isV2Only} from '../../server-core/release/released.ts';
@@ -61,8 +67,9 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
   const {etcd, plant, overrides, fixes = []} = given;
   const one = await namedCase(name);
   const {options, title, run} = one;
+  const engine = etcd === undefined ? virtualEngineOf(given) : onRealMembers(etcd);
   const release =
-    given.release === undefined ? releaseOn(one, etcd) : releaseNamed(given.release, '--release', takenBy(one));
+    given.release === undefined ? releaseOn(one, engine) : releaseNamed(given.release, '--release', takenBy(one));
   const seed = given.seed ?? options.seed ?? 1;
   const done = await runCase(
     {
@@ -79,7 +86,7 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
   given.onActs?.(done.acts);
   const broken = options.brokenIn === undefined ? [] : releasesIn(options.brokenIn, `${title}: brokenIn`);
   const isBroken = typeof release === 'string' && broken.includes(release);
-  const isSimulated = typeof release === 'string' && etcd === undefined;
+  const isSimulated = typeof release === 'string' && engine.program === 'model';
   const notSimulated = isSimulated ? whyNotSimulated(one, release) : undefined;
   return recordOf(done, {title, name, options, seed, plant: plant?.name, overrides, isBroken, notSimulated});
 }
@@ -100,18 +107,15 @@ export function runCaseAgain(
 }
 
 /** Without --release, a case runs on the newest of the given binaries in which it makes sense. */
-export function releaseOn(
-  one: Case,
-  etcd: Readonly<Record<string, string>> | undefined,
-): ReturnType<typeof defaultRelease> {
-  if (etcd === undefined) return defaultRelease(one);
-  const given = Object.keys(etcd);
+export function releaseOn(one: Case, engine: Engine): ReturnType<typeof defaultRelease> {
+  const given = releasesWithBinary(engine);
+  if (given === undefined) return defaultRelease(one);
   const {options, title} = one;
   if (typeof options.release === 'string' && given.includes(options.release)) return options.release;
   const possible = releasesIn(options.appliesTo ?? ALL_RELEASES, `${title}: appliesTo`);
   const newest = possible.findLast((release) => given.includes(release));
   if (newest !== undefined) return newest;
   throw new InputError(
-    `${title}: makes sense in ${options.appliesTo}; add --etcd RELEASE=PATH for one of these releases`,
+    `${title}: makes sense in ${options.appliesTo}; add ${optionForBinary(engine, 'RELEASE')} for one of these releases`,
   );
 }

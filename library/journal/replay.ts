@@ -69,9 +69,13 @@ export function replayInputs(
   lastEvent: number,
 ): SimulatedCluster {
   const player = new JournalPlayer(options);
-  player.play(entries, lastEvent);
-  const {kernel} = player.port.sim;
-  while (kernel.eventCount < lastEvent) assert(kernel.step(), 'a replay ended before its last event', {lastEvent});
+  try {
+    player.play(entries, lastEvent);
+    const {kernel} = player.port.sim;
+    while (kernel.eventCount < lastEvent) assert(kernel.step(), 'a replay ended before its last event', {lastEvent});
+  } finally {
+    player.port.close();
+  }
   return player.port;
 }
 

@@ -114,6 +114,7 @@ async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?:
       return {...run, keyFiles, marks: port.trace.marks(), acts: port.acts, ...port.fingerprint};
     } finally {
       time.close();
+      port.close();
     }
   });
 }

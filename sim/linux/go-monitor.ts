@@ -4,7 +4,6 @@
 import type {Fiber} from '../../env/fiber.ts';
 import type {Kernel, KernelEvent} from '../kernel.ts';
 
-
 /** The first sleep of sysmon. No other thread sleeps for exactly that long before it. */
 const POLL_US = 20;
 const IDLE_SLEEP_US = 1_000_000;

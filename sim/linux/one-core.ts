@@ -33,6 +33,7 @@ function bindToPresentCore(): Uint8Array | undefined {
 export function shareCore(): () => void {
   if (processCount++ === 0) allowed = bindToPresentCore();
   return () => {
-    if (--processCount === 0 && allowed !== undefined) sys(NR.sched_setaffinity, 0, MASK_BYTES, scratch(allowed).address);
+    if (--processCount === 0 && allowed !== undefined)
+      sys(NR.sched_setaffinity, 0, MASK_BYTES, scratch(allowed).address);
   };
 }

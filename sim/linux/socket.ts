@@ -165,7 +165,8 @@ export class Socket extends Descriptor implements Task {
   override write(bytes: Uint8Array): number {
     const {connection} = this;
     if (connection === undefined) return E.NOTCONN;
-    if (connection.ending !== undefined || this.hasShutDown) return connection.ending === 'reset' ? E.CONNRESET : E.PIPE;
+    if (connection.ending !== undefined || this.hasShutDown)
+      return connection.ending === 'reset' ? E.CONNRESET : E.PIPE;
     if (this.unsent.length > 0) return E.AGAIN;
     const payload = bytes.length > FRAME_BYTES_MAX ? bytes.slice(0, FRAME_BYTES_MAX) : bytes;
     if (payload.length > 0) this.send(connection, payload);

@@ -1,0 +1,69 @@
+// cli/binary-option.ts: `--binary PATH`, for every command that has it.
+import {createHash} from 'node:crypto';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import {homedir} from 'node:os';
+import {basename, delimiter, join} from 'node:path';
+import {InputError} from '../base/input-error.ts';
+import {BINARIES_VARIABLE} from '../cluster/binary/build-file.ts';
+import {findBuilds} from '../cluster/binary/find-builds.ts';
+import {unpack} from '../commands/etcd-files/archive.ts';
+import {formatOf} from '../commands/etcd-files/file-format.ts';
+import {buildOverride, type PlanOverride} from '../history/overrides.ts';
+
+const PROGRAMS = ['etcd', 'etcdctl', 'etcdutl'];
+
+function isArchive(path: string): boolean {
+  const isFile = statSync(path, {throwIfNoEntry: false})?.isFile() === true;
+  return isFile && ['zip', 'tar', 'gzip'].includes(formatOf(path));
+}
+
+/** The folder with the programs of an archive. It is in the user's cache, so that records can be replayed later. */
+async function unpacked(archive: string): Promise<string> {
+  const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'etcdsim', 'binaries');
+  const folder = join(cache, createHash('sha256').update(readFileSync(archive)).digest('hex').slice(0, 16));
+  if (existsSync(folder)) return folder;
+  const found = await unpack(archive, (name) => PROGRAMS.includes(basename(name)));
+  if (!found.names.some((name) => basename(name) === 'etcd'))
+    throw new InputError(`--binary ${archive}: the archive has no file named etcd; give that of a release for Linux`);
+  try {
+    mkdirSync(cache, {recursive: true});
+    const partial = mkdtempSync(`${folder}-`);
+    for (const name of found.names) {
+      copyFileSync(join(found.folder, name), join(partial, basename(name)));
+      chmodSync(join(partial, basename(name)), 0o755);
+    }
+    // Another etcdsim may have unpacked the same archive meanwhile.
+    if (existsSync(folder)) rmSync(partial, {recursive: true});
+    else renameSync(partial, folder);
+  } catch (error) {
+    const {message} = error as Error;
+    throw new InputError(`--binary ${archive}: cannot be unpacked (${message}); XDG_CACHE_HOME chooses another folder`);
+  }
+  return folder;
+}
+
+/**
+ * The overrides that choose these binaries. From now on, a record that names one of them by its hash finds it here.
+ * Throws InputError.
+ */
+export async function useBinaries(paths: readonly string[]): Promise<PlanOverride[]> {
+  const given = [];
+  for (const path of paths)
+    given.push({path: isArchive(path) ? await unpacked(path) : path, place: `--binary ${path}`});
+  const builds = Object.entries(findBuilds(given));
+  for (const [release, {version}] of builds)
+    if (version !== release)
+      console.error(`etcd ${version} is judged as ${release}, the nearest release that etcdsim knows.`);
+  if (builds.length > 0) process.env[BINARIES_VARIABLE] = builds.map(([, {file}]) => file).join(delimiter);
+  return builds.map(([release, build]) => buildOverride(release, build));
+}

@@ -1,0 +1,182 @@
+// cluster/binary/binary-program.ts: real binaries of etcd as the program of all members of a simulated cluster.
+import {posix} from 'node:path';
+import {InputError} from '../../base/input-error.ts';
+import {finding} from '../../history/findings/finding.ts';
+import type {Build} from '../../history/overrides.ts';
+import {LISTENER_FLAGS, LISTENER_PORTS} from '../../server-core/server/listeners.ts';
+import {functionNames} from '../../sim/linux/go-program.ts';
+import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
+import {ThreadSpins} from '../../sim/linux/thread.ts';
+import type {ProcessEnd} from '../../sim/process.ts';
+import {withDiscovery} from '../members/discovery-flag.ts';
+import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
+import {testerFailure} from '../members/process-failure.ts';
+import type {SimulatedOptions} from '../model/simulated-options.ts';
+import type {MemberEnd, StartSpec} from '../port.ts';
+import {splitEnvironment} from '../setup/environment.ts';
+import {listenersOfStart} from '../setup/start-flags.ts';
+import {locateBuild} from './build-file.ts';
+import {lastWordsIn, reasonIn} from './last-words.ts';
+import {ProcessOutput} from './process-output.ts';
+import {realFlags} from './real-flags.ts';
+import {SupervisedTools} from './supervised-tools.ts';
+
+interface RunningEtcd {
+  readonly release: string;
+  readonly path: string;
+  readonly process: LinuxProcess;
+  readonly output: ProcessOutput;
+  /**
+   * The ports on which it has asked for a connection. etcd does that for peers once it has read its data directory, and
+   * for clients once it has published itself. So its state can be seen without sending it anything.
+   */
+  readonly accepting: Set<number>;
+  hasDiskFailed: boolean;
+}
+
+const listenUrl = (port: number, scheme = 'http'): string => `${scheme}://0.0.0.0:${port}`;
+
+export class BinaryProgram implements MemberProgram {
+  /** What the members asked for and the supervisor does not emulate. */
+  readonly unsupported = new Set<string>();
+  private readonly cluster: ProgramPlace;
+  private readonly builds: Readonly<Record<string, Build>>;
+  private readonly options: SimulatedOptions;
+  private readonly files: ReadonlyMap<string, Uint8Array>;
+  private readonly tools: SupervisedTools;
+  private readonly running = new Map<string, RunningEtcd>();
+
+  /** Throws InputError if the file of a build is missing. */
+  constructor(cluster: ProgramPlace, builds: Readonly<Record<string, Build>>, options: SimulatedOptions) {
+    for (const build of Object.values(builds)) locateBuild(build);
+    this.cluster = cluster;
+    this.builds = builds;
+    this.options = options;
+    this.files = new Map([...(options.keyFiles ?? [])].map(([path, bytes]) => [posix.resolve('/', path), bytes]));
+    this.tools = new SupervisedTools(cluster, (release) => this.buildOf(release));
+  }
+
+  private buildOf(release: string): Build {
+    const build = this.builds[release];
+    if (build === undefined) throw new InputError(`no binary of etcd ${release}: add --binary PATH`);
+    return build;
+  }
+
+  add(): void {}
+
+  emptied(): void {}
+
+  start(name: string, given: StartSpec): void {
+    const {cluster, options} = this;
+    const {release, flags} = given;
+    const path = locateBuild(this.buildOf(release));
+    const machine = cluster.sim.machine(name);
+    const {log} = options;
+    const output = new ProcessOutput(
+      log &&
+        ((line) => log({member: name, release, flags, atUs: cluster.nowUs(), wallUs: machine.clock.wallUs(), line})),
+    );
+    const accepting = new Set<number>();
+    const process = startLinuxProcess(machine, `etcd ${release}`, {
+      path,
+      argv: ['etcd', ...this.flagsOf(name, given)],
+      variables: splitEnvironment(flags).variables,
+      files: this.files,
+      ignoresSyncs: options.defects?.acknowledgeBeforeFsync === true,
+      output: (text) => output.write(text),
+      accepts: (port) => void accepting.add(port),
+      unsupported: (what) => this.lacks(name, what),
+      diskFailed: () => {
+        etcd.hasDiskFailed = true;
+      },
+    });
+    const etcd: RunningEtcd = {release, path, process, output, accepting, hasDiskFailed: false};
+    this.running.set(name, etcd);
+  }
+
+  /** Whatever its URLs are, a member listens on the usual ports of its own machine, as the model does. */
+  private flagsOf(name: string, given: StartSpec): string[] {
+    const urls = this.cluster.urls(name);
+    const spec = withDiscovery(given, name, urls.peerUrl);
+    const others = listenersOfStart(spec).filter((one) => one.name === 'http' || one.name === 'metrics');
+    return realFlags({
+      name,
+      ...urls,
+      listenPeerUrl: listenUrl(PEER_PORT, urls.peerUrl.split(':')[0]),
+      dataDir: DATA_DIR,
+      spec,
+      logLevel: 'info',
+      ownUrls: {
+        ...Object.fromEntries(others.map((one) => [LISTENER_FLAGS[one.name], listenUrl(LISTENER_PORTS[one.name])])),
+        [LISTENER_FLAGS.client]: listenUrl(CLIENT_PORT),
+      },
+    });
+  }
+
+  private lacks(member: string, what: string): void {
+    if (this.unsupported.has(what)) return;
+    this.unsupported.add(what);
+    const text = `got an error for ${what}, which etcdsim does not emulate`;
+    this.cluster.historyOf(member).recorder.event({kind: 'note', atUs: this.cluster.nowUs(), member, text});
+  }
+
+  terminate(name: string): void {
+    const etcd = this.running.get(name);
+    if (etcd === undefined) this.cluster.sim.machine(name).kill('SIGTERM');
+    else etcd.process.terminate();
+  }
+
+  isServing(name: string): boolean {
+    return this.running.get(name)?.accepting.has(CLIENT_PORT) === true;
+  }
+
+  /** Must be called for the processes of all machines that are not members, too. True: it was a tool. */
+  toolEnded(machine: string, end: ProcessEnd): boolean {
+    return this.tools.ended(machine, end);
+  }
+
+  ended(member: string, end: ProcessEnd): MemberEnd | undefined {
+    const etcd = this.running.get(member);
+    this.running.delete(member);
+    if (this.tools.ended(member, end) || etcd === undefined) return undefined;
+    const {release, output, accepting} = etcd;
+    const hadStarted = accepting.has(PEER_PORT);
+    if (end.how !== 'panic') return {how: end.how, message: end.message, hadStarted};
+    const place = this.cluster.place();
+    const {how, error} = end;
+    if (!(error instanceof ProgramExited)) {
+      const stack = error instanceof ThreadSpins ? functionNames(etcd.path, error.addresses) : undefined;
+      const failure =
+        stack === undefined
+          ? {...testerFailure(member, end, place), member}
+          : finding('thread-spins', {member, innermost: stack.slice(0, 4), stack: stack.join('\n'), ...place});
+      return {how, message: end.message, hadStarted, cause: 'tester', finding: failure};
+    }
+    const message = reasonIn(lastWordsIn(output.text)) || error.message;
+    const {stack} = output;
+    // etcd notices damaged data at many places, each with a message of its own.
+    const isOfDisk = etcd.hasDiskFailed || this.cluster.sim.machine(member).disk.hasLied;
+    return {
+      how,
+      message,
+      hadStarted,
+      lastWords: message,
+      cause: isOfDisk ? 'disk' : stack === undefined ? 'refusal' : 'crash',
+      finding: finding('member-exited', {member, release, error: message, stack, ...place}),
+    };
+  }
+
+  versionOf(release: string): string {
+    return this.builds[release]?.version ?? release;
+  }
+
+  restore: MemberProgram['restore'] = (name, snapshot, spec) => this.tools.restore(name, snapshot, spec);
+  migrate: MemberProgram['migrate'] = (name, spec) => this.tools.migrate(name, spec);
+  backup: MemberProgram['backup'] = (name, spec) => this.tools.backup(name, spec);
+
+  /** Ends the real processes. The world must not continue afterwards. */
+  close(): void {
+    for (const {process} of this.running.values()) process.release();
+    this.tools.close();
+  }
+}

@@ -1,0 +1,40 @@
+// cluster/binary/process-output.ts: what one real etcd process prints: split into lines, and its end kept to say why it
+// has exited.
+
+/** A panic with the stacks of all goroutines fits several times. */
+const KEPT_LINES_MAX = 4_000;
+const STACK_LINES_MAX = 60;
+const START_OF_STACK = /^goroutine \d+ .*\[.*\]:$/;
+
+export class ProcessOutput {
+  private readonly receive: ((line: string) => void) | undefined;
+  private lines: string[] = [];
+  private partial = '';
+
+  constructor(receive: ((line: string) => void) | undefined) {
+    this.receive = receive;
+  }
+
+  write(text: string): void {
+    const lines = (this.partial + text).split('\n');
+    this.partial = lines.pop() ?? '';
+    for (const line of lines) {
+      this.lines.push(line);
+      this.receive?.(line);
+    }
+    if (this.lines.length > 2 * KEPT_LINES_MAX) this.lines = this.lines.slice(-KEPT_LINES_MAX);
+  }
+
+  get text(): string {
+    return [...this.lines, this.partial].join('\n');
+  }
+
+  /** Of the goroutine that has panicked, which Go prints first. Undefined: there was no panic. */
+  get stack(): string | undefined {
+    const {lines} = this;
+    const start = lines.findIndex((line) => START_OF_STACK.test(line));
+    if (start < 0) return undefined;
+    const end = lines.indexOf('', start);
+    return lines.slice(start, Math.min(end < 0 ? lines.length : end, start + STACK_LINES_MAX)).join('\n');
+  }
+}

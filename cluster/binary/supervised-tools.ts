@@ -1,0 +1,145 @@
+// cluster/binary/supervised-tools.ts: etcdctl and etcdutl as real processes in the virtual world. A command that changes a
+// member's files runs on its machine, so the faults of that machine act on it.
+import {basename} from 'node:path';
+import {must} from '../../base/assert.ts';
+import {InputError} from '../../base/input-error.ts';
+import {Promised, resolved} from '../../env/sync.ts';
+import type {Build} from '../../history/overrides.ts';
+import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
+import type {Machine} from '../../sim/machine.ts';
+import type {ProcessEnd} from '../../sim/process.ts';
+import {DATA_DIR, type MemberProgram, type ProgramPlace} from '../members/member-program.ts';
+import {type BackupSpec, type MigrateSpec, type RestoreSpec, ToolInterrupted} from '../port.ts';
+import {locateBuild, supervisedOutput} from './build-file.ts';
+import {
+  backupCommand,
+  migrateCommand,
+  requireToolVersion,
+  restoreCommand,
+  type ToolCommand,
+  toolFailureIn,
+  toolNextTo,
+  versionArgument,
+} from './tool-commands.ts';
+
+const SNAPSHOT_FILE = '/snapshot.db';
+const BACKUP_DIR = '/backup';
+
+/** Undefined: it succeeded. */
+type ToolResult = string | InputError | ToolInterrupted | undefined;
+
+interface RunningTool {
+  readonly process: LinuxProcess;
+  ended(end: ProcessEnd): void;
+}
+
+export class SupervisedTools {
+  private readonly cluster: ProgramPlace;
+  private readonly buildOf: (release: string) => Build;
+  /** By machine. */
+  private readonly running = new Map<string, RunningTool>();
+  private readonly checked = new Set<string>();
+  private backupCount = 0;
+
+  /** `buildOf` throws InputError. */
+  constructor(cluster: ProgramPlace, buildOf: (release: string) => Build) {
+    this.cluster = cluster;
+    this.buildOf = buildOf;
+  }
+
+  restore(name: string, snapshot: Uint8Array, spec: RestoreSpec): Promised<ToolResult> {
+    const member = {name, ...this.cluster.urls(name)};
+    const command = restoreCommand(member, {file: SNAPSHOT_FILE, dataDir: DATA_DIR}, spec);
+    return this.run(this.cluster.sim.machine(name), command, new Map([[SNAPSHOT_FILE, snapshot]]));
+  }
+
+  migrate(name: string, spec: MigrateSpec): Promised<ToolResult> {
+    return this.run(this.cluster.sim.machine(name), migrateCommand(DATA_DIR, spec));
+  }
+
+  /** The member may be running, and a machine has one process. So the tool gets a copy of the files on a new machine. */
+  backup(name: string, spec: BackupSpec): ReturnType<MemberProgram['backup']> {
+    const {sim, files} = this.cluster;
+    const source = sim.machine(name).disk;
+    const machine = sim.addMachine(`backup-${++this.backupCount}`);
+    const {disk} = machine;
+    for (const path of files.list(name).map((one) => `${DATA_DIR}/${one}`))
+      disk.importFile(path, must(source.peek(path), 'a listed file', {path}));
+    const done: ReturnType<MemberProgram['backup']> = new Promised();
+    const command = backupCommand(DATA_DIR, BACKUP_DIR, spec);
+    this.start(machine, command, new Map(), (result) => {
+      if (result !== undefined) return done.resolve(result instanceof ToolInterrupted ? result.message : result);
+      const written = disk.paths().filter((path) => path.startsWith(`${BACKUP_DIR}/`));
+      const read = (path: string): Uint8Array => must(disk.peek(path), 'a listed file', {path});
+      return done.resolve(new Map(written.map((path) => [path.slice(BACKUP_DIR.length + 1), read(path)])));
+    });
+    return done;
+  }
+
+  private run(machine: Machine, command: ToolCommand, files = new Map<string, Uint8Array>()): Promised<ToolResult> {
+    if (machine.process !== undefined) return resolved(new InputError(`${command.name}: ${machine.name} is running`));
+    const done = new Promised<ToolResult>();
+    this.start(machine, command, files, (result) => done.resolve(result));
+    return done;
+  }
+
+  private start(
+    machine: Machine,
+    command: ToolCommand,
+    files: ReadonlyMap<string, Uint8Array>,
+    finish: (result: ToolResult) => void,
+  ): void {
+    const variables = {ETCDCTL_API: command.api};
+    let path: string;
+    try {
+      path = this.toolFor(command, variables);
+    } catch (error) {
+      if (error instanceof InputError) return finish(error);
+      throw error;
+    }
+    let output = '';
+    let hasDiskFailed = false;
+    const process = startLinuxProcess(machine, basename(path), {
+      path,
+      argv: [basename(path), ...command.args],
+      variables,
+      files,
+      output: (text) => {
+        output += text;
+      },
+      diskFailed: () => {
+        hasDiskFailed = true;
+      },
+    });
+    const ended = (end: ProcessEnd): void => {
+      if (end.how === 'stop') return finish(undefined);
+      const isOwnExit = end.how === 'panic' && end.error instanceof ProgramExited;
+      const reason = isOwnExit ? toolFailureIn(output) : (end.message ?? end.how);
+      finish(isOwnExit && !hasDiskFailed ? reason : new ToolInterrupted(reason));
+    };
+    this.running.set(machine.name, {process, ended});
+  }
+
+  private toolFor(command: ToolCommand, variables: Readonly<Record<string, string>>): string {
+    const build = this.buildOf(command.release);
+    const path = toolNextTo(locateBuild(build), command);
+    if (!this.checked.has(path)) {
+      const output = supervisedOutput(path, [basename(path), versionArgument(command)], variables);
+      requireToolVersion(command, path, output, build.version);
+      this.checked.add(path);
+    }
+    return path;
+  }
+
+  /** Must be called when a process has ended. True: it was one of these tools. */
+  ended(machine: string, end: ProcessEnd): boolean {
+    const tool = this.running.get(machine);
+    this.running.delete(machine);
+    tool?.ended(end);
+    return tool !== undefined;
+  }
+
+  close(): void {
+    for (const {process} of this.running.values()) process.release();
+  }
+}
