@@ -186,7 +186,7 @@ const callsByVerb = (method: string, text: string): boolean =>
 const isAudited = (method: string, text: string): boolean => text.includes(`('${method.split('.').at(-1)}', `);
 
 test('clients or operators call every RPC', () => {
-  const folders = ['cluster/traffic', 'cluster/operator', 'cluster/audit', 'cluster/etcdctl', 'server-core/client'];
+  const folders = ['cluster/traffic', 'cluster/operator', 'scenarios/audit', 'cluster/etcdctl', 'server-core/client'];
   const text = folders
     .flatMap((folder) =>
       readdirSync(join(ROOT, folder), {recursive: true, encoding: 'utf8'}).map((path) => join(ROOT, folder, path)),

@@ -6,6 +6,7 @@ import {DOCUMENTED_ERRORS} from '../cluster/end/documented-errors.ts';
 import {notIdle} from '../cluster/end/run-end.ts';
 import {SimulatedCluster} from '../cluster/simulated/simulated-cluster.ts';
 import type {Step} from '../cluster/steps/steps.ts';
+import {onRealMembers} from '../history/engine.ts';
 import type {Finding} from '../history/findings/finding.ts';
 import type {Plan} from './plan.ts';
 import {parsePlan} from './plan.ts';
@@ -141,7 +142,7 @@ test.each([
 ])(
   '%s if clients time out at %s members of %s with %o: only expensive logins excuse that',
   (kind, world, release, workloads) => {
-    const port = Object.assign(new SimulatedCluster({seed: 1}), {world});
+    const port = Object.assign(new SimulatedCluster({seed: 1}), world === 'real' ? {engine: onRealMembers({})} : {});
     const overrides = [
       {path: 'cluster.release', value: release},
       {path: 'traffic.workloads', value: workloads},
