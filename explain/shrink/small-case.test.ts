@@ -7,6 +7,7 @@ import type {JournalEntry} from '../../library/journal/inputs.ts';
 import {readCasePlan} from '../../library/journal/record.ts';
 import {replayCase} from '../../library/journal/replay.ts';
 import {UNLIMITED} from '../repeat/budget.ts';
+import {caseStory} from '../story/case-story.ts';
 import {keepEntries} from './shrink-journal.ts';
 import {smallCaseOf} from './small-case.ts';
 
@@ -26,6 +27,14 @@ describe('a failing case', () => {
     const {text = ''} = small.file;
     const steps = text.slice(text.indexOf('steps:'));
     expect([...steps.matchAll(/^ {2}- (\w+):/gm)].map(([, verb]) => verb)).toEqual(verbs);
+  });
+
+  test('a call that is repeated until etcd accepts it counts as one step', async () => {
+    const original = await record('kubeadm-learners-19557', '3.5.19');
+    const {record: small, tries: trials} = await smallCaseOf(original, 'run.json', LIMITS);
+    expect(small.calls?.filter(({method}) => method === 'Cluster/MemberAdd').length).toBeGreaterThan(10);
+    const story = caseStory({original, small, known: undefined, isMinimal: true, trials, command: '', place: ''});
+    expect([story?.original.steps, story?.small.steps]).toEqual([8, 6]);
   });
 
   test('needs the right members, users and moments: its file has them, and its record replays without the file', async () => {

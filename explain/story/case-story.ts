@@ -78,8 +78,14 @@ function sizeOf(record: RunRecord): RunSize {
   const {journal}: CasePlan = readCasePlan(record.plan, 'the record');
   return {
     faults: journal.filter(({input}) => input.do === 'begin-fault').length,
-    steps: operatorSteps(record).filter(({isWait}) => !isWait).length,
+    steps: stepCountOf(record),
     members: record.members.length,
     operations: record.statistics.operationCount,
   };
+}
+
+/** A call that is sent again and again until etcd accepts it is one step for the reader. */
+function stepCountOf(record: RunRecord): number {
+  const steps = operatorSteps(record).flatMap(({step, isWait}) => (isWait ? [] : [step]));
+  return steps.filter(({kind, method}, at) => kind !== 'call' || method !== steps[at - 1]?.method).length;
 }
