@@ -5,3 +5,32 @@
 export class InputError extends Error {
   override readonly name: string = 'InputError';
 }
+
+/**
+ * An invalid value that users can give under several names, such as `port` in the library and `--port` on the command
+ * line. The caller that knows which name was used asks for the message with that name.
+ */
+export class OptionError extends InputError {
+  readonly option: string;
+  private readonly messageWith: (name: string) => string;
+
+  constructor(option: string, messageWith: (name: string) => string, name: string = option) {
+    super(messageWith(name));
+    this.option = option;
+    this.messageWith = messageWith;
+  }
+
+  named(name: string): OptionError {
+    return new OptionError(this.option, this.messageWith, name);
+  }
+}
+
+/** A file that cannot be used. A caller that continues without the file reports the problem, but not the solution. */
+export class UnusableFile extends InputError {
+  readonly problem: string;
+
+  constructor(problem: string, solution: string) {
+    super(`${problem}; ${solution}`);
+    this.problem = problem;
+  }
+}

@@ -1,6 +1,6 @@
 // cli/serve-options.ts: checks the options of `etcdsim serve`, and makes those of the cluster from them, from --config, the scenario and the case.
 import {randomInt} from 'node:crypto';
-import {InputError} from '../base/input-error.ts';
+import {InputError, OptionError} from '../base/input-error.ts';
 import {nearestNames} from '../base/nearest.ts';
 import {printable} from '../base/printable.ts';
 import {MEMBERS_MAX} from '../cluster/setup/limits.ts';
@@ -61,10 +61,10 @@ export const listenOptionsOf = ({port, host, command}: ServeGiven): ListenOption
   ...(host === undefined ? {} : {host}),
 });
 
-/** Throws the error again. The library names its own options in messages. */
+/** Throws the error again, with the names that the command line has for the options of the library. */
 export function withOptionNames(error: unknown): never {
-  if (!(error instanceof InputError)) throw error;
-  throw new InputError(error.message.replace(/(?:^|the option )(port|host)\b/g, '--$1'));
+  const isOfLibrary = error instanceof OptionError && ['port', 'host'].includes(error.option);
+  throw isOfLibrary ? error.named(`--${error.option}`) : error;
 }
 
 /** Throws InputError. What only some options need is loaded for them, because the start must be quick. */

@@ -33,33 +33,46 @@ export const recordedStep = (step: OperatorStep): OperatorStep =>
     Object.entries(step).filter(([name, value]) => name in FIELDS && value !== undefined),
   ) as OperatorStep;
 
+const WITH_SETTINGS: readonly OperatorStepKind[] = [
+  'start',
+  'add',
+  'replace-member',
+  'snapshot-restore',
+  'backup-restore',
+];
+
 /** The step as one line. */
 export function describeStep(step: OperatorStep): string {
+  const settings = settingsOf(step);
+  return settings.length === 0 ? describeAction(step) : `${describeAction(step)} (${settings.join(', ')})`;
+}
+
+function settingsOf({kind, release, learner, bumpRevision}: OperatorStep): string[] {
+  if (!WITH_SETTINGS.includes(kind)) return [];
+  const raised = bumpRevision === undefined ? [] : `revision ${bumpRevision} higher`;
+  return [release ?? [], learner === true ? 'learner' : [], raised].flat();
+}
+
+/** The step without its settings, for places with little room. */
+export function describeAction(step: OperatorStep): string {
   const {kind, member, members = [], release} = step;
   switch (kind) {
     case 'replace-binary':
       return `replace-binary ${member} by ${release}`;
-    case 'start':
-    case 'add': {
-      const settings = [release ?? [], step.learner === true ? 'learner' : []].flat();
-      return `${kind} ${member}${settings.length === 0 ? '' : ` (${settings.join(', ')})`}`;
-    }
     case 'replace-member':
-      return `replace-member ${member} by ${step.by} (${release})`;
+      return `replace-member ${member} by ${step.by}`;
     case 'move-leader':
       return `move-leader to ${step.to}`;
     case 'downgrade':
       return `downgrade ${step.action} ${step.to}`;
     case 'traffic':
       return `traffic: ${step.flow}`;
-    case 'snapshot-restore': {
-      const raised = step.bumpRevision === undefined ? '' : `, revision ${step.bumpRevision} higher`;
-      return `snapshot-restore into ${members.join(', ')} (${release}${raised})`;
-    }
+    case 'snapshot-restore':
+      return `snapshot-restore into ${members.join(', ')}`;
     case 'migrate':
       return `migrate ${members.join(', ')}`;
     case 'backup-restore':
-      return `backup-restore into ${member} (${release})`;
+      return `backup-restore into ${member}`;
     case 'spend-revisions':
       return `spend ${step.count} revisions`;
     case 'send':

@@ -7,6 +7,7 @@ import {describeBytes} from '../base/byte-string.ts';
 import {engineOf} from '../history/engine.ts';
 import {isNoteAbout} from '../history/notes.ts';
 import type {Operation} from '../history/operation.ts';
+import {describeAction} from '../history/operator-step.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {describeOutcome, describeRequest, FULL_TEXT, KINDS, kindOf, type TextLimits} from './describe.ts';
 import {findingViews} from './finding-view.ts';
@@ -78,10 +79,11 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     phases: phaseBands(timeline, endUs),
     faults,
     faultRowCount,
-    steps: steps.map(({atUs, text, isWait}, index) => ({
+    steps: steps.map(({atUs, step, text, isWait}, index) => ({
       fromUs: atUs,
       toUs: steps[index + 1]?.atUs ?? endUs,
       text,
+      short: describeAction(step),
       isWait,
     })),
     watches,

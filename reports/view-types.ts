@@ -93,6 +93,8 @@ export interface NotedStep {
 /** A step of the operator, until the next one begins. */
 export interface StepBand extends Band {
   readonly text: string;
+  /** The text without the settings of the step. */
+  readonly short: string;
   /** It changes no member: a wait, or a pause of the clients. */
   readonly isWait: boolean;
 }

@@ -4,7 +4,7 @@
 import * as fc from 'fast-check';
 import {DEFAULTS} from '../base/defaults.ts';
 import {hashText} from '../base/digest.ts';
-import {InputError} from '../base/input-error.ts';
+import {InputError, OptionError} from '../base/input-error.ts';
 import {SECOND_US} from '../base/time-units.ts';
 import type {Fault, Target} from '../cluster/faults/fault-schema.ts';
 import type {FailpointName} from '../server-core/release/failpoints.ts';
@@ -226,8 +226,9 @@ export function planArbitrary(parts: PlanParts, choice: DrawChoice): fc.Arbitrar
   const {stepsUs} = parts;
   if (choice.path !== undefined || choice.history !== undefined) {
     const option = choice.path === undefined ? '--history' : '--path';
-    throw new InputError(
-      `${option}: ${scenario} has no path of releases; rolling-upgrade has one (all: etcdsim scenarios)`,
+    throw new OptionError(
+      option,
+      (name) => `${name}: ${scenario} has no path of releases; rolling-upgrade has one (all: etcdsim scenarios)`,
     );
   }
   const memberCountMin = Math.min(...memberCounts);

@@ -2,7 +2,7 @@
 
 import type * as fc from 'fast-check';
 import {hashText} from '../base/digest.ts';
-import {InputError} from '../base/input-error.ts';
+import {InputError, OptionError} from '../base/input-error.ts';
 import {engineOf, releasesWithBinary} from '../history/engine.ts';
 import type {PlanOverride} from '../history/overrides.ts';
 import {planFileIn, settingsIn} from '../history/overrides.ts';
@@ -79,16 +79,16 @@ function withBinaries(scenario: Scenario, choice: DrawChoice, releases: readonly
   if (problem === undefined) return through;
   const stays = {...choice, release};
   if (scenario.changesRelease !== true && problemOf(scenario, stays) === undefined) return stays;
-  throw new InputError(problem.replace('--path', '--etcd: the path'));
+  throw problem instanceof OptionError && problem.option === '--path' ? problem.named('--etcd: the path') : problem;
 }
 
 /** Why the scenario cannot take this choice; undefined: it can. */
-function problemOf(scenario: Scenario, choice: DrawChoice): string | undefined {
+function problemOf(scenario: Scenario, choice: DrawChoice): InputError | undefined {
   try {
     scenario.plansFor(choice);
     return undefined;
   } catch (error) {
-    if (error instanceof InputError) return error.message;
+    if (error instanceof InputError) return error;
     throw error;
   }
 }

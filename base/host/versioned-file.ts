@@ -1,6 +1,6 @@
 // base/host/versioned-file.ts: reads a JSON file that etcdsim wrote and that names its format. What is wrong with it is one message.
 import type {z} from 'zod';
-import {InputError} from '../input-error.ts';
+import {InputError, UnusableFile} from '../input-error.ts';
 import {readText} from './files.ts';
 
 interface Format {
@@ -10,7 +10,7 @@ interface Format {
 
 /** `solution`: what the user can do about a damaged file. Throws InputError. */
 export function readVersioned<T>(path: string, wanted: Format, schema: z.ZodType<T>, solution: string): T {
-  const damaged = (why: string) => new InputError(`${path}: damaged: ${why}; ${solution}`);
+  const damaged = (why: string) => new UnusableFile(`${path}: damaged: ${why}`, solution);
   const text = readText(path);
   let json: Partial<Format> | null;
   try {

@@ -1,6 +1,6 @@
 // cli/compat/real-plans.ts: the plans of `etcdsim real`. They have steps and no faults, because only steps happen at the same place in both worlds.
 
-import {InputError} from '../../base/input-error.ts';
+import {InputError, OptionError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
@@ -34,7 +34,7 @@ export function rollingPlan(direction: Direction, {path, memberCount, seed, how}
   try {
     (direction === 'upgrade' ? checkUpgradePath : checkDowngradePath)(command, path);
   } catch (error) {
-    throw error instanceof InputError ? new InputError(error.message.replaceAll('--path', '--etcd')) : error;
+    throw error instanceof OptionError ? error.named('--etcd') : error;
   }
   const names = Array.from({length: memberCount}, (_, index) => `m${index + 1}`);
   const random = Random.fromSeed(seed).stream('order');

@@ -14,7 +14,7 @@ export function stepMark(steps: readonly StepBand[], scales: Scales, {steps: str
   const labels: SvgNode[] = [];
   let freeFrom = 0;
   for (const [index, step] of steps.entries()) {
-    const {fromUs, toUs, text, isWait} = step;
+    const {fromUs, toUs, text, short, isWait} = step;
     if (toUs < scales.fromUs || fromUs > scales.toUs) continue;
     const from = px(Math.max(-2, scales.x(fromUs)));
     const to = px(Math.min(scales.width + 2, scales.x(toUs)));
@@ -22,7 +22,6 @@ export function stepMark(steps: readonly StepBand[], scales: Scales, {steps: str
     const untilX = isWait ? to : Math.min(scales.width, next === undefined ? scales.width : scales.x(next.fromUs));
     const x = Math.max(0, from, freeFrom) + 4;
     const room = untilX - x - 2;
-    const short = text.replace(/ \(.*/, '');
     const shown =
       [text, short].find((one) => textWidth(one, EM) <= room) ??
       (room < TEXT_WIDTH_MIN ? '' : fitText(short, room, EM));

@@ -2,13 +2,12 @@
 // `etcdsim upgrade --from 0.4.9 --to 2.0.13` shows which keys this loses.
 
 import * as fc from 'fast-check';
-import {InputError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {isOf0} from '../../server-core/release/release.ts';
 import type {LifeParts} from '../operations/draw-life.ts';
 import {lifeArbitrary} from '../operations/draw-life.ts';
-import {checkUpgradePath, rollingSteps} from '../operations/paths.ts';
+import {badPath, checkUpgradePath, rollingSteps} from '../operations/paths.ts';
 import {scenario} from '../scenario.ts';
 
 const PATHS = [
@@ -40,8 +39,7 @@ const parts: LifeParts = {
   paths: fc.constantFrom(...PATHS),
   checkPath: (scenario, path) => {
     checkUpgradePath(scenario, path, 'v2-and-v3');
-    if (!isOf0(path[0] ?? ''))
-      throw new InputError(`${scenario} --path ${path.join(',')}: begin with 0.4.9, as in 0.4.9,2.0.13`);
+    if (!isOf0(path[0] ?? '')) throw badPath(scenario, path, 'begin with 0.4.9, as in 0.4.9,2.0.13');
   },
   memberCounts: [3, 3, 5, 1],
   // Raft of 0.4 loses writes during some faults.

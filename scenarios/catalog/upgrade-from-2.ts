@@ -1,10 +1,9 @@
 // Upgrades of clusters that begin with etcd 2, which has only the v2 API. Later ones begin with 3.0: the rolling-upgrade scenario.
 import * as fc from 'fast-check';
-import {InputError} from '../../base/input-error.ts';
 import {isOf0} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {lifeScenario, neighbours} from '../operations/draw-life.ts';
-import {checkUpgradePath, rollingSteps} from '../operations/paths.ts';
+import {badPath, checkUpgradePath, rollingSteps} from '../operations/paths.ts';
 
 /** The last patch of each minor, and the first one of the next major. */
 const MINORS = [['2.0.13'], ['2.1.3'], ['2.2.5'], ['2.3.8'], ['3.0.17']];
@@ -17,9 +16,7 @@ export const upgradeFrom2 = lifeScenario({
   checkPath: (scenario, path) => {
     checkUpgradePath(scenario, path, 'v2-and-v3');
     if (!isV2Only(path[0] ?? '') || isOf0(path[0] ?? ''))
-      throw new InputError(
-        `${scenario} --path ${path.join(',')}: begin with a release of 2.0 to 2.3, as in 2.3.8,3.0.17`,
-      );
+      throw badPath(scenario, path, 'begin with a release of 2.0 to 2.3, as in 2.3.8,3.0.17');
   },
   memberCounts: [3, 3, 5, 1],
   steps: ({path, rolling}) => path.slice(1).flatMap((release) => rollingSteps(release, rolling)),

@@ -1,11 +1,10 @@
 // Data of the v2 API leaves its cluster: `etcdctl migrate` copies it to the v3 store, or a new cluster starts from `etcdctl backup`.
 import * as fc from 'fast-check';
-import {InputError} from '../../base/input-error.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import type {LifeDraw} from '../operations/draw-life.ts';
 import {lifeScenario} from '../operations/draw-life.ts';
-import {checkUpgradePath, rollingSteps} from '../operations/paths.ts';
+import {badPath, checkUpgradePath, rollingSteps} from '../operations/paths.ts';
 
 const LAST_OF_2 = '2.3.8';
 const OLDEST_WITH_MEMBERS = ['3.0.17', '3.0.14'];
@@ -60,8 +59,10 @@ export const v2Data = lifeScenario({
     const [from = '', to] = path;
     const isRight = isV2Only(from) && (to === undefined || (path.length === 2 && to.startsWith('3.0.')));
     if (!isRight)
-      throw new InputError(
-        `${scenario} --path ${path.join(',')}: one release of 2.0 to 2.3 for a backup, or 2.3 and 3.0 to migrate, as in 2.3.8,3.0.17`,
+      throw badPath(
+        scenario,
+        path,
+        'one release of 2.0 to 2.3 for a backup, or 2.3 and 3.0 to migrate, as in 2.3.8,3.0.17',
       );
     if (to !== undefined) checkUpgradePath(scenario, path, 'v2-and-v3');
   },

@@ -1,7 +1,7 @@
 // scenarios/operations/draw-life.ts: arbitraries for plans with steps: the path of releases, the order of the members, faults during the steps.
 
 import * as fc from 'fast-check';
-import {InputError} from '../../base/input-error.ts';
+import {InputError, OptionError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
@@ -126,7 +126,7 @@ function checkPath(parts: LifeParts, path: readonly string[], option: string): v
   try {
     parts.checkPath(parts.scenario, path);
   } catch (error) {
-    throw error instanceof InputError ? new InputError(error.message.replace('--path', option)) : error;
+    throw error instanceof OptionError ? error.named(option) : error;
   }
 }
 

@@ -1,22 +1,33 @@
 // scenarios/operations/paths.ts: upgrade and downgrade paths: which are possible, and their steps as in etcd's guides: one member after the other,
 // with a health check after each.
 
-import {InputError} from '../../base/input-error.ts';
+import {OptionError} from '../../base/input-error.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {compareReleases, isSince, minorOf, releaseOf} from '../../server-core/release/release.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
-import {checkRelease, minorsBetween} from '../../server-core/release/released.ts';
+import {minorsBetween, normalizeRelease, releaseProblem} from '../../server-core/release/released.ts';
 
 /** How one release follows another. */
 export type Hop = 'patch' | 'up' | 'down' | 'skip-up' | 'skip-down';
 
+/** The error for a path that a scenario cannot take. */
+export const badPath = (scenario: string, path: readonly string[], problem: string): OptionError =>
+  new OptionError('--path', (option) => `${scenario} ${option} ${path.join(',')}: ${problem}`);
+
+const badHop = (scenario: string, from: string, to: string, problem: string): OptionError =>
+  new OptionError('--path', (option) => `${scenario} ${option}: ${from} -> ${to}${problem}`);
+
 /** Rejects a path that is too short, and releases that do not exist or are not supported. */
 export function checkReleases(path: readonly string[], countMin: number, taken?: TakenReleases): void {
   if (path.length < countMin) {
-    throw new InputError(`--path ${path.join(',')}: at least ${countMin} releases, as in --path 3.4.23,3.5.16`);
+    throw new OptionError(
+      '--path',
+      (option) => `${option} ${path.join(',')}: at least ${countMin} releases, as in --path 3.4.23,3.5.16`,
+    );
   }
   for (const text of path) {
-    checkRelease(text, '--path', taken);
+    const problem = releaseProblem(normalizeRelease(text), taken);
+    if (problem !== undefined) throw new OptionError('--path', (option) => `${option}: ${problem}`);
   }
 }
 
@@ -37,9 +48,8 @@ export function checkUpgradePath(scenario: string, path: readonly string[], take
     if (hop === 'up') return;
     const isNewer = compareReleases(releaseOf(from), releaseOf(to)) < 0;
     if (hop === 'patch' && isNewer) return;
-    const where = `${scenario} --path: ${from} -> ${to}`;
-    if (hop === 'skip-up') throw new InputError(`${where} skips a minor; scenario skip-minor does that`);
-    throw new InputError(`${where} is no upgrade; scenario rolling-downgrade goes down`);
+    if (hop === 'skip-up') throw badHop(scenario, from, to, ' skips a minor; scenario skip-minor does that');
+    throw badHop(scenario, from, to, ' is no upgrade; scenario rolling-downgrade goes down');
   });
 }
 
@@ -47,11 +57,10 @@ export function checkUpgradePath(scenario: string, path: readonly string[], take
 export function checkDowngradePath(scenario: string, path: readonly string[]): void {
   checkReleases(path, 2);
   eachHop(path, (from, to) => {
-    const where = `${scenario} --path: ${from} -> ${to}`;
     if (hopOf(from, to) !== 'down')
-      throw new InputError(`${where} is not one minor down, and no other downgrade exists`);
+      throw badHop(scenario, from, to, ' is not one minor down, and no other downgrade exists');
     if (!isSince(from, '3.6.0')) {
-      throw new InputError(`${where}: a cluster can be downgraded from 3.6 on; before, only a backup leads back`);
+      throw badHop(scenario, from, to, ': a cluster can be downgraded from 3.6 on; before, only a backup leads back');
     }
   });
 }
@@ -59,8 +68,7 @@ export function checkDowngradePath(scenario: string, path: readonly string[]): v
 /** Two releases, the second one minor or some patches newer. */
 export function checkOneHop(scenario: string, path: readonly string[]): void {
   checkUpgradePath(scenario, path);
-  if (path.length !== 2)
-    throw new InputError(`${scenario} --path ${path.join(',')}: two releases, the older one first`);
+  if (path.length !== 2) throw badPath(scenario, path, 'two releases, the older one first');
 }
 
 /** Two releases, the second more than one minor newer. */
@@ -68,17 +76,16 @@ export function checkSkipPath(scenario: string, path: readonly string[]): void {
   checkReleases(path, 2);
   const [from = '', to = ''] = path;
   if (path.length === 2 && hopOf(from, to) === 'skip-up') return;
-  const where = `${scenario} --path ${path.join(',')}`;
-  throw new InputError(`${where}: two releases with a minor between them, the older one first, as in 3.4.23,3.6.14`);
+  throw badPath(scenario, path, 'two releases with a minor between them, the older one first, as in 3.4.23,3.6.14');
 }
 
 /** One release that has learners. */
 export function checkLearnerRelease(scenario: string, path: readonly string[]): void {
   checkReleases(path, 1);
   const [release = ''] = path;
-  if (path.length !== 1) throw new InputError(`${scenario} --path ${path.join(',')}: one release, as in --path 3.5.33`);
+  if (path.length !== 1) throw badPath(scenario, path, 'one release, as in --path 3.5.33');
   if (!isSince(release, '3.4.0')) {
-    throw new InputError(`${scenario} --path ${release}: it has no learners; 3.4 brought them`);
+    throw badPath(scenario, path, 'it has no learners; 3.4 brought them');
   }
 }
 
@@ -93,8 +100,7 @@ export function checkReplaceThenUpgradePath(scenario: string, path: readonly str
   checkUpgradePath(scenario, path);
   const minors = path.map((release) => minorOf(release));
   if (minors.length === 3 && minors[1] === '3.5' && minors[2] === '3.6') return;
-  const where = `${scenario} --path ${path.join(',')}`;
-  throw new InputError(`${where}: three releases, the second of 3.5 and the third of 3.6, as in 3.5.16,3.5.33,3.6.14`);
+  throw badPath(scenario, path, 'three releases, the second of 3.5 and the third of 3.6, as in 3.5.16,3.5.33,3.6.14');
 }
 
 function eachHop(path: readonly string[], look: (from: string, to: string) => void): void {

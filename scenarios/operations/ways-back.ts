@@ -2,9 +2,8 @@
 // upgrade (etcd-io/etcd#6457, #9306), and on a restored snapshot of a newer release. etcd: mustDetectDowngrade, schema.Validate.
 // Not predicted: an older binary that is more than one minor behind on a member's files.
 
-import {InputError} from '../../base/input-error.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
-import {checkReleases} from './paths.ts';
+import {badPath, checkReleases} from './paths.ts';
 
 /** The message of a member of the older minor on files of the next minor, once the cluster version has been raised. */
 export const refusalOfNewerFiles = (older: string): string =>
@@ -44,12 +43,13 @@ export function restoreUnder(from: string, to: string): OlderRestore {
  */
 export function checkRecoveryPath(scenario: string, path: readonly string[]): void {
   checkReleases(path, 1);
-  const where = `${scenario} --path ${path.join(',')}`;
   if (path.length > 2)
-    throw new InputError(`${where}: one release, or two: the snapshot's, and that of the new cluster`);
+    throw badPath(scenario, path, "one release, or two: the snapshot's, and that of the new cluster");
   const [from = '', to = from] = path;
   if (restoreUnder(from, to).kind !== 'marked') return;
-  throw new InputError(
-    `${where}: ${to} begins with a store that says it is of ${from}, and keeps that wrong mark; run etcdutl migrate on it first`,
+  throw badPath(
+    scenario,
+    path,
+    `${to} begins with a store that says it is of ${from}, and keeps that wrong mark; run etcdutl migrate on it first`,
   );
 }

@@ -5,7 +5,7 @@
 import {appendFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {groupBy} from '../../../base/group-by.ts';
-import {InputError} from '../../../base/input-error.ts';
+import {InputError, UnusableFile} from '../../../base/input-error.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import type {Found} from '../causes/found.ts';
 import {readFound} from '../causes/found.ts';
@@ -117,7 +117,7 @@ function foundIn({folder, file}: Shard, doubts: string[]): Found | undefined {
     return found;
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    doubts.push(error.message.replace(/; remove .*/, ''));
+    doubts.push(error instanceof UnusableFile ? error.problem : error.message);
     return undefined;
   }
 }

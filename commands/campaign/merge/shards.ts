@@ -4,7 +4,7 @@ import {realpathSync} from 'node:fs';
 import {groupBy} from '../../../base/group-by.ts';
 import {isFolder} from '../../../base/host/files.ts';
 import {fingerprintOf} from '../../../base/host/fingerprint.ts';
-import {InputError} from '../../../base/input-error.ts';
+import {InputError, UnusableFile} from '../../../base/input-error.ts';
 import {listed} from '../../../reports/format.ts';
 import type {Manifest} from '../output/manifest.ts';
 import {isFinished, MANIFEST_FILE, readManifest} from '../output/manifest.ts';
@@ -50,7 +50,8 @@ function shardIn(folder: string): Shard | string {
     if (file === undefined) return `${folder} has no ${MANIFEST_FILE}`;
     return file.merged === undefined ? {folder, file} : `${folder} is the result of a merge`;
   } catch (error) {
-    if (error instanceof InputError) return error.message.replace(/; use .*/, '');
+    if (error instanceof UnusableFile) return error.problem;
+    if (error instanceof InputError) return error.message;
     throw error;
   }
 }

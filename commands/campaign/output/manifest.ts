@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {z} from 'zod';
 import {readText} from '../../../base/host/files.ts';
 import {writeWhole} from '../../../base/host/write-file.ts';
-import {InputError} from '../../../base/input-error.ts';
+import {UnusableFile} from '../../../base/input-error.ts';
 import {parseJson} from '../../../base/parse-json.ts';
 import {SPEC_SCHEMA} from '../spec.ts';
 
@@ -45,10 +45,10 @@ export function readManifest(folder: string): Manifest | undefined {
   const json = parseJson(readText(path), path);
   const {format, formatVersion} = {...(json as object)} as Record<string, unknown>;
   if (format === FORMAT.format && Number(formatVersion) > FORMAT.formatVersion)
-    throw new InputError(`${path}: a newer etcdsim wrote it; use that one, or another folder`);
+    throw new UnusableFile(`${path}: a newer etcdsim wrote it`, 'use that one, or another folder');
   const {data} = SCHEMA.safeParse(json);
   if (format !== FORMAT.format || data === undefined)
-    throw new InputError(`${path}: not the file of a campaign, or damaged; use another folder`);
+    throw new UnusableFile(`${path}: not the file of a campaign, or damaged`, 'use another folder');
   return data;
 }
 

@@ -1,7 +1,7 @@
 // commands/serve/session/member-ports.ts: which real URLs each served member has, by the options and by etcd's own flags, and the listeners on them.
 import {isIP} from 'node:net';
 import {resolve} from 'node:path';
-import {InputError} from '../../../base/input-error.ts';
+import {InputError, OptionError} from '../../../base/input-error.ts';
 
 import {type ReservedPorts, reservePorts} from '../../../cluster/real/free-ports.ts';
 import {LISTENER_FLAGS, type ListenerName} from '../../../server-core/server/listeners.ts';
@@ -52,9 +52,12 @@ export class MemberPorts {
   static async reserve(front: Front, options: ListenOptions, directory = '.'): Promise<MemberPorts> {
     const {port = 0, host = LOOPBACK} = options;
     if (!Number.isInteger(port) || port < 0 || port > PORT_MAX)
-      throw new InputError(`port: ${port} is no port; use 1 to ${PORT_MAX}, or 0 for free ports`);
+      throw new OptionError('port', (name) => `${name}: ${port} is no port; use 1 to ${PORT_MAX}, or 0 for free ports`);
     if (typeof host !== 'string' || (isIP(host) === 0 && host !== 'localhost'))
-      throw new InputError(`host: ${host} is no IP address; use one of this machine, or 0.0.0.0 for all`);
+      throw new OptionError(
+        'host',
+        (name) => `${name}: ${host} is no IP address; use one of this machine, or 0.0.0.0 for all`,
+      );
     return new MemberPorts(front, options, directory, await reservePorts(FREE_COUNT));
   }
 
@@ -74,7 +77,8 @@ export class MemberPorts {
     const isSecure = (flags[`${prefix}cert-file`] ?? '') !== '' || flags[`${prefix}auto-tls`] === 'true';
     const number =
       port === 0 ? this.draw(`${member} ${kind} 0`) : port + 2 * this.placeOf(member) + (kind === 'peer' ? 1 : 0);
-    if (number > PORT_MAX) throw new InputError(`port: ${member} would need port ${number}; choose a lower one`);
+    if (number > PORT_MAX)
+      throw new OptionError('port', (name) => `${name}: ${member} would need port ${number}; choose a lower one`);
     return `${isSecure ? 'https' : 'http'}://${isIP(host) === 6 ? `[${host}]` : host}:${number}`;
   }
 
@@ -93,8 +97,11 @@ export class MemberPorts {
     const [, scheme, host, port] = TCP_URL.exec(url) ?? [];
     if (host === undefined) return url;
     if (!isLoopback(host) && this.options.host === undefined) {
-      throw new InputError(
-        `--${LISTENER_FLAGS[kind]}: other machines could reach ${url}; use ${LOOPBACK}, or allow it with the option host`,
+      throw new OptionError(
+        'host',
+        (name) =>
+          `--${LISTENER_FLAGS[kind]}: other machines could reach ${url}; use ${LOOPBACK}, or allow it with ${name}`,
+        'the option host',
       );
     }
     return Number(port) === 0 ? `${scheme}${host}:${this.draw(`${member} ${kind} ${at}`)}` : url;
@@ -103,7 +110,11 @@ export class MemberPorts {
   private draw(key: string): number {
     const port = this.drawn.get(key) ?? this.free.shift();
     if (port === undefined)
-      throw new InputError(`a served cluster has at most ${FREE_COUNT} free ports; use the option port`);
+      throw new OptionError(
+        'port',
+        (name) => `a served cluster has at most ${FREE_COUNT} free ports; use ${name}`,
+        'the option port',
+      );
     this.drawn.set(key, port);
     return port;
   }
