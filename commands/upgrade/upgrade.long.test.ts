@@ -61,7 +61,7 @@ test('from 0.4 to 2.0: as on real servers, keys that were created after the last
     'not-safe-if',
     [
       'created-on-0.4',
-      'fewer than 100,000 entries were ever written',
+      'fewer than 10,000 entries were ever written',
       'On 0.4.9, start each member once with --snapshot-count=10 and write 15 keys, then continue',
     ],
   ]);
