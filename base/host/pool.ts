@@ -1,4 +1,4 @@
-// base/host/pool.ts: the threads of every command that makes many runs. Their program calls serve() of serve.ts. The first place with promises.
+// base/host/pool.ts: the threads of every command that makes many runs. Their program calls serve() of pool-worker.ts.
 // Guarantee: every input is answered or rejected, also if its thread crashes, runs out of memory, or loops in one event. The others continue.
 import {fork} from 'node:child_process';
 import {availableParallelism, totalmem} from 'node:os';
