@@ -93,7 +93,7 @@ describe('an etcd that hangs on --version', () => {
   });
   test('does not outlive us if we are killed in the meantime', async () => {
     const {path, pids} = hangs('hangs-on');
-    const script = `import {findEtcd} from '${join(import.meta.dirname, 'etcd-binary.ts')}';
+    const script = `import {findEtcd} from '${join(import.meta.dirname, '../binary/etcd-binary.ts')}';
       await findEtcd('${path}', undefined, 600_000);`;
     const us = spawn(process.execPath, ['--input-type=module', '-e', script], {stdio: 'ignore'});
     expect(await untilTrue(() => pids().length === 2)).toBe(true);
