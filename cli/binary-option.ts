@@ -18,7 +18,10 @@ import {BINARIES_VARIABLE} from '../cluster/binary/build-file.ts';
 import {findBuilds} from '../cluster/binary/find-builds.ts';
 import {unpack} from '../commands/etcd-files/archive.ts';
 import {formatOf} from '../commands/etcd-files/file-format.ts';
-import {buildOverride, type PlanOverride} from '../history/overrides.ts';
+import {readText} from '../base/host/files.ts';
+import {decodeRunRecord} from '../history/record-text.ts';
+import {shellWord} from '../reports/reproduce.ts';
+import {buildOverride, buildsIn, type PlanOverride} from '../history/overrides.ts';
 
 const PROGRAMS = ['etcd', 'etcdctl', 'etcdutl'];
 
@@ -66,4 +69,18 @@ export async function useBinaries(paths: readonly string[]): Promise<PlanOverrid
       console.error(`etcd ${version} is judged as ${release}, the nearest release that etcdsim knows.`);
   if (builds.length > 0) process.env[BINARIES_VARIABLE] = builds.map(([, {file}]) => file).join(delimiter);
   return builds.map(([release, build]) => buildOverride(release, build));
+}
+
+/** For a command that repeats the record at `path`. Throws InputError if the record has none of these binaries. */
+export async function useBinariesFor(path: string, paths: readonly string[]): Promise<void> {
+  const given = Object.values(buildsIn(await useBinaries(paths)) ?? {});
+  // The command itself says what is wrong with its argument.
+  if (statSync(path, {throwIfNoEntry: false})?.isFile() !== true) return;
+  const recorded = Object.values(buildsIn(decodeRunRecord(readText(path), path).overrides ?? []) ?? {});
+  const other = given.find(({sha256}) => !recorded.some((build) => build.sha256 === sha256));
+  if (other !== undefined)
+    throw new InputError(
+      `--binary ${other.file}: ${path} was not recorded with this file, and another one gives another run. ` +
+        `To try its plan on this one: run --plan ${shellWord(path)} --binary ${shellWord(other.file)} --seeds 1..20`,
+    );
 }

@@ -4,7 +4,7 @@ import {Option} from 'commander';
 import {InputError} from '../base/input-error.ts';
 import {PLANTS} from '../cluster/plants.ts';
 import type {Exits} from './data-dir-program.ts';
-import {jobsOption, listedOption, queueOption} from './options.ts';
+import {binaryOption, jobsOption, listedOption, queueOption} from './options.ts';
 import {collect} from './values.ts';
 
 const AFTER = `
@@ -98,7 +98,8 @@ function addCluster(campaign: Command): void {
       collect,
       [],
     )
-    .option('--etcd <release=path>', 'run on this real binary; may be repeated, oldest first', collect, [])
+    .addOption(binaryOption('run this etcd on the virtual clock'))
+    .option('--etcd <release=path>', 'run on this real binary in real time; may be repeated, oldest first', collect, [])
     .option('--members <n>', 'number of initial members, from 1 to 9')
     .option('--for <duration>', 'length of the phase with faults in each run, as in 30s')
     .option('--plan <file>', 'run the plan in this file with each seed')

@@ -12,13 +12,16 @@ import {binaryOverride} from '../history/overrides.ts';
 import {isCasePath} from '../library/file/run-file.ts';
 import {counted} from '../reports/format.ts';
 import {fromHere, targetsOf} from './campaign-targets.ts';
-import {overridesOf, type PlanGiven} from './plan-options.ts';
+import {useBinaries} from './binary-option.ts';
+import {engineOf, optionForBinary, releasesWithBinary} from '../history/engine.ts';
+import {overridesOf, type PlanGiven, viewOverride} from './plan-options.ts';
 import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeeds, parseTimeLimitMs} from './values.ts';
 
 /** The options as commander returns them. */
 export interface SpecArguments extends Pick<PlanGiven, 'members' | 'for' | 'plan' | 'set'> {
   readonly release: readonly string[];
   readonly etcd: readonly string[];
+  readonly binary?: readonly string[];
   readonly plant?: string;
   readonly time?: string;
   readonly seeds?: string;
@@ -58,12 +61,15 @@ export async function wantedCampaign(
   if (given.plant !== undefined && given.etcd.length > 0)
     throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
   const binaries = await Promise.all(given.etcd.map(parseBinary).map(checkedBinary));
-  const real = binaries.map(({release}) => release);
+  const builds = viewOverride({etcd: given.etcd, builds: await useBinaries(given.binary ?? [])});
+  const engine = engineOf({overrides: [...builds, ...binaries.map(({release, path}) => binaryOverride(release, path))]});
+  const real = releasesWithBinary(engine) ?? [];
   const texts = given.release.flatMap((text) => text.split(','));
   const releases = [...new Set(texts.map((text) => parseRelease(text, real, 'v2-and-v3')))];
   const missing = real.length === 0 ? undefined : releases.find((release) => !real.includes(release));
-  if (missing !== undefined) throw new InputError(`--release ${missing}: add its binary with --etcd ${missing}=PATH`);
-  const {names, overrides} = namesAndOverrides(withShippedCases(typed), given);
+  if (missing !== undefined) throw new InputError(`--release ${missing}: add its binary with ${optionForBinary(engine, missing)}`);
+  const {names, overrides: ofPlans} = namesAndOverrides(withShippedCases(typed), given);
+  const overrides = [...ofPlans, ...builds];
   const {targets, skipped, cases, notes} = await targetsOf(names, {
     releases,
     overrides: [...overrides, ...binaries.map(({release, path}) => binaryOverride(release, path))],

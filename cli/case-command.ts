@@ -1,5 +1,7 @@
 // cli/case-command.ts: `etcdsim bisect my.case.ts`: in which releases a case fails. `etcdsim run` runs cases like scenarios.
 
+import {buildsIn} from '../history/overrides.ts';
+import {useBinaries} from './binary-option.ts';
 import pc from 'picocolors';
 import {printable} from '../base/printable.ts';
 import {
@@ -20,13 +22,15 @@ import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
 
 export interface BisectGiven extends ReleaseChoice {
+  readonly binary?: readonly string[];
   readonly jobs?: string;
   readonly json?: boolean;
 }
 
 /** Prints in which releases the cases fail; exit code 1 if a case disagrees with its `brokenIn`. */
 export async function bisectCommand(paths: readonly string[], given: BisectGiven): Promise<number> {
-  return exitCodeOfBisect(await bisectCases(withShippedCases(paths), given));
+  const builds = buildsIn(await useBinaries(given.binary ?? []));
+  return exitCodeOfBisect(await bisectCases(withShippedCases(paths), {...given, builds}));
 }
 
 /** Runs the cases in these files on every release, several at once, and prints the results in the order of the files. */
@@ -51,7 +55,8 @@ export async function bisectCases(
     progress.stop();
   }
   if (given.json === true) console.log(JSON.stringify(results));
-  else for (const line of doubtsAbout(results)) console.log(line);
+  // The doubts are about the model.
+  else if (given.builds === undefined) for (const line of doubtsAbout(results)) console.log(line);
   return results;
 }
 

@@ -1,7 +1,7 @@
 // cli/case-program.ts: the commands for cases: `bisect` and `new`; `run` takes case files too.
 import type {Command} from 'commander';
 import type {Exits} from './data-dir-program.ts';
-import {jobsOption} from './options.ts';
+import {binaryOption, jobsOption} from './options.ts';
 
 export function addCases(program: Command, exits: Exits): void {
   program
@@ -9,6 +9,7 @@ export function addCases(program: Command, exits: Exits): void {
     .description('run a case on every release and print where it fails')
     .argument('<case...>', 'case files (.ts, .js, .yaml or .json), or numbers of bugs whose cases come with etcdsim')
     .option('--releases <range>', "releases to run, as in '3.4-3.7' or '3.5.16+' (default: all)")
+    .addOption(binaryOption('run only these binaries, each on the virtual clock'))
     .addOption(jobsOption())
     .option('--json', 'one JSON document on standard output')
     .addHelpText('after', '\nExample: etcdsim bisect my.case.ts --releases 3.4-3.7')

@@ -1,6 +1,8 @@
 // cli/compare-command.ts: `etcdsim compare`: compares the simulated cluster with a real etcd, and prints the
 // differences as a table.
 
+import {buildsIn} from '../history/overrides.ts';
+import {useBinaries} from './binary-option.ts';
 import {threadsOfMachine} from '../base/host/pool.ts';
 import {InputError} from '../base/input-error.ts';
 import {type EtcdBinary, findEtcd} from '../cluster/binary/etcd-binary.ts';
@@ -22,6 +24,7 @@ import {oneSeedNote, parseCount, parseRelease, parseSeed, parseSeeds} from './va
 /** Options as typed by the user. */
 export interface CompareGiven {
   readonly etcd?: string;
+  readonly binary?: readonly string[];
   readonly release?: string;
   readonly members?: string;
   readonly seed?: string;
@@ -48,18 +51,14 @@ export async function compareCommand(given: CompareGiven): Promise<number> {
     else for (const line of rulesLines(RULES)) console.log(line);
     return EXIT_OK;
   }
-  if (given.etcd === undefined) {
-    throw new InputError('--etcd is missing: the path of an etcd binary, or of a folder with one');
-  }
   const members = parseCount(given.members ?? '1', '--members', 1, 3);
   if (members === 2) throw new InputError('--members 2: takes 1 or 3');
   const opCount = parseCount(given.ops ?? OPS_DEFAULT, '--ops', 1, OPS_MAX);
   const seeds = seedsOf(given);
-  const etcd = await findEtcd(given.etcd, undefined);
-  const older = given.older === undefined ? undefined : await findEtcd(given.older, undefined);
+  const {etcd, older} = await binariesOf(given);
   const simulated = simulatedRelease(given, etcd);
   // A sequence needs a core for each real member, and one for the simulation.
-  const threadCount = parseJobs(given.jobs, Math.floor(threadsOfMachine() / (members + 1)));
+  const threadCount = parseJobs(given.jobs, etcd.build === undefined ? Math.floor(threadsOfMachine() / (members + 1)) : undefined);
   const jobs = seeds.map(
     (seed): CompareJob => ({
       etcd,
@@ -88,6 +87,28 @@ export async function compareCommand(given: CompareGiven): Promise<number> {
   else for (const line of reportLines(comparisons, given)) console.log(line);
   return isEqual ? EXIT_OK : EXIT_VIOLATION;
 }
+
+/** Throws InputError. */
+async function binariesOf({etcd, older, binary = []}: CompareGiven): Promise<Pick<CompareJob, 'etcd' | 'older'>> {
+  if (etcd === undefined && binary.length === 0)
+    throw new InputError('--etcd is missing: the path of an etcd binary, or of a folder with one; or give --binary');
+  if (etcd !== undefined && binary.length > 0)
+    throw new InputError('--binary runs members on the virtual clock, and --etcd in real time; give only one of them');
+  if (etcd !== undefined)
+    return {etcd: await findEtcd(etcd, undefined), older: older === undefined ? undefined : await findEtcd(older, undefined)};
+  const builds = Object.entries(buildsIn(await useBinaries([...binary, ...(older === undefined ? [] : [older])])) ?? {});
+  const found = await Promise.all(builds.map(async ([release, build]) => ({...(await findEtcd(build.file, undefined)), release, build})));
+  const [newest, before, ...others] = found.toReversed();
+  if (newest === undefined || others.length > 0)
+    throw new InputError('--binary: compare takes one binary, or two for sequences with an upgrade');
+  return {etcd: newest, older: before};
+}
+
+/** The options that name the binaries again. */
+const binaryOptions = ({etcd = '', binary = []}: CompareGiven, release?: string): string =>
+  binary.length > 0
+    ? binary.map((path) => `--binary ${shellWord(path)}`).join(' ')
+    : `--etcd ${shellWord(release === undefined ? etcd : `${release}=${etcd}`)}`;
 
 function comparedAtOnce(jobs: readonly CompareJob[], threadCount: number): Promise<Map<number, Comparison>> {
   const progress = new Progress(jobs.length);
@@ -196,7 +217,7 @@ function differenceLines(
   const named = given.setting === undefined ? '' : ` --setting ${shellWord(given.setting)}`;
   const self = given.self ? ' --self' : '';
   lines.push(
-    `reproduce: ${programName()} compare --etcd ${shellWord(given.etcd ?? '')} --release ${simulated} --members ${memberCount} --seed ${seed} --ops ${opCount}${older}${named}${self}`,
+    `reproduce: ${programName()} compare ${binaryOptions(given)} --release ${simulated} --members ${memberCount} --seed ${seed} --ops ${opCount}${older}${named}${self}`,
     '',
   );
   return lines;
@@ -210,7 +231,7 @@ function settingText({name, flags, olderRelease}: Setting): string {
 }
 
 /** The case file for a bug report. */
-function caseLines(written: WrittenCase, {etcd = ''}: CompareGiven): string[] {
+function caseLines(written: WrittenCase, given: CompareGiven): string[] {
   if ('missing' in written) return [`not written as a case: ${written.missing}`];
   const {release} = written;
   return [
@@ -219,7 +240,7 @@ function caseLines(written: WrittenCase, {etcd = ''}: CompareGiven): string[] {
       .trimEnd()
       .split('\n')
       .map((line) => `  ${line}`),
-    `run it: ${programName()} run FILE.case.yaml --etcd ${shellWord(`${release}=${etcd}`)} --compare`,
+    `run it: ${programName()} run FILE.case.yaml ${binaryOptions(given, release)}${given.etcd === undefined ? '' : ' --compare'}`,
   ];
 }
 

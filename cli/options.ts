@@ -1,5 +1,6 @@
 // cli/options.ts: options that several commands have, and options whose values the help and the completion list.
 // Import only small modules here: `--help` loads all of them.
+import {collect} from './values.ts';
 import {Option} from 'commander';
 import {parseAddress} from '../commands/campaign/queue/postgres-address.ts';
 import {HISTORY_NAMES} from '../scenarios/operations/history-names.ts';
@@ -39,3 +40,7 @@ export const pathOptions = (): Option[] => [
   new Option('--to <release>', 'its last release'),
   listedOption('--history <name>', 'what the cluster has been through before the path starts', HISTORY_NAMES),
 ];
+
+/** `purpose`: what the command does with it. */
+export const binaryOption = (purpose: string): Option =>
+  new Option('--binary <path>', `${purpose}: the program, its folder or its archive; may be repeated`).argParser(collect);

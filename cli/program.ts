@@ -10,7 +10,7 @@ import {addReal} from './compat/real-program.ts';
 import {addDataDir} from './data-dir-program.ts';
 import {recordsForJournals} from './journal-argument.ts';
 import {addKnownBugs} from './known-bugs-program.ts';
-import {jobsOption, listedOption, pathOptions} from './options.ts';
+import {binaryOption, jobsOption, listedOption, pathOptions} from './options.ts';
 import {addPorts} from './ports-option.ts';
 import {withProgramName} from './program-name.ts';
 import {addRun} from './run-program.ts';
@@ -65,12 +65,24 @@ export function makeProgram(): Command {
     .addHelpText('after', '\nExample: etcdsim demo --jobs 1')
     .action(exits(async (given) => (await import('./demo-command.ts')).demoCommand(given)));
   addCompletion(program);
+  addBinariesOfRecords(program);
   addPorts(program);
   for (const command of program.commands) {
     const group = Object.keys(GROUPS).find((heading) => GROUPS[heading]?.includes(command.name()));
     if (group !== undefined) command.helpGroup(group);
   }
   return program;
+}
+
+/** A record names its binaries by their hashes. These commands can be told where the files are now. */
+function addBinariesOfRecords(program: Command): void {
+  for (const command of program.commands) {
+    if (!['replay', 'explain', 'logs', 'report'].includes(command.name())) continue;
+    command.addOption(binaryOption('where a binary of the record is now')).hook('preAction', async () => {
+      const {binary} = command.opts<{readonly binary?: readonly string[]}>();
+      if (binary !== undefined) await (await import('./binary-option.ts')).useBinariesFor(command.args[0] ?? '', binary);
+    });
+  }
 }
 
 /** Headings of the help. */
@@ -193,7 +205,8 @@ function addCompare(program: Command): void {
     .command('compare')
     .description('send the same requests to a real etcd and a simulated cluster; report differences')
     .optionsGroup('Clusters:')
-    .option('--etcd <path>', 'an etcd binary, or a folder with one')
+    .addOption(binaryOption('an etcd to run on the virtual clock, and that of the minor before for upgrades'))
+    .option('--etcd <path>', 'an etcd to run in real time: a binary, or a folder with one')
     .option('--release <x.y.z>', 'etcd release to simulate (default: that of the binary)')
     .option('--members <1|3>', 'number of members of each cluster', '1')
     .option('--older <path>', 'an etcd binary of the minor before: some sequences start with it and upgrade')

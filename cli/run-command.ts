@@ -17,7 +17,7 @@ import {Stopper} from '../commands/campaign/stopper.ts';
 import {requireEmpty} from '../commands/etcd-files/data-dir-files.ts';
 import {engineOf, MODEL} from '../history/engine.ts';
 import type {PlanOverride} from '../history/overrides.ts';
-import {binariesIn, binaryOverride, buildsIn, planFileIn} from '../history/overrides.ts';
+import {binariesIn, binaryOverride, buildOverridesIn, buildsIn, planFileIn} from '../history/overrides.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
 import {releaseNamed} from '../library/file/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../library/file/run-file.ts';
@@ -80,7 +80,7 @@ export interface RunArguments extends PathGiven {
   readonly repeated?: Repeated | undefined;
 }
 
-const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan and one seed, without --etcd or --black-box';
+const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan and one seed, without --binary, --etcd or --black-box';
 
 /** Runs and prints; returns the exit code. */
 export async function runCommand(names: readonly string[], typed: RunArguments): Promise<number> {
@@ -129,9 +129,12 @@ function recordIn(file: string): RunRecord | undefined {
 }
 
 /** Runs the plan of a record. With its seed and without changes, that repeats the recorded run. */
-async function runRecord(recorded: RunRecord, file: string, given: RunArguments): Promise<number> {
-  const {first, last} = rangeOf(given);
-  const isUnchanged = given.plant === recorded.plant && overridesOf(given).length + (given.etcd?.length ?? 0) === 0;
+async function runRecord(recorded: RunRecord, file: string, typed: RunArguments): Promise<number> {
+  const {first, last} = rangeOf(typed);
+  const isUnchanged = typed.plant === recorded.plant && overridesOf(typed).length + (typed.etcd?.length ?? 0) === 0;
+  // Without other members, the plan runs on the binaries that it was recorded with.
+  const hasMembers = viewOverride(typed).length + (typed.etcd?.length ?? 0) > 0 || typed.release !== undefined;
+  const given = hasMembers ? typed : {...typed, builds: buildOverridesIn(recorded.overrides ?? [])};
   if (!isUnchanged || first !== recorded.seed || last !== first) return runNamed([], {...given, plan: file});
   const {record, repeated} = await repeatAndTell(recorded, file);
   const {seeds: _, ...rest} = given;

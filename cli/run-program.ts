@@ -3,7 +3,7 @@ import type {Command} from 'commander';
 import {Option} from 'commander';
 import {PLANTS} from '../cluster/plants.ts';
 import type {Exits} from './data-dir-program.ts';
-import {jobsOption, listedOption, pathOptions} from './options.ts';
+import {binaryOption, jobsOption, listedOption, pathOptions} from './options.ts';
 import {collect} from './values.ts';
 
 export function addRun(program: Command, exits: Exits): void {
@@ -75,11 +75,7 @@ function addOutput(run: Command): void {
 
 function addReal(run: Command): void {
   run
-    .option(
-      '--binary <path>',
-      'run this etcd on the virtual clock: the program, its folder or its archive; may be repeated',
-      collect,
-    )
+    .addOption(binaryOption('run this etcd on the virtual clock'))
     .option('--etcd <release=path>', 'run on this real binary in real time; may be repeated, oldest first', collect, [])
     .option('--black-box', 'observe the model only from outside, as real members are observed')
     .option('--compare', 'with --etcd: run the steps in the simulation too, and compare what the members report')

@@ -1,6 +1,8 @@
 // cli/worker-command.ts: `etcdsim worker`: makes runs for the campaigns in a database. Their coordinator judges and
 // reports them.
 
+import {buildsIn} from '../history/overrides.ts';
+import {useBinaries} from './binary-option.ts';
 import {printable} from '../base/printable.ts';
 import {findEtcd} from '../cluster/binary/etcd-binary.ts';
 import {hashOfFile} from '../commands/campaign/queue/local-files.ts';
@@ -22,6 +24,7 @@ import {parseBinary, parseTimeLimitMs} from './values.ts';
 export interface WorkerArguments {
   readonly queue: Address;
   readonly etcd: readonly string[];
+  readonly binary?: readonly string[];
   readonly jobs: string;
   readonly wait: string;
 }
@@ -33,7 +36,7 @@ export async function workerCommand(cases: readonly string[], given: WorkerArgum
   const real = parseJobs(given.jobs, 1);
   const threadCountFor = ({binaries}: CampaignSpec): number => (binaries.length === 0 ? simulated : real);
   const waitMs = parseTimeLimitMs(given.wait, '--wait');
-  const own = await ownFiles(cases, given.etcd);
+  const own = await ownFiles(cases, given);
   let runCount = 0;
   let failedCount = 0;
   const done = (): string => `${counted(runCount, 'run')}, ${grouped(failedCount)} not ok`;
@@ -74,11 +77,12 @@ export async function workerCommand(cases: readonly string[], given: WorkerArgum
   }
 }
 
-async function ownFiles(cases: readonly string[], etcd: readonly string[]): Promise<OwnFiles> {
+async function ownFiles(cases: readonly string[], {etcd, binary = []}: WorkerArguments): Promise<OwnFiles> {
+  const builds = Object.values(buildsIn(await useBinaries(binary)) ?? {});
   const binaries = await Promise.all(etcd.map(parseBinary).map(({release, path}) => findEtcd(path, release)));
   const byHash = (paths: readonly string[]) => new Map(paths.map((path) => [hashOfFile(path), path]));
   return {
     cases: byHash([...shippedCaseFiles(), ...withShippedCases(cases).map((name) => name.replace(/#\d+$/, ''))]),
-    binaries: byHash(binaries.map(({path}) => path)),
+    binaries: byHash([...binaries.map(({path}) => path), ...builds.map(({file}) => file)]),
   };
 }

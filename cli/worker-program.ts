@@ -1,7 +1,7 @@
 // cli/worker-program.ts: the command `worker` and its options.
 import type {Command} from 'commander';
 import type {Exits} from './data-dir-program.ts';
-import {jobsOption, queueOption} from './options.ts';
+import {binaryOption, jobsOption, queueOption} from './options.ts';
 import {collect} from './values.ts';
 
 const AFTER = `
@@ -16,7 +16,8 @@ export function addWorker(program: Command, exits: Exits): void {
     .description('make the runs of campaigns that were started with --queue, on this machine')
     .argument('[case...]', 'the cases with code that the campaign has; they are matched by their contents')
     .addOption(queueOption('the database of the campaign').makeOptionMandatory())
-    .option('--etcd <release=path>', 'a real binary that the campaign has; may be repeated', collect, [])
+    .addOption(binaryOption('an etcd that the campaign runs on the virtual clock'))
+    .option('--etcd <release=path>', 'an etcd that the campaign runs in real time; may be repeated', collect, [])
     .addOption(jobsOption('all cores, or 1 for real binaries'))
     .option('--wait <duration>', 'end if no campaign is running for this time', '5m')
     .addHelpText('after', AFTER)

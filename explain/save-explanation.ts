@@ -1,5 +1,6 @@
 // explain/save-explanation.ts: explains a failed run for `run` and `explain`: writes the small case and the page of the failure, and returns what is printed.
 
+import {writeMemberLogs} from './repeat/member-logs.ts';
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {reasonOf} from '../base/host/file-failure.ts';
@@ -96,7 +97,10 @@ async function writeRunPage(record: RunRecord, folder: string, program: string):
   const path = join(folder, 'run.html');
   const recordPath = join(folder, 'run.json');
   const isSaved = existsSync(recordPath);
-  if (!isSaved) writeText(recordPath, encodeRunRecord(record));
+  if (!isSaved) {
+    writeText(recordPath, encodeRunRecord(record));
+    writeMemberLogs(record, folder);
+  }
   const page =
     isSaved && existsSync(path)
       ? readText(path)

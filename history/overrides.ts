@@ -70,6 +70,10 @@ export function buildsIn(overrides: readonly PlanOverride[]): Readonly<Record<st
   return given.length === 0 ? undefined : Object.fromEntries(given.map(({release, build}) => [release, build]));
 }
 
+/** The same as overrides. */
+export const buildOverridesIn = (overrides: readonly PlanOverride[]): PlanOverride[] =>
+  overrides.filter((override) => choiceOf(override).kind === 'build');
+
 /** Paths of the binaries that the overrides name for real time, by release; undefined: the run is simulated. */
 export function binariesIn(overrides: readonly PlanOverride[]): Readonly<Record<string, string>> | undefined {
   const given = overrides.map(choiceOf).filter((choice) => choice.kind === 'binary');

@@ -12,6 +12,7 @@ const FAULT_FAMILIES = {
   'bad-link': 'network',
   clog: 'network',
   'reset-connections': 'network',
+  'unknown-host': 'network',
   kill: 'process',
   'power-off': 'process',
   'power-off-before-fsync': 'process',

@@ -74,6 +74,10 @@ export function applyFault(fault: Fault, targets: Targets, scene: FaultScene): E
     case 'reset-connections':
       for (const name of targets) port.network.resetAll(name);
       return {detail: 'all connections reset', lift: NOTHING};
+    case 'unknown-host': {
+      const lifts = machinesOf(targets, port).map(({name, names}) => names.withhold(name).lift);
+      return {detail: 'its host name does not resolve', lift: () => releaseAll(lifts)};
+    }
     case 'slow-disk':
       return onDisks(targets, {kind: 'slow', factor: fault.factor}, `${fault.factor} times as slow`, port);
     case 'stall-disk':

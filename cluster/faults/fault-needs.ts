@@ -12,6 +12,7 @@ const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
   'bad-link': 'network',
   clog: 'network',
   'reset-connections': 'network',
+  'unknown-host': 'machines',
   'power-off': 'machines',
   'power-off-before-fsync': 'machines',
   'slow-disk': 'machines',

@@ -53,6 +53,7 @@ export const faultSchema = z.discriminatedUnion('kind', [
   ),
   fault('clog').describe('frames to the target are held and arrive in one burst'),
   fault('reset-connections').describe('all connections of the target are reset; durationUs is 0'),
+  fault('unknown-host').describe('the host name of the target does not resolve; open connections stay'),
   fault('slow-disk').describe('disk operations take factor times as long'),
   fault('stall-disk').describe('disk operations wait for its end'),
   fault('fsync-error').describe('fsync fails with EIO, so etcd exits; restarted after durationUs'),

@@ -32,6 +32,7 @@ export const FAULT_SETTINGS = {
   'bad-link': {latencyUs: setting(whole(0, DRAWN_US_MAX), 50_000), lossOneIn: setting(oneIn, 0)},
   clog: {},
   'reset-connections': {},
+  'unknown-host': {},
   'slow-disk': {factor: setting(whole(1, 10_000), 100)},
   'stall-disk': {},
   'fsync-error': {},

@@ -19,7 +19,9 @@ export interface SimulatedOptions extends WorldOptions {
   /** The time between two purges of old segments and snapshots; it has none either. */
   readonly purgeUs?: number;
   /** How far the wall clocks of all members are ahead of their usual start, which is in 2020. */
-  readonly wallOffsetUs?: number;
+  readonly wallOffsetUs?: number | undefined;
+  /** The members' peer URLs begin with https. Only for binaries. */
+  readonly hasPeerTls?: boolean | undefined;
   /** Deliberate defects of all members. */
   readonly defects?: ServerDefects;
   /** For all members, whatever their flags say. */

@@ -174,11 +174,15 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     return this.addressesOf(member).clientUrls;
   }
 
-  otherPeerUrl = (member: string): string => `http://${member}.moved:${PEER_PORT}`;
+  otherPeerUrl = (member: string): string => this.peerUrlOf(`${member}.moved`);
+
+  private peerUrlOf(host: string): string {
+    return `${this.options.hasPeerTls === true ? 'https' : 'http'}://${host}:${PEER_PORT}`;
+  }
 
   private addressesOf(member: string): MemberAddresses {
     const given = this.addresses.get(member);
-    return given ?? {peerUrls: [`http://${member}:${PEER_PORT}`], clientUrls: [`http://${member}:${CLIENT_PORT}`]};
+    return given ?? {peerUrls: [this.peerUrlOf(member)], clientUrls: [`http://${member}:${CLIENT_PORT}`]};
   }
 
   private machineOf(name: string): Machine {

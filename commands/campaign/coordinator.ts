@@ -149,7 +149,7 @@ export class Coordinator {
     const stop = (): boolean => stopper.reason !== undefined || this.failure !== undefined;
     const {abandon} = stopper;
     if (this.file.selfCheck === undefined) {
-      const result = await selfCheck({stop, abandon, program});
+      const result = await selfCheck({stop, abandon, program}, this.file.spec.overrides);
       if (result === undefined) return stopper.isInterrupted ? 'interrupted' : 'time';
       this.file = {...this.file, selfCheck: result};
       log.selfCheck(result);

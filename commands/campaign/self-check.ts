@@ -1,6 +1,8 @@
 // commands/campaign/self-check.ts: before a campaign says that it found nothing, it shows that it can find something: a
 // deliberate defect, through the same threads, clients and checks.
-import {planFileOverride} from '../../history/overrides.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {isWrongData} from '../../history/findings/same-failure.ts';
+import {buildOverridesIn, buildsIn, type PlanOverride, planFileOverride} from '../../history/overrides.ts';
 import {PLAN_VERSION} from '../../scenarios/plan-schema.ts';
 import type {Manifest} from './output/manifest.ts';
 import type {Job} from './runs/job.ts';
@@ -19,11 +21,33 @@ const PLAN = {
   safetyUs: 2_000_000,
 };
 
-/** Undefined: it was stopped before it had a result. */
+/** A binary has no defects to switch on, but the supervisor can make its syncs do nothing. Then a power cut loses writes. */
+const PLANT_OF_BINARY = 'ack-before-fsync';
+
+const planOfBinary = (release: string): object => ({
+  planVersion: PLAN_VERSION,
+  scenario: PLAN.scenario,
+  cluster: {memberCount: 1, release},
+  traffic: {clientCount: 3, keyCount: 2, operationsPerSecond: 50},
+  faults: [{kind: 'power-off', atUs: 2_500_000, durationUs: 200_000, target: {who: 'all'}}],
+  safetyUs: 4_000_000,
+});
+
+/** `overrides`: of the campaign. Undefined: it was stopped before it had a result. */
 export async function selfCheck(
   options: Pick<BlocksOptions, 'stop' | 'abandon' | 'program'>,
+  overrides: readonly PlanOverride[] = [],
 ): Promise<Manifest['selfCheck']> {
-  const base = {scenario: PLAN.scenario, plant: PLANT, overrides: [planFileOverride('self-check', PLAN)]};
+  const release = Object.keys(buildsIn(overrides) ?? {}).at(-1);
+  const [plant, plan] = release === undefined ? [PLANT, PLAN] : [PLANT_OF_BINARY, planOfBinary(release)];
+  const base = {
+    scenario: PLAN.scenario,
+    plant,
+    overrides: [planFileOverride('self-check', plan), ...buildOverridesIn(overrides)],
+  };
+  // Any other finding would only show that something is wrong.
+  const showsDefect = ({check}: Finding): boolean =>
+    release === undefined ? check === 'linearizability' : isWrongData({check});
   const jobs = Array.from(
     {length: RUNS_MAX},
     (_, at): Job => ({...base, seed: at + 1, twice: false, wantRecord: false, hasNoPage: true}),
@@ -37,9 +61,8 @@ export async function selfCheck(
     isEnough: () => isFound,
     onResult: ({verdict, findings}) => {
       runCount++;
-      // Any other finding would only show that something is wrong.
-      isFound = verdict === 'violation' && findings.some(({check}) => check === 'linearizability');
+      isFound = verdict === 'violation' && findings.some(showsDefect);
     },
   });
-  return isFound || runCount === RUNS_MAX ? {plant: PLANT, isFound, runCount} : undefined;
+  return isFound || runCount === RUNS_MAX ? {plant, isFound, runCount} : undefined;
 }

@@ -12,6 +12,7 @@ const FAULTS: Readonly<Record<string, readonly [name: string, one: string, sever
   'bad-link': ['bad link', 'has a bad link to its peers', 'have bad links to their peers'],
   clog: ['held messages', 'receives its messages late, all at once', 'receive their messages late, all at once'],
   'reset-connections': ['connection reset', 'loses its connections', 'lose their connections'],
+  'unknown-host': ['unknown host', 'has a host name that does not resolve', 'have host names that do not resolve'],
   'slow-disk': ['slow disk', 'has a slow disk', 'have slow disks'],
   'stall-disk': ['disk stall', 'has a disk that does not answer', 'have disks that do not answer'],
   'fsync-error': ['fsync error', 'gets an error from fsync', 'get errors from fsync'],

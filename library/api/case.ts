@@ -13,7 +13,13 @@ export interface ClusterOptions {
   readonly seed?: number;
   /** Folder of the files that flags name, such as the keys of --auth-token. Default: the current one. */
   readonly directory?: string;
-  /** Run on these real binaries instead: `{'3.5.33': '/usr/bin/etcd'}`. */
+  /** Run this etcd on the virtual clock, in place of the model: the program or its folder. Several are for upgrades. */
+  readonly binary?: string | readonly string[];
+  /** With `binary`: more files that the members can read, for flags that the case gives them later. */
+  readonly files?: readonly string[];
+  /** What the members' clocks show at the start, as in '2026-06-01'. Certificates expire by them. Default: 2020-01-01. */
+  readonly date?: string;
+  /** Run on these real binaries in real time: `{'3.5.33': '/usr/bin/etcd'}`. */
   readonly etcd?: Readonly<Record<string, string>>;
 }
 

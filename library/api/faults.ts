@@ -31,6 +31,7 @@ export interface SimpleFault {
    * - `pause`: SIGSTOP, and SIGCONT at the end.
    * - `clog`: messages to the member are held and arrive in one burst.
    * - `reset-connections`: all connections of the member are reset once.
+   * - `unknown-host`: the member's host name does not resolve. Open connections stay. Simulation only.
    * - `stall-disk`: disk operations wait until the end. Simulation only.
    * - `fsync-error`: fsync fails with EIO, so etcd exits. Simulation only.
    * - `disk-full`: writes fail with ENOSPC, so etcd exits. Simulation only.
@@ -42,6 +43,7 @@ export interface SimpleFault {
     | 'pause'
     | 'clog'
     | 'reset-connections'
+    | 'unknown-host'
     | 'stall-disk'
     | 'fsync-error'
     | 'disk-full'

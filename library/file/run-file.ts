@@ -1,5 +1,6 @@
 // library/file/run-file.ts: runs a case from its file, by name, so that a worker thread can do it: functions do not cross threads.
 
+import {engineOfCase} from '../run/case-world.ts';
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import type {BugAct} from '../../history/acts.ts';
@@ -67,7 +68,7 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
   const {etcd, plant, overrides, fixes = []} = given;
   const one = await namedCase(name);
   const {options, title, run} = one;
-  const engine = etcd === undefined ? virtualEngineOf(given) : onRealMembers(etcd);
+  const engine = etcd === undefined ? engineOfCase({...options, engine: virtualEngineOf(given)}) : onRealMembers(etcd);
   const release =
     given.release === undefined ? releaseOn(one, engine) : releaseNamed(given.release, '--release', takenBy(one));
   const seed = given.seed ?? options.seed ?? 1;
@@ -77,7 +78,7 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
       seed,
       release,
       fixes,
-      ...(etcd === undefined ? {engine: virtualEngineOf(given)} : {etcd}),
+      ...(engine.clock === 'virtual' ? {engine} : {etcd: engine.binaries}),
       ...(plant === undefined ? {} : {defects: plant.defects}),
     },
     run,

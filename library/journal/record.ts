@@ -10,7 +10,8 @@ import {findPlant} from '../../cluster/plants.ts';
 import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {availabilityOf} from '../../history/availability.ts';
 import {operationCounts} from '../../history/call-log.ts';
-import {virtualEngineOf} from '../../history/engine.ts';
+import {buildsIn} from '../../history/overrides.ts';
+import {overridesFor, virtualEngineOf} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../../history/run-record.ts';
 import type {CaseOptions} from '../api/case.ts';
@@ -44,6 +45,8 @@ const casePlanSchema = z.strictObject({
   cluster: z.record(z.string(), z.string()),
   /** Files that flags name, in base64. */
   keyFiles: z.record(z.string(), z.string()),
+  /** Only if the case has a date, or TLS between binaries. */
+  world: z.strictObject({wallOffsetUs: z.int().optional(), hasPeerTls: z.boolean().optional()}).optional(),
   /** Only if real clients took part. */
   served: servedWorldSchema.optional(),
   /** Number of kernel events until the end. */
@@ -73,12 +76,13 @@ export function readCasePlan(plan: Readonly<Record<string, unknown>>, place: str
 /** The world in which the inputs of a record, or of a journal, give the recorded run. Throws InputError for an unknown plant. */
 export function worldOf(
   {seed, plant, overrides}: Pick<RunRecord, 'seed' | 'plant' | 'overrides'>,
-  {keyFiles, served}: Pick<CasePlan, 'keyFiles' | 'served'>,
+  {keyFiles, served, world}: Pick<CasePlan, 'keyFiles' | 'served' | 'world'>,
 ): SimulatedOptions & {readonly keyFiles: ReadonlyMap<string, Uint8Array>} {
   const files = new Map(Object.entries(keyFiles).map(([path, base64]) => [path, fromBase64(base64)]));
   // The record of a served run names the keys of etcdsim, and does not contain them.
   if (served !== undefined) for (const [path, bytes] of KEY_FILES) files.set(OWN_KEY + path, bytes);
   return {
+    ...world,
     ...served,
     seed,
     engine: virtualEngineOf({overrides}),
@@ -108,7 +112,10 @@ type RecordedRun = Omit<CaseRun, 'verdict' | 'calls' | 'urls' | 'acts'>;
 
 /** The record of a finished run. Findings that the case accepts are notes. */
 export function recordOf(run: RecordedRun, given: RecordedCase): RunRecord {
-  const {title, name, options, seed, plant, overrides, isBroken, notSimulated, served} = given;
+  const {title, name, options, seed, plant, overrides: chosen = [], isBroken, notSimulated, served} = given;
+  // A case can name its binaries itself, and its record must name them too.
+  const isNamed = run.engine?.program !== 'binary' || buildsIn(chosen) !== undefined;
+  const overrides = isNamed ? chosen : [...chosen, ...overridesFor(run.engine)];
   const outcome = outcomeOf(run, options);
   const {verdict, findings, accepted} = outcome;
   const expectation = isAnnounced(outcome, true, options)
@@ -126,6 +133,7 @@ export function recordOf(run: RecordedRun, given: RecordedCase): RunRecord {
     title,
     cluster: run.releases,
     keyFiles: Object.fromEntries(keyFiles.map(([path, bytes]) => [path, toBase64(bytes)])),
+    ...(Object.keys(run.world ?? {}).length === 0 ? {} : {world: run.world}),
     ...(served === undefined ? {} : {served}),
     eventCount: run.eventCount,
     notes,
@@ -140,7 +148,7 @@ export function recordOf(run: RecordedRun, given: RecordedCase): RunRecord {
     members: [...run.members],
     releases: [...new Set(Object.values(run.releases))],
     ...(plant === undefined ? {} : {plant}),
-    ...(overrides === undefined || overrides.length === 0 ? {} : {overrides}),
+    ...(overrides.length === 0 ? {} : {overrides}),
     plan,
     verdict,
     findings,

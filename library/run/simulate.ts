@@ -1,7 +1,5 @@
 // library/run/simulate.ts: runs a case once: starts the cluster, runs the case's code, judges everything that happened.
 
-import {readFileSync} from 'node:fs';
-import {resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
 import type {Random} from '../../base/random.ts';
@@ -9,10 +7,10 @@ import {SECOND_US} from '../../base/time-units.ts';
 import type {JudgedRecord} from '../../checkers/run-evidence.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
 import type {MemberUrls} from '../../cluster/port.ts';
-import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
+import {type CaseWorld, engineOfCase, keyFilesOf, worldOfCase} from './case-world.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {BugAct} from '../../history/acts.ts';
-import type {VirtualEngine} from '../../history/engine.ts';
+import {releasesWithBinary, type VirtualEngine} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {LeftOut} from '../../history/left-out.ts';
 import {verdictOf} from '../../history/verdict.ts';
@@ -37,7 +35,6 @@ import {Turns} from './turns.ts';
 import {reportUnsimulatedMetrics} from './unsimulated.ts';
 import {withVirtualTime} from './virtual-globals.ts';
 
-const KEY_FILE = /(?:priv-key|pub-key)=([^,]+)/g;
 const MEMBERS = 3;
 const SEED = 1;
 /** No password of the real cluster is known, and its quota need not be: clients are root by their certificate, and there is no quota. */
@@ -76,6 +73,9 @@ export interface CaseRun extends api.CaseRun {
   readonly members: readonly string[];
   /** Releases of the initial members. */
   readonly releases: Readonly<Record<string, string>>;
+  /** Absent in real time. */
+  readonly engine?: VirtualEngine;
+  readonly world?: CaseWorld;
   /** Files that flags name, by path. */
   readonly keyFiles: ReadonlyMap<string, Uint8Array>;
   /** How often each marked place in the code was reached. */
@@ -100,18 +100,22 @@ export async function runCase(options: ClusterOptions, body: CaseBody, omissions
 }
 
 async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?: Omissions): Promise<CaseRun> {
-  const keyFiles = keyFilesOf(options);
-  const {seed = SEED, engine, defects, fixes = [], data = []} = options;
+  const engine = engineOfCase(options);
+  const keyFiles = keyFilesOf(options, engine);
+  const ofCase = worldOfCase(options, engine);
+  const {seed = SEED, defects, fixes = [], data = []} = options;
+  const [oldest] = releasesWithBinary(engine) ?? [];
+  const chosen = oldest === undefined ? options : {release: oldest, ...options};
   const addresses = new Map(data.map((one, i) => [nameOf(i), one.addresses]));
   const isObserved = data.length === 0;
-  const world = {seed, engine, keyFiles, fixes, addresses, isObserved, ...(defects === undefined ? {} : {defects})};
+  const world = {...ofCase, seed, engine, keyFiles, fixes, addresses, isObserved, ...(defects === undefined ? {} : {defects})};
   const port = new SimulatedCluster(data.length === 0 ? world : {...world, overrides: ON_REAL_DATA});
   const time = new Turns(port.sim.kernel, omissions?.untilUs ?? LIMITS.caseTime.value * SECOND_US);
   const random = port.random('case');
   return withVirtualTime({nowUs: port.nowUs, after: time.after, random: random.stream('globals')}, async () => {
     try {
-      const run = await runIn({port, time, omissions}, options, random, body);
-      return {...run, keyFiles, marks: port.trace.marks(), acts: port.acts, ...port.fingerprint};
+      const run = await runIn({port, time, omissions}, chosen, random, body);
+      return {...run, engine, world: ofCase, keyFiles, marks: port.trace.marks(), acts: port.acts, ...port.fingerprint};
     } finally {
       time.close();
       port.close();
@@ -140,24 +144,6 @@ async function runReal(
 
 /** The name of an initial member. */
 const nameOf = (index: number): string => `m${index + 1}`;
-
-/** The files that --auth-token names, by the path in the flag. */
-function keyFilesOf({flags = {}, directory = '.'}: ClusterOptions): ReadonlyMap<string, Uint8Array> {
-  const texts = Object.entries(flags).filter(([name]) => name.endsWith('auth-token'));
-  const paths = texts.flatMap(([, text]) => [...String(text).matchAll(KEY_FILE)].map((match) => match[1] ?? ''));
-  return new Map(paths.map((path) => [path, ownKey(path) ?? readKey(resolve(directory, path))]));
-}
-
-const ownKey = (path: string): Uint8Array | undefined =>
-  path.startsWith(OWN_KEY) ? KEY_FILES.get(path.slice(OWN_KEY.length)) : undefined;
-
-function readKey(path: string): Uint8Array {
-  try {
-    return new Uint8Array(readFileSync(path));
-  } catch {
-    throw new InputError(`--auth-token: the key ${path} cannot be read`);
-  }
-}
 
 async function runIn(
   stage: DrivenStage,

@@ -1,5 +1,7 @@
 // commands/campaign/bisect/bisect-cases.ts: runs the cases of files on every release, several at once.
 
+import {InputError} from '../../../base/input-error.ts';
+import type {Build} from '../../../history/overrides.ts';
 import {must} from '../../../base/assert.ts';
 import {Pool, workerNamed} from '../../../base/host/pool.ts';
 import type {JobCounter} from '../../../base/host/user-output.ts';
@@ -35,6 +37,8 @@ interface CaseToBisect {
   readonly path: string;
   readonly index: number;
   readonly releases: readonly string[];
+  /** By release; undefined: the model runs. */
+  readonly builds: ReleaseChoice['builds'];
 }
 
 /** Which releases run. */
@@ -43,16 +47,24 @@ export interface ReleaseChoice {
   readonly releases?: string;
   /** Only those of edgeReleases(). */
   readonly edges?: boolean;
+  /** Only those of these binaries, which run in place of the model. */
+  readonly builds?: Readonly<Record<string, Build>> | undefined;
 }
 
 /** Throws InputError. */
 export async function casesToBisect(paths: readonly string[], choice: ReleaseChoice): Promise<CaseToBisect[]> {
+  const {builds} = choice;
   const chosen = (one: Case): string[] => {
     const releases = releasesFor(one, choice.releases);
+    if (builds !== undefined) {
+      const given = releases.filter((release) => release in builds);
+      if (given.length > 0) return given;
+      throw new InputError(`${one.title}: none of the binaries has a release that this case runs on; add --binary PATH`);
+    }
     return choice.edges === true ? edgeReleases(one, releases) : releases;
   };
   const loaded = await Promise.all(
-    paths.map(async (path) => (await loadCases(path)).map((one, index) => ({path, one, index, releases: chosen(one)}))),
+    paths.map(async (path) => (await loadCases(path)).map((one, index) => ({path, one, index, builds, releases: chosen(one)}))),
   );
   return loaded.flat();
 }
@@ -64,9 +76,10 @@ export async function* bisectEach(
   progress: JobCounter,
   bugsOf: (path: string) => readonly string[] = () => [],
 ): AsyncGenerator<CaseToBisect & {readonly rows: readonly BisectRow[]}> {
-  const jobs = cases.flatMap(({path, index, releases}) => {
+  const jobs = cases.flatMap(({path, index, releases, builds = {}}) => {
+    const binary = Object.values(builds).map(({file}) => file);
     const bugs = bugsOf(path);
-    return releases.map((release) => ({path, index, release, bugs}));
+    return releases.map((release) => ({path, index, release, bugs, binary}));
   });
   const pool = bisectPool(threadCount);
   try {

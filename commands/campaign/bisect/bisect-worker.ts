@@ -20,16 +20,18 @@ export interface BisectJob {
   readonly seed?: number;
   /** Known bugs whose acts a failure is searched for. */
   readonly bugs?: readonly string[];
+  /** Binaries that run in place of the model. */
+  readonly binary?: readonly string[];
 }
 
 const loaded = new Map<string, Case[]>();
 
-serve(async ({path, index, release, seed, bugs = []}: BisectJob): Promise<BisectRow[]> => {
+serve(async ({path, index, release, seed, bugs = [], binary = []}: BisectJob): Promise<BisectRow[]> => {
   const cases = loaded.get(path) ?? (await loadCases(path));
   loaded.set(path, cases);
   const one = must(cases[index], 'the case is in its file', {path});
   const actedIn = (finding: Finding, {acts, evidence}: CaseRun): string[] =>
     bugs.filter((id) => ownCondition(id, finding, acts, evidence).kind === 'occurred');
-  const seeded = seed === undefined ? one : {...one, options: {...one.options, seed}};
-  return bisect(seeded, release, bugs.length === 0 ? undefined : actedIn);
+  const options = {...one.options, ...(seed === undefined ? {} : {seed}), ...(binary.length === 0 ? {} : {binary})};
+  return bisect({...one, options}, release, bugs.length === 0 ? undefined : actedIn);
 });

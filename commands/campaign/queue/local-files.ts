@@ -7,7 +7,7 @@ import {must} from '../../../base/assert.ts';
 import {reasonOf} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {findEtcd} from '../../../cluster/binary/etcd-binary.ts';
-import {binaryOverride} from '../../../history/overrides.ts';
+import {binaryOverride, buildOverridesIn} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {Job} from '../runs/job.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
@@ -45,7 +45,7 @@ export function jobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, loc
   const [, file = scenario, number = ''] = /^(.*)(#\d+)$/.exec(scenario) ?? [];
   const path = local.cases?.[file];
   const overrides = [
-    ...(isCasePath(scenario) ? [] : spec.overrides),
+    ...(isCasePath(scenario) ? buildOverridesIn(spec.overrides) : spec.overrides),
     ...(release === undefined ? [] : [{path: 'cluster.release', value: release}]),
     ...spec.binaries.map((one) =>
       binaryOverride(one.release, must(local.binaries?.[one.release], 'each binary has a local path')),

@@ -5,7 +5,7 @@ import {writeFileSync} from 'node:fs';
 import {basename, extname, join} from 'node:path';
 import {InputError} from '../../../base/input-error.ts';
 import {codeName} from '../../../explain/repeat/code-commit.ts';
-import {binariesIn} from '../../../history/overrides.ts';
+import {binariesIn, buildOverride, choiceOf, type PlanOverride} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import {type CampaignSpec, SPEC_SCHEMA, scenariosOf} from '../spec.ts';
 import type {LocalFiles} from './local-files.ts';
@@ -54,7 +54,20 @@ export function acceptCampaign(
       `it needs etcd ${release} with SHA-256 ${short(hash)}; give the worker that binary with --etcd ${release}=PATH`,
     );
   });
-  return {spec, local: {cases: Object.fromEntries(cases), binaries: Object.fromEntries(binaries)}};
+  const overrides = spec.overrides.map((override) => withOwnBuild(override, own));
+  return {spec: {...spec, overrides}, local: {cases: Object.fromEntries(cases), binaries: Object.fromEntries(binaries)}};
+}
+
+/** The path of a binary in a campaign is one of another machine. Throws InputError. */
+function withOwnBuild(override: PlanOverride, own: OwnFiles): PlanOverride {
+  const choice = choiceOf(override);
+  if (choice.kind !== 'build') return override;
+  const {release, build} = choice;
+  const file = own.binaries.get(build.sha256);
+  if (file !== undefined) return buildOverride(release, {...build, file});
+  throw new InputError(
+    `it needs etcd ${release} with SHA-256 ${short(build.sha256)}; give the worker that binary with --binary PATH`,
+  );
 }
 
 /** Any other case or binary would be a path on this machine. */

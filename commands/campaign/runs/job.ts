@@ -1,6 +1,7 @@
 // commands/campaign/runs/job.ts: one seed of one scenario as a job for a worker thread, and its result.
 // Guarantee: every job has a result. An exception in the simulator or in a checker is a result too, with the verdict 'error'.
 
+import {writeMemberLogs} from '../../../explain/repeat/member-logs.ts';
 import {join} from 'node:path';
 import {InputError} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
@@ -245,6 +246,7 @@ async function documentsOf(made: RunRecord, job: Job): Promise<Documents> {
   try {
     const record = encodeRunRecord(run);
     if (Buffer.byteLength(record) > LIMITS.documentSize.value) return {folder, recordProblem: tooLarge()};
+    if (hasFinding && folder !== undefined) writeMemberLogs(run, folder);
     if (job.hasNoPage === true || !(hasFinding || wantPage)) return {record};
     const place = commands && {
       program: commands.program,

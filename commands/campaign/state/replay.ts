@@ -3,7 +3,8 @@ import {join} from 'node:path';
 import {InputError} from '../../../base/input-error.ts';
 import {mainFinding} from '../../../explain/cause/failure.ts';
 import {symptomOf} from '../../../history/findings/same-failure.ts';
-import {binariesIn, planFileOverride} from '../../../history/overrides.ts';
+import {engineOf, releasesWithBinary} from '../../../history/engine.ts';
+import {buildOverridesIn, buildsIn, planFileOverride} from '../../../history/overrides.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
@@ -46,7 +47,8 @@ const EVENT_COUNT_MAX = 200_000;
 /** What is kept of a failed run. `scenario`: its name in the campaign. */
 export function smallCaseOf(record: RunRecord, scenario: string): SmallCase {
   const {overrides = [], seed, plan, releases} = record;
-  const etcd = binariesIn(overrides);
+  const engine = engineOf(record);
+  const ofBinaries = releasesWithBinary(engine);
   const named = overrides.flatMap(({path, value}) => (path === 'cluster.release' ? [String(value)] : []));
   // The releases of an upgrade belong together: one of another minor cannot take the place of the named one.
   const chosen = named.length > 0 && releases.length > 1 ? releases : named;
@@ -55,9 +57,9 @@ export function smallCaseOf(record: RunRecord, scenario: string): SmallCase {
     scenario,
     seed,
     plan: isCasePlan(plan) ? undefined : plan,
-    releases: etcd === undefined ? chosen : Object.keys(etcd).filter((release) => releases.includes(release)),
+    releases: ofBinaries?.filter((release) => releases.includes(release)) ?? chosen,
     symptom: finding === undefined ? '' : symptomOf(finding),
-    isReal: etcd !== undefined,
+    isReal: engine.program === 'binary',
     isSmall: false,
   };
 }
@@ -69,7 +71,7 @@ const releasesIn = (all: readonly {readonly release?: string | undefined}[]): st
 /** The releases that replace those of a plan, in each of its runs: tonight's of the same minor, or else each of tonight's. */
 function replacements({small, spec}: ReplayTask, initial: string): ReadonlyMap<string, string>[] {
   const ofScenario = releasesIn(spec.targets.filter(({scenario}) => scenario === small.scenario));
-  const [releases = []] = [releasesIn(spec.binaries), ofScenario, releasesIn(spec.targets)].filter(
+  const [releases = []] = [releasesIn(spec.binaries), Object.keys(buildsIn(spec.overrides) ?? {}), ofScenario, releasesIn(spec.targets)].filter(
     ({length}) => length > 0,
   );
   const ofMinor = (old: string) => releases.filter((release) => minorOf(release) === minorOf(old));
@@ -90,14 +92,14 @@ interface Trial {
 function trialsOf(task: ReplayTask): Trial[] {
   const {small, spec, local, folder} = task;
   const {scenario, seed, plan} = small;
-  if (small.isReal && spec.binaries.length === 0)
+  if (small.isReal && spec.binaries.length === 0 && buildsIn(spec.overrides) === undefined)
     throw new InputError('real binaries failed, and this campaign has none');
   if (plan === undefined || isCasePath(scenario)) {
     const targets = spec.targets.filter((target) => target.scenario === scenario);
     if (targets.length === 0) throw new InputError(`${scenario} is no case of this campaign`);
     return targets.map(({release}) => ({job: jobOf(spec, {scenario, release, seed}, local), release}));
   }
-  const job = jobOf({...spec, overrides: []}, {scenario, seed}, local);
+  const job = jobOf({...spec, overrides: buildOverridesIn(spec.overrides)}, {scenario, seed}, local);
   return replacements(task, parseRecordedPlan(plan, 'its plan').cluster.release).map((replaced) => {
     const changed: unknown = JSON.parse(JSON.stringify(plan), (_, value) => replaced.get(value) ?? value);
     const overrides = [planFileOverride(join(folder, 'run.json'), changed), ...job.overrides];
@@ -121,7 +123,7 @@ export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
       if (isReal && !task.small.isReal && (run.idleFaults ?? []).length > 0)
         why ??= 'some of its faults do nothing to real members';
       // The model of a release has all its known bugs, so such a case has only lost its timing.
-      const present = isReal ? [] : fixableBugsIn(run.releases ?? []);
+      const present = engineOf(job).program === 'binary' ? [] : fixableBugsIn(run.releases ?? []);
       if (task.bugs.length > 0 && task.bugs.every((id) => present.includes(id)))
         why ??= `it passes, but etcd ${listed(run.releases ?? [])} has this bug`;
       eventCount += run.eventCount;

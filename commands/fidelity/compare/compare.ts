@@ -2,9 +2,9 @@
 import {join} from 'node:path';
 import {stringify} from 'yaml';
 import {InputError} from '../../../base/input-error.ts';
-import {type EtcdBinary, simulatedBuild} from '../../../cluster/binary/etcd-binary.ts';
+import {simulatedBuild} from '../../../cluster/binary/etcd-binary.ts';
 import {withKeyFile} from '../../../cluster/real/key-file.ts';
-import type {RealCluster} from '../../../cluster/real/real-cluster.ts';
+import type {ClusterPort} from '../../../cluster/port.ts';
 import {KEY_FILES} from '../../../cluster/setup/token-key.ts';
 import {loadData} from '../../../library/file/load-case.ts';
 import {countOps, flatten, type Op} from '../call-sequence.ts';
@@ -14,7 +14,7 @@ import {type Setting, settingOf} from '../generator/settings.ts';
 import {type Codec, loadCodec} from '../rpc/codec.ts';
 import type {ComparedCluster} from '../wire/compared-cluster.ts';
 import {startCompared} from '../wire/compared-cluster.ts';
-import {memberNames, simulatedLike, withRealCluster} from '../wire/fresh-clusters.ts';
+import {memberNames, simulatedLike, type ComparedBinary, withClusterOf} from '../wire/fresh-clusters.ts';
 import {asCaseFile} from './as-case.ts';
 import {compareCase} from './compare-case.ts';
 import {type Difference, showOp} from './difference.ts';
@@ -24,7 +24,7 @@ import {runSequence} from './run-plan.ts';
 import {shrinkPlan} from './shrink.ts';
 
 export interface CompareOptions {
-  readonly etcd: EtcdBinary;
+  readonly etcd: ComparedBinary;
   /**
    * The release of the simulated cluster; one that differs from the binary's release shows what differences look like.
    */
@@ -34,7 +34,7 @@ export interface CompareOptions {
   /** The name of the plan's setting; absent: the seed draws it. */
   readonly setting?: string | undefined;
   /** A binary of the minor before, for a plan that starts on its data. */
-  readonly older?: EtcdBinary | undefined;
+  readonly older?: ComparedBinary | undefined;
   readonly opCount: number;
   /** The run ends after this number of differences: later ones are mostly consequences. */
   readonly differencesMax: number;
@@ -163,9 +163,9 @@ async function runBoth(options: Chosen, codec: Codec, plan: readonly Op[], diffe
     return run;
   };
   return withKeyFile(async (directory) => {
-    const extras = {older, directory};
+    const extras = {older, directory, seed};
     const release = olderRelease ?? etcd.release;
-    const compareWith = async (port: RealCluster): Promise<Outcome> => {
+    const compareWith = async (port: ClusterPort): Promise<Outcome> => {
       const left = await startCompared(port, {name: 'real', members, release, flags});
       if (!self) {
         const other = simulatedLike(port, members, seed, {keyFiles: KEY_FILES});
@@ -173,11 +173,11 @@ async function runBoth(options: Chosen, codec: Codec, plan: readonly Op[], diffe
         const initial = {members, release: olderRelease ?? simulated, flags, builds};
         return compare(left, await startCompared(other, {name: 'simulated', ...initial}));
       }
-      const withSecond = async (second: RealCluster): Promise<Outcome> =>
+      const withSecond = async (second: ClusterPort): Promise<Outcome> =>
         compare(left, await startCompared(second, {name: 'second real', members, release, flags}));
-      return withRealCluster(etcd, withSecond, extras);
+      return withClusterOf(etcd, withSecond, extras);
     };
-    return withRealCluster(etcd, compareWith, extras);
+    return withClusterOf(etcd, compareWith, extras);
   });
 }
 

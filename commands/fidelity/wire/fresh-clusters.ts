@@ -1,5 +1,8 @@
 // commands/fidelity/wire/fresh-clusters.ts: new clusters for comparisons: real processes, and simulated members that have the addresses of real ones.
 
+import {KEY_FILES} from '../../../cluster/setup/token-key.ts';
+import {onBuilds} from '../../../history/engine.ts';
+import type {Build} from '../../../history/overrides.ts';
 import type {EtcdBinary} from '../../../cluster/binary/etcd-binary.ts';
 import type {SimulatedOptions} from '../../../cluster/model/simulated-options.ts';
 import type {ClusterPort} from '../../../cluster/port.ts';
@@ -36,6 +39,27 @@ export async function withRealCluster<T>(
     } finally {
       port.close();
     }
+  }
+}
+
+/** A binary to compare with the model. With `build` it runs on the virtual clock, and otherwise in real time. */
+export type ComparedBinary = EtcdBinary & {readonly build?: Build | undefined};
+
+/** Does something with members that run this binary, and ends them. */
+export async function withClusterOf<T>(
+  etcd: ComparedBinary,
+  act: (port: ClusterPort) => Promise<T>,
+  extras: RealExtras & {readonly older?: ComparedBinary | undefined; readonly seed: number},
+): Promise<T> {
+  if (etcd.build === undefined) return withRealCluster(etcd, act, extras);
+  const {older, seed} = extras;
+  const builds = {...(older?.build === undefined ? {} : {[older.release]: older.build}), [etcd.release]: etcd.build};
+  const world = {seed, link: LINK, disk: DISK, keyFiles: KEY_FILES, isObserved: false};
+  const port = new SimulatedCluster({...world, engine: onBuilds(builds)});
+  try {
+    return await act(port);
+  } finally {
+    port.close();
   }
 }
 

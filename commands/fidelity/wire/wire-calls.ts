@@ -161,7 +161,12 @@ export class WireCalls {
       void fetchReply(`${this.port.urls(name).peerUrl}${path}`, method).then((answer) => reply.resolve(answer));
       return reply;
     }
+    const isBinary = this.port.engine.program === 'binary';
     this.host.spawn('http', function* (env) {
+      if (port === 'peer' && isBinary) {
+        reply.resolve(yield* askRealPeer(env, `${name}:2380`, method, path));
+        return;
+      }
       if (port === 'peer') {
         const options = {method: method === 'POST' ? 'POST' : 'GET', path} as const;
         const answer = yield* askPeer(env, `${name}:2380`, options, PEER_HTTP_US_MAX);
