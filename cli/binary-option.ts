@@ -13,15 +13,15 @@ import {
 } from 'node:fs';
 import {homedir} from 'node:os';
 import {basename, delimiter, join} from 'node:path';
+import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
 import {BINARIES_VARIABLE} from '../cluster/binary/build-file.ts';
 import {findBuilds} from '../cluster/binary/find-builds.ts';
 import {unpack} from '../commands/etcd-files/archive.ts';
 import {formatOf} from '../commands/etcd-files/file-format.ts';
-import {readText} from '../base/host/files.ts';
+import {buildOverride, buildsIn, type PlanOverride} from '../history/overrides.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {shellWord} from '../reports/reproduce.ts';
-import {buildOverride, buildsIn, type PlanOverride} from '../history/overrides.ts';
 
 const PROGRAMS = ['etcd', 'etcdctl', 'etcdutl'];
 

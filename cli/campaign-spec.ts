@@ -8,12 +8,12 @@ import {planOrRecord, readPlan} from '../commands/campaign/runs/plan-file.ts';
 import {withShippedCases} from '../commands/campaign/shipped-cases.ts';
 import {type CampaignSpec, firstSeedOf} from '../commands/campaign/spec.ts';
 import {codeName} from '../explain/repeat/code-commit.ts';
+import {engineOf, optionForBinary, releasesWithBinary} from '../history/engine.ts';
 import {binaryOverride} from '../history/overrides.ts';
 import {isCasePath} from '../library/file/run-file.ts';
 import {counted} from '../reports/format.ts';
-import {fromHere, targetsOf} from './campaign-targets.ts';
 import {useBinaries} from './binary-option.ts';
-import {engineOf, optionForBinary, releasesWithBinary} from '../history/engine.ts';
+import {fromHere, targetsOf} from './campaign-targets.ts';
 import {overridesOf, type PlanGiven, viewOverride} from './plan-options.ts';
 import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeeds, parseTimeLimitMs} from './values.ts';
 
@@ -62,12 +62,15 @@ export async function wantedCampaign(
     throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
   const binaries = await Promise.all(given.etcd.map(parseBinary).map(checkedBinary));
   const builds = viewOverride({etcd: given.etcd, builds: await useBinaries(given.binary ?? [])});
-  const engine = engineOf({overrides: [...builds, ...binaries.map(({release, path}) => binaryOverride(release, path))]});
+  const engine = engineOf({
+    overrides: [...builds, ...binaries.map(({release, path}) => binaryOverride(release, path))],
+  });
   const real = releasesWithBinary(engine) ?? [];
   const texts = given.release.flatMap((text) => text.split(','));
   const releases = [...new Set(texts.map((text) => parseRelease(text, real, 'v2-and-v3')))];
   const missing = real.length === 0 ? undefined : releases.find((release) => !real.includes(release));
-  if (missing !== undefined) throw new InputError(`--release ${missing}: add its binary with ${optionForBinary(engine, missing)}`);
+  if (missing !== undefined)
+    throw new InputError(`--release ${missing}: add its binary with ${optionForBinary(engine, missing)}`);
   const {names, overrides: ofPlans} = namesAndOverrides(withShippedCases(typed), given);
   const overrides = [...ofPlans, ...builds];
   const {targets, skipped, cases, notes} = await targetsOf(names, {

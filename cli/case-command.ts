@@ -1,7 +1,5 @@
 // cli/case-command.ts: `etcdsim bisect my.case.ts`: in which releases a case fails. `etcdsim run` runs cases like scenarios.
 
-import {buildsIn} from '../history/overrides.ts';
-import {useBinaries} from './binary-option.ts';
 import pc from 'picocolors';
 import {printable} from '../base/printable.ts';
 import {
@@ -13,10 +11,12 @@ import {
 import {bisectResultOf, doubtsAbout} from '../commands/campaign/bisect/partly-examined.ts';
 import {withShippedCases} from '../commands/campaign/shipped-cases.ts';
 import {leftOutLines} from '../history/left-out.ts';
+import {buildsIn} from '../history/overrides.ts';
 import type {Case} from '../library/api/case.ts';
 import type {BisectRow} from '../library/file/bisect.ts';
 import {isAsExpected} from '../library/file/bisect.ts';
 import {describeReleases, releasesIn} from '../library/file/release-range.ts';
+import {useBinaries} from './binary-option.ts';
 import {EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';

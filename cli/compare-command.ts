@@ -1,8 +1,6 @@
 // cli/compare-command.ts: `etcdsim compare`: compares the simulated cluster with a real etcd, and prints the
 // differences as a table.
 
-import {buildsIn} from '../history/overrides.ts';
-import {useBinaries} from './binary-option.ts';
 import {threadsOfMachine} from '../base/host/pool.ts';
 import {InputError} from '../base/input-error.ts';
 import {type EtcdBinary, findEtcd} from '../cluster/binary/etcd-binary.ts';
@@ -11,8 +9,10 @@ import {type Difference, show, showOp} from '../commands/fidelity/compare/differ
 import {RULES, rulesLines} from '../commands/fidelity/compare/rules.ts';
 import {type CompareJob, equalAmong} from '../commands/fidelity/compare-seeds.ts';
 import type {Setting} from '../commands/fidelity/generator/settings.ts';
+import {buildsIn} from '../history/overrides.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {checkRelease} from '../server-core/release/released.ts';
+import {useBinaries} from './binary-option.ts';
 import {pauseBusy, showsProgress} from './busy.ts';
 import {EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
@@ -58,7 +58,10 @@ export async function compareCommand(given: CompareGiven): Promise<number> {
   const {etcd, older} = await binariesOf(given);
   const simulated = simulatedRelease(given, etcd);
   // A sequence needs a core for each real member, and one for the simulation.
-  const threadCount = parseJobs(given.jobs, etcd.build === undefined ? Math.floor(threadsOfMachine() / (members + 1)) : undefined);
+  const threadCount = parseJobs(
+    given.jobs,
+    etcd.build === undefined ? Math.floor(threadsOfMachine() / (members + 1)) : undefined,
+  );
   const jobs = seeds.map(
     (seed): CompareJob => ({
       etcd,
@@ -95,9 +98,16 @@ async function binariesOf({etcd, older, binary = []}: CompareGiven): Promise<Pic
   if (etcd !== undefined && binary.length > 0)
     throw new InputError('--binary runs members on the virtual clock, and --etcd in real time; give only one of them');
   if (etcd !== undefined)
-    return {etcd: await findEtcd(etcd, undefined), older: older === undefined ? undefined : await findEtcd(older, undefined)};
-  const builds = Object.entries(buildsIn(await useBinaries([...binary, ...(older === undefined ? [] : [older])])) ?? {});
-  const found = await Promise.all(builds.map(async ([release, build]) => ({...(await findEtcd(build.file, undefined)), release, build})));
+    return {
+      etcd: await findEtcd(etcd, undefined),
+      older: older === undefined ? undefined : await findEtcd(older, undefined),
+    };
+  const builds = Object.entries(
+    buildsIn(await useBinaries([...binary, ...(older === undefined ? [] : [older])])) ?? {},
+  );
+  const found = await Promise.all(
+    builds.map(async ([release, build]) => ({...(await findEtcd(build.file, undefined)), release, build})),
+  );
   const [newest, before, ...others] = found.toReversed();
   if (newest === undefined || others.length > 0)
     throw new InputError('--binary: compare takes one binary, or two for sequences with an upgrade');

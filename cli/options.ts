@@ -1,9 +1,10 @@
 // cli/options.ts: options that several commands have, and options whose values the help and the completion list.
 // Import only small modules here: `--help` loads all of them.
-import {collect} from './values.ts';
+
 import {Option} from 'commander';
 import {parseAddress} from '../commands/campaign/queue/postgres-address.ts';
 import {HISTORY_NAMES} from '../scenarios/operations/history-names.ts';
+import {collect} from './values.ts';
 
 const VALUES = new WeakMap<Option, readonly string[]>();
 
@@ -43,4 +44,6 @@ export const pathOptions = (): Option[] => [
 
 /** `purpose`: what the command does with it. */
 export const binaryOption = (purpose: string): Option =>
-  new Option('--binary <path>', `${purpose}: the program, its folder or its archive; may be repeated`).argParser(collect);
+  new Option('--binary <path>', `${purpose}: the program, its folder or its archive; may be repeated`).argParser(
+    collect,
+  );

@@ -80,7 +80,8 @@ function addBinariesOfRecords(program: Command): void {
     if (!['replay', 'explain', 'logs', 'report'].includes(command.name())) continue;
     command.addOption(binaryOption('where a binary of the record is now')).hook('preAction', async () => {
       const {binary} = command.opts<{readonly binary?: readonly string[]}>();
-      if (binary !== undefined) await (await import('./binary-option.ts')).useBinariesFor(command.args[0] ?? '', binary);
+      if (binary !== undefined)
+        await (await import('./binary-option.ts')).useBinariesFor(command.args[0] ?? '', binary);
     });
   }
 }

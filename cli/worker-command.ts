@@ -1,8 +1,6 @@
 // cli/worker-command.ts: `etcdsim worker`: makes runs for the campaigns in a database. Their coordinator judges and
 // reports them.
 
-import {buildsIn} from '../history/overrides.ts';
-import {useBinaries} from './binary-option.ts';
 import {printable} from '../base/printable.ts';
 import {findEtcd} from '../cluster/binary/etcd-binary.ts';
 import {hashOfFile} from '../commands/campaign/queue/local-files.ts';
@@ -14,7 +12,9 @@ import {shippedCaseFiles, withShippedCases} from '../commands/campaign/shipped-c
 import type {CampaignSpec} from '../commands/campaign/spec.ts';
 import {Stopper} from '../commands/campaign/stopper.ts';
 import {codeName} from '../explain/repeat/code-commit.ts';
+import {buildsIn} from '../history/overrides.ts';
 import {counted, grouped} from '../reports/format.ts';
+import {useBinaries} from './binary-option.ts';
 import {pauseBusy} from './busy.ts';
 import {EXIT_OK} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';

@@ -1,6 +1,5 @@
 // explain/save-explanation.ts: explains a failed run for `run` and `explain`: writes the small case and the page of the failure, and returns what is printed.
 
-import {writeMemberLogs} from './repeat/member-logs.ts';
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {reasonOf} from '../base/host/file-failure.ts';
@@ -25,6 +24,7 @@ import {explainCase} from './explain-case.ts';
 import {takeErrorWarning} from './repeat/broken-runs.ts';
 import {Budget, EXPLANATION_EVENTS} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
+import {writeMemberLogs} from './repeat/member-logs.ts';
 import type {FolderChoice} from './repeat/run-folder.ts';
 import {claimFolder, runFolder} from './repeat/run-folder.ts';
 import {recordedSteps} from './repeat/run-steps.ts';

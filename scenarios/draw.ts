@@ -141,7 +141,10 @@ const CRASH_POINTS: readonly FailpointName[] = [
   'afterCommit',
 ];
 
-type FaultArbitraries = {readonly [Kind in FaultKind]: fc.Arbitrary<Extract<Fault, {kind: Kind}>>};
+/** `unknown-host` is for cases and for plans that users write. */
+export type DrawnKind = Exclude<FaultKind, 'unknown-host'>;
+
+type FaultArbitraries = {readonly [Kind in DrawnKind]: fc.Arbitrary<Extract<Fault, {kind: Kind}>>};
 
 /** One fault of each kind, somewhere in a phase of that length except its first and its last second. */
 export function faultArbitraries(safetyUs: number, target: fc.Arbitrary<Target> = anyTarget): FaultArbitraries {

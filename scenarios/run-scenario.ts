@@ -3,10 +3,12 @@
 import type * as fc from 'fast-check';
 import {hashText} from '../base/digest.ts';
 import {InputError, OptionError} from '../base/input-error.ts';
-import {engineOf, releasesWithBinary} from '../history/engine.ts';
+import {hasUsers} from '../cluster/traffic/users.ts';
+import {type Engine, engineOf, releasesWithBinary} from '../history/engine.ts';
 import type {PlanOverride} from '../history/overrides.ts';
 import {planFileIn, settingsIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
+import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {normalizeRelease} from '../server-core/release/released.ts';
 import {hasAudit} from './audits.ts';
 import {ALL_SCENARIOS} from './catalog.ts';
@@ -38,7 +40,8 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
   if (own !== undefined) return applyOverrides(parsePlan(own.plan, own.file), overrides);
   const scenario = findScenario(ALL_SCENARIOS, scenarioName);
   const {choice: chosen, rest} = splitOverrides(overrides);
-  const binaries = releasesWithBinary(engineOf({overrides: given})) ?? [];
+  const engine = engineOf({overrides: given});
+  const binaries = releasesWithBinary(engine) ?? [];
   const choice = withBinaries(scenario, chosen, binaries);
   const isRateFixed = rest.some(({path}) => path === 'traffic' || path === 'traffic.operationsPerSecond');
   // Equal seeds draw different clusters, traffic and flags in each scenario: a campaign over all scenarios sees more of them.
@@ -48,7 +51,8 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
       arbitraryOf(scenario, scenario.isComplete === true ? {...from, turn: seed} : from),
       seedOfPlan,
     );
-    const used = scenario.hasPlainTraffic === true ? withOwnClients(drawn) : withWorkloads(drawn, seedOfPlan);
+    const busy = scenario.hasPlainTraffic === true ? withOwnClients(drawn) : withWorkloads(drawn, seedOfPlan);
+    const used = hasUsers(drawn.traffic) ? busy : withoutSlowLogins(busy, engine);
     const changed = applyOverrides(used, rest, isRateFixed ? undefined : withinMemory);
     // Audits draw their own flags, and have no faults.
     if (hasAudit(changed) || scenario.isComplete === true) return changed;
@@ -64,6 +68,17 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
   return isRunnable || chosen.history !== undefined || plan.history === 'fresh'
     ? plan
     : draw({...choice, history: 'fresh'});
+}
+
+/**
+ * A binary without --bcrypt-cost needs a tenth of a CPU second for each login, and no virtual time, so one run with users
+ * can take minutes. There, only the scenarios that are about users have them.
+ */
+function withoutSlowLogins(plan: Plan, {clock, program}: Engine): Plan {
+  const isSlow = clock === 'virtual' && program === 'binary';
+  if (!isSlow || releasesOf(plan).every((release) => hasFlagNamed(release, 'bcrypt-cost'))) return plan;
+  const {users: _, ...workloads} = plan.traffic.workloads;
+  return {...plan, traffic: {...plan.traffic, workloads}};
 }
 
 function arbitraryOf(scenario: Scenario, choice: DrawChoice): fc.Arbitrary<Plan> {

@@ -50,7 +50,9 @@ export class BinaryProgram implements MemberProgram {
   constructor(cluster: ProgramPlace, builds: Readonly<Record<string, Build>>, options: SimulatedOptions) {
     for (const build of Object.values(builds)) locateBuild(build);
     if (Object.keys(options.defects ?? {}).some((defect) => defect !== 'acknowledgeBeforeFsync'))
-      throw new InputError('--plant: a binary can only have ack-before-fsync; the other defects are parts of the model');
+      throw new InputError(
+        '--plant: a binary can only have ack-before-fsync; the other defects are parts of the model',
+      );
     this.cluster = cluster;
     this.builds = builds;
     this.options = options;

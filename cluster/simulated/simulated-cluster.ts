@@ -94,7 +94,8 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     }
     this.inside = this.model?.inside;
     const View = this.engine.program === 'model' ? OutsideView : BinaryView;
-    this.view = this.inside ?? new View(this, {asksForStatus: true, stopHosts: () => this.stopHosts()});
+    this.view =
+      this.inside ?? new View(this, {asksForStatus: options.isObserved !== false, stopHosts: () => this.stopHosts()});
     this.sim.onProcessEnd((machine, _process, end) => this.processEnded(machine, end));
   }
 
@@ -133,7 +134,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
 
   /** The model takes the messages of clients as objects, and a binary needs their bytes. */
   private forClients(env: Env): Env {
-    return this.binaries === undefined ? env : withWireProtocols(env);
+    return this.binaries === undefined ? env : withWireProtocols(env, (address) => address.endsWith(`:${PEER_PORT}`));
   }
 
   host(name: string): Host {

@@ -1,6 +1,5 @@
 // library/file/run-file.ts: runs a case from its file, by name, so that a worker thread can do it: functions do not cross threads.
 
-import {engineOfCase} from '../run/case-world.ts';
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import type {BugAct} from '../../history/acts.ts';
@@ -17,6 +16,7 @@ import {ALL_RELEASES, isV2Only} from '../../server-core/release/released.ts';
 import type {ServerDefects} from '../../server-core/server/config.ts';
 import type {Case} from '../api/case.ts';
 import {recordOf} from '../journal/record.ts';
+import {engineOfCase} from '../run/case-world.ts';
 import {defaultRelease, whyNotSimulated} from '../run/define-case.ts';
 import type {Omissions} from '../run/omissions.ts';
 import {runCase} from '../run/simulate.ts';

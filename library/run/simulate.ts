@@ -7,7 +7,6 @@ import {SECOND_US} from '../../base/time-units.ts';
 import type {JudgedRecord} from '../../checkers/run-evidence.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
 import type {MemberUrls} from '../../cluster/port.ts';
-import {type CaseWorld, engineOfCase, keyFilesOf, worldOfCase} from './case-world.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {BugAct} from '../../history/acts.ts';
 import {releasesWithBinary, type VirtualEngine} from '../../history/engine.ts';
@@ -22,6 +21,7 @@ import type {DrivenStage} from '../journal/driver.ts';
 import type {JournalEntry} from '../journal/inputs.ts';
 import type {LoggedCall} from './call-log.ts';
 import {tooLong} from './case-limits.ts';
+import {type CaseWorld, engineOfCase, keyFilesOf, worldOfCase} from './case-world.ts';
 import {Cluster} from './cluster.ts';
 import {checkOptions} from './define-case.ts';
 import {endless} from './endless-code.ts';
@@ -108,7 +108,16 @@ async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?:
   const chosen = oldest === undefined ? options : {release: oldest, ...options};
   const addresses = new Map(data.map((one, i) => [nameOf(i), one.addresses]));
   const isObserved = data.length === 0;
-  const world = {...ofCase, seed, engine, keyFiles, fixes, addresses, isObserved, ...(defects === undefined ? {} : {defects})};
+  const world = {
+    ...ofCase,
+    seed,
+    engine,
+    keyFiles,
+    fixes,
+    addresses,
+    isObserved,
+    ...(defects === undefined ? {} : {defects}),
+  };
   const port = new SimulatedCluster(data.length === 0 ? world : {...world, overrides: ON_REAL_DATA});
   const time = new Turns(port.sim.kernel, omissions?.untilUs ?? LIMITS.caseTime.value * SECOND_US);
   const random = port.random('case');

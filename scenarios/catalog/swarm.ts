@@ -5,12 +5,11 @@ import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {electionBursts} from '../bursts.ts';
-import type {FaultKind} from '../draw.ts';
-import {faultArbitraries, faultScenario} from '../draw.ts';
+import {type DrawnKind, faultArbitraries, faultScenario} from '../draw.ts';
 
 const safetyUs = 15 * SECOND_US;
 const arbitraries = faultArbitraries(safetyUs);
-const kinds = Object.keys(arbitraries).sort() as FaultKind[];
+const kinds = Object.keys(arbitraries).sort() as DrawnKind[];
 
 const mixed = fc
   .subarray(kinds, {minLength: 1})

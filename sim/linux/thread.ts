@@ -14,7 +14,7 @@ export type Arguments = [number, number, number, number, number, number];
 /** Emulates a system call. It returns the result, or a fiber that waits for it. */
 export type Handler = (thread: Thread, args: Readonly<Arguments>) => number | Fiber<number>;
 
-/** CPU seconds that a thread may use between two system calls. */
+/** CPU seconds that a thread may use without a system call or a reading of the clock. */
 const SPIN_SECONDS_MAX = 4;
 const STACK_FRAMES_MAX = 24;
 
@@ -97,13 +97,16 @@ export class Thread implements Wait {
   private runToCall(): boolean {
     const {process, tid} = this;
     const {tracee} = process;
-    for (let signal = 0, cpuSeconds = 0; ; ) {
+    for (let signal = 0, cpuSeconds = 0, ticks = 0; ; ) {
       const status = tracee.run(tid, signal);
       const event = stopEvent(status);
       if (event === EVENT.SECCOMP) return true;
       if (event === EVENT.CLONE) process.addThread(tracee.newThread(tid));
       signal = event === EVENT.NONE ? stopSignal(status) : 0;
       if (signal === SIG.XCPU) {
+        // A thread that reads the clock is only busy, and will be preempted.
+        if (ticks !== process.clock.ticks()) cpuSeconds = 0;
+        ticks = process.clock.ticks();
         if (++cpuSeconds > SPIN_SECONDS_MAX) throw new ThreadSpins(this.stack());
         signal = 0;
       } else if (signal === SIG.SEGV && this.emulateRdtsc()) {

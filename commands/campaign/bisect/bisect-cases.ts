@@ -1,10 +1,10 @@
 // commands/campaign/bisect/bisect-cases.ts: runs the cases of files on every release, several at once.
 
-import {InputError} from '../../../base/input-error.ts';
-import type {Build} from '../../../history/overrides.ts';
 import {must} from '../../../base/assert.ts';
 import {Pool, workerNamed} from '../../../base/host/pool.ts';
 import type {JobCounter} from '../../../base/host/user-output.ts';
+import {InputError} from '../../../base/input-error.ts';
+import type {Build} from '../../../history/overrides.ts';
 import type {Case} from '../../../library/api/case.ts';
 import type {BisectRow} from '../../../library/file/bisect.ts';
 import {joinRows} from '../../../library/file/bisect.ts';
@@ -59,12 +59,16 @@ export async function casesToBisect(paths: readonly string[], choice: ReleaseCho
     if (builds !== undefined) {
       const given = releases.filter((release) => release in builds);
       if (given.length > 0) return given;
-      throw new InputError(`${one.title}: none of the binaries has a release that this case runs on; add --binary PATH`);
+      throw new InputError(
+        `${one.title}: none of the binaries has a release that this case runs on; add --binary PATH`,
+      );
     }
     return choice.edges === true ? edgeReleases(one, releases) : releases;
   };
   const loaded = await Promise.all(
-    paths.map(async (path) => (await loadCases(path)).map((one, index) => ({path, one, index, builds, releases: chosen(one)}))),
+    paths.map(async (path) =>
+      (await loadCases(path)).map((one, index) => ({path, one, index, builds, releases: chosen(one)})),
+    ),
   );
   return loaded.flat();
 }

@@ -55,7 +55,10 @@ export function acceptCampaign(
     );
   });
   const overrides = spec.overrides.map((override) => withOwnBuild(override, own));
-  return {spec: {...spec, overrides}, local: {cases: Object.fromEntries(cases), binaries: Object.fromEntries(binaries)}};
+  return {
+    spec: {...spec, overrides},
+    local: {cases: Object.fromEntries(cases), binaries: Object.fromEntries(binaries)},
+  };
 }
 
 /** The path of a binary in a campaign is one of another machine. Throws InputError. */

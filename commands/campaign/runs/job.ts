@@ -1,13 +1,13 @@
 // commands/campaign/runs/job.ts: one seed of one scenario as a job for a worker thread, and its result.
 // Guarantee: every job has a result. An exception in the simulator or in a checker is a result too, with the verdict 'error'.
 
-import {writeMemberLogs} from '../../../explain/repeat/member-logs.ts';
 import {join} from 'node:path';
 import {InputError} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
 import {idleFaults} from '../../../cluster/faults/idle-faults.ts';
 import {findPlant} from '../../../cluster/plants.ts';
 import {withCommit} from '../../../explain/repeat/code-commit.ts';
+import {writeMemberLogs} from '../../../explain/repeat/member-logs.ts';
 import {withRepeated} from '../../../explain/repeat/repeat-record.ts';
 import {claimFolder, runFolder, withOwnPlanFile} from '../../../explain/repeat/run-folder.ts';
 import {recordedSteps} from '../../../explain/repeat/run-steps.ts';

@@ -2,8 +2,8 @@
 import {join} from 'node:path';
 import {InputError} from '../../../base/input-error.ts';
 import {mainFinding} from '../../../explain/cause/failure.ts';
-import {symptomOf} from '../../../history/findings/same-failure.ts';
 import {engineOf, releasesWithBinary} from '../../../history/engine.ts';
+import {symptomOf} from '../../../history/findings/same-failure.ts';
 import {buildOverridesIn, buildsIn, planFileOverride} from '../../../history/overrides.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
@@ -71,9 +71,12 @@ const releasesIn = (all: readonly {readonly release?: string | undefined}[]): st
 /** The releases that replace those of a plan, in each of its runs: tonight's of the same minor, or else each of tonight's. */
 function replacements({small, spec}: ReplayTask, initial: string): ReadonlyMap<string, string>[] {
   const ofScenario = releasesIn(spec.targets.filter(({scenario}) => scenario === small.scenario));
-  const [releases = []] = [releasesIn(spec.binaries), Object.keys(buildsIn(spec.overrides) ?? {}), ofScenario, releasesIn(spec.targets)].filter(
-    ({length}) => length > 0,
-  );
+  const [releases = []] = [
+    releasesIn(spec.binaries),
+    Object.keys(buildsIn(spec.overrides) ?? {}),
+    ofScenario,
+    releasesIn(spec.targets),
+  ].filter(({length}) => length > 0);
   const ofMinor = (old: string) => releases.filter((release) => minorOf(release) === minorOf(old));
   // A scenario that chooses its own releases is about them.
   const own = small.releases.length === 0 && ofScenario.length > 0 ? [initial] : small.releases;

@@ -1,13 +1,13 @@
 // commands/fidelity/wire/fresh-clusters.ts: new clusters for comparisons: real processes, and simulated members that have the addresses of real ones.
 
-import {KEY_FILES} from '../../../cluster/setup/token-key.ts';
-import {onBuilds} from '../../../history/engine.ts';
-import type {Build} from '../../../history/overrides.ts';
 import type {EtcdBinary} from '../../../cluster/binary/etcd-binary.ts';
 import type {SimulatedOptions} from '../../../cluster/model/simulated-options.ts';
 import type {ClusterPort} from '../../../cluster/port.ts';
 import {RealCluster} from '../../../cluster/real/real-cluster.ts';
+import {KEY_FILES} from '../../../cluster/setup/token-key.ts';
 import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
+import {onBuilds} from '../../../history/engine.ts';
+import type {Build} from '../../../history/overrides.ts';
 import {PortTaken} from './compared-cluster.ts';
 
 const PORT_TRIES_MAX = 4;

@@ -8,10 +8,11 @@ import {requestDirectly} from '../../../cluster/real/direct.ts';
 import {HttpExchange} from '../../../cluster/wire/http-exchange.ts';
 import {bytesMessage, bytesOf} from '../../../cluster/wire/wire-bytes.ts';
 import type {Env} from '../../../env/env.ts';
-import type {Waitable} from '../../../env/fiber.ts';
-import {condition, Signal, until} from '../../../env/fiber.ts';
+import type {Fiber, Waitable} from '../../../env/fiber.ts';
+import {after, condition, Signal, select, until} from '../../../env/fiber.ts';
+import {NetworkError} from '../../../env/network.ts';
 import {Promised} from '../../../env/sync.ts';
-import type {CallMetadata} from '../../../server-core/api/payloads.ts';
+import {type CallMetadata, clientFrame, clientPayloadOf} from '../../../server-core/api/payloads.ts';
 import type {ClientStream, StreamEvent} from '../../../server-core/client/client-stream.ts';
 import type {CallEnd} from '../../../server-core/client/endpoint.ts';
 import {Endpoint} from '../../../server-core/client/endpoint.ts';
@@ -237,4 +238,23 @@ function messageOf(method: Method, event: StreamEvent): StreamMessage {
 /** Moves what has arrived on a stream to this list. */
 function takeAll(stream: ClientStream, method: Method, received: StreamMessage[]): void {
   while (stream.receive.ready()) received.push(messageOf(method, stream.receive.take()));
+}
+
+/** A binary serves plain HTTP on its peer port, as it does on its client port. */
+function* askRealPeer(env: Env, address: string, method: string, path: string): Fiber<HttpReply> {
+  try {
+    const connection = yield* env.network.dial(address, PEER_HTTP_US_MAX);
+    yield* connection.send(clientFrame({kind: 'http', id: 1, method, path}, 0));
+    const deadline = after(env.clock, PEER_HTTP_US_MAX);
+    for (;;) {
+      const next = yield* select(env, {frame: connection.receive, deadline});
+      const payload = next.kind === 'frame' && next.value !== undefined ? clientPayloadOf(next.value) : undefined;
+      if (payload?.kind === 'settings') continue;
+      connection.close();
+      return payload?.kind === 'http-reply' ? {status: payload.status, body: payload.body} : SILENT;
+    }
+  } catch (error) {
+    if (error instanceof NetworkError) return SILENT;
+    throw error;
+  }
 }
