@@ -34,3 +34,9 @@ export class UnusableFile extends InputError {
     this.problem = problem;
   }
 }
+
+/**
+ * A run needs a binary or a tool that the user has not given. For a single run that is a mistake in the input. Among
+ * many, it ends only that run.
+ */
+export class MissingProgram extends InputError {}

@@ -107,10 +107,15 @@ export function* connectTo(env: Env, member: string, deadline: Deadline): Fiber<
 }
 
 /** curl http://member:2379/path; undefined: no connection or no response in time. */
-export function* curl(env: Env, member: string, path: string): Fiber<HttpAnswer | undefined> {
-  const deadline = after(env.clock, HTTP_TIMEOUT_US);
+export function* curl(
+  env: Env,
+  member: string,
+  path: string,
+  {method = 'GET', timeoutUs = HTTP_TIMEOUT_US} = {},
+): Fiber<HttpAnswer | undefined> {
+  const deadline = after(env.clock, timeoutUs);
   const endpoint = yield* connectTo(env, member, deadline);
-  const sent = endpoint.state === 'ready' ? endpoint.http('GET', path) : undefined;
+  const sent = endpoint.state === 'ready' ? endpoint.http(method, path) : undefined;
   if (sent === undefined) {
     endpoint.close();
     return undefined;

@@ -6,7 +6,7 @@ import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {must} from '../../base/assert.ts';
-import {InputError} from '../../base/input-error.ts';
+import {InputError, MissingProgram} from '../../base/input-error.ts';
 import {finding} from '../../history/findings/finding.ts';
 import type {ListenerName} from '../../server-core/server/listeners.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS, otherPortsOf, PAGES_PORT} from '../../server-core/server/listeners.ts';
@@ -111,9 +111,10 @@ export class MemberProcesses {
     return member;
   }
 
-  /** The URL of what a simulated member has at that port; undefined: no listener for clients. */
+  /** The URL of what a simulated member has at that port; undefined: no listener. */
   urlAt(name: string, port: number): string | undefined {
     const member = this.members.get(name);
+    if (port === LISTENER_PORTS.peer) return this.member(name).listenPeerUrl;
     const names = ['client', 'http', 'metrics'] as const;
     const listener = names.find((one) => LISTENER_PORTS[one] === port || member?.otherPorts.get(port) === one);
     return listener === 'client' ? this.member(name).clientUrl : listener && member?.otherUrls.get(listener);
@@ -152,7 +153,7 @@ export class MemberProcesses {
     const spec = this.withLocalDiscovery(withDiscovery(given, name, member.peerUrl));
     const binary = this.setup.binaries.get(spec.release);
     if (binary === undefined) {
-      throw new InputError(`no binary of etcd ${spec.release}: add --etcd ${spec.release}=PATH`);
+      throw new MissingProgram(`no binary of etcd ${spec.release}: add --etcd ${spec.release}=PATH`);
     }
     const listeners = listenersOfStart(spec);
     member.otherPorts = otherPortsOf(listeners);

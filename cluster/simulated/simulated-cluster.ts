@@ -12,6 +12,7 @@ import {Promised} from '../../env/sync.ts';
 import type {BugAct} from '../../history/acts.ts';
 import {MODEL, type VirtualEngine} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {isV2Only} from '../../server-core/release/released.ts';
 import {LISTENER_PORTS, otherPortsOf} from '../../server-core/server/listeners.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {KernelEvent} from '../../sim/kernel.ts';
@@ -134,7 +135,12 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
 
   /** The model takes the messages of clients as objects, and a binary needs their bytes. */
   private forClients(env: Env): Env {
-    return this.binaries === undefined ? env : withWireProtocols(env, (address) => address.endsWith(`:${PEER_PORT}`));
+    return this.binaries === undefined ? env : withWireProtocols(env, (address) => !this.servesGrpc(address));
+  }
+
+  private servesGrpc(address: string): boolean {
+    const [member = '', port] = this.network.targetOf(address).split(':');
+    return Number(port) === CLIENT_PORT && !isV2Only(this.historyOf(member).recorder.releaseOf(member) ?? '');
   }
 
   host(name: string): Host {

@@ -129,7 +129,6 @@ export interface ClientOptions {
   readonly autoSyncInterval?: Duration;
   /**
    * Pings of gRPC: after `time` of silence, 10 s at least, and the connection ends after `timeout` more. Default: as the probes of TCP, 15 s and 135 s.
-   * Simulation only.
    */
   readonly keepAlive?: {readonly time: Duration; readonly timeout: Duration; readonly permitWithoutStream?: boolean};
 }

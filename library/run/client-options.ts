@@ -30,9 +30,9 @@ export function connectionOf(options: ClientOptions, endpoints: readonly string[
   checkNames(options, CLIENT_OPTIONS, 'client');
   const {name, password = '', token, timeout = REQUEST_TIMEOUT, release} = options;
   const {dialTimeout, keepAlive, autoSyncInterval} = options;
-  // Real connections have no pings of ours, and the member list has URLs that are not those of the relays.
-  for (const option of ['keepAlive', 'autoSyncInterval'] as const)
-    if (isReal && options[option] !== undefined) throw new NeedsSimulation(`client: ${option} needs the simulation`);
+  // In real time, the member list has URLs that are not those of the relays.
+  if (isReal && autoSyncInterval !== undefined)
+    throw new NeedsSimulation('client: autoSyncInterval needs the simulation');
   return {
     endpoints,
     requestTimeoutUs: toUs(timeout, 'timeout'),

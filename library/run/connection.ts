@@ -15,8 +15,8 @@ import {EtcdError} from './etcd-error.ts';
 import type {Stage} from './time.ts';
 
 /**
- * A machine that lost its power and runs again rejects old connections when it gets the next probe. In the simulation, pings of gRPC do what the
- * system does for real connections. Go: net.Dialer.KeepAlive, 9 probes every 15 s.
+ * A machine that lost its power and runs again rejects old connections when it gets the next probe. Pings of gRPC do what the
+ * system does for the connections of a program in Go. Go: net.Dialer.KeepAlive, 9 probes every 15 s.
  */
 const PROBES = {keepAlive: {timeUs: 15_000_000, timeoutUs: 135_000_000, permitWithoutStream: false}};
 
@@ -50,14 +50,9 @@ export class Connection {
   }
 
   private *connect(env: Env, options: ConnectionOptions, made: Promised<RecipeClient>): Fiber<void> {
-    const {engine, historyOf} = this.stage.port;
+    const {historyOf} = this.stage.port;
     const {recorder} = historyOf(this.endpoints[0]);
-    const client = new RecordedClient(
-      env,
-      {...(engine.clock === 'real' ? {} : PROBES), ...options},
-      recorder,
-      this.index,
-    );
+    const client = new RecordedClient(env, {...PROBES, ...options}, recorder, this.index);
     client.start();
     this.isLoggedIn = (yield* client.login()) === undefined;
     made.resolve({client, watcher: new Watcher(client), leases: new LeaseClient(client)});

@@ -3,16 +3,15 @@
 
 import {assert, must} from '../../../base/assert.ts';
 import {WireError} from '../../../base/wire.ts';
+import {curl} from '../../../cluster/etcdctl/commands.ts';
 import type {ClusterPort, Host} from '../../../cluster/port.ts';
-import {requestDirectly} from '../../../cluster/real/direct.ts';
 import {HttpExchange} from '../../../cluster/wire/http-exchange.ts';
 import {bytesMessage, bytesOf} from '../../../cluster/wire/wire-bytes.ts';
 import type {Env} from '../../../env/env.ts';
-import type {Fiber, Waitable} from '../../../env/fiber.ts';
-import {after, condition, Signal, select, until} from '../../../env/fiber.ts';
-import {NetworkError} from '../../../env/network.ts';
+import type {Waitable} from '../../../env/fiber.ts';
+import {condition, Signal, until} from '../../../env/fiber.ts';
 import {Promised} from '../../../env/sync.ts';
-import {type CallMetadata, clientFrame, clientPayloadOf} from '../../../server-core/api/payloads.ts';
+import type {CallMetadata} from '../../../server-core/api/payloads.ts';
 import type {ClientStream, StreamEvent} from '../../../server-core/client/client-stream.ts';
 import type {CallEnd} from '../../../server-core/client/endpoint.ts';
 import {Endpoint} from '../../../server-core/client/endpoint.ts';
@@ -158,14 +157,10 @@ export class WireCalls {
     const reply = new Promised<HttpReply>();
     const endpoint = this.endpoint(member);
     const name = must(this.members[member], 'no such member', {member});
-    if (port === 'peer' && this.port.engine.clock === 'real') {
-      void fetchReply(`${this.port.urls(name).peerUrl}${path}`, method).then((answer) => reply.resolve(answer));
-      return reply;
-    }
-    const isBinary = this.port.engine.program === 'binary';
+    const isModel = this.port.engine.program === 'model';
     this.host.spawn('http', function* (env) {
-      if (port === 'peer' && isBinary) {
-        reply.resolve(yield* askRealPeer(env, `${name}:2380`, method, path));
+      if (port === 'peer' && !isModel) {
+        reply.resolve((yield* curl(env, `${name}:2380`, path, {method, timeoutUs: PEER_HTTP_US_MAX})) ?? SILENT);
         return;
       }
       if (port === 'peer') {
@@ -179,14 +174,6 @@ export class WireCalls {
       reply.resolve(end?.kind === 'http' ? {status: end.status, body: end.body} : SILENT);
     });
     return reply;
-  }
-}
-
-async function fetchReply(url: string, method: string): Promise<HttpReply> {
-  try {
-    return await requestDirectly(url, method, PEER_HTTP_US_MAX / 1000);
-  } catch {
-    return SILENT;
   }
 }
 
@@ -238,23 +225,4 @@ function messageOf(method: Method, event: StreamEvent): StreamMessage {
 /** Moves what has arrived on a stream to this list. */
 function takeAll(stream: ClientStream, method: Method, received: StreamMessage[]): void {
   while (stream.receive.ready()) received.push(messageOf(method, stream.receive.take()));
-}
-
-/** A binary serves plain HTTP on its peer port, as it does on its client port. */
-function* askRealPeer(env: Env, address: string, method: string, path: string): Fiber<HttpReply> {
-  try {
-    const connection = yield* env.network.dial(address, PEER_HTTP_US_MAX);
-    yield* connection.send(clientFrame({kind: 'http', id: 1, method, path}, 0));
-    const deadline = after(env.clock, PEER_HTTP_US_MAX);
-    for (;;) {
-      const next = yield* select(env, {frame: connection.receive, deadline});
-      const payload = next.kind === 'frame' && next.value !== undefined ? clientPayloadOf(next.value) : undefined;
-      if (payload?.kind === 'settings') continue;
-      connection.close();
-      return payload?.kind === 'http-reply' ? {status: payload.status, body: payload.body} : SILENT;
-    }
-  } catch (error) {
-    if (error instanceof NetworkError) return SILENT;
-    throw error;
-  }
 }
