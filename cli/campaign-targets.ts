@@ -3,7 +3,7 @@
 import {relative, sep} from 'node:path';
 import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
-import {allInOrder, casesOfAll, NO_CASES_NOTE} from '../commands/campaign/all.ts';
+import {allInOrder, casesOfAll, NO_CASES_NOTE, releasesForCases} from '../commands/campaign/all.ts';
 import {hashOfFile} from '../commands/campaign/queue/local-files.ts';
 import type {CampaignSpec} from '../commands/campaign/spec.ts';
 import {engineOf, releasesWithBinary} from '../history/engine.ts';
@@ -76,12 +76,10 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
 }
 
 /** The shipped cases of `all`, each on those of the named releases that must pass it. */
-async function shippedFits({
-  releases,
-  overrides,
-}: TargetChoice): Promise<{readonly fits: Fit[]; readonly notes: string[]}> {
-  if (overrides.length > 0) return {fits: [], notes: releases.length === 0 ? [] : [NO_CASES_NOTE]};
-  const all = await Promise.all(releases.map(casesOfAll));
+async function shippedFits(choice: TargetChoice): Promise<{readonly fits: Fit[]; readonly notes: string[]}> {
+  const releases = releasesForCases(choice.releases, choice.overrides);
+  if (releases === undefined) return {fits: [], notes: [NO_CASES_NOTE]};
+  const all = await Promise.all(releases.map((release) => casesOfAll(release, engineOf(choice).program === 'model')));
   const fits = [...new Set(all.flatMap(({names}) => names))].map((name): Fit => {
     const passing = releases.filter((_, at) => all[at]?.names.includes(name));
     return {scenario: fromHere(name), releases: passing, refused: [], takesTurns: true};

@@ -1,6 +1,7 @@
 // cli/print-run.ts: the text output of a run and of a campaign.
 
 import pc from 'picocolors';
+import {skippedLines} from '../commands/campaign/all.ts';
 import {inOrder} from '../commands/campaign/causes/describe.ts';
 import type {ResultStore, SavedRun} from '../commands/campaign/output/result-store.ts';
 import type {FailedRun, ScenarioTotals, Tally} from '../commands/campaign/results/tally.ts';
@@ -122,6 +123,7 @@ export function campaignLines(tally: Tally, end: RunsEnd, options: TableOptions)
     `${counted(tally.pairs.size, 'pair')} of situations reached`,
     ...leftOutLines(tally.leftOut),
     ...tally.scenarios.flatMap(acceptedLines),
+    ...skippedLines(tally.skipped).map((line) => `skipped ${line}`),
   );
   if (page !== undefined) lines.push(`page ${page}`);
   const mismatches = tally.total('mismatchCount');

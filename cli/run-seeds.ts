@@ -109,7 +109,8 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
   const {range, base, threadCount} = runs;
   const {stopper, accepted, out = DEFAULT_OUT} = given;
   const guide = runs.isGuided === true ? new Guide({out}) : undefined;
-  const jobOf = ({scenario, seed}: RunKey): Job => ({...base, scenario, seed, wantRecord: false});
+  const isOneOfMany = runs.scenarios.length > 1;
+  const jobOf = ({scenario, seed}: RunKey): Job => ({...base, scenario, seed, isOneOfMany, wantRecord: false});
   const jobAsRun = (run: RunKey): Job => ({...jobOf(run), overrides: guide?.overridesOf(run) ?? base.overrides});
   const results = await resultsFor(runs, {
     out,
@@ -148,7 +149,7 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
         digests.push(`${result.scenario} ${result.seed} ${result.digest}`);
       guide?.learn(result);
       given.search?.add(result);
-      progress.add(result.verdict !== 'ok');
+      progress.add(result.verdict !== 'ok' && !results.tally.isSkipped(line));
     },
   }).finally(() => progress.stop());
   return {results, store, end, guide, digests: digests.sort()};
@@ -214,6 +215,7 @@ function documentOf({results: {tally}, end, guide, digests}: Finished, given: Do
     causes: causes.map(causeDocument),
     explanations: Object.fromEntries(causes.map((cause) => [labelOf(cause), cause.explanation?.lines])),
     leftOut: tally.leftOut,
+    skipped: tally.skipped.size === 0 ? undefined : Object.fromEntries(tally.skipped),
     marks: Object.fromEntries([...tally.marks].sort(([a], [b]) => (a < b ? -1 : 1))),
     pairCount: tally.pairs.size,
     guided: guide?.growth,

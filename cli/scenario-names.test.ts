@@ -1,7 +1,7 @@
 // What `all` means with options that not every scenario takes.
 import {basename} from 'node:path';
 import {expect, onTestFinished, test, vi} from 'vitest';
-import {binaryOverride} from '../history/overrides.ts';
+import {binaryOverride, buildOverride} from '../history/overrides.ts';
 import {scenarioNames, shippedCasesIn} from './scenario-names.ts';
 
 const on = (release: string) => ({seed: 1, overrides: [{path: 'cluster.release', value: release}]});
@@ -52,4 +52,15 @@ test('it has no cases without a release or with settings, and no upgrade without
   expect(await shippedCasesIn(['all'], real)).toEqual([]);
   expect(printed.mock.calls.flat()).toEqual([expect.stringContaining("the shipped cases are not part of 'all'")]);
   expect(scenarioNames(['all'], real).filter((name) => /grade|swarm|overlaps|losses/.test(name))).toEqual(['swarm']);
+});
+
+test('with binaries it has the cases of their releases, each judged on the release that it will run on', async () => {
+  printing();
+  const build = (version: string) => buildOverride(version, {file: 'etcd', sha256: '', version});
+  const namesOn = async (...releases: string[]) =>
+    (await shippedCasesIn(['all'], {overrides: releases.map(build)})).map((name) => basename(name));
+  const [old, both] = [await namesOn('3.4.23'), await namesOn('3.4.23', '3.5.16')];
+  expect(new Set(both).size).toBe(both.length);
+  // 3.5.16 has this bug, and 3.4.23 does not.
+  expect([old, both].map((names) => names.includes('delete-range-then-put-22376.case.ts'))).toEqual([true, false]);
 });

@@ -1,6 +1,8 @@
 // cli/scenario-names.ts: the scenarios and cases that the arguments of `run` name.
 import {InputError} from '../base/input-error.ts';
-import {allInOrder, casesOfAll, NO_CASES_NOTE} from '../commands/campaign/all.ts';
+import {allInOrder, casesOfAll, NO_CASES_NOTE, releasesForCases} from '../commands/campaign/all.ts';
+import {engineOf} from '../history/engine.ts';
+import {namedCase, releaseOn} from '../library/file/run-file.ts';
 import {ALL_SCENARIOS, KNOWN_PROBLEMS, SCENARIOS} from '../scenarios/catalog.ts';
 import type {RunScenarioOptions} from '../scenarios/run-scenario.ts';
 import {requireRunnable} from '../scenarios/runnable.ts';
@@ -8,16 +10,28 @@ import {findScenario} from '../scenarios/scenario.ts';
 
 export const namesAll = (names: readonly string[]): boolean => names.some((name) => name.split(',').includes('all'));
 
-/** The shipped cases that `all` has with `--release`; the others are printed. */
+/** The shipped cases that `all` has with `--release` or `--binary`; the others are printed. */
 export async function shippedCasesIn(
   names: readonly string[],
   {overrides = []}: Pick<RunScenarioOptions, 'overrides'>,
 ): Promise<readonly string[]> {
-  const release = overrides.find(({path}) => path === 'cluster.release')?.value;
-  if (!namesAll(names) || typeof release !== 'string') return [];
-  const cases = overrides.length === 1 ? await casesOfAll(release) : {names: [], notes: [NO_CASES_NOTE]};
-  for (const note of cases.notes) console.error(note);
-  return cases.names;
+  if (!namesAll(names)) return [];
+  const chosen = overrides.filter(({path}) => path === 'cluster.release');
+  const releases = releasesForCases(
+    chosen.map(({value}) => String(value)),
+    overrides.filter((one) => !chosen.includes(one)),
+  );
+  if (releases === undefined) console.error(NO_CASES_NOTE);
+  const engine = engineOf({overrides});
+  const found: string[] = [];
+  for (const release of releases ?? []) {
+    const cases = await casesOfAll(release, engine.program === 'model');
+    for (const note of cases.notes) console.error(note);
+    // With several binaries, a case runs on only one of them.
+    for (const name of cases.names)
+      if (chosen.length > 0 || releaseOn(await namedCase(name), engine) === release) found.push(name);
+  }
+  return found;
 }
 
 /**

@@ -1,6 +1,6 @@
 // scenarios/runnable.ts: whether an engine can run a scenario. A scenario whose faults cannot act would pass without
 // having tested what its name says, so it is refused before it runs.
-import {InputError} from '../base/input-error.ts';
+import {InputError, MissingProgram} from '../base/input-error.ts';
 import {obstacleTo} from '../cluster/faults/fault-needs.ts';
 import {type Engine, engineOf, MODEL, optionForBinary} from '../history/engine.ts';
 import {type PlanOverride, planFileIn} from '../history/overrides.ts';
@@ -16,7 +16,7 @@ export function requireBinaries(plan: Plan, engine: Engine): void {
   const missing = releasesOf(plan).filter((release) => !(release in engine.binaries));
   if (missing.length === 0) return;
   const options = missing.map((release) => optionForBinary(engine, release));
-  throw new InputError(`this run needs etcd ${missing.join(', ')}: add ${options.join(' ')}`);
+  throw new MissingProgram(`this run needs etcd ${missing.join(', ')}: add ${options.join(' ')}`);
 }
 
 /**

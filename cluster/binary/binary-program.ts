@@ -1,6 +1,6 @@
 // cluster/binary/binary-program.ts: real binaries of etcd as the program of all members of a simulated cluster.
 import {posix} from 'node:path';
-import {InputError} from '../../base/input-error.ts';
+import {InputError, MissingProgram} from '../../base/input-error.ts';
 import {finding} from '../../history/findings/finding.ts';
 import type {Build} from '../../history/overrides.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS} from '../../server-core/server/listeners.ts';
@@ -62,7 +62,7 @@ export class BinaryProgram implements MemberProgram {
 
   private buildOf(release: string): Build {
     const build = this.builds[release];
-    if (build === undefined) throw new InputError(`no binary of etcd ${release}: add --binary PATH`);
+    if (build === undefined) throw new MissingProgram(`no binary of etcd ${release}: add --binary PATH`);
     return build;
   }
 

@@ -2,7 +2,7 @@
 // arguments, and how to read its messages.
 import {existsSync} from 'node:fs';
 import {dirname, join} from 'node:path';
-import {InputError} from '../../base/input-error.ts';
+import {InputError, MissingProgram} from '../../base/input-error.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {type BackupSpec, type ListedMember, type MigrateSpec, RESTORED_TOKEN, type RestoreSpec} from '../port.ts';
 
@@ -72,7 +72,7 @@ export function toolNextTo(etcd: string, {name, release, tools}: ToolCommand): s
   const folder = dirname(etcd);
   const file = tools.find((one) => existsSync(join(folder, one)));
   if (file === undefined)
-    throw new InputError(`${name} with ${release} needs ${tools.join(' or ')}, which is not in ${folder}`);
+    throw new MissingProgram(`${name} with ${release} needs ${tools.join(' or ')}, which is not in ${folder}`);
   return join(folder, file);
 }
 

@@ -3,7 +3,7 @@ import {execFile} from 'node:child_process';
 import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {promisify} from 'node:util';
-import {InputError} from '../../base/input-error.ts';
+import {MissingProgram} from '../../base/input-error.ts';
 import type {EtcdBinary} from '../binary/etcd-binary.ts';
 import {
   type RestoreOptions,
@@ -29,7 +29,7 @@ export async function runTool(
   binaries: ReadonlyMap<string, EtcdBinary>,
 ): Promise<string | undefined> {
   const binary = binaries.get(command.release);
-  if (binary === undefined) throw new InputError(`${command.name}: no binary of ${command.release}`);
+  if (binary === undefined) throw new MissingProgram(`${command.name}: no binary of ${command.release}`);
   const tool = toolNextTo(binary.path, command);
   // No other variable of the caller may have an effect.
   const env = {...childEnvironment(), ETCDCTL_API: command.api};

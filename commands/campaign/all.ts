@@ -2,6 +2,7 @@
 // defects for its CPU time comes first. The order follows from the mutants that each scenario finds (tools/mutants/),
 // divided by the time of one of its runs.
 import {basename} from 'node:path';
+import {buildsIn, choiceOf, type PlanOverride} from '../../history/overrides.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {caseNames, namedCase} from '../../library/file/run-file.ts';
 import {releasesFor, whyNotSimulated} from '../../library/run/define-case.ts';
@@ -77,7 +78,8 @@ export interface CasesOfAll {
   readonly notes: readonly string[];
 }
 
-export async function casesOfAll(release: string): Promise<CasesOfAll> {
+/** `isModel`: false for binaries, which also have what the model of their release lacks. */
+export async function casesOfAll(release: string, isModel = true): Promise<CasesOfAll> {
   const names: string[] = [];
   const broken: string[] = [];
   const unfit: string[] = [];
@@ -85,7 +87,8 @@ export async function casesOfAll(release: string): Promise<CasesOfAll> {
   for (const name of (await Promise.all(shippedCaseFiles().map(caseNames))).flat()) {
     const one = await namedCase(name);
     const {brokenIn, seed} = one.options;
-    if (!releasesFor(one).includes(release) || whyNotSimulated(one, release) !== undefined) unfit.push(name);
+    if (!releasesFor(one).includes(release) || (isModel && whyNotSimulated(one, release) !== undefined))
+      unfit.push(name);
     else if (brokenIn !== undefined && releasesIn(brokenIn, name).includes(release)) broken.push(name);
     else (seed === undefined ? names : timed).push(name);
   }
@@ -101,6 +104,22 @@ export async function casesOfAll(release: string): Promise<CasesOfAll> {
       ...note('they need the timing of their own seed', timed),
     ],
   };
+}
+
+/** One line for each skipped case. `reasons`: by the name of the case. */
+export const skippedLines = (reasons: ReadonlyMap<string, string>): string[] =>
+  [...reasons].map(([name, reason]) => `${shortName(name)}: ${reason}`).sort();
+
+/**
+ * The releases on which `all` runs the shipped cases: the chosen ones, or else those of the binaries. Undefined: the
+ * options are not for cases, which have their own clusters; or the cases would take hours in real time.
+ */
+export function releasesForCases(
+  chosen: readonly string[],
+  overrides: readonly PlanOverride[],
+): readonly string[] | undefined {
+  const releases = chosen.length > 0 ? chosen : Object.keys(buildsIn(overrides) ?? {});
+  return releases.length === 0 || overrides.every((one) => choiceOf(one).kind === 'build') ? releases : undefined;
 }
 
 /** Why `all` has no cases although it has a release. */

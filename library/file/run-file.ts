@@ -1,6 +1,6 @@
 // library/file/run-file.ts: runs a case from its file, by name, so that a worker thread can do it: functions do not cross threads.
 
-import {InputError} from '../../base/input-error.ts';
+import {InputError, MissingProgram} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import type {BugAct} from '../../history/acts.ts';
 import {
@@ -116,7 +116,7 @@ export function releaseOn(one: Case, engine: Engine): ReturnType<typeof defaultR
   const possible = releasesIn(options.appliesTo ?? ALL_RELEASES, `${title}: appliesTo`);
   const newest = possible.findLast((release) => given.includes(release));
   if (newest !== undefined) return newest;
-  throw new InputError(
+  throw new MissingProgram(
     `${title}: makes sense in ${options.appliesTo}; add ${optionForBinary(engine, 'RELEASE')} for one of these releases`,
   );
 }

@@ -52,5 +52,6 @@ export function jobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, loc
     ),
   ];
   const caseFile = path === undefined ? undefined : `${path}${number}`;
-  return {scenario, seed, caseFile, plant: spec.plant, overrides, twice: false, wantRecord: false, hasNoPage: true};
+  const options = {twice: false, wantRecord: false, hasNoPage: true, isOneOfMany: spec.targets.length > 1};
+  return {scenario, seed, caseFile, plant: spec.plant, overrides, ...options};
 }

@@ -40,7 +40,7 @@ export class CampaignResults {
 
   add(line: ResultLine, details?: RunDetails): void {
     this.tally.add(line, details);
-    if (line.accepted !== true) this.causes.add(line);
+    if (line.accepted !== true && !this.tally.isSkipped(line)) this.causes.add(line);
   }
 
   /** After the last run: makes the experiments and explanations that are still missing. */

@@ -1,9 +1,11 @@
 // commands/campaign/results/make-report.ts: judges a campaign, a shard, a merge or the seeds of `run`, and makes its
 // report. Guarantee: it passes only if it has come to its end, with enough runs and all its shards, and every failed
 // run is accepted or, with --fail-on new, of an open cause.
+
 import {groupBy} from '../../../base/group-by.ts';
 import type {CampaignReport, Night, ReportedRun, ReportedScenario} from '../../../reports/campaign-report.ts';
 import {counted, listed} from '../../../reports/format.ts';
+import {skippedLines} from '../all.ts';
 import type {Place} from '../causes/describe.ts';
 import {reportedCause} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
@@ -68,7 +70,7 @@ export function makeReport(input: ReportInput): CampaignReport {
     shard: spec.shard.count > 1 ? `${spec.shard.index}/${spec.shard.count}` : undefined,
     causes: entries.map((entry) => reportedCause(entry, input, {date: tonight.date, isReal: !isSimulated})),
     scenarios: tally.scenarios.map((row) => withAccepted(row, entries)),
-    skipped: spec.skipped,
+    skipped: tally.skipped.size === 0 ? spec.skipped : [...(spec.skipped ?? []), ...skippedLines(tally.skipped)],
     nights: nights.map(({date, runCount, scenarios, causes}) => ({date, runCount, scenarios, causes})),
     trust: {
       selfCheck: selfCheck && {defect: selfCheck.plant, isFound: selfCheck.isFound, runCount: selfCheck.runCount},

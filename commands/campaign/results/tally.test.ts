@@ -1,12 +1,13 @@
 // Totals and first failures do not depend on the order of the results, and their size not on the number of runs.
 import {expect, test} from 'vitest';
-import type {Finding} from '../../../history/findings/finding.ts';
+import {type Finding, finding} from '../../../history/findings/finding.ts';
 import type {VerdictKind} from '../../../history/verdict.ts';
 import {junitXml} from '../../../reports/campaign/junit.ts';
 import {firstLine} from '../../../reports/campaign/words.ts';
 import {lineOf} from '../output/result-line.ts';
-import type {JobResult} from '../runs/job.ts';
+import {CANNOT_RUN, type JobResult} from '../runs/job.ts';
 import {fakeFile, fakeResults, fakeSpec, STALE} from '../testing/fake-shards.ts';
+import {CampaignResults} from './campaign-results.ts';
 import {Tally} from './tally.ts';
 
 function result(scenario: string, seed: number, verdict: VerdictKind): JobResult {
@@ -72,4 +73,17 @@ test('accepted failures do not count, but are no success either, and hide no oth
   expect(results.tally.scenarios[0]?.acceptedSeeds).toEqual([0, 2, 10]);
   results.add(lineOf(result('swarm', 3, 'violation')));
   expect(reportOf(results).outcome).toBe('failed');
+});
+
+test('a shipped case that cannot run is skipped with its reason; one that the user named is undecided', () => {
+  const needy = {...result('a.case.ts', 1, 'unknown'), findings: [finding(CANNOT_RUN, {thrown: 'no binary of 3.6'})]};
+  const reportWith = (turns: {takesTurns?: true}) => {
+    const {options} = fakeResults(['swarm']);
+    const targets = [{scenario: 'swarm'}, {scenario: needy.scenario, ...turns}];
+    const results = new CampaignResults({...options, spec: {...options.spec, targets, limits: {requireAll: true}}});
+    for (const one of [result('swarm', 1, 'ok'), needy]) results.add(lineOf(one), {result: one});
+    return reportOf(results);
+  };
+  expect(reportWith({takesTurns: true})).toMatchObject({outcome: 'passed', skipped: ['a: no binary of 3.6']});
+  expect(reportWith({})).toMatchObject({outcome: 'undecided', skipped: undefined});
 });

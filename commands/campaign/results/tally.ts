@@ -7,7 +7,7 @@ import type {ReportedScenario} from '../../../reports/campaign-report.ts';
 import {inOrder} from '../causes/describe.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {SavedRun} from '../output/result-store.ts';
-import type {JobResult} from '../runs/job.ts';
+import {CANNOT_RUN, type JobResult} from '../runs/job.ts';
 import {type CampaignSpec, inTurnsOf, scenariosOf} from '../spec.ts';
 
 type Mutable<T> = {-readonly [Name in keyof T]: T[Name]};
@@ -58,6 +58,9 @@ export class Tally {
   /** How often each mark was reached. Lines omit repetitions, so only whole results give the exact numbers. */
   readonly marks = new Map<string, number>();
   readonly pairs = new Set<string>();
+  /** The shipped cases of `all` that have turned out to need something that these members lack, with the reason. */
+  readonly skipped = new Map<string, string>();
+  private readonly inTurns: ReadonlySet<string>;
   private readonly rows: ReadonlyMap<string, ScenarioTotals>;
   /** Cases that take turns, and are therefore listed only once they have run. */
   private readonly optional: ReadonlySet<string>;
@@ -67,13 +70,20 @@ export class Tally {
   constructor(spec: Pick<CampaignSpec, 'targets' | 'shard' | 'limits'>) {
     this.rows = new Map(scenariosOf(spec).map((scenario) => [scenario, emptyRow(scenario)]));
     const needsEveryCase = spec.limits.requireAll === true && spec.shard.count === 1;
-    this.optional = new Set(needsEveryCase ? [] : inTurnsOf(spec));
+    this.inTurns = new Set(inTurnsOf(spec));
+    this.optional = needsEveryCase ? new Set() : this.inTurns;
+  }
+
+  /** Such a line is no run. What the user has named is never skipped: its verdict is `unknown`. */
+  isSkipped(line: ResultLine): boolean {
+    return line.rule === CANNOT_RUN && this.inTurns.has(keyOfLine(line).scenario);
   }
 
   add(line: ResultLine, details?: RunDetails): void {
     const {scenario, seed} = keyOfLine(line);
     const row = this.rows.get(scenario);
     if (row === undefined) return;
+    if (this.isSkipped(line)) return void this.skipped.set(scenario, line.message ?? '');
     const {verdict, releases = []} = line;
     row.runCount++;
     row.seconds += line.seconds;
@@ -93,9 +103,10 @@ export class Tally {
     this.keep({scenario, seed, finding, line, saved: details?.saved});
   }
 
-  /** In the order of the campaign, also those that did not run. */
+  /** In the order of the campaign, also those that should have run and did not. */
   get scenarios(): readonly ScenarioTotals[] {
-    return [...this.rows.values()].filter(({scenario, runCount}) => runCount > 0 || !this.optional.has(scenario));
+    const isExpected = (scenario: string): boolean => !(this.optional.has(scenario) || this.skipped.has(scenario));
+    return [...this.rows.values()].filter(({scenario, runCount}) => runCount > 0 || isExpected(scenario));
   }
 
   total(sum: Sum): number {

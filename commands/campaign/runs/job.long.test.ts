@@ -1,6 +1,6 @@
 // A job has a result whatever the simulator does.
 import {afterEach, expect, test, vi} from 'vitest';
-import {InputError} from '../../../base/input-error.ts';
+import {InputError, MissingProgram} from '../../../base/input-error.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import * as recordText from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
@@ -79,4 +79,13 @@ test('any other exception while the record is encoded is an error next to the fi
   });
   const {verdict, findings} = await runJob(job);
   expect([verdict, findings]).toMatchObject(['error', [lost, {kind: 'error', message: 'TypeError: circular'}]]);
+});
+
+test('a missing binary is bad input for a single run, and only the verdict of one among many', async () => {
+  vi.mocked(runScenario).mockImplementation(() => {
+    throw new MissingProgram('no binary of etcd 3.6.14');
+  });
+  await expect(runJob(job)).rejects.toThrow(InputError);
+  const result = await runJob({...job, isOneOfMany: true});
+  expect(result).toMatchObject({verdict: 'unknown', findings: [{message: 'no binary of etcd 3.6.14'}]});
 });

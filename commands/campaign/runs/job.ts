@@ -2,7 +2,7 @@
 // Guarantee: every job has a result. An exception in the simulator or in a checker is a result too, with the verdict 'error'.
 
 import {join} from 'node:path';
-import {InputError} from '../../../base/input-error.ts';
+import {InputError, MissingProgram} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
 import {idleFaults} from '../../../cluster/faults/idle-faults.ts';
 import {findPlant} from '../../../cluster/plants.ts';
@@ -42,6 +42,8 @@ export interface Job {
   readonly plan?: Plan | undefined;
   /** Known bugs that the user accepts. If the run fails, experiments find its cause. */
   readonly acceptedFixes?: readonly string[] | undefined;
+  /** Other runs follow, so a binary or a tool that this one lacks must not end them. */
+  readonly isOneOfMany?: boolean | undefined;
   /** Run it a second time and compare the digests. */
   readonly twice: boolean;
   /** Return the record even if there is no finding. */
@@ -101,6 +103,9 @@ export interface JobResult {
   readonly recordProblem?: string | undefined;
 }
 
+/** The rule of a run that needs something which its members do not have. Its message says what. */
+export const CANNOT_RUN = 'case-needs-simulation';
+
 /** A message can contain keys and values of any size. The record has all of it. */
 const MESSAGE_LENGTH_MAX = 2_000;
 
@@ -139,14 +144,19 @@ export async function runJob(job: Job): Promise<JobResult> {
       return {...result, verdict: verdictOf(all), findings: all, seconds: seconds()};
     }
   } catch (error) {
+    if (error instanceof MissingProgram && job.isOneOfMany === true)
+      return resultWithoutRun(job, finding(CANNOT_RUN, {thrown: error.message}), seconds());
     if (error instanceof InputError) throw error;
     return failedResult(job, error, seconds());
   }
 }
 
 /** The result of a job that threw an exception, or whose thread crashed. */
-export function failedResult({scenario, seed, plant}: Job, error: unknown, seconds: number): JobResult {
-  const findings = [failureOf(error)];
+export const failedResult = (job: Job, error: unknown, seconds: number): JobResult =>
+  resultWithoutRun(job, failureOf(error), seconds);
+
+function resultWithoutRun({scenario, seed, plant}: Job, reason: Finding, seconds: number): JobResult {
+  const findings = [reason];
   return {
     scenario,
     seed,
@@ -238,7 +248,7 @@ type Documents = Pick<JobResult, 'record' | 'page' | 'folder' | 'recordProblem'>
 
 async function documentsOf(made: RunRecord, job: Job): Promise<Documents> {
   const {wantRecord, wantPage = false, wantMessages = false, commands} = job;
-  const hasFinding = made.findings.length > 0;
+  const hasFinding = made.findings.some(({rule}) => rule !== CANNOT_RUN);
   if (!(hasFinding || wantRecord || wantPage)) return {};
   const sealed = withCommit(made);
   const {run, folder} =
