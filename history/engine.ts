@@ -99,7 +99,11 @@ const OFFERS = {
   network: ({clock}) => clock === 'virtual' || IS_LINUX,
   /** Power, disks and clocks of the members' machines. */
   machines: ({clock}) => clock === 'virtual',
-  failpoints: ({program}) => program === 'model',
+  failpoints: (engine) =>
+    engine.program === 'model' ||
+    (engine.clock === 'virtual' && Object.values(engine.binaries).every((build) => build.hasFailpoints === true)),
+  /** Failpoints that return an error. */
+  failpointErrors: ({program}) => program === 'model',
   /** What clients, tools and exits show. */
   clients: () => true,
   /** Raft's messages and logs, and the stored keys. Binaries show them on the virtual network and disks. */

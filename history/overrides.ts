@@ -14,6 +14,8 @@ export interface Build {
   readonly sha256: string;
   /** What it says of itself, such as 3.8.0-alpha.0. */
   readonly version: string;
+  /** It was built with gofail. */
+  readonly hasFailpoints?: true;
 }
 
 /** What an override means. */
@@ -48,8 +50,9 @@ export const buildOverride = (release: string, build: Build): PlanOverride => ({
 
 /** A record is the user's input, so the value may have any form. */
 function buildIn(value: unknown): Build {
-  const {file, sha256, version} = Object(value) as Readonly<Record<string, unknown>>;
-  return {file: String(file), sha256: String(sha256), version: String(version)};
+  const {file, sha256, version, hasFailpoints} = Object(value) as Readonly<Record<string, unknown>>;
+  const build = {file: String(file), sha256: String(sha256), version: String(version)};
+  return hasFailpoints === true ? {...build, hasFailpoints} : build;
 }
 
 /** The model is observed only from outside. */

@@ -1,8 +1,10 @@
 // cluster/binary/binary-program.ts: real binaries of etcd as the program of all members of a simulated cluster.
+
 import {posix} from 'node:path';
 import {InputError, MissingProgram} from '../../base/input-error.ts';
 import {finding} from '../../history/findings/finding.ts';
 import type {Build} from '../../history/overrides.ts';
+import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS} from '../../server-core/server/listeners.ts';
 import {functionNames} from '../../sim/linux/go-program.ts';
 import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
@@ -73,7 +75,8 @@ export class BinaryProgram implements MemberProgram {
   start(name: string, given: StartSpec): void {
     const {cluster, options} = this;
     const {release, flags} = given;
-    const path = locateBuild(this.buildOf(release));
+    const build = this.buildOf(release);
+    const path = locateBuild(build);
     const machine = cluster.sim.machine(name);
     const {log} = options;
     const output = new ProcessOutput(
@@ -86,6 +89,7 @@ export class BinaryProgram implements MemberProgram {
       argv: ['etcd', ...this.flagsOf(name, given)],
       variables: splitEnvironment(flags).variables,
       files: this.files,
+      failpoints: build.hasFailpoints === true ? (options.failpoints ?? FAILPOINT_NAMES) : [],
       ignoresSyncs: options.defects?.acknowledgeBeforeFsync === true,
       output: (text) => output.write(text),
       accepts: (port) => void accepting.add(port),

@@ -1,4 +1,5 @@
 // cluster/binary/build-file.ts: the file of an etcd binary for the virtual world: what it is, and where it is now.
+
 import {createHash} from 'node:crypto';
 import {accessSync, constants, readFileSync, statSync} from 'node:fs';
 import {delimiter} from 'node:path';
@@ -6,6 +7,7 @@ import {InputError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Build} from '../../history/overrides.ts';
 import {whyNotGoProgram} from '../../sim/linux/go-program.ts';
+import {isBuiltWithGofail} from '../../sim/linux/gofail.ts';
 import {ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import {CannotSupervise} from '../../sim/linux/native.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
@@ -73,7 +75,8 @@ export function inspectBuild(file: string, place: string): Build {
     throw new InputError(`${place}: the file cannot be executed: ${problem}`);
   }
   try {
-    const problem = whyNotGoProgram(readFileSync(file));
+    const bytes = readFileSync(file);
+    const problem = whyNotGoProgram(bytes);
     if (problem !== undefined) throw new CannotSupervise(problem);
     const output = supervisedOutput(file, ['etcd', '--version']);
     const version = /^etcd Version: v?(\d+\.\d+\.\d+\S*)/m.exec(output)?.[1];
@@ -81,7 +84,7 @@ export function inspectBuild(file: string, place: string): Build {
       const [said = ''] = output.trim().split('\n');
       throw new InputError(`${place}: this is not etcd: for --version it prints '${said.slice(0, 200)}'`);
     }
-    return {file, sha256: sha256Of(file) ?? '', version};
+    return {file, sha256: sha256Of(file) ?? '', version, ...(isBuiltWithGofail(bytes) ? {hasFailpoints: true} : {})};
   } catch (error) {
     if (!(error instanceof CannotSupervise)) throw error;
     throw new InputError(

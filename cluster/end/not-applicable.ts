@@ -20,6 +20,7 @@ const NOT_INJECTED: Readonly<Partial<Record<FaultNeed, LeftOutName>>> = {
   network: 'network-faults',
   machines: 'machine-faults',
   failpoints: 'failpoints',
+  failpointErrors: 'failpoints',
   raft: 'awaited-states',
   inside: 'awaited-states',
 };

@@ -1,10 +1,13 @@
 // cluster/faults/fault-effects.ts: what each kind of fault does to its targets, and how it ends.
+
 import {must, unreachable} from '../../base/assert.ts';
+import {InputError} from '../../base/input-error.ts';
 import {type FaultSettings, failpointSettings, partitionSettings} from '../../history/timeline.ts';
 import type {DiskFaultRule, DiskPlace, FaultHandle} from '../../sim/disk-faults.ts';
 import type {FailpointAction} from '../../sim/failpoints.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ClusterPort} from '../port.ts';
+import {obstacleTo} from './fault-needs.ts';
 import type {Fault} from './fault-schema.ts';
 import {type FileRole, operationOf, roleOf, ruleOf} from './file-roles.ts';
 import {noteIdleFault} from './idle-faults.ts';
@@ -219,6 +222,9 @@ function armFailpoint(
   {port, members}: FaultScene,
 ): Effect {
   const {name, afterHits} = fault;
+  // Cases name only the kind of a fault before they apply it.
+  const obstacle = obstacleTo({kind: fault.kind, how: fault.how}, port.engine);
+  if (obstacle !== undefined) throw new InputError(obstacle);
   const action = failpointAction(fault);
   const armed = machinesOf(targets, port).map((machine) => {
     const release = action.kind === 'crash' ? members.keepDown(machine.name) : NOTHING;

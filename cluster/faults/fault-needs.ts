@@ -30,11 +30,12 @@ const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
 export const needOfState = (state: AwaitedState): FaultNeed => (state === 'applied' ? 'inside' : 'raft');
 
 /** A fault of a plan, or only the kind of a fault. */
-type WantedFault = Pick<Fault, 'kind' | 'when'>;
+type WantedFault = Pick<Fault, 'kind' | 'when'> & {readonly how?: string | undefined};
 
 /** What the fault needs and the engine does not offer; undefined: the fault can act. */
-export function unmetNeedOf({kind, when}: WantedFault, engine: Engine): FaultNeed | undefined {
+export function unmetNeedOf({kind, when, how}: WantedFault, engine: Engine): FaultNeed | undefined {
   if (!offers(engine, NEEDS[kind])) return NEEDS[kind];
+  if (kind === 'failpoint' && how === 'error' && !offers(engine, 'failpointErrors')) return 'failpointErrors';
   if (when?.state === undefined || offers(engine, needOfState(when.state))) return undefined;
   return needOfState(when.state);
 }
@@ -45,5 +46,7 @@ export function obstacleTo(fault: WantedFault, engine: Engine): string | undefin
   if (need === undefined) return undefined;
   if (need === 'inside' || need === 'raft')
     return `waiting for the state '${fault.when?.state}' needs the model, seen from inside`;
+  if (need === 'failpointErrors') return 'a failpoint that returns an error needs the model';
+  if (need === 'failpoints' && engine.clock === 'virtual') return 'failpoints need a binary that was built with gofail';
   return `fault ${fault.kind} needs the simulation${need === 'network' ? ', or Linux' : ''}`;
 }

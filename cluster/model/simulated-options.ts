@@ -22,6 +22,8 @@ export interface SimulatedOptions extends WorldOptions {
   readonly wallOffsetUs?: number | undefined;
   /** The members' peer URLs begin with https. Only for binaries. */
   readonly hasPeerTls?: boolean | undefined;
+  /** For binaries with gofail: the only failpoints that the run will arm. Default: any. */
+  readonly failpoints?: readonly string[];
   /** Deliberate defects of all members. */
   readonly defects?: ServerDefects;
   /** For all members, whatever their flags say. */

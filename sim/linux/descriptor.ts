@@ -108,16 +108,22 @@ const RANDOM_ADDRESS = /0x[57][\da-f]{11}\b/g;
 
 /** Standard output and standard error. */
 export class Output extends Descriptor {
-  private readonly receive: (text: string) => void;
+  /** If it returns a fiber, the write lasts as long as that does. */
+  private readonly receive: (text: string) => Fiber<void> | undefined;
   private readonly decoder = new TextDecoder();
 
-  constructor(receive: (text: string) => void) {
+  constructor(receive: Output['receive']) {
     super();
     this.receive = receive;
   }
 
-  override write(bytes: Uint8Array): number {
-    this.receive(this.decoder.decode(bytes, {stream: true}).replace(RANDOM_ADDRESS, '0x7fffffffffff'));
-    return bytes.length;
+  override write(bytes: Uint8Array): number | Fiber<number> {
+    const wait = this.receive(this.decoder.decode(bytes, {stream: true}).replace(RANDOM_ADDRESS, '0x7fffffffffff'));
+    return wait === undefined ? bytes.length : afterwards(wait, bytes.length);
   }
+}
+
+function* afterwards(wait: Fiber<void>, result: number): Fiber<number> {
+  yield* wait;
+  return result;
 }

@@ -32,8 +32,11 @@ interface GoFunction {
 
 const textAt = (file: Buffer, at: number): string => file.toString('utf8', at, file.indexOf(0, at));
 
-/** In the order of their addresses. Empty if there is no table with a known layout. */
-function functionsIn(file: Buffer): GoFunction[] {
+/**
+ * In the order of their addresses. Empty if there is no table with a known layout.
+ * @forTests
+ */
+export function functionsIn(file: Buffer): GoFunction[] {
   const headers = Array.from({length: file.readUInt16LE(60)}, (_, i) => get64(file, 40) + i * SECTION_HEADER_BYTES);
   const sectionNames = get64(file, (headers[file.readUInt16LE(62)] ?? 0) + 24);
   const section = headers.find((at) => textAt(file, sectionNames + file.readUInt32LE(at)).endsWith('.gopclntab'));

@@ -2,6 +2,7 @@
 // kernel of the simulation chooses their order, and every fault of the machine, its disk and its network acts on them.
 // Guarantee: the run is a pure function of the program's file, its arguments and the seed. The world's digest covers
 // every emulated call with its result, and every byte that the program writes.
+
 import type {Digest} from '../../base/digest.ts';
 import type {Env} from '../../env/env.ts';
 import {Deadline, type Fiber, NEVER} from '../../env/fiber.ts';
@@ -16,6 +17,7 @@ import {PROCESS_CALLS} from './calls-process.ts';
 import {SOCKET_CALLS} from './calls-sockets.ts';
 import {Descriptor, Output} from './descriptor.ts';
 import {GoMonitor} from './go-monitor.ts';
+import {failpointIn, withReportedFailpoints} from './gofail.ts';
 import {launch} from './launch.ts';
 import {scratch, sys} from './native.ts';
 import {shareCore} from './one-core.ts';
@@ -103,12 +105,14 @@ class SupervisedProcess implements Supervision {
     this.monitor = new GoMonitor(machine.kernel);
     const output = new Output((text) => {
       this.digest.text(text);
-      spec.output(text);
+      const failpoint = failpointIn(text);
+      if (failpoint === undefined) spec.output(text);
+      return failpoint !== undefined && env.failpoints.armed ? env.failpoints.hit(failpoint) : undefined;
     });
     this.descriptors = [new Descriptor(), output, output];
     this.leaveCore = shareCore();
     try {
-      const variables = goEnvironment(spec.variables ?? {});
+      const variables = goEnvironment(withReportedFailpoints(spec.variables ?? {}, spec.failpoints ?? []));
       this.tracee = launch({...spec, variables, random: this.randomBytes(16), sharedFd: this.memory.fd});
     } catch (error) {
       this.memory.close();

@@ -22,6 +22,8 @@ export interface LinuxSpec {
   readonly variables?: Readonly<Record<string, string>>;
   /** Files that are not on the virtual disk, by absolute path. They are read-only, and the owner may replace them. */
   readonly files?: ReadonlyMap<string, Uint8Array>;
+  /** For a build with gofail: the failpoints that can be armed through its Machine. Each hit costs a stop. */
+  readonly failpoints?: readonly string[];
   /** A deliberate defect: fsync and fdatasync do nothing. */
   readonly ignoresSyncs?: boolean;
   /** Receives standard output and standard error. */

@@ -15,25 +15,28 @@ const SIMULATED_PER_ROUND = 5;
 const WARM_UP_COUNT = 10;
 const GOALS = {runs: 10, operations: 5};
 
-interface Total {
+export interface Total {
+  /** Of CPU time. */
   seconds: number;
+  wallSeconds: number;
   runCount: number;
   operationCount: number;
 }
 
-const nothing = (): Total => ({seconds: 0, runCount: 0, operationCount: 0});
+export const noRuns = (): Total => ({seconds: 0, wallSeconds: 0, runCount: 0, operationCount: 0});
 
-function cpuSeconds(): number {
+export function cpuSeconds(): number {
   const {user, system} = process.cpuUsage();
   return (user + system) / 1e6 + endedChildrenSeconds();
 }
 
-async function add(total: Total, run: () => Promise<{readonly record: RunRecord}>): Promise<void> {
-  const before = cpuSeconds();
+export async function addRun(total: Total, run: () => Promise<{readonly record: RunRecord}>): Promise<void> {
+  const [before, beforeMs] = [cpuSeconds(), performance.now()];
   const {verdict, findings, statistics} = (await run()).record;
   // The time of a member is known when it has ended.
   while (process.getActiveResourcesInfo().includes('ProcessWrap')) await sleepMs(10);
   total.seconds += cpuSeconds() - before;
+  total.wallSeconds += (performance.now() - beforeMs) / 1000;
   if (verdict !== 'ok') throw new Error(`a run of the benchmark is ${verdict}: ${findings[0]?.message}`);
   total.runCount++;
   total.operationCount += statistics.operationOkCount;
@@ -41,12 +44,12 @@ async function add(total: Total, run: () => Promise<{readonly record: RunRecord}
 
 /** The worlds take turns, so that other load on the machine is the same for both. */
 async function measure(plan: Plan, path: string, roundCount: number): Promise<readonly [Total, Total]> {
-  const [real, simulated] = [nothing(), nothing()];
+  const [real, simulated] = [noRuns(), noRuns()];
   for (let seed = 1; seed <= WARM_UP_COUNT; seed++) runPlan(plan, {seed});
   for (let round = 1; round <= roundCount; round++) {
-    await add(real, () => runPlanOnBinaries(plan, {[plan.cluster.release]: path}, {seed: round}));
+    await addRun(real, () => runPlanOnBinaries(plan, {[plan.cluster.release]: path}, {seed: round}));
     for (let i = 0; i < SIMULATED_PER_ROUND; i++)
-      await add(simulated, async () => runPlan(plan, {seed: round + i * roundCount}));
+      await addRun(simulated, async () => runPlan(plan, {seed: round + i * roundCount}));
   }
   return [real, simulated];
 }
@@ -70,7 +73,7 @@ export async function againstReal(
   const on = (plan: Plan): Plan => ({...plan, cluster: {...plan.cluster, release}});
   const roundCount = quick ? 1 : 3;
   // Loads and compiles gRPC's library.
-  await add(nothing(), () => runPlanOnBinaries(on(saturatedPlan(10, 1)), {[release]: path}, {seed: 1}));
+  await addRun(noRuns(), () => runPlanOnBinaries(on(saturatedPlan(10, 1)), {[release]: path}, {seed: 1}));
   return [
     ...figuresOf('runs', await measure(on(faultyPlan()), path, roundCount)),
     ...figuresOf('operations', await measure(on(saturatedPlan(10, 3)), path, roundCount)),

@@ -14,6 +14,7 @@ import type {Plan} from '../../scenarios/plan.ts';
 import {runPlan} from '../../scenarios/run-plan.ts';
 import {ROOT} from '../source-files.ts';
 import {againstReal} from './against-real.ts';
+import {binaryBenches} from './binaries.ts';
 import {CAMPAIGN_BENCHES} from './campaigns.ts';
 import {checkerBenches} from './checkers.ts';
 import type {Figure} from './figure.ts';
@@ -148,6 +149,7 @@ async function main(): Promise<void> {
       only: {type: 'string', default: ''},
       time: {type: 'string', default: '44s'},
       etcd: {type: 'string'},
+      binary: {type: 'string'},
     },
   });
   const shared = join(sharedFolder(), 'data');
@@ -173,7 +175,8 @@ async function main(): Promise<void> {
   const others =
     (await CAMPAIGN_BENCHES[values.only]?.(parseTimeLimitMs(values.time, '--time') / 1000)) ??
     Object.entries(parts).flatMap(([name, run]) => (name.includes(values.only) ? run() : []));
-  const figures = [...ratios, ...others];
+  const ofBinary = values.binary === undefined ? [] : await binaryBenches(values.binary, values.quick);
+  const figures = [...ratios, ...ofBinary, ...others];
   if (values.json) console.log(JSON.stringify({node: process.version, figures}));
   else {
     const rows = figures.map(({name, value, unit, goal, better}) => [
