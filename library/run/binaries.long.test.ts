@@ -38,7 +38,7 @@ describe.runIf(real.size > 0)('binaries', () => {
         const fault = await cluster.fault({kind: 'power-off', on: await cluster.leader()});
         fault.stop();
         await cluster.healthy();
-        expect((await client.get('a')).value).toBe('1');
+        expect((await client.get('a')).kvs).toMatchObject([{value: '1'}]);
       });
     const [first, second] = [await run(), await run()];
     expect([first.verdict, first.failure, second.digest]).toEqual(['ok', undefined, first.digest]);
@@ -72,13 +72,13 @@ describe.runIf(real.size > 0)('binaries', () => {
   ])('%s is not reached while its name is unknown', async (_, on) => {
     const run = await runCase(on, async ({cluster}) => {
       const [follower] = await cluster.followers();
-      const connected = cluster.client({via: follower});
+      const connected = cluster.client({members: [follower]});
       await connected.put('a', '1');
       const fault = await cluster.fault({kind: 'unknown-host', on: follower});
       await connected.put('a', '2');
-      await expect(cluster.client({via: follower, timeout: '1s'}).put('b', '1')).rejects.toThrow();
+      await expect(cluster.client({members: [follower], timeout: '1s'}).put('b', '1')).rejects.toThrow();
       fault.stop();
-      await cluster.client({via: follower}).put('b', '2');
+      await cluster.client({members: [follower]}).put('b', '2');
     });
     expect([run.verdict, run.failure]).toEqual(['ok', undefined]);
   });
