@@ -2,7 +2,7 @@
 import {InputError} from '../base/input-error.ts';
 import {releaseNamed} from '../library/file/release-range.ts';
 import type {TakenReleases} from '../server-core/release/released.ts';
-import {checkRelease, normalizeRelease} from '../server-core/release/released.ts';
+import {checkRelease} from '../server-core/release/released.ts';
 
 /** A seed: a whole number from 0 to 2^53 - 1. */
 export function parseSeed(text: string, option = '--seed'): number {
@@ -94,8 +94,7 @@ export function parseBinary(text: string): {readonly release: string; readonly p
 
 /** `--release`. A minor is its newest patch, or that of a real binary of the user (`real`). */
 export function parseRelease(text: string, real: readonly string[] = [], taken: TakenReleases = 'v3'): string {
-  const ofBinary = real.findLast((release) => release.startsWith(`${normalizeRelease(text)}.`) && text.includes('.'));
-  return releaseNamed(ofBinary ?? text, '--release', taken);
+  return releaseNamed(text, '--release', taken, real);
 }
 
 /** For options that can be repeated. */

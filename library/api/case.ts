@@ -6,7 +6,7 @@ import type {Flags} from './member.ts';
 export interface ClusterOptions {
   /** Number of initial members: m1, m2, …, from 1 to 9. Default: 3. */
   readonly members?: number;
-  /** Release of all members ('3.5.33', or '3.5' for its newest patch), or by member. Default: the newest release. */
+  /** Release of all members ('3.5.33', or '3.5' for its newest patch or your binary of it), or by member. Default: the newest release. */
   readonly release?: string | Readonly<Record<string, string>>;
   readonly flags?: Flags;
   /** The same seed gives the same run; another seed changes the timing. Default: 1. */

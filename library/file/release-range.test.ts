@@ -43,3 +43,8 @@ test('a minor alone is its newest patch', () => {
   expect(releaseNamed('3.5', 'release')).toBe('3.5.33');
   expect(releaseNamed('2.3', 'release', 'v2-and-v3')).toBe('2.3.8');
 });
+
+test("a minor is the user's binary of it, and a patch stays what it is", () => {
+  const named = (text: string): string => releaseNamed(text, 'release', 'v3', ['3.4.23', '3.5.16']);
+  expect(['3.4', 'v3.5', '3.5.9', '3.3'].map(named)).toEqual(['3.4.23', '3.5.16', '3.5.9', '3.3.27']);
+});

@@ -19,10 +19,18 @@ const FORMS = "write '3.6', '3.5.16+', '3.5.1-3.5.19' or '3.4-3.7', separated by
 /** Every release that the simulator supports, oldest first. */
 const ALL: readonly string[] = [...SIMULATED.values()].flat();
 
-/** '3.5' is the newest patch of that minor. Throws InputError for a release that does not exist, or that is not taken here. */
-export function releaseNamed(text: string, place: string, taken: TakenReleases = 'v3'): string {
+/**
+ * '3.5' is the newest patch of that minor; if the user has given binaries of it (`binaries`), the last of those. Throws
+ * InputError for a release that does not exist, or that is not taken here.
+ */
+export function releaseNamed(
+  text: string,
+  place: string,
+  taken: TakenReleases = 'v3',
+  binaries: readonly string[] = [],
+): string {
   const [, minor = '', fixes = ''] = /^v?(\d+\.\d+)(\+.+)?$/.exec(normalizeRelease(text)) ?? [];
-  const newest = SIMULATED.get(minor)?.at(-1);
+  const newest = binaries.findLast((one) => one.startsWith(`${minor}.`)) ?? SIMULATED.get(minor)?.at(-1);
   return checkRelease(newest === undefined ? text : `${newest}${fixes}`, place, taken);
 }
 

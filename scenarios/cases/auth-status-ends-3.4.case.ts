@@ -5,7 +5,7 @@ export default defineCase(
   {members: 3, appliesTo: '3.4', brokenIn: '3.4.0-3.4.30', brokenAs: 'not implemented'},
   async ({cluster}) => {
     const [m1] = cluster.members;
-    await m1.restart({release: '3.5.33'});
+    await m1.restart({release: '3.5'});
     await cluster
       .client({members: [m1], timeout: '2s'})
       .authStatus()

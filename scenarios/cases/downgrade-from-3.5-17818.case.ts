@@ -6,7 +6,7 @@ export default defineCase(
   async ({cluster}) => {
     const [m1] = cluster.members;
     const {release} = m1;
-    await m1.restart({release: '3.5.33'});
+    await m1.restart({release: '3.5'});
     await cluster.healthy();
     await m1.restart({release, flags: {'next-cluster-version-compatible': true}});
     await cluster.healthy();

@@ -6,7 +6,7 @@ export default defineCase(
   async ({cluster}) => {
     const [m1] = cluster.members;
     for (let i = 0; i < 4; i++) await m1.restart(); // each start begins a term
-    const client = await cluster.restore(await m1.snapshot(), {members: ['m4'], release: '3.4.45'});
+    const client = await cluster.restore(await m1.snapshot(), {members: ['m4'], release: '3.4'});
     await cluster.member('m4').restart({release: m1.release});
     await client.put('a', '1');
     await cluster.sleep('1s');

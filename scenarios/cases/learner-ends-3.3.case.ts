@@ -5,7 +5,7 @@ export default defineCase(
   {members: 3, appliesTo: '3.3-3.4', brokenIn: '3.3'},
   async ({cluster}) => {
     const [m1] = cluster.members;
-    await m1.restart({release: '3.4.45'});
+    await m1.restart({release: '3.4'});
     await cluster.sleep('5s');
     await m1.client.memberAdd({peerUrls: ['http://m4:2380'], isLearner: true});
     await cluster.sleep('1s');

@@ -6,7 +6,7 @@ export default defineCase(
   async ({cluster}) => {
     const [{release}] = cluster.members;
     const snapshot = await cluster.members[0].snapshot();
-    const client = await cluster.restore(snapshot, {members: ['m2'], release: '3.3.27'});
+    const client = await cluster.restore(snapshot, {members: ['m2'], release: '3.3'});
     await client.userAdd({name: 'root', password: 'pw', options: null});
     await client.roleAdd({name: 'root'});
     await client.userGrantRole({user: 'root', role: 'root'});

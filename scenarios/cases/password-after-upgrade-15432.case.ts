@@ -6,10 +6,10 @@ export default defineCase(
   async ({cluster}) => {
     const [{release}] = cluster.members;
     const snapshot = await cluster.members[0].snapshot();
-    const client = await cluster.restore(snapshot, {members: ['m2'], release: '3.3.27'});
+    const client = await cluster.restore(snapshot, {members: ['m2'], release: '3.3'});
     await client.userAdd({name: 'alice', password: 'old', options: null});
     const [m2] = cluster.members;
-    await m2.restart({release: '3.4.45'});
+    await m2.restart({release: '3.4'});
     await cluster.healthy();
     await m2.restart({release});
     await cluster.client({timeout: '2s'}).userChangePassword({name: 'alice', password: 'new'});

@@ -7,7 +7,7 @@ export default defineCase(
   async ({cluster}) => {
     const [m1] = cluster.members;
     const {release} = m1;
-    await cluster.restore(await m1.snapshot(), {members: ['m2'], release: '3.4.45'});
+    await cluster.restore(await m1.snapshot(), {members: ['m2'], release: '3.4'});
     const m2 = cluster.member('m2');
     await m2.restart({release});
     assert.equal((await m2.client.memberList()).members.length, 1);

@@ -8,7 +8,7 @@ export default defineCase(
     await enableAuth(context);
     const {cluster} = context;
     const [m1, m2 = m1, m3 = m1] = cluster.members;
-    await m3.restart({release: '3.5.33'});
+    await m3.restart({release: '3.5'});
     await m2.stop(); // the next one to be upgraded
     for (let i = 0; i < 4; i++) {
       const client = cluster.client({name: 'root', password: 'pw', members: [m1, m3], timeout: '5s'});
