@@ -1,72 +1,91 @@
 // cluster/evidence/committed-writes.ts: which entries of a binary's log changed its store. A log also has the requests
-// that etcd rejected, and nothing outside says which. So the model's store executes them, without users and alarms. Its
-// result counts only if it ends in the state that a member has shown, so an error of ours cannot become a finding.
-import type {ByteString} from '../../base/byte-string.ts';
-import type {LeaseId} from '../../base/ids.ts';
+// that etcd rejected, and nothing outside says which. So the model's state machine executes them, in a world of its own.
+// The result counts only if it ends in the state that a member has shown, so an error of the model is never a finding.
 import {WireError} from '../../base/wire.ts';
+import type {Env} from '../../env/env.ts';
+import type {Fiber} from '../../env/fiber.ts';
+import {ProgramPanic} from '../../env/program-panic.ts';
 import type {KvStep} from '../../history/operation.ts';
 import type {StoreState} from '../../history/run-record.ts';
-import {storeIn} from '../../server-core/datadir/db-file.ts';
-import {runImmediately} from '../../server-core/datadir/immediate.ts';
-import {MemoryDisk} from '../../server-core/datadir/memory-disk.ts';
-import {openForTool} from '../../server-core/datadir/tool-db.ts';
-import type {RaftRequestBody} from '../../server-core/etcdserverpb/raft-request.ts';
+import {type Backend, openBackend} from '../../server-core/backend/backend.ts';
 import {decodeEntryRequest} from '../../server-core/etcdserverpb/v2-request.ts';
 import {mvccBehaviours} from '../../server-core/mvcc/behaviours.ts';
-import type {MvccStore} from '../../server-core/mvcc/store.ts';
-import type {Lessor} from '../../server-core/mvcc/store-state.ts';
 import type {Entry} from '../../server-core/raftpb/types.ts';
+import {Applier} from '../../server-core/server/applier.ts';
+import {serverBehaviours} from '../../server-core/server/behaviours.ts';
+import {qualifyServerConfig} from '../../server-core/server/config.ts';
+import {StateParts} from '../../server-core/server/state-parts.ts';
+import {World} from '../../sim/world.ts';
+import {AppliedLog} from './applied-log.ts';
 import {stateOf} from './final-state.ts';
-import {stepOf} from './translate.ts';
 
-class LeasedKeys implements Lessor {
-  readonly byLease = new Map<LeaseId, Set<ByteString>>();
-  exists = (lease: LeaseId): boolean => this.byLease.has(lease);
-  attach = (lease: LeaseId, key: ByteString): void => void this.byLease.get(lease)?.add(key);
-  detach = (lease: LeaseId, key: ByteString): void => void this.byLease.get(lease)?.delete(key);
-}
+/** Passwords decide nothing here, so they get the cheapest hash. */
+const BCRYPT_COST = 4;
 
 /** The write requests that lead from an empty store to `final`, in order. Undefined: these entries do not. */
 export function writesUpTo(final: StoreState, entries: readonly Entry[], release: string): KvStep[] | undefined {
-  const lessor = new LeasedKeys();
-  const database = runImmediately(new MemoryDisk(), (env) => openForTool(env.disk, '/db', release));
-  const store = storeIn(database, {lessor, behaviours: mvccBehaviours(release)});
-  const writes: KvStep[] = [];
+  const world = new World({seed: 1});
+  const machine = world.addMachine('replay');
+  let writes: KvStep[] | undefined;
+  let failure: unknown;
+  world.onProcessEnd((_machine, _process, end) => {
+    if (end.how === 'panic') failure = end.error;
+  });
+  machine.start('replay', function* (env): Fiber<void> {
+    writes = replay(applierOn(env, yield* openBackend(env, '/db'), release), final, entries, release);
+  });
+  while (machine.process !== undefined && world.step());
+  // A build can have requests that the model cannot read or execute.
+  if (failure === undefined || failure instanceof WireError || failure instanceof ProgramPanic) return writes;
+  throw failure;
+}
+
+function replay(applier: Applier, final: StoreState, entries: readonly Entry[], release: string): KvStep[] | undefined {
+  const {store} = applier;
+  const log = new AppliedLog();
   for (const entry of entries) {
-    const before = store.currentRevision;
-    if (before >= final.revision) break;
-    const body = requestIn(entry);
-    if (body === undefined) continue;
-    execute(store, lessor, body);
-    const step = store.currentRevision > before ? stepOf(body) : undefined;
-    if (step !== undefined) writes.push(step);
+    if (store.currentRevision >= final.revision) break;
+    const {type, data, index} = entry;
+    if (type === 'EntryNormal' && data !== undefined && data.length > 0) {
+      const logged = decodeEntryRequest(data, {takesV2: true, index});
+      if (logged.kind !== 'v2' && logged.request.body.kind !== 'authenticate') applier.apply(logged.request, true);
+    }
+    log.add(entry, store, 0, release);
   }
   const {revision, kvs} = stateOf(store);
-  return revision === final.revision && JSON.stringify(kvs) === JSON.stringify(final.kvs) ? writes : undefined;
+  return revision === final.revision && JSON.stringify(kvs) === JSON.stringify(final.kvs) ? log.writes() : undefined;
 }
 
-/** Undefined: the entry has no request of the v3 API that the model knows. */
-function requestIn({type, data, index}: Entry): RaftRequestBody | undefined {
-  if (type !== 'EntryNormal' || data === undefined || data.length === 0) return undefined;
-  try {
-    const logged = decodeEntryRequest(data, {takesV2: true, index});
-    return logged.kind === 'v2' ? undefined : logged.request.body;
-  } catch (error) {
-    if (error instanceof WireError) return undefined;
-    throw error;
-  }
-}
-
-function execute(store: MvccStore, {byLease}: LeasedKeys, body: RaftRequestBody): void {
-  if (body.kind === 'put') store.applyPut(body.request);
-  else if (body.kind === 'delete-range') store.applyDeleteRange(body.request);
-  else if (body.kind === 'txn') store.applyTxn(body.request);
-  else if (body.kind === 'compaction') store.compact(body.request.revision);
-  else if (body.kind === 'lease-grant') byLease.set(body.request.id, byLease.get(body.request.id) ?? new Set());
-  else if (body.kind === 'lease-revoke') {
-    const txn = store.write();
-    for (const key of [...(byLease.get(body.request.id) ?? [])].sort()) txn.deleteRange(key, '');
-    txn.end();
-    byLease.delete(body.request.id);
-  }
+/** Keys, leases, users and alarms, without a server around them. Only the log raises an alarm, so it needs no quota. */
+function applierOn(env: Env, backend: Backend, release: string): Applier {
+  backend.batch.createBucket('alarm');
+  const initialCluster = [{name: 'replay', peerUrls: ['http://replay:2380']}];
+  const parts: StateParts = new StateParts(
+    {
+      env,
+      config: qualifyServerConfig({name: 'replay', release, initialCluster, bcryptCost: BCRYPT_COST}),
+      backend: () => backend,
+      store: () => applier.store,
+      // Only tokens wait for an index or contain one, and nobody logs in.
+      *untilApplied() {},
+      applyingIndex: () => 0,
+      storesCheckpoints: () => false,
+    },
+    backend,
+  );
+  const applier: Applier = new Applier({
+    env,
+    backend,
+    behaviours: serverBehaviours(release),
+    mvcc: mvccBehaviours(release),
+    compactionBatchLimit: 0,
+    compactionSleepUs: 0,
+    quotaBytes: -1,
+    log: undefined,
+    auth: parts.authPort,
+    leases: parts.leasePort,
+    watches: parts.watchPort,
+  });
+  parts.lessor.setStore(applier.store);
+  return applier;
 }

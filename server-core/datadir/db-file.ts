@@ -20,7 +20,6 @@ import {MemoryMap} from '../backend/memory-map.ts';
 import {rangeRequest} from '../etcdserverpb/types.ts';
 import {isTombstoneKey, mainOf, REVISION_SIZE} from '../mvcc/revision.ts';
 import {MvccStore} from '../mvcc/store.ts';
-import type {StoreOptions} from '../mvcc/store-state.ts';
 import {runImmediately} from './immediate.ts';
 import {MemoryDisk} from './memory-disk.ts';
 
@@ -129,8 +128,8 @@ export function dbHash(file: string, db: BoltFile): DbHash {
 }
 
 /** The keys of a database at all its revisions. */
-export const storeIn = (db: BoltFile, options?: StoreOptions): MvccStore =>
-  MvccStore.open(new Batch(db, new MemoryMap(db.sizeBytes), false, () => undefined), options);
+export const storeIn = (db: BoltFile): MvccStore =>
+  MvccStore.open(new Batch(db, new MemoryMap(db.sizeBytes), false, () => undefined));
 
 const asRange = (answer: ReturnType<MvccStore['range']>) => ('count' in answer ? answer : undefined);
 

@@ -88,9 +88,7 @@ export class EtcdServer {
     this.parts = this.makeParts(boot);
     this.applier = new Applier({
       env,
-      id: boot.id,
       backend: boot.backend,
-      cluster: this.cluster,
       behaviours: this.behaviours,
       mvcc: mvccBehaviours(config.release),
       compactionBatchLimit: config.compactionBatchLimit,
