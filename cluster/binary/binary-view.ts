@@ -46,11 +46,14 @@ export class BinaryView extends OutsideView {
   private readonly data = new Map<string, Data>();
   private readonly dataCounts = new Map<string, number>();
   private readonly processes = new Map<string, WatchedProcess>();
+  /** False: the members began with large data, and nobody looks at them. */
+  private readonly isObserved: boolean;
   private areMessagesHidden = false;
 
   constructor(cluster: SeenCluster & ProgramPlace, options: OutsideViewOptions) {
     super(cluster, options);
     this.place = cluster;
+    this.isObserved = options.asksForStatus;
     this.lineages = new LogLineages(() => cluster.place());
     this.watchLineage();
     tapPeers(cluster.sim.network, PEER_PORT, {
@@ -85,11 +88,13 @@ export class BinaryView extends OutsideView {
   }
 
   override excuseData(member: string): void {
-    must(this.data.get(member), 'a member with data has run').isDamaged = true;
+    const data = this.data.get(member);
+    if (data !== undefined) data.isDamaged = true;
   }
 
   override starting(member: string, spec: StartSpec): void {
     super.starting(member, spec);
+    if (!this.isObserved) return;
     const data = this.data.get(member) ?? this.newData(member, spec.release);
     if (spec.forceNewCluster) data.lineage = this.lineage;
     const {identity, disk, lineage} = data;
