@@ -1,5 +1,8 @@
 // A recorded case shrinks to a small file that fails in the same way.
 
+import {mkdtempSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {describe, expect, test} from 'vitest';
 import {runCaseFile} from '../../library/file/run-file.ts';
@@ -31,7 +34,10 @@ describe('a failing case', () => {
 
   test('a call that is repeated until etcd accepts it counts as one step', async () => {
     const original = await record('kubeadm-learners-19557', '3.5.19');
-    const {record: small, tries: trials} = await smallCaseOf(original, 'run.json', LIMITS);
+    const {file, tries: trials} = await smallCaseOf(original, 'run.json', LIMITS);
+    const path = join(mkdtempSync(join(tmpdir(), 'etcdsim-')), 'small.case.yaml');
+    writeFileSync(path, file.text ?? '');
+    const small = await runCaseFile(path, {seed: undefined, overrides: undefined});
     expect(small.calls?.filter(({method}) => method === 'Cluster/MemberAdd').length).toBeGreaterThan(10);
     const story = caseStory({original, small, known: undefined, isMinimal: true, trials, command: '', place: ''});
     expect([story?.original.steps, story?.small.steps]).toEqual([8, 6]);
