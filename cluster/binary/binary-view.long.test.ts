@@ -60,6 +60,7 @@ describe.runIf(real.size > 0)('binaries, seen from outside', () => {
         for (const name of NAMES) start(name);
         until(() => cluster.serving.length === NAMES.length);
         put('second');
+        until(() => cluster.leader() !== undefined);
         expect(elected).toEqual([cluster.leader()]);
         expect(end()).toMatchObject({applied: [{value: 'first'}, {value: 'second'}], leftOut: []});
         expect(found()).toEqual([]);
