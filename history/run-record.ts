@@ -186,7 +186,7 @@ export const runRecordSchema = z.strictObject({
   releases: z.array(z.string()),
   /** The enabled deliberate defect, if any. */
   plant: optional(z.string()),
-  /** Changes to the drawn plan, by path, as passed with --set; absent if there are none. */
+  /** Changes to the drawn plan, by path, as passed with --set. `binary:RELEASE` has the file, sha256 and version of a --binary. Absent if there are none. */
   overrides: optional(z.array(z.strictObject({path: z.string(), value: z.unknown()}))),
   /** The complete plan as drawn from the seed and changed; its schema is in scenarios/plan.ts, which checks it on replay. */
   plan: z.record(z.string(), z.unknown()),

@@ -1,7 +1,8 @@
 // tools/fidelity.ts: `npm run fidelity`: compares the simulated releases with the real ones, release by release, as one
 // table. Options: --etcd <folder of <release>/etcd>, --releases a,b, --members 1,3, --seeds <count>, --first <seed>,
-// --ops <count>, --setting <name>, --json. Without --first the seeds are random and printed: every run sends new sequences.
-// A sequence with a difference is sent again. What does not repeat is a race; the table counts it in a column of its own, without an exit code.
+// --ops <count>, --setting <name>, --real-time, --json. Without --first the seeds are random and printed: every run sends new sequences.
+// The binaries run on the virtual clock, where every difference repeats. --real-time shows that the supervisor does not change
+// what they do. There, a sequence with a difference is sent again: what does not repeat is a race, which fails nothing.
 
 import {randomInt} from 'node:crypto';
 import {existsSync, readdirSync} from 'node:fs';
@@ -12,10 +13,12 @@ import {realEtcdFolder} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {tableLines} from '../cli/table.ts';
 import {parseCount} from '../cli/values.ts';
-import {type EtcdBinary, findEtcd} from '../cluster/binary/etcd-binary.ts';
+import {inspectBuild} from '../cluster/binary/build-file.ts';
+import {findEtcd} from '../cluster/binary/etcd-binary.ts';
 import {compareSeed} from '../commands/fidelity/compare/compare.ts';
 import {show} from '../commands/fidelity/compare/difference.ts';
 import {ClusterStopped} from '../commands/fidelity/wire/compared-cluster.ts';
+import type {ComparedBinary} from '../commands/fidelity/wire/fresh-clusters.ts';
 import {compareReleases, releaseOf} from '../server-core/release/release.ts';
 import {runTool} from './run-tool.ts';
 
@@ -36,18 +39,24 @@ interface Row {
 const DIFFERENCES_MAX = 10;
 const COUNT_MAX = 999_999_999;
 
+async function binaryOf(release: string, {folder, isRealTime}: Given): Promise<ComparedBinary> {
+  const etcd = await findEtcd(join(folder, release), release);
+  return isRealTime ? etcd : {...etcd, build: inspectBuild(etcd.path, etcd.path)};
+}
+
 /** The newest binary of the minor before. */
-async function olderEtcd(release: string, folder: string): Promise<EtcdBinary | undefined> {
+async function olderEtcd(release: string, given: Given): Promise<ComparedBinary | undefined> {
+  const {folder} = given;
   const {major, minor} = releaseOf(release);
   const [newest] = readdirSync(folder)
     .filter((name) => name.startsWith(`${major}.${minor - 1}.`) && existsSync(join(folder, name, 'etcd')))
     .sort((a, b) => compareReleases(releaseOf(b), releaseOf(a)));
-  return newest === undefined ? undefined : findEtcd(join(folder, newest), newest);
+  return newest === undefined ? undefined : binaryOf(newest, given);
 }
 
-async function fidelity(release: string, folder: string, members: 1 | 3, first: number, given: Given): Promise<Row> {
-  const etcd = await findEtcd(join(folder, release), release);
-  const older = await olderEtcd(release, folder);
+async function fidelity(release: string, members: 1 | 3, first: number, given: Given): Promise<Row> {
+  const etcd = await binaryOf(release, given);
+  const older = await olderEtcd(release, given);
   const startedMs = performance.now();
   let [operations, calls, different, once, shown] = [0, 0, 0, 0, ''];
   const settings = new Set<string>();
@@ -67,13 +76,14 @@ async function fidelity(release: string, folder: string, members: 1 | 3, first: 
         progress: () => undefined,
       });
     const comparison = await compared().catch((thrown: unknown) => {
-      if (!(thrown instanceof ClusterStopped)) throw thrown;
+      if (!(thrown instanceof ClusterStopped && given.isRealTime)) throw thrown;
       // At the start, it can be a coincidence of a busy machine.
       console.error(`${release}, ${members} member(s), seed ${seed}, second try: ${thrown.message}`);
       return compared();
     });
     // A race inside a real server rarely ends in the same way twice. A mistake of the simulation does.
-    const again = comparison.differences.length === 0 ? [] : (await compared()).differences;
+    const mayBeRace = given.isRealTime && comparison.differences.length > 0;
+    const {differences: again} = mayBeRace ? await compared() : comparison;
     operations += comparison.doneCount;
     settings.add(comparison.setting.name);
     for (const row of comparison.rows) calls += row.calls;
@@ -103,6 +113,7 @@ interface Given {
   readonly first: number | undefined;
   readonly ops: number;
   readonly setting: string | undefined;
+  readonly isRealTime: boolean;
   readonly json: boolean;
 }
 
@@ -116,6 +127,7 @@ function given(): Given {
       first: {type: 'string'},
       ops: {type: 'string', default: '500'},
       setting: {type: 'string'},
+      'real-time': {type: 'boolean', default: false},
       json: {type: 'boolean', default: false},
     },
   });
@@ -134,6 +146,7 @@ function given(): Given {
     first: values.first === undefined ? undefined : parseCount(values.first, '--first', 1, COUNT_MAX),
     ops: parseCount(values.ops, '--ops', 1, COUNT_MAX),
     setting: values.setting,
+    isRealTime: values['real-time'],
     json: values.json,
   };
 }
@@ -144,7 +157,7 @@ async function main(): Promise<number> {
   for (const release of asked.releases) {
     for (const members of asked.members) {
       const first = asked.first ?? randomInt(1, 2 ** 31);
-      const row = await fidelity(release, asked.folder, members, first, asked);
+      const row = await fidelity(release, members, first, asked);
       rows.push(row);
       if (!asked.json)
         console.error(

@@ -1,13 +1,14 @@
 // tools/newcomer.ts: `npm run newcomer [-- --node 20,22,24]`: what a new user does. For each version of Node, it installs the package in an
 // empty project, and runs the commands of the README, a first case and the examples of docs/examples/. The git URL names the last commit.
 import {exec} from 'node:child_process';
-import {cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {delimiter, join} from 'node:path';
 import {pathToFileURL} from 'node:url';
 import {parseArgs} from 'node:util';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {InputError} from '../base/input-error.ts';
+import {findRealBinaries} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import type {Example} from './readme-examples.ts';
@@ -84,6 +85,20 @@ const OWN: readonly Example[] = [
   passes('NODE_OPTIONS=--experimental-vm-modules npx jest --testTimeout 60000 examples/jest.test.mjs'),
 ];
 
+/** The README's example with a real binary, as a user other than root. Empty where that binary is missing, and may be. */
+function withRealBinary(): Example[] {
+  const folder = findRealBinaries().get('3.3.25');
+  if (folder === undefined) return [];
+  const asUser = process.getuid?.() === 0 ? 'setpriv --reuid=65534 --regid=65534 --clear-groups ' : '';
+  const etcdsim = `${asUser}node node_modules/etcdsim/bin/etcdsim.js`;
+  const search = 'power-loss --members 1 --binary 3.3.25/etcd --seeds 1..20 --max-failures 1 --jobs 1 --no-explain';
+  return [
+    passes(`mkdir 3.3.25 && cp ${shellWord(join(folder, 'etcd'))} 3.3.25 && mkdir -m 777 own`),
+    fails(`${etcdsim} run ${search} --out own/lost`),
+    passes(`${etcdsim} replay "$(ls own/lost/power-loss-*/run.json | head -n 1)" | grep ', as recorded'`),
+  ];
+}
+
 /** Where commands run, and the folders of the user's Node and npm. */
 interface Shell {
   readonly label: string;
@@ -149,7 +164,7 @@ async function trySetting(
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
   cpSync(join(cwd, 'node_modules/etcdsim/docs/examples'), join(cwd, 'examples'), {recursive: true});
   let isOk = true;
-  for (const example of [...readme, ...OWN]) isOk = (await run(example, shell)) && isOk;
+  for (const example of [...readme, ...OWN, ...withRealBinary()]) isOk = (await run(example, shell)) && isOk;
   return isOk;
 }
 
@@ -164,6 +179,8 @@ await runTool('newcomer', async () => {
   const readme = examplesIn(readFileSync(join(ROOT, 'README.md'), 'utf8'));
   if (readme.length === 0) throw new InputError('README.md has no line that begins with `$ npx etcdsim`');
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-newcomer-'));
+  // Some commands run as another user.
+  chmodSync(folder, 0o755);
   try {
     const pack = passes(`npm pack --silent --pack-destination ${shellWord(folder)}`);
     if (!(await run(pack, {label: 'checkout', cwd: ROOT}))) return EXIT_VIOLATION;

@@ -2,7 +2,7 @@ import {mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
-import {binaryOverride} from '../../../history/overrides.ts';
+import {binaryOverride, buildOverride} from '../../../history/overrides.ts';
 import type {CampaignSpec} from '../spec.ts';
 import {emptySpec} from './testing/empty-runs.ts';
 import {acceptCampaign} from './worker-files.ts';
@@ -47,4 +47,14 @@ test.each<[Partial<CampaignSpec>, string]>([
   const folder = mkdtempSync(join(root, 'cases-'));
   expect(() => accept(campaign, folder)).toThrow(message);
   expect(readdirSync(folder)).toEqual([]);
+});
+
+test("a binary for the virtual clock is the worker's own file with that hash, never the campaign's path", () => {
+  const overridesFor = (sha256: string) => {
+    const overrides = [buildOverride('3.5.16', {file: '/there/etcd', sha256, version: '3.5.16'})];
+    const spec = {...emptySpec('night', 1), overrides};
+    return acceptCampaign({code: spec.code, spec}, own, root).spec.overrides;
+  };
+  expect(overridesFor('bb')).toMatchObject([{value: {file: '/here/etcd'}}]);
+  expect(() => overridesFor('cc')).toThrow('give the worker that binary with --binary PATH');
 });

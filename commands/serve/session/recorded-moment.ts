@@ -1,5 +1,6 @@
 // commands/serve/session/recorded-moment.ts: the members of a recorded run as they were at one moment. The run is repeated up to it, and then stands still.
 
+import {virtualEngineOf} from '../../../history/engine.ts';
 import {readText} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
@@ -73,6 +74,8 @@ export async function recordedMoment(path: string, at: MomentWanted): Promise<Re
 }
 
 async function recordUntil(recorded: RunRecord, path: string, at: MomentWanted): Promise<Stopped> {
+  if (virtualEngineOf(recorded).program === 'binary')
+    throw new InputError(`${path}: --at reads members of the model, and these were binaries; try the command logs`);
   // Other code may make another run of it, and the user must know.
   const {record, repeated} =
     isOfThisCode(recorded) && recorded.statistics.eventCount > 0
