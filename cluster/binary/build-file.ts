@@ -36,7 +36,7 @@ export function locateBuild({file, sha256, version}: Build): string {
   const others = process.env[BINARIES_VARIABLE]?.split(delimiter) ?? [];
   const found = [file, ...others].find((path) => path !== '' && sha256Of(path) === sha256);
   if (found !== undefined) return found;
-  const problem = sha256Of(file) === undefined ? 'does not exist' : 'is another file now';
+  const problem = sha256Of(file) === undefined ? 'is missing' : 'is another file now';
   const given = others.length === 0 ? '' : `, and ${others.join(', ')} has another hash`;
   throw new InputError(
     `this run needs the binary of etcd ${version} with the SHA-256 ${sha256.slice(0, 16)}…, but ${file} ${problem}${given}. ` +

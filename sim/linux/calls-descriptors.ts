@@ -59,7 +59,7 @@ function gather(to: Descriptor, thread: Thread, vectorAddress: number, count: nu
 function* lock({file}: OpenFile, {process}: Thread, waits: boolean): Fiber<number> {
   while (!file.tryLock()) {
     if (!waits) return E.AGAIN;
-    yield* sleepUs(process.env.clock, LOCK_RETRY_US);
+    yield* sleepUs(process.machine.clock, LOCK_RETRY_US);
   }
   return 0;
 }

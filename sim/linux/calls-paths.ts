@@ -33,7 +33,7 @@ function givenFile({process}: Thread, path: string): Uint8Array | undefined {
 function* lookUp(thread: Thread, path: string): Fiber<FileStat | undefined> {
   const given = givenFile(thread, path);
   if (given !== undefined) return {kind: 'file', sizeBytes: given.length};
-  return SYSTEM_PATH.test(path) ? undefined : yield* thread.process.env.disk.stat(path);
+  return SYSTEM_PATH.test(path) ? undefined : yield* thread.process.disk.stat(path);
 }
 
 /** A call that fails with ENOENT unless the path exists. */
@@ -76,7 +76,7 @@ function* openOnDisk({process}: Thread, path: string, flags: number): Fiber<numb
   const has = (flag: number): boolean => (flags & flag) !== 0;
   try {
     const options = {create: has(O.CREAT), exclusive: has(O.EXCL), truncate: has(O.TRUNC)};
-    const file = yield* process.env.disk.open(path, options);
+    const file = yield* process.disk.open(path, options);
     if (!has(O.DIRECTORY)) return process.install(new OpenFile(file, flags));
     file.close();
     return E.NOTDIR;
@@ -88,7 +88,7 @@ function* openOnDisk({process}: Thread, path: string, flags: number): Fiber<numb
 
 /** The type of each entry is "unknown", so Go asks for it when it needs it. */
 function* listDirectory(directory: OpenDirectory, thread: Thread, into: number, bytesMax: number): Fiber<number> {
-  if (directory.position === 0) directory.names = yield* thread.process.env.disk.list(directory.path);
+  if (directory.position === 0) directory.names = yield* thread.process.disk.list(directory.path);
   const records: Buffer[] = [];
   let room = bytesMax;
   for (const name of directory.names.slice(directory.position)) {
@@ -108,20 +108,20 @@ function* makeDirectory(thread: Thread, path: string): Fiber<number> {
   if (SYSTEM_PATH.test(path)) return E.ACCES;
   if ((yield* lookUp(thread, path)) !== undefined) return E.EXIST;
   if ((yield* lookUp(thread, posix.dirname(path))) === undefined) return E.NOENT;
-  yield* thread.process.env.disk.makeDirectory(path);
+  yield* thread.process.disk.makeDirectory(path);
   return 0;
 }
 
-function* remove({process: {env}}: Thread, path: string, {kind}: FileStat, flags: number): Fiber<number> {
+function* remove({process: {disk}}: Thread, path: string, {kind}: FileStat, flags: number): Fiber<number> {
   const isDirectory = kind === 'directory';
   if (isDirectory !== ((flags & AT_REMOVEDIR) !== 0)) return isDirectory ? E.ISDIR : E.NOTDIR;
-  if (isDirectory && (yield* env.disk.list(path)).length > 0) return E.NOTEMPTY;
-  yield* env.disk.remove(path);
+  if (isDirectory && (yield* disk.list(path)).length > 0) return E.NOTEMPTY;
+  yield* disk.remove(path);
   return 0;
 }
 
-function* rename({process: {env}}: Thread, from: string, to: string): Fiber<number> {
-  yield* env.disk.rename(from, to);
+function* rename({process: {disk}}: Thread, from: string, to: string): Fiber<number> {
+  yield* disk.rename(from, to);
   return 0;
 }
 

@@ -57,7 +57,7 @@ function* readClock(thread: Thread, clockId: number, into: number): Fiber<number
 
 function sendSignal({process}: Thread, target: OtherThread | undefined, signal: number): number {
   if (target === undefined) return E.SRCH;
-  if (signal === SIG.KILL) process.exit({signal});
+  if (signal === SIG.KILL) process.end({signal});
   else if (signal !== 0) process.signal(signal, target);
   return signal === SIG.KILL ? ENDED : 0;
 }
@@ -83,7 +83,7 @@ export const PROCESS_CALLS: Handlers = {
     return ENDED;
   },
   exit_group: ({process}, [code]) => {
-    process.exit({code: code & 0xff});
+    process.end({code: code & 0xff});
     return ENDED;
   },
   kill: (thread, [pid, signal]) => sendSignal(thread, (pid | 0) === VIRTUAL_PID ? thread : undefined, signal | 0),

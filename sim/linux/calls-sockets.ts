@@ -58,7 +58,7 @@ const epollWait = on(Epoll, (epoll, thread, [, into, countMax, timeoutMs]) => {
 export const SOCKET_CALLS: Handlers = {
   socket: ({process}, [family, type, protocol]) => {
     if ((family | 0) !== AF_INET) return E.AFNOSUPPORT;
-    if ((type & SOCK.TYPE) === SOCK.DGRAM) return process.install(new UdpSocket(process.names, process.env.name));
+    if ((type & SOCK.TYPE) === SOCK.DGRAM) return process.install(new UdpSocket(process.names, process.machine.name));
     const isTcp = (type & SOCK.TYPE) === SOCK.STREAM && [0, IPPROTO_TCP].includes(protocol | 0);
     return isTcp ? process.install(new Socket(process)) : E.PROTONOSUPPORT;
   },

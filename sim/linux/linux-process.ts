@@ -4,6 +4,7 @@
 // every emulated call with its result, and every byte that the program writes.
 
 import type {Digest} from '../../base/digest.ts';
+import type {Disk} from '../../env/disk.ts';
 import type {Env} from '../../env/env.ts';
 import {Deadline, type Fiber, NEVER} from '../../env/fiber.ts';
 import type {HostNames} from '../host-names.ts';
@@ -79,6 +80,7 @@ class SupervisedProcess implements Supervision {
   readonly spec: LinuxSpec;
   readonly machine: Machine;
   readonly env: Env;
+  readonly disk: Disk;
   readonly names: HostNames;
   readonly digest: Digest;
   readonly tracee: Tracee;
@@ -98,6 +100,7 @@ class SupervisedProcess implements Supervision {
     this.machine = machine;
     this.process = process;
     this.env = env;
+    this.disk = env.disk;
     this.spec = spec;
     this.names = machine.names;
     this.digest = machine.kernel.digest;
@@ -175,7 +178,7 @@ class SupervisedProcess implements Supervision {
     thread.wake(false, E.INTR);
   }
 
-  exit(status: ExitStatus): void {
+  end(status: ExitStatus): void {
     if ('code' in status ? status.code === 0 : status.signal === SIG.TERM) this.process.finish({how: 'stop'});
     else this.process.panic('main', new ProgramExited(status));
   }

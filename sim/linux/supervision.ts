@@ -1,6 +1,6 @@
 // sim/linux/supervision.ts: what the emulated system calls need from the process that makes them.
 import type {Digest} from '../../base/digest.ts';
-import type {DiskFaultCode} from '../../env/disk.ts';
+import type {Disk, DiskFaultCode} from '../../env/disk.ts';
 import type {Machine} from '../machine.ts';
 import type {Descriptor} from './descriptor.ts';
 import type {GoMonitor} from './go-monitor.ts';
@@ -46,6 +46,7 @@ export interface OtherThread {
 export interface Supervision extends SocketPlace {
   readonly spec: LinuxSpec;
   readonly machine: Machine;
+  readonly disk: Disk;
   readonly tracee: Tracee;
   readonly memory: SharedMemory;
   readonly clock: ProcessClock;
@@ -61,5 +62,5 @@ export interface Supervision extends SocketPlace {
   install(descriptor: Descriptor): number;
   randomBytes(length: number): Uint8Array;
   signal(signal: number, thread?: OtherThread): void;
-  exit(status: ExitStatus): void;
+  end(status: ExitStatus): void;
 }

@@ -112,7 +112,7 @@ export class Thread implements Wait {
       } else if (signal === SIG.SEGV && this.emulateRdtsc()) {
         signal = 0;
       } else if (signal !== 0 && !tracee.handles(signal)) {
-        process.exit({signal});
+        process.end({signal});
         return false;
       }
     }

@@ -1,6 +1,5 @@
 // commands/serve/session/recorded-moment.ts: the members of a recorded run as they were at one moment. The run is repeated up to it, and then stands still.
 
-import {virtualEngineOf} from '../../../history/engine.ts';
 import {readText} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
@@ -8,6 +7,7 @@ import type {SimulatedOptions} from '../../../cluster/model/simulated-options.ts
 import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
 import {codeName, isOfThisCode} from '../../../explain/repeat/code-commit.ts';
 import {repeatRecord} from '../../../explain/repeat/repeat-record.ts';
+import {virtualEngineOf} from '../../../history/engine.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import type {JournalEntry} from '../../../library/journal/inputs.ts';
