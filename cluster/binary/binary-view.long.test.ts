@@ -14,11 +14,11 @@ const NAMES = ['m1', 'm2', 'm3'];
 const SECOND_US = 1_000_000;
 const DATABASE = 'member/snap/db';
 
-/** Runs `use` on three serving members. */
-function withCluster(release, {flags = {}, ...options}, use) {
+/** Runs `use` when the members serve. */
+function withCluster(release, {names = NAMES, flags = {}, ...options}, use) {
   const engine = onBuilds(findBuilds([{path: join(real.get(release), 'etcd'), place: 'the test'}]));
   const cluster = new SimulatedCluster({seed: 1, engine, ...options});
-  const initialCluster = NAMES.map((name) => ({name, peerUrl: cluster.urls(name).peerUrl}));
+  const initialCluster = names.map((name) => ({name, peerUrl: cluster.urls(name).peerUrl}));
   const spec = {release, flags, initialCluster, initialClusterState: 'new', forceNewCluster: false};
   const start = (name) => cluster.start(name, spec);
   const kill = (name) => cluster.signal(name, 'SIGKILL');
@@ -40,11 +40,11 @@ function withCluster(release, {flags = {}, ...options}, use) {
     return {...seen.take(), leftOut: [...cluster.recorder.leftOut]};
   };
   try {
-    for (const name of NAMES) start(name);
-    until(() => cluster.serving.length === NAMES.length);
+    for (const name of names) start(name);
+    until(() => cluster.serving.length === names.length);
     use({cluster, start, kill, until, put, end, found: () => cluster.observed.map(({check}) => check)});
   } finally {
-    for (const name of NAMES) kill(name);
+    for (const name of names) kill(name);
   }
 }
 
@@ -66,6 +66,12 @@ describe.runIf(real.size > 0)('binaries, seen from outside', () => {
         expect(found()).toEqual([]);
       }),
   );
+
+  test('the log of a single member has its last writes, although no message shows their commit', () =>
+    withCluster('3.5.16', {names: ['m1']}, ({put, end}) => {
+      for (const value of ['a', 'b', 'c']) put(value);
+      expect(end().applied.map(({value}) => value)).toEqual(['a', 'b', 'c']);
+    }));
 
   test('messages show a vote that syncs without effect have not made durable', () =>
     withCluster('3.5.16', {defects: {acknowledgeBeforeFsync: true}}, ({found}) => {

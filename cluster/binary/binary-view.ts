@@ -166,11 +166,13 @@ export class BinaryView extends OutsideView {
   protected override writesBefore(finalStates: readonly FinalState[]): readonly KvStep[] | undefined {
     const {committed, isLost} = this.lineage;
     if (this.watched.length > 1 || isLost) return undefined;
+    // A copy, because reading the end of a log can show further commits.
+    const known = [...committed.entries];
     const newest = Math.max(...finalStates.map(({revision}) => revision));
     for (const final of finalStates.filter(({revision}) => revision === newest)) {
       const data = this.data.get(final.member);
-      const rest = data?.process?.entriesAfter(committed.entries.length) ?? [];
-      const writes = data && writesUpTo(final, [...committed.entries, ...rest], data.release);
+      const rest = data?.process?.entriesAfter(known.length) ?? [];
+      const writes = data && writesUpTo(final, [...known, ...rest], data.release);
       if (writes !== undefined) return writes;
     }
     return undefined;
