@@ -2,12 +2,16 @@
 
 import {posix} from 'node:path';
 import {InputError, MissingProgram} from '../../base/input-error.ts';
+import type {Env} from '../../env/env.ts';
+import {after, type Fiber, select} from '../../env/fiber.ts';
+import {Promised} from '../../env/sync.ts';
 import {finding} from '../../history/findings/finding.ts';
 import type {Build} from '../../history/overrides.ts';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS} from '../../server-core/server/listeners.ts';
 import {functionNames} from '../../sim/linux/go-program.ts';
 import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
+import type {LinuxSpec} from '../../sim/linux/supervision.ts';
 import {ThreadSpins} from '../../sim/linux/thread.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {withDiscovery} from '../members/discovery-flag.ts';
@@ -36,6 +40,8 @@ interface RunningEtcd {
   hasDiskFailed: boolean;
 }
 
+const HEAD_START_US_MAX = 1_000_000;
+
 const listenUrl = (port: number, scheme = 'http'): string => `${scheme}://0.0.0.0:${port}`;
 
 export class BinaryProgram implements MemberProgram {
@@ -47,6 +53,7 @@ export class BinaryProgram implements MemberProgram {
   private readonly files: ReadonlyMap<string, Uint8Array>;
   private readonly tools: SupervisedTools;
   private readonly running = new Map<string, RunningEtcd>();
+  private founder: {readonly atUs: number; readonly servesPeers: Promised<void>} | undefined;
 
   /** Throws InputError if the file of a build is missing. */
   constructor(cluster: ProgramPlace, builds: Readonly<Record<string, Build>>, options: SimulatedOptions) {
@@ -84,7 +91,8 @@ export class BinaryProgram implements MemberProgram {
         ((line) => log({member: name, release, flags, atUs: cluster.nowUs(), wallUs: machine.clock.wallUs(), line})),
     );
     const accepting = new Set<number>();
-    const process = startLinuxProcess(machine, `etcd ${release}`, {
+    const servesPeers = new Promised<void>();
+    const spec: LinuxSpec = {
       path,
       argv: ['etcd', ...this.flagsOf(name, given)],
       variables: splitEnvironment(flags).variables,
@@ -92,14 +100,37 @@ export class BinaryProgram implements MemberProgram {
       failpoints: build.hasFailpoints === true ? (options.failpoints ?? FAILPOINT_NAMES) : [],
       ignoresSyncs: options.defects?.acknowledgeBeforeFsync === true,
       output: (text) => output.write(text),
-      accepts: (port) => void accepting.add(port),
+      accepts: (port) => {
+        accepting.add(port);
+        if (port === PEER_PORT) servesPeers.resolve();
+      },
       unsupported: (what) => this.lacks(name, what),
       diskFailed: () => {
         etcd.hasDiskFailed = true;
       },
-    });
+    };
+    const process = startLinuxProcess(machine, `etcd ${release}`, spec, this.turnOf(name, given, servesPeers));
     const etcd: RunningEtcd = {release, path, process, output, accepting, hasDiskFailed: false};
     this.running.set(name, etcd);
+  }
+
+  /**
+   * A founding member asks each peer whether the cluster exists already. If all start in the same instant, each waits a
+   * second for every other one, which listens but does not answer yet. That would use up the time for faults, so the
+   * first member gets a head start.
+   */
+  private turnOf(
+    name: string,
+    spec: StartSpec,
+    servesPeers: Promised<void>,
+  ): ((env: Env) => Fiber<unknown>) | undefined {
+    const {cluster, founder} = this;
+    if (spec.initialClusterState !== 'new' || spec.discovery !== undefined) return undefined;
+    if (cluster.files.list(name).length > 0) return undefined;
+    if (founder?.atUs === cluster.nowUs())
+      return (env) => select(env, {served: founder.servesPeers, late: after(env.clock, HEAD_START_US_MAX)});
+    this.founder = {atUs: cluster.nowUs(), servesPeers};
+    return undefined;
   }
 
   /** Whatever its URLs are, a member listens on the usual ports of its own machine, as the model does. */

@@ -54,11 +54,17 @@ export interface LinuxProcess {
 
 /**
  * Starts the program on the machine. It ends as 'stop' after exit code 0 or SIGTERM, and otherwise as 'panic' with
- * ProgramExited, ThreadSpins or CannotSupervise.
+ * ProgramExited, ThreadSpins or CannotSupervise. `delay`: what happens before its first instruction.
  */
-export function startLinuxProcess(machine: Machine, label: string, spec: LinuxSpec): LinuxProcess {
+export function startLinuxProcess(
+  machine: Machine,
+  label: string,
+  spec: LinuxSpec,
+  delay?: (env: Env) => Fiber<unknown>,
+): LinuxProcess {
   let running: SupervisedProcess | undefined;
   const process = machine.start(label, function* (env): Fiber<void> {
+    if (delay !== undefined) yield* delay(env);
     running = new SupervisedProcess(machine, process, env, spec);
     for (;;) yield NEVER;
   });
