@@ -64,3 +64,9 @@ test('with binaries it has the cases of their releases, each judged on the relea
   // 3.5.16 has this bug, and 3.4.23 does not.
   expect([old, both].map((names) => names.includes('delete-range-then-put-22376.case.ts'))).toEqual([true, false]);
 });
+
+test('a scenario without a path of releases runs on a binary', () => {
+  printing();
+  const overrides = [buildOverride('3.5.16', {file: 'etcd', sha256: '', version: '3.5.16'})];
+  expect(scenarioNames(['all'], {seed: 1, overrides})).toEqual(expect.arrayContaining(['swarm', 'v2-clients']));
+});

@@ -42,7 +42,7 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
   const {choice: chosen, rest} = splitOverrides(overrides);
   const engine = engineOf({overrides: given});
   const binaries = releasesWithBinary(engine) ?? [];
-  const choice = withBinaries(scenario, chosen, binaries);
+  const choice = withBinaries(scenario, chosen, engine);
   const isRateFixed = rest.some(({path}) => path === 'traffic' || path === 'traffic.operationsPerSecond');
   // Equal seeds draw different clusters, traffic and flags in each scenario: a campaign over all scenarios sees more of them.
   const seedOfPlan = hashText(`${scenario.name}:${seed}`);
@@ -86,7 +86,8 @@ function arbitraryOf(scenario: Scenario, choice: DrawChoice): fc.Arbitrary<Plan>
 }
 
 /** Without --release and --path, a run on real binaries goes through the given ones in their order, or stays with the first. */
-function withBinaries(scenario: Scenario, choice: DrawChoice, releases: readonly string[]): DrawChoice {
+function withBinaries(scenario: Scenario, choice: DrawChoice, engine: Engine): DrawChoice {
+  const releases = releasesWithBinary(engine) ?? [];
   const [release] = releases;
   if (release === undefined || (choice.release ?? choice.path) !== undefined) return choice;
   const through = {...choice, path: releases};
@@ -94,7 +95,8 @@ function withBinaries(scenario: Scenario, choice: DrawChoice, releases: readonly
   if (problem === undefined) return through;
   const stays = {...choice, release};
   if (scenario.changesRelease !== true && problemOf(scenario, stays) === undefined) return stays;
-  throw problem instanceof OptionError && problem.option === '--path' ? problem.named('--etcd: the path') : problem;
+  const place = `${engine.clock === 'real' ? '--etcd' : '--binary'}: the path`;
+  throw problem instanceof OptionError && problem.option === '--path' ? problem.named(place) : problem;
 }
 
 /** Why the scenario cannot take this choice; undefined: it can. */

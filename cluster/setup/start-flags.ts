@@ -47,6 +47,10 @@ export function configOfFlags(release: string, given: Flags): Partial<ServerConf
   return {...options, flags: Object.fromEntries(rest), shadowedVariables};
 }
 
+/** One of these flags that the model takes in every release, and that a binary of this one would reject. */
+export const flagOnlyOfModel = (release: string, flags: Flags): string | undefined =>
+  [...NUMBERS.keys()].find((name) => name in flags && !hasFlagNamed(release, name));
+
 /** The listeners that a command line and its environment give. */
 export const listenersOfStart = ({
   release,

@@ -8,6 +8,7 @@ import {writeCertificate} from '../../cluster/real/certificate.ts';
 import {functionsIn} from '../../sim/linux/go-program.ts';
 import {recordOf} from '../journal/record.ts';
 import {replayCase} from '../journal/replay.ts';
+import {outcomeOf} from './outcome.ts';
 import {runCase} from './simulate.ts';
 
 const real = findRealBinaries();
@@ -81,6 +82,17 @@ describe.runIf(real.size > 0)('binaries', () => {
       await cluster.client({members: [follower]}).put('b', '2');
     });
     expect([run.verdict, run.failure]).toEqual(['ok', undefined]);
+  });
+
+  test('founding members do not wait a second for each of their peers', async () => {
+    const run = await runCase({binary, members: 5}, async ({client}) => void (await client.put('a', '1')));
+    expect([run.verdict, run.virtualUs < 4_000_000]).toEqual(['ok', true]);
+  });
+
+  test('a case with a flag that only the model has in this release says so', async () => {
+    const flags = {'snapshot-catchup-entries': 5};
+    const {findings} = outcomeOf(await runCase({binary, flags}, async () => undefined), {});
+    expect(findings[0]).toMatchObject({kind: 'unknown', message: expect.stringContaining('3.5.16 lacks it')});
   });
 
   test("a crash is a finding with Go's stack", async () => {

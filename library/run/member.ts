@@ -7,6 +7,7 @@ import {backupProblem} from '../../cluster/operator/offline-tools.ts';
 import type {Hands} from '../../cluster/operator/procedures.ts';
 import {promoteMember, removeMember} from '../../cluster/operator/procedures.ts';
 import type {ClusterPort, ListedMember, Signal} from '../../cluster/port.ts';
+import {flagOnlyOfModel} from '../../cluster/setup/start-flags.ts';
 import type {MemberState} from '../../cluster/setup/states.ts';
 import {describeStepFailure} from '../../history/findings/step-failure.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
@@ -144,6 +145,7 @@ export class Member implements api.Member, ListedMember {
     if (this.isRunning) throw new InputError(`start: ${this.name} is running; stop it before, or use restart()`);
     const {initialClusterState, forceNewCluster = false} = options;
     this.configure(options);
+    this.requireFlags();
     const spec = {
       release: this.binary,
       flags: this.flags,
@@ -159,6 +161,11 @@ export class Member implements api.Member, ListedMember {
     if (forceNewCluster) this.cluster.newLineage();
     if (initialClusterState === 'existing') this.cluster.join(this.name);
     this.cluster.driver.perform({do: 'start', member: this.name, spec});
+  }
+
+  private requireFlags(): void {
+    const flag = this.cluster.port.engine.program === 'binary' ? flagOnlyOfModel(this.binary, this.flags) : undefined;
+    if (flag !== undefined) throw new NeedsSimulation(`--${flag} needs the simulation: etcd ${this.binary} lacks it`);
   }
 
   /** Starts the process and waits until it serves clients. Throws MemberExited if it exits instead. */

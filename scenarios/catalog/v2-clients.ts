@@ -29,8 +29,8 @@ export const v2Clients = scenario({
     // A single member of most of these releases acknowledges writes before they are stored (#14370).
     const parts = {scenario: name, memberCounts: [3, 3, 5], safetyUs: 10 * SECOND_US, faults: mixedFaults};
     return fc
-      .constantFrom(...releases)
-      .chain((release) => planArbitrary(parts, {...choice, release}))
+      .constantFrom(...releases.map((release) => planArbitrary(parts, {...choice, release})))
+      .chain((plans) => plans)
       .map(({cluster, traffic, ...plan}) => ({
         ...plan,
         cluster: {...cluster, flags: flagsForV2(cluster.release)},
