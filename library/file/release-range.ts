@@ -1,6 +1,7 @@
 // library/file/release-range.ts: sets of releases as bug reports write them: '3.4.34+, 3.5.16+, 3.6', '3.0.0-3.0.4', '3.4-3.7'.
 // '3.6' is every patch of that minor; '+' includes all later patches of the same minor and ends there. '2.0-2.3' and '0.4' are ranges, too.
 import {InputError} from '../../base/input-error.ts';
+import {type Engine, releasesWithBinary} from '../../history/engine.ts';
 import type {Release} from '../../server-core/release/release.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
@@ -33,6 +34,10 @@ export function releaseNamed(
   const newest = binaries.findLast((one) => one.startsWith(`${minor}.`)) ?? SIMULATED.get(minor)?.at(-1);
   return checkRelease(newest === undefined ? text : `${newest}${fixes}`, place, taken);
 }
+
+/** A release that the code of a case has named for its members. Throws InputError. */
+export const releaseInCase = (text: string, engine: Engine, taken?: TakenReleases): string =>
+  releaseNamed(text, 'release', taken, releasesWithBinary(engine));
 
 /** Releases that the simulator supports and that are in the range, oldest first. Throws InputError that names `place`. */
 export function releasesIn(range: string, place: string): string[] {

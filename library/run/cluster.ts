@@ -13,18 +13,16 @@ import {addMember, migrateData, restoreSnapshot, startOnBackup} from '../../clus
 import type {ClusterPort, ListedMember, RestoreSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
 import {bytesOf} from '../../env/file-image.ts';
-import {releasesWithBinary} from '../../history/engine.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {V2_TOOL_CHANGES} from '../../server-core/release/ledger/v2-tools.ts';
 import {compareReleases, isSince, releaseOf} from '../../server-core/release/release.ts';
-import type {TakenReleases} from '../../server-core/release/released.ts';
 import type {Client} from '../api/client.ts';
 import type * as api from '../api/cluster.ts';
 import type {Duration} from '../api/duration.ts';
 import type {FaultKind, FaultSpec} from '../api/faults.ts';
 import type {DataCopy, Flags, Snapshot, StartOptions} from '../api/member.ts';
-import {releaseNamed} from '../file/release-range.ts';
+import {releaseInCase} from '../file/release-range.ts';
 import {type DrivenStage, Driver} from '../journal/driver.ts';
 import type {Releases} from '../journal/inputs.ts';
 import {openClient} from './client.ts';
@@ -121,12 +119,7 @@ export class Cluster implements api.Cluster {
     const {release} = this.setup;
     const [first = ''] = Object.values(release);
     const text = typeof release === 'string' ? release : (release[name] ?? first);
-    return this.releaseNamed(text, 'v2-and-v3');
-  }
-
-  /** A release that the case has named. A minor means the user's binary of it. Throws InputError. */
-  releaseNamed(text: string, taken?: TakenReleases): string {
-    return releaseNamed(text, 'release', taken, releasesWithBinary(this.port.engine));
+    return releaseInCase(text, this.port.engine, 'v2-and-v3');
   }
 
   /** A member starts to join the running cluster. */
@@ -448,7 +441,7 @@ export class Cluster implements api.Cluster {
     };
     await carryOut(
       restoreSnapshot(this.hands, members, {
-        release: release === undefined ? undefined : this.releaseNamed(release),
+        release: release === undefined ? undefined : releaseInCase(release, this.port.engine),
         bumpRevision,
         markCompacted,
         tool: (member, spec) => awaited(restoreOn(member, spec)),

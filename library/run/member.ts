@@ -10,10 +10,10 @@ import type {ClusterPort, ListedMember, Signal} from '../../cluster/port.ts';
 import {flagOnlyOfModel} from '../../cluster/setup/start-flags.ts';
 import type {MemberState} from '../../cluster/setup/states.ts';
 import {describeStepFailure} from '../../history/findings/step-failure.ts';
-import type {TakenReleases} from '../../server-core/release/released.ts';
 import type {Client} from '../api/client.ts';
 import type {Duration} from '../api/duration.ts';
 import type * as api from '../api/member.ts';
+import {releaseInCase} from '../file/release-range.ts';
 import type {Driver} from '../journal/driver.ts';
 import {toUs} from './duration.ts';
 import {ExitedAtStart, MemberExited, NeedsSimulation} from './errors.ts';
@@ -42,7 +42,6 @@ interface MemberCluster {
   readonly hands: Hands<Member, Promise<unknown>>;
   member(name: string): Member;
   join(name: string): void;
-  releaseNamed(text: string, taken?: TakenReleases): string;
   newLineage(): void;
   readonly isOther: boolean;
   client(options: {readonly members: readonly Member[]}): Client;
@@ -133,7 +132,7 @@ export class Member implements api.Member, ListedMember {
 
   /** For the next start, and those after it. */
   configure({release, flags = {}, initialCluster, initialClusterState}: api.StartOptions): void {
-    if (release !== undefined) this.binary = this.cluster.releaseNamed(release, 'v2-and-v3');
+    if (release !== undefined) this.binary = releaseInCase(release, this.cluster.port.engine, 'v2-and-v3');
     this.flags = {...this.flags, ...flagsOf(flags, this.name)};
     this.initialCluster = initialCluster ?? this.initialCluster;
     this.initialClusterState = initialClusterState ?? this.initialClusterState;
@@ -306,7 +305,13 @@ export class Member implements api.Member, ListedMember {
       throw new InputError(`restore: ${name} is not among ${members.join(', ')}; add it to members`);
     cluster.driver.snapshot(from.id); // throws before the data is deleted
     const initialCluster = members.map((one) => ({name: one, peerUrl: cluster.member(one).peerUrl}));
-    const spec = {release: cluster.releaseNamed(release), initialCluster, bumpRevision, markCompacted, token};
+    const spec = {
+      release: releaseInCase(release, cluster.port.engine),
+      initialCluster,
+      bumpRevision,
+      markCompacted,
+      token,
+    };
     await this.wipe();
     await cluster.driver.perform({do: 'restore', member: name, snapshot: from.id, spec});
     this.configure({initialCluster});

@@ -137,7 +137,7 @@ async function runReal(
   etcd: Readonly<Record<string, string>>,
   body: CaseBody,
 ): Promise<CaseRun> {
-  // gRPC's library takes a tenth of a second to load.
+  // Simulated runs start sooner without it.
   const {RealCluster} = await import('../../cluster/real/real-cluster.ts');
   const port = await RealCluster.open(etcd, {directory: options.directory, seed: options.seed ?? SEED});
   const time = new RealTime(port);

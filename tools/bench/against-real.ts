@@ -72,7 +72,7 @@ export async function againstReal(
 ): Promise<Figure[]> {
   const on = (plan: Plan): Plan => ({...plan, cluster: {...plan.cluster, release}});
   const roundCount = quick ? 1 : 3;
-  // Loads and compiles gRPC's library.
+  // Loads and compiles the code for real members.
   await addRun(noRuns(), () => runPlanOnBinaries(on(saturatedPlan(10, 1)), {[release]: path}, {seed: 1}));
   return [
     ...figuresOf('runs', await measure(on(faultyPlan()), path, roundCount)),
