@@ -231,6 +231,8 @@ export async function explainRun(
 ): Promise<Explanation | undefined> {
   const search: Search = {...limits, made: new Map()};
   const {budget, onProgress} = limits;
+  // The caller may have used the budget already, which is no cost of this explanation.
+  const usedBefore = budget.used;
   const run = withFirstFinding(given);
   onProgress?.('looking for the cause');
   const found = await suspectFor(run, search);
@@ -241,7 +243,7 @@ export async function explainRun(
   const harmful = seeksHarm ? findHarm(caused, run, found.failure, budget.until(HARM)) : undefined;
   const small = await smallCase(harmful ?? caused, found.failure, found.trials, search);
   if (small === undefined) return undefined;
-  const shrinkEvents = budget.used;
+  const shrinkEvents = budget.used - usedBefore;
   const {shown, failure, variants} = await confirmed(small, found.failure, search);
   const steps = new StepRecording();
   const {record} = runPlan(shown.plan, {engine: shown.engine, seed: shown.seed, plant: failure.plant, steps});
