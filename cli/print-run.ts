@@ -57,6 +57,8 @@ export function runLines(result: JobResult, job: Job, saved: SavedRun | undefine
   }
   if (result.findings.length > FAILURES_SHOWN)
     lines.push(`… and ${result.findings.length - FAILURES_SHOWN} more findings`);
+  for (const {message, atUs = 0} of (result.differences ?? []).slice(0, FAILURES_SHOWN))
+    lines.push(`${pc.bold('difference')} at ${seconds(atUs)}: ${message}`);
   lines.push(...(result.notes ?? []));
   const idle = result.idleFaults ?? [];
   lines.push(...idle.slice(0, IDLE_FAULTS_SHOWN));

@@ -193,6 +193,8 @@ export const runRecordSchema = z.strictObject({
   verdict: z.enum(['ok', 'violation', 'unknown', 'error']),
   /** What the checks found, each with `check`, `rule`, `kind`, `message`, and what it is about: `member`, `key`, `watch`, `lease`, `revision`, `step` and so on. */
   findings: z.array(finding),
+  /** Where a binary has behaved differently from the model of its release. They do not change the verdict. Absent: nowhere, or not compared. */
+  differences: optional(z.array(finding)),
   /** Checks whose findings do not count, each with the reason; absent: none. */
   accept: optional(z.array(z.strictObject({check: z.string(), why: z.string()}))),
   /** What the verdict does not cover: checks that did not apply, traffic that avoids known bugs, known bugs that passed. Absent in older records. */
@@ -292,6 +294,7 @@ type Declared =
   | 'operations'
   | 'timeline'
   | 'findings'
+  | 'differences'
   | 'watches'
   | 'calls'
   | 'leases'
@@ -324,4 +327,5 @@ export type RunRecord = Readonly<Omit<Parsed, Declared>> & {
   readonly operations: readonly Operation[];
   readonly timeline: readonly TimelineEvent[];
   readonly findings: readonly Finding[];
+  readonly differences?: readonly Finding[] | undefined;
 };

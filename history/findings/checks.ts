@@ -18,6 +18,14 @@ const NO_GUARANTEE: Check = checksWith({
 
 const CHECKS = {
   ...ETCD_CHECKS,
+  // etcd does not promise to equal the model, so these findings are only the `differences` of a run.
+  model: {
+    ...NO_GUARANTEE,
+    title: 'The binary *behaves differently* from the model',
+    guarantee: 'the same committed entries give the same responses, events and stored state as in the release',
+    source: 'the model of that release',
+    isBroad: true,
+  },
   // These say why a run has no verdict about etcd, or repeat the verdict of another program.
   simulator: NO_GUARANTEE,
   determinism: NO_GUARANTEE,

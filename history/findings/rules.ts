@@ -11,6 +11,7 @@ import {KEY_RULES} from './rules/keys.ts';
 import {LEASE_RULES} from './rules/lease.ts';
 import {MAINTENANCE_RULES} from './rules/maintenance.ts';
 import {MIGRATION_RULES} from './rules/migration.ts';
+import {MODEL_RULES} from './rules/model.ts';
 import {OPERATOR_RULES} from './rules/operator.ts';
 import {ORDER_RULES} from './rules/order.ts';
 import {RAFT_RULES} from './rules/raft.ts';
@@ -39,6 +40,7 @@ export const RULES = {
   ...OPERATOR_RULES,
   ...UPGRADE_RULES,
   ...MIGRATION_RULES,
+  ...MODEL_RULES,
 };
 
 export type RuleName = keyof typeof RULES;

@@ -67,6 +67,8 @@ export interface JobResult {
   readonly plant?: string | undefined;
   readonly verdict: VerdictKind;
   readonly findings: readonly Finding[];
+  /** Where a binary has behaved differently from the model. They do not change the verdict; absent: none. */
+  readonly differences?: readonly Finding[] | undefined;
   /** With `acceptedFixes`: the name of the cause, if experiments found one and it explains all violations. */
   readonly cause?: string | undefined;
   /** Of all members during the run; absent if it did not finish. */
@@ -132,6 +134,7 @@ export async function runJob(job: Job): Promise<JobResult> {
       situations,
       pairs: pairsOf(run),
       leftOut: run.leftOut,
+      differences: run.differences,
       idleFaults: idleFaults(run.timeline),
       notes: isCasePath(scenario) ? readCasePlan(run.plan, scenario).notes : [],
     };
