@@ -28,6 +28,17 @@ export const SPEC_SCHEMA = z.object({
   /** Settings for the scenarios; cases have their own. */
   overrides: z.array(z.object({path: z.string(), value: z.unknown()})),
   plant: z.string().optional(),
+  /** The build before the change. */
+  baseline: z
+    .object({
+      build: z.object({sha256: z.string(), version: z.string()}),
+      /** What it is judged as, and the release of the binary in whose place it runs. */
+      release: z.string(),
+      replaces: z.string(),
+      /** The functions whose code differs. Empty also if the builds cannot be compared. */
+      changed: z.array(z.string()),
+    })
+    .optional(),
   /** Of all shards together. Without `last`, only a limit ends the campaign. */
   seeds: z.object({first: whole, last: whole.optional()}),
   /** `index` counts from 1. */
