@@ -9,7 +9,7 @@ import {finding} from '../../history/findings/finding.ts';
 import type {Build} from '../../history/overrides.ts';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS} from '../../server-core/server/listeners.ts';
-import {functionNames} from '../../sim/linux/go-program.ts';
+import {framesOf} from '../../sim/linux/go-table.ts';
 import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import type {LinuxSpec} from '../../sim/linux/supervision.ts';
 import {ThreadSpins} from '../../sim/linux/thread.ts';
@@ -184,7 +184,8 @@ export class BinaryProgram implements MemberProgram {
     const place = this.cluster.place();
     const {how, error} = end;
     if (!(error instanceof ProgramExited)) {
-      const stack = error instanceof ThreadSpins ? functionNames(etcd.path, error.addresses) : undefined;
+      const stack =
+        error instanceof ThreadSpins ? framesOf(etcd.path, error.addresses).map(({name}) => name) : undefined;
       const failure =
         stack === undefined
           ? {...testerFailure(member, end, place), member}

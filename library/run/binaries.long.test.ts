@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {writeCertificate} from '../../cluster/real/certificate.ts';
-import {functionsIn} from '../../sim/linux/go-program.ts';
+import {GoTable} from '../../sim/linux/go-table.ts';
 import {recordOf} from '../journal/record.ts';
 import {replayCase} from '../journal/replay.ts';
 import {outcomeOf} from './outcome.ts';
@@ -22,7 +22,7 @@ const LOAD_ADDRESS = 0x400000;
 /** A member whose handler of Put begins with this machine code gets one put. */
 function putOnPatched(code: number[]) {
   const file = readFileSync(join(binary, 'etcd'));
-  const {address} = functionsIn(file).find(({name}) => name.endsWith('etcdserver.(*EtcdServer).Put'));
+  const {address} = new GoTable(file).functions.find(({name}) => name === 'etcdserver.(*EtcdServer).Put');
   file.set(code, address - LOAD_ADDRESS);
   const patched = join(directory, `etcd-${code.join('-')}`);
   writeFileSync(patched, file, {mode: 0o755});
