@@ -20,6 +20,7 @@ export class OptionError extends InputError {
     this.messageWith = messageWith;
   }
 
+  /** The same error for another name of the option. */
   named(name: string): OptionError {
     return new OptionError(this.option, this.messageWith, name);
   }

@@ -48,7 +48,11 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
   const isOwnPlan = planFileIn(choice.overrides) !== undefined;
   const shipped = given.includes('all') ? await shippedFits(choice) : {fits: [], notes: []};
   const named = given.flatMap((name) => {
-    if (name === 'all') return allInOrder(shipped.fits.map(({scenario}) => scenario));
+    if (name === 'all')
+      return allInOrder(
+        shipped.fits.map(({scenario}) => scenario),
+        engineOf(choice),
+      );
     return isOwnPlan ? [name] : [findScenario(ALL_SCENARIOS, name).name];
   });
   const own = [...new Set(names.filter(isCasePath).map(fromHere))];

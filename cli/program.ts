@@ -184,6 +184,10 @@ function addLogs(program: Command): void {
     .argument('<run.json>')
     .option('--member <name>', 'only this member, as in m2')
     .option('--since <duration>', 'only from this time of the run on, as in 12s')
+    .option(
+      '--stacks-at <duration>',
+      'for binaries: print the stacks of all goroutines at this time, in place of the logs',
+    )
     .addHelpText('after', '\nExample: etcdsim logs etcdsim-out/swarm-7/run.json --member m2 --since 12s')
     .action(exits(async (path: string, given) => (await import('./logs-command.ts')).logsCommand(path, given)));
 }

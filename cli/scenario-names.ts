@@ -3,7 +3,7 @@ import {InputError} from '../base/input-error.ts';
 import {allInOrder, casesOfAll, NO_CASES_NOTE, releasesForCases} from '../commands/campaign/all.ts';
 import {engineOf} from '../history/engine.ts';
 import {namedCase, releaseOn} from '../library/file/run-file.ts';
-import {ALL_SCENARIOS, KNOWN_PROBLEMS, SCENARIOS} from '../scenarios/catalog.ts';
+import {ALL_SCENARIOS, KNOWN_PROBLEMS, scenariosOfAll} from '../scenarios/catalog.ts';
 import type {RunScenarioOptions} from '../scenarios/run-scenario.ts';
 import {requireRunnable} from '../scenarios/runnable.ts';
 import {findScenario} from '../scenarios/scenario.ts';
@@ -47,13 +47,13 @@ export function scenarioNames(
   const namesOf = (name: string) => {
     if (name !== 'all') return [findScenario(ALL_SCENARIOS, name).name];
     const possible = [...allWith(options, given), ...cases];
-    return allInOrder(cases).filter((one) => possible.includes(one));
+    return allInOrder(cases, engineOf(options)).filter((one) => possible.includes(one));
   };
   return [...new Set(given.flatMap(namesOf))];
 }
 
 function allWith(options: RunScenarioOptions, given: readonly string[]): string[] {
-  const all = SCENARIOS.map(({name}) => name);
+  const all = scenariosOfAll(engineOf(options)).map(({name}) => name);
   const possible = all.filter((name) => takes(name, options));
   // Then the options are wrong, and the first scenario says why.
   if (possible.length === 0) return all;

@@ -104,6 +104,8 @@ const OFFERS = {
     (engine.clock === 'virtual' && Object.values(engine.binaries).every((build) => build.hasFailpoints === true)),
   /** Failpoints that return an error. */
   failpointErrors: ({program}) => program === 'model',
+  /** Breakpoints at the functions of a Go program. */
+  functions: ({clock, program}) => clock === 'virtual' && program === 'binary',
   /** What clients, tools and exits show. */
   clients: () => true,
   /** Raft's messages and logs, and the stored keys. Binaries show them on the virtual network and disks. */

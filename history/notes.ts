@@ -12,6 +12,11 @@ function textOf(about: NoteAbout): string {
       return `${about.isInner === true ? 'within the step: ' : ''}${describeStep(about.step)}`;
     case 'snapshot-installed':
       return `installed a snapshot at index ${about.index}`;
+    case 'function-hit': {
+      const stall = about.delayUs === 0 ? [] : [`stalls for ${about.delayUs / 1_000} ms`];
+      const crash = about.how === 'stall' ? [] : [about.how === 'kill' ? 'is killed' : 'loses power'];
+      return `${[...stall, ...crash].join(' and then ') || 'continues'} at ${about.name}`;
+    }
     case 'idle-fault':
       return `fault without effect: ${about.reason}`;
   }

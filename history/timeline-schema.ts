@@ -7,9 +7,18 @@ const atUs = z.int().min(0);
 const member = z.string();
 const role = z.enum(['follower', 'pre-candidate', 'candidate', 'leader', 'learner']);
 
+const stack = z.array(z.strictObject({name: z.string(), file: z.string(), line: z.int()}));
+
 const noteAbout = z.discriminatedUnion('kind', [
   z.strictObject({kind: z.literal('step'), step: operatorStepSchema, isInner: z.boolean().optional()}),
   z.strictObject({kind: z.literal('snapshot-installed'), index: count}),
+  z.strictObject({
+    kind: z.literal('function-hit'),
+    name: z.string(),
+    hits: count,
+    how: z.enum(['stall', 'kill', 'power-off']),
+    delayUs: count,
+  }),
   z.strictObject({kind: z.literal('idle-fault'), reason: z.string()}),
 ]);
 
@@ -36,5 +45,12 @@ export const timelineEventSchema = z.discriminatedUnion('kind', [
     clock: z.strictObject({stepUs: z.int()}).optional(),
   }),
   z.strictObject({kind: z.literal('phase'), atUs, phase: z.enum(['safety', 'heal', 'liveness'])}),
-  z.strictObject({kind: z.literal('note'), atUs, member, text: z.string(), about: noteAbout.optional()}),
+  z.strictObject({
+    kind: z.literal('note'),
+    atUs,
+    member,
+    text: z.string(),
+    about: noteAbout.optional(),
+    stack: stack.optional(),
+  }),
 ]);

@@ -18,6 +18,7 @@ const FAULT_FAMILIES = {
   'power-off-before-fsync': 'process',
   pause: 'process',
   failpoint: 'process',
+  function: 'process',
   'slow-disk': 'disk',
   'stall-disk': 'disk',
   'fsync-error': 'disk',
@@ -74,6 +75,14 @@ export interface Note {
   readonly text: string;
   /** Absent: a line of etcd's log, or a remark for people. */
   readonly about?: NoteAbout | undefined;
+  /** Of the goroutine at which a fault has acted, innermost first. */
+  readonly stack?: readonly StackFrame[] | undefined;
+}
+
+export interface StackFrame {
+  readonly name: string;
+  readonly file: string;
+  readonly line: number;
 }
 
 export type NoteAbout =
@@ -81,6 +90,14 @@ export type NoteAbout =
   | {readonly kind: 'step'; readonly step: OperatorStep; readonly isInner?: boolean | undefined}
   /** The member has replaced its data by a snapshot of the leader. */
   | {readonly kind: 'snapshot-installed'; readonly index: number}
+  /** A fault at a Go function acts. `hits`: the calls of that function since the fault began, with this one. */
+  | {
+      readonly kind: 'function-hit';
+      readonly name: string;
+      readonly hits: number;
+      readonly how: 'stall' | 'kill' | 'power-off';
+      readonly delayUs: number;
+    }
   /** A fault of the plan did nothing. Only people read `reason`. */
   | {readonly kind: 'idle-fault'; readonly reason: string};
 

@@ -38,7 +38,7 @@ const hasOneRelease = (_: Plan, releases: readonly string[]): boolean => release
 
 /** Faults after which a disk without fsync has lost acknowledged data. */
 const losesPageCache = (fault: Fault): boolean =>
-  fault.kind === 'failpoint' ? fault.how === 'power-off' : !KEEP_PAGE_CACHE.includes(fault.kind);
+  'how' in fault ? fault.how === 'power-off' : !KEEP_PAGE_CACHE.includes(fault.kind);
 const KEEP_PAGE_CACHE: readonly Fault['kind'][] = [
   'kill',
   'pause',

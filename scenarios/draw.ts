@@ -141,8 +141,8 @@ const CRASH_POINTS: readonly FailpointName[] = [
   'afterCommit',
 ];
 
-/** `unknown-host` is for cases and for plans that users write. */
-export type DrawnKind = Exclude<FaultKind, 'unknown-host'>;
+/** `unknown-host` is for cases and for plans that users write. scenarios/function-faults.ts draws `function`. */
+export type DrawnKind = Exclude<FaultKind, 'unknown-host' | 'function'>;
 
 type FaultArbitraries = {readonly [Kind in DrawnKind]: fc.Arbitrary<Extract<Fault, {kind: Kind}>>};
 

@@ -2,8 +2,9 @@
 // having tested what its name says, so it is refused before it runs.
 import {InputError, MissingProgram} from '../base/input-error.ts';
 import {obstacleTo} from '../cluster/faults/fault-needs.ts';
-import {type Engine, engineOf, MODEL, optionForBinary} from '../history/engine.ts';
+import {type Engine, engineOf, MODEL, offers, optionForBinary} from '../history/engine.ts';
 import {type PlanOverride, planFileIn} from '../history/overrides.ts';
+import {BINARY_SCENARIOS} from './catalog.ts';
 import {type Plan, releasesOf} from './plan.ts';
 import {planOf} from './run-scenario.ts';
 
@@ -26,6 +27,8 @@ export function requireBinaries(plan: Plan, engine: Engine): void {
 export function requireRunnable(scenario: string, overrides: readonly PlanOverride[], seed = 1): void {
   const engine = engineOf({overrides});
   const isOwnPlan = planFileIn(overrides) !== undefined;
+  if (!isOwnPlan && !offers(engine, 'functions') && BINARY_SCENARIOS.some(({name}) => name === scenario))
+    throw new InputError(`${scenario} needs a real etcd on the virtual clock: add --binary PATH`);
   // The model has every fault and release, so one plan shows whether the options fit.
   const seeds = engine === MODEL || isOwnPlan ? [seed] : Array.from({length: SEEDS_TRIED}, (_, index) => index + 1);
   const plans = seeds.map((one) => planOf(scenario, {seed: one, overrides}));
@@ -36,6 +39,7 @@ export function requireRunnable(scenario: string, overrides: readonly PlanOverri
     return obstacles.length > toleratedCount ? obstacles.slice(0, 1) : [];
   });
   if (hindered.length <= plans.length / 2) return;
+  if (engine === MODEL) throw new InputError(`${scenario} is skipped: ${hindered[0]}`);
   const option = engine.program === 'model' ? '--black-box' : engine.clock === 'real' ? '--etcd' : '--binary';
   throw new InputError(
     `${scenario} is skipped, because these members cannot have its faults (${hindered[0]}); run it without ${option}`,

@@ -86,7 +86,8 @@ function checkFile({path, text}: SourceFile): TidyFinding[] {
   // The supervisor handles real processes and their memory. Clocks, promises and randomness are banned there, too.
   const isSupervisor = path.startsWith('sim/linux/');
   for (const {target, line} of importsOf(text)) {
-    if (target.startsWith('node:') && !isSupervisor) add(line, `imports ${target}: nothing of Node in a deterministic layer`);
+    if (target.startsWith('node:') && !isSupervisor)
+      add(line, `imports ${target}: nothing of Node in a deterministic layer`);
   }
   for (const [index, line] of stripLiterals(text).split('\n').entries()) {
     for (const {pattern, instead, except} of BANNED) {

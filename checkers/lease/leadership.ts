@@ -2,6 +2,7 @@
 // them expire, and a new leader gives all of them their time again. etcd: lessor.Promote.
 
 import type {LoggedCall} from '../../history/call-log.ts';
+import {isNoteAbout, notesAbout} from '../../history/notes.ts';
 import {isDelayAt, type TimelineEvent} from '../../history/timeline.ts';
 import {actsAfterPause, expiresByWallClock, reportsEndlessTime} from './lease-bugs.ts';
 
@@ -56,13 +57,16 @@ export class Leadership {
     const ofCluster = [...gapsBetween(this.terms), ...calls.flatMap(droppedChangeOf)];
     this.disturbances = [...ofEvents, ...ofCluster.map((span) => ({...span, members: []}))];
     this.delays = [...timeline.flatMap((event) => (isClockFault(event) ? [] : disturbanceOf(event))), ...ofCluster];
-    this.faults = timeline.flatMap((event) =>
+    const faults = [...timeline, ...stallsAsPauses(timeline)];
+    this.faults = faults.flatMap((event) =>
       event.kind === 'fault' ? disturbanceOf(event).map((span) => ({...span, members: event.members})) : [],
     );
-    this.resumedLeaders = resumedLeadersIn(timeline, this.terms);
+    this.resumedLeaders = resumedLeadersIn(faults, this.terms);
     this.clockSteps = clockStepsIn(timeline, this.terms);
     this.slowRenewals = timeline.flatMap((event) =>
-      isDelayAt(event, 'beforeCheckpointInLeaseRenew') ? disturbanceOf(event) : [],
+      isDelayAt(event, 'beforeCheckpointInLeaseRenew') || isNoteAbout(event, 'function-hit')
+        ? disturbanceOf(event)
+        : [],
     );
   }
 
@@ -167,6 +171,12 @@ function releaseAt(timeline: readonly TimelineEvent[], member: string, atUs: num
   return start?.kind === 'start' ? start.release : undefined;
 }
 
+/** A goroutine that stalls may hold a lock, or be raft's loop. Then its member acts like a paused one. */
+const stallsAsPauses = (timeline: readonly TimelineEvent[]): TimelineEvent[] =>
+  notesAbout(timeline, 'function-hit').map(({atUs, member, text, about}) => {
+    return {kind: 'fault', fault: 'pause', atUs, untilUs: atUs + about.delayUs, members: [member], detail: text};
+  });
+
 function resumedLeadersIn(timeline: readonly TimelineEvent[], terms: readonly Term[]): ResumedLeader[] {
   return timeline.flatMap((event) => {
     if (event.kind !== 'fault' || event.fault !== 'pause' || event.untilUs === undefined) return [];
@@ -236,7 +246,9 @@ function droppedChangeOf({method, callUs, returnUs = callUs, outcome}: LoggedCal
 
 function disturbanceOf(event: TimelineEvent): Span[] {
   const {kind, atUs} = event;
-  if (kind === 'phase' || kind === 'note') return [];
+  if (isNoteAbout(event, 'function-hit')) return [{fromUs: atUs, untilUs: atUs + event.about.delayUs + RECOVERY_US}];
+  // Until it acts, a fault at a function disturbs nothing.
+  if (kind === 'phase' || kind === 'note' || (kind === 'fault' && event.fault === 'function')) return [];
   const endUs = kind === 'fault' ? (event.untilUs ?? Number.POSITIVE_INFINITY) : atUs;
   return [{fromUs: atUs, untilUs: endUs + RECOVERY_US}];
 }

@@ -22,6 +22,7 @@ import type {MemberEnd, StartSpec} from '../port.ts';
 import {splitEnvironment} from '../setup/environment.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
 import {locateBuild} from './build-file.ts';
+import {coverageOf, functionSpecOf} from './etcd-functions.ts';
 import {lastWordsIn, reasonIn} from './last-words.ts';
 import {ProcessOutput} from './process-output.ts';
 import {realFlags} from './real-flags.ts';
@@ -53,6 +54,7 @@ export class BinaryProgram implements MemberProgram {
   private readonly files: ReadonlyMap<string, Uint8Array>;
   private readonly tools: SupervisedTools;
   private readonly running = new Map<string, RunningEtcd>();
+  private hasDumped = false;
   private founder: {readonly atUs: number; readonly servesPeers: Promised<void>} | undefined;
 
   /** Throws InputError if the file of a build is missing. */
@@ -98,6 +100,9 @@ export class BinaryProgram implements MemberProgram {
       variables: splitEnvironment(flags).variables,
       files: this.files,
       failpoints: build.hasFailpoints === true ? (options.failpoints ?? FAILPOINT_NAMES) : [],
+      functions: () => functionSpecOf(path),
+      coverage: coverageOf(path),
+      beforeRun: options.stacks && (() => this.dumpIfDue()),
       ignoresSyncs: options.defects?.acknowledgeBeforeFsync === true,
       output: (text) => output.write(text),
       accepts: (port) => {
@@ -150,6 +155,17 @@ export class BinaryProgram implements MemberProgram {
         [LISTENER_FLAGS.client]: listenUrl(CLIENT_PORT),
       },
     });
+  }
+
+  /** No member has run since the moment that was asked for, so their stacks are still those of that moment. */
+  private dumpIfDue(): void {
+    const {stacks} = this.options;
+    if (stacks === undefined || this.hasDumped || this.cluster.nowUs() <= stacks.atUs) return;
+    this.hasDumped = true;
+    for (const [member, {process}] of this.running) {
+      const text = process.dump();
+      if (text !== undefined) stacks.receive(member, text);
+    }
   }
 
   private lacks(member: string, what: string): void {

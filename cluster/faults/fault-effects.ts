@@ -10,6 +10,7 @@ import type {ClusterPort} from '../port.ts';
 import {obstacleTo} from './fault-needs.ts';
 import type {Fault} from './fault-schema.ts';
 import {type FileRole, operationOf, roleOf, ruleOf} from './file-roles.ts';
+import {armFunctionFault, detailOf} from './function-fault.ts';
 import {noteIdleFault} from './idle-faults.ts';
 import {aroundTargets, directionsOf} from './partitions.ts';
 
@@ -107,6 +108,11 @@ export function applyFault(fault: Fault, targets: Targets, scene: FaultScene): E
       return shiftClocks(fault, targets, port);
     case 'failpoint':
       return armFailpoint(fault, targets, scene);
+    case 'function': {
+      const disarms = machinesOf(targets, port).map((machine) => armFunctionFault(fault, machine, port));
+      const releases = fault.how === 'stall' ? [] : targets.map((name) => members.bringBack(name));
+      return {detail: detailOf(fault), lift: () => releaseAll([...disarms, ...releases])};
+    }
     default:
       return unreachable(fault);
   }

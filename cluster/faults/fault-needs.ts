@@ -24,6 +24,7 @@ const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
   'ignored-directory-fsync': 'machines',
   clock: 'machines',
   failpoint: 'failpoints',
+  function: 'functions',
 };
 
 /** What must be visible to notice a state. Neither a message nor a file shows that an entry was just applied. */
@@ -46,6 +47,7 @@ export function obstacleTo(fault: WantedFault, engine: Engine): string | undefin
   if (need === undefined) return undefined;
   if (need === 'inside' || need === 'raft')
     return `waiting for the state '${fault.when?.state}' needs the model, seen from inside`;
+  if (need === 'functions') return 'a fault at a Go function needs --binary';
   if (need === 'failpointErrors') return 'a failpoint that returns an error needs the model';
   if (need === 'failpoints' && engine.clock === 'virtual') return 'failpoints need a binary that was built with gofail';
   return `fault ${fault.kind} needs the simulation${need === 'network' ? ', or Linux' : ''}`;

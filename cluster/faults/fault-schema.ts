@@ -69,6 +69,9 @@ export const faultSchema = z.discriminatedUnion('kind', [
   fault('failpoint').describe(
     'what happens if the member reaches a failpoint of etcd within durationUs: it crashes (kill, power-off) and is restarted after that, waits for delayUs each time, or returns an error',
   ),
+  fault('function').describe(
+    'once within durationUs, when a binary calls a Go function that matches name, the goroutine stalls for delayUs; with kill or power-off, the member then crashes',
+  ),
 ]);
 
 export type Fault = z.infer<typeof faultSchema>;

@@ -8,6 +8,7 @@ import {DATA_ROLES, DISK_CALLS, FILE_ROLES, SECTOR_DAMAGES} from './file-roles.t
 const YEAR_US = 365 * 24 * HOUR_US;
 /** What a failpoint does: gofail's `panic`, also with a loss of power, its `sleep` and its `return`. */
 export const FAILPOINT_ACTIONS = ['kill', 'power-off', 'delay', 'error'] as const;
+export const FUNCTION_ACTIONS = ['stall', 'kill', 'power-off'] as const;
 
 export interface FaultSetting {
   readonly values: z.ZodType;
@@ -48,6 +49,17 @@ export const FAULT_SETTINGS = {
     afterHits: count,
     /** Only for `delay`. */
     delayUs: setting(whole(1, DRAWN_US_MAX).optional(), 100_000),
+  },
+  function: {
+    /** `*` stands for any text. */
+    name: setting(z.string().min(1).max(1_000), '*'),
+    how: setting(z.enum(FUNCTION_ACTIONS), 'stall'),
+    afterHits: count,
+    /** How long the goroutine stalls, also before a crash. */
+    delayUs: setting(whole(0, DRAWN_US_MAX), 100_000),
+    /** Only one in this number of the matching functions counts, and `pick` chooses which ones. */
+    oneIn: odds,
+    pick: setting(whole(0, 1_000_000_000), 0),
   },
 } as const satisfies Record<string, Record<string, FaultSetting>>;
 

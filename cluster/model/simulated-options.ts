@@ -36,6 +36,8 @@ export interface SimulatedOptions extends WorldOptions {
   readonly isObserved?: boolean;
   /** Records each step of the members. The run is the same with and without it. */
   readonly steps?: StepRecording | undefined;
+  /** For binaries. It ends the members, so the rest of the run means nothing. */
+  readonly stacks?: StacksRequest | undefined;
   /** Receives what the members log. The run is the same with and without it. */
   readonly log?: ((line: LoggedLine) => void) | undefined;
 }
@@ -49,6 +51,12 @@ export interface MemberData {
   readonly files: ReadonlyMap<string, FileData>;
   /** Of its log. It differs between copies that were made at different times. */
   readonly lastIndex?: number;
+}
+
+/** Asks for the stacks of all goroutines of each member that runs at this time. */
+export interface StacksRequest {
+  readonly atUs: number;
+  readonly receive: (member: string, text: string) => void;
 }
 
 /** A line in a member's log, before a logger has written it. */

@@ -2,11 +2,12 @@
 // defects for its CPU time comes first. The order follows from the mutants that each scenario finds (tools/mutants/),
 // divided by the time of one of its runs.
 import {basename} from 'node:path';
+import {type Engine, MODEL} from '../../history/engine.ts';
 import {buildsIn, choiceOf, type PlanOverride} from '../../history/overrides.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {caseNames, namedCase} from '../../library/file/run-file.ts';
 import {releasesFor, whyNotSimulated} from '../../library/run/define-case.ts';
-import {SCENARIOS} from '../../scenarios/catalog.ts';
+import {scenariosOfAll} from '../../scenarios/catalog.ts';
 import {shippedCaseFiles} from './shipped-cases.ts';
 
 /** About a second each. Most shipped cases need a tenth of that, and follow them. */
@@ -65,10 +66,10 @@ const LAST: readonly string[] = [
 const shortName = (name: string): string => basename(name).replace(/\.case\.\w+/, '');
 
 /** The scenarios of `all` and these shipped cases. */
-export function allInOrder(cases: readonly string[] = []): string[] {
+export function allInOrder(cases: readonly string[] = [], engine: Engine = MODEL): string[] {
   const rankOf = (name: string): number =>
     FIRST.includes(name) ? FIRST.indexOf(name) - FIRST.length : LAST.indexOf(shortName(name)) + 1;
-  return [...cases, ...SCENARIOS.map(({name}) => name)].sort((a, b) => rankOf(a) - rankOf(b));
+  return [...cases, ...scenariosOfAll(engine).map(({name}) => name)].sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 export interface CasesOfAll {

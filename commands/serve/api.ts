@@ -12,10 +12,7 @@ export interface ListenOptions {
 }
 
 /** The flags of etcd also name TLS files and listeners. */
-export interface ServeOptions
-  extends Omit<ClusterOptions, 'etcd' | 'binary' | 'files' | 'date'>,
-    Pick<CaseOptions, 'accept'>,
-    ListenOptions {
+export interface ServeOptions extends Omit<ClusterOptions, 'etcd'>, Pick<CaseOptions, 'accept'>, ListenOptions {
   /** The first state: a file of `etcdctl snapshot save`. */
   readonly snapshot?: string;
   /** The first state: the data directory of each member. They are only read. */

@@ -26,7 +26,8 @@ const SEEDS_MAX = 200;
 const EVENT_COUNT_MAX = 1_000_000;
 
 /** What a command wants to see of a run. */
-export type Observers = Pick<ReplayOptions, 'traced' | 'log' | 'steps'> & Pick<RunOptions, 'untilEvent' | 'inspect'>;
+export type Observers = Pick<ReplayOptions, 'traced' | 'log' | 'stacks' | 'steps'> &
+  Pick<RunOptions, 'untilEvent' | 'inspect'>;
 
 export interface Played {
   /** Of a case: the record as it is, because the code of the case does not run. */

@@ -13,18 +13,22 @@ export interface ClusterOptions {
   readonly seed?: number;
   /** Folder of the files that flags name, such as the keys of --auth-token. Default: the current one. */
   readonly directory?: string;
-  /** Run this etcd on the virtual clock, in place of the model: the program or its folder. Several are for upgrades. */
-  readonly binary?: string | readonly string[];
-  /** With `binary`: more files that the members can read, for flags that the case gives them later. */
-  readonly files?: readonly string[];
-  /** What the members' clocks show at the start, as in '2026-06-01'. Certificates expire by them. Default: 2020-01-01. */
-  readonly date?: string;
   /** Run on these real binaries in real time: `{'3.5.33': '/usr/bin/etcd'}`. */
   readonly etcd?: Readonly<Record<string, string>>;
 }
 
+/** Options for real binaries on the virtual clock. */
+export interface BinaryOptions {
+  /** Run this etcd on the virtual clock, in place of the model: the program or its folder. Several are for upgrades. */
+  readonly binary?: string | readonly string[];
+  /** With `binary`: more files that the members can read, for flags that the case gives them later. */
+  readonly files?: readonly string[];
+  /** What the members' clocks show at the start, as YYYY-MM-DD. Certificates expire by them. Default: the first day of 2020. */
+  readonly date?: string;
+}
+
 /** Options of a case. Ranges of releases are written as in bug reports: '3.4.34+, 3.5.16+, 3.6', '3.0.0-3.0.4', '3.4-3.7'. */
-export interface CaseOptions extends ClusterOptions {
+export interface CaseOptions extends ClusterOptions, BinaryOptions {
   /** The releases in which the case makes sense, for example '3.4-3.7' for learners. It is skipped in others. */
   readonly appliesTo?: string;
   /** The case must fail in exactly these releases. Default: in none. */

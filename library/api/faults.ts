@@ -21,7 +21,8 @@ export type FaultKind =
   | DiskErrorFault
   | PowerCutAtWriteFault
   | ClockFault
-  | FailpointFault;
+  | FailpointFault
+  | FunctionFault;
 
 /** Faults without settings. Members that they stop start again when they end. */
 export interface SimpleFault {
@@ -156,6 +157,26 @@ export interface FailpointFault {
   readonly delay?: Duration;
   /** From this hit on. Default: 1. */
   readonly afterHits?: number;
+}
+
+/** A goroutine stalls when it calls a Go function, once for each member. Binaries only; it needs no gofail and no symbols. */
+export interface FunctionFault {
+  readonly kind: 'function';
+  /**
+   * A function of etcd, raft or bbolt, with the last part of its package: `mvcc.(*store).Compact`. Any other `*` stands for any text.
+   * The moments around system calls are `disk.beforeWrite` and `disk.afterWrite`, and the same with `Sync` and `Rename`. Default: `*`.
+   */
+  readonly name?: string;
+  /** With `kill` and `power-off`, the member crashes at the end of the stall. Default: stall. */
+  readonly how?: 'stall' | 'kill' | 'power-off';
+  /** How long the goroutine stalls. Default: 100 ms. */
+  readonly delay?: Duration;
+  /** The call at which it happens. Default: 1, the next. */
+  readonly afterHits?: number;
+  /** Only one in this number of the matching functions counts. Default: 1, each. */
+  readonly oneIn?: number;
+  /** Another number chooses other functions for `oneIn`. Default: 0. */
+  readonly pick?: number;
 }
 
 /** Failpoints of etcd. They work in every simulated release. */

@@ -2,7 +2,7 @@
 import {assert} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {StepRecording} from '../../cluster/evidence/step-recording.ts';
-import type {LoggedLine, SimulatedOptions} from '../../cluster/model/simulated-options.ts';
+import type {LoggedLine, SimulatedOptions, StacksRequest} from '../../cluster/model/simulated-options.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {Turns} from '../run/turns.ts';
@@ -83,6 +83,7 @@ export interface ReplayOptions {
   readonly traced?: boolean;
   /** Stop after this kernel event; default: the end. */
   readonly lastEvent?: number;
+  readonly stacks?: StacksRequest;
   /** Receives what the members log. */
   readonly log?: (line: LoggedLine) => void;
   /** Records each step of the members, for a picture. */
@@ -92,8 +93,8 @@ export interface ReplayOptions {
 /** Replays the record of a case. Throws InputError if it is not one. */
 export function replayCase(record: RunRecord, place: string, options: ReplayOptions): SimulatedCluster {
   const plan = readCasePlan(record.plan, place);
-  const {traced = false, lastEvent = plan.eventCount, log, steps} = options;
-  return replayInputs({...worldOf(record, plan), traced, log, steps}, plan.journal, lastEvent);
+  const {traced = false, lastEvent = plan.eventCount, log, stacks, steps} = options;
+  return replayInputs({...worldOf(record, plan), traced, log, stacks, steps}, plan.journal, lastEvent);
 }
 
 /** Nothing waits for the results of a replay. */

@@ -8,7 +8,7 @@ import {hasPeerTls} from '../../cluster/setup/peer-tls.ts';
 import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {MODEL, onBuilds, type VirtualEngine} from '../../history/engine.ts';
 import {WALL_EPOCH_US} from '../../sim/clock.ts';
-import type {ClusterOptions} from '../api/case.ts';
+import type {CaseOptions} from '../api/case.ts';
 
 const KEY_FILE = /(?:priv-key|pub-key)=([^,]+)/g;
 const TLS_FILE_FLAG = /(?:cert|key|ca|crl)-file$/;
@@ -20,7 +20,7 @@ export interface CaseWorld {
 }
 
 /** A binary from the command line replaces that of the case. Throws InputError. */
-export function engineOfCase(options: ClusterOptions & {readonly engine?: VirtualEngine}): VirtualEngine {
+export function engineOfCase(options: CaseOptions & {readonly engine?: VirtualEngine}): VirtualEngine {
   const {binary = [], engine = MODEL, directory = '.'} = options;
   const paths = [binary].flat();
   if (paths.length === 0 || engine.program === 'binary') return engine;
@@ -29,7 +29,7 @@ export function engineOfCase(options: ClusterOptions & {readonly engine?: Virtua
 }
 
 /** Throws InputError. */
-export function worldOfCase({date, flags = {}}: ClusterOptions, {program}: VirtualEngine): CaseWorld {
+export function worldOfCase({date, flags = {}}: CaseOptions, {program}: VirtualEngine): CaseWorld {
   const tls = program === 'binary' && hasPeerTls(flags) ? {hasPeerTls: true} : {};
   if (date === undefined) return tls;
   // A time without a zone would depend on the computer.
@@ -40,7 +40,7 @@ export function worldOfCase({date, flags = {}}: ClusterOptions, {program}: Virtu
 }
 
 /** The files that the members can read, by the path with which the case names them. Throws InputError. */
-export function keyFilesOf(options: ClusterOptions, {program}: VirtualEngine): ReadonlyMap<string, Uint8Array> {
+export function keyFilesOf(options: CaseOptions, {program}: VirtualEngine): ReadonlyMap<string, Uint8Array> {
   const {flags = {}, files = [], directory = '.'} = options;
   const named = Object.entries(flags).flatMap(([flag, value]) => {
     const text = String(value);

@@ -68,7 +68,7 @@ true satisfies Same<Published, FromTable>;
 export function checkFault({kind, ...settings}: FaultKind): void {
   checkName(kind, Object.keys(FAULT_KINDS), 'there is no fault');
   checkNames(settings, Object.keys(FAULT_KINDS[kind]), `fault ${kind}`);
-  if ('name' in settings) checkName(settings.name, FAILPOINT_NAMES, 'there is no failpoint');
+  if (kind === 'failpoint' && 'name' in settings) checkName(settings.name, FAILPOINT_NAMES, 'there is no failpoint');
   const [issue] = z.object(FAULT_KINDS[kind]).safeParse(settings).error?.issues ?? [];
   if (issue !== undefined) throw new InputError(`fault ${kind}: ${issue.path.join('.')}: ${issue.message}`);
 }

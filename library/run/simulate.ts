@@ -42,7 +42,10 @@ const ON_REAL_DATA = {certificateName: 'root', quotaBackendBytes: -1};
 const NO_DIGEST = '0000000000000000';
 
 /** The cluster of a case, with what only this project needs. */
-export interface ClusterOptions extends api.ClusterOptions, Pick<api.CaseOptions, 'accept' | 'endsBroken'> {
+export interface ClusterOptions
+  extends api.ClusterOptions,
+    api.BinaryOptions,
+    Pick<api.CaseOptions, 'accept' | 'endsBroken'> {
   /** Without `etcd`. Default: the model, seen from inside. */
   readonly engine?: VirtualEngine;
   /** Deliberate defects of all members, to see what the checks find. */

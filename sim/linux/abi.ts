@@ -37,7 +37,10 @@ export const E = {
   TIMEDOUT: -110, CONNREFUSED: -111, INPROGRESS: -115,
 } as const;
 
-export const SIG = {TRAP: 5, KILL: 9, SEGV: 11, TERM: 15, XCPU: 24} as const;
+export const SIG = {QUIT: 3, TRAP: 5, KILL: 9, SEGV: 11, TERM: 15, XCPU: 24} as const;
+
+/** The instruction int3. Go also fills the space between functions with it. */
+export const BREAKPOINT = 0xcc;
 
 export const PAGE_BYTES = 4096;
 const TWO_TO_32 = 4_294_967_296;

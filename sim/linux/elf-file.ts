@@ -3,7 +3,7 @@ import {get64, words} from './abi.ts';
 import {EXECUTABLE_BASE} from './layout.ts';
 
 export const SECTION_HEADER_BYTES = 64;
-const SEGMENT_HEADER_BYTES = 56;
+export const SEGMENT_HEADER_BYTES = 56;
 const TYPE_POSITION_INDEPENDENT = 3;
 const SEGMENT_LOAD = 1;
 const RELOCATION_RELATIVE = 8;

@@ -1,6 +1,7 @@
 // sim/linux/go-diff.ts: the functions whose machine code differs between two builds of one program by the same Go.
 // Any change moves other functions and data, and so changes the displacements that refer to them. Those are recognised
 // without decoding instructions: each differing byte must be a part of one, and both must point to the same thing.
+import {BREAKPOINT} from './abi.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
 
 const DISPLACEMENT_BYTES = 4;
@@ -37,9 +38,8 @@ export function changedFunctions(before: GoTable, after: GoTable): GoFunction[] 
 
 /** Undefined: the code differs in more than displacements. */
 function movedData(before: Side, after: Side): DataUse[] | undefined {
-  const PADDING = 0xcc;
   const length = Math.min(before.code.length, after.code.length);
-  if ([before, after].some(({code}) => code.subarray(length).some((byte) => byte !== PADDING))) return undefined;
+  if ([before, after].some(({code}) => code.subarray(length).some((byte) => byte !== BREAKPOINT))) return undefined;
   const uses: DataUse[] = [];
   for (let at = 0, firstUnexplained = 1; at < length; at++) {
     if (before.code[at] === after.code[at]) continue;

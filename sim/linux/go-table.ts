@@ -1,6 +1,7 @@
 // sim/linux/go-table.ts: the functions of a Go program, with their addresses, files and lines. Go's runtime needs this
 // table for stack traces, so stripped binaries have it too. The layouts are those of debug/gosym and runtime/symtab.go.
 import {readFileSync, statSync} from 'node:fs';
+import type {GoFrame} from '../function-traps.ts';
 import {get64} from './abi.ts';
 import {ElfFile} from './elf-file.ts';
 
@@ -14,12 +15,6 @@ export interface GoFunction {
   readonly size: number;
   /** The offset in the file of its entry in the table, after the address. */
   readonly entry: number;
-}
-
-export interface GoFrame {
-  readonly name: string;
-  readonly file: string;
-  readonly line: number;
 }
 
 /** The first word of the table, by the first release of Go that has its layout. */

@@ -1,7 +1,8 @@
 // sim/linux/launch.ts: starts a program and leaves it stopped at its entry point, with a stack, a vDSO and a seccomp
 // filter that the supervisor has made.
 import {readFileSync} from 'node:fs';
-import {get64, getWord, NR, PAGE_BYTES, SIG, setWord, words} from './abi.ts';
+import {BREAKPOINT, get64, getWord, NR, PAGE_BYTES, SIG, setWord, words} from './abi.ts';
+import {SEGMENT_HEADER_BYTES} from './elf-file.ts';
 import {CLOCK_PAGE, EXECUTABLE_BASE, SHARED_FD, STACK, STACK_BYTES, VDSO} from './layout.ts';
 import {CannotSupervise, HostCallError, scratch, spawnProcess, sys} from './native.ts';
 import {seccompFilter} from './seccomp.ts';
@@ -26,8 +27,6 @@ const PRCTL = {SET_TSC: 26, TSC_SIGSEGV: 2, SET_NO_NEW_PRIVS: 38} as const;
 const SECCOMP = {SET_MODE_FILTER: 1, SPEC_ALLOW: 4} as const;
 const MREMAP_TO_FIXED = 3;
 const PT_PHDR = 6;
-const SEGMENT_HEADER_BYTES = 56;
-const BREAKPOINT = 0xcc;
 const HANDSHAKE_FD = 8;
 
 /**

@@ -11,6 +11,7 @@ import type {HostNames} from '../host-names.ts';
 import type {Machine} from '../machine.ts';
 import type {Process} from '../process.ts';
 import {type CallName, E, NR, nameOfCall, SIG, words} from './abi.ts';
+import {Breakpoints} from './breakpoints.ts';
 import {unsupported} from './call-support.ts';
 import {DESCRIPTOR_CALLS} from './calls-descriptors.ts';
 import {PATH_CALLS} from './calls-paths.ts';
@@ -19,6 +20,7 @@ import {SOCKET_CALLS} from './calls-sockets.ts';
 import {Descriptor, Output} from './descriptor.ts';
 import {GoMonitor} from './go-monitor.ts';
 import {failpointIn, withReportedFailpoints} from './gofail.ts';
+import {dumpGoroutines} from './goroutine-dump.ts';
 import {launch} from './launch.ts';
 import {scratch, sys} from './native.ts';
 import {shareCore} from './one-core.ts';
@@ -27,6 +29,7 @@ import {SharedMemory} from './shared-memory.ts';
 import {type ExitStatus, type LinuxSpec, type OtherThread, type Supervision, VIRTUAL_PID} from './supervision.ts';
 import {ENDED, type Handler, NATIVE, Thread} from './thread.ts';
 import type {Tracee} from './tracee.ts';
+import {trapsAtCall} from './trap-action.ts';
 
 const HANDLERS: (Handler | undefined)[] = Array.from({length: 512});
 for (const [name, handler] of Object.entries({...PROCESS_CALLS, ...DESCRIPTOR_CALLS, ...PATH_CALLS, ...SOCKET_CALLS}))
@@ -50,6 +53,8 @@ export interface LinuxProcess {
   terminate(): void;
   /** Ends the real process without an event in the world, which must not continue afterwards. */
   release(): void;
+  /** The stacks of all goroutines. This releases the process. Undefined: it has not begun yet. */
+  dump(): string | undefined;
 }
 
 /**
@@ -70,7 +75,8 @@ export function startLinuxProcess(
   });
   const release = (): void => running?.release();
   process.beforeEnd = release;
-  return {terminate: () => (running === undefined ? machine.kill('SIGTERM') : running.signal(SIG.TERM)), release};
+  const terminate = (): void => (running === undefined ? machine.kill('SIGTERM') : running.signal(SIG.TERM));
+  return {terminate, release, dump: () => running?.dump()};
 }
 
 /**
@@ -94,12 +100,14 @@ class SupervisedProcess implements Supervision {
   readonly clock: ProcessClock;
   readonly monitor: GoMonitor;
   readonly descriptors: (Descriptor | undefined)[];
-  readonly threads: OtherThread[] = [];
+  readonly threads: Thread[] = [];
   readonly futexes = new Map<number, OtherThread[]>();
   readonly bound = new Set<string>();
+  breakpoints: Breakpoints | undefined;
   private readonly process: Process;
   private readonly leaveCore: () => void;
   private threadCount = 0;
+  private hasLoadedFunctions = false;
   private isReleased = false;
 
   constructor(machine: Machine, process: Process, env: Env, spec: LinuxSpec) {
@@ -130,7 +138,15 @@ class SupervisedProcess implements Supervision {
     }
     // A soft limit without a hard one sends SIGXCPU after each second of CPU time, which shows a thread that spins.
     sys(NR.prlimit64, this.tracee.pid, RLIMIT_CPU, scratch(words(1, -1)).address);
+    if (spec.coverage !== undefined) this.loadBreakpoints();
     this.addThread(this.tracee.pid);
+  }
+
+  private loadBreakpoints(): void {
+    if (this.hasLoadedFunctions) return;
+    this.hasLoadedFunctions = true;
+    const functions = this.spec.functions?.();
+    this.breakpoints = functions && new Breakpoints(this, functions);
   }
 
   addThread(tid: number): void {
@@ -140,20 +156,34 @@ class SupervisedProcess implements Supervision {
   }
 
   private *run(thread: Thread): Fiber<void> {
-    const {clock, digest, env} = this;
-    for (let result = NATIVE; result !== ENDED && !this.isReleased; ) {
-      clock.publish();
+    const {clock, digest, env, spec} = this;
+    const {traps} = this.machine;
+    for (let result = NATIVE; result !== ENDED; ) {
+      spec.beforeRun?.();
+      if (this.isReleased) return;
+      const isArmed = traps.armed.length > 0;
+      if (isArmed) this.loadBreakpoints();
+      this.breakpoints?.followTraps();
+      clock.publish(isArmed && this.breakpoints === undefined);
       const call = thread.continueWith(result);
       if (call === undefined) return;
       clock.collect();
+      if (typeof call !== 'number') {
+        yield* call;
+        result = NATIVE;
+        continue;
+      }
       const {nowUs} = clock;
       if (nowUs > clock.machineUs + AHEAD_US_MAX) {
         const caughtUp = new Deadline(env.clock, nowUs);
         while (!caughtUp.ready()) yield caughtUp;
         if (this.isReleased) return;
       }
+      if (traps.armed.length > 0) yield* trapsAtCall(thread, call, 'before');
+      if (this.isReleased) return;
       const outcome = HANDLERS[call]?.(thread, thread.args) ?? unsupported(thread, `system call ${nameOfCall(call)}`);
       result = typeof outcome === 'number' ? outcome : yield* outcome;
+      if (traps.armed.length > 0 && !this.isReleased) yield* trapsAtCall(thread, call, 'after');
       digest.u32(nowUs);
       digest.u32(thread.id * HANDLERS.length + call);
       digest.u32(result);
@@ -189,9 +219,17 @@ class SupervisedProcess implements Supervision {
     else this.process.panic('main', new ProgramExited(status));
   }
 
+  dump(): string | undefined {
+    const thread = this.threads.find(({isInCall}) => isInCall);
+    const text = this.isReleased || thread === undefined ? undefined : dumpGoroutines(thread);
+    this.release();
+    return text;
+  }
+
   release(): void {
     if (this.isReleased) return;
     this.isReleased = true;
+    this.breakpoints?.release();
     this.tracee.kill();
     this.memory.close();
     this.leaveCore();

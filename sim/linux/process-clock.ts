@@ -34,13 +34,13 @@ export class ProcessClock {
     return Math.max(this.machineUs, this.ownUs);
   }
 
-  /** A thread is about to run. */
-  publish(): void {
+  /** A thread is about to run. `stopsAtReadings`: each reading of the clock becomes a system call. */
+  publish(stopsAtReadings: boolean): void {
     const {machine, page} = this;
     const machineUs = machine.monotonicUs();
     const shownUs = Math.max(machineUs, this.ownUs + 1) + UPTIME_US;
     setWord(page.ints, CLOCK.now, shownUs * 1_000);
-    setWord(page.ints, CLOCK.limit, (shownUs + QUANTUM_US) * 1_000);
+    setWord(page.ints, CLOCK.limit, (shownUs + (stopsAtReadings ? 0 : QUANTUM_US)) * 1_000);
     const wallOffsetUs = machine.wallUs() - machineUs - UPTIME_US;
     if (wallOffsetUs === this.wallOffsetUs) return;
     this.wallOffsetUs = wallOffsetUs;

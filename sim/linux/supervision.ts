@@ -1,9 +1,12 @@
 // sim/linux/supervision.ts: what the emulated system calls need from the process that makes them.
 import type {Digest} from '../../base/digest.ts';
 import type {Disk, DiskFaultCode} from '../../env/disk.ts';
+import type {Fiber} from '../../env/fiber.ts';
 import type {Machine} from '../machine.ts';
+import type {Coverage} from './coverage.ts';
 import type {Descriptor} from './descriptor.ts';
 import type {GoMonitor} from './go-monitor.ts';
+import type {GoFunction, GoTable} from './go-table.ts';
 import type {ProcessClock} from './process-clock.ts';
 import type {SharedMemory} from './shared-memory.ts';
 import type {SocketPlace} from './socket.ts';
@@ -15,6 +18,13 @@ export const VIRTUAL_PID = 100;
 /** How a program ended on its own. */
 export type ExitStatus = {readonly code: number} | {readonly signal: number};
 
+/** The functions at which faults can act. */
+export interface FunctionSpec {
+  readonly table: GoTable;
+  /** Those of the program itself. In Go's runtime, a goroutine cannot stall safely. */
+  readonly own: readonly GoFunction[];
+}
+
 export interface LinuxSpec {
   /** The program's file on this computer. */
   readonly path: string;
@@ -24,10 +34,19 @@ export interface LinuxSpec {
   readonly files?: ReadonlyMap<string, Uint8Array>;
   /** For a build with gofail: the failpoints that can be armed through its Machine. Each hit costs a stop. */
   readonly failpoints?: readonly string[];
+  /**
+   * Called when a trap is armed, because reading the table takes time. Without a result, faults at functions act at
+   * system calls and readings of the clock.
+   */
+  functions?(): FunctionSpec | undefined;
+  /** Present: it learns which of those functions run. */
+  readonly coverage?: Coverage | undefined;
   /** A deliberate defect: fsync and fdatasync do nothing. */
   readonly ignoresSyncs?: boolean;
   /** Receives standard output and standard error. */
   output(text: string): void;
+  /** A thread is about to run. */
+  readonly beforeRun?: (() => void) | undefined;
   /** The program asks for a connection to this port. */
   accepts?(port: number): void;
   /** The program asked for something that the supervisor does not emulate, and got an error. */
@@ -41,6 +60,14 @@ export interface OtherThread {
   readonly tid: number;
   readonly id: number;
   wake(isEvent?: boolean, result?: number): void;
+}
+
+export interface ThreadTraps {
+  /**
+   * The thread has stopped with SIGTRAP. `foreign`: the breakpoint is the program's own. `passed`: the thread can
+   * continue. A fiber: the thread can continue after that has ended.
+   */
+  trapped(thread: OtherThread): 'foreign' | 'passed' | Fiber<void>;
 }
 
 export interface Supervision extends SocketPlace {
@@ -57,6 +84,8 @@ export interface Supervision extends SocketPlace {
   readonly threads: OtherThread[];
   /** The threads that wait, by address. */
   readonly futexes: Map<number, OtherThread[]>;
+  /** Undefined: none has been needed yet, or the functions of the program are not known. */
+  readonly breakpoints: ThreadTraps | undefined;
   addThread(tid: number): void;
   /** Returns the descriptor's number. */
   install(descriptor: Descriptor): number;

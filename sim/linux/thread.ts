@@ -16,7 +16,7 @@ export type Handler = (thread: Thread, args: Readonly<Arguments>) => number | Fi
 
 /** CPU seconds that a thread may use without a system call or a reading of the clock. */
 const SPIN_SECONDS_MAX = 4;
-const STACK_FRAMES_MAX = 24;
+const STACK_FRAMES_MAX = 32;
 
 /** A thread keeps running without a system call and without reading the clock, so no other thread gets a turn. */
 export class ThreadSpins extends Error {
@@ -35,6 +35,8 @@ export class Thread implements Wait {
   readonly tid: number;
   readonly id: number;
   readonly args: Arguments = [0, 0, 0, 0, 0, 0];
+  /** False: it has not begun, or is stopped at a breakpoint. */
+  isInCall = false;
   private readonly regs = new Int32Array(REGS_INTS);
   private task: Task | undefined;
   private deadlineUs = Number.POSITIVE_INFINITY;
@@ -78,9 +80,10 @@ export class Thread implements Wait {
 
   /**
    * Completes the present call with this result, and runs up to the next one. Returns its number, or undefined if a
-   * signal has ended the process. Throws ThreadSpins.
+   * signal has ended the process. If a fault acts at a breakpoint before that, it returns what the thread must do
+   * first. Throws ThreadSpins.
    */
-  continueWith(result: number): number | undefined {
+  continueWith(result: number): number | Fiber<void> | undefined {
     const {process, regs, tid, args} = this;
     if (result !== NATIVE) {
       // The kernel skips a call with this number.
@@ -88,22 +91,28 @@ export class Thread implements Wait {
       setWord(regs, REG.rax, result);
       process.tracee.setRegs(tid, regs);
     }
-    if (!this.runToCall()) return undefined;
+    const stop = this.runToCall();
+    this.isInCall = stop === 'call';
+    if (stop !== 'call') return stop;
     process.tracee.getRegs(tid, regs);
     for (let index = 0; index < 6; index++) args[index] = getWord(regs, ARGUMENT_REGS[index] as number);
     return getWord(regs, REG.origRax);
   }
 
-  private runToCall(): boolean {
+  private runToCall(): 'call' | Fiber<void> | undefined {
     const {process, tid} = this;
     const {tracee} = process;
     for (let signal = 0, cpuSeconds = 0, ticks = 0; ; ) {
       const status = tracee.run(tid, signal);
       const event = stopEvent(status);
-      if (event === EVENT.SECCOMP) return true;
+      if (event === EVENT.SECCOMP) return 'call';
       if (event === EVENT.CLONE) process.addThread(tracee.newThread(tid));
       signal = event === EVENT.NONE ? stopSignal(status) : 0;
-      if (signal === SIG.XCPU) {
+      const trap = (signal === SIG.TRAP ? process.breakpoints?.trapped(this) : undefined) ?? 'foreign';
+      if (typeof trap !== 'string') return trap;
+      if (trap === 'passed') {
+        signal = 0;
+      } else if (signal === SIG.XCPU) {
         // A thread that reads the clock is only busy, and will be preempted.
         if (ticks !== process.clock.ticks()) cpuSeconds = 0;
         ticks = process.clock.ticks();
@@ -113,17 +122,18 @@ export class Thread implements Wait {
         signal = 0;
       } else if (signal !== 0 && !tracee.handles(signal)) {
         process.end({signal});
-        return false;
+        return undefined;
       }
     }
   }
 
-  /** Go keeps frame pointers. */
-  private stack(): number[] {
+  /** Go keeps frame pointers. At its entry, a function has no frame yet. */
+  stack(place?: 'at entry'): number[] {
     const {tracee} = this.process;
     const regs = tracee.getRegs(this.tid);
     const addresses = [getWord(regs, REG.rip)];
     try {
+      if (place !== undefined) addresses.push(getWord(tracee.peekInts(getWord(regs, REG.rsp), 8), 0));
       for (let frame = getWord(regs, REG.rbp); frame !== 0 && addresses.length < STACK_FRAMES_MAX; ) {
         const link = tracee.peekInts(frame, 16);
         addresses.push(getWord(link, 8));

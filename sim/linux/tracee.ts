@@ -5,7 +5,7 @@ import {get64, NR, PAGE_BYTES, SIG, setWord} from './abi.ts';
 import {HostCallError, mapNative, type NativeMemory, scratch, sys} from './native.ts';
 
 // biome-ignore format: a table
-const REQUEST = {PEEKTEXT: 1, POKETEXT: 4, CONT: 7, GETREGS: 12, SETREGS: 13, SYSCALL: 24, GETEVENTMSG: 0x4201, SEIZE: 0x4206};
+const REQUEST = {PEEKTEXT: 1, POKETEXT: 4, CONT: 7, SINGLESTEP: 9, GETREGS: 12, SETREGS: 13, SYSCALL: 24, GETEVENTMSG: 0x4201, SEIZE: 0x4206};
 /** TRACECLONE, TRACEEXEC, TRACESECCOMP and EXITKILL. With the last one, the kernel ends the process if the supervisor dies. */
 const OPTIONS = 0x8 | 0x10 | 0x80 | 0x100000;
 /** __WALL and __WNOTHREAD: threads too, but nothing that another thread of Node has started. */
@@ -90,6 +90,13 @@ export class Tracee {
   run(tid: number, signal = 0): number {
     sys(NR.ptrace, REQUEST.CONT, tid, 0, signal);
     return this.wait(tid);
+  }
+
+  /** Executes one instruction, which is no system call. */
+  step(tid: number): void {
+    // Only SIGXCPU can come between, which the supervisor has asked for.
+    do sys(NR.ptrace, REQUEST.SINGLESTEP, tid);
+    while (stopSignal(this.wait(tid)) !== SIG.TRAP);
   }
 
   runToEndOfCall(): void {
@@ -205,6 +212,22 @@ export class Tracee {
     return before;
   }
 
+  /** Writes to read-only code. */
+  writeCode(address: number, code: Uint8Array): void {
+    const {transfer} = this.buffers;
+    for (let at = 0; at < code.length; at += TRANSFER_BYTES_MAX) {
+      const part = code.subarray(at, at + TRANSFER_BYTES_MAX);
+      transfer.bytes.set(part);
+      sys(NR.pwrite64, this.openMemory(), transfer.address, part.length, address + at);
+    }
+  }
+
+  /** The file belongs to one address space, so it must not be opened before the exec. */
+  private openMemory(): number {
+    this.memoryFile ??= sys(NR.open, scratch(`/proc/${this.pid}/mem`).address, O_RDWR_CLOEXEC);
+    return this.memoryFile;
+  }
+
   /** Does the process catch or ignore the signal? */
   handles(signal: number): boolean {
     const masks = readFileSync(`/proc/${this.pid}/status`, 'latin1').matchAll(/^Sig(?:Cgt|Ign):\s*(\w+)/gm);
@@ -218,9 +241,7 @@ export class Tracee {
     if (buffers.movesDirectly) {
       moved = moveDirectly(buffers, isWrite ? NR.process_vm_writev : NR.process_vm_readv, this.pid, address, length);
     } else {
-      // The file belongs to one address space, so it must not be opened before the exec.
-      this.memoryFile ??= sys(NR.open, scratch(`/proc/${this.pid}/mem`).address, O_RDWR_CLOEXEC);
-      moved = sys(isWrite ? NR.pwrite64 : NR.pread64, this.memoryFile, buffers.transfer.address, length, address);
+      moved = sys(isWrite ? NR.pwrite64 : NR.pread64, this.openMemory(), buffers.transfer.address, length, address);
     }
     if (moved !== length) throw new Error(`only ${moved} of ${length} bytes of the process's memory can be reached`);
   }

@@ -4,6 +4,7 @@
 import {join} from 'node:path';
 import {InputError, MissingProgram} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
+import {withCoverage} from '../../../cluster/binary/etcd-functions.ts';
 import {idleFaults} from '../../../cluster/faults/idle-faults.ts';
 import {findPlant} from '../../../cluster/plants.ts';
 import {withCommit} from '../../../explain/repeat/code-commit.ts';
@@ -44,6 +45,8 @@ export interface Job {
   readonly acceptedFixes?: readonly string[] | undefined;
   /** Other runs follow, so a binary or a tool that this one lacks must not end them. */
   readonly isOneOfMany?: boolean | undefined;
+  /** For binaries: return the functions that ran. */
+  readonly measuresCoverage?: boolean | undefined;
   /** Run it a second time and compare the digests. */
   readonly twice: boolean;
   /** Return the record even if there is no finding. */
@@ -83,6 +86,8 @@ export interface JobResult {
   readonly eventCount: number;
   readonly operationCount: number;
   readonly marks: Readonly<Record<string, number>>;
+  /** With `measuresCoverage`: the Go functions that members executed. */
+  readonly functions?: readonly string[] | undefined;
   /** Absent if the run did not finish. */
   readonly availability?: Availability | undefined;
   /** What faults met; absent if the run did not finish. */
@@ -116,7 +121,8 @@ export async function runJob(job: Job): Promise<JobResult> {
   const startedMs = performance.now();
   const seconds = () => (performance.now() - startedMs) / 1000;
   try {
-    const {run, otherDigest} = await runOnceOrTwice(job);
+    const {result: made, ran: functions} = await withCoverage(job.measuresCoverage === true, () => runOnceOrTwice(job));
+    const {run, otherDigest} = made;
     const {scenario, seed, verdict, findings, releases, digest} = run;
     const {simulatedUs, eventCount, operationCount, marks, situations, availability} = run.statistics;
     const result = {
@@ -130,6 +136,7 @@ export async function runJob(job: Job): Promise<JobResult> {
       eventCount,
       operationCount,
       marks,
+      functions,
       availability,
       situations,
       pairs: pairsOf(run),

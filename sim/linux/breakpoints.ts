@@ -1,0 +1,141 @@
+// sim/linux/breakpoints.ts: the breakpoints of one process, for coverage and for faults at functions.
+// Guarantee: a breakpoint at which nothing acts changes neither the virtual time nor the digest.
+import type {Fiber} from '../../env/fiber.ts';
+import type {FunctionTrap, TrapAction} from '../function-traps.ts';
+import {BREAKPOINT, getWord, setWord, words} from './abi.ts';
+import type {CoveredCode} from './coverage.ts';
+import {framesOf, type GoFunction, type GoTable} from './go-table.ts';
+import {type StallPoint, stallPointOf} from './goroutine-stall.ts';
+import type {FunctionSpec, Supervision, ThreadTraps} from './supervision.ts';
+import type {Thread} from './thread.ts';
+import {REG} from './tracee.ts';
+import {act} from './trap-action.ts';
+
+interface Site {
+  readonly function: GoFunction;
+  readonly traps: FunctionTrap[];
+}
+
+/** A goroutine that is entering its stall. */
+interface Entering {
+  readonly name: string;
+  readonly point: StallPoint;
+  readonly action: TrapAction;
+}
+
+export class Breakpoints implements CoveredCode, ThreadTraps {
+  private readonly process: Supervision;
+  private readonly own: readonly GoFunction[];
+  private readonly table: GoTable;
+  private readonly matching = new WeakMap<FunctionTrap, readonly GoFunction[]>();
+  private readonly entering = new Map<Thread, Entering>();
+  private traps: readonly FunctionTrap[] = [];
+  private sites = new Map<number, Site>();
+
+  constructor(process: Supervision, {table, own}: FunctionSpec) {
+    this.process = process;
+    this.own = own;
+    this.table = table;
+    process.spec.coverage?.attach(this);
+  }
+
+  release(): void {
+    this.process.spec.coverage?.detach(this);
+  }
+
+  write(address: number, bytes: Uint8Array): void {
+    this.process.tracee.writeCode(address, bytes);
+  }
+
+  uncover(address: number): void {
+    this.update(address);
+  }
+
+  /** Before a thread runs. */
+  followTraps(): void {
+    const {armed} = this.process.machine.traps;
+    if (armed === this.traps) return;
+    const before = this.sites;
+    this.traps = armed;
+    this.sites = new Map();
+    for (const trap of armed) {
+      const functions = this.matching.get(trap) ?? this.own.filter(({name}) => trap.matches(name));
+      this.matching.set(trap, functions);
+      for (const one of functions)
+        this.sites.set(one.address, {function: one, traps: [...(this.sites.get(one.address)?.traps ?? []), trap]});
+    }
+    for (const address of new Set([...before.keys(), ...this.sites.keys()]))
+      if (before.has(address) !== this.sites.has(address)) this.update(address);
+  }
+
+  trapped(thread: Thread): 'foreign' | 'passed' | Fiber<void> {
+    const {tracee, machine, spec} = this.process;
+    const regs = tracee.getRegs(thread.tid);
+    const address = getWord(regs, REG.rip) - 1;
+    if (!this.isWanted(address)) return 'foreign';
+    setWord(regs, REG.rip, address);
+    tracee.setRegs(thread.tid, regs);
+    spec.coverage?.reached(address);
+    const entering = this.entering.get(thread);
+    if (entering?.point.afterCall === address) return this.stall(thread, entering);
+    const site = this.sites.get(address);
+    const stack = () => framesOf(spec.path, thread.stack('at entry'));
+    const action = site && machine.traps.reached(site.traps, site.function.name, stack);
+    if (site === undefined || action === undefined) {
+      this.stepOver(thread, address);
+      return 'passed';
+    }
+    this.followTraps();
+    const {name} = site.function;
+    const point = action.stallUs === 0 ? undefined : stallPointOf(this.table, site.function);
+    if (point === undefined) return act(thread, name, action);
+    this.enter(thread, {name, point, action});
+    return 'passed';
+  }
+
+  private enter(thread: Thread, entering: Entering): void {
+    const {tracee} = this.process;
+    const {branch, call, afterCall, enterSyscall} = entering.point;
+    const regs = tracee.getRegs(thread.tid);
+    setWord(regs, REG.rip, branch);
+    tracee.setRegs(thread.tid, regs);
+    while (getWord(tracee.getRegs(thread.tid), REG.rip) !== call) tracee.step(thread.tid);
+    this.entering.set(thread, entering);
+    this.update(afterCall);
+    this.call(thread, enterSyscall, afterCall);
+  }
+
+  private *stall(thread: Thread, {name, point, action}: Entering): Fiber<void> {
+    this.entering.delete(thread);
+    this.update(point.afterCall);
+    yield* act(thread, name, action);
+    this.call(thread, point.exitSyscall, point.afterCall);
+  }
+
+  /** Makes the thread call a function without arguments. */
+  private call({tid}: Thread, target: number, returnAddress: number): void {
+    const {tracee} = this.process;
+    const regs = tracee.getRegs(tid);
+    const top = getWord(regs, REG.rsp) - 8;
+    tracee.poke(top, words(returnAddress));
+    setWord(regs, REG.rsp, top);
+    setWord(regs, REG.rip, target);
+    tracee.setRegs(tid, regs);
+  }
+
+  private stepOver(thread: Thread, address: number): void {
+    if (!this.isWanted(address)) return;
+    this.write(address, this.table.file.read(address, 1));
+    this.process.tracee.step(thread.tid);
+    this.update(address);
+  }
+
+  private isWanted(address: number): boolean {
+    if (this.sites.has(address) || this.process.spec.coverage?.awaits(address) === true) return true;
+    return this.entering.size > 0 && [...this.entering.values()].some(({point}) => point.afterCall === address);
+  }
+
+  private update(address: number): void {
+    this.write(address, this.isWanted(address) ? Uint8Array.of(BREAKPOINT) : this.table.file.read(address, 1));
+  }
+}
