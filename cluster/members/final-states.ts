@@ -1,14 +1,32 @@
 // cluster/members/final-states.ts: the stores of members, read through their own API.
 import type {Env} from '../../env/env.ts';
-import {type Fiber, until} from '../../env/fiber.ts';
+import {type Fiber, sleepUs, until} from '../../env/fiber.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import {type RangeResponse, rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import {command} from '../etcdctl/commands.ts';
 import type {FinalState} from '../evidence/final-state.ts';
 import {keyValueOf} from '../evidence/translate.ts';
 
-/** The newest state of each member, as the user root if there is one. A member that does not show everything is omitted. */
+const READINGS_MAX = 5;
+const APPLY_US = 200_000;
+
+/**
+ * The newest state of each member, as the user root if there is one. A member that does not show everything is omitted.
+ * A lease can expire while the members are read. So different revisions count only if they stay as they are.
+ */
 export function* readFinalStates(env: Env, members: readonly string[], root: User | undefined): Fiber<FinalState[]> {
+  const revisionsOf = (states: readonly FinalState[]): number[] => states.map(({revision}) => revision);
+  let states = yield* readStates(env, members, root);
+  for (let count = 1; count < READINGS_MAX && new Set(revisionsOf(states)).size > 1; count++) {
+    yield* sleepUs(env.clock, APPLY_US);
+    const again = yield* readStates(env, members, root);
+    if (again.length < states.length || revisionsOf(again).join() === revisionsOf(states).join()) break;
+    states = again;
+  }
+  return states;
+}
+
+function* readStates(env: Env, members: readonly string[], root: User | undefined): Fiber<FinalState[]> {
   const states: FinalState[] = [];
   const everything = rangeRequest('\0', {rangeEnd: '\0', serializable: true});
   // All at once: the timeouts of several silent members would add up to more than a run waits for its end.

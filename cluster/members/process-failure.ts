@@ -19,7 +19,7 @@ export const isFailedJoin = (message: string): boolean =>
   message.includes('error validating peerURLs') || message.includes('cannot fetch cluster info from peer urls');
 
 /**
- * Is this the panic of etcd #21966? In the second between its removal and its exit, a member of 3.4 or 3.5 panics at a
+ * Is this the panic of etcd #21966? In the second between its removal and its exit, a member since 3.4 panics at a
  * request for its status. The caller must check that the member was removed.
  */
 export const isPanicOfRemovedMember = (release: string, {message = ''}: MemberEnd): boolean =>

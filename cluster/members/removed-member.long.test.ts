@@ -9,9 +9,10 @@ import {RealCluster} from '../real/real-cluster.ts';
 import {isPanicOfRemovedMember, REMOVED_DURING_STATUS} from './process-failure.ts';
 
 test.each([
+  ['3.3.25', false],
   ['3.4.23', true],
   ['3.5.16', true],
-  ['3.6.14', false],
+  ['3.6.14', true],
 ])('%s has the bug: %s', (release, hasBug) => {
   const end = {how: 'panic', message: `${REMOVED_DURING_STATUS} 8e9e05c52164694d in cluster`, hadStarted: true};
   expect(isPanicOfRemovedMember(release, end)).toBe(hasBug);

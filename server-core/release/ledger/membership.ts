@@ -129,11 +129,11 @@ export const MEMBERSHIP_CHANGES = {
     since: '3.6-3.7',
   },
   statusExitsWhenRemoved: {
-    what: 'A removed member, which runs for another second, exited with a panic if a client requested its status.',
+    what: 'A removed member, which runs for another second, exits with a panic if a client requests its status.',
     see: 'remove a member, endpoint status',
     where: 'membership/cluster.go: IsLocalMemberLearner',
-    ids: '3374e27f1',
-    bugIn: '3.4-3.5',
+    ids: '#21966',
+    bugIn: '3.4-3.7',
   },
   dropsV2Store: {
     what: "The v2 store was removed. Raft's configuration comes from the database, and replayed membership changes are ignored.",
