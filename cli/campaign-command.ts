@@ -8,6 +8,7 @@ import {makeFolder} from '../base/host/write-file.ts';
 import {InputError} from '../base/input-error.ts';
 import {readFound} from '../commands/campaign/causes/found.ts';
 import {Coordinator} from '../commands/campaign/coordinator.ts';
+import {GuidedQueue} from '../commands/campaign/guide/guided-queue.ts';
 import {
   type ClaimedFolder,
   claimCampaignFolder,
@@ -20,7 +21,9 @@ import {readAccepted} from '../commands/campaign/results/accepted-failures.ts';
 import {CampaignResults, type ResultsOptions} from '../commands/campaign/results/campaign-results.ts';
 import type {RunKey} from '../commands/campaign/spec.ts';
 import {readState} from '../commands/campaign/state/state.ts';
+import {readStoredPlans, type StoredPlan} from '../commands/campaign/state/stored-plans.ts';
 import {Stopper} from '../commands/campaign/stopper.ts';
+import {engineOf, offers} from '../history/engine.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
@@ -58,6 +61,7 @@ export async function campaignCommand(names: readonly string[], given: CampaignA
   const threadCount = parseJobs(given.jobs, given.etcd.length === 0 ? undefined : 1);
   const wanted = await wantedCampaign(names, given);
   const earlier = {state: readState(given.state), accepted: readAccepted(given.accept)};
+  const stored = readStoredPlans(given.state);
   // Shards only read it.
   if (wanted.specFor(undefined).shard.count === 1) requireFolder(given.state, '--state');
   requireFolder(out, '--out');
@@ -69,7 +73,7 @@ export async function campaignCommand(names: readonly string[], given: CampaignA
       return lockFolder(out);
     });
     const claimed = await writing(out, () => claimCampaignFolder(out, wanted.specFor));
-    return await runIn(claimed, {...wanted, earlier, threadCount}, given, queue);
+    return await runIn(claimed, {...wanted, earlier, stored, threadCount}, given, queue);
   } finally {
     release?.();
     await queue?.close();
@@ -92,8 +96,13 @@ async function runIn(
     local,
     notes,
     earlier,
+    stored,
     threadCount,
-  }: WantedCampaign & {readonly earlier: Pick<ResultsOptions, 'state' | 'accepted'>; readonly threadCount: number},
+  }: WantedCampaign & {
+    readonly earlier: Pick<ResultsOptions, 'state' | 'accepted'>;
+    readonly stored: readonly StoredPlan[];
+    readonly threadCount: number;
+  },
   given: CampaignArguments,
   queue: CampaignQueue | undefined,
 ): Promise<number> {
@@ -102,7 +111,9 @@ async function runIn(
   const print = json ? console.error : console.log;
   // From the start of the process: loading and checking the input are a part of the command.
   const seconds = (): number => secondsBefore + performance.now() / 1000;
-  const reproduce = (run: RunKey): string => reproduceLine(run, jobOf(spec, run, local));
+  const isGuided = offers(engineOf(spec), 'functions') && queue === undefined;
+  const guided = isGuided ? new GuidedQueue({spec, local, out, stored}) : undefined;
+  const reproduce = (run: RunKey): string => reproduceLine(run, guided?.jobOf(run) ?? jobOf(spec, run, local));
   const program = programName();
   const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');
   const saved = readFound(out);
@@ -134,7 +145,7 @@ async function runIn(
     onSignal: log.stopped,
   });
   try {
-    const options = {...claimed, out, results, local, threadCount, stopper, seconds, reproduce, log, warn};
+    const options = {...claimed, out, results, local, guided, threadCount, stopper, seconds, reproduce, log, warn};
     const report = await new Coordinator({...options, openQueue: queue?.opener(stopper)}).run();
     if (json) console.log(JSON.stringify(report));
     else print('');

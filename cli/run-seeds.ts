@@ -3,13 +3,13 @@
 
 import {cpuSeconds} from '../base/host/cpu-time.ts';
 import {keyOfRun} from '../commands/campaign/causes/groups.ts';
+import type {Growth} from '../commands/campaign/guide/guide.ts';
+import {GUIDE_AHEAD, Guide} from '../commands/campaign/guide/guide.ts';
 import {ResultStore} from '../commands/campaign/output/result-store.ts';
 import {writeJunit, writeSharedPage} from '../commands/campaign/output/write-reports.ts';
 import type {AcceptedFailures} from '../commands/campaign/results/accepted-failures.ts';
 import type {CampaignResults} from '../commands/campaign/results/campaign-results.ts';
 import type {FailedRun} from '../commands/campaign/results/tally.ts';
-import type {Growth} from '../commands/campaign/runs/guide.ts';
-import {GUIDE_AHEAD, Guide} from '../commands/campaign/runs/guide.ts';
 import type {Job} from '../commands/campaign/runs/job.ts';
 import {type RunsEnd, storeRuns} from '../commands/campaign/runs/store-runs.ts';
 import {type RunKey, RunOrder} from '../commands/campaign/spec.ts';
@@ -178,8 +178,9 @@ async function findCauses(
   return listedCauses(results, explained, {overrides: base.overrides, seeds: hasAllSeeds ? range : undefined});
 }
 
-function growthLines({runs, marks, situations, pairs, lastNewRun, hasStopped}: Growth): string[] {
-  const reached = `guided: ${marks} marked places, ${situations} situations of faults and ${pairs} pairs reached; run ${lastNewRun} of ${runs} was the last with a new one`;
+function growthLines({runs, marks, situations, pairs, functions, lastNewRun, hasStopped}: Growth): string[] {
+  const places = functions === undefined ? `${marks} marked places` : `${functions} functions`;
+  const reached = `guided: ${places}, ${situations} situations of faults and ${pairs} pairs reached; run ${lastNewRun} of ${runs} was the last with a new one`;
   return hasStopped
     ? [reached, 'growth has stopped: more runs of these scenarios will rarely show something new']
     : [reached];

@@ -78,6 +78,18 @@ export interface Night {
   readonly causes: Readonly<Record<string, number>>;
 }
 
+export interface CoveredFunctions {
+  readonly count: number;
+  readonly neverRan: readonly string[];
+}
+
+/** Of the Go functions of etcd, raft and bbolt, without generated code. */
+export interface Coverage {
+  readonly packages: readonly (CoveredFunctions & {readonly name: string})[];
+  /** Those that differ from the baseline. `notMeasured`: more of them, in generated code or in other libraries. */
+  readonly changed?: (CoveredFunctions & {readonly notMeasured: readonly string[]}) | undefined;
+}
+
 /** What says whether the outcome can be trusted. An absent part does not apply to this command. */
 export interface Trust {
   readonly selfCheck?: {readonly defect: string; readonly isFound: boolean; readonly runCount: number} | undefined;
@@ -97,6 +109,8 @@ export interface Trust {
   readonly pairCount?: number | undefined;
   /** Marked places of the model; absent with real binaries, which have none. */
   readonly situations?: {readonly count: number; readonly neverReached: readonly string[]} | undefined;
+  /** Of binaries on the virtual clock. */
+  readonly coverage?: Coverage | undefined;
   /** Anything else that a reader must know, in sentences. */
   readonly warnings?: readonly string[] | undefined;
 }

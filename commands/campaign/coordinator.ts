@@ -6,6 +6,7 @@ import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
 import type {CampaignReport, ReportedCause, Trust} from '../../reports/campaign-report.ts';
 import {CauseThreads} from './causes/cause-threads.ts';
+import type {GuidedQueue} from './guide/guided-queue.ts';
 import type {ClaimedFolder} from './output/claim-folder.ts';
 import {failedLinesIn} from './output/failed-lines.ts';
 import {type Manifest, writeManifest} from './output/manifest.ts';
@@ -35,6 +36,8 @@ export interface CoordinatorOptions extends ClaimedFolder {
   readonly out: string;
   readonly results: CampaignResults;
   readonly local: LocalFiles;
+  /** For binaries, unless workers make the runs. */
+  readonly guided?: GuidedQueue | undefined;
   readonly threadCount: number;
   readonly stopper: Stopper;
   /** Workers make the runs. Absent: this machine does. */
@@ -145,7 +148,7 @@ export class Coordinator {
   }
 
   private async search(folder: FolderQueue): Promise<Manifest['ended']> {
-    const {stopper, log, program, openQueue, local, threadCount, results} = this.options;
+    const {stopper, log, program, openQueue, local, guided, threadCount, results} = this.options;
     const stop = (): boolean => stopper.reason !== undefined || this.failure !== undefined;
     const {abandon} = stopper;
     if (this.file.selfCheck === undefined) {
@@ -158,7 +161,7 @@ export class Coordinator {
     await this.threads.drain(() => results.causes.isReplaying);
     this.checkLimits();
     if (openQueue === undefined)
-      await work(folder, {threadCount, local, stop, abandon, program, lentCount: () => this.threads.busyCount});
+      await work(folder, {threadCount, local, guided, stop, abandon, program, lentCount: () => this.threads.busyCount});
     else {
       // Also if no run is left: an attempt that was killed can have left jobs, and workers that wait.
       this.queue = await openQueue(folder);
@@ -177,6 +180,7 @@ export class Coordinator {
 
   private add(line: ResultLine): void {
     this.runSeconds += line.seconds;
+    this.options.guided?.add(line);
     this.options.results.add(line);
     if (line.verdict !== 'violation') return;
     this.isChanged = true;

@@ -142,6 +142,17 @@ export class RunOrder {
     return place >= 0 && number < this.count ? number : undefined;
   }
 
+  /** The next run of a target: its first one, or the one after this seed. Undefined: there is none. */
+  after(target: Omit<RunKey, 'seed'>, seed: number | undefined): RunKey | undefined {
+    const from = seed === undefined ? this.first : seed + this.step;
+    // The seeds of a shard repeat their turns after at most this many.
+    for (let round = 0; round <= this.inTurns.length; round++) {
+      const run = {...target, seed: from + round * this.step};
+      if (this.numberOf(run) !== undefined) return run;
+    }
+    return undefined;
+  }
+
   private startOf(round: number): number {
     return round === 0 ? 0 : round * this.length + this.extraCount;
   }

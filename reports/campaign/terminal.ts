@@ -23,7 +23,9 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
   const causes = sortedCauses(report);
   const margin = Math.max(0, ...causes.map((cause) => statusWord(cause, report).length)) + 2;
   // Every campaign misses some situations; the page lists them.
-  const doubts = trustRows(report).filter(({tone, items}) => tone !== 'good' && items === undefined);
+  const doubts = trustRows(report).filter(
+    ({tone, items, isAlwaysShown}) => isAlwaysShown ?? (tone !== 'good' && items === undefined),
+  );
   const undecided = (report.trust.undecidedRuns ?? []).slice(0, UNDECIDED_SHOWN);
   const parts = [
     [firstLine(report)],

@@ -1,6 +1,8 @@
 // reports/campaign/words.ts: the sentences about a campaign. Every output takes them from here, so all say the same.
+
 import type {CampaignReport, CauseStatus, Outcome, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 import {bugLabel, counted, grouped, listed} from '../format.ts';
+import {changedText, packageLines} from './coverage-rows.ts';
 
 export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
   passed: 'PASSED',
@@ -197,13 +199,16 @@ export interface TrustRow {
   readonly label: string;
   readonly text: string;
   readonly tone: 'good' | 'warn' | 'bad';
+  /** The terminal has it even if it is good. */
+  readonly isAlwaysShown?: boolean | undefined;
   /** What was counted. */
   readonly items?: readonly string[] | undefined;
 }
 
 /** The answers, in a fixed order. */
 export function trustRows(report: CampaignReport): TrustRow[] {
-  const {situations, pairCount, warnings = []} = report.trust;
+  const {situations, pairCount, coverage, warnings = []} = report.trust;
+  const changed = coverage && changedText(coverage);
   const counts = (label: string, count: number, tone: TrustRow['tone']): TrustRow => ({
     label,
     text: grouped(count),
@@ -224,6 +229,13 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     counts('accepted failed runs', totalOf(report, 'acceptedCount'), 'warn'),
     rest > 0 && {label: 'failed runs in no cause', text: `${grouped(rest)}: see results.jsonl`, tone: 'bad'},
     pairCount !== undefined && {label: 'pairs of situations reached', text: grouped(pairCount), tone: 'good'},
+    changed !== undefined && {
+      label: 'changed functions that were executed',
+      text: changed,
+      tone: coverage?.changed?.neverRan.length === 0 ? 'good' : 'warn',
+      isAlwaysShown: true,
+    },
+    coverage && {label: 'Go functions that were executed', tone: 'good', ...packageLines(coverage)},
     situations && {
       label: 'situations never reached',
       text: `${grouped(situations.neverReached.length)} of ${grouped(situations.count)}`,

@@ -2,6 +2,7 @@
 import {createReadStream, existsSync} from 'node:fs';
 import {type Identity, identityOf, signatureOf} from '../../../history/findings/same-failure.ts';
 import type {VerdictKind} from '../../../history/verdict.ts';
+import type {Plan} from '../../../scenarios/plan.ts';
 import {decidingIdentity, type JobResult} from '../runs/job.ts';
 import type {RunKey} from '../spec.ts';
 
@@ -26,7 +27,7 @@ export interface ResultLine {
    * Of a run that is not ok: one finding of each signature that has the kind of the verdict, the deciding one first.
    */
   readonly findings?: readonly Identity[];
-  /** Of such a run: what it costs to repeat it. */
+  /** Of such a run, and of each run of a guided campaign: what it costs to repeat it. */
   readonly eventCount?: number;
   /**
    * Marks that the run reached. Those that an earlier line has can be omitted, so only all lines together say
@@ -35,6 +36,10 @@ export interface ResultLine {
   readonly reached?: readonly string[];
   /** Pairs of situations, omitted in the same way. */
   readonly pairs?: readonly string[];
+  /** Go functions that binaries executed, omitted in the same way; those that differ from the baseline never are. */
+  readonly functions?: readonly string[];
+  /** Of a run that has reached new functions. */
+  readonly plan?: Plan;
   /** By `run --accept`. */
   readonly accepted?: boolean;
   /** Has run.json, or error.txt; relative to the file. */

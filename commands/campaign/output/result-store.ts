@@ -61,6 +61,14 @@ const RECORDS_MIN = 3;
 /** In the output of `campaign`; it has a folder for each run that is not ok. */
 export const RUNS_FOLDER = 'runs';
 
+/** Of a run of `campaign`, relative to its output. */
+export function folderOfRun(run: RunKey): string {
+  // Cases in different folders can have one name.
+  const own = isCasePath(run.scenario) ? fingerprintOf(run.scenario).slice(0, 6) : undefined;
+  const name = [folderName(run.scenario), own, run.release, run.seed].filter((part) => part !== undefined).join('-');
+  return `${RUNS_FOLDER}/${name}`;
+}
+
 export class ResultStore {
   readonly out: string;
   readonly program: string;
@@ -114,10 +122,7 @@ export class ResultStore {
       this.omittedCount++;
       return this.append(line);
     }
-    // Cases in different folders can have one name.
-    const own = isCasePath(run.scenario) ? fingerprintOf(run.scenario).slice(0, 6) : undefined;
-    const name = [folderName(run.scenario), own, run.release, run.seed].filter((part) => part !== undefined).join('-');
-    const folder = `${RUNS_FOLDER}/${name}`;
+    const folder = folderOfRun(run);
     const isSaved = this.attempt(() => {
       if (record !== undefined) writeWhole(join(this.out, folder, 'run.json'), record);
       if (stack !== undefined) writeWhole(join(this.out, folder, 'error.txt'), errorReport(line.reproduce, stack));

@@ -1,16 +1,22 @@
 // commands/campaign/queue/work.ts: makes the runs of a queue in the threads of this machine, for `campaign` and for
 // `worker`.
 
+import {must} from '../../../base/assert.ts';
+import {engineOf, offers} from '../../../history/engine.ts';
+import type {GuidedQueue} from '../guide/guided-queue.ts';
 import {lineOf} from '../output/result-line.ts';
 import type {JobResult} from '../runs/job.ts';
 import type {BlocksOptions} from '../runs/run-jobs.ts';
 import {runBlocks} from '../runs/run-jobs.ts';
+import type {RunKey} from '../spec.ts';
 import type {LocalFiles} from './local-files.ts';
 import {jobOf} from './local-files.ts';
 import type {Queue, RunResult} from './queue.ts';
 
 export interface WorkOptions extends BlocksOptions {
   readonly local: LocalFiles;
+  /** Present: it chooses the runs and their plans, and the queue only stores the results. */
+  readonly guided?: GuidedQueue | undefined;
   /** After it is stored. */
   readonly onResult?: (result: RunResult) => void;
 }
@@ -20,18 +26,24 @@ export interface WorkOptions extends BlocksOptions {
  * InputError if the options of the campaign do not fit a seed.
  */
 export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, options: WorkOptions): Promise<void> {
+  const {guided, local} = options;
+  const measuresCoverage = offers(engineOf(queue.spec), 'functions');
   const stored = new Set<string>();
+  const resultOf = (run: RunKey, made: JobResult): RunResult => {
+    const result = runResultOf(made, run.release, stored);
+    return {...result, line: {...result.line, ...guided?.fieldsOf(run, made)}};
+  };
   await runBlocks(async () => {
-    const block = await queue.take();
+    const block = guided?.take() ?? (await queue.take());
     if (typeof block === 'string') return block;
     return {
-      jobs: block.runs.map((run) => jobOf(queue.spec, run, options.local)),
+      jobs: block.runs.map((run) => guided?.jobOf(run) ?? {...jobOf(queue.spec, run, local), measuresCoverage}),
       finish: async (made) => {
-        const results = made.map((result, at) => runResultOf(result, block.runs[at]?.release, stored));
+        const results = made.map((result, at) => resultOf(must(block.runs[at], 'each job has a run'), result));
         await queue.finish(block, results);
         for (const result of results) {
-          const {reached = [], pairs = []} = result.line;
-          for (const name of [...reached, ...pairs]) stored.add(name);
+          const {reached = [], pairs = [], functions = []} = result.line;
+          for (const name of [...reached, ...pairs, ...functions]) stored.add(name);
           options.onResult?.(result);
         }
       },
@@ -39,11 +51,12 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
   }, options);
 }
 
-/** `stored`: marks and pairs that the queue has. All of them in each line would make it twenty times as long. */
+/** `stored`: marks, pairs and functions that the queue has. All of them in each line would make it twenty times as long. */
 export function runResultOf(result: JobResult, release: string | undefined, stored: ReadonlySet<string>): RunResult {
   const {verdict, record, findings} = result;
   const reached = Object.keys(result.marks).filter((mark) => !stored.has(mark));
   const pairs = (result.pairs ?? []).filter((pair) => !stored.has(pair));
+  const functions = (result.functions ?? []).filter((name) => !stored.has(name));
   const {run, ...rest} = lineOf(result);
   const line = {
     run,
@@ -51,6 +64,7 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
     ...rest,
     ...(reached.length === 0 ? {} : {reached}),
     ...(pairs.length === 0 ? {} : {pairs}),
+    ...(functions.length === 0 ? {} : {functions}),
   };
   if (verdict === 'ok') return {line};
   const error = findings.find(({kind}) => kind === 'error');

@@ -3,6 +3,7 @@
 // run is accepted or, with --fail-on new, of an open cause.
 
 import {groupBy} from '../../../base/group-by.ts';
+import {engineOf} from '../../../history/engine.ts';
 import type {CampaignReport, Night, ReportedRun, ReportedScenario} from '../../../reports/campaign-report.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import {skippedLines} from '../all.ts';
@@ -20,6 +21,7 @@ import {nightOf} from '../state/record-night.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {AcceptedFailures} from './accepted-failures.ts';
+import {coverageOf} from './coverage.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
 import type {Tally} from './tally.ts';
 
@@ -82,9 +84,11 @@ export function makeReport(input: ReportInput): CampaignReport {
       isInterrupted: !isFinished(file),
       undecidedRuns: undecidedRuns(tally),
       pairCount: tally.pairs.size,
-      situations: isSimulated
-        ? {count: KNOWN_MARKS.length, neverReached: KNOWN_MARKS.filter((mark) => !tally.marks.has(mark))}
-        : undefined,
+      coverage: coverageOf(spec, tally.functions),
+      situations:
+        engineOf(spec).program === 'model' && isSimulated
+          ? {count: KNOWN_MARKS.length, neverReached: KNOWN_MARKS.filter((mark) => !tally.marks.has(mark))}
+          : undefined,
       warnings: [
         ...[interruption ?? [], doubts].flat().map((text) => `${text}.`),
         ...(input.warnings ?? []),

@@ -9,6 +9,7 @@ import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {SavedRun} from '../output/result-store.ts';
 import {CANNOT_RUN, type JobResult} from '../runs/job.ts';
 import {type CampaignSpec, inTurnsOf, scenariosOf} from '../spec.ts';
+import type {StoredPlan} from '../state/stored-plans.ts';
 
 type Mutable<T> = {-readonly [Name in keyof T]: T[Name]};
 
@@ -58,6 +59,9 @@ export class Tally {
   /** How often each mark was reached. Lines omit repetitions, so only whole results give the exact numbers. */
   readonly marks = new Map<string, number>();
   readonly pairs = new Set<string>();
+  /** The Go functions that binaries have executed, and the plans that were the first to reach some. */
+  readonly functions = new Set<string>();
+  readonly plans: StoredPlan[] = [];
   /** The shipped cases of `all` that have turned out to need something that these members lack, with the reason. */
   readonly skipped = new Map<string, string>();
   private readonly inTurns: ReadonlySet<string>;
@@ -91,6 +95,7 @@ export class Tally {
       row.releases = inOrder([...row.releases, ...releases]);
     for (const mark of line.reached ?? []) increase(this.marks, mark, 1);
     for (const pair of line.pairs ?? []) this.pairs.add(pair);
+    this.addCoverage(scenario, line);
     if (details !== undefined) this.addStatistics(row, details.result);
     if (line.accepted === true) {
       row.acceptedCount++;
@@ -133,6 +138,12 @@ export class Tally {
   get leftOut(): CountedLeftOut[] {
     const counts = this.leftOutCounts;
     return leftOutOf(counts.keys()).map((part) => ({...part, runCount: counts.get(part.name) ?? 0}));
+  }
+
+  private addCoverage(scenario: string, {functions: given = [], plan, verdict}: ResultLine): void {
+    const functions = given.filter((name) => !this.functions.has(name));
+    for (const name of functions) this.functions.add(name);
+    if (plan !== undefined && verdict === 'ok' && functions.length > 0) this.plans.push({scenario, plan, functions});
   }
 
   private addStatistics(row: ScenarioTotals, result: JobResult): void {

@@ -11,6 +11,7 @@ import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {Tally} from '../results/tally.ts';
 import type {EarlierCause, State, StoredNight} from './state.ts';
 import {changeState} from './state.ts';
+import {storePlans} from './stored-plans.ts';
 
 export interface NightInput {
   readonly file: Manifest;
@@ -36,6 +37,7 @@ export function recordNight(folder: string, input: NightInput): void {
   const {spec, selfCheck} = input.file;
   if (spec.shard.count > 1 || selfCheck?.isFound === false) return;
   changeState(folder, (state) => withNight(state, input));
+  storePlans(folder, input.tally.plans);
 }
 
 function withNight(state: State, input: NightInput): State {

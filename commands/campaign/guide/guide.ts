@@ -1,18 +1,14 @@
-// commands/campaign/runs/guide.ts: chooses the runs of a guided campaign. Half of them are new seeds. The others are
-// changed plans of runs that reached something new: a marked place in the code, a pair of situations, or a fault in a
+// commands/campaign/guide/guide.ts: chooses the plans of `run --guided`. Half of them are new seeds. The others are
+// changed plans of runs that reached something new: a marked place in the model, a function of a binary, a pair of situations, or a fault in a
 // situation in which there was none before.
 import {join} from 'node:path';
-import {Random} from '../../../base/random.ts';
 import {runFolder, withOwnPlanFile} from '../../../explain/repeat/run-folder.ts';
-import {planFileOverride} from '../../../history/overrides.ts';
+import {engineOf, offers} from '../../../history/engine.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
-import {changedPlan} from '../../../scenarios/change-plan.ts';
-import type {Plan} from '../../../scenarios/plan.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
-import type {Job, JobResult} from './job.ts';
+import type {Job, JobResult} from '../runs/job.ts';
+import {jobWithPlan, KeptPlans} from './kept-plans.ts';
 
-/** Plans that are kept for each scenario; the oldest ones are replaced. */
-const KEPT_MAX = 200;
 /** Growth has stopped if this part of all runs, and at least QUIET_MIN, reach nothing new in a row. */
 const QUIET_PARTS = 4;
 const QUIET_MIN = 50;
@@ -31,6 +27,8 @@ export interface Growth {
   readonly situations: number;
   /** Different pairs of situations. */
   readonly pairs: number;
+  /** Of binaries: the Go functions that have run. */
+  readonly functions?: number;
   /** The number of the run that reached something new last; 0: none. */
   readonly lastNewRun: number;
   readonly hasStopped: boolean;
@@ -46,10 +44,11 @@ export class Guide {
   private readonly marks = new Set<string>();
   private readonly situations = new Set<string>();
   private readonly pairs = new Set<string>();
-  private readonly kept = new Map<string, Plan[]>();
+  private readonly kept = new KeptPlans();
   /** Jobs without a result yet, and those that failed, by scenario and seed. */
   private readonly chosen = new Map<string, Job>();
   private runs = 0;
+  private functionCount = 0;
   private lastNewRun = 0;
 
   constructor({out}: GuideOptions) {
@@ -58,19 +57,17 @@ export class Guide {
 
   /** The job as it is, or with a changed plan. */
   choose(job: Job): Job {
-    const random = Random.fromSeed(job.seed).stream(`guide ${job.scenario}`);
-    const kept = this.kept.get(job.scenario) ?? [];
-    const isChanged = kept.length > 0 && random.below(2) === 0;
-    const plan = isChanged ? changedPlan(random.pick(kept), random.pick(kept), random) : undefined;
-    const record = join(runFolder(this.out, job), 'run.json');
-    const chosen = plan === undefined ? job : {...job, overrides: [planFileOverride(record, plan)]};
+    const plan = this.kept.vary(job);
+    const measured = offers(engineOf(job), 'functions') ? {...job, measuresCoverage: true} : job;
+    const chosen =
+      plan === undefined ? measured : jobWithPlan(measured, plan, join(runFolder(this.out, job), 'run.json'));
     this.chosen.set(nameOf(job), chosen);
     return chosen;
   }
 
   /** Remembers what the run has reached. */
   learn(result: JobResult): void {
-    const {marks, situations = [], pairs = [], verdict} = result;
+    const {marks, situations = [], pairs = [], functions = [], verdict} = result;
     const job = this.chosen.get(nameOf(result));
     if (job === undefined) return;
     if (verdict === 'ok') this.chosen.delete(nameOf(result));
@@ -81,11 +78,12 @@ export class Guide {
     for (const mark of Object.keys(marks)) this.marks.add(mark);
     for (const situation of situations) this.situations.add(situation);
     for (const pair of pairs) this.pairs.add(pair);
-    if (reachedCount() === before) return;
+    const added = this.kept.reach(functions);
+    this.functionCount += added.length;
+    if (reachedCount() === before && added.length === 0) return;
     this.lastNewRun = this.runs;
     if (isCasePath(job.scenario)) return;
-    const kept = this.kept.get(job.scenario) ?? [];
-    this.kept.set(job.scenario, [...kept, planOf(job.scenario, job)].slice(-KEPT_MAX));
+    this.kept.keep(job.scenario, {plan: planOf(job.scenario, job), functions: this.kept.notable(functions, added)});
   }
 
   /** With these overrides, the seed of a run that failed repeats it. */
@@ -103,6 +101,7 @@ export class Guide {
       marks: this.marks.size,
       situations: this.situations.size,
       pairs: this.pairs.size,
+      ...(this.functionCount === 0 ? {} : {functions: this.functionCount}),
       lastNewRun,
       hasStopped,
     };

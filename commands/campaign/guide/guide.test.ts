@@ -3,8 +3,8 @@ import {expect, test} from 'vitest';
 import {Random} from '../../../base/random.ts';
 import {changedPlan} from '../../../scenarios/change-plan.ts';
 import {planOf, runScenario} from '../../../scenarios/run-scenario.ts';
+import type {Job, JobResult} from '../runs/job.ts';
 import {Guide} from './guide.ts';
-import type {Job, JobResult} from './job.ts';
 
 const jobOf = (seed: number): Job => ({scenario: 'swarm', seed, overrides: [], twice: false, wantRecord: false});
 

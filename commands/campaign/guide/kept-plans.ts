@@ -1,0 +1,90 @@
+// commands/campaign/guide/kept-plans.ts: the plans of runs that reached something new, and the variations that a guided
+// search makes of them. On binaries, a variation also gets faults at functions that its parent has reached.
+import {Random} from '../../../base/random.ts';
+import {engineOf, offers} from '../../../history/engine.ts';
+import {choiceOf, planFileOverride} from '../../../history/overrides.ts';
+import {hasAudit} from '../../../scenarios/audits.ts';
+import {changedPlan} from '../../../scenarios/change-plan.ts';
+import {drawFunctionFault, withFaults} from '../../../scenarios/function-faults.ts';
+import type {Plan} from '../../../scenarios/plan.ts';
+import {DISK_MOMENTS} from '../../../sim/function-traps.ts';
+import type {Job} from '../runs/job.ts';
+
+/** For each scenario; the oldest ones are replaced. */
+const KEPT_MAX = 200;
+const STALL_COUNT = 6;
+const CRASH_COUNT = 2;
+/** A few functions are enough to aim at, and to say why a plan was kept. */
+const FUNCTIONS_MAX = 200;
+
+export interface KeptPlan {
+  readonly plan: Plan;
+  /** The Go functions that it was the first to reach, and the changed ones that it has reached. */
+  readonly functions: readonly string[];
+}
+
+/** The job with this plan. `record`: where its record will be, which names the plan in printed commands. */
+export function jobWithPlan(job: Job, plan: Plan, record: string): Job {
+  // The plan has the user's settings already.
+  const others = job.overrides.filter((one) => !['setting', 'plan-file'].includes(choiceOf(one).kind));
+  return {...job, overrides: [planFileOverride(record, plan), ...others]};
+}
+
+/** `mvcc.(*store).Compact` has the neighbours that begin with `mvcc.(*store).`, and `mvcc.New` those of `mvcc.`. */
+const ownerOf = (name: string): string => /^[^.]*\.(?:\([^)]*\)\.)?/.exec(name)?.[0] ?? name;
+
+export class KeptPlans {
+  private readonly byScenario = new Map<string, readonly KeptPlan[]>();
+  private readonly changed: ReadonlySet<string>;
+  private readonly reached = new Set<string>();
+
+  /** `changed`: the functions that differ from the baseline. */
+  constructor(changed: readonly string[] = []) {
+    this.changed = new Set(changed);
+  }
+
+  /** Notes that these functions have run, and returns those that are new. */
+  reach(functions: readonly string[]): string[] {
+    const added = functions.filter((name) => !this.reached.has(name));
+    for (const name of added) this.reached.add(name);
+    return added;
+  }
+
+  /** Of these functions, those that are worth storing with a plan. */
+  notable(functions: readonly string[], added: readonly string[]): string[] {
+    return [...new Set([...functions.filter((name) => this.changed.has(name)), ...added.slice(-FUNCTIONS_MAX)])];
+  }
+
+  keep(scenario: string, kept: KeptPlan): void {
+    this.byScenario.set(scenario, [...(this.byScenario.get(scenario) ?? []), kept].slice(-KEPT_MAX));
+  }
+
+  /** Undefined, for half of the jobs: it runs the plan of its own seed. */
+  vary(job: Job): Plan | undefined {
+    const random = Random.fromSeed(job.seed).stream(`guide ${job.scenario}`);
+    const all = this.byScenario.get(job.scenario) ?? [];
+    if (all.length === 0 || random.below(2) > 0) return undefined;
+    const aimed = all.filter(({functions}) => functions.some((name) => this.changed.has(name)));
+    const parent = random.pick(aimed.length > 0 ? aimed : all);
+    const other = random.pick(all).plan;
+    if (!offers(engineOf(job), 'functions')) return changedPlan(parent.plan, other, random);
+    // An audit knows the right answers only if no fault acts.
+    if (hasAudit(parent.plan)) return undefined;
+    const plain = {...parent.plan, faults: parent.plan.faults.filter(({kind}) => kind !== 'function')};
+    const plan = (random.below(2) === 0 ? changedPlan(plain, other, random) : undefined) ?? plain;
+    const places = this.placesFor(parent);
+    const faults = Array.from({length: STALL_COUNT + CRASH_COUNT}, (_, index) =>
+      drawFunctionFault(plan, random, {crashes: index < CRASH_COUNT, name: random.pick(random.pick(places))}),
+    );
+    return withFaults(plan, faults);
+  }
+
+  /** Groups of functions that are equally likely to get a fault. Undefined stands for a function that the seed draws. */
+  private placesFor({functions}: KeptPlan): (readonly (string | undefined)[])[] {
+    const changed = functions.filter((name) => this.changed.has(name));
+    const owners = new Set([...this.changed].map(ownerOf));
+    const around = [...this.reached].filter((name) => owners.has(ownerOf(name)));
+    const groups = [changed, around, around, functions, [undefined], Object.values(DISK_MOMENTS).flat()];
+    return groups.filter((group) => group.length > 0);
+  }
+}
