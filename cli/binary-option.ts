@@ -19,7 +19,7 @@ import {BINARIES_VARIABLE} from '../cluster/binary/build-file.ts';
 import {findBuilds} from '../cluster/binary/find-builds.ts';
 import {unpack} from '../commands/etcd-files/archive.ts';
 import {formatOf} from '../commands/etcd-files/file-format.ts';
-import {buildOverride, buildsIn, type PlanOverride} from '../history/overrides.ts';
+import {type Build, buildOverride, buildsIn, type PlanOverride} from '../history/overrides.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {shellWord} from '../reports/reproduce.ts';
 
@@ -31,13 +31,13 @@ function isArchive(path: string): boolean {
 }
 
 /** The folder with the programs of an archive. It is in the user's cache, so that records can be replayed later. */
-async function unpacked(archive: string): Promise<string> {
+async function unpacked(archive: string, place: string): Promise<string> {
   const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'etcdsim', 'binaries');
   const folder = join(cache, createHash('sha256').update(readFileSync(archive)).digest('hex').slice(0, 16));
   if (existsSync(folder)) return folder;
   const found = await unpack(archive, (name) => PROGRAMS.includes(basename(name)));
   if (!found.names.some((name) => basename(name) === 'etcd'))
-    throw new InputError(`--binary ${archive}: the archive has no file named etcd; give that of a release for Linux`);
+    throw new InputError(`${place}: the archive has no file named etcd; give that of a release for Linux`);
   try {
     mkdirSync(cache, {recursive: true});
     const partial = mkdtempSync(`${folder}-`);
@@ -50,9 +50,19 @@ async function unpacked(archive: string): Promise<string> {
     else renameSync(partial, folder);
   } catch (error) {
     const {message} = error as Error;
-    throw new InputError(`--binary ${archive}: cannot be unpacked (${message}); XDG_CACHE_HOME chooses another folder`);
+    throw new InputError(`${place}: cannot be unpacked (${message}); XDG_CACHE_HOME chooses another folder`);
   }
   return folder;
+}
+
+/** Each build with the release that it is judged as, oldest first. Throws InputError. */
+export async function buildsAt(paths: readonly string[], option: string): Promise<[string, Build][]> {
+  const given = [];
+  for (const path of paths) {
+    const place = `${option} ${path}`;
+    given.push({path: isArchive(path) ? await unpacked(path, place) : path, place});
+  }
+  return Object.entries(findBuilds(given));
 }
 
 /**
@@ -60,10 +70,7 @@ async function unpacked(archive: string): Promise<string> {
  * Throws InputError.
  */
 export async function useBinaries(paths: readonly string[]): Promise<PlanOverride[]> {
-  const given = [];
-  for (const path of paths)
-    given.push({path: isArchive(path) ? await unpacked(path) : path, place: `--binary ${path}`});
-  const builds = Object.entries(findBuilds(given));
+  const builds = await buildsAt(paths, '--binary');
   for (const [release, {version}] of builds)
     if (version !== release)
       console.error(`etcd ${version} is judged as ${release}, the nearest release that etcdsim knows.`);

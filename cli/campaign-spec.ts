@@ -13,6 +13,7 @@ import {binaryOverride} from '../history/overrides.ts';
 import {isCasePath} from '../library/file/run-file.ts';
 import {counted} from '../reports/format.ts';
 import {useBinaries} from './binary-option.ts';
+import {baselineAt} from './campaign-baseline.ts';
 import {fromHere, targetsOf} from './campaign-targets.ts';
 import {overridesOf, type PlanGiven, viewOverride} from './plan-options.ts';
 import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeeds, parseTimeLimitMs} from './values.ts';
@@ -22,6 +23,7 @@ export interface SpecArguments extends Pick<PlanGiven, 'members' | 'for' | 'plan
   readonly release: readonly string[];
   readonly etcd: readonly string[];
   readonly binary?: readonly string[];
+  readonly baseline?: string;
   readonly plant?: string;
   readonly time?: string;
   readonly seeds?: string;
@@ -62,6 +64,7 @@ export async function wantedCampaign(
     throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
   const binaries = await Promise.all(given.etcd.map(parseBinary).map(checkedBinary));
   const builds = viewOverride({etcd: given.etcd, builds: await useBinaries(given.binary ?? [])});
+  const baseline = given.baseline === undefined ? undefined : await baselineAt(given.baseline, builds);
   const engine = engineOf({
     overrides: [...builds, ...binaries.map(({release, path}) => binaryOverride(release, path))],
   });
@@ -85,14 +88,18 @@ export async function wantedCampaign(
     binaries: binaries.map(({release, hash}) => ({release, hash})),
     overrides,
     ...(given.plant === undefined ? {} : {plant: given.plant}),
+    ...(baseline === undefined ? {} : {baseline: baseline.inSpec}),
   };
   return {
     specFor: (keptId) => {
       const id = namedId ?? keptId ?? randomBytes(6).toString('hex');
       return {id, ...fixed, seeds: seeds ?? {first: firstSeedOf(id)}, shard, limits};
     },
-    local: {binaries: Object.fromEntries(binaries.map(({release, path}) => [release, path]))},
-    notes: [...notes, oneSeedNote(given.seeds)].filter((note) => note !== undefined),
+    local: {
+      binaries: Object.fromEntries(binaries.map(({release, path}) => [release, path])),
+      baseline: baseline?.build,
+    },
+    notes: [baseline?.note, ...notes, oneSeedNote(given.seeds)].filter((note) => note !== undefined),
   };
 }
 

@@ -7,7 +7,7 @@ import {must} from '../../../base/assert.ts';
 import {reasonOf} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {findEtcd} from '../../../cluster/binary/etcd-binary.ts';
-import {binaryOverride, buildOverridesIn} from '../../../history/overrides.ts';
+import {type Build, binaryOverride, buildOverridesIn} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {Job} from '../runs/job.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
@@ -18,6 +18,8 @@ export interface LocalFiles {
   readonly cases?: Readonly<Record<string, string>>;
   /** By release; all that the campaign names. */
   readonly binaries?: Readonly<Record<string, string>>;
+  /** Only the coordinator runs it. */
+  readonly baseline?: Build | undefined;
 }
 
 /** SHA-256, in hex. Throws InputError. */
