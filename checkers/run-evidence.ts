@@ -76,6 +76,7 @@ export type JudgedRecord = Pick<
   | 'tokenTtlUs'
   | 'finalStates'
   | 'settled'
+  | 'differences'
 >;
 
 /** The evidence in a run record. */

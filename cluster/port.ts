@@ -236,6 +236,8 @@ export interface ClusterPort extends ClusterHistory, ClusterView {
   readonly serving: readonly string[];
   /** What binaries asked of the system, and the supervisor does not emulate. */
   readonly unsupported?: readonly string[];
+  /** After the end of a run: where binaries have behaved differently from the model. */
+  differences?(): readonly Finding[];
   /** Why this computer may keep a correct cluster from making progress; undefined: it does not. */
   readonly slowness: string | undefined;
 }

@@ -9,7 +9,6 @@ import {snapFolder, walFolder} from '../../server-core/datadir/offline-log.ts';
 import type {SimDisk} from '../../sim/disk.ts';
 import {AwaitedStates} from '../evidence/awaited-states.ts';
 import {CommittedLog} from '../evidence/committed-log.ts';
-import {writesUpTo} from '../evidence/committed-writes.ts';
 import {promisesDurability} from '../evidence/durable-log.ts';
 import type {FinalState} from '../evidence/final-state.ts';
 import {LogLineages} from '../evidence/log-lineages.ts';
@@ -19,9 +18,18 @@ import {type WatchedLineage, WatchedProcess} from '../evidence/watched-process.t
 import {DATA_DIR, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
 import {OutsideView, type OutsideViewOptions, type SeenCluster} from '../members/outside-view.ts';
 import type {EndOfRun, MemberEnd, StartSpec} from '../port.ts';
+import {writesUpTo} from '../specification/committed-writes.ts';
+import {type SeenProcess, tapCalls} from '../specification/seen-calls.ts';
+import {Specification} from '../specification/specification.ts';
+import type {PayloadTap} from '../wire/wire-network.ts';
+
+const DATABASE = `${snapFolder(DATA_DIR)}/db`;
 
 interface Lineage extends WatchedLineage {
   readonly agreement: StateAgreement;
+  readonly specification: Specification;
+  /** The data directories that have had this log. */
+  readonly data: Set<Data>;
 }
 
 /** One data directory, over all processes that use it. */
@@ -34,6 +42,8 @@ interface Data {
   release: string;
   /** The latest one, which may have ended. */
   process?: WatchedProcess;
+  /** What clients have seen of that process. */
+  seen?: SeenProcess;
   /** Something has changed its database, and etcd cannot notice that. */
   isDamaged?: boolean;
 }
@@ -72,7 +82,9 @@ export class BinaryView extends OutsideView {
   }
 
   private watchLineage(): void {
-    this.watched.push({...this.lineages.current, committed: new CommittedLog(), isLost: false});
+    const committed = new CommittedLog();
+    const specification = new Specification(committed);
+    this.watched.push({...this.lineages.current, committed, specification, data: new Set(), isLost: false});
   }
 
   override startLineage(isSame = false): void {
@@ -96,6 +108,7 @@ export class BinaryView extends OutsideView {
     super.starting(member, spec);
     if (!this.isObserved) return;
     const data = this.data.get(member) ?? this.newData(member, spec.release);
+    this.keepDatabase(data);
     if (spec.forceNewCluster) data.lineage = this.lineage;
     const {identity, disk, lineage} = data;
     data.release = spec.release;
@@ -109,6 +122,8 @@ export class BinaryView extends OutsideView {
       ledIndexBefore: spec.forceNewCluster ? 0 : (data.process?.ledIndex ?? 0),
       reached: (state) => this.states.reached(state, member),
     });
+    lineage.data.add(data);
+    data.seen = lineage.specification.started(member, spec, () => disk.peek(DATABASE));
     this.processes.set(member, data.process);
     if (this.areMessagesHidden) data.process.hidden();
     this.compareKeys(data);
@@ -127,15 +142,41 @@ export class BinaryView extends OutsideView {
   override ended(member: string, end: MemberEnd): MemberEnd {
     this.processes.get(member)?.ended();
     this.processes.delete(member);
+    this.data.get(member)?.lineage.specification.ended(member);
     return super.ended(member, end);
   }
 
   private compareKeys({identity, disk, lineage, process, isDamaged}: Data): void {
     if (isDamaged === true || disk.hasLied || process?.isForeign === true) return;
-    const file = disk.image(`${snapFolder(DATA_DIR)}/db`);
+    const file = disk.image(DATABASE);
     const stored = file && storedKeys(file);
     if (stored === undefined || stored.consistentIndex === 0) return;
     lineage.agreement.observe(identity, stored.consistentIndex, stored.summary);
+  }
+
+  private keepDatabase({disk, lineage, process, seen}: Data): void {
+    const file = disk.image(DATABASE);
+    if (file !== undefined && seen !== undefined && process?.isForeign !== true)
+      lineage.specification.stored(seen, file, this.place.nowUs());
+  }
+
+  /** For a new connection of a client to the member. */
+  tapOf(member: string): PayloadTap | undefined {
+    const {lineage, seen} = this.data.get(member) ?? {};
+    return lineage && seen && tapCalls(seen, lineage.specification.owners, this.place.nowUs);
+  }
+
+  /** Where the members have behaved differently from the model. Only one log without damage can be its input. */
+  differences(): Finding[] {
+    const {leftOut} = this.place.recorder;
+    if (!this.isObserved) leftOut.add('model');
+    return this.watched.flatMap(({isLost, invariants, specification, data}) => {
+      const isDamaged = [...data].some((one) => one.isDamaged || one.disk.hasLied || one.process?.isForeign);
+      const isSound = !isLost && !isDamaged && invariants.findings.length + invariants.forgetful.size === 0;
+      const found = isSound ? specification.differences() : undefined;
+      if (found === undefined) leftOut.add('model');
+      return found ?? [];
+    });
   }
 
   /** The run goes on, so that the history can show what clients have lost. Later findings only follow from the first. */
@@ -158,7 +199,10 @@ export class BinaryView extends OutsideView {
       if (isLost || cluster.id === undefined) leftOut.add('raft');
       else if (!committed.isWhole) leftOut.add('commit-majority');
     }
-    for (const data of this.data.values()) this.compareKeys(data);
+    for (const data of this.data.values()) {
+      this.compareKeys(data);
+      this.keepDatabase(data);
+    }
     return super.endOfRun(isIdle);
   }
 

@@ -57,7 +57,10 @@ export function judgeRun(run: FinishedRun): Judgement {
   const excuse = damagedQuorum(run);
   const found = (failures.length > 0 ? failures : allFindings(run, evidence)).map((one) => excused(one, excuse));
   const findings = inDoubt(found, run.port.unsupported ?? []);
+  const isInDoubt = failures.length > 0 || (run.port.unsupported ?? []).length > 0;
+  const differences = isInDoubt || run.history === 'cut' ? [] : (run.port.differences?.() ?? []);
   const leftOut = leftOutOf(recorder.leftOut);
+  if (differences.length > 0) return {findings, evidence: {...evidence, differences}, leftOut};
   if (cluster === undefined) return {findings, evidence, leftOut};
   return {
     leftOut,

@@ -15,7 +15,22 @@ export class CommittedLog {
   readonly started = new Set<MemberId>();
   private readonly configurations: {readonly index: number; readonly voters: readonly MemberId[]}[] = [];
   private readonly removed = new Set<MemberId>();
-  private commit = 0;
+  /** Also those after a gap, as in a log that begins with restored data. */
+  private readonly byIndex = new Map<number, Entry>();
+  /** The highest index whose commit was seen. */
+  commit = 0;
+  /** The highest index that any member has written, whether it was committed or not. */
+  writtenIndex = 0;
+
+  entryAt(index: number): Entry | undefined {
+    return this.byIndex.get(index);
+  }
+
+  /** Has every committed entry after this one been seen? */
+  hasAllAfter(index: number): boolean {
+    for (let next = index + 1; next <= this.commit; next++) if (!this.byIndex.has(next)) return false;
+    return true;
+  }
 
   /** Has every committed entry been seen? Otherwise the voters are unknown. */
   get isWhole(): boolean {
@@ -25,6 +40,11 @@ export class CommittedLog {
   /** The entries of this log are committed up to `commit`. */
   extend(log: WrittenLog, commit: number): void {
     this.commit = Math.max(this.commit, commit);
+    for (let index = commit; !this.byIndex.has(index); index--) {
+      const entry = log.entryAt(index);
+      if (entry === undefined) break;
+      this.byIndex.set(index, entry);
+    }
     for (let index = this.entries.length + 1; index <= commit; index++) {
       const entry = log.entryAt(index);
       if (entry === undefined) return;

@@ -2,7 +2,7 @@
 // describes it. It owns the machines and their files. What runs on them is a MemberProgram, and what is known about the
 // members comes from a view. A member gets its machine when it is first named, and the machine outlives its processes.
 
-import {addressOf} from '../../base/address.ts';
+import {addressOf, hostOf} from '../../base/address.ts';
 import {must} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
 import type {Env} from '../../env/env.ts';
@@ -135,7 +135,13 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
 
   /** The model takes the messages of clients as objects, and a binary needs their bytes. */
   private forClients(env: Env): Env {
-    return this.binaries === undefined ? env : withWireProtocols(env, (address) => !this.servesGrpc(address));
+    const {view, network} = this;
+    if (!(view instanceof BinaryView)) return env;
+    return withWireProtocols(
+      env,
+      (address) => !this.servesGrpc(address),
+      (address) => view.tapOf(hostOf(network.targetOf(address))),
+    );
   }
 
   private servesGrpc(address: string): boolean {
@@ -284,6 +290,10 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   /** Where known bugs executed their buggy code. That shows only from inside. */
   get acts(): readonly BugAct[] {
     return this.inside === undefined ? [] : this.trace.acts();
+  }
+
+  differences(): readonly Finding[] {
+    return this.view instanceof BinaryView ? this.view.differences() : [];
   }
 
   get unsupported(): readonly string[] {

@@ -17,17 +17,27 @@ import {HttpTransfer} from './http-transfer.ts';
 import type {HttpCall} from './http1.ts';
 import {Http2Client} from './http2-client.ts';
 
+/** Sees the payloads of one connection, and must not change them. */
+export interface PayloadTap {
+  sent(payload: ClientPayload): void;
+  received(payload: ClientPayload): void;
+}
+
 /**
  * The same environment, in which each dialled connection speaks the protocols of etcd's client port. `isHttpOnly`: no
  * gRPC is served at that address.
  */
-export function withWireProtocols(env: Env, isHttpOnly: (address: string) => boolean = () => false): Env {
+export function withWireProtocols(
+  env: Env,
+  isHttpOnly: (address: string) => boolean = () => false,
+  tapOf?: (address: string) => PayloadTap | undefined,
+): Env {
   const network: Network = {
     host: env.network.host,
     listen: (port) => env.network.listen(port),
     *dial(address, timeoutUs) {
       const socket = yield* env.network.dial(address, timeoutUs);
-      return new WireConnection(env, address, socket, isHttpOnly(address));
+      return new WireConnection(env, address, socket, isHttpOnly(address), tapOf?.(address));
     },
   };
   return Object.create(env, {network: {value: network, enumerable: true}});
@@ -51,10 +61,12 @@ class WireConnection implements Connection {
   /** What the full buffer of the socket has not taken yet. */
   private readonly unsent = new Fifo<Frame>();
   private readonly room = new Signal();
+  private readonly tap: PayloadTap | undefined;
   private lastId = 0;
   private isGoingAway = false;
 
-  constructor(env: Env, address: string, socket: Connection, isHttpOnly: boolean) {
+  constructor(env: Env, address: string, socket: Connection, isHttpOnly: boolean, tap: PayloadTap | undefined) {
+    this.tap = tap;
     this.env = env;
     this.address = address;
     this.socket = socket;
@@ -89,6 +101,7 @@ class WireConnection implements Connection {
   }
 
   private take(payload: ClientPayload): void {
+    this.tap?.sent(payload);
     switch (payload.kind) {
       case 'call':
       case 'open':
@@ -133,6 +146,7 @@ class WireConnection implements Connection {
 
   private readonly deliver = (payload: ClientPayload): void => {
     if (this.ending !== undefined) return;
+    this.tap?.received(payload);
     if (isLast(payload)) this.forget(payload.id);
     this.frames.trySend(clientFrame(payload, 0));
   };

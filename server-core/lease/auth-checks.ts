@@ -7,8 +7,10 @@ import type {RpcError} from '../rpctypes/error.ts';
 import type {Lease} from './lease.ts';
 import type {CallerPermissions, LeaseHost} from './ports.ts';
 
+type CheckHost<Caller> = Pick<LeaseHost<Caller>, 'env' | 'auth' | 'lessor' | 'behaviours'>;
+
 /** Grant, revoke and time-to-live need a user. CVE-2026-33413. */
-export function requireUser<Caller>(host: LeaseHost<Caller>, caller: Caller): RpcError | undefined {
+export function requireUser<Caller>(host: CheckHost<Caller>, caller: Caller): RpcError | undefined {
   if (!host.behaviours.guardsOtherCalls && host.auth.isEnabled() && host.auth.peek?.(caller).user === '') {
     host.env.trace.act('CVE-2026-33413', {how: 'lease'});
   }
@@ -19,7 +21,7 @@ export function requireUser<Caller>(host: LeaseHost<Caller>, caller: Caller): Rp
 
 /** A time-to-live with keys shows their names: each must be readable. CVE-2023-32082. */
 export function checkTimeToLive<Caller>(
-  host: LeaseHost<Caller>,
+  host: CheckHost<Caller>,
   request: LeaseTimeToLiveRequest,
   caller: Caller,
 ): RpcError | undefined {
@@ -32,14 +34,14 @@ export function checkTimeToLive<Caller>(
 }
 
 /** A renewal keeps keys alive: each must be writable. CVE-2026-33413. */
-export function checkRenewal<Caller>(host: LeaseHost<Caller>, id: LeaseId, caller: Caller): RpcError | undefined {
+export function checkRenewal<Caller>(host: CheckHost<Caller>, id: LeaseId, caller: Caller): RpcError | undefined {
   if (!host.behaviours.guardsOtherCalls) return undefined;
   return checkKeys(host, [host.lessor.lookup(id)], caller, 'put');
 }
 
 /** A listing needs every key of every lease to be readable, though it shows none. CVE-2026-33413. */
 export function checkListing<Caller>(
-  host: LeaseHost<Caller>,
+  host: CheckHost<Caller>,
   leases: readonly Lease[],
   caller: Caller,
 ): RpcError | undefined {
@@ -48,14 +50,14 @@ export function checkListing<Caller>(
 }
 
 /** Reports a renewal that checkRenewal() of a fixed release would reject. Older releases do not call that on every path. */
-export function reportUncheckedRenewal<Caller>(host: LeaseHost<Caller>, id: LeaseId, caller: Caller): void {
+export function reportUncheckedRenewal<Caller>(host: CheckHost<Caller>, id: LeaseId, caller: Caller): void {
   if (host.behaviours.guardsOtherCalls || !host.auth.isEnabled()) return;
   reportUnchecked(host, 'CVE-2026-33413', [host.lessor.lookup(id)], caller, 'write');
 }
 
 /** Reports the first key for which checkKeys() would reject the call. */
 function reportUnchecked<Caller>(
-  {auth, env}: LeaseHost<Caller>,
+  {auth, env}: CheckHost<Caller>,
   change: string,
   leases: readonly (Lease | undefined)[],
   caller: Caller,
@@ -72,7 +74,7 @@ function reportUnchecked<Caller>(
 }
 
 function checkKeys<Caller>(
-  {auth}: LeaseHost<Caller>,
+  {auth}: CheckHost<Caller>,
   leases: readonly (Lease | undefined)[],
   caller: Caller,
   right: 'range' | 'put',

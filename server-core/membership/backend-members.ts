@@ -21,7 +21,7 @@ export interface DowngradeInfo {
 
 export const NO_DOWNGRADE: DowngradeInfo = Object.freeze({enabled: false, targetVersion: ''});
 
-/** mustCreateBackendBuckets. @forTests */
+/** mustCreateBackendBuckets. */
 export function createMembershipBuckets(batch: BatchTx): void {
   batch.createBucket('members');
   batch.createBucket('members_removed');

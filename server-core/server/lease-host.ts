@@ -96,7 +96,7 @@ export function answerPeers(http: PeerHttp, leases: LeaseHost<Caller>): void {
   http.handles('/leases/internal', ({path, body}) => handlePeerLease(leases, path, body));
 }
 
-function leaseAuth(auth: AuthStore): LeaseAuth<Caller> {
+export function leaseAuth(auth: AuthStore): LeaseAuth<Caller> {
   return {
     isEnabled: () => auth.enabled,
     revision: () => auth.revision,

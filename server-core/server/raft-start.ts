@@ -187,12 +187,12 @@ function makeCluster(
 }
 
 /** --max-learners is a flag of 3.6. */
-function learnersMax({release, maxLearners}: ServerConfig): number {
+export function learnersMax({release, maxLearners}: ServerConfig): number {
   return membershipBehaviours(release).limitsLearners ? maxLearners : 1;
 }
 
 /** The v2 store before anything was applied; none where the release keeps none. */
-function emptyV2Store(env: Env, behaviours: MembershipBehaviours, release: string): V2Store | undefined {
+export function emptyV2Store(env: Env, behaviours: MembershipBehaviours, release: string): V2Store | undefined {
   if (behaviours.dropsV2Store) return undefined;
   return newServerV2Store(() => BigInt(env.clock.wallUs()) * 1000n, {...v2StoreOptionsOf(release), act: env.trace.act});
 }

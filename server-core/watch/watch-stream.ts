@@ -1,5 +1,6 @@
 // server-core/watch/watch-stream.ts: watches that share one queue of responses. etcd: mvcc/watcher.go (watchStream).
 import {assert} from '../../base/assert.ts';
+import type {ByteString} from '../../base/byte-string.ts';
 import type {Task, Waitable} from '../../env/fiber.ts';
 import {Channel} from '../../env/sync.ts';
 import type {WatchBehaviours} from './behaviours.ts';
@@ -44,6 +45,9 @@ export type WatchResult =
   | {readonly kind: 'begun'; readonly id: number}
   | {readonly kind: 'failed'; readonly reason: typeof WATCH_RANGE_EMPTY | typeof WATCH_ID_TAKEN};
 
+export const isEmptyRange = (key: ByteString, rangeEnd: ByteString): boolean =>
+  rangeEnd !== '' && rangeEnd !== '\0' && key >= rangeEnd;
+
 export class WatchStream implements WatcherStream {
   readonly responses: Channel<StoreResponse>;
   victimCount = 0;
@@ -77,8 +81,8 @@ export class WatchStream implements WatcherStream {
   /** Begins a watch. etcd: watchStream.Watch. */
   watch({watchId, key, rangeEnd, startRevision, filter}: NewWatch): WatchResult {
     assert(!this.responses.isClosed, 'a watch on a closed stream');
-    const isEmpty = rangeEnd !== '' && rangeEnd !== '\0' && key >= rangeEnd;
-    if (isEmpty && !this.watchable.behaviours.acceptsEmptyRange) return {kind: 'failed', reason: WATCH_RANGE_EMPTY};
+    if (isEmptyRange(key, rangeEnd) && !this.watchable.behaviours.acceptsEmptyRange)
+      return {kind: 'failed', reason: WATCH_RANGE_EMPTY};
     let id = this.watchable.behaviours.takesWatchId ? watchId : 0;
     if (id === 0) id = this.drawId();
     else if (this.watchers.has(id)) return {kind: 'failed', reason: WATCH_ID_TAKEN};

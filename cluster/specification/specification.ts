@@ -1,0 +1,165 @@
+// cluster/specification/specification.ts: the model as the specification of binaries. It collects what the members of one
+// raft log show during a run. At the end, the model of their release executes the committed entries, and every response,
+// watch event and stored state is compared with the result.
+import type {ByteString} from '../../base/byte-string.ts';
+import {groupBy} from '../../base/group-by.ts';
+import {InputError} from '../../base/input-error.ts';
+import type {FileData} from '../../env/file-image.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
+import {signatureOf} from '../../history/findings/same-failure.ts';
+import {switchesOf} from '../../server-core/release/ledger/change.ts';
+import {VERSION_CHANGES} from '../../server-core/release/ledger/version.ts';
+import {qualifyFlags} from '../../server-core/server/qualify-flags.ts';
+import type {CommittedLog} from '../evidence/committed-log.ts';
+import {configOfFlags} from '../setup/start-flags.ts';
+import {compareEvents, creationOf, watchesOn} from './compare-events.ts';
+import {ResponseComparison} from './compare-responses.ts';
+import {kindOfField} from './first-difference.ts';
+import {type ModelSettings, type ModelState, withModel} from './model-state.ts';
+import type {Progress, SeenProcess} from './seen-calls.ts';
+import {type StoredPart, type StoredState, storedDifferences, storedState} from './stored-state.ts';
+
+/** A state that has gone wrong shows in many later responses. */
+const DIFFERENCES_MAX = 10;
+const NO_PROGRESS: Progress = {index: 0, revision: 0};
+
+interface SeenDatabase {
+  readonly process: SeenProcess;
+  readonly atUs: number;
+  readonly stored: StoredState;
+}
+
+/** Up to 3.4, only the keys are stored together with the consistent index. */
+const hasExactIndex = (release: string): boolean => switchesOf(VERSION_CHANGES, release).storesIndexBeforeCommits;
+
+function settingsOf(release: string, flags: Readonly<Record<string, string>>): ModelSettings {
+  try {
+    const given = configOfFlags(release, flags);
+    const outcome = qualifyFlags(release, given.flags ?? {});
+    const all = {...(outcome.kind === 'ok' ? outcome.settings : {}), ...given};
+    const names = ['tickMs', 'electionTicks', 'maxTxnOps', 'maxLearners', 'quotaBackendBytes'] as const;
+    return {release, ...Object.fromEntries(names.flatMap((name) => (name in all ? [[name, all[name]]] : [])))};
+  } catch (error) {
+    // The binary rejects such flags, too, and then answers nobody.
+    if (error instanceof InputError) return {release};
+    throw error;
+  }
+}
+
+export class Specification {
+  /** The user of each token that a member has given out. */
+  readonly owners = new Map<string, ByteString>();
+  private readonly log: CommittedLog;
+  private readonly processes: SeenProcess[] = [];
+  private readonly running = new Map<string, SeenProcess>();
+  private readonly databases: SeenDatabase[] = [];
+  /** The data with which the first member began, such as a restored snapshot. */
+  private initial: {readonly file: FileData; readonly index: number | undefined} | undefined;
+
+  constructor(log: CommittedLog) {
+    this.log = log;
+  }
+
+  /** A process starts. `database`: a copy of its file, if it has one. */
+  started(
+    member: string,
+    {release, flags}: {readonly release: string; readonly flags: Readonly<Record<string, string>>},
+    database: () => FileData | undefined,
+  ): SeenProcess {
+    const file = this.processes.length === 0 ? database() : undefined;
+    if (file !== undefined)
+      this.initial = {file, index: hasExactIndex(release) ? storedState(file)?.consistentIndex : undefined};
+    const slowest = (): Progress =>
+      [...this.running.values()].reduce(
+        (least, {progress}) => ({
+          index: Math.min(least.index, progress.index),
+          revision: Math.min(least.revision, progress.revision),
+        }),
+        process.progress,
+      );
+    const settings = settingsOf(release, flags);
+    const process: SeenProcess = {
+      ...{member, settings, slowest, log: this.log},
+      ...{progress: NO_PROGRESS, calls: [], watchStreams: []},
+    };
+    this.processes.push(process);
+    this.running.set(member, process);
+    return process;
+  }
+
+  ended(member: string): void {
+    this.running.delete(member);
+  }
+
+  /** The database as this process has left it, or has it now. */
+  stored(process: SeenProcess, file: FileData, atUs: number): void {
+    const stored = storedState(file);
+    if (stored !== undefined && stored.consistentIndex > 0) this.databases.push({process, atUs, stored});
+  }
+
+  /** The first difference of each kind, in the order of time. Undefined: the model cannot follow this log. */
+  differences(): Finding[] | undefined {
+    const {initial, processes, log} = this;
+    const firstIndex = initial === undefined ? 0 : initial.index;
+    if (processes.length === 0) return [];
+    if (firstIndex === undefined || !log.hasAllAfter(firstIndex)) return undefined;
+    const groups = groupBy(processes, ({settings}) => JSON.stringify(settings));
+    const results = [...groups.values()].map((group) =>
+      withModel((group[0] as SeenProcess).settings, initial?.file, (state) => ({
+        found: this.compare(state, firstIndex, group),
+        end: `${state.applier.store.stateDigest()} ${state.parts.auth.revision}`,
+      })),
+    );
+    // If releases execute the log differently, a member has a mixture of their states.
+    if (results.some((result) => result === undefined || result.end !== results[0]?.end)) return undefined;
+    const all = results.flatMap((result) => result?.found ?? []).sort((a, b) => (a.atUs ?? 0) - (b.atUs ?? 0));
+    return [...groupBy(all, signatureOf).values()].flatMap((same) => same.slice(0, 1)).slice(0, DIFFERENCES_MAX);
+  }
+
+  private compare(state: ModelState, firstIndex: number, group: readonly SeenProcess[]): Finding[] {
+    const watches = group.flatMap(({member, watchStreams}) =>
+      watchStreams.flatMap(watchesOn).map((watch) => [member, watch] as const),
+    );
+    const responses = new ResponseComparison(state, this.owners, [
+      ...group.flatMap(({member, calls}) => calls.map((call) => [member, call] as const)),
+      ...watches.flatMap(([member, watch]) => creationOf(watch).map((call) => [member, call] as const)),
+    ]);
+    const own = this.databases.filter(({process}) => group.includes(process));
+    const databases = groupBy(own, ({stored}) => stored.consistentIndex);
+    const firstRevision = state.applier.store.currentRevision;
+    const lastIndex = Math.max(firstIndex, this.log.commit);
+    const found: Finding[] = [];
+    for (let index = firstIndex; index <= lastIndex; index++) {
+      const entry = index === firstIndex ? undefined : this.log.entryAt(index);
+      responses.reached(index, entry && state.apply(entry));
+      for (const database of databases.get(index) ?? []) found.push(...this.compareDatabase(database, state));
+    }
+    const ofEvents = watches.flatMap(([member, watch]) =>
+      compareEvents(member, watch, state, {firstRevision, lastIndex}),
+    );
+    return [...found, ...responses.differences, ...ofEvents];
+  }
+
+  private compareDatabase({process: {member}, atUs, stored}: SeenDatabase, state: ModelState): Finding[] {
+    const {release} = state.config;
+    const releases = new Set(this.processes.map(({settings}) => settings.release));
+    // A file keeps what an earlier release has written, and releases store members in different ways.
+    const isExact = [...releases].every(hasExactIndex);
+    const counts = (part: StoredPart): boolean => isExact && (releases.size === 1 || part !== 'members');
+    const compacted = Math.max(Number(stored.parts.compactRevision), state.applier.store.compactRevision);
+    const appliedIndex = stored.consistentIndex;
+    return storedDifferences(stored, state, isExact ? 0 : compacted, counts).map(({field, got, expected}) => {
+      const expectation = `database ${kindOfField(field)}`;
+      return finding('stored-state-differs', {
+        member,
+        release,
+        expectation,
+        part: field,
+        got,
+        expected,
+        appliedIndex,
+        atUs,
+      });
+    });
+  }
+}
