@@ -125,12 +125,15 @@ export class ModelState {
     const asked = logged.kind === 'v2' ? clusterRequestOfV2(logged.request) : clusterRequestOf(logged.request.body);
     if (asked !== undefined) applyClusterRequest(this.cluster, asked, true);
     if (asked !== undefined || logged.kind === 'v2') return undefined;
-    const answer = this.applier.apply(logged.request, true);
+    const {body} = logged.request;
+    // The model has simple tokens, which must differ, also if the members sign theirs.
+    const own = body.kind === 'authenticate' ? {...body, request: {...body.request, simpleToken: `t${index}`}} : body;
+    const answer = this.applier.apply({...logged.request, body: own}, true);
     if (answer === undefined) throw new ServerEnded('not implemented');
     for (const change of this.changes) this.events.push(this.withPrevKv(eventOf(change)));
     this.changes = [];
     this.finishCompaction(index);
-    return {proposal: logged.request.body, answer};
+    return {proposal: body, answer};
   }
 
   private withPrevKv(event: Event): Event {
