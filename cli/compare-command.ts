@@ -4,11 +4,11 @@
 import {threadsOfMachine} from '../base/host/pool.ts';
 import {InputError} from '../base/input-error.ts';
 import {type EtcdBinary, findEtcd} from '../cluster/binary/etcd-binary.ts';
+import type {Setting} from '../cluster/generator/settings.ts';
 import {type Comparison, compareSeed, type WrittenCase} from '../commands/fidelity/compare/compare.ts';
 import {type Difference, show, showOp} from '../commands/fidelity/compare/difference.ts';
 import {RULES, rulesLines} from '../commands/fidelity/compare/rules.ts';
 import {type CompareJob, equalAmong} from '../commands/fidelity/compare-seeds.ts';
-import type {Setting} from '../commands/fidelity/generator/settings.ts';
 import {buildsIn} from '../history/overrides.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {checkRelease} from '../server-core/release/released.ts';

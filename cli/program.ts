@@ -1,8 +1,8 @@
 // cli/program.ts: the tree of commands and options. Each command loads its code when it runs, so that `--help` is quick.
 import {Argument, Command, Option} from 'commander';
 import {CODE_VERSION} from '../base/code-version.ts';
+import {SETTING_NAMES} from '../cluster/generator/setting-names.ts';
 import {DISK_PARTS} from '../commands/fidelity/disk/places.ts';
-import {SETTING_NAMES} from '../commands/fidelity/generator/setting-names.ts';
 import {addCampaign} from './campaign-program.ts';
 import {addCases} from './case-program.ts';
 import {FORMATS, MODELS} from './check-names.ts';

@@ -40,6 +40,8 @@ const CONDITIONS: Partial<Record<WorkloadName, (plan: Plan, releases: readonly s
   futureWatchers: () => false,
   // The scenario chain-races has them, with faults that keep their requests in the leader.
   leaseReaders: () => false,
+  // The scenario random-requests has them, because the history of a run with them cannot be checked.
+  randomCallers: () => false,
   // An operator's change fails while another one is in progress, and members of other releases may come later.
   memberUpdaters: ({steps, cluster}) => steps.length === 0 && cluster.memberCount > 1,
   // A leader that is elected then spreads the ends of the leases.

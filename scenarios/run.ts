@@ -85,6 +85,7 @@ export class Run implements EndingRun {
         this.testers.expectToLast(host);
         port.program(host, 'client', (env) => program(env, names.map(clientAddress), clients));
       },
+      isHealed: () => this.mode !== 'draw',
       isOver: () => this.mode === 'stop',
       isPaused: () => this.isPaused,
     });

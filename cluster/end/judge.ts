@@ -22,7 +22,7 @@ export interface FinishedRun {
   readonly end: RunEnd;
   /** What was found while it ran: exits, broken invariants, failed steps. */
   readonly watched: readonly Finding[];
-  /** `whole`; `partial`: the members started on data that no history contains; `cut`: the run was stopped at an event, so nothing is checked. */
+  /** `whole`; `partial`: the members have data that no history contains; `cut`: the run was stopped at an event, so nothing is checked. */
   readonly history: 'whole' | 'partial' | 'cut';
   /** Which findings come first. A plan stops at the first one that is watched; a case continues, and shows what its clients saw. */
   readonly first: 'watched' | 'history';

@@ -256,7 +256,7 @@ export const EXPECTATIONS: Readonly<Partial<Record<Method, Expect<never>>>> = {
     read: () => {
       const {store} = state.applier;
       // A process remembers the hashes of its own compactions.
-      if (revision > 0 && state.compactions.some((one) => one.revision === revision)) return undefined;
+      if (state.compactions.some((one) => one.revision === revision)) return undefined;
       const hashed = store.hashKv(revision);
       return isRpcError(hashed) ? hashed : ok(hashed);
     },

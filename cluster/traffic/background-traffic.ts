@@ -51,6 +51,7 @@ export interface BackgroundOptions {
     host: string,
     program: (env: Env, endpoints: readonly string[], clients: Client[]) => Fiber<void>,
   ) => void;
+  readonly isHealed: () => boolean;
   /** Clients start nothing new from now on. */
   readonly isOver: () => boolean;
   /** Clients send no requests for now. */
@@ -93,7 +94,10 @@ const withUser = (user: User | undefined): {readonly user?: User} => (user === u
 const PAUSED_US = 50_000;
 
 function startWorkloads(options: BackgroundOptions, known: KnownFields | undefined): void {
-  const {traffic, oldestRelease, releases, v2Proxy, port, startClient, isOver, isPaused} = options;
+  const {traffic, oldestRelease, releases, v2Proxy, port, startClient, isOver, isPaused, isHealed} = options;
+  const noteRoot = (user: User): void => {
+    port.recorder.root = user;
+  };
   const root = hasUsers(traffic) ? ROOT : undefined;
   let number = traffic.clientCount;
   for (const name of WORKLOAD_NAMES) {
@@ -140,7 +144,7 @@ function startWorkloads(options: BackgroundOptions, known: KnownFields | undefin
           return recording;
         };
         const random = env.random.stream(name);
-        const given = {index, count, traffic, oldestRelease, releases, v2Proxy, known, random};
+        const given = {index, count, traffic, oldestRelease, releases, v2Proxy, known, random, noteRoot, isHealed};
         const may: Workplace['maySend'] = (avoided) => maySend(avoided, releases, port.recorder.leftOut);
         const place = {...given, maySend: may, pause, isOver, connect, beside, watch, watchOn, client: connect({})};
         const program = function* (): Fiber<void> {

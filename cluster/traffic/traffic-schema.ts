@@ -41,6 +41,8 @@ const WORKLOADS = {
   memberUpdaters: 'set the peer URLs of members to what they are, several at the same time',
   futureWatchers: 'watch from revisions that do not exist yet',
   leaseReaders: 'request the remaining time of a lease from one member each, several times a second',
+  randomCallers:
+    'send random requests with every RPC and option; only the comparison of a binary with the model judges them',
 } as const;
 
 export type WorkloadName = keyof typeof WORKLOADS;

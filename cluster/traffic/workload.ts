@@ -50,6 +50,10 @@ export interface Workplace {
   readonly random: Random;
   /** Waits that long, and until clients may send requests. False: the run is over, and the program must end. */
   readonly pause: (us: number) => Fiber<boolean>;
+  /** The operator and the observers log in as this user if authentication is enabled. */
+  readonly noteRoot: (root: User) => void;
+  /** All faults have ended, and the cluster must make progress. */
+  readonly isHealed: () => boolean;
   /** Clients start nothing new from now on. */
   readonly isOver: () => boolean;
 }

@@ -16,6 +16,7 @@ import {longLeaseHolder} from './workloads/long-lease-holder.ts';
 import {maintainer} from './workloads/maintainer.ts';
 import {memberUpdater} from './workloads/member-updater.ts';
 import {quotaFiller} from './workloads/quota-filler.ts';
+import {randomCaller} from './workloads/random-caller.ts';
 import {user} from './workloads/users.ts';
 import {v2User} from './workloads/v2-user.ts';
 import {watchCrowd} from './workloads/watch-crowd.ts';
@@ -39,4 +40,5 @@ export const PROGRAMS: Readonly<Record<WorkloadName, WorkloadProgram>> = {
   memberUpdaters: memberUpdater,
   futureWatchers: futureWatcher,
   leaseReaders: leaseReader,
+  randomCallers: randomCaller,
 };

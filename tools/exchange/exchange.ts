@@ -5,11 +5,11 @@
 import {must} from '../../base/assert.ts';
 import {Random} from '../../base/random.ts';
 import type {EtcdBinary} from '../../cluster/binary/etcd-binary.ts';
+import {type Codec, loadCodec, type Plain} from '../../cluster/generator/codec.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
 import type {RealCluster} from '../../cluster/real/real-cluster.ts';
 import type {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import {firstMismatch} from '../../commands/fidelity/compare/comparison-rules.ts';
-import {type Codec, loadCodec, type Plain} from '../../commands/fidelity/rpc/codec.ts';
 import type {ComparedCluster} from '../../commands/fidelity/wire/compared-cluster.ts';
 import {ClusterStopped, startCompared} from '../../commands/fidelity/wire/compared-cluster.ts';
 import {memberNames, simulatedLike, withRealCluster} from '../../commands/fidelity/wire/fresh-clusters.ts';

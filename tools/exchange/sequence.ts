@@ -4,11 +4,11 @@
 // remain. It omits reads (they leave nothing on a disk), leases that would expire before they are checked, and
 // operations whose result differs between members (18667: see withoutPast).
 import {Random} from '../../base/random.ts';
-import {type CallOp, flatten} from '../../commands/fidelity/call-sequence.ts';
-import {fixedCall, reference} from '../../commands/fidelity/generator/arbitraries.ts';
-import {drawPlan} from '../../commands/fidelity/generator/draw-plan.ts';
-import {featuresOf} from '../../commands/fidelity/generator/features.ts';
-import type {Plain} from '../../commands/fidelity/rpc/codec.ts';
+import {fixedCall, reference} from '../../cluster/generator/arbitraries.ts';
+import {type CallOp, flatten} from '../../cluster/generator/call-sequence.ts';
+import type {Plain} from '../../cluster/generator/codec.ts';
+import {drawPlan} from '../../cluster/generator/draw-plan.ts';
+import {featuresOf} from '../../cluster/generator/features.ts';
 
 /** Which kind of cluster writes the data directories first. */
 export type Direction = 'real -> simulated' | 'simulated -> real';

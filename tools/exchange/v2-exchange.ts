@@ -1,9 +1,9 @@
 // tools/exchange/v2-exchange.ts: the exchange of data directories through the v2 API, the only one of 2.0 to 2.3. A cluster of one kind writes
 // keys and is killed; no write is in progress then. Guarantee: equal means that every member of both kinds serves what the first cluster served.
 import {Random} from '../../base/random.ts';
+import type {Plain} from '../../cluster/generator/codec.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
 import {firstMismatch} from '../../commands/fidelity/compare/comparison-rules.ts';
-import type {Plain} from '../../commands/fidelity/rpc/codec.ts';
 import {ClusterStopped, type ComparedCluster, startCompared} from '../../commands/fidelity/wire/compared-cluster.ts';
 import {memberNames, simulatedLike, withRealCluster} from '../../commands/fidelity/wire/fresh-clusters.ts';
 import {readDataDirs, writeDataDirs} from './data-dirs.ts';

@@ -2,10 +2,10 @@
 
 import {expect, test} from 'vitest';
 import {stringify} from 'yaml';
+import type {Op} from '../../../cluster/generator/call-sequence.ts';
+import {loadCodec} from '../../../cluster/generator/codec.ts';
 import {loadData} from '../../../library/file/load-case.ts';
 import {runCase} from '../../../library/run/simulate.ts';
-import type {Op} from '../call-sequence.ts';
-import {loadCodec} from '../rpc/codec.ts';
 import {compare, world} from '../testing/compared-worlds.ts';
 import {asCaseFile} from './as-case.ts';
 

@@ -1,8 +1,16 @@
 // commands/fidelity/compare/prelude.ts: brings both clusters to the same initial state: cluster version set, m0 leads, ids known.
-import {rootAgain} from '../generator/auth.ts';
-import type {Plain} from '../rpc/codec.ts';
+import {rootAgain} from '../../../cluster/generator/auth.ts';
+import {
+  bindAnswer,
+  type Fields,
+  fieldsOf,
+  metadataOf,
+  NEEDS_TOKEN,
+  nameId,
+  textOf,
+} from '../../../cluster/generator/bindings.ts';
+import type {Plain} from '../../../cluster/generator/codec.ts';
 import {ClusterStopped, type ComparedCluster} from '../wire/compared-cluster.ts';
-import {bindAnswer, type Fields, fieldsOf, metadataOf, NEEDS_TOKEN, nameId, textOf} from './bindings.ts';
 import {bothSides, type Run, type Side} from './run.ts';
 
 const WAIT_MS_MAX = 30_000;

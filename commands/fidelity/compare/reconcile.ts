@@ -2,11 +2,11 @@
 // time. If one cluster has delivered less, the comparison waits up to two seconds for the missing part; after that it
 // is a difference.
 import {assert} from '../../../base/assert.ts';
-import type {SingleOp} from '../call-sequence.ts';
-import type {Plain} from '../rpc/codec.ts';
+import {fieldsOf, textOf} from '../../../cluster/generator/bindings.ts';
+import type {SingleOp} from '../../../cluster/generator/call-sequence.ts';
+import type {Plain} from '../../../cluster/generator/codec.ts';
 import type {Reply} from '../wire/compared-cluster.ts';
 import {addDifference, compareReplies, decodeReply, normalReply} from './answers.ts';
-import {fieldsOf, textOf} from './bindings.ts';
 import {firstMismatch, normalise} from './comparison-rules.ts';
 import type {Run, Short, StreamPair} from './run.ts';
 import {explode} from './stream-log.ts';

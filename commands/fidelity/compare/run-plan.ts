@@ -3,14 +3,14 @@
 // nothing (the simulated one) runs first, and shows how much to wait for from the other.
 
 import {reasonIn} from '../../../cluster/binary/last-words.ts';
-import {type CallSequence, flatten, rowOf, type SingleOp} from '../call-sequence.ts';
-import {rootAgain} from '../generator/auth.ts';
-import type {Plain, Rpc} from '../rpc/codec.ts';
+import {rootAgain} from '../../../cluster/generator/auth.ts';
+import {fieldsOf, metadataOfOp, NEEDS_TOKEN, resolve} from '../../../cluster/generator/bindings.ts';
+import {type CallSequence, flatten, rowOf, type SingleOp} from '../../../cluster/generator/call-sequence.ts';
+import type {Plain, Rpc} from '../../../cluster/generator/codec.ts';
 import {ClusterStopped, type Reply} from '../wire/compared-cluster.ts';
 import type {PendingCall} from '../wire/wire-calls.ts';
 import {addDifference, compareReplies, compareSides} from './answers.ts';
 import type {MadeOp} from './as-case.ts';
-import {fieldsOf, metadataOfOp, NEEDS_TOKEN, resolve} from './bindings.ts';
 import {describeSnapshot, normaliseBody} from './comparison-rules.ts';
 import {noteElection, noteGrantOnLeader, untilOneLeader, untilSettled} from './prelude.ts';
 import {reconcile} from './reconcile.ts';

@@ -1,8 +1,9 @@
 // commands/fidelity/compare/settle-waits.ts: when a real server must be idle, so that an operation has only one correct response. etcd does
 // some work in the background (syncing watches, removing compacted revisions). Responses during that work depend on a
 // race inside etcd, so a comparison waits until it has ended. Each wait is listed here with its reason.
-import type {SingleOp} from '../call-sequence.ts';
-import {fieldsOf} from './bindings.ts';
+
+import {fieldsOf} from '../../../cluster/generator/bindings.ts';
+import type {SingleOp} from '../../../cluster/generator/call-sequence.ts';
 import {bothSides, type Mark, type Run} from './run.ts';
 
 interface Wait {

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
-import {flatten, type Op} from '../call-sequence.ts';
-import {type DrawnOp, drawPlan} from '../generator/draw-plan.ts';
-import {featuresOf} from '../generator/features.ts';
+import {flatten, type Op} from '../../../cluster/generator/call-sequence.ts';
+import {type DrawnOp, drawPlan} from '../../../cluster/generator/draw-plan.ts';
+import {featuresOf} from '../../../cluster/generator/features.ts';
 import {shrinkPlan} from './shrink.ts';
 
 const drawn = (name: string): DrawnOp => ({

@@ -5,8 +5,8 @@
 // possible one.
 
 import {partsByHalves, withoutPart} from '../../../base/halves.ts';
-import type {Op} from '../call-sequence.ts';
-import type {DrawnOp} from '../generator/draw-plan.ts';
+import type {Op} from '../../../cluster/generator/call-sequence.ts';
+import type {DrawnOp} from '../../../cluster/generator/draw-plan.ts';
 
 export interface ShrinkBudget {
   readonly triesMax: number;

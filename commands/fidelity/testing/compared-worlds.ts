@@ -1,12 +1,12 @@
 // commands/fidelity/testing/compared-worlds.ts: comparisons of two simulated clusters, for tests: the same machinery as with a real one.
 
+import type {CallSequence} from '../../../cluster/generator/call-sequence.ts';
+import {loadCodec} from '../../../cluster/generator/codec.ts';
+import {DEFAULTS, type Setting} from '../../../cluster/generator/settings.ts';
 import {KEY_FILES} from '../../../cluster/setup/token-key.ts';
-import type {CallSequence} from '../call-sequence.ts';
 import {prelude} from '../compare/prelude.ts';
 import {type Run, startRun} from '../compare/run.ts';
 import {runSequence} from '../compare/run-plan.ts';
-import {DEFAULTS, type Setting} from '../generator/settings.ts';
-import {loadCodec} from '../rpc/codec.ts';
 import {type ComparedCluster, startCompared} from '../wire/compared-cluster.ts';
 import {memberNames, simulatedLike} from '../wire/fresh-clusters.ts';
 

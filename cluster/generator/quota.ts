@@ -1,10 +1,10 @@
-// commands/fidelity/generator/quota.ts: a database that reaches its quota: the write that does not fit, the alarm, what is rejected in the meantime, and
+// cluster/generator/quota.ts: a database that reaches its quota: the write that does not fit, the alarm, what is rejected in the meantime, and
 // how an operator gets the cluster back to work.
 import * as fc from 'fast-check';
-import type {CallOp, Op} from '../call-sequence.ts';
-import {flatten} from '../call-sequence.ts';
-import type {Plain} from '../rpc/codec.ts';
 import {call, type Features, fixedCall, memberOf, odds, reference} from './arbitraries.ts';
+import type {CallOp, Op} from './call-sequence.ts';
+import {flatten} from './call-sequence.ts';
+import type {Plain} from './codec.ts';
 import {kvOp} from './kv.ts';
 import {page} from './maintenance.ts';
 

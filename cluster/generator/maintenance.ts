@@ -1,9 +1,9 @@
-// commands/fidelity/generator/maintenance.ts: maintenance requests to one member, and the HTTP pages for monitoring.
+// cluster/generator/maintenance.ts: maintenance requests to one member, and the HTTP pages for monitoring.
 import * as fc from 'fast-check';
-import type {HttpOp, Op} from '../call-sequence.ts';
-import {flatten} from '../call-sequence.ts';
-import type {Plain} from '../rpc/codec.ts';
 import {call, type Features, fixedCall, memberOf, message, odds, one, reference, revision} from './arbitraries.ts';
+import type {HttpOp, Op} from './call-sequence.ts';
+import {flatten} from './call-sequence.ts';
+import type {Plain} from './codec.ts';
 import {kvOp} from './kv.ts';
 
 const empty = fc.constant<Plain>({});

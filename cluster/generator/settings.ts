@@ -1,14 +1,14 @@
-// commands/fidelity/generator/settings.ts: the setting of a plan: how the members are started, which workloads the plan has, and what happens once. A
+// cluster/generator/settings.ts: the setting of a plan: how the members are started, which workloads the plan has, and what happens once. A
 // seed draws its setting first.
 
-import {must} from '../../../base/assert.ts';
-import {InputError} from '../../../base/input-error.ts';
-import {Random} from '../../../base/random.ts';
-import {JWT_FLAG} from '../../../cluster/setup/token-key.ts';
-import {isSince} from '../../../server-core/release/release.ts';
-import type {GroupOp, SingleOp} from '../call-sequence.ts';
+import {must} from '../../base/assert.ts';
+import {InputError} from '../../base/input-error.ts';
+import {Random} from '../../base/random.ts';
+import {isSince} from '../../server-core/release/release.ts';
+import {JWT_FLAG} from '../setup/token-key.ts';
 import {type Features, fixedCall, reference} from './arbitraries.ts';
 import {enableAuth} from './auth.ts';
+import type {GroupOp, SingleOp} from './call-sequence.ts';
 import {QUOTA_BYTES} from './quota.ts';
 import type {SettingName} from './setting-names.ts';
 import {SETTING_NAMES} from './setting-names.ts';
@@ -52,7 +52,7 @@ const REVISION_CHECK_MS = 5 * 60_000;
 const RETAINED_REVISIONS = 10;
 
 const WITHOUT_WAITING = ['keys', 'watches', 'leases', 'maintenance', 'members'];
-const OF_USERS = [...WITHOUT_WAITING, 'administration of users', 'authentication', 'users'];
+export const OF_USERS = [...WITHOUT_WAITING, 'administration of users', 'authentication', 'users'];
 
 /** Releases before 3.2 always serve the v2 API and have no flag for it; 3.6 has none. */
 function v2Setting(release: string, setting: Pick<Setting, 'workloads' | 'once'>): Omit<Setting, 'name'> | undefined {

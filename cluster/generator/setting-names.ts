@@ -1,4 +1,4 @@
-// commands/fidelity/generator/setting-names.ts: the names of the settings of settings.ts, apart from it so that the help can list them quickly.
+// cluster/generator/setting-names.ts: the names of the settings of settings.ts, apart from it so that the help can list them quickly.
 
 export const SETTING_NAMES = [
   'defaults',

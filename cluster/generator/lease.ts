@@ -1,8 +1,6 @@
-// commands/fidelity/generator/lease.ts: leases with a given or a random id: granted, attached, renewed, queried, listed, revoked;
+// cluster/generator/lease.ts: leases with a given or a random id: granted, attached, renewed, queried, listed, revoked;
 // and, in groups that wait for it, expired.
 import * as fc from 'fast-check';
-import type {Op, SendOp, SingleOp} from '../call-sequence.ts';
-import type {Plain} from '../rpc/codec.ts';
 import {
   call,
   caller,
@@ -17,6 +15,8 @@ import {
   reference,
   slot,
 } from './arbitraries.ts';
+import type {Op, SendOp, SingleOp} from './call-sequence.ts';
+import type {Plain} from './codec.ts';
 import {kvOp} from './kv.ts';
 
 const SLOT_COUNT = 6;

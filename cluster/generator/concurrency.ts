@@ -1,9 +1,9 @@
-// commands/fidelity/generator/concurrency.ts: elections and locks. A call that must wait is kept as a pending call, and checked
+// cluster/generator/concurrency.ts: elections and locks. A call that must wait is kept as a pending call, and checked
 // after every later operation.
 import * as fc from 'fast-check';
-import type {BeginOp, Binding, Op, SendOp} from '../call-sequence.ts';
-import type {Plain} from '../rpc/codec.ts';
 import {call, type Features, fixedCall, memberOf, message, odds, one, reference, slot} from './arbitraries.ts';
+import type {BeginOp, Binding, Op, SendOp} from './call-sequence.ts';
+import type {Plain} from './codec.ts';
 import {kvOp} from './kv.ts';
 
 const SLOT_COUNT = 4;

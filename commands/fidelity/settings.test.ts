@@ -1,13 +1,13 @@
 // Every setting has the effect that it is for, and two simulated clusters with different seeds agree in it.
 import {expect, test} from 'vitest';
-import type {CallSequence, Op} from '../call-sequence.ts';
-import type {Run} from '../compare/run.ts';
-import {compare, world} from '../testing/compared-worlds.ts';
-import {fixedCall, reference} from './arbitraries.ts';
-import {drawPlan} from './draw-plan.ts';
-import {featuresOf} from './features.ts';
-import {SETTING_NAMES} from './setting-names.ts';
-import {type Setting, settingOf} from './settings.ts';
+import {fixedCall, reference} from '../../cluster/generator/arbitraries.ts';
+import type {CallSequence, Op} from '../../cluster/generator/call-sequence.ts';
+import {drawPlan} from '../../cluster/generator/draw-plan.ts';
+import {featuresOf} from '../../cluster/generator/features.ts';
+import {SETTING_NAMES} from '../../cluster/generator/setting-names.ts';
+import {type Setting, settingOf} from '../../cluster/generator/settings.ts';
+import type {Run} from './compare/run.ts';
+import {compare, world} from './testing/compared-worlds.ts';
 
 const RELEASE = '3.5.16';
 const SEED = 5;

@@ -1,9 +1,9 @@
-// commands/fidelity/call-sequence.ts: a sequence of operations for both clusters, as plain data. Values that only exist during a run are
+// cluster/generator/call-sequence.ts: a sequence of operations for both clusters, as plain data. Values that only exist during a run are
 // written as references ({$: 'lease', slot: 3}): values that a server chooses (lease ids, tokens, lock keys) differ
 // between the clusters, and revisions near the current one depend on earlier operations. A reference without a value
 // yet has a fixed value that no server chooses. So any part of a sequence is also one, which makes it possible to shrink
 // it.
-import type {Plain} from './rpc/codec.ts';
+import type {Plain} from './codec.ts';
 
 /** Whose token a call carries. `auto` is root's while authentication is enabled. */
 export type Caller = 'auto' | 'nobody' | 'root' | 'alice' | 'bob' | 'forged' | 'stale';

@@ -1,11 +1,11 @@
-// commands/fidelity/generator/draw-plan.ts: draws a plan from a seed, operation by operation, and keeps what fast-check needs to
+// cluster/generator/draw-plan.ts: draws a plan from a seed, operation by operation, and keeps what fast-check needs to
 // shrink each one. A plan consists of sections with different workloads (keys, watches, leases, …), so that features
 // are combined in many ways.
 import * as fc from 'fast-check';
-import {assert} from '../../../base/assert.ts';
-import {Random} from '../../../base/random.ts';
-import {countOps, type Op, type SingleOp} from '../call-sequence.ts';
+import {assert} from '../../base/assert.ts';
+import {Random} from '../../base/random.ts';
 import {type Features, memberOf} from './arbitraries.ts';
+import {countOps, type Op, type SingleOp} from './call-sequence.ts';
 import {DEFAULTS, type Setting} from './settings.ts';
 import {workloads} from './workloads.ts';
 

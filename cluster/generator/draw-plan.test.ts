@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
-import {countOps, flatten, type Op, type SingleOp} from '../call-sequence.ts';
-import {loadCodec, type Plain} from '../rpc/codec.ts';
+import {countOps, flatten, type Op, type SingleOp} from './call-sequence.ts';
+import {loadCodec, type Plain} from './codec.ts';
 import {drawPlan} from './draw-plan.ts';
 import {commonFeatures, featuresOf} from './features.ts';
 

@@ -1,9 +1,8 @@
-// commands/fidelity/compare/bindings.ts: the state of a run so far, and the value of each reference in each cluster. One Bindings per
+// cluster/generator/bindings.ts: the state of a run so far, and the value of each reference in each cluster. One Bindings per
 // cluster contains what its servers chose; Shared contains what both have agreed on.
-import {assert} from '../../../base/assert.ts';
-import type {Binding, Caller, Reference, SingleOp} from '../call-sequence.ts';
-import type {Plain} from '../rpc/codec.ts';
-import type {ComparedCluster} from '../wire/compared-cluster.ts';
+import {assert} from '../../base/assert.ts';
+import type {Binding, Caller, Reference, SingleOp} from './call-sequence.ts';
+import type {Plain} from './codec.ts';
 
 /** The value for a lease that was never granted, in both clusters. */
 const NO_LEASE = '7777777';
@@ -12,6 +11,10 @@ const FORGED_TOKEN = 'forgedforgedforg.1';
 
 /** Fields of a decoded response. */
 export type Fields = {readonly [field: string]: Plain};
+
+interface KnownMembers {
+  readonly members: readonly {readonly peerUrl: string}[];
+}
 
 /** The state of one cluster. */
 export interface Bindings {
@@ -69,7 +72,7 @@ export function textOf(value: Plain | undefined): string {
 }
 
 /** The request with every reference replaced by its value in this cluster. */
-export function resolve(request: Plain, bindings: Bindings, shared: Shared, world: ComparedCluster): Plain {
+export function resolve(request: Plain, bindings: Bindings, shared: Shared, world: KnownMembers): Plain {
   if (request === null || typeof request !== 'object') return request;
   if (Array.isArray(request)) return request.map((item) => resolve(item, bindings, shared, world));
   if ('$' in request) return resolveReference(request as unknown as Reference, bindings, shared, world);
@@ -78,7 +81,7 @@ export function resolve(request: Plain, bindings: Bindings, shared: Shared, worl
   );
 }
 
-function resolveReference(reference: Reference, bindings: Bindings, shared: Shared, world: ComparedCluster): Plain {
+function resolveReference(reference: Reference, bindings: Bindings, shared: Shared, world: KnownMembers): Plain {
   switch (reference.$) {
     case 'lease':
       return bindings.leases.get(reference.slot) ?? NO_LEASE;

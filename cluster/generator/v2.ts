@@ -1,8 +1,8 @@
-// commands/fidelity/generator/v2.ts: requests of the v2 API: keys, directories, times to live, conditions, watches, members, users and statistics.
+// cluster/generator/v2.ts: requests of the v2 API: keys, directories, times to live, conditions, watches, members, users and statistics.
 import * as fc from 'fast-check';
-import type {GroupOp, Op, SingleOp, V2Op} from '../call-sequence.ts';
-import type {Plain} from '../rpc/codec.ts';
 import {compact, type Features, memberOf, odds, one, reference, slot} from './arbitraries.ts';
+import type {GroupOp, Op, SingleOp, V2Op} from './call-sequence.ts';
+import type {Plain} from './codec.ts';
 
 const KEYS = ['a', 'b', 'c', 'd', 'd/a', 'd/b', 'd/e/f', 'd/_h', '_h', '_h/a', 'q', 'a/x', ''];
 const key: fc.Arbitrary<string> = odds<string>(

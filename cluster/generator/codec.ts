@@ -1,19 +1,18 @@
-// commands/fidelity/rpc/codec.ts: the wire format of every request and response, from our own .proto files and protobufjs. Both
+// cluster/generator/codec.ts: the wire format of every request and response, from our own .proto files and protobufjs. Both
 // clusters only exchange protobuf bytes, which are encoded and decoded here. So the server-core's hand-written codecs
 // are tested with a second implementation. In plain form a bytes field is a string with one character per byte, so that
 // plans are JSON.
 // Guarantee: encode(decode(x)) is the same message; unknown enum numbers stay numbers.
 import {createHash} from 'node:crypto';
 import {existsSync} from 'node:fs';
+import {createRequire} from 'node:module';
 import {fileURLToPath} from 'node:url';
-import {loadSync, type MethodDefinition} from '@grpc/proto-loader';
-import {assert} from '../../../base/assert.ts';
+import type {loadSync as LoadSync, MethodDefinition} from '@grpc/proto-loader';
+import {assert} from '../../base/assert.ts';
 
 /** In the published package they are next to the bundle. */
 function protoFolder(): string {
-  const [source, bundled] = ['../../../cluster/proto/', './proto/'].map((path) =>
-    fileURLToPath(new URL(path, import.meta.url)),
-  );
+  const [source, bundled] = ['../proto/', './proto/'].map((path) => fileURLToPath(new URL(path, import.meta.url)));
   return source !== undefined && existsSync(source) ? source : (bundled ?? '');
 }
 
@@ -74,6 +73,8 @@ function shapeOf(fields: readonly DescriptorField[]): MessageShape {
 
 /** Reads the .proto files next to this module. */
 export function loadCodec(): Codec {
+  // Only here: threads of other runs start sooner without it.
+  const {loadSync} = createRequire(import.meta.url)('@grpc/proto-loader') as {readonly loadSync: typeof LoadSync};
   const definition = loadSync(FILES, {
     includeDirs: [protoFolder()],
     keepCase: true,

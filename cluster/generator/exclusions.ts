@@ -1,4 +1,4 @@
-// commands/fidelity/generator/exclusions.ts: operations that a plan never contains, mostly because a real server crashes, hangs or
+// cluster/generator/exclusions.ts: operations that a plan never contains, mostly because a real server crashes, hangs or
 // loses its quorum: later results would mean nothing. Each has its reason.
 
 export interface LeftOut {

@@ -1,8 +1,8 @@
-// commands/fidelity/generator/arbitraries.ts: the small parts of requests. Value pools are small, so that operations affect each
+// cluster/generator/arbitraries.ts: the small parts of requests. Value pools are small, so that operations affect each
 // other.
 import * as fc from 'fast-check';
-import type {Binding, Caller, CallOp, Op, Reference} from '../call-sequence.ts';
-import type {Plain} from '../rpc/codec.ts';
+import type {Binding, Caller, CallOp, Op, Reference} from './call-sequence.ts';
+import type {Plain} from './codec.ts';
 
 /**
  * Features of the cluster under comparison: a plan must not use a missing feature, because that could crash the server.

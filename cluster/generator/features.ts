@@ -1,5 +1,5 @@
-// commands/fidelity/generator/features.ts: which features a plan may use, from the release and the size of the cluster.
-import {isSince} from '../../../server-core/release/release.ts';
+// cluster/generator/features.ts: which features a plan may use, from the release and the size of the cluster.
+import {isSince} from '../../server-core/release/release.ts';
 import type {Features} from './arbitraries.ts';
 
 /** In every other seed the servers choose lease ids: see Features.drawnIds. */

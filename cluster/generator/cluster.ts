@@ -1,10 +1,10 @@
-// commands/fidelity/generator/cluster.ts: the member list, and every way in which etcd rejects a change of it; also a member that is
+// cluster/generator/cluster.ts: the member list, and every way in which etcd rejects a change of it; also a member that is
 // added, never starts, and is removed again.
 import * as fc from 'fast-check';
-import type {Op} from '../call-sequence.ts';
-import {flatten} from '../call-sequence.ts';
-import type {Plain} from '../rpc/codec.ts';
 import {call, type Features, fixedCall, memberOf, message, odds, one, reference} from './arbitraries.ts';
+import type {Op} from './call-sequence.ts';
+import {flatten} from './call-sequence.ts';
+import type {Plain} from './codec.ts';
 import {kvOp} from './kv.ts';
 
 const ADDED = reference({$: 'added', slot: 0});

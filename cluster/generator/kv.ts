@@ -1,7 +1,5 @@
-// commands/fidelity/generator/kv.ts: put, range, delete, transactions and compaction, with every option, valid, borderline and invalid.
+// cluster/generator/kv.ts: put, range, delete, transactions and compaction, with every option, valid, borderline and invalid.
 import * as fc from 'fast-check';
-import type {Op} from '../call-sequence.ts';
-import type {Plain} from '../rpc/codec.ts';
 import {
   call,
   compact,
@@ -17,6 +15,8 @@ import {
   revision,
   value,
 } from './arbitraries.ts';
+import type {Op} from './call-sequence.ts';
+import type {Plain} from './codec.ts';
 
 const yes = fc.constant<Plain>(true);
 

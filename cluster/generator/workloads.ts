@@ -1,8 +1,8 @@
-// commands/fidelity/generator/workloads.ts: workloads: the main subject of a section of a plan. Every workload also uses keys.
+// cluster/generator/workloads.ts: workloads: the main subject of a section of a plan. Every workload also uses keys.
 import type * as fc from 'fast-check';
-import type {Op} from '../call-sequence.ts';
 import {type Features, odds} from './arbitraries.ts';
 import {authAdminOp, authUseOp, usersOp} from './auth.ts';
+import type {Op} from './call-sequence.ts';
 import {clusterOp} from './cluster.ts';
 import {concurrencyOp} from './concurrency.ts';
 import {kvOp} from './kv.ts';

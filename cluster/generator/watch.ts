@@ -1,8 +1,6 @@
-// commands/fidelity/generator/watch.ts: several watches on several streams: from past, current and future revisions, with and
+// cluster/generator/watch.ts: several watches on several streams: from past, current and future revisions, with and
 // without a given id, cancelled, with progress requests, closed.
 import * as fc from 'fast-check';
-import type {Op} from '../call-sequence.ts';
-import type {Plain} from '../rpc/codec.ts';
 import {
   caller,
   type Features,
@@ -18,6 +16,8 @@ import {
   reference,
   slot,
 } from './arbitraries.ts';
+import type {Op} from './call-sequence.ts';
+import type {Plain} from './codec.ts';
 import {kvOp} from './kv.ts';
 
 const STREAM_COUNT = 4;

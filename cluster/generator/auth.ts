@@ -1,14 +1,15 @@
-// commands/fidelity/generator/auth.ts: users, roles, permissions, tokens; authentication enabled and disabled; calls of users with
+// cluster/generator/auth.ts: users, roles, permissions, tokens; authentication enabled and disabled; calls of users with
 // different permissions. Root keeps one password, so that `auto` callers always have access.
 import * as fc from 'fast-check';
-import type {Caller, CallOp, GroupOp, Op, SingleOp} from '../call-sequence.ts';
-import type {Plain} from '../rpc/codec.ts';
 import {call, type Features, fixedCall, key, message, odds, one, rangeEnd} from './arbitraries.ts';
+import type {Caller, CallOp, GroupOp, Op, SingleOp} from './call-sequence.ts';
+import type {Plain} from './codec.ts';
 import {kvOp} from './kv.ts';
 import {leaseOp} from './lease.ts';
 import {watchOp} from './watch.ts';
 
 const ROOT_PASSWORD = 'root-secret';
+export const GENERATED_ROOT = {name: 'root', password: ROOT_PASSWORD};
 /** bcrypt of 'hashed', cost 4. */
 const HASH = 'JDJiJDA0JEU3Q3ouTmtjUGxPdUVNRXdTU1M1N3U4T0hCYm9IbzN5ZTJNcnNGRzdNWmo5MENPSlRIeG02';
 

@@ -1,0 +1,215 @@
+// cluster/traffic/workloads/random-caller.ts: sends the random requests of `compare`, which have every RPC and option,
+// several at a time and to all members. They are not part of the history: the comparison with the model judges them.
+import type {Env} from '../../../env/env.ts';
+import {after, type Fiber, Signal, select, sleepUs} from '../../../env/fiber.ts';
+import type {CallMetadata} from '../../../server-core/api/payloads.ts';
+import type {ClientStream} from '../../../server-core/client/client-stream.ts';
+import {Endpoint} from '../../../server-core/client/endpoint.ts';
+import {type Method, RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
+import type {RequestOp, TxnRequest} from '../../../server-core/etcdserverpb/types.ts';
+import {isTxnReadOnly} from '../../../server-core/server/read-only.ts';
+import {fixedCall} from '../../generator/arbitraries.ts';
+import {enableAuth, GENERATED_ROOT, rootAgain} from '../../generator/auth.ts';
+import {
+  bindAnswer,
+  emptyBindings,
+  type Fields,
+  fieldsOf,
+  metadataOf,
+  NEEDS_TOKEN,
+  noteHeader,
+  resolve,
+  type Shared,
+  textOf,
+} from '../../generator/bindings.ts';
+import {
+  type BeginOp,
+  type CallOp,
+  flatten,
+  type Op,
+  type SendOp,
+  type SingleOp,
+} from '../../generator/call-sequence.ts';
+import {type Codec, loadCodec, type Plain} from '../../generator/codec.ts';
+import {drawPlan} from '../../generator/draw-plan.ts';
+import {commonFeatures} from '../../generator/features.ts';
+import {DEFAULTS, OF_USERS, type Setting} from '../../generator/settings.ts';
+import type {Workplace} from '../workload.ts';
+
+/** Requests that are open at the same time. */
+const CALLER_COUNT = 3;
+const PAUSE_US_MAX = 25_000;
+/** After a request that found no connection, and between two rounds of cleaning up. */
+const RETRY_US = 100_000;
+const OPS_PER_DRAW = 400;
+const LARGE_VALUES_ONE_IN = 8;
+const USERS_ONE_IN = 3;
+
+/** Reading the .proto files takes longer than many requests. */
+let loadedCodec: Codec | undefined;
+
+const listIn = (fields: Fields | undefined, name: string): Fields[] => (fields?.[name] ?? []) as Fields[];
+
+/** #18667 concerns only the ranges at the top of a transaction that writes, so they move into a nested one. */
+function withNestedRanges(request: TxnRequest): TxnRequest {
+  const nested = (op: RequestOp): RequestOp =>
+    op.kind === 'range' ? {kind: 'txn', request: {compare: [], success: [op], failure: []}} : op;
+  const {compare, success, failure} = request;
+  return isTxnReadOnly(request) ? request : {compare, success: success.map(nested), failure: failure.map(nested)};
+}
+
+class RandomCaller {
+  private readonly env: Env;
+  private readonly place: Workplace;
+  private readonly codec: Codec;
+  private readonly endpoints: readonly Endpoint[];
+  private readonly bindings = emptyBindings();
+  private readonly shared: Shared = {headRevision: 1, compactedRevision: 0, authEnabled: false, v2Index: 0};
+  private readonly members: {readonly peerUrl: string}[] = [];
+  private readonly streams = new Map<string, ClientStream>();
+  /** Ends the call that waits in a slot. */
+  private readonly waiting = new Map<number, () => void>();
+  private readonly ops: Op[] = [];
+
+  constructor(env: Env, place: Workplace) {
+    this.env = env;
+    this.place = place;
+    loadedCodec ??= loadCodec();
+    this.codec = loadedCodec;
+    // The library of clients would choose the member and the token, and repeat calls.
+    this.endpoints = place.client.endpoints.map((address) => new Endpoint(env, address, new Signal()));
+    for (const endpoint of this.endpoints) env.spawn('endpoint', endpoint.run());
+  }
+
+  /** Requests refer to the members by their ids and URLs. */
+  *learnMembers(): Fiber<void> {
+    const {place, endpoints} = this;
+    for (let member = 0; this.members.length < endpoints.length && (yield* place.pause(RETRY_US)); member++) {
+      const listed = listIn(yield* this.call(fixedCall('Cluster/MemberList', {}, {member})), 'members');
+      const own = endpoints.flatMap(({address}) => listed.filter((one) => `${one['clientURLs']}`.endsWith(address)));
+      if (own.length < endpoints.length) continue;
+      this.bindings.memberIds.push(...own.map((one) => textOf(one['ID'])));
+      this.members.push(...own.map((one) => ({peerUrl: `${one['peerURLs']}`})));
+    }
+  }
+
+  *sendUntilHealed(): Fiber<void> {
+    const {random, pause, isHealed} = this.place;
+    while (!isHealed()) {
+      if (this.ops.length === 0) this.draw();
+      for (const op of flatten(this.ops.splice(0, 1))) {
+        if (!(yield* pause(random.below(PAUSE_US_MAX))) || isHealed()) return;
+        yield* this.execute(op);
+      }
+    }
+  }
+
+  private draw(): void {
+    const {random, releases} = this.place;
+    const seed = random.below(2 ** 31);
+    const features = {
+      ...commonFeatures(releases, this.endpoints.length, seed),
+      largeValues: random.below(LARGE_VALUES_ONE_IN) === 0,
+    };
+    const ofUsers: Setting = {...DEFAULTS, workloads: OF_USERS, once: {atPercent: 0, group: enableAuth}};
+    const setting = random.below(USERS_ONE_IN) === 0 ? ofUsers : DEFAULTS;
+    this.ops.push(...drawPlan(seed, OPS_PER_DRAW, features, setting).map(({op}) => op));
+  }
+
+  /** The other clients must show progress at the end. Requests that have timed out can still take effect, so it is repeated. */
+  *cleanUp(): Fiber<void> {
+    const {place, bindings} = this;
+    for (let member = 0; yield* place.pause(RETRY_US); member++) {
+      const ask = (rpc: string, request: Plain) => this.call(fixedCall(rpc, request, {member}));
+      yield* ask('Auth/AuthDisable', {});
+      for (const {memberID = 0, alarm = 0} of listIn(yield* ask('Maintenance/Alarm', {action: 'GET'}), 'alarms'))
+        yield* ask('Maintenance/Alarm', {action: 'DEACTIVATE', memberID, alarm});
+      for (const {ID = 0} of listIn(yield* ask('Cluster/MemberList', {}), 'members'))
+        if (this.members.length > 0 && !bindings.memberIds.includes(textOf(ID)))
+          yield* ask('Cluster/MemberRemove', {ID});
+    }
+  }
+
+  private *execute(op: SingleOp): Fiber<void> {
+    if (op.op === 'call') yield* this.call(op);
+    else if (op.op === 'begin') this.env.spawn('waiting call', this.call(op));
+    else if (op.op === 'send') this.send(op);
+    else if (op.op === 'cancel') this.waiting.get(op.slot)?.();
+    else if (op.op === 'sleep') yield* sleepUs(this.env.clock, op.ms * 1000);
+    else if (op.op === 'http' && op.port === 'client') this.endpointOf(op).http('GET', op.path);
+    else if (op.op === 'close') {
+      const key = `${op.rpc} ${op.stream}`;
+      this.streams.get(key)?.[op.how === 'half' ? 'halfClose' : 'cancel']();
+      this.streams.delete(key);
+    }
+    // The faults of the plan take the place of restarts.
+  }
+
+  private endpointOf({member}: {readonly member: number}): Endpoint {
+    return this.endpoints[member % this.endpoints.length] as Endpoint;
+  }
+
+  private prepare(op: CallOp | BeginOp | SendOp): {method: Method; request: object; metadata: CallMetadata} {
+    const {codec, bindings, shared, members, place} = this;
+    const rpc = codec.rpc(op.rpc);
+    const method = rpc.path as Method;
+    const drawn = RPCS[method].request.decode(codec.encode(rpc, resolve(op.request, bindings, shared, {members})));
+    const isAvoided = op.rpc === 'KV/Txn' && !place.maySend('past-reads-in-txns');
+    const metadata = {...metadataOf(op.as, bindings, shared), requiresLeader: op.requireLeader === true};
+    return {method, request: isAvoided ? withNestedRanges(drawn as TxnRequest) : drawn, metadata};
+  }
+
+  /** Undefined: it has failed. */
+  private *call(op: CallOp | BeginOp): Fiber<Fields | undefined> {
+    const {env, codec, place, shared} = this;
+    const isNegative = op.rpc === 'Lease/LeaseGrant' && Number(fieldsOf(op.request)?.['ID']) < 0;
+    if (isNegative && !place.maySend('negative-lease-ids')) return undefined;
+    const {method, request, metadata} = this.prepare(op);
+    const endpoint = this.endpointOf(op);
+    const sent = endpoint.send(method, request, metadata);
+    if (sent === undefined) return undefined;
+    if (op.op === 'begin') this.waiting.set(op.slot, () => endpoint.forget(sent.id));
+    const outcome = yield* select(env, {end: sent.end, late: after(env.clock, place.traffic.requestTimeoutUs)});
+    if (outcome.kind === 'late') endpoint.forget(sent.id);
+    const end = outcome.kind === 'end' ? outcome.value : undefined;
+    if (end?.kind === 'failure' && op.as === 'auto' && NEEDS_TOKEN.test(end.error.message))
+      shared.authEnabled = (yield* this.call(rootAgain(op.member))) !== undefined;
+    if (end?.kind !== 'reply') return undefined;
+    const answer = fieldsOf(codec.decode(codec.rpc(op.rpc), RPCS[method].response.encode(end.response))) ?? {};
+    noteHeader(answer, shared);
+    if (op.bind !== undefined) bindAnswer(op.bind, answer, this.bindings);
+    if (op.rpc === 'Auth/AuthEnable' || op.rpc === 'Auth/AuthDisable')
+      shared.authEnabled = op.rpc === 'Auth/AuthEnable';
+    if (op.rpc === 'KV/Compact') shared.compactedRevision = (request as {readonly revision: number}).revision;
+    return answer;
+  }
+
+  private send(op: SendOp): void {
+    const {method, request, metadata} = this.prepare(op);
+    const key = `${op.rpc} ${op.stream}`;
+    const known = this.streams.get(key);
+    // A stream of responses takes only one request.
+    if (RPCS[method].kind !== 'bidirectional') known?.cancel();
+    else if (known !== undefined && !hasEnded(known) && known.send(request)) return;
+    const stream = this.endpointOf(op).openStream(method, metadata);
+    if (stream === undefined) this.streams.delete(key);
+    else this.streams.set(key, stream);
+    stream?.send(request);
+  }
+}
+
+/** Drops the responses so far; they were seen on the connection. */
+function hasEnded({receive}: ClientStream): boolean {
+  while (receive.ready()) if (receive.take().kind !== 'message') return true;
+  return false;
+}
+
+export function* randomCaller(env: Env, place: Workplace): Fiber<void> {
+  // The requests for the status of members must work while authentication is enabled.
+  place.noteRoot(GENERATED_ROOT);
+  const caller = new RandomCaller(env, place);
+  yield* caller.learnMembers();
+  for (let index = 1; index < CALLER_COUNT; index++) place.beside('caller', caller.sendUntilHealed());
+  yield* caller.sendUntilHealed();
+  yield* caller.cleanUp();
+}
