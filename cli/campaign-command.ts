@@ -25,6 +25,7 @@ import {readStoredPlans, type StoredPlan} from '../commands/campaign/state/store
 import {Stopper} from '../commands/campaign/stopper.ts';
 import {engineOf, offers} from '../history/engine.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
+import type {FailOn} from '../reports/campaign-report.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {pauseBusy} from './busy.ts';
@@ -32,6 +33,7 @@ import {campaignLog, headLine} from './campaign-log.ts';
 import {type CampaignQueue, connectQueue, workerLine} from './campaign-queue.ts';
 import {type SpecArguments, type WantedCampaign, wantedCampaign} from './campaign-spec.ts';
 import {exitCodeOfOutcome} from './exit-code.ts';
+import {failOnOf} from './fail-on.ts';
 import {parseJobs} from './jobs.ts';
 import {programName} from './program-name.ts';
 import {reproduceLine} from './reproduce.ts';
@@ -41,7 +43,7 @@ interface CampaignArguments extends SpecArguments {
   readonly jobs?: string;
   readonly queue?: Address;
   readonly state: string;
-  readonly failOn: 'any' | 'new';
+  readonly failOn?: FailOn;
   readonly accept?: string;
   readonly out: string;
   readonly json?: boolean;
@@ -60,7 +62,8 @@ export async function campaignCommand(names: readonly string[], given: CampaignA
   // Real members that wait for a core or a disk miss their timeouts.
   const threadCount = parseJobs(given.jobs, given.etcd.length === 0 ? undefined : 1);
   const wanted = await wantedCampaign(names, given);
-  const earlier = {state: readState(given.state), accepted: readAccepted(given.accept)};
+  const failOn = failOnOf(given.failOn, wanted.specFor(undefined));
+  const earlier = {state: readState(given.state), accepted: readAccepted(given.accept), failOn};
   const stored = readStoredPlans(given.state);
   // Shards only read it.
   if (wanted.specFor(undefined).shard.count === 1) requireFolder(given.state, '--state');
@@ -99,7 +102,7 @@ async function runIn(
     stored,
     threadCount,
   }: WantedCampaign & {
-    readonly earlier: Pick<ResultsOptions, 'state' | 'accepted'>;
+    readonly earlier: Pick<ResultsOptions, 'state' | 'accepted' | 'failOn'>;
     readonly stored: readonly StoredPlan[];
     readonly threadCount: number;
   },
@@ -126,7 +129,6 @@ async function runIn(
     spec,
     local,
     saved: [saved],
-    failOn: given.failOn,
     stateFolder: given.state,
   });
   const log = campaignLog(out, seconds, print);

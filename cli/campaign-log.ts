@@ -5,7 +5,7 @@ import type {CampaignLog} from '../commands/campaign/coordinator.ts';
 import type {Manifest} from '../commands/campaign/output/manifest.ts';
 import type {CampaignSpec} from '../commands/campaign/spec.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
-import {causeText, isActive, runCountOf, statusWord, totalOf} from '../reports/campaign/words.ts';
+import {causeText, isViolation, runCountOf, statusWord, totalOf} from '../reports/campaign/words.ts';
 import type {CampaignReport} from '../reports/campaign-report.ts';
 import {counted, grouped} from '../reports/format.ts';
 
@@ -55,6 +55,8 @@ export function campaignLog(out: string, seconds: () => number, print: (line: st
     cause: (cause, report) => {
       const [run] = cause.runs ?? [];
       const origin = run === undefined ? '' : ` (${run.scenario} seed ${run.seed})`;
+      if (cause.comparison?.isUnfinished === true)
+        return tell(`FOUND  ${cause.title}${origin}`, 'It is not yet compared with the baseline.');
       // Its explanation is yet to come.
       const text = causeText({...cause, isExplained: true}, report);
       tell(`${statusWord(cause, report)}  ${cause.title}${origin}`, ...(text === '' ? [] : [text]));
@@ -70,7 +72,7 @@ export function campaignLog(out: string, seconds: () => number, print: (line: st
 }
 
 function progressText(report: CampaignReport): string {
-  const causes = report.causes.filter(isActive);
+  const causes = report.causes.filter(isViolation);
   const failedCount = causes.reduce((sum, cause) => sum + runCountOf(cause), 0);
   const waitingCount = totalOf(report, 'violationCount') - failedCount;
   const errorCount = totalOf(report, 'errorCount');

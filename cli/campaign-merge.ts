@@ -17,9 +17,11 @@ import {Stopper} from '../commands/campaign/stopper.ts';
 import {codeName} from '../explain/repeat/code-commit.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
 import {isActive, shardRow} from '../reports/campaign/words.ts';
+import type {FailOn} from '../reports/campaign-report.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {exitCodeOfOutcome} from './exit-code.ts';
+import {failOnOf} from './fail-on.ts';
 import {parseJobs} from './jobs.ts';
 import {programName} from './program-name.ts';
 import {parseCount, parseTimeLimitMs} from './values.ts';
@@ -28,7 +30,7 @@ import {parseCount, parseTimeLimitMs} from './values.ts';
 export interface MergeArguments {
   readonly out: string;
   readonly state: string;
-  readonly failOn: 'any' | 'new';
+  readonly failOn?: FailOn;
   readonly accept?: string;
   readonly minRuns?: string;
   readonly requireAll?: boolean;
@@ -41,13 +43,14 @@ const warn = (line: string): void => console.error(logLine(line));
 
 /** Returns the exit code. */
 export async function campaignMergeCommand(folders: readonly string[], given: MergeArguments): Promise<number> {
-  const {out, failOn, json = false} = given;
+  const {out, json = false} = given;
   const limits = {threadCount: parseJobs(given.jobs), timeMs: parseTimeLimitMs(given.time, '--time')};
   const minRuns =
     given.minRuns === undefined ? undefined : parseCount(given.minRuns, '--min-runs', 1, Number.MAX_SAFE_INTEGER);
   const accepted = readAccepted(given.accept);
   const state = readState(given.state);
   const shards = findShards(folders, out);
+  const failOn = failOnOf(given.failOn, shards.spec);
   const file = mergedFile(shards, {minRuns, requireAll: given.requireAll});
   requireFolder(given.state, '--state');
   requireFolder(out, '--out');

@@ -64,9 +64,10 @@ function addNights(command: Command): void {
   command
     .option('--state <folder>', 'what lasts from night to night: earlier causes and their small cases', '.etcdsim')
     .addOption(
-      new Option('--fail-on <causes>', 'new: causes of earlier nights do not fail the job')
-        .choices(['any', 'new'])
-        .default('any'),
+      new Option(
+        '--fail-on <causes>',
+        'new: causes of earlier nights, or of the baseline, do not fail the job; undecided: only those of the baseline do not (default: any, or new with --baseline)',
+      ).choices(['any', 'new', 'undecided']),
     )
     .option('--accept <file>', "causes that do not fail the job: in each line a bug's number or the name of a cause")
     .option('--out <folder>', 'write results, causes and reports to this folder', 'etcdsim-campaign')
@@ -82,7 +83,7 @@ function addLimits(campaign: Command): void {
     .option('--seeds <a..b>', 'run these seeds, as in 1..5000 (default: those that --id selects)')
     .option('--id <text>', 'selects the seeds (default: GITHUB_RUN_ID or CI_PIPELINE_ID, else a new id)')
     .option('--shard <i/n>', "this machine's part of the seeds, as in 3/16")
-    .option('--stop-after <n>', 'stop after this number of different causes', '10')
+    .option('--stop-after <n>', 'stop after this number of causes that fail the job', '10')
     .option('--min-runs <n>', 'fewer runs are not a pass (default: each scenario once)')
     .option('--require-all', 'no pass unless every scenario and case has run, also with --min-runs')
     .addOption(queueOption('`etcdsim worker` makes the runs, on any number of machines, through this database'))

@@ -17,7 +17,14 @@ import {Stopper} from '../commands/campaign/stopper.ts';
 import {requireEmpty} from '../commands/etcd-files/data-dir-files.ts';
 import {engineOf, MODEL} from '../history/engine.ts';
 import type {PlanOverride} from '../history/overrides.ts';
-import {binariesIn, binaryOverride, buildOverridesIn, buildsIn, planFileIn} from '../history/overrides.ts';
+import {
+  binariesIn,
+  binaryOverride,
+  buildOverridesIn,
+  buildsIn,
+  differenceOverride,
+  planFileIn,
+} from '../history/overrides.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
 import {releaseNamed} from '../library/file/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../library/file/run-file.ts';
@@ -56,6 +63,7 @@ export interface RunArguments extends PathGiven {
   readonly binary?: readonly string[];
   /** No option: what `--binary` has given. */
   readonly builds?: readonly PlanOverride[];
+  readonly failOnDifference?: string;
   readonly compare?: boolean;
   readonly shrink?: boolean;
   readonly asCase?: boolean;
@@ -84,10 +92,17 @@ const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan and one seed, w
 
 /** Runs and prints; returns the exit code. */
 export async function runCommand(names: readonly string[], typed: RunArguments): Promise<number> {
-  const builds = await useBinaries(typed.binary ?? []);
+  const builds = [...(await useBinaries(typed.binary ?? [])), ...countedDifference(typed)];
   const real = [...(typed.etcd ?? []).map((text) => parseBinary(text).release), ...Object.keys(buildsIn(builds) ?? {})];
   const release = typed.release === undefined ? {} : {release: parseRelease(typed.release, real, 'v2-and-v3')};
   return runGiven(withShippedCases(names), {...withPath(typed), ...release, builds});
+}
+
+function countedDifference({failOnDifference, binary = []}: RunArguments): PlanOverride[] {
+  if (failOnDifference === undefined) return [];
+  if (binary.length === 0)
+    throw new InputError('--fail-on-difference: only a binary can differ from the model; add --binary PATH');
+  return [differenceOverride(failOnDifference)];
 }
 
 /** `given` has whole releases, and a path in the form of `--path`. */

@@ -12,7 +12,13 @@ export function addRun(program: Command, exits: Exits): void {
     .description('run scenarios with one or many seeds')
     .argument('[scenario...]', 'names from `etcdsim scenarios`, `all`, or files: cases, plans, or a run.json')
     .addHelpText('after', '\nExample: etcdsim run swarm --seeds 1..500 --release 3.5')
-    .action(exits(async (names: string[], given) => (await import('./run-command.ts')).runCommand(names, given)));
+    .action(
+      exits(async (names: string[], given) =>
+        given.bisect === true
+          ? (await import('./run-bisect.ts')).runForBisect(names, given)
+          : (await import('./run-command.ts')).runCommand(names, given),
+      ),
+    );
   addSeeds(run.optionsGroup('Seeds and limits:'));
   addCluster(run.optionsGroup('Cluster and plan:'));
   for (const option of pathOptions()) run.optionsGroup('Upgrades:').addOption(option);
@@ -55,6 +61,8 @@ function addFailures(run: Command): void {
       '--accept <file>',
       'do not count the failures listed there; `etcdsim known-bugs accept run.json` prints lines',
     )
+    .option('--fail-on-difference <what>', 'with --binary: this difference from the model is a violation')
+    .option('--bisect', 'for `git bisect run`: stop at the first failure; exit with 125 if there is no result')
     .option('--no-explain', 'list the findings of failed runs, without causes and small cases')
     .option('--shrink', 'with a run.json: the same as `etcdsim explain run.json`')
     .option('--as-case', 'with a run.json: print that case, for a bug report');

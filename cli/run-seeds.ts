@@ -170,7 +170,7 @@ async function findCauses(
     onStart: (task) => {
       if (task.kind !== 'explain' || task.run.job === undefined) return;
       explained.add(keyOfRun(task.run.job));
-      const count = Math.max(explained.size, Math.min(EXPLANATIONS_MAX, results.causes.count()));
+      const count = Math.max(explained.size, Math.min(EXPLANATIONS_MAX, results.causes.count));
       if (showsProgress()) console.error(`explaining ${explained.size} of ${count}`);
     },
   });

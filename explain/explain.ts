@@ -36,6 +36,8 @@ export interface ExplainLimits {
   /** For all runs together. */
   readonly budget: Budget;
   readonly onProgress?: ((text: string) => void) | undefined;
+  /** What reducedRun() has found for the run. The shrinker continues from there. */
+  readonly reduced?: Pick<FailedRun, 'plan' | 'seed'> | undefined;
 }
 
 export interface Explanation {
@@ -80,11 +82,28 @@ function shrunk(run: FailedRun, failure: Diagnosis | undefined, search: Search, 
     trialsMax: failure === undefined ? Math.ceil(trialsMax * share) : trialsMax - tried,
     budget: budget.until(share),
     isEnough,
+    isBinary: run.engine.program === 'binary',
     hasCause: trials.hasCause,
     onProgress: (count, {plan, record}) => onProgress?.(shrinkText(tried + count, trialsMax, sizeOf(record, plan))),
   });
   const found = small && trials.failedRun(small.plan, small.record);
   return small && found && {...small, ...found, trials: tried + small.trials};
+}
+
+/** The runs of the shrinker for one failure. */
+export const TRIALS_MAX = 300;
+
+/** A run of binaries with so few events takes about a second. */
+const CHEAP_ON_BINARIES = 12_000;
+
+/**
+ * A cheaper run of binaries with the same signature, without a search for the cause. It is not the smallest one, which
+ * often fails with fewer seeds. Undefined: the run does not fail again.
+ */
+export function reducedRun(run: FailedRun, budget: Budget): FailedRun | undefined {
+  const isEnough = (record: RunRecord): boolean => record !== run.record && costOf(record) < CHEAP_ON_BINARIES;
+  const search = {trialsMax: TRIALS_MAX, budget, made: undefined};
+  return shrunk(run, {cure: undefined, certainty: 'unknown'}, search, {share: 1, isEnough});
 }
 
 interface Suspected {
@@ -235,7 +254,7 @@ export async function explainRun(
   const usedBefore = budget.used;
   const run = withFirstFinding(given);
   onProgress?.('looking for the cause');
-  const found = await suspectFor(run, search);
+  const found = await suspectFor(startOf(run, limits), search);
   if (found === undefined) return undefined;
   onProgress?.('looking for what clients notice');
   const caused = withLeading(withOneCause(found.run, found.failure), found.failure);
@@ -273,6 +292,13 @@ export async function explainRun(
     },
   );
   return {story: withSecondFinding(story, finding, shown.kept), failure, small: record};
+}
+
+function startOf(run: FailedRun, {reduced}: ExplainLimits): FailedRun {
+  if (reduced === undefined) return run;
+  const trials = new FailureTrials(run);
+  const record = trials.failsAlike(reduced.plan, reduced.seed);
+  return (record && trials.failedRun(reduced.plan, record)) ?? run;
 }
 
 /** Members that steps add count, too. */

@@ -19,17 +19,16 @@ import {storyLines} from '../reports/story-text.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import type {Diagnosis, FailedRun} from './cause/failure.ts';
 import {failedRunIn} from './cause/failure.ts';
-import {explainRun} from './explain.ts';
+import {type ExplainLimits, explainRun, TRIALS_MAX} from './explain.ts';
 import {explainCase} from './explain-case.ts';
 import {takeErrorWarning} from './repeat/broken-runs.ts';
-import {Budget, EXPLANATION_EVENTS} from './repeat/budget.ts';
+import {BINARY_EXPLANATION_EVENTS, Budget, EXPLANATION_EVENTS} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
 import {writeMemberLogs} from './repeat/member-logs.ts';
 import type {FolderChoice} from './repeat/run-folder.ts';
 import {claimFolder, runFolder} from './repeat/run-folder.ts';
 import {recordedSteps} from './repeat/run-steps.ts';
 
-const TRIALS_MAX = 300;
 /** About the longest that an explanation takes on an idle machine. It limits no search, only whether one begins. */
 export const EXPLAIN_SECONDS_MAX = 38;
 /** With less time left, an explanation would hardly finish. */
@@ -46,6 +45,12 @@ export interface ExplainedRun {
   readonly page?: string | undefined;
 }
 
+/** What a campaign with a baseline knows already. */
+export interface Known extends Pick<ExplainLimits, 'reduced'> {
+  /** The functions that differ from the baseline. */
+  readonly changed?: readonly string[] | undefined;
+}
+
 /** Where an explanation is saved. The name of the folder can contain the cause. */
 type FolderFor = (failure: Diagnosis) => FolderChoice;
 
@@ -54,10 +59,13 @@ async function explainPlanRun(
   run: FailedRun,
   folderFor: FolderFor,
   {program, progress, warn}: UserOutput,
+  {reduced}: Known,
 ): Promise<ExplainedRun | undefined> {
   const command = reproduceLine(run.record, program);
   try {
-    const limits = {trialsMax: TRIALS_MAX, budget: new Budget(EXPLANATION_EVENTS), onProgress: progress.show};
+    const events = run.engine.program === 'model' ? EXPLANATION_EVENTS : BINARY_EXPLANATION_EVENTS;
+    const budget = new Budget(reduced === undefined ? events : events / 2);
+    const limits = {trialsMax: TRIALS_MAX, budget, onProgress: progress.show, reduced};
     const explained = await explainRun(run, {command, limits});
     const warning = takeErrorWarning();
     if (warning !== undefined) {
@@ -122,11 +130,12 @@ export async function explainRecord(
   path: string,
   out: string | FolderFor,
   output: UserOutput,
+  known: Known = {},
 ): Promise<ExplainedRun | undefined> {
   const folderFor: FolderFor = typeof out === 'string' ? () => ({wanted: out, otherwise: runFolder(out, record)}) : out;
   if (!isCasePlan(record.plan)) {
     const run = failedRunIn(record, parseRecordedPlan(record.plan, path));
-    return run && explainPlanRun(run, folderFor, output);
+    return run && explainPlanRun(run, folderFor, output, known);
   }
   const claim = (failure: Diagnosis): string => claimedFolder(folderFor(failure), record);
   return explainCase(record, path, claim, output).finally(output.progress.clear);

@@ -7,6 +7,8 @@ import {
   binariesIn,
   buildOverride,
   buildsIn,
+  differenceIn,
+  differenceOverride,
   isBlackBox,
   type PlanOverride,
 } from './overrides.ts';
@@ -20,6 +22,8 @@ export type Engine =
       readonly view: 'outside';
       /** By the release that each is judged as. */
       readonly binaries: Readonly<Record<string, Build>>;
+      /** A difference from the model that counts as a violation, so that it can be shrunk, replayed and bisected. */
+      readonly difference?: string | undefined;
     }
   | {
       readonly clock: 'real';
@@ -39,11 +43,12 @@ export const MODEL: VirtualEngine = {clock: 'virtual', program: 'model', view: '
 export const BLACK_BOX: VirtualEngine = {...MODEL, view: 'outside'};
 
 /** Real processes in the virtual world. */
-export const onBuilds = (binaries: Readonly<Record<string, Build>>): VirtualEngine => ({
+export const onBuilds = (binaries: Readonly<Record<string, Build>>, difference?: string): VirtualEngine => ({
   clock: 'virtual',
   program: 'binary',
   view: 'outside',
   binaries,
+  ...(difference === undefined ? {} : {difference}),
 });
 
 /** Real processes in real time. */
@@ -67,14 +72,15 @@ export function engineOf({overrides = []}: WithOverrides): Engine {
 /** The engine that repeats a run. A run in real time cannot be repeated, so the model runs its plan instead. */
 export function virtualEngineOf({overrides = []}: WithOverrides): VirtualEngine {
   const builds = buildsIn(overrides);
-  if (builds !== undefined) return onBuilds(builds);
+  if (builds !== undefined) return onBuilds(builds, differenceIn(overrides));
   return isBlackBox(overrides) ? BLACK_BOX : MODEL;
 }
 
 /** The overrides that choose this engine. */
 export function overridesFor(engine: VirtualEngine): PlanOverride[] {
   if (engine.program === 'model') return engine.view === 'outside' ? [BLACK_BOX_OVERRIDE] : [];
-  return Object.entries(engine.binaries).map(([release, build]) => buildOverride(release, build));
+  const builds = Object.entries(engine.binaries).map(([release, build]) => buildOverride(release, build));
+  return engine.difference === undefined ? builds : [...builds, differenceOverride(engine.difference)];
 }
 
 /** The releases for which the user has given a binary; undefined: the members are the model, which has all. */

@@ -24,11 +24,13 @@ export type Choice =
   | {readonly kind: 'plan-file'; readonly file: string; readonly plan: unknown}
   | {readonly kind: 'binary'; readonly release: string; readonly file: string}
   | {readonly kind: 'build'; readonly release: string; readonly build: Build}
+  | {readonly kind: 'difference'; readonly about: string}
   | {readonly kind: 'black-box'};
 
 const PLAN_FILE = 'plan:';
 const ETCD_BINARY = 'etcd:';
 const BUILD = 'binary:';
+const DIFFERENCE = 'engine:difference';
 
 /** Replaces the whole plan. */
 export const planFileOverride = (file: string, plan: unknown): PlanOverride => ({
@@ -58,7 +60,14 @@ function buildIn(value: unknown): Build {
 /** The model is observed only from outside. */
 export const BLACK_BOX_OVERRIDE: PlanOverride = {path: 'engine:view', value: 'outside'};
 
+/** The differences from the model that have this `expectation` are violations. */
+export const differenceOverride = (about: string): PlanOverride => ({path: DIFFERENCE, value: about});
+
+export const differenceIn = (overrides: readonly PlanOverride[]): string | undefined =>
+  overrides.map(choiceOf).find((choice) => choice.kind === 'difference')?.about;
+
 export function choiceOf({path, value}: PlanOverride): Choice {
+  if (path === DIFFERENCE) return {kind: 'difference', about: String(value)};
   if (path === BLACK_BOX_OVERRIDE.path) return {kind: 'black-box'};
   if (path.startsWith(PLAN_FILE)) return {kind: 'plan-file', file: path.slice(PLAN_FILE.length), plan: value};
   if (path.startsWith(ETCD_BINARY))
@@ -73,9 +82,9 @@ export function buildsIn(overrides: readonly PlanOverride[]): Readonly<Record<st
   return given.length === 0 ? undefined : Object.fromEntries(given.map(({release, build}) => [release, build]));
 }
 
-/** The same as overrides. */
+/** The same as overrides, with the difference that counts in their runs. */
 export const buildOverridesIn = (overrides: readonly PlanOverride[]): PlanOverride[] =>
-  overrides.filter((override) => choiceOf(override).kind === 'build');
+  overrides.filter((override) => ['build', 'difference'].includes(choiceOf(override).kind));
 
 /** Paths of the binaries that the overrides name for real time, by release; undefined: the run is simulated. */
 export function binariesIn(overrides: readonly PlanOverride[]): Readonly<Record<string, string>> | undefined {

@@ -7,6 +7,25 @@ export type Outcome = 'passed' | 'failed' | 'not-enough' | 'interrupted' | 'unde
 /** `new`: no earlier night had it. `resolved`: its small case passes, and no run of this night has it. */
 export type CauseStatus = 'new' | 'open' | 'resolved' | 'accepted';
 
+/** Which causes fail the job. Without a baseline, `new` means that no earlier night had them. */
+export type FailOn = 'any' | 'new' | 'undecided';
+
+/** One plan or case with equally many seeds on the tested build and on the baseline. */
+export interface BaselineComparison {
+  /** `new`: the build fails significantly more often. `old`: it does not, and the baseline fails in the same way. */
+  readonly verdict: 'new' | 'old' | 'undecided';
+  readonly seedCount: number;
+  readonly failedCount: number;
+  readonly baselineFailedCount: number;
+  /** Of a new one: the result of Fisher's exact test, and the level that holds although it is made after each seed. */
+  readonly pValue?: number | undefined;
+  readonly level?: number | undefined;
+  /** What has prevented a verdict, without a full stop. */
+  readonly why?: string | undefined;
+  /** The campaign has not come to the end of the comparison. */
+  readonly isUnfinished?: boolean | undefined;
+}
+
 /** One run, for a list of examples. */
 export interface ReportedRun {
   readonly scenario: string;
@@ -37,6 +56,10 @@ export interface ReportedCause {
   readonly isExplained: boolean;
   /** These runs only share a symptom: no search for their cause has ended. They do not count as a cause. */
   readonly hasNoCauseYet?: boolean | undefined;
+  /** A binary behaves differently from the model, but breaks no guarantee. Its runs count as passed. */
+  readonly isDifference?: boolean | undefined;
+  /** Present if the campaign has a baseline, unless the cause is accepted or resolved. */
+  readonly comparison?: BaselineComparison | undefined;
   /** Real members failed. Their runs cannot be repeated, so no explanation will come. */
   readonly isReal?: boolean | undefined;
   /** The failed runs of this night, by scenario. Empty: only its small case fails, or it is resolved. */
@@ -120,7 +143,11 @@ export interface CampaignReport {
   /** The first line after its first word. Absent: it is made from the other fields. */
   readonly reason?: string | undefined;
   /** With `new`, open causes are no failure in JUnit and in annotations. */
-  readonly failOn: 'any' | 'new';
+  readonly failOn: FailOn;
+  /** The build before the change, and the Go functions that differ from it. */
+  readonly baseline?:
+    | {readonly version: string; readonly sha256: string; readonly changed: readonly string[]}
+    | undefined;
   /** The command line; quoted for a shell. */
   readonly command: string;
   /** Version and commit of etcdsim. */

@@ -4,6 +4,7 @@ import {checkRunWithGaps} from '../../checkers/check-run.ts';
 import {checkCluster} from '../../checkers/cluster/check-cluster.ts';
 import {evidenceOf, type JudgedRecord} from '../../checkers/run-evidence.ts';
 import type {ClusterLog} from '../../history/cluster-log.ts';
+import {withDifference} from '../../history/counted-difference.ts';
 import {type Excuse, excused} from '../../history/findings/excuse.ts';
 import {type Finding, finding as makeFinding} from '../../history/findings/finding.ts';
 import type {LeaseCheckpoints} from '../../history/lease-log.ts';
@@ -60,7 +61,9 @@ export function judgeRun(run: FinishedRun): Judgement {
   const isInDoubt = failures.length > 0 || (run.port.unsupported ?? []).length > 0;
   const differences = isInDoubt || run.history === 'cut' ? [] : (run.port.differences?.() ?? []);
   const leftOut = leftOutOf(recorder.leftOut);
-  if (differences.length > 0) return {findings, evidence: {...evidence, differences}, leftOut};
+  const counted = engine.clock === 'virtual' && engine.program === 'binary' ? engine.difference : undefined;
+  if (differences.length > 0)
+    return {findings: withDifference({findings, differences}, counted), evidence: {...evidence, differences}, leftOut};
   if (cluster === undefined) return {findings, evidence, leftOut};
   return {
     leftOut,

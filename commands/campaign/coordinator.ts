@@ -100,11 +100,12 @@ export class Coordinator {
         if (task.kind !== 'explain') return;
         if (this.tellCauses()) this.due.report = 0;
         this.explainedCount++;
-        log.explaining(task.name, this.explainedCount, Math.max(this.explainedCount, results.causes.count()));
+        log.explaining(task.name, this.explainedCount, Math.max(this.explainedCount, results.causes.count));
       },
       onFinish: ({kind}) => {
         this.isChanged = true;
         if (kind === 'explain') this.due.report = 0;
+        if (kind === 'compare') this.checkLimits();
         this.share();
       },
     });
@@ -182,7 +183,7 @@ export class Coordinator {
     this.runSeconds += line.seconds;
     this.options.guided?.add(line);
     this.options.results.add(line);
-    if (line.verdict !== 'violation') return;
+    if (line.verdict !== 'violation' && line.differences === undefined) return;
     this.isChanged = true;
     // Start its experiment now, before the thread of this run takes the next run.
     this.share();
@@ -256,9 +257,12 @@ export class Coordinator {
     const hasReplayed = !this.isReplayed && !results.causes.isReplaying && replays !== undefined && replays.count > 0;
     if (hasReplayed) log.replays(replays);
     this.isReplayed ||= hasReplayed;
-    const news = report.causes.filter(({name, status}) => status !== 'resolved' && !this.told.has(name));
+    // With a baseline, a cause is told when it is found, and again with its verdict.
+    const keyOf = ({name, comparison}: ReportedCause): string =>
+      comparison === undefined || comparison.isUnfinished === true ? name : `${name} ${comparison.verdict}`;
+    const news = report.causes.filter((cause) => cause.status !== 'resolved' && !this.told.has(keyOf(cause)));
     for (const cause of news) {
-      this.told.add(cause.name);
+      this.told.add(keyOf(cause));
       log.cause(cause, report);
     }
     return hasReplayed || news.length > 0;

@@ -88,7 +88,7 @@ export function planRepeatable(run: FailedRun): Repeatable {
   let ownDigest: string | undefined;
   return {
     plant,
-    releases,
+    releases: run.engine.program === 'model' ? releases : [],
     bugs: switchableBugs(run.engine, releases),
     isOpaque: run.engine.view === 'outside',
     isCheap: costOf(record) <= CHEAP_COST_MAX,

@@ -60,7 +60,7 @@ async function caseRepeatable(recorded: RunRecord, path: string): Promise<Record
   };
   return {
     plant,
-    releases,
+    releases: engine.program === 'model' ? releases : [],
     bugs: switchableBugs(engine, releases),
     isOpaque: engine.view === 'outside',
     isCheap: costOf(record) <= CHEAP_COST_MAX,

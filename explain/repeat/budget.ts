@@ -69,3 +69,8 @@ export const UNLIMITED: Budget = new Budget(Number.POSITIVE_INFINITY);
 
 /** The work for the explanation of one failure, whichever command asks for it. */
 export const EXPLANATION_EVENTS: number = 30 * EVENTS_PER_SECOND;
+
+/** An event of a binary costs about four of the model, so these are about 40, 50 and 70 CPU seconds. */
+export const REDUCTION_EVENTS = 400_000;
+export const COMPARISON_EVENTS = 500_000;
+export const BINARY_EXPLANATION_EVENTS = 700_000;

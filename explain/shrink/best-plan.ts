@@ -26,6 +26,8 @@ export interface ShrinkLimits {
   readonly onProgress?: ((trials: number, best: Witness) => void) | undefined;
   /** The last question before a run becomes the best one: does it fail for the same reason? */
   readonly hasCause?: ((plan: Plan, record: RunRecord) => boolean) | undefined;
+  /** The members are binaries. Even their shortest runs have many events, and a comparison needs a frequent failure. */
+  readonly isBinary?: boolean | undefined;
   /** True ends the search: the run is small enough. */
   readonly isEnough?: ((best: RunRecord) => boolean) | undefined;
 }
@@ -73,6 +75,9 @@ const FIRST_NEW_SEED = 1_000;
 /** More than one plan ever gets. */
 const SEEDS_MAX = 24;
 
+/** For binaries, all numbers of events in this file count this many times. */
+const SCALE_OF_BINARIES = 3;
+
 const TINY_EVENT_COUNT = 2_000;
 /** How much longer a run may become by one change. */
 const GROWTH_MAX = 1.5;
@@ -99,6 +104,7 @@ export class BestPlan {
   /** By what a change has set: the size of the plan with which it did not work. */
   private readonly rejected = new Map<string, {readonly cost: number; readonly parts: number}>();
   private readonly operationsMax: number;
+  private readonly scale: number;
   private readonly trial: Trial;
   private readonly limits: ShrinkLimits;
 
@@ -107,6 +113,7 @@ export class BestPlan {
     this.witnesses = [first];
     this.trial = trial;
     this.limits = limits;
+    this.scale = limits.isBinary === true ? SCALE_OF_BINARIES : 1;
     this.operationsMax = Math.max(FEW_OPERATIONS, operationsOf(first));
   }
 
@@ -155,7 +162,7 @@ export class BestPlan {
 
   /** Finds out how often the best plan fails, as soon as that costs little. */
   private measureFrequency(): void {
-    if (this.frequency !== 'unknown' || this.cost >= SMALL_COST || this.isOver()) return;
+    if (this.frequency !== 'unknown' || this.cost >= this.scale * SMALL_COST || this.isOver()) return;
     ({witnesses: this.witnesses, frequency: this.frequency} = this.gather(this.best, 0, 'usual'));
   }
 
@@ -182,7 +189,7 @@ export class BestPlan {
 
   private firstFailure(plan: Plan, seeds: readonly number[], effort: Effort) {
     const {runs, events} = COST_BEFORE[effort];
-    const costMax = Math.max(events, runs * this.cost);
+    const costMax = Math.max(this.scale * events, runs * this.cost);
     const work = new Budget(costMax);
     const passesMax = PASSES_BEFORE[this.frequency][effort];
     let passes = 0;
@@ -203,8 +210,8 @@ export class BestPlan {
   private gather(first: Witness, before: number, effort: Effort): Found {
     const {plan, record} = first;
     const cost = costOf(record);
-    if (cost >= MEDIUM_COST) return {witnesses: [first], frequency: 'unknown'};
-    const affordable = Math.floor(Math.max(PASSES_COST, COST_BEFORE[effort].runs * this.cost) / cost);
+    if (cost >= this.scale * MEDIUM_COST) return {witnesses: [first], frequency: 'unknown'};
+    const affordable = Math.floor(Math.max(this.scale * PASSES_COST, COST_BEFORE[effort].runs * this.cost) / cost);
     const passesMax = Math.max(before + 1, Math.min(PASSES_MAX[effort], Math.max(PASSES_MIN, affordable)));
     const seeds = this.newSeeds();
     const witnesses = [first];
@@ -212,7 +219,7 @@ export class BestPlan {
     const mayBeCertain = (): boolean => passes === 0 && (this.frequency === 'certain' || this.frequency === 'unknown');
     const wanted = (): number => {
       if (mayBeCertain()) return this.frequency === 'certain' ? WITNESSES - 1 : WITNESSES;
-      return cost < SMALL_COST || passes > PASSES_MIN ? WITNESSES : WITNESSES - 1;
+      return cost < this.scale * SMALL_COST || passes > PASSES_MIN ? WITNESSES : WITNESSES - 1;
     };
     for (const seed of seeds) {
       if (witnesses.length >= wanted() || passes > passesMax || this.isOver()) break;
@@ -232,7 +239,10 @@ export class BestPlan {
   /** A simpler plan can give a longer run: with fewer requests per second, clients need more time to prove that the cluster recovered. */
   private eventCountMax(effort: Effort): number {
     const longest = Math.max(...this.witnesses.map(({record}) => record.statistics.eventCount));
-    return Math.max(TINY_EVENT_COUNT, Math.ceil(longest * (effort === 'firmer' ? GROWTH_OF_FIRMER : GROWTH_MAX)));
+    return Math.max(
+      this.scale * TINY_EVENT_COUNT,
+      Math.ceil(longest * (effort === 'firmer' ? GROWTH_OF_FIRMER : GROWTH_MAX)),
+    );
   }
 
   /** Undefined: it passes, or is no better. */

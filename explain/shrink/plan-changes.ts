@@ -203,7 +203,7 @@ export const withOneRound: Change = (plan) => ({
 export const withoutCounting: Change = (plan) => ({
   ...plan,
   faults: plan.faults.map((fault) => {
-    if (fault.kind === 'failpoint') return {...fault, afterHits: 1};
+    if (fault.kind === 'failpoint' || fault.kind === 'function') return {...fault, afterHits: 1};
     return fault.kind === 'power-off-before-fsync' ? {...fault, afterWrites: 1} : fault;
   }),
 });

@@ -12,6 +12,7 @@ import type {Plan} from '../../scenarios/plan.ts';
 import {isAboutUsers} from '../cause/failure.ts';
 import type {Effort, ShrinkLimits, Trial, Witness} from './best-plan.ts';
 import {BestPlan} from './best-plan.ts';
+import {withPinnedFunctions} from './pin-functions.ts';
 import type {Change} from './plan-changes.ts';
 import {
   allOf,
@@ -75,6 +76,7 @@ class Shrinker {
 
   run(): ShrunkPlan {
     const {search} = this;
+    search.attempt(withPinnedFunctions(this.record), 'much');
     if (hasSideFinding(this.record)) this.firstOf(WITHOUT_WRITES, 'once');
     if (this.plan.faults.length === 0) this.each([lower('cluster', 'memberCount', [1])], 'once');
     search.attempt(withOneRound, 'much');

@@ -58,6 +58,9 @@ export function signatureOf(finding: Identity): string {
   return joined(check, rule, step, expectation, excuse, errorOf(finding));
 }
 
+/** Does it only say that a binary differs from the model? */
+export const isDifference = ({check}: Pick<Finding, 'check'>): boolean => check === 'model';
+
 /** Did a member exit, whether a general check or the code of a case noticed it? `error` has its last message. */
 export const isExit = ({rule, error}: Identity): boolean =>
   rule === 'member-exited' || (rule === 'case-failed' && error !== undefined);

@@ -3,7 +3,7 @@
 import {printable} from '../../base/printable.ts';
 import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
 import {counted} from '../format.ts';
-import {causeText, firstLine, isFailing, shareText, sortedCauses, statusWord} from './words.ts';
+import {causeText, firstLine, isFailing, shareText, sortedCauses, statusWord, tagOf} from './words.ts';
 
 const LEVELS = ['error', 'warning', 'notice'] as const;
 /** GitHub keeps this number for each level and step, and drops the others silently. */
@@ -32,7 +32,7 @@ function annotationOf(cause: ReportedCause, report: CampaignReport): Annotation 
   const share = shareText(cause, report);
   const lines = [cause.title, causeText(cause, report), share && `Failed runs: ${share}.`, cause.command ?? ''];
   return {
-    level: isFailing(cause, report) ? 'error' : cause.status === 'open' ? 'warning' : 'notice',
+    level: isFailing(cause, report) ? 'error' : ['open', 'undecided'].includes(tagOf(cause)) ? 'warning' : 'notice',
     title: `${statusWord(cause, report)} ${cause.name}`,
     lines: lines.filter((line) => line !== ''),
   };

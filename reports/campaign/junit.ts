@@ -7,8 +7,8 @@ import type {TrustRow} from './words.ts';
 import {
   causeText,
   firstLine,
-  isActive,
   isFailing,
+  isViolation,
   runCountOf,
   selfCheckRow,
   shardRow,
@@ -145,7 +145,7 @@ function problemOfCauses(
       .join('\n');
   };
   return {
-    element: isFailing(first, report) ? 'failure' : 'skipped',
+    element: causes.some((cause) => isFailing(cause, report)) ? 'failure' : 'skipped',
     type: first.check,
     message: causes.map(titleOf).join('; '),
     text: causes.map(textOf).join('\n\n'),
@@ -155,8 +155,9 @@ function problemOfCauses(
 /** Failed runs that are in no cause. */
 function problemOfRest(row: ReportedScenario, causes: readonly ReportedCause[]): Problem | undefined {
   const sum = (some: readonly ReportedCause[]) => some.reduce((all, one) => all + runCountOf(one, row.scenario), 0);
-  const failed = row.violationCount - sum(causes.filter(isActive));
-  const accepted = row.acceptedCount - sum(causes.filter(({status}) => status === 'accepted'));
+  const failed = row.violationCount - sum(causes.filter(isViolation));
+  const accepted =
+    row.acceptedCount - sum(causes.filter(({status, isDifference}) => status === 'accepted' && !isDifference));
   if (failed > 0)
     return {element: 'failure', type: 'violation', message: `${counted(failed, 'failed run')}: see results.jsonl`};
   return accepted > 0

@@ -1,7 +1,8 @@
 // reports/campaign/words.ts: the sentences about a campaign. Every output takes them from here, so all say the same.
 
-import type {CampaignReport, CauseStatus, Outcome, ReportedCause, ReportedScenario} from '../campaign-report.ts';
+import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 import {bugLabel, counted, grouped, listed} from '../format.ts';
+import {comparisonText} from './baseline-words.ts';
 import {changedText, packageLines} from './coverage-rows.ts';
 
 export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
@@ -25,11 +26,25 @@ export const runCountOf = ({scenarios}: ReportedCause, scenario?: string): numbe
   scenarios.reduce((sum, row) => sum + (scenario === undefined || row.scenario === scenario ? row.runCount : 0), 0);
 
 /** Is it there, and not accepted? */
-export const isActive = ({status}: ReportedCause): boolean => status === 'new' || status === 'open';
+export const isActive = ({status}: Pick<ReportedCause, 'status'>): boolean => status === 'new' || status === 'open';
+
+/** Is it there, and do its runs count as failed? */
+export const isViolation = (cause: ReportedCause): boolean => isActive(cause) && cause.isDifference !== true;
 
 /** Does the campaign fail because of it? */
-export const isFailing = (cause: ReportedCause, {failOn}: CampaignReport): boolean =>
-  cause.status === 'new' || (cause.status === 'open' && failOn === 'any');
+export function isFailing(
+  {status, comparison, isDifference}: Pick<ReportedCause, 'status' | 'comparison' | 'isDifference'>,
+  {failOn}: Pick<CampaignReport, 'failOn'>,
+): boolean {
+  if (!isActive({status})) return false;
+  if (comparison?.verdict === 'new') return true;
+  if (isDifference === true) return false;
+  if (comparison === undefined) return status === 'new' || failOn === 'any';
+  return failOn === 'any' || failOn === comparison.verdict;
+}
+
+const withVerdict = ({causes}: CampaignReport, verdict: string): ReportedCause[] =>
+  causes.filter(({comparison}) => comparison?.verdict === verdict);
 
 /** The first line after its first word. Whatever the outcome is, it says how many scenarios were not tried. */
 export function reasonText(report: CampaignReport): string {
@@ -37,16 +52,34 @@ export function reasonText(report: CampaignReport): string {
   const idleCount = idleScenarios(report).length;
   return [
     outcomeText(report),
+    ...remainingCauses(report),
     ...(idleCount === 0 ? [] : [`${idleCount} of ${counted(scenarios.length, 'scenario')} did not run`]),
     ...(skipped.length === 0 ? [] : [`${counted(skipped.length, 'scenario')} skipped`]),
   ].join('; ');
 }
 
+/** What need not fail the job, but must not pass silently. */
+function remainingCauses(report: CampaignReport): string[] {
+  const undecided = withVerdict(report, 'undecided').map(({name}) => name);
+  const oldCount = withVerdict(report, 'old').length;
+  const differences = report.causes.filter((one) => isActive(one) && one.isDifference && !one.comparison);
+  return [
+    undecided.length > 0 && `${undecided.length} undecided: ${someOf(undecided)}`,
+    oldCount > 0 && `${counted(oldCount, 'old cause')} that the baseline has too`,
+    differences.length > 0 && `${counted(differences.length, 'difference')} from the model`,
+  ].filter((part) => part !== false);
+}
+
 function outcomeText(report: CampaignReport): string {
   if (report.reason !== undefined) return report.reason;
   const runs = counted(totalOf(report, 'runCount'), 'run');
-  const causeCount = report.causes.filter(isActive).length;
+  const causeCount = report.causes.filter(isViolation).length;
   const {selfCheck} = report.trust;
+  const isJudged = report.outcome === 'passed' || report.outcome === 'failed';
+  if (isJudged && report.causes.some(({comparison}) => comparison !== undefined)) {
+    const newCount = withVerdict(report, 'new').length;
+    return `${newCount === 0 ? 'no new cause' : counted(newCount, 'new cause')} in ${runs}`;
+  }
   switch (report.outcome) {
     case 'passed':
       return passedText(report, causeCount);
@@ -67,7 +100,7 @@ function outcomeText(report: CampaignReport): string {
 }
 
 function failedText(report: CampaignReport, runs: string): string {
-  const active = report.causes.filter(isActive);
+  const active = report.causes.filter(isViolation);
   const waiting = active.filter(({hasNoCauseYet}) => hasNoCauseYet === true);
   const causeCount = active.length - waiting.length;
   if (causeCount === 0) return `${grouped(totalOf(report, 'violationCount'))} of ${runs}`;
@@ -118,14 +151,18 @@ export function dayText(date: string, today = date): string {
   return name === undefined ? date : `${Number(day)} ${name}${today.startsWith(year) ? '' : ` ${year}`}`;
 }
 
-const STATUSES: readonly CauseStatus[] = ['new', 'open', 'resolved', 'accepted'];
+const TAGS = ['new', 'undecided', 'open', 'old', 'differs', 'resolved', 'accepted'] as const;
+
+/** The one word for a cause. A baseline says more about it than earlier nights do. */
+export const tagOf = ({status, comparison, isDifference}: ReportedCause): (typeof TAGS)[number] =>
+  comparison?.verdict ?? (isDifference === true && isActive({status}) ? 'differs' : status);
 
 /** What changed comes first. Within a status, causes that are no known bug come first, then the frequent ones. */
 export function sortedCauses({causes}: CampaignReport): ReportedCause[] {
   const isKnown = ({knownBug}: ReportedCause) => Number(knownBug !== undefined);
   return causes.toSorted(
     (a, b) =>
-      STATUSES.indexOf(a.status) - STATUSES.indexOf(b.status) ||
+      TAGS.indexOf(tagOf(a)) - TAGS.indexOf(tagOf(b)) ||
       isKnown(a) - isKnown(b) ||
       runCountOf(b) - runCountOf(a) ||
       (a.name < b.name ? -1 : 1),
@@ -133,18 +170,19 @@ export function sortedCauses({causes}: CampaignReport): ReportedCause[] {
 }
 
 /** Without earlier nights, nothing says that a cause is new. */
-export const statusWord = ({status}: ReportedCause, {date}: CampaignReport): string =>
-  status === 'new' && date === undefined ? 'FOUND' : status.toUpperCase();
+export const statusWord = (cause: ReportedCause, {date}: CampaignReport): string =>
+  tagOf(cause) === 'new' && date === undefined ? 'FOUND' : tagOf(cause).toUpperCase();
 
 /** What is known about a cause, in sentences. */
 export function causeText(cause: ReportedCause, {date}: CampaignReport): string {
-  const {status, detail, firstSeen, isExplained} = cause;
+  const {status, detail, firstSeen, isExplained, comparison} = cause;
   const isGone = status === 'resolved';
   return [
+    comparison && comparisonText(comparison),
     detail,
     knownBugText(cause),
     !isExplained &&
-      isActive(cause) &&
+      ['new', 'open'].includes(tagOf(cause)) &&
       (cause.isReal ? 'Real members failed, so there is no explanation' : 'Not yet explained'),
     status !== 'new' && firstSeen !== undefined && `First seen ${dayText(firstSeen, date)}`,
     isGone && 'Its small case passes, and no run has found it again',
@@ -184,12 +222,13 @@ export function smallText({small}: ReportedCause): string {
 
 /** What ran, when and with what, in short parts. */
 export function contextParts(report: CampaignReport): string[] {
-  const {date, shard, seconds, releases, codeVersion} = report;
+  const {date, shard, seconds, releases, codeVersion, baseline} = report;
   return [
     date !== undefined && dayText(date),
     shard !== undefined && `shard ${shard}`,
     seconds !== undefined && timeText(seconds),
     releases.length > 0 && `etcd ${someOf(releases)}`,
+    baseline !== undefined && `baseline ${baseline.version} (${baseline.sha256.slice(0, 8)})`,
     `etcdsim ${codeVersion}`,
   ].filter((part) => part !== false);
 }
@@ -214,7 +253,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     text: grouped(count),
     tone: count === 0 ? 'good' : tone,
   });
-  const attributed = report.causes.filter(isActive).reduce((sum, cause) => sum + runCountOf(cause), 0);
+  const attributed = report.causes.filter(isViolation).reduce((sum, cause) => sum + runCountOf(cause), 0);
   const rest = totalOf(report, 'violationCount') - attributed;
   const rows: (TrustRow | false | undefined)[] = [
     wasInterrupted(report) && {label: 'the campaign', text: 'has not run to its end', tone: 'bad'},

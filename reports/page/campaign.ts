@@ -12,6 +12,7 @@ import {
   sortedCauses,
   statusWord,
   type TrustRow,
+  tagOf,
   totalOf,
   trustRows,
 } from '../campaign/words.ts';
@@ -45,7 +46,7 @@ function section(title: string, content: HTMLElement): HTMLElement {
 
 function header(): HTMLElement {
   const {outcome, date} = report;
-  const newCount = report.causes.filter(({status}) => status === 'new').length;
+  const newCount = report.causes.filter((cause) => tagOf(cause) === 'new').length;
   const isNews = outcome === 'failed' && date !== undefined && newCount > 0;
   const tone = outcome === 'passed' ? 'good' : outcome === 'failed' ? 'bad' : 'warn';
   const [lead, rest] = isNews
@@ -73,7 +74,7 @@ function causeRow(cause: ReportedCause): HTMLElement {
   return h(
     'article',
     {class: 'cause'},
-    h('span', {class: `tag ${status}`}, statusWord(cause, report)),
+    h('span', {class: `tag ${tagOf(cause)}`}, statusWord(cause, report)),
     h(
       'div',
       {class: 'what'},

@@ -5,15 +5,19 @@ import {join, relative, sep} from 'node:path';
 import {must} from '../../../base/assert.ts';
 import {namesIn, readText, writeText} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {notCompared} from '../../../explain/baseline/compare-failure.ts';
 import type {Cure} from '../../../explain/cause/failure.ts';
 import {mainFinding} from '../../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../../../explain/save-explanation.ts';
 import type {Identity} from '../../../history/findings/same-failure.ts';
-import {assertionOf, symptomOf} from '../../../history/findings/same-failure.ts';
+import {assertionOf, isDifference, symptomOf} from '../../../history/findings/same-failure.ts';
+import {differenceOverride} from '../../../history/overrides.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
+import {isFailing} from '../../../reports/campaign/words.ts';
+import type {FailOn} from '../../../reports/campaign-report.ts';
 import {counted} from '../../../reports/format.ts';
-import {replayLine, reproduceLine} from '../../../reports/reproduce.ts';
+import {optionsFor, replayLine, reproduceLine} from '../../../reports/reproduce.ts';
 import {isFixable} from '../../../server-core/release/released.ts';
 import type {ResultLine} from '../output/result-line.ts';
 import {keyOfLine, lineOf} from '../output/result-line.ts';
@@ -27,9 +31,11 @@ import {smallCaseOf} from '../state/replay.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Attribution} from './attribute.ts';
+import {Comparisons, decisive, isCompared} from './comparisons.ts';
+import {isOpen} from './entries.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
 import {runCountOf, writeFound} from './found.ts';
-import {countIn, findingNamesOf, keepIn, keyOfRun, removeFrom, symptomsOf} from './groups.ts';
+import {countIn, findingNamesOf, isOfDifference, keepIn, keyOfRun, removeFrom, symptomsOf} from './groups.ts';
 import {fixesOf, isNameOfFinding, nameOfCure, nameOfFinding} from './names.ts';
 import type {CauseAnswer, CauseTask, Explained, RunSource} from './tasks.ts';
 
@@ -44,6 +50,7 @@ export interface CausesOptions {
   readonly jobOf?: ((run: RunKey) => Job) | undefined;
   readonly state: State;
   readonly accepted: AcceptedFailures;
+  readonly failOn: FailOn;
   /** What readFound() returns for the folder of a campaign that is continued, or for each shard. Their experiments and replays are not made again. */
   readonly saved?: readonly (Found | undefined)[] | undefined;
   /** A cause has got its first run. */
@@ -66,6 +73,7 @@ export class CampaignCauses {
   /** Runs whose experiment has started, and causes whose explanation has. Neither is tried twice. */
   private readonly tried = new WeakSet<KeptRun | Group>();
   private readonly running = new Map<CauseTask, KeptRun | undefined>();
+  private readonly comparisons = new Comparisons();
   private readonly toReplay: ReplayTask[];
 
   constructor(options: CausesOptions) {
@@ -76,6 +84,8 @@ export class CampaignCauses {
     const groups = saved.flatMap(({causes}) => causes).sort((a, b) => rankOf(b) - rankOf(a));
     for (const group of groups)
       if (!this.causes.has(group.name)) this.causes.set(group.name, {...group, counts: [], runs: []});
+    for (const group of this.causes.values())
+      group.comparison = decisive(groups.filter(({name}) => name === group.name).map(({comparison}) => comparison));
     // Only an explanation finds the change of a later release, so a shard without one has named such runs by their finding.
     const renamed = groups.filter(({diagnosis}) => diagnosis?.cure?.kind === 'later-release').flatMap(findingNamesOf);
     const isFinal = ({name, diagnosis, explanation}: Group) =>
@@ -92,16 +102,21 @@ export class CampaignCauses {
     return this.toReplay.length > 0 || [...this.running.keys()].some(({kind}) => kind === 'replay');
   }
 
-  /** For --stop-after: the causes that are not accepted; with `new`, only those that are not open. */
-  count(failOn: 'any' | 'new' = 'any'): number {
+  /** The causes that are not accepted, without differences from the model that nothing explains. */
+  get count(): number {
+    return [...this.causes.values()].filter((one) => this.hasUnacceptedRun(one) && this.needsExplanation(one)).length;
+  }
+
+  /** For --stop-after: the causes that fail the job. One that waits for its comparison does not count yet. */
+  get failingCount(): number {
     const {state, spec} = this.options;
     const nights = nightsBefore(state, spec.id);
-    const isOpen = ({name}: Group) => {
-      const past = pastOf([name], nights);
-      return past !== undefined && past.resolvedOn === undefined;
-    };
-    return [...this.causes.values()].filter((one) => this.hasUnacceptedRun(one) && !(failOn === 'new' && isOpen(one)))
-      .length;
+    return [...this.causes.values()].filter((group) => {
+      const {name, comparison} = group;
+      if (!this.hasUnacceptedRun(group) || (spec.baseline !== undefined && !isCompared(group))) return false;
+      const status = isOpen(pastOf([name], nights)) ? 'open' : 'new';
+      return isFailing({status, comparison, isDifference: isOfDifference(group)}, this.options);
+    }).length;
   }
 
   get found(): Found {
@@ -115,21 +130,20 @@ export class CampaignCauses {
     };
   }
 
-  /** Call it once for each line of results.jsonl, also for those that a continued campaign has already. Only violations matter. */
+  /** Call it once for each line of results.jsonl, also for those that a continued campaign has already. Only violations and differences matter. */
   add(line: ResultLine): void {
-    const run = this.keptOf(line);
-    if (run !== undefined) this.place(run);
+    for (const run of this.allKeptOf(line)) this.place(run);
   }
 
   /** The name under which add() counts the line for now. */
   nameFor(line: ResultLine): string | undefined {
-    const run = this.keptOf(line);
+    const [run] = this.allKeptOf(line);
     return run && (this.decided.get(keyOfRun(run))?.[0] ?? run.findingName);
   }
 
   /**
    * The next task for a thread (cause-worker.ts); undefined: none now, but an answer or a run can bring one. Replays
-   * come first, then the experiments that name causes, then explanations, unless `explains` is false.
+   * come first, then the experiments that name causes or compare them with the baseline, then explanations, unless `explains` is false.
    * An explanation takes the shortest run of its cause, so it waits until every run has its cause: then the choice
    * depends on no timing. With `isEarly` it does not wait, because a time limit could end the campaign first.
    */
@@ -137,8 +151,15 @@ export class CampaignCauses {
     const replay = this.toReplay.shift();
     const isSorting = [...this.running.keys()].some(({kind}) => kind !== 'explain');
     const mayExplain = explains && secondsLeft >= EXPLAIN_SECONDS_MIN && (isEarly || !isSorting);
-    const explanation = () => (mayExplain ? this.nextExplanation() : undefined);
-    const next = () => this.nextAttribution(isEarly) ?? explanation() ?? this.nextAttribution(false);
+    const explanation = (isWanted: (group: Group) => boolean) =>
+      mayExplain ? this.nextExplanation(isWanted) : undefined;
+    const next = () =>
+      this.nextAttribution(isEarly) ??
+      this.nextComparison({isQuick: true}) ??
+      explanation(({comparison}) => comparison?.verdict !== 'undecided') ??
+      (explains ? this.nextComparison({isQuick: false}) : undefined) ??
+      explanation(() => true) ??
+      this.nextAttribution(false);
     const [task, run] = replay === undefined ? (next() ?? []) : [replay];
     if (task !== undefined) this.running.set(task, run);
     return task;
@@ -152,6 +173,9 @@ export class CampaignCauses {
       // A continuation makes the replays that have no answer.
       if (answer?.kind === 'replay') this.finishReplay(task, answer);
       else if (answer?.kind === 'none') this.addReplay({name: task.name, result: 'not-run', why: answer.why});
+    } else if (run !== undefined && task.kind === 'compare') {
+      const failed = answer?.kind === 'none' ? {comparison: notCompared(answer.why)} : undefined;
+      this.comparisons.finish(groupIn(this.causes, task.name), answer?.kind === 'compare' ? answer : failed);
     } else if (run !== undefined && answer?.kind === 'attribute') {
       removeFrom(groupIn(this.waiting, run.findingName), run);
       this.settle(run, answer);
@@ -181,7 +205,7 @@ export class CampaignCauses {
 
   private wholeRunOf({runs}: Group): Group['small'] {
     const run = runs.find(({record, replayOf}) => record !== undefined && replayOf === undefined);
-    if (run?.record === undefined) return undefined;
+    if (run?.record === undefined || isDifference(run.finding)) return undefined;
     const path = join(this.options.out, run.record);
     try {
       const record = decodeRunRecord(readText(path), path);
@@ -202,6 +226,15 @@ export class CampaignCauses {
     return counts.some(({like}) => !like.isAccepted && (!isListed || like.hasOther === true));
   }
 
+  /** Each difference counts for itself, so that one which every run has hides no other. */
+  private allKeptOf(line: ResultLine): KeptRun[] {
+    const ofDifferences = (line.differences ?? []).map((one): ResultLine => {
+      const option = optionsFor({overrides: [differenceOverride(one.expectation ?? '')]});
+      return {...line, verdict: 'violation', findings: [one], reproduce: [line.reproduce, ...option].join(' ')};
+    });
+    return [line, ...ofDifferences].flatMap((one) => this.keptOf(one) ?? []);
+  }
+
   private keptOf(line: ResultLine): KeptRun | undefined {
     const {verdict, releases = [], eventCount = 0, folder, reproduce = ''} = line;
     if (verdict !== 'violation') return undefined;
@@ -218,11 +251,16 @@ export class CampaignCauses {
     };
   }
 
-  /** Real runs cannot be repeated, and accepted ones need no experiment: their finding names them. */
+  /**
+   * Real runs cannot be repeated, and accepted ones need no experiment: their finding names them. So it does with a
+   * baseline, where the comparison is the experiment.
+   */
   private place(run: KeptRun, {isQuiet = false} = {}): void {
+    const {binaries, baseline} = this.options.spec;
+    const isNamed = run.isAccepted || binaries.length > 0 || baseline !== undefined || isDifference(run.finding);
     const decision = this.decided.get(keyOfRun(run));
     if (decision !== undefined) this.join(decision[0], {...run, hasOther: decision[1]}, {isQuiet: true});
-    else if (run.isAccepted || this.options.spec.binaries.length > 0) this.join(run.findingName, run, {isQuiet});
+    else if (isNamed) this.join(run.findingName, run, {isQuiet});
     else {
       const group = groupIn(this.waiting, run.findingName);
       countIn(group, {like: run, count: 1});
@@ -254,7 +292,36 @@ export class CampaignCauses {
     // The seed of a small plan draws another plan.
     const job =
       run.replayOf !== undefined && !isCase ? undefined : (this.options.jobOf?.(run) ?? jobOf(spec, run, local ?? {}));
-    return {scenario: run.scenario, record: run.record && join(out, run.record), job};
+    const difference = isDifference(run.finding) ? run.finding.expectation : undefined;
+    return {scenario: run.scenario, record: run.record && join(out, run.record), job, difference};
+  }
+
+  /** After --stop-after, the verdict is certain, and the time is for the explanations. */
+  private nextComparison({isQuick}: {readonly isQuick: boolean}): [CauseTask, KeptRun] | undefined {
+    const {spec, local} = this.options;
+    if (spec.baseline === undefined || local?.baseline === undefined) return undefined;
+    const groups = [...this.causes.values()].filter((one) => this.hasUnacceptedRun(one));
+    if (groups.length === 0 || this.failingCount >= spec.limits.stopAfter) return undefined;
+    const baseline = {build: local.baseline, release: spec.baseline.release, replaces: spec.baseline.replaces};
+    // Those without a verdict come first, and of those, the ones that have failed most often.
+    const orderOf = (a: Group, b: Group): number =>
+      Number(isCompared(a)) - Number(isCompared(b)) ||
+      (b.comparison?.failedCount ?? 1) - (a.comparison?.failedCount ?? 1) ||
+      runCountOf(b.counts) - runCountOf(a.counts);
+    for (const group of groups.sort(orderOf)) {
+      const run = this.comparisons.candidates(group, isQuick).find((one) => this.sourceOf(one) !== undefined);
+      const source = run && this.sourceOf(run);
+      if (run === undefined || source === undefined) continue;
+      this.comparisons.start(group, run, isQuick);
+      return [{kind: 'compare', run: source, name: group.name, baseline, isQuick}, run];
+    }
+    return undefined;
+  }
+
+  private needsExplanation(group: Group): boolean {
+    const {spec, failOn} = this.options;
+    if (spec.baseline === undefined) return !isOfDifference(group);
+    return isCompared(group) && (group.comparison?.verdict !== 'old' || failOn === 'any');
   }
 
   /** `isOnlyNew`: only runs with a finding that no cause has yet. They come first anyway: they may have a new cause. */
@@ -286,18 +353,24 @@ export class CampaignCauses {
     return [...changes.values()];
   }
 
-  private nextExplanation(): [CauseTask, KeptRun] | undefined {
-    const {out, program, state} = this.options;
+  private nextExplanation(isWanted: (group: Group) => boolean): [CauseTask, KeptRun] | undefined {
+    const {out, program, state, spec, local} = this.options;
+    const {baseline} = spec;
+    // A merge may lack the binaries.
+    if (baseline !== undefined && local === undefined) return undefined;
     const isEarlier = ({name}: Group) => Number(state.causes.some((one) => one.name === name));
     for (const group of [...this.causes.values()].sort((a, b) => isEarlier(a) - isEarlier(b))) {
-      if (group.explanation !== undefined || group.diagnosis === undefined || this.tried.has(group)) continue;
-      if (!this.hasUnacceptedRun(group)) continue;
-      const run = group.runs.find((one) => this.sourceOf(one) !== undefined);
+      const isReady = baseline === undefined ? group.diagnosis !== undefined : !this.comparisons.isRunning(group);
+      if (group.explanation !== undefined || !isReady || this.tried.has(group) || !isWanted(group)) continue;
+      if (!this.hasUnacceptedRun(group) || !this.needsExplanation(group)) continue;
+      const decided = this.comparisons.decidedBy(group);
+      const run = decided?.run ?? group.runs.find((one) => this.sourceOf(one) !== undefined);
       const source = run && this.sourceOf(run);
       if (run === undefined || source === undefined) continue;
       this.tried.add(group);
-      const names = {name: group.name, findingName: run.findingName};
-      return [{kind: 'explain', run: source, out, program, ...names}, run];
+      const names = {name: group.name, findingName: run.findingName, keepsName: baseline !== undefined};
+      const known = {reduced: decided?.reduced, changed: baseline?.changed};
+      return [{kind: 'explain', run: source, out, program, ...names, ...known}, run];
     }
     return undefined;
   }
@@ -306,7 +379,11 @@ export class CampaignCauses {
     let group = asked;
     // An explanation confirms its cause with many seeds, so it decides over the first experiment, unless it is undecided.
     const isBetter = diagnosis.isUndecided !== true;
-    if (isBetter && (nameOfCure(diagnosis) ?? run.findingName) !== asked.name) {
+    if (
+      isBetter &&
+      this.options.spec.baseline === undefined &&
+      (nameOfCure(diagnosis) ?? run.findingName) !== asked.name
+    ) {
       removeFrom(asked, run);
       asked.small = undefined;
       group = this.settle(run, {diagnosis, hasOther: run.hasOther === true});

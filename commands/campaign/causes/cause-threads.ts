@@ -6,7 +6,7 @@ import {EXPLAIN_SECONDS_MIN} from '../../../explain/save-explanation.ts';
 import type {Stopper} from '../stopper.ts';
 import type {CampaignCauses} from './campaign-causes.ts';
 import type {CauseAnswer, CauseTask} from './tasks.ts';
-import {startsRealMembers} from './tasks.ts';
+import {isLong, startsRealMembers} from './tasks.ts';
 
 export interface CauseThreadsOptions {
   readonly threadCount: number;
@@ -29,7 +29,7 @@ export class CauseThreads {
   private readonly errors: unknown[] = [];
   private explainingCount = 0;
   private startedExplanationCount = 0;
-  /** Real time of all finished explanations. */
+  /** Real time of all finished explanations and thorough comparisons. */
   explainedSeconds = 0;
 
   constructor(causes: CampaignCauses, options: CauseThreadsOptions) {
@@ -98,7 +98,7 @@ export class CauseThreads {
   /** Undefined: its thread was ended. */
   private async answerOf(task: CauseTask): Promise<CauseAnswer | undefined> {
     const startedMs = performance.now();
-    if (task.kind === 'explain') this.explainingCount++;
+    if (isLong(task)) this.explainingCount++;
     try {
       return await this.pools[startsRealMembers(task) ? 'real' : 'simulated'].run(task);
     } catch (error) {
@@ -108,7 +108,7 @@ export class CauseThreads {
       this.options.warn(`warning: could not ${task.kind} ${about}: ${why}`);
       return {kind: 'none', why};
     } finally {
-      if (task.kind === 'explain') {
+      if (isLong(task)) {
         this.explainingCount--;
         this.explainedSeconds += (performance.now() - startedMs) / 1000;
       }

@@ -1,11 +1,12 @@
 // commands/campaign/causes/describe.ts: a cause as the report shows it, in a user's words.
 import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
+import {notCompared} from '../../../explain/baseline/compare-failure.ts';
 import type {Cure, Diagnosis} from '../../../explain/cause/failure.ts';
 import {assertionOf} from '../../../history/findings/same-failure.ts';
 import {releasesIn} from '../../../library/file/release-range.ts';
-import {dayText} from '../../../reports/campaign/words.ts';
-import type {ReportedCause} from '../../../reports/campaign-report.ts';
+import {dayText, isActive} from '../../../reports/campaign/words.ts';
+import type {BaselineComparison, ReportedCause} from '../../../reports/campaign-report.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import {guaranteeOf} from '../../../reports/guarantees.ts';
 import {replayLine, shellWord} from '../../../reports/reproduce.ts';
@@ -13,7 +14,7 @@ import {KNOWN_BUGS} from '../../../scenarios/known-bugs/catalogue.ts';
 import {versionOf} from '../../../server-core/release/release.ts';
 import {RELEASED} from '../../../server-core/release/released.ts';
 import type {Entry} from './entries.ts';
-import {groupsOf} from './entries.ts';
+import {groupsOf, isDifferenceEntry} from './entries.ts';
 import type {Found, KeptRun} from './found.ts';
 import {runCountOf} from './found.ts';
 import {KEPT_MAX, shortestFirst} from './groups.ts';
@@ -26,6 +27,8 @@ export interface Place {
 
 const BY_NUMBER = new Intl.Collator('en', {numeric: true});
 const ERROR_LENGTH_MAX = 160;
+/** Its message ends with the two values. */
+const DIFFERENCE_LENGTH_MAX = 600;
 const RELEASES_SHOWN = 4;
 
 export const inOrder = (releases: Iterable<string>): string[] => [...new Set(releases)].sort(BY_NUMBER.compare);
@@ -80,13 +83,18 @@ function knownBugOf(cure: Cure | undefined, releases: readonly string[]): Report
 function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, date: string): string {
   const {name, own, resembling, past, status} = entry;
   const likes = likesOf(entry);
-  const said = cure === undefined && likes[0] && (assertionOf(likes[0].finding) ?? likes[0].finding.error);
+  const finding = likes[0]?.finding;
+  const said =
+    cure === undefined &&
+    finding &&
+    (isDifferenceEntry(entry) ? finding.message : (assertionOf(finding) ?? finding.error));
+  const lengthMax = isDifferenceEntry(entry) ? DIFFERENCE_LENGTH_MAX : ERROR_LENGTH_MAX;
   const unsure = runCountOf(resembling.filter((one) => one.name !== name).flatMap(({counts}) => counts));
   const others = runCountOf(own?.counts.filter(({like}) => like.hasOther === true) ?? []);
   const shown = releases.length > RELEASES_SHOWN ? `${releases[0]} to ${releases.at(-1)}` : listed(releases);
   return [
     releases.length > 0 && `${status === 'resolved' ? 'Found on' : 'On'} etcd ${shown}`,
-    said && `Message: ${said.length > ERROR_LENGTH_MAX ? `${said.slice(0, ERROR_LENGTH_MAX)}…` : said}`,
+    said && `Message: ${said.length > lengthMax ? `${said.slice(0, lengthMax)}…` : said}`,
     cure?.kind === 'no-defect' && `It is the deliberate defect ${name}`,
     cure?.kind === 'later-release' && cure.change === undefined && `It passes on ${cure.release}`,
     status === 'new' &&
@@ -103,16 +111,26 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
 
 /** Says so if the time limit or a signal is why the entry has no explanation. */
 function earlyEndOf(entry: Entry, {endedBy}: Found): string {
-  const isWanted = entry.status === 'new' || entry.status === 'open';
+  const isWanted = isActive(entry) && !isDifferenceEntry(entry) && entry.own?.comparison?.verdict !== 'old';
   if (endedBy === undefined || !isWanted || explanationOf(entry) !== undefined) return '';
   const search = entry.own === undefined ? 'the search for its cause' : 'the search for a smaller run and a proof';
   return `${endedBy === 'time' ? 'The time limit' : 'A signal'} ended ${search}`;
 }
 
+/** A failure without a finished comparison is undecided, whatever has prevented it. */
+function comparisonOf({own}: Entry, {endedBy}: Found): BaselineComparison {
+  const comparison = own?.comparison;
+  if (comparison !== undefined && comparison.isUnfinished !== true) return comparison;
+  const end =
+    endedBy === undefined ? 'the campaign stopped' : `${endedBy === 'time' ? 'the time limit' : 'a signal'} came`;
+  const why = `${end} before the comparison had finished`;
+  return {...(comparison ?? notCompared(why)), why, isUnfinished: true};
+}
+
 export function reportedCause(
   entry: Entry,
   {out, program, found}: Place & {readonly found: Found},
-  {date, isReal}: {readonly date: string; readonly isReal: boolean},
+  {date, isReal, hasBaseline}: {readonly date: string; readonly isReal: boolean; readonly hasBaseline: boolean},
 ): ReportedCause {
   const {name, status, past, accepted, inDoubt} = entry;
   const facts = factsOf(entry);
@@ -125,20 +143,28 @@ export function reportedCause(
     .filter(({runCount}) => runCount > 0);
   const runs = groups.flatMap((one) => one.runs.toSorted(shortestFirst)).slice(0, KEPT_MAX);
   const [first] = runs;
+  const isDifference = isDifferenceEntry(entry);
+  const comparison = hasBaseline && isActive(entry) ? comparisonOf(entry, found) : undefined;
   const small = explanation && `${explanation.folder}/small.json`;
   const explain =
-    first?.record === undefined || isReal ? undefined : `${program} explain ${shellWord(join(out, first.record))}`;
+    first?.record === undefined || isReal || isDifference
+      ? undefined
+      : `${program} explain ${shellWord(join(out, first.record))}`;
   return {
     name,
     status,
     title: facts.title,
     check: facts.check,
     detail:
-      [detailOf(entry, facts, date), isReal ? '' : earlyEndOf(entry, found)].filter(Boolean).join('. ') || undefined,
+      [detailOf(entry, facts, date), isReal || comparison?.isUnfinished ? '' : earlyEndOf(entry, found)]
+        .filter(Boolean)
+        .join('. ') || undefined,
     hasNoCauseYet: status === 'new' && entry.own === undefined && facts.cure === undefined,
     knownBug: knownBugOf(facts.cure, facts.releases),
     certainty: facts.certainty,
     isExplained: explanation !== undefined || status === 'resolved',
+    ...(isDifference ? {isDifference} : {}),
+    comparison,
     isReal,
     scenarios,
     firstSeen: past?.firstSeen ?? date,

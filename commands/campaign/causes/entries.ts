@@ -5,7 +5,7 @@ import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {EarlierCause, Past, State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Alike, Found, Group, Replay} from './found.ts';
-import {findingNamesOf, symptomsOf} from './groups.ts';
+import {findingNamesOf, isOfDifference, symptomsOf} from './groups.ts';
 import {nameOfCure} from './names.ts';
 
 export interface Entry {
@@ -35,6 +35,8 @@ export const groupsOf = ({own, resembling}: Pick<Entry, 'own' | 'resembling'>): 
   ...(own === undefined ? [] : [own]),
   ...resembling,
 ];
+
+export const isDifferenceEntry = ({own}: Pick<Entry, 'own'>): boolean => own !== undefined && isOfDifference(own);
 
 /** Those that this night has found or resolved. */
 export function entriesOf(evidence: Evidence): Entry[] {

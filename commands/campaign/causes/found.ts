@@ -70,6 +70,17 @@ export const smallCaseSchema = z.object({
   isSmall: z.boolean(),
 });
 
+const comparison = z.object({
+  verdict: z.enum(['new', 'old', 'undecided']),
+  seedCount: count,
+  failedCount: count,
+  baselineFailedCount: count,
+  pValue: z.number().optional(),
+  level: z.number().optional(),
+  why: z.string().optional(),
+  isUnfinished: z.boolean().optional(),
+});
+
 const group = z.object({
   name: nameSchema,
   /** Absent: no experiment was made. */
@@ -82,6 +93,8 @@ const group = z.object({
   /** The shortest ones. */
   runs: z.array(keptRun),
   explanation: explanation.optional(),
+  /** With the baseline. Absent: none has ended. */
+  comparison: comparison.optional(),
   small: smallCaseSchema.optional(),
 });
 

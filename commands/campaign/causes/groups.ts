@@ -1,5 +1,5 @@
 // commands/campaign/causes/groups.ts: failed runs under one name. All are counted, and only the shortest are kept, so a group does not grow with a campaign.
-import {symptomOf} from '../../../history/findings/same-failure.ts';
+import {isDifference, symptomOf} from '../../../history/findings/same-failure.ts';
 import type {Alike, Group, KeptRun} from './found.ts';
 
 /** Seeds that are kept for each cause. */
@@ -12,6 +12,9 @@ export const keyOfRun = ({
   replayOf = '',
 }: Pick<KeptRun, 'scenario' | 'release' | 'seed' | 'replayOf'>): string =>
   `${scenario} ${release} ${seed} ${replayOf}`.trimEnd();
+
+/** Its runs have passed, and only differ from the model. */
+export const isOfDifference = ({counts}: Group): boolean => counts.some(({like}) => isDifference(like.finding));
 
 export const findingNamesOf = ({counts}: Group): string[] => [...new Set(counts.map(({like}) => like.findingName))];
 

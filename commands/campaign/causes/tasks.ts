@@ -5,10 +5,12 @@ import {dirname, join} from 'node:path';
 import {readText} from '../../../base/host/files.ts';
 import type {UserOutput} from '../../../base/host/user-output.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {type Baseline, type Compared, compareFailure} from '../../../explain/baseline/compare-failure.ts';
 import type {Diagnosis} from '../../../explain/cause/failure.ts';
 import type {FolderChoice} from '../../../explain/repeat/run-folder.ts';
 import {runFolder} from '../../../explain/repeat/run-folder.ts';
-import {CAUSES_FOLDER, explainRecord} from '../../../explain/save-explanation.ts';
+import {CAUSES_FOLDER, explainRecord, type Known} from '../../../explain/save-explanation.ts';
+import {failedByDifference} from '../../../history/counted-difference.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
@@ -29,6 +31,8 @@ export interface RunSource {
   readonly scenario: string;
   readonly record: string | undefined;
   readonly job: Job | undefined;
+  /** The run has passed, and this difference from the model is what counts. */
+  readonly difference?: string | undefined;
 }
 
 interface AttributeTask extends KnownCauses {
@@ -36,7 +40,16 @@ interface AttributeTask extends KnownCauses {
   readonly run: RunSource;
 }
 
-interface ExplainTask {
+interface CompareTask {
+  readonly kind: 'compare';
+  readonly run: RunSource;
+  /** Of the cause. */
+  readonly name: string;
+  readonly baseline: Baseline;
+  readonly isQuick: boolean;
+}
+
+interface ExplainTask extends Known {
   readonly kind: 'explain';
   readonly run: RunSource;
   readonly out: string;
@@ -44,9 +57,11 @@ interface ExplainTask {
   /** Of the cause; and of the finding, in case the explanation finds no bug. */
   readonly name: string;
   readonly findingName: string;
+  /** The cause keeps its name whatever the explanation finds. */
+  readonly keepsName: boolean;
 }
 
-export type CauseTask = ReplayTask | AttributeTask | ExplainTask;
+export type CauseTask = ReplayTask | AttributeTask | CompareTask | ExplainTask;
 
 export interface Explained {
   readonly diagnosis: Diagnosis;
@@ -59,8 +74,13 @@ export interface Explained {
 export type CauseAnswer =
   | ({readonly kind: 'replay'} & Replayed)
   | ({readonly kind: 'attribute'} & Attribution)
+  | ({readonly kind: 'compare'} & Compared)
   | ({readonly kind: 'explain'} & Explained)
   | {readonly kind: 'none'; readonly why: string};
+
+/** Such tasks take minutes, so they share the threads with the runs. */
+export const isLong = (task: CauseTask): boolean =>
+  task.kind === 'explain' || (task.kind === 'compare' && !task.isQuick);
 
 /** See PoolOptions.needsProcess. */
 export const startsRealMembers = (task: CauseTask): boolean => task.kind === 'replay' && task.spec.binaries.length > 0;
@@ -72,6 +92,7 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
     const record = await recordOf(task.run);
     if (record?.verdict !== 'violation') return {kind: 'none', why: 'it has no record'};
     if (task.kind === 'explain') return await explain(record, task);
+    if (task.kind === 'compare') return {kind: 'compare', ...(await compareFailure(record, placeOf(task.run), task))};
     return {kind: 'attribute', ...(await attribute(record, placeOf(task.run), task))};
   } catch (error) {
     if (error instanceof InputError) return {kind: 'none', why: error.message};
@@ -85,7 +106,8 @@ async function recordOf(run: RunSource): Promise<RunRecord | undefined> {
   const {record: path, job} = run;
   const text = path !== undefined && existsSync(path) ? readText(path) : job && (await runJob(job)).record;
   if (text === undefined) return undefined;
-  const record = decodeRunRecord(text, placeOf(run));
+  const decoded = decodeRunRecord(text, placeOf(run));
+  const record = run.difference === undefined ? decoded : failedByDifference(decoded, run.difference);
   // The record of another machine names the file of its case as it was there.
   return job !== undefined && isCasePlan(record.plan) ? {...record, scenario: job.caseFile ?? job.scenario} : record;
 }
@@ -95,11 +117,15 @@ async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswe
   let why = 'it does not fail a second time';
   const output: UserOutput = {program, progress: {show: () => {}, clear: () => {}}, warn: (line) => (why = line)};
   const folderFor = (failure: Diagnosis): FolderChoice => ({
-    wanted: join(out, CAUSES_FOLDER, failure.isUndecided === true ? name : (nameOfCure(failure) ?? findingName)),
+    wanted: join(
+      out,
+      CAUSES_FOLDER,
+      task.keepsName || failure.isUndecided === true ? name : (nameOfCure(failure) ?? findingName),
+    ),
     // A second explanation of one cause must not look like another cause.
     otherwise: runFolder(out, record),
   });
-  const told = await explainRecord(record, placeOf(run), folderFor, output);
+  const told = await explainRecord(record, placeOf(run), folderFor, output, task);
   if (told?.page === undefined) return {kind: 'none', why};
   const folder = dirname(told.page);
   const story = {title: told.story.title, small: told.story.small};

@@ -33,6 +33,7 @@ const PARTS: Readonly<Record<string, (spec: CampaignSpec) => unknown>> = {
   'its scenarios or releases': ({targets}) => targets,
   'the contents of its cases': ({cases}) => cases,
   'its binaries': ({binaries}) => binaries,
+  'its baseline': ({baseline}) => baseline ?? null,
   'its settings': ({overrides, plant}) => [overrides, plant],
   'its seeds': ({seeds}) => seeds,
   'the number of shards': ({shard}) => shard.count,

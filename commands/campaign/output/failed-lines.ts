@@ -1,7 +1,7 @@
 // commands/campaign/output/failed-lines.ts: causes.json as a second witness of the failed runs of a campaign, in case
 // results.jsonl has lost their lines.
 import {posix} from 'node:path';
-import {identityOf} from '../../../history/findings/same-failure.ts';
+import {identityOf, isDifference} from '../../../history/findings/same-failure.ts';
 import type {Found, KeptRun} from '../causes/found.ts';
 import type {ResultLine} from './result-line.ts';
 
@@ -9,7 +9,7 @@ import type {ResultLine} from './result-line.ts';
 export function failedLinesIn(found: Found | undefined): ResultLine[] {
   return [...(found?.causes ?? []), ...(found?.waiting ?? [])]
     .flatMap(({runs, counts}) => [...runs, ...counts.map(({like}) => like)])
-    .filter(({replayOf}) => replayOf === undefined)
+    .filter(({replayOf, finding}) => replayOf === undefined && !isDifference(finding))
     .map(lineOfKept);
 }
 

@@ -40,6 +40,8 @@ export interface ResultLine {
   readonly functions?: readonly string[];
   /** Of a run that has reached new functions. */
   readonly plan?: Plan;
+  /** Of a run of a campaign that is ok: one difference from the model for each signature. */
+  readonly differences?: readonly Identity[];
   /** By `run --accept`. */
   readonly accepted?: boolean;
   /** Has run.json, or error.txt; relative to the file. */
@@ -58,7 +60,7 @@ export function lineOf(result: JobResult, reproduce?: string): ResultLine {
 }
 
 /** What `findings` of a line has. */
-function identitiesOf({verdict, findings}: JobResult): Identity[] {
+export function identitiesOf({verdict, findings}: Pick<JobResult, 'verdict' | 'findings'>): Identity[] {
   const bySignature = new Map<string, Identity>();
   for (const finding of findings.filter(({kind}) => kind === verdict)) {
     const identity = decidingIdentity({verdict, findings: [finding]});

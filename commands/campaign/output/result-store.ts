@@ -113,7 +113,7 @@ export class ResultStore {
    * crash has prevented.
    */
   saveRun({line: given, record, stack}: RunResult): ResultLine {
-    if (given.verdict === 'ok') return this.append(given);
+    if (given.verdict === 'ok' && given.differences === undefined) return this.append(given);
     const run = keyOfLine(given);
     const {folder: _, ...line} = {...given, reproduce: this.options.reproduce(run)};
     if (record === undefined && stack === undefined) return this.append(line);
@@ -199,7 +199,8 @@ export class ResultStore {
   }
 }
 
-const signatureIn = ({findings = []}: ResultLine): string => findings.map(signatureOf).join();
+const signatureIn = ({findings, differences}: ResultLine): string =>
+  (findings ?? differences ?? []).map(signatureOf).join();
 
 /** Appends a line. An incomplete line, from a full disk or a crash, does not damage the next one. */
 function appendLine(path: string, line: string): void {

@@ -54,6 +54,12 @@ export function jobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, loc
     ),
   ];
   const caseFile = path === undefined ? undefined : `${path}${number}`;
-  const options = {twice: false, wantRecord: false, hasNoPage: true, isOneOfMany: spec.targets.length > 1};
+  const options = {
+    twice: false,
+    wantRecord: false,
+    wantRecordOfDifference: true,
+    hasNoPage: true,
+    isOneOfMany: spec.targets.length > 1,
+  };
   return {scenario, seed, caseFile, plant: spec.plant, overrides, ...options};
 }

@@ -4,7 +4,7 @@
 import {must} from '../../../base/assert.ts';
 import {engineOf, offers} from '../../../history/engine.ts';
 import type {GuidedQueue} from '../guide/guided-queue.ts';
-import {lineOf} from '../output/result-line.ts';
+import {identitiesOf, lineOf} from '../output/result-line.ts';
 import type {JobResult} from '../runs/job.ts';
 import type {BlocksOptions} from '../runs/run-jobs.ts';
 import {runBlocks} from '../runs/run-jobs.ts';
@@ -66,6 +66,12 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
     ...(pairs.length === 0 ? {} : {pairs}),
     ...(functions.length === 0 ? {} : {functions}),
   };
+  const {differences = [], eventCount} = result;
+  if (verdict === 'ok' && differences.length > 0)
+    return {
+      line: {...line, eventCount, differences: identitiesOf({verdict: 'violation', findings: differences})},
+      record,
+    };
   if (verdict === 'ok') return {line};
   const error = findings.find(({kind}) => kind === 'error');
   return {line, record, stack: error?.stack ?? error?.message};

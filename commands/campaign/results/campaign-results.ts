@@ -9,7 +9,7 @@ import {recordNight} from '../state/record-night.ts';
 import {makeReport, type ReportInput, type Reservations} from './make-report.ts';
 import {type RunDetails, Tally} from './tally.ts';
 
-export type ResultsOptions = CausesOptions & Pick<ReportInput, 'command' | 'failOn' | 'stateFolder'>;
+export type ResultsOptions = CausesOptions & Pick<ReportInput, 'command' | 'stateFolder'>;
 
 export class CampaignResults {
   readonly causes: CampaignCauses;
@@ -24,7 +24,7 @@ export class CampaignResults {
 
   /** The causes that fail the job. */
   get failingCount(): number {
-    return this.causes.count(this.options.failOn);
+    return this.causes.failingCount;
   }
 
   /** Have runs failed, in this campaign or in an earlier one? */

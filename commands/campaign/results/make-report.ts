@@ -1,16 +1,24 @@
 // commands/campaign/results/make-report.ts: judges a campaign, a shard, a merge or the seeds of `run`, and makes its
 // report. Guarantee: it passes only if it has come to its end, with enough runs and all its shards, and every failed
-// run is accepted or, with --fail-on new, of an open cause.
+// run is accepted or of a cause that --fail-on lets pass.
 
 import {groupBy} from '../../../base/group-by.ts';
 import {engineOf} from '../../../history/engine.ts';
-import type {CampaignReport, Night, ReportedRun, ReportedScenario} from '../../../reports/campaign-report.ts';
+import {isFailing} from '../../../reports/campaign/words.ts';
+import type {
+  CampaignReport,
+  FailOn,
+  Night,
+  ReportedCause,
+  ReportedRun,
+  ReportedScenario,
+} from '../../../reports/campaign-report.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import {skippedLines} from '../all.ts';
 import type {Place} from '../causes/describe.ts';
 import {reportedCause} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
-import {entriesOf, groupsOf, isOpen, namesOf, replayOf} from '../causes/entries.ts';
+import {entriesOf, groupsOf, isDifferenceEntry, isOpen, namesOf, replayOf} from '../causes/entries.ts';
 import type {Found} from '../causes/found.ts';
 import {runCountOf} from '../causes/found.ts';
 import {findingNamesOf} from '../causes/groups.ts';
@@ -43,7 +51,7 @@ export interface ReportInput extends Place, Reservations {
   /** Where `state` is from. Undefined: the command has no state, so there are no nights and no cause is new. */
   readonly stateFolder: string | undefined;
   readonly accepted: AcceptedFailures;
-  readonly failOn: 'any' | 'new';
+  readonly failOn: FailOn;
   /** Quoted for a shell. */
   readonly command: string;
 }
@@ -61,16 +69,20 @@ export function makeReport(input: ReportInput): CampaignReport {
   const hasState = input.stateFolder !== undefined;
   const nights = hasState ? [...earlierNights(input, entries), tonight] : [];
   const resultCount = (result: string) => found.replays.filter((one) => one.result === result).length;
+  const {baseline} = spec;
+  const context = {date: tonight.date, isReal: !isSimulated, hasBaseline: baseline !== undefined};
+  const causes = entries.map((entry) => reportedCause(entry, input, context));
   return {
-    ...outcomeOf(input, entries),
+    ...outcomeOf(input, entries, causes),
     failOn,
+    baseline: baseline && {...baseline.build, changed: baseline.changed},
     command,
     codeVersion: spec.code,
     releases: tally.releases,
     date: hasState ? tonight.date : undefined,
     seconds,
     shard: spec.shard.count > 1 ? `${spec.shard.index}/${spec.shard.count}` : undefined,
-    causes: entries.map((entry) => reportedCause(entry, input, {date: tonight.date, isReal: !isSimulated})),
+    causes,
     scenarios: tally.scenarios.map((row) => withAccepted(row, entries)),
     skipped: tally.skipped.size === 0 ? spec.skipped : [...(spec.skipped ?? []), ...skippedLines(tally.skipped)],
     nights: nights.map(({date, runCount, scenarios, causes}) => ({date, runCount, scenarios, causes})),
@@ -101,7 +113,8 @@ export function makeReport(input: ReportInput): CampaignReport {
 /** Moves the runs that experiments have accepted out of the violations. */
 function withAccepted(row: ReportedScenario, entries: readonly Entry[]): ReportedScenario {
   const {scenario, runCount, violationCount, acceptedCount, errorCount, unknownCount, seconds} = row;
-  const count = runCountOf(entries.flatMap(({accepted}) => accepted).filter(({like}) => like.scenario === scenario));
+  const accepted = entries.flatMap((entry) => (isDifferenceEntry(entry) ? [] : entry.accepted));
+  const count = runCountOf(accepted.filter(({like}) => like.scenario === scenario));
   const counts = {violationCount: violationCount - count, acceptedCount: acceptedCount + count};
   return {scenario, runCount, ...counts, errorCount, unknownCount, seconds};
 }
@@ -139,12 +152,15 @@ function unchecked({state, file, found}: ReportInput, entries: readonly Entry[])
 }
 
 /** A violation decides before missing shards or runs do, because more runs could not take it back. */
-function outcomeOf(input: ReportInput, entries: readonly Entry[]): Pick<CampaignReport, 'outcome' | 'reason'> {
-  const {file, tally, failOn, interruption, doubts: [doubt] = []} = input;
+function outcomeOf(
+  input: ReportInput,
+  entries: readonly Entry[],
+  causes: readonly ReportedCause[],
+): Pick<CampaignReport, 'outcome' | 'reason'> {
+  const {file, tally, interruption, doubts: [doubt] = []} = input;
   const {minRuns, requireAll = minRuns === undefined} = file.spec.limits;
   if (file.selfCheck?.isFound === false) return {outcome: 'etcdsim-failed'};
-  if (entries.some(({status}) => status === 'new' || (status === 'open' && failOn === 'any')))
-    return {outcome: 'failed'};
+  if (causes.some((cause) => isFailing(cause, input))) return {outcome: 'failed'};
   if (tally.total('errorCount') > 0) return {outcome: 'etcdsim-failed'};
   if ((file.merged?.missing.length ?? 0) > 0) return {outcome: 'not-enough'};
   if (!isFinished(file)) return {outcome: 'interrupted', reason: interruption};

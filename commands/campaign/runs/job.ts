@@ -51,6 +51,8 @@ export interface Job {
   readonly twice: boolean;
   /** Return the record even if there is no finding. */
   readonly wantRecord: boolean;
+  /** Return it if the run differs from the model. */
+  readonly wantRecordOfDifference?: boolean | undefined;
   /** Return the page even if there is no finding. */
   readonly wantPage?: boolean | undefined;
   /** Return no page even if there is a finding. */
@@ -259,7 +261,8 @@ type Documents = Pick<JobResult, 'record' | 'page' | 'folder' | 'recordProblem'>
 async function documentsOf(made: RunRecord, job: Job): Promise<Documents> {
   const {wantRecord, wantPage = false, wantMessages = false, commands} = job;
   const hasFinding = made.findings.some(({rule}) => rule !== CANNOT_RUN);
-  if (!(hasFinding || wantRecord || wantPage)) return {};
+  const differs = job.wantRecordOfDifference === true && (made.differences ?? []).length > 0;
+  if (!(hasFinding || differs || wantRecord || wantPage)) return {};
   const sealed = withCommit(made);
   const {run, folder} =
     commands !== undefined && (hasFinding || wantPage) ? placed(sealed, commands.out) : {run: sealed};

@@ -2,7 +2,7 @@
 
 import {factsOf} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
-import {entriesOf, groupsOf} from '../causes/entries.ts';
+import {entriesOf, groupsOf, isDifferenceEntry} from '../causes/entries.ts';
 import type {Found} from '../causes/found.ts';
 import {runCountOf} from '../causes/found.ts';
 import {findingNamesOf, symptomsOf} from '../causes/groups.ts';
@@ -20,15 +20,18 @@ export interface NightInput {
   readonly accepted: AcceptedFailures;
 }
 
+/** A difference from the model has no failed run that a later night could replay. */
+const isKept = (entry: Entry): boolean => entry.status !== 'resolved' && !isDifferenceEntry(entry);
+
 export function nightOf({file, tally}: NightInput, entries: readonly Entry[]): StoredNight {
-  const found = entries.filter(({status}) => status !== 'resolved');
+  const found = entries.filter(isKept);
   return {
     id: file.spec.id,
     date: file.startedAt.slice(0, 'YYYY-MM-DD'.length),
     runCount: tally.total('runCount'),
     scenarios: Object.fromEntries(tally.scenarios.map(({scenario, runCount}) => [scenario, runCount])),
     causes: Object.fromEntries(found.map((one) => [one.name, runCountOf(groupsOf(one).flatMap(({counts}) => counts))])),
-    resolved: entries.filter((one) => !found.includes(one)).map(({name}) => name),
+    resolved: entries.filter(({status}) => status === 'resolved').map(({name}) => name),
   };
 }
 
@@ -55,7 +58,7 @@ function withNight(state: State, input: NightInput): State {
     resolved: [...new Set([...night.resolved, ...kept.map(([name]) => name).filter((name) => passed.includes(name))])],
   };
   const causes = new Map(state.causes.filter(({name}) => !renamed.includes(name)).map((one) => [one.name, one]));
-  for (const entry of entries) if (entry.status !== 'resolved') causes.set(entry.name, earlierCauseOf(entry));
+  for (const entry of entries) if (isKept(entry)) causes.set(entry.name, earlierCauseOf(entry));
   return {
     causes: [...causes.values()].sort((a, b) => (a.name < b.name ? -1 : 1)),
     nights: before === undefined ? [...state.nights, whole] : state.nights.map((one) => (one === before ? whole : one)),

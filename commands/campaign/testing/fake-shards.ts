@@ -98,7 +98,14 @@ export function writeShard(
   const {spec} = file;
   makeFolder(out);
   writeManifest(out, file);
-  const causes = new CampaignCauses({out, spec, program: 'etcdsim', state: NO_STATE, accepted: new AcceptedFailures()});
+  const causes = new CampaignCauses({
+    failOn: 'any',
+    out,
+    spec,
+    program: 'etcdsim',
+    state: NO_STATE,
+    accepted: new AcceptedFailures(),
+  });
   const batch: string[] = [];
   const flush = () => appendFileSync(join(out, RESULTS_FILE), batch.splice(0).join(''));
   for (const line of fakeLines(spec, findingOf)) {

@@ -1,0 +1,12 @@
+// cli/fail-on.ts: `--fail-on` of `campaign` and `campaign merge`, whose default depends on the baseline.
+import {InputError} from '../base/input-error.ts';
+import type {CampaignSpec} from '../commands/campaign/spec.ts';
+import type {FailOn} from '../reports/campaign-report.ts';
+
+/** Throws InputError. */
+export function failOnOf(given: FailOn | undefined, {baseline}: Pick<CampaignSpec, 'baseline'>): FailOn {
+  if (baseline !== undefined) return given ?? 'new';
+  if (given === 'undecided')
+    throw new InputError('--fail-on undecided: only a campaign with --baseline has undecided causes; use any or new');
+  return given ?? 'any';
+}
