@@ -206,7 +206,9 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
       if (operations.length + calls.length === 0 && record.findings.length === 0)
         throw new InputError(`${place}: operations: the record has none, so there is nothing to check`);
       const isPartial = record.leftOut?.some(({name}) => name === 'history') === true;
-      const found = isPartial ? [] : checkRun(evidenceOf(record), budget ?? SWEEP_STEPS_MAX_DEFAULT);
+      const found = isPartial
+        ? []
+        : checkRun(evidenceOf(record, record.plan['exemptions'] !== false), budget ?? SWEEP_STEPS_MAX_DEFAULT);
       const {findings, accepted} = withoutAccepted(found, record.accept);
       const recorded = recordedOnly(record, findings);
       return {

@@ -52,8 +52,8 @@ export interface RunEvidence {
   /** Of members that had applied everything. */
   readonly finals?: readonly FinalState[] | undefined;
   readonly settled?: Settled | undefined;
-  /** This known bug is not let pass, to see whether the run shows it. */
-  readonly withoutExcuse?: LeaseExcuse | undefined;
+  /** This known bug is not let pass, to see whether the run shows it; or none is. */
+  readonly withoutExcuse?: LeaseExcuse | 'all' | undefined;
 }
 
 /** The parts of a run record that the checks use. */
@@ -80,11 +80,15 @@ export type JudgedRecord = Pick<
 >;
 
 /** The evidence in a run record. */
-export function evidenceOf({earlier, applied, finalStates, ...record}: JudgedRecord): RunEvidence {
+export function evidenceOf(
+  {earlier, applied, finalStates, ...record}: JudgedRecord,
+  hasExemptions = true,
+): RunEvidence {
   const stepsOf = (writes: readonly AppliedWrite[] | undefined) =>
     writes && fromAppliedWrites(writes, record.operations);
   return {
     ...record,
+    ...(hasExemptions ? {} : {withoutExcuse: 'all'}),
     earlier: earlier?.map((generation) => ({...generation, applied: stepsOf(generation.applied)})),
     applied: stepsOf(applied),
     finals: finalStates?.flatMap(({members, ...state}) => members.map((member) => ({member, ...state}))),

@@ -105,6 +105,7 @@ function addCluster(campaign: Command): void {
     .option('--members <n>', 'number of initial members, from 1 to 9')
     .option('--for <duration>', 'length of the phase with faults in each run, as in 30s')
     .option('--plan <file>', 'run the plan in this file with each seed')
+    .option('--no-exemptions', 'also send what shows known bugs of etcd, and let none of them pass')
     .option('--set <path=value>', 'change a field of the plans; can be repeated', collect, [])
     .addOption(listedOption('--plant <name>', 'enable a deliberate defect', plants));
 }

@@ -20,6 +20,7 @@ import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeeds, parseTim
 
 /** The options as commander returns them. */
 export interface SpecArguments extends Pick<PlanGiven, 'members' | 'for' | 'plan' | 'set'> {
+  readonly exemptions?: boolean | undefined;
   readonly release: readonly string[];
   readonly etcd: readonly string[];
   readonly binary?: readonly string[];
@@ -108,14 +109,16 @@ function namesAndOverrides(typed: readonly string[], given: SpecArguments) {
   const [file = given.plan] = plans;
   if (file !== undefined && typed.length + (given.plan === undefined ? 0 : 1) > 1)
     throw new InputError(`${file}: a plan is a campaign of its own; give it without scenarios, cases or other plans`);
-  const {members, for: length, set} = given;
-  const settings = overridesOf({members, for: length, set, plan: file});
+  const {members, for: length, set, exemptions} = given;
+  const settings = overridesOf({members, for: length, set, exemptions, plan: file});
   if (file !== undefined) {
     const {scenario, override} = readPlan(fromHere(file));
     return {names: [scenario], overrides: [override, ...settings]};
   }
   if (typed.length > 0 && typed.every(isCasePath) && settings.length > 0)
-    throw new InputError('--members, --for and --set are for scenarios; a case has its own cluster and steps');
+    throw new InputError(
+      '--members, --for, --set and --no-exemptions are for scenarios; a case has its own cluster and steps',
+    );
   return {names: typed.length === 0 ? ['all'] : typed, overrides: settings};
 }
 

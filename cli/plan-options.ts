@@ -1,7 +1,7 @@
 // cli/plan-options.ts: the options of `run` and `campaign` that change plans.
 import {InputError} from '../base/input-error.ts';
 import {MEMBERS_MAX} from '../cluster/setup/limits.ts';
-import {BLACK_BOX_OVERRIDE, type PlanOverride} from '../history/overrides.ts';
+import {BLACK_BOX_OVERRIDE, NO_EXEMPTIONS_OVERRIDE, type PlanOverride} from '../history/overrides.ts';
 import {parseOverride} from '../scenarios/overrides.ts';
 import {parseCount, parseDurationUs} from './values.ts';
 
@@ -13,6 +13,7 @@ export interface PlanGiven {
   readonly history?: string | undefined;
   readonly plan?: string | undefined;
   readonly for?: string | undefined;
+  readonly exemptions?: boolean | undefined;
   readonly blackBox?: boolean | undefined;
   readonly etcd?: readonly string[] | undefined;
   /** What `--binary` has given. */
@@ -38,6 +39,7 @@ export function overridesOf(given: PlanGiven): PlanOverride[] {
   if (given.path !== undefined) overrides.push({path: 'path', value: given.path});
   if (given.history !== undefined) overrides.push({path: 'history', value: given.history});
   if (safetyUs !== undefined) overrides.push({path: 'safetyUs', value: safetyUs});
+  if (given.exemptions === false) overrides.push(NO_EXEMPTIONS_OVERRIDE);
   return [...overrides, ...viewOverride(given)];
 }
 

@@ -68,6 +68,7 @@ export interface RunArguments extends PathGiven {
   readonly shrink?: boolean;
   readonly asCase?: boolean;
   readonly for?: string;
+  readonly exemptions?: boolean;
   readonly set: readonly string[];
   readonly plant?: string;
   readonly time?: string;
@@ -209,6 +210,8 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
     if (value === undefined || (Array.isArray(value) && value.length === 0)) continue;
     throw new InputError(`--${option} is for scenarios; a case has its own cluster and steps`);
   }
+  if (given.exemptions === false)
+    throw new InputError('--no-exemptions is for scenarios; a case sends its own requests');
   const names = (await Promise.all(paths.map(caseNames))).flat();
   const overrides = [
     ...releaseOverride(given.release),

@@ -51,6 +51,7 @@ function addCluster(run: Command): void {
     .option('--members <n>', 'number of initial members, from 1 to 9')
     .option('--for <duration>', 'length of the phase with faults, as in 10m')
     .option('--plan <file>', 'run the plan in this file (from `scenarios show --json` or a run.json)')
+    .option('--no-exemptions', 'also send what shows known bugs of etcd, and let none of them pass')
     .option('--set <path=value>', 'change a field of the plan; can be repeated', collect, [])
     .addOption(listedOption('--plant <name>', 'enable a deliberate defect', plants));
 }

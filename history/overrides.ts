@@ -66,6 +66,9 @@ export const differenceOverride = (about: string): PlanOverride => ({path: DIFFE
 export const differenceIn = (overrides: readonly PlanOverride[]): string | undefined =>
   overrides.map(choiceOf).find((choice) => choice.kind === 'difference')?.about;
 
+/** `--no-exemptions`. It is a field of the plan, so a plan that is reduced or kept has it too. */
+export const NO_EXEMPTIONS_OVERRIDE: PlanOverride = {path: 'exemptions', value: false};
+
 export function choiceOf({path, value}: PlanOverride): Choice {
   if (path === DIFFERENCE) return {kind: 'difference', about: String(value)};
   if (path === BLACK_BOX_OVERRIDE.path) return {kind: 'black-box'};

@@ -1,5 +1,5 @@
 // reports/reproduce.ts: commands that reproduce a run, quoted for a shell.
-import {type Choice, choiceOf, planFileIn} from '../history/overrides.ts';
+import {type Choice, choiceOf, NO_EXEMPTIONS_OVERRIDE, planFileIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 
 /** What the commands on a page depend on, as the user's shell takes it. */
@@ -46,6 +46,7 @@ function optionFor(choice: Choice): string {
   if (choice.kind === 'black-box') return '--black-box';
   if (choice.kind === 'difference') return `--fail-on-difference ${shellWord(choice.about)}`;
   const {path, value} = choice;
+  if (path === NO_EXEMPTIONS_OVERRIDE.path && value === false) return '--no-exemptions';
   const option = typeof value === 'string' ? OWN_OPTIONS[path] : undefined;
   return option === undefined
     ? `--set ${shellWord(`${path}=${JSON.stringify(value)}`)}`

@@ -75,6 +75,7 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
       record.statistics.operationCount - record.statistics.operationOkCount - record.statistics.operationUnknownCount,
     marks: Object.entries(record.statistics.marks).sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1)),
     findings,
+    differences: record.differences?.map(({atUs, message}) => ({atUs, message})),
     hiddenFindingCount: Math.max(0, record.findings.length - FINDING_COUNT_MAX),
     phases: phaseBands(timeline, endUs),
     faults,

@@ -86,6 +86,10 @@ export const planSchema = z.strictObject({
     .describe(
       'findings of these checks do not count: {"check": "revision-reuse", "why": "the cluster was restored without --bump-revision"}',
     ),
+  exemptions: z
+    .boolean()
+    .optional()
+    .describe('false: clients also send what shows known bugs, and checks and audits let none pass (--no-exemptions)'),
   continues: z
     .boolean()
     .optional()

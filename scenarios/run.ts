@@ -56,6 +56,7 @@ export class Run implements EndingRun {
   constructor(plan: Plan, port: ClusterPort, comparison?: StepComparison) {
     this.plan = plan;
     this.port = port;
+    port.recorder.hasExemptions = plan.exemptions !== false;
     this.startUsMax = initialCheckUsMax(plan);
     const {cluster, traffic} = plan;
     const names = initialNames(plan);

@@ -14,7 +14,7 @@ export function undrawnTraffic(plan: Plan): TrafficName[] {
   if (scenario === undefined || releases.some(isV2Only)) return [];
   const drawsFlags = !hasAudit(plan) && scenario.isComplete !== true;
   // Automatic compaction is not drawn then.
-  const compacts = !drawsFlags || maySend('compacted-deletions', releases);
+  const compacts = !drawsFlags || maySend('compacted-deletions', releases, {hasExemptions: plan.exemptions !== false});
   return [
     ...(scenario.hasPlainTraffic === true ? [] : undrawnWorkloads(plan)),
     ...(compacts ? [] : (['compacted-deletions'] as const)),

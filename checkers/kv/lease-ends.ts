@@ -24,7 +24,7 @@ export interface LeaseEvidence {
   readonly applied?: readonly KvStep[] | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly calls?: readonly LoggedCall[] | undefined;
-  readonly withoutExcuse?: LeaseExcuse | undefined;
+  readonly withoutExcuse?: LeaseExcuse | 'all' | undefined;
 }
 
 /** The operations together with the ends of all leases. Without leases, the same list. */

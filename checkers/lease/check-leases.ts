@@ -236,7 +236,8 @@ const timeAboveLimit: CallRule = ({times, evidence, keptByMembers}, {request, re
   const got = timeToLiveResponse.safeParse(response).data;
   if (lease === undefined || got === undefined) return undefined;
   const {leadership} = times;
-  const isExcused = got.ttl === ENDLESS_S && evidence.withoutExcuse !== 'endless-ttl';
+  const isExcused =
+    got.ttl === ENDLESS_S && evidence.withoutExcuse !== 'endless-ttl' && evidence.withoutExcuse !== 'all';
   if (isExcused && leadership.mayReportEndlessTime(callUs, returnUs)) return undefined;
   const logs = times.logsOf(lease);
   // A member with a longer election timeout raises short TTLs.

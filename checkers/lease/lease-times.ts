@@ -46,7 +46,7 @@ export interface LeaseEvents {
   readonly leaseCheckpoints?: LeaseCheckpoints | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly calls?: readonly LoggedCall[] | undefined;
-  readonly withoutExcuse?: LeaseExcuse | undefined;
+  readonly withoutExcuse?: LeaseExcuse | 'all' | undefined;
 }
 
 /** What one leader gave to a lease, in seconds. */
@@ -77,8 +77,9 @@ export class LeaseTimes {
     const {operations, leases, earlierLeases = [], leaseCheckpoints, timeline = [], calls, withoutExcuse} = events;
     this.events = events;
     this.leadership = new Leadership(timeline, calls);
-    this.resumedLeaders = withoutExcuse === 'paused-leader' ? [] : this.leadership.resumedLeaders;
-    this.clockSteps = withoutExcuse === 'clock-step' ? [] : this.leadership.clockSteps;
+    this.resumedLeaders =
+      withoutExcuse === 'paused-leader' || withoutExcuse === 'all' ? [] : this.leadership.resumedLeaders;
+    this.clockSteps = withoutExcuse === 'clock-step' || withoutExcuse === 'all' ? [] : this.leadership.clockSteps;
     const count = leases.length + earlierLeases.length;
     const rate = count < CROWD_SIZE ? REVOCATIONS_PER_SECOND : COMMITS_PER_SECOND;
     this.revocationUs = REVOCATION_US + (count / rate) * SECOND_US;

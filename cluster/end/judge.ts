@@ -98,9 +98,9 @@ function evidenceIn({port, end, history, leaseCheckpoints, tokenTtlUs}: Finished
 
 function allFindings(run: FinishedRun, evidence: JudgedRecord): Finding[] {
   const {watched, end, history, cluster} = run;
-  const {leftOut} = run.port.recorder;
+  const {leftOut, hasExemptions} = run.port.recorder;
   if (history === 'partial') leftOut.add('history');
-  const ofHistory = history === 'whole' ? checkRunWithGaps(evidenceOf(evidence), leftOut) : [];
+  const ofHistory = history === 'whole' ? checkRunWithGaps(evidenceOf(evidence, hasExemptions), leftOut) : [];
   const ofCluster = history === 'cut' || cluster === undefined ? [] : checkCluster(cluster);
   const {lostBefore = []} = run;
   const lost = lostBefore.length > 0 ? lostBefore : lostWrites(run);

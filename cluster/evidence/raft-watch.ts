@@ -107,7 +107,7 @@ export function raftWatch({
     member: identity,
     release,
     agreement,
-    leftOut: recorder.leftOut,
+    ...{leftOut: recorder.leftOut, hasExemptions: recorder.hasExemptions},
     earlier: history,
     server,
     isSound: () => !isForeign && history.isDamaged !== true && !hasLyingDisk(),

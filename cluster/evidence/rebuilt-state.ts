@@ -23,6 +23,8 @@ interface Judge {
   readonly member: string;
   readonly agreement: StateAgreement;
   readonly leftOut: Set<LeftOutName>;
+  /** False: a known bug is a finding too. */
+  readonly hasExemptions?: boolean;
 }
 
 /** What the replay of the log must bring back: the state of a process after its last entry. */
@@ -51,7 +53,7 @@ interface RebuiltStateOptions extends Judge {
 
 /** Reports each part that differs. */
 export function judgeRebuilt(
-  {member, agreement, leftOut}: Judge,
+  {member, agreement, leftOut, hasExemptions = true}: Judge,
   occasion: Occasion,
   all: readonly Comparison[],
 ): void {
@@ -60,7 +62,7 @@ export function judgeRebuilt(
     const own = [...ours].filter((thing) => !theirs.has(thing));
     const due = [...theirs].filter((thing) => !ours.has(thing));
     if (own.length + due.length === 0) continue;
-    if (hasKnownBug === true) leftOut.add('rebuilt-state');
+    if (hasKnownBug === true && hasExemptions) leftOut.add('rebuilt-state');
     else agreement.reportRebuilt({rule: 'rebuilt-state-differs', member, occasion, part, source, own, due});
   }
 }
@@ -194,7 +196,7 @@ export class RebuiltState {
     const storedIndex = readConsistentIndex(batch);
     const hasKnownBug = this.losesIndex(server);
     if (storedIndex < index) {
-      if (hasKnownBug) leftOut.add('rebuilt-state');
+      if (hasKnownBug && this.options.hasExemptions !== false) leftOut.add('rebuilt-state');
       else agreement.reportRebuilt({rule: 'snapshot-ahead-of-database', member, index, storedIndex});
     } else if (
       storedIndex === index &&
@@ -239,7 +241,7 @@ export class RebuiltState {
     if (!isSound()) return;
     const {defragmentsDuringSnapshot} = mvccBehaviours(release);
     if (backend !== this.newestBackend) {
-      if (defragmentsDuringSnapshot) leftOut.add('rebuilt-state');
+      if (defragmentsDuringSnapshot && this.options.hasExemptions !== false) leftOut.add('rebuilt-state');
       else this.reportOtherDatabase('defragmentation', ['file']);
       return;
     }

@@ -46,6 +46,8 @@ export class Recorder {
   root: User | undefined;
   /** What the run has skipped. Code that skips something adds it; the record lists it. */
   readonly leftOut = new Set<LeftOutName>();
+  /** False: nothing is omitted or excused because of a known bug of etcd. */
+  hasExemptions = true;
   /** When a client last got the result of an operation. */
   lastReturnUs = 0;
   /** The peer URLs of members whose removal a case has asked the operator for. Such requests are not among the calls. */

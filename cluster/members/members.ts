@@ -264,7 +264,10 @@ export class Members implements FaultedMembers {
     const {cause, message = ''} = end;
     const isTooEarly = cause !== undefined && isJoinTooEarly(member, end);
     const isPlanned = cause === 'refusal' && isExpected(member, message);
-    const isRemoved = !member.isWanted && isPanicOfRemovedMember(member.ranBefore ?? member.release, end);
+    const isRemoved =
+      port.recorder.hasExemptions &&
+      !member.isWanted &&
+      isPanicOfRemovedMember(member.ranBefore ?? member.release, end);
     ended(member, end, isPlanned || isRemoved || isTooEarly || cause === 'disk' || cause === 'tester');
     if (isRemoved) {
       port.recorder.leftOut.add('panic-after-removal');

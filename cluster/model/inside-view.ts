@@ -73,7 +73,12 @@ export class InsideView implements MembersView, MemberInsides {
     if (!this.isObserved || etcd.machine.disk.hasLied) return;
     const {files, recorder} = this.cluster;
     const database = must(files.read(name, 'member/snap/db'), 'a restore writes a database');
-    const judge = {member: name, agreement: this.lineages.current.agreement, leftOut: recorder.leftOut};
+    const judge = {
+      member: name,
+      agreement: this.lineages.current.agreement,
+      leftOut: recorder.leftOut,
+      hasExemptions: recorder.hasExemptions,
+    };
     judgeRebuilt(judge, 'restore', [restoredDatabase(snapshot, database, spec)]);
   }
 

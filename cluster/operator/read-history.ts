@@ -58,7 +58,7 @@ function* tryToRead(env: Env, member: string, {port, releases}: ReadOptions): Fi
     const span = Math.max(0, newest.response.header.revision - oldest);
     if (oldest > 1) yield* read(oldest - 1);
     for (let at = 0; at < READ_COUNT; at++) yield* read(oldest + Math.floor((span * at) / READ_COUNT));
-    if (oldest > 1) yield* watch(maySend('compacted-deletions', releases, recorder.leftOut) ? oldest : oldest + 1);
+    if (oldest > 1) yield* watch(maySend('compacted-deletions', releases, recorder) ? oldest : oldest + 1);
   }
   client.close();
   return newest.kind === 'ok' ? undefined : rejection(newest);

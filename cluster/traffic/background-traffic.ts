@@ -69,7 +69,7 @@ export function startBackground(options: BackgroundOptions): void {
     const open = (drawn: WatchLogRequest): WatchRecording => {
       const progressNotify =
         drawn.progressNotify &&
-        (drawn.startRevision === 0 || maySend('progress-from-revision', releases, port.recorder.leftOut));
+        (drawn.startRevision === 0 || maySend('progress-from-revision', releases, port.recorder));
       return startRecording(port, index, user?.name, {...drawn, progressNotify});
     };
     startClient(`w${index + 1}`, (env, endpoints, clients) => {
@@ -145,8 +145,19 @@ function startWorkloads(options: BackgroundOptions, known: KnownFields | undefin
         };
         const random = env.random.stream(name);
         const given = {index, count, traffic, oldestRelease, releases, v2Proxy, known, random, noteRoot, isHealed};
-        const may: Workplace['maySend'] = (avoided) => maySend(avoided, releases, port.recorder.leftOut);
-        const place = {...given, maySend: may, pause, isOver, connect, beside, watch, watchOn, client: connect({})};
+        const may: Workplace['maySend'] = (avoided) => maySend(avoided, releases, port.recorder);
+        const place = {
+          ...given,
+          hasExemptions: port.recorder.hasExemptions,
+          maySend: may,
+          pause,
+          isOver,
+          connect,
+          beside,
+          watch,
+          watchOn,
+          client: connect({}),
+        };
         const program = function* (): Fiber<void> {
           yield* PROGRAMS[name](env, place);
           // The process ends with its first program.

@@ -43,6 +43,8 @@ export interface Workplace {
   readonly releases: readonly string[];
   /** False: a release of the run has a known bug that this would show. The record then lists it as not sent. */
   readonly maySend: (traffic: AvoidedTraffic) => boolean;
+  /** False: clients avoid no known bug. */
+  readonly hasExemptions: boolean;
   /** Clients of the v2 API use this endpoint instead of the members. */
   readonly v2Proxy?: string | undefined;
   /** Request fields that the oldest release of the run has; undefined: all. */

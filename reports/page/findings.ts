@@ -64,6 +64,26 @@ export function findingList(page: RunPage): HTMLElement | undefined {
   );
 }
 
+/** They do not change the verdict, so they have a list of their own. */
+export function differenceList({head: {differences = []}}: RunPage): HTMLElement[] {
+  const items = differences.map(({atUs, message}) =>
+    h(
+      'li',
+      {},
+      h(
+        'div',
+        {class: 'finding unknown'},
+        h('span', {class: 'sign'}, '≠'),
+        h('b', {class: 'check'}, 'difference'),
+        h('span', {class: 'mono time'}, atUs === undefined ? '' : exactSeconds(atUs)),
+        h('span', {class: 'message'}, message),
+      ),
+    ),
+  );
+  const label = 'Differences from the model';
+  return items.length === 0 ? [] : [h('section', {class: 'findings', 'aria-label': label}, h('ol', {}, ...items))];
+}
+
 function sentence({kind, check, message, atUs, key}: FindingView): Node[] {
   return [
     h('span', {class: 'sign', 'aria-label': kind}, SIGNS[kind]),

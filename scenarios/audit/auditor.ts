@@ -111,7 +111,7 @@ export class Auditor {
 
   /** False: the release has a known bug that this would show. The record then lists it as not sent. */
   maySend(traffic: AvoidedTraffic): boolean {
-    return maySend(traffic, [this.cluster.release], this.cluster.recorder.leftOut);
+    return maySend(traffic, [this.cluster.release], this.cluster.recorder);
   }
 
   oneIn(count: number): boolean {

@@ -4,7 +4,9 @@ import {type AuditPart, FIRST_AUDITED} from '../../cluster/steps/audit-settings.
 import type {StepOf} from '../../cluster/steps/steps.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {isSince} from '../../server-core/release/release.ts';
+import {type Change, idsOf, isOn} from '../../server-core/release/ledger/change.ts';
+import {LEDGER} from '../../server-core/release/ledger/ledger.ts';
+import {buildOf, isSince} from '../../server-core/release/release.ts';
 import type {Audit, AuditedCluster} from './auditor.ts';
 import {Auditor} from './auditor.ts';
 import {ClientAudit} from './clients.ts';
@@ -31,13 +33,24 @@ const AUDITS: Readonly<Record<AuditPart, new (auditor: Auditor) => Audit>> = {
   clients: ClientAudit,
 };
 
+/** Audits expect what the ledger says about a release, its bugs included. This build has none of them. */
+function withoutBugs(release: string): string {
+  const changes = Object.values(LEDGER).flatMap((table): Change[] => Object.values(table));
+  const bugs = changes.filter((change) => change.bugIn !== undefined && isOn(change, release));
+  return buildOf(release, [...new Set(bugs.flatMap((bug) => idsOf(bug).slice(0, 1)))]);
+}
+
 /** Audits one part of the API while all other clients pause. Returns the first wrong result; undefined: there was none. */
 export function* runAudit(
   env: Env,
   {part, rounds}: StepOf<'audit'>,
   cluster: AuditedCluster,
 ): Fiber<WrongResult | undefined> {
-  const auditor = new Auditor(env, env.random.stream(`audit of ${part} in ${cluster.release}`), cluster);
+  const expected = cluster.recorder.hasExemptions ? cluster.release : withoutBugs(cluster.release);
+  const auditor = new Auditor(env, env.random.stream(`audit of ${part} in ${cluster.release}`), {
+    ...cluster,
+    release: expected,
+  });
   const isOld = !isSince(cluster.release, FIRST_AUDITED);
   const audit = isOld ? new OldKeyAudit(auditor) : new AUDITS[part](auditor);
   try {

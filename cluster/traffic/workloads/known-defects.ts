@@ -5,6 +5,7 @@ import type {LeftOutName, TrafficName} from '../../../history/left-out.ts';
 import {isServed} from '../../../server-core/api/methods.ts';
 import {leaseBehavioursOf} from '../../../server-core/lease/behaviours.ts';
 import {mvccBehaviours} from '../../../server-core/mvcc/behaviours.ts';
+import {serverBehaviours} from '../../../server-core/server/behaviours.ts';
 import {watchBehaviours} from '../../../server-core/watch/behaviours.ts';
 import {checkedBy} from '../users.ts';
 
@@ -21,6 +22,7 @@ const HAS_BUG = {
   'compacted-deletions': (release) => !mvccBehaviours(release).keepsTombstoneAtCompaction,
   'nested-puts-at-quota': (release) => mvccBehaviours(release).ignoresNestedPuts,
   'locks-of-ended-sessions': (release) => !leaseBehavioursOf(release).locksConfirmTheirKey,
+  'users-without-space': (release) => serverBehaviours(release).bypassesAuthDuringAlarm,
   'forbidden-requests': (release) => {
     const {nestedTxns, putsInTxns, openWatches, otherCalls} = checkedBy([release]);
     return !(nestedTxns && putsInTxns && openWatches && otherCalls);
@@ -36,10 +38,20 @@ const EXISTS: Partial<Record<AvoidedTraffic, (release: string) => boolean>> = {
   'locks-of-ended-sessions': (release) => isServed(release, '/v3lockpb.Lock/Lock'),
 };
 
+/** A recorder, or what a plan says before there is one. */
+interface Exemptions {
+  readonly hasExemptions: boolean;
+  readonly leftOut?: Set<LeftOutName>;
+}
+
 /** May clients send this to members of these releases? If a bug forbids it, its name is added to `leftOut`. */
-export function maySend(traffic: AvoidedTraffic, releases: readonly string[], leftOut?: Set<LeftOutName>): boolean {
+export function maySend(
+  traffic: AvoidedTraffic,
+  releases: readonly string[],
+  {hasExemptions, leftOut}: Exemptions,
+): boolean {
   if (!releases.every((release) => EXISTS[traffic]?.(release) !== false)) return false;
-  if (!releases.some(HAS_BUG[traffic])) return true;
+  if (!hasExemptions || !releases.some(HAS_BUG[traffic])) return true;
   leftOut?.add(traffic);
   return false;
 }

@@ -70,10 +70,13 @@ class RandomCaller {
   /** Ends the call that waits in a slot. */
   private readonly waiting = new Map<number, () => void>();
   private readonly ops: Op[] = [];
+  /** Up to 3.5, an alarm replaces all other restrictions until the member restarts, so a run has only one of them. */
+  private readonly restriction: string;
 
   constructor(env: Env, place: Workplace) {
     this.env = env;
     this.place = place;
+    this.restriction = place.random.stream('restriction').pick(['users', 'users', 'NOSPACE', 'CORRUPT']);
     loadedCodec ??= loadCodec();
     this.codec = loadedCodec;
     // The library of clients would choose the member and the token, and repeat calls.
@@ -159,11 +162,17 @@ class RandomCaller {
     return {method, request: isAvoided ? withNestedRanges(drawn as TxnRequest) : drawn, metadata};
   }
 
+  private isAvoided({rpc, request}: CallOp | BeginOp): boolean {
+    const {ID, action, alarm} = fieldsOf(request) ?? {};
+    if (rpc === 'Lease/LeaseGrant' && Number(ID) < 0) return !this.place.maySend('negative-lease-ids');
+    const restriction = rpc === 'Auth/AuthEnable' ? 'users' : action === 'ACTIVATE' ? alarm : undefined;
+    return restriction !== undefined && restriction !== this.restriction && !this.place.maySend('users-without-space');
+  }
+
   /** Undefined: it has failed. */
   private *call(op: CallOp | BeginOp): Fiber<Fields | undefined> {
     const {env, codec, place, shared} = this;
-    const isNegative = op.rpc === 'Lease/LeaseGrant' && Number(fieldsOf(op.request)?.['ID']) < 0;
-    if (isNegative && !place.maySend('negative-lease-ids')) return undefined;
+    if (this.isAvoided(op)) return undefined;
     const {method, request, metadata} = this.prepare(op);
     const endpoint = this.endpointOf(op);
     const sent = endpoint.send(method, request, metadata);

@@ -33,7 +33,7 @@ export function* user(env: Env, place: Workplace): Fiber<void> {
   const {traffic, random, connect, beside, watch, pause, releases} = place;
   const shared = Array.from({length: Math.min(KEYS_MAX, traffic.keyCount)}, (_, i) => `k${i}`);
   const keys = [...shared, ...OWN_KEYS];
-  const checked = checkedBy(releases);
+  const checked = checkedBy(place.hasExemptions ? releases : []);
   // `checked` selects the requests; this puts into the record that some are missing.
   for (const avoided of ['forbidden-requests', 'changed-permissions'] as const) place.maySend(avoided);
   if (place.index === 0) {

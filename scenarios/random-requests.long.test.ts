@@ -1,0 +1,31 @@
+// An unmodified etcd answers random requests under faults as the model does.
+import {join} from 'node:path';
+import {expect, test, vi} from 'vitest';
+import {findRealBinaries} from '../base/testing/outside.ts';
+import {findBuilds} from '../cluster/binary/find-builds.ts';
+import {onBuilds, overridesFor} from '../history/engine.ts';
+import {Lessor} from '../server-core/lease/lessor.ts';
+import {runScenario} from './run-scenario.ts';
+
+const real = findRealBinaries();
+
+test.runIf(real.has('3.5.16'))('3.5.16 equals the model, but not one that forgets to revoke leases', () => {
+  const builds = overridesFor(onBuilds(findBuilds([{path: join(real.get('3.5.16'), 'etcd'), place: 'the test'}])));
+  const overrides = [...builds, {path: 'cluster.memberCount', value: 1}];
+  const run = (seed: number) => runScenario('random-requests', {seed, overrides});
+  const seeds = [1, 2, 3];
+  const records = seeds.map(run);
+  for (const {verdict, differences, leftOut} of records) {
+    expect([verdict, differences]).toEqual(['ok', undefined]);
+    expect(leftOut?.map(({name}) => name)).not.toContain('model');
+  }
+  const revoke = vi.spyOn(Lessor.prototype, 'revoke').mockReturnValue(undefined);
+  try {
+    const differing = seeds.map(run);
+    expect(differing.flatMap(({differences = []}) => differences.map(({rule}) => rule))).toContain('response-differs');
+    // The comparison changes neither the run nor its verdict.
+    expect(differing.map(({verdict, digest}) => [verdict, digest])).toEqual(records.map(({digest}) => ['ok', digest]));
+  } finally {
+    revoke.mockRestore();
+  }
+});
