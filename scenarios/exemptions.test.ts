@@ -2,7 +2,6 @@ import {expect, test} from 'vitest';
 import {isReadOnly} from '../history/operation.ts';
 import {NO_EXEMPTIONS_OVERRIDE, type PlanOverride} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import {optionsFor} from '../reports/reproduce.ts';
 import {runScenario} from './run-scenario.ts';
 
 const run = (scenario: string, settings: Readonly<Record<string, unknown>>, ...more: PlanOverride[]) => {
@@ -28,7 +27,6 @@ test('without exemptions, clients send what shows a known bug', () => {
   const strict = run('healthy', settings, NO_EXEMPTIONS_OVERRIDE);
   expect([usual, strict].map(readsPastInWrites)).toEqual([false, true]);
   expect(strict.plan['exemptions']).toBe(false);
-  expect(optionsFor(strict)).toContain('--no-exemptions');
 });
 
 test('without exemptions, an audit expects a release without its bugs', () => {

@@ -7,8 +7,9 @@ import {isProductCode, isTestCode, type SourceFile, type TidyFinding} from './so
 
 /** Layers in which a run must be a pure function of plan, seed and code. */
 const DETERMINISTIC = ['base', 'env', 'history', 'sim', 'server-core', 'checkers', 'scenarios'];
-/** All of cluster/ runs on fibers, except for what finds binaries and starts real processes. */
-const DETERMINISTIC_IN_CLUSTER = /^cluster\/(?!binary\/|real\/)|^commands\/fidelity\/conformance\//;
+/** All of cluster/ runs on fibers, except for what finds binaries, starts real processes or reads the .proto files. */
+const DETERMINISTIC_IN_CLUSTER =
+  /^cluster\/(?!binary\/|real\/|generator\/codec\.ts)|^commands\/fidelity\/conformance\//;
 
 /** A name, and what to use in its place. */
 const BANNED: readonly {readonly pattern: RegExp; readonly instead: string; readonly except?: string}[] = [
