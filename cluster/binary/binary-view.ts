@@ -175,6 +175,7 @@ export class BinaryView extends OutsideView {
       const isSound = !isLost && !isDamaged && invariants.findings.length + invariants.forgetful.size === 0;
       const found = isSound ? specification.differences() : undefined;
       if (found === undefined) leftOut.add('model');
+      else if (!specification.comparesMembers) leftOut.add('model-members');
       return found ?? [];
     });
   }

@@ -22,6 +22,15 @@ export class CommittedLog {
   /** The highest index that any member has written, whether it was committed or not. */
   writtenIndex = 0;
 
+  /** Each is raised to `writtenIndex` by the next write of entries. */
+  readonly awaitingWrite: {writtenIndex: number}[] = [];
+
+  /** A member has written its log up to this index. */
+  wrote(index: number): void {
+    this.writtenIndex = Math.max(this.writtenIndex, index);
+    for (const waiter of this.awaitingWrite.splice(0)) waiter.writtenIndex = this.writtenIndex;
+  }
+
   entryAt(index: number): Entry | undefined {
     return this.byIndex.get(index);
   }

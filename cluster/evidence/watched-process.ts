@@ -112,16 +112,12 @@ export class WatchedProcess {
       lineage.isLost = true;
       return;
     }
-    for (const record of records) if (record.kind === 'entry') this.wrote(record.entry.index);
+    const last = records.findLast((record) => record.kind === 'entry');
+    if (last !== undefined) lineage.committed.wrote(last.entry.index);
     if (this.rules === undefined) this.begin();
     const due = this.held ?? records;
     if (this.held !== undefined) this.held = records;
     this.follow((rules) => rules.written(due));
-  }
-
-  private wrote(index: number): void {
-    const {committed} = this.parts.lineage;
-    committed.writtenIndex = Math.max(committed.writtenIndex, index);
   }
 
   private follow(feed: (rules: OutsideRules) => void): void {
@@ -144,7 +140,7 @@ export class WatchedProcess {
     this.isForeign = cluster.id !== owner.clusterId;
     if (this.isForeign) return;
     committed.started.add(owner.id);
-    this.wrote(log.lastIndex);
+    committed.wrote(log.lastIndex);
     this.rules = new OutsideRules({
       identity,
       id: owner.id,

@@ -6,7 +6,10 @@ import type {AuthenticateRequest, AuthenticateResponse} from '../../server-core/
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import type {WatchRequest, WatchResponse} from '../../server-core/etcdserverpb/watch-messages.ts';
+import {switchesOf} from '../../server-core/release/ledger/change.ts';
+import {RAFT_CHANGES} from '../../server-core/release/ledger/raft.ts';
 import {type Answer, ok} from '../../server-core/rpctypes/error.ts';
+import type {CommittedLog} from '../evidence/committed-log.ts';
 import {bytesOf} from '../wire/wire-bytes.ts';
 import type {PayloadTap} from '../wire/wire-network.ts';
 import type {ModelSettings} from './model-state.ts';
@@ -21,8 +24,7 @@ export interface Progress {
 export interface SeenProcess {
   readonly member: string;
   readonly settings: ModelSettings;
-  /** The highest entry that is known to be committed, and the highest that any member has written. */
-  readonly log: {readonly commit: number; readonly writtenIndex: number};
+  readonly log: Pick<CommittedLog, 'commit' | 'writtenIndex' | 'awaitingWrite'>;
   /** The least progress among the members that run. */
   readonly slowest: () => Progress;
   /** What its responses have shown so far. */
@@ -69,6 +71,13 @@ interface OpenCall {
 /** Listens to one connection to the process. `owners` learns the user of each token that a member gives out. */
 export function tapCalls(process: SeenProcess, owners: Map<string, ByteString>, nowUs: () => number): PayloadTap {
   const open = new Map<number, OpenCall>();
+  const {acknowledgesBeforeStored} = switchesOf(RAFT_CHANGES, process.settings.release);
+  const arrived = <T extends object>(what: T): T & Arrival => {
+    const seen = {...what, atUs: nowUs(), writtenIndex: process.log.writtenIndex};
+    // A single member of such a release can be one write ahead of its WAL.
+    if (acknowledgesBeforeStored) process.log.awaitingWrite.push(seen);
+    return seen;
+  };
   const request = (id: number, message: object): void => {
     const call = open.get(id);
     // Who sends bytes compares the responses himself.
@@ -81,11 +90,10 @@ export function tapCalls(process: SeenProcess, owners: Map<string, ByteString>, 
     const call = open.get(id);
     if (call === undefined) return;
     const {method, token, stream} = call;
-    const arrival = {atUs: nowUs(), writtenIndex: process.log.writtenIndex};
     const sent = call.unanswered.shift();
-    if (sent !== undefined) process.calls.push({...sent, ...arrival, method, token, answer});
+    if (sent !== undefined) process.calls.push(arrived({...sent, method, token, answer}));
     if (answer.kind === 'error') return;
-    stream?.messages.push({...arrival, response: answer.response as WatchResponse});
+    stream?.messages.push(arrived({response: answer.response as WatchResponse}));
     process.progress = progressAfter(process.progress, answer.response);
     if (method === '/etcdserverpb.Auth/Authenticate' && sent !== undefined)
       owners.set((answer.response as AuthenticateResponse).token, (sent.request as AuthenticateRequest).name);

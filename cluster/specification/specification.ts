@@ -16,7 +16,7 @@ import {compareEvents, creationOf, watchesOn} from './compare-events.ts';
 import {ResponseComparison} from './compare-responses.ts';
 import {kindOfField} from './first-difference.ts';
 import {type ModelSettings, type ModelState, withModel} from './model-state.ts';
-import type {Progress, SeenProcess} from './seen-calls.ts';
+import type {Progress, SeenCall, SeenProcess} from './seen-calls.ts';
 import {type StoredPart, type StoredState, storedDifferences, storedState} from './stored-state.ts';
 
 /** A state that has gone wrong shows in many later responses. */
@@ -97,6 +97,11 @@ export class Specification {
     if (stored !== undefined && stored.consistentIndex > 0) this.databases.push({process, atUs, stored});
   }
 
+  /** A database keeps the members as an earlier release has stored them, so no single release explains them. */
+  get comparesMembers(): boolean {
+    return new Set(this.processes.map(({settings}) => settings.release)).size <= 1;
+  }
+
   /** The first difference of each kind, in the order of time. Undefined: the model cannot follow this log. */
   differences(): Finding[] | undefined {
     const {initial, processes, log} = this;
@@ -120,8 +125,10 @@ export class Specification {
     const watches = group.flatMap(({member, watchStreams}) =>
       watchStreams.flatMap(watchesOn).map((watch) => [member, watch] as const),
     );
+    const {comparesMembers} = this;
+    const counts = ({method}: SeenCall): boolean => comparesMembers || !method.startsWith('/etcdserverpb.Cluster/');
     const responses = new ResponseComparison(state, this.owners, [
-      ...group.flatMap(({member, calls}) => calls.map((call) => [member, call] as const)),
+      ...group.flatMap(({member, calls}) => calls.filter(counts).map((call) => [member, call] as const)),
       ...watches.flatMap(([member, watch]) => creationOf(watch).map((call) => [member, call] as const)),
     ]);
     const own = this.databases.filter(({process}) => group.includes(process));
@@ -142,10 +149,8 @@ export class Specification {
 
   private compareDatabase({process: {member}, atUs, stored}: SeenDatabase, state: ModelState): Finding[] {
     const {release} = state.config;
-    const releases = new Set(this.processes.map(({settings}) => settings.release));
-    // A file keeps what an earlier release has written, and releases store members in different ways.
-    const isExact = [...releases].every(hasExactIndex);
-    const counts = (part: StoredPart): boolean => isExact && (releases.size === 1 || part !== 'members');
+    const isExact = this.processes.every(({settings}) => hasExactIndex(settings.release));
+    const counts = (part: StoredPart): boolean => isExact && (this.comparesMembers || part !== 'members');
     const compacted = Math.max(Number(stored.parts.compactRevision), state.applier.store.compactRevision);
     const appliedIndex = stored.consistentIndex;
     return storedDifferences(stored, state, isExact ? 0 : compacted, counts).map(({field, got, expected}) => {
