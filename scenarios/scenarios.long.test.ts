@@ -26,13 +26,20 @@ describe('plans', () => {
     expect(new Set(texts).size).toBeGreaterThan(name === 'rare-setups' ? 30 : 45);
   });
 
-  test('the swarm draws every kind of fault in some seed, except for those of single files, and leaves each out in some', () => {
+  test('the swarm draws every kind of fault in some seed, except for those of files, names and functions, and leaves each out in some', () => {
     const {plans} = findScenario(SCENARIOS, 'swarm');
     const kinds = Array.from({length: 300}, (_, seed) => new Set(drawPlan(plans, seed).faults.map(({kind}) => kind)));
     const all = new Set(kinds.flatMap((set) => [...set]));
     const known = planSchema.shape.faults.unwrap().element.options.map(({shape}) => shape.kind.value);
     const ofFiles = known.filter((kind) => !all.has(kind as never));
-    expect(ofFiles).toEqual(['power-off-before-fsync', 'bad-sectors', 'disk-error', 'ignored-directory-fsync']);
+    expect(ofFiles).toEqual([
+      'power-off-before-fsync',
+      'unknown-host',
+      'bad-sectors',
+      'disk-error',
+      'ignored-directory-fsync',
+      'function',
+    ]);
     for (const kind of all) expect(kinds.filter((set) => set.has(kind)).length).toBeLessThan(200);
   });
 

@@ -2,6 +2,7 @@
 // With `binaries`, only real etcd counts. It fails if something is required and missing.
 import {
   findChromium,
+  findGo,
   findKubernetes,
   findPgBouncer,
   findPostgres,
@@ -22,6 +23,7 @@ await runTool('outside', async () => {
       : [
           findShared('data'),
           findChromium(),
+          findGo(),
           findPostgres(),
           findPgBouncer(),
           findWorkflowChecks(),

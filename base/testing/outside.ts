@@ -62,6 +62,13 @@ export function findChromium(environment: Environment = process.env): string | u
   return found({what: 'Chromium', paths, remedy: 'install it, so that `chromium` is on the PATH'}, environment);
 }
 
+/** Go's compiler, for the small programs that test the supervisor. */
+export function findGo(environment: Environment = process.env): string | undefined {
+  const folders = [...(environment['PATH'] ?? '').split(delimiter), '/usr/local/go/bin'];
+  const paths = folders.map((folder) => join(folder, 'go'));
+  return found({what: 'Go', paths, remedy: 'install it, so that `go` is on the PATH'}, environment);
+}
+
 /** The folder with the programs of a PostgreSQL server: ETCDSIM_POSTGRES, or where Debian has them, or on the PATH. */
 export function findPostgres(environment: Environment = process.env): string | undefined {
   const root = '/usr/lib/postgresql';

@@ -11,8 +11,9 @@ import {releasesIn} from '../../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
 
-/** The package has them at the same place as a checkout. */
-const FOLDER = fileURLToPath(new URL('../../scenarios/cases/', import.meta.url));
+/** In the package, this code is in dist/. */
+const ROOT = new URL(import.meta.url.endsWith('.ts') ? '../../' : '../', import.meta.url);
+const FOLDER = fileURLToPath(new URL('scenarios/cases/', ROOT));
 const CASE_FILE = /\.case\.(ts|yaml)$/;
 const TITLE = /defineCase\(\s*(['"`]).*?(?<!\\)\1|^title:.*/gm;
 const NUMBER = /^#?\d+$/;

@@ -1,0 +1,23 @@
+// Coverage in words.
+import {expect, test} from 'vitest';
+import {changedText, packageLines} from './coverage-rows.ts';
+
+const packages = [
+  {name: 'lease', count: 3, neverRan: ['lease.(*lessor).Checkpoint']},
+  {name: 'proxy', count: 2, neverRan: ['proxy.New', 'proxy.run']},
+];
+
+test('each package has a line, which names functions only if the package has run at all', () => {
+  expect(packageLines({packages})).toEqual({
+    text: '2 of 5',
+    items: ['lease: 2 of 3; never ran: (*lessor).Checkpoint', 'proxy: 0 of 2'],
+  });
+});
+
+test('changed functions that did not run, or were not measured, are named', () => {
+  const changed = {count: 4, neverRan: ['lease.(*lessor).Checkpoint'], notMeasured: ['grpc.Dial']};
+  expect(changedText({packages, changed})).toBe(
+    '3 of 4; not executed: lease.(*lessor).Checkpoint; not measured, in generated code or other libraries: grpc.Dial',
+  );
+  expect(changedText({packages})).toBeUndefined();
+});

@@ -1,0 +1,117 @@
+// Two stripped builds of a small Go program: which functions differ, which run, and faults aimed at those.
+import {spawnSync} from 'node:child_process';
+import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {afterAll, beforeAll, describe, expect, test} from 'vitest';
+import {findGo} from '../../base/testing/outside.ts';
+import {World} from '../world.ts';
+import {Coverage} from './coverage.ts';
+import {changedFunctions} from './go-diff.ts';
+import {tableOf} from './go-table.ts';
+import {startLinuxProcess} from './linux-process.ts';
+
+const go = findGo();
+const folder = mkdtempSync(join(tmpdir(), 'etcdsim-go-'));
+afterAll(() => rmSync(folder, {recursive: true, force: true}));
+const source = readFileSync(join(import.meta.dirname, 'testing/counter.go'), 'utf8');
+
+function build(name: string, ...edits: [string, string][]): string {
+  writeFileSync(
+    join(folder, 'main.go'),
+    edits.reduce((text, [from, to]) => text.replace(from, to), source),
+  );
+  const env = {...process.env, CGO_ENABLED: '0', GOFLAGS: ''};
+  const built = spawnSync(go, ['build', '-ldflags=-s -w', '-o', name, 'main.go'], {cwd: folder, env, encoding: 'utf8'});
+  expect(built.stderr).toBe('');
+  return join(folder, name);
+}
+
+/** Moves the functions and the variables after it. */
+const ADDED: [string, string] = [
+  '// MORE',
+  'var unused = errors.New("unused")\nfunc init() { if unused == nil { fmt.Println("never", unused) } }',
+];
+
+const ownOf = (path: string) => tableOf(path).functions.filter(({name}) => name.startsWith('main.'));
+const changedBetween = (before: string, after: string) =>
+  changedFunctions(tableOf(before), tableOf(after))
+    .map(({name}) => name)
+    .filter((name) => !name.startsWith('main.init'));
+
+function run(path: string, {coverage, at, action, hasTable = true}: any = {}) {
+  const world = new World({seed: 1});
+  const machine = world.addMachine('host');
+  const seen = {output: '', stack: undefined, name: undefined, how: undefined};
+  world.onProcessEnd((_machine, _process, end) => {
+    seen.how = end.how;
+  });
+  const reached = (name, stack) => {
+    Object.assign(seen, {name, stack: stack()});
+    return action;
+  };
+  if (at !== undefined) machine.traps.arm({matches: (name) => name === at, reached});
+  const program = startLinuxProcess(machine, 'counter', {
+    path,
+    argv: ['counter'],
+    coverage,
+    functions: () => (hasTable ? {table: tableOf(path), own: ownOf(path)} : undefined),
+    output: (text) => {
+      seen.output += text;
+    },
+  });
+  world.runUntil(5_000_000, () => seen.how === undefined);
+  program.release();
+  return {...seen, digest: world.digest()};
+}
+
+describe.runIf(go !== undefined)('a small Go program', () => {
+  let base: string;
+  let changed: string;
+  beforeAll(() => {
+    base = build('base');
+    changed = build('changed', ADDED, ['count < limit', 'count <= limit'], ['return errEmpty', 'return errFull']);
+  }, 300_000);
+
+  test('moved code is no change', () => {
+    const moved = build('moved', ADDED, ['package main', '\n\n\npackage main']);
+    expect(ownOf(moved).at(-1).address).not.toBe(ownOf(base).at(-1).address);
+    expect(changedBetween(base, moved)).toEqual([]);
+  });
+
+  test('<= in inlined code is a change, and so is another variable', () => {
+    expect(changedBetween(base, changed)).toEqual(['main.admit', 'main.release']);
+  });
+
+  test('coverage says which changed function never ran, and does not change the run', () => {
+    const coverage = new Coverage(tableOf(changed), ownOf(changed));
+    expect(run(changed, {coverage}).digest).toBe(run(changed).digest);
+    const ran = coverage.ran.map(({name}) => name);
+    expect(changedBetween(base, changed).filter((name) => !ran.includes(name))).toEqual(['main.release']);
+  });
+
+  test('a trap that does not act does not change the run', () => {
+    expect(run(changed, {at: 'main.admit'})).toMatchObject({name: 'main.admit', digest: run(changed).digest});
+  });
+
+  test('a goroutine stalls alone, and its arguments survive a collection', () => {
+    expect(run(changed).output).toBe('admitted [a1 b2]\ncollected\n');
+    const {output, stack} = run(changed, {at: changedBetween(base, changed)[0], action: {stallUs: 100_000}});
+    expect(output).toBe('collected\nadmitted [a1 b2]\n');
+    const lineOf = (text: string) => source.split('\n').findIndex((line) => line.includes(text)) + 1;
+    expect(stack.slice(0, 2)).toEqual([
+      {name: 'main.admit', file: expect.stringMatching(/main\.go$/), line: lineOf('func admit')},
+      {name: 'main.main', file: expect.stringMatching(/main\.go$/), line: lineOf('err := admit') + 1},
+    ]);
+  });
+
+  test.each(['kill', 'power-off'])('%s comes at the end of the stall', (crash) => {
+    const {output, how} = run(changed, {at: 'main.admit', action: {stallUs: 100_000, crash}});
+    expect([output, how]).toEqual(['collected\n', crash]);
+  });
+
+  test('without a table, a trap acts at a system call or a reading of the clock', () => {
+    const {name, how} = run(changed, {at: 'main.admit', action: {stallUs: 0, crash: 'kill'}, hasTable: false});
+    expect([name, how]).toEqual([expect.stringMatching(/^syscall\./), 'kill']);
+  });
+});
