@@ -8,7 +8,7 @@ import {DATA_ROLES, DISK_CALLS, FILE_ROLES, SECTOR_DAMAGES} from './file-roles.t
 const YEAR_US = 365 * 24 * HOUR_US;
 /** What a failpoint does: gofail's `panic`, also with a loss of power, its `sleep` and its `return`. */
 export const FAILPOINT_ACTIONS = ['kill', 'power-off', 'delay', 'error'] as const;
-export const FUNCTION_ACTIONS = ['stall', 'kill', 'power-off'] as const;
+const FUNCTION_ACTIONS = ['stall', 'kill', 'power-off'] as const;
 
 export interface FaultSetting {
   readonly values: z.ZodType;

@@ -39,7 +39,7 @@ const changedBetween = (before: string, after: string) =>
     .map(({name}) => name)
     .filter((name) => !name.startsWith('main.init'));
 
-function run(path: string, {coverage, at, action, hasTable = true}: any = {}) {
+function run(path: string, {coverage, at, action, hasTable = true} = {}) {
   const world = new World({seed: 1});
   const machine = world.addMachine('host');
   const seen = {output: '', stack: undefined, name: undefined, how: undefined};
