@@ -81,11 +81,27 @@ test.runIf(binary)(
   'GitHub: a night on the binary that the repository builds',
   async ({onTestFinished}) => {
     const Makefile = `build:\n\tmkdir bin && cp '${binary}/etcd' bin/\n`;
-    const ci = new CiSystem({SCENARIOS: 'healthy --for 1s --members 1 --seeds 1..1', RELEASE: '3.5.16'}, {Makefile});
+    const ci = new CiSystem({SCENARIOS: 'healthy --for 1s --members 1 --seeds 1..1'}, {Makefile});
     onTestFinished(() => ci.remove());
     const job = await ci.github('github-binary.yml', 'campaign');
     expect(job).toEqual(ends(0, 'PASSED  1 run'));
-    expect(JSON.parse(fileOf(job, 'report/campaign.json')).spec.binaries).toMatchObject([{release: '3.5.16'}]);
+    expect(JSON.parse(fileOf(job, 'report/campaign.json')).spec.overrides.at(-1).path).toBe('binary:3.5.16');
+  },
+  600_000,
+);
+
+const older = findRealBinaries().get('3.4.23');
+
+test.runIf(binary && older)(
+  'GitHub: a pull request is compared with the build of its parent commit',
+  async ({onTestFinished}) => {
+    const building = (folder) => ({Makefile: `build:\n\tmkdir bin && cp '${folder}/etcd' bin/\n`});
+    const variables = {SCENARIOS: 'healthy --for 1s --members 1 --seeds 1..1', MIN_RUNS: '1'};
+    const ci = new CiSystem(variables, building(binary), building(older));
+    onTestFinished(() => ci.remove());
+    const job = await ci.github('github-binary-pull-request.yml', 'campaign');
+    expect(job).toEqual(ends(0, 'PASSED  1 run'));
+    expect(fileOf(job, 'step-summary.md')).toContain('etcd 3.5.16 · baseline 3.4.23');
   },
   600_000,
 );

@@ -16,12 +16,13 @@ import {optionsFor, replayLine, reproduceLine, shellWord} from '../reports/repro
 import type {Story} from '../reports/story.ts';
 import {renderStoryPage} from '../reports/story-page.ts';
 import {shrinkText, storyLines} from '../reports/story-text.ts';
+import {bisectLine, saveLogs, withBinaryParts} from './binary-story.ts';
 import {diagnose} from './cause/diagnose.ts';
 import type {Diagnosis} from './cause/failure.ts';
 import type {Verdict} from './cause/proof.ts';
 import {repeatableOf} from './cause/record-repeatable.ts';
 import {without} from './cause/repeatable.ts';
-import {Budget, EXPLANATION_EVENTS} from './repeat/budget.ts';
+import {Budget, explanationEvents} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
 import {shrinkCode} from './shrink/shrink-code.ts';
 import type {CaseShrinkLimits} from './shrink/shrink-journal.ts';
@@ -42,8 +43,15 @@ export async function explainCase(
   path: string,
   folderFor: (failure: Diagnosis) => string,
   {program, progress}: UserOutput,
+  changed?: readonly string[],
 ): Promise<
-  | {readonly story: Story; readonly failure: Diagnosis; readonly lines: readonly string[]; readonly page: string}
+  | {
+      readonly story: Story;
+      readonly failure: Diagnosis;
+      readonly lines: readonly string[];
+      readonly page: string;
+      readonly bisect: string | undefined;
+    }
   | undefined
 > {
   progress.show('looking for the cause');
@@ -51,9 +59,10 @@ export async function explainCase(
   const source = record.scenario.replace(/#\d+$/, '');
   const isServed = isServedPlan(record.plan);
   const missingFile = isServed || existsSync(source) ? undefined : source;
+  const events = explanationEvents(virtualEngineOf(record));
   const causeIn = async (run: RunRecord): Promise<Verdict> =>
-    diagnose(await repeatableOf(run, path), new Budget(EXPLANATION_EVENTS * CAUSE_SHARE));
-  const budget = new Budget(EXPLANATION_EVENTS);
+    diagnose(await repeatableOf(run, path), new Budget(events * CAUSE_SHARE));
+  const budget = new Budget(events);
   let known = isServed || missingFile !== undefined ? undefined : await causeIn(record);
   const small = await smallCase(record, path, {
     triesMax: TRIES_MAX,
@@ -75,7 +84,7 @@ export async function explainCase(
   const command = isServed ? replayLine({program, record: path}) : reproduceLine(record, program);
   const trials = typeof small === 'string' ? 0 : small.tries;
   const isMinimal = typeof small !== 'string' && !small.isEarly;
-  const story = caseStory({
+  const told = caseStory({
     original: record,
     small: run,
     known,
@@ -85,13 +94,25 @@ export async function explainCase(
     command,
     place: runPath,
   });
-  if (story === undefined) return undefined;
+  if (told === undefined) return undefined;
+  const binary = {original: record, small: run, sample: known?.sample, changed};
+  const parts = await withBinaryParts(told, binary);
+  const {story} = parts;
+  // The sample is that of the case itself.
+  const bisect = isServed ? undefined : bisectLine(program, [record.scenario], binary);
+  const {paths: logs, shown} = saveLogs(parts, folder);
   const page = join(folder, 'index.html');
   const replay = replayLine({program, record: runPath});
   const places = isVerified ? [{label: 'small case', href: SMALL_CASE}] : [];
-  writeText(page, await renderStoryPage(story, {replay, places, trace: `${replay} --trace`}));
+  writeText(page, await renderStoryPage(story, {replay, places, trace: `${replay} --trace`, bisect, logs: shown}));
   const reproduce = isVerified ? [`${program} run ${shellWord(file)}`, ...optionsFor(run)].join(' ') : replay;
-  return {story, failure, page, lines: [...storyLines(story, {page, reproduce}), ...noteOn(small, file)]};
+  return {
+    story,
+    failure,
+    page,
+    bisect,
+    lines: [...storyLines(story, {page, reproduce, bisect, logs}), ...noteOn(small, file)],
+  };
 }
 
 /** The run of the small case file: with the same defect and engine, and without what else the user had changed. */

@@ -13,6 +13,7 @@ import type {Diagnosis, FailedRun} from './cause/failure.ts';
 import {findingLike, isHidden, withFirstFinding} from './cause/failure.ts';
 import {neededFlags} from './cause/needed-flags.ts';
 import {findingsSoon, hasSameCause, isEnoughFor, isExplainedBy, isNew, planRepeatable} from './cause/plan-runs.ts';
+import type {Sample} from './cause/proof.ts';
 import {without} from './cause/repeatable.ts';
 import {candidatesIn} from './cause/suspects.ts';
 import {planVariants, variantsOf, WITHOUT_LEARNERS} from './cause/variants.ts';
@@ -45,6 +46,8 @@ export interface Explanation {
   readonly failure: Diagnosis;
   /** The small run; replaying it shows the failure. */
   readonly small: RunRecord;
+  /** Its other seeds. */
+  readonly sample: Sample;
 }
 
 /** Each phase ends when this share of the budget is used, so what one phase does not need is left for the next. */
@@ -54,6 +57,9 @@ const HARM = 0.45;
 const SHRINKING = 0.5;
 const MISSED_READ = 0.7;
 const REPAIR = 0.95;
+/** Binaries need no runs for a proof. */
+const SHRINKING_OF_BINARIES = 0.7;
+const MISSED_READ_OF_BINARIES = 0.8;
 
 /** A run with so few events is repeated in about a fifth of a second. */
 const CHEAP_EVENT_COUNT = 8_000;
@@ -177,9 +183,12 @@ async function smallCase(
   tried: number,
   search: Search,
 ): Promise<Small | undefined> {
-  const small = shrunk(run, failure, search, {share: SHRINKING, tried});
+  const small = shrunk(run, failure, search, {
+    share: run.engine.program === 'model' ? SHRINKING : SHRINKING_OF_BINARIES,
+    tried,
+  });
   if (small === undefined) return undefined;
-  const budget = search.budget.until(MISSED_READ);
+  const budget = search.budget.until(run.engine.program === 'model' ? MISSED_READ : MISSED_READ_OF_BINARIES);
   const withRead = withMissedRead(small, failure, budget);
   // The read that misses a lost write can come after the finding.
   const isLost = lostWriteIn(withRead.record, withRead.finding) !== undefined;
@@ -215,6 +224,7 @@ interface Confirmed {
   readonly shown: Small;
   readonly failure: Diagnosis;
   readonly variants: Story['variants'];
+  readonly sample: Sample;
 }
 
 /** Tests the suspect with the small case, and finishes that case for the cause that is found. */
@@ -240,7 +250,7 @@ async function confirmed(small: Small, suspect: Diagnosis, search: Search): Prom
     }
   }
   const variants = variantsOf(verdict, await planVariants(tested, verdict.sample, budget));
-  return {shown, failure: verdict.diagnosis, variants};
+  return {shown, failure: verdict.diagnosis, variants, sample: verdict.sample};
 }
 
 /** Explains the run in the calling thread; `command` makes it again. Returns undefined if it does not fail a second time. */
@@ -263,7 +273,7 @@ export async function explainRun(
   const small = await smallCase(harmful ?? caused, found.failure, found.trials, search);
   if (small === undefined) return undefined;
   const shrinkEvents = budget.used - usedBefore;
-  const {shown, failure, variants} = await confirmed(small, found.failure, search);
+  const {shown, failure, variants, sample} = await confirmed(small, found.failure, search);
   const steps = new StepRecording();
   const {record} = runPlan(shown.plan, {engine: shown.engine, seed: shown.seed, plant: failure.plant, steps});
   const finding = sameFinding(shown.finding, record);
@@ -291,7 +301,7 @@ export async function explainRun(
       },
     },
   );
-  return {story: withSecondFinding(story, finding, shown.kept), failure, small: record};
+  return {story: withSecondFinding(story, finding, shown.kept), failure, small: record, sample};
 }
 
 function startOf(run: FailedRun, {reduced}: ExplainLimits): FailedRun {

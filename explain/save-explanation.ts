@@ -17,12 +17,13 @@ import type {Story} from '../reports/story.ts';
 import {renderStoryPage} from '../reports/story-page.ts';
 import {storyLines} from '../reports/story-text.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
+import {bisectLine, saveLogs, withBinaryParts} from './binary-story.ts';
 import type {Diagnosis, FailedRun} from './cause/failure.ts';
 import {failedRunIn} from './cause/failure.ts';
 import {type ExplainLimits, explainRun, TRIALS_MAX} from './explain.ts';
 import {explainCase} from './explain-case.ts';
 import {takeErrorWarning} from './repeat/broken-runs.ts';
-import {BINARY_EXPLANATION_EVENTS, Budget, EXPLANATION_EVENTS} from './repeat/budget.ts';
+import {Budget, explanationEvents} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
 import {writeMemberLogs} from './repeat/member-logs.ts';
 import type {FolderChoice} from './repeat/run-folder.ts';
@@ -43,6 +44,8 @@ export interface ExplainedRun {
   readonly lines: readonly string[];
   /** The page of the failure; undefined: it could not be written. */
   readonly page?: string | undefined;
+  /** Of binaries: the command for `git bisect run`. */
+  readonly bisect?: string | undefined;
 }
 
 /** What a campaign with a baseline knows already. */
@@ -59,11 +62,11 @@ async function explainPlanRun(
   run: FailedRun,
   folderFor: FolderFor,
   {program, progress, warn}: UserOutput,
-  {reduced}: Known,
+  {reduced, changed}: Known,
 ): Promise<ExplainedRun | undefined> {
   const command = reproduceLine(run.record, program);
   try {
-    const events = run.engine.program === 'model' ? EXPLANATION_EVENTS : BINARY_EXPLANATION_EVENTS;
+    const events = explanationEvents(run.engine);
     const budget = new Budget(reduced === undefined ? events : events / 2);
     const limits = {trialsMax: TRIALS_MAX, budget, onProgress: progress.show, reduced};
     const explained = await explainRun(run, {command, limits});
@@ -73,7 +76,10 @@ async function explainPlanRun(
       warn(warning);
     }
     if (explained === undefined) return undefined;
-    const {story, failure, small} = explained;
+    const {failure, small, sample} = explained;
+    const binary = {original: run.record, small, sample, changed};
+    const parts = await withBinaryParts(explained.story, binary);
+    const {story} = parts;
     try {
       const folder = claimFolder(folderFor(failure), run.record);
       const record = join(folder, 'small.json');
@@ -86,10 +92,13 @@ async function explainPlanRun(
         {label: 'small case', href: 'small.json'},
         {label: 'original run', href: 'run.html'},
       ];
-      writeText(page, await renderStoryPage(story, {replay: reproduce, places, trace: `${reproduce} --trace`}));
+      const bisect = bisectLine(program, ['--plan', record], binary);
+      const {paths: logs, shown} = saveLogs(parts, folder);
+      const links = {replay: reproduce, places, trace: `${reproduce} --trace`, bisect, logs: shown};
+      writeText(page, await renderStoryPage(story, links));
       await writeRunPage(run.record, folder, program);
       const shrink = `${program} explain ${shellWord(record)} --out ${shellWord(join(folder, 'smaller'))}`;
-      return {story, failure, lines: storyLines(story, {page, reproduce, shrink}), page};
+      return {story, failure, lines: storyLines(story, {page, reproduce, shrink, bisect, logs}), page, bisect};
     } catch (error) {
       progress.clear();
       warn(`warning: ${reasonOf(error)}: the explanation is printed, but not saved`);
@@ -138,7 +147,7 @@ export async function explainRecord(
     return run && explainPlanRun(run, folderFor, output, known);
   }
   const claim = (failure: Diagnosis): string => claimedFolder(folderFor(failure), record);
-  return explainCase(record, path, claim, output).finally(output.progress.clear);
+  return explainCase(record, path, claim, output, known.changed).finally(output.progress.clear);
 }
 
 function claimedFolder(choice: FolderChoice, record: RunRecord): string {

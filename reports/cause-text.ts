@@ -1,9 +1,11 @@
 // reports/cause-text.ts: the verdict about the cause of a failure, in words. `certainty` alone decides how sure they sound.
-import {bugLabel, listed} from './format.ts';
+import {bugLabel, counted, listed} from './format.ts';
 import type {Cause, FixingChange, Story, Variant} from './story.ts';
 
 /** The note of the row that proves the cause. */
 export const THE_CAUSE = 'the cause';
+
+export const REPORT_PRIVATELY = 'If it could harm a cluster, report it to etcd privately: see its security policy.';
 
 /** The lines below the title. */
 export function causeLines(cause: Cause, variants: readonly Variant[]): string[] {
@@ -18,10 +20,7 @@ export function causeLines(cause: Cause, variants: readonly Variant[]): string[]
           : `Cause: unknown. The search needs the code of the case, and ${cause.missingFile} does not exist.`,
       ];
     case 'new':
-      return [
-        `Cause: unknown. ${unknownText(cause)}`,
-        'Confirm it on a real server (--etcd). If it could harm a cluster, report it to etcd privately: see its security policy.',
-      ];
+      return [`Cause: unknown. ${unknownText(cause)}`, `Confirm it on a real server (--etcd). ${REPORT_PRIVATELY}`];
     case 'later-release': {
       const {release, change} = cause;
       const by = change === undefined ? '; no single change was found that is enough.' : ` by ${changeText(change)}`;
@@ -42,6 +41,19 @@ export function causeLines(cause: Cause, variants: readonly Variant[]): string[]
       ];
     }
   }
+}
+
+/** In place of causeLines() for a binary, whose bugs no experiment can switch off. Empty: nothing is known. */
+export function modelLines({binary, run}: Story): string[] {
+  if (binary?.model === undefined) return [];
+  const {runCount, cause} = binary.model;
+  const model = `The model of ${listed(run.releases)}`;
+  if (cause === undefined)
+    return [`${model} does not fail in this way in ${counted(runCount, 'run')}, so it names no known bug.`];
+  const [first = ''] = causeLines(cause, []);
+  return cause.kind === 'new' || cause.kind === 'undecided'
+    ? [`${model} fails in the same way, but no known bug was found to explain that.`]
+    : [`${model} fails in the same way. This is the model's cause, and it is not proven for the binary:`, first];
 }
 
 /** What was tried without success, in whole sentences. */

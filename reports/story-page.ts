@@ -12,6 +12,17 @@ export interface StoryLinks {
   readonly places: readonly {readonly label: string; readonly href: string}[];
   /** The command that prints the trace of the small case. */
   readonly trace?: string | undefined;
+  /** The command for `git bisect run`. */
+  readonly bisect?: string | undefined;
+  /** Of binaries in the small case: the last lines, and the file with all. */
+  readonly logs?:
+    | readonly {
+        readonly member: string;
+        readonly href: string;
+        readonly lineCount: number;
+        readonly lines: readonly string[];
+      }[]
+    | undefined;
 }
 
 /** What the page contains as JSON. */

@@ -1,8 +1,8 @@
 // reports/story-text.ts: a story in lines for a terminal or a log. The order is that of every answer: what failed, the events that matter, what etcd
 // guarantees, what makes it pass, the cause, what to do, where to continue.
-import {causeLines, secondNote} from './cause-text.ts';
+import {causeLines, modelLines, REPORT_PRIVATELY, secondNote} from './cause-text.ts';
 import {counted} from './format.ts';
-import type {RunSize, Story, Variant} from './story.ts';
+import type {RunSize, Story, StoryFrame, Variant} from './story.ts';
 import {isReduced, plain} from './story.ts';
 
 /** Where the files of the story are, as the user's shell takes them. */
@@ -12,6 +12,9 @@ export interface StoryPlaces {
   readonly reproduce: string;
   /** The command that explains the small run, and so makes it smaller. */
   readonly shrink?: string | undefined;
+  /** Of binaries: the command for `git bisect run`, and the logs of the small run. */
+  readonly bisect?: string | undefined;
+  readonly logs?: readonly string[] | undefined;
 }
 
 /** Digits after the point, so that no two events have the same time unless they are simultaneous. */
@@ -32,16 +35,44 @@ export const OWN_ASSERTION = 'The expectation comes from the code of the case, n
 export const failedLine = ({title}: Pick<Story, 'title'>, runs?: string): string =>
   `FAILED  ${title}${runs === undefined ? '' : ` (${runs})`}.`;
 
-/** The story in lines without line ends. */
-export function storyLines(story: Story, {page, reproduce, shrink}: StoryPlaces): string[] {
-  const {events, guarantee, variants, cause, harmsClients, original, small, run} = story;
+export const CHANGED_TITLE = 'Changed functions that the smallest case executes';
+const CHANGED_SHOWN = 10;
+
+function frameLines(frames: readonly StoryFrame[], indent: number): string[] {
+  const width = Math.max(0, ...frames.map(({name}) => name.length));
+  return frames.map(
+    ({name, file, line, isChanged}) =>
+      `${' '.repeat(indent)}${name.padEnd(width)}  ${file}:${line}${isChanged === true ? '   changed' : ''}`,
+  );
+}
+
+/** The events, each with its stack. */
+export function eventLines({events, binary}: Story): string[] {
   const seconds = secondsOf(events.map(({atUs}) => atUs));
   const width = Math.max(0, ...events.map(({atUs}) => seconds(atUs).length));
+  const {changed = []} = binary ?? {};
+  const more = changed.length > CHANGED_SHOWN ? [`  and ${changed.length - CHANGED_SHOWN} more`] : [];
+  return [
+    ...events.flatMap(({atUs, text, stack = []}) => [
+      `  ${seconds(atUs).padStart(width)}  ${plain(text)}`,
+      ...frameLines(stack, width + 6),
+    ]),
+    ...(changed.length === 0
+      ? []
+      : ['', `${CHANGED_TITLE}:`, ...frameLines(changed.slice(0, CHANGED_SHOWN), 2), ...more]),
+  ];
+}
+
+/** The story in lines without line ends. */
+export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs = []}: StoryPlaces): string[] {
+  const {guarantee, variants, cause, harmsClients, original, small, run} = story;
   const lines = [
     failedLine(story),
-    ...causeLines(cause, variants),
+    ...(story.binary !== undefined && cause.kind === 'new'
+      ? [...modelLines(story), ...(story.binary.changed === undefined ? [REPORT_PRIVATELY] : [])]
+      : causeLines(cause, variants)),
     '',
-    ...events.map(({atUs, text}) => `  ${seconds(atUs).padStart(width)}  ${plain(text)}`),
+    ...eventLines(story),
     '',
     guarantee.check === 'expectation' ? OWN_ASSERTION : `etcd guarantees: ${guarantee.text} (${guarantee.source}).`,
   ];
@@ -55,6 +86,8 @@ export function storyLines(story: Story, {page, reproduce, shrink}: StoryPlaces)
   lines.push('', `${isSmall ? 'Smallest case' : 'Not reduced'}: ${sizeText(small)}${originalText(original, small)}`);
   if (page !== undefined) lines.push(`  open       ${page}`);
   lines.push(`  reproduce  ${reproduce}`, `  original   ${run.command}`, `  etcd       ${run.releases.join(', ')}`);
+  if (logs.length > 0) lines.push(`  logs       ${logs.join(' ')}`);
+  if (bisect !== undefined) lines.push(`  bisect     ${bisect}`);
   if (small.isUnfinished === true)
     lines.push(`A limit ended the search for a smaller case.${shrink === undefined ? '' : ` To continue: ${shrink}`}`);
   return lines;

@@ -65,6 +65,15 @@ export type Cause = {readonly certainty: Certainty} & (
     }
 );
 
+/** A line of a Go stack. */
+export interface StoryFrame {
+  readonly name: string;
+  readonly file: string;
+  readonly line: number;
+  /** The function differs from the baseline. */
+  readonly isChanged?: boolean | undefined;
+}
+
 /** An event that matters: 3 to 9 in a story. */
 export interface StoryEvent {
   readonly atUs: number;
@@ -73,6 +82,8 @@ export interface StoryEvent {
   readonly text: Text;
   /** Here something is broken or lost. */
   readonly isBad: boolean;
+  /** Of the goroutine that stalls, crashes or panics, innermost first. */
+  readonly stack?: readonly StoryFrame[] | undefined;
   /** Other lanes where the same happened at nearly the same time; each gets the number of the event too. */
   readonly otherLanes?: readonly string[] | undefined;
   /** The messages that it is about: the last snapshot or heartbeat response that its lane has received, or those that its lanes send. */
@@ -139,6 +150,13 @@ export interface Story {
    */
   readonly small: RunSize & {readonly trials: number; readonly cpuSeconds: number; readonly isUnfinished?: boolean};
   readonly picture: Picture;
+  /** Present if the members are binaries. */
+  readonly binary?: {
+    /** The functions that differ from the baseline, and that the small run executes. Absent: there is no baseline. */
+    readonly changed?: readonly StoryFrame[] | undefined;
+    /** The same failure on the model of the release. `cause` absent: none of its runs fails in this way. */
+    readonly model?: {readonly runCount: number; readonly cause?: Cause | undefined} | undefined;
+  };
 }
 
 /** What happened between the first and the last event of the story. Times are microseconds of virtual time. */

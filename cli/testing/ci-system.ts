@@ -43,12 +43,14 @@ export class CiSystem {
   private readonly root = mkdtempSync(join(tmpdir(), 'etcdsim-ci-'));
   private readonly variables: Variables;
   private readonly repository: Variables;
+  private readonly base: Variables | undefined;
   /** Folders by key and by name, the newest last. */
   private readonly caches = new Map<string, string>();
   private readonly artifacts = new Map<string, string>();
 
-  /** `variables` replace those of the files. `repository`: the files of a checkout. */
-  constructor(variables: Variables, repository: Variables = {}) {
+  /** `variables` replace those of the files. `repository`: the files of a checkout. `base`: those of its parent commit. */
+  constructor(variables: Variables, repository: Variables = {}, base?: Variables) {
+    this.base = base;
     this.variables = {...variables, ETCDSIM_PACKAGE: this.pack()};
     // With package.json, npm does not look for a project in the folders above.
     this.repository = {...repository, 'package.json': '{}'};
@@ -163,7 +165,17 @@ export class CiSystem {
 
   private newJob(): JobResult {
     const folder = mkdtempSync(join(this.root, 'job-'));
-    for (const [name, text] of Object.entries(this.repository)) writeFileSync(join(folder, name), text);
+    const git = (...words: string[]) =>
+      execFileSync('git', ['-c', 'user.name=ci', '-c', 'user.email=ci@example.com', ...words], {cwd: folder});
+    for (const files of this.base === undefined ? [this.repository] : [this.base, this.repository]) {
+      for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+      if (this.base === undefined) continue;
+      git('init', '--quiet');
+      git('add', '.');
+      git('commit', '--quiet', '--message', 'files');
+      // As in GitHub's checkout of a pull request.
+      git('checkout', '--quiet', '--detach');
+    }
     return {folder, status: 0, output: ''};
   }
 

@@ -1,5 +1,6 @@
 // cluster/binary/binary-view.ts: what is known about binaries on the virtual clock. In addition to what their API shows,
 // it reads raft's messages from the network, and WALs and databases from the disks. Looking changes no event of the run.
+
 import {must} from '../../base/assert.ts';
 import type {StateAgreement} from '../../checkers/kv/state-agreement.ts';
 import type {Promised} from '../../env/sync.ts';
@@ -13,7 +14,9 @@ import {promisesDurability} from '../evidence/durable-log.ts';
 import type {FinalState} from '../evidence/final-state.ts';
 import {LogLineages} from '../evidence/log-lineages.ts';
 import {tapPeers} from '../evidence/peer-tap.ts';
+import type {StepRecording} from '../evidence/step-recording.ts';
 import {storedKeys} from '../evidence/stored-keys.ts';
+import type {LogRecord} from '../evidence/wal-tail.ts';
 import {type WatchedLineage, WatchedProcess} from '../evidence/watched-process.ts';
 import {DATA_DIR, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
 import {OutsideView, type OutsideViewOptions, type SeenCluster} from '../members/outside-view.ts';
@@ -58,17 +61,26 @@ export class BinaryView extends OutsideView {
   private readonly processes = new Map<string, WatchedProcess>();
   /** False: the members began with large data, and nobody looks at them. */
   private readonly isObserved: boolean;
+  private readonly steps: StepRecording | undefined;
   private areMessagesHidden = false;
 
-  constructor(cluster: SeenCluster & ProgramPlace, options: OutsideViewOptions) {
+  constructor(
+    cluster: SeenCluster & ProgramPlace,
+    options: OutsideViewOptions & {readonly steps?: StepRecording | undefined},
+  ) {
     super(cluster, options);
+    this.steps = options.steps;
     this.place = cluster;
     this.isObserved = options.asksForStatus;
     this.lineages = new LogLineages(() => cluster.place());
     this.watchLineage();
     tapPeers(cluster.sim.network, PEER_PORT, {
       isMember: (host) => this.processes.has(host),
-      sent: (member, message) => this.processes.get(member)?.sent(message),
+      sent: (member, message) => {
+        this.processes.get(member)?.sent(message);
+        this.recordLogs(member);
+        return this.steps?.sentBy(member, message, cluster.nowUs);
+      },
       hidden: () => {
         this.areMessagesHidden = true;
         cluster.recorder.leftOut.add('raft-messages');
@@ -121,13 +133,32 @@ export class BinaryView extends OutsideView {
       forcesNewCluster: spec.forceNewCluster,
       ledIndexBefore: spec.forceNewCluster ? 0 : (data.process?.ledIndex ?? 0),
       reached: (state) => this.states.reached(state, member),
+      onWrite: this.steps && ((records) => this.recordLogs(member, records)),
     });
     lineage.data.add(data);
     data.seen = lineage.specification.started(member, spec, () => disk.peek(DATABASE));
     this.processes.set(member, data.process);
     if (this.areMessagesHidden) data.process.hidden();
     this.compareKeys(data);
+    this.recordStart(member, data.process, disk);
     this.states.reached('started', member);
+  }
+
+  private recordStart(member: string, {logEnd: {lastIndex}}: WatchedProcess, disk: SimDisk): void {
+    if (this.steps === undefined) return;
+    const file = disk.image(DATABASE);
+    const consistentIndex = (file && storedKeys(file))?.consistentIndex ?? 0;
+    this.steps.outside.starts.push({atUs: this.place.nowUs(), member, lastIndex, consistentIndex});
+    this.recordLogs(member);
+  }
+
+  /** Of all members: syncs are not seen, and a rule can break at each write or message of one. */
+  private recordLogs(writer: string, records: readonly LogRecord[] = []): void {
+    if (this.steps === undefined) return;
+    const {outside} = this.steps;
+    const atUs = this.place.nowUs();
+    for (const record of records) if (record.kind === 'entry') outside.wrote({atUs, member: writer}, record.entry);
+    for (const [member, {logEnd}] of this.processes) outside.hasLog({atUs, member}, logEnd);
   }
 
   private newData(member: string, release: string): Data {

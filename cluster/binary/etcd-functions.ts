@@ -1,5 +1,7 @@
 // cluster/binary/etcd-functions.ts: the functions of etcd, raft and bbolt in a binary, and which of them a run reaches.
+
 import type {Build} from '../../history/overrides.ts';
+import type {StackFrame} from '../../history/timeline.ts';
 import {Coverage} from '../../sim/linux/coverage.ts';
 import {type GoFunction, type GoTable, shortName, tableOf} from '../../sim/linux/go-table.ts';
 import type {FunctionSpec} from '../../sim/linux/supervision.ts';
@@ -75,4 +77,17 @@ export function functionsOf(build: Build): KnownFunctions {
     }
   }
   return {names: [...new Set(own.map(({name}) => name))], inlinedInto};
+}
+
+/** Where those of the changed functions begin that have run, themselves or inlined. Throws InputError if the file is missing. */
+export function changedPlaces(build: Build, changed: readonly string[], ran: readonly string[]): StackFrame[] {
+  const table = changed.length === 0 ? undefined : tableOf(locateBuild(build));
+  if (table === undefined) return [];
+  const {inlinedInto} = functionsOf(build);
+  return changed
+    .filter((name) => [name, ...(inlinedInto.get(name) ?? [])].some((one) => ran.includes(one)))
+    .flatMap((name) => {
+      const found = table.functions.find((one) => one.name === name);
+      return found === undefined ? [] : table.framesAt(found.address).slice(-1);
+    });
 }

@@ -10,7 +10,8 @@ import {PeerConnection} from '../wire/peer-connection.ts';
 export interface PeerListener {
   /** Does a member of the cluster under test run on this host? */
   isMember(host: string): boolean;
-  sent(member: string, message: Message): void;
+  /** What it returns is called when the message arrives. */
+  sent(member: string, message: Message): (() => void) | undefined;
   /** A member uses a connection that cannot be read. No message is reported after that. */
   hidden(): void;
 }
@@ -21,6 +22,7 @@ export function tapPeers(network: SimNetwork, peerPort: number, listener: PeerLi
   const ending = `:${peerPort}`;
   /** By the side that has dialed. */
   const connections = new WeakMap<Side, PeerConnection>();
+  const arrivals = new WeakMap<object, (() => void)[]>();
   let isHidden = false;
 
   const read = (side: Side, bytes: Uint8Array): Message[] => {
@@ -33,6 +35,7 @@ export function tapPeers(network: SimNetwork, peerPort: number, listener: PeerLi
 
   network.tap = (verb, side, frame) => {
     earlier?.(verb, side, frame);
+    if (verb === 'arrive') for (const arrived of arrivals.get(frame) ?? []) arrived();
     if (verb !== 'send' || isHidden || !(frame.payload instanceof Uint8Array)) return;
     let messages: Message[] = [];
     try {
@@ -42,6 +45,7 @@ export function tapPeers(network: SimNetwork, peerPort: number, listener: PeerLi
       isHidden = true;
       listener.hidden();
     }
-    for (const message of messages) listener.sent(hostAt(side.localAddress), message);
+    const waiting = messages.flatMap((message) => listener.sent(hostAt(side.localAddress), message) ?? []);
+    if (waiting.length > 0) arrivals.set(frame, waiting);
   };
 }

@@ -12,6 +12,7 @@ import {ClientExchanges} from './client-exchanges.ts';
 import {memberListsOf} from './cluster-recording.ts';
 import {firstKeysIn} from './final-state.ts';
 import {type HeldParts, HeldThings} from './held-things.ts';
+import {OutsideSteps} from './outside-steps.ts';
 
 /** A message between members. Times are microseconds of virtual time. */
 export interface SentMessage {
@@ -80,6 +81,7 @@ export class StepRecording {
   readonly parts: HeldParts[] = [];
   readonly calls = new ClientExchanges();
   readonly changes = new ChangeRecording();
+  readonly outside = new OutsideSteps();
   private now: () => number = () => 0;
   private readonly names = new Map<MemberId, string>();
   /** The network carries the object itself, so a lost message is not taken for an equal one that was sent later. */
@@ -185,7 +187,17 @@ export class StepRecording {
     };
   }
 
-  private sent(message: Message): void {
+  /** A binary has written a message to its socket. Returns what notes its arrival. */
+  sentBy(member: string, message: Message, now: () => number): () => void {
+    this.now = now;
+    this.names.set(message.from, member);
+    const sent = this.sent(message);
+    return () => {
+      sent.receivedUs = now();
+    };
+  }
+
+  private sent(message: Message): SentMessage {
     const {type, term, index, entries, commit, reject} = message;
     const sent: SentMessage = {
       from: message.from,
@@ -202,6 +214,7 @@ export class StepRecording {
     this.messages.push(sent);
     if (this.messages.length > RECORDS_MAX) this.messages.splice(0, RECORDS_MAX / 2);
     this.inFlight.set(message, sent);
+    return sent;
   }
 
   /** The name of the member with this id, or the id if it never ran. */

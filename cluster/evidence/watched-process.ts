@@ -1,5 +1,6 @@
 // cluster/evidence/watched-process.ts: one process of a binary, seen through its WAL and its messages. It finds out whose
 // log the files hold, and decides when the rules of raft get to see each write.
+
 import type {ClusterId} from '../../base/ids.ts';
 import type {RaftInvariants} from '../../checkers/raft/raft-invariants.ts';
 import type {Entry, Message} from '../../server-core/raftpb/types.ts';
@@ -9,6 +10,7 @@ import type {AwaitedState} from './awaited-states.ts';
 import type {CommittedLog} from './committed-log.ts';
 import {DurableLog} from './durable-log.ts';
 import {OutsideRules} from './outside-rules.ts';
+import type {LogEnd} from './outside-steps.ts';
 import {type LogRecord, WalTail} from './wal-tail.ts';
 import {WrittenLog} from './written-log.ts';
 
@@ -32,6 +34,8 @@ export interface WatchedProcessParts {
   /** `ledIndex` of the member's previous process. */
   readonly ledIndexBefore: number;
   readonly reached: (state: AwaitedState) => void;
+  /** After each write to its WAL. */
+  readonly onWrite?: ((records: readonly LogRecord[]) => void) | undefined;
 }
 
 export class WatchedProcess {
@@ -42,6 +46,8 @@ export class WatchedProcess {
   private readonly log = new WrittenLog();
   private readonly stopListening: () => void;
   private rules: OutsideRules | undefined;
+  /** For `logEnd`. The rules have their own, so that a story cannot change what they read. */
+  private durableLog: DurableLog | undefined;
   /**
    * The last write of a process that has sent nothing yet. A single voter can lead a term and commit entries in one
    * write, and do so again in another way if the power takes that write. So it counts only when the next one begins,
@@ -69,6 +75,13 @@ export class WatchedProcess {
     if (rules === undefined) return this.parts.ledIndexBefore;
     const lastHeld = held.findLast((record) => record.kind === 'entry')?.entry.index ?? 0;
     return log.state.vote === rules.id ? Math.max(log.lastIndex, lastHeld) : 0;
+  }
+
+  get logEnd(): LogEnd {
+    const {log, held = [], durableLog} = this;
+    const last = held.findLast((record) => record.kind === 'entry')?.entry;
+    const {index: lastIndex = log.lastIndex, term: lastTerm = log.termAt(log.lastIndex)} = last ?? {};
+    return {lastIndex, lastTerm, syncedIndex: durableLog?.read().lastIndex ?? 0};
   }
 
   /** For the end of a run. Committed or not; none if its log begins later. */
@@ -118,6 +131,7 @@ export class WatchedProcess {
     const due = this.held ?? records;
     if (this.held !== undefined) this.held = records;
     this.follow((rules) => rules.written(due));
+    this.parts.onWrite?.(records);
   }
 
   private follow(feed: (rules: OutsideRules) => void): void {
@@ -141,6 +155,9 @@ export class WatchedProcess {
     if (this.isForeign) return;
     committed.started.add(owner.id);
     committed.wrote(log.lastIndex);
+    const newDurableLog = () =>
+      isSynced ? new DurableLog(disk, walDirectory, {...log.state, lastIndex: log.lastIndex}) : undefined;
+    this.durableLog = parts.onWrite && newDurableLog();
     this.rules = new OutsideRules({
       identity,
       id: owner.id,
@@ -148,7 +165,7 @@ export class WatchedProcess {
       invariants,
       committed,
       hasLyingDisk: () => disk.hasLied,
-      durableLog: isSynced ? new DurableLog(disk, walDirectory, {...log.state, lastIndex: log.lastIndex}) : undefined,
+      durableLog: newDurableLog(),
       ledIndex: parts.ledIndexBefore,
       reached,
     });

@@ -96,7 +96,12 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     this.inside = this.model?.inside;
     const View = this.engine.program === 'model' ? OutsideView : BinaryView;
     this.view =
-      this.inside ?? new View(this, {asksForStatus: options.isObserved !== false, stopHosts: () => this.stopHosts()});
+      this.inside ??
+      new View(this, {
+        asksForStatus: options.isObserved !== false,
+        stopHosts: () => this.stopHosts(),
+        steps: options.steps,
+      });
     this.sim.onProcessEnd((machine, _process, end) => this.processEnded(machine, end));
   }
 

@@ -1,6 +1,7 @@
 // explain/repeat/budget.ts: how much work a search may do. Work is counted in simulated events and never in time, so
 // a slow or busy machine makes the same runs and gives the same answer.
 
+import type {Engine} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 
 /** About what one core simulates in a second. */
@@ -70,7 +71,13 @@ export const UNLIMITED: Budget = new Budget(Number.POSITIVE_INFINITY);
 /** The work for the explanation of one failure, whichever command asks for it. */
 export const EXPLANATION_EVENTS: number = 30 * EVENTS_PER_SECOND;
 
-/** An event of a binary costs about four of the model, so these are about 40, 50 and 70 CPU seconds. */
+/** An event of a binary costs about four of the model, so these are about 40, 50 and 90 CPU seconds. */
 export const REDUCTION_EVENTS = 400_000;
 export const COMPARISON_EVENTS = 500_000;
-export const BINARY_EXPLANATION_EVENTS = 700_000;
+const BINARY_EXPLANATION_EVENTS = 900_000;
+
+export const explanationEvents = ({program}: Pick<Engine, 'program'>): number =>
+  program === 'model' ? EXPLANATION_EVENTS : BINARY_EXPLANATION_EVENTS;
+
+/** To try the failure of a binary on the model. */
+export const MODEL_CAUSE_EVENTS: number = 10 * EVENTS_PER_SECOND;

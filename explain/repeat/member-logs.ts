@@ -10,13 +10,19 @@ import {playRecord} from './repeat-record.ts';
 export function writeMemberLogs(record: RunRecord, folder: string): void {
   const {clock, program} = engineOf(record);
   if (clock !== 'virtual' || program !== 'binary') return;
+  for (const [member, lines] of memberLogsOf(record))
+    writeFileSync(join(folder, `${encodeURIComponent(member)}.log`), lines.map((line) => `${line}\n`).join(''));
+}
+
+/** The lines of each member of a run of binaries. */
+export function memberLogsOf(record: RunRecord): Map<string, string[]> {
   const logs = new Map<string, string[]>();
   playRecord(record, 'the record', {
     log: ({member, line}) => {
       const lines = logs.get(member) ?? [];
       logs.set(member, lines);
-      lines.push(`${String(line)}\n`);
+      lines.push(String(line));
     },
   });
-  for (const [member, lines] of logs) writeFileSync(join(folder, `${encodeURIComponent(member)}.log`), lines.join(''));
+  return logs;
 }

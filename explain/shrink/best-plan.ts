@@ -136,6 +136,10 @@ export class BestPlan {
     return true;
   }
 
+  get isBinary(): boolean {
+    return this.limits.isBinary === true;
+  }
+
   private get cost(): number {
     return costOf(this.best.record);
   }

@@ -77,9 +77,12 @@ class Shrinker {
   run(): ShrunkPlan {
     const {search} = this;
     search.attempt(withPinnedFunctions(this.record), 'much');
+    // The budget of binaries has few trials, so faults go first: their restarts make each trial expensive.
+    if (search.isBinary) search.attempt((plan) => withoutTheRest(plan, this.endUs + REST_US), 'much');
     if (hasSideFinding(this.record)) this.firstOf(WITHOUT_WRITES, 'once');
     if (this.plan.faults.length === 0) this.each([lower('cluster', 'memberCount', [1])], 'once');
     search.attempt(withOneRound, 'much');
+    if (search.isBinary) this.firstOf(singleFaults(this.plan, this.endUs), 'much');
     this.cutTraffic();
     this.cutEnd();
     this.removeLastSteps();

@@ -8,6 +8,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import type {Picture, StoryEvent} from '../../reports/story.ts';
 import {actsOf, withActsMerged} from './causality/acts.ts';
 import {appliedTwice, secondApplication} from './causality/applied-twice.ts';
+import {functionHappenings, writtenHappenings} from './causality/binaries.ts';
 import {type Blamed, blamedChanges} from './causality/differences.ts';
 import {failureNeeds, findingHappening} from './causality/failure.ts';
 import {followBack, Thing, withoutEchoes} from './causality/happening.ts';
@@ -69,6 +70,8 @@ export function eventsOf(seen: Seen): StoryEvent[] {
     ...beginningOf(seen),
     ...steps,
     ...faultHappenings(seen, subject),
+    ...functionHappenings(seen),
+    ...writtenHappenings(seen),
     ...electionHappenings(seen, subject),
     ...appendHappenings(seen, subject),
     ...breakingMessage(seen, subject),

@@ -56,7 +56,9 @@ function causePart(cause: ReportedCause, report: CampaignReport): string {
     share && `Failed runs: ${share}.`,
     small && `Smallest case: ${small}.`,
   ];
-  const command = cause.command === undefined ? '' : `\n${codeBlock(cause.command)}`;
+  const {events = [], bisect} = cause.binary ?? {};
+  const commands = [cause.command, bisect].filter((one) => one !== undefined);
+  const command = `${codeBlock(events, 'text')}${codeBlock(commands, 'sh')}`;
   return `\n### ${statusWord(cause, report)} · ${text(cause.title)}\n\n${facts.filter(Boolean).map(text).join(' ')}\n${command}`;
 }
 
@@ -96,9 +98,10 @@ function text(plain: string): string {
   return short.replace(/[\\`*_[\]<>&|~#$@]|:(?=\S)|(?<=www)\./gi, '\\$&');
 }
 
-/** The fence is longer than any row of backticks in the command. */
-function codeBlock(command: string): string {
-  const longest = (command.match(/`+/g) ?? []).reduce((most, {length}) => Math.max(most, length), 2);
+/** The fence is longer than any row of backticks in the lines. Empty without lines. */
+function codeBlock(lines: readonly string[], language: string): string {
+  if (lines.length === 0) return '';
+  const longest = (lines.join('\n').match(/`+/g) ?? []).reduce((most, {length}) => Math.max(most, length), 2);
   const fence = '`'.repeat(longest + 1);
-  return `${fence}sh\n${printable(command)}\n${fence}\n`;
+  return `\n${fence}${language}\n${lines.map((line) => printable(line)).join('\n')}\n${fence}\n`;
 }

@@ -50,11 +50,14 @@ function causeLines(cause: ReportedCause, report: CampaignReport, margin: number
   const runs = cause.status === 'resolved' ? '' : counted(runCountOf(cause), 'run');
   const text = causeText(cause, report);
   const small = smallText(cause);
+  const {events = [], bisect} = cause.binary ?? {};
   return [
     `${`  ${statusWord(cause, report).padEnd(margin)}${cause.title}  `.padEnd(WIDTH - runs.length)}${runs}`.trimEnd(),
     ...(text === '' ? [] : [`${indent}${text}`]),
+    ...(events.length === 0 ? [] : ['', ...events.map((line) => `${indent}${line}`.trimEnd()), '']),
     // The size is a comment, so that the whole line can be pasted.
     ...(cause.command === undefined ? [] : [`${indent}${logCommand(cause.command)}${small && `   # ${small}`}`]),
+    ...(bisect === undefined ? [] : [`${indent}${logCommand(bisect)}   # for git bisect run`]),
   ];
 }
 

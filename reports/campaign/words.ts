@@ -181,13 +181,14 @@ export function causeText(cause: ReportedCause, {date}: CampaignReport): string 
     comparison && comparisonText(comparison),
     detail,
     knownBugText(cause),
+    cause.binary?.model.join(' '),
     !isExplained &&
       ['new', 'open'].includes(tagOf(cause)) &&
       (cause.isReal ? 'Real members failed, so there is no explanation' : 'Not yet explained'),
     status !== 'new' && firstSeen !== undefined && `First seen ${dayText(firstSeen, date)}`,
     isGone && 'Its small case passes, and no run has found it again',
   ]
-    .flatMap((sentence) => (sentence ? [`${sentence}.`] : []))
+    .flatMap((sentence) => (sentence ? [sentence.endsWith('.') ? sentence : `${sentence}.`] : []))
     .join(' ');
 }
 

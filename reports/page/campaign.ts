@@ -68,7 +68,7 @@ function link(path: string | undefined, text: string): HTMLElement {
 }
 
 function causeRow(cause: ReportedCause): HTMLElement {
-  const {name, status, small, command, runs = []} = cause;
+  const {name, status, small, command, binary, runs = []} = cause;
   const size = smallText(cause);
   const share = shareText(cause, report) || (status === 'resolved' ? '' : 'tonight');
   return h(
@@ -93,7 +93,14 @@ function causeRow(cause: ReportedCause): HTMLElement {
     h('div', {class: 'count'}, h('b', {}, counted(runCountOf(cause), 'run')), h('p', {class: 'note'}, share)),
     hasNights && causeHistory(cause),
     (command !== undefined || runs.length > 0) &&
-      h('div', {class: 'more'}, command !== undefined && commandLine(command), runs.length > 0 && runList(runs)),
+      h(
+        'div',
+        {class: 'more'},
+        binary && h('pre', {tabindex: 0}, binary.events.join('\n')),
+        command !== undefined && commandLine(command),
+        binary?.bisect !== undefined && commandLine(binary.bisect),
+        runs.length > 0 && runList(runs),
+      ),
   );
 }
 

@@ -375,7 +375,11 @@ export class CampaignCauses {
     return undefined;
   }
 
-  private finishExplanation(asked: Group, run: KeptRun, {diagnosis, folder, story, lines, small}: Explained): void {
+  private finishExplanation(
+    asked: Group,
+    run: KeptRun,
+    {diagnosis, folder, story, lines, small, binary}: Explained,
+  ): void {
     let group = asked;
     // An explanation confirms its cause with many seeds, so it decides over the first experiment, unless it is undecided.
     const isBetter = diagnosis.isUndecided !== true;
@@ -393,7 +397,14 @@ export class CampaignCauses {
     if (group.explanation !== undefined) return;
     if (isBetter) group.diagnosis = diagnosis;
     const {faults, operations} = story.small;
-    group.explanation = {folder: this.inside(folder), title: story.title, lines: [...lines], faults, operations};
+    group.explanation = {
+      folder: this.inside(folder),
+      title: story.title,
+      lines: [...lines],
+      faults,
+      operations,
+      binary,
+    };
     // The state has the small case of a replay already, with the releases that are replaced in it.
     if (run.replayOf === undefined) group.small = small;
   }

@@ -179,5 +179,6 @@ export function reportedCause(
       command: reproduce,
     })),
     lines: explanation?.lines,
+    binary: explanation?.binary,
   };
 }

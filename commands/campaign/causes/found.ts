@@ -53,6 +53,8 @@ const explanation = z.object({
   lines: z.array(z.string()),
   faults: count,
   operations: count,
+  /** What the model says about the failure of a binary, its events with their stacks, and the command for git. */
+  binary: z.object({model: z.array(z.string()), events: z.array(z.string()), bisect: z.string().optional()}).optional(),
 });
 
 /** What a later night needs to run a failure again. */

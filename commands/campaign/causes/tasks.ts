@@ -14,15 +14,17 @@ import {failedByDifference} from '../../../history/counted-difference.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
+import {modelLines} from '../../../reports/cause-text.ts';
 import type {Story} from '../../../reports/story.ts';
 import {isReduced} from '../../../reports/story.ts';
+import {eventLines} from '../../../reports/story-text.ts';
 import type {Job} from '../runs/job.ts';
 import {runJob} from '../runs/job.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayEarlier, smallCaseOf} from '../state/replay.ts';
 import type {Attribution, KnownCauses} from './attribute.ts';
 import {attribute} from './attribute.ts';
-import type {SmallCase} from './found.ts';
+import type {SavedExplanation, SmallCase} from './found.ts';
 import {nameOfCure} from './names.ts';
 
 /** Where a thread gets a failed run: from its record, or by making it again. */
@@ -69,6 +71,7 @@ export interface Explained {
   readonly story: Pick<Story, 'title' | 'small'>;
   readonly lines: readonly string[];
   readonly small: SmallCase;
+  readonly binary?: SavedExplanation['binary'];
 }
 
 export type CauseAnswer =
@@ -129,7 +132,12 @@ async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswe
   if (told?.page === undefined) return {kind: 'none', why};
   const folder = dirname(told.page);
   const story = {title: told.story.title, small: told.story.small};
-  const answer = {kind: 'explain', diagnosis: told.failure, folder, story, lines: told.lines} as const;
+  const binary = told.story.binary && {
+    model: modelLines(told.story),
+    events: eventLines(told.story),
+    bisect: told.bisect,
+  };
+  const answer = {kind: 'explain', diagnosis: told.failure, folder, story, lines: told.lines, binary} as const;
   const whole = smallCaseOf(record, run.scenario);
   // A later campaign runs a case from its file.
   if (isCasePlan(record.plan)) return {...answer, small: whole};

@@ -1,4 +1,4 @@
-# A nightly campaign on the etcd that this repository builds. Copy it to .github/workflows/, and set the four variables.
+# A nightly campaign on the etcd that this repository builds. Copy it to .github/workflows/, and set the three variables.
 name: etcdsim nightly on the binary
 on:
   schedule:
@@ -10,9 +10,7 @@ concurrency: etcdsim-binary
 env:
   # One commit, or a tarball from `npm pack`: its URL, or its path in the repository.
   ETCDSIM_PACKAGE: git+https://HOST/PATH/etcdsim.git#COMMIT
-  # The release that the binary is; for a build between releases, the nearest one.
-  RELEASE: 3.7.1
-  SCENARIOS: swarm
+  SCENARIOS: all
   TIME: 2h
 
 jobs:
@@ -35,8 +33,8 @@ jobs:
           restore-keys: etcdsim-binary-
       - run: |
           # shellcheck disable=SC2086
-          npx etcdsim campaign $SCENARIOS --etcd "$RELEASE=bin/etcd" --time "$TIME" --state .etcdsim --fail-on new --out report
-      # Also after a failed night, whose causes the next one must know.
+          npx etcdsim campaign $SCENARIOS --binary bin/etcd --time "$TIME" --state .etcdsim --fail-on new --out report
+      # Also after a failed night, whose causes and plans the next one must know.
       - uses: actions/cache/save@v5
         if: always()
         with:
@@ -48,3 +46,11 @@ jobs:
           name: etcdsim-report
           path: report
           overwrite: true
+      # A replay needs the very same binary.
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: etcdsim-binaries
+          path: bin
+          overwrite: true
+          retention-days: 7

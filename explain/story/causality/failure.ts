@@ -19,7 +19,7 @@ import {
 } from './happening.ts';
 import type {AppliedEntry} from './log.ts';
 import {permissionsText} from './permissions.ts';
-import {cutInside, isInRange} from './phrases.ts';
+import {cutInside, isInRange, writtenKeys} from './phrases.ts';
 import {stateAt} from './processes.ts';
 import {logsText} from './raft.ts';
 import type {Subject} from './subject.ts';
@@ -134,7 +134,11 @@ const operatorStartUs = ({record}: Seen): number | undefined =>
   record.timeline.find((event) => event.kind === 'stop' || (event.kind === 'note' && event.about?.kind === 'step'))
     ?.atUs;
 
-function dataNeeds({finding}: Seen, subject: Subject, entries: readonly AppliedEntry[]): Need[] {
+function dataNeeds(
+  {finding, record, steps: {outside}}: Seen,
+  subject: Subject,
+  entries: readonly AppliedEntry[],
+): Need[] {
   const {topic, operations, watch, ranges, members, lostWrite} = subject;
   if (lostWrite !== undefined || !['data', 'watch', 'lease', 'state', 'other'].includes(topic)) return [];
   const {revision, check, atUs} = finding;
@@ -150,6 +154,7 @@ function dataNeeds({finding}: Seen, subject: Subject, entries: readonly AppliedE
   const written = entries.flatMap(({change}) =>
     change.changed.filter(({part}) => part === 'key').map(({name}) => name),
   );
+  if (outside.starts.length > 0) written.push(...record.operations.flatMap(writtenKeys));
   const keys = [...new Set(written)].filter((key) => ranges.some((range) => isInRange(range, key))).map(Thing.key);
   if (watch !== undefined) {
     // The finding of an audit has no revision.
@@ -254,7 +259,8 @@ function raftNeeds(seen: Seen, {topic, members: [member], untilUs}: Subject): Ne
       need(NEAR, elected, {count: 2}),
     ];
   }
-  const index = checkNamed(check).dependsOn?.includes('commit') ? state?.commitIndex : undefined;
+  const last = state?.commitIndex ?? seen.steps.outside.logAt(member, seen.finding.atUs ?? untilUs)?.lastIndex;
+  const index = checkNamed(check).dependsOn?.includes('commit') ? last : undefined;
   return [
     ...common,
     ...(index === undefined ? [] : [need(DIRECT, Thing.append(index))]),

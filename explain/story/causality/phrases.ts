@@ -1,7 +1,9 @@
 // explain/story/causality/phrases.ts: requests, responses and ids as a story prints them.
+
 import {describeBytes} from '../../../base/byte-string.ts';
 import type {LoggedFields} from '../../../history/call-log.ts';
 import type {KvRequest, KvStep, Operation} from '../../../history/operation.ts';
+import {isReadOnly} from '../../../history/operation.ts';
 import {describeRequest} from '../../../reports/describe.ts';
 import {code, type Text} from '../../../reports/story.ts';
 import {type Seen, shortValue, withoutPadding} from '../seen.ts';
@@ -114,3 +116,7 @@ export const leasesOf = (step: KvStep): string[] =>
 
 export const keysText = (key = '', end = ''): string =>
   `${describeBytes(key) || '""'}${end === '' ? '' : end === '\0' ? ' and all keys after it' : ` to ${describeBytes(end)}`}`;
+
+/** The keys that a write names. For binaries, nothing shows which keys an entry has changed. */
+export const writtenKeys = ({request}: Operation): string[] =>
+  isReadOnly(request) ? [] : rangesOf(request).map(({key}) => key);

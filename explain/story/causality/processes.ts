@@ -1,11 +1,15 @@
 // explain/story/causality/processes.ts: what happened to the processes and files of members: faults, restarts and what they rebuilt, snapshots, exits.
+
 import type {MemberChange} from '../../../cluster/evidence/change-recording.ts';
 import type {HeldState} from '../../../cluster/evidence/step-recording.ts';
+import {isExit} from '../../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {listed} from '../../../reports/format.ts';
 import {code, strong, type Text} from '../../../reports/story.ts';
+import {framesIn} from '../go-stack.ts';
 import type {Seen} from '../seen.ts';
 import {failpointText, faultText} from '../words.ts';
+import {filesText} from './binaries.ts';
 import {type Blamed, withBlame} from './differences.ts';
 import {DIRECT, ESSENTIAL, FAR, type Happening, happening, NEAR, type Need, need, Thing} from './happening.ts';
 import type {Subject} from './subject.ts';
@@ -23,7 +27,7 @@ export function releaseAt({timeline}: Pick<RunRecord, 'timeline'>, member: strin
 
 export function faultHappenings({record}: Seen, subject: Subject): Happening[] {
   return record.timeline.flatMap((event) => {
-    if (event.kind !== 'fault') return [];
+    if (event.kind !== 'fault' || event.fault === 'function') return [];
     const {fault, members, untilUs = subject.untilUs} = event;
     // These faults wait until the member reaches a certain place.
     const isArmed = fault === 'failpoint' || fault === 'power-off-before-fsync';
@@ -49,6 +53,8 @@ export interface Restart {
   readonly before: HeldState | undefined;
   readonly after: HeldState | undefined;
   readonly rebuilt: MemberChange | undefined;
+  /** What a binary has found in its files, in words. */
+  readonly files: string;
 }
 
 export function restartsOf(seen: Seen): Restart[] {
@@ -61,7 +67,16 @@ export function restartsOf(seen: Seen): Restart[] {
       one.member === member && one.atUs >= atUs && one.atUs < nextUs;
     const after = steps.states.find(isOwn);
     const rebuilt = steps.changes.all.find((one) => one.kind === 'started' && isOwn(one));
-    return [{atUs: (rebuilt ?? after)?.atUs ?? atUs, member, before: stateAt(seen, member, atUs - 1), after, rebuilt}];
+    return [
+      {
+        atUs: (rebuilt ?? after)?.atUs ?? atUs,
+        member,
+        before: stateAt(seen, member, atUs - 1),
+        after,
+        rebuilt,
+        files: filesText(seen, member, atUs),
+      },
+    ];
   });
 }
 
@@ -86,8 +101,8 @@ export function isLostFromLog(
 }
 
 /** What a member has read from its files, as far as the finding depends on it. */
-function rebuiltText({before, after, rebuilt}: Restart, {topic}: Subject): string {
-  if (after === undefined) return '';
+function rebuiltText({before, after, rebuilt, files}: Restart, {topic}: Subject): string {
+  if (after === undefined) return files;
   const last = lastIndexOf(after);
   if (topic === 'raft') {
     const had =
@@ -207,7 +222,11 @@ export function exitHappenings(seen: Seen, {topic}: Subject): Happening[] {
     const [who, said] = [`${member}${release === undefined ? '' : ` (${release})`}`, code(lastWords.slice(0, 160))];
     const [text, deed] = [[`${who} exits: `, said], {rest: [`. The last message of ${who}: `, said]}];
     const needs = topic === 'exit' ? exitNeeds(seen, member, atUs) : [];
-    return [happening({atUs, lane: member, text, isBad: true, touches: ['exit', Thing.exit(member)], needs, deed})];
+    const panic = record.findings.find((one) => isExit(one) && one.member === member)?.stack;
+    const stack = seen.steps.outside.starts.length === 0 || panic === undefined ? {} : {stack: framesIn(panic)};
+    return [
+      happening({atUs, lane: member, text, isBad: true, touches: ['exit', Thing.exit(member)], needs, deed, ...stack}),
+    ];
   });
 }
 
@@ -218,6 +237,8 @@ function exitNeeds(seen: Seen, member: string, atUs: number): Need[] {
     0;
   const state = stateAt(seen, member, atUs);
   const snapshots = [Thing.ownSnapshot(member), Thing.receivedSnapshot(member)];
+  const written = seen.steps.outside.logAt(member, atUs);
+  if (written !== undefined) return [need(DIRECT, Thing.start(member)), need(NEAR, Thing.append(written.lastIndex))];
   if (state === undefined || state.atUs < startUs)
     return [
       need(DIRECT, Thing.start(member)),

@@ -105,6 +105,7 @@ function messageText({type, term, index, entryCount, commit, isRejection}: SentM
 }
 
 const ANSWERED_WITHIN_US = 5_000;
+const SHOWN_WITHIN_US = 20_000;
 
 /** Errors with which the raft library ends a member when it gets a message. */
 const RAFT_PANIC = /tocommit|out of range|conflict with committed|should be/;
@@ -116,8 +117,10 @@ export function breakingMessage({steps, finding}: Seen, {topic, members: [lane]}
   if (!isOfRaft || lane === undefined || atUs === undefined) return [];
   // The answer to a read is judged when it leaves, which is a little after its step.
   const withinUs = checkNamed(check).dependsOn?.includes('read') ? ANSWERED_WITHIN_US : 0;
+  // A binary shows the effect of a step only with its next write or message.
+  const fromUs = atUs - (steps.outside.starts.length > 0 ? SHOWN_WITHIN_US : withinUs);
   const message = steps.messages.findLast(
-    ({to, receivedUs = -1}) => receivedUs <= atUs && receivedUs >= atUs - withinUs && steps.nameOf(to) === lane,
+    ({to, receivedUs = -1}) => receivedUs <= atUs && receivedUs >= fromUs && steps.nameOf(to) === lane,
   );
   if (message?.receivedUs === undefined) return [];
   const from = steps.nameOf(message.from);
@@ -129,14 +132,19 @@ export function breakingMessage({steps, finding}: Seen, {topic, members: [lane]}
 
 /** 'm1 up to entry 3 of term 2; m2 and m3 up to entry 2 of term 1': the logs at that time. */
 export function logsText(seen: Seen, atUs: number): string {
-  const states = seen.record.members.flatMap((member) => stateAt(seen, member, atUs) ?? []);
-  const alike = groupBy(states, (state) => {
-    const {syncedIndex, role} = state;
+  type Log = Pick<HeldState, 'member' | 'syncedIndex'> & {lastIndex: number; role: string; end: string};
+  const logs = seen.record.members.flatMap((member): Log[] => {
+    const state = stateAt(seen, member, atUs);
+    if (state !== undefined) return [{...state, lastIndex: lastIndexOf(state), end: logEnd(state)}];
+    const log = seen.steps.outside.logAt(member, atUs);
+    return log === undefined ? [] : [{...log, member, role: '', end: `entry ${log.lastIndex} of term ${log.lastTerm}`}];
+  });
+  const alike = groupBy(logs, ({syncedIndex, lastIndex, role, end}) => {
     const notes = [
       role === 'learner' ? 'learner' : [],
-      syncedIndex > 0 && syncedIndex < lastIndexOf(state) ? `on disk up to entry ${syncedIndex}` : [],
+      syncedIndex > 0 && syncedIndex < lastIndex ? `on disk up to entry ${syncedIndex}` : [],
     ].flat();
-    return `up to ${logEnd(state)}${notes.length === 0 ? '' : ` (${notes.join(', ')})`}`;
+    return `up to ${end}${notes.length === 0 ? '' : ` (${notes.join(', ')})`}`;
   });
   return [...alike].map(([text, own]) => `${listed(own.map(({member}) => member))} ${text}`).join('; ');
 }

@@ -11,7 +11,7 @@ import {clientName, type Seen} from '../seen.ts';
 import {DIRECT, type Happening, happening, need, Thing} from './happening.ts';
 import type {AppliedEntry} from './log.ts';
 import {passwordText} from './permissions.ts';
-import {errorText, fieldsText, keysText, memberOf, outcomeText, requestText, through} from './phrases.ts';
+import {errorText, fieldsText, keysText, memberOf, outcomeText, requestText, through, writtenKeys} from './phrases.ts';
 import type {Subject} from './subject.ts';
 
 const who = ({client, user}: Pick<Operation, 'client' | 'user'>, {topic}: Subject): string =>
@@ -68,6 +68,7 @@ export function operationHappenings(
       Thing.operation(id),
       'request',
       ...(entry?.touches ?? made),
+      ...(seen.steps.outside.starts.length > 0 && outcome.kind === 'ok' ? writtenKeys(operation).map(Thing.key) : []),
       ...(isNamed ? ['failure' as const] : []),
     ];
     const wrong = isNamed ? contradiction(operation, seen, subject) : undefined;

@@ -1,13 +1,15 @@
 // reports/page/story/events.ts: "What happened": the numbered events in words. They are also the text alternative of the picture.
+
 import {decimalsFor, secondsText} from '../../story-picture/seconds.ts';
 import {h} from '../dom.ts';
+import {frameList} from './binary.ts';
 import {textNodes} from './text.ts';
 import type {View} from './view.ts';
 
 export function eventList(view: View): HTMLElement {
   const {events, harmsClients} = view.story;
   const decimals = decimalsFor(events.map(({atUs}) => atUs));
-  const items = events.map(({atUs, text, isBad}, index) =>
+  const items = events.map(({atUs, text, isBad, stack}, index) =>
     h(
       'li',
       {class: isBad ? 'bad' : '', mouseenter: () => view.choose(index)},
@@ -18,6 +20,7 @@ export function eventList(view: View): HTMLElement {
         h('time', {}, secondsText(atUs, decimals)),
         h('span', {class: 'text'}, ...textNodes(text)),
       ),
+      stack && frameList(stack),
     ),
   );
   view.follow(({event}) => {

@@ -1,6 +1,6 @@
 // reports/page/story/explanation.ts: the rule that was broken, who is affected, what makes the run pass, and links.
 
-import {changeText, secondNote, unknownText} from '../../cause-text.ts';
+import {changeText, modelLines, secondNote, unknownText} from '../../cause-text.ts';
 import type {Story, Variant} from '../../story.ts';
 import type {StoryLinks} from '../../story-page.ts';
 import {OWN_ASSERTION} from '../../story-text.ts';
@@ -9,7 +9,8 @@ import {issueLink} from './header.ts';
 import {quotedNodes} from './text.ts';
 
 /** What etcd guarantees, and what to do about a known bug. */
-export function guarantee({guarantee: rule, cause, second}: Story): HTMLElement {
+export function guarantee(story: Story): HTMLElement {
+  const {guarantee: rule, cause, second, binary} = story;
   const notes = [
     rule.check === 'expectation'
       ? note('What was expected', OWN_ASSERTION)
@@ -21,7 +22,8 @@ export function guarantee({guarantee: rule, cause, second}: Story): HTMLElement 
   ];
   if (second !== undefined) notes.push(note(...secondNote(second)));
   const isProven = cause.certainty === 'proven';
-  if (cause.kind === 'new') notes.push(note('Cause unknown', unknownText(cause)));
+  if (binary?.model !== undefined) notes.push(note('On the model', modelLines(story).join(' ')));
+  if (cause.kind === 'new' && binary === undefined) notes.push(note('Cause unknown', unknownText(cause)));
   if (cause.kind === 'later-release' && cause.change !== undefined)
     notes.push(note(`${isProven ? 'Fixed' : 'Possibly fixed'} in ${cause.release}`, `by ${changeText(cause.change)}`));
   if (cause.kind === 'known-bug') {
@@ -92,13 +94,14 @@ function variantRow({change, failed, runs, note: proof}: Variant): HTMLElement {
   );
 }
 
-export function storyFooter({run}: Story, {places, trace}: StoryLinks): HTMLElement {
+export function storyFooter({run}: Story, {places, trace, bisect}: StoryLinks): HTMLElement {
   return h(
     'footer',
     {},
     h('p', {}, ...places.flatMap(({label, href}, index) => [index === 0 ? '' : ' · ', h('a', {href}, label)])),
     h('div', {class: 'again'}, 'Original run:', commandLine(run.command)),
     trace !== undefined && h('div', {class: 'again'}, 'Trace of the small case:', commandLine(trace)),
+    bisect !== undefined && h('div', {class: 'again'}, 'For git bisect run:', commandLine(bisect)),
     h('p', {}, 'etcdsim ', run.codeVersion, ' · digest ', h('code', {}, run.digest)),
   );
 }

@@ -1,7 +1,9 @@
 // reports/page/story/main.ts: the page of a failure: reads its data and assembles the parts.
+
 import type {StoryPageData} from '../../story-page.ts';
 import {unpackStory} from '../../story-picture/packed-story.ts';
 import {appElement, h, readData} from '../dom.ts';
+import {changedList, logList} from './binary.ts';
 import {eventList} from './events.ts';
 import {guarantee, storyFooter, variantTable} from './explanation.ts';
 import {storyHeader} from './header.ts';
@@ -20,9 +22,10 @@ appElement().append(
     'main',
     {},
     picture.element,
-    h('div', {class: 'side'}, eventList(view), guarantee(story)),
+    h('div', {class: 'side'}, eventList(view), changedList(story), guarantee(story)),
     memberTable(view),
     variantTable(story),
+    logList(links),
   ),
   storyFooter(story, links),
   spokenLook(view),

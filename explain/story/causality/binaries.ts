@@ -1,0 +1,45 @@
+// explain/story/causality/binaries.ts: the events that only binaries have: entries as their WALs show them, what a
+// start finds in the files, and faults at Go functions.
+import {notesAbout} from '../../../history/notes.ts';
+import type {Seen} from '../seen.ts';
+import {meaningOf} from './entry-meaning.ts';
+import {type Happening, happening, Thing} from './happening.ts';
+
+export function writtenHappenings({steps}: Seen): Happening[] {
+  return steps.outside.entries.map(({atUs, member, entry}) => {
+    const {text, touches, needs = [], step} = meaningOf(entry);
+    // A write of keys is shown by its request, which also has the result.
+    const own = step === undefined || step.kind === 'lease-revoke' ? touches : [];
+    return happening({
+      atUs,
+      lane: member,
+      text: [`${member} writes entry ${entry.index} to its WAL (${text})`],
+      touches: [Thing.entry(entry.index), Thing.append(entry.index), ...own],
+      needs,
+    });
+  });
+}
+
+/** Follows 'm1 restarts'. Empty: the member is no binary. */
+export function filesText({steps: {outside}}: Seen, member: string, atUs: number): string {
+  const start = outside.starts.find((one) => one.member === member && one.atUs >= atUs);
+  if (start === undefined || start.lastIndex === 0) return '';
+  const {lastIndex, consistentIndex} = start;
+  const before = outside.logAt(member, start.atUs - 1)?.lastIndex ?? 0;
+  const database = consistentIndex === 0 ? '' : `a database whose consistent index is ${consistentIndex}, and `;
+  const had = before > lastIndex ? `; it had written entries up to ${before}` : '';
+  return ` with ${database}a log up to entry ${lastIndex}${had}`;
+}
+
+/** Such a fault waits for its function, so the event is the call, not the beginning of the fault. */
+export const functionHappenings = ({record}: Seen): Happening[] =>
+  notesAbout(record.timeline, 'function-hit').map(({atUs, member, text, stack}) =>
+    happening({
+      atUs,
+      lane: member,
+      text: [`${member} ${text}`],
+      isBad: true,
+      touches: ['fault', Thing.fault(member)],
+      stack,
+    }),
+  );

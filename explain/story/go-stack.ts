@@ -1,0 +1,29 @@
+// explain/story/go-stack.ts: Go stacks for a story: read from the text of a panic, and cut to what a reader needs.
+import type {StoryFrame} from '../../reports/story.ts';
+import {shortName} from '../../sim/linux/go-table.ts';
+
+/** Frames in which nothing is decided: they raise or log a panic, or start a goroutine. */
+const PLUMBING = /^(?:panic$|runtime\.(?:goexit|gopanic)|zap(?:core)?\.|capnslog\.|log\.)/;
+const FRAMES_SHOWN = 8;
+
+/** Go prints two lines for each frame: the call with its arguments, and the place. */
+export function framesIn(text: string): StoryFrame[] {
+  return [...text.matchAll(/^(\S+)\([^()\n]*\)\n\t(.+):(\d+)/gm)].map(([, name = '', file = '', line]) => ({
+    name: shortName(name),
+    file,
+    line: Number(line),
+  }));
+}
+
+/** The innermost frames, and every changed one. A file keeps only its folder, because the rest differs between builds. */
+export function shownFrames(frames: readonly StoryFrame[], changed: readonly string[]): StoryFrame[] {
+  return frames
+    .filter(({name}) => !PLUMBING.test(name))
+    .map(({name, file, line}) => ({
+      name,
+      file: file.split('/').slice(-2).join('/'),
+      line,
+      ...(changed.includes(name) ? {isChanged: true} : {}),
+    }))
+    .filter(({isChanged}, depth) => depth < FRAMES_SHOWN || isChanged === true);
+}
