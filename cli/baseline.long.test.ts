@@ -25,7 +25,15 @@ describe.runIf(real.size > 0)('a baseline', () => {
   const binary = real.get('3.5.16');
 
   test('a lost write of the build alone is new, has a stack and logs, and can be bisected', async () => {
-    const cut = {kind: 'function', name: 'wal.(*WAL).Sa*', how: 'power-off', afterHits: 3, delayUs: 0};
+    const cut = {
+      kind: 'function',
+      name: 'wal.(*WAL).Sa*',
+      how: 'power-off',
+      afterHits: 3,
+      delayUs: 0,
+      oneIn: 1,
+      pick: 0,
+    };
     const plan = planFile('3.5.16', {faults: [{...cut, atUs: 1_500_000, durationUs: 800_000, target: {who: 'all'}}]});
     const builds = ['--binary', binary, '--baseline', binary, '--plant', 'ack-before-fsync'];
     const limits = ['--seeds', '1..3', '--stop-after', '1', '--jobs', '1'];
@@ -50,7 +58,7 @@ describe.runIf(real.size > 0)('a baseline', () => {
 
   test('a bug that the baseline has too does not fail the job', async () => {
     const old = real.get('3.3.25');
-    const cut = {kind: 'power-off-before-fsync', afterWrites: 2, atUs: 1_500_000, durationUs: 800_000};
+    const cut = {kind: 'power-off-before-fsync', file: 'wal', afterWrites: 2, atUs: 1_500_000, durationUs: 800_000};
     const plan = planFile('3.3.25', {world: {fsyncUsMin: 40_000}, faults: [{...cut, target: {who: 'all'}}]});
     const builds = ['--binary', old, '--baseline', old];
     const {code, stdout} = await etcdsim('campaign', plan, ...builds, '--seeds', '1..3', '--jobs', '1', '--out', 'old');
