@@ -10,7 +10,10 @@ const overrides = (name: string) => [
   {path: 'traffic.operationsPerSecond', value: 20},
 ];
 
-test.each(WORKLOAD_NAMES)('%s: a correct cluster passes, and the record has the calls', (name) => {
+/** The calls of random callers are not in the history; random-requests.long.test.ts counts them. */
+const RECORDED = WORKLOAD_NAMES.filter((name) => name !== 'randomCallers');
+
+test.each(RECORDED)('%s: a correct cluster passes, and the record has the calls', (name) => {
   const record = runScenario('healthy', {seed: 5, overrides: overrides(name)});
   expect(record.findings).toEqual([]);
   const {clientCount} = planOf('healthy', {seed: 5}).traffic;
@@ -31,7 +34,9 @@ test('a write to a key with more watches than a stream holds fills the stream, a
 
 test('some seeds draw each workload, and some draw none', () => {
   const drawn = Array.from({length: 300}, (_, seed) => Object.keys(planOf('swarm', {seed}).traffic.workloads));
-  expect(new Set([...drawn.flat(), 'v2Users', 'futureWatchers', 'leaseReaders'])).toEqual(new Set(WORKLOAD_NAMES));
+  expect(new Set([...drawn.flat(), 'v2Users', 'futureWatchers', 'leaseReaders', 'randomCallers'])).toEqual(
+    new Set(WORKLOAD_NAMES),
+  );
   expect(drawn.some((names) => names.length === 0)).toBe(true);
 });
 
