@@ -58,7 +58,7 @@ export async function withBinaryParts(story: Story, {original, small, changed}: 
 }
 
 /** Enough that a bad commit hardly passes. The run of the failure itself was chosen because it fails, so it does not count. */
-export function bisectSeedCount({runs, failing}: Sample = {runs: 1, failing: [0]}): number {
+function bisectSeedCount({runs, failing}: Sample = {runs: 1, failing: [0]}): number {
   const chance = Math.max(0.5, failing.length - 1) / (runs + 1);
   const count = Math.ceil(Math.log(CHANCE_TO_MISS) / Math.log(1 - chance));
   return Math.min(BISECT_SEEDS.max, Math.max(BISECT_SEEDS.min, count));
