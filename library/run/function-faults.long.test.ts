@@ -31,7 +31,7 @@ describe.each([...real])('etcd %s', (_release, binary) => {
     const record = recorded(result);
     const [{atUs, stack}] = hitsOf(record);
     expect(stack[0]).toMatchObject({name: PUT, file: expect.stringMatching(/v3_server\.go$/)});
-    expect(replayCase(record, 'case').sim.digest()).toBe(record.digest);
+    expect(replayCase(record, 'case', {}).sim.digest()).toBe(record.digest);
 
     const stacks = [];
     replayCase(record, 'case', {stacks: {atUs: atUs + 50_000, receive: (_member, text) => stacks.push(text)}});

@@ -79,7 +79,7 @@ test('an answer says what the checks of its runs omitted', async () => {
   const leftOut = [{kind: 'check', name: 'history', runCount: 4}] as const;
   expect(textOf(answer)).not.toContain('Omitted');
   expect(textOf({...answer, leftOut})).toContain(
-    'Omitted: not checked: the history (the members began with data, or were a discovery service; 4 runs).',
+    'Omitted: not checked: the history (the members began with data, were a discovery service, or got random requests; 4\nruns).',
   );
 });
 
