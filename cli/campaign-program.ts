@@ -62,6 +62,7 @@ function addMerge(campaign: Command, exits: Exits): void {
 
 function addNights(command: Command): void {
   command
+    .option('--baseline <path>', 'the build before your change: only failures that are new in --binary fail the job')
     .option('--state <folder>', 'what lasts from night to night: earlier causes and their small cases', '.etcdsim')
     .addOption(
       new Option(
@@ -100,7 +101,6 @@ function addCluster(campaign: Command): void {
       [],
     )
     .addOption(binaryOption('run this etcd on the virtual clock'))
-    .option('--baseline <path>', 'the build before your change: only failures that are new in --binary fail the job')
     .option('--etcd <release=path>', 'run on this real binary in real time; may be repeated, oldest first', collect, [])
     .option('--members <n>', 'number of initial members, from 1 to 9')
     .option('--for <duration>', 'length of the phase with faults in each run, as in 30s')
