@@ -164,7 +164,7 @@ export interface FunctionFault {
   readonly kind: 'function';
   /**
    * A function of etcd, raft or bbolt, with the last part of its package: `mvcc.(*store).Compact`. Any other `*` stands for any text.
-   * The moments around system calls are `disk.beforeWrite` and `disk.afterWrite`, and the same with `Sync` and `Rename`. Default: `*`.
+   * The moments around system calls are `disk.beforeWrite` and `disk.afterWrite`, and the same with `Sync` and `Rename`. Default: *, any function.
    */
   readonly name?: string;
   /** With `kill` and `power-off`, the member crashes at the end of the stall. Default: stall. */

@@ -16,7 +16,9 @@ test('the published types name the defaults of the table', () => {
         ?.split('/**')
         .at(-1);
       expect(comment, `${kind} ${name}`).toMatch(
-        new RegExp(`Default: ${name.endsWith('Us') ? `${Number(byDefault) / 1000} ms` : byDefault}[.,]`),
+        new RegExp(
+          `Default: ${name.endsWith('Us') ? `${Number(byDefault) / 1000} ms` : String(byDefault).replace('*', '\\*')}[.,]`,
+        ),
       );
     }
   }
