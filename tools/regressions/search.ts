@@ -1,0 +1,126 @@
+// tools/regressions/search.ts: one campaign on one binary, watched from outside until it has found its defect or has used
+// its CPU time.
+import {type ChildProcess, spawn} from 'node:child_process';
+import {once} from 'node:events';
+import {closeSync, mkdirSync, openSync, readFileSync, rmSync} from 'node:fs';
+import {join} from 'node:path';
+import {setTimeout as sleepMs} from 'node:timers/promises';
+import {InputError} from '../../base/input-error.ts';
+import {EXIT_INPUT} from '../../cli/exit-code.ts';
+import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {allInOrder} from '../../commands/campaign/all.ts';
+import {type Group, readFound} from '../../commands/campaign/causes/found.ts';
+import {RESULTS_FILE, readLines} from '../../commands/campaign/output/result-line.ts';
+import {onBuilds, overridesFor} from '../../history/engine.ts';
+import {requireRunnable} from '../../scenarios/runnable.ts';
+import {ROOT} from '../source-files.ts';
+
+export interface Search {
+  readonly name: string;
+  readonly binary: string;
+  /** With it, the first new cause is the find. Without it, the search lists all causes, for a reader to compare with the known bugs. */
+  readonly baseline?: string | undefined;
+  /** More options of `campaign`. */
+  readonly options: readonly string[];
+}
+
+export interface SearchLimits {
+  readonly id: string;
+  readonly cpuSeconds: number;
+  /** After a find, the campaign may finish its explanation. */
+  readonly explains: boolean;
+  readonly out: string;
+}
+
+/** All times are CPU seconds of the campaign and its members. */
+export interface Searched {
+  readonly runCount: number;
+  readonly seconds: number;
+  /** When a cause was called new. */
+  readonly foundAt?: number | undefined;
+  /** When that cause had its explanation. */
+  readonly explainedAt?: number | undefined;
+  readonly causes: readonly SeenCause[];
+}
+
+interface SeenCause {
+  readonly name: string;
+  readonly seenAt: number;
+  readonly verdict?: string | undefined;
+}
+
+const LOOK_EVERY_MS = 1_000;
+const TICKS_PER_SECOND = 100;
+/** utime, stime, cutime and cstime of proc_pid_stat(5), counted from the field after the name. */
+const TIME_FIELDS = [11, 12, 13, 14];
+
+/** With the children that have ended. Undefined: the process has ended. */
+function cpuSecondsOf({pid}: ChildProcess): number | undefined {
+  try {
+    const fields = readFileSync(`/proc/${pid}/stat`, 'latin1').split(') ').at(-1)?.split(' ') ?? [];
+    return TIME_FIELDS.reduce((sum, at) => sum + Number(fields[at]), 0) / TICKS_PER_SECOND;
+  } catch {
+    return undefined;
+  }
+}
+
+/** `all` without the shipped cases, which were written for known bugs. */
+function scenariosFor(path: string): string[] {
+  const engine = onBuilds(findBuilds([{path, place: path}]));
+  return allInOrder([], engine).filter((name) => {
+    try {
+      requireRunnable(name, overridesFor(engine));
+      return true;
+    } catch (error) {
+      if (error instanceof InputError) return false;
+      throw error;
+    }
+  });
+}
+
+function start({binary, baseline, options}: Search, {id, cpuSeconds, out}: SearchLimits): ChildProcess {
+  // Without a time limit, explanations would wait for the last run, so all the time goes to the search.
+  const limits =
+    baseline === undefined
+      ? ['--seeds', '1..1000000', '--stop-after', '1000']
+      : ['--baseline', baseline, '--time', `${2 * cpuSeconds}s`, '--stop-after', '1'];
+  const folders = ['--out', join(out, 'campaign'), '--state', join(out, 'state')];
+  const words = [...scenariosFor(binary), '--binary', binary, '--id', id, '--jobs', '1', ...limits, ...folders];
+  rmSync(out, {recursive: true, force: true});
+  mkdirSync(out, {recursive: true});
+  const log = openSync(join(out, 'output.txt'), 'w');
+  const child = spawn(process.execPath, [join(ROOT, 'bin/etcdsim.js'), 'campaign', ...words, ...options], {
+    stdio: ['ignore', log, log],
+  });
+  closeSync(log);
+  return child;
+}
+
+const isNew = ({comparison}: Group): boolean => comparison?.verdict === 'new';
+
+export async function search(wanted: Search, limits: SearchLimits): Promise<Searched> {
+  const child = start(wanted, limits);
+  const exit = once(child, 'exit');
+  const folder = join(limits.out, 'campaign');
+  const causes = new Map<string, SeenCause>();
+  const at: {seconds: number; foundAt?: number; explainedAt?: number} = {seconds: 0};
+  const isOver = (): boolean =>
+    at.foundAt === undefined ? at.seconds >= limits.cpuSeconds : !limits.explains || at.explainedAt !== undefined;
+  for (let isRunning = true; isRunning && !isOver(); ) {
+    await sleepMs(LOOK_EVERY_MS);
+    isRunning = child.exitCode === null && child.signalCode === null;
+    at.seconds = cpuSecondsOf(child) ?? at.seconds;
+    const found = readFound(folder);
+    const groups = [...(found?.causes ?? []), ...(found?.waiting ?? [])];
+    for (const {name, comparison} of groups)
+      causes.set(name, {name, seenAt: causes.get(name)?.seenAt ?? at.seconds, verdict: comparison?.verdict});
+    if (groups.some(isNew)) at.foundAt ??= at.seconds;
+    if (groups.some((one) => isNew(one) && one.explanation !== undefined)) at.explainedAt ??= at.seconds;
+  }
+  child.kill('SIGTERM');
+  const [code] = await exit;
+  if (code === EXIT_INPUT) throw new InputError(`${wanted.name}: see ${join(limits.out, 'output.txt')}`);
+  let runCount = 0;
+  for await (const _ of readLines(join(folder, RESULTS_FILE))) runCount++;
+  return {...at, runCount, causes: [...causes.values()]};
+}
