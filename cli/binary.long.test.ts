@@ -16,6 +16,19 @@ const etcdsim = (...args: string[]) =>
 const read = (path: string) => readFileSync(join(cwd, path), 'utf8');
 const SHORT = ['healthy', '--members', '1', '--for', '100ms', '--seed', '1', '--set', 'traffic.workloads={}'];
 
+const WITHOUT_KOFFI = `const modules = require('node:module');
+const resolve = modules._resolveFilename;
+modules._resolveFilename = (name, ...rest) => resolve(name === 'koffi' ? 'koffi-is-not-installed' : name, ...rest);`;
+
+/** A seccomp filter that answers ptrace with EPERM, as a strict container does. */
+const WITHOUT_PTRACE = `const koffi = require('node:module').createRequire(${JSON.stringify(PROGRAM)})('koffi');
+const prctl = koffi.load('libc.so.6').func('int prctl(int, long, void*, long, long)');
+const filter = new Uint32Array([0x20, 0, 0x01000015, 101, 6, 0x50001, 6, 0x7fff0000]);
+const memory = koffi.alloc('uint32_t', filter.length);
+new Uint32Array(koffi.view(memory, filter.byteLength)).set(filter);
+prctl(38, 1, null, 0, 0);
+prctl(22, 2, new BigUint64Array([4n, koffi.address(memory)]), 0, 0);`;
+
 describe.runIf(real.size > 0)('--binary', () => {
   test('finds the lost write of 3.3.25, and replays it with the file of that hash, wherever it is', () => {
     cpSync(join(real.get('3.3.25'), 'etcd'), join(cwd, '3.3.25/etcd'));
@@ -72,6 +85,18 @@ describe.runIf(real.size > 0)('--binary', () => {
       const {status, stderr} = etcdsim('run', 'healthy', '--binary', path);
       expect([status, stderr.trim().split('\n')]).toEqual([2, [expect.stringMatching(message)]]);
     }
+  });
+
+  test.each([
+    ['the optional package koffi', WITHOUT_KOFFI],
+    ['ptrace is forbidden here', WITHOUT_PTRACE],
+  ])('names what this computer lacks, and the model still runs: %s', (reason, script) => {
+    writeFileSync(join(cwd, 'lack.cjs'), script);
+    const env = {...process.env, NODE_OPTIONS: '--require ./lack.cjs'};
+    const run = (...args: string[]) => spawnSync(PROGRAM, ['run', ...SHORT, ...args], {cwd, encoding: 'utf8', env});
+    const {status, stderr} = run('--binary', real.get('3.5.16'));
+    expect([status, stderr]).toEqual([2, expect.stringMatching(`^etcdsim: .*${reason}.*--etcd RELEASE=PATH\n$`)]);
+    expect(run().status).toBe(0);
   });
 
   test('no member survives kill -9', async () => {

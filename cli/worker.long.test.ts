@@ -1,12 +1,13 @@
 // A coordinator and its workers as processes, on a real PostgreSQL.
-import {existsSync, readFileSync, writeFileSync} from 'node:fs';
+import {cpSync, existsSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
-import {findPostgres} from '../base/testing/outside.ts';
+import {findPostgres, findRealBinaries} from '../base/testing/outside.ts';
 import {CHEAP_RUNS, Fleet, kill} from '../commands/campaign/queue/testing/fleet.ts';
 import {PASSWORD, PostgresServer, sql} from '../commands/campaign/queue/testing/postgres-server.ts';
 
 const programs = findPostgres();
+const real = findRealBinaries();
 
 function newFleet() {
   const fleet = new Fleet();
@@ -90,6 +91,18 @@ describe.skipIf(programs === undefined)('with a database', () => {
     const record = JSON.parse(readFileSync(join(fleet.out, folder, 'run.json'), 'utf8'));
     expect(record).toMatchObject({scenario: 'a.case.ts', verdict: 'violation'});
     expect(fleet.allText() + far.allText()).not.toContain('Zebra');
+  });
+
+  test.runIf(real.size > 0)('a campaign on a binary runs only on a worker that has the same file', async () => {
+    const [fleet, far, url] = [newFleet(), newFleet(), await server.newDatabase()];
+    const runs = ['healthy', '--members', '1', '--for', '100ms', '--seeds', '1..2', '--jobs', '1'];
+    const coordinator = fleet.campaign([...runs, '--binary', real.get('3.5.16'), '--queue', url]);
+    const other = far.start(['worker', '--binary', real.get('3.4.23'), '--queue', url]);
+    expect([await other.exitCode, other.output()]).toEqual([2, expect.stringContaining('--binary')]);
+    cpSync(join(real.get('3.5.16'), 'etcd'), join(far.folder, 'copy/etcd'), {dereference: true});
+    const worker = far.start(['worker', '--binary', 'copy/etcd', '--jobs', '1', '--queue', url]);
+    expect([await worker.exitCode, worker.output()]).toEqual([0, expect.stringContaining('the campaign has finished')]);
+    expect([await coordinator.exitCode, coordinator.output()]).toEqual([0, expect.stringContaining('PASSED  2 runs')]);
   });
 
   test('a wrong password is one line, and no campaign is started', async () => {
