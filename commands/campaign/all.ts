@@ -1,6 +1,6 @@
 // commands/campaign/all.ts: what `all` means for `run` and `campaign`, in the order of the runs: what finds the most
 // defects for its CPU time comes first. The order follows from the mutants that each scenario finds (tools/mutants/),
-// divided by the time of one of its runs.
+// divided by the time of one of its runs. A campaign on binaries chooses its own order (guide/shares.ts).
 import {basename} from 'node:path';
 import {type Engine, MODEL} from '../../history/engine.ts';
 import {buildsIn, choiceOf, type PlanOverride} from '../../history/overrides.ts';
