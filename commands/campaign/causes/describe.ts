@@ -95,7 +95,7 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
   return [
     releases.length > 0 && `${status === 'resolved' ? 'Found on' : 'On'} etcd ${shown}`,
     said && `Message: ${said.length > lengthMax ? `${said.slice(0, lengthMax)}…` : said}`,
-    cure?.kind === 'no-defect' && `It is the deliberate defect ${name}`,
+    cure?.kind === 'no-defect' && `It is the deliberate defect ${likes[0]?.plant ?? name}`,
     cure?.kind === 'later-release' && cure.change === undefined && `It passes on ${cure.release}`,
     status === 'new' &&
       past?.resolvedOn !== undefined &&
