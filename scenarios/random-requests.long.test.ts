@@ -4,8 +4,10 @@ import {expect, test, vi} from 'vitest';
 import {findRealBinaries} from '../base/testing/outside.ts';
 import {findBuilds} from '../cluster/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../history/engine.ts';
+import {Endpoint} from '../server-core/client/endpoint.ts';
 import {Lessor} from '../server-core/lease/lessor.ts';
-import {runScenario} from './run-scenario.ts';
+import {runPlan} from './run-plan.ts';
+import {planOf, runScenario} from './run-scenario.ts';
 
 const real = findRealBinaries();
 
@@ -28,4 +30,28 @@ test.runIf(real.has('3.5.16'))('3.5.16 equals the model, but not one that forget
   } finally {
     revoke.mockRestore();
   }
+});
+
+test.runIf(real.has('3.5.16'))('a plan sends the same requests with every seed, so that a failure shows again', () => {
+  const engine = onBuilds(findBuilds([{path: join(real.get('3.5.16'), 'etcd'), place: 'the test'}]));
+  const overrides = [...overridesFor(engine), {path: 'cluster.memberCount', value: 1}];
+  const firstCalls = (seedOfPlan: number, seed: number) => {
+    const send = vi.spyOn(Endpoint.prototype, 'send');
+    try {
+      const plan = planOf('random-requests', {seed: seedOfPlan, overrides});
+      runPlan({...plan, faults: [], safetyUs: 4_000_000}, {seed, engine});
+      // The other clients of this scenario use neither leases nor users.
+      const methods = send.mock.calls
+        .map(([method]) => method)
+        .filter((method) => /Lease|Auth\/(User|Role)/.test(method));
+      // Several requests are sent at the same time, so their order varies a little.
+      return methods.slice(0, 8).sort();
+    } finally {
+      send.mockRestore();
+    }
+  };
+  const calls = firstCalls(1, 1);
+  expect(calls).toHaveLength(8);
+  expect(firstCalls(1, 2)).toEqual(calls);
+  expect(firstCalls(2, 1)).not.toEqual(calls);
 });

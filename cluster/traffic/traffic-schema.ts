@@ -48,6 +48,8 @@ const WORKLOADS = {
 export type WorkloadName = keyof typeof WORKLOADS;
 export const WORKLOAD_NAMES = Object.keys(WORKLOADS) as WorkloadName[];
 
+export const RANDOM_CALL_SEED_MAX = 1_000_000_000;
+
 const ofTraffic = DEFAULTS.traffic;
 export const trafficSchema = z.strictObject({
   clientCount: whole(1, 1_000).default(ofTraffic.clientCount).describe('clients that read and write'),
@@ -71,6 +73,9 @@ export const trafficSchema = z.strictObject({
     .partialRecord(z.enum(WORKLOAD_NAMES), whole(0, 100))
     .default(ofTraffic.workloads)
     .describe(`more clients of each kind: ${WORKLOAD_NAMES.map((name) => `${name} (${WORKLOADS[name]})`).join(', ')}`),
+  randomCallSeed: whole(0, RANDOM_CALL_SEED_MAX)
+    .optional()
+    .describe('draws the requests of randomCallers, so that they are the same with every seed of the run'),
 });
 
 export type TrafficPlan = z.infer<typeof trafficSchema>;

@@ -4,6 +4,7 @@ import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
+import {RANDOM_CALL_SEED_MAX} from '../../cluster/traffic/traffic-schema.ts';
 import {between, faultArbitraries, planArbitrary} from '../draw.ts';
 import {withFunctionFaults} from '../function-faults.ts';
 import type {Plan} from '../plan-schema.ts';
@@ -25,7 +26,7 @@ const parts = {
   faults: fc.array(fc.oneof(...kinds), {minLength: 1, maxLength: 3}),
 };
 
-const dense = (plan: Plan): Plan => ({
+const dense = (plan: Plan, randomCallSeed: number): Plan => ({
   ...plan,
   cluster: {...plan.cluster, snapshotCount: Math.min(plan.cluster.snapshotCount, 50), snapshotCatchUpEntries: 5},
   world: {...DEFAULTS.world},
@@ -35,6 +36,7 @@ const dense = (plan: Plan): Plan => ({
     ...{clientCount: 1, operationsPerSecond: 5, watcherCount: 0, leaseHolderCount: 0, valueSizeBytes: 8},
     requestTimeoutUs: SECOND_US,
     workloads: {randomCallers: 1},
+    randomCallSeed,
   },
 });
 
@@ -45,9 +47,8 @@ export const randomRequests = scenario({
   hasPlainTraffic: true,
   isComplete: true,
   plansFor: (choice) =>
-    fc
-      .tuple(planArbitrary(parts, choice).map(dense), between(0, 1_000_000_000))
-      .map(([plan, lot]) =>
-        lot % FUNCTION_FAULTS_ONE_IN === 0 ? withFunctionFaults(plan, Random.fromSeed(lot)) : plan,
-      ),
+    fc.tuple(planArbitrary(parts, choice), between(0, RANDOM_CALL_SEED_MAX)).map(([drawn, lot]) => {
+      const plan = dense(drawn, lot);
+      return lot % FUNCTION_FAULTS_ONE_IN === 0 ? withFunctionFaults(plan, Random.fromSeed(lot)) : plan;
+    }),
 });

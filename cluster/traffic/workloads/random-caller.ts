@@ -1,5 +1,6 @@
 // cluster/traffic/workloads/random-caller.ts: sends the random requests of `compare`, which have every RPC and option,
 // several at a time and to all members. They are not part of the history: the comparison with the model judges them.
+import {Random} from '../../../base/random.ts';
 import type {Env} from '../../../env/env.ts';
 import {after, type Fiber, Signal, select, sleepUs} from '../../../env/fiber.ts';
 import type {CallMetadata} from '../../../server-core/api/payloads.ts';
@@ -70,13 +71,18 @@ class RandomCaller {
   /** Ends the call that waits in a slot. */
   private readonly waiting = new Map<number, () => void>();
   private readonly ops: Op[] = [];
+  /** A failure needs certain requests. If the plan fixes them, it also shows with other seeds, and so on another build. */
+  private readonly requests: Random;
   /** Up to 3.5, an alarm replaces all other restrictions until the member restarts, so a run has only one of them. */
   private readonly restriction: string;
 
   constructor(env: Env, place: Workplace) {
     this.env = env;
     this.place = place;
-    this.restriction = place.random.stream('restriction').pick(['users', 'users', 'NOSPACE', 'CORRUPT']);
+    const {randomCallSeed} = place.traffic;
+    this.requests =
+      randomCallSeed === undefined ? place.random : Random.fromSeed(randomCallSeed).stream(`caller ${place.index}`);
+    this.restriction = this.requests.stream('restriction').pick(['users', 'users', 'NOSPACE', 'CORRUPT']);
     loadedCodec ??= loadCodec();
     this.codec = loadedCodec;
     // The library of clients would choose the member and the token, and repeat calls.
@@ -108,7 +114,8 @@ class RandomCaller {
   }
 
   private draw(): void {
-    const {random, releases} = this.place;
+    const {releases} = this.place;
+    const random = this.requests;
     const seed = random.below(2 ** 31);
     const features = {
       ...commonFeatures(releases, this.endpoints.length, seed),

@@ -1,6 +1,7 @@
 // commands/campaign/guide/kept-plans.ts: the plans of runs that reached something new, and the variations that a guided
 // search makes of them. On binaries, a variation also gets faults at functions that its parent has reached.
 import {Random} from '../../../base/random.ts';
+import {RANDOM_CALL_SEED_MAX} from '../../../cluster/traffic/traffic-schema.ts';
 import {engineOf, offers} from '../../../history/engine.ts';
 import {choiceOf, planFileOverride} from '../../../history/overrides.ts';
 import {hasAudit} from '../../../scenarios/audits.ts';
@@ -32,6 +33,12 @@ export function jobWithPlan(job: Job, plan: Plan, record: string): Job {
 
 /** `mvcc.(*store).Compact` has the neighbours that begin with `mvcc.(*store).`, and `mvcc.New` those of `mvcc.`. */
 const ownerOf = (name: string): string => /^[^.]*\.(?:\([^)]*\)\.)?/.exec(name)?.[0] ?? name;
+
+/** Otherwise all variations of a plan would send the same random requests. */
+function withOtherRequests(plan: Plan, seed: number): Plan {
+  if (plan.traffic.randomCallSeed === undefined) return plan;
+  return {...plan, traffic: {...plan.traffic, randomCallSeed: seed % RANDOM_CALL_SEED_MAX}};
+}
 
 export class KeptPlans {
   private readonly byScenario = new Map<string, readonly KeptPlan[]>();
@@ -76,7 +83,7 @@ export class KeptPlans {
     const faults = Array.from({length: STALL_COUNT + CRASH_COUNT}, (_, index) =>
       drawFunctionFault(plan, random, {crashes: index < CRASH_COUNT, name: random.pick(random.pick(places))}),
     );
-    return withFaults(plan, faults);
+    return withFaults(random.below(2) === 0 ? withOtherRequests(plan, job.seed) : plan, faults);
   }
 
   /** Groups of functions that are equally likely to get a fault. Undefined stands for a function that the seed draws. */
