@@ -105,7 +105,7 @@ test.each([
   [(shard) => [shard(3)], 0, 'PASSED  30 runs, no failure'],
   [(shard) => [shard(3), '--min-runs', '31'], 3, '--min-runs requires 31'],
   [() => [], 3, '2 of 3 shards; shard 3 is missing. 20 runs'],
-  [(shard) => [shard(3), shard(3, {name: 'again'})], 0, '3 of 3 shards; given twice: 3. 30 runs'],
+  [(shard) => [shard(3), shard(3, {name: 'again'})], 0, '3 of 3 shards; given twice: shard 3. 30 runs'],
   [(shard) => [shard(3), shard(3, {name: 'again', ...FAILING})], 1, 'FAILED  2 of 30 runs'],
   [(shard) => [changed(shard(3, {file: BY_TIME}), 'results.jsonl', without('swarm/30'))], 3, 'it has 9 of its 10 runs'],
   [

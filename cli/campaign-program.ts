@@ -37,7 +37,7 @@ function addMerge(campaign: Command, exits: Exits): void {
       '--min-runs <n>',
       "fewer runs of all shards together are not a pass (default: the sum of the shards' values)",
     )
-    .option('--require-all', 'no pass unless every scenario and case has run in some shard')
+    .option('--require-all', 'no pass unless every scenario and case that is not skipped has run in some shard')
     .option('--time <duration>', 'time for the causes that no shard has explained', '2m')
     .addOption(jobsOption())
     .addHelpText(
@@ -86,7 +86,7 @@ function addLimits(campaign: Command): void {
     .option('--shard <i/n>', "this machine's part of the seeds, as in 3/16")
     .option('--stop-after <n>', 'stop after this number of causes that fail the job', '10')
     .option('--min-runs <n>', 'fewer runs are not a pass (default: each scenario once)')
-    .option('--require-all', 'no pass unless every scenario and case has run, also with --min-runs')
+    .option('--require-all', 'no pass unless every scenario and case that is not skipped has run, also with --min-runs')
     .addOption(queueOption('`etcdsim worker` makes the runs, on any number of machines, through this database'))
     .addOption(jobsOption('all cores, or 1 with --etcd'));
 }

@@ -153,7 +153,7 @@ function notesOn(fits: readonly Fit[]): string[] {
   const releases = new Set(fits.flatMap(({refused}) => refused.map(({release}) => release)));
   return [...releases].map((release) => {
     const names = fits.filter(({refused}) => refused.some((one) => one.release === release));
-    const where = release === undefined ? 'with these options' : `on ${release}`;
+    const where = release === undefined ? 'with these options' : `on ${release} with these options`;
     return `skipped, because they cannot run ${where} (run one alone to see why): ${names.map(({scenario}) => scenario).join(', ')}`;
   });
 }

@@ -307,7 +307,7 @@ export function shardRow({trust: {shards}}: CampaignReport): TrustRow | undefine
   const parts = [
     `${count - missing.length} of ${count}`,
     ...(missing.length === 0 ? [] : [missingText(missing)]),
-    ...(repeated.length === 0 ? [] : [`given twice: ${someOf(repeated.map(String))}`]),
+    ...(repeated.length === 0 ? [] : [`given twice: shard ${someOf(repeated.map(String))}`]),
   ];
   return {
     label: 'shards',
