@@ -258,21 +258,25 @@ export async function explainRun(
   given: FailedRun,
   {command, limits}: {readonly command: string; readonly limits: ExplainLimits},
 ): Promise<Explanation | undefined> {
-  const search: Search = {...limits, made: new Map()};
-  const {budget, onProgress} = limits;
+  const first: Search = {...limits, made: new Map()};
+  const {onProgress} = limits;
   // The caller may have used the budget already, which is no cost of this explanation.
-  const usedBefore = budget.used;
+  const usedBefore = limits.budget.used;
   const run = withFirstFinding(given);
   onProgress?.('looking for the cause');
-  const found = await suspectFor(startOf(run, limits), search);
+  const found = await suspectFor(startOf(run, limits), first);
   if (found === undefined) return undefined;
+  // A few experiments with a long run can cost the shrinker its whole share, and only a shrunk run is cheap to prove.
+  const usedForSuspect = limits.budget.used - usedBefore;
+  const budget = limits.budget.withRefund(usedForSuspect, FIRST_CUTS);
+  const search: Search = {...first, budget};
   onProgress?.('looking for what clients notice');
   const caused = withLeading(withOneCause(found.run, found.failure), found.failure);
   const seeksHarm = isHidden(caused.finding) && found.failure.cure !== undefined;
   const harmful = seeksHarm ? findHarm(caused, run, found.failure, budget.until(HARM)) : undefined;
   const small = await smallCase(harmful ?? caused, found.failure, found.trials, search);
   if (small === undefined) return undefined;
-  const shrinkEvents = budget.used - usedBefore;
+  const shrinkEvents = limits.budget.used - usedBefore;
   const {shown, failure, variants, sample} = await confirmed(small, found.failure, search);
   const steps = new StepRecording();
   const {record} = runPlan(shown.plan, {engine: shown.engine, seed: shown.seed, plant: failure.plant, steps});

@@ -52,6 +52,11 @@ export class Budget {
     return new Budget(this.events * share, this.start);
   }
 
+  /** The same budget, in which these events of the past count for at most that share. */
+  withRefund(events: number, share: number): Budget {
+    return new Budget(this.events, this.start + Math.max(0, events - this.events * share));
+  }
+
   /** That share of what is left now. */
   shareOfRest(share: number): Budget {
     return new Budget((this.events - this.used) * share);

@@ -55,10 +55,12 @@ const RATES = [1, 2, 5, 10, 20, 50, 100];
 const RATES_OF_LONG = [0.01, 0.1];
 /** A case with more operations is too long to read. */
 export const MANY_OPERATIONS = 50;
+/** The same for faults and steps together. */
+const MANY_STEPS = 10;
 
 /** Would a reader want more, if a limit has ended the search at this size? */
 export const isStillLarge = (small: RunSize, original: RunSize): boolean =>
-  small.operations > MANY_OPERATIONS || !isReduced({small, original});
+  small.operations > MANY_OPERATIONS || small.faults + small.steps > MANY_STEPS || !isReduced({small, original});
 
 /** Shrinks the plan; undefined: the run no longer fails. */
 export function shrinkPlan(plan: Plan, seed: number, trial: Trial, limits: ShrinkLimits): ShrunkPlan | undefined {
