@@ -100,14 +100,15 @@ describe.runIf(real.size > 0)('--binary', () => {
   });
 
   test('no member survives kill -9', async () => {
-    const {child, end} = startEtcdsim(['run', 'healthy', '--for', '10m', '--binary', real.get('3.5.16')], cwd);
+    const long = ['healthy', '--members', '3', '--seed', '1', '--for', '10m'];
+    const {child, end} = startEtcdsim(['run', ...long, '--binary', real.get('3.5.16')], cwd);
     const table = () => spawnSync('ps', ['-e', '-o', 'pid=,ppid=,stat=,comm='], {encoding: 'utf8'}).stdout;
     const members = () => [...table().matchAll(/^ *(\d+) +(\d+) +[^Z ]\S* +etcd$/gm)];
     const own = () => members().flatMap(([, pid, parent]) => (Number(parent) === child.pid ? [pid] : []));
     await vi.waitFor(() => expect(own().length).toBeGreaterThan(1), {timeout: 120_000, interval: 100});
     const pids = own();
     child.kill('SIGKILL');
-    await end;
+    await end();
     await vi.waitFor(() => expect(members().filter(([, pid]) => pids.includes(pid))).toEqual([]), {timeout: 30_000});
   });
 });
