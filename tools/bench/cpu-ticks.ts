@@ -19,3 +19,7 @@ export const ticksOf = ({pid}: ChildProcess): number => read(`/proc/${pid}/stat`
 
 /** CPU time of all processes that this one has started, and that have ended. */
 export const endedChildrenSeconds = (): number => read('/proc/self/stat', CHILDREN) / TICKS_PER_SECOND;
+
+/** CPU time of a process, with that of its children that have ended. */
+export const secondsWithChildren = ({pid}: ChildProcess): number =>
+  (read(`/proc/${pid}/stat`, OWN) + read(`/proc/${pid}/stat`, CHILDREN)) / TICKS_PER_SECOND;

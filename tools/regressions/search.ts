@@ -2,7 +2,7 @@
 // its CPU time.
 import {type ChildProcess, spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {closeSync, mkdirSync, openSync, readFileSync, rmSync} from 'node:fs';
+import {closeSync, mkdirSync, openSync, rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
@@ -13,6 +13,7 @@ import {type Group, readFound} from '../../commands/campaign/causes/found.ts';
 import {RESULTS_FILE, readLines} from '../../commands/campaign/output/result-line.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {requireRunnable} from '../../scenarios/runnable.ts';
+import {secondsWithChildren} from '../bench/cpu-ticks.ts';
 import {ROOT} from '../source-files.ts';
 
 export interface Search {
@@ -50,19 +51,6 @@ interface SeenCause {
 }
 
 const LOOK_EVERY_MS = 1_000;
-const TICKS_PER_SECOND = 100;
-/** utime, stime, cutime and cstime of proc_pid_stat(5), counted from the field after the name. */
-const TIME_FIELDS = [11, 12, 13, 14];
-
-/** With the children that have ended. Undefined: the process has ended. */
-function cpuSecondsOf({pid}: ChildProcess): number | undefined {
-  try {
-    const fields = readFileSync(`/proc/${pid}/stat`, 'latin1').split(') ').at(-1)?.split(' ') ?? [];
-    return TIME_FIELDS.reduce((sum, at) => sum + Number(fields[at]), 0) / TICKS_PER_SECOND;
-  } catch {
-    return undefined;
-  }
-}
 
 /** `all` without the shipped cases, which were written for known bugs. */
 function scenariosFor(path: string): string[] {
@@ -109,7 +97,7 @@ export async function search(wanted: Search, limits: SearchLimits): Promise<Sear
   for (let isRunning = true; isRunning && !isOver(); ) {
     await sleepMs(LOOK_EVERY_MS);
     isRunning = child.exitCode === null && child.signalCode === null;
-    at.seconds = cpuSecondsOf(child) ?? at.seconds;
+    if (isRunning) at.seconds = secondsWithChildren(child);
     const found = readFound(folder);
     const groups = [...(found?.causes ?? []), ...(found?.waiting ?? [])];
     for (const {name, comparison} of groups)
