@@ -24,7 +24,7 @@ function ownFunctionsOf(table: GoTable): readonly GoFunction[] {
 }
 
 /** A thread makes one run at a time, through layers that need not know about coverage. */
-let measuring: Map<GoTable, Coverage> | undefined;
+let measuring: {readonly coverages: Map<GoTable, Coverage>; readonly counted: readonly string[]} | undefined;
 
 /** For a process of the binary at this path. Undefined: its table cannot be read. */
 export function functionSpecOf(path: string): FunctionSpec | undefined {
@@ -36,22 +36,32 @@ export function functionSpecOf(path: string): FunctionSpec | undefined {
 export function coverageOf(path: string): Coverage | undefined {
   const functions = measuring && functionSpecOf(path);
   if (measuring === undefined || functions === undefined) return undefined;
-  const coverage = measuring.get(functions.table) ?? new Coverage(functions.table, functions.own);
-  measuring.set(functions.table, coverage);
+  const {coverages, counted} = measuring;
+  const coverage = coverages.get(functions.table) ?? new Coverage(functions.table, functions.own, counted);
+  coverages.set(functions.table, coverage);
   return coverage;
 }
 
-/** Also returns the names of the functions that members have executed meanwhile, in the order of their first calls. */
+export interface Covered {
+  /** The Go functions that members have executed, in the order of their first calls. */
+  readonly functions?: readonly string[] | undefined;
+  /** How often they have called the counted functions, up to a limit. */
+  readonly calls?: Readonly<Record<string, number>> | undefined;
+}
+
+/** `counted`: the functions whose calls are counted. Undefined: no coverage is wanted. */
 export async function withCoverage<T>(
-  isWanted: boolean,
+  counted: readonly string[] | undefined,
   run: () => Promise<T>,
-): Promise<{readonly result: T; readonly ran?: string[]}> {
-  if (!isWanted) return {result: await run()};
+): Promise<Covered & {readonly result: T}> {
+  if (counted === undefined) return {result: await run()};
   const coverages = new Map<GoTable, Coverage>();
-  measuring = coverages;
+  measuring = {coverages, counted};
   try {
     const result = await run();
-    return {result, ran: [...new Set([...coverages.values()].flatMap(({ran}) => ran.map(({name}) => name)))]};
+    const all = [...coverages.values()];
+    const functions = [...new Set(all.flatMap(({ran}) => [...ran].map(({name}) => name)))];
+    return {result, functions, calls: Object.fromEntries(all.flatMap(({calls}) => [...calls]))};
   } finally {
     measuring = undefined;
   }

@@ -19,7 +19,7 @@ import type {Op, SendOp, SingleOp} from './call-sequence.ts';
 import type {Plain} from './codec.ts';
 import {kvOp} from './kv.ts';
 
-const SLOT_COUNT = 6;
+export const LEASE_SLOT_COUNT = 6;
 /** The slot of leases that expire. */
 const SHORT_SLOT = 9;
 
@@ -30,7 +30,7 @@ const ttl = odds<Plain>(
 );
 
 const grant = (features: Features): fc.Arbitrary<Op> =>
-  slot(SLOT_COUNT).chain((index) =>
+  slot(LEASE_SLOT_COUNT).chain((index) =>
     call(
       features,
       'Lease/LeaseGrant',

@@ -49,6 +49,8 @@ export type WorkloadName = keyof typeof WORKLOADS;
 export const WORKLOAD_NAMES = Object.keys(WORKLOADS) as WorkloadName[];
 
 export const RANDOM_CALL_SEED_MAX = 1_000_000_000;
+export const RANDOM_CALL_TOPICS = ['keys', 'watches', 'leases', 'users', 'members', 'maintenance'] as const;
+export type RandomCallTopic = (typeof RANDOM_CALL_TOPICS)[number];
 
 const ofTraffic = DEFAULTS.traffic;
 export const trafficSchema = z.strictObject({
@@ -76,6 +78,10 @@ export const trafficSchema = z.strictObject({
   randomCallSeed: whole(0, RANDOM_CALL_SEED_MAX)
     .optional()
     .describe('draws the requests of randomCallers, so that they are the same with every seed of the run'),
+  randomCallTopic: z
+    .enum(RANDOM_CALL_TOPICS)
+    .optional()
+    .describe('the part of the API that most requests of randomCallers use; without it, they use all parts in turn'),
 });
 
 export type TrafficPlan = z.infer<typeof trafficSchema>;

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {RANDOM_CALL_SEED_MAX} from '../../cluster/traffic/traffic-schema.ts';
+import {RANDOM_CALL_SEED_MAX, RANDOM_CALL_TOPICS} from '../../cluster/traffic/traffic-schema.ts';
 import {between, faultArbitraries, planArbitrary} from '../draw.ts';
 import {withFunctionFaults} from '../function-faults.ts';
 import type {Plan} from '../plan-schema.ts';
@@ -26,6 +26,12 @@ const parts = {
   faults: fc.array(fc.oneof(...kinds), {minLength: 1, maxLength: 3}),
 };
 
+/** Half of the runs stay with one part of the API, so that its requests meet each other more often. */
+function topicOf(lot: number): Pick<Plan['traffic'], 'randomCallTopic'> {
+  const random = Random.fromSeed(lot).stream('topic');
+  return random.below(2) === 0 ? {} : {randomCallTopic: random.pick(RANDOM_CALL_TOPICS)};
+}
+
 const dense = (plan: Plan, randomCallSeed: number): Plan => ({
   ...plan,
   cluster: {...plan.cluster, snapshotCount: Math.min(plan.cluster.snapshotCount, 50), snapshotCatchUpEntries: 5},
@@ -37,6 +43,7 @@ const dense = (plan: Plan, randomCallSeed: number): Plan => ({
     requestTimeoutUs: SECOND_US,
     workloads: {randomCallers: 1},
     randomCallSeed,
+    ...topicOf(randomCallSeed),
   },
 });
 

@@ -86,8 +86,14 @@ describe.runIf(go !== undefined)('a small Go program', () => {
   test('coverage says which changed function never ran, and does not change the run', () => {
     const coverage = new Coverage(tableOf(changed), ownOf(changed));
     expect(run(changed, {coverage}).digest).toBe(run(changed).digest);
-    const ran = coverage.ran.map(({name}) => name);
+    const ran = [...coverage.ran].map(({name}) => name);
     expect(changedBetween(base, changed).filter((name) => !ran.includes(name))).toEqual(['main.release']);
+  });
+
+  test('the calls of chosen functions are counted, and that does not change the run either', () => {
+    const coverage = new Coverage(tableOf(changed), ownOf(changed), ['main.admit', 'main.release']);
+    expect(run(changed, {coverage}).digest).toBe(run(changed).digest);
+    expect([...coverage.calls]).toEqual([['main.admit', 2]]);
   });
 
   test('a trap that does not act does not change the run', () => {

@@ -1,10 +1,14 @@
 // sim/linux/coverage.ts: which functions of a Go program have run. Each gets a breakpoint that is removed at its first
-// hit, in all processes. That takes no virtual time, so a run is the same with and without it.
+// hit, in all processes, or later if its calls are counted. That takes no virtual time, so a run is the same with and
+// without it.
 import {BREAKPOINT} from './abi.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
 
 /** Breakpoints that are at most this far apart are written together. */
 const GAP_BYTES_MAX = 16_384;
+/** Each counted call costs two stops, so the counts of one function and of all together are limited. */
+const CALLS_MAX = 200;
+const ALL_CALLS_MAX = 2_000;
 
 /** The code of one process. */
 export interface CoveredCode {
@@ -14,14 +18,19 @@ export interface CoveredCode {
 }
 
 export class Coverage {
-  readonly ran: GoFunction[] = [];
+  /** In the order of their first calls. */
+  readonly ran = new Set<GoFunction>();
+  /** How often each counted function was called, by its name, up to a limit. */
+  readonly calls = new Map<string, number>();
+  private readonly counted: ReadonlySet<string>;
   private readonly table: GoTable;
   private readonly missing: Map<number, GoFunction>;
   private readonly processes = new Set<CoveredCode>();
 
-  /** `functions`: in the order of their addresses. */
-  constructor(table: GoTable, functions: readonly GoFunction[]) {
+  /** `functions`: in the order of their addresses. `counted`: the names of those whose calls are counted. */
+  constructor(table: GoTable, functions: readonly GoFunction[], counted: readonly string[] = []) {
     this.table = table;
+    this.counted = new Set(counted);
     this.missing = new Map(functions.map((one) => [one.address, one]));
   }
 
@@ -53,8 +62,13 @@ export class Coverage {
   reached(address: number): void {
     const one = this.missing.get(address);
     if (one === undefined) return;
+    this.ran.add(one);
+    if (this.counted.has(one.name)) {
+      const count = (this.calls.get(one.name) ?? 0) + 1;
+      this.calls.set(one.name, count);
+      if (count < Math.min(CALLS_MAX, ALL_CALLS_MAX / this.counted.size)) return;
+    }
     this.missing.delete(address);
-    this.ran.push(one);
     for (const code of this.processes) code.uncover(address);
   }
 }

@@ -94,9 +94,9 @@ export class Tracee {
 
   /** Executes one instruction, which is no system call. */
   step(tid: number): void {
-    // Only SIGXCPU can come between, which the supervisor has asked for.
+    // The supervisor has asked for SIGXCPU. An instruction that faults is not executed, and faults again later.
     do sys(NR.ptrace, REQUEST.SINGLESTEP, tid);
-    while (stopSignal(this.wait(tid)) !== SIG.TRAP);
+    while (stopSignal(this.wait(tid)) === SIG.XCPU);
   }
 
   runToEndOfCall(): void {

@@ -35,6 +35,8 @@ import {type Codec, loadCodec, type Plain} from '../../generator/codec.ts';
 import {drawPlan} from '../../generator/draw-plan.ts';
 import {commonFeatures} from '../../generator/features.ts';
 import {DEFAULTS, OF_USERS, type Setting} from '../../generator/settings.ts';
+import {bulkWrites, inventoryOf} from '../../generator/whole-state.ts';
+import type {RandomCallTopic} from '../traffic-schema.ts';
 import type {Workplace} from '../workload.ts';
 
 /** Requests that are open at the same time. */
@@ -45,6 +47,19 @@ const RETRY_US = 100_000;
 const OPS_PER_DRAW = 400;
 const LARGE_VALUES_ONE_IN = 8;
 const USERS_ONE_IN = 3;
+const INVENTORY_EVERY_US = 600_000;
+const BULK_ONE_IN = 6;
+const BULK_KEY_COUNTS = [1_500, 12_000];
+
+const WITH_AUTH = {once: {atPercent: 0, group: enableAuth}} as const;
+const TOPICS: Readonly<Record<RandomCallTopic, Partial<Setting>>> = {
+  keys: {workloads: ['keys']},
+  watches: {workloads: ['watches']},
+  leases: {workloads: ['leases']},
+  users: {workloads: ['administration of users', 'authentication', 'users'], ...WITH_AUTH},
+  members: {workloads: ['members']},
+  maintenance: {workloads: ['maintenance']},
+};
 
 /** Reading the .proto files takes longer than many requests. */
 let loadedCodec: Codec | undefined;
@@ -79,10 +94,13 @@ class RandomCaller {
   constructor(env: Env, place: Workplace) {
     this.env = env;
     this.place = place;
-    const {randomCallSeed} = place.traffic;
+    const {randomCallSeed, randomCallTopic} = place.traffic;
     this.requests =
       randomCallSeed === undefined ? place.random : Random.fromSeed(randomCallSeed).stream(`caller ${place.index}`);
-    this.restriction = this.requests.stream('restriction').pick(['users', 'users', 'NOSPACE', 'CORRUPT']);
+    const restrictions = randomCallTopic === 'users' ? ['users'] : ['users', 'users', 'NOSPACE', 'CORRUPT'];
+    this.restriction = this.requests.stream('restriction').pick(restrictions);
+    const bulk = this.requests.stream('bulk');
+    if (bulk.below(BULK_ONE_IN) === 0) this.ops.push(...bulkWrites(bulk.pick(BULK_KEY_COUNTS)));
     loadedCodec ??= loadCodec();
     this.codec = loadedCodec;
     // The library of clients would choose the member and the token, and repeat calls.
@@ -113,16 +131,22 @@ class RandomCaller {
     }
   }
 
+  *takeInventories(): Fiber<void> {
+    const {pause, isHealed} = this.place;
+    for (let member = 0; (yield* pause(INVENTORY_EVERY_US)) && !isHealed(); member++)
+      for (const op of inventoryOf(member)) yield* this.execute(op);
+  }
+
   private draw(): void {
-    const {releases} = this.place;
+    const {releases, traffic} = this.place;
     const random = this.requests;
     const seed = random.below(2 ** 31);
     const features = {
       ...commonFeatures(releases, this.endpoints.length, seed),
       largeValues: random.below(LARGE_VALUES_ONE_IN) === 0,
     };
-    const ofUsers: Setting = {...DEFAULTS, workloads: OF_USERS, once: {atPercent: 0, group: enableAuth}};
-    const setting = random.below(USERS_ONE_IN) === 0 ? ofUsers : DEFAULTS;
+    const ofAll = random.below(USERS_ONE_IN) === 0 ? {workloads: OF_USERS, ...WITH_AUTH} : {};
+    const setting = {...DEFAULTS, ...(traffic.randomCallTopic === undefined ? ofAll : TOPICS[traffic.randomCallTopic])};
     this.ops.push(...drawPlan(seed, OPS_PER_DRAW, features, setting).map(({op}) => op));
   }
 
@@ -226,6 +250,7 @@ export function* randomCaller(env: Env, place: Workplace): Fiber<void> {
   const caller = new RandomCaller(env, place);
   yield* caller.learnMembers();
   for (let index = 1; index < CALLER_COUNT; index++) place.beside('caller', caller.sendUntilHealed());
+  place.beside('inventory', caller.takeInventories());
   yield* caller.sendUntilHealed();
   yield* caller.cleanUp();
 }

@@ -7,7 +7,9 @@ import {buildOverride} from '../../../history/overrides.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {Tally} from '../results/tally.ts';
 import {readStoredPlans, storePlans} from '../state/stored-plans.ts';
+import {guessedWork} from './guessed-work.ts';
 import {GuidedQueue} from './guided-queue.ts';
+import {KeptPlans} from './kept-plans.ts';
 
 const WORK = {'audit-leases': 300_000, healthy: 20_000, 'crash-restart': 20_000, 'power-loss': 20_000};
 const CHANGED = 'wal.Repair';
@@ -29,7 +31,8 @@ const functionsOf = ({scenario, seed}) => [
 ];
 
 /** `threads` runs are in progress, and the one that began last ends first. */
-function campaign(spec, count, {threads = 1, stored = [], earlier = []} = {}) {
+function campaign(spec, count, options = {}) {
+  const {threads = 1, stored = [], earlier = [], callCounts = {'power-loss': 1}, more = {}} = options;
   const queue = new GuidedQueue({spec, local: {}, out: 'out', stored});
   for (const line of earlier) queue.add(line);
   const runs = [];
@@ -41,7 +44,10 @@ function campaign(spec, count, {threads = 1, stored = [], earlier = []} = {}) {
       .map((run) => ({run, plan: planOf(run.scenario, queue.jobOf(run))}));
     for (const one of ended.toReversed()) {
       const {scenario, seed} = one.run;
-      const fields = queue.fieldsOf(one.run, {functions: functionsOf(one.run), eventCount: WORK[scenario]});
+      const {counted = []} = queue.jobOf(one.run);
+      const called = counted.length > 0 && scenario in callCounts ? {[CHANGED]: callCounts[scenario]} : {};
+      const functions = [...functionsOf(one.run), ...(more[scenario] ?? [])];
+      const fields = queue.fieldsOf(one.run, {functions, calls: called, eventCount: WORK[scenario]});
       one.line = {run: `${scenario}/${seed}`, verdict: 'ok', seconds: 1, ...fields};
       queue.add(one.line);
     }
@@ -65,6 +71,37 @@ test('the scenario that reaches a changed function gets most runs, with faults a
   const aimed = later.filter(({plan}) => plan.faults.some(({kind, name}) => kind === 'function' && name === CHANGED));
   expect(aimed.length).toBeGreaterThan(10);
   expect(countOf(campaign(specOf(), 100).slice(50), 'power-loss')).toBeLessThan(25);
+});
+
+test('of two scenarios that reach a changed function, the one that calls it more often gets more runs', () => {
+  const later = campaign(specOf([CHANGED]), 100, {callCounts: {'power-loss': 1, healthy: 100}}).slice(50);
+  expect(countOf(later, 'healthy')).toBeGreaterThan(3 * countOf(later, 'power-loss'));
+});
+
+test('a scenario that alone reaches many functions keeps a larger share', () => {
+  const more = {healthy: Array.from({length: 50}, (_, index) => `own.f${index}`)};
+  const later = campaign(specOf(), 150, {more}).slice(100);
+  expect(countOf(later, 'healthy')).toBeGreaterThan(3 * countOf(later, 'crash-restart'));
+});
+
+test('a scenario begins with the cheapest of its first plans', () => {
+  const spec = specOf();
+  const works = [1, 2, 3, 4, 5, 6].map((seed) => guessedWork(planOf('crash-restart', {...spec, seed})));
+  const first = campaign(spec, 10).find(({run}) => run.scenario === 'crash-restart');
+  expect(works[0]).toBeGreaterThan(Math.min(...works));
+  expect(guessedWork(first.plan)).toBe(Math.min(...works));
+});
+
+test('variations of a plan mostly send other random requests about the same topic', () => {
+  const {overrides} = specOf();
+  const drawn = planOf('random-requests', {seed: 1, overrides});
+  const kept = new KeptPlans();
+  const plan = {...drawn, traffic: {...drawn.traffic, randomCallTopic: 'leases'}};
+  kept.keep('random-requests', {plan, functions: []});
+  const jobs = Array.from({length: 40}, (_, seed) => ({scenario: 'random-requests', seed, overrides}));
+  const traffics = jobs.flatMap((job) => kept.vary(job)?.traffic ?? []);
+  expect(new Set(traffics.map(({randomCallSeed}) => randomCallSeed)).size).toBeGreaterThan(traffics.length / 2);
+  expect(new Set(traffics.map(({randomCallTopic}) => randomCallTopic))).toEqual(new Set(['leases']));
 });
 
 test('the runs are the same with any number of threads, and if the campaign is continued', () => {

@@ -3,6 +3,7 @@
 // continued. A run is chosen with exactly the results up to GUIDE_AHEAD places before it, and only their lines count.
 import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
+import {groupBy} from '../../../base/group-by.ts';
 import {engineOf, releasesWithBinary} from '../../../history/engine.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
@@ -15,9 +16,11 @@ import type {Block} from '../queue/queue.ts';
 import type {Job, JobResult} from '../runs/job.ts';
 import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
+import {guessedWork} from './guessed-work.ts';
 import {GUIDE_AHEAD} from './guide.ts';
 import {jobWithPlan, KeptPlans} from './kept-plans.ts';
-import {guessedWork, Shares} from './shares.ts';
+import {Lane, type Target} from './lane.ts';
+import {Shares} from './shares.ts';
 
 export interface GuidedOptions {
   readonly spec: CampaignSpec;
@@ -27,20 +30,13 @@ export interface GuidedOptions {
   readonly stored: readonly StoredPlan[];
 }
 
-type Target = Omit<RunKey, 'seed'>;
-
-/** Targets that share one account, with the last seed of each. */
-interface Lane {
-  readonly targets: {readonly target: Target; seed: number | undefined}[];
-  readonly stored: StoredPlan[];
-}
-
 interface Chosen {
   readonly number: number;
   readonly run: RunKey;
   readonly job: Job;
   readonly lane: string;
-  /** How many functions were known when it was chosen. Its line omits those. */
+  /** How many functions were known when it was chosen: in its lane, which its line omits, and in all. */
+  readonly laneKnownCount: number;
   readonly knownCount: number;
   isTaken: boolean;
 }
@@ -56,6 +52,8 @@ export class GuidedQueue {
   private readonly kept: KeptPlans;
   private readonly shares = new Shares();
   private readonly lanes = new Map<string, Lane>();
+  /** The plans of the state that have not run yet, by lane. */
+  private readonly stored = new Map<string, StoredPlan[]>();
   private readonly open: Chosen[] = [];
   private readonly lines = new Map<number, ResultLine>();
   /** Each function that has run, with its place in the order in which they were learned. */
@@ -70,25 +68,28 @@ export class GuidedQueue {
     this.kept = new KeptPlans([...this.changed]);
     const releases = releasesWithBinary(engineOf(spec)) ?? [];
     const usable = stored.filter(({plan}) => releasesOf(plan).every((release) => releases.includes(release)));
-    for (const {takesTurns, ...target} of spec.targets) {
-      const name = takesTurns === true ? CASES_LANE : target.scenario;
-      const lane = this.lanes.get(name) ?? this.addLane(name, target, usable);
-      lane.targets.push({target, seed: undefined});
+    const byLane = groupBy(spec.targets, ({takesTurns, scenario}) => (takesTurns === true ? CASES_LANE : scenario));
+    for (const [name, targets] of byLane) {
+      const plain = targets.map(({takesTurns: _, ...target}) => target);
+      this.addLane(name, plain, usable);
     }
   }
 
-  private addLane(name: string, target: Target, usable: readonly StoredPlan[]): Lane {
+  private addLane(name: string, targets: readonly Target[], usable: readonly StoredPlan[]): void {
     const {spec, local} = this.options;
     const changedIn = ({functions}: StoredPlan): string[] => functions.filter((one) => this.changed.has(one));
     const own = usable.filter(
       ({scenario}, index) => scenario === name && index % spec.shard.count === spec.shard.index - 1,
     );
-    const lane = {targets: [], stored: own.toSorted((a, b) => changedIn(b).length - changedIn(a).length)};
-    const first = jobOf(spec, {...target, seed: spec.seeds.first}, local);
-    const guess = isCasePath(target.scenario) ? CASE_WORK : guessedWork(planOf(target.scenario, first));
-    this.shares.add(name, guess, own.flatMap(changedIn));
+    const lane = new Lane(this.order, targets, (run) =>
+      isCasePath(run.scenario) ? CASE_WORK : guessedWork(planOf(run.scenario, jobOf(spec, run, local))),
+    );
     this.lanes.set(name, lane);
-    return lane;
+    this.stored.set(
+      name,
+      own.toSorted((a, b) => changedIn(b).length - changedIn(a).length),
+    );
+    this.shares.add(name, lane.nextWork, own.flatMap(changedIn));
   }
 
   /** Each result of the campaign, also those of earlier attempts. */
@@ -119,15 +120,22 @@ export class GuidedQueue {
   }
 
   /** What the line of a run in progress needs in addition. */
-  fieldsOf(run: RunKey, {functions = [], eventCount}: JobResult): Partial<ResultLine> {
-    const {job, knownCount} = must(this.chosenAs(run), 'only runs in progress have a result');
-    const isUnknown = (name: string): boolean => (this.known.get(name) ?? knownCount) >= knownCount;
-    const keepsPlan = functions.some(isUnknown) && !isCasePath(run.scenario);
+  fieldsOf(run: RunKey, {functions = [], calls = {}, eventCount}: JobResult): Partial<ResultLine> {
+    const {job, lane, knownCount, laneKnownCount} = must(this.chosenAs(run), 'only runs in progress have a result');
+    const isNew = (name: string): boolean => (this.known.get(name) ?? knownCount) >= knownCount;
+    const {known} = this.laneOf(lane);
+    const isNewInLane = (name: string): boolean => (known.get(name) ?? laneKnownCount) >= laneKnownCount;
+    const keepsPlan = functions.some(isNew) && !isCasePath(run.scenario);
     return {
       eventCount,
-      functions: functions.filter((name) => isUnknown(name) || this.changed.has(name)),
+      functions: functions.filter((name) => isNewInLane(name) || this.changed.has(name)),
+      ...(Object.keys(calls).length > 0 ? {calls} : {}),
       ...(keepsPlan ? {plan: planOf(run.scenario, job)} : {}),
     };
+  }
+
+  private laneOf(name: string): Lane {
+    return must(this.lanes.get(name), 'each account has a lane');
   }
 
   private chosenAs(run: RunKey): Chosen | undefined {
@@ -138,44 +146,41 @@ export class GuidedQueue {
   /** False: the campaign has no more runs. */
   private choose(): boolean {
     for (let name = this.shares.next(); name !== undefined; name = this.shares.next()) {
-      const lane = must(this.lanes.get(name), 'each account has a lane');
-      const run = this.nextRunOf(lane);
+      const lane = this.laneOf(name);
+      const run = lane.take();
       if (run === undefined) {
         this.shares.remove(name);
         continue;
       }
       const {spec, local, out} = this.options;
-      const drawn = {...jobOf(spec, run, local), measuresCoverage: true};
-      const plan: Plan | undefined = lane.stored.shift()?.plan ?? this.kept.vary(drawn);
+      const drawn = {...jobOf(spec, run, local), measuresCoverage: true, counted: spec.baseline?.changed};
+      const plan: Plan | undefined = this.stored.get(name)?.shift()?.plan ?? this.kept.vary(drawn);
       const job = plan === undefined ? drawn : jobWithPlan(drawn, plan, join(out, folderOfRun(run), 'run.json'));
       const number = must(this.order.numberOf(run), 'it is a run of this shard');
-      this.open.push({number, run, job, lane: name, knownCount: this.known.size, isTaken: false});
+      const counts = {knownCount: this.known.size, laneKnownCount: lane.known.size};
+      this.open.push({number, run, job, lane: name, ...counts, isTaken: false});
       return true;
     }
     return false;
   }
 
-  /** The targets of a lane take turns. */
-  private nextRunOf({targets}: Lane): RunKey | undefined {
-    for (let entry = targets.shift(); entry !== undefined; entry = targets.shift()) {
-      const run = this.order.after(entry.target, entry.seed);
-      if (run === undefined) continue;
-      targets.push({target: entry.target, seed: run.seed});
-      return run;
-    }
-    return undefined;
-  }
-
-  private learn({run, job, lane}: Chosen, {functions = [], eventCount = 0, findings = [], verdict}: ResultLine): void {
+  private learn({run, job, lane}: Chosen, line: ResultLine): void {
+    const {functions = [], calls = {}, eventCount = 0, findings = [], verdict} = line;
+    const {known} = this.laneOf(lane);
+    for (const name of functions) if (!known.has(name)) known.set(name, known.size);
     const added = this.kept.reach(functions);
     for (const name of added) this.known.set(name, this.known.size);
     const changed = functions.filter((name) => this.changed.has(name));
     const signatureCount = this.signatures.size;
     if (verdict === 'violation') for (const finding of findings) this.signatures.add(signatureOf(finding));
     const hasNewFailure = this.signatures.size > signatureCount;
-    this.shares.learn(lane, {work: eventCount, newFunctionCount: added.length, hasNewFailure, changed});
+    this.shares.learn(lane, {work: eventCount, functions, newFunctionCount: added.length, hasNewFailure, calls});
     // Variations of a failed run would mostly fail in the same way.
     if (verdict !== 'ok' || isCasePath(run.scenario) || added.length + changed.length === 0) return;
-    this.kept.keep(run.scenario, {plan: planOf(run.scenario, job), functions: this.kept.notable(functions, added)});
+    this.kept.keep(run.scenario, {
+      plan: planOf(run.scenario, job),
+      functions: this.kept.notable(functions, added),
+      callRate: Object.values(calls).reduce((sum, count) => sum + count, 0) / Math.max(1, eventCount),
+    });
   }
 }

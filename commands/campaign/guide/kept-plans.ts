@@ -13,6 +13,9 @@ import type {Job} from '../runs/job.ts';
 
 /** For each scenario; the oldest ones are replaced. */
 const KEPT_MAX = 200;
+const DRAWN_PARENT_COUNT = 3;
+/** One variation in so many keeps the random requests of its parent, which may be what has reached a function. */
+const SAME_REQUESTS_ONE_IN = 4;
 const STALL_COUNT = 6;
 const CRASH_COUNT = 2;
 /** A few functions are enough to aim at, and to say why a plan was kept. */
@@ -22,6 +25,8 @@ export interface KeptPlan {
   readonly plan: Plan;
   /** The Go functions that it was the first to reach, and the changed ones that it has reached. */
   readonly functions: readonly string[];
+  /** Calls of changed functions per event. */
+  readonly callRate?: number;
 }
 
 /** The job with this plan. `record`: where its record will be, which names the plan in printed commands. */
@@ -39,6 +44,12 @@ function withOtherRequests(plan: Plan, seed: number): Plan {
   if (plan.traffic.randomCallSeed === undefined) return plan;
   return {...plan, traffic: {...plan.traffic, randomCallSeed: seed % RANDOM_CALL_SEED_MAX}};
 }
+
+/** Always the busiest one would leave the situations of the others untried. */
+const busiestOfSome = (plans: readonly KeptPlan[], random: Random): KeptPlan =>
+  Array.from({length: DRAWN_PARENT_COUNT}, () => random.pick(plans)).reduce((best, one) =>
+    (one.callRate ?? 0) > (best.callRate ?? 0) ? one : best,
+  );
 
 export class KeptPlans {
   private readonly byScenario = new Map<string, readonly KeptPlan[]>();
@@ -71,8 +82,8 @@ export class KeptPlans {
     const random = Random.fromSeed(job.seed).stream(`guide ${job.scenario}`);
     const all = this.byScenario.get(job.scenario) ?? [];
     if (all.length === 0 || random.below(2) > 0) return undefined;
-    const aimed = all.filter(({functions}) => functions.some((name) => this.changed.has(name)));
-    const parent = random.pick(aimed.length > 0 ? aimed : all);
+    const aimed = all.filter(({callRate = 0}) => callRate > 0);
+    const parent = aimed.length > 0 ? busiestOfSome(aimed, random) : random.pick(all);
     const other = random.pick(all).plan;
     if (!offers(engineOf(job), 'functions')) return changedPlan(parent.plan, other, random);
     // An audit knows the right answers only if no fault acts.
@@ -83,7 +94,7 @@ export class KeptPlans {
     const faults = Array.from({length: STALL_COUNT + CRASH_COUNT}, (_, index) =>
       drawFunctionFault(plan, random, {crashes: index < CRASH_COUNT, name: random.pick(random.pick(places))}),
     );
-    return withFaults(random.below(2) === 0 ? withOtherRequests(plan, job.seed) : plan, faults);
+    return withFaults(random.below(SAME_REQUESTS_ONE_IN) === 0 ? plan : withOtherRequests(plan, job.seed), faults);
   }
 
   /** Groups of functions that are equally likely to get a fault. Undefined stands for a function that the seed draws. */

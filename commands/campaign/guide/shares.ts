@@ -1,43 +1,36 @@
 // commands/campaign/guide/shares.ts: which scenario runs next on a binary. Each gets a share of the work, counted in
-// events, so a cheap one runs early and often. The share grows with what its runs have reached and found, and with the
-// changed functions that it reaches. This is weighted fair queueing; no list of scenarios is involved.
-import {must} from '../../../base/assert.ts';
-import {SECOND_US} from '../../../base/time-units.ts';
-import type {Plan} from '../../../scenarios/plan.ts';
+// events, so a cheap one runs early and often. The share grows with the functions that few others reach, with what its
+// latest runs have added or found, and with its calls of changed functions. This is weighted fair queueing; no list of
+// scenarios is involved.
 
-/** What a member does in one second with clients. */
-const EVENTS_PER_MEMBER_SECOND = 1_000;
-const STEP_SECONDS = 0.5;
-const AUDIT_SECONDS = 30;
 /** So even the longest scenario has its first run after a few runs of each other one. */
 const GUESS_MAX = 150_000;
 /** A run that has ended at once has still cost a start. */
 const WORK_MIN = 5_000;
 /** A failure is worth as much as this number of doublings of new functions. */
 const FAILURE_GAIN = 3;
-/** A scenario that alone reaches a changed function gets this many shares. One that reaches none gets the fraction. */
-const AIMED_SHARES = 8;
-const MISSED_SHARES = 0.2;
-
-/** Before any run of a scenario, its plan shows roughly what it costs. */
-export function guessedWork({cluster, safetyUs, steps}: Plan): number {
-  const stepSeconds = steps.reduce((sum, {kind}) => sum + (kind === 'audit' ? AUDIT_SECONDS : STEP_SECONDS), 0);
-  return Math.min(GUESS_MAX, cluster.memberCount * (safetyUs / SECOND_US + stepSeconds) * EVENTS_PER_MEMBER_SECOND);
-}
+/** The part of the work that goes to the callers of changed functions. The rest is for effects at a distance. */
+const AIMED_PART = 0.85;
+/** While few scenarios have run, they divide this many shares. */
+const AIMED_SHARES_MIN = 8;
 
 export interface RunYield {
   /** Events. */
   readonly work: number;
+  /** Those that it has reached. It may omit what earlier runs of its scenario have. */
+  readonly functions: readonly string[];
+  /** How many of them no earlier run has reached. */
   readonly newFunctionCount: number;
   /** It failed in a way in which no earlier run has. */
   readonly hasNewFailure: boolean;
-  /** The changed functions that it reached. */
-  readonly changed: readonly string[];
+  /** How often it has called each changed function. */
+  readonly calls: Readonly<Record<string, number>>;
 }
 
 interface Account {
   readonly guess: number;
-  readonly changed: Set<string>;
+  readonly functions: Set<string>;
+  readonly calls: Map<string, number>;
   startedCount: number;
   endedCount: number;
   work: number;
@@ -45,16 +38,22 @@ interface Account {
   gain: number;
 }
 
+const sumOf = (values: Iterable<number>): number => [...values].reduce((sum, value) => sum + value, 0);
+
+/** The root, because a few calls in the right situation can be worth more than many. */
+const callRateOf = ({calls, work, guess}: Account, name: string): number =>
+  Math.sqrt((calls.get(name) ?? 0) / (work === 0 ? guess : work));
+
 export class Shares {
   private readonly accounts = new Map<string, Account>();
-  /** For each changed function, the number of scenarios that reach it. */
+  /** For each function, the number of scenarios that reach it. */
   private readonly reachCounts = new Map<string, number>();
-  private hasYield = false;
 
   /** `changed`: those that it has reached in an earlier campaign. */
   add(name: string, guess: number, changed: readonly string[] = []): void {
-    this.accounts.set(name, {guess, changed: new Set(), startedCount: 0, endedCount: 0, work: 0, gain: 0});
-    this.noteChanged(name, changed);
+    const calls = new Map(changed.map((one) => [one, 1]));
+    const counts = {startedCount: 0, endedCount: 0, work: 0, gain: 0};
+    this.accounts.set(name, {guess: Math.min(GUESS_MAX, guess), functions: new Set(), calls, ...counts});
   }
 
   /** It has no more runs. */
@@ -64,39 +63,53 @@ export class Shares {
 
   /** The scenario that would have used the least of its share after one more run. Undefined: none is left. */
   next(): string | undefined {
+    const informed = [...this.accounts.values()].filter(({endedCount, calls}) => endedCount + calls.size > 0);
+    const [breadths, aims] = [this.breadthsOf(informed), aimsOf(informed)];
     let best: {readonly name: string; readonly account: Account; readonly used: number} | undefined;
     for (const [name, account] of this.accounts) {
       const perRun = account.endedCount === 0 ? account.guess : account.work / account.endedCount;
-      const used = ((account.startedCount + 1) * perRun) / this.sharesOf(account);
+      const shares = (1 + account.gain / 2) * (breadths.get(account) ?? 1) * (aims.get(account) ?? 1);
+      const used = ((account.startedCount + 1) * perRun) / shares;
       if (best === undefined || used < best.used) best = {name, account, used};
     }
     if (best !== undefined) best.account.startedCount++;
     return best?.name;
   }
 
-  learn(name: string, {work, newFunctionCount, hasNewFailure, changed}: RunYield): void {
+  learn(name: string, {work, functions, newFunctionCount, hasNewFailure, calls}: RunYield): void {
     const account = this.accounts.get(name);
     if (account === undefined) return;
     // To the first run, everything is new.
-    const reached = this.hasYield ? Math.log2(1 + newFunctionCount) : 0;
-    this.hasYield = true;
+    const reached = this.reachCounts.size > 0 ? Math.log2(1 + newFunctionCount) : 0;
     account.endedCount++;
     account.work += Math.max(WORK_MIN, work);
     account.gain = (account.gain + reached + (hasNewFailure ? FAILURE_GAIN : 0)) / 2;
-    this.noteChanged(name, changed);
-  }
-
-  private noteChanged(name: string, changed: readonly string[]): void {
-    const account = must(this.accounts.get(name), 'it was added');
-    for (const one of changed.filter((other) => !account.changed.has(other))) {
-      account.changed.add(one);
+    for (const one of functions.filter((other) => !account.functions.has(other))) {
+      account.functions.add(one);
       this.reachCounts.set(one, (this.reachCounts.get(one) ?? 0) + 1);
     }
+    for (const [one, count] of Object.entries(calls)) account.calls.set(one, (account.calls.get(one) ?? 0) + count);
   }
 
-  private sharesOf({changed, endedCount, gain}: Account): number {
-    const rarity = Math.max(0, ...[...changed].map((name) => 1 / (this.reachCounts.get(name) ?? 1)));
-    const isMiss = rarity === 0 && endedCount > 0 && this.reachCounts.size > 0;
-    return (1 + gain / 2) * (isMiss ? MISSED_SHARES : Math.max(1, AIMED_SHARES * rarity));
+  /** A factor of one on average, and of a half for a scenario that reaches only what all others do. */
+  private breadthsOf(informed: readonly Account[]): Map<Account, number> {
+    const ran = informed.filter(({endedCount}) => endedCount > 0);
+    const rarityOf = (name: string): number => Math.max(0, 1 / (this.reachCounts.get(name) ?? 1) - 1 / ran.length);
+    const values = new Map(ran.map((account) => [account, sumOf([...account.functions].map(rarityOf))]));
+    const mean = sumOf(values.values()) / ran.length;
+    return new Map([...values].map(([account, value]) => [account, mean === 0 ? 1 : (1 + value / mean) / 2]));
   }
+}
+
+/** Each changed function that has run gets an equal part, which its callers divide by their rates. */
+function aimsOf(informed: readonly Account[]): Map<Account, number> {
+  const names = [...new Set(informed.flatMap(({calls}) => [...calls.keys()]))];
+  if (names.length === 0) return new Map();
+  const aims = new Map(informed.map((account) => [account, 1 - AIMED_PART]));
+  const perFunction = (AIMED_PART * Math.max(AIMED_SHARES_MIN, informed.length)) / names.length;
+  for (const name of names) {
+    const total = sumOf(informed.map((account) => callRateOf(account, name)));
+    for (const [account, aim] of aims) aims.set(account, aim + (perFunction * callRateOf(account, name)) / total);
+  }
+  return aims;
 }

@@ -38,6 +38,8 @@ export interface ResultLine {
   readonly pairs?: readonly string[];
   /** Go functions that binaries executed, omitted in the same way; those that differ from the baseline never are. */
   readonly functions?: readonly string[];
+  /** How often those that differ from the baseline were called, up to a limit. */
+  readonly calls?: Readonly<Record<string, number>>;
   /** Of a run that has reached new functions. */
   readonly plan?: Plan;
   /** Of a run of a campaign that is ok: one difference from the model for each signature. */

@@ -4,7 +4,7 @@
 import {join} from 'node:path';
 import {InputError, MissingProgram} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
-import {withCoverage} from '../../../cluster/binary/etcd-functions.ts';
+import {type Covered, withCoverage} from '../../../cluster/binary/etcd-functions.ts';
 import {idleFaults} from '../../../cluster/faults/idle-faults.ts';
 import {findPlant} from '../../../cluster/plants.ts';
 import {withCommit} from '../../../explain/repeat/code-commit.ts';
@@ -47,6 +47,8 @@ export interface Job {
   readonly isOneOfMany?: boolean | undefined;
   /** For binaries: return the functions that ran. */
   readonly measuresCoverage?: boolean | undefined;
+  /** With it, the calls of these functions are counted. */
+  readonly counted?: readonly string[] | undefined;
   /** Run it a second time and compare the digests. */
   readonly twice: boolean;
   /** Return the record even if there is no finding. */
@@ -66,7 +68,7 @@ export interface Job {
 }
 
 /** The result of a run. With a finding, `record` and `page` are set unless they are too large. */
-export interface JobResult {
+export interface JobResult extends Covered {
   readonly scenario: string;
   readonly seed: number;
   readonly plant?: string | undefined;
@@ -88,8 +90,6 @@ export interface JobResult {
   readonly eventCount: number;
   readonly operationCount: number;
   readonly marks: Readonly<Record<string, number>>;
-  /** With `measuresCoverage`: the Go functions that members executed. */
-  readonly functions?: readonly string[] | undefined;
   /** Absent if the run did not finish. */
   readonly availability?: Availability | undefined;
   /** What faults met; absent if the run did not finish. */
@@ -123,7 +123,8 @@ export async function runJob(job: Job): Promise<JobResult> {
   const startedMs = performance.now();
   const seconds = () => (performance.now() - startedMs) / 1000;
   try {
-    const {result: made, ran: functions} = await withCoverage(job.measuresCoverage === true, () => runOnceOrTwice(job));
+    const counted = job.measuresCoverage === true ? (job.counted ?? []) : undefined;
+    const {result: made, ...covered} = await withCoverage(counted, () => runOnceOrTwice(job));
     const {run, otherDigest} = made;
     const {scenario, seed, verdict, findings, releases, digest} = run;
     const {simulatedUs, eventCount, operationCount, marks, situations, availability} = run.statistics;
@@ -138,7 +139,7 @@ export async function runJob(job: Job): Promise<JobResult> {
       eventCount,
       operationCount,
       marks,
-      functions,
+      ...covered,
       availability,
       situations,
       pairs: pairsOf(run),
