@@ -3,7 +3,7 @@
 
 import {must} from '../../base/assert.ts';
 import type {LeaseId} from '../../base/ids.ts';
-import {InputError} from '../../base/input-error.ts';
+import {InputError, MissingProgram} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
 import {Probe} from '../../cluster/end/probe.ts';
 import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
@@ -102,6 +102,8 @@ export class Driver {
   step: string | undefined;
   /** Is called when the case exceeds its limit. An error thrown to the case would not end a loop that catches errors. */
   onLimit: ((error: InputError) => void) | undefined;
+  /** The run has lacked a binary. Code that retries catches this error, and would then fail for no fault of etcd. */
+  missing: MissingProgram | undefined;
   private readonly write: (entry: JournalEntry) => void;
   private readonly prepare: DrivenStage['prepare'];
   private actionCount = 0;
@@ -133,6 +135,7 @@ export class Driver {
       try {
         return handler(input);
       } catch (error) {
+        if (error instanceof MissingProgram) this.missing ??= error;
         this.time.thrown(error);
         throw error;
       }

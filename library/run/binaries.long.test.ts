@@ -1,11 +1,11 @@
 // Cases on real binaries in the virtual world: certificates, host names, and members that crash or never return.
-import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {writeCertificate} from '../../cluster/real/certificate.ts';
-import {GoTable} from '../../sim/linux/go-table.ts';
+import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';
 import {recordOf} from '../journal/record.ts';
 import {replayCase} from '../journal/replay.ts';
 import {outcomeOf} from './outcome.ts';
@@ -16,14 +16,9 @@ const binary = real.get('3.5.16');
 const directory = mkdtempSync(join(tmpdir(), 'etcdsim-binaries-'));
 afterAll(() => rmSync(directory, {recursive: true, force: true}));
 
-/** Where Go's linker puts the first byte of the file. */
-const LOAD_ADDRESS = 0x400000;
-
 /** A member whose handler of Put begins with this machine code gets one put. */
 function putOnPatched(code: number[]) {
-  const file = readFileSync(join(binary, 'etcd'));
-  const {address} = new GoTable(file).functions.find(({name}) => name === 'etcdserver.(*EtcdServer).Put');
-  file.set(code, address - LOAD_ADDRESS);
+  const file = withCodeAt(join(binary, 'etcd'), 'etcdserver.(*EtcdServer).Put', code);
   const patched = join(directory, `etcd-${code.join('-')}`);
   writeFileSync(patched, file, {mode: 0o755});
   return runCase({binary: patched, members: 1}, async ({client}) => void (await client.put('a', '1').catch(() => {})));
@@ -43,6 +38,14 @@ describe.runIf(real.size > 0)('binaries', () => {
       });
     const [first, second] = [await run(), await run()];
     expect([first.verdict, first.failure, second.digest]).toEqual(['ok', undefined, first.digest]);
+  });
+
+  test('a case that has lacked a binary has no verdict, also if its code has caught the error', async () => {
+    const run = runCase({binary, members: 1}, async ({cluster}) => {
+      await cluster.members[0].restart({release: '3.6.14'}).catch(() => undefined);
+      throw new Error('it was not upgraded');
+    });
+    await expect(run).rejects.toThrow('no binary of etcd 3.6.14');
   });
 
   test('certificates of peers expire by the virtual clock, and the record replays', async () => {

@@ -188,7 +188,7 @@ async function runIn(
   }
   await stage.time.real(rejectionsReported);
   // A mistake in the case says nothing about etcd.
-  const mistake = [failure, ...rejected].find((error) => error instanceof InputError);
+  const mistake = [cluster.driver.missing, failure, ...rejected].find((error) => error instanceof InputError);
   if (mistake !== undefined) throw mistake;
   if (rejected.length > 0) failure ??= unhandled(rejected[0]);
   const failed = cluster.programs.find((program) => program.failure !== undefined);
