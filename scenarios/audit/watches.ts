@@ -6,7 +6,7 @@ import type {KvStep} from '../../history/operation.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {WATCH_CHANGES} from '../../server-core/release/ledger/watch.ts';
 import type {Audit, Auditor} from './auditor.ts';
-import {expectBetween, expectEqual} from './expect.ts';
+import {expectBetween, expectEqual, OK} from './expect.ts';
 import {AuditedStream, FRAGMENT_OVERHEAD_BYTES, WrittenKeys} from './watch-stream.ts';
 
 const KEYS = Array.from({length: 10}, (_, place) => `aw${place}`);
@@ -137,8 +137,10 @@ export class WatchAudit implements Audit {
   private *write(steps: readonly KvStep[]): Fiber<void> {
     const {auditor} = this;
     const done: {step: KvStep; revision: number}[] = [];
+    // Many writes at once can leave a follower behind the leader's log. It then reconnects, and loses what it has forwarded.
+    const route = steps.length < WRITES_TOGETHER ? {} : {member: yield* auditor.leader()};
     const send = function* (step: KvStep): Fiber<void> {
-      done.push({step, revision: (yield* auditor.operate(step))?.revision ?? 0});
+      done.push({step, revision: (yield* auditor.operate(step, OK, route))?.revision ?? 0});
     };
     for (const end of steps.map((step) => auditor.beside(send(step)))) yield* end();
     for (const {step, revision} of done.sort((a, b) => a.revision - b.revision)) this.written.add(step, revision);
