@@ -5,7 +5,7 @@ import type {CampaignLog} from '../commands/campaign/coordinator.ts';
 import type {Manifest} from '../commands/campaign/output/manifest.ts';
 import type {CampaignSpec} from '../commands/campaign/spec.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
-import {causeText, isViolation, runCountOf, statusWord, totalOf} from '../reports/campaign/words.ts';
+import {causeText, isActive, isViolation, runCountOf, statusWord, totalOf} from '../reports/campaign/words.ts';
 import type {CampaignReport} from '../reports/campaign-report.ts';
 import {counted, grouped} from '../reports/format.ts';
 
@@ -76,10 +76,12 @@ function progressText(report: CampaignReport): string {
   const failedCount = causes.reduce((sum, cause) => sum + runCountOf(cause), 0);
   const waitingCount = totalOf(report, 'violationCount') - failedCount;
   const errorCount = totalOf(report, 'errorCount');
+  const differenceCount = report.causes.filter((cause) => isActive(cause) && cause.isDifference === true).length;
   return [
     counted(totalOf(report, 'runCount'), 'run'),
     causes.length === 0 ? 'no cause' : `${counted(causes.length, 'cause')} in ${grouped(failedCount)} of them`,
     ...(waitingCount > 0 ? [`${counted(waitingCount, 'failed run')} without a cause yet`] : []),
+    ...(differenceCount === 0 ? [] : [`${counted(differenceCount, 'difference')} from the model`]),
     ...(errorCount === 0 ? [] : [`${counted(errorCount, 'error')} of etcdsim`]),
   ].join(', ');
 }

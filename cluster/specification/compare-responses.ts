@@ -24,6 +24,9 @@ const DECIDED_CODES: ReadonlySet<GrpcCode> = new Set([
   'DataLoss',
 ]);
 
+/** The kind of a difference in the revision. Which call shows it first is chance. */
+export const OTHER_REVISION = 'header.revision';
+
 /** These have such a code, but the log does not decide them either. */
 const UNDECIDED: readonly string[] = [
   errors.ERR_REQUEST_TOO_LARGE.message,
@@ -180,7 +183,7 @@ export class ResponseComparison {
       finding('response-differs', {
         member,
         release: this.state.config.release,
-        expectation: `${method} ${kindOfField(field)}`,
+        expectation: field.endsWith(OTHER_REVISION) ? OTHER_REVISION : `${method} ${kindOfField(field)}`,
         call: `${method} ${shown}${user === undefined ? '' : ` of the user ${user}`}`,
         error: answer.kind === 'error' ? answer.message : undefined,
         ...{field, got, expected, atUs, user, appliedIndex},

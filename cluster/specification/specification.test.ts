@@ -77,11 +77,18 @@ describe('a response', () => {
   test.each<[string, number, RaftRequestBody, string?]>([
     ['is that of its entry', 4, put('v3')],
     ['has another revision', 3, put('v3'), 'header.revision'],
-    ['has no entry', 4, put('other'), 'the result'],
+    ['has no entry', 4, put('other'), 'KV/Put the result'],
   ])('to a write %s', (_what, revision, entry, field) => {
     const {call, found} = afterTwoPuts();
     call('/etcdserverpb.KV/Put', put('v3').request, {header: revisionHeader(revision), prevKv: undefined}, entry);
-    expect(found()).toEqual(field === undefined ? [] : [`response-differs: KV/Put ${field}`]);
+    expect(found()).toEqual(field === undefined ? [] : [`response-differs: ${field}`]);
+  });
+
+  test('after one with another revision is not reported, because it follows from that', () => {
+    const {call, found} = afterTwoPuts();
+    call('/etcdserverpb.KV/Put', put('v3').request, {header: revisionHeader(3), prevKv: undefined}, put('v3'));
+    call('/etcdserverpb.KV/Range', rangeRequest('a'), read(2));
+    expect(found()).toEqual(['response-differs: header.revision']);
   });
 });
 

@@ -13,7 +13,7 @@ import {qualifyFlags} from '../../server-core/server/qualify-flags.ts';
 import type {CommittedLog} from '../evidence/committed-log.ts';
 import {configOfFlags} from '../setup/start-flags.ts';
 import {compareEvents, creationOf, watchesOn} from './compare-events.ts';
-import {ResponseComparison} from './compare-responses.ts';
+import {OTHER_REVISION, ResponseComparison} from './compare-responses.ts';
 import {kindOfField} from './first-difference.ts';
 import {type ModelSettings, type ModelState, withModel} from './model-state.ts';
 import type {Progress, SeenCall, SeenProcess} from './seen-calls.ts';
@@ -118,7 +118,10 @@ export class Specification {
     // If releases execute the log differently, a member has a mixture of their states.
     if (results.some((result) => result === undefined || result.end !== results[0]?.end)) return undefined;
     const all = results.flatMap((result) => result?.found ?? []).sort((a, b) => (a.atUs ?? 0) - (b.atUs ?? 0));
-    return [...groupBy(all, signatureOf).values()].flatMap((same) => same.slice(0, 1)).slice(0, DIFFERENCES_MAX);
+    // Once the revisions differ, nearly every response does, and one defect would look like many.
+    const apart = all.findIndex(({expectation}) => expectation === OTHER_REVISION);
+    const own = apart < 0 ? all : all.slice(0, apart + 1);
+    return [...groupBy(own, signatureOf).values()].flatMap((same) => same.slice(0, 1)).slice(0, DIFFERENCES_MAX);
   }
 
   private compare(state: ModelState, firstIndex: number, group: readonly SeenProcess[]): Finding[] {
