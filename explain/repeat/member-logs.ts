@@ -6,12 +6,19 @@ import {engineOf} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {playRecord} from './repeat-record.ts';
 
-/** Writes m1.log and so on. Does nothing for the model, whose log `etcdsim logs` prints, or for a run in real time. */
-export function writeMemberLogs(record: RunRecord, folder: string): void {
+/** The texts of m1.log and so on. None for the model, whose log `etcdsim logs` prints, or for a run in real time. */
+export function logFilesOf(record: RunRecord): Record<string, string> {
   const {clock, program} = engineOf(record);
-  if (clock !== 'virtual' || program !== 'binary') return;
-  for (const [member, lines] of memberLogsOf(record))
-    writeFileSync(join(folder, `${encodeURIComponent(member)}.log`), lines.map((line) => `${line}\n`).join(''));
+  if (clock !== 'virtual' || program !== 'binary') return {};
+  const files = [...memberLogsOf(record)].map(([member, lines]) => [
+    `${encodeURIComponent(member)}.log`,
+    lines.map((line) => `${line}\n`).join(''),
+  ]);
+  return Object.fromEntries(files);
+}
+
+export function writeMemberLogs(record: RunRecord, folder: string): void {
+  for (const [name, text] of Object.entries(logFilesOf(record))) writeFileSync(join(folder, name), text);
 }
 
 /** The lines of each member of a run of binaries. */

@@ -24,7 +24,7 @@ describe.each([...real])('etcd %s', (_release, binary) => {
         order.push('get');
         await put;
       });
-    const {result, ran} = await withCoverage(true, stallPut);
+    const {result, functions: ran} = await withCoverage([], stallPut);
     expect([result.failure, result.findings, order]).toEqual([undefined, [], ['get', 'put']]);
     expect(ran).toContain(PUT);
     expect(ran).not.toContain('etcdserver.(*EtcdServer).Compact');

@@ -153,7 +153,12 @@ export class GuidedQueue {
         continue;
       }
       const {spec, local, out} = this.options;
-      const drawn = {...jobOf(spec, run, local), measuresCoverage: true, counted: spec.baseline?.changed};
+      const drawn = {
+        ...jobOf(spec, run, local),
+        wantLogs: true,
+        measuresCoverage: true,
+        counted: spec.baseline?.changed,
+      };
       const plan: Plan | undefined = this.stored.get(name)?.shift()?.plan ?? this.kept.vary(drawn);
       const job = plan === undefined ? drawn : jobWithPlan(drawn, plan, join(out, folderOfRun(run), 'run.json'));
       const number = must(this.order.numberOf(run), 'it is a run of this shard');

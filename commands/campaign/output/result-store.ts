@@ -112,7 +112,7 @@ export class ResultStore {
    * Writes a result of `campaign`, which has the folder for itself. The line comes last, so it never names files that a
    * crash has prevented.
    */
-  saveRun({line: given, record, stack}: RunResult): ResultLine {
+  saveRun({line: given, record, stack, logs = {}}: RunResult): ResultLine {
     if (given.verdict === 'ok' && given.differences === undefined) return this.append(given);
     const run = keyOfLine(given);
     const {folder: _, ...line} = {...given, reproduce: this.options.reproduce(run)};
@@ -125,6 +125,7 @@ export class ResultStore {
     const folder = folderOfRun(run);
     const isSaved = this.attempt(() => {
       if (record !== undefined) writeWhole(join(this.out, folder, 'run.json'), record);
+      for (const [name, text] of Object.entries(logs)) writeWhole(join(this.out, folder, name), text);
       if (stack !== undefined) writeWhole(join(this.out, folder, 'error.txt'), errorReport(line.reproduce, stack));
     });
     const saved = isSaved ? {...line, folder} : line;

@@ -21,6 +21,8 @@ export interface FailureFiles {
 /** Its line has no `reproduce` and no `folder`: the output folder adds them, because they are local. */
 export interface RunResult extends FailureFiles {
   readonly line: ResultLine;
+  /** Of binaries, by the names of their files. Only the queue in a folder stores them. */
+  readonly logs?: Readonly<Record<string, string>> | undefined;
 }
 
 export interface Queue {

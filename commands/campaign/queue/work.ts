@@ -53,7 +53,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
 
 /** `stored`: marks, pairs and functions that the queue has. All of them in each line would make it twenty times as long. */
 export function runResultOf(result: JobResult, release: string | undefined, stored: ReadonlySet<string>): RunResult {
-  const {verdict, record, findings} = result;
+  const {verdict, record, logs, findings} = result;
   const reached = Object.keys(result.marks).filter((mark) => !stored.has(mark));
   const pairs = (result.pairs ?? []).filter((pair) => !stored.has(pair));
   const functions = (result.functions ?? []).filter((name) => !stored.has(name));
@@ -74,5 +74,5 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
     };
   if (verdict === 'ok') return {line};
   const error = findings.find(({kind}) => kind === 'error');
-  return {line, record, stack: error?.stack ?? error?.message};
+  return {line, record, logs, stack: error?.stack ?? error?.message};
 }

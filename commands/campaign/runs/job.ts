@@ -8,7 +8,7 @@ import {type Covered, withCoverage} from '../../../cluster/binary/etcd-functions
 import {idleFaults} from '../../../cluster/faults/idle-faults.ts';
 import {findPlant} from '../../../cluster/plants.ts';
 import {withCommit} from '../../../explain/repeat/code-commit.ts';
-import {writeMemberLogs} from '../../../explain/repeat/member-logs.ts';
+import {logFilesOf, writeMemberLogs} from '../../../explain/repeat/member-logs.ts';
 import {withRepeated} from '../../../explain/repeat/repeat-record.ts';
 import {claimFolder, runFolder, withOwnPlanFile} from '../../../explain/repeat/run-folder.ts';
 import {recordedSteps} from '../../../explain/repeat/run-steps.ts';
@@ -55,6 +55,8 @@ export interface Job {
   readonly wantRecord: boolean;
   /** Return it if the run differs from the model. */
   readonly wantRecordOfDifference?: boolean | undefined;
+  /** With the record of a finding, return the logs of binaries. That takes a second run. */
+  readonly wantLogs?: boolean | undefined;
   /** Return the page even if there is no finding. */
   readonly wantPage?: boolean | undefined;
   /** Return no page even if there is a finding. */
@@ -104,6 +106,8 @@ export interface JobResult extends Covered {
   readonly notes?: readonly string[] | undefined;
   /** The run record as JSON text. */
   readonly record?: string | undefined;
+  /** With `wantLogs`: by the names of their files. */
+  readonly logs?: Readonly<Record<string, string>> | undefined;
   /** The run as an HTML page. */
   readonly page?: string | undefined;
   /** The folder that was claimed for the files, because the page names it. */
@@ -257,7 +261,7 @@ function placed(run: RunRecord, out: string): {readonly run: RunRecord; readonly
   }
 }
 
-type Documents = Pick<JobResult, 'record' | 'page' | 'folder' | 'recordProblem'>;
+type Documents = Pick<JobResult, 'record' | 'logs' | 'page' | 'folder' | 'recordProblem'>;
 
 async function documentsOf(made: RunRecord, job: Job): Promise<Documents> {
   const {wantRecord, wantPage = false, wantMessages = false, commands} = job;
@@ -271,7 +275,8 @@ async function documentsOf(made: RunRecord, job: Job): Promise<Documents> {
     const record = encodeRunRecord(run);
     if (Buffer.byteLength(record) > LIMITS.documentSize.value) return {folder, recordProblem: tooLarge()};
     if (hasFinding && folder !== undefined) writeMemberLogs(run, folder);
-    if (job.hasNoPage === true || !(hasFinding || wantPage)) return {record};
+    if (job.hasNoPage === true || !(hasFinding || wantPage))
+      return {record, logs: hasFinding && job.wantLogs === true ? logFilesOf(run) : undefined};
     const place = commands && {
       program: commands.program,
       record: join(folder ?? runFolder(commands.out, job), 'run.json'),
