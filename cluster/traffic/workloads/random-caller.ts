@@ -48,8 +48,8 @@ const OPS_PER_DRAW = 400;
 const LARGE_VALUES_ONE_IN = 8;
 const USERS_ONE_IN = 3;
 const INVENTORY_EVERY_US = 600_000;
-const BULK_ONE_IN = 6;
-const BULK_KEY_COUNTS = [1_500, 12_000];
+const BULK_ONE_IN = 5;
+const BULK_KEY_COUNTS = [1_500, 12_000, 12_000];
 
 const WITH_AUTH = {once: {atPercent: 0, group: enableAuth}} as const;
 const TOPICS: Readonly<Record<RandomCallTopic, Partial<Setting>>> = {
