@@ -6,7 +6,7 @@ import {closeSync, mkdirSync, openSync, rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
-import {EXIT_INPUT} from '../../cli/exit-code.ts';
+import {EXIT_ERROR, EXIT_INPUT} from '../../cli/exit-code.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {allInOrder} from '../../commands/campaign/all.ts';
 import {type Group, readFound} from '../../commands/campaign/causes/found.ts';
@@ -108,6 +108,9 @@ export async function search(wanted: Search, limits: SearchLimits): Promise<Sear
   child.kill('SIGTERM');
   const [code] = await exit;
   if (code === EXIT_INPUT) throw new InputError(`${wanted.name}: see ${join(limits.out, 'output.txt')}`);
+  // That would otherwise count as a defect that was not found.
+  if (code === EXIT_ERROR)
+    throw new Error(`${wanted.name}: the campaign has failed; see ${join(limits.out, 'output.txt')}`);
   let runCount = 0;
   for await (const _ of readLines(join(folder, RESULTS_FILE))) runCount++;
   return {...at, runCount, causes: [...causes.values()]};
