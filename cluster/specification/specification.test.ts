@@ -25,7 +25,8 @@ function member(database?: Uint8Array) {
   const [written, log] = [new WrittenLog(), new CommittedLog()];
   const specification = new Specification(log);
   const process = specification.started('m1', {release: '3.6.14', flags: {}}, () => database);
-  const tap = tapCalls(process, specification.owners, () => 0);
+  let nowUs = 0;
+  const tap = tapCalls(process, specification.owners, () => ++nowUs);
   const commit = (body?: RaftRequestBody): void => {
     const index = ++log.writtenIndex;
     const data = body && encodeInternalRaftRequest(raftRequest(requestHeader(toId64(index)), body));
