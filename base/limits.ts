@@ -19,6 +19,8 @@ export const LIMITS = {
   },
   // The parser needs about a hundred times as much memory.
   yamlSize: {value: 16 * MIB, unit: 'characters', what: 'a case in YAML or JSON, or a plan in YAML'},
+  // The output of `helm template` has all objects of an application.
+  configSize: {value: 4 * MIB, unit: 'bytes', what: 'a file of `--config`'},
   yamlValues: {value: 5_000_000, unit: 'count', what: 'values in a YAML document, with all aliases expanded'},
   // etcd's default --max-txn-ops allows 128 nested transactions, and each takes up to four levels.
   nesting: {value: 600, unit: 'count', what: 'levels of lists and objects in YAML, JSON and EDN'},

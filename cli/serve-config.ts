@@ -43,6 +43,7 @@ export function configuredBy(paths: readonly string[], wanted: string | undefine
     ...known.notes,
     ...(decisive.length === 0 ? [] : [`Not simulated, and omitted from your configuration: ${decisive.join(', ')}.`]),
     ...tls.notes,
+    ...new Set(configs.flatMap(({unread}) => unread.map(({what}) => `Not read from your configuration: ${what}.`))),
   ];
   return {release, flags: {...kept, ...Object.fromEntries(listeners), ...tls.flags}, notes};
 }

@@ -33,7 +33,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .optionsGroup('Your cluster:')
     .option(
       '--config <file>',
-      "a member's static pod, configuration file, environment file, systemd unit or command line. You can repeat the option",
+      "how the members are started: a static pod, StatefulSet, Compose file, systemd unit, environment file, configuration file or command line. You can repeat the option",
       collect,
       [],
     )

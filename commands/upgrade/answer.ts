@@ -3,7 +3,8 @@
 import type {CountedLeftOut} from '../../history/left-out.ts';
 import type {ClusterFacts} from './cluster-facts.ts';
 import type {ChangedConfig, ConfigProblem} from './config/changed-config.ts';
-import type {MemberConfig} from './config/member-config.ts';
+import type {MemberConfig, Unread} from './config/member-config.ts';
+import type {RestartProblem} from './config/restart-problems.ts';
 import type {Cost} from './cost.ts';
 import type {SearchResult} from './data-search.ts';
 import {searchOnData} from './data-search.ts';
@@ -26,7 +27,7 @@ import type {Section} from './steps.ts';
 import {stepsOf} from './steps.ts';
 import {flagAdvice, problemOf} from './words.ts';
 
-/** `not-safe-if`: only clusters with a certain property have the problem. `undecided`: no problem was found, but some runs have no result, or a flag is not simulated. */
+/** `not-safe-if`: only clusters with a certain property have the problem. `undecided`: no problem was found, but some runs have no result, or a setting is not simulated or not known. */
 export type Safety = 'no-problem-found' | 'not-safe-if' | 'not-safe' | 'undecided';
 
 export type {Problem};
@@ -40,6 +41,9 @@ export interface UpgradeAnswer {
   readonly configs?: readonly MemberConfig[];
   readonly configChanges?: readonly ChangedConfig[];
   readonly configProblems?: readonly ConfigProblem[];
+  readonly restartProblems?: readonly RestartProblem[];
+  /** What can give etcd a setting that no run had. */
+  readonly unreadSettings?: readonly Unread[];
   /** What the user wanted to know about. */
   readonly allowed: Allowed;
   /** The most serious one first. */

@@ -6,14 +6,16 @@
 // - A line that begins with `#` is done by hand. `#   ` begins a line of the diff for the user's file: `@@ PATHS`, then lines with `-` and `+`.
 // - A check waits with `until`, or its comment says what to look for.
 // - Placeholders stand only for what no input shows: <CLIENT-URL>, <DATA-DIR>, <WAL-DIR> (of the member on this machine); <CA-FILE>, <CERT-FILE>, <KEY-FILE>
-//   (for etcdctl); <NEW-NAME>, <NEW-PEER-URL>, <NEW-CLIENT-URL> (of a new machine); <ID>, <PEER-URL> (before 3.0).
+//   (for etcdctl); <NEW-NAME>, <NEW-PEER-URL>, <NEW-CLIENT-URL> (of a new machine); <ID>, <PEER-URL> (before 3.0); <SERVICE>, <CONTAINER>, <NAMESPACE>,
+//   <NUMBER>, <UNIT> (of the member, for its manager).
 import type {PlanLine, PlanPart} from '../../reports/upgrade-page.ts';
 import {typedLine} from '../../reports/upgrade-page.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
 import {changesOnRoute} from './config/on-route.ts';
 import {clusterLines, ON_ALL, OWN_ID, shellLines} from './plan/client.ts';
-import {byHand, prose, shell, until, word, wordOr} from './plan/lines.ts';
-import {MachineLines, parkedPath} from './plan/machine.ts';
+import {byHand, prose, shell, until, wordOr} from './plan/lines.ts';
+import {MachineLines} from './plan/machine.ts';
+import {linesOf} from './plan/manager.ts';
 import type {Site} from './plan/site.ts';
 import {UNKNOWN_SITE} from './plan/site.ts';
 import type {ClusterStep, EachMember, MemberStep, Move, Precaution, Section, WayBack} from './steps.ts';
@@ -81,10 +83,8 @@ function introduction(sections: readonly Section[], {manager, members, configs, 
   const releases = sections.flatMap((section) => (section.purpose === 'move' ? [section.release] : []));
   const [config] = configs;
   const changes = config === undefined ? [] : changesOnRoute(config, [sections[0]?.release ?? '', ...releases]);
-  const pulls = changes.flatMap(({config: {image}}) =>
-    image === undefined ? [] : [`crictl pull ${word(image.name)}`],
-  );
-  const images = pulls.length > 0 ? pulls.join('; ') : `crictl pull, for etcd ${releases.join(', ')}`;
+  // An image whose new tag is not known stays as it is.
+  const images = changes.flatMap(({config: {image}, to}) => (image?.name.includes(to) === true ? image.name : []));
   return [
     ...(names.length === 0 ? [] : [`Members: ${names.join(', ')}.`]),
     ...states.map(({what, advice}) => `First: ${what}. ${advice}.`),
@@ -93,18 +93,7 @@ function introduction(sections: readonly Section[], {manager, members, configs, 
     ...(config === undefined || configs.length >= Math.max(2, members.length) || members.length === 1
       ? []
       : [`Paths and diffs are those of ${config.path}. Adapt them where other members differ.`]),
-    ...(manager.kind === 'static-pod'
-      ? [
-          `kubelet runs etcd while ${manager.manifest} exists. Keep no copy in that folder: it would run, too.`,
-          `Pull the images on each machine first; if your registry lacks one, take etcd's own image of that release: ${images}`,
-          'kubeadm upgrade writes the manifest again: set etcd.local.imageTag in its ClusterConfiguration, or use --etcd-upgrade=false.',
-        ]
-      : manager.embeddedIn === undefined
-        ? ['Keep the old binary and a copy of the configuration, for the way back.']
-        : [
-            `${manager.embeddedIn} brings its own etcd and writes its configuration at each start. Where the plan stops, replaces and starts etcd,`,
-            `upgrade or restart ${manager.embeddedIn} as its manual says, and change flags with its option etcd-arg.`,
-          ]),
+    ...linesOf(manager).introduction(images, releases),
   ].map(prose);
 }
 
@@ -120,6 +109,7 @@ function toolLines(tool: string, sections: readonly Section[], site: Site): Plan
   return [
     prose(`Put ${tools} from etcd's release archives on the PATH of each machine.${why}`),
     prose("On each member's machine, as root, in a bash that stays open:"),
+    ...(linesOf(site.manager).setUp ?? []),
     ...shellLines(site, tool, sections.some(replacesMachines)),
   ];
 }
@@ -242,10 +232,7 @@ function wayBackText(way: WayBack, move: Move, {manager, configs, members}: Site
   const turns = move.steps.flatMap((step) => (step.kind === 'each-member' ? step.steps : []));
   const isReplaced = replacesMachines(move);
   const addsFlag = turns.some(({kind}) => kind === 'add-flag');
-  const inPlace =
-    manager.kind === 'static-pod'
-      ? `stop the member as above, and copy ${parkedPath(manager.manifest)}.${from} to ${manager.manifest}`
-      : `start etcd ${from}${changesFlags || configs.length > 0 || addsFlag ? ' with its old flags' : ''} on the same data`;
+  const inPlace = linesOf(manager).wayBack(from, changesFlags || configs.length > 0 || addsFlag);
   // A removed member never starts again on its data.
   const back = isReplaced ? `replace each new member in the same way by one with etcd ${from}` : inPlace;
   const last = isReplaced ? `the last member of ${from} is removed` : `the last member runs ${to}`;

@@ -35,7 +35,11 @@ function settingsBelow({properties = {}, required = []}: SchemaNode, place: stri
     const at = `${place}${name}`;
     const {description = ''} = node;
     if (node.properties !== undefined) return settingsBelow(node, `${at}.`);
-    const usual = required.includes(name) ? 'required' : node.default === undefined ? 'none' : `\`${JSON.stringify(node.default)}\``;
+    const usual = required.includes(name)
+      ? 'required'
+      : node.default === undefined
+        ? 'none'
+        : `\`${JSON.stringify(node.default)}\``;
     return [[`\`${at}\``, valuesOf(node), usual, description === '' ? `weight of \`${name}\` requests` : description]];
   });
 }

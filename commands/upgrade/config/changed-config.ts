@@ -116,7 +116,7 @@ export function changedConfig(config: MemberConfig, {from, to, added = {}, remov
   }
   const texts = writer.finish(from === to ? undefined : imageEdit(config, to));
   const changed = must(
-    configsOf(config.files.map((file, i) => ({...file, text: texts[i] ?? ''})))[0],
+    configsOf(config.files.map((file, i) => ({...file, text: texts[i] ?? ''})))[config.part],
     'a changed configuration is one',
   );
   const diffs = config.files.filter(({text}, i) => texts[i] !== text).map((file) => diffOf(config, changed, file));
@@ -152,12 +152,17 @@ export function changedConfig(config: MemberConfig, {from, to, added = {}, remov
 const isShadowed = ({source, name}: ConfigSetting, all: readonly ConfigSetting[]): boolean =>
   source === 'variable' && all.some((one) => one.source === 'flag' && one.name === name);
 
-/** The tag keeps its style: 3.5.16-0 -> 3.6.14-0. A digest would select the old image. */
-function imageEdit({image, text}: MemberConfig, release: string): Edit | undefined {
+/**
+ * The tag keeps its style: 3.5.16-0 -> 3.6.14-0. A digest would select the old image. With another suffix, such as the
+ * number of a vendor's build, nobody can know the new tag.
+ */
+function imageEdit({image, files}: MemberConfig, release: string): Edit | undefined {
   if (image?.span === undefined) return undefined;
   const [, repository = '', tag = ''] = /^(.*?)(?::([^/:@]*))?(?:@.*)?$/.exec(image.name) ?? [];
   const [, prefix = '', suffix = ''] = /^(v?)\d+\.\d+(?:\.\d+)?(.*)$/.exec(tag) ?? [];
   const {start, end} = image.span;
+  const text = files.find(({path}) => path === image.path)?.text ?? '';
+  if (!/^(?:|-\d+|-arm64|-amd64)$/.test(suffix)) return undefined;
   const name = `${repository}:${prefix}${release}${suffix.replace(/^-\d+$/, '-0')}`;
   return {start, end, text: text.slice(start, end).replace(image.name, () => name)};
 }
@@ -193,7 +198,7 @@ class Writer {
       if (setting.span === undefined) this.byHand.push(`remove ${setting.written}`);
       else this.edits.push({path: setting.path, ...removal(this.textOf(setting), setting.span)});
     }
-    if (image !== undefined) this.edits.push({path: this.config.path, ...image});
+    if (image !== undefined) this.edits.push({path: this.config.image?.path ?? this.config.path, ...image});
     return this.config.files.map(({path, text}) =>
       edited(
         text,
@@ -218,7 +223,7 @@ class Writer {
 
   private usualSource(): Source {
     const {settings, form} = this.config;
-    if (usesFile(settings)) return 'key';
+    if (usesFile(settings) || form === 'k3s') return 'key';
     const hasVariables = form === 'environment' || settings.some(({source}) => source === 'variable');
     return hasVariables && settings.every(({source}) => source !== 'flag') ? 'variable' : 'flag';
   }

@@ -60,13 +60,15 @@ function rendered(text: string, like: Span, setting: NewSetting, isInSection: bo
   const old = text.slice(like.start, like.end);
   if (like.style === 'line')
     return `${written}=${/^\w+\s*=\s*["']/.test(old) || quote(value) !== value ? JSON.stringify(value) : value}`;
+  if (like.shape === 'option') return `-e ${quote(settingText(setting))}`;
   if (like.style === 'word')
     return old.startsWith('"') ? JSON.stringify(settingText(setting)) : quote(settingText(setting));
   const isBlock = isAlone(text, like);
-  if (source === 'flag')
-    return isBlock && !/^["']/.test(old)
-      ? stringify(settingText(setting), {lineWidth: 0}).trim()
-      : JSON.stringify(settingText(setting));
+  if (like.shape === 'pair') return `${written}: ${JSON.stringify(value)}`;
+  if (source === 'flag' || like.shape === 'assignment') {
+    const word = `${written}=${source === 'key' ? value.replace(/^"(.*)"$/, '$1') : value}`;
+    return isBlock && !/^["']/.test(old) ? stringify(word, {lineWidth: 0}).trim() : JSON.stringify(word);
+  }
   const indent = ' '.repeat(around(text, like).before.length);
   if (source === 'variable')
     return old.startsWith('{')

@@ -1,6 +1,15 @@
 // commands/upgrade/config/member-config.ts: the configuration of one member, whatever form its operator keeps it in.
 
-export type ConfigForm = 'static-pod' | 'config-file' | 'environment' | 'systemd-unit' | 'command-line';
+/** `kubernetes`: objects other than a static pod. `k3s`: the config.yaml of k3s or RKE2. `command-line`: also a script. */
+export type ConfigForm =
+  | 'static-pod'
+  | 'kubernetes'
+  | 'compose'
+  | 'k3s'
+  | 'config-file'
+  | 'environment'
+  | 'systemd-unit'
+  | 'command-line';
 
 /** How etcd gets a setting: on its command line, in its environment, or in its configuration file. Each has its own rules. */
 export type Source = 'flag' | 'variable' | 'key';
@@ -11,6 +20,8 @@ export interface Span {
   readonly end: number;
   /** `word`: of a shell or of systemd; `line`: of an environment file; `item`: of a YAML list or object. */
   readonly style: 'word' | 'line' | 'item';
+  /** Where its source has several ways to be written. `assignment`: `A=b`; `pair`: `A: b`; `option`: `-e A=b`. */
+  readonly shape?: 'assignment' | 'pair' | 'option';
 }
 
 /** The types that etcd's configuration file distinguishes. */
@@ -24,6 +35,8 @@ export interface ConfigSetting {
   readonly name: string;
   /** As on a command line. `HIDDEN` for a secret, and for a setting that no release has. */
   readonly value: string;
+  /** The files do not show its value, which comes from a variable or a command. */
+  readonly isUnknown?: true;
   /** Only of keys. */
   readonly type?: ValueType;
   readonly path: string;
@@ -39,7 +52,31 @@ export interface ConfigFile {
   readonly text: string;
   /** In the file itself, lines end with \r\n. */
   readonly hasReturns?: boolean;
+  /** Why it is no configuration by itself. Another file can still name it. */
+  readonly refusal?: string;
+  /** The user has not given it: another file has named it, or contains it. */
+  readonly isNamed?: true;
 }
+
+export type Place = Pick<ConfigSetting, 'path' | 'line'>;
+
+/** Something that can give etcd a setting, and that the files do not show. */
+export interface Unread extends Place {
+  /** Sentences without a period, and without a value of the user. */
+  readonly what: string;
+  readonly solution: string;
+  /** If it is only the value of this flag. */
+  readonly flag?: string;
+}
+
+/** What starts a member, where the form of its file does not say it all. */
+export type Runner =
+  | {readonly kind: 'compose'; readonly service: string}
+  | {readonly kind: 'stateful-set'; readonly name: string; readonly namespace: string | undefined}
+  | {readonly kind: 'container'; readonly engine: string; readonly name: string | undefined}
+  | {readonly kind: 'embedded'; readonly product: 'k3s' | 'RKE2' | undefined}
+  /** `what`: as in "a Deployment". */
+  | {readonly kind: 'other'; readonly what: string};
 
 /** Paths on the host, also for a container. */
 export interface TlsFiles {
@@ -52,6 +89,8 @@ export interface TlsFiles {
 
 export interface ConfigImage {
   readonly name: string;
+  /** Of the file that names it. */
+  readonly path: string;
   readonly span: Span | undefined;
 }
 
@@ -59,6 +98,12 @@ export interface ConfigImage {
 export interface MemberConfig extends ConfigFile {
   /** That file, and those that it names: environment files, etcd's configuration file. */
   readonly files: readonly ConfigFile[];
+  /** Which of the members in that file it is, from 0. */
+  readonly part: number;
+  readonly runner: Runner | undefined;
+  /** Its data directory is on no volume, so a new container begins without it. */
+  readonly losesData: boolean;
+  readonly unread: readonly Unread[];
   /** Files that it names, that need not exist, and that were not found. */
   readonly missingFiles: readonly string[];
   /** Of all files, in the order in which they count: the last one wins. */
@@ -77,15 +122,43 @@ export interface MemberConfig extends ConfigFile {
   readonly toJSON: () => object;
 }
 
-/** What a reader finds in one file. */
+/** What a reader finds about one member. */
 export interface Contents {
   readonly settings: readonly ConfigSetting[];
   readonly image?: ConfigImage | undefined;
-  /** The path on the host for one that etcd sees. */
-  readonly onHost?: (path: string) => string;
+  /** If not the image names it. */
+  readonly release?: string | undefined;
+  readonly runner?: Runner | undefined;
+  /** The path on the host for one that etcd sees. Undefined: it is not on the host. */
+  readonly onHost?: (path: string) => string | undefined;
+  /** Is this path on a volume that outlasts the container? */
+  readonly isKept?: (path: string) => boolean;
+  /** How etcd finds files, if not as its starter does. */
+  readonly around?: Surroundings;
 }
 
-export const lineAt = (text: string, offset: number): number => text.slice(0, offset).split('\n').length;
+/** What a reader may ask for, and tell, while it reads one member. */
+export interface Surroundings {
+  /** A file that another one names. Undefined: it is not here. */
+  find(form: ConfigForm, path: string, namedAt: Place): ConfigFile | undefined;
+  /** The same for a file without which the member does not start. Throws InputError. */
+  require(form: ConfigForm, path: string, namedAt: Place): ConfigFile;
+  unread(one: Unread): void;
+}
+
+let lines = {text: '', starts: [0]};
+
+export function lineAt(text: string, offset: number): number {
+  // A file has many settings, and each needs its line.
+  if (lines.text !== text) lines = {text, starts: [0, ...[...text.matchAll(/\n/g)].map(({index}) => index + 1)]};
+  let [low, high] = [0, lines.starts.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((lines.starts[middle] as number) <= offset) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
 
 /** `etcd.env: line 7`. */
-export const placeOf = ({path, line}: Pick<ConfigSetting, 'path' | 'line'>): string => `${path}: line ${line}`;
+export const placeOf = ({path, line}: Place): string => `${path}: line ${line}`;

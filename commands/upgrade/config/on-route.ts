@@ -11,6 +11,7 @@ import type {ChangedConfig, ConfigProblem, SettingChange} from './changed-config
 import {changedConfig} from './changed-config.ts';
 import type {MemberConfig} from './member-config.ts';
 import {placeOf} from './member-config.ts';
+import {restartProblemsOf} from './restart-problems.ts';
 import {readingOf, usesFile} from './rules.ts';
 
 /** One change for each release after the first. */
@@ -66,7 +67,7 @@ export function flagsOfConfigs(configs: readonly MemberConfig[], releases: reado
   return {flags, commandLine};
 }
 
-/** The answer with the configurations. A lost protection makes it NOT SAFE IF, because no run can show that it is missed. */
+/** The answer with the configurations. A lost protection makes it NOT SAFE IF, because no run can show that it is missed. What was not read makes it UNDECIDED at best. */
 export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfig[]): UpgradeAnswer {
   if (configs.length === 0) return answer;
   const {upgrade, recommended, problems} = answer;
@@ -86,13 +87,19 @@ export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfi
       ...[...warned, ...ignored].filter(({loses}) => loses !== undefined),
     ].map((change): ConfigProblem => ({...change, release: to})),
   );
-  const isFatal = answer.safety === 'not-safe' || configProblems.some(({effect}) => effect === 'rejected');
+  const restartProblems = restartProblemsOf(configs, upgrade.flags);
+  const isFatal =
+    answer.safety === 'not-safe' ||
+    configProblems.some(({effect}) => effect === 'rejected') ||
+    restartProblems.some(({condition}) => condition === undefined);
   const quotaBytes = Number(upgrade.flags['quota-backend-bytes']);
   const facts = mergeFacts(answer.facts, {
     sources: ['config'],
     ...(quotaBytes > 0 ? {quotaBytes} : {}),
     cannotShow: configs.some(({release}) => release !== undefined) ? [] : ['release'],
   });
-  const safety = configProblems.length === 0 ? answer.safety : isFatal ? 'not-safe' : 'not-safe-if';
-  return {...answer, safety, facts, configs, configChanges, configProblems};
+  const unread = configs.flatMap(({unread}) => unread).filter(({flag = ''}) => !(flag in upgrade.flags));
+  const known = unread.length > 0 && answer.safety === 'no-problem-found' ? 'undecided' : answer.safety;
+  const safety = configProblems.length + restartProblems.length === 0 ? known : isFatal ? 'not-safe' : 'not-safe-if';
+  return {...answer, safety, facts, configs, configChanges, configProblems, restartProblems, unreadSettings: unread};
 }

@@ -1,128 +1,172 @@
-// commands/upgrade/config/read-config.ts: makes the configurations of members from the user's files: recognises their form, and follows the files that they name.
-import {existsSync, readFileSync, statSync} from 'node:fs';
-import {basename, dirname, isAbsolute, join} from 'node:path';
-import {decodeText} from '../../../base/decode-text.ts';
+// commands/upgrade/config/read-config.ts: makes the configurations of members from the user's files.
+// Guarantee: whatever could give etcd a setting is in `settings` or in `unread`, or the file is rejected.
+import {basename, dirname, resolve} from 'node:path';
+import {groupBy} from '../../../base/group-by.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {flagNamed} from '../../../server-core/release/flags.ts';
 import {parseRelease} from '../../../server-core/release/release.ts';
 import {normalizeRelease} from '../../../server-core/release/released.ts';
-import {argumentsAt, commandsOf, flagsIn, startIn} from './command.ts';
+import {flagsIn} from './command.ts';
+import {readConfigText} from './config-text.ts';
+import {fileOf} from './form-of.ts';
 import type {ConfigFile, ConfigForm, ConfigSetting, Contents, MemberConfig, TlsFiles} from './member-config.ts';
-import {placeOf} from './member-config.ts';
-import {readEnvironmentFile, readUnit} from './read-unit.ts';
-import {isManifest, readConfigFile, readPod} from './read-yaml.ts';
-import {configFileOf, countingSettings, isOn} from './rules.ts';
-
-const BYTES_MAX = 256 * 1024;
-const FORMS = "a static pod, etcd's configuration file, an environment file, a systemd unit or a command line";
+import type {GivenFiles, MemberReader} from './named-files.ts';
+import {NamedFiles} from './named-files.ts';
+import {composeReaders} from './read-compose.ts';
+import {readEnvironmentFile} from './read-environment.ts';
+import {readConfigFile, readK3s} from './read-keys.ts';
+import {kubernetesReaders} from './read-kubernetes.ts';
+import {merged, readScript} from './read-process.ts';
+import {readUnit} from './read-unit.ts';
+import {configFileOf, countingSettings, isOn, isOwnSetting} from './rules.ts';
+import {commandsOf} from './words.ts';
 
 /** One for each member. Files that name each other are one member's. `more`: texts that are not in a file. Throws InputError. */
-export const readConfigs = (paths: readonly string[], more: readonly ConfigFile[] = []): MemberConfig[] =>
-  configsOf([...[...new Set(paths)].map(readFile), ...more], true);
-
-function readFile(path: string): ConfigFile {
-  let bytes: Buffer;
-  try {
-    const stats = statSync(path);
-    if (stats.isDirectory())
-      throw new InputError(`--config ${path}: is a folder; give ${FORMS}. For data, use --data-dir`);
-    if (stats.size > BYTES_MAX)
-      throw new InputError(`--config ${path}: is too large for a configuration; give ${FORMS}`);
-    bytes = readFileSync(path);
-  } catch (error) {
-    if (error instanceof InputError) throw error;
-    const {code} = error as NodeJS.ErrnoException;
-    throw new InputError(
-      `--config ${path}: ${code === 'ENOENT' ? 'no such file; check the path' : `cannot be read (${code}); give a copy that you can read`}`,
-    );
-  }
-  return {...fileOf(path, [...decodeText([bytes], path)].join('')), hasReturns: bytes.includes('\r\n')};
-}
-
-/** The form is recognised from the text alone. */
-export function fileOf(path: string, text: string): ConfigFile {
-  const as = (form: ConfigForm): ConfigFile => ({path, form, text});
-  const first = /^[ \t]*([^\s#;].*)/m.exec(text)?.[1] ?? '';
-  if (first.startsWith('```')) throw new InputError(`${path}: begins with \`\`\`; remove these marks of Markdown`);
-  if (/^[ \t]*\[(Unit|Service)\]/m.test(text)) return as('systemd-unit');
-  if (/^(---|%YAML|\{|["']?[\w.-]+["']?\s*:(\s|$))/.test(first))
-    return as(isManifest(as('static-pod')) ? 'static-pod' : 'config-file');
-  const isEnvironment = /^[ \t#]*(export[ \t]+)?(ETCD_\w+|DAEMON_ARGS)[ \t]*=|^#.*\bETCD_\w+=/m.test(text);
-  if (isEnvironment && !/(^|[\s/])etcd(\s|$)/.test(text.replace(/^[ \t]*[#;].*|=("[^"]*"|'[^']*'|\S*)/gm, '')))
-    return as('environment');
-  if (
-    /^--?\w/.test(first) ||
-    (/\betcd\b/.test(text) && commandsOf(text, as('command-line')).some((words) => argumentsAt(words) >= 0))
-  )
-    return as('command-line');
-  if (isEnvironment) return as('environment');
-  throw new InputError(`${path}: ${first === '' ? 'is empty' : 'is no configuration of etcd'}; give ${FORMS}`);
+export function readConfigs(paths: readonly string[], more: readonly ConfigFile[] = []): MemberConfig[] {
+  const files = [...new Set(paths)].map(readConfigText).map((read) => ({...read, ...fileOf(read.path, read.text)}));
+  return configsOf([...files, ...more], true);
 }
 
 /** A file can name only those of a later form. */
-const ORDER: readonly ConfigForm[] = ['static-pod', 'systemd-unit', 'command-line', 'environment', 'config-file'];
+// biome-ignore format: a list
+const ORDER: readonly ConfigForm[] = ['static-pod', 'kubernetes', 'compose', 'k3s', 'systemd-unit', 'command-line', 'environment', 'config-file'];
+
+/** The later ones win. systemd.unit(5). */
+const SYSTEMD_FOLDERS = ['/lib', '/usr/lib', '/run', '/etc'].map((root) => `${root}/systemd/system`);
+
+/** It adds to another file of its form. */
+const isAddition = ({path, form, text}: ConfigFile): boolean =>
+  /\.(?:service|yaml)\.d[/\\]|\.override\./.test(path) ||
+  (form === 'systemd-unit' && (path.endsWith('.conf') || !/^\s*(?:ExecStart|Image)\s*=\s*\S/m.test(text)));
+
+const rankOf = (file: ConfigFile): number =>
+  file.refusal === undefined && file.isNamed !== true
+    ? 2 * ORDER.indexOf(file.form) + Number(isAddition(file))
+    : 2 * ORDER.length;
 
 /** `mayRead`: files that are named, and not among `files`, are read from the disk. */
 export function configsOf(files: readonly ConfigFile[], mayRead = false): MemberConfig[] {
-  const free = [...files].sort((a, b) => ORDER.indexOf(a.form) - ORDER.indexOf(b.form));
+  let free = files.toSorted((a, b) => rankOf(a) - rankOf(b));
   const configs: MemberConfig[] = [];
-  for (let file = free.shift(); file !== undefined; file = free.shift()) configs.push(memberOf(file, free, mayRead));
+  for (let file = free.shift(); file !== undefined; file = free.shift()) {
+    if (file.isNamed === true) continue;
+    if (file.refusal !== undefined) throw new InputError(file.refusal);
+    const members = membersIn(file, {free, mayRead});
+    configs.push(...members);
+    free = free.filter(({path}) => !members.some((member) => member.files.some((one) => one.path === path)));
+  }
   return configs;
 }
 
-/** Takes the files that it names out of `free`. */
-function memberOf(main: ConfigFile, free: ConfigFile[], mayRead: boolean): MemberConfig {
-  const files = [main];
-  const missingFiles: string[] = [];
-  const take = (fits: (file: ConfigFile) => boolean): ConfigFile | undefined => {
-    const at = free.findIndex(fits);
-    return at < 0 ? undefined : free.splice(at, 1)[0];
-  };
-  const follow = (
-    form: ConfigForm,
-    path: string,
-    namedAt: Pick<ConfigSetting, 'path' | 'line'>,
-    isOptional: boolean,
-  ): ConfigFile | undefined => {
-    // A copy next to the file that names it comes first: this machine can have another etcd.
-    const folder = dirname(namedAt.path);
-    const places = [join(folder, isAbsolute(path) ? basename(path) : path), path];
-    const onDisk = mayRead
-      ? places.find((one) => existsSync(one) && statSync(one).isFile() && one !== join(namedAt.path))
-      : undefined;
-    const found =
-      take((one) => one.form === form && basename(one.path) === basename(path)) ??
-      take((one) => one.form === form) ??
-      (onDisk === undefined ? undefined : {...readFile(onDisk), form});
-    if (found !== undefined) files.push(found);
-    else if (isOptional) missingFiles.push(path);
-    else
-      throw new InputError(
-        `${placeOf(namedAt)}: etcd's settings are in ${path}, which is not here; add a copy with --config FILE`,
-      );
-    return found;
-  };
-  const contents = contentsOf(main, (path, namedAt, isOptional) => follow('environment', path, namedAt, isOptional));
-  const {image, onHost = (path: string) => path} = contents;
-  const settings = [...contents.settings];
-  // `ps` shows no variables. Those of another member would repeat a setting.
-  const completes = (one: ConfigFile): boolean =>
-    one.form === 'environment' &&
-    readEnvironmentFile(one).settings.every(({name}) => settings.every((own) => own.name !== name));
-  const environment = main.form === 'command-line' ? take(completes) : undefined;
-  if (environment !== undefined) {
-    files.push(environment);
-    settings.unshift(...readEnvironmentFile(environment).settings);
+function membersIn(main: ConfigFile, given: GivenFiles): MemberConfig[] {
+  const members: MemberConfig[] = [];
+  for (const read of readersOf(main)) {
+    const files = new NamedFiles(main, given);
+    const contents = read(files);
+    if (contents !== undefined) members.push(memberOf(contents, files, members.length));
   }
-  const named = configFileOf(settings);
-  const keys = named === undefined ? undefined : follow('config-file', onHost(named.value), named, false);
-  if (keys !== undefined) settings.push(...readConfigFile(keys).settings);
-  const release = normalizeRelease(image?.name.replace(/:latest\b/, '') ?? '');
+  if (members.length > 0) return members;
+  const part =
+    main.form === 'compose'
+      ? 'service in this file'
+      : main.form === 'command-line'
+        ? 'command in this file'
+        : 'container of this pod';
+  throw new InputError(
+    `${main.path}: no ${part} starts etcd; give the file that does, or etcd's command line as \`ps\` prints it`,
+  );
+}
+
+function readersOf(file: ConfigFile): MemberReader[] {
+  const isOwn = (other: ConfigFile): boolean =>
+    other.form === file.form &&
+    isAddition(other) &&
+    (other.path.startsWith(`${file.path}.d`) || !/\.d[/\\]/.test(other.path));
+  switch (file.form) {
+    case 'static-pod':
+    case 'kubernetes':
+      return kubernetesReaders(file);
+    case 'compose':
+      return composeReaders(file);
+    case 'k3s':
+      return [(files) => readK3s(file, files.dropIns(/\.ya?ml$/, isOwn), files)];
+    case 'config-file':
+      return [() => readConfigFile(file)];
+    case 'systemd-unit': {
+      const isInPlace = SYSTEMD_FOLDERS.includes(dirname(resolve(file.path)));
+      const folders = isInPlace ? SYSTEMD_FOLDERS.map((folder) => `${folder}/${basename(file.path)}.d`) : [];
+      return [(files) => readUnit({file, dropIns: files.dropIns(/\.conf$/, isOwn, folders), isInPlace}, files)];
+    }
+    case 'environment':
+      return [(files) => readEnvironmentFile(file, files)];
+    case 'command-line':
+      return commandLineReaders(file);
+  }
+}
+
+/** The members of one script have different names. */
+const MEMBERS_IN_SCRIPT_MAX = 9;
+
+function commandLineReaders(file: ConfigFile): MemberReader[] {
+  // People paste one flag on each line, without a backslash.
+  const commands = commandsOf(
+    file.text
+      .replace(/\n(?=[ \t]*--\w)/g, ' \\\n')
+      .replace(/\\[ \t]* \\\n/g, '\\\n')
+      .replace(/(#.*) \\\n/g, '$1\n'),
+    file,
+  );
+  if (commands[0]?.[0]?.text.startsWith('-') === true)
+    return [(files) => withEnvironment({settings: flagsIn(commands.flat(), files)}, files)];
+  const nameIn = ({settings}: Contents): string => settings.findLast(({name}) => name === 'name')?.value ?? '';
+  return Array.from({length: MEMBERS_IN_SCRIPT_MAX}, (_, part) => (files) => {
+    const starts = [...groupBy(readScript(commands, {file, variables: [], around: files}), nameIn).values()];
+    const contents = merged(starts[part] ?? []);
+    return contents && withEnvironment(contents, files);
+  });
+}
+
+/** `ps` shows no variables. Those of another member would repeat a setting. */
+function withEnvironment(contents: Contents, files: NamedFiles): Contents {
+  const unheard = new NamedFiles(files.files[0] as ConfigFile, {free: [], mayRead: false});
+  const completes = (one: ConfigFile): boolean =>
+    one.refusal === undefined &&
+    !files.files.includes(one) &&
+    readEnvironmentFile(one, unheard).settings.every(({name}) => contents.settings.every((own) => own.name !== name));
+  const found = files.given('environment').find(completes);
+  if (found === undefined) return contents;
+  return {...contents, settings: [...readEnvironmentFile(files.use(found), files).settings, ...contents.settings]};
+}
+
+function memberOf(contents: Contents, named: NamedFiles, part: number): MemberConfig {
+  const {image, runner, isKept, around = named, onHost = (path: string) => path} = contents;
+  const {files, missingFiles, notRead: unread} = named;
+  const main = files[0] as ConfigFile;
+  const keysAt = configFileOf(contents.settings);
+  const keys = keysAt === undefined ? [] : readConfigFile(around.require('config-file', keysAt.value, keysAt)).settings;
+  const settings = [...contents.settings, ...keys];
+  const counting = countingSettings(settings);
+  for (const setting of counting.filter(
+    ({name, isUnknown}) => isUnknown && flagNamed(name) !== undefined && !isOwnSetting(name),
+  ))
+    named.unread({
+      ...setting,
+      what: `the files do not show the value of ${setting.written}`,
+      solution: `give it as in --flags=--${setting.name}=VALUE`,
+      flag: setting.name,
+    });
+  const release = normalizeRelease((contents.release ?? image?.name ?? '').replace(/:latest\b/, ''));
+  const dataDir = counting.findLast(({name}) => name === 'data-dir');
   const known = {
     path: main.path,
     form: main.form,
     missingFiles,
+    unread,
+    runner,
+    // Without a path, an image can have a volume of its own.
+    losesData: dataDir?.value.startsWith('/') === true && isKept?.(dataDir.value) === false,
     release: parseRelease(release) === undefined ? undefined : release,
-    ...placesOf(countingSettings(settings), onHost),
+    ...placesOf(counting, onHost),
   };
   const toJSON = (): object => ({
     ...known,
@@ -130,39 +174,16 @@ function memberOf(main: ConfigFile, free: ConfigFile[], mayRead: boolean): Membe
     files: files.map(({path, form}) => ({path, form})),
     settings: settings.map(({span: _span, ...setting}) => setting),
   });
-  return {...main, ...known, files, settings, image, toJSON};
-}
-
-function contentsOf(file: ConfigFile, find: Parameters<typeof readUnit>[1]): Contents {
-  switch (file.form) {
-    case 'static-pod':
-      return readPod(file);
-    case 'config-file':
-      return readConfigFile(file);
-    case 'systemd-unit':
-      return readUnit(file, find);
-    case 'environment':
-      return readEnvironmentFile(file);
-    case 'command-line': {
-      // People paste one flag on each line, without a backslash.
-      const commands = commandsOf(
-        file.text
-          .replace(/\n(?=[ \t]*--\w)/g, ' \\\n')
-          .replace(/\\[ \t]* \\\n/g, '\\\n')
-          .replace(/(#.*) \\\n/g, '$1\n'),
-        file,
-      );
-      const onlyFlags = commands[0]?.[0]?.text.startsWith('-') === true;
-      return (onlyFlags ? undefined : startIn(commands, file)) ?? {settings: flagsIn(commands.flat())};
-    }
-  }
+  return {...main, ...known, part, files, settings, image, toJSON};
 }
 
 type Places = Pick<MemberConfig, 'name' | 'dataDir' | 'walDir' | 'tls' | 'peerTls' | 'clientUrls'>;
 
-function placesOf(settings: readonly ConfigSetting[], onHost: (path: string) => string): Places {
-  const textOf = (name: string): string | undefined =>
-    settings.findLast((one) => one.name === name)?.value || undefined;
+function placesOf(settings: readonly ConfigSetting[], onHost: (path: string) => string | undefined): Places {
+  const textOf = (name: string): string | undefined => {
+    const setting = settings.findLast((one) => one.name === name);
+    return setting?.isUnknown === true ? undefined : setting?.value || undefined;
+  };
   const pathOf = (name: string): string | undefined => {
     const path = textOf(name);
     return path === undefined ? undefined : onHost(path);

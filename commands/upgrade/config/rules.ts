@@ -29,6 +29,10 @@ export interface Reading {
 /** Is it neither empty, false nor zero? */
 export const isOn = (value: string): boolean => !/^(|f|false|0+[a-z]*)$/i.test(value);
 
+/** Each member has its own name, addresses and files, and the simulation has others anyway. */
+export const isOwnSetting = (name: string): boolean =>
+  /^name$|-urls$|-file$|-dir$|^initial-cluster|^discovery|^log-(level|outputs?)$/.test(name);
+
 /** The setting that names a configuration file; the flag wins. */
 export function configFileOf(settings: readonly ConfigSetting[]): ConfigSetting | undefined {
   const named = settings.filter(({name, value, source}) => name === 'config-file' && value !== '' && source !== 'key');
@@ -53,6 +57,7 @@ export function readingOf(settings: readonly ConfigSetting[], release: string): 
     if (name === 'config-file' || (isReplaced && source !== 'flag')) continue;
     const remark = remarkOn(setting, settings, release);
     if (remark !== undefined) remarks.push({setting, ...remark});
+    else if (setting.isUnknown === true) taken.delete(name);
     else if (value !== '' || (name === 'auto-compaction-mode' && source !== 'variable')) taken.set(name, setting);
   }
   remarks.push(...withoutCompactionMode(taken, release));
@@ -85,7 +90,7 @@ function remarkOn(
     // Another decoder reads this key, and makes `false` of an `off` without quotes.
     if (name === 'proxy' && type !== 'string')
       return {effect: 'rejected', message: 'unexpected error setting up proxyFlag'};
-    return type === typeOfKey(release, name)
+    return type === typeOfKey(release, name) || setting.isUnknown === true
       ? undefined
       : {effect: 'rejected', message: `cannot unmarshal ${type} into Go struct field`};
   }
@@ -93,7 +98,7 @@ function remarkOn(
   if (source === 'flag' && !hasFlagNamed(release, name))
     return {effect: 'rejected', message: `flag provided but not defined: -${name}`};
   if (usesFile(all)) {
-    const isParsed = source === 'flag' && flagNamed(name)?.kind !== 'string';
+    const isParsed = source === 'flag' && setting.isUnknown !== true && flagNamed(name)?.kind !== 'string';
     const message = isParsed ? refusalOf(release, {[name]: setting.value})?.message : undefined;
     return message?.startsWith('invalid ') ? {effect: 'rejected', message} : {effect: 'ignored'};
   }

@@ -6,7 +6,8 @@ export const HIDDEN = '(hidden)';
 
 /** The URL of --discovery ends with a token. --auth-token has only a kind of token, and paths. */
 const SECRET = /^(initial-cluster-token|discovery|discovery-(token|password|user))$/;
-const LOGIN = /(?<=:\/\/)[^/\s@]+(?=@)/g;
+/** A password can contain @ and /, so this is everything up to the last @ before the next URL. */
+const LOGIN = /(?<=:\/\/)(?:(?!:\/\/)\S)+(?=@)/g;
 
 /** The value of a setting as all outputs have it. */
 export function shownValue(name: string, value: string): string {
@@ -31,6 +32,8 @@ const NAMED_SECRET = new RegExp(
 );
 const FOREIGN_ITEM = new RegExp(String.raw`(name"?:\s*["']?(?!["']?ETCD_)\w+["']?,\s*"?value"?:\s*)(?:${VALUE})`, 'g');
 
+const FOREIGN_PAIR = new RegExp(String.raw`((?<![\w-])(?!ETCD_)[A-Z][A-Z0-9_]*"?:\s+)(?:${VALUE})`, 'g');
+
 /** A feature gate, or a member in --initial-cluster. */
 const isNoVariable = (assignment: string, name: string): boolean =>
   gateNamed(name) !== undefined || /^[a-z]\w*=https?:\/\/[^/?]+$/.test(assignment.split(',')[0] ?? '');
@@ -46,5 +49,6 @@ export function maskedLine(line: string): string {
     })
     .replace(NAMED_SECRET, `$1${HIDDEN}`)
     .replace(FOREIGN_ITEM, `$1${HIDDEN}`)
+    .replace(FOREIGN_PAIR, `$1${HIDDEN}`)
     .replace(LOGIN, HIDDEN);
 }

@@ -2,16 +2,21 @@
 import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
 import {listed} from '../../../reports/format.ts';
+import {flagNamed} from '../../../server-core/release/flags.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import type {ChangedConfig, SettingChange} from '../config/changed-config.ts';
 import type {ConfigSetting, MemberConfig} from '../config/member-config.ts';
-import {isOn, readingOf, usesFile} from '../config/rules.ts';
+import {placeOf} from '../config/member-config.ts';
+import {isOn, isOwnSetting, readingOf, usesFile} from '../config/rules.ts';
 import type {Problem} from '../solve.ts';
 import type {AnswerSection} from './document.ts';
 import {bullets} from './document.ts';
 
 const FORMS: Readonly<Record<MemberConfig['form'], string>> = {
   'static-pod': 'a static pod',
+  kubernetes: 'a manifest of Kubernetes',
+  compose: 'a Compose file',
+  k3s: 'the configuration of k3s or RKE2, of which only etcd-arg reaches etcd',
   'config-file': "etcd's configuration file",
   environment: 'an environment file',
   'systemd-unit': 'a systemd unit',
@@ -40,6 +45,12 @@ export function configProblemsOf({
   });
 }
 
+/** For the verdict. Members that share a file have the same ones. */
+export const unreadItems = ({unreadSettings = []}: UpgradeAnswer): string[] =>
+  [...groupBy(unreadSettings, ({what}) => what).values()].flatMap(([first]) =>
+    first === undefined ? [] : printable(`Not read (${placeOf(first)}): ${first.what}. To decide, ${first.solution}.`),
+  );
+
 function effectOf({effect, message, loses, setting, by}: SettingChange, release: string): string {
   if (effect === 'rejected') return `${release} exits with "${message}"`;
   const ignores = `${release} ignores it ${effect === 'warned' ? 'with a warning' : 'silently'}`;
@@ -52,50 +63,56 @@ function effectOf({effect, message, loses, setting, by}: SettingChange, release:
 function placeIn({path, written}: ConfigSetting, configs: readonly MemberConfig[]): string {
   const original = configs
     .flatMap(({settings}) => settings)
-    .findLast((one) => one.path === path && one.written === written);
-  return `${written} (${path}${original === undefined ? '' : `:${original.line}`})`;
+    .find((one) => one.path === path && one.written === written);
+  return `${path}${original === undefined ? '' : `:${original.line}`}`;
 }
 
-function changeItems(
-  {from, to, rejected, warned, ignored, awakened, byHand}: ChangedConfig,
-  configs: readonly MemberConfig[],
-): string[] {
+/** Members with the same setting share one item. */
+function changeItems(changes: readonly ChangedConfig[], configs: readonly MemberConfig[]): string[] {
+  const use = ({by}: SettingChange): string =>
+    by.length === 0 ? 'Remove it' : `Use ${listed(by.map((one) => `\`${one}\``))}`;
+  const all = changes.flatMap(({from, to, rejected, warned, ignored, awakened}) => [
+    ...[...rejected, ...warned, ...ignored].map((one) => ({
+      setting: one.setting,
+      text: `${effectOf(one, to)}. ${use(one)}.`,
+    })),
+    ...awakened.map((setting) => ({setting, text: `${from} ignores it, and with ${to} it takes effect.`})),
+  ]);
   return [
-    ...[...rejected, ...warned, ...ignored].map(
-      (change) =>
-        `${placeIn(change.setting, configs)}: ${effectOf(change, to)}. ${change.by.length === 0 ? 'Remove it' : `Use ${listed(change.by.map((one) => `\`${one}\``))}`}.`,
+    ...[...groupBy(all, ({setting, text}) => `${setting.written} ${text}`).values()].map((same) => {
+      const places = new Set(same.map(({setting}) => placeIn(setting, configs)));
+      return `${same[0]?.setting.written} (${[...places].join(', ')}): ${same[0]?.text}`;
+    }),
+    ...changes.flatMap(({to, byHand}) =>
+      byHand.map((one) => `The diff for ${to} lacks one change; make it by hand: ${one}.`),
     ),
-    ...awakened.map((setting) => `${placeIn(setting, configs)}: ${from} ignores it, and with ${to} it takes effect.`),
-    ...byHand.map((change) => `The diff for ${to} lacks one change; make it by hand: ${change}.`),
   ];
 }
 
-function readItems({path, form, files, missingFiles, settings}: MemberConfig, release: string): string[] {
+function readItems({path, form, files, settings}: MemberConfig, release: string): string[] {
   const others = files.slice(1).map((file) => file.path);
   const unused = readingOf(settings, release).remarks.map(({setting}) => setting);
   const turnedOff = unused.filter(({source}) => source !== 'key' && usesFile(settings));
-  const unknown = unused.filter((one) => !turnedOff.includes(one));
+  const foreign = unused.filter((one) => !turnedOff.includes(one) && flagNamed(one.name) === undefined);
+  const unknown = unused.filter((one) => !turnedOff.includes(one) && !foreign.includes(one));
+  const own = settings.filter(({name, isUnknown}) => isUnknown === true && isOwnSetting(name));
   const names = (some: readonly ConfigSetting[]): string => [...new Set(some.map(({written}) => written))].join(' ');
   return [
     `${path} is ${FORMS[form]}${others.length === 0 ? '' : `, with ${listed(others)}`}.`,
     ...(form === 'command-line' && settings.every(({source}) => source === 'flag')
       ? ['A command line does not show ETCD_* variables. If the member has some, add their file with --config.']
       : []),
-    ...missingFiles.map(
-      (missing) => `Not read: ${missing}, which is not here. If the machine has it, add a copy with --config.`,
-    ),
     ...(turnedOff.length === 0 ? [] : [`The configuration file turns off ${names(turnedOff)}.`]),
+    ...(foreign.length === 0 ? [] : [`etcd itself does not read ${names(foreign)}.`]),
     ...(unknown.length === 0 ? [] : [`Without effect already on ${release}: ${names(unknown)}.`]),
+    ...(own.length === 0 ? [] : [`The runs need no values for ${names(own)}, which the files do not show.`]),
   ];
 }
-
-/** Each member has its own name, addresses and files. */
-const OWN = /^name$|-urls$|-file$|-dir$|^initial-cluster/;
 
 function differences(configs: readonly MemberConfig[], release: string): string[] {
   const all = configs.map(({settings}) => readingOf(settings, release).flags);
   const names = [...new Set(all.flatMap(Object.keys))].filter(
-    (name) => !OWN.test(name) && new Set(all.map((flags) => flags[name])).size > 1,
+    (name) => !isOwnSetting(name) && new Set(all.map((flags) => flags[name])).size > 1,
   );
   return names.length === 0
     ? []
@@ -104,7 +121,7 @@ function differences(configs: readonly MemberConfig[], release: string): string[
 
 export function configurationSection({configs = [], configChanges = [], upgrade}: UpgradeAnswer): AnswerSection {
   const now = upgrade.now ?? upgrade.route[0]?.release ?? '';
-  const changes = configChanges.flatMap((change) => changeItems(change, configs));
+  const changes = changeItems(configChanges, configs);
   const isChanged = configChanges.some(
     ({rejected, warned, ignored}) => rejected.length + warned.length + ignored.length > 0,
   );
@@ -114,5 +131,5 @@ export function configurationSection({configs = [], configChanges = [], upgrade}
     ...changes,
     ...(isChanged ? ['The upgrade was simulated with these changes.'] : []),
   ];
-  return {name: 'configuration', title: 'Your configuration', blocks: bullets(items.map(printable))};
+  return {name: 'configuration', title: 'Your configuration', blocks: bullets([...new Set(items)].map(printable))};
 }

@@ -7,7 +7,7 @@ import type {Problem, Safety, UpgradeAnswer} from '../answer.ts';
 import type {Alternative} from '../route.ts';
 import {stagesFrom} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
-import {configProblemsOf} from './configuration.ts';
+import {configProblemsOf, unreadItems} from './configuration.ts';
 import type {Circumstances, Verdict} from './document.ts';
 import {bullets} from './document.ts';
 import {minimumText, regressionsOf} from './notes.ts';
@@ -51,6 +51,7 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstance
     ...passingRoute(answer),
     ...outdatedLists(answer),
     ...whyUndecided(answer),
+    ...unreadItems(answer),
     ...(need === undefined
       ? []
       : [
@@ -101,6 +102,7 @@ function reasonsOf(answer: UpgradeAnswer): Reason[] {
   const stageOf = ({flags, cause}: Problem): number =>
     flags === undefined ? cause.ways[0].failure.stage : route.findIndex(({release}) => release === flags.release) + 0.5;
   return [
+    ...(answer.restartProblems ?? []).map(({advice, ...problem}) => reason({...problem, workaround: {advice}}, -1)),
     ...answer.problems.map((problem) => reason(problem, stageOf(problem))),
     ...configProblemsOf(answer).map((problem) => reason(problem, route.length)),
   ];

@@ -1,5 +1,4 @@
-// commands/upgrade/plan/machine.ts: the lines for the steps on a member's machine: stop, start, binary and flags, under systemd or as a static pod.
-import {posix} from 'node:path';
+// commands/upgrade/plan/machine.ts: the lines for the steps on a member's machine: stop, start, binary and flags.
 import type {PlanLine} from '../../../reports/upgrade-page.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import {changedConfig} from '../config/changed-config.ts';
@@ -8,18 +7,17 @@ import type {MemberConfig} from '../config/member-config.ts';
 import type {UserFlags} from '../flags.ts';
 import type {AddedFlag, MemberStep} from '../steps.ts';
 import {flagChange} from '../words.ts';
-import {byHand, diffLine, shell, until, word} from './lines.ts';
+import {byHand, diffLine} from './lines.ts';
+import type {ManagerLines} from './manager.ts';
+import {linesOf} from './manager.ts';
 import type {Site} from './site.ts';
 
 const typed = ({name, value}: AddedFlag): string => (value === 'true' ? `--${name}` : `--${name}=${value}`);
 
-/** kubelet runs every file of its folder, also a backup copy. So the manifest waits one folder higher. */
-export const parkedPath = (manifest: string): string =>
-  posix.join(posix.dirname(posix.dirname(manifest)), posix.basename(manifest));
-
 /** Follows the configuration through a plan. All members take the same steps, so one stands for all. */
 export class MachineLines {
   private readonly site: Site;
+  private readonly manager: ManagerLines;
   private release: string;
   /** By name. */
   private readonly added = new Map<string, AddedFlag>();
@@ -31,34 +29,24 @@ export class MachineLines {
 
   constructor(site: Site, release: string) {
     this.site = site;
+    this.manager = linesOf(site.manager);
     this.release = release;
     this.configuredFor = release;
     this.configs = site.configs.map((config) => ({own: config, inUse: config}));
   }
 
   stop(): PlanLine[] {
-    const {manager} = this.site;
-    if (manager.kind === 'systemd') return [shell(`systemctl stop ${word(manager.unit)}`)];
-    return [
-      shell(`mv ${word(manager.manifest)} ${word(parkedPath(manager.manifest))}`),
-      shell(until(`running=$(crictl ps --quiet --name '^etcd$') && [ -z "$running" ]`)),
-    ];
+    return [...this.manager.stop];
   }
 
   start(): PlanLine[] {
-    const {manager} = this.site;
     const changes = this.changes();
-    if (manager.kind === 'static-pod')
-      return [...changes, shell(`mv ${word(parkedPath(manager.manifest))} ${word(manager.manifest)}`)];
-    const reload = manager.reloads && changes.length > 0 ? [shell('systemctl daemon-reload')] : [];
-    return [...changes, ...reload, shell(`systemctl start ${word(manager.unit)}`)];
+    return [...changes, ...this.manager.start(changes.length > 0)];
   }
 
   restart(): PlanLine[] {
-    const {manager} = this.site;
-    if (manager.kind === 'systemd' && this.pending.length === 0)
-      return [shell(`systemctl restart ${word(manager.unit)}`)];
-    return [...this.stop(), ...this.start()];
+    const {restart} = this.manager;
+    return restart !== undefined && this.pending.length === 0 ? [...restart] : [...this.stop(), ...this.start()];
   }
 
   /** The new machine has the release from its beginning. */
@@ -67,16 +55,10 @@ export class MachineLines {
   }
 
   replaceBinary(release: string): PlanLine[] {
-    const {manager} = this.site;
     const from = this.release;
     this.release = release;
-    if (manager.kind === 'systemd') {
-      this.pending.unshift(byHand(`replace the binary by etcd ${release}`));
-      return [];
-    }
-    const parked = parkedPath(manager.manifest);
-    this.pending.unshift(byHand(`replace the image by that of etcd ${release}, in ${parked}`));
-    return [shell(`cp -n ${word(parked)} ${word(`${parked}.${from}`)}`)];
+    this.pending.unshift(byHand(this.manager.replace(release)));
+    return this.manager.keep?.(from) ?? [];
   }
 
   changeFlags(step: Extract<MemberStep, {kind: 'change-flags' | 'add-flag' | 'remove-flag'}>): PlanLine[] {
@@ -126,12 +108,11 @@ export class MachineLines {
     });
     this.pending = [];
     this.configuredFor = release;
-    const {manager, configs} = this.site;
-    const isManifest = (path: string): boolean => configs.some((one) => one.path === path && one.form === 'static-pod');
+    const {configs} = this.site;
+    const isOwnFile = (path: string): boolean => configs.some((one) => one.path === path && one.form === 'static-pod');
     const place = (paths: readonly string[]): string =>
-      manager.kind === 'static-pod' && paths.length === configs.length && paths.every(isManifest)
-        ? parkedPath(manager.manifest)
-        : paths.join(', ');
+      (paths.length === configs.length && paths.every(isOwnFile) ? this.manager.changedAt : undefined) ??
+      [...new Set(paths)].join(', ');
     return [
       ...words,
       ...[...unplaced].map((text) => byHand(`change its flags: ${text}`)),

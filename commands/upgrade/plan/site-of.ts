@@ -15,9 +15,10 @@ export interface SiteInputs {
   readonly facts?: ClusterFacts | undefined;
   readonly configs?: readonly MemberConfig[] | undefined;
   readonly states?: Site['states'];
+  readonly restartProblems?: Site['states'];
 }
 
-export function siteOf({upgrade: {flags}, facts, configs = [], states}: SiteInputs): Site {
+export function siteOf({upgrade: {flags}, facts, configs = [], states = [], restartProblems = []}: SiteInputs): Site {
   const [config] = configs;
   const members = (facts?.members ?? []).map(({name, id, clientUrls}) => ({
     name: name || id,
@@ -32,15 +33,19 @@ export function siteOf({upgrade: {flags}, facts, configs = [], states}: SiteInpu
     config === undefined ? [flags[flag] || undefined] : configs.map((one) => one[name]);
   const walDirs = dirs('walDir', 'wal-dir');
   return {
-    manager: managerOf(flags, config),
+    manager: managerOf(flags, configs),
     members,
-    clientUrl: members.length === 1 ? url : commonLocalUrl(flags),
-    tls: tlsOf(config?.tls ?? filesOf(flags, ''), config?.peerTls ?? filesOf(flags, 'peer-'), url),
+    // The loopback of a container is not that of the shell.
+    clientUrl: members.length === 1 ? url : config?.runner === undefined ? commonLocalUrl(flags) : undefined,
+    tls: withoutRejected(
+      tlsOf(config?.tls ?? filesOf(flags, ''), config?.peerTls ?? filesOf(flags, 'peer-'), url),
+      flags,
+    ),
     hasAuth: facts?.hasAuth,
     dataDir: commonPath(dirs('dataDir', 'data-dir'), names),
     ...(walDirs.some((dir) => dir !== undefined) ? {wal: {dir: commonPath(walDirs, names)}} : {}),
     configs,
-    states,
+    states: [...restartProblems, ...states],
   };
 }
 
@@ -60,15 +65,20 @@ function commonLocalUrl(flags: UserFlags): string | undefined {
   return local.length < urls.length ? local[0] : undefined;
 }
 
-function managerOf(flags: UserFlags, config: MemberConfig | undefined): Manager {
+function managerOf(flags: UserFlags, configs: readonly MemberConfig[]): Manager {
   const [, name] = /\/rancher\/(k3s|rke2)\//.exec(flags['data-dir'] ?? '') ?? [];
-  if (name !== undefined)
-    return {kind: 'systemd', unit: 'etcd', reloads: false, embeddedIn: name === 'k3s' ? 'k3s' : 'RKE2'};
-  const {form = 'command-line', path = ''} = config ?? {};
+  if (name !== undefined) return {kind: 'embedded', product: name === 'k3s' ? 'k3s' : 'RKE2'};
+  const {form = 'command-line', path = '', runner} = configs[0] ?? {};
   if (form === 'systemd-unit') {
-    const [, unit = 'etcd'] = /([^/\\]+)\.service(?:\.d[/\\][^/\\]+)?$/.exec(path) ?? [];
-    return {kind: 'systemd', unit, reloads: true};
+    const [, unit = 'etcd'] = /([^/\\]+)\.(?:service|container)(?:\.d[/\\][^/\\]+)?$/.exec(path) ?? [];
+    return {kind: 'systemd', unit, reloads: true, engine: runner?.kind === 'container' ? runner.engine : undefined};
   }
+  if (runner?.kind === 'compose') {
+    const services = configs.flatMap((one) => (one.runner?.kind === 'compose' ? one.runner.service : []));
+    return {kind: 'compose', file: path, services: [...new Set(services)]};
+  }
+  if (runner?.kind === 'container' && configs.length > 1) return {...runner, name: undefined};
+  if (runner !== undefined) return runner;
   // The user's file can be a copy, which says nothing about kubelet's folder.
   if (form === 'static-pod')
     return {kind: 'static-pod', manifest: /^\/etc\/.*\/manifests\/[^/]+$/.test(path) ? path : KUBEADM_MANIFEST};
@@ -94,4 +104,10 @@ function tlsOf(server: TlsFiles, peer: TlsFiles, url: string | undefined): Clien
   // A peer certificate is always one for clients, too; that of the server need not be.
   const isPeerTrusted = ca !== undefined && ca === peer.caFile;
   return {ca, client: isPeerTrusted ? {cert: peer.certFile, key: peer.keyFile} : {cert: undefined, key: undefined}};
+}
+
+/** The member then accepts only a certificate for that host name, and no input shows which file that is. */
+function withoutRejected(tls: Site['tls'], flags: UserFlags): Site['tls'] {
+  const isLimited = typeof tls === 'object' && (flags['client-cert-allowed-hostname'] ?? '') !== '';
+  return isLimited ? {...tls, client: {cert: undefined, key: undefined}} : tls;
 }

@@ -1,12 +1,14 @@
 // commands/upgrade/plan/site.ts: how the user's members are run and reached, as far as the inputs show it. The commands of a plan are written for it.
-import type {MemberConfig} from '../config/member-config.ts';
+import type {MemberConfig, Runner} from '../config/member-config.ts';
 import type {ClusterState} from '../states.ts';
 
 /** What starts and stops a member. */
 export type Manager =
-  /** `embeddedIn`: k3s or RKE2, which bring their own etcd. */
-  | {readonly kind: 'systemd'; readonly unit: string; readonly reloads: boolean; readonly embeddedIn?: string}
-  | {readonly kind: 'static-pod'; readonly manifest: string};
+  /** `engine`: the unit runs a container with it. */
+  | {readonly kind: 'systemd'; readonly unit: string; readonly reloads: boolean; readonly engine?: string | undefined}
+  | {readonly kind: 'static-pod'; readonly manifest: string}
+  | {readonly kind: 'compose'; readonly file: string; readonly services: readonly string[]}
+  | Exclude<Runner, {readonly kind: 'compose'}>;
 
 /** Files for etcdctl. Undefined: the server needs it, but no input names it. */
 export interface ClientTls {
@@ -28,7 +30,7 @@ export interface Site {
   readonly wal?: {readonly dir: string | undefined};
   readonly configs: readonly MemberConfig[];
   /** What the operator must end before the first step. */
-  readonly states?: readonly ClusterState[] | undefined;
+  readonly states?: readonly Pick<ClusterState, 'what' | 'advice'>[] | undefined;
 }
 
 export const UNKNOWN_SITE: Site = {manager: {kind: 'systemd', unit: 'etcd', reloads: false}, members: [], configs: []};

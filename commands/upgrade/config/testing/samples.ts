@@ -1,6 +1,8 @@
 // commands/upgrade/config/testing/samples.ts: configurations in the styles of common installers. Each secret in them contains `s3cret`.
+
+import {fileOf} from '../form-of.ts';
 import type {MemberConfig} from '../member-config.ts';
-import {configsOf, fileOf} from '../read-config.ts';
+import {configsOf} from '../read-config.ts';
 
 /** The first member of these files, by their names. */
 export function configOf(files: Readonly<Record<string, string>>): MemberConfig {

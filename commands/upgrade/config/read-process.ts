@@ -1,0 +1,204 @@
+// commands/upgrade/config/read-process.ts: follows a command to the etcd that it starts: through `sh -c`, scripts and
+// containers. Whatever could give etcd a setting on that way, and is not understood, is reported.
+import {posix} from 'node:path';
+import {groupBy} from '../../../base/group-by.ts';
+import {flagNamed} from '../../../server-core/release/flags.ts';
+import {argumentsAt, flagsIn, flagsInVariables, variablesIn} from './command.ts';
+import {containerRunIn} from './container-run.ts';
+import {expanded, expandedText} from './expand.ts';
+import type {ConfigFile, Contents, Surroundings} from './member-config.ts';
+import {isOwnSetting} from './rules.ts';
+import {flagOfVariable} from './secrets.ts';
+import type {Container, Scope} from './starter.ts';
+import type {Variable, Word} from './words.ts';
+import {assigned, commandsIn, commandsOf, scriptIn} from './words.ts';
+
+const DEPTH_MAX = 8;
+const KEYWORD = /^(?:then|do|else|if|elif|while|!|\{|[\w*|]+\(?\))$/;
+const DECLARATION = /^(?:export|declare|local|readonly|typeset)$/;
+/** Programs that only start the next word. */
+const PREFIX = /^[-@+!]*(?:\S*\/)?(?:exec|env|nohup|tini|dumb-init|(?:ba|da|a)?sh|-.*|\w+=.*)$/;
+const ETCD_TOOL = /etcd(?:ctl|utl|keeper|adm|-(?:backup|defrag|operator|manager|browser|druid))/;
+/** Flatcar's script passes its arguments and variables on, and takes the release from ETCD_IMAGE_TAG. */
+const FLATCAR_WRAPPER = /^[-@+!]*\/usr\/lib(?:64)?\/(?:coreos|flatcar)\/etcd-wrapper$/;
+
+export const isEtcdImage = (name: string): boolean => /etcd(?:-(?:amd64|arm64|arm))?(?::[^/]*|@.*)?$/.test(name);
+
+/** Undefined: it does not start etcd. `mayBeWrapper`: it is the last thing that its starter does, so a script can be etcd's. */
+export function readProcess(words: readonly Word[], scope: Scope, mayBeWrapper = true): Contents | undefined {
+  const run = containerRunIn(words, scope);
+  if (run !== undefined) {
+    const contents = readContainer(run.container, {...scope, variables: run.variables, around: run.around});
+    return contents && {...contents, ...run.contents};
+  }
+  const script = scriptIn(words);
+  if (script !== undefined) {
+    // The first word after the script is its name.
+    const args = words.slice(words.indexOf(script) + 2);
+    return merged(readScript(commandsIn(script, scope.file), scope, args));
+  }
+  const at = argumentsAt(words);
+  if (at >= 0) return readStart(words.slice(0, at - 1), words.slice(at), scope);
+  return mayBeWrapper ? readWrapper(words, scope) : undefined;
+}
+
+function readStart(before: readonly Word[], args: readonly Word[], {file, variables, around}: Scope): Contents {
+  for (const word of before.filter(({text}) => !/^\w+=/.test(text) && /ETCD_\w+=|env-?file/.test(text)))
+    around.unread({
+      ...word,
+      what: 'this option can set variables of etcd',
+      solution: 'give them in an environment file',
+    });
+  const own = before.flatMap((word) => assigned(word, file));
+  return {settings: [...variablesIn([...variables, ...own]), ...flagsIn(args, around)]};
+}
+
+function readWrapper(words: readonly Word[], scope: Scope): Contents | undefined {
+  const {file, around, depth = 0} = scope;
+  const at = words.findIndex(({text}) => !PREFIX.test(text));
+  const program = words[at];
+  if (program === undefined || ETCD_TOOL.test(program.text) || depth >= DEPTH_MAX) return undefined;
+  const [before, args] = [words.slice(0, at), words.slice(at + 1)];
+  if (FLATCAR_WRAPPER.test(program.text)) {
+    const release = scope.variables.findLast(({name}) => name === 'ETCD_IMAGE_TAG')?.text;
+    return {...readStart(before, args, scope), release};
+  }
+  const path = program.text.replace(/^[-@+!]+/, '');
+  const variables = [...scope.variables, ...before.flatMap((word) => assigned(word, file))];
+  const isOfEtcd = /etcd/i.test(path);
+  const script = isOfEtcd || path.endsWith('.sh') ? around.find('command-line', path, program) : undefined;
+  if (script !== undefined)
+    return merged(
+      readScript(commandsOf(script.text, script), {file: script, variables, around, depth: depth + 1}, args),
+    );
+  if (!isOfEtcd) return undefined;
+  return withUnreadProgram(program, args, {...scope, variables});
+}
+
+function withUnreadProgram(program: Word, args: readonly Word[], {variables, around}: Scope): Contents {
+  around.unread({
+    ...program,
+    what: `${posix.basename(program.text)} can add settings, and is not here`,
+    solution: 'add a copy with --config, or give the command line as `ps` prints it',
+  });
+  const flags = args[0]?.text.startsWith('-') === true ? flagsIn(args, around) : [];
+  return {settings: [...variablesIn(variables), ...flagsInVariables(variables, around), ...flags]};
+}
+
+/** Undefined: it runs another program. */
+export function readContainer({image, entrypoint, args, mountPaths}: Container, scope: Scope): Contents | undefined {
+  const {variables, around} = scope;
+  const isOfEtcd = isEtcdImage(image?.text ?? '');
+  const words = [...entrypoint, ...args];
+  const [first] = words;
+  let contents: Contents | undefined;
+  if (entrypoint.length === 0 && /^(?:$|[-$])/.test(first?.text ?? '')) {
+    if (!isOfEtcd) return undefined;
+    const flags = [...flagsInVariables(variables, around), ...flagsIn(args, around)];
+    contents = {settings: [...variablesIn(variables), ...flags]};
+  } else {
+    contents = readProcess(words, scope);
+    const isScript = contents === undefined && isOfEtcd && first?.text.endsWith('.sh') === true;
+    const isHere = isScript && around.find('command-line', first.text, first) !== undefined;
+    if (isScript && !isHere) contents = withUnreadProgram(first, words.slice(1), scope);
+  }
+  if (contents === undefined) return undefined;
+  if (entrypoint.length === 0 && !contents.settings.some(({name}) => name === 'config-file'))
+    noteEntrypointFiles(mountPaths, scope);
+  return {...contents, around, image: image && {name: image.text, path: image.path, span: image.span}};
+}
+
+/** The script that starts etcd in images such as Bitnami's reads or writes a configuration file by itself. */
+function noteEntrypointFiles(mountPaths: readonly Word[], {variables, around}: Scope): void {
+  const solution = "give etcd's configuration file from a running container with --config, in place of this file";
+  for (const mount of mountPaths.filter(({text}) => /etcd.*(?:\/conf\/?|\.conf|\.ya?ml)$/.test(text)))
+    around.unread({...mount, what: `the image can read settings from ${mount.text}`, solution});
+  for (const variable of variables.filter(({name}) => /^ETCD_(?:CFG_|CONF_FILE)/.test(name)))
+    around.unread({...variable, what: `the image makes a configuration file from ${variable.name}`, solution});
+}
+
+/** Each start of etcd in a script. `args`: what `$@` holds; undefined: that is not known. */
+export function readScript(commands: readonly (readonly Word[])[], scope: Scope, args?: readonly Word[]): Contents[] {
+  const script = new Script(scope, args);
+  for (const command of commands) script.read(command, scope.file, scope.depth ?? 0);
+  return script.starts;
+}
+
+/** A script can start etcd in several branches. A setting of any of them counts. */
+export function merged(starts: readonly Contents[]): Contents | undefined {
+  const all = starts.flatMap(({settings}) => settings);
+  const groups = groupBy(all, ({path, line, written, span}) => `${path} ${line} ${written} ${span?.start}`);
+  return starts[0] && {...starts[0], settings: [...groups.values()].flatMap((same) => same.slice(-1))};
+}
+
+class Script {
+  readonly starts: Contents[] = [];
+  private readonly around: Surroundings;
+  private readonly variables: Variable[];
+  private args: readonly Word[] | undefined;
+
+  constructor({variables, around}: Scope, args: readonly Word[] | undefined) {
+    this.around = around;
+    this.variables = [...variables];
+    this.args = args;
+  }
+
+  read(command: readonly Word[], file: ConfigFile, depth: number): void {
+    const {around, variables} = this;
+    const from = command.findIndex(({text}) => !KEYWORD.test(text));
+    const given = from < 0 ? [] : command.slice(from);
+    const [first, ...rest] = given;
+    if (first === undefined) return;
+    if (DECLARATION.test(first.text)) return this.assign(rest, file);
+    if (given.every(({text}) => /^\w+\+?=/.test(text)) || /^\w+\+?=\(/.test(first.text))
+      return this.assign(given, file);
+    const withArgs = given.flatMap((word) => (/^\$\{?[@*]\}?$/.test(word.text) ? (this.args ?? word) : word));
+    const words = expanded(withArgs, variables, 'shell');
+    if (/^(?:source|\.)$/.test(first.text)) return this.source(words[1], depth);
+    if (first.text === 'set' && words[1]?.text === '--') {
+      this.args = words.slice(2);
+      return;
+    }
+    const start = readProcess(words, {file, variables: [...variables], around, depth}, first.text === 'exec');
+    if (start !== undefined) this.starts.push(start);
+    else if (first.text === 'eval' || given.some(({text}) => setsSetting(text))) this.notUnderstood(first);
+  }
+
+  private assign(words: readonly Word[], file: ConfigFile): void {
+    const {variables} = this;
+    const [, array] = /^(\w+)\+?=\(/.exec(words.find(({text}) => !text.startsWith('-'))?.text ?? '') ?? [];
+    // `${name[@]}` is never replaced, so the flags in an array are reported where they are used.
+    if (array !== undefined) return;
+    for (const word of words) {
+      const text = expandedText(word.text.replace(/^(\w+)\+=/, (_, name) => `${name}=\${${name}:-}`), variables, 'shell');
+      const [variable] = assigned({...word, text}, file);
+      if (variable === undefined) {
+        if (/^[$`]/.test(word.text)) this.notUnderstood(word);
+        continue;
+      }
+      // The script may take either branch, so a value that it replaces is as possible as the new one.
+      const old = variables.findLast(({name}) => name === variable.name)?.text ?? '';
+      variables.push(variable.text.includes(old) ? variable : {...variable, text: `$${variable.name}`});
+    }
+  }
+
+  private source(named: Word | undefined, depth: number): void {
+    if (named === undefined) return;
+    const file = depth < DEPTH_MAX ? this.around.find('environment', named.text, named) : undefined;
+    if (file === undefined) {
+      const what = `${named.text} can set variables of etcd, and is not here`;
+      this.around.unread({...named, what, solution: 'add a copy with --config'});
+    } else for (const command of commandsOf(file.text, file)) this.read(command, file, depth + 1);
+  }
+
+  private notUnderstood(word: Word): void {
+    const solution = 'give the command line as `ps` prints it, and a file with the ETCD_ variables of the process';
+    this.around.unread({...word, what: 'this command can set variables of etcd', solution});
+  }
+}
+
+/** As in `: ${ETCD_ENABLE_V2:=true}` or `echo ETCD_ENABLE_V2=true >> FILE`. */
+function setsSetting(text: string): boolean {
+  const name = flagOfVariable(/\b(ETCD_\w+):?=/.exec(text)?.[1] ?? '') ?? '';
+  return flagNamed(name) !== undefined && !isOwnSetting(name);
+}
