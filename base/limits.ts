@@ -21,6 +21,8 @@ export const LIMITS = {
   yamlSize: {value: 16 * MIB, unit: 'characters', what: 'a case in YAML or JSON, or a plan in YAML'},
   // The output of `helm template` has all objects of an application.
   configSize: {value: 4 * MIB, unit: 'bytes', what: 'a file of `--config`'},
+  // Five members at etcd's largest quota, with their logs.
+  unpackedSize: {value: 65_536 * MIB, unit: 'bytes', what: "etcd's files in an archive, when they are unpacked"},
   yamlValues: {value: 5_000_000, unit: 'count', what: 'values in a YAML document, with all aliases expanded'},
   // etcd's default --max-txn-ops allows 128 nested transactions, and each takes up to four levels.
   nesting: {value: 600, unit: 'count', what: 'levels of lists and objects in YAML, JSON and EDN'},

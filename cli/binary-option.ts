@@ -35,7 +35,7 @@ async function unpacked(archive: string, place: string): Promise<string> {
   const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'etcdsim', 'binaries');
   const folder = join(cache, createHash('sha256').update(readFileSync(archive)).digest('hex').slice(0, 16));
   if (existsSync(folder)) return folder;
-  const found = await unpack(archive, (name) => PROGRAMS.includes(basename(name)));
+  const found = await unpack(archive, {name: (name) => PROGRAMS.includes(basename(name))});
   if (!found.names.some((name) => basename(name) === 'etcd'))
     throw new InputError(`${place}: the archive has no file named etcd; give that of a release for Linux`);
   try {

@@ -4,6 +4,7 @@ import {readFileSync} from 'node:fs';
 import {InputError} from '../base/input-error.ts';
 import type {Endpoint} from '../cluster/real/endpoint.ts';
 import type {Login} from '../commands/upgrade/endpoints/read-cluster.ts';
+import {parseDuration} from '../server-core/server/flag-values.ts';
 import {parseTimeLimitMs} from './values.ts';
 
 /** As typed by the user. */
@@ -47,7 +48,8 @@ export function connectionsOf(given: EtcdctlGiven, environment: Environment): Co
   };
   const limitMs = (name: keyof EtcdctlGiven, usual: string): number => {
     const {text = usual, source = ''} = setting(name) ?? {};
-    return parseTimeLimitMs(text, source);
+    const ofGo = parseDuration(text);
+    return parseTimeLimitMs(ofGo.kind === 'ok' && ofGo.ns > 0 ? `${Math.ceil(ofGo.ns / 1e6)}ms` : text, source);
   };
   const list = setting('endpoints');
   if (list === undefined)
@@ -57,7 +59,9 @@ export function connectionsOf(given: EtcdctlGiven, environment: Environment): Co
     ...identityOf(setting('cert'), setting('key')),
     rejectUnauthorized: !isTrue(setting('insecureSkipTlsVerify')),
   };
-  const hasTls = tls.ca !== undefined || tls.cert !== undefined || !tls.rejectUnauthorized;
+  const source = 'ETCDCTL_INSECURE_TRANSPORT';
+  const isPlain = isTrue({text: environment[source] || 'true', source});
+  const hasTls = tls.ca !== undefined || tls.cert !== undefined || !tls.rejectUnauthorized || !isPlain;
   const limits = {dialMs: limitMs('dialTimeout', '2s'), commandMs: limitMs('commandTimeout', '5s')};
   const endpoints = list.text.split(',').map((text) => ({url: urlOf({...list, text}, hasTls), tls, ...limits}));
   return {endpoints, login: loginOf(setting('user'), setting('password'))};

@@ -15,6 +15,7 @@ import type {Upgrade} from '../commands/upgrade/runs.ts';
 import type {Allowed, Method, Property, Setting} from '../commands/upgrade/setting.ts';
 import {METHODS, PROPERTIES} from '../commands/upgrade/setting.ts';
 import {answerFromSnapshot} from '../commands/upgrade/snapshot-answer.ts';
+import {withTls} from '../commands/upgrade/tls/examine-tls.ts';
 import {allowedWith, largestDatabase, SLOW_BYTES} from '../commands/upgrade/user-data.ts';
 import {releaseNamed} from '../library/file/release-range.ts';
 import {newestOf, releasesOf} from '../server-core/release/released.ts';
@@ -131,7 +132,7 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
   const simulated = await (data?.snapshot === undefined
     ? ask(upgrade, allowed)
     : answerFromSnapshot(upgrade, data, allowed, ask));
-  const answer = await completeAnswer(withConfigs(simulated, configs));
+  const answer = await completeAnswer(withTls(withConfigs(simulated, configs), live?.certificates ?? [], Date.now()));
   const real = check ? await checkLines(answer, etcd) : undefined;
   const notes = [
     ...releaseNotes,

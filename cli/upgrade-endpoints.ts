@@ -7,6 +7,7 @@ import {folderOnDisk} from '../cluster/real/temporary-root.ts';
 import type {ClusterFacts, MemberFacts} from '../commands/upgrade/cluster-facts.ts';
 import {mergeFacts} from '../commands/upgrade/cluster-facts.ts';
 import {readCluster, saveSnapshot} from '../commands/upgrade/endpoints/read-cluster.ts';
+import type {ShownCertificate} from '../commands/upgrade/tls/examination.ts';
 import type {EtcdctlGiven} from './etcdctl-options.ts';
 import {connectionsOf} from './etcdctl-options.ts';
 
@@ -20,6 +21,7 @@ export interface EndpointsGiven extends EtcdctlGiven {
 export interface Live {
   readonly facts: ClusterFacts;
   readonly notes: readonly string[];
+  readonly certificates: readonly ShownCertificate[];
 }
 
 /** Calls `act` with the options that the endpoints stand for. A fetched snapshot exists until it returns. Throws InputError. */
@@ -35,15 +37,15 @@ export async function withEndpoints<G extends EndpointsGiven, T>(
     if (fetchSnapshot) throw new InputError('--fetch-snapshot: add --endpoints');
     return act(given);
   }
-  const {facts, voter} = await readCluster(connections.endpoints, connections.login);
+  const {facts, voter, certificates} = await readCluster(connections.endpoints, connections.login);
   const {from, notes} = releaseOfMembers(facts.members ?? [], given.from);
-  if (!fetchSnapshot) return act({...given, from}, {facts, notes});
+  if (!fetchSnapshot) return act({...given, from}, {facts, notes, certificates});
   const folder = folderOnDisk('etcdsim-snapshot-');
   const watchdog = startWatchdog(folder);
   try {
     const snapshot = join(folder, 'snapshot.db');
     await saveSnapshot(voter, snapshot);
-    return await act({...given, from, snapshot}, {facts, notes});
+    return await act({...given, from, snapshot}, {facts, notes, certificates});
   } finally {
     watchdog.close();
   }

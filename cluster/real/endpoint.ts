@@ -1,11 +1,12 @@
 // cluster/real/endpoint.ts: requests to one client URL of a real etcd, with TLS. It opens each socket itself: so no proxy, resolver or trace
 // variable of a gRPC library applies, and a failed connection has Node's error code.
+import type {X509Certificate} from 'node:crypto';
 import {once} from 'node:events';
 import {request} from 'node:http';
 import {connect as connectHttp2, type IncomingHttpHeaders} from 'node:http2';
 import {connect as connectTcp, isIP, type Socket} from 'node:net';
 import {text} from 'node:stream/consumers';
-import {type ConnectionOptions, connect as connectTls} from 'node:tls';
+import {type ConnectionOptions, connect as connectTls, TLSSocket} from 'node:tls';
 import type {Message} from '../../server-core/etcdserverpb/message.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
@@ -74,6 +75,12 @@ async function withSocket<T>(endpoint: Endpoint, protocol: string, act: (socket:
     socket.destroy();
   }
 }
+
+/** Undefined: the endpoint has no TLS. */
+export const certificateAt = (endpoint: Endpoint): Promise<X509Certificate | undefined> =>
+  withSocket(endpoint, 'h2', async (socket) =>
+    socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined,
+  );
 
 /** Settings and pings are less than this, so only a response that is still arriving extends a time limit. */
 const PROGRESS_BYTES = 16_384;

@@ -6,6 +6,7 @@ import type {Readable} from 'node:stream';
 import {pipeline} from 'node:stream';
 import {crc32, createGunzip} from 'node:zlib';
 import {InputError} from '../../base/input-error.ts';
+import {LIMITS, limitText} from '../../base/limits.ts';
 import {printable} from '../../base/printable.ts';
 import {formatOf, formatOfHead, isArchive} from './file-format.ts';
 import {temporaryFolder} from './temporary-folder.ts';
@@ -38,11 +39,18 @@ export interface Unpacked {
   readonly names: readonly string[];
 }
 
-/** Unpacks the files whose names are wanted. A gzip file that is no tar has one file. Throws InputError. */
-export async function unpack(archive: string, isWanted: (name: string) => boolean): Promise<Unpacked> {
+export interface Wanted {
+  readonly name: (name: string) => boolean;
+  /** Decides by the first bytes of a file, so that another large one is never unpacked. */
+  readonly head?: (head: Buffer) => boolean;
+  readonly bytesMax?: number;
+}
+
+/** Unpacks the files that are wanted. A gzip file that is no tar has one file. Throws InputError. */
+export async function unpack(archive: string, wanted: Wanted): Promise<Unpacked> {
   const format = formatOf(archive);
   try {
-    const target = new Target(archive, isWanted);
+    const target = new Target(archive, wanted);
     if (format === 'zip') await unpackZip(target);
     else if (format === 'tar' || (await isCompressedTar(archive))) await unpackTar(target, format === 'gzip');
     else await target.write(basename(archive).replace(/(?<=[^.])\.gz$/, ''), gunzipped(archive));
@@ -66,6 +74,8 @@ async function isCompressedTar(path: string): Promise<boolean> {
 }
 
 const BLOCK_SIZE = 512;
+/** Enough to tell the format of a file. */
+const HEAD_BYTES = 512;
 
 async function unpackTar(target: Target, isCompressed: boolean): Promise<void> {
   const {archive} = target;
@@ -83,7 +93,7 @@ async function unpackTar(target: Target, isCompressed: boolean): Promise<void> {
     if (type === null || Object.keys(pax ?? {}).some((key) => key.startsWith('GNU.sparse.')))
       throw new InputError(`${archive}: it has sparse files, which cannot be read; unpack it with tar`);
     const isFile = type === 'file' || type === 'contiguous-file';
-    if (target.wants(name) && isFile) await target.write(name, entry as AsyncIterable<Buffer>);
+    if (target.wants(name) && isFile) await target.write(name, entry as AsyncIterable<Buffer>, true);
     else if (target.wants(name) && type === 'link') target.link(name, linkname);
     entry.resume();
   }
@@ -120,32 +130,54 @@ class Target {
   readonly archive: string;
   readonly folder = temporaryFolder();
   readonly names = new Set<string>();
-  private readonly isWanted: (name: string) => boolean;
+  private readonly wanted: Wanted;
+  private byteCount = 0;
 
-  constructor(archive: string, isWanted: (name: string) => boolean) {
+  constructor(archive: string, wanted: Wanted) {
     this.archive = archive;
-    this.isWanted = isWanted;
+    this.wanted = wanted;
   }
 
   /** Throws InputError for a name that leaves the folder, also if the file is not wanted. */
   wants(entry: string): boolean {
-    return this.isWanted(this.nameOf(entry));
+    return this.wanted.name(this.nameOf(entry));
   }
 
-  async write(entry: string, chunks: AsyncIterable<Buffer>): Promise<void> {
-    const file = openSync(this.created(entry), 'w', 0o600);
+  /** `mustReadAll`: the next entry follows in the same stream. */
+  async write(entry: string, chunks: AsyncIterable<Buffer>, mustReadAll = false): Promise<void> {
+    let file: number | undefined;
+    let size = 0;
+    let head = Buffer.alloc(0);
+    const put = (chunk: Buffer): void => {
+      file ??= openSync(this.created(entry), 'w', 0o600);
+      // The zeros of preallocated files need no space.
+      const isZero = chunk[0] === 0 && chunk.subarray(1).equals(chunk.subarray(0, -1));
+      for (let at = 0; !isZero && at < chunk.length; ) at += writeSync(file, chunk, at, chunk.length - at, size + at);
+      size += chunk.length;
+    };
+    const {head: isWanted = () => true} = this.wanted;
     try {
-      let size = 0;
       for await (const chunk of chunks) {
-        // The zeros of preallocated files need no space.
-        const isZero = chunk[0] === 0 && chunk.subarray(1).equals(chunk.subarray(0, -1));
-        for (let at = 0; !isZero && at < chunk.length; ) at += writeSync(file, chunk, at, chunk.length - at, size + at);
-        size += chunk.length;
+        this.count(chunk.length);
+        if (file !== undefined) put(chunk);
+        else if (head.length < HEAD_BYTES) {
+          head = Buffer.concat([head, chunk]);
+          if (head.length >= HEAD_BYTES && isWanted(head)) put(head);
+        } else if (!mustReadAll) return;
       }
-      ftruncateSync(file, size);
+      if (head.length < HEAD_BYTES && isWanted(head)) put(head);
+      if (file !== undefined) ftruncateSync(file, size);
     } finally {
-      closeSync(file);
+      if (file !== undefined) closeSync(file);
     }
+  }
+
+  private count(bytes: number): void {
+    this.byteCount += bytes;
+    if (this.byteCount > (this.wanted.bytesMax ?? LIMITS.unpackedSize.value))
+      throw new InputError(
+        `${this.archive}: it unpacks to more than ${limitText('unpackedSize')}; unpack it yourself, and give the files`,
+      );
   }
 
   /** tar stores the second name of a file as a link to the first. */

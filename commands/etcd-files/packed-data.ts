@@ -11,7 +11,7 @@ import type {ArchivePlace, Unpacked} from './archive.ts';
 import {archivePlace, unpack} from './archive.ts';
 import type {UserFiles} from './data-dir-files.ts';
 import {readUserFiles} from './data-dir-files.ts';
-import {formatOf} from './file-format.ts';
+import {formatOfHead} from './file-format.ts';
 
 const SEGMENT = /(^|\/)[0-9a-f]{16}-[0-9a-f]{16}\.wal$/;
 const IN_SNAP = /(^|\/)snap\/(db|[0-9a-f]{16}-[0-9a-f]{16}\.snap|[0-9a-f]{16}\.snap\.db)$/;
@@ -26,7 +26,7 @@ export class PackedDirs {
     if (place === undefined) return [readUserFiles(path)];
     const {archive} = place;
     const whole =
-      this.unpacked.get(archive) ?? (await unpack(archive, (name) => SEGMENT.test(name) || IN_SNAP.test(name)));
+      this.unpacked.get(archive) ?? (await unpack(archive, {name: (name) => SEGMENT.test(name) || IN_SNAP.test(name)}));
     this.unpacked.set(archive, whole);
     const all = foldersIn(whole.names);
     const chosen = all.filter((name) => isBelow(name, place.inner) || `${name}/member` === place.inner);
@@ -103,8 +103,10 @@ export async function readPackedDatabase(path: string): Promise<UserFiles> {
   const place: ArchivePlace | undefined = archivePlace(path);
   if (place === undefined) return readUserFiles(path);
   const {archive, inner} = place;
-  const {folder, names} = await unpack(archive, (name) => isBelow(name, inner) && !SEGMENT.test(name));
-  const databases = names.filter((name) => formatOf(join(folder, name)) === 'bolt');
+  const {folder, names: databases} = await unpack(archive, {
+    name: (name) => isBelow(name, inner) && !SEGMENT.test(name),
+    head: (head) => formatOfHead(head) === 'bolt',
+  });
   const saved = databases.filter((name) => !IN_SNAP.test(name) || name === inner);
   const [only, ...others] = saved;
   if (only === undefined)

@@ -25,6 +25,7 @@ import type {ClusterState} from './states.ts';
 import {requireRelease, statesOf} from './states.ts';
 import type {Section} from './steps.ts';
 import {stepsOf} from './steps.ts';
+import type {TlsExamination} from './tls/examination.ts';
 import {flagAdvice, problemOf} from './words.ts';
 
 /** `not-safe-if`: only clusters with a certain property have the problem. `undecided`: no problem was found, but some runs have no result, or a setting is not simulated or not known. */
@@ -42,6 +43,8 @@ export interface UpgradeAnswer {
   readonly configChanges?: readonly ChangedConfig[];
   readonly configProblems?: readonly ConfigProblem[];
   readonly restartProblems?: readonly RestartProblem[];
+  /** Absent: no input shows TLS. */
+  readonly tls?: TlsExamination;
   /** What can give etcd a setting that no run had. */
   readonly unreadSettings?: readonly Unread[];
   /** What the user wanted to know about. */

@@ -39,6 +39,8 @@ export interface ClusterFacts {
   readonly members?: readonly MemberFacts[];
   /** In a database, but not in the cluster (etcd #20967). */
   readonly extraMembers?: readonly MemberFacts[];
+  /** How the lists of running members differ, in sentences without a period. */
+  readonly wrongLists?: readonly string[];
   /** As in `3.5.0`. */
   readonly clusterVersion?: string;
   /** Of the largest database, as etcd compares it with the quota. */

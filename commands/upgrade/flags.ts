@@ -9,6 +9,8 @@ import {flagsWith, formsIn, formsOf} from '../../server-core/release/flag-forms.
 import {flagNamed, hasFlagNamed} from '../../server-core/release/flags.ts';
 import {parseDuration} from '../../server-core/server/flag-values.ts';
 import {flagsInScope, qualifyFlags} from '../../server-core/server/qualify-flags.ts';
+import type {FlagRefusal} from './tls/flag-conflicts.ts';
+import {tlsRefusal} from './tls/flag-conflicts.ts';
 
 /** Flags by name, without dashes. `3.6:max-learners`: a setting of a configuration that only this later minor reads. */
 export type UserFlags = Readonly<Record<string, string>>;
@@ -105,10 +107,7 @@ export function formsByFlag(release: string, flags: UserFlags): Map<string, read
 }
 
 /** A flag with which a member of that release exits, and its message; undefined: it starts. */
-export function refusalOf(
-  release: string,
-  flags: UserFlags,
-): {readonly name: string; readonly message: string} | undefined {
+export function refusalOf(release: string, flags: UserFlags): FlagRefusal | undefined {
   const isNumber = ({name, text}: FlagForm): boolean =>
     !/^u?int$/.test(flagNamed(name)?.kind ?? '') || /^[+-]?\d/.test(text);
   const wrong = formsOf(flags).find((form) => !isNumber(form));
@@ -123,7 +122,8 @@ export function refusalOf(
     return outcome.kind === 'refused' ? outcome.message : undefined;
   };
   const message = messageWithout('');
-  if (message === undefined) return undefined;
+  if (message === undefined)
+    return tlsRefusal(flagsWith(formsOf(flags).filter(({name}) => hasFlagNamed(release, name))));
   const cause =
     forms.find(({name}) => messageWithout(name) === undefined) ??
     forms.find(({name}) => messageWithout(name) !== message);

@@ -4,7 +4,7 @@ import {InputError} from '../../base/input-error.ts';
 
 /** For each minor: the etcd of its patch 0, the newest patch that was looked up, and the etcd of that. */
 const KUBEADM: Readonly<Record<string, readonly [first: string, patch: number, last: string]>> = {
-  '1.29': ['3.5.10', 6, '3.5.12'],
+  '1.29': ['3.5.10', 15, '3.5.16'],
   '1.30': ['3.5.12', 14, '3.5.15'],
   '1.31': ['3.5.15', 14, '3.5.24'],
   '1.32': ['3.5.16', 13, '3.5.24'],

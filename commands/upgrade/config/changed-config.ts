@@ -3,6 +3,7 @@ import {must} from '../../../base/assert.ts';
 import {flagsWith} from '../../../server-core/release/flag-forms.ts';
 import type {UserFlags} from '../flags.ts';
 import {formsByFlag} from '../flags.ts';
+import {tlsRefusal} from '../tls/flag-conflicts.ts';
 import type {FileDiff} from './diff.ts';
 import {diffOf} from './diff.ts';
 import type {Edit, NewSetting} from './edit.ts';
@@ -75,6 +76,10 @@ export function changedConfig(config: MemberConfig, {from, to, added = {}, remov
     !old.remarks.some((one) => one.setting === setting && one.effect === effect);
   const remarks = next.remarks.filter(isNew);
   const forms = formsByFlag(to, {...next.flags, ...old.flags});
+  // Such a setting is well written, but does not go together with another one.
+  const conflict = tlsRefusal({...next.flags, ...old.flags});
+  if (remarks.some(({message}) => message !== undefined && message === conflict?.message))
+    forms.delete(`${conflict?.name}`);
   // Releases disagree about an empty mode.
   if (
     remarks.some(

@@ -1,5 +1,5 @@
-// commands/upgrade/config/restart-problems.ts: what makes any restart of a member harmful, whatever the releases are.
-// That needs no simulation.
+// commands/upgrade/config/restart-problems.ts: what must be repaired before any member restarts, whatever the
+// releases are. That needs no simulation.
 import type {UserFlags} from '../flags.ts';
 import type {MemberConfig} from './member-config.ts';
 import {isOn} from './rules.ts';
@@ -29,3 +29,14 @@ export function restartProblemsOf(configs: readonly MemberConfig[], flags: UserF
     ...(configs.some(({losesData}) => losesData) ? [lost] : []),
   ];
 }
+
+/** Members with a wrong list reject changes of the membership, and the checks of a plan cannot pass. */
+export const listProblemsOf = (wrongLists: readonly string[] = []): RestartProblem[] =>
+  wrongLists.slice(0, 1).map(() => {
+    const what = `the members' lists differ: ${wrongLists.join('; ')}`;
+    return {
+      condition: undefined,
+      what,
+      advice: `Restart the members one after the other first, and ask again, because ${what}`,
+    };
+  });

@@ -1,6 +1,8 @@
 // commands/upgrade/document/scope.ts: the limits of an answer: what was tried, what was assumed, and what was not tried.
+import {printable} from '../../../base/printable.ts';
 import {leftOutLines} from '../../../history/left-out.ts';
 import {counted, listed} from '../../../reports/format.ts';
+import {shellWord} from '../../../reports/reproduce.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import {isOnlySnapshot} from '../cluster-facts.ts';
@@ -31,6 +33,7 @@ export function scopeSection(
     ...(isSnapshot ? triedWithSnapshot(answer) : hasData ? triedWithData(answer) : tried(answer)),
     ...assumed.map((text) => paragraph(text, 'Assumed')),
     ...notes.map((text) => paragraph(text)),
+    ...tlsBlocks(answer),
     paragraph(`${listed(notTried(upgrade))}.`, 'Not tried'),
     ...leftOutLines(answer.leftOut).map((line) => paragraph(`${line}.`, 'Omitted')),
     ...flagNotes(upgrade),
@@ -80,9 +83,20 @@ function triedWithSnapshot({runCount}: UpgradeAnswer): Block[] {
   return [paragraph(text, 'Tried')];
 }
 
+function tlsBlocks({tls}: UpgradeAnswer): Block[] {
+  const {examined = [], unexamined = [], notes = []} = tls ?? {};
+  const where = 'Put copies of the public certificates next to the file of --config';
+  return [
+    ...(examined.length === 0
+      ? []
+      : [paragraph(printable([`${listed(examined)}.`, ...notes].join(' ')), 'Certificates that were read')]),
+    ...(unexamined.length === 0 ? [] : [paragraph(printable(`${listed(unexamined)}. ${where}.`), 'Not examined')]),
+  ];
+}
+
 function notTried({data, flags}: Upgrade): string[] {
   return [
-    'TLS',
+    'connections with TLS',
     data === undefined ? 'databases above 100 MB' : 'your own clients',
     Object.keys(flags).length === 0
       ? 'your flags (add --config or --flags: a release can reject them)'
@@ -90,7 +104,7 @@ function notTried({data, flags}: Upgrade): string[] {
   ];
 }
 
-function nextStep({upgrade: {data, route}, safety}: UpgradeAnswer, hasPlan: boolean): Block[] {
+function nextStep({upgrade: {data, route}, safety, configs = []}: UpgradeAnswer, hasPlan: boolean): Block[] {
   if (safety === 'no-problem-found' && hasPlan) return [];
   if (safety === 'no-problem-found')
     return [
@@ -100,7 +114,8 @@ function nextStep({upgrade: {data, route}, safety}: UpgradeAnswer, hasPlan: bool
       ),
     ];
   if (data !== undefined) return [];
-  return [paragraph(`etcdsim upgrade --to ${route.at(-1)?.release} --data-dir /var/lib/etcd`, 'Your own data')];
+  const dir = printable(shellWord(configs[0]?.dataDir ?? '/var/lib/etcd', false));
+  return [paragraph(`etcdsim upgrade --to ${route.at(-1)?.release} --data-dir ${dir}`, 'Your own data')];
 }
 
 /** What the user has excluded from the search, as options. */

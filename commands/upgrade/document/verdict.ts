@@ -1,5 +1,6 @@
 // commands/upgrade/document/verdict.ts: the first lines of an answer. They must be enough to decide.
 
+import {printable} from '../../../base/printable.ts';
 import {counted} from '../../../reports/format.ts';
 import {hopOf} from '../../../scenarios/operations/paths.ts';
 import {compareReleases, isSince, releaseOf} from '../../../server-core/release/release.ts';
@@ -68,18 +69,19 @@ const beginsWith = ({first: longer}: Reason, {first: shorter}: Reason): boolean 
   shorter?.isEnough === true && longer?.isEnough === false && longer.patches.join() === shorter.patches.join();
 
 function headlineOf(
-  {safety, upgrade}: UpgradeAnswer,
+  {safety, upgrade, tls}: UpgradeAnswer,
   reason: Reason | undefined,
   need: string | undefined,
 ): Pick<Verdict, 'headline' | 'condition' | 'summary'> {
+  const isOpen = (tls?.unexamined.length ?? 0) > 0;
   if (reason === undefined) {
     const needs =
       need === undefined ? '' : `, ${safety === 'no-problem-found' ? 'but only with' : 'which needs'} ${need}`;
-    const headline = `${WORDS[safety]}  ${pathText(upgrade.route)}${needs}`;
+    const headline = `${WORDS[safety]}  ${pathText(upgrade.route)}${needs}${isOpen ? '; TLS was not examined' : ''}`;
     return {headline, condition: undefined, summary: headline};
   }
   const {condition, text} = reason;
-  const summary = need === undefined ? `${text}.` : `It needs ${need}.`;
+  const summary = `${need === undefined ? text : `It needs ${need}`}.${isOpen ? ' TLS was not examined.' : ''}`;
   return {
     headline: `${condition === undefined ? 'NOT SAFE.' : `NOT SAFE IF ${condition}.`} ${summary}`,
     condition,
@@ -102,7 +104,9 @@ function reasonsOf(answer: UpgradeAnswer): Reason[] {
   const stageOf = ({flags, cause}: Problem): number =>
     flags === undefined ? cause.ways[0].failure.stage : route.findIndex(({release}) => release === flags.release) + 0.5;
   return [
-    ...(answer.restartProblems ?? []).map(({advice, ...problem}) => reason({...problem, workaround: {advice}}, -1)),
+    ...(answer.restartProblems ?? []).map(({advice, ...problem}) =>
+      reason({...problem, workaround: {advice: printable(advice)}}, -1),
+    ),
     ...answer.problems.map((problem) => reason(problem, stageOf(problem))),
     ...configProblemsOf(answer).map((problem) => reason(problem, route.length)),
   ];

@@ -6,7 +6,14 @@ import {fromUtf8Text, toBytes} from '../../../base/byte-string.ts';
 import {formatId} from '../../../base/ids.ts';
 import {InputError} from '../../../base/input-error.ts';
 import type {Endpoint} from '../../../cluster/real/endpoint.ts';
-import {CallRejected, call, callStream, EndpointFailed, requestJson} from '../../../cluster/real/endpoint.ts';
+import {
+  CallRejected,
+  call,
+  callStream,
+  certificateAt,
+  EndpointFailed,
+  requestJson,
+} from '../../../cluster/real/endpoint.ts';
 import type {MembersResponse} from '../../../server-core/etcdserverpb/cluster-messages.ts';
 import type {
   AlarmResponse,
@@ -15,6 +22,10 @@ import type {
 } from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import {ERR_AUTH_FAILED, ERR_AUTH_NOT_ENABLED} from '../../../server-core/rpctypes/errors.ts';
 import type {ClusterFacts, MemberFacts} from '../cluster-facts.ts';
+import {mergeFacts} from '../cluster-facts.ts';
+import type {ShownCertificate} from '../tls/examination.ts';
+import type {MemberList} from './compare-lists.ts';
+import {differencesOfLists} from './compare-lists.ts';
 import {endpointError} from './endpoint-error.ts';
 
 export interface Login {
@@ -24,6 +35,7 @@ export interface Login {
 
 export interface LiveCluster {
   readonly facts: ClusterFacts;
+  readonly certificates: readonly ShownCertificate[];
   /** A voting member, logged in. */
   readonly voter: Endpoint;
 }
@@ -72,22 +84,25 @@ export async function readCluster(endpoints: readonly Endpoint[], login: Login |
     throw new InputError(
       `--endpoints: ${first.url.origin} belongs to cluster ${clusterId}, but ${other.endpoint.url.origin} to cluster ${other.clusterId}; give members of one cluster`,
     );
-  const {members} = await at(voter, () => call<MembersResponse>(voter, '/etcdserverpb.Cluster/MemberList'));
+  const voters = sessions.filter((one) => one.hasAuth !== undefined).map(({endpoint}) => endpoint);
+  const lists = await all(voters.map(listAt));
+  const members = mergeFacts(...lists.map(({members}) => ({sources: [], cannotShow: [], members}))).members ?? [];
+  const wrongLists = differencesOfLists(lists);
   const {alarms} = await at(voter, () =>
     call<AlarmResponse>(voter, '/etcdserverpb.Maintenance/Alarm', {action: 'get'}),
   );
   const clusterVersion = await clusterVersionAt(voter);
   // From 3.6 on.
   const quotas = seen.map(({status}) => status.dbSizeQuota).filter((bytes) => bytes > 0);
-  const listed = members.map(({id, name, isLearner, peerUrls, clientUrls}): MemberFacts => {
-    const release = seen.find((one) => one.id === formatId(id))?.status.version;
-    const urls = {peerUrls: peerUrls.map(textOf), clientUrls: clientUrls.map(textOf)};
-    return {id: formatId(id), name: textOf(name), isLearner, ...urls, ...(release === undefined ? {} : {release})};
+  const listed = members.map((member): MemberFacts => {
+    const release = seen.find(({id}) => id === member.id)?.status.version;
+    return {...member, ...(release === undefined ? {} : {release})};
   });
   const facts: ClusterFacts = {
     sources: ['endpoints'],
     clusterId,
     members: listed.sort((a, b) => a.name.localeCompare(b.name, 'en')),
+    ...(wrongLists.length === 0 ? {} : {wrongLists}),
     ...(clusterVersion === undefined ? {} : {clusterVersion}),
     databaseBytes: Math.max(...seen.map(({status}) => status.dbSize)),
     ...(quotas.length === 0 ? {} : {quotaBytes: Math.min(...quotas)}),
@@ -95,7 +110,24 @@ export async function readCluster(endpoints: readonly Endpoint[], login: Login |
     alarms: alarms.map(({memberId, alarm}) => ({member: formatId(memberId), alarm: `${alarm}`.toUpperCase()})),
     cannotShow: ['log', 'v2-store', 'database', 'other-members', 'flags'],
   };
-  return {facts, voter};
+  const shown = await all(endpoints.filter(({url}) => url.protocol === 'https:').map(shownAt));
+  return {facts, voter, certificates: shown.flat()};
+}
+
+async function shownAt(endpoint: Endpoint): Promise<ShownCertificate[]> {
+  const certificate = await at(endpoint, () => certificateAt(endpoint));
+  return certificate === undefined ? [] : [{url: endpoint.url, certificate}];
+}
+
+async function listAt(endpoint: Endpoint): Promise<MemberList> {
+  const {members} = await at(endpoint, () => call<MembersResponse>(endpoint, '/etcdserverpb.Cluster/MemberList'));
+  return {
+    url: endpoint.url.origin,
+    members: members.map(({id, name, isLearner, peerUrls, clientUrls}) => ({
+      ...{id: formatId(id), name: textOf(name), isLearner},
+      ...{peerUrls: peerUrls.map(textOf), clientUrls: clientUrls.map(textOf)},
+    })),
+  };
 }
 
 /**

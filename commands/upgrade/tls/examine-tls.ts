@@ -1,0 +1,137 @@
+// commands/upgrade/tls/examine-tls.ts: reads the public certificates that the configurations name or the endpoints have
+// shown, and adds to an answer what is wrong with them. No private key is read.
+import {X509Certificate} from 'node:crypto';
+import {readFileSync, statSync} from 'node:fs';
+import {basename, dirname, join} from 'node:path';
+import {groupBy} from '../../../base/group-by.ts';
+import {LIMITS} from '../../../base/limits.ts';
+import {hostOf} from '../../../cluster/real/endpoint.ts';
+import {listed} from '../../../reports/format.ts';
+import type {UpgradeAnswer} from '../answer.ts';
+import type {MemberConfig} from '../config/member-config.ts';
+import type {RestartProblem} from '../config/restart-problems.ts';
+import {countingSettings, isOn} from '../config/rules.ts';
+import {stagesFrom} from '../route.ts';
+import type {CertificateUse} from './certificate-faults.ts';
+import {certificateFaults} from './certificate-faults.ts';
+import type {ShownCertificate} from './examination.ts';
+
+interface NamedUse extends CertificateUse {
+  readonly name: string;
+}
+
+const SOON_MS = 30 * 86_400_000;
+const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+
+const isTls = (url: string): boolean => url.startsWith('https:');
+
+/** A copy next to the configuration comes first: this machine can have another etcd. Empty: there is none to read. */
+function certificatesIn(path: string, {path: config}: MemberConfig): X509Certificate[] {
+  for (const place of [join(dirname(config), path), join(dirname(config), basename(path)), path]) {
+    try {
+      const stats = statSync(place);
+      if (!stats.isFile() || stats.size > LIMITS.configSize.value) continue;
+      return (readFileSync(place, 'latin1').match(PEM) ?? []).map((pem) => new X509Certificate(pem));
+    } catch {
+      // It is missing, forbidden or damaged. The answer names it as not examined.
+    }
+  }
+  return [];
+}
+
+class Examiner {
+  readonly uses: NamedUse[] = [];
+  readonly unexamined = new Set<string>();
+
+  add(config: MemberConfig, side: 'peer' | 'client'): void {
+    const prefix = side === 'peer' ? 'peer-' : '';
+    const setting = (name: string) => countingSettings(config.settings).findLast((one) => one.name === name);
+    const {certFile, caFile, needsCertificate} = side === 'peer' ? config.peerTls : config.tls;
+    const named = setting(`${prefix}cert-file`);
+    if (named === undefined || named.value === '') return;
+    const [certificate, ...intermediates] = certificatesIn(certFile ?? named.value, config);
+    if (certificate === undefined) return void this.unexamined.add(named.value);
+    // The CA for clients verifies their certificates, and need not have signed that of the server.
+    const authorities = side === 'peer' && caFile !== undefined ? certificatesIn(caFile, config) : undefined;
+    if (authorities?.length === 0) this.unexamined.add(`${caFile}`);
+    const urls = setting(side === 'peer' ? 'initial-advertise-peer-urls' : 'advertise-client-urls');
+    const known = urls?.isUnknown === true ? [] : (urls?.value.split(',') ?? []);
+    this.uses.push({
+      name: certFile ?? named.value,
+      certificate,
+      intermediates,
+      authorities: authorities?.length === 0 ? undefined : authorities,
+      hosts: known.filter((url) => isTls(url) && URL.canParse(url)).map((url) => hostOf(new URL(url))),
+      isAlsoClient: side === 'peer' && needsCertificate && setting('peer-client-cert-file') === undefined,
+    });
+  }
+}
+
+/** Sides on which an input shows TLS. With `auto-tls`, etcd makes the certificate, and nobody verifies it. */
+function sidesWithTls({upgrade: {flags}, facts}: UpgradeAnswer): string[] {
+  const members = facts?.members ?? [];
+  const has = (prefix: string, urls: readonly string[]): boolean =>
+    !isOn(flags[`${prefix}auto-tls`] ?? '') && (urls.some(isTls) || (flags[`${prefix}cert-file`] ?? '') !== '');
+  return [
+    ...(has(
+      'peer-',
+      members.flatMap(({peerUrls}) => peerUrls),
+    )
+      ? ['peer']
+      : []),
+    ...(has(
+      '',
+      members.flatMap(({clientUrls}) => clientUrls),
+    )
+      ? ['client']
+      : []),
+  ];
+}
+
+/** The answer with the faults of certificates as problems, and with what was examined. */
+export function withTls(answer: UpgradeAnswer, shown: readonly ShownCertificate[], nowMs: number): UpgradeAnswer {
+  const {configs = [], upgrade, recommended} = answer;
+  const examiner = new Examiner();
+  for (const config of configs) for (const side of ['peer', 'client'] as const) examiner.add(config, side);
+  const ofEndpoints = shown.map(
+    ({url, certificate}): NamedUse => ({
+      ...{name: `of ${url.origin}`, certificate, intermediates: [], authorities: undefined},
+      // The user may have reached the member by another name, without verifying it.
+      ...{hosts: [], isAlsoClient: false},
+    }),
+  );
+  const isNamed = (side: string): boolean =>
+    configs.some(({settings}) => settings.some(({name}) => name === `${side === 'peer' ? 'peer-' : ''}cert-file`));
+  const unnamed = sidesWithTls(answer).filter((side) => !isNamed(side) && (side === 'peer' || shown.length === 0));
+  const unexamined = [...examiner.unexamined, ...unnamed.map((side) => `the ${side} certificates`)];
+  const uses = [...examiner.uses, ...ofEndpoints];
+  if (uses.length + unexamined.length === 0) return answer;
+
+  const releases = stagesFrom(recommended ?? upgrade.route, upgrade.now).map(({release}) => release);
+  const faults = uses.flatMap((use) =>
+    certificateFaults(use, releases.slice(1), nowMs).map((fault) => ({...fault, use})),
+  );
+  const problems = [...groupBy(faults, ({what}) => what).values()].flatMap((same): RestartProblem[] => {
+    const {what, since} = same[0] ?? {};
+    const names = listed([...new Set(same.map(({use}) => use.name))]);
+    const rejected = `${since === undefined ? 'new connections' : `the Go of ${since}`} reject${since === undefined ? '' : 's'} it`;
+    const text = `the certificate ${names} ${what}, so ${rejected}`;
+    return [{condition: undefined, what: text, advice: `Replace a certificate first: ${text}`}];
+  });
+  const isEndingSoon = ({certificate}: NamedUse): boolean => {
+    const leftMs = Date.parse(certificate.validTo) - nowMs;
+    return leftMs > 0 && leftMs < SOON_MS;
+  };
+  const notes = uses
+    .filter(isEndingSoon)
+    .map(
+      ({name, certificate}) =>
+        `The certificate ${name} expires on ${new Date(certificate.validTo).toISOString().slice(0, 10)}.`,
+    );
+  return {
+    ...answer,
+    safety: problems.length > 0 ? 'not-safe' : answer.safety,
+    restartProblems: [...problems, ...(answer.restartProblems ?? [])],
+    tls: {examined: [...new Set(uses.map(({name}) => name))], unexamined, notes: [...new Set(notes)]},
+  };
+}
