@@ -19,10 +19,12 @@ import {withTls} from '../commands/upgrade/tls/examine-tls.ts';
 import {allowedWith, largestDatabase, SLOW_BYTES} from '../commands/upgrade/user-data.ts';
 import {releaseNamed} from '../library/file/release-range.ts';
 import {newestOf, releasesOf} from '../server-core/release/released.ts';
+import {buildsAt} from './binary-option.ts';
 import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
 import {withEnds} from './release-path.ts';
+import {requireBuilds, withBinaries} from './upgrade-binaries.ts';
 import {binariesOf, checkLines, requireCheck} from './upgrade-check.ts';
 import type {ConfigGiven} from './upgrade-config.ts';
 import {configsGiven, flagsGiven, walDirsGiven} from './upgrade-config.ts';
@@ -49,6 +51,7 @@ export interface UpgradeGiven extends ReleasesGiven, ConfigGiven, DataGiven, End
   readonly out?: string;
   readonly check?: boolean;
   readonly etcd: readonly string[];
+  readonly binary?: readonly string[];
   readonly json?: boolean;
 }
 
@@ -77,6 +80,8 @@ function damagedAnswer(dir: DamagedDir, json: boolean): number {
 
 async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
   const configs = configsGiven(typed);
+  const builds =
+    typed.binary === undefined || typed.binary.length === 0 ? [] : await buildsAt(typed.binary, '--binary');
   const {given, notes: releaseNotes} = withKnownReleases(typed, configs);
   const {from, to, json = false, plan = false, check = false} = given;
   const etcd = binariesOf(given.etcd);
@@ -127,12 +132,14 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
     throw new InputError(`--history ${given.history}: no cluster that was created on ${path[0]} can have it`);
   if (check) await requireCheck(upgrade, etcd);
   else if (given.etcd.length > 0) throw new InputError('--etcd is for --check, which runs the upgrade on real servers');
+  if (builds.length > 0) requireBuilds(upgrade, builds);
   const page = given.out === undefined ? undefined : pagePath(given.out);
   const ask = (asked: Upgrade, settings: Allowed) => explored(asked, settings, seeds, threadCount);
   const simulated = await (data?.snapshot === undefined
     ? ask(upgrade, allowed)
     : answerFromSnapshot(upgrade, data, allowed, ask));
-  const answer = await completeAnswer(withTls(withConfigs(simulated, configs), live?.certificates ?? [], Date.now()));
+  const decided = builds.length === 0 ? simulated : await withBinaries(simulated, builds);
+  const answer = await completeAnswer(withTls(withConfigs(decided, configs), live?.certificates ?? [], Date.now()));
   const real = check ? await checkLines(answer, etcd) : undefined;
   const notes = [
     ...releaseNotes,

@@ -3,7 +3,7 @@ import type {Command} from 'commander';
 import {Option} from 'commander';
 import {METHODS, PROPERTIES} from '../commands/upgrade/setting.ts';
 import type {Exits} from './data-dir-program.ts';
-import {jobsOption, listedOption} from './options.ts';
+import {binaryOption, jobsOption, listedOption} from './options.ts';
 import {collect} from './values.ts';
 
 const appended = (more: string, before?: string): string => (before === undefined ? more : `${before},${more}`);
@@ -33,7 +33,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .optionsGroup('Your cluster:')
     .option(
       '--config <file>',
-      "how the members are started: a static pod, StatefulSet, Compose file, systemd unit, environment file, configuration file or command line. You can repeat the option",
+      'how the members are started: a static pod, StatefulSet, Compose file, systemd unit, environment file, configuration file or command line. You can repeat the option',
       collect,
       [],
     )
@@ -72,6 +72,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .option('--out <file|dir>', 'also write a page with answer and steps (FILE.html, or DIR/upgrade.html)')
     .option('--json', 'print one JSON document')
     .optionsGroup('Real etcd:')
+    .addOption(binaryOption('also run the routes on this etcd, which then decides the verdict; one for each release'))
     .option('--check', 'also run the upgrade on real servers, with --data-dir on isolated copies; needs --etcd')
     .addOption(new Option('--compare', 'the same as --check').implies({check: true}))
     .option('--etcd <release=path>', 'a real binary for --check; repeat it for each release', collect, [])

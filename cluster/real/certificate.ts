@@ -16,8 +16,13 @@ export interface CertificateFiles {
 }
 
 /** Writes USER.crt and USER.key, valid for servers and clients on these hosts. With --client-cert-auth, etcd takes a client for that user. */
-export function writeCertificate(folder: string, user: string, hosts: readonly string[]): CertificateFiles {
-  const {cert, key} = makeCertificate(user, hosts);
+export function writeCertificate(
+  folder: string,
+  user: string,
+  hosts: readonly string[],
+  name = user,
+): CertificateFiles {
+  const {cert, key} = makeCertificate(name, hosts);
   const files = {cert: join(folder, `${user}.crt`), key: join(folder, `${user}.key`)};
   writeFileSync(files.cert, cert);
   writeFileSync(files.key, key, {mode: 0o600});

@@ -12,6 +12,7 @@ import type {Cause, Deciding, Exploration} from './explore.ts';
 import {explore, possibleSettings} from './explore.ts';
 import {fitting} from './fitting.ts';
 import {decisiveFlags, flagStep} from './flags.ts';
+import type {BinaryResults} from './on-binaries/binary-run.ts';
 import type {ReleaseNotes} from './release-notes.ts';
 import type {Stage} from './route.ts';
 import {stagesFrom} from './route.ts';
@@ -43,6 +44,8 @@ export interface UpgradeAnswer {
   readonly configChanges?: readonly ChangedConfig[];
   readonly configProblems?: readonly ConfigProblem[];
   readonly restartProblems?: readonly RestartProblem[];
+  /** With `--binary`. */
+  readonly binaries?: BinaryResults;
   /** Absent: no input shows TLS. */
   readonly tls?: TlsExamination;
   /** What can give etcd a setting that no run had. */

@@ -26,24 +26,29 @@ export interface RealRun {
 export const releasesWithoutBinary = (route: readonly Stage[], etcd: Binaries): string[] =>
   route.map(({release}) => release).filter((release) => etcd[release] === undefined);
 
+/** For each problem, the run in which the model has shown it. */
+export const wantedOfProblems = ({
+  upgrade,
+  problems,
+}: UpgradeAnswer): Pick<RealRun, 'upgrade' | 'setting' | 'problem'>[] =>
+  problems.map((problem) => ({
+    upgrade:
+      problem.flags === undefined
+        ? {...upgrade, route: problem.foundOn ?? upgrade.route}
+        : unchanged(upgrade, problem.flags),
+    setting: problem.cause.ways[0].setting,
+    problem,
+  }));
+
 /** Runs the recommended route, and the original route in each problem. */
-export async function checkOnReal(
-  {upgrade, problems, allowed, recommended}: UpgradeAnswer,
-  etcd: Binaries,
-): Promise<RealRun[]> {
+export async function checkOnReal(answer: UpgradeAnswer, etcd: Binaries): Promise<RealRun[]> {
+  const {upgrade, allowed, recommended} = answer;
   const wanted = [
     // Without a recommended route, a problem remains on each: there is nothing that must pass.
     ...(recommended === undefined
       ? []
       : [{upgrade: {...upgrade, route: recommended}, setting: usualIn(allowed), problem: undefined}]),
-    ...problems.map((problem) => ({
-      upgrade:
-        problem.flags === undefined
-          ? {...upgrade, route: problem.foundOn ?? upgrade.route}
-          : unchanged(upgrade, problem.flags),
-      setting: problem.cause.ways[0].setting,
-      problem,
-    })),
+    ...wantedOfProblems(answer),
   ];
   const runs: RealRun[] = [];
   for (const run of wanted) {

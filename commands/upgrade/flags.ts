@@ -158,18 +158,23 @@ export function flagStep(from: string, to: string, flags: UserFlags): FlagStep |
 export function flagsOnRoute(releases: readonly string[], flags: UserFlags, keeps: boolean): UserFlags {
   const [first = ''] = releases;
   const own = releases.flatMap((release) => {
-    const later = [...flagsInScope(release, flags)].filter(
-      ([name, {scope}]) => scope !== '' && hasFlagNamed(release, name),
-    );
-    const forms = [
-      ...formsFor(keeps ? first : release, flags).flat(),
-      ...formsOf(Object.fromEntries(later.map(([name, {text}]) => [name, text]))),
-    ];
+    const forms = formsInUse(release, flags, keeps ? first : release);
     return Object.entries(flagsWith(forms.filter((form) => isGiven(release, form)))).map(
       ([name, text]) => [`${release}:${name}`, text] as const,
     );
   });
   return Object.fromEntries(own);
+}
+
+/** The user's flags as they are written for `writtenFor`, and those that only this release begins to read. */
+export function formsInUse(release: string, flags: UserFlags, writtenFor = release): FlagForm[] {
+  const later = [...flagsInScope(release, flags)].filter(
+    ([name, {scope}]) => scope !== '' && hasFlagNamed(release, name),
+  );
+  return [
+    ...formsFor(writtenFor, flags).flat(),
+    ...formsOf(Object.fromEntries(later.map(([name, {text}]) => [name, text]))),
+  ];
 }
 
 function isGiven(release: string, form: FlagForm): boolean {

@@ -90,10 +90,13 @@ export class OnData {
   private async endStates(): Promise<void> {
     const {cluster} = this;
     const client = this.clients.of();
-    for (const member of cluster.members) {
-      for (const {memberId, alarm} of cluster.port.inside?.server(member.name)?.applier.alarms.list('none') ?? [])
-        await cluster.eventually(() => client.alarm({action: 'deactivate', memberId, alarm: alarm as AlarmType}));
-    }
+    const {inside} = cluster.port;
+    const alarms =
+      inside === undefined
+        ? (await cluster.eventually(() => client.alarm({action: 'get'}))).alarms
+        : cluster.members.flatMap(({name}) => inside.server(name)?.applier.alarms.list('none') ?? []);
+    for (const {memberId, alarm} of alarms)
+      await cluster.eventually(() => client.alarm({action: 'deactivate', memberId, alarm: alarm as AlarmType}));
     const {members} = await cluster.eventually(() => client.memberList());
     const isSimulated = (urls: readonly string[]): boolean =>
       cluster.members.some(({peerUrl}) => urls.includes(peerUrl));

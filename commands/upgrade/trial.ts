@@ -109,7 +109,7 @@ export class Trial {
     await clients.write(WRITE_COUNTS.few);
     // With users, writes fail as long as a client reaches one member of 3.4 and one of 3.5: a problem of its own, which the use 'tokens' shows.
     const canChoose =
-      cluster.world === 'simulated' && cluster.members.length > 1 && use !== 'users' && !clients.isEarly;
+      cluster.port.engine.program === 'model' && cluster.members.length > 1 && use !== 'users' && !clients.isEarly;
     if (trouble === 'kill' && canChoose) return this.killAfterCommit(member);
     await (trouble === 'kill' ? member.kill() : member.powerOff());
     await member.start();

@@ -35,11 +35,21 @@ export interface Walk extends StepOptions {
   readonly onStep?: (text: string) => void;
 }
 
+/** Options of a case on binaries. Its flags come in addition to those of the walk. */
+export interface BinaryWorld {
+  readonly binary: readonly string[];
+  readonly directory: string;
+  readonly date: string;
+  readonly flags: Readonly<Record<string, string>>;
+}
+
 export interface WalkOptions {
   readonly seed?: number;
   /** Known bugs that no member has. */
   readonly fixes?: readonly string[];
-  /** Real binaries by release. */
+  /** The members are real binaries in the virtual world. */
+  readonly binaries?: BinaryWorld;
+  /** Real binaries by release, in real time. */
   readonly etcd?: Readonly<Record<string, string>>;
 }
 
@@ -63,7 +73,7 @@ export async function resultOf(walk: Walk, options: WalkOptions): Promise<WalkRe
 /** Runs the upgrade. Undefined: nothing went wrong. Throws an Error if etcdsim itself failed. */
 export async function failureOf(
   walk: Walk,
-  options: WalkOptions = {},
+  {binaries, ...options}: WalkOptions = {},
   onRun?: (run: CaseRun) => void,
 ): Promise<WalkFailure | undefined> {
   const {route, now, setting, keepsFlags = false, data = [], onStep} = walk;
@@ -72,15 +82,17 @@ export async function failureOf(
   const current = currentStage(route, now);
   const [first] = route;
   const cluster = {
+    ...binaries,
     members: data.length || Number(setting.members),
     release: must(first, 'a route has a stage').release,
     flags: {
+      ...binaries?.flags,
       ...flagsOnRoute(
         route.map(({release}) => release),
         flags,
         keepsFlags,
       ),
-      ...snapshotFlags(setting, route, options.etcd !== undefined),
+      ...snapshotFlags(setting, route, (options.etcd ?? binaries) !== undefined),
     },
     ...(data.length === 0 ? {} : {data}),
     ...options,

@@ -87,7 +87,7 @@ export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfi
       ...[...warned, ...ignored].filter(({loses}) => loses !== undefined),
     ].map((change): ConfigProblem => ({...change, release: to})),
   );
-  const restartProblems = restartProblemsOf(configs, upgrade.flags);
+  const restartProblems = [...restartProblemsOf(configs, upgrade.flags), ...(answer.restartProblems ?? [])];
   const isFatal =
     answer.safety === 'not-safe' ||
     configProblems.some(({effect}) => effect === 'rejected') ||

@@ -1,5 +1,6 @@
 // commands/upgrade/document/answer-document.ts: makes the document of an answer from its parts.
 import type {UpgradeAnswer} from '../answer.ts';
+import {binariesSection} from './binaries.ts';
 import {configurationSection} from './configuration.ts';
 import type {AnswerDocument, Circumstances} from './document.ts';
 import {changesSection, costSection, regressionsSection} from './notes.ts';
@@ -13,6 +14,7 @@ export function answerDocument(answer: UpgradeAnswer, circumstances: Circumstanc
     readSection(answer, circumstances),
     statesSection(answer),
     ...problemSections(answer),
+    binariesSection(answer),
     configurationSection(answer),
     regressionsSection(answer),
     changesSection(answer),

@@ -21,7 +21,16 @@ export type Block =
 
 export interface AnswerSection {
   /** In this order. `problem` is there once for each problem; `scope` says what was tried, assumed and not tried. */
-  readonly name: 'read' | 'states' | 'problem' | 'configuration' | 'regressions' | 'changes' | 'cost' | 'scope';
+  readonly name:
+    | 'read'
+    | 'states'
+    | 'problem'
+    | 'binaries'
+    | 'configuration'
+    | 'regressions'
+    | 'changes'
+    | 'cost'
+    | 'scope';
   readonly title?: string;
   readonly blocks: readonly Block[];
 }

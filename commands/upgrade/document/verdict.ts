@@ -49,6 +49,7 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstance
     ...(need === undefined || first === undefined ? [] : [`${first.text}.`]),
     ...states.filter(({preventsVerdict}) => preventsVerdict).map(stateText),
     ...others.filter(({text, condition}) => condition !== undefined || text !== first?.text).map(also),
+    ...(answer.binaries?.disagreements ?? []).map(printable),
     ...passingRoute(answer),
     ...outdatedLists(answer),
     ...whyUndecided(answer),
