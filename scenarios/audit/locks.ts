@@ -11,7 +11,7 @@ import type {
   LockResponse,
 } from '../../server-core/etcdserverpb/concurrency-messages.ts';
 import type {LeaseTimeToLiveResponse} from '../../server-core/etcdserverpb/lease-messages.ts';
-import type {RangeResponse, TxnResponse} from '../../server-core/etcdserverpb/types.ts';
+import {type RangeResponse, rangeRequest, type TxnResponse} from '../../server-core/etcdserverpb/types.ts';
 import {
   ERR_COMPACTED,
   ERR_ELECTION_NO_LEADER,
@@ -227,8 +227,10 @@ export class LockAudit implements Audit {
     yield* owner.expectEnd('of the owner');
     yield* this.expectQueue([owner]);
     const compare = [owner.mutex.isOwner()];
+    // Without an operation, a transaction is serializable, and a follower may answer it from old data. etcd: IsTxnSerializable.
+    const success = [{kind: 'range', request: rangeRequest(owner.key)}];
     const guard = function* (expected: boolean): Fiber<void> {
-      const {succeeded} = yield* auditor.ask<TxnResponse>('KV/Txn', {compare});
+      const {succeeded} = yield* auditor.ask<TxnResponse>('KV/Txn', {compare, success});
       expectEqual('lock-guard', 'the comparison Mutex.IsOwner', succeeded, expected);
     };
     yield* guard(true);
