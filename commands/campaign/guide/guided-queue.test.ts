@@ -104,6 +104,16 @@ test('variations of a plan mostly send other random requests about the same topi
   expect(new Set(traffics.map(({randomCallTopic}) => randomCallTopic))).toEqual(new Set(['leases']));
 });
 
+test.each(['audit-keys', 'damaged-database'])(
+  '%s gets no more faults, because its steps need every answer',
+  (scenario) => {
+    const {overrides} = specOf();
+    const kept = new KeptPlans();
+    kept.keep(scenario, {plan: planOf(scenario, {seed: 1, overrides}), functions: []});
+    expect(Array.from({length: 10}, (_, seed) => kept.vary({scenario, seed, overrides})).filter(Boolean)).toEqual([]);
+  },
+);
+
 test('the runs are the same with any number of threads, and if the campaign is continued', () => {
   const spec = specOf([CHANGED]);
   const runs = campaign(spec, 70);

@@ -4,7 +4,6 @@ import {Random} from '../../../base/random.ts';
 import {RANDOM_CALL_SEED_MAX} from '../../../cluster/traffic/traffic-schema.ts';
 import {engineOf, offers} from '../../../history/engine.ts';
 import {choiceOf, planFileOverride} from '../../../history/overrides.ts';
-import {hasAudit} from '../../../scenarios/audits.ts';
 import {changedPlan} from '../../../scenarios/change-plan.ts';
 import {drawFunctionFault, withFaults} from '../../../scenarios/function-faults.ts';
 import type {Plan} from '../../../scenarios/plan.ts';
@@ -20,6 +19,9 @@ const STALL_COUNT = 6;
 const CRASH_COUNT = 2;
 /** A few functions are enough to aim at, and to say why a plan was kept. */
 const FUNCTIONS_MAX = 200;
+
+/** These steps fail if one request gets no answer, so a fault that was added to them would be a false alarm. */
+const NEED_EVERY_ANSWER: readonly string[] = ['audit', 'damage-value', 'spend-revisions'];
 
 export interface KeptPlan {
   readonly plan: Plan;
@@ -86,8 +88,7 @@ export class KeptPlans {
     const parent = aimed.length > 0 ? busiestOfSome(aimed, random) : random.pick(all);
     const other = random.pick(all).plan;
     if (!offers(engineOf(job), 'functions')) return changedPlan(parent.plan, other, random);
-    // An audit knows the right answers only if no fault acts.
-    if (hasAudit(parent.plan)) return undefined;
+    if (parent.plan.steps.some(({kind}) => NEED_EVERY_ANSWER.includes(kind))) return undefined;
     const plain = {...parent.plan, faults: parent.plan.faults.filter(({kind}) => kind !== 'function')};
     const plan = (random.below(2) === 0 ? changedPlan(plain, other, random) : undefined) ?? plain;
     const places = this.placesFor(parent);
