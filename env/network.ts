@@ -43,6 +43,8 @@ export interface Connection {
   readonly ended: Waitable<void>;
   /** How it ended, if this side has noticed; undefined while it is open. */
   readonly ending: 'closed' | 'reset' | undefined;
+  /** SO_KEEPALIVE: this side notices a peer that has lost its power even if it never sends. */
+  keepAlive?(): void;
   /** Orderly: frames sent before still arrive. */
   close(): void;
   /** Immediately: frames in transit may be lost. */

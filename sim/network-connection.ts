@@ -19,6 +19,13 @@ type Item = Frame | 'fin' | 'reset';
 /** Arguments of a pipe's kernel event. */
 const ARRIVE = 0;
 const HOLD_EXPIRES = 1;
+/** And larger numbers, for the later probes. */
+const FIRST_PROBE = 2;
+
+/** etcd's time before the first keepalive probe, and Go's interval and number of probes. */
+const KEEPALIVE_IDLE_US = 30_000_000;
+const KEEPALIVE_INTERVAL_US = 15_000_000;
+const KEEPALIVE_PROBES = 9;
 
 /** The network that a connection belongs to. */
 export interface ConnectionNetwork {
@@ -50,6 +57,7 @@ export class Side implements Connection, KernelEvent {
   readonly process: Process;
   /** The machine lost its power: this side no longer exists, and the other side was not notified. */
   isGhost = false;
+  private keepsAlive = false;
   private readonly network: ConnectionNetwork;
   /** The link over which this side receives. */
   private readonly inbound: Link;
@@ -144,9 +152,29 @@ export class Side implements Connection, KernelEvent {
     const wasOpen = this.ending === undefined;
     this.ending = 'reset';
     this.underWay.clear();
-    if (how === 'silence') this.isGhost = true;
+    if (how === 'silence') this.vanish();
     else if (how === 'reset') this.other.expectReset();
     else if (wasOpen) this.other.expect(how === 'fin' ? 'fin' : 'reset', 0);
+  }
+
+  keepAlive(): void {
+    this.keepsAlive = true;
+  }
+
+  /** Probes to a side that exists change nothing, so they are only sent from now on. */
+  private vanish(): void {
+    const {other, network} = this;
+    this.isGhost = true;
+    if (other.keepsAlive) network.kernel.at(network.kernel.nowUs + KEEPALIVE_IDLE_US, other, FIRST_PROBE);
+  }
+
+  private probe(number: number): void {
+    if (this.ending !== undefined) return;
+    if (number === FIRST_PROBE + KEEPALIVE_PROBES) return this.end('reset');
+    const {kernel} = this.network;
+    // A host that is up again answers anything with a reset, so the content does not matter.
+    this.other.expect('fin', 0);
+    kernel.at(kernel.nowUs + KEEPALIVE_INTERVAL_US, this, number + 1);
   }
 
   /** Something is on its way to this side. */
@@ -167,6 +195,7 @@ export class Side implements Connection, KernelEvent {
   }
 
   fire(argument: number): void {
+    if (argument >= FIRST_PROBE) return this.probe(argument);
     if (argument === HOLD_EXPIRES) return this.expireHold();
     if (this.underWay.length === 0) return;
     if (this.network.isBlocked(this.inbound)) return this.hold();

@@ -228,6 +228,28 @@ describe('half-open connections', () => {
     },
   );
 
+  test.each([
+    ['without keepalive, never', false, true, undefined],
+    ['with keepalive, by the first probe to the host that is up again', true, true, 31],
+    ['with keepalive, when all probes are unanswered', true, false, 166],
+  ])('a peer that only receives learns of a power cut: %s', (_, keepsAlive, returns, second) => {
+    const world = makeWorld(3);
+    const seen = receiver(world);
+    sender(world, 1, (connection) => void connection.ending);
+    world.runUntil(500_000);
+    if (keepsAlive) seen.server.keepAlive();
+    world.machine('a').powerOff();
+    if (returns)
+      world.machine('a').start('another', function* (env) {
+        yield* sleepUs(env.clock, 1_000_000_000);
+      });
+    const endedAt = Array.from({length: 200}, (_, at) => at + 1).find((at) => {
+      world.runUntil(at * 1_000_000);
+      return seen.ended === 'reset';
+    });
+    expect(endedAt).toBe(second);
+  });
+
   test('a cut that outlasts the patience of TCP ends the connection for the sender', () => {
     const world = makeWorld(3);
     receiver(world);

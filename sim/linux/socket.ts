@@ -115,6 +115,8 @@ export class Socket extends Descriptor implements Task {
 
   private open(connection: Connection, remote: SocketAddress): void {
     this.connection = connection;
+    // Go turns it on for every TCP connection, and setsockopt never reaches the supervisor.
+    connection.keepAlive?.();
     this.local = this.addressOf(connection.localAddress);
     this.remote = remote;
     connection.receive.park(this);
