@@ -114,6 +114,16 @@ test.each(['audit-keys', 'damaged-database'])(
   },
 );
 
+test('a plan that must have no faults gets none', () => {
+  const overrides = [buildOverride('3.4.23', {file: 'etcd', sha256: '0', version: '3.4.23'})];
+  const scenario = 'rare-setups';
+  const plans = Array.from({length: 30}, (_, seed) => planOf(scenario, {seed, overrides}));
+  const plan = plans.find(({cluster}) => cluster.bootstrap.includes('prox'));
+  const kept = new KeptPlans();
+  kept.keep(scenario, {plan, functions: []});
+  expect(Array.from({length: 10}, (_, seed) => kept.vary({scenario, seed, overrides})).filter(Boolean)).toEqual([]);
+});
+
 test('the runs are the same with any number of threads, and if the campaign is continued', () => {
   const spec = specOf([CHANGED]);
   const runs = campaign(spec, 70);

@@ -1,12 +1,13 @@
 // commands/campaign/guide/kept-plans.ts: the plans of runs that reached something new, and the variations that a guided
 // search makes of them. On binaries, a variation also gets faults at functions that its parent has reached.
+import {InputError} from '../../../base/input-error.ts';
 import {Random} from '../../../base/random.ts';
 import {RANDOM_CALL_SEED_MAX} from '../../../cluster/traffic/traffic-schema.ts';
 import {engineOf, offers} from '../../../history/engine.ts';
 import {choiceOf, planFileOverride} from '../../../history/overrides.ts';
 import {changedPlan} from '../../../scenarios/change-plan.ts';
 import {drawFunctionFault, withFaults} from '../../../scenarios/function-faults.ts';
-import type {Plan} from '../../../scenarios/plan.ts';
+import {type Plan, parsePlan} from '../../../scenarios/plan.ts';
 import {DISK_MOMENTS} from '../../../sim/function-traps.ts';
 import type {Job} from '../runs/job.ts';
 
@@ -53,6 +54,16 @@ const busiestOfSome = (plans: readonly KeptPlan[], random: Random): KeptPlan =>
     (one.callRate ?? 0) > (best.callRate ?? 0) ? one : best,
   );
 
+function isValid(plan: Plan): boolean {
+  try {
+    parsePlan(plan, 'a variation');
+    return true;
+  } catch (error) {
+    if (error instanceof InputError) return false;
+    throw error;
+  }
+}
+
 export class KeptPlans {
   private readonly byScenario = new Map<string, readonly KeptPlan[]>();
   private readonly changed: ReadonlySet<string>;
@@ -95,7 +106,12 @@ export class KeptPlans {
     const faults = Array.from({length: STALL_COUNT + CRASH_COUNT}, (_, index) =>
       drawFunctionFault(plan, random, {crashes: index < CRASH_COUNT, name: random.pick(random.pick(places))}),
     );
-    return withFaults(random.below(SAME_REQUESTS_ONE_IN) === 0 ? plan : withOtherRequests(plan, job.seed), faults);
+    const varied = withFaults(
+      random.below(SAME_REQUESTS_ONE_IN) === 0 ? plan : withOtherRequests(plan, job.seed),
+      faults,
+    );
+    // Some plans must have no faults, and an invalid one would end the campaign.
+    return isValid(varied) ? varied : undefined;
   }
 
   /** Groups of functions that are equally likely to get a fault. Undefined stands for a function that the seed draws. */
