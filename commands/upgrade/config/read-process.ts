@@ -170,7 +170,11 @@ class Script {
     // `${name[@]}` is never replaced, so the flags in an array are reported where they are used.
     if (array !== undefined) return;
     for (const word of words) {
-      const text = expandedText(word.text.replace(/^(\w+)\+=/, (_, name) => `${name}=\${${name}:-}`), variables, 'shell');
+      const text = expandedText(
+        word.text.replace(/^(\w+)\+=/, (_, name) => `${name}=\${${name}:-}`),
+        variables,
+        'shell',
+      );
       const [variable] = assigned({...word, text}, file);
       if (variable === undefined) {
         if (/^[$`]/.test(word.text)) this.notUnderstood(word);
