@@ -91,9 +91,10 @@ describe.runIf(go !== undefined)('a small Go program', () => {
   });
 
   test('the calls of chosen functions are counted, and that does not change the run either', () => {
-    const coverage = new Coverage(tableOf(changed), ownOf(changed), ['main.admit', 'main.release']);
-    expect(run(changed, {coverage}).digest).toBe(run(changed).digest);
-    expect([...coverage.calls]).toEqual([['main.admit', 2]]);
+    const thrice = build('thrice', ['if err != nil {', 'admit(nil, 0)\nadmit(nil, 0)\nif err != nil {']);
+    const coverage = new Coverage(tableOf(thrice), ownOf(thrice), ['main.admit', 'main.release']);
+    expect(run(thrice, {coverage}).digest).toBe(run(thrice).digest);
+    expect([...coverage.calls]).toEqual([['main.admit', 3]]);
   });
 
   test('a trap that does not act does not change the run', () => {
