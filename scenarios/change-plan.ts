@@ -1,10 +1,10 @@
 // scenarios/change-plan.ts: small changes of a plan that has reached something new, for guided campaigns.
-import {InputError} from '../base/input-error.ts';
 import type {Random} from '../base/random.ts';
 import {AWAITED_STATE_NAMES} from '../cluster/evidence/awaited-states.ts';
 import type {Fault} from '../cluster/faults/fault-schema.ts';
 import type {Plan} from './plan.ts';
 import {parsePlan} from './plan.ts';
+import {validPlan} from './valid-plan.ts';
 
 /** Any member survives these at any time. Others are limited by the scenario that draws them, so they stay as they are. */
 const FREE_KINDS: ReadonlySet<Fault['kind']> = new Set<Fault['kind']>([
@@ -57,11 +57,8 @@ export function changedPlan(plan: Plan, other: Plan, random: Random): Plan | und
       changed = random.pick(CHANGES)(changed, other, random);
     changed = {...changed, faults: changed.faults.toSorted((a, b) => a.atUs - b.atUs)};
     if (JSON.stringify(changed) === before) continue;
-    try {
-      return parsePlan(changed, 'changed plan');
-    } catch (error) {
-      if (!(error instanceof InputError)) throw error;
-    }
+    const valid = validPlan(changed, parsePlan);
+    if (valid !== undefined) return valid;
   }
   return undefined;
 }

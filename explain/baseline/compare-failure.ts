@@ -11,6 +11,7 @@ import {runCaseAgain} from '../../library/file/run-file.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import type {BaselineComparison} from '../../reports/campaign-report.ts';
 import {type Plan, parseRecordedPlan} from '../../scenarios/plan.ts';
+import {validPlan} from '../../scenarios/valid-plan.ts';
 import {type FailedRun, failedRunIn, findingLike, mainFinding, withFirstFinding} from '../cause/failure.ts';
 import {movedPlan} from '../cause/other-release.ts';
 import {endingIn, resultOf} from '../cause/reach.ts';
@@ -19,7 +20,6 @@ import {Budget, COMPARISON_EVENTS, costOf, REDUCTION_EVENTS, spend} from '../rep
 import {runExperiment} from '../repeat/experiments.ts';
 import {withPinnedFunctions} from '../shrink/pin-functions.ts';
 import {REST_US, withoutTheRest} from '../shrink/plan-changes.ts';
-import {validPlan} from '../shrink/valid-plan.ts';
 import {type Counts, compareSeeds, type Pair} from './significance.ts';
 
 export interface Baseline {

@@ -2,9 +2,9 @@
 
 import type {Plan} from '../../scenarios/plan.ts';
 import {releasesOf} from '../../scenarios/plan.ts';
+import {validPlan} from '../../scenarios/valid-plan.ts';
 import {buildOf, fixesOf, minorOf} from '../../server-core/release/release.ts';
 import {isInScope, scopesOf} from '../../server-core/server/qualify-flags.ts';
-import {validPlan} from '../shrink/valid-plan.ts';
 
 /** Members that ran `from` run `to`. */
 export interface Move {

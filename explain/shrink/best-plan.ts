@@ -5,9 +5,9 @@
 import {InputError} from '../../base/input-error.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan.ts';
+import {validPlan} from '../../scenarios/valid-plan.ts';
 import {Budget, costOf} from '../repeat/budget.ts';
 import type {Change} from './plan-changes.ts';
-import {validPlan} from './valid-plan.ts';
 
 /** Runs the plan with the seed. Returns the record if it fails in the same way. A run with more events than `eventCountMax` does not count. */
 export type Trial = (plan: Plan, seed: number, eventCountMax?: number) => RunRecord | undefined;

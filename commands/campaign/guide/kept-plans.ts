@@ -1,6 +1,5 @@
 // commands/campaign/guide/kept-plans.ts: the plans of runs that reached something new, and the variations that a guided
 // search makes of them. On binaries, a variation also gets faults at functions that its parent has reached.
-import {InputError} from '../../../base/input-error.ts';
 import {Random} from '../../../base/random.ts';
 import {RANDOM_CALL_SEED_MAX} from '../../../cluster/traffic/traffic-schema.ts';
 import {engineOf, offers} from '../../../history/engine.ts';
@@ -8,6 +7,7 @@ import {choiceOf, planFileOverride} from '../../../history/overrides.ts';
 import {changedPlan} from '../../../scenarios/change-plan.ts';
 import {drawFunctionFault, withFaults} from '../../../scenarios/function-faults.ts';
 import {type Plan, parsePlan} from '../../../scenarios/plan.ts';
+import {validPlan} from '../../../scenarios/valid-plan.ts';
 import {DISK_MOMENTS} from '../../../sim/function-traps.ts';
 import type {Job} from '../runs/job.ts';
 
@@ -53,16 +53,6 @@ const busiestOfSome = (plans: readonly KeptPlan[], random: Random): KeptPlan =>
   Array.from({length: DRAWN_PARENT_COUNT}, () => random.pick(plans)).reduce((best, one) =>
     (one.callRate ?? 0) > (best.callRate ?? 0) ? one : best,
   );
-
-function isValid(plan: Plan): boolean {
-  try {
-    parsePlan(plan, 'a variation');
-    return true;
-  } catch (error) {
-    if (error instanceof InputError) return false;
-    throw error;
-  }
-}
 
 export class KeptPlans {
   private readonly byScenario = new Map<string, readonly KeptPlan[]>();
@@ -111,7 +101,7 @@ export class KeptPlans {
       faults,
     );
     // Some plans must have no faults, and an invalid one would end the campaign.
-    return isValid(varied) ? varied : undefined;
+    return validPlan(varied, parsePlan) === undefined ? undefined : varied;
   }
 
   /** Groups of functions that are equally likely to get a fault. Undefined stands for a function that the seed draws. */
