@@ -3,7 +3,8 @@ import {mkdtempSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
-import {afterAll, expect, test} from 'vitest';
+import {afterAll, expect, onTestFinished, test, vi} from 'vitest';
+import {LIMITS} from '../../base/limits.ts';
 import {unpack} from './archive.ts';
 import {readPackedDatabase} from './packed-data.ts';
 
@@ -21,5 +22,7 @@ test('a file that is no database is refused by its first bytes', async () => {
 });
 
 test('an archive is refused as soon as it exceeds the limit', async () => {
-  await expect(unpack(path, {name: () => true, bytesMax: 1 << 20})).rejects.toThrow('it unpacks to more than');
+  const limit = vi.spyOn(LIMITS.unpackedSize, 'value', 'get').mockReturnValue(1 << 20);
+  onTestFinished(() => limit.mockRestore());
+  await expect(unpack(path, {name: () => true})).rejects.toThrow('it unpacks to more than');
 });

@@ -8,7 +8,7 @@ import {crc32, createGunzip} from 'node:zlib';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {printable} from '../../base/printable.ts';
-import {formatOf, formatOfHead, isArchive} from './file-format.ts';
+import {formatOf, formatOfHead, HEAD_SIZE, isArchive} from './file-format.ts';
 import {temporaryFolder} from './temporary-folder.ts';
 
 /** An archive, or a part of one: `backup.tar.gz/young/cp1`. */
@@ -43,7 +43,6 @@ export interface Wanted {
   readonly name: (name: string) => boolean;
   /** Decides by the first bytes of a file, so that another large one is never unpacked. */
   readonly head?: (head: Buffer) => boolean;
-  readonly bytesMax?: number;
 }
 
 /** Unpacks the files that are wanted. A gzip file that is no tar has one file. Throws InputError. */
@@ -74,8 +73,6 @@ async function isCompressedTar(path: string): Promise<boolean> {
 }
 
 const BLOCK_SIZE = 512;
-/** Enough to tell the format of a file. */
-const HEAD_BYTES = 512;
 
 async function unpackTar(target: Target, isCompressed: boolean): Promise<void> {
   const {archive} = target;
@@ -160,12 +157,12 @@ class Target {
       for await (const chunk of chunks) {
         this.count(chunk.length);
         if (file !== undefined) put(chunk);
-        else if (head.length < HEAD_BYTES) {
+        else if (head.length < HEAD_SIZE) {
           head = Buffer.concat([head, chunk]);
-          if (head.length >= HEAD_BYTES && isWanted(head)) put(head);
+          if (head.length >= HEAD_SIZE && isWanted(head)) put(head);
         } else if (!mustReadAll) return;
       }
-      if (head.length < HEAD_BYTES && isWanted(head)) put(head);
+      if (head.length < HEAD_SIZE && isWanted(head)) put(head);
       if (file !== undefined) ftruncateSync(file, size);
     } finally {
       if (file !== undefined) closeSync(file);
@@ -174,7 +171,7 @@ class Target {
 
   private count(bytes: number): void {
     this.byteCount += bytes;
-    if (this.byteCount > (this.wanted.bytesMax ?? LIMITS.unpackedSize.value))
+    if (this.byteCount > LIMITS.unpackedSize.value)
       throw new InputError(
         `${this.archive}: it unpacks to more than ${limitText('unpackedSize')}; unpack it yourself, and give the files`,
       );

@@ -4,7 +4,8 @@ import {closeSync, openSync, readSync} from 'node:fs';
 /** `packed`: compressed in a format that etcdsim does not read. */
 export type FileFormat = 'bolt' | 'gzip' | 'zip' | 'tar' | 'packed' | 'text' | 'other';
 
-const HEAD_SIZE = 512;
+/** Enough to tell the format of a file. */
+export const HEAD_SIZE = 512;
 
 /** Format, offset and bytes in hex. */
 const MAGICS: readonly (readonly [FileFormat, number, string])[] = [
