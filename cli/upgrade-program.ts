@@ -72,7 +72,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .option('--out <file|dir>', 'also write a page with answer and steps (FILE.html, or DIR/upgrade.html)')
     .option('--json', 'print one JSON document')
     .optionsGroup('Real etcd:')
-    .addOption(binaryOption('also run the routes on this etcd, which then decides the verdict; one for each release'))
+    .addOption(binaryOption('also run the routes on real binaries, which then decide; give the etcd of each release'))
     .option('--check', 'also run the upgrade on real servers, with --data-dir on isolated copies; needs --etcd')
     .addOption(new Option('--compare', 'the same as --check').implies({check: true}))
     .option('--etcd <release=path>', 'a real binary for --check; repeat it for each release', collect, [])

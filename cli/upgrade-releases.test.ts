@@ -38,6 +38,9 @@ test.each([
   ],
   [{from: '3.5.16', kubernetes: '1.33'}, {to: '3.5.24'}, 'Kubernetes 1.33 was taken as 1.33.13'],
   [{kubernetes: 'v1.32.0', to: '3.6'}, {from: '3.5.16', to: '3.6'}, 'kubeadm 1.32.0 installs etcd 3.5.16.'],
+  [{kubernetes: '1.29.6', to: '3.6'}, {from: '3.5.12'}, 'kubeadm 1.29.6 installs etcd 3.5.12.'],
+  [{kubernetes: '1.29.9', to: '3.6'}, {from: '3.5.12'}, 'Kubernetes 1.29.9 was taken as 1.29.6'],
+  [{kubernetes: '1.29.15', to: '3.6'}, {from: '3.5.16'}, 'kubeadm 1.29.15 installs etcd 3.5.16.'],
   [{kubernetes: '1.32,1.33,1.34'}, {from: '3.5.16', via: '3.5.24', to: '3.6.5'}, 'Kubernetes 1.32 was taken as 1.32.0'],
 ])('upgrade %j', (typed, expected, note) => {
   const {given, notes} = withKnownReleases(typed, []);

@@ -78,7 +78,8 @@ function toolFor(section: Section, tool: string): string {
   return apiOf(tool) === apiOf(running) ? tool : running;
 }
 
-function introduction(sections: readonly Section[], {manager, members, configs, states = []}: Site): PlanLine[] {
+function introduction(sections: readonly Section[], site: Site): PlanLine[] {
+  const {manager, members, configs, states = [], restartProblems = []} = site;
   const names = members.map(({name, clientUrl}) => (clientUrl === undefined ? name : `${name} (${clientUrl})`));
   const releases = sections.flatMap((section) => (section.purpose === 'move' ? [section.release] : []));
   const [config] = configs;
@@ -87,6 +88,7 @@ function introduction(sections: readonly Section[], {manager, members, configs, 
   const images = changes.flatMap(({config: {image}, to}) => (image?.name.includes(to) === true ? image.name : []));
   return [
     ...(names.length === 0 ? [] : [`Members: ${names.join(', ')}.`]),
+    ...restartProblems.map(({advice}) => `${advice}.`),
     ...states.map(({what, advice}) => `First: ${what}. ${advice}.`),
     'Do the lines with # by hand, and fill in what is in angle brackets. A line with "until" waits, and prints errors in the meantime.',
     'If it does not end within five minutes, press Ctrl-C, leave the other members alone, and read the log of this one.',

@@ -1,18 +1,19 @@
 // commands/upgrade/kubeadm.ts: the etcd that kubeadm installs with a version of Kubernetes.
 // Kubernetes: DefaultEtcdVersion in cmd/kubeadm/app/constants/constants.go, at the tags of the table.
+// For 1.29.15: published output of `kubeadm config images list`.
 import {InputError} from '../../base/input-error.ts';
 
-/** For each minor: the etcd of its patch 0, the newest patch that was looked up, and the etcd of that. */
-const KUBEADM: Readonly<Record<string, readonly [first: string, patch: number, last: string]>> = {
-  '1.29': ['3.5.10', 15, '3.5.16'],
-  '1.30': ['3.5.12', 14, '3.5.15'],
-  '1.31': ['3.5.15', 14, '3.5.24'],
-  '1.32': ['3.5.16', 13, '3.5.24'],
-  '1.33': ['3.5.21', 13, '3.5.24'],
-  '1.34': ['3.6.4', 4, '3.6.5'],
-  '1.35': ['3.6.6', 12, '3.6.6'],
-  '1.36': ['3.6.8', 8, '3.6.8'],
-  '1.37': ['3.7.0', 3, '3.7.0'],
+/** For each minor, the etcd of each patch that was looked up. */
+const KUBEADM: Readonly<Record<string, {readonly 0: string; readonly [patch: number]: string}>> = {
+  '1.29': {0: '3.5.10', 6: '3.5.12', 15: '3.5.16'},
+  '1.30': {0: '3.5.12', 14: '3.5.15'},
+  '1.31': {0: '3.5.15', 14: '3.5.24'},
+  '1.32': {0: '3.5.16', 13: '3.5.24'},
+  '1.33': {0: '3.5.21', 13: '3.5.24'},
+  '1.34': {0: '3.6.4', 4: '3.6.5'},
+  '1.35': {0: '3.6.6', 12: '3.6.6'},
+  '1.36': {0: '3.6.8', 8: '3.6.8'},
+  '1.37': {0: '3.7.0', 3: '3.7.0'},
 };
 
 /** No etcd has the major 1. */
@@ -33,12 +34,15 @@ export function etcdOfKubernetes(text: string, isStart: boolean): {readonly rele
       `--kubernetes ${text}: kubeadm's etcd is known for ${minors[0]} to ${minors.at(-1)}; give the release that \`kubeadm config images list\` prints with ${option}`,
     );
   }
-  const [first, newest, last] = row;
-  const isNewest = patch === undefined ? !isStart : Number(patch) >= newest;
-  const [assumed, release] = isNewest ? [newest, last] : [0, first];
+  const patches = Object.keys(row).map(Number);
+  const newest = Math.max(...patches);
+  const wanted = Number(patch ?? (isStart ? 0 : newest));
+  const assumed = patches.findLast((known) => known <= wanted) ?? 0;
+  const release = row[assumed] ?? row[0];
   const fact = `kubeadm ${minor}.${assumed} installs etcd ${release}`;
   if (patch !== undefined && Number(patch) === assumed) return {release, note: `${fact}.`};
-  const other = first === last ? '' : ` ${minor}.${isNewest ? 0 : newest} has ${isNewest ? first : last}.`;
+  const otherPatch = assumed === newest ? 0 : newest;
+  const other = row[otherPatch] === release ? '' : ` ${minor}.${otherPatch} has ${row[otherPatch]}.`;
   return {
     release,
     note: `Kubernetes ${text.trim()} was taken as ${minor}.${assumed}: ${fact}.${other} \`kubeadm config images list\` prints yours.`,

@@ -28,7 +28,8 @@ export function expandedText(text: string, variables: readonly Variable[], diale
     const [braced, operator, other = '', bare] = groups.slice(0, hasOperators ? 4 : 1) as (string | undefined)[];
     const value = named(variables, braced ?? bare)?.text;
     const isSet = value !== undefined && !(value === '' && operator?.startsWith(':') === true);
-    if (operator?.endsWith('+') === true) return isSet ? expandedText(other, variables, dialect) : '';
+    if (operator?.endsWith('+') === true && value !== undefined)
+      return isSet ? expandedText(other, variables, dialect) : '';
     if (isSet) return value;
     return operator !== undefined && /[-=]/.test(operator) ? expandedText(other, variables, dialect) : whole;
   });
@@ -47,6 +48,8 @@ export function expanded(words: readonly Word[], variables: readonly Variable[],
     const text =
       dialect === 'systemd' && variable !== undefined ? variable.text : expandedText(word.text, variables, dialect);
     if (alone === undefined || alone === null || !/^-|\s|^$/.test(text)) return [{...word, text}];
+    // `${FLAGS:-}` only guards against `set -u`, and can hold whatever `$FLAGS` can.
+    if (variable === undefined && text === '') return [word];
     return wordsOf(text === variable?.text ? variable : {...word, name: '', text, span: undefined});
   });
 }

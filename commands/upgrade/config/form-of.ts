@@ -12,8 +12,11 @@ import {isEtcdImage} from './read-process.ts';
 import {commandsOf} from './words.ts';
 import {treesOf} from './yaml-tree.ts';
 
-/** Of Helm, Jinja and ERB. `docker inspect --format` and annotations have such marks too, but only within quotes or text. */
+/** Of Helm, Jinja and ERB. Annotations have such marks too, but only within quotes or text. */
 const TEMPLATE = /^[^#'"\n]*(?:\{\{|\{%|<%)|^[^#\n]*[:=] *["']\{\{/m;
+
+/** As in `docker inspect --format`, which is a template for that command alone. */
+const FORMAT_OPTION = /\s(?:--format|-f)[= ]+(?:"[^"\n]*"|'[^'\n]*'|\{\{\.\S*)/g;
 
 /** Throws InputError if no other file could use it either. */
 export function fileOf(path: string, text: string): ConfigFile {
@@ -24,7 +27,7 @@ export function fileOf(path: string, text: string): ConfigFile {
   const first = /^[ \t]*([^\s#;].*)/m.exec(text)?.[1] ?? '';
   if (first.startsWith('```')) throw new InputError(`${path}: begins with \`\`\`; remove these marks of Markdown`);
   const isYaml = /^(---|%YAML|\{|["']?[\w.-]+\+?["']?\s*:(\s|$))/.test(first);
-  const mark = TEMPLATE.exec(text);
+  const mark = TEMPLATE.exec(text.replace(FORMAT_OPTION, (option) => ' '.repeat(option.length)));
   if (mark !== null && !(isYaml && isRendered(as('kubernetes'))))
     throw new InputError(
       `${path}: line ${lineAt(text, mark.index)}: is a template; give the file that is made of it, such as the output of \`helm template\``,

@@ -89,6 +89,15 @@ test.each([
   expect(() => read({file: text})).toThrow(message);
 });
 
+test.each(['--format="{{.Id}}"', '--format={{.Id}}', '-f {{.Id}}'])('docker inspect %s is no template', (option) => {
+  expect(read({file: unit(`ExecStartPre=docker inspect ${option} a\nExecStart=etcd --name=a`)})[0].name).toBe('a');
+});
+
+test('each name in a script is a member, however many there are', () => {
+  const names = Array.from({length: 12}, (_, index) => `m${index}`);
+  expect(read({file: names.map((name) => `etcd --name=${name} &\n`).join('')}).map(({name}) => name)).toEqual(names);
+});
+
 test('each service of a Compose file is a member with a change of its own', () => {
   const text = `x-base: &base\n  image: ${IMAGE}\nservices:\n  a:\n    <<: *base\n    command: etcd --name=a\n  b:\n    <<: *base\n    command: etcd --name=b\n`;
   const [a, b] = read({file: text});

@@ -60,7 +60,7 @@ export function configsOf(files: readonly ConfigFile[], mayRead = false): Member
 
 function membersIn(main: ConfigFile, given: GivenFiles): MemberConfig[] {
   const members: MemberConfig[] = [];
-  for (const read of readersOf(main)) {
+  for (const read of readersOf(main, given)) {
     const files = new NamedFiles(main, given);
     const contents = read(files);
     if (contents !== undefined) members.push(memberOf(contents, files, members.length));
@@ -77,7 +77,7 @@ function membersIn(main: ConfigFile, given: GivenFiles): MemberConfig[] {
   );
 }
 
-function readersOf(file: ConfigFile): MemberReader[] {
+function readersOf(file: ConfigFile, given: GivenFiles): MemberReader[] {
   const isOwn = (other: ConfigFile): boolean =>
     other.form === file.form &&
     isAddition(other) &&
@@ -100,14 +100,12 @@ function readersOf(file: ConfigFile): MemberReader[] {
     case 'environment':
       return [(files) => readEnvironmentFile(file, files)];
     case 'command-line':
-      return commandLineReaders(file);
+      return commandLineReaders(file, given);
   }
 }
 
 /** The members of one script have different names. */
-const MEMBERS_IN_SCRIPT_MAX = 9;
-
-function commandLineReaders(file: ConfigFile): MemberReader[] {
+function commandLineReaders(file: ConfigFile, given: GivenFiles): MemberReader[] {
   // People paste one flag on each line, without a backslash.
   const commands = commandsOf(
     file.text
@@ -119,9 +117,12 @@ function commandLineReaders(file: ConfigFile): MemberReader[] {
   if (commands[0]?.[0]?.text.startsWith('-') === true)
     return [(files) => withEnvironment({settings: flagsIn(commands.flat(), files)}, files)];
   const nameIn = ({settings}: Contents): string => settings.findLast(({name}) => name === 'name')?.value ?? '';
-  return Array.from({length: MEMBERS_IN_SCRIPT_MAX}, (_, part) => (files) => {
-    const starts = [...groupBy(readScript(commands, {file, variables: [], around: files}), nameIn).values()];
-    const contents = merged(starts[part] ?? []);
+  const startsByName = (around: NamedFiles): Contents[][] => [
+    ...groupBy(readScript(commands, {file, variables: [], around}), nameIn).values(),
+  ];
+  // Reading collects the files that are named, so each member reads the script for itself.
+  return startsByName(new NamedFiles(file, given)).map((_, part) => (files) => {
+    const contents = merged(startsByName(files)[part] ?? []);
     return contents && withEnvironment(contents, files);
   });
 }

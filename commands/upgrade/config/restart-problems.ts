@@ -31,12 +31,9 @@ export function restartProblemsOf(configs: readonly MemberConfig[], flags: UserF
 }
 
 /** Members with a wrong list reject changes of the membership, and the checks of a plan cannot pass. */
-export const listProblemsOf = (wrongLists: readonly string[] = []): RestartProblem[] =>
-  wrongLists.slice(0, 1).map(() => {
-    const what = `the members' lists differ: ${wrongLists.join('; ')}`;
-    return {
-      condition: undefined,
-      what,
-      advice: `Restart the members one after the other first, and ask again, because ${what}`,
-    };
-  });
+export function listProblemsOf(wrongLists: readonly string[] = []): RestartProblem[] {
+  if (wrongLists.length === 0) return [];
+  const what = `the members' lists differ: ${wrongLists.join('; ')}`;
+  const advice = `Restart the members one after the other first, and ask again, because ${what}`;
+  return [{condition: undefined, what, advice}];
+}

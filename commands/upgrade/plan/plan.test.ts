@@ -116,5 +116,7 @@ test('a state of the cluster comes before the first command, and one that preven
   const answer = {upgrade, problems: [], steps: stepsOf([{release: '3.5.33'}, {release: '3.6.14'}], upgrade)};
   const state = {what: 'a is a learner', advice: 'Promote it'};
   expect(planOf({...answer, states: [state]})[1]).toBe('   First: a is a learner. Promote it.');
+  const problem = {what: 'it has expired', advice: 'Replace a certificate first: it has expired'};
+  expect(planOf({...answer, restartProblems: [problem]})[1]).toBe('   Replace a certificate first: it has expired.');
   expect(planOf({...answer, states: [{...state, preventsVerdict: true}]})).toEqual([expect.stringMatching(/^No plan/)]);
 });

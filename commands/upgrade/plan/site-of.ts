@@ -15,7 +15,7 @@ export interface SiteInputs {
   readonly facts?: ClusterFacts | undefined;
   readonly configs?: readonly MemberConfig[] | undefined;
   readonly states?: Site['states'];
-  readonly restartProblems?: Site['states'];
+  readonly restartProblems?: Site['restartProblems'];
 }
 
 export function siteOf({upgrade: {flags}, facts, configs = [], states = [], restartProblems = []}: SiteInputs): Site {
@@ -45,7 +45,8 @@ export function siteOf({upgrade: {flags}, facts, configs = [], states = [], rest
     dataDir: commonPath(dirs('dataDir', 'data-dir'), names),
     ...(walDirs.some((dir) => dir !== undefined) ? {wal: {dir: commonPath(walDirs, names)}} : {}),
     configs,
-    states: [...restartProblems, ...states],
+    states,
+    restartProblems,
   };
 }
 

@@ -1,5 +1,6 @@
 // commands/upgrade/plan/site.ts: how the user's members are run and reached, as far as the inputs show it. The commands of a plan are written for it.
 import type {MemberConfig, Runner} from '../config/member-config.ts';
+import type {RestartProblem} from '../config/restart-problems.ts';
 import type {ClusterState} from '../states.ts';
 
 /** What starts and stops a member. */
@@ -31,6 +32,8 @@ export interface Site {
   readonly configs: readonly MemberConfig[];
   /** What the operator must end before the first step. */
   readonly states?: readonly Pick<ClusterState, 'what' | 'advice'>[] | undefined;
+  /** The advice of each says what is wrong. */
+  readonly restartProblems?: readonly Pick<RestartProblem, 'advice'>[] | undefined;
 }
 
 export const UNKNOWN_SITE: Site = {manager: {kind: 'systemd', unit: 'etcd', reloads: false}, members: [], configs: []};

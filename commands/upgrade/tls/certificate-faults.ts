@@ -47,7 +47,7 @@ const OF_GO: readonly (readonly [go: number, what: string, has: (certificate: X5
   ],
 ];
 
-const day = (time: string): string => new Date(time).toISOString().slice(0, 10);
+export const day = (time: string): string => new Date(time).toISOString().slice(0, 10);
 
 /** From the certificate up to a trusted one. Undefined: there is no such chain. */
 function chainOf(certificate: X509Certificate, use: CertificateUse, nowMs: number): X509Certificate[] | undefined {

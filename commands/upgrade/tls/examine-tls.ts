@@ -13,7 +13,7 @@ import type {RestartProblem} from '../config/restart-problems.ts';
 import {countingSettings, isOn} from '../config/rules.ts';
 import {stagesFrom} from '../route.ts';
 import type {CertificateUse} from './certificate-faults.ts';
-import {certificateFaults} from './certificate-faults.ts';
+import {certificateFaults, day} from './certificate-faults.ts';
 import type {ShownCertificate} from './examination.ts';
 
 interface NamedUse extends CertificateUse {
@@ -23,6 +23,7 @@ interface NamedUse extends CertificateUse {
 const SOON_MS = 30 * 86_400_000;
 const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
+const prefixOf = (side: string): string => (side === 'peer' ? 'peer-' : '');
 const isTls = (url: string): boolean => url.startsWith('https:');
 
 /** A copy next to the configuration comes first: this machine can have another etcd. Empty: there is none to read. */
@@ -44,7 +45,7 @@ class Examiner {
   readonly unexamined = new Set<string>();
 
   add(config: MemberConfig, side: 'peer' | 'client'): void {
-    const prefix = side === 'peer' ? 'peer-' : '';
+    const prefix = prefixOf(side);
     const setting = (name: string) => countingSettings(config.settings).findLast((one) => one.name === name);
     const {certFile, caFile, needsCertificate} = side === 'peer' ? config.peerTls : config.tls;
     const named = setting(`${prefix}cert-file`);
@@ -70,22 +71,11 @@ class Examiner {
 /** Sides on which an input shows TLS. With `auto-tls`, etcd makes the certificate, and nobody verifies it. */
 function sidesWithTls({upgrade: {flags}, facts}: UpgradeAnswer): string[] {
   const members = facts?.members ?? [];
-  const has = (prefix: string, urls: readonly string[]): boolean =>
-    !isOn(flags[`${prefix}auto-tls`] ?? '') && (urls.some(isTls) || (flags[`${prefix}cert-file`] ?? '') !== '');
-  return [
-    ...(has(
-      'peer-',
-      members.flatMap(({peerUrls}) => peerUrls),
-    )
-      ? ['peer']
-      : []),
-    ...(has(
-      '',
-      members.flatMap(({clientUrls}) => clientUrls),
-    )
-      ? ['client']
-      : []),
-  ];
+  return (['peer', 'client'] as const).filter((side) => {
+    const prefix = prefixOf(side);
+    const urls = members.flatMap((member) => member[`${side}Urls`]);
+    return !isOn(flags[`${prefix}auto-tls`] ?? '') && (urls.some(isTls) || (flags[`${prefix}cert-file`] ?? '') !== '');
+  });
 }
 
 /** The answer with the faults of certificates as problems, and with what was examined. */
@@ -101,7 +91,7 @@ export function withTls(answer: UpgradeAnswer, shown: readonly ShownCertificate[
     }),
   );
   const isNamed = (side: string): boolean =>
-    configs.some(({settings}) => settings.some(({name}) => name === `${side === 'peer' ? 'peer-' : ''}cert-file`));
+    configs.some(({settings}) => settings.some(({name}) => name === `${prefixOf(side)}cert-file`));
   const unnamed = sidesWithTls(answer).filter((side) => !isNamed(side) && (side === 'peer' || shown.length === 0));
   const unexamined = [...examiner.unexamined, ...unnamed.map((side) => `the ${side} certificates`)];
   const uses = [...examiner.uses, ...ofEndpoints];
@@ -124,10 +114,7 @@ export function withTls(answer: UpgradeAnswer, shown: readonly ShownCertificate[
   };
   const notes = uses
     .filter(isEndingSoon)
-    .map(
-      ({name, certificate}) =>
-        `The certificate ${name} expires on ${new Date(certificate.validTo).toISOString().slice(0, 10)}.`,
-    );
+    .map(({name, certificate}) => `The certificate ${name} expires on ${day(certificate.validTo)}.`);
   return {
     ...answer,
     safety: problems.length > 0 ? 'not-safe' : answer.safety,

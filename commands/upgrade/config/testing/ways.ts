@@ -157,6 +157,8 @@ export const HIDDEN_WAYS: Readonly<Record<string, readonly [Files, string]>> = {
   'an array': [{file: '#!/bin/bash\nargs=(--name=a --enable-v2)\netcd "${args[@]}"'}, '$args'],
   'a value that a branch replaces': [{file: '#!/bin/sh\nA=--enable-v2\n[ -e b ] && A=\netcd $A'}, '$A'],
   'a file that a script reads': [{file: '#!/bin/sh\n. /etc/more\netcd'}, '/etc/more'],
+  'a flag that a variable turns on': [{file: '#!/bin/sh\nA=${V2:+--enable-v2}\netcd $A'}, 'V2'],
+  'flags in a variable with an empty default': [{file: '#!/bin/sh\netcd --name=a ${MORE:-}'}, 'MORE'],
   'exports from a file': [{file: '#!/bin/sh\nexport $(cat vars)\netcd'}, 'this command'],
   'a default of a script': [{file: '#!/bin/sh\n: ${ETCD_MAX_WALS:=3}\netcd'}, 'this command'],
   'flags within a value': [{file: '#!/bin/sh\nA="a --enable-v2"\netcd --name=$A'}, 'contains other flags'],
