@@ -23,10 +23,13 @@ export function argumentsAt(words: readonly Word[]): number {
 const NO_STARTERS =
   /^(?:\S*\/)?(?:p?grep|pidof|pkill|killall|mkdir|chown|chmod|cd|cp|mv|ln|rm|rmi|ls|echo|which|test|\[\[?|id|(?:user|group)add|systemctl|stop|pull)$/;
 
-function valueFields(name: string, text: string): Pick<ConfigSetting, 'value' | 'isUnknown'> {
+function valueFields(name: string, text: string, {isLiteral}: Word): Pick<ConfigSetting, 'value' | 'isUnknown'> {
   // A shell splits such a value into further flags.
   const hidesFlags = /\s--?[a-z][\w-]*(=|\s|$)/.test(text);
-  return {value: shownValue(name, text), ...(isUnknown(text) || hidesFlags ? {isUnknown: true} : {})};
+  return {
+    value: shownValue(name, text),
+    ...((isUnknown(text) && isLiteral !== true) || hidesFlags ? {isUnknown: true} : {}),
+  };
 }
 
 /** As Go's flag package reads them. No message repeats a word, which can be a secret. */
@@ -49,7 +52,14 @@ export function flagsIn(words: readonly Word[], around: Surroundings): ConfigSet
     const span = word.span === undefined || end === undefined ? undefined : {...word.span, end};
     const text = given ?? next?.text ?? 'true';
     if (/\s--[a-z]/.test(text)) around.unread({...placeIn(word), ...moreFlagsIn(`--${name}`)});
-    settings.push({source: 'flag', written: `--${name}`, name, ...valueFields(name, text), ...placeIn(word), span});
+    settings.push({
+      source: 'flag',
+      written: `--${name}`,
+      name,
+      ...valueFields(name, text, last),
+      ...placeIn(word),
+      span,
+    });
   }
   return settings;
 }
@@ -94,5 +104,5 @@ export const variablesIn = (variables: readonly Variable[]): ConfigSetting[] =>
     const name = flagOfVariable(written);
     // etcd unsets ETCD_VERSION.
     if (name === undefined || name === 'version' || holdsFlags(variable)) return [];
-    return [{source: 'variable', written, name, ...valueFields(name, text), path, line, span} as const];
+    return [{source: 'variable', written, name, ...valueFields(name, text, variable), path, line, span} as const];
   });

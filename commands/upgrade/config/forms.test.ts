@@ -58,6 +58,7 @@ test('--flags gives a value that the files do not show', () => {
 
 test.each([
   ['Kubernetes, not $NAME', statefulSet('args: [--name=$A]\nenv: [{name: A, value: a}]'), undefined],
+  ['Kubernetes, where $ is text for etcd', statefulSet('command: [etcd, --name=$A]\nenv: [{name: A, value: a}]'), '$A'],
   ['Kubernetes, in env', statefulSet('env: [{name: A, value: a}, {name: ETCD_NAME, value: $(A)1}]'), 'a1'],
   [
     'Kubernetes, only earlier ones',

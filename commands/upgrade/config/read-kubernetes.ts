@@ -1,6 +1,7 @@
 // commands/upgrade/config/read-kubernetes.ts: reads objects of Kubernetes: a static pod, or a StatefulSet with the
 // ConfigMaps and Secrets that it names. Kubernetes: "Define Dependent Environment Variables".
 import type {Node} from 'yaml';
+import {argumentsAt} from './command.ts';
 import {expanded, expandedText} from './expand.ts';
 import type {ConfigFile, Contents, Runner} from './member-config.ts';
 import type {Mount} from './mounts.ts';
@@ -79,15 +80,22 @@ class PodContainer {
         variables,
         'kubernetes',
       );
+    // Without a shell or a script before etcd, only `$(NAME)` is a variable. `${NAME}` is left for envsubst.
+    const isDirect = argumentsAt(wordsOf('command')) === 1;
+    const passed = <T extends Word>(word: T): T => ({...word, isLiteral: isDirect && !/\$[({]/.test(word.text)});
     const mountNodes = tree.items(container, 'volumeMounts');
     const mounts = new Mounts(mountNodes.map((node) => this.mountOf(node)));
     const given = {
       image: tree.wordAt(container, 'image'),
-      entrypoint: wordsOf('command'),
-      args: wordsOf('args'),
+      entrypoint: wordsOf('command').map(passed),
+      args: wordsOf('args').map(passed),
       mountPaths: mountNodes.flatMap((node) => tree.wordAt(node, 'mountPath') ?? []),
     };
-    const contents = readContainer(given, {file: tree.file, variables, around: mounts.within(files)});
+    const contents = readContainer(given, {
+      file: tree.file,
+      variables: variables.map(passed),
+      around: mounts.within(files),
+    });
     const runner = runnerOf(object);
     // kubeadm's pod has the same paths inside and outside, also in a copy without its volumes.
     const onHost = (path: string): string | undefined =>

@@ -7,6 +7,8 @@ import {lineAt, placeOf} from './member-config.ts';
 /** A word without its quotes. */
 export interface Word extends Pick<ConfigSetting, 'path' | 'line' | 'span'> {
   readonly text: string;
+  /** Nothing replaces a variable in it any more, so a `$` is only a character. */
+  readonly isLiteral?: boolean;
 }
 
 /** `text` is its value. */
