@@ -47,7 +47,7 @@ test('the answer starts with the condition, and the exit code says the same', ()
   const good = upgrade('--from', '3.4.45', '--to', '3.5.33', ...SMALL, '--plan');
   expect(good.status).toBe(0);
   expect(good.stdout).toMatch(/^NO PROBLEM FOUND {2}3\.4\.45 -> 3\.5\.33\n/);
-  expect(good.stdout).toContain('Point of no return: when the last member runs 3.5.33');
+  expect(good.stdout).toContain('Point of no return: the cluster version becomes 3.5');
   expect(good.stdout).toContain('Only what you chose was tried: --members 1 --history fresh --use plain.');
 });
 

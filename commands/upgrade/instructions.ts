@@ -1,24 +1,28 @@
-// commands/upgrade/instructions.ts: the steps of an upgrade (steps.ts) with the commands to copy, and the way back from each move. It adds no step of its own.
+// commands/upgrade/instructions.ts: the steps of an upgrade (steps.ts) with the commands to copy, and the rollback of each move. It adds no step of its own.
 //
 // People and programs follow the text literally:
 // - Lines with four spaces in front are for bash, in one shell on each member's machine that stays open. They belong to the line of prose above them.
 // - Below a line that begins with "For each member" or "On each member's machine", they run on one machine after the other. All others run once, on any.
 // - A line that begins with `#` is done by hand. `#   ` begins a line of the diff for the user's file: `@@ PATHS`, then lines with `-` and `+`.
+// - Parts whose title begins with "Only to" come last, and undo the others.
 // - A check waits with `until`, or its comment says what to look for.
-// - Placeholders stand only for what no input shows: <CLIENT-URL>, <DATA-DIR>, <WAL-DIR> (of the member on this machine); <CA-FILE>, <CERT-FILE>, <KEY-FILE>
+// - Placeholders stand only for what no input shows: <NAME>, <CLIENT-URL>, <DATA-DIR>, <WAL-DIR> (of the member on this machine); <CA-FILE>, <CERT-FILE>, <KEY-FILE>
 //   (for etcdctl); <NEW-NAME>, <NEW-PEER-URL>, <NEW-CLIENT-URL> (of a new machine); <ID>, <PEER-URL> (before 3.0); <SERVICE>, <CONTAINER>, <NAMESPACE>,
 //   <NUMBER>, <UNIT> (of the member, for its manager).
 import type {PlanLine, PlanPart} from '../../reports/upgrade-page.ts';
 import {typedLine} from '../../reports/upgrade-page.ts';
-import {isSince, minorOf} from '../../server-core/release/release.ts';
+import {isSince} from '../../server-core/release/release.ts';
+import type {MemberConfig} from './config/member-config.ts';
 import {changesOnRoute} from './config/on-route.ts';
-import {clusterLines, ON_ALL, OWN_ID, shellLines} from './plan/client.ts';
-import {byHand, prose, shell, until, wordOr} from './plan/lines.ts';
+import {backupLines, dirOptions, restorePart} from './plan/backup.ts';
+import {clusterLines, ON_ALL, OWN_ID, ownHealthLines, shellLines} from './plan/client.ts';
+import {byHand, prose, shell, until} from './plan/lines.ts';
 import {MachineLines} from './plan/machine.ts';
 import {linesOf} from './plan/manager.ts';
+import {canRollBack, hasPointOfNoReturn, limitLines, rollbackPart} from './plan/rollback.ts';
 import type {Site} from './plan/site.ts';
 import {UNKNOWN_SITE} from './plan/site.ts';
-import type {ClusterStep, EachMember, MemberStep, Move, Precaution, Section, WayBack} from './steps.ts';
+import type {ClusterStep, EachMember, MemberStep, Move, Precaution, Section} from './steps.ts';
 import {apiOf} from './steps.ts';
 
 /** The plan as text. */
@@ -29,43 +33,61 @@ export const planLines = (sections: readonly Section[], site: Site = UNKNOWN_SIT
     ...lines.map((line) => `${line.kind === 'prose' ? '   ' : '    '}${typedLine(line)}`),
   ]);
 
-/** One part for each section. */
+/** One part for each section, then one for each rollback, and one for the restore. */
 export function planParts(sections: readonly Section[], site: Site): PlanPart[] {
-  let tool = sections[0]?.release ?? '';
-  const machine = new MachineLines(site, tool);
-  return sections.map((section, i) => {
+  const first = sections[0]?.release ?? '';
+  let tool = first;
+  const machine = new MachineLines(site, first);
+  const moves = sections.filter((section) => section.purpose === 'move');
+  const restore = sections.length + moves.filter(canRollBack).length;
+  const rollbacks: PlanPart[] = [];
+  const parts = sections.map((section, number) => {
     const needed = toolFor(section, tool);
+    const isReplaced = replacesMachines(section);
+    const rollback = sections.length + rollbacks.length;
+    const context = {site, machine, tool: needed, release: section.release};
+    const earlier = machine.files;
     const lines = [
-      ...(i === 0 ? introduction(sections, site) : []),
-      ...(i === 0 || needed !== tool ? toolLines(needed, sections, site) : []),
+      ...(number === 0 ? introduction(sections, site) : []),
+      ...(section.purpose === 'move' ? limitLines(section, isReplaced, {rollback, restore}) : []),
+      ...(number === 0 || needed !== tool ? toolLines(needed, sections, site) : []),
+      ...sectionLines(section, context),
     ];
     tool = needed;
-    const context = {site, machine, tool, release: section.release};
-    if (section.purpose === 'move') lines.push(...section.precautions.flatMap((one) => precautionLines(one, site)));
-    for (const [at, step] of section.steps.entries()) {
-      if (step.kind === 'each-member') lines.push(...turnLines(step, context));
-      else {
-        const before = section.steps[at - 1];
-        if (before === undefined) lines.push(prose('On one machine:'));
-        if (before?.kind === 'each-member') lines.push(prose('After the last member:'));
-        lines.push(...clusterLines(step, site, undefined));
-      }
-    }
-    if (section.purpose === 'before') lines.push(...section.precautions.flatMap((one) => precautionLines(one, site)));
-    if (section.purpose === 'snapshots')
-      lines.push(
-        prose(
-          'Continue soon: until their next start, the members keep this flag and take many snapshots. Remove it on a way back, too.',
-        ),
-      );
-    if (i === sections.length - 1) {
+    if (section.purpose === 'move' && canRollBack(section))
+      rollbacks.push(rollbackPart(section, {number, isReplaced, turn: turnBack(section, earlier, context)}, site));
+    if (number === sections.length - 1) {
       const left = machine.changes();
       if (left.length > 0) lines.push(prose('For each member, when it is stopped the next time:'), ...left);
+      if (moves.length > 0) lines.push(prose('You are done. What follows is only for going back.'));
     }
-    if (section.purpose === 'move')
-      lines.push(...section.waysBack.flatMap((way) => wayBackText(way, section, site)).map(prose));
     return {title: titleOf(section), lines};
   });
+  const restores = moves.some(hasPointOfNoReturn) ? [restorePart(first, site, moves.some(replacesMachines))] : [];
+  return [...parts, ...rollbacks, ...restores];
+}
+
+function sectionLines(section: Section, context: Context): PlanLine[] {
+  const {site} = context;
+  const lines: PlanLine[] = [];
+  if (section.purpose === 'move') lines.push(...section.precautions.flatMap((one) => precautionLines(one, site)));
+  for (const [at, step] of section.steps.entries()) {
+    if (step.kind === 'each-member') lines.push(...turnLines(step, context));
+    else {
+      const before = section.steps[at - 1];
+      if (before === undefined) lines.push(prose('On one machine:'));
+      if (before?.kind === 'each-member') lines.push(prose('After the last member:'));
+      lines.push(...clusterLines(step, site, undefined));
+    }
+  }
+  if (section.purpose === 'before') lines.push(...section.precautions.flatMap((one) => precautionLines(one, site)));
+  if (section.purpose === 'snapshots')
+    lines.push(
+      prose(
+        'Continue soon: until their next start, the members keep this flag and take many snapshots. Remove it after a rollback, too.',
+      ),
+    );
+  return lines;
 }
 
 /** The etcdctl of the first release stays as long as it has the commands: from 3.6 on it lacks the v2 API, and before it lacks `downgrade`. */
@@ -184,7 +206,11 @@ function memberLines(step: MemberStep | ClusterStep, {site, machine, tool, relea
         ),
       ];
     case 'remove-member':
-      return [shell(until('etcdctl member remove "$old"')), byHand('keep etcd on the old machine from starting again')];
+      return [
+        shell(until('etcdctl member remove "$old"')),
+        ...machine.stop(),
+        byHand('keep etcd on the old machine from starting again'),
+      ];
     case 'update-peer-url':
       return isV3
         ? [
@@ -199,64 +225,34 @@ function memberLines(step: MemberStep | ClusterStep, {site, machine, tool, relea
   }
 }
 
-function precautionLines(precaution: Precaution, {dataDir, wal}: Site): PlanLine[] {
-  const dir = wordOr(dataDir, 'DATA-DIR');
-  const dirs = `--data-dir ${dir}${wal === undefined ? '' : ` --wal-dir ${wordOr(wal.dir, 'WAL-DIR')}`}`;
+function precautionLines(precaution: Precaution, site: Site): PlanLine[] {
   switch (precaution.kind) {
-    case 'backup': {
-      const {release} = precaution;
-      const commands = {
-        v0: [`cp -a ${dir} backup`],
-        v2: [`etcdctl backup ${dirs} --backup-dir backup`],
-        v3: [
-          'etcdctl snapshot save backup.db',
-          `${isSince(release, '3.5.0') ? 'etcdutl' : 'etcdctl'} snapshot status backup.db -w table`,
-        ],
-      }[apiOf(release)];
-      return [
-        prose('Not simulated, because it only reads: the backup. Keep a copy on another machine.'),
-        ...commands.map(shell),
-      ];
-    }
+    case 'backup':
+      return backupLines(precaution.release, site);
     case 'check-v2-store':
       return [
         prose(
           `Not simulated, because it only reads: 3.6 rejects data of the v2 API. Use the etcdutl of ${precaution.tool}; older ones cannot do it.`,
         ),
         prose("On each member's machine:"),
-        shell(`etcdutl check v2store ${dirs}   # continue only if it finds no custom content`),
+        shell(`etcdutl check v2store ${dirOptions(site)}   # continue only if it finds no custom content`),
       ];
   }
 }
 
-function wayBackText(way: WayBack, move: Move, {manager, configs, members}: Site): string[] {
-  const {from, release: to, changesFlags, waysBack} = move;
-  const turns = move.steps.flatMap((step) => (step.kind === 'each-member' ? step.steps : []));
-  const isReplaced = replacesMachines(move);
-  const addsFlag = turns.some(({kind}) => kind === 'add-flag');
-  const inPlace = linesOf(manager).wayBack(from, changesFlags || configs.length > 0 || addsFlag);
-  // A removed member never starts again on its data.
-  const back = isReplaced ? `replace each new member in the same way by one with etcd ${from}` : inPlace;
-  const last = isReplaced ? `the last member of ${from} is removed` : `the last member runs ${to}`;
-  // The first member is the last one.
-  const isAlone = members.length === 1 && !isReplaced;
-  const noReturn =
-    waysBack.length === 1 || isAlone
-      ? `Point of no return: the first start of ${to}.`
-      : `Point of no return: when ${last}, the cluster version becomes ${minorOf(to)}, and ${from} no longer starts.`;
-  switch (way.kind) {
-    case 'old-binary':
-      if (isAlone && way.until === 'last-member') return [];
-      return [`Way back, ${way.until === 'any-time' ? 'at any time' : `until ${last}`}: ${back}.`];
-    case 'cancel-downgrade':
-      return [`Way back, until ${last}: etcdctl downgrade cancel, then ${back}.`];
-    case 'upgrade-again':
-      return ['Afterwards it is an ordinary upgrade.'];
-    case 'downgrade-job':
-      return [noReturn, `Afterwards: a downgrade, see etcdsim upgrade --from ${to} --to ${from} --plan`];
-    case 'restore-backup': {
-      const or = way.or === undefined ? '' : `, or use ${way.or} or a newer 3.4 with --next-cluster-version-compatible`;
-      return [noReturn, `Afterwards: restore the backup, which loses all later writes${or}.`];
-    }
-  }
+/** Brings one member back, directly after the lines of the move. `earlier`: its files before the move. */
+function turnBack(move: Move, earlier: readonly MemberConfig[], context: Context): PlanLine[] {
+  const {from} = move;
+  const {site, machine} = context;
+  const turn = move.steps.flatMap((step) => (step.kind === 'each-member' ? step.steps : []));
+  const isOfFlags = ({kind}: MemberStep | ClusterStep): boolean => kind === 'add-flag' || kind === 'change-flags';
+  const changes = machine.undo(earlier, turn.some(isOfFlags));
+  if (!replacesMachines(move))
+    return [...machine.returnTo(from, changes), ...ownHealthLines(apiOf(from, move.release), from)];
+  // A removed member never starts again on its data, so the same steps bring another machine.
+  const back = {...context, release: from, machine: new MachineLines(site, from)};
+  return turn.flatMap((step) => {
+    if (step.kind === 'add-member') return [...memberLines({...step, release: from}, back), ...changes];
+    return isOfFlags(step) ? [] : memberLines(step, back);
+  });
 }

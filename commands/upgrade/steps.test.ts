@@ -14,12 +14,17 @@ const linesOf = (route, options) => planLines(stepsOf(route, options));
 /** What an operator does who follows the text, with the binary and the flags of each start. `flags`: those of the members now. */
 function followed(lines: string[], memberCount: number, first: string, flags: string[]): string[] {
   const machines = Array.from({length: memberCount}, () => ({release: first, flags: new Set(flags)}));
-  const blocks = lines.join('\n').split(/\n(?! {4})/);
+  const blocks = lines
+    .join('\n')
+    .split('You are done')[0]
+    .split(/\n(?! {4})/);
   return blocks.flatMap((block) => {
     const [head, ...commands] = block.split('\n').map((line) => line.trim());
     if (/^(Not simulated|On each member's machine)/.test(head)) return [];
     return (head.startsWith('For each member') ? machines : [machines[0]]).flatMap((machine) =>
-      commands.flatMap((line) => {
+      commands.flatMap((line, i) => {
+        // A removed member exits by itself. The stop only keeps its manager from starting it again.
+        if (commands[i - 1]?.includes('member remove')) return [];
         const started = () => `start ${machine.release} ${[...machine.flags].sort()}`;
         const [, release] = /^# (?:replace the binary by|prepare a new machine with) etcd ([\d.]+)/.exec(line) ?? [];
         const [, added] = /^# add --(\S+)/.exec(line) ?? [];
@@ -133,7 +138,7 @@ test('a failure has its rule and fields', async () => {
 test('all members of 0.4 stop before one of 2.0 starts, and only a backup leads back', () => {
   const text = linesOf([{release: '0.4.9'}, {release: '2.0.13'}], {by: 'in-place', flags: {}}).join('\n');
   expect(text).toContain('For each member:\n    systemctl stop etcd\n   For each member:');
-  expect(text).not.toMatch(/on the same data|endpoint health/);
+  expect(text).not.toMatch(/roll back|endpoint health/);
 });
 
 test('the plan of a downgrade announces it, and waits for the storage version', () => {
@@ -148,7 +153,7 @@ test('the plan names the flags to change, and not the past of the cluster', () =
   expect(lines.join('\n')).not.toContain('3.4.23');
   const binary = lines.indexOf('    # replace the binary by etcd 3.6.14');
   expect(lines[binary + 1]).toBe('    # change its flags: remove --enable-v2');
-  expect(lines.join('\n')).toContain('start etcd 3.5.16 with its old flags on the same data');
+  expect(lines.join('\n')).toContain('by etcd 3.5.16\n    # put back the flags that it had before');
 });
 
 test('the plan contains what was found to help', () => {
@@ -166,7 +171,7 @@ test('the plan has no step that was not simulated, and no way back of another re
   const plan = (from, to) => linesOf([{release: from}, {release: to}], {by: 'replacing', flags: {}}).join('\n');
   expect(plan('3.2.32', '3.3.27')).not.toMatch(/learner|promote|move-leader|3\.4\.32/);
   expect(plan('3.4.45', '3.5.33')).not.toMatch(/learner|promote/);
-  expect(plan('3.4.45', '3.5.33')).toMatch(/move-leader.*3\.4\.32/s);
+  expect(plan('3.4.45', '3.5.33')).toMatch(/3\.4\.32.*move-leader/s);
 });
 
 test('a member that has moved to another machine is judged by the release that it runs there', async () => {

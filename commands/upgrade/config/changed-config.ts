@@ -2,16 +2,18 @@
 import {must} from '../../../base/assert.ts';
 import {flagsWith} from '../../../server-core/release/flag-forms.ts';
 import type {UserFlags} from '../flags.ts';
-import {formsByFlag} from '../flags.ts';
+import {formsByFlag, refusalOf} from '../flags.ts';
 import {tlsRefusal} from '../tls/flag-conflicts.ts';
 import type {FileDiff} from './diff.ts';
 import {diffOf} from './diff.ts';
 import type {Edit, NewSetting} from './edit.ts';
 import {addition, edited, newSetting, removal, replacement, sectionOf, settingText} from './edit.ts';
+import {typeOfKey} from './file-keys.ts';
 import type {ConfigSetting, MemberConfig, Source} from './member-config.ts';
 import {configsOf} from './read-config.ts';
 import type {Remark} from './rules.ts';
 import {countingSettings, isOn, readingOf, usesFile} from './rules.ts';
+import {HIDDEN} from './secrets.ts';
 
 export interface WantedChange {
   readonly from: string;
@@ -76,6 +78,8 @@ export function changedConfig(config: MemberConfig, {from, to, added = {}, remov
     !old.remarks.some((one) => one.setting === setting && one.effect === effect);
   const remarks = next.remarks.filter(isNew);
   const forms = formsByFlag(to, {...next.flags, ...old.flags});
+  for (const {setting} of remarks.filter((remark) => needsOtherType(remark, to)))
+    forms.set(setting.name, [{name: setting.name, text: setting.value}]);
   // Such a setting is well written, but does not go together with another one.
   const conflict = tlsRefusal({...next.flags, ...old.flags});
   if (remarks.some(({message}) => message !== undefined && message === conflict?.message))
@@ -172,6 +176,19 @@ function imageEdit({image, files}: MemberConfig, release: string): Edit | undefi
   return {start, end, text: text.slice(start, end).replace(image.name, () => name)};
 }
 
+/** How a new setting is written. */
+export function usualSource({settings, form}: MemberConfig): Source {
+  if (usesFile(settings) || form === 'k3s') return 'key';
+  const hasVariables = form === 'environment' || settings.some(({source}) => source === 'variable');
+  return hasVariables && settings.every(({source}) => source !== 'flag') ? 'variable' : 'flag';
+}
+
+/** The key is right but for its type, such as one name where the release wants a list. Its author wants its effect. */
+function needsOtherType({setting: {name, value, type}, effect}: Remark, release: string): boolean {
+  if (effect !== 'rejected' || type === undefined || type === 'object' || value.includes(HIDDEN)) return false;
+  return type !== typeOfKey(release, name) && refusalOf(release, {[name]: value}) === undefined;
+}
+
 /** Collects the edits of all files. Outdated settings that nothing replaces are removed at the end. */
 class Writer {
   readonly byHand: string[] = [];
@@ -189,7 +206,7 @@ class Writer {
 
   /** In the place of `origin`, if that is free. */
   write(name: string, value: string, origin: ConfigSetting | undefined): void {
-    const setting = newSetting(origin?.source ?? this.usualSource(), this.release, name, value);
+    const setting = newSetting(origin?.source ?? usualSource(this.config), this.release, name, value);
     if (setting === undefined) return;
     const isFree = origin !== undefined && !this.replaced.has(origin) && sectionOf(origin) === sectionOf(setting);
     if (!isFree || origin.span === undefined) return this.add(setting, origin);
@@ -224,13 +241,6 @@ class Writer {
       siblings.find((one) => one === origin) ?? siblings.at(-1) ?? staying.findLast((one) => sectionOf(one) === '');
     if (other?.span === undefined) this.byHand.push(`add ${settingText(setting)}`);
     else this.edits.push({path: other.path, ...addition(this.textOf(other), other, other.span, setting)});
-  }
-
-  private usualSource(): Source {
-    const {settings, form} = this.config;
-    if (usesFile(settings) || form === 'k3s') return 'key';
-    const hasVariables = form === 'environment' || settings.some(({source}) => source === 'variable');
-    return hasVariables && settings.every(({source}) => source !== 'flag') ? 'variable' : 'flag';
   }
 
   private textOf({path}: ConfigSetting): string {

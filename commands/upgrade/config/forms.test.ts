@@ -142,7 +142,9 @@ test.each([
 test('RKE2 is restarted, and not a unit of etcd', () => {
   const {upgrade, configs} = answerFor({file: 'data-dir: /srv/rke2\ncni: calico\n'});
   const plan = planLines(stepsOf(ROUTE, {by: 'in-place', flags: {}}), siteOf({upgrade, configs})).join('\n');
-  expect(plan.match(/systemctl.*|\/srv/g)).toEqual(['systemctl restart rke2-server']);
+  expect(plan.match(/systemctl.*|\/srv/g)).toEqual(
+    ['restart', 'restart', 'stop', 'start'].map((verb) => `systemctl ${verb} rke2-server`),
+  );
 });
 
 test("the tag of a vendor's build is not made up", () => {

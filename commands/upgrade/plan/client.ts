@@ -22,7 +22,7 @@ export const OWN_ID = `$(etcdctl endpoint status | awk -F', ' '{print $2}')`;
 export function shellLines({tls, hasAuth, clientUrl}: Site, tool: string, hasNewMachines: boolean): PlanLine[] {
   const api = apiOf(tool);
   const endpoint = shell(
-    `export ETCDCTL_ENDPOINTS=${wordOr(clientUrl, 'CLIENT-URL')}   # of the member on this machine`,
+    `export ETCDCTL_ENDPOINTS=${wordOr(hasNewMachines ? undefined : clientUrl, 'CLIENT-URL')}   # of the member on this machine`,
   );
   if (api === 'v0') return [endpoint];
   const [caName, certName, keyName, userName] =
@@ -50,7 +50,9 @@ export function shellLines({tls, hasAuth, clientUrl}: Site, tool: string, hasNew
   ];
 }
 
-const onEach = (command: string): string => `for url in $(urls); do ${command}; done`;
+export const urlsOfSavedList = (file: string): PlanLine => shell(`list=$(cat ${file}); urls() { ${URLS_IN_LIST}; }`);
+
+export const onEach = (command: string): string => `for url in $(urls); do ${command}; done`;
 
 const HEALTH: Readonly<Record<Api, readonly string[]>> = {
   v0: [until('curl -fsS "$ETCDCTL_ENDPOINTS/v2/leader"')],
@@ -58,15 +60,23 @@ const HEALTH: Readonly<Record<Api, readonly string[]>> = {
   v3: [until(`${ON_ALL} endpoint health`)],
 };
 
+/** Waits for the member on this machine alone, because others can be down until their turn. */
+export function ownHealthLines(api: Api, release: string): PlanLine[] {
+  if (api === 'v0') return HEALTH.v0.map(shell);
+  const health = api === 'v3' ? 'etcdctl endpoint health' : 'get "$ETCDCTL_ENDPOINTS/health" | grep true';
+  return [until(health), runsRelease(api, release)].map(shell);
+}
+
+const runsRelease = (api: Api, release: string): string =>
+  until(`get "$ETCDCTL_ENDPOINTS/version" | grep ${versionPattern(api, release)}`);
+
 /** `release`: what the member on this machine was started with, if it has just been started. */
 export function clusterLines(step: ClusterStep, site: Site, release: string | undefined): PlanLine[] {
   switch (step.kind) {
     case 'check-endpoints': {
       return [
         ...HEALTH[step.api],
-        ...(release === undefined || step.api === 'v0'
-          ? []
-          : [until(`get "$ETCDCTL_ENDPOINTS/version" | grep ${versionPattern(step.api, release)}`)]),
+        ...(release === undefined || step.api === 'v0' ? [] : [runsRelease(step.api, release)]),
         ...(step.api === 'v3' ? [`${ON_ALL} endpoint status -w table   # shows the releases and the leader`] : []),
       ].map(shell);
     }

@@ -1,4 +1,5 @@
 // commands/upgrade/plan/machine.ts: the lines for the steps on a member's machine: stop, start, binary and flags.
+import {must} from '../../../base/assert.ts';
 import type {PlanLine} from '../../../reports/upgrade-page.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import {changedConfig} from '../config/changed-config.ts';
@@ -10,13 +11,13 @@ import {flagChange} from '../words.ts';
 import {byHand, diffLine} from './lines.ts';
 import type {ManagerLines} from './manager.ts';
 import {linesOf} from './manager.ts';
+import {changeIn, writtenIn} from './setting-words.ts';
 import type {Site} from './site.ts';
 
 const typed = ({name, value}: AddedFlag): string => (value === 'true' ? `--${name}` : `--${name}=${value}`);
 
 /** Follows the configuration through a plan. All members take the same steps, so one stands for all. */
 export class MachineLines {
-  private readonly site: Site;
   private readonly manager: ManagerLines;
   private release: string;
   /** By name. */
@@ -28,7 +29,6 @@ export class MachineLines {
   private pending: PlanLine[] = [];
 
   constructor(site: Site, release: string) {
-    this.site = site;
     this.manager = linesOf(site.manager);
     this.release = release;
     this.configuredFor = release;
@@ -49,6 +49,23 @@ export class MachineLines {
     return restart !== undefined && this.pending.length === 0 ? [...restart] : [...this.stop(), ...this.start()];
   }
 
+  /** The files as they are now, for `undo`. */
+  get files(): readonly MemberConfig[] {
+    return this.configs.map(({inUse}) => inUse);
+  }
+
+  /** The changes that lead back to earlier files. `hasOtherFlags`: the move since then has changed flags. */
+  undo(earlier: readonly MemberConfig[], hasOtherFlags: boolean): PlanLine[] {
+    const words = hasOtherFlags ? [byHand('put back the flags that it had before')] : [];
+    return [...words, ...this.diffLines(this.files, earlier)];
+  }
+
+  /** Restarts a member with an earlier release. `changes`: from `undo`. */
+  returnTo(release: string, changes: readonly PlanLine[]): PlanLine[] {
+    const {stop, putBack, replace, start} = this.manager;
+    return [...stop, ...(putBack?.(release) ?? [byHand(replace(release)), ...changes]), ...start(true)];
+  }
+
   /** The new machine has the release from its beginning. */
   prepare(release: string): void {
     this.release = release;
@@ -62,18 +79,20 @@ export class MachineLines {
   }
 
   changeFlags(step: Extract<MemberStep, {kind: 'change-flags' | 'add-flag' | 'remove-flag'}>): PlanLine[] {
+    const config = this.configs[0]?.own;
     if (step.kind === 'change-flags') {
-      this.pending.push(byHand(`change its flags: ${flagChange(step.change)}`));
+      this.pending.push(byHand(`change its flags: ${flagChange(changeIn(config, step.change))}`));
       return [];
     }
     const isAdded = step.kind === 'add-flag';
+    const setting = writtenIn(config, this.release, typed(step.flag));
     if (isAdded) this.added.set(step.flag.name, step.flag);
     else this.added.delete(step.flag.name);
     this.pending.push(
       byHand(
         isAdded
-          ? `add ${typed(step.flag)} to its flags, in place of a value that it has`
-          : `remove ${typed(step.flag)} from its flags, and put back a value that it had`,
+          ? `add ${setting} to its flags, in place of a value that it has`
+          : `remove ${setting} from its flags, and put back a value that it had`,
       ),
     );
     return [];
@@ -93,30 +112,37 @@ export class MachineLines {
       for (const text of change.byHand) unplaced.add(text);
       return change.config;
     };
-    // Members whose files change in the same way share one diff.
-    const diffs = new Map<string, string[]>();
+    const earlier = this.files;
     this.configs = this.configs.map((before) => {
       const own = changed(before.own, configuredFor, {});
-      const inUse = changed(own, release, added);
-      for (const file of before.inUse.files) {
-        // Without context: other lines differ between members.
-        const lines = diffOf(before.inUse, inUse, file).diff.split(/\r?\n/).slice(2);
-        const diff = lines.filter((line) => /^[+-]/.test(line)).join('\n');
-        if (diff !== '') diffs.set(diff, [...(diffs.get(diff) ?? []), file.path]);
-      }
-      return {own, inUse};
+      return {own, inUse: changed(own, release, added)};
     });
     this.pending = [];
     this.configuredFor = release;
-    const {configs} = this.site;
-    const isOwnFile = (path: string): boolean => configs.some((one) => one.path === path && one.form === 'static-pod');
-    const place = (paths: readonly string[]): string =>
-      (paths.length === configs.length && paths.every(isOwnFile) ? this.manager.changedAt : undefined) ??
-      [...new Set(paths)].join(', ');
     return [
       ...words,
       ...[...unplaced].map((text) => byHand(`change its flags: ${text}`)),
-      ...[...diffs].flatMap(([diff, paths]) => [`@@ ${place(paths)}`, ...diff.split('\n')].map(diffLine)),
+      ...this.diffLines(earlier, this.files),
     ];
+  }
+
+  /** Both lists have one configuration for each member. */
+  private diffLines(from: readonly MemberConfig[], to: readonly MemberConfig[]): PlanLine[] {
+    // Members whose files change in the same way share one diff.
+    const diffs = new Map<string, string[]>();
+    for (const [i, config] of from.entries()) {
+      const service = config.runner?.kind === 'compose' ? ` (service ${config.runner.service})` : '';
+      for (const file of config.files) {
+        // Without context: other lines differ between members.
+        const lines = diffOf(config, must(to[i], 'a member keeps its files'), file).diff.split(/\r?\n/).slice(2);
+        const diff = lines.filter((line) => /^[+-]/.test(line)).join('\n');
+        if (diff !== '') diffs.set(diff, [...(diffs.get(diff) ?? []), file.path + service]);
+      }
+    }
+    const isOwnFile = (path: string): boolean => from.some((one) => one.path === path && one.form === 'static-pod');
+    const place = (paths: readonly string[]): string =>
+      (paths.length === from.length && paths.every(isOwnFile) ? this.manager.changedAt : undefined) ??
+      [...new Set(paths)].join(', ');
+    return [...diffs].flatMap(([diff, paths]) => [`@@ ${place(paths)}`, ...diff.split('\n')].map(diffLine));
   }
 }

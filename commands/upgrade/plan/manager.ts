@@ -18,35 +18,41 @@ export interface ManagerLines {
   readonly restart?: readonly PlanLine[];
   /** What to do by hand. */
   readonly replace: (release: string) => string;
-  /** Keeps what the way back needs. */
-  readonly keep?: (release: string) => PlanLine[];
-  /** How one member returns to the release. `withFlags`: its flags have changed too. */
-  readonly wayBack: (release: string, withFlags: boolean) => string;
+  /** Keeps the file of a stopped member under that suffix, for a rollback. */
+  readonly keep?: (suffix: string) => PlanLine[];
+  /** The same for a running member before the first step, with the suffix `backup`. */
+  readonly backUp?: readonly PlanLine[];
+  /** Gives a stopped member the file that was kept. */
+  readonly putBack?: (suffix: string) => PlanLine[];
+  /** For a restore, if `stop` does not leave a member stopped. */
+  readonly together?: {readonly stop: readonly PlanLine[]; readonly start: readonly PlanLine[]};
+  /** If the manager restores a backup in its own way. */
+  readonly restore?: readonly PlanLine[];
   /** Where the member's file is while it is changed, if not at its own path. */
   readonly changedAt?: string;
 }
 
-const KEEP_CONFIGURATION = 'Keep a copy of the configuration, for the way back.';
+const KEEP_CONFIGURATION = 'Keep a copy of the configuration, for a rollback.';
 const replaceImage = (release: string): string => `replace the image by that of etcd ${release}`;
-const startAgain = (release: string, withFlags: boolean): string =>
-  `start etcd ${release}${withFlags ? ' with its old flags' : ''} on the same data`;
 
 function pulls(engine: string, images: readonly string[], releases: readonly string[]): string {
   const commands = images.map((image) => `${engine} pull ${word(image)}`).join('; ');
   return `Pull the images on each machine first; if your registry lacks one, take etcd's own image of that release: ${commands || `${engine} pull, for etcd ${releases.join(', ')}`}`;
 }
 
-const systemd = ({unit, reloads, engine}: Of<'systemd'>): ManagerLines => ({
+const systemd = ({unit, reloads, engine, tagVariable}: Of<'systemd'>): ManagerLines => ({
   introduction: (images, releases) =>
     engine === undefined
-      ? ['Keep the old binary and a copy of the configuration, for the way back.']
+      ? ['Keep the old binary and a copy of the configuration, for a rollback.']
       : [pulls(engine, images, releases), KEEP_CONFIGURATION],
   stop: [shell(`systemctl stop ${word(unit)}`)],
   start: (isChanged) =>
     [...(reloads && isChanged ? ['systemctl daemon-reload'] : []), `systemctl start ${word(unit)}`].map(shell),
   restart: [shell(`systemctl restart ${word(unit)}`)],
-  replace: (release) => (engine === undefined ? `replace the binary by etcd ${release}` : replaceImage(release)),
-  wayBack: startAgain,
+  replace: (release) => {
+    if (tagVariable !== undefined) return `set ${tagVariable} to v${release}`;
+    return engine === undefined ? `replace the binary by etcd ${release}` : replaceImage(release);
+  },
 });
 
 function staticPod({manifest}: Of<'static-pod'>): ManagerLines {
@@ -64,8 +70,9 @@ function staticPod({manifest}: Of<'static-pod'>): ManagerLines {
     ],
     start: () => [shell(`mv ${word(parked)} ${word(manifest)}`)],
     replace: (release) => `${replaceImage(release)}, in ${parked}`,
-    keep: (release) => [shell(`cp -n ${word(parked)} ${word(`${parked}.${release}`)}`)],
-    wayBack: (release) => `stop the member as above, and copy ${parked}.${release} to ${manifest}`,
+    backUp: [shell(`cp ${word(manifest)} ${word(`${parked}.backup`)}`)],
+    keep: (suffix) => [shell(`cp -n ${word(parked)} ${word(`${parked}.${suffix}`)}`)],
+    putBack: (suffix) => [shell(`cp ${word(`${parked}.${suffix}`)} ${word(parked)}`)],
     changedAt: parked,
   };
 }
@@ -76,6 +83,7 @@ function compose({file, services}: Of<'compose'>): ManagerLines {
     introduction: (images, releases) => [
       `Each member is a service of ${file}: ${services.join(', ')}. Open one shell for each, in which its client URL can be reached.`,
       'Always name the service: without it, `up` restarts all members that have changed at once.',
+      'Make each change in the service whose turn it is. A line that the services share changes at the first one.',
       pulls('docker', images, releases),
       KEEP_CONFIGURATION,
     ],
@@ -83,18 +91,19 @@ function compose({file, services}: Of<'compose'>): ManagerLines {
     stop: [shell(`${command} stop "$service"`)],
     start: () => [shell(`${command} up -d --no-deps "$service"`)],
     replace: replaceImage,
-    wayBack: (release) => `give the service its old image and settings of ${release}, and start it as above`,
   };
 }
 
 /** With OnDelete, a changed template reaches a pod only when that is deleted, so the plan decides the order. */
 function statefulSet({name, namespace}: Of<'stateful-set'>): ManagerLines {
   const kubectl = `kubectl -n ${wordOr(namespace, 'NAMESPACE')}`;
+  const scale = `${kubectl} scale statefulset ${word(name)} --replicas=`;
   return {
     introduction: () => [
       `Each member is a pod of the StatefulSet ${name}. Open one shell for each, where the members' URLs can be reached, such as in another pod.`,
+      "Commands with a data directory need the member's volume: mount its claim in that pod, on the same node.",
       'Apply a change to the StatefulSet once, at its first member. If Helm or an operator manages it, make the changes there, and keep the strategy OnDelete.',
-      'Keep a copy of the StatefulSet, for the way back, and restore its updateStrategy at the end.',
+      'Keep a copy of the StatefulSet, for a rollback, and restore its updateStrategy at the end.',
     ],
     setUp: [
       shell(`pod=${word(name)}-<NUMBER>`),
@@ -104,8 +113,17 @@ function statefulSet({name, namespace}: Of<'stateful-set'>): ManagerLines {
     ],
     stop: [],
     start: () => [shell(`${kubectl} delete pod "$pod"`)],
+    together: {
+      stop: [
+        shell(`${scale}0`),
+        shell(until(`left=$(${kubectl} get pod "$pod" --ignore-not-found -o name) && [ -z "$left" ]`)),
+      ],
+      start: [
+        byHand('unless podManagementPolicy is Parallel, remove the probes until all pods run: the first has no quorum'),
+        shell(`${scale}"$(grep -c . backup.members)"`),
+      ],
+    },
     replace: replaceImage,
-    wayBack: (release) => `give the StatefulSet its old template of ${release}, and delete the pod as above`,
   };
 }
 
@@ -115,20 +133,26 @@ const container = ({engine, name}: Of<'container'>): ManagerLines => ({
   stop: [shell(`${engine} stop "$container"`)],
   start: () => [byHand(`remove the container, but not its volumes, and repeat its command \`${engine} run\``)],
   replace: replaceImage,
-  wayBack: startAgain,
 });
 
 /** A stop of RKE2 leaves its etcd running, so the member changes only with the restart. */
 function embedded({product}: Of<'embedded'>): ManagerLines {
   const name = product ?? 'k3s or RKE2';
+  const unit = wordOr(product && {k3s: 'k3s', RKE2: 'rke2-server'}[product], 'UNIT');
   return {
     introduction: () => [
       `${name} brings its own etcd and writes its configuration at each start. Upgrade it as its manual says, and change flags with its option etcd-arg.`,
     ],
     stop: [],
-    start: () => [shell(`systemctl restart ${wordOr(product && {k3s: 'k3s', RKE2: 'rke2-server'}[product], 'UNIT')}`)],
+    start: () => [shell(`systemctl restart ${unit}`)],
+    together: {stop: [shell(`systemctl stop ${unit}`)], start: [shell(`systemctl start ${unit}`)]},
+    restore: [
+      byHand(
+        `on the first server, run ${name} once with \`server --cluster-reset --cluster-reset-restore-path="$PWD/backup.db"\``,
+      ),
+      byHand('on each other server, move the folder server/db away'),
+    ],
     replace: (release) => `install the release of ${name} that has etcd ${release}`,
-    wayBack: (release) => `install the release of ${name} that has etcd ${release} again, and restart it`,
   };
 }
 
@@ -137,7 +161,6 @@ const other = ({what}: Of<'other'>): ManagerLines => ({
   stop: [byHand('stop the member')],
   start: () => [byHand('start the member on the same data')],
   replace: replaceImage,
-  wayBack: startAgain,
 });
 
 export function linesOf(manager: Manager): ManagerLines {

@@ -15,7 +15,7 @@ import {follow, PASSWORD, realPods} from './testing/real-pods.ts';
 const BINARIES = findRealBinaries();
 
 test.runIf(BINARIES.has('3.4.23') && BINARIES.has('3.5.16'))(
-  'a static pod is started as often as the steps say, with the flags of the diffs',
+  'a static pod is started as often as the steps say, with the flags of the diffs, and its backup is restored',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'etcdsim-plan-'));
     const {ports, release} = await reservePorts(2);
@@ -37,16 +37,20 @@ test.runIf(BINARIES.has('3.4.23') && BINARIES.has('3.5.16'))(
       steps,
       siteOf({upgrade: {flags}, configs, facts: {sources: [], cannotShow: [], hasAuth: true}}),
     );
-    const output = await follow(plan, pods, tools);
+    const [rollbackAt, restoreAt] = ['roll back', 'restore'].map((verb) =>
+      plan.findIndex((line) => line.includes(`Only to ${verb}`)),
+    );
+    const output = await follow(plan.toSpliced(rollbackAt, restoreAt - rollbackAt), pods, tools);
     const [{starts, home}] = pods.machines;
     expect(starts).toEqual([
       '3.4.23 --snapshot-count=10000',
       '3.4.23 --snapshot-count=10',
       '3.5.16 --snapshot-count=10000',
+      '3.4.23 --snapshot-count=10000',
     ]);
     expect(readdirSync(join(home, 'manifests'))).toEqual(['etcd.yaml']);
     expect(readFileSync(join(home, 'etcd.yaml.3.4.23'), 'utf8')).toContain('etcd:3.4.23-0');
-    expect(readdirSync(join(home, 'data/member/snap')).some((file) => file.endsWith('.snap'))).toBe(true);
+    expect(readdirSync(join(home, 'data/member.old/snap')).some((file) => file.endsWith('.snap'))).toBe(true);
     expect(output).toContain('"etcdcluster":"3.5.0"');
     expect(output).not.toContain(PASSWORD);
   },

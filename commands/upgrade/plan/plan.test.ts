@@ -36,9 +36,9 @@ test('a manifest is changed only outside the folder of kubelet, and gets its sna
   const text = plan([{release: '3.6.5', snapshot: true}, '3.7.1'], {
     files: [{path: 'copy.yaml', form: 'static-pod', text: MANIFEST}],
   });
-  const turns = [...text.matchAll(/mv \S+manifests\/etcd.yaml .*?mv \/etc\/kubernetes\/etcd.yaml/gs)].map(
-    ([turn]) => turn,
-  );
+  const turns = [
+    ...text.split('You are done')[0].matchAll(/mv \S+manifests\/etcd.yaml .*?mv \/etc\/kubernetes\/etcd.yaml/gs),
+  ].map(([turn]) => turn);
   const diffOf = (part: string) => [...part.matchAll(/# {3}([+-]) +(.*)/g)].map(([, sign, line]) => sign + line).sort();
   expect(turns.map(diffOf)).toEqual([
     ['+- --snapshot-count=10', '-- --snapshot-count=10000'],
@@ -101,14 +101,54 @@ test('the v2 store is checked after the step that empties it', () => {
 
 test('a member that was replaced does not come back on its data', () => {
   const text = plan(['3.5.33', '3.6.14'], {by: 'replacing'});
-  expect(text).toContain('until the last member of 3.5.33 is removed: replace each new member');
-  expect(text).not.toContain('on the same data');
+  const [rollback] = /Only to roll back.*Only to restore/s.exec(text);
+  expect(rollback).toMatch(/new machine with etcd 3\.5\.33.*member add.*"etcdserver":"3\.5\.33".*member remove/s);
+  expect(rollback).not.toContain('systemctl start');
 });
 
-test('one member has no way back on its data after a new minor has started', () => {
-  const text = plan(['3.5.33', '3.6.14'], {facts: {members: [{id: '1', name: 'a', clientUrls: []}]}});
-  expect(text).toContain('Point of no return: the first start of 3.6.14.');
-  expect(text).not.toContain('Way back');
+test('the point of no return is the cluster version, is named before the move, and is checked before a rollback', () => {
+  const text = plan(['3.5.16', '3.5.33', '3.6.14']);
+  expect(text).toMatch(/^1\. .*\n +Part 3 rolls this back, at any time/m);
+  expect(text).toMatch(
+    /^2\. .*\n +Point of no return: the cluster version becomes 3\.6.*part 4 rolls back.*\n.*part 5/m,
+  );
+  expect(text).toMatch(
+    /4\. Only to roll back part 2.*! for .*"etcdcluster":"3\.6\..*systemctl stop.*5\. Only to restore/s,
+  );
+});
+
+test('a downgrade is cancelled on a member that reports the job', () => {
+  expect(plan(['3.6.14', '3.5.33'])).toMatch(/url=\$\(with_job.*ETCDCTL_ENDPOINTS=\$url etcdctl downgrade cancel/);
+});
+
+test('a restore has the tool and the options of the release of the backup', () => {
+  expect(plan(['3.4.23', '3.5.33'])).toMatch(/etcdctl snapshot restore .*-token restored$/m);
+  expect(plan(['3.5.33', '3.6.14'])).toMatch(/etcdutl snapshot restore .*--mark-compacted$/m);
+});
+
+test.each([
+  ['config-file', 'experimental-peer-skip-client-san-verification: true\n', 'peer-transport-security.skip-client-san'],
+  ['environment', 'ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION=true\n', 'ETCD_PEER_SKIP_CLIENT_SAN'],
+])('settings are named as the form %s writes them', (form, text, written) => {
+  const lines = plan([{release: '3.6.14', snapshot: true}, '3.7.1'], {files: [{path: 'file', form, text}]});
+  expect(lines).toContain(`use ${written}`);
+  expect(lines).not.toMatch(/--peer-skip|--experimental|--snapshot-count/);
+});
+
+test('a key of the wrong type is corrected and not removed, and the rollback undoes that', () => {
+  const files = [{path: 'file', form: 'config-file', text: 'peer-transport-security:\n  allowed-cn: peer\n'}];
+  expect(plan(['3.4.23', '3.5.33'], {files}).match(/[-+] +allowed-cn.*/g)).toEqual([
+    '-  allowed-cn: peer',
+    '+  allowed-cn: ["peer"]',
+    '-  allowed-cn: ["peer"]',
+    '+  allowed-cn: peer',
+  ]);
+});
+
+test("Flatcar's wrapper gets another tag, and no binary", () => {
+  const text = '[Service]\nEnvironment=ETCD_IMAGE_TAG=v3.4.23\nExecStart=/usr/lib/flatcar/etcd-wrapper\n';
+  const files = [{path: 'etcd-member.service', form: 'systemd-unit', text}];
+  expect(plan(['3.4.23', '3.5.33'], {files})).toContain('# set ETCD_IMAGE_TAG to v3.5.33');
 });
 
 test('a state of the cluster comes before the first command, and one that prevents the runs leaves no plan', () => {

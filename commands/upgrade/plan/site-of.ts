@@ -69,10 +69,17 @@ function commonLocalUrl(flags: UserFlags): string | undefined {
 function managerOf(flags: UserFlags, configs: readonly MemberConfig[]): Manager {
   const [, name] = /\/rancher\/(k3s|rke2)\//.exec(flags['data-dir'] ?? '') ?? [];
   if (name !== undefined) return {kind: 'embedded', product: name === 'k3s' ? 'k3s' : 'RKE2'};
-  const {form = 'command-line', path = '', runner} = configs[0] ?? {};
+  const {form = 'command-line', path = '', runner, settings = []} = configs[0] ?? {};
   if (form === 'systemd-unit') {
     const [, unit = 'etcd'] = /([^/\\]+)\.(?:service|container)(?:\.d[/\\][^/\\]+)?$/.exec(path) ?? [];
-    return {kind: 'systemd', unit, reloads: true, engine: runner?.kind === 'container' ? runner.engine : undefined};
+    const tagVariable = settings.find(({written}) => written === 'ETCD_IMAGE_TAG')?.written;
+    return {
+      kind: 'systemd',
+      unit,
+      reloads: true,
+      tagVariable,
+      engine: runner?.kind === 'container' ? runner.engine : undefined,
+    };
   }
   if (runner?.kind === 'compose') {
     const services = configs.flatMap((one) => (one.runner?.kind === 'compose' ? one.runner.service : []));

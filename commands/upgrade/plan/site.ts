@@ -5,8 +5,14 @@ import type {ClusterState} from '../states.ts';
 
 /** What starts and stops a member. */
 export type Manager =
-  /** `engine`: the unit runs a container with it. */
-  | {readonly kind: 'systemd'; readonly unit: string; readonly reloads: boolean; readonly engine?: string | undefined}
+  /** `engine`: the unit runs a container with it. `tagVariable`: its wrapper takes the release from that variable. */
+  | {
+      readonly kind: 'systemd';
+      readonly unit: string;
+      readonly reloads: boolean;
+      readonly engine?: string | undefined;
+      readonly tagVariable?: string | undefined;
+    }
   | {readonly kind: 'static-pod'; readonly manifest: string}
   | {readonly kind: 'compose'; readonly file: string; readonly services: readonly string[]}
   | Exclude<Runner, {readonly kind: 'compose'}>;

@@ -18,13 +18,14 @@ function makeCertificate(cert: string, key: string): void {
 
 /** Each command must succeed. Paths of the machine are in its folder. */
 async function bash(
-  {home, client}: {readonly home: string; readonly client: string},
+  {name, home, client}: {readonly name: string; readonly home: string; readonly client: string},
   lines: readonly string[],
   path: string,
 ): Promise<string> {
   const script = ['set -e', 'crictl() { cat running; }', 'sleep() { command sleep 0.2; }', ...lines]
     .join('\n')
     .replaceAll('/etc/kubernetes', home)
+    .replaceAll('<NAME>', name)
     .replaceAll('<CLIENT-URL>', client)
     .replaceAll('<DATA-DIR>', 'data');
   const env = {PATH: `${path}:${process.env['PATH']}`};
@@ -144,6 +145,10 @@ export async function follow(
   let [setup, output]: [string[], string] = [[], ''];
   for (const [head = '', ...lines] of blocks) {
     if (head.includes('stays open')) setup = lines;
+    if (head.includes('without its line with "until"')) {
+      const saved = blocks.flat().filter((line) => line.startsWith('list=$(cat'));
+      setup = [...setup.filter((line) => !line.startsWith('until')), ...saved];
+    }
     if (lines === setup || lines.length === 0) continue;
     const diff = lines.filter((line) => line.startsWith('#   ')).map((line) => line.slice(4));
     const commands = lines.map((line) => (line.startsWith('#   @@') ? editOf(diff) : line));
