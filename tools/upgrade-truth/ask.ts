@@ -1,8 +1,9 @@
 // tools/upgrade-truth/ask.ts: runs the command `etcdsim upgrade`, with what an operator has: directories, configuration files and releases.
 import {join} from 'node:path';
 import {ROOT} from '../source-files.ts';
+import {hasImage} from './config-forms.ts';
 import {type RealMachines, run} from './machines.ts';
-import {presentRelease} from './past.ts';
+import {minorIn, presentRelease} from './past.ts';
 
 /** The parts of `--json --plan` that the tool reads. */
 export interface PrintedAnswer {
@@ -10,25 +11,39 @@ export interface PrintedAnswer {
   readonly safety?: string;
   readonly error?: string;
   readonly problems: readonly string[];
-  readonly renewsListsOn?: string | undefined;
   readonly states: readonly {readonly kind: string; readonly alarm?: string; readonly preventsVerdict: boolean}[];
   /** The printed lines; empty if they have no command. */
   readonly plan: readonly string[];
 }
 
-interface Printed extends Pick<Partial<PrintedAnswer>, 'safety' | 'states' | 'plan' | 'renewsListsOn'> {
+interface Printed extends Pick<Partial<PrintedAnswer>, 'safety' | 'states' | 'plan'> {
   readonly problems?: readonly {readonly what: string; readonly condition?: string}[];
+  readonly restartProblems?: readonly {readonly what: string; readonly condition?: string}[];
+  readonly undecided?: readonly string[];
 }
 
 export function questionOf({past, members}: RealMachines): string[] {
   const via = past.route.slice(0, -1);
   return [
-    // A manifest has the release in its image.
-    ...(past.form === 'static-pod' ? [] : ['--from', presentRelease(past)]),
+    ...(hasImage(past.form) ? [] : ['--from', presentRelease(past)]),
     ...(via.length === 0 ? [] : ['--via', via.join()]),
     ...['--to', past.route.at(-1) ?? ''],
-    ...members.flatMap(({dataDir, configPath}) => ['--data-dir', dataDir, '--config', configPath]),
+    ...(past.by === undefined ? [] : ['--by', past.by]),
+    ...members.flatMap(({dataDir}) => ['--data-dir', dataDir]),
+    // The file does not show where a claim is mounted.
+    ...members.flatMap(({walDir}) =>
+      past.form === 'stateful-set' && walDir !== undefined ? ['--wal-dir', walDir] : [],
+    ),
+    ...[...new Set(members.map(({givenPath}) => givenPath))].flatMap((path) => ['--config', path]),
   ];
+}
+
+/** All patches of the minors on the way, because a workaround can need one. */
+export function binaryOptions({past, site}: RealMachines): string[] {
+  const minors = [presentRelease(past), ...past.route].map(minorIn);
+  return [...site.binaries].flatMap(([release, folder]) =>
+    minors.includes(minorIn(release)) ? ['--binary', join(folder, 'etcd')] : [],
+  );
 }
 
 export async function ask(
@@ -40,11 +55,19 @@ export async function ask(
   guard?.guard(running.child);
   const {stdout, stderr} = await running.catch((error: {stdout: string; stderr: string}) => error);
   if (!stdout.startsWith('{')) return {error: stderr.trim().slice(-1000), problems: [], states: [], plan: []};
-  const {safety, problems = [], states = [], plan = [], renewsListsOn} = JSON.parse(stdout) as Printed;
+  const {
+    safety,
+    problems = [],
+    restartProblems = [],
+    undecided = [],
+    states = [],
+    plan = [],
+  } = JSON.parse(stdout) as Printed;
   return {
     ...(safety === undefined ? {} : {safety}),
-    problems: problems.map(({what, condition}) => (condition === undefined ? what : `if ${condition}: ${what}`)),
-    renewsListsOn,
+    problems: [...problems, ...restartProblems]
+      .map(({what, condition}) => (condition === undefined ? what : `if ${condition}: ${what}`))
+      .concat(undecided),
     states,
     plan: plan.some((line) => line.startsWith('    ')) ? plan : [],
   };

@@ -2,8 +2,8 @@
 import {rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {allServe, call, clusterVersionIs, http, idOf, leaderLast, put, V2_KEY} from './clients.ts';
-import {type RealMachine, type RealMachines, run} from './machines.ts';
-import {type PastEvent, type Settings, SNAPSHOT_COUNT} from './past.ts';
+import {initialOf, type RealMachine, type RealMachines, run} from './machines.ts';
+import {type PastEvent, SNAPSHOT_COUNT} from './past.ts';
 import {CannotGoOn} from './waiting.ts';
 
 const PASSWORD = 'secret-of-root';
@@ -38,15 +38,9 @@ export function memberAt({members}: RealMachines, position: number): RealMachine
   return machine;
 }
 
-const initialOf = ({members}: RealMachines, state: string, token: string): Settings => ({
-  'initial-cluster': members.map(({name, peerUrl}) => `${name}=${peerUrl}`).join(),
-  'initial-cluster-state': state,
-  'initial-cluster-token': token,
-});
-
 async function startNew(cluster: RealMachines, token: string): Promise<void> {
   for (const machine of cluster.members) {
-    machine.initial = initialOf(cluster, 'new', token);
+    machine.initial = initialOf(cluster.members, 'new', token);
     cluster.configure(machine);
     cluster.start(machine);
   }
@@ -55,7 +49,7 @@ async function startNew(cluster: RealMachines, token: string): Promise<void> {
 }
 
 /** `done`: the error that says that an earlier attempt has succeeded. */
-function change(
+export function change(
   cluster: RealMachines,
   machine: RealMachine,
   path: string,
@@ -145,7 +139,7 @@ async function move(cluster: RealMachines, machine: RealMachine): Promise<void> 
   await change(cluster, machine, 'cluster/member/update', {ID: await idOf(cluster, machine), peerURLs: [url]});
   await cluster.stop(machine);
   machine.peerUrl = url;
-  machine.initial = {...machine.initial, ...initialOf(cluster, 'existing', 'first')};
+  machine.initial = {...machine.initial, ...initialOf(cluster.members, 'existing', 'first')};
   cluster.configure(machine);
   cluster.start(machine);
 }
@@ -154,13 +148,20 @@ async function remove(cluster: RealMachines, machine: RealMachine): Promise<void
   if (cluster.members.length < 3) throw new CannotGoOn('a member is only removed from three or more');
   const ID = await idOf(cluster, machine);
   await cluster.stop(machine);
-  cluster.members = cluster.members.filter((one) => one !== machine);
+  cluster.forget(machine);
   await change(cluster, memberAt(cluster, 0), 'cluster/member/remove', {ID}, /not found/);
 }
 
 async function addMember(cluster: RealMachines, isLearner: boolean): Promise<void> {
+  const machine = cluster.newMachine(memberAt(cluster, 0).release);
+  machine.initial = initialOf([...cluster.members, machine], 'existing', 'first');
+  cluster.configure(machine);
+  await admit(cluster, machine, isLearner);
+}
+
+/** Makes a configured machine a voter. */
+export async function admit(cluster: RealMachines, machine: RealMachine, isLearner: boolean): Promise<void> {
   const first = memberAt(cluster, 0);
-  const machine = cluster.newMachine(first.release);
   const body = {peerURLs: [machine.peerUrl], ...(isLearner ? {isLearner} : {})};
   await change(cluster, first, 'cluster/member/add', body);
   const lists = () =>
@@ -180,8 +181,6 @@ async function addMember(cluster: RealMachines, isLearner: boolean): Promise<voi
   const [ID] = isLearner || cluster.members.length > 1 ? await cluster.until('the new member', lists) : [];
   const leader = isLearner ? (await leaderLast(cluster)).at(-1) : undefined;
   cluster.members.push(machine);
-  machine.initial = initialOf(cluster, 'existing', 'first');
-  cluster.configure(machine);
   cluster.start(machine);
   if (leader !== undefined) await change(cluster, leader, 'cluster/member/promote', {ID}, /promote a learner member"/);
 }
@@ -190,12 +189,14 @@ async function restore(cluster: RealMachines, first: RealMachine): Promise<void>
   const file = join(cluster.site.root, 'restored.db');
   const env = {ETCDCTL_API: '3', ...(cluster.password === undefined ? {} : {ETCDCTL_USER: `root:${cluster.password}`})};
   const etcdctl = join(cluster.folderOf(first.release), 'etcdctl');
+  const {ca, cert, key} = cluster.pki;
+  const files = cluster.past.tls === undefined ? [] : ['--cacert', ca, '--cert', cert, '--key', key];
   await cluster.until('a backup', () =>
-    run(etcdctl, ['--endpoints', first.clientUrl, 'snapshot', 'save', file], {env}),
+    run(etcdctl, ['--endpoints', first.clientUrl, ...files, 'snapshot', 'save', file], {env}),
   );
   await cluster.killAll();
   const token = `restored-${cluster.newUrl().split(':').at(-1)}`;
-  const {'initial-cluster': all} = initialOf(cluster, 'new', token);
+  const {'initial-cluster': all} = initialOf(cluster.members, 'new', token);
   for (const {name, dataDir, walDir, peerUrl, release} of cluster.members) {
     for (const path of [dataDir, walDir ?? dataDir]) rmSync(path, {recursive: true, force: true});
     const flags = [`--name=${name}`, `--data-dir=${dataDir}`, `--initial-advertise-peer-urls=${peerUrl}`];

@@ -24,7 +24,7 @@ export function http(
   {body, ...sent}: Sent = {},
 ): Promise<{status: number; text: string}> {
   return new Promise((done, fail) => {
-    const options = {...sent, signal: AbortSignal.timeout(REQUEST_MS)};
+    const options = {...sent, agent: machine.agent, signal: AbortSignal.timeout(REQUEST_MS)};
     request(`${machine.clientUrl}${path}`, options, (response) =>
       textOf(response).then((text) => done({status: response.statusCode ?? 0, text}), fail),
     )

@@ -1,132 +1,47 @@
-// tools/upgrade-truth/follow-plan.ts: an operator who follows the printed plan on real members, line by line. What it does not understand ends the trial.
-import {appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs';
-import {basename, dirname, join} from 'node:path';
+// tools/upgrade-truth/follow-plan.ts: which parts of a printed plan the operator follows, and on which machines.
 import {leaderLast} from './clients.ts';
 import type {RealMachine, RealMachines} from './machines.ts';
-import {type Action, type Paragraph, paragraphsOf, patched} from './printed-plan.ts';
-import {Shell} from './shell.ts';
-import {CannotGoOn, RealFailure} from './waiting.ts';
+import type {Operator} from './operator.ts';
+import type {Paragraph, Part} from './printed-plan.ts';
+import {CannotGoOn} from './waiting.ts';
 
-/** The diff below such a line is the change. */
-const TITLE_OF_DIFF = /^(change its flags: |add --\S+ to its flags|remove --\S+ from its flags|replace the image )/;
-/** An added or removed flag has none if the file has that value anyway. */
-const NEEDS_DIFF = /^(change its flags: |replace the image )/;
-/** Comments that demand nothing but exit code 0. */
-const REMARK = /^(of the member on this machine|shows |continue only if it finds no custom content)/;
+const isForAll = ({prose}: Paragraph): boolean => /^(For each member|On each member's machine)/.test(prose);
 
-/** Returns whether the plan has deleted the keys of the v2 API. */
-export async function followPlan(cluster: RealMachines, plan: readonly string[]): Promise<boolean> {
-  const operator = new Operator(cluster);
-  try {
-    for (const paragraph of paragraphsOf(plan)) await operator.follow(paragraph);
-    return operator.hasLeftV2;
-  } finally {
-    operator.close();
-  }
+async function follow(operator: Operator, paragraphs: readonly Paragraph[]): Promise<void> {
+  const {cluster} = operator;
+  for (const paragraph of paragraphs)
+    await operator.follow(paragraph, isForAll(paragraph) ? await leaderLast(cluster) : firstOf(cluster));
 }
 
-class Operator {
-  hasLeftV2 = false;
-  private readonly cluster: RealMachines;
-  private readonly tools: string;
-  private readonly shells = new Map<RealMachine, Shell>();
+const firstOf = ({members}: RealMachines): RealMachine[] => members.slice(0, 1);
 
-  constructor(cluster: RealMachines) {
-    this.cluster = cluster;
-    this.tools = join(cluster.site.root, 'tools');
-    mkdirSync(this.tools, {recursive: true});
-  }
+export async function followUpgrade(operator: Operator, parts: readonly Part[]): Promise<void> {
+  for (const {title, paragraphs} of parts) if (!title.startsWith('Only to')) await follow(operator, paragraphs);
+}
 
-  close(): void {
-    for (const shell of this.shells.values()) shell.close();
-  }
+/** Goes as far as the last rollback allows, which is all members but one, and rolls back. Returns that release. */
+export async function followRollback(operator: Operator, parts: readonly Part[]): Promise<string> {
+  const {cluster} = operator;
+  const rollback = parts.findLast(({title}) => title.startsWith('Only to roll back'));
+  const [, number, release = ''] = /part (\d+): return to (\S+)/.exec(rollback?.title ?? '') ?? [];
+  const move = parts[Number(number)]?.paragraphs ?? [];
+  const turn = move.find(({prose}) => prose === 'For each member:');
+  if (rollback === undefined || turn === undefined) throw new CannotGoOn('the plan has no rollback');
+  await followUpgrade(operator, parts.slice(0, Number(number)));
+  await follow(operator, move.slice(0, move.indexOf(turn)));
+  await operator.follow(turn, (await leaderLast(cluster)).slice(0, -1));
+  const moved = cluster.members.filter((one) => one.release !== release).sort((a, b) => b.lastStart - a.lastStart);
+  // The operator is still in the shell of the member that has just moved, unless that machine is to be replaced.
+  const here = cluster.past.by === 'replacing' ? firstOf(cluster) : moved.slice(0, 1);
+  for (const paragraph of rollback.paragraphs) await operator.follow(paragraph, isForAll(paragraph) ? moved : here);
+  return release;
+}
 
-  async follow({prose, actions}: Paragraph): Promise<void> {
-    if (prose.startsWith('Put etcdctl '))
-      for (const [, tool = '', release = ''] of prose.matchAll(/(etcd[cu]tl) (\d+\.\d+\.\d+)/g)) {
-        rmSync(join(this.tools, tool), {force: true});
-        symlinkSync(join(this.cluster.folderOf(release), tool), join(this.tools, tool));
-      }
-    if (actions.length === 0) return;
-    const edit = actions.find((one) => one.kind === 'by-hand' && NEEDS_DIFF.test(one.text));
-    if (edit !== undefined && !actions.some(({kind}) => kind === 'diff'))
-      throw new CannotGoOn(`a change has no diff: ${JSON.stringify(edit)}`);
-    const isForAll = /^(For each member|On each member's machine)/.test(prose);
-    for (const machine of isForAll ? await leaderLast(this.cluster) : this.cluster.members.slice(0, 1))
-      for (const action of actions) await this.act(machine, action);
-  }
-
-  private async act(machine: RealMachine, action: Action): Promise<void> {
-    if (action.kind === 'diff') return this.edit(machine, action.paths, action.lines);
-    this.note(`${machine.name}$ ${action.text}`);
-    if (action.kind === 'by-hand') return this.byHand(machine, action.text);
-    await this.command(machine, action.text);
-    if (this.cluster.past.form !== 'static-pod') return;
-    // What kubelet does.
-    if (existsSync(machine.configPath)) this.cluster.start(machine);
-    else await this.cluster.stop(machine);
-  }
-
-  private note(text: string): void {
-    appendFileSync(join(this.cluster.site.root, 'logs', 'operator.log'), `${text}\n`);
-  }
-
-  private byHand(machine: RealMachine, text: string): void {
-    const [, release] = /^replace the binary by etcd (\S+)$/.exec(text) ?? [];
-    if (release !== undefined) machine.release = release;
-    else if (text.startsWith('copy the keys of v2-keys.json')) this.hasLeftV2 = true;
-    else if (!TITLE_OF_DIFF.test(text)) throw new CannotGoOn(`the tool cannot follow "# ${text}"`);
-  }
-
-  /** Real machines have the same paths. Here each has a folder, which also stands for its /etc/kubernetes. */
-  private onMachine(machine: RealMachine, text: string): string {
-    const home = dirname(machine.dataDir);
-    return text
-      .replaceAll(new RegExp(`${this.cluster.folder}/m\\d+`, 'g'), home)
-      .replaceAll('/etc/kubernetes', home)
-      .replaceAll('<CLIENT-URL>', machine.clientUrl)
-      .replaceAll('<DATA-DIR>', machine.dataDir)
-      .replaceAll('<WAL-DIR>', machine.walDir ?? '<WAL-DIR>');
-  }
-
-  private edit(machine: RealMachine, paths: readonly string[], lines: readonly string[]): void {
-    const others = this.cluster.members.filter((one) => one !== machine).map(({configPath}) => configPath);
-    const named = paths.find((path) => !others.includes(path));
-    if (named === undefined) return;
-    const parked = join(dirname(machine.dataDir), basename(machine.configPath));
-    const path = existsSync(machine.configPath) ? machine.configPath : parked;
-    if (![machine.configPath, parked].includes(this.onMachine(machine, named)))
-      throw new CannotGoOn(`the diff is for ${named}, which the machine does not have`);
-    this.note(lines.join('\n'));
-    writeFileSync(path, patched(readFileSync(path, 'utf8'), lines));
-  }
-
-  private async command(machine: RealMachine, text: string): Promise<void> {
-    const [line = '', comment] = this.onMachine(machine, text).split('   # ');
-    if (/<[A-Z-]+>/.test(line)) throw new CannotGoOn(`the tool cannot fill in "${line}"`);
-    const shell = this.shells.get(machine) ?? new Shell(this.cluster, machine, this.tools);
-    this.shells.set(machine, shell);
-    const isWanted = this.wanted(comment);
-    const once = async (): Promise<void> => {
-      const {code, output} = await shell.run(line);
-      this.note(output);
-      if (code !== 0 || !isWanted(output))
-        throw new RealFailure('command', `\`${text}\` ends with ${code}: ${output.slice(-300)}`);
-    };
-    await (comment?.startsWith('repeat until') ? this.cluster.until(line, once, 8) : once());
-  }
-
-  /** What the comment of a command says to look for. */
-  private wanted(comment: string | undefined): (output: string) => boolean {
-    if (comment === undefined || REMARK.test(comment)) return () => true;
-    if (comment === 'continue only if it prints nothing') return (output) => output === '';
-    if (comment !== 'repeat until each lists all as started voters, and no others')
-      throw new CannotGoOn(`the tool cannot follow "# ${comment}"`);
-    return (output) => {
-      const rows = output.split('\n');
-      return (
-        rows.length === this.cluster.members.length ** 2 && rows.every((row) => /, started, (?!.*true$)/.test(row))
-      );
-    };
+/** `original`: the members of the backup. */
+export async function followRestore(operator: Operator, part: Part, original: readonly RealMachine[]): Promise<void> {
+  const {cluster} = operator;
+  for (const paragraph of part.paragraphs) {
+    if (paragraph.prose.includes('on its old machine')) cluster.members = [...original];
+    await operator.follow(paragraph, isForAll(paragraph) ? cluster.members : firstOf(cluster));
   }
 }

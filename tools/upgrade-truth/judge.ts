@@ -23,13 +23,13 @@ export const DISAGREEMENTS = [
   'wrong state',
   'no verdict',
   'the plan fails',
+  'the rollback fails',
+  'the restore fails',
 ] as const;
-/** NO PROBLEM FOUND with the advice to restart once more, and without that restart a real list lacks a name or a client URL. It is counted apart. */
-export const OUTDATED_LIST = 'outdated list, as the answer says';
-export type Judgement = 'right' | typeof OUTDATED_LIST | (typeof DISAGREEMENTS)[number];
+export type Judgement = 'right' | (typeof DISAGREEMENTS)[number];
 
 export function judge(
-  {safety, states, renewsListsOn}: PrintedAnswer,
+  {safety, states}: Pick<PrintedAnswer, 'safety' | 'states'>,
   {alarms, plain}: Truth,
   plan: PlanResult,
 ): Judgement {
@@ -39,11 +39,7 @@ export function judge(
   const isReal = ({kind, alarm}: PrintedAnswer['states'][number]): boolean =>
     kind === 'above-quota' ? alarms.includes('NOSPACE') : alarms.includes(alarm ?? '');
   if (!states.every(isReal) || !alarms.every((alarm) => named.includes(alarm))) return 'wrong state';
-  if (safety === 'no-problem-found' && plain !== 'passes') {
-    if (renewsListsOn === undefined || !/no client URL|without a name/.test(plain.message))
-      return 'wrong NO PROBLEM FOUND';
-    return typeof plan === 'object' ? 'the plan fails' : OUTDATED_LIST;
-  }
+  if (safety === 'no-problem-found' && plain !== 'passes') return 'wrong NO PROBLEM FOUND';
   if (alarms.length > 0) return 'right';
   if (safety === 'undecided') return 'no verdict';
   if (safety !== 'no-problem-found' && plain === 'passes') return 'wrong NOT SAFE';
@@ -58,6 +54,8 @@ const CAUSES: readonly (readonly [RegExp, string])[] = [
   [/^3\.7\.\d+: unmarshal should never fail/, 'v2 entries in 3.7'],
   [/flag provided but not defined/, 'removed flags'],
   [/auto-compaction-mode/, 'values in the configuration file'],
+  [/negative serial/, 'certificates'],
+  [/cipher suites/, 'TLS settings'],
   [/former member/, 'members that came back'],
   [/wrong (peer|client) URL|by its name/, 'old addresses or names'],
   [/no client URL|without a name/, 'missing addresses or names'],

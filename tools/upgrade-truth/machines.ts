@@ -3,13 +3,16 @@
 import {type ChildProcess, execFile} from 'node:child_process';
 import {once} from 'node:events';
 import {existsSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {Agent} from 'node:https';
 import {dirname, join} from 'node:path';
 import {promisify} from 'node:util';
 import {lastWordsIn, reasonIn} from '../../cluster/binary/last-words.ts';
 import type {Watchdog} from '../../cluster/binary/watchdog.ts';
 import {isPortTaken} from '../../cluster/real/free-ports.ts';
 import {startEtcd} from '../../cluster/real/start-etcd.ts';
-import {configText, FILE_NAMES, launchOf} from './config-forms.ts';
+import {issue, type Pki, pkiIn, tlsSettings} from './certificates.ts';
+import {composeFile, configText, FILE_NAMES, servicesIn, unitBefore} from './config-forms.ts';
+import {IMAGE_RELEASE, launchOf} from './launch.ts';
 import {type RealPast, type Settings, settingsOn} from './past.ts';
 import {CannotGoOn, eventually, RealFailure} from './waiting.ts';
 
@@ -19,9 +22,18 @@ export type Binaries = ReadonlyMap<string, string>;
 export interface RealMachine {
   readonly name: string;
   readonly clientUrl: string;
+  /** For clients, with TLS. */
+  readonly agent: Agent | undefined;
+  /** The folder with its files. */
+  readonly home: string;
   readonly dataDir: string;
   readonly walDir: string | undefined;
+  /** The file with its settings. */
   readonly configPath: string;
+  /** For --config: that file, or the unit that leads to it. */
+  readonly givenPath: string;
+  /** The member of the question whose place it has taken. */
+  origin?: RealMachine;
   peerUrl: string;
   /** The binary that is installed. */
   release: string;
@@ -57,8 +69,10 @@ export class RealMachines {
   readonly site: Site;
   /** The files of all machines. */
   readonly folder: string;
+  readonly pki: Pki;
   private readonly ports: number[];
-  private madeCount = 0;
+  private readonly made: RealMachine[] = [];
+  private readonly agent: Agent | undefined;
   private startCount = 0;
 
   constructor(past: RealPast, site: Site) {
@@ -67,56 +81,100 @@ export class RealMachines {
     this.ports = [...site.ports];
     this.folder = join(site.root, 'machines');
     mkdirSync(join(site.root, 'logs'), {recursive: true});
+    this.pki = pkiIn(join(this.folder, 'pki'));
+    if (past.tls === undefined) return;
+    // The tool's clients keep a certificate that every release accepts.
+    issue(this.pki, false);
+    const [ca, cert, key] = [this.pki.ca, this.pki.cert, this.pki.key].map((path) => readFileSync(path));
+    this.agent = new Agent({ca, cert, key, keepAlive: true});
+    issue(this.pki, past.tls.hasNegativeSerial);
   }
 
   newUrl(): string {
     const port = this.ports.shift();
     if (port === undefined) throw new CannotGoOn('the past needs more ports than a cluster has');
-    return `http://127.0.0.1:${port}`;
+    return `${this.past.tls === undefined ? 'http' : 'https'}://127.0.0.1:${port}`;
   }
 
   /** It is not a member yet. */
   newMachine(release: string): RealMachine {
-    const name = `m${++this.madeCount}`;
-    const path = (part: string): string => join(this.folder, name, part);
-    return {
+    const name = `m${this.made.length + 1}`;
+    const home = join(this.folder, name);
+    const configPath = join(home, FILE_NAMES[this.past.form]);
+    const unit = unitBefore(this.past.form, configPath);
+    const machine = {
       name,
       release,
       clientUrl: this.newUrl(),
       peerUrl: this.newUrl(),
-      dataDir: path('data'),
-      walDir: this.past.hasWalDir ? path('wal') : undefined,
-      configPath: path(FILE_NAMES[this.past.form]),
+      agent: this.agent,
+      home,
+      dataDir: join(home, 'data'),
+      walDir: this.past.hasWalDir ? join(home, 'wal') : undefined,
+      configPath,
+      givenPath: unit === undefined ? configPath : join(home, 'etcd.service'),
       lastStart: 0,
       initial: {},
     };
+    for (const folder of [home, dirname(configPath)]) mkdirSync(folder, {recursive: true});
+    if (unit !== undefined) writeFileSync(machine.givenPath, unit);
+    this.made.push(machine);
+    return machine;
+  }
+
+  /** A new machine with a copy of the file of `old`, in which only its name and addresses differ. */
+  successorOf(old: RealMachine): RealMachine {
+    const machine = this.newMachine(old.release);
+    machine.origin = old.origin ?? old;
+    machine.initial = initialOf([...this.members, machine], 'existing', 'first');
+    const renamed = (text: string): string =>
+      text
+        .replaceAll(old.clientUrl, machine.clientUrl)
+        .replaceAll(old.peerUrl, machine.peerUrl)
+        .replaceAll(new RegExp(`\\b${old.name}\\b`, 'g'), machine.name)
+        .replace(/(?<=cluster.state\W+)new/i, 'existing');
+    const aroundList = this.textOf(old).split(`${old.initial['initial-cluster']}`);
+    this.write(machine, aroundList.map(renamed).join(machine.initial['initial-cluster']));
+    return machine;
+  }
+
+  /** It is about to be removed, so it may exit. */
+  forget(machine: RealMachine): void {
+    this.members = this.members.filter((one) => one !== machine);
+  }
+
+  /** Its file, or its service of the Compose file. */
+  textOf({name, configPath}: RealMachine): string {
+    const text = readFileSync(configPath, 'utf8');
+    return this.past.form === 'compose' ? (servicesIn(text).get(name) ?? '') : text;
+  }
+
+  /** `others`: the machines that keep their services in a Compose file. */
+  write({name, configPath}: RealMachine, text: string, others: readonly RealMachine[] = this.made): void {
+    if (this.past.form !== 'compose') return writeFileSync(configPath, text);
+    const services = servicesIn(existsSync(configPath) ? readFileSync(configPath, 'utf8') : '');
+    const kept = [...services].filter(([service]) => others.some((one) => one.name === service));
+    writeFileSync(configPath, composeFile(new Map(kept).set(name, text).values()));
   }
 
   /** Writes the file with the settings that the installed release accepts. */
   configure(machine: RealMachine, more: Settings = {}): void {
+    const {past, pki} = this;
     const settings = {
-      name: machine.name,
-      'data-dir': machine.dataDir,
-      ...(machine.walDir === undefined ? {} : {'wal-dir': machine.walDir}),
-      'listen-client-urls': machine.clientUrl,
-      'advertise-client-urls': machine.clientUrl,
-      'listen-peer-urls': machine.peerUrl,
-      'initial-advertise-peer-urls': machine.peerUrl,
-      ...machine.initial,
+      ...ownSettings(machine),
+      ...(past.tls === undefined ? {} : tlsSettings(pki, past.tls)),
       'heartbeat-interval': '200',
       'election-timeout': '1000',
-      ...settingsOn(machine.release, this.past.settings),
+      ...settingsOn(machine.release, past.settings),
       ...more,
     };
-    mkdirSync(dirname(machine.configPath), {recursive: true});
-    writeFileSync(machine.configPath, configText(this.past.form, settings, machine.release));
+    this.write(machine, configText(past.form, settings, {...machine, pki: pki.folder}), this.members);
   }
 
   /** Another binary or image, and no other change. */
   install(machine: RealMachine, release: string): void {
     machine.release = release;
-    const text = readFileSync(machine.configPath, 'utf8');
-    writeFileSync(machine.configPath, text.replace(/(image: \S+:)\S+/, `$1${release}-0`));
+    this.write(machine, this.textOf(machine).replace(IMAGE_RELEASE, release));
   }
 
   folderOf(release: string): string {
@@ -133,7 +191,9 @@ export class RealMachines {
 
   start(machine: RealMachine): void {
     if (machine.running !== undefined) return;
-    const {args, env, release = machine.release} = launchOf(this.past.form, machine.configPath);
+    const text = this.textOf(machine);
+    const {args, env} = launchOf(this.past.form, text, {...machine, annotations: ownSettings(machine)});
+    const release = IMAGE_RELEASE.exec(text)?.[0] ?? machine.release;
     const program = join(this.folderOf(release), 'etcd');
     const log = join(this.site.root, 'logs', `${++this.startCount}-${machine.name}-${release}.log`);
     // More threads only cost time where many members share few cores.
@@ -163,7 +223,7 @@ export class RealMachines {
   }
 
   async killAll(): Promise<void> {
-    await Promise.all(this.members.map((machine) => this.stop(machine, 'SIGKILL')));
+    await Promise.all(this.made.map((machine) => this.stop(machine, 'SIGKILL')));
   }
 
   signalAll(signal: 'SIGSTOP' | 'SIGCONT'): void {
@@ -185,3 +245,20 @@ export class RealMachines {
 }
 
 const hasEnded = (child: ChildProcess): boolean => child.exitCode !== null || child.signalCode !== null;
+
+export const initialOf = (members: readonly RealMachine[], state: string, token: string): Settings => ({
+  'initial-cluster': members.map(({name, peerUrl}) => `${name}=${peerUrl}`).join(),
+  'initial-cluster-state': state,
+  'initial-cluster-token': token,
+});
+
+const ownSettings = ({name, dataDir, walDir, clientUrl, peerUrl, initial}: RealMachine): Settings => ({
+  name,
+  'data-dir': dataDir,
+  ...(walDir === undefined ? {} : {'wal-dir': walDir}),
+  'listen-client-urls': clientUrl,
+  'advertise-client-urls': clientUrl,
+  'listen-peer-urls': peerUrl,
+  'initial-advertise-peer-urls': peerUrl,
+  ...initial,
+});

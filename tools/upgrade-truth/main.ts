@@ -1,5 +1,6 @@
 // tools/upgrade-truth/main.ts: `npm run upgrade-truth`: draws real clusters, runs `etcdsim upgrade` on each, and compares with real servers (docs/accuracy.md).
 // Options: --etcd FOLDER (with RELEASE/etcd; repeat it; default: ETCDSIM_REAL_ETCD), --seeds 1..20 (also a list: 3,8..10), --jobs N (4),
+// --binary (also ask with `upgrade --binary`, and judge that answer by the same real servers),
 // --no-reduce, --draw (print the pasts, and start nothing), --store NAME (make the disagreement of one seed a test).
 // Results are saved: until the product changes, the same command continues. Disagreements stay in etcdsim-out/upgrade-truth/SEED.
 // Exit codes: 1 for a disagreement, 3 if a past could not be built, 4 if the tool could not follow a plan.
@@ -22,7 +23,7 @@ import {byAge, drawPast, minorIn} from './past.ts';
 import {reduced} from './reduce.ts';
 import {countLines, resultLine} from './report.ts';
 import {store} from './stored.ts';
-import {type Result, tryPast} from './trial.ts';
+import {isWrongWithBinaries, type Result, tryPast} from './trial.ts';
 
 const keptOf = (seed: number): string => join(ROOT, 'etcdsim-out', 'upgrade-truth', `${seed}`);
 const isDisagreement = (result: Result): boolean => DISAGREEMENTS.some((one) => one === result.judgement);
@@ -83,7 +84,7 @@ async function storeSeed([seed, ...others]: readonly number[], name: string): Pr
 }
 
 function exitCodeOf(results: readonly Result[]): number {
-  if (results.some(isDisagreement)) return EXIT_VIOLATION;
+  if (results.some(isDisagreement) || results.some(isWrongWithBinaries)) return EXIT_VIOLATION;
   if (results.some(({judgement}) => judgement === 'the tool fails')) return EXIT_ERROR;
   return results.some(({judgement}) => judgement === 'the past fails') ? EXIT_UNKNOWN : EXIT_OK;
 }
@@ -97,6 +98,7 @@ async function main(): Promise<number> {
       seeds: {type: 'string', default: '1..20'},
       jobs: {type: 'string', default: '4'},
       reduce: {type: 'boolean', default: true},
+      binary: {type: 'boolean', default: false},
       draw: {type: 'boolean', default: false},
       store: {type: 'string'},
     },
@@ -112,10 +114,13 @@ async function main(): Promise<number> {
   // Each cluster has a watchdog, which listens for signals.
   setMaxListeners(jobCount + 10, process);
   const saved = new SavedAnswers<Result>('upgrade-truth');
-  const keyOf = (seed: number): string => `${seed} ${digestText(JSON.stringify(pastOf(seed)))}`;
+  const keyOf = (seed: number): string =>
+    `${seed} ${digestText(JSON.stringify(pastOf(seed)))}${values.binary ? ' binary' : ''}`;
   const results = new Map<number, Result>();
   await forEach(seeds, jobCount, async (seed) => {
-    const result = saved.answers[keyOf(seed)] ?? (await tryPast(pastOf(seed), {binaries, keepIn: keptOf(seed)}));
+    const result =
+      saved.answers[keyOf(seed)] ??
+      (await tryPast(pastOf(seed), {binaries, keepIn: keptOf(seed), asksBinaries: values.binary}));
     // What has no truth is tried again by the next command.
     if ('truth' in result) saved.add(keyOf(seed), result);
     results.set(seed, result);

@@ -1,7 +1,18 @@
 // tools/upgrade-truth/past.ts: the past of a real cluster and the upgrade that its operator wants, as plain JSON, and how a seed draws them.
 import {Random} from '../../base/random.ts';
 
-const FORMS = ['static-pod', 'config-file', 'environment', 'systemd-unit', 'command-line'] as const;
+const FORMS = [
+  'static-pod',
+  'config-file',
+  'environment',
+  'systemd-unit',
+  'command-line',
+  'drop-in',
+  'wrapper',
+  'docker-run',
+  'compose',
+  'stateful-set',
+] as const;
 export type Form = (typeof FORMS)[number];
 
 /** By the name of the flag, without dashes. */
@@ -15,6 +26,13 @@ export type PastEvent =
   | {readonly kind: 'join'; readonly asLearner: boolean}
   | {readonly kind: 'upgrade'; readonly release: string};
 
+/** For clients and peers. Peers always need a certificate. */
+export interface Tls {
+  readonly checksClients: boolean;
+  /** Go rejects such a certificate from 1.23 on. */
+  readonly hasNegativeSerial: boolean;
+}
+
 export interface RealPast {
   readonly created: string;
   readonly size: number;
@@ -23,8 +41,11 @@ export interface RealPast {
   /** Each release of the past gets those that it has. */
   readonly settings: Settings;
   readonly hasWalDir: boolean;
-  /** The releases of the upgrade in question. */
+  readonly tls?: Tls | undefined;
+  /** The releases of the upgrade or downgrade in question. */
   readonly route: readonly string[];
+  /** Absent: in place. */
+  readonly by?: 'replacing' | undefined;
 }
 
 /** In place of 10,000 or 100,000, so that many writes are cheap. */
@@ -53,6 +74,9 @@ const HABITS: readonly (readonly [string, string, number, number])[] = [
 ];
 /** A key without a value, as in configuration files that were made from a template. */
 const EMPTY_MODE = ['auto-compaction-mode', '', 3, 5] as const;
+
+/** A release that knows the first one exits. */
+const CONFLICTING_TLS = {'tls-min-version': 'TLS1.3', 'cipher-suites': 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256'};
 
 /** The settings of the past that this release accepts. */
 export function settingsOn(release: string, settings: Settings): Settings {
@@ -86,7 +110,13 @@ export function drawPast(seed: number, releases: readonly string[]): RealPast {
   const isFull = percent(random, 5);
   if (isFull) events.push({kind: 'fill'});
   const form = random.pick(FORMS);
+  const tls = percent(random, 40) ? drawTls(random, now) : undefined;
+  const ignoresTlsVersion = byAge(now, '3.4.25') < 0 && ['environment', 'drop-in', 'compose'].includes(form);
+  // The pods of a StatefulSet keep their names. Each new member costs seconds.
+  const canReplace = form !== 'stateful-set' && size <= 3 && route.length === 1;
+  const by = canReplace && percent(random, 25) ? 'replacing' : undefined;
   const settings = {
+    ...(tls !== undefined && ignoresTlsVersion && percent(random, 50) ? CONFLICTING_TLS : {}),
     ...Object.fromEntries(HABITS.filter(() => percent(random, 18)).map(([name, value]) => [name, value])),
     ...(form === 'config-file' && percent(random, 40) ? {[EMPTY_MODE[0]]: EMPTY_MODE[1]} : {}),
     // Up to 3.3, the v2 API is on without the flag.
@@ -94,23 +124,32 @@ export function drawPast(seed: number, releases: readonly string[]): RealPast {
     ...(events.some(({kind}) => kind === 'many-writes') ? {'snapshot-count': `${SNAPSHOT_COUNT}`} : {}),
     ...(isFull ? {'quota-backend-bytes': `${SMALL_QUOTA_BYTES}`} : {}),
   };
-  return {created, size: grows ? 1 : size, events, form, settings, hasWalDir: percent(random, 15), route};
+  return {created, size: grows ? 1 : size, events, form, settings, hasWalDir: percent(random, 15), tls, route, by};
 }
+
+const drawTls = (random: Random, now: string): Tls => ({
+  checksClients: percent(random, 70),
+  hasNegativeSerial: byAge(now, '3.5.16') <= 0 && percent(random, 25),
+});
 
 /** `before` ends with the release that the cluster runs. No minor is skipped. */
 function drawReleases(random: Random, releases: readonly string[]): {before: string[]; route: string[]} {
   const of = (minor: number): string[] => releases.filter((one) => minorIn(one) === minor).sort(byAge);
   const starts = releases.filter((one) => of(minorIn(one) + 1).length > 0);
+  const withJob = releases.filter((one) => minorIn(one) >= 6 && of(minorIn(one) - 1).length > 0);
+  const isDown = withJob.length > 0 && percent(random, 20);
   // Most clusters in use run 3.5.
-  const now = random.pick([...starts, ...starts.filter((one) => minorIn(one) === 5)]);
+  const now = random.pick(isDown ? withJob : [...starts, ...starts.filter((one) => minorIn(one) === 5)]);
   const before = [now];
   for (let oldest = now; before.length < 3 && percent(random, minorIn(oldest) === 6 ? 75 : 40); ) {
     const patches = of(minorIn(oldest)).filter((one) => byAge(one, oldest) < 0);
     const older = [...patches, ...of(minorIn(oldest) - 1).slice(minorIn(oldest) === 6 ? -1 : 0)];
-    if (older.length === 0) break;
+    // The past itself must succeed, and 3.7 cannot read the log of 3.5.
+    if (older.length === 0 || (minorIn(now) >= 7 && minorIn(oldest) === 6)) break;
     oldest = random.pick(older);
     before.unshift(oldest);
   }
+  if (isDown) return {before, route: [random.pick(of(minorIn(now) - 1))]};
   const route = [random.pick(of(minorIn(now) + 1))];
   for (let minor = minorIn(now) + 2; of(minor).length > 0 && percent(random, 30); minor++)
     route.push(random.pick(of(minor)));

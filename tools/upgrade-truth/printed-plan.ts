@@ -11,6 +11,19 @@ export interface Paragraph {
   readonly actions: Action[];
 }
 
+/** A numbered part of the plan. */
+export interface Part {
+  readonly title: string;
+  readonly paragraphs: readonly Paragraph[];
+}
+
+export function partsOf(plan: readonly string[]): Part[] {
+  const [, ...parts] = plan.join('\n').split(/^\d+\. /m);
+  return parts
+    .map((part) => part.split('\n'))
+    .map(([title = '', ...lines]) => ({title, paragraphs: paragraphsOf(lines)}));
+}
+
 export function paragraphsOf(plan: readonly string[]): Paragraph[] {
   const paragraphs: Paragraph[] = [];
   for (const line of plan) {
@@ -32,14 +45,18 @@ export function paragraphsOf(plan: readonly string[]): Paragraph[] {
 export function patched(text: string, diff: readonly string[]): string {
   const lines = text.replace(/\n$/, '').split('\n');
   let place: number | undefined;
+  let isAtImage = false;
   for (const line of diff) {
     const content = line.slice(1);
     if (line.startsWith('-')) {
       place = lines.indexOf(content);
       if (place < 0) throw new CannotGoOn(`the diff removes a line that the file does not have: ${content}`);
       lines.splice(place, 1);
+      isAtImage = content.includes('/etcd:');
     } else if (line.startsWith('+')) {
       const lastFlag = lines.findLastIndex((one) => /^\s*(- )?--/.test(one));
+      // A setting does not take the place of the image.
+      if (isAtImage && !content.includes('/etcd:')) [place, isAtImage] = [undefined, false];
       place ??= lastFlag < 0 ? lines.length : lastFlag + (content.endsWith('\\') ? 0 : 1);
       lines.splice(place++, 0, content);
     } else throw new CannotGoOn(`not a line of a diff: ${line}`);

@@ -12,6 +12,7 @@ function smaller(past: RealPast): RealPast[] {
     ...(younger === undefined ? [] : [younger]),
     ...events.flatMap(({kind}, i) => (kind === 'upgrade' ? [] : [{...past, events: events.toSpliced(i, 1)}])),
     ...Object.keys(settings).map((name) => ({...past, settings: without(name)})),
+    ...(past.tls === undefined ? [] : [{...past, tls: undefined}]),
     ...(past.hasWalDir ? [{...past, hasWalDir: false}] : []),
   ];
 }

@@ -1,18 +1,18 @@
-// tools/upgrade-truth/shell.ts: a bash that stays open on one machine, with stand-ins for systemctl and crictl.
+// tools/upgrade-truth/shell.ts: a bash that stays open on one machine, with stand-ins for its manager.
 import {type ChildProcess, spawn} from 'node:child_process';
 import {readFileSync, writeFileSync} from 'node:fs';
-import {dirname, join} from 'node:path';
+import {join} from 'node:path';
 import {createInterface} from 'node:readline';
 import type {Duplex} from 'node:stream';
 import {setTimeout as sleep} from 'node:timers/promises';
 import type {RealMachine, RealMachines} from './machines.ts';
+import {MANAGERS, manage} from './managers.ts';
 import {CannotGoOn} from './waiting.ts';
 
 // Descriptor 3 brings the lines, and carries their requests to the machine. A line that reads gets the password.
 const SCRIPT = `
-__ask() { echo "$*" >&3; read -r __answer <&3; }
-systemctl() { __ask systemctl "$@"; }
-crictl() { __ask crictl "$@"; [ -z "$__answer" ] || echo "$__answer"; }
+__ask() { echo "$*" >&3; read -r __answer <&3; [ -z "$__answer" ] || echo "$__answer"; }
+${MANAGERS.map((name) => `${name}() { __ask ${name} "$@"; }`).join('\n')}
 while IFS= read -r __line <&3; do eval "$__line" >output 2>&1 <password; echo "exit $?" >&3; done
 `;
 const LINE_SECONDS = 45;
@@ -29,7 +29,7 @@ export class Shell {
   constructor(cluster: RealMachines, machine: RealMachine, tools: string) {
     this.cluster = cluster;
     this.machine = machine;
-    this.home = dirname(machine.dataDir);
+    this.home = machine.home;
     writeFileSync(join(this.home, 'password'), `${cluster.password ?? ''}\n`);
     // On a busy machine, a login takes longer than the two seconds that etcdctl waits.
     const timeouts = {ETCDCTL_DIAL_TIMEOUT: '30s', ETCDCTL_COMMAND_TIMEOUT: '30s'};
@@ -70,18 +70,7 @@ export class Shell {
       const {done, value} = await this.requests.next();
       if (done) throw new CannotGoOn('the shell has ended');
       if (value.startsWith('exit ')) return Number(value.slice('exit '.length));
-      this.pipe.write(`${await this.answerTo(value)}\n`);
+      this.pipe.write(`${await manage(this.cluster, this.machine, value)}\n`);
     }
-  }
-
-  private async answerTo(request: string): Promise<string> {
-    const {cluster, machine} = this;
-    const isPod = cluster.past.form === 'static-pod';
-    if (isPod && request.startsWith('crictl ps ')) return machine.running === undefined ? '' : machine.name;
-    const [, action] = /^systemctl (daemon-reload$|(?:start|stop|restart)(?= etcd(?:\.service)?$))/.exec(request) ?? [];
-    if (isPod || action === undefined) throw new CannotGoOn(`this machine has no \`${request}\``);
-    if (action === 'stop' || action === 'restart') await cluster.stop(machine);
-    if (action === 'start' || action === 'restart') cluster.start(machine);
-    return '';
   }
 }

@@ -5,13 +5,16 @@ import {setTimeout as sleep} from 'node:timers/promises';
 import {startWatchdog} from '../../cluster/binary/watchdog.ts';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
 import {temporaryRoot} from '../../cluster/real/temporary-root.ts';
-import {ask, type PrintedAnswer, questionOf} from './ask.ts';
-import {buildPast, MANY, memberAt, roll, write} from './build-past.ts';
+import {ask, binaryOptions, type PrintedAnswer, questionOf} from './ask.ts';
+import {buildPast, MANY, memberAt, write} from './build-past.ts';
 import {allServe, type Belongings, belongingsAt, examine, listsAreRight} from './clients.ts';
-import {followPlan} from './follow-plan.ts';
+import {followRestore, followRollback, followUpgrade} from './follow-plan.ts';
 import {type Failure, type Judgement, judge, type PlanResult, type Truth} from './judge.ts';
-import {type Binaries, copyFolder, MissingRelease, RealMachines} from './machines.ts';
+import {type Binaries, copyFolder, MissingRelease, type RealMachine, RealMachines} from './machines.ts';
+import {Operator} from './operator.ts';
 import {presentRelease, type RealPast} from './past.ts';
+import {upgradePlainly} from './plain-upgrade.ts';
+import {type Part, partsOf} from './printed-plan.ts';
 import {CannotGoOn, RealFailure} from './waiting.ts';
 
 export interface Measured {
@@ -23,6 +26,10 @@ export interface Measured {
   readonly answer: Omit<PrintedAnswer, 'plan'>;
   readonly truth: Truth;
   readonly plan: PlanResult;
+  readonly rollback: PlanResult;
+  readonly restore: PlanResult;
+  /** The answer of `upgrade --binary`. */
+  readonly withBinaries?: Pick<Measured, 'answer' | 'judgement'> | undefined;
 }
 
 /** `the past fails`: real servers did not get as far as the question. */
@@ -34,7 +41,11 @@ export interface TrialOptions {
   readonly binaries: Binaries;
   /** Gets the directories, logs and plan, unless the answer is right. */
   readonly keepIn: string;
+  readonly asksBinaries?: boolean;
 }
+
+export const isWrongWithBinaries = (result: Result): boolean =>
+  'truth' in result && (result.withBinaries?.judgement ?? 'right') !== 'right';
 
 const PORT_COUNT = 60;
 /** Members commit their database every 100 ms. */
@@ -50,24 +61,28 @@ export async function tryPast(past: RealPast, options: TrialOptions): Promise<Re
 
 function isDoubtful(result: Result): boolean {
   if (!('truth' in result)) return result.judgement === 'the past fails';
-  const outcomes: PlanResult[] = [result.truth.plain, result.plan];
+  const outcomes: PlanResult[] = [result.truth.plain, result.plan, result.rollback, result.restore];
   return outcomes.some((one) => typeof one === 'object' && ['timeout', 'command'].includes(one.kind));
 }
 
-async function tryOnce(past: RealPast, {binaries, keepIn}: TrialOptions, isPlainFirst: boolean): Promise<Result> {
+async function tryOnce(
+  past: RealPast,
+  {binaries, keepIn, asksBinaries = false}: TrialOptions,
+  isPlainFirst: boolean,
+): Promise<Result> {
   const root = mkdtempSync(join(temporaryRoot(), 'etcdsim-truth-'));
   const watchdog = startWatchdog(root);
   const {ports, release} = await reservePorts(PORT_COUNT);
   const cluster = new RealMachines(past, {root, binaries, ports, watchdog});
   try {
-    const result = await measure(cluster, isPlainFirst).catch((error: unknown): Result => {
+    const result = await measure(cluster, isPlainFirst, asksBinaries).catch((error: unknown): Result => {
       if (error instanceof RealFailure) return {judgement: 'the past fails', past, why: error.message};
       if (error instanceof CannotGoOn) return {judgement: 'the tool fails', past, why: error.message};
       throw error;
     });
     await cluster.killAll();
     rmSync(keepIn, {recursive: true, force: true});
-    if (result.judgement === 'right') return result;
+    if (result.judgement === 'right' && !isWrongWithBinaries(result)) return result;
     mkdirSync(keepIn, {recursive: true});
     await copyFolder(join(root, 'logs'), join(keepIn, 'logs'));
     if ('truth' in result) await copyFolder(join(root, 'asked'), join(keepIn, 'machines'));
@@ -79,7 +94,7 @@ async function tryOnce(past: RealPast, {binaries, keepIn}: TrialOptions, isPlain
   }
 }
 
-async function measure(cluster: RealMachines, isPlainFirst: boolean): Promise<Measured> {
+async function measure(cluster: RealMachines, isPlainFirst: boolean, asksBinaries: boolean): Promise<Measured> {
   const {past, folder, site} = cluster;
   await buildPast(cluster);
   await listsAreRight(cluster);
@@ -92,28 +107,40 @@ async function measure(cluster: RealMachines, isPlainFirst: boolean): Promise<Me
   const whole = await ask(question, site.watchdog);
   const {plan: lines, ...answer} = whole;
   writeFileSync(join(site.root, 'logs', 'plan.txt'), `${lines.join('\n')}\n`);
+  const ofBinaries = asksBinaries ? await ask([...question, ...binaryOptions(cluster)], site.watchdog) : undefined;
   cluster.signalAll('SIGCONT');
   // With an alarm, the plan ends at its first step.
   const hasPlan = lines.length > 0 && had.alarms.length === 0;
-  const plainly = () => outcomeOf(cluster, async () => upgradePlainly(cluster, had));
-  const byPlan = () => planResult(cluster, lines, had);
+  const [parts, members] = [partsOf(lines), [...cluster.members]];
+  const plainly = () => outcomeOf(cluster, () => upgradePlainly(cluster).then(() => examineTwice(cluster, had)));
+  const byPlan = () => withOperator(cluster, (operator) => planResults(operator, parts, had));
+  const rollBack = () => withOperator(cluster, (operator) => rollbackResult(operator, parts, had));
   // A restart can repair a member. So the members that never stopped get the upgrade that the answer calls safe, and the copies get the other.
   let plain: Truth['plain'];
-  let plan: PlanResult = 'none';
+  let followed: Followed = {plan: 'none', restore: 'none'};
   if (!hasPlan || isPlainFirst || answer.safety === 'no-problem-found') {
     plain = await plainly();
-    if (hasPlan) plan = await startCopies(cluster).then(byPlan);
+    if (hasPlan) followed = await startCopies(cluster, members).then(byPlan);
   } else {
-    plan = await byPlan();
-    plain = await startCopies(cluster).then(plainly);
+    followed = await byPlan();
+    plain = await startCopies(cluster, members).then(plainly);
   }
+  // A single member has passed the point of no return as soon as it serves.
+  const canRollBack = followed.plan === 'passes' && members.length > 1;
+  const rollback = canRollBack ? await startCopies(cluster, members).then(rollBack) : 'none';
   const truth = {alarms: had.alarms, plain};
-  return {judgement: judge(whole, truth, plan), past, question, folder, answer, truth, plan};
+  const withBinaries = ofBinaries && {answer: ofBinaries, judgement: judge(ofBinaries, truth, 'none')};
+  let judgement = judge(whole, truth, followed.plan);
+  if (judgement === 'right' && typeof rollback === 'object') judgement = 'the rollback fails';
+  if (judgement === 'right' && typeof followed.restore === 'object') judgement = 'the restore fails';
+  return {judgement, past, question, folder, answer, truth, ...followed, rollback, withBinaries};
 }
 
-async function startCopies(cluster: RealMachines): Promise<void> {
+/** `members`: those of the question. */
+async function startCopies(cluster: RealMachines, members: readonly RealMachine[]): Promise<void> {
   await cluster.killAll();
   await copyFolder(join(cluster.site.root, 'asked'), cluster.folder);
+  cluster.members = [...members];
   for (const machine of cluster.members) {
     machine.release = presentRelease(cluster.past);
     cluster.start(machine);
@@ -147,22 +174,48 @@ async function examineTwice(cluster: RealMachines, had: Belongings): Promise<voi
   await examine(cluster, had);
 }
 
-async function upgradePlainly(cluster: RealMachines, had: Belongings): Promise<void> {
-  for (const release of cluster.past.route) await roll(cluster, (machine) => cluster.install(machine, release));
-  await examineTwice(cluster, had);
+function withOperator<T>(cluster: RealMachines, work: (operator: Operator) => Promise<T>): Promise<T> {
+  const operator = new Operator(cluster);
+  return work(operator).finally(() => operator.close());
 }
 
-async function planResult(cluster: RealMachines, lines: readonly string[], had: Belongings): Promise<PlanResult> {
-  try {
-    return await outcomeOf(cluster, async () => {
-      const hasLeftV2 = await followPlan(cluster, lines);
-      const other = cluster.members.find(({running}) => running?.release !== cluster.past.route.at(-1));
-      if (other !== undefined)
-        throw new RealFailure('command', `after the plan, ${other.name} does not run the target`);
-      await examineTwice(cluster, hasLeftV2 ? {...had, v2Value: undefined} : had);
-    });
-  } catch (error) {
+function requireRelease({members}: RealMachines, release: string | undefined): void {
+  const other = members.find(({running}) => running?.release !== release);
+  if (other !== undefined) throw new RealFailure('command', `in the end, ${other.name} does not run ${release}`);
+}
+
+const withoutV2 = (had: Belongings): Belongings => ({...had, v2Value: undefined});
+
+type Followed = Pick<Measured, 'plan' | 'restore'>;
+
+/** The whole upgrade, and then the restore of its backup. */
+async function planResults(operator: Operator, parts: readonly Part[], had: Belongings): Promise<Followed> {
+  const {cluster} = operator;
+  const original = [...cluster.members];
+  const plan = await outcomeOf(cluster, async () => {
+    await followUpgrade(operator, parts);
+    requireRelease(cluster, cluster.past.route.at(-1));
+    await examineTwice(cluster, operator.hasLeftV2 ? withoutV2(had) : had);
+  }).catch((error: unknown): PlanResult => {
     if (error instanceof MissingRelease) return 'missing-release';
     throw error;
-  }
+  });
+  const part = parts.find(({title}) => title.startsWith('Only to restore'));
+  if (plan !== 'passes' || part === undefined) return {plan, restore: 'none'};
+  const restore = await outcomeOf(cluster, async () => {
+    // Only a cluster that is really restored lacks this write.
+    await write(cluster, 1);
+    await followRestore(operator, part, original);
+    requireRelease(cluster, presentRelease(cluster.past));
+    await examine(cluster, withoutV2(had));
+  });
+  return {plan, restore};
+}
+
+function rollbackResult(operator: Operator, parts: readonly Part[], had: Belongings): Promise<PlanResult> {
+  const {cluster} = operator;
+  return outcomeOf(cluster, async () => {
+    requireRelease(cluster, await followRollback(operator, parts));
+    await examine(cluster, operator.hasLeftV2 ? withoutV2(had) : had);
+  });
 }

@@ -70,12 +70,7 @@ test('a past is reduced to what the disagreement needs', async () => {
   expect(smallest).toEqual({...rest, created: '3.4.23', size: 3, events: [events[2]], settings: {}, hasWalDir: false});
 });
 
-test('an outdated list is a wrong answer, unless the answer has named it and its plan passes', () => {
-  const answer = {safety: 'no-problem-found', states: [], problems: [], plan: []};
-  const named = {...answer, renewsListsOn: '3.6.14'};
+test('a wrong member list makes NO PROBLEM FOUND a wrong answer', () => {
   const truth = {alarms: [], plain: {kind: 'members', message: 'a member is listed with no client URL'}};
-  expect(judge(answer, truth, 'passes')).toBe('wrong NO PROBLEM FOUND');
-  expect(judge(named, truth, 'passes')).toBe('outdated list, as the answer says');
-  expect(judge(named, truth, truth.plain)).toBe('the plan fails');
-  expect(judge(named, {alarms: [], plain: EXIT}, 'passes')).toBe('wrong NO PROBLEM FOUND');
+  expect(judge({safety: 'no-problem-found', states: []}, truth, 'passes')).toBe('wrong NO PROBLEM FOUND');
 });

@@ -1,0 +1,56 @@
+// tools/upgrade-truth/managers.ts: stand-ins for systemctl, crictl, docker and kubectl.
+// Each form has only the commands of its own manager, with the names of this member. Any other ends the trial.
+import {NAMESPACE} from './config-forms.ts';
+import type {RealMachine, RealMachines} from './machines.ts';
+import {CannotGoOn} from './waiting.ts';
+
+export const MANAGERS = ['systemctl', 'crictl', 'docker', 'kubectl'];
+
+export const podNumberOf = ({name}: RealMachine): string => name.slice(1);
+
+/** Each returns what it prints, if that is a string. */
+function commandsOf(cluster: RealMachines, machine: RealMachine): Record<string, () => unknown> {
+  const stop = (): Promise<void> => cluster.stop(machine);
+  const start = (): void => cluster.start(machine);
+  const restart = (): Promise<void> => stop().then(start);
+  const list = (): string => (machine.running === undefined ? '' : machine.name);
+  const accept = (): string => '';
+  switch (cluster.past.form) {
+    case 'static-pod':
+      return {'crictl ps --quiet --name ^etcd$': list};
+    case 'docker-run':
+      return {'docker stop etcd': stop};
+    case 'compose': {
+      const compose = `docker compose -f ${machine.configPath}`;
+      return {[`${compose} stop ${machine.name}`]: stop, [`${compose} up -d --no-deps ${machine.name}`]: start};
+    }
+    case 'stateful-set': {
+      const {members} = cluster;
+      const [kubectl, pod] = [`kubectl -n ${NAMESPACE}`, `pod etcd-${podNumberOf(machine)}`];
+      const onDelete = JSON.stringify({spec: {updateStrategy: {type: 'OnDelete', rollingUpdate: null}}});
+      return {
+        [`${kubectl} patch statefulset etcd --type merge -p ${onDelete}`]: accept,
+        [`${kubectl} delete ${pod}`]: restart,
+        [`${kubectl} get ${pod} --ignore-not-found -o name`]: list,
+        [`${kubectl} scale statefulset etcd --replicas=0`]: () => Promise.all(members.map((one) => cluster.stop(one))),
+        [`${kubectl} scale statefulset etcd --replicas=${members.length}`]: () =>
+          members.map((one) => cluster.start(one)),
+      };
+    }
+    default:
+      return {
+        'systemctl daemon-reload': accept,
+        'systemctl stop etcd': stop,
+        'systemctl start etcd': start,
+        'systemctl restart etcd': restart,
+      };
+  }
+}
+
+/** Returns what the command prints. */
+export async function manage(cluster: RealMachines, machine: RealMachine, line: string): Promise<string> {
+  const command = commandsOf(cluster, machine)[line];
+  if (command === undefined) throw new CannotGoOn(`this machine has no \`${line}\``);
+  const output = await command();
+  return typeof output === 'string' ? output : '';
+}
