@@ -87,7 +87,7 @@ export function findPgBouncer(environment: Environment = process.env): string | 
   return found({what: 'PgBouncer', paths, remedy: 'install the package pgbouncer'}, environment);
 }
 
-/** The folder with actionlint, check-jsonschema and kubernetes-validate, which check the files for CI systems. */
+/** The folder with actionlint, check-jsonschema and kubernetes-validate, which check the files for CI systems, and docker-compose. */
 export function findWorkflowChecks(environment: Environment = process.env): string | undefined {
   const folder = join(
     environment['ETCDSIM_WORKFLOW_CHECKS'] ?? join(homedir(), '.cache/etcdsim-workflow-checks'),
