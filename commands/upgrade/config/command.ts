@@ -14,10 +14,21 @@ export function argumentsAt(words: readonly Word[]): number {
     /^(?:[^=]*\/|[-@+!]*)etcd(?:\.exe)?$/.test(text) &&
     /^(?:[-$`]|grpc-proxy$|gateway$)/.test(words[i + 1]?.text ?? '-') &&
     !/^(?:--(?:name|user|hostname)|-[uCvw]?|.*:)$/.test(words[i - 1]?.text ?? '') &&
+    (i < words.length - 1 || !isOnlyPath(text, words.slice(0, i))) &&
     !words.slice(0, i).some((word) => NO_STARTERS.test(word.text));
   const at = words.findIndex(isProgram);
   return at < 0 ? -1 : at + 1;
 }
+
+/** A program that starts the rest of its command, or the time in a line of `ps`. */
+const STARTER =
+  /^[-@+!]*(?:\S*\/)?(?:exec|env|nohup|sudo|gosu|su-exec|runuser|chpst|setsid|(?:io)?nice|taskset|tini|dumb-init|[\d-]+:[\d:.]+)$/;
+
+/** As in `du /var/lib/etcd`. No flag follows that would show it to be the program. */
+const isOnlyPath = (path: string, before: readonly Word[]): boolean =>
+  /(?<!bin)\/etcd$/.test(path) &&
+  before.some(({text}) => !/^\w+=/.test(text)) &&
+  !before.some(({text}) => STARTER.test(text));
 
 /** Commands that only mention etcd. */
 const NO_STARTERS =
@@ -101,7 +112,8 @@ export const flagsInVariables = (variables: readonly Variable[], around: Surroun
 export const variablesIn = (variables: readonly Variable[]): ConfigSetting[] =>
   variables.flatMap((variable) => {
     const {name: written, text, path, line, span} = variable;
-    const name = flagOfVariable(written);
+    // With a small letter it stands for no flag, and etcd warns about it.
+    const name = flagOfVariable(written) ?? (written.startsWith('ETCD_') ? written : undefined);
     // etcd unsets ETCD_VERSION.
     if (name === undefined || name === 'version' || holdsFlags(variable)) return [];
     return [{source: 'variable', written, name, ...valueFields(name, text, variable), path, line, span} as const];

@@ -17,7 +17,7 @@ export interface ContainerRun {
   /** Only these reach the container. */
   readonly variables: readonly Variable[];
   readonly around: Surroundings;
-  readonly contents: Pick<Contents, 'runner' | 'onHost' | 'isKept'>;
+  readonly contents: Pick<Contents, 'runner' | 'onHost' | 'isKept' | 'workingDir'>;
 }
 
 interface Option {
@@ -91,6 +91,10 @@ export function containerRunIn(words: readonly Word[], scope: Scope): ContainerR
     },
     variables,
     around: mounts.within(around),
-    contents: {runner: {kind: 'container', engine, name: valuesOf('--name').at(-1)?.text}, ...mounts.contents},
+    contents: {
+      runner: {kind: 'container', engine, name: valuesOf('--name').at(-1)?.text},
+      workingDir: valuesOf('-w', '--workdir').at(-1)?.text,
+      ...mounts.contents,
+    },
   };
 }

@@ -46,6 +46,8 @@ export function fileOf(path: string, text: string): ConfigFile {
   if (/^--?\w/.test(first) || text.startsWith('#!') || (/\betcd\b/.test(text) && startsEtcd()))
     return as('command-line');
   if (isEnvironment) return as('environment');
+  if (/^[a-z_]+ += +["[\dtf]/m.test(text))
+    return as('environment', 'is TOML, which only etcd 0.4 and older read; give its settings with --flags');
   return as('environment', `${first === '' ? 'is empty' : 'is no configuration of etcd'}; give ${FORMS}`);
 }
 

@@ -78,6 +78,7 @@ test.each([
 
 test.each([
   ['data-dir: /srv\nlisten: a\nlevel: b\n', 'mostly those of another program'],
+  ['bind_addr = "127.0.0.1:4001"\n', 'is TOML'],
   ['replicaCount: 3\nimage: {repository: etcd}\n', 'values of a Helm chart'],
   ['kind: StatefulSet\nmetadata:\n  name: {{ .Release.Name }}\n', 'line 3: is a template'],
   ['ETCD_NAME={{ etcd_member_name }}\n', 'line 1: is a template'],
@@ -161,4 +162,50 @@ test('a secret next to a setting that changes is hidden in a Compose file', () =
   const [config] = read({file: compose('environment: {KEY: s3cret, ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK: "true"}')});
   const {diff} = changedConfig(config, {from: '3.6.14', to: '3.7.1'});
   expect([diff.includes('ETCD_FEATURE_GATES'), diff.includes('s3cret')]).toEqual([true, false]);
+});
+
+test.each([
+  ['du -s /var/lib/etcd', 1],
+  ['tail -f /var/log/etcd', 1],
+  ['/opt/etcd', 2],
+  ['gosu nobody /opt/etcd', 2],
+  ['some-starter /usr/bin/etcd', 2],
+])('a script with one start and `%s` has %i members', (line, count) => {
+  expect(read({file: `#!/bin/sh\netcd --name=a &\n${line}\n`})).toHaveLength(count);
+});
+
+test.each([
+  ['etcd --name=a &\n. ./more', 0],
+  ['etcd --name=a &\n. ./more\netcd --name=a', 1],
+  ['run() {\netcd --name=a\n}\n. ./more\nrun', 1],
+  ['while true; do\netcd --name=a\n. ./more\ndone', 1],
+])('a missing file counts only if etcd can start after it: %j', (script, count) => {
+  expect(read({file: `#!/bin/sh\n${script}\n`})[0].unread).toHaveLength(count);
+});
+
+test.each([
+  ['-v d:/data example.com/coreos/etcd', true],
+  ['-v d:/data -w /data example.com/coreos/etcd', false],
+  ['-v d:/var/lib/etcd example.com/coreos/etcd:v3.5.6', true],
+  ['-v d:/var/lib/etcd example.com/coreos/etcd:v3.5.7', false],
+  ['-v d:/a.etcd example.com/coreos/etcd:v3.5.6 etcd --name a', false],
+  ['bitnami/etcd', true],
+  ['-v d:/bitnami/etcd bitnami/etcd', false],
+])('without --data-dir, the image decides whether `docker run %s` loses its data', (words, losesData) => {
+  expect(read({file: `docker run ${words}\n`})[0].losesData).toBe(losesData);
+});
+
+test('a misspelt variable of etcd is kept, so that the answer names it', () => {
+  expect(read({file: 'ETCD_Data_Dir=/data\n'})[0].settings.map(({written}) => written)).toEqual(['ETCD_Data_Dir']);
+});
+
+test('a file of k3s needs no key about etcd', () => {
+  expect(read({file: 'disable-kube-proxy: true\n'})[0].form).toBe('k3s');
+  expect(read({'k3s/config.yaml': 'selinux: true\n'})[0].form).toBe('k3s');
+});
+
+test('a flag is added to its list, and not at the anchor of the last item', () => {
+  const [config] = read({file: `x-flag: &flag --pre-vote\n${compose('command: [etcd, --name=a, *flag]')}`});
+  const changed = changedConfig(config, {from: '3.6.14', to: '3.6.14', added: {'max-wals': '7'}}).config;
+  expect(changed.settings.map(({name}) => name)).toEqual(['name', 'max-wals', 'pre-vote']);
 });

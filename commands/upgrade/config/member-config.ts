@@ -133,6 +133,8 @@ export interface Contents {
   readonly onHost?: (path: string) => string | undefined;
   /** Is this path on a volume that outlasts the container? */
   readonly isKept?: (path: string) => boolean;
+  /** In the container, if not that of the image. */
+  readonly workingDir?: string | undefined;
   /** How etcd finds files, if not as its starter does. */
   readonly around?: Surroundings;
 }

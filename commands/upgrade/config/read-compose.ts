@@ -78,7 +78,8 @@ class Service {
     const override = files.override(tree.file);
     if (override !== undefined)
       files.unread({...service.word, what: `${override} can change this service`, solution: AS_COMPOSE_SEES_IT});
-    return {...contents, ...mounts.contents, runner: {kind: 'compose', service: service.key}};
+    const workingDir = tree.text(service.value, 'working_dir');
+    return {...contents, ...mounts.contents, workingDir, runner: {kind: 'compose', service: service.key}};
   }
 
   private interpolated<T extends Word>(word: T): T {

@@ -8,6 +8,7 @@ import {parseRelease} from '../../../server-core/release/release.ts';
 import {normalizeRelease} from '../../../server-core/release/released.ts';
 import {flagsIn} from './command.ts';
 import {readConfigText} from './config-text.ts';
+import {losesData} from './data-place.ts';
 import {fileOf} from './form-of.ts';
 import type {ConfigFile, ConfigForm, ConfigSetting, Contents, MemberConfig, TlsFiles} from './member-config.ts';
 import type {GivenFiles, MemberReader} from './named-files.ts';
@@ -140,7 +141,7 @@ function withEnvironment(contents: Contents, files: NamedFiles): Contents {
 }
 
 function memberOf(contents: Contents, named: NamedFiles, part: number): MemberConfig {
-  const {image, runner, isKept, around = named, onHost = (path: string) => path} = contents;
+  const {image, runner, around = named, onHost = (path: string) => path} = contents;
   const {files, missingFiles, notRead: unread} = named;
   const main = files[0] as ConfigFile;
   const keysAt = configFileOf(contents.settings);
@@ -156,17 +157,18 @@ function memberOf(contents: Contents, named: NamedFiles, part: number): MemberCo
       solution: `give it as in --flags=--${setting.name}=VALUE`,
       flag: setting.name,
     });
-  const release = normalizeRelease((contents.release ?? image?.name ?? '').replace(/:latest\b/, ''));
-  const dataDir = counting.findLast(({name}) => name === 'data-dir');
+  const tag = normalizeRelease((contents.release ?? image?.name ?? '').replace(/:latest\b/, ''));
+  const release = parseRelease(tag) === undefined ? undefined : tag;
+  // What was not read can name the data directory.
+  const isPlaceKnown = unread.length === 0 || counting.some(({name}) => name === 'data-dir');
   const known = {
     path: main.path,
     form: main.form,
     missingFiles,
     unread,
     runner,
-    // Without a path, an image can have a volume of its own.
-    losesData: dataDir?.value.startsWith('/') === true && isKept?.(dataDir.value) === false,
-    release: parseRelease(release) === undefined ? undefined : release,
+    losesData: isPlaceKnown && losesData(contents, counting, release),
+    release,
     ...placesOf(counting, onHost),
   };
   const toJSON = (): object => ({

@@ -52,9 +52,10 @@ function typeOf(node: Node): ValueType {
 const OF_RKE2 = /^(?:cni|profile|etcd-image|etcd-extra-\w+)$/;
 const OF_K3S = /^(?:cluster-init|flannel-backend)$/;
 const OF_BOTH =
-  /^(?:etcd-(?:arg\+?|snapshot-.*|s3.*|expose-metrics)|tls-san|write-kubeconfig(?:-mode)?|kube[\w-]*-arg|node-(?:taint|label|ip))$/;
+  /^(?:etcd-(?:arg\+?|snapshot-.*|s3.*|expose-metrics)|tls-san|write-kubeconfig(?:-mode)?|kube[\w-]*-arg|node-(?:taint|label|ip|external-ip)|disable-(?:cloud-controller|kube-proxy|network-policy|helm-controller|scheduler)|(?:cluster|service)-cidr|secrets-encryption)$/;
 
 export const isOfK3s = (tree: Tree): boolean =>
+  /(?:k3s|rke2)[/\\]config\.yaml$/.test(tree.file.path) ||
   tree.pairs(tree.root).some(({key}) => [OF_RKE2, OF_K3S, OF_BOTH].some((pattern) => pattern.test(key)));
 
 /** k3s: ETCDConfig.ToConfigFile. It guesses the type from the text. */

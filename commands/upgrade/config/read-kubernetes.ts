@@ -106,6 +106,7 @@ class PodContainer {
         ...contents,
         runner,
         onHost,
+        workingDir: tree.text(container, 'workingDir'),
         ...(isExcerpt ? {} : {isKept: (path) => mounts.contents.isKept?.(path) === true}),
       }
     );

@@ -6,7 +6,7 @@ import {flagNamed} from '../../../server-core/release/flags.ts';
 import {argumentsAt, flagsIn, flagsInVariables, variablesIn} from './command.ts';
 import {containerRunIn} from './container-run.ts';
 import {expanded, expandedText} from './expand.ts';
-import type {ConfigFile, Contents, Surroundings} from './member-config.ts';
+import type {ConfigFile, Contents, Surroundings, Unread} from './member-config.ts';
 import {isOwnSetting} from './rules.ts';
 import {flagOfVariable} from './secrets.ts';
 import type {Container, Scope} from './starter.ts';
@@ -136,6 +136,12 @@ class Script {
   private readonly around: Surroundings;
   private readonly variables: Variable[];
   private args: readonly Word[] | undefined;
+  /** Of functions and loops. */
+  private nesting = 0;
+  /** A start in a function or a loop can run after any later line. */
+  private canStartLater = false;
+  /** What was not read after the last start. It counts only if another one follows. */
+  private readonly afterStart: Unread[] = [];
 
   constructor({variables, around}: Scope, args: readonly Word[] | undefined) {
     this.around = around;
@@ -145,6 +151,8 @@ class Script {
 
   read(command: readonly Word[], file: ConfigFile, depth: number): void {
     const {around, variables} = this;
+    if (command[0]?.text === 'do' || command.some(({text}) => /^(?:\S*\))?\{$/.test(text))) this.nesting++;
+    if (/^(?:\}|done)$/.test(command[0]?.text ?? '')) this.nesting--;
     const from = command.findIndex(({text}) => !KEYWORD.test(text));
     const given = from < 0 ? [] : command.slice(from);
     const [first, ...rest] = given;
@@ -160,8 +168,19 @@ class Script {
       return;
     }
     const start = readProcess(words, {file, variables: [...variables], around, depth}, first.text === 'exec');
-    if (start !== undefined) this.starts.push(start);
+    if (start !== undefined) this.add(start);
     else if (first.text === 'eval' || given.some(({text}) => setsSetting(text))) this.notUnderstood(first);
+  }
+
+  private add(start: Contents): void {
+    this.starts.push(start);
+    this.canStartLater ||= this.nesting !== 0;
+    for (const one of this.afterStart.splice(0)) this.around.unread(one);
+  }
+
+  private unread(one: Unread): void {
+    if (this.starts.length === 0 || this.canStartLater) this.around.unread(one);
+    else this.afterStart.push(one);
   }
 
   private assign(words: readonly Word[], file: ConfigFile): void {
@@ -191,13 +210,13 @@ class Script {
     const file = depth < DEPTH_MAX ? this.around.find('environment', named.text, named) : undefined;
     if (file === undefined) {
       const what = `${named.text} can set variables of etcd, and is not here`;
-      this.around.unread({...named, what, solution: 'add a copy with --config'});
+      this.unread({...named, what, solution: 'add a copy with --config'});
     } else for (const command of commandsOf(file.text, file)) this.read(command, file, depth + 1);
   }
 
   private notUnderstood(word: Word): void {
     const solution = 'give the command line as `ps` prints it, and a file with the ETCD_ variables of the process';
-    this.around.unread({...word, what: 'this command can set variables of etcd', solution});
+    this.unread({...word, what: 'this command can set variables of etcd', solution});
   }
 }
 

@@ -31,7 +31,7 @@ export const isOn = (value: string): boolean => !/^(|f|false|0+[a-z]*)$/i.test(v
 
 /** Each member has its own name, addresses and files, and the simulation has others anyway. */
 export const isOwnSetting = (name: string): boolean =>
-  /^name$|-urls$|-file$|-dir$|^initial-cluster|^discovery|^log-(level|outputs?)$/.test(name);
+  /^name$|-urls$|-file$|-dir$|^(peer-)?(bind-)?addr$|^initial-cluster|^discovery|^log-(level|outputs?)$/.test(name);
 
 /** The setting that names a configuration file; the flag wins. */
 export function configFileOf(settings: readonly ConfigSetting[]): ConfigSetting | undefined {

@@ -20,6 +20,8 @@ export class Tree {
   readonly root: Node | undefined;
   readonly file: ConfigFile;
   private readonly document: Document;
+  /** Items that stand for a value elsewhere. An edit at that place would not be in their list. */
+  private readonly borrowed = new WeakSet<Node>();
 
   constructor(file: ConfigFile, document: Document) {
     this.file = file;
@@ -55,7 +57,15 @@ export class Tree {
 
   items(node: Node | undefined, ...keys: readonly string[]): Node[] {
     const list = this.at(node, ...keys);
-    return isSeq(list) ? list.items.flatMap((item) => this.resolved(item) ?? []) : [];
+    return isSeq(list) ? list.items.flatMap((item) => this.itemOf(item) ?? []) : [];
+  }
+
+  private itemOf(item: unknown): Node | undefined {
+    const node = this.resolved(item);
+    if (!isAlias(item) || !isScalar(node)) return node;
+    const copy = node.clone() as Node;
+    this.borrowed.add(copy);
+    return copy;
   }
 
   /** The same, but a single value is a list of one. */
@@ -73,7 +83,8 @@ export class Tree {
     const {path, text} = this.file;
     const start = first.range?.[0] ?? 0;
     const end = start + text.slice(start, last.range?.[1]).trimEnd().length;
-    return {text: this.text(first) ?? '', path, line: lineAt(text, start), span: {start, end, style: 'item'}};
+    const span = this.borrowed.has(first) ? undefined : ({start, end, style: 'item'} as const);
+    return {text: this.text(first) ?? '', path, line: lineAt(text, start), span};
   }
 
   wordAt(node: Node | undefined, ...keys: readonly string[]): Word | undefined {
