@@ -15,7 +15,7 @@ import {isSince} from '../../server-core/release/release.ts';
 import type {MemberConfig} from './config/member-config.ts';
 import {changesOnRoute} from './config/on-route.ts';
 import {backupLines, dirOptions, restorePart} from './plan/backup.ts';
-import {clusterLines, ON_ALL, OWN_ID, ownHealthLines, shellLines} from './plan/client.ts';
+import {clusterLines, listCheck, ON_ALL, OWN_ID, ownHealthLines, shellLines} from './plan/client.ts';
 import {byHand, prose, shell, until} from './plan/lines.ts';
 import {MachineLines} from './plan/machine.ts';
 import {linesOf} from './plan/manager.ts';
@@ -77,7 +77,8 @@ function sectionLines(section: Section, context: Context): PlanLine[] {
       const before = section.steps[at - 1];
       if (before === undefined) lines.push(prose('On one machine:'));
       if (before?.kind === 'each-member') lines.push(prose('After the last member:'));
-      lines.push(...clusterLines(step, site, undefined));
+      if (step.kind === 'check-members') lines.push(listCheck(step.api, section.purpose !== 'move'));
+      else lines.push(...clusterLines(step, site, undefined));
     }
   }
   if (section.purpose === 'before') lines.push(...section.precautions.flatMap((one) => precautionLines(one, site)));

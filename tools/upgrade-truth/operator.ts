@@ -168,10 +168,11 @@ export class Operator {
   private wanted(comment: string | undefined): (output: string) => boolean {
     if (comment === undefined || REMARK.test(comment)) return () => true;
     if (comment === 'continue only if it prints nothing') return (output) => output === '';
-    if (comment !== 'repeat until each lists all as started voters, and no others')
+    if (!/^repeat until each lists all as started voters( with client URLs)?, and no others$/.test(comment))
       throw new CannotGoOn(`the tool cannot follow "# ${comment}"`);
     return (output) => {
       const rows = output.split('\n');
+      if (comment.includes('client URLs') && rows.some((row) => !row.split(', ')[4])) return false;
       return (
         rows.length === this.cluster.members.length ** 2 && rows.every((row) => /, started, (?!.*true$)/.test(row))
       );

@@ -60,6 +60,16 @@ const HEALTH: Readonly<Record<Api, readonly string[]>> = {
   v3: [until(`${ON_ALL} endpoint health`)],
 };
 
+/** `needsUrls`: during a move, a list can lack client URLs that only a later restart brings back (#19557). */
+export function listCheck(api: Api, needsUrls: boolean): PlanLine {
+  const list =
+    api === 'v0'
+      ? 'curl -fsS "$ETCDCTL_ENDPOINTS/v2/keys/_etcd/machines"'
+      : onEach('ETCDCTL_ENDPOINTS=$url etcdctl member list');
+  const voters = needsUrls ? 'started voters with client URLs' : 'started voters';
+  return shell(`${list}   # repeat until each lists all as ${voters}, and no others`);
+}
+
 /** Waits for the member on this machine alone, because others can be down until their turn. */
 export function ownHealthLines(api: Api, release: string): PlanLine[] {
   if (api === 'v0') return HEALTH.v0.map(shell);
@@ -82,13 +92,8 @@ export function clusterLines(step: ClusterStep, site: Site, release: string | un
     }
     case 'check-alarms':
       return [shell('etcdctl alarm list   # continue only if it prints nothing')];
-    case 'check-members': {
-      const list =
-        step.api === 'v0'
-          ? 'curl -fsS "$ETCDCTL_ENDPOINTS/v2/keys/_etcd/machines"'
-          : onEach('ETCDCTL_ENDPOINTS=$url etcdctl member list');
-      return [shell(`${list}   # repeat until each lists all as started voters, and no others`)];
-    }
+    case 'check-members':
+      return [listCheck(step.api, true)];
     case 'check-cluster-version':
       return [shell(onEach(until(`get "$url/version" | grep -F '"etcdcluster":"${step.version}'`)))];
     case 'downgrade':
