@@ -65,4 +65,6 @@ export interface Network {
   listen(port: number): Listener;
   /** Connects to 'host:port'; throws NetworkError 'refused' or, after timeoutUs, 'timeout'. */
   dial(address: string, timeoutUs: number): Fiber<Connection>;
+  /** Go's error for a host name that does not resolve now. Absent: only a dial shows that. */
+  lookupError?(name: string): string | undefined;
 }

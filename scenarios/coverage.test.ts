@@ -103,7 +103,7 @@ const isSimulated = (release: string, name: string): boolean =>
       qualifyFlags(release, {[name]: value});
       return true;
     } catch (error) {
-      return !(error as Error).message.endsWith('the simulation has nothing that it would change');
+      return !(error as Error).message.endsWith('the model does not simulate it');
     }
   });
 

@@ -34,7 +34,7 @@ test.each<[string, Record<string, string>, string]>([
     'etcd 3.7.0 does not start: flag provided but not defined: -exp',
   ],
   ['3.6.0', {'feature-gates': 'No=true'}, 'for flag -feature-gates: unrecognized feature gate: No'],
-  ['3.6.0', {'enable-pprof': 'true'}, '--enable-pprof: the simulation has nothing that it would change'],
+  ['3.6.0', {'enable-pprof': 'true'}, '--enable-pprof: the model does not simulate it'],
   ['3.6.0', {'3.4:pre-vote': 'true'}, 'no member runs 3.4; they run 3.6.0'],
   ['3.6.0', {'max-leaners': '2'}, '--max-leaners: etcd has no such flag'],
 ])('initial members of %s with %o', (release, flags, message) => {
@@ -46,7 +46,7 @@ test.each<[string, Record<string, string>, string]>([
 test('for a later release only flags that are not simulated are an error; the release may reject others', () => {
   const steps = replaced('m1', '3.7.0', 'flag provided but not defined: -experimental-max');
   expect(() => planWith('3.6.0', {'3.7:enable-pprof': 'true'}, steps)).toThrow(
-    '--enable-pprof: the simulation has nothing',
+    '--enable-pprof: the model does not simulate it',
   );
   expect(planWith('3.6.0', {'experimental-corrupt-check-time': '1s'}, steps).cluster.flags).toEqual({
     'experimental-corrupt-check-time': '1s',

@@ -74,7 +74,7 @@ test('settings that do not go together are among them, also next to a section wi
     'traffic.keyCount: 0 is not supported; use a whole number from 1 to 10000',
     expect.stringContaining('history: nonsense: there is no such history; use fresh, '),
     'cluster.flags: --max-leaners: etcd has no such flag from 3.0 to 3.7; the nearest is --max-learners',
-    'cluster.flags: --enable-pprof: the simulation has nothing that it would change',
+    'cluster.flags: --enable-pprof: the model does not simulate it',
     expect.stringContaining('cluster.flags: etcd 3.6.0 does not start: invalid value "x"'),
     'steps.0: stop: there is no member m9; there are m1, m2, m3',
     'steps.1: start: m2 runs already',

@@ -4,6 +4,8 @@ import {hostOf} from '../base/address.ts';
 
 const IPV4 = /^\d+\.\d+\.\d+\.\d+$/;
 
+export const NAME_SERVER = {ip: '10.0.0.53', port: 53} as const;
+
 const isOwnAddress = (ip: string): boolean => ip === '0.0.0.0' || ip.startsWith('127.');
 
 export class HostNames {
@@ -23,6 +25,12 @@ export class HostNames {
   resolves(name: string): boolean {
     if (this.isWithheld(name)) return false;
     return this.hosts.has(name) || [...this.aliases.keys()].some((address) => hostOf(address) === name);
+  }
+
+  /** What Go's resolver reports. */
+  lookupError(name: string): string | undefined {
+    if (this.resolves(name)) return undefined;
+    return `lookup ${name} on ${NAME_SERVER.ip}:${NAME_SERVER.port}: no such host`;
   }
 
   isWithheld(name: string): boolean {

@@ -3,6 +3,7 @@
 import {assert} from '../base/assert.ts';
 import {DEFAULTS} from '../base/defaults.ts';
 import type {Random} from '../base/random.ts';
+import {Bottleneck, type Flow} from './bottleneck.ts';
 
 export interface LinkOptions {
   /** Every frame takes at least this long, and up to the spread longer. */
@@ -43,6 +44,8 @@ export function qualifyLink(partial: Partial<LinkOptions> = {}): LinkOptions {
 export interface LinkDegradation {
   readonly latencyUs: number;
   readonly lossOneIn: number;
+  /** Of several limits, the lowest one counts. */
+  readonly bytesPerSecond?: number | undefined;
 }
 
 const RETRANSMITS_MAX = 6;
@@ -55,6 +58,7 @@ export class Link {
   private readonly random: Random;
   private readonly options: LinkOptions;
   private degradations: readonly LinkDegradation[] = [];
+  private bottleneck: Bottleneck | undefined;
 
   constructor(from: number, to: number, random: Random, options: LinkOptions) {
     this.from = from;
@@ -65,10 +69,26 @@ export class Link {
 
   addDegradation(degradation: LinkDegradation): void {
     this.degradations = [...this.degradations, degradation];
+    this.limitBandwidth();
   }
 
   removeDegradation(degradation: LinkDegradation): void {
     this.degradations = this.degradations.filter((other) => other !== degradation);
+    this.limitBandwidth();
+  }
+
+  private limitBandwidth(): void {
+    const limits = this.degradations.flatMap(({bytesPerSecond}) => bytesPerSecond ?? []);
+    if (limits.length === 0) {
+      this.bottleneck?.end();
+      this.bottleneck = undefined;
+    } else if (this.bottleneck === undefined) this.bottleneck = new Bottleneck(Math.min(...limits));
+    else this.bottleneck.bytesPerSecond = Math.min(...limits);
+  }
+
+  /** What a limit of the bandwidth adds to the transfer time. */
+  queueUs(flow: Flow, sizeBytes: number, nowUs: number): number {
+    return this.bottleneck?.queueUs(flow, sizeBytes, nowUs) ?? 0;
   }
 
   /** The transfer time of a frame of this size. */

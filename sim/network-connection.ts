@@ -180,7 +180,7 @@ export class Side implements Connection, KernelEvent {
   /** Something is on its way to this side. */
   private expect(item: Item, sizeBytes: number): void {
     const {kernel, onLoss} = this.network;
-    const delayUs = this.inbound.drawDelayUs(sizeBytes, onLoss);
+    const delayUs = this.inbound.drawDelayUs(sizeBytes, onLoss) + this.inbound.queueUs(this, sizeBytes, kernel.nowUs);
     const dueUs = Math.max(this.lastDueUs, kernel.nowUs + delayUs);
     this.lastDueUs = dueUs;
     this.underWay.push({item, dueUs});
@@ -232,12 +232,21 @@ export class Side implements Connection, KernelEvent {
     this.network.held.delete(this);
     const {kernel} = this.network;
     const atUs = kernel.nowUs + (isBurst ? 1 : this.inbound.drawRetransmitUs());
-    this.lastDueUs = Math.max(this.lastDueUs, atUs);
+    this.reschedule(atUs, Math.max);
+  }
+
+  hurry(): void {
+    this.reschedule(this.network.kernel.nowUs + this.inbound.meanDelayUs, Math.min);
+  }
+
+  /** Each frame in transit is due at its own time or at `atUs`, whichever `choose` returns. */
+  private reschedule(atUs: number, choose: (dueUs: number, atUs: number) => number): void {
+    this.lastDueUs = choose(this.lastDueUs, atUs);
     for (let count = this.underWay.length; count > 0; count--) {
       const {item, dueUs} = must(this.underWay.shift(), 'frames were counted');
-      this.underWay.push({item, dueUs: Math.max(dueUs, atUs)});
+      this.underWay.push({item, dueUs: choose(dueUs, atUs)});
     }
-    kernel.at(atUs, this, ARRIVE);
+    this.network.kernel.at(atUs, this, ARRIVE);
   }
 
   private arrive(): void {

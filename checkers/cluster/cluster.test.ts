@@ -398,6 +398,14 @@ describe('schemas', () => {
     const found = checksOf({...lifeOf([]), snapshots: [snapshot('a', {release, storage: stored})]});
     expect(found).toEqual(Array.from({length: count}, () => 'schema-conformance'));
   });
+
+  test.each([
+    ['3.5.33', '3.6.0', []],
+    ['3.6.14', '3.7.0', ['schema-conformance']],
+  ])('%s after the restore of a snapshot of %s', (release, version, expected) => {
+    const restored = snapshot('a', {release, storage: storage(version), epoch: 1});
+    expect(checksOf({...lifeOf([]), snapshots: [restored]})).toEqual(expected);
+  });
 });
 
 const member = (id: string, part: Partial<ListedMember> = {}): ListedMember => {

@@ -42,9 +42,10 @@ type Fault<Whole = Broken<SchemaRule>> = Whole extends unknown ? Omit<Whole, 'me
 export function checkSchemas(snapshots: readonly MemberSnapshot[]): Finding[] {
   const findings: Finding[] = [];
   const reported = new Set<string>();
-  for (const {member, release, storage, atUs} of snapshots) {
+  for (const {member, release, storage, atUs, epoch = 0} of snapshots) {
     if (storage === undefined) continue;
-    for (const fault of schemaFaults(storage, release)) {
+    const mayHaveLeftover = epoch > 0 && minorOf(release) < MINOR_3_6;
+    for (const fault of schemaFaults(mayHaveLeftover ? withoutStorageVersion(storage) : storage, release)) {
       const key = JSON.stringify([member, fault]);
       if (reported.has(key)) continue;
       reported.add(key);
@@ -53,6 +54,13 @@ export function checkSchemas(snapshots: readonly MemberSnapshot[]): Finding[] {
   }
   return findings;
 }
+
+/** A restore keeps the key that a newer release wrote into the snapshot, and releases before 3.6 never read it. */
+const withoutStorageVersion = (storage: StorageSnapshot): StorageSnapshot => ({
+  ...storage,
+  storageVersion: undefined,
+  metaKeys: storage.metaKeys.filter((key) => key !== 'storageVersion'),
+});
 
 function* schemaFaults(storage: StorageSnapshot, release: string): Generator<Fault> {
   const buckets = new Set(storage.buckets);

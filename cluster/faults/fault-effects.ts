@@ -7,6 +7,7 @@ import type {DiskFaultRule, DiskPlace, FaultHandle} from '../../sim/disk-faults.
 import type {FailpointAction} from '../../sim/failpoints.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ClusterPort} from '../port.ts';
+import {bytesPerSecondOf} from './bandwidth.ts';
 import {obstacleTo} from './fault-needs.ts';
 import type {Fault} from './fault-schema.ts';
 import {type FileRole, operationOf, roleOf, ruleOf} from './file-roles.ts';
@@ -119,12 +120,15 @@ export function applyFault(fault: Fault, targets: Targets, scene: FaultScene): E
 }
 
 function badLink(
-  {latencyUs, lossOneIn}: Extract<Fault, {kind: 'bad-link'}>,
+  {latencyUs, lossOneIn, bandwidth}: Extract<Fault, {kind: 'bad-link'}>,
   targets: Targets,
   {port, members}: FaultScene,
 ): Effect {
-  const {lift} = port.network.degrade(aroundTargets(targets, members.names), {latencyUs, lossOneIn});
-  return {detail: `${latencyUs / 1000} ms more${lossOneIn > 0 ? `, one frame in ${lossOneIn} lost` : ''}`, lift};
+  const bytesPerSecond = bandwidth === undefined ? undefined : bytesPerSecondOf(bandwidth);
+  const {lift} = port.network.degrade(aroundTargets(targets, members.names), {latencyUs, lossOneIn, bytesPerSecond});
+  const loss = lossOneIn > 0 ? `, one frame in ${lossOneIn} lost` : '';
+  const limit = bandwidth === undefined ? '' : `, at most ${bandwidth}`;
+  return {detail: `${latencyUs / 1000} ms more${loss}${limit}`, lift};
 }
 
 const machinesOf = (targets: Targets, {machines}: ClusterPort): readonly Machine[] => {

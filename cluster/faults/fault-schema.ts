@@ -49,7 +49,7 @@ export const faultSchema = z.discriminatedUnion('kind', [
   fault('pause').describe('SIGSTOP, then SIGCONT'),
   fault('partition').describe('the target is cut off from its peers, with clientsToo from clients as well'),
   fault('bad-link').describe(
-    'links between the target and its peers have more latency and lose one frame in lossOneIn (0: none)',
+    'links between the target and its peers have more latency, lose one frame in lossOneIn (0: none), and can have a bandwidth such as 10MB/s',
   ),
   fault('clog').describe('frames to the target are held and arrive in one burst'),
   fault('reset-connections').describe('all connections of the target are reset; durationUs is 0'),

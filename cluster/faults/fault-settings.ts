@@ -3,6 +3,7 @@
 import {z} from 'zod';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import {DRAWN_US_MAX, HOUR_US, oneIn, whole} from '../setup/limits.ts';
+import {bandwidthSchema} from './bandwidth.ts';
 import {DATA_ROLES, DISK_CALLS, FILE_ROLES, SECTOR_DAMAGES} from './file-roles.ts';
 
 const YEAR_US = 365 * 24 * HOUR_US;
@@ -30,7 +31,11 @@ export const FAULT_SETTINGS = {
     shape: setting(z.enum(['isolate', 'one-way-in', 'one-way-out', 'halves', 'bridge', 'ring']), 'isolate'),
     clientsToo: setting(z.boolean(), false),
   },
-  'bad-link': {latencyUs: setting(whole(0, DRAWN_US_MAX), 50_000), lossOneIn: setting(oneIn, 0)},
+  'bad-link': {
+    latencyUs: setting(whole(0, DRAWN_US_MAX), 50_000),
+    lossOneIn: setting(oneIn, 0),
+    bandwidth: setting(bandwidthSchema.optional(), undefined),
+  },
   clog: {},
   'reset-connections': {},
   'unknown-host': {},

@@ -1,5 +1,6 @@
 // cluster/real/relay-link.ts: one direction between two hosts of a real cluster, as its faults leave it. Without faults it costs nothing.
 import type {Random} from '../../base/random.ts';
+import type {Flow} from '../../sim/bottleneck.ts';
 import type {LinkDegradation} from '../../sim/link.ts';
 import {Link, qualifyLink} from '../../sim/link.ts';
 
@@ -48,6 +49,11 @@ export class RelayLink {
   /** How much longer than on loopback the next chunk takes. */
   drawDelayMs(): number {
     return this.link.drawDelayUs(0, NOTHING) / 1000;
+  }
+
+  /** What a limit of the bandwidth adds to that. */
+  queueMs(flow: Flow, sizeBytes: number): number {
+    return this.link.queueUs(flow, sizeBytes, performance.now() * 1000) / 1000;
   }
 
   /** When data that a partition held back is sent again, after its end. */

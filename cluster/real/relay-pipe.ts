@@ -46,7 +46,7 @@ export class RelayPipe {
   }
 
   private accept(item: Item): void {
-    const delayMs = this.link.drawDelayMs();
+    const delayMs = this.link.drawDelayMs() + this.link.queueMs(this, sizeOf(item));
     if (delayMs === 0 && this.underWay.length === 0 && this.sink !== undefined && !this.link.isBlocked) {
       return this.deliver(this.sink, item);
     }
@@ -92,6 +92,14 @@ export class RelayPipe {
     const atMs = performance.now() + (isBurst ? 0 : this.link.drawRetransmitMs());
     this.lastDueMs = Math.max(this.lastDueMs, atMs);
     for (const one of this.underWay) one.dueMs = Math.max(one.dueMs, atMs);
+    this.forward();
+  }
+
+  /** A limit of the bandwidth has ended. */
+  hurry(): void {
+    clearTimeout(this.timer);
+    this.lastDueMs = 0;
+    for (const one of this.underWay) one.dueMs = 0;
     this.forward();
   }
 

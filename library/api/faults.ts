@@ -67,6 +67,8 @@ export interface BadLinkFault {
   readonly latency?: Duration;
   /** One message in this number is lost. Default: 0, none. */
   readonly lossOneIn?: number;
+  /** Of each link in each direction, as in `10MB/s`, `500kB/s` or `100Mbit/s`. Default: no limit is added. */
+  readonly bandwidth?: string;
 }
 
 /** Disk operations take longer. Simulation only. */

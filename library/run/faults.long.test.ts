@@ -46,6 +46,11 @@ test.each(newest)(
       const slow = await cluster.fault({kind: 'bad-link', latency: '150ms'});
       assert.ok((await putMs()) >= 300, 'an entry and its acknowledgement cross the slow links');
       slow.stop();
+      const narrow = await cluster.fault({kind: 'bad-link', latency: 0, bandwidth: '100kB/s'});
+      const narrowMs = Date.now();
+      await client.put('large', 'x'.repeat(30_000));
+      assert.ok(Date.now() - narrowMs >= 290, 'the entry crosses the narrow links');
+      narrow.stop();
       await cluster.fault({kind: 'reset-connections'});
       await putMs();
       const clogMs = Date.now();

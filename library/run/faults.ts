@@ -40,7 +40,11 @@ export const FAULT_KINDS = Object.fromEntries(
 ) as Readonly<Record<Fault['kind'], z.ZodRawShape>>;
 
 type Field<Setting, Name> = [
-  Name extends `${string}Us` ? Duration : Setting extends {values: infer Values} ? z.infer<Values> : never,
+  Name extends `${string}Us`
+    ? Duration
+    : Setting extends {values: infer Values}
+      ? Exclude<z.infer<Values>, undefined>
+      : never,
   Setting extends {byDefault: unknown} ? 'optional' : 'required',
 ];
 type FromTable = {
@@ -91,7 +95,7 @@ export function faultOf(given: FaultKind): Fault {
     durationUs: 0,
     target: {who: 'all'},
     kind: given.kind,
-    ...Object.fromEntries(settings),
+    ...Object.fromEntries(settings.filter(([, value]) => value !== undefined)),
   };
   if (fault.kind === 'bad-link') return {...fault, latencyUs: Math.min(fault.latencyUs, FAR_US)};
   if (fault.kind !== 'failpoint') return fault;

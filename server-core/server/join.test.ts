@@ -102,7 +102,7 @@ describe('refused', () => {
     join(lab, '3.5.16');
     expect(lab.deaths).toEqual([expect.stringContaining('member count is unequal')]);
     add(lab, false);
-    const elsewhere = [...three, {...m4, peerUrl: 'http://m5:2380'}];
+    const elsewhere = [...three, {...m4, peerUrl: 'http://m4:2381'}];
     join(lab, '3.5.16', elsewhere);
     expect(lab.deaths[1]).toContain('PeerURLs: no match found for existing member');
   });

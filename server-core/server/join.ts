@@ -1,9 +1,7 @@
 // server-core/server/join.ts: a new member of a running cluster requests the member list from the others before it
 // starts: --initial-cluster-state existing. etcd: bootstrapExistingClusterNoWAL (NewServer before 3.6),
-// GetClusterFromRemotePeers, ValidateClusterAndAssignIDs, isCompatibleWithCluster. Addresses are compared as strings,
-// without name resolution.
+// GetClusterFromRemotePeers, ValidateClusterAndAssignIDs, isCompatibleWithCluster.
 import {addressOf} from '../../base/address.ts';
-import type {ByteString} from '../../base/byte-string.ts';
 import type {ClusterId} from '../../base/ids.ts';
 import {formatId, toId64} from '../../base/ids.ts';
 import type {Env} from '../../env/env.ts';
@@ -12,7 +10,6 @@ import type {MembershipBehaviours} from '../membership/behaviours.ts';
 import type {Member} from '../membership/member.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 import {askPeer} from '../rafthttp/peer-http.ts';
-import type {Switches} from '../release/ledger/change.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {START_CHANGES} from '../release/ledger/start.ts';
 import {ERR_TOO_MANY_LEARNERS, ownText} from '../rpctypes/errors.ts';
@@ -22,6 +19,7 @@ import type {MemberVersions} from '../version/decide.ts';
 import {isCompatible} from '../version/decide.ts';
 import {serverBehaviours} from './behaviours.ts';
 import type {ServerConfig} from './config.ts';
+import {UrlComparison} from './url-comparison.ts';
 import {askVersions} from './version-monitor.ts';
 
 /** Time limit for the response of one member about the cluster. */
@@ -60,7 +58,7 @@ export function* joinCluster(
       'cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs',
     );
   }
-  const members = withIdsOf(config, running, named, behaviours);
+  const members = yield* withIdsOf(env, config, running, named, behaviours);
   const self = members.find(({name}) => name === config.name);
   if (!serverBehaviours(config.release).decidesClusterVersion) return {clusterId: running.clusterId, members};
   const versions: (MemberVersions | undefined)[] = [];
@@ -129,69 +127,52 @@ function* askForDowngrade(env: Env, others: readonly Member[]): Fiber<boolean> {
 }
 
 /** ValidateClusterAndAssignIDs. */
-function withIdsOf(
+function* withIdsOf(
+  env: Env,
   config: ServerConfig,
   running: RunningCluster,
   named: readonly Member[],
   behaviours: MembershipBehaviours,
-): Member[] {
+): Fiber<Member[]> {
   const refuse = (reason: string) =>
     new ServerEnded(`error validating peerURLs ${describeCluster(running, behaviours)}: ${reason}`);
   if (running.members.length !== named.length) throw refuse('member count is unequal');
   const switches = switchesOf(START_CHANGES, config.release);
-  // Both lists are sorted by URL there, and the first different pair is the reason.
-  if (!switches.comparesMembersByUrl) {
-    const byUrl = (a: Member, b: Member) => ((a.peerUrls[0] ?? '') < (b.peerUrls[0] ?? '') ? -1 : 1);
-    const own = [...named].sort(byUrl);
-    for (const [i, {peerUrls}] of [...running.members].sort(byUrl).entries()) {
-      const given = own[i]?.peerUrls ?? [];
-      if (sameUrls(switches, peerUrls, given)) continue;
-      const reason = switches.namesDifferentUrls ? ` (${differenceOf(switches, peerUrls, given)})` : '';
-      throw refuse(`unmatched member while checking PeerURLs${reason}`);
+  const comparison = new UrlComparison(env, config.release);
+  // Older releases sort both lists by URL, and compare only the members at the same position.
+  const order = switches.comparesMembersByUrl ? byId : byUrl;
+  const own = named.toSorted(order);
+  const matches = new Map<Member, Member>();
+  for (const [i, existing] of running.members.toSorted(order).entries()) {
+    let difference: string | undefined;
+    for (const candidate of switches.comparesMembersByUrl ? own : own.slice(i, i + 1)) {
+      difference = yield* comparison.differenceOf(existing.peerUrls, candidate.peerUrls);
+      if (difference !== undefined) continue;
+      matches.set(existing, {...candidate, id: existing.id});
+      break;
     }
+    if (difference === undefined) continue;
+    if (!switches.comparesMembersByUrl)
+      throw refuse(`unmatched member while checking PeerURLs${switches.namesDifferentUrls ? ` (${difference})` : ''}`);
+    const member = `${formatId(existing.id)}, [${existing.peerUrls.join(' ')}]`;
+    throw refuse(`PeerURLs: no match found for existing member (${member}), last resolver error (${difference})`);
   }
-  return running.members.map((existing) => {
-    const found = named.find(({peerUrls}) => sameUrls(switches, peerUrls, existing.peerUrls));
-    if (found === undefined) {
-      const urls = existing.peerUrls.join(' ');
-      const tried = [...named].sort((a, b) => (a.id < b.id ? -1 : 1)).at(-1);
-      const last = differenceOf(switches, existing.peerUrls, tried?.peerUrls ?? []);
-      const member = `${formatId(existing.id)}, [${urls}]`;
-      throw refuse(`PeerURLs: no match found for existing member (${member}), last resolver error (${last})`);
-    }
-    return {...found, id: existing.id};
-  });
+  return running.members.flatMap((existing) => matches.get(existing) ?? []);
 }
 
-/** How netutil.URLStringsEqual describes two lists that differ. */
-function differenceOf(
-  switches: Switches<typeof START_CHANGES>,
-  existing: readonly ByteString[],
-  given: readonly ByteString[],
-): string {
-  const quoted = (urls: readonly ByteString[]) => `[${urls.map((url) => JSON.stringify(url)).join(' ')}]`;
-  if (existing.length !== given.length) return `len(${quoted(existing)}) != len(${quoted(given)})`;
-  const [a = '', b = ''] = [comparable(switches, existing), comparable(switches, given)].map(
-    (urls, _, [first, second]) => JSON.stringify(urls.find((_url, i) => first?.[i] !== second?.[i])),
+const byId = (a: Member, b: Member): number => (a.id < b.id ? -1 : 1);
+const byUrl = (a: Member, b: Member): number => ((a.peerUrls[0] ?? '') < (b.peerUrls[0] ?? '') ? -1 : 1);
+
+/** A member of a new cluster compares its advertised URLs with its entry in --initial-cluster. etcd: advertiseMatchesCluster. */
+export function* checkOwnUrls(env: Env, {release}: ServerConfig, {name, peerUrls}: Member): Fiber<void> {
+  const error = yield* new UrlComparison(env, release).differenceOf(peerUrls, peerUrls);
+  if (error === undefined) return;
+  const entry = peerUrls.map((url) => `${name}=${url}`).join();
+  throw new ServerEnded(
+    switchesOf(START_CHANGES, release).namesDifferentUrls
+      ? `failed to resolve ${peerUrls.join()} to match --initial-cluster=${entry} (${error})`
+      : `--initial-cluster must include ${entry} given --initial-advertise-peer-urls=${peerUrls.join()}`,
   );
-  return switches.comparesUrlText
-    ? `resolved urls: ${a} != ${b}`
-    : `${a}(resolved from ${a}) != ${b}(resolved from ${b})`;
-}
-
-function sameUrls(
-  switches: Switches<typeof START_CHANGES>,
-  a: readonly ByteString[],
-  b: readonly ByteString[],
-): boolean {
-  const [sortedA, sortedB] = [comparable(switches, a), comparable(switches, b)];
-  return sortedA.length === sortedB.length && sortedA.every((url, index) => url === sortedB[index]);
-}
-
-/** Sorted, and with the shortest notation of each IPv6 address if the release compares addresses instead of texts. */
-function comparable({comparesIpv6}: Switches<typeof START_CHANGES>, urls: readonly ByteString[]): ByteString[] {
-  const shortest = (address: string): string => new URL(`http://${address}`).host;
-  return urls.map((url) => (comparesIpv6 ? url.replace(/\[[\da-fA-F:.]+\]/, shortest) : url)).sort();
 }
 
 /** RaftCluster.String. */

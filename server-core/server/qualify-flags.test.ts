@@ -130,13 +130,13 @@ test.each<[string, Flags, string]>([
 });
 
 test.each<[string, Flags, string]>([
-  ['3.6.0', {'enable-pprof': 'true'}, '--enable-pprof: the simulation has nothing that it would change'],
+  ['3.6.0', {'enable-pprof': 'true'}, '--enable-pprof: the model does not simulate it'],
   ['3.6.0', {'heartbeat-interval': '50'}, '--heartbeat-interval: cluster.tickMs sets it'],
   ['3.5.16', {'experimental-snapshot-catchup-entries': '5'}, 'cluster.snapshotCatchUpEntries sets it'],
   [
     '3.6.0',
     {'feature-gates': 'AllAlpha=true'},
-    'feature gate StopGRPCServiceOnDefrag=true: the simulation has nothing',
+    'feature gate StopGRPCServiceOnDefrag=true: the model does not simulate it',
   ],
   ['3.5.16', {'experimental-stop-grpc-service-on-defrag': 'true'}, '--experimental-stop-grpc-service-on-defrag=true'],
   ['3.6.0', {'max-leaners': '2'}, '--max-leaners: etcd has no such flag from 3.0 to 3.7'],

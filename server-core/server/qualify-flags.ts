@@ -334,7 +334,7 @@ function takeFlag(release: string, settings: FlagSettings, given: GivenFlag): vo
   if (setter !== undefined) return setter(settings, given);
   checkKind(flag.kind, given);
   if (LOGGING.includes(name)) return;
-  throw new InputError(`--${name}: ${SET_ELSEWHERE.get(newName) ?? 'the simulation has nothing that it would change'}`);
+  throw new InputError(`--${name}: ${SET_ELSEWHERE.get(newName) ?? 'the model does not simulate it'}`);
 }
 
 /** A bad value ends the process whether or not the flag is simulated. */
@@ -455,7 +455,7 @@ function applyGates(release: string, settings: FlagSettings, given: readonly Giv
     if (field !== undefined) settings[field] = isOn;
     else if (isOn !== isOnByDefault) {
       const what = hasGates ? `feature gate ${name}` : `--${oldFlag}`;
-      throw new InputError(`${what}=${isOn}: the simulation has nothing that it would change`);
+      throw new InputError(`${what}=${isOn}: the model does not simulate it`);
     }
   }
 }

@@ -39,7 +39,7 @@ import type {WalContent} from '../wal/read-all.ts';
 import {serverBehaviours} from './behaviours.ts';
 import type {ServerConfig} from './config.ts';
 import {forceNewCluster} from './force-new-cluster.ts';
-import {checkLearnerCount, isBootstrapped, joinCluster} from './join.ts';
+import {checkLearnerCount, checkOwnUrls, isBootstrapped, joinCluster} from './join.ts';
 import {recoveredLines, startsMember, syncsMember} from './log-lines.ts';
 import {raftLogger} from './member-log.ts';
 import type {RaftStart} from './raft-core.ts';
@@ -73,6 +73,7 @@ export function* foundedCluster(
 ): Fiber<FirstCluster> {
   const named = initialMembers(config);
   const self = localMember(config, named);
+  yield* checkOwnUrls(env, config, self);
   if (yield* isBootstrapped(env, named, self)) {
     throw new ServerEnded(`member ${formatId(self.id)} has already been bootstrapped`);
   }

@@ -67,6 +67,7 @@ export const START_PROBES: Probes<typeof START_CHANGES> = {
     },
   },
   comparesMembersByUrl: otherUrl,
+  waitsForHostNames: {notShown: 'real servers in real time would ask the name server of the computer'},
   comparesUrlText: otherUrl,
   comparesIpv6: {
     members: 3,

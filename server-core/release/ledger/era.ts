@@ -221,4 +221,11 @@ export const ERA_CHANGES = {
     ids: 'e079f8741',
     since: '2.3-3.5',
   },
+  trustsEqualUrls: {
+    what: 'A new member does not resolve the host names of peer URLs with equal text. From 2.1.2 on, it does.',
+    see: 'join while the name of a member does not resolve',
+    where: 'pkg/netutil: URLsEqual',
+    ids: 'c530acf6a',
+    since: '2.0, 2.1.0-2.1.1',
+  },
 } as const satisfies Changes;

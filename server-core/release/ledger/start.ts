@@ -141,6 +141,13 @@ export const START_CHANGES = {
     ids: '3b8f81295',
     since: '3.4.16+, 3.5-3.7',
   },
+  waitsForHostNames: {
+    what: 'A new member tries for 30 s to resolve the host names in peer URLs. Before, it exited at the first error.',
+    see: 'join while the name of a member does not resolve for a few seconds',
+    where: 'pkg/netutil: resolveURL',
+    ids: '13b05aeff',
+    since: '3.1-3.7',
+  },
   comparesUrlText: {
     what: 'Peer URLs with equal text are no longer resolved by DNS at the start. The message about different URLs changed.',
     see: 'join with an --initial-cluster that names another peer URL',
