@@ -7,7 +7,7 @@ import {LOG_EVERY_MS, LOG_FIRST_MS, pauseBusy, showsProgress} from './busy.ts';
 type Output = Pick<NodeJS.WriteStream, 'write' | 'isTTY'>;
 
 export class Progress {
-  private readonly total: number | undefined;
+  private total: number | undefined;
   private readonly output: Output;
   private readonly startedMs = performance.now();
   private readonly bar: SingleBar | undefined;
@@ -29,9 +29,13 @@ export class Progress {
     }
   }
 
-  /** Counts a finished run. */
-  add(hasFinding: boolean): void {
+  /** Counts a finished run. `plannedCount`: how many will follow, for a search whose total changes. */
+  add(hasFinding: boolean, plannedCount?: number): void {
     this.runCount++;
+    if (plannedCount !== undefined) {
+      this.total = this.runCount + plannedCount;
+      this.bar?.setTotal(this.total);
+    }
     if (hasFinding) this.findingCount++;
     this.bar?.increment(1, {findings: this.findingCount});
     // No timer fires while the runs are made in this thread.

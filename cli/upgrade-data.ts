@@ -10,7 +10,6 @@ export interface DataGiven {
   readonly dataDir?: string;
   readonly walDir?: string;
   readonly snapshot?: string;
-  readonly was?: string;
   readonly members?: string;
 }
 
@@ -28,9 +27,8 @@ interface Context {
 export function readGivenData(given: DataGiven, context: Context): Promise<UserData | undefined> {
   const {from, next, known} = context;
   const {dataDir, walDir, snapshot} = given;
-  const named = (['was', 'members'] as const).find((name) => given[name] !== undefined);
-  if (snapshot !== undefined && named !== undefined)
-    throw new InputError(`--${named} and --snapshot cannot be combined: the snapshot contains it`);
+  if (snapshot !== undefined && given.members !== undefined)
+    throw new InputError('--members and --snapshot cannot be combined: the snapshot contains it');
   const configuredWalDirs = context.configuredWalDirs.filter(
     (dir): dir is string => typeof dir === 'string' && dir !== '',
   );

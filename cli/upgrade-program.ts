@@ -47,7 +47,10 @@ export function addUpgrade(program: Command, exits: Exits): void {
       '--snapshot <file>',
       'a file of `etcdctl snapshot save`, also compressed; the answer is for the cluster that it came from',
     )
-    .option('--was <a,b,…>', 'earlier releases of the cluster, the oldest first')
+    .option(
+      '--was <a,b,…>',
+      'earlier releases of the cluster, the oldest first, or none (default: try none and the minor before)',
+    )
     .addOption(listedOption('--members <n,…>', 'sizes of the cluster', [...PROPERTIES.members].sort(), 'default: all'))
     .addOption(
       listedOption(

@@ -51,6 +51,20 @@ test('the answer starts with the condition, and the exit code says the same', ()
   expect(good.stdout).toContain('Only what you chose was tried: --members 1 --history fresh --use plain.');
 });
 
+// Real 3.7.1 exits on the data of a member that has just gone from 3.5.33 to 3.6.14.
+test('the minor before is tried unless --was gives the history, and the verdict appears before the search ends', () => {
+  const args = ['--from', '3.6.14', '--to', '3.7.1', ...SMALL, '--jobs', '1'];
+  const env = {...process.env, ETCDSIM_PROGRESS: '1'};
+  const {stdout, stderr} = spawnSync(PROGRAM, ['upgrade', ...args, '--json'], {encoding: 'utf8', env});
+  expect(JSON.parse(stdout)).toMatchObject({
+    safety: 'not-safe-if',
+    problems: [{condition: 'the cluster was upgraded from 3.5 and fewer than 10,000 entries were written since'}],
+    recommended: [{release: '3.6.14', snapshot: true}, {release: '3.7.1'}],
+  });
+  expect(stderr).toContain('So far: NOT SAFE in at least one case: the first member on 3.7.1 exits');
+  expect(upgrade(...args, '--was', 'none').status).toBe(0);
+});
+
 test('--check expects nothing to pass if a problem remains on every route', async () => {
   const upgrade = {route: [{release: '3.6.14'}, {release: '3.5.33'}], by: 'replacing', flags: {}} as const;
   const answer = {upgrade, problems: [], allowed: {}, recommended: undefined} as unknown as UpgradeAnswer;

@@ -8,6 +8,7 @@ import type {RestartProblem} from './config/restart-problems.ts';
 import type {Cost} from './cost.ts';
 import type {SearchResult} from './data-search.ts';
 import {searchOnData} from './data-search.ts';
+import {withEarlierReleases} from './earlier-releases.ts';
 import type {Cause, Deciding, Exploration} from './explore.ts';
 import {explore, possibleSettings} from './explore.ts';
 import {fitting} from './fitting.ts';
@@ -33,6 +34,14 @@ import {flagAdvice, problemOf} from './words.ts';
 export type Safety = 'no-problem-found' | 'not-safe-if' | 'not-safe' | 'undecided';
 
 export type {Problem};
+
+export interface OutdatedLists {
+  readonly from: string;
+  readonly to: string;
+  /** Undefined: for every cluster. */
+  readonly condition: string | undefined;
+  readonly workaround: NonNullable<Problem['workaround']>;
+}
 
 export interface UpgradeAnswer {
   readonly safety: Safety;
@@ -60,8 +69,10 @@ export interface UpgradeAnswer {
   readonly recommended: readonly Stage[] | undefined;
   /** What an operator does on the recommended route. */
   readonly steps: readonly Section[] | undefined;
-  /** The steps end with one more restart on this release. Without it, member lists can lack names and client URLs. */
+  /** The steps have one more restart on this release. Without it, member lists can lack names and client URLs. */
   readonly renewsListsOn?: string;
+  /** The move of the requested route that leaves such lists, and what avoids them. */
+  readonly outdatedLists?: OutdatedLists;
   readonly settings: Exploration['settings'];
   /** Why some runs have no result. */
   readonly undecided: readonly string[];
@@ -86,6 +97,20 @@ export async function answerUpgrade(upgrade: Upgrade, options: RunsOptions): Pro
     await runs.close();
   }
 }
+
+/** An answer without any run, to which the problems can be added that need none. */
+export const answerWithoutRuns = (upgrade: Upgrade): UpgradeAnswer => ({
+  safety: 'undecided',
+  upgrade,
+  ...(upgrade.facts === undefined ? {} : {facts: upgrade.facts}),
+  allowed: {},
+  problems: [],
+  recommended: undefined,
+  steps: undefined,
+  settings: {all: 0, run: 0, ok: 0},
+  undecided: [],
+  runCount: 0,
+});
 
 async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> {
   const {allowed} = runs;
@@ -120,7 +145,7 @@ async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> 
 
 async function searchInPasts(upgrade: Upgrade, runs: Runs): Promise<SearchResult> {
   const {causes, settings} = await explore(upgrade, runs);
-  return {...(await solve(upgrade, causes, runs)), settings};
+  return withEarlierReleases(upgrade, {...(await solve(upgrade, causes, runs)), settings}, runs);
 }
 
 /** Flags that a release rejects. All other runs change them on the way, so that they show what else is wrong. */
@@ -147,6 +172,7 @@ async function flagProblems({data: _data, ...upgrade}: Upgrade, runs: Runs): Pro
       similar: [],
     };
     const cause: Cause = {ids: [], isProven: false, ways: [way]};
+    runs.onProblem?.(problemOf(cause, hop));
     problems.push({
       cause,
       condition: undefined,

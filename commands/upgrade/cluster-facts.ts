@@ -39,6 +39,8 @@ export interface ClusterFacts {
   readonly members?: readonly MemberFacts[];
   /** In a database, but not in the cluster (etcd #20967). */
   readonly extraMembers?: readonly MemberFacts[];
+  /** Each database that was read has the name and the client URLs of every member. */
+  readonly hasWholeRecords?: boolean;
   /** How the lists of running members differ, in sentences without a period. */
   readonly wrongLists?: readonly string[];
   /** As in `3.5.0`. */

@@ -6,12 +6,13 @@ import {costOf} from './cost.ts';
 import {withRenewedLists} from './outdated-lists.ts';
 import {releaseNotes} from './release-notes.ts';
 import {stagesFrom} from './route.ts';
-import {usualIn} from './setting.ts';
+import {valuesIn} from './setting.ts';
 
 /** Both are about the recommended route. Without one, the notes are about the route that the user gave, and there is no cost. */
 export async function completeAnswer(given: UpgradeAnswer): Promise<UpgradeAnswer> {
-  const answer = withWrongLists(given);
-  const {upgrade, recommended, facts, allowed, states = []} = answer;
+  const sizes = sizesOf(given);
+  const answer = withRenewedLists(withWrongLists(given), sizes);
+  const {upgrade, recommended, facts, states = []} = answer;
   const stages = stagesFrom(recommended ?? upgrade.route, upgrade.now);
   const releases = stages.map(({release}) => release);
   const notes = releaseNotes(releases, upgrade.flags, facts);
@@ -19,14 +20,18 @@ export async function completeAnswer(given: UpgradeAnswer): Promise<UpgradeAnswe
   const [first, ...others] = stages;
   if (first === undefined || recommended === undefined || states.some(({preventsVerdict}) => preventsVerdict))
     return noted;
-  const voterCount = facts?.members?.filter(({isLearner}) => !isLearner).length;
   const {by, flags} = upgrade;
-  const memberCount = voterCount || Number(usualIn(allowed).members);
-  const cost = await costOf([first, ...others], {by, flags}, memberCount, facts?.meanEntryBytes);
-  return {...withRenewedLists(noted, memberCount), cost};
+  const cost = await costOf([first, ...others], {by, flags}, sizes[0] ?? 1, facts?.meanEntryBytes);
+  return {...noted, cost};
 }
 
-function withWrongLists(answer: UpgradeAnswer): UpgradeAnswer {
+/** The numbers of members that the cluster can have, the usual one first. */
+function sizesOf({facts, allowed}: UpgradeAnswer): number[] {
+  const voterCount = facts?.members?.filter(({isLearner}) => !isLearner).length ?? 0;
+  return voterCount > 0 ? [voterCount] : valuesIn(allowed, 'members').map(Number);
+}
+
+export function withWrongLists(answer: UpgradeAnswer): UpgradeAnswer {
   const problems = listProblemsOf(answer.facts?.wrongLists);
   if (problems.length === 0) return answer;
   return {...answer, safety: 'not-safe', restartProblems: [...problems, ...(answer.restartProblems ?? [])]};

@@ -5,8 +5,10 @@ import {diagnose, findSuspect} from '../../explain/cause/diagnose.ts';
 import {UNLIMITED} from '../../explain/repeat/budget.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
 import {minorOf} from '../../server-core/release/release.ts';
+import {eventOf} from './event.ts';
 import type {Cause, Deciding, Exploration, Occurrence} from './explore.ts';
 import type {WalkFailure} from './failure.ts';
+import {luckOf} from './luck.ts';
 import type {DataSetting} from './on-data.ts';
 import {upgradeRepeatable} from './repeatable.ts';
 import type {Alternative, Stage} from './route.ts';
@@ -69,6 +71,7 @@ class Search {
     if (state !== undefined) return {problems: [], route: undefined, state, settings};
     const problems: Problem[] = [];
     while (failed !== undefined) {
+      this.runs.onProblem?.(eventOf(failed, route));
       const problem = await this.problemOf(route, await this.simplest(route, failed));
       const {workaround} = problem;
       problems.push(problem);
@@ -139,9 +142,14 @@ class Search {
     const texts = [setting.life === 'after-snapshot' ? AFTER_SNAPSHOT : undefined, conditionOf(way, changed)];
     const advice = avoidanceOf(way, changed);
     const stage = stageIn(this.upgrade.route, route, failure.stage);
+    const condition = texts.filter((text) => text !== undefined).join(' and ') || undefined;
+    const orders = this.otherOrders().map(({firstMember = 0}) => ({...setting, firstMember}));
+    // An exit at the first start on the original files depends on nothing else.
+    const isAtFirstStart = setting.life === undefined && failure.stage === 1 && failure.done === 0;
+    const isSettled = condition !== undefined || orders.length === 0 || isAtFirstStart;
     return {
       cause: {...known, ways: [{...way, failure: {...failure, stage}}]},
-      condition: texts.filter((text) => text !== undefined).join(' and ') || undefined,
+      ...(isSettled ? {condition} : await luckOf(changed, failed, orders, this.runs)),
       what: problemOf({...known, ways: [way]}, changed),
       ...(route === this.upgrade.route ? {} : {foundOn: route}),
       workaround: (await this.workaround(route, failed)) ?? (advice === undefined ? undefined : {advice}),

@@ -8,6 +8,7 @@ import {UNLIMITED} from '../../explain/repeat/budget.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
 import {isOf0, isSince} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
+import {eventOf} from './event.ts';
 import {mayHaveCaused, type WalkFailure} from './failure.ts';
 import {upgradeRepeatable} from './repeatable.ts';
 import {stagesFrom} from './route.ts';
@@ -69,12 +70,13 @@ export function isPossible({members, past, use, trouble}: Setting, {route, by, n
 export const possibleSettings = (upgrade: Upgrade, allowed: Allowed): Setting[] =>
   allSettings(allowed).filter((setting) => isPossible(setting, upgrade));
 
-/** Runs the upgrade in every setting that no cause explains yet. */
-export async function explore(upgrade: Upgrade, runs: Runs): Promise<Exploration> {
+/** Runs the upgrade in every setting that no cause explains yet. `known`: failures that another search has found. */
+export async function explore(upgrade: Upgrade, runs: Runs, known: readonly Occurrence[] = []): Promise<Exploration> {
   const settings = possibleSettings(upgrade, runs.allowed);
   const causes: Cause[] = [];
   let [run, ok] = [0, 0];
-  const isOpen = (setting: Setting): boolean => !causes.some(({ways}) => ways.some((way) => isExplained(setting, way)));
+  const isOpen = (setting: Setting): boolean =>
+    ![...known, ...causes.flatMap(({ways}) => ways)].some((way) => isExplained(setting, way));
   const bundles = bundled(settings, usualIn(runs.allowed));
   function* attempts(): Generator<Attempt> {
     for (const {parts, whole} of bundles)
@@ -84,10 +86,12 @@ export async function explore(upgrade: Upgrade, runs: Runs): Promise<Exploration
   }
   const passes = async (setting: Setting): Promise<boolean> => {
     const found = await firstFailed(upgrade, setting, runs);
-    if (found !== undefined) await attribute(upgrade, found, runs, causes);
-    return found === undefined;
+    if (found === undefined) return true;
+    runs.onProblem?.(eventOf(found, upgrade.route));
+    await attribute(upgrade, found, runs, causes);
+    return false;
   };
-  await runs.expecting(upgrade, attempts(), async () => {
+  await runs.expecting(upgrade, {[Symbol.iterator]: attempts}, async () => {
     for (const {parts, whole} of bundles) {
       const isBundle = parts.length > 1 && parts.every(isOpen) && isOpen(whole);
       const doesPass = isBundle && (await firstFailed(upgrade, whole, runs)) === undefined;

@@ -7,15 +7,18 @@ import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-message
 import type {Clients} from './clients.ts';
 import {UpgradeFailed} from './failure.ts';
 
-/** A new member publishes its name within this time. During an upgrade to 3.6, names can be missing for a while, without harm. */
+/** A new member publishes its name within this time. */
 const LISTED_WITHIN = '15s';
 
-export async function checkMemberLists(cluster: Cluster, clients: Clients): Promise<void> {
+/** `isFinal`: all members have restarted since the last move, so nothing would bring back a missing client URL. */
+export async function checkMemberLists(cluster: Cluster, clients: Clients, isFinal = false): Promise<void> {
   for (const member of cluster.members) {
     const check = async (): Promise<void> => {
       const listed = clients.isEarly ? await cluster.listedBy(member) : (await clients.of(member).memberList()).members;
       const wrong = wrongIn(listed, member.name, cluster.members);
       if (wrong !== undefined) throw new UpgradeFailed(wrong);
+      if (isFinal && !clients.isEarly && listed.some(({clientUrls}) => clientUrls.length === 0))
+        throw new UpgradeFailed(finding('member-listed-without-url', {member: member.name}));
     };
     await cluster.eventually(check, {within: LISTED_WITHIN});
   }

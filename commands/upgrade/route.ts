@@ -3,6 +3,8 @@
 import {InputError} from '../../base/input-error.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import {hopOf} from '../../scenarios/operations/paths.ts';
+import {isOn} from '../../server-core/release/ledger/change.ts';
+import {LEDGER} from '../../server-core/release/ledger/ledger.ts';
 import {compareReleases, isSince, minorOf, releaseOf} from '../../server-core/release/release.ts';
 import {isV2Only, newestOf, releasesBetween} from '../../server-core/release/released.ts';
 import type {Method} from './setting.ts';
@@ -32,6 +34,13 @@ export const currentStage = (route: readonly Stage[], now: string | undefined): 
 /** The stages that are still to come, and the current one in front. */
 export const stagesFrom = (route: readonly Stage[], now: string | undefined): readonly Stage[] =>
   route.slice(currentStage(route, now));
+
+/** After the move to this stage, member lists can lack names and client URLs until all members restart (outdated-lists.ts). */
+export function outdatesLists(route: readonly Stage[], stage: number): boolean {
+  const [from, to] = [route[stage - 1]?.release, route[stage]?.release];
+  if (from === undefined || to === undefined) return false;
+  return isOn(LEDGER.membership.backendKeepsFirstRecord, from) && isSince(to, '3.6.0');
+}
 
 /** The oldest release that can take over files of a newer minor without a downgrade job (#17330). */
 export const FIRST_WAY_BACK = '3.4.32';
@@ -78,6 +87,10 @@ export interface Alternative {
   /** The advice begins with an upgrade to these patches. `isEnough`: it has nothing else. */
   readonly first?: {readonly patches: readonly string[]; readonly isEnough: boolean};
 }
+
+/** Does the longer advice begin with the patches that are all of the shorter one? */
+export const beginsWith = (longer: Alternative['first'], shorter: Alternative['first']): boolean =>
+  shorter?.isEnough === true && longer?.isEnough === false && longer.patches.join() === shorter.patches.join();
 
 /** Changes of the stages that are still to come, with which the problem on the way to this stage can be avoided. The past stays as it is. */
 export function alternativesFrom(now: string | undefined, route: readonly Stage[], stage: number): Alternative[] {

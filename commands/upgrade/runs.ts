@@ -15,6 +15,8 @@ export type Upgrade = Omit<Walk, 'setting'> & {
 } & {
   /** What the user's inputs show about the cluster. */
   readonly facts?: ClusterFacts;
+  /** Releases that the cluster may have run before the first one of its route, the oldest first. */
+  readonly earlier?: readonly string[];
 };
 
 /** The upgrade to the release that rejects flags, by an operator who does not change them. */
@@ -34,8 +36,10 @@ export interface RunsOptions {
   readonly firstSeed?: number;
   /** With more than 1, the upgrades run in threads. */
   readonly threadCount?: number;
-  /** Called after each run. */
-  readonly onRun: (hasFailed: boolean) => void;
+  /** Called after each run, with the number of runs that are planned after it. Each problem adds some. */
+  readonly onRun: (hasFailed: boolean, plannedCount: number) => void;
+  /** Called with what goes wrong as soon as the upgrade is known not to be safe, before cause and workaround are. */
+  readonly onProblem?: (what: string) => void;
 }
 
 /** One run of an upgrade. */
@@ -61,7 +65,8 @@ export interface WalkJob {
  * but a run counts only when it is requested. So the answer does not depend on the number of threads. Call close() at the end.
  */
 export class Runs {
-  readonly allowed: Allowed;
+  allowed: Allowed;
+  readonly onProblem: RunsOptions['onProblem'];
   readonly seeds: number;
   readonly firstSeed: number;
   /** Why some runs have no result. */
@@ -73,9 +78,14 @@ export class Runs {
   private readonly gaps: (readonly LeftOutName[])[] = [];
   private readonly pool: Pool<WalkJob, WalkResult> | undefined;
   /** The last ones are needed first. */
-  private readonly expected: {readonly upgrade: Upgrade; readonly attempts: Iterator<Attempt>}[] = [];
+  private readonly expected: {
+    readonly upgrade: Upgrade;
+    readonly all: Iterable<Attempt>;
+    readonly attempts: Iterator<Attempt>;
+  }[] = [];
 
-  constructor({allowed, seeds, firstSeed = 1, threadCount = 1, onRun}: RunsOptions) {
+  constructor({allowed, seeds, firstSeed = 1, threadCount = 1, onRun, onProblem}: RunsOptions) {
+    this.onProblem = onProblem;
     this.allowed = allowed;
     this.seeds = seeds;
     this.firstSeed = firstSeed;
@@ -102,17 +112,36 @@ export class Runs {
       this.useFreeThreads();
       const {failure, leftOut} = await run;
       if (failure === undefined) this.gaps.push(leftOut);
-      if (failure?.isUndecided) this.undecided.push(failure.message);
+      // A cluster that would not have reached its present release cannot have that history. A new one must reach it.
+      const isRuledOut =
+        upgrade.isPastAssumed === true && setting.past !== 'fresh' && failure?.rule === 'past-not-reached';
+      if (failure?.isUndecided && !isRuledOut) this.undecided.push(failure.message);
       const seen = failure?.isUndecided ? undefined : failure;
-      this.onRun(seen !== undefined && (options.fixes ?? []).length === 0);
       this.known.set(key, seen);
+      this.onRun(seen !== undefined && (options.fixes ?? []).length === 0, this.plannedCount);
     }
     return this.known.get(key);
   }
 
-  /** Does `search`, which will probably request these runs, in this order. */
+  private get plannedCount(): number {
+    const keys = this.expected.flatMap(({upgrade, all}) => [...all].map((attempt) => this.keyOf(upgrade, attempt)));
+    return new Set(keys.filter((key) => !this.known.has(key))).size;
+  }
+
+  /** Does `search` with fewer values of some properties. */
+  async limitedTo<T>(limits: Allowed, search: () => Promise<T>): Promise<T> {
+    const {allowed} = this;
+    this.allowed = {...allowed, ...limits};
+    try {
+      return await search();
+    } finally {
+      this.allowed = allowed;
+    }
+  }
+
+  /** Does `search`, which will probably request these runs, in this order. They are iterated several times. */
   async expecting<T>(upgrade: Upgrade, attempts: Iterable<Attempt>, search: () => Promise<T>): Promise<T> {
-    this.expected.push({upgrade, attempts: attempts[Symbol.iterator]()});
+    this.expected.push({upgrade, all: attempts, attempts: attempts[Symbol.iterator]()});
     try {
       return await search();
     } finally {
@@ -139,16 +168,12 @@ export class Runs {
     await this.pool?.close();
   }
 
+  private keyOf({route, by, keepsFlags, data}: Upgrade, {setting, fixes = [], seed = this.firstSeed}: Attempt): string {
+    return JSON.stringify([route, by, keepsFlags, data?.length, setting, fixes, seed]);
+  }
+
   private start(upgrade: Upgrade, {setting, fixes = [], seed = this.firstSeed}: Attempt) {
-    const key = JSON.stringify([
-      upgrade.route,
-      upgrade.by,
-      upgrade.keepsFlags,
-      upgrade.data?.length,
-      setting,
-      fixes,
-      seed,
-    ]);
+    const key = this.keyOf(upgrade, {setting, fixes, seed});
     let run = this.started.get(key);
     if (run === undefined) {
       const [walk, options] = [

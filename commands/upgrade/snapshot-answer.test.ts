@@ -32,3 +32,13 @@ test('a database that passes is not enough, and the route is good for every sear
   expect(routeOf(await answerIf({unlucky: 'patch', pasts: 'log'}))).toBe('from log patch to');
   expect(routeOf(await answerIf({unlucky: 'patch', pasts: null}))).toBeUndefined();
 });
+
+test('one bug that two searches find is one problem, with the longer advice and the wider condition', async () => {
+  const {problems} = await answerFromSnapshot(upgrade, data, {}, async (asked) => {
+    const isEnough = asked.data === undefined;
+    const workaround = {advice: isEnough ? 'Short' : 'Long', first: {patches: ['patch'], isEnough}};
+    const found = asked.data === LUCKY ? [] : [{what: workaround.advice, cause: {ids: ['1']}, workaround}];
+    return {upgrade: asked, problems: found, recommended: asked.route, undecided: [], runCount: 1};
+  });
+  expect(problems).toMatchObject([{condition: undefined, workaround: {advice: 'Long'}}]);
+});

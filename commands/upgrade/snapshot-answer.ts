@@ -3,6 +3,7 @@
 import {summedLeftOut} from '../../history/left-out.ts';
 import type {Problem, UpgradeAnswer} from './answer.ts';
 import {safetyOf} from './answer.ts';
+import {beginsWith} from './route.ts';
 import type {Upgrade} from './runs.ts';
 import type {Allowed} from './setting.ts';
 import type {UserData} from './user-data.ts';
@@ -31,11 +32,11 @@ export async function answerFromSnapshot(
       : await ask({...upgrade, data: saved}, allowedWith(data));
   const pasts = stored.recommended === undefined ? undefined : await ask(withoutData, allowed);
   const answers = [stored, lucky, pasts].filter((answer) => answer !== undefined);
-  const problems = [
+  const problems = eachOnce([
     ...stored.problems.map((problem) => withCondition(problem, lucky)),
     ...(lucky?.problems ?? []),
     ...(pasts?.problems ?? []),
-  ].filter((problem, i, all) => !all.slice(0, i).some((earlier) => covers(earlier, problem)));
+  ]);
   const {solved, runCount} = await solvedForAll(answers, ask);
   const isUndecided = answers.some(({safety}) => safety === 'undecided');
   return {
@@ -56,12 +57,26 @@ function withCondition(problem: Problem, lucky: UpgradeAnswer | undefined): Prob
   return isAvoided && problem.condition === undefined ? {...problem, condition: NO_RAFT_SNAPSHOT} : problem;
 }
 
-/** The second one has nothing new for the operator. */
+/** Several searches can find the same problem, each under its own condition. */
+function eachOnce(found: readonly Problem[]): Problem[] {
+  const problems: Problem[] = [];
+  for (const problem of found) {
+    const same = problems.find((earlier) => covers(earlier, problem));
+    if (same === undefined) problems.push(problem);
+    else if (same.condition !== undefined && same.what !== problem.what) {
+      const condition = problem.condition && [...new Set([same.condition, problem.condition])].join(', or if ');
+      problems[problems.indexOf(same)] = {...same, condition};
+    }
+  }
+  return problems;
+}
+
+/** The second one needs nothing more of the operator. */
 function covers(first: Problem, second: Problem): boolean {
   if (first.what === second.what) return true;
   const isSameBug = first.cause.ids.length > 0 && first.cause.ids.join() === second.cause.ids.join();
   const isSameAdvice = first.workaround?.advice === second.workaround?.advice;
-  return isSameBug && isSameAdvice && (first.condition === undefined || second.condition !== undefined);
+  return isSameBug && (isSameAdvice || beginsWith(first.workaround?.first, second.workaround?.first));
 }
 
 /** Each search may add its workarounds to the route, until one route is good for all. Undefined: a problem remains on it. */

@@ -4,10 +4,11 @@ import {must} from '../../base/assert.ts';
 import type {Cause, Failed, Occurrence} from './explore.ts';
 import {attribute, isExplained, possibleSettings} from './explore.ts';
 import type {FlagStep} from './flags.ts';
+import {luckOf} from './luck.ts';
 import type {Alternative, Stage} from './route.ts';
 import {mergedRoute, stageIn} from './route.ts';
 import type {Runs, Upgrade} from './runs.ts';
-import {isPast, usualIn} from './setting.ts';
+import {isPast, PROPERTIES, usualIn} from './setting.ts';
 import {avoidableIn, avoidanceOf, conditionOf, problemOf} from './words.ts';
 import {attemptsFor, workaroundFor} from './workaround.ts';
 
@@ -19,7 +20,11 @@ export interface Problem {
   readonly what: string;
   /** The flags to change, if the release rejects those of the one before it. */
   readonly flags?: FlagStep;
-  /** The route on which it was found, if an earlier problem hides it on the route of the upgrade. */
+  /** Only a cluster that ran this earlier release has it. `foundOn` begins with it. */
+  readonly cameFrom?: string;
+  /** The same cluster also passes, with another order of its members or another timing. */
+  readonly needsBadLuck?: true;
+  /** The route on which it was found, if that is not the route of the upgrade: an earlier problem hides it there, or it has `cameFrom`. */
   readonly foundOn?: readonly Stage[];
   /** What was tried and helps; undefined: nothing did. */
   readonly workaround: (Partial<Pick<Alternative, 'route' | 'by' | 'first'>> & {readonly advice: string}) | undefined;
@@ -34,13 +39,25 @@ interface Solution {
 /** How many problems can be behind each other. Each changes the route, so the search would end without this limit, too. */
 const HIDDEN_MAX = 8;
 
-export async function solve(upgrade: Upgrade, causes: readonly Cause[], runs: Runs): Promise<Solution> {
+/** `needed`: routes with the workarounds of another search. */
+export async function solve(
+  upgrade: Upgrade,
+  causes: readonly Cause[],
+  runs: Runs,
+  needed: readonly (readonly Stage[])[] = [],
+): Promise<Solution> {
   const problems: Problem[] = [];
   for (const cause of [...causes].sort((a, b) => bySeverity(a, b, upgrade)))
     problems.push(...(await problemsOf(upgrade, cause, runs)));
   // The first problem is the headline, which must not have a condition if the usual cluster fails.
   problems.sort((a, b) => Number(a.condition !== undefined) - Number(b.condition !== undefined));
-  let route = routeWith(upgrade.route, problems);
+  return withHiddenProblems(upgrade, {problems, route: routeWith(upgrade.route, problems, needed)}, runs);
+}
+
+/** Runs the route with all workarounds, and adds what fails on it. */
+export async function withHiddenProblems(upgrade: Upgrade, solution: Solution, runs: Runs): Promise<Solution> {
+  const problems = [...solution.problems];
+  let {route} = solution;
   for (let round = 0; route !== undefined && route !== upgrade.route; round++) {
     const changed: Upgrade = {...upgrade, route};
     const failed = await remainingOn(changed, problems, runs);
@@ -71,9 +88,11 @@ async function problemsOf(upgrade: Upgrade, cause: Cause, runs: Runs): Promise<P
       alternative ? [alternative.route, alternative.by] : [avoided, avoided && way.failure.stage],
     );
     const whole = joined(byWorkaround.get(key)?.cause, part);
+    const condition = conditionOf(whole.ways[0], upgrade);
+    const orders = (runs.allowed.first ?? PROPERTIES.first).map((first) => ({...way.setting, first}));
     byWorkaround.set(key, {
       cause: whole,
-      condition: conditionOf(whole.ways[0], upgrade),
+      ...(condition === undefined ? await luckOf(upgrade, way, orders, runs) : {condition}),
       what: problemOf(whole, upgrade),
       workaround,
     });
@@ -82,10 +101,14 @@ async function problemsOf(upgrade: Upgrade, cause: Cause, runs: Runs): Promise<P
 }
 
 /** All workarounds together. What can be avoided during the upgrade needs no other route. */
-function routeWith(route: readonly Stage[], problems: readonly Problem[]): readonly Stage[] | undefined {
+function routeWith(
+  route: readonly Stage[],
+  problems: readonly Problem[],
+  needed: readonly (readonly Stage[])[] = [],
+): readonly Stage[] | undefined {
   if (problems.some(({workaround}) => workaround === undefined || workaround.by !== undefined)) return undefined;
   const routes = problems.flatMap(({workaround}) => (workaround?.route === undefined ? [] : [workaround.route]));
-  return routes.length === 0 ? route : mergedRoute(route, routes);
+  return routes.length + needed.length === 0 ? route : mergedRoute(route, [...routes, ...needed]);
 }
 
 /** A run of the changed upgrade that fails: in the settings of its problems, or with any past that the cluster can have. */
@@ -105,11 +128,14 @@ function remainingOn(changed: Upgrade, problems: readonly Problem[], runs: Runs)
   );
 }
 
-/** The stages in an answer are those of the user's route. */
-function onRouteOf({route}: Upgrade, problem: Problem, foundOn: readonly Stage[]): Problem {
+/** The stages in an answer are those of the user's route. `earlierCount`: how many releases `foundOn` has in front of it. */
+export function onRouteOf({route}: Upgrade, problem: Problem, foundOn: readonly Stage[], earlierCount = 0): Problem {
   const moved = <T extends Failed>(failed: T): T => ({
     ...failed,
-    failure: {...failed.failure, stage: stageIn(route, foundOn, failed.failure.stage)},
+    failure: {
+      ...failed.failure,
+      stage: stageIn(route, foundOn.slice(earlierCount), failed.failure.stage - earlierCount),
+    },
   });
   const movedWay = (way: Occurrence): Occurrence => ({...moved(way), similar: way.similar.map(moved)});
   const [first, ...others] = problem.cause.ways;

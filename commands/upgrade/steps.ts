@@ -8,7 +8,7 @@ import {isV2Only, newestOf} from '../../server-core/release/released.ts';
 import type {FlagStep, UserFlags} from './flags.ts';
 import {flagStep} from './flags.ts';
 import type {Stage} from './route.ts';
-import {currentStage, FIRST_WAY_BACK, SNAPSHOT_SOON} from './route.ts';
+import {currentStage, FIRST_WAY_BACK, outdatesLists, SNAPSHOT_SOON} from './route.ts';
 import type {Method} from './setting.ts';
 
 /** How the operator talks to the members: that of the oldest one decides. */
@@ -121,7 +121,7 @@ export function stepsOf(route: readonly Stage[], options: StepOptions): Section[
   return route.flatMap((stage, index) => {
     if (index < current) return [];
     const first = index === current ? before(route, index) : moveTo(route, index, options);
-    return [first, ...preparations(stage, index)];
+    return [first, ...preparations(stage, index, checksListsLater(route, index))];
   });
 }
 
@@ -138,6 +138,10 @@ export const canMoveLeader = (from: string, to: string): boolean => isSince(from
 const when = <const T>(isNeeded: boolean, ...items: T[]): T[] => (isNeeded ? items : []);
 const eachMember = (steps: EachMember['steps']): EachMember => ({kind: 'each-member', order: 'any', steps});
 const releaseAt = (route: readonly Stage[], index: number): string => route[index]?.release ?? '';
+
+/** The check could not pass before the restarts that renew the lists. */
+const checksListsLater = (route: readonly Stage[], stage: number): boolean =>
+  outdatesLists(route, stage) && (route[stage]?.again === true || route[stage]?.snapshot === true);
 
 function before(route: readonly Stage[], stage: number): Section {
   const release = releaseAt(route, stage);
@@ -167,7 +171,7 @@ function moveTo(route: readonly Stage[], stage: number, {by, flags, keepsFlags =
   const steps: UpgradeStep[] = [
     ...(hasJob ? downgradeJob(minorOf(release)) : []),
     ...(isOf0(from) ? allAtOnce(release, configure) : [rolling(from, release, by, configure)]),
-    {kind: 'check-members', api: apiOf(release)},
+    ...when(!checksListsLater(route, stage), {kind: 'check-members', api: apiOf(release)}),
     ...(version === undefined ? [] : [{kind: 'check-cluster-version', version} as const]),
   ];
   return {
@@ -234,6 +238,7 @@ function waysBack(from: string, to: string): WayBack[] {
 function preparations(
   {release, again = false, snapshot = false, emptiesV2 = false, urls = false}: Stage,
   stage: number,
+  checksLists: boolean,
 ): Section[] {
   const [api, minor] = [apiOf(release), minorOf(release)];
   const restart = [{kind: 'restart'}, {kind: 'check-endpoints', api}] as const;
@@ -261,6 +266,7 @@ function preparations(
       {kind: 'remove-flag', flag: soon},
     ]),
     {kind: 'delete', api, key: KEY},
+    ...when(checksLists && !again, {kind: 'check-members', api}),
   );
   return [
     ...when(again, section('restart', eachMember(restart), {kind: 'check-members', api})),

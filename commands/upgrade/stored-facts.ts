@@ -16,6 +16,7 @@ export function factsOfDirs(dirs: readonly [ImportedDir, ...ImportedDir[]]): Clu
   return {
     ...mergeFacts(...states.map((one): ClusterFacts => ({sources: ['data-dir'], ...factsOf(one), cannotShow: []}))),
     clusterId,
+    hasWholeRecords: states.every(hasWholeRecords),
     extraMembers: [...extra.values()].map(memberFacts),
     databaseBytes: Math.max(...states.map(({databaseBytes}) => databaseBytes)),
     v2KeyCount: state.log?.v2KeyCount ?? 0,
@@ -29,6 +30,7 @@ export function factsOfDirs(dirs: readonly [ImportedDir, ...ImportedDir[]]): Clu
 export const factsOfSnapshot = (state: StoredState): ClusterFacts => ({
   sources: ['snapshot'],
   ...factsOf(state),
+  hasWholeRecords: hasWholeRecords(state),
   cannotShow: [
     'log',
     'v2-store',
@@ -38,6 +40,8 @@ export const factsOfSnapshot = (state: StoredState): ClusterFacts => ({
     'flags',
   ],
 });
+
+const hasWholeRecords = ({members}: StoredState): boolean => members.every(({isStoredWhole}) => isStoredWhole === true);
 
 function factsOf(state: StoredState): Omit<ClusterFacts, 'sources' | 'cannotShow'> {
   const {members, extraMembers, hasRaftMembers, clusterVersion, databaseBytes, hasAuth, alarms} = state;

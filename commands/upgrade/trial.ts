@@ -56,7 +56,7 @@ export class Trial {
     const {cluster} = this;
     if (this.isQuiet) await this.writeAndRead();
     for (const member of cluster.members) await member.restart();
-    await checkMemberLists(cluster, this.clients);
+    await checkMemberLists(cluster, this.clients, true);
     await cluster.healthy();
     const joining = newMachine(cluster);
     const [{release}] = cluster.members;

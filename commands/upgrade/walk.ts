@@ -28,6 +28,8 @@ import {Trial} from './trial.ts';
 export interface Walk extends StepOptions {
   /** The first stage is what the cluster was created with. */
   readonly route: readonly Stage[];
+  /** No input shows that the cluster ran the releases before `now`. */
+  readonly isPastAssumed?: boolean;
   readonly setting: DataSetting;
   /** The members start on these data directories instead of new ones. */
   readonly data?: readonly MemberData[];
@@ -97,6 +99,7 @@ export async function failureOf(
     ...(data.length === 0 ? {} : {data}),
     ...options,
   };
+  let isInPast = current > 0;
   const run = await runCase(cluster, async (context) => {
     const clients = new Clients(context.cluster, setting.use);
     const executor = new Executor(context.cluster, clients, flags);
@@ -110,6 +113,7 @@ export async function failureOf(
       const {stage, release} = section;
       if (section.purpose !== 'move') {
         await executor.execute(section.steps);
+        isInPast = false;
         continue;
       }
       Object.assign(position, {stage, done: 0});
@@ -125,7 +129,7 @@ export async function failureOf(
   const findings = run.findings.filter(({rule}) => setting.skipsExamination !== true || !UNTIL_RESTART.includes(rule));
   const outcome = outcomeOf({...run, findings}, {});
   if (outcome.verdict === 'ok') return undefined;
-  if (outcome.verdict !== 'error' && position.stage > 0 && position.stage <= current) {
+  if (outcome.verdict !== 'error' && isInPast && (position.stage > 0 || walk.isPastAssumed === true)) {
     const unreached = finding('past-not-reached', {release: route[current]?.release});
     return {...position, ...identityOf(unreached), isUndecided: true};
   }

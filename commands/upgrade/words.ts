@@ -4,13 +4,14 @@ import {must} from '../../base/assert.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
 import {listed} from '../../reports/format.ts';
 import {PAST_CONDITIONS} from '../../reports/pasts.ts';
-import {isSince} from '../../server-core/release/release.ts';
-import type {Cause, Deciding, Failed, Occurrence} from './explore.ts';
+import {isSince, minorOf} from '../../server-core/release/release.ts';
+import {eventOf} from './event.ts';
+import type {Cause, Deciding, Occurrence} from './explore.ts';
 import type {FlagStep, UserFlags} from './flags.ts';
 import type {Stage} from './route.ts';
 import type {Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
-import {valuesIn} from './setting.ts';
+import {PROPERTIES, valuesIn} from './setting.ts';
 
 interface Words {
   /** After "NOT SAFE IF". */
@@ -138,7 +139,7 @@ export function flagChange({removed, replaced, by}: Omit<FlagStep, 'release'>): 
 }
 
 /** When an upgrade fails, after "NOT SAFE IF"; undefined: always. */
-export function conditionOf(way: Occurrence, {route, flags}: Upgrade): string | undefined {
+export function conditionOf(way: Occurrence, {route, flags, isPastAssumed}: Upgrade): string | undefined {
   const names = way.conditions;
   const {stage} = way.failure;
   const texts = names
@@ -149,6 +150,7 @@ export function conditionOf(way: Occurrence, {route, flags}: Upgrade): string | 
         'or',
       ),
     );
+  if (isPastAssumed === true) texts.unshift(`the cluster was upgraded from ${minorOf(releaseAt(route, 0))}`);
   if (names.includes('writes'))
     texts.push(
       way.deciding.writes.includes('few')
@@ -185,10 +187,22 @@ export function avoidanceOf(way: Occurrence, {route}: Upgrade): string | undefin
 export const reasonOf = ({ways: [{conditions, setting}]}: Cause): string | undefined =>
   conditions.map((name) => wordsOf(name, setting[name]).reason).find((reason) => reason !== undefined);
 
+/** The properties that the user's options or inputs have limited. */
+export const chosenIn = (allowed: Allowed): ('members' | 'past' | 'use')[] =>
+  (['members', 'past', 'use'] as const).filter((name) => valuesIn(allowed, name).length < PROPERTIES[name].length);
+
+/** `3 members or 5 members`. */
+export const choiceText = (allowed: Allowed, name: Property): string =>
+  listed(
+    valuesIn(allowed, name).map((value) => wordsOf(name, value).label),
+    'or',
+  );
+
 /** `every cluster of 3 or 5 members fails`, or which clusters in other words. `allowed`: what the user wanted to know about. */
 export function extentOf({deciding}: {readonly deciding: Deciding}, allowed: Allowed): string {
   const {members} = deciding;
-  if (members.length === valuesIn(allowed, 'members').length) return 'every cluster fails';
+  if (members.length === valuesIn(allowed, 'members').length)
+    return chosenIn(allowed).length === 0 ? 'every cluster fails' : 'fails';
   return `every cluster of ${listed([...members].sort(), 'or')} ${members.join() === '1' ? 'member' : 'members'} fails`;
 }
 
@@ -200,15 +214,4 @@ export function problemOf({ways}: Cause, {route}: Upgrade): string {
   if (first === undefined) return '';
   const other = others.findLast(({failure}) => symptomOf(failure) !== symptomOf(first.failure));
   return [first, ...(other === undefined ? [] : [other])].map((one) => eventOf(one, route)).join('; or ');
-}
-
-function eventOf({setting, failure}: Failed, route: readonly Stage[]): string {
-  const {exit, done, stage, message} = failure;
-  const to = releaseAt(route, stage);
-  if (exit === undefined)
-    return message.replace(/\bm\d+\b(?: \([\d.]+\))?/, `a member on ${to}`).replace(/\bm\d+\b/g, 'another one');
-  const {release, message: last} = exit;
-  const which = setting.trouble === 'join' ? 'a new' : done === 0 ? 'the first' : 'a';
-  const who = release === to ? `${which} member on ${to} exits` : `members on ${release} exit`;
-  return `${who} with "${last}"`;
 }

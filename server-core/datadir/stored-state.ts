@@ -22,6 +22,8 @@ import type {Survey} from './inspect.ts';
 export interface StoredMember extends Member {
   /** In the database. Absent if the database has not yet applied the entry that adds it. */
   readonly isStoredAsLearner?: boolean;
+  /** The database has the record that the member published, with its name and client URLs. */
+  readonly isStoredWhole?: boolean;
 }
 
 export interface StoredState {
@@ -67,7 +69,7 @@ function stateOfDatabase(content: DbContent): State {
   const members = ids.map((id): StoredMember => {
     const member = stored.find((one) => one.id === id) ?? unnamed(id);
     const isLearner = hasRaftMembers ? learners.includes(id) : member.isLearner;
-    return {...member, isLearner, isStoredAsLearner: member.isLearner};
+    return {...member, isLearner, isStoredAsLearner: member.isLearner, isStoredWhole: member.clientUrls.length > 0};
   });
   return {
     members,
@@ -145,7 +147,11 @@ class Replay {
       // A promotion that 3.5 loses writes nothing, so the database of an idle member stays behind it for any time.
       return pending.has(member.id) && record === undefined
         ? named
-        : {...named, isStoredAsLearner: record?.isLearner === true};
+        : {
+            ...named,
+            isStoredAsLearner: record?.isLearner === true,
+            isStoredWhole: (record?.clientUrls.length ?? 0) > 0,
+          };
     });
     const extraMembers = stored.filter(({id}) => !this.members.has(id) && !pending.has(id));
     const keys = [...(this.store.root.children?.get('1')?.children?.values() ?? [])];

@@ -4,7 +4,7 @@ import {binariesSection} from './binaries.ts';
 import {configurationSection} from './configuration.ts';
 import type {AnswerDocument, Circumstances} from './document.ts';
 import {changesSection, costSection, regressionsSection} from './notes.ts';
-import {problemSections} from './problems.ts';
+import {listsSection, problemSections} from './problems.ts';
 import {readSection, statesSection} from './read.ts';
 import {scopeSection} from './scope.ts';
 import {verdictOf} from './verdict.ts';
@@ -14,6 +14,7 @@ export function answerDocument(answer: UpgradeAnswer, circumstances: Circumstanc
     readSection(answer, circumstances),
     statesSection(answer),
     ...problemSections(answer),
+    listsSection(answer),
     binariesSection(answer),
     configurationSection(answer),
     regressionsSection(answer),

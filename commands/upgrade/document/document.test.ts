@@ -77,10 +77,8 @@ test('an answer about data says that flags were not tried', async () => {
 test('an answer says what the checks of its runs omitted', async () => {
   const answer = await answerOf(['3.5.33', '3.6.14'], {facts: FACTS});
   const leftOut = [{kind: 'check', name: 'history', runCount: 4}] as const;
-  expect(textOf(answer)).not.toContain('Omitted');
-  expect(textOf({...answer, leftOut})).toContain(
-    'Omitted: not checked: the history (the members began with data, were a discovery service, or got random requests; 4\nruns).',
-  );
+  expect(textOf(answer)).not.toContain('linearizable');
+  expect(textOf({...answer, leftOut})).toContain('Not tried: whether reads of your data are linearizable, ');
 });
 
 test('advice is not repeated if longer advice begins with it, and a page gets the parts of the headline', async () => {
@@ -103,7 +101,7 @@ test('what every cluster needs is in the order of the route, and each advice sta
     return {cause: {ids: [], ways: [way]}, what: 'a member exits', workaround: {advice}, ...more};
   };
   const problems = [
-    problem(1, 'Rename the flags', {flags: {release: '3.7.1'}}),
+    problem(1, 'Rename the flags', {flags: {release: '3.7.1', removed: ['--a'], replaced: []}}),
     problem(1, 'Upgrade to 3.5.33 first'),
     problem(2, 'Take snapshots'),
   ];
@@ -135,4 +133,38 @@ test.each([true, false])('a state is named once; it prevents a verdict: %s', asy
   const text = textOf(await answerOf(['3.6.13', '3.6.14'], {states, safety}));
   expect(text.match(/NOSPACE is active\. Disarm it\./g)).toHaveLength(1);
   expect(text.split('\n\n')[0].includes('NOSPACE')).toBe(preventsVerdict);
+});
+
+const problemWith = (advice, more) => ({
+  cause: {ids: [], ways: [{failure: {stage: 1}, conditions: [], deciding: {members: ['3']}}]},
+  what: 'a member exits',
+  workaround: {advice},
+  ...more,
+});
+
+test('the job of a downgrade comes before other conditions, and the same advice stands once', async () => {
+  const problems = ['A', 'B'].map((condition) => problemWith('Wait', {condition}));
+  const [verdict] = textOf(await answerOf(['3.6.14', '3.5.33'], {problems, safety: 'not-safe-if'})).split('\n\n');
+  expect(verdict).toMatch(/^NOT SAFE IF you only replace the binaries\. It needs a downgrade job/);
+  expect(verdict.match(/downgrade job/g)).toHaveLength(1);
+  expect(verdict).toContain('Also if A, or if B: Wait.');
+});
+
+test('several flags are listed once, and not in the headline', async () => {
+  const problems = [problemWith('Remove --a --b', {flags: {release: '3.7.1', removed: ['--a', '--b'], replaced: []}})];
+  const text = textOf(await answerOf(['3.6.14', '3.7.1'], {problems, safety: 'not-safe'}));
+  expect(text).toMatch(/^NOT SAFE\. Change the flags that 3\.7\.1 rejects/);
+  expect(text.match(/--a --b/g)).toHaveLength(1);
+});
+
+test('the verdict and the table say which clusters were chosen', async () => {
+  const chosen = {members: ['3'], past: ['promoted-learner']};
+  const answer = await answerOf(['3.5.16', '3.6.14'], {
+    problems: [problemWith('Wait', {})],
+    safety: 'not-safe',
+    allowed: chosen,
+  });
+  const [verdict, table] = textOf(answer, {chosen}).split('\n\n');
+  expect(verdict).toContain('only for the clusters that were chosen: 3 members; joined as learners.');
+  expect(table).toMatch(/3 members, joined as learners +fails/);
 });

@@ -1,5 +1,6 @@
 // commands/upgrade/document/document.ts: the answer of `etcdsim upgrade` as a document. The terminal and the page both print it, so they say the same.
 import type {Safety} from '../answer.ts';
+import type {Allowed} from '../setting.ts';
 
 /** One line of the table that compares clusters and routes. */
 export interface RouteRow {
@@ -25,6 +26,7 @@ export interface AnswerSection {
     | 'read'
     | 'states'
     | 'problem'
+    | 'lists'
     | 'binaries'
     | 'configuration'
     | 'regressions'
@@ -56,6 +58,8 @@ export interface AnswerDocument {
 export interface Circumstances {
   /** The user did not give the present release. */
   readonly isReleaseAssumed?: boolean;
+  /** The kinds of clusters that the options have named. */
+  readonly chosen?: Allowed;
   /** The plan follows the answer. */
   readonly hasPlan?: boolean;
   /** Sentences about the input and the runs. */

@@ -1,4 +1,6 @@
 // commands/upgrade/document/notes.ts: the notes about the releases and the cost, short enough to read. --json has all of them.
+
+import {SECOND_US} from '../../../base/time-units.ts';
 import {bugLabel, counted, duration, grouped, listed, sizeText} from '../../../reports/format.ts';
 import {flagsOf} from '../../../server-core/release/flags.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
@@ -11,6 +13,8 @@ import {bullets} from './document.ts';
 
 const REGRESSIONS_MAX = 6;
 const FLAGS_MAX = 6;
+/** The mean size of fewer entries says nothing about a full log. */
+const TYPICAL_ENTRIES_MIN = 1000;
 
 /** A bug that a run has shown is a problem already. */
 export const regressionsOf = ({notes, problems}: UpgradeAnswer): Regression[] =>
@@ -73,12 +77,13 @@ function removedFlags({to, removedFlags: names}: ReleaseNotes): string[] {
   return all.length === 0 ? [] : [`${to} does not start with ${listed(shown, 'or')}.`];
 }
 
-export function costSection({cost = {}, problems}: UpgradeAnswer): AnswerSection {
+export function costSection({cost = {}, problems, facts}: UpgradeAnswer): AnswerSection {
+  const isYoung = facts?.hasRaftSnapshot === false && (facts.entriesSinceSnapshot ?? 0) < TYPICAL_ENTRIES_MIN;
   const {interruption, unmeasured, raftLog} = cost;
   const rows = [
     ...(interruption === undefined ? [] : interruptionRows(interruption)),
     ...(unmeasured === undefined ? [] : [{label: 'not measured', text: unmeasured}]),
-    ...(raftLog === undefined ? [] : [{label: 'raft log in memory', text: raftLogText(raftLog)}]),
+    ...(raftLog === undefined ? [] : [{label: 'raft log in memory', text: raftLogText(raftLog, isYoung)}]),
   ];
   const route = problems.some(({workaround}) => workaround?.route !== undefined) ? ' of the recommended route' : '';
   const how =
@@ -95,10 +100,16 @@ function interruptionRows({
   rejectedCount,
   requestCount,
   slowestUs,
+  load,
 }: Interruption) {
-  // These clusters have no quorum while one member is down, and a simulated start takes almost no time.
-  const start = memberCount === 1 ? '; a real member elects itself sooner, but' : '; a real member';
-  const more = memberCount < 3 ? `${start} needs time to restart` : '';
+  // A simulated start takes almost no time, and a single real member shortens its first election. So the figures would mislead.
+  if (memberCount === 1)
+    return [{label: 'without a leader', text: 'during each restart, because there is only one member'}];
+  const more = memberCount === 2 ? '; a real member needs time to restart' : '';
+  const isLost = slowestUs >= load.timeoutSeconds * SECOND_US && slowestUs > leaderlessUs;
+  const slowest = isLost
+    ? `a write that is lost in a leader change waits for the client's timeout (${load.timeoutSeconds} s)`
+    : `the slowest write took ${duration(slowestUs)}`;
   return [
     {
       label: 'without a leader',
@@ -106,15 +117,15 @@ function interruptionRows({
     },
     {
       label: 'rejected writes',
-      text: `${grouped(rejectedCount)} of ${grouped(requestCount)}; the slowest write took ${duration(slowestUs)}`,
+      text: `${grouped(rejectedCount)} of ${grouped(requestCount)}; ${slowest}`,
     },
   ];
 }
 
-function raftLogText({before, after, entryBytes}: NonNullable<Cost['raftLog']>): string {
-  const size = ({bytes}: KeptLog): string => (bytes === undefined ? '' : ` (${sizeText(bytes)})`);
+function raftLogText({before, after, entryBytes}: NonNullable<Cost['raftLog']>, isYoung: boolean): string {
+  const size = ({bytes}: KeptLog): string => (bytes === undefined || isYoung ? '' : ` (${sizeText(bytes)})`);
   const start = `up to ${grouped(before.entryCount)} entries${size(before)}`;
-  const basis = entryBytes === undefined ? '' : `; yours have ${sizeText(entryBytes)} of data each`;
+  const basis = entryBytes === undefined || isYoung ? '' : `; yours have ${sizeText(entryBytes)} of data each`;
   return before.entryCount === after.entryCount
     ? `${start}, before and after${basis}`
     : `${start} before, ${grouped(after.entryCount)}${size(after)} after${basis}`;

@@ -8,7 +8,7 @@ import type {Stage} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
 import type {Property, Setting} from '../setting.ts';
 import {PROPERTY_NAMES, usualIn, valuesIn} from '../setting.ts';
-import {conditionOf, extentOf, labelOf, reasonOf} from '../words.ts';
+import {chosenIn, conditionOf, extentOf, labelOf, reasonOf} from '../words.ts';
 import type {AnswerSection, Block, RouteRow} from './document.ts';
 import {paragraph} from './document.ts';
 
@@ -19,24 +19,39 @@ export function problemSections(answer: UpgradeAnswer): AnswerSection[] {
   const {problems, upgrade} = answer;
   const main = problems.find(({flags}) => flags === undefined);
   return problems.flatMap((problem): AnswerSection[] => {
-    const isBrief = problem !== main && problem !== problems[0];
+    const isBrief = problem !== main && problem.flags === undefined;
     const blocks = isBrief ? [briefly(problem, upgrade)] : explanation(problem, answer);
-    return [
-      {
-        name: 'problem',
-        blocks: [
-          ...(problem === main ? [(upgrade.data === undefined ? table : tableForData)(problem, answer)] : []),
-          ...blocks,
-        ],
-      },
-    ];
+    if (problem !== main) return [{name: 'problem', blocks}];
+    const routes = (upgrade.data === undefined && problem.cameFrom === undefined ? table : tableForOne)(
+      problem,
+      answer,
+    );
+    // Directly below another problem, the table would seem to belong to that one.
+    return [{name: 'problem', blocks: blocks.toSpliced(problem === problems[0] ? 0 : 1, 0, routes)}];
   });
 }
+
+export function listsSection({outdatedLists: lists, problems}: UpgradeAnswer): AnswerSection {
+  // Every cluster then has this bug in a worse form.
+  const isShown = problems.some(
+    ({condition, workaround}) => condition === undefined && workaround === lists?.workaround,
+  );
+  if (lists === undefined || isShown) return {name: 'lists', blocks: []};
+  const text =
+    `After a move straight from ${lists.from} to ${lists.to}, a member can list the others without names or client URLs (etcd #19557). ` +
+    'It can then refuse to add or remove members, and `etcdctl --cluster` skips members without an error. ' +
+    'That can begin long after the upgrade, and ends when every member has restarted, so a run that passes does not rule it out.';
+  return {name: 'lists', title: 'Wrong member lists', blocks: [paragraph(text)]};
+}
+
+export const hasManyFlags = ({flags}: Problem): boolean =>
+  flags !== undefined && flags.removed.length + flags.replaced.length > 1;
 
 export const pathText = (route: Upgrade['route']): string => route.map(({release}) => release).join(' -> ');
 
 /** The values of the property that decides, and the way around the problem. */
-function table({cause, workaround}: Problem, {upgrade, problems, allowed, recommended}: UpgradeAnswer): Block {
+function table({cause, workaround, needsBadLuck}: Problem, answer: UpgradeAnswer): Block {
+  const {upgrade, problems, allowed, recommended} = answer;
   const usual = usualIn(allowed);
   const [way] = cause.ways;
   const [property = 'members'] = way.conditions;
@@ -45,18 +60,21 @@ function table({cause, workaround}: Problem, {upgrade, problems, allowed, recomm
     (value) => property === 'past' || value === usual[property] || failing.includes(value),
   );
   const ways = problems.flatMap((one) => (one.foundOn === undefined ? one.cause.ways : []));
+  const fixed = chosenIn(allowed).filter((name) => name !== property && name !== 'use');
+  const labelWith = (value: string): string =>
+    [labelOf(property, value), ...fixed.map((name) => labelOf(name, usual[name]))].map(({label}) => label).join(', ');
+  const extent = needsBadLuck ? 'can fail' : extentOf(way, allowed);
   const rows: RouteRow[] = shown
     .filter((value) => isPossible({...usual, [property]: value}, upgrade))
     .map((value, i) => ({
       path: i === 0 ? pathText(upgrade.route) : '',
       ...labelOf(property, value),
-      result: failing.includes(value)
-        ? extentOf(way, allowed)
-        : resultOf({...usual, [property]: value}, property, ways, upgrade),
+      label: labelWith(value),
+      result: failing.includes(value) ? extent : resultOf({...usual, [property]: value}, property, ways, answer),
     }));
   if (workaround?.route !== undefined) {
     const [value = ''] = failing;
-    const {label} = labelOf(property, value);
+    const label = labelWith(value);
     const by = workaround.by === undefined ? '' : `, ${workaround.by}`;
     // Only the recommended route is known to pass as a whole.
     const result = recommended !== undefined || isAlone(problems) ? 'ok' : 'avoids this problem';
@@ -69,9 +87,9 @@ function table({cause, workaround}: Problem, {upgrade, problems, allowed, recomm
 const isAlone = (problems: readonly Problem[]): boolean =>
   problems.filter(({flags}) => flags === undefined).length <= 1;
 
-/** There is only one cluster, the user's. */
-function tableForData({condition, workaround}: Problem, {upgrade, recommended}: UpgradeAnswer): Block {
-  const label = 'your cluster';
+/** There is only one kind of cluster: the user's, or one that ran an earlier release. */
+function tableForOne({condition, workaround, cameFrom}: Problem, {upgrade, recommended}: UpgradeAnswer): Block {
+  const label = cameFrom === undefined ? 'your cluster' : `upgraded from ${cameFrom}`;
   const failing = {path: pathText(upgrade.route), label, result: condition === undefined ? 'fails' : 'can fail'};
   const route = workaround?.by === undefined ? recommended : workaround.route;
   if (route === undefined || workaround?.route === undefined) return {kind: 'routes', rows: [failing]};
@@ -101,37 +119,40 @@ export const routeText = (route: Upgrade['route']): string =>
     .join(' -> ');
 
 /** A value that does not fail alone can fail together with another one. */
-function resultOf(setting: Setting, property: Property, ways: readonly Occurrence[], upgrade: Upgrade): string {
+function resultOf(setting: Setting, property: Property, ways: readonly Occurrence[], answer: UpgradeAnswer): string {
+  const {upgrade, outdatedLists, problems} = answer;
   const isIn = ({deciding}: Occurrence, name: Property) =>
     (deciding[name] as readonly string[]).includes(setting[name]);
   if (ways.some((way) => PROPERTY_NAMES.every((name) => isIn(way, name)))) return 'fails';
+  if (outdatedLists !== undefined && setting.members !== '1') return 'wrong member lists';
   const partly = ways.find(
     (way) => way.setting[property] === setting[property] && way.conditions.includes(property) && !isIn(way, property),
   );
   const other = partly ?? ways.find((way) => isIn(way, property) && way.conditions.includes(property));
-  if (other === undefined) return 'ok';
+  const older = problems.find(
+    ({cameFrom, cause}) => cameFrom !== undefined && cause.ways.some((way) => isIn(way, property)),
+  );
+  if (other === undefined) return older === undefined ? 'ok' : `ok, unless it was upgraded from ${older.cameFrom}`;
   const rest = {...other, conditions: other.conditions.filter((name) => name !== property)};
   const condition = conditionOf(rest, upgrade);
   return condition === undefined ? 'fails' : `ok, except if ${condition}`;
 }
 
 /** A cause can have several ways, and the headline names the first. */
-function otherConditions({ways}: Cause, first: string | undefined, upgrade: Upgrade): string[] {
-  if (first === undefined) return [];
+function otherConditions({cause: {ways}, condition: first, cameFrom}: Problem, upgrade: Upgrade): string[] {
+  if (first === undefined || cameFrom !== undefined) return [];
   const texts = ways.slice(1).flatMap((way) => conditionOf(way, upgrade) ?? []);
   return [...new Set(texts)].filter((text) => text !== first);
 }
 
-function explanation(
-  {cause, condition, what, flags, workaround}: Problem,
-  {upgrade, problems}: UpgradeAnswer,
-): Block[] {
-  // The verdict has the advice; that about flags is too long to repeat.
+function explanation(problem: Problem, answer: UpgradeAnswer): Block[] {
+  const {cause, what, flags, workaround} = problem;
+  const {upgrade, problems} = answer;
   if (flags !== undefined) {
     const change =
       workaround === undefined
         ? `${NO_WORKAROUND}.`
-        : 'Change the flags as said above. This was tried, and the member starts.';
+        : `${flagsText(problem, answer)}. This was tried, and the member starts.`;
     return [paragraph(`${what}.`, 'Problem'), paragraph(change, 'Workaround')];
   }
   const result = isAlone(problems) ? 'it passes' : 'it avoids this problem';
@@ -139,12 +160,21 @@ function explanation(
     workaround === undefined ? `${NO_WORKAROUND}.` : `${workaround.advice}. This was tried, and ${result}.`;
   return [
     paragraph(`${what}.`, 'Problem'),
-    ...otherConditions(cause, condition, upgrade).map((text) => paragraph(`It also happens if ${text}.`)),
+    ...otherConditions(problem, upgrade).map((text) => paragraph(`It also happens if ${text}.`)),
     paragraph(knownBugText(cause)),
     ...(upgrade.data === undefined ? affected(cause) : []).map((text) => paragraph(text, 'Affected')),
     paragraph(advice, 'Workaround'),
     ...(workaround === undefined ? unconfirmed(cause).map((text) => paragraph(text)) : []),
   ];
+}
+
+/** The flags are listed in one place: in the verdict, with their lines in the configuration, or here. */
+function flagsText(problem: Problem, {configChanges = []}: UpgradeAnswer): string | undefined {
+  if (!hasManyFlags(problem)) return 'Change the flags as said above';
+  const {removed = [], replaced = []} = problem.flags ?? {};
+  const inFiles = configChanges.flatMap(({rejected}) => rejected.map(({setting}) => setting.written));
+  const areInFiles = [...removed, ...replaced].every((flag) => inFiles.includes(flag.replace(/=.*/s, '')));
+  return areInFiles ? 'Change the flags as "Your configuration" says' : problem.workaround?.advice;
 }
 
 const bugsOf = ({ids}: Cause) => ids.flatMap((id) => KNOWN_BUGS.get(id) ?? []);
@@ -164,9 +194,10 @@ function knownBugText(cause: Cause): string {
 }
 
 /** Another problem of the same upgrade, in a few lines. The verdict has its advice. */
-function briefly({cause, condition, what, flags, foundOn}: Problem, upgrade: Upgrade): Block {
-  const conditions = [...(condition === undefined ? [] : [condition]), ...otherConditions(cause, condition, upgrade)];
-  const name = foundOn === undefined ? 'Problem' : 'Problem after that';
+function briefly(problem: Problem, upgrade: Upgrade): Block {
+  const {cause, condition, what, foundOn, cameFrom} = problem;
+  const conditions = [...(condition === undefined ? [] : [condition]), ...otherConditions(problem, upgrade)];
+  const name = foundOn === undefined || cameFrom !== undefined ? 'Problem' : 'Problem after that';
   const intro = conditions.length === 0 ? name : `${name} if ${conditions.join(', or if ')}`;
-  return paragraph(`${what}.${flags === undefined ? ` ${knownBugText(cause)}` : ''}`, intro);
+  return paragraph(`${what}. ${knownBugText(cause)}`, intro);
 }

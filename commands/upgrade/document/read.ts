@@ -1,8 +1,6 @@
 // commands/upgrade/document/read.ts: what the inputs show about the cluster, and what is wrong with it before any upgrade.
 
 import {counted, grouped, listed, sizeText} from '../../../reports/format.ts';
-import {fixableBugsIn} from '../../../scenarios/known-bugs/catalogue.ts';
-import {minorOf} from '../../../server-core/release/release.ts';
 import {QUOTA_DEFAULT_BYTES} from '../../../server-core/server/quota.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import type {ClusterFacts, FactSource, MemberFacts, Unshown} from '../cluster-facts.ts';
@@ -86,15 +84,6 @@ function logText({entriesSinceSnapshot: count, hasRaftSnapshot}: ClusterFacts): 
   return hasRaftSnapshot === false ? `${entries}, no raft snapshot yet` : `${entries} since the last raft snapshot`;
 }
 
-const UNNAMED = 'after a raft snapshot during the upgrade, lists can lack names until each member is restarted';
-
-/** Does 3.6 follow a patch of 3.5 that has the bug? Seen on real 3.5.16 and 3.6.14. */
-const skipsRepair = ({recommended, upgrade}: UpgradeAnswer): boolean =>
-  (recommended ?? upgrade.route).some(
-    ({release}, i, route) =>
-      fixableBugsIn([release]).includes('19557') && minorOf(route[i + 1]?.release ?? release) === '3.6',
-  );
-
 /** Known mistakes in the member list of the database, which releases from 3.6 on start from. */
 function storedText(answer: UpgradeAnswer, facts: ClusterFacts): string {
   const remark = (id: string): string =>
@@ -107,7 +96,6 @@ function storedText(answer: UpgradeAnswer, facts: ClusterFacts): string {
       ? []
       : [
           `${are(learners, 'is a voter, but stored as a learner', 'are voters, but stored as learners')} ${remark('19557')}`,
-          ...(isHarmless(answer, '19557') && skipsRepair(answer) ? [UNNAMED] : []),
         ]),
     ...(extra.length === 0
       ? []

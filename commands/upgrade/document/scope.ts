@@ -1,6 +1,6 @@
 // commands/upgrade/document/scope.ts: the limits of an answer: what was tried, what was assumed, and what was not tried.
 import {printable} from '../../../base/printable.ts';
-import {leftOutLines} from '../../../history/left-out.ts';
+import {type LeftOutName, leftOutLines} from '../../../history/left-out.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import {shellWord} from '../../../reports/reproduce.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
@@ -10,7 +10,8 @@ import {uncheckedFlags} from '../flags.ts';
 import {stagesFrom} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
 import type {Allowed} from '../setting.ts';
-import {PROPERTIES, valuesIn} from '../setting.ts';
+import {valuesIn} from '../setting.ts';
+import {chosenIn} from '../words.ts';
 import type {AnswerSection, Block, Circumstances} from './document.ts';
 import {paragraph} from './document.ts';
 
@@ -19,14 +20,11 @@ export function scopeSection(
   {isReleaseAssumed, hasPlan = false, notes = []}: Circumstances,
 ): AnswerSection {
   const {upgrade} = answer;
-  const [first] = upgrade.route;
   const hasData = upgrade.data !== undefined;
   // A snapshot has no log, so clusters without the user's data stand for it, too.
   const isSnapshot = hasData && answer.facts?.cannotShow.includes('log') === true;
   const assumed = [
-    ...(hasData && !isSnapshot
-      ? []
-      : [`the cluster was created on ${first?.release}. Was it older? Add --was with its earlier releases.`]),
+    ...(hasData && !isSnapshot ? [] : [originText(answer)]),
     ...(isReleaseAssumed === true ? [`your members run ${upgrade.now}. If they do not, add --from.`] : []),
   ];
   const blocks = [
@@ -34,20 +32,30 @@ export function scopeSection(
     ...assumed.map((text) => paragraph(text, 'Assumed')),
     ...notes.map((text) => paragraph(text)),
     ...tlsBlocks(answer),
-    paragraph(`${listed(notTried(upgrade))}.`, 'Not tried'),
-    ...leftOutLines(answer.leftOut).map((line) => paragraph(`${line}.`, 'Omitted')),
+    paragraph(`${listed(notTried(answer))}.`, 'Not tried'),
+    ...leftOutLines(answer.leftOut?.filter(({name}) => UNTRIED[name] === undefined)).map((line) =>
+      paragraph(`${line}.`, 'Omitted'),
+    ),
     ...flagNotes(upgrade),
     ...nextStep(answer, hasPlan),
   ];
   return {name: 'scope', blocks};
 }
 
+function originText({upgrade: {route, earlier = []}, recommended}: UpgradeAnswer): string {
+  const created = `the cluster was created on ${route[0]?.release}`;
+  // The search in earlier releases begins only when there is a route.
+  if (earlier.length === 0 || recommended === undefined)
+    return `${created}. Was it older? Add --was with its earlier releases.`;
+  return `${created} or on ${earlier[0]}; both were tried. If you know its earlier releases, add --was with them, or --was none.`;
+}
+
 function tried({settings, runCount, allowed, facts}: UpgradeAnswer): Block[] {
   const limits = limitsOf(allowed);
   return [
     paragraph(
-      `${counted(runCount, 'simulated upgrade')}. ${settings.ok} of ${settings.run} settings pass: sizes, pasts and uses of the cluster, the order of ` +
-        'the members, crashes and membership changes on the way, each alone and in the pairs that affect each other.',
+      `${counted(runCount, 'simulated upgrade')}. ${settings.ok} of ${settings.run} combinations pass. They vary the cluster's size, history and clients, ` +
+        'the order of the members, and crashes and membership changes on the way.',
       'Tried',
     ),
     ...(limits.length === 0
@@ -94,8 +102,16 @@ function tlsBlocks({tls}: UpgradeAnswer): Block[] {
   ];
 }
 
-function notTried({data, flags}: Upgrade): string[] {
+/** Checks that most upgrades omit, in an operator's words. */
+const UNTRIED: Readonly<Partial<Record<LeftOutName, string>>> = {
+  history: 'whether reads of your data are linearizable',
+  watches: 'watches',
+  leases: 'leases',
+};
+
+function notTried({upgrade: {data, flags}, leftOut = []}: UpgradeAnswer): string[] {
   return [
+    ...leftOut.flatMap(({name}) => UNTRIED[name] ?? []),
     'connections with TLS',
     data === undefined ? 'databases above 100 MB' : 'your own clients',
     Object.keys(flags).length === 0
@@ -121,10 +137,7 @@ function nextStep({upgrade: {data, route}, safety, configs = []}: UpgradeAnswer,
 /** What the user has excluded from the search, as options. */
 function limitsOf(allowed: Allowed): string[] {
   const options = {members: '--members', past: '--history', use: '--use'} as const;
-  return (['members', 'past', 'use'] as const).flatMap((name) => {
-    const values = valuesIn(allowed, name);
-    return values.length === PROPERTIES[name].length ? [] : [`${options[name]} ${values.join(',')}`];
-  });
+  return chosenIn(allowed).map((name) => `${options[name]} ${valuesIn(allowed, name).join(',')}`);
 }
 
 /** What the simulation does not do with the user's flags. */

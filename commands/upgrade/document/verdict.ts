@@ -1,18 +1,21 @@
 // commands/upgrade/document/verdict.ts: the first lines of an answer. They must be enough to decide.
 
+import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
 import {counted} from '../../../reports/format.ts';
 import {hopOf} from '../../../scenarios/operations/paths.ts';
 import {compareReleases, isSince, releaseOf} from '../../../server-core/release/release.ts';
 import type {Problem, Safety, UpgradeAnswer} from '../answer.ts';
 import type {Alternative} from '../route.ts';
-import {stagesFrom} from '../route.ts';
+import {beginsWith, stagesFrom} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
+import type {Allowed} from '../setting.ts';
+import {choiceText, chosenIn} from '../words.ts';
 import {configProblemsOf, unreadItems} from './configuration.ts';
 import type {Circumstances, Verdict} from './document.ts';
 import {bullets} from './document.ts';
 import {minimumText, regressionsOf} from './notes.ts';
-import {pathText, routeText} from './problems.ts';
+import {hasManyFlags, pathText, routeText} from './problems.ts';
 import {stateText} from './read.ts';
 
 const WORDS: Readonly<Record<Safety, string>> = {
@@ -33,7 +36,7 @@ interface Reason {
   readonly stage: number;
 }
 
-export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstances): Verdict {
+export function verdictOf(answer: UpgradeAnswer, {hasPlan = false, chosen = {}}: Circumstances): Verdict {
   const {safety, upgrade, notes, states = []} = answer;
   const need = downgradeNeed(upgrade);
   const reasons = reasonsOf(answer);
@@ -41,33 +44,28 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false}: Circumstance
   const certain = reasons.filter(({condition}) => condition === undefined).sort((a, b) => a.stage - b.stage);
   // What every cluster must do anyway, alone or as the start of longer advice, is not said again.
   const isCovered = (one: Reason): boolean =>
-    certain.some((other) => beginsWith(other, one) || (other.text === one.text && one.condition !== undefined));
+    certain.some(
+      (other) => beginsWith(other.first, one.first) || (other.text === one.text && one.condition !== undefined),
+    );
   const conditional = reasons.filter(({condition}) => condition !== undefined);
   const [first, ...others] = [...certain, ...conditional].filter((one) => !isCovered(one));
   const items = [
-    // In the headline, the need of a downgrade has the place of the advice.
-    ...(need === undefined || first === undefined ? [] : [`${first.text}.`]),
-    ...states.filter(({preventsVerdict}) => preventsVerdict).map(stateText),
-    ...others.filter(({text, condition}) => condition !== undefined || text !== first?.text).map(also),
-    ...(answer.binaries?.disagreements ?? []).map(printable),
-    ...passingRoute(answer),
-    ...outdatedLists(answer),
-    ...whyUndecided(answer),
-    ...unreadItems(answer),
     ...(need === undefined
       ? []
-      : [
-          `Without ${need.replace(', and then', ' and')}, members of the older release do not start.${hasPlan ? '' : ' Add --plan for the steps.'}`,
-        ]),
+      : [`Without that, members of the older release do not start.${hasPlan ? '' : ' Add --plan for the steps.'}`]),
+    ...states.filter(({preventsVerdict}) => preventsVerdict).map(stateText),
+    // In the headline, the need of a downgrade has the place of the advice.
+    ...(need === undefined || first === undefined ? alsoItems(others, first) : alsoItems([first, ...others])),
+    ...(answer.binaries?.disagreements ?? []).map(printable),
+    ...passingRoute(answer),
+    ...whyUndecided(answer),
+    ...unreadItems(answer),
     ...(notes?.minimumPatches ?? []).filter(({isMet}) => !isMet).map(minimumText),
     ...regressionWarning(answer),
+    ...chosenClusters(chosen),
   ];
   return {safety, ...headlineOf(answer, first, need), blocks: bullets([...new Set(items)])};
 }
-
-/** Does the longer advice begin with the patches that are all of the shorter one? */
-const beginsWith = ({first: longer}: Reason, {first: shorter}: Reason): boolean =>
-  shorter?.isEnough === true && longer?.isEnough === false && longer.patches.join() === shorter.patches.join();
 
 function headlineOf(
   {safety, upgrade, tls}: UpgradeAnswer,
@@ -81,8 +79,8 @@ function headlineOf(
     const headline = `${WORDS[safety]}  ${pathText(upgrade.route)}${needs}${isOpen ? '; TLS was not examined' : ''}`;
     return {headline, condition: undefined, summary: headline};
   }
-  const {condition, text} = reason;
-  const summary = `${need === undefined ? text : `It needs ${need}`}.${isOpen ? ' TLS was not examined.' : ''}`;
+  const {condition, text} = need === undefined ? reason : downgradeReason(reason, need);
+  const summary = `${text}.${isOpen ? ' TLS was not examined.' : ''}`;
   return {
     headline: `${condition === undefined ? 'NOT SAFE.' : `NOT SAFE IF ${condition}.`} ${summary}`,
     condition,
@@ -90,8 +88,21 @@ function headlineOf(
   };
 }
 
+/** Every cluster has that need, so it comes before any other condition. */
+const downgradeReason = ({condition}: Reason, need: string): Pick<Reason, 'condition' | 'text'> => ({
+  condition: condition === undefined ? undefined : 'you only replace the binaries',
+  text: `It needs ${need}`,
+});
+
+/** Advice about many flags would hide the rest of the verdict. The section of its problem has all of it. */
+function shortened(problem: Problem): Problem {
+  if (problem.workaround === undefined || !hasManyFlags(problem)) return problem;
+  return {...problem, workaround: {advice: `Change the flags that ${problem.flags?.release} rejects (see below)`}};
+}
+
 function reasonsOf(answer: UpgradeAnswer): Reason[] {
   const {route} = answer.upgrade;
+  const lists = answer.outdatedLists;
   const reason = (
     {condition, what, workaround}: Pick<Problem, 'condition' | 'what' | 'workaround'>,
     stage: number,
@@ -108,7 +119,10 @@ function reasonsOf(answer: UpgradeAnswer): Reason[] {
     ...(answer.restartProblems ?? []).map(({advice, ...problem}) =>
       reason({...problem, workaround: {advice: printable(advice)}}, -1),
     ),
-    ...answer.problems.map((problem) => reason(problem, stageOf(problem))),
+    ...answer.problems.map((problem) => reason(shortened(problem), stageOf(problem))),
+    ...(lists === undefined
+      ? []
+      : [reason({...lists, what: ''}, route.findIndex(({release}) => release === lists.to) + 0.75)]),
     ...configProblemsOf(answer).map((problem) => reason(problem, route.length)),
   ];
 }
@@ -120,19 +134,24 @@ function passingRoute({problems, recommended, upgrade}: UpgradeAnswer): string[]
     return problems.length < 2 ? [] : ['No route was found on which all of this passes together.'];
   const textOf = (route: Upgrade['route']): string => routeText(stagesFrom(route, upgrade.now));
   const [only, ...others] = problems;
-  const described = (others.length === 0 ? only?.workaround?.route : undefined) ?? upgrade.route;
+  if (only === undefined) return [];
+  const described = (others.length === 0 ? only.workaround?.route : undefined) ?? upgrade.route;
   return textOf(recommended) === textOf(described) ? [] : [`The route that passes: ${textOf(recommended)}`];
 }
 
-const outdatedLists = ({renewsListsOn}: UpgradeAnswer): string[] =>
-  renewsListsOn === undefined
-    ? []
-    : [
-        `On ${renewsListsOn}, restart every member once more. Otherwise, one of them can later list the others without names or client URLs (etcd #19557).`,
-      ];
+/** Each advice once, with all of its conditions. `headline`: the reason that stands there. */
+const alsoItems = (reasons: readonly Reason[], headline?: Reason): string[] =>
+  [...groupBy(reasons, ({text}) => text)].flatMap(([text, same]) => {
+    const conditions = [...new Set(same.flatMap(({condition}) => condition ?? []))].join(', or if ');
+    if (text === headline?.text) return conditions === '' ? [] : `The same applies if ${conditions}.`;
+    return `${conditions === '' ? 'Also' : `Also if ${conditions}`}: ${text}.`;
+  });
 
-const also = ({condition, text}: Reason): string =>
-  `${condition === undefined ? 'Also' : `Also if ${condition}`}: ${text}.`;
+/** The reader of a page has not seen the options. What the inputs have ruled out is no limit of the answer. */
+function chosenClusters(chosen: Allowed): string[] {
+  const texts = chosenIn(chosen).map((name) => choiceText(chosen, name));
+  return texts.length === 0 ? [] : [`This answer is only for the clusters that were chosen: ${texts.join('; ')}.`];
+}
 
 /** The runs do not show regressions. Those with a fix decide which patch to take. */
 function regressionWarning(answer: UpgradeAnswer): string[] {

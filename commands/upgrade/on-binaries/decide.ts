@@ -11,7 +11,8 @@ const hasFailed = ({failure}: BinaryRun): boolean => failure !== undefined && fa
 const hasPassed = ({failure, missing}: BinaryRun): boolean => failure === undefined && missing.length === 0;
 
 /** A crash or another accident must hit a certain moment, so a few runs that pass say little. */
-const needsAccident = ({cause}: Problem): boolean => cause.ways[0].setting.trouble !== 'none';
+const needsAccident = ({cause, needsBadLuck}: Problem): boolean =>
+  needsBadLuck === true || cause.ways[0].setting.trouble !== 'none';
 
 function resultOf(run: BinaryRun, problems: readonly Problem[]): string {
   const {kind, releases, missing, failure, problemIndex = -1} = run;

@@ -11,7 +11,7 @@ type Move = NonNullable<RouteStop['move']>;
 export function routesOf(answer: UpgradeAnswer): DrawnRoute[] {
   const {upgrade, problems, recommended, safety, undecided, unsimulatedFlags = []} = answer;
   const ofConfigs = answer.configProblems ?? [];
-  const hasProblems = problems.length + ofConfigs.length > 0;
+  const hasProblems = problems.length + ofConfigs.length > 0 || answer.outdatedLists !== undefined;
   const isOpen = safety === 'undecided' || undecided.length + unsimulatedFlags.length > 0;
   const passed: Move = isOpen ? {tone: 'open', labels: ['undecided']} : {tone: 'good', labels: ['no problem found']};
   const stages = stagesFrom(upgrade.route, upgrade.now);
@@ -22,6 +22,8 @@ export function routesOf(answer: UpgradeAnswer): DrawnRoute[] {
     const settings = ofConfigs.filter(({release}) => placeIn(stages, release) === i);
     if (settings.some(({effect}) => effect === 'rejected'))
       return {tone: 'bad', labels: ['rejects your settings', 'fails']};
+    if (stages[i]?.release === answer.outdatedLists?.to)
+      return {tone: 'bad', labels: ['leaves wrong member lists', 'wrong lists']};
     if (settings.length > 0) return {tone: 'bad', labels: ['ignores a setting that protects you', 'ignores a setting']};
     const isBlocked = placed.some(({at, condition, flags}) => at < i && condition === undefined && flags === undefined);
     // Without a problem of its own, an answer is not safe because of a state of the cluster.

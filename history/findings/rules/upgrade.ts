@@ -23,6 +23,7 @@ export const UPGRADE_RULES = {
   'member-listed-without-name': noticed<unknown>(
     ({member}) => `${member} lists a healthy member without a name, as if it had never started`,
   ),
+  'member-listed-without-url': noticed<unknown>(({member}) => `${member} lists a healthy member without client URLs`),
   'past-not-reached': rule(
     'cluster-life',
     ({release}: {readonly release: string | undefined}) =>

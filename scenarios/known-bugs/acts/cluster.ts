@@ -71,7 +71,14 @@ export const CLUSTER_ACTS: ActRules = {
       `${member} passes a message to raft that is addressed to ${peer}, which had its address before`,
   },
   19557: {
-    onlyFor: {name: ['member-listed-without-name', 'attributes-missing', 'stored-attributes-missing']},
+    onlyFor: {
+      name: [
+        'member-listed-without-name',
+        'member-listed-without-url',
+        'attributes-missing',
+        'stored-attributes-missing',
+      ],
+    },
     say: ({member, peer, how}) =>
       how !== undefined
         ? `${member} stores the ${how === 'name' ? 'name' : 'new peer URLs'} of ${peer} only in the v2 store, not in the database that 3.6 reads`
