@@ -1,8 +1,8 @@
 // cli/upgrade-binaries.ts: `etcdsim upgrade --binary`: real binaries have the last word.
 import {InputError} from '../base/input-error.ts';
-import {temporaryFolder} from '../commands/etcd-files/temporary-folder.ts';
 import type {UpgradeAnswer} from '../commands/upgrade/answer.ts';
-import {binaryWorldOf} from '../commands/upgrade/on-binaries/binary-world.ts';
+import type {MemberConfig} from '../commands/upgrade/config/member-config.ts';
+import {BinaryWorld} from '../commands/upgrade/on-binaries/binary-world.ts';
 import {decidedByBinaries} from '../commands/upgrade/on-binaries/decide.ts';
 import {runRoutes} from '../commands/upgrade/on-binaries/run-routes.ts';
 import type {Upgrade} from '../commands/upgrade/runs.ts';
@@ -19,19 +19,25 @@ export function requireBuilds({route, data, facts}: Upgrade, builds: Builds): vo
     throw new InputError(`--binary: the upgrade also needs etcd ${listed(missing)}; add --binary PATH for each`);
   if (data !== undefined && facts?.sources.includes('data-dir') !== true)
     throw new InputError('--binary: a snapshot has no log, which decides whether a real member starts; use --data-dir');
-  if (data !== undefined && facts?.hasAuth === true)
+  const urls = data?.flatMap(({addresses}) => [...addresses.peerUrls, ...addresses.clientUrls]) ?? [];
+  const ipv6 = urls.find((url) => url.includes('['));
+  if (ipv6 !== undefined)
     throw new InputError(
-      '--binary: your data has users, and our clients have none of their passwords; use --check --etcd',
+      `--binary: a member has the URL ${ipv6}, and the virtual network has no IPv6; use --check --etcd`,
     );
 }
 
-export async function withBinaries(answer: UpgradeAnswer, builds: Builds): Promise<UpgradeAnswer> {
+export async function withBinaries(
+  answer: UpgradeAnswer,
+  builds: Builds,
+  configs: readonly MemberConfig[],
+): Promise<UpgradeAnswer> {
   const paths = builds.map(([, {file}]) => file);
-  const folder = temporaryFolder();
+  const world = new BinaryWorld(paths, configs, Date.now());
   const runs = await runRoutes(answer, {
     releases: builds.map(([release]) => release),
-    worldOf: (upgrade) => binaryWorldOf(upgrade, paths, folder),
+    world,
     onRun: (number, count) => console.error(`real binaries: route ${number} of ${count}`),
   });
-  return decidedByBinaries(answer, runs);
+  return decidedByBinaries(answer, runs, world.setup);
 }

@@ -67,6 +67,7 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
       TMPDIR: at('tmp'),
     });
     expect(stdout, stderr).toContain('  3.4.23 -> 3.5.16, as requested: ok\nReal servers agree with the simulation.');
+    expect(stdout).toMatch(/not tested: your peer certificates .*--auth-token.*--wal-dir/);
     expect([status, learner.seen.count, readdirSync(at('tmp'))]).toEqual([0, 0, []]);
     expect(originals()).toEqual(before);
   });
@@ -76,7 +77,7 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
     const repairing = script('old', `${dataDir}; [ -z "$d" ] || : > "$d.repaired"; exec ${old}/etcd "$@"`);
     const panics = `[ -z "$d" ] || [ -e "$d.repaired" ] || { echo 'panic: not repaired'; exit 2; }`;
     const demanding = script('new', `${dataDir}; ${panics}; exec ${next}/etcd "$@"`);
-    const {members} =
+    const {members, facts} =
       (await readGivenData(
         {dataDir: at('one'), walDir: at('wal')},
         {from: '3.4.23', next: [], configuredWalDirs: []},
@@ -87,7 +88,7 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
       peerUrls: ['https://one.invalid:2380', 'https://192.0.2.7:2380'],
       clientUrls: ['https://one.invalid:2379'],
     };
-    const upgrade = {route, by: 'in-place', flags: {}, data: members?.map((one) => ({...one, addresses}))};
+    const upgrade = {route, by: 'in-place', flags: {}, facts, data: members?.map((one) => ({...one, addresses}))};
     const answer = {upgrade, safety: 'no-problem-found', problems: []} as unknown as UpgradeAnswer;
     const {lines, isAsSimulated} = await checkLines(answer, {'3.4.23': repairing, '3.5.16': demanding});
     expect(lines[1]).toContain('one on 3.5.16 exits with "not repaired"   <- the simulation says otherwise');

@@ -3,12 +3,13 @@ import {InputError} from '../base/input-error.ts';
 import {printable} from '../base/printable.ts';
 import type {UpgradeAnswer} from '../commands/upgrade/answer.ts';
 import type {CopyRun} from '../commands/upgrade/check-on-copies.ts';
-import {checkOnCopies, requireRehearsal} from '../commands/upgrade/check-on-copies.ts';
+import {checkOnCopies, replacedOnCopies, requireRehearsal} from '../commands/upgrade/check-on-copies.ts';
 import type {Binaries, RealRun} from '../commands/upgrade/check-on-real.ts';
 import {checkOnReal, releasesWithoutBinary} from '../commands/upgrade/check-on-real.ts';
+import {uncheckedFlags} from '../commands/upgrade/flags.ts';
 import type {Upgrade} from '../commands/upgrade/runs.ts';
 import {conditionOf} from '../commands/upgrade/words.ts';
-import {counted} from '../reports/format.ts';
+import {counted, listed} from '../reports/format.ts';
 import {parseBinary} from './values.ts';
 
 /** Reads `--etcd RELEASE=PATH`, given several times. */
@@ -39,16 +40,24 @@ export async function checkLines(answer: UpgradeAnswer, etcd: Binaries): Promise
   if (data !== undefined)
     return copyCheck(
       await checkOnCopies(answer, data, etcd, (run) => console.error(`real servers: ${routeOf(run)} …`)),
+      replacedOnCopies(answer.upgrade),
     );
   const runs = await checkOnReal(answer, etcd);
   const lines = runs.map((run) => `  ${subjectOf(run)}: ${resultOf(run)}`);
+  const {route, now = route[0]?.release ?? '', flags} = answer.upgrade;
+  const unchecked = uncheckedFlags(now, flags);
+  if (unchecked.length > 0) lines.push(`Left out, and so not tested: ${listed(unchecked)}.`);
   return {lines: ['Real servers:', ...lines], isAsSimulated: !runs.some(({differs}) => differs)};
 }
 
-function copyCheck(runs: readonly CopyRun[]): RealCheck {
+function copyCheck(runs: readonly CopyRun[], replaced: readonly string[]): RealCheck {
   const lines = runs.map((run) => printable(`  ${routeOf(run)}: ${resultOf(run)}`));
   const title = 'Real servers, on copies of your data in a network namespace without a way out:';
-  return {lines: [title, ...lines, agreementOf(runs)], isAsSimulated: !runs.some(({differs}) => differs), runs};
+  return {
+    lines: [title, ...lines, agreementOf(runs), `Replaced or left out, and so not tested: ${listed(replaced)}.`],
+    isAsSimulated: !runs.some(({differs}) => differs),
+    runs,
+  };
 }
 
 const KIND_TEXT = {requested: 'as requested', 'unchanged-flags': 'with unchanged flags', recommended: 'as recommended'};

@@ -84,7 +84,7 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
     beforeRuns,
     hasBinaries: builds.length > 0,
   });
-  const decided = builds.length === 0 ? simulated : await withBinaries(simulated, builds);
+  const decided = builds.length === 0 ? simulated : await withBinaries(simulated, builds, configs);
   const answer = await completeAnswer(withInputs(decided));
   const real = check ? await checkLines(answer, etcd) : undefined;
   const notes = [

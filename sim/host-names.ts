@@ -9,6 +9,8 @@ export const NAME_SERVER = {ip: '10.0.0.53', port: 53} as const;
 const isOwnAddress = (ip: string): boolean => ip === '0.0.0.0' || ip.startsWith('127.');
 
 export class HostNames {
+  /** The address that the connections of a host come from, if it is not that of its name. */
+  readonly sources = new Map<string, string>();
   private readonly hosts: ReadonlyMap<string, unknown>;
   /** By 'host:port'. */
   private readonly aliases: ReadonlyMap<string, unknown>;
@@ -64,6 +66,7 @@ export class HostNames {
 
   /** What a program on the host `from` reaches at this address, as 'host:port'. */
   addressAt(ip: string, port: number, from: string): string {
+    if (ip === '127.0.0.1' && this.aliases.has(`localhost:${port}`)) return `localhost:${port}`;
     if (isOwnAddress(ip) && !this.aliases.has(`${ip}:${port}`)) return `${from}:${port}`;
     return `${this.nameByIp.get(ip) ?? ip}:${port}`;
   }

@@ -19,13 +19,14 @@ import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace}
 import {testerFailure} from '../members/process-failure.ts';
 import type {SimulatedOptions} from '../model/simulated-options.ts';
 import type {MemberEnd, StartSpec} from '../port.ts';
+import type {Launch} from '../setup/deployment.ts';
 import {splitEnvironment} from '../setup/environment.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
 import {locateBuild} from './build-file.ts';
 import {coverageOf, functionSpecOf} from './etcd-functions.ts';
 import {lastWordsIn, reasonIn} from './last-words.ts';
 import {ProcessOutput} from './process-output.ts';
-import {realFlags} from './real-flags.ts';
+import {argumentsOf, flagsOfStart} from './real-flags.ts';
 import {SupervisedTools} from './supervised-tools.ts';
 
 interface RunningEtcd {
@@ -52,7 +53,7 @@ export class BinaryProgram implements MemberProgram {
   private readonly builds: Readonly<Record<string, Build>>;
   private readonly options: SimulatedOptions;
   private readonly files: ReadonlyMap<string, Uint8Array>;
-  private readonly tools: SupervisedTools;
+  readonly tools: SupervisedTools;
   private readonly running = new Map<string, RunningEtcd>();
   private hasDumped = false;
   private founder: {readonly atUs: number; readonly servesPeers: Promised<void>} | undefined;
@@ -68,7 +69,7 @@ export class BinaryProgram implements MemberProgram {
     this.builds = builds;
     this.options = options;
     this.files = new Map([...(options.keyFiles ?? [])].map(([path, bytes]) => [posix.resolve('/', path), bytes]));
-    this.tools = new SupervisedTools(cluster, (release) => this.buildOf(release));
+    this.tools = new SupervisedTools(cluster, (release) => this.buildOf(release), options.wallOffsetUs);
   }
 
   private buildOf(release: string): Build {
@@ -94,17 +95,21 @@ export class BinaryProgram implements MemberProgram {
     );
     const accepting = new Set<number>();
     const servesPeers = new Promised<void>();
+    const {args, variables, files} = this.launchOf(name, given);
     const spec: LinuxSpec = {
       path,
-      argv: ['etcd', ...this.flagsOf(name, given)],
-      variables: splitEnvironment(flags).variables,
-      files: this.files,
+      argv: ['etcd', ...args],
+      variables,
+      files,
       failpoints: build.hasFailpoints === true ? (options.failpoints ?? FAILPOINT_NAMES) : [],
       functions: () => functionSpecOf(path),
       coverage: coverageOf(path),
       beforeRun: options.stacks && (() => this.dumpIfDue()),
       ignoresSyncs: options.defects?.acknowledgeBeforeFsync === true,
-      output: (text) => output.write(text),
+      output: (text) => {
+        output.write(text);
+        options.deployment?.printed(text);
+      },
       accepts: (port) => {
         accepting.add(port);
         if (port === PEER_PORT) servesPeers.resolve();
@@ -138,12 +143,22 @@ export class BinaryProgram implements MemberProgram {
     return undefined;
   }
 
+  private launchOf(machine: string, spec: StartSpec): Launch {
+    const {cluster, files} = this;
+    const {deployment} = this.options;
+    const flags = this.flagsOf(machine, spec);
+    if (deployment === undefined)
+      return {args: argumentsOf(flags), variables: splitEnvironment(spec.flags).variables, files};
+    const {peerUrl} = cluster.urls(machine);
+    return deployment.launchOf({machine, peerUrl, release: spec.release, flags, names: cluster.sim.network.names});
+  }
+
   /** Whatever its URLs are, a member listens on the usual ports of its own machine, as the model does. */
-  private flagsOf(name: string, given: StartSpec): string[] {
+  private flagsOf(name: string, given: StartSpec): Record<string, string> {
     const urls = this.cluster.urls(name);
     const spec = withDiscovery(given, name, urls.peerUrl);
     const others = listenersOfStart(spec).filter((one) => one.name === 'http' || one.name === 'metrics');
-    return realFlags({
+    return flagsOfStart({
       name,
       ...urls,
       listenPeerUrl: listenUrl(PEER_PORT, urls.peerUrl.split(':')[0]),

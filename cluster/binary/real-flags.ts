@@ -3,7 +3,7 @@ import {addressOf} from '../../base/address.ts';
 import {isOf0, minorOf} from '../../server-core/release/release.ts';
 import {flagsOfDiscovery} from '../members/discovery-flag.ts';
 import {peersOf0} from '../members/start-of-0-4.ts';
-import type {MemberUrls, StartSpec} from '../port.ts';
+import type {ListedMember, MemberUrls, StartSpec} from '../port.ts';
 import {splitEnvironment} from '../setup/environment.ts';
 
 export interface RealStart extends MemberUrls {
@@ -48,6 +48,9 @@ function placeOf0({name, peerUrl, listenPeerUrl, clientUrl, dataDir, spec}: Real
   };
 }
 
+const entriesOf = ({name, peerUrl, otherPeerUrls = []}: ListedMember): string[] =>
+  [peerUrl, ...otherPeerUrls].map((url) => `${name}=${url}`);
+
 /** The flags that every member gets, from 2.0 on. */
 function placeOf({name, peerUrl, listenPeerUrl, clientUrl, dataDir, spec}: RealStart): Record<string, string> {
   return {
@@ -58,7 +61,7 @@ function placeOf({name, peerUrl, listenPeerUrl, clientUrl, dataDir, spec}: RealS
     'listen-client-urls': clientUrl,
     'advertise-client-urls': clientUrl,
     ...(spec.discovery === undefined
-      ? {'initial-cluster': spec.initialCluster.map((one) => `${one.name}=${one.peerUrl}`).join(',')}
+      ? {'initial-cluster': spec.initialCluster.flatMap(entriesOf).join(',')}
       : flagsOfDiscovery(spec.discovery)),
     'initial-cluster-token': CLUSTER_TOKEN,
     'initial-cluster-state': spec.initialClusterState,
@@ -67,8 +70,14 @@ function placeOf({name, peerUrl, listenPeerUrl, clientUrl, dataDir, spec}: RealS
   };
 }
 
-/** Arguments for the binary. Flags of the case replace those of the table. */
-export function realFlags(start: RealStart): string[] {
+export const argumentsOf = (flags: Readonly<Record<string, string>>): string[] =>
+  Object.entries(flags).map(([flag, text]) => `--${flag}=${text}`);
+
+/** Arguments for the binary. */
+export const realFlags = (start: RealStart): string[] => argumentsOf(flagsOfStart(start));
+
+/** Flags of the case replace those of the table. */
+export function flagsOfStart(start: RealStart): Record<string, string> {
   const {spec} = start;
   const minor = minorOf(spec.release);
   const flags = isOf0(spec.release) ? placeOf0(start) : placeOf(start);
@@ -82,5 +91,5 @@ export function realFlags(start: RealStart): string[] {
   for (const {scope, flag, text} of own) {
     if (scope === '' || scope === spec.release || scope === minor) flags[flag] = text;
   }
-  return Object.entries({...flags, ...start.ownUrls}).map(([flag, text]) => `--${flag}=${text}`);
+  return {...flags, ...start.ownUrls};
 }

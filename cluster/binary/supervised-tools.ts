@@ -10,6 +10,7 @@ import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {DATA_DIR, type MemberProgram, type ProgramPlace} from '../members/member-program.ts';
 import {type BackupSpec, type MigrateSpec, type RestoreSpec, ToolInterrupted} from '../port.ts';
+import type {Launch} from '../setup/deployment.ts';
 import {locateBuild, supervisedOutput} from './build-file.ts';
 import {
   backupCommand,
@@ -28,6 +29,14 @@ const BACKUP_DIR = '/backup';
 /** Undefined: it succeeded. */
 type ToolResult = string | InputError | ToolInterrupted | undefined;
 
+type ToolInputs = Partial<Pick<Launch, 'files' | 'variables'>>;
+
+interface ClientEnd {
+  readonly result: ToolResult;
+  /** Empty if it succeeded. */
+  readonly output: string;
+}
+
 interface RunningTool {
   readonly process: LinuxProcess;
   ended(end: ProcessEnd): void;
@@ -36,13 +45,16 @@ interface RunningTool {
 export class SupervisedTools {
   private readonly cluster: ProgramPlace;
   private readonly buildOf: (release: string) => Build;
+  private readonly wallOffsetUs: number;
   /** By machine. */
   private readonly running = new Map<string, RunningTool>();
   private readonly checked = new Set<string>();
   private backupCount = 0;
+  private clientCount = 0;
 
   /** `buildOf` throws InputError. */
-  constructor(cluster: ProgramPlace, buildOf: (release: string) => Build) {
+  constructor(cluster: ProgramPlace, buildOf: (release: string) => Build, wallOffsetUs = 0) {
+    this.wallOffsetUs = wallOffsetUs;
     this.cluster = cluster;
     this.buildOf = buildOf;
   }
@@ -67,7 +79,7 @@ export class SupervisedTools {
       disk.importFile(path, must(source.peek(path), 'a listed file', {path}));
     const done: ReturnType<MemberProgram['backup']> = new Promised();
     const command = backupCommand(DATA_DIR, BACKUP_DIR, spec);
-    this.start(machine, command, new Map(), (result) => {
+    this.start(machine, command, {}, (result) => {
       if (result !== undefined) return done.resolve(result instanceof ToolInterrupted ? result.message : result);
       const written = disk.paths().filter((path) => path.startsWith(`${BACKUP_DIR}/`));
       const read = (path: string): Uint8Array => must(disk.peek(path), 'a listed file', {path});
@@ -76,20 +88,29 @@ export class SupervisedTools {
     return done;
   }
 
+  /** A command that calls members, from a new machine. */
+  asClient(command: ToolCommand, inputs: ToolInputs): Promised<ClientEnd> {
+    const machine = this.cluster.sim.addMachine(`etcdctl-${++this.clientCount}`);
+    machine.clock.stepWall(this.wallOffsetUs);
+    const done = new Promised<ClientEnd>();
+    this.start(machine, command, inputs, (result, output = '') => done.resolve({result, output}));
+    return done;
+  }
+
   private run(machine: Machine, command: ToolCommand, files = new Map<string, Uint8Array>()): Promised<ToolResult> {
     if (machine.process !== undefined) return resolved(new InputError(`${command.name}: ${machine.name} is running`));
     const done = new Promised<ToolResult>();
-    this.start(machine, command, files, (result) => done.resolve(result));
+    this.start(machine, command, {files}, (result) => done.resolve(result));
     return done;
   }
 
   private start(
     machine: Machine,
     command: ToolCommand,
-    files: ReadonlyMap<string, Uint8Array>,
-    finish: (result: ToolResult) => void,
+    {files = new Map(), variables: given}: ToolInputs,
+    finish: (result: ToolResult, output?: string) => void,
   ): void {
-    const variables = {ETCDCTL_API: command.api};
+    const variables = {...given, ETCDCTL_API: command.api};
     let path: string;
     try {
       path = this.toolFor(command, variables);
@@ -115,7 +136,7 @@ export class SupervisedTools {
       if (end.how === 'stop') return finish(undefined);
       const isOwnExit = end.how === 'panic' && end.error instanceof ProgramExited;
       const reason = isOwnExit ? toolFailureIn(output) : (end.message ?? end.how);
-      finish(isOwnExit && !hasDiskFailed ? reason : new ToolInterrupted(reason));
+      finish(isOwnExit && !hasDiskFailed ? reason : new ToolInterrupted(reason), output);
     };
     this.running.set(machine.name, {process, ended});
   }

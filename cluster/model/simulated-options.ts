@@ -7,6 +7,7 @@ import type {DiskOptions} from '../../sim/disk.ts';
 import type {WorldOptions} from '../../sim/world.ts';
 import type {StepRecording} from '../evidence/step-recording.ts';
 import type {MemberAddresses} from '../port.ts';
+import type {Deployment} from '../setup/deployment.ts';
 
 export interface SimulatedOptions extends WorldOptions {
   /** Default: the model, seen from inside. */
@@ -22,6 +23,8 @@ export interface SimulatedOptions extends WorldOptions {
   readonly wallOffsetUs?: number | undefined;
   /** The members' peer URLs begin with https. Only for binaries. */
   readonly hasPeerTls?: boolean | undefined;
+  /** Only for binaries. */
+  readonly deployment?: Deployment | undefined;
   /** For binaries with gofail: the only failpoints that the run will arm. Default: any. */
   readonly failpoints?: readonly string[];
   /** Deliberate defects of all members. */

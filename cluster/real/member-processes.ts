@@ -22,6 +22,7 @@ import type {MemberState} from '../setup/states.ts';
 import {requestDirectly} from './direct.ts';
 import {isPortTaken, type ReservedPorts} from './free-ports.ts';
 import type {MemberNetwork} from './member-network.ts';
+import type {PrivateSite} from './private-site.ts';
 import {startEtcd} from './start-etcd.ts';
 
 export const LOOPBACK = '127.0.0.1';
@@ -60,6 +61,7 @@ export interface ProcessSetup {
   readonly directory: string;
   /** For data directories and logs. */
   readonly folder: string;
+  readonly site?: PrivateSite | undefined;
   readonly watchdog: Watchdog;
   nowUs(): number;
   started(member: string, spec: StartSpec): void;
@@ -92,9 +94,10 @@ export class MemberProcesses {
       if (index === MACHINES_MAX) throw new InputError(`${name}: a real cluster has at most ${MACHINES_MAX} machines`);
       const {ports} = this.setup.reserved;
       const [peerPort = 0, clientPort = 0] = [ports[index], ports[index + MACHINES_MAX]];
+      const local = this.setup.network.addMember(name, peerPort);
       member = {
         name,
-        peerUrl: this.setup.network.addMember(name, peerPort),
+        peerUrl: this.setup.site?.peerUrlOf(name, local) ?? local,
         listenPeerUrl: `http://${LOOPBACK}:${peerPort}`,
         clientUrl: `http://${LOOPBACK}:${clientPort}`,
         otherUrls: new Map(),
@@ -150,7 +153,8 @@ export class MemberProcesses {
 
   start(name: string, given: StartSpec): void {
     const member = this.member(name);
-    const spec = this.withLocalDiscovery(withDiscovery(given, name, member.peerUrl));
+    const atSite = {...given, flags: this.setup.site?.flagsOf(name, member.peerUrl, given) ?? given.flags};
+    const spec = this.withLocalDiscovery(withDiscovery(atSite, name, member.peerUrl));
     const binary = this.setup.binaries.get(spec.release);
     if (binary === undefined) {
       throw new MissingProgram(`no binary of etcd ${spec.release}: add --etcd ${spec.release}=PATH`);

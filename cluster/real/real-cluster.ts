@@ -4,6 +4,7 @@
 import {mkdtempSync} from 'node:fs';
 import {join, resolve} from 'node:path';
 import {monitorEventLoopDelay} from 'node:perf_hooks';
+import {hostOf} from '../../base/address.ts';
 import {InputError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
 import type {Env} from '../../env/env.ts';
@@ -34,6 +35,7 @@ import {dataDirectories} from './data-directories.ts';
 import {type ReservedPorts, reservePorts} from './free-ports.ts';
 import {MemberNetwork} from './member-network.ts';
 import {LOOPBACK, MACHINES_MAX, MemberProcesses} from './member-processes.ts';
+import type {PrivateSite} from './private-site.ts';
 import {RealHost} from './real-host.ts';
 import {restoreReal} from './snapshot-tool.ts';
 import {temporaryRoot} from './temporary-root.ts';
@@ -55,6 +57,8 @@ export interface RealOptions {
    * then, and leader() and isCaughtUp() have no answer.
    */
   readonly isBare?: boolean;
+  /** Needs `isBare`. */
+  readonly site?: PrivateSite | undefined;
 }
 
 export class RealCluster extends ObservedCluster implements ClusterPort {
@@ -68,6 +72,7 @@ export class RealCluster extends ObservedCluster implements ClusterPort {
   protected readonly view: OutsideView;
   private readonly binaries: ReadonlyMap<string, EtcdBinary>;
   private readonly folder: string;
+  private readonly site: PrivateSite | undefined;
   private readonly streams: Random;
   private readonly startedMs = performance.now();
   private readonly delays = monitorEventLoopDelay({resolution: 10});
@@ -86,15 +91,17 @@ export class RealCluster extends ObservedCluster implements ClusterPort {
     this.binaries = binaries;
     this.network = network;
     this.streams = Random.fromSeed(options.seed);
-    this.folder = mkdtempSync(join(temporaryRoot(), 'etcdsim-'));
+    this.site = options.site;
+    this.folder = options.site?.folder ?? mkdtempSync(join(temporaryRoot(), 'etcdsim-'));
     this.delays.enable();
     this.files = dataDirectories((member) => this.processes.directoryOf(member));
     this.processes = new MemberProcesses({
       binaries,
       reserved,
       network,
-      directory: resolve(options.directory ?? '.'),
+      directory: resolve(options.site?.folder ?? options.directory ?? '.'),
       folder: this.folder,
+      site: options.site,
       watchdog: startWatchdog(this.folder),
       nowUs: this.nowUs,
       started: (name, spec) => this.memberStarts(name, spec),
@@ -159,6 +166,7 @@ export class RealCluster extends ObservedCluster implements ClusterPort {
       random: this.streams.stream(`host/${name}`),
       addressOf: (address) => this.addressFor(name, address),
       isHttpOnly: (address) => this.isHttpOnly(address),
+      tokenFor: (address) => this.site?.tokenFor(hostOf(address)),
       failed: (error) => this.programFailed(name, error),
     });
     this.hosts.push(host);

@@ -73,6 +73,8 @@ export interface RealHostOptions {
   readonly addressOf: (address: string) => Promise<string>;
   /** No gRPC is served there: it is a member of 2.x, or another port than the one for clients. */
   readonly isHttpOnly: (address: string) => boolean;
+  /** For calls that have none. */
+  readonly tokenFor?: (address: string) => string | undefined;
   /** An error left a fiber. */
   readonly failed: (error: unknown) => void;
 }
@@ -111,7 +113,7 @@ export class RealHost implements Host {
   }
 
   spawn(_name: string, program: (env: Env) => Fiber<void>): void {
-    this.run(program(withWireProtocols(this.env, this.options.isHttpOnly)));
+    this.run(program(withWireProtocols(this.env, this.options.isHttpOnly, undefined, this.options.tokenFor)));
   }
 
   private run<T>(fiber: Fiber<T>): FiberHandle<T> {

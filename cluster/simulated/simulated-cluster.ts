@@ -64,7 +64,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   readonly model: ModelProgram | undefined;
   readonly inside: InsideView | undefined;
   protected readonly view: MembersView;
-  private readonly binaries: BinaryProgram | undefined;
+  readonly binaries: BinaryProgram | undefined;
   private readonly etcd: MemberProgram;
   private readonly options: SimulatedOptions;
   private readonly members = new Map<string, Machine>();
@@ -142,10 +142,13 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   private forClients(env: Env): Env {
     const {view, network} = this;
     if (!(view instanceof BinaryView)) return env;
+    const databaseAt = (address: string) =>
+      this.members.get(hostOf(network.targetOf(address)))?.disk.image(`${DATA_DIR}/member/snap/db`);
     return withWireProtocols(
       env,
       (address) => !this.servesGrpc(address),
       (address) => view.tapOf(hostOf(network.targetOf(address))),
+      (address) => this.options.deployment?.tokenFor?.(databaseAt(address)),
     );
   }
 

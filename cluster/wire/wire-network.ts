@@ -25,19 +25,20 @@ export interface PayloadTap {
 
 /**
  * The same environment, in which each dialled connection speaks the protocols of etcd's client port. `isHttpOnly`: no
- * gRPC is served at that address.
+ * gRPC is served at that address. `tokenFor`: for calls that have none.
  */
 export function withWireProtocols(
   env: Env,
   isHttpOnly: (address: string) => boolean = () => false,
   tapOf?: (address: string) => PayloadTap | undefined,
+  tokenFor?: (address: string) => string | undefined,
 ): Env {
   const network: Network = {
     host: env.network.host,
     listen: (port) => env.network.listen(port),
     *dial(address, timeoutUs) {
       const socket = yield* env.network.dial(address, timeoutUs);
-      return new WireConnection(env, address, socket, isHttpOnly(address), tapOf?.(address));
+      return new WireConnection(env, address, socket, isHttpOnly(address), tapOf?.(address), () => tokenFor?.(address));
     },
   };
   return Object.create(env, {network: {value: network, enumerable: true}});
@@ -62,10 +63,19 @@ class WireConnection implements Connection {
   private readonly unsent = new Fifo<Frame>();
   private readonly room = new Signal();
   private readonly tap: PayloadTap | undefined;
+  private readonly token: () => string | undefined;
   private lastId = 0;
   private isGoingAway = false;
 
-  constructor(env: Env, address: string, socket: Connection, isHttpOnly: boolean, tap: PayloadTap | undefined) {
+  constructor(
+    env: Env,
+    address: string,
+    socket: Connection,
+    isHttpOnly: boolean,
+    tap: PayloadTap | undefined,
+    token: () => string | undefined,
+  ) {
+    this.token = token;
     this.tap = tap;
     this.env = env;
     this.address = address;
@@ -125,7 +135,9 @@ class WireConnection implements Connection {
     }
   }
 
-  private startGrpc(start: CallStart): void {
+  private startGrpc(given: CallStart): void {
+    const token = given.metadata?.token === undefined ? this.token() : undefined;
+    const start = token === undefined ? given : {...given, metadata: {...given.metadata, token}};
     const {id, kind} = start;
     this.lastId = id;
     if (this.http2 === undefined)

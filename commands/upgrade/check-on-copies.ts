@@ -6,10 +6,11 @@ import type {UpgradeAnswer} from './answer.ts';
 import type {Binaries} from './check-on-real.ts';
 import {releasesWithoutBinary} from './check-on-real.ts';
 import type {UserFlags} from './flags.ts';
+import {isReplacedOnCopies} from './rehearsal/copy-flags.ts';
 import type {RehearsalFailure} from './rehearsal/job.ts';
 import {rehearse, requireIsolation} from './rehearsal/rehearse.ts';
 import type {Stage} from './route.ts';
-import type {Section} from './steps.ts';
+import type {Upgrade} from './runs.ts';
 import {stepsOf} from './steps.ts';
 
 const WORKER = workerNamed('rehearsal-worker', import.meta.url);
@@ -48,13 +49,15 @@ export async function checkOnCopies(
 ): Promise<CopyRun[]> {
   const binaries = await pathsOf(etcd);
   const runs: CopyRun[] = [];
-  for (const {kind, route, sections, simulated, flags = answer.upgrade.flags} of wantedRuns(answer)) {
+  const {data: _data, facts, ...asked} = answer.upgrade;
+  for (const {kind, route, simulated, flags = asked.flags} of wantedRuns(answer)) {
     const releases = route.map(({release}) => release);
     const missing = releasesWithoutBinary(route, etcd);
     let failure: RehearsalFailure | undefined;
     if (missing.length === 0) {
       onRun({kind, releases});
-      failure = await rehearse({data, worker: WORKER, binaries, flags, sections});
+      const upgrade = {...asked, route, flags, keepsFlags: kind === 'unchanged-flags'};
+      failure = await rehearse({data, worker: WORKER, binaries, upgrade, hasAuth: facts?.hasAuth === true});
     }
     const hasResult = missing.length === 0 && failure?.isUndecided !== true;
     const differs = hasResult && simulated === (failure === undefined ? 'fails' : 'passes');
@@ -63,9 +66,26 @@ export async function checkOnCopies(
   return runs;
 }
 
+/** What the copies had in place of the user's own, or did not get. */
+export function replacedOnCopies({data = [], flags, facts}: Upgrade): string[] {
+  const hasTls = (side: 'peerUrls' | 'clientUrls'): boolean =>
+    data.some(({addresses}) => addresses[side].some((url) => url.startsWith('https:')));
+  const dropped = new Set(
+    Object.keys(flags)
+      .map((key) => key.replace(/^.*:/, ''))
+      .filter(isReplacedOnCopies),
+  );
+  return [
+    ...(hasTls('peerUrls') ? ['your peer certificates (by a throw-away one)'] : []),
+    `your client listeners${hasTls('clientUrls') ? ' (by one without TLS)' : ''}`,
+    ...(facts?.hasAuth === true || flags['auth-token']?.startsWith('jwt') ? ['--auth-token'] : []),
+    'the quota',
+    ...[...dropped].map((name) => `--${name}`),
+  ];
+}
+
 interface Wanted extends Pick<CopyRun, 'kind' | 'simulated'> {
   readonly route: readonly Stage[];
-  readonly sections: readonly Section[];
   readonly flags?: UserFlags;
 }
 
@@ -75,19 +95,18 @@ function wantedRuns({upgrade, safety, problems, recommended, steps}: UpgradeAnsw
   const isCertain = ofData.some(({condition}) => condition === undefined);
   const simulated = isCertain ? 'fails' : ofData.length > 0 || safety === 'undecided' ? 'open' : 'passes';
   const sections = stepsOf(route, upgrade);
-  const wanted: Wanted[] = [{kind: 'requested', route, sections, simulated}];
+  const wanted: Wanted[] = [{kind: 'requested', route, simulated}];
   // Later releases are not reached with unchanged flags.
   const rejecting = problems.find(({flags}) => flags !== undefined)?.flags?.release;
   // On a route that the data stops, the run could fail for that reason.
   const open = recommended ?? (isCertain ? [] : route);
   const untilThere = open.slice(0, open.findIndex(({release}) => release === rejecting) + 1);
   if (untilThere.length > 0) {
-    const kept = stepsOf(untilThere, {...upgrade, keepsFlags: true});
     // Only a flag is rejected; a variable or a line of a file is ignored.
     const flags = upgrade.commandLine ?? upgrade.flags;
-    wanted.push({kind: 'unchanged-flags', route: untilThere, sections: kept, flags, simulated: 'fails'});
+    wanted.push({kind: 'unchanged-flags', route: untilThere, flags, simulated: 'fails'});
   }
   if (recommended !== undefined && steps !== undefined && JSON.stringify(steps) !== JSON.stringify(sections))
-    wanted.push({kind: 'recommended', route: recommended, sections: steps, simulated: 'passes'});
+    wanted.push({kind: 'recommended', route: recommended, simulated: 'passes'});
   return wanted;
 }

@@ -10,6 +10,7 @@ import type {Cause, Deciding, Exploration, Occurrence} from './explore.ts';
 import type {WalkFailure} from './failure.ts';
 import {luckOf} from './luck.ts';
 import type {DataSetting} from './on-data.ts';
+import {withOwnNames} from './own-names.ts';
 import {upgradeRepeatable} from './repeatable.ts';
 import type {Alternative, Stage} from './route.ts';
 import {alternativesFrom, stageIn} from './route.ts';
@@ -112,10 +113,7 @@ class Search {
 
   /** With the names that the members have in the user's cluster. */
   private named(failure: WalkFailure): WalkFailure {
-    const {data = []} = this.upgrade;
-    const own = (name: string): string => data[Number(name.slice(1)) - 1]?.name ?? name;
-    const {member, message} = failure;
-    return {...failure, member: member && own(member), message: message.replaceAll(/\bm\d+\b/g, own)};
+    return withOwnNames(failure, this.upgrade.data);
   }
 
   /** A run with a snapshot, another order and a crash has failed: which of them does it need? */

@@ -28,6 +28,8 @@ export interface DataSetting extends Setting {
   readonly firstMember?: number;
   /** The run ends with the last step of the plan. */
   readonly skipsExamination?: true;
+  /** The examination adds no member, which would need room for another database. */
+  readonly skipsNewMember?: true;
 }
 
 export class OnData {

@@ -1,14 +1,14 @@
 // commands/upgrade/rehearsal-worker.ts: the first process in the namespace of a rehearsal (rehearsal/rehearse.ts). When it ends, the kernel ends all members.
 import {json} from 'node:stream/consumers';
 import {NotIsolated} from '../../cluster/real/namespace.ts';
-import {CopyCluster} from './rehearsal/copy-cluster.ts';
-import {followPlan} from './rehearsal/follow-plan.ts';
+import {siteOf} from './rehearsal/copy-site.ts';
 import type {RehearsalJob, RehearsalResult} from './rehearsal/job.ts';
+import {walkOnCopies} from './rehearsal/walk-on-copies.ts';
 
 async function resultOf(job: RehearsalJob): Promise<RehearsalResult> {
   try {
-    const cluster = new CopyCluster(job, job.sections[0]?.release ?? '');
-    return job.copies.length === 0 ? {} : {failure: await followPlan(cluster, job.sections, job.isDirect)};
+    const site = siteOf(job);
+    return job.copies.length === 0 ? {} : {failure: await walkOnCopies(job, site)};
   } catch (error) {
     if (error instanceof NotIsolated) return {notIsolated: error.message};
     throw error;

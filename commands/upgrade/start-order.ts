@@ -3,6 +3,7 @@ import {SECOND_US} from '../../base/time-units.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
 import type {Cluster} from '../../library/run/cluster.ts';
 import type {Member} from '../../library/run/member.ts';
+import {StepFailed} from '../../library/run/step-failed.ts';
 
 const START_US_MAX = 60 * SECOND_US;
 
@@ -29,5 +30,8 @@ export async function startNewestFirst(
 async function untilServed({time}: Cluster, members: readonly Member[]): Promise<void> {
   const exited = (): Member[] => members.filter(({state}) => state.kind === 'exited');
   await time.until(() => exited().length > 0 || members.every(({isServing}) => isServing), START_US_MAX);
-  for (const member of [...exited(), ...members]) await member.served('1s');
+  for (const member of exited()) await member.served('1s');
+  const late = members.find(({isServing}) => !isServing);
+  if (late !== undefined)
+    throw new StepFailed({kind: 'member-did-not-serve', member: late.name, within: `${START_US_MAX / SECOND_US}s`});
 }

@@ -58,6 +58,7 @@ export class Trial {
     for (const member of cluster.members) await member.restart();
     await checkMemberLists(cluster, this.clients, true);
     await cluster.healthy();
+    if (this.setting.skipsNewMember === true) return;
     const joining = newMachine(cluster);
     const [{release}] = cluster.members;
     const others = await cluster.announce(joining, {learner: false});

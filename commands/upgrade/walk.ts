@@ -8,8 +8,9 @@ import {finding} from '../../history/findings/finding.ts';
 import type {RuleName} from '../../history/findings/rules.ts';
 import {identityOf} from '../../history/findings/same-failure.ts';
 import type {LeftOutName} from '../../history/left-out.ts';
+import type {Cluster} from '../../library/run/cluster.ts';
 import {outcomeOf} from '../../library/run/outcome.ts';
-import type {CaseRun} from '../../library/run/simulate.ts';
+import type {CaseRun, ClusterOptions} from '../../library/run/simulate.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import {Clients} from './clients.ts';
 import {Executor} from './execute.ts';
@@ -37,20 +38,14 @@ export interface Walk extends StepOptions {
   readonly onStep?: (text: string) => void;
 }
 
-/** Options of a case on binaries. Its flags come in addition to those of the walk. */
-export interface BinaryWorld {
-  readonly binary: readonly string[];
-  readonly directory: string;
-  readonly date: string;
-  readonly flags: Readonly<Record<string, string>>;
-}
-
-export interface WalkOptions {
+export interface WalkOptions extends Pick<ClusterOptions, 'site'> {
   readonly seed?: number;
   /** Known bugs that no member has. */
   readonly fixes?: readonly string[];
   /** The members are real binaries in the virtual world. */
-  readonly binaries?: BinaryWorld;
+  readonly binaries?: Pick<ClusterOptions, 'binary' | 'date' | 'deployment'>;
+  /** Called after each section of the plan. What it throws is a failure of the upgrade. */
+  readonly afterSection?: (cluster: Cluster) => Promise<void>;
   /** Real binaries by release, in real time. */
   readonly etcd?: Readonly<Record<string, string>>;
 }
@@ -75,7 +70,7 @@ export async function resultOf(walk: Walk, options: WalkOptions): Promise<WalkRe
 /** Runs the upgrade. Undefined: nothing went wrong. Throws an Error if etcdsim itself failed. */
 export async function failureOf(
   walk: Walk,
-  {binaries, ...options}: WalkOptions = {},
+  {binaries, afterSection, ...options}: WalkOptions = {},
   onRun?: (run: CaseRun) => void,
 ): Promise<WalkFailure | undefined> {
   const {route, now, setting, keepsFlags = false, data = [], onStep} = walk;
@@ -88,7 +83,6 @@ export async function failureOf(
     members: data.length || Number(setting.members),
     release: must(first, 'a route has a stage').release,
     flags: {
-      ...binaries?.flags,
       ...flagsOnRoute(
         route.map(({release}) => release),
         flags,
@@ -114,6 +108,7 @@ export async function failureOf(
       if (section.purpose !== 'move') {
         await executor.execute(section.steps);
         isInPast = false;
+        await afterSection?.(context.cluster);
         continue;
       }
       Object.assign(position, {stage, done: 0});
@@ -122,6 +117,7 @@ export async function failureOf(
         onStep?.(`${position.done} of ${length} members run ${release}`);
       });
       await onData?.checkV2Keys(route.slice(0, stage));
+      await afterSection?.(context.cluster);
     }
     if (setting.skipsExamination !== true) await trial.examine();
   });

@@ -26,7 +26,9 @@ export function defaultRelease({title, options}: Case): NonNullable<ClusterOptio
 }
 
 /** Every option, and the deliberate defects of this project's own tests. */
-const OPTIONS: Readonly<Record<keyof CaseOptions | 'engine' | 'defects' | 'fixes' | 'data', true>> = {
+const OPTIONS: Readonly<
+  Record<keyof CaseOptions | 'engine' | 'defects' | 'fixes' | 'data' | 'deployment' | 'site', true>
+> = {
   members: true,
   release: true,
   flags: true,
@@ -46,6 +48,8 @@ const OPTIONS: Readonly<Record<keyof CaseOptions | 'engine' | 'defects' | 'fixes
   defects: true,
   fixes: true,
   data: true,
+  deployment: true,
+  site: true,
 };
 
 /** Rejects options that do not exist or that no cluster can have. */

@@ -123,6 +123,8 @@ export class CaseEnd implements EndingRun {
 
   idleUsMax(): number {
     if (this.port.serving.length === 0) return 0;
+    // Nobody asks binaries on real data for their status, so the wait could not end early.
+    if (!this.options.hasHistory && this.port.model === undefined) return 0;
     return (this.probe?.learners.length ?? 0) > 0 ? IDLE_US_MAX : UNDEMANDED_US_MAX;
   }
 

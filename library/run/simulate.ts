@@ -7,6 +7,8 @@ import {SECOND_US} from '../../base/time-units.ts';
 import type {JudgedRecord} from '../../checkers/run-evidence.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
 import type {MemberUrls} from '../../cluster/port.ts';
+import type {PrivateSite} from '../../cluster/real/private-site.ts';
+import type {Deployment} from '../../cluster/setup/deployment.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {BugAct} from '../../history/acts.ts';
 import {releasesWithBinary, type VirtualEngine} from '../../history/engine.ts';
@@ -57,6 +59,10 @@ export interface ClusterOptions
    * checks run.
    */
   readonly data?: readonly MemberData[];
+  /** With `binary`. No record contains it. */
+  readonly deployment?: Deployment;
+  /** With `etcd` and `data`. */
+  readonly site?: PrivateSite;
 }
 
 /** What a case's code receives. */
@@ -104,7 +110,8 @@ export async function runCase(options: ClusterOptions, body: CaseBody, omissions
 
 async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?: Omissions): Promise<CaseRun> {
   const engine = engineOfCase(options);
-  const keyFiles = keyFilesOf(options, engine);
+  const {deployment} = options;
+  const keyFiles = keyFilesOf(deployment === undefined ? options : {}, engine);
   const ofCase = worldOfCase(options, engine);
   const {seed = SEED, defects, fixes = [], data = []} = options;
   const [oldest] = releasesWithBinary(engine) ?? [];
@@ -113,6 +120,7 @@ async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?:
   const isObserved = data.length === 0;
   const world = {
     ...ofCase,
+    ...(deployment && {deployment, hasPeerTls: deployment.hasPeerTls}),
     seed,
     engine,
     keyFiles,
@@ -142,8 +150,9 @@ async function runReal(
 ): Promise<CaseRun> {
   // Simulated runs start sooner without it.
   const {RealCluster} = await import('../../cluster/real/real-cluster.ts');
-  const port = await RealCluster.open(etcd, {directory: options.directory, seed: options.seed ?? SEED});
-  const time = new RealTime(port);
+  const {directory, seed = SEED, site} = options;
+  const port = await RealCluster.open(etcd, {directory, seed, site, isBare: site !== undefined});
+  const time = new RealTime(port, site?.patienceUs);
   try {
     const run = await runIn({port, time}, {release: Object.keys(etcd)[0] ?? '', ...options}, port.random('case'), body);
     const traced = {marks: Object.fromEntries(port.marks), acts: []};

@@ -56,9 +56,12 @@ const LOOK_AGAIN_US = 10_000;
 export class RealTime implements CaseTime {
   ownFailure: Error | undefined;
   private readonly port: ClusterPort;
+  private readonly patienceUs: number;
   private readonly timers = new Set<NodeJS.Timeout>();
 
-  constructor(port: ClusterPort) {
+  /** `patienceUs`: is added to each limit for a condition. */
+  constructor(port: ClusterPort, patienceUs = 0) {
+    this.patienceUs = patienceUs;
     this.port = port;
   }
 
@@ -92,7 +95,7 @@ export class RealTime implements CaseTime {
   }
 
   async until(holds: () => boolean, us: number): Promise<boolean> {
-    const endUs = this.port.nowUs() + us;
+    const endUs = this.port.nowUs() + us + this.patienceUs;
     while (!holds()) {
       if (this.port.nowUs() >= endUs) return false;
       await this.sleep(LOOK_AGAIN_US);

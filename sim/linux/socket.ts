@@ -127,7 +127,8 @@ export class Socket extends Descriptor implements Task {
     const port = Number(address.slice(host.length + 1));
     // The virtual network never uses a port twice.
     const wrapped = port > 0xffff ? FIRST_EPHEMERAL_PORT + (port % FIRST_EPHEMERAL_PORT) : port;
-    return {ip: this.place.names.ipOf(host), port: wrapped};
+    const {names} = this.place;
+    return {ip: names.sources.get(host) ?? names.ipOf(host), port: wrapped};
   }
 
   /** SO_ERROR. */

@@ -2,6 +2,7 @@
 // Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
 // The goals of speed are ratios against real members: --etcd RELEASE=PATH adds them, and with --only real nothing else runs.
 // Those of whole campaigns and of served clusters (campaigns.ts) run only by their whole name, as in --only threads.
+// So do kubeadm-route and large-databases, which need --releases FOLDER with FOLDER/RELEASE/etcd.
 
 import {execFileSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
@@ -21,6 +22,7 @@ import type {Figure} from './figure.ts';
 import {runLargeBench} from './large.ts';
 import {idlePlan, saturatedPlan, swarmPlan, tenSecondPlan} from './plans.ts';
 import {runRaftBench} from './raft.ts';
+import {upgradeBenches} from './upgrade-on-binaries.ts';
 
 interface Timed {
   readonly seconds: number;
@@ -150,6 +152,7 @@ async function main(): Promise<void> {
       time: {type: 'string', default: '44s'},
       etcd: {type: 'string'},
       binary: {type: 'string'},
+      releases: {type: 'string'},
     },
   });
   const shared = join(sharedFolder(), 'data');
@@ -176,7 +179,8 @@ async function main(): Promise<void> {
     (await CAMPAIGN_BENCHES[values.only]?.(parseTimeLimitMs(values.time, '--time') / 1000)) ??
     Object.entries(parts).flatMap(([name, run]) => (name.includes(values.only) ? run() : []));
   const ofBinary = values.binary === undefined ? [] : await binaryBenches(values.binary, values.quick);
-  const figures = [...ratios, ...ofBinary, ...others];
+  const ofUpgrade = await upgradeBenches(values.only, values.releases, values.quick);
+  const figures = [...ratios, ...ofBinary, ...ofUpgrade, ...others];
   if (values.json) console.log(JSON.stringify({node: process.version, figures}));
   else {
     const rows = figures.map(({name, value, unit, goal, better}) => [

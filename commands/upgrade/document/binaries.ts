@@ -5,10 +5,13 @@ import type {AnswerSection} from './document.ts';
 import {bullets, paragraph} from './document.ts';
 
 const LIMITS =
-  'Members with TLS had a certificate that etcdsim made, and clients used no TLS. Computation takes no virtual time, so a timeout that a large database causes does not show.';
+  'Our clients used an extra listener without TLS. Computation takes no virtual time, so a timeout that a large database causes does not show.';
 
 export const binariesSection = ({binaries}: UpgradeAnswer): AnswerSection => ({
   name: 'binaries',
   title: 'Your binaries, on the virtual clock',
-  blocks: binaries === undefined ? [] : [...bullets(binaries.results.map(printable)), paragraph(LIMITS)],
+  blocks:
+    binaries === undefined
+      ? []
+      : [...bullets(binaries.results.map(printable)), paragraph([...binaries.notes, LIMITS].join(' '))],
 });

@@ -7,8 +7,8 @@ import {minorOf} from '../../../server-core/release/release.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import {isOnlySnapshot} from '../cluster-facts.ts';
 import {uncheckedFlags} from '../flags.ts';
+import {isGivenToBinaries} from '../on-binaries/member-settings.ts';
 import {stagesFrom} from '../route.ts';
-import type {Upgrade} from '../runs.ts';
 import type {Allowed} from '../setting.ts';
 import {valuesIn} from '../setting.ts';
 import {chosenIn} from '../words.ts';
@@ -36,7 +36,7 @@ export function scopeSection(
     ...leftOutLines(answer.leftOut?.filter(({name}) => UNTRIED[name] === undefined)).map((line) =>
       paragraph(`${line}.`, 'Omitted'),
     ),
-    ...flagNotes(upgrade),
+    ...flagNotes(answer),
     ...nextStep(answer, hasPlan),
   ];
   return {name: 'scope', blocks};
@@ -109,10 +109,10 @@ const UNTRIED: Readonly<Partial<Record<LeftOutName, string>>> = {
   leases: 'leases',
 };
 
-function notTried({upgrade: {data, flags}, leftOut = []}: UpgradeAnswer): string[] {
+function notTried({upgrade: {data, flags}, leftOut = [], binaries}: UpgradeAnswer): string[] {
   return [
     ...leftOut.flatMap(({name}) => UNTRIED[name] ?? []),
-    'connections with TLS',
+    ...(binaries?.hasTls === true ? [] : ['connections with TLS']),
     data === undefined ? 'databases above 100 MB' : 'your own clients',
     Object.keys(flags).length === 0
       ? 'your flags (add --config or --flags: a release can reject them)'
@@ -141,9 +141,11 @@ function limitsOf(allowed: Allowed): string[] {
 }
 
 /** What the simulation does not do with the user's flags. */
-function flagNotes({route, now, flags}: Upgrade): Block[] {
+function flagNotes({upgrade: {route, now, flags}, binaries}: UpgradeAnswer): Block[] {
   const stages = stagesFrom(route, now).map(({release}) => release);
-  const names = uncheckedFlags(stages[0] ?? '', flags);
+  const names = uncheckedFlags(stages[0] ?? '', flags).filter(
+    (flag) => binaries === undefined || !isGivenToBinaries(flag.slice(2)),
+  );
   const leaves35 = stages.some((release, i) => minorOf(release) === '3.5' && (stages[i + 1] ?? release) > release);
   const hasV2 = names.includes('--enable-v2') && leaves35;
   return [

@@ -3,7 +3,7 @@ import type {WalkFailure} from '../failure.ts';
 
 export interface BinaryRun {
   /** `requested`: the user's route, with the flags that each release needs. `problem`: a run in which the model has failed. */
-  readonly kind: 'requested' | 'recommended' | 'problem';
+  readonly kind: 'requested' | 'recommended' | 'problem' | 'unchanged-config';
   /** Among the problems that the model has found. */
   readonly problemIndex?: number | undefined;
   readonly releases: readonly string[];
@@ -12,7 +12,17 @@ export interface BinaryRun {
   readonly failure: WalkFailure | undefined;
 }
 
-export interface BinaryResults {
+export const ONLY_BINARIES_FAIL = 'The model does not show that failure of the binaries. They decide.';
+
+export interface BinarySetup {
+  readonly hasTls: boolean;
+  /** Sentences about what the members had in place of the user's own files and settings. */
+  readonly notes: readonly string[];
+  /** Fingerprints of the user's certificates that were tried. In an answer: only if its route has passed with them. */
+  readonly certificates: readonly string[];
+}
+
+export interface BinaryResults extends BinarySetup {
   readonly runs: readonly BinaryRun[];
   /** One sentence for each run. */
   readonly results: readonly string[];

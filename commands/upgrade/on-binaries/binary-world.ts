@@ -1,51 +1,58 @@
-// commands/upgrade/on-binaries/binary-world.ts: what real binaries get in an upgrade that the model does not: TLS between
-// the members, and the user's flags that are not simulated.
+// commands/upgrade/on-binaries/binary-world.ts: runs upgrades on the user's binaries, and keeps what was replaced for that.
+import type {Cluster} from '../../../library/run/cluster.ts';
+import type {MemberConfig} from '../config/member-config.ts';
+import type {WalkFailure} from '../failure.ts';
+import type {DataSetting} from '../on-data.ts';
+import {withOwnNames} from '../own-names.ts';
+import {failureOf} from '../walk.ts';
+import type {BinarySetup} from './binary-run.ts';
+import type {Configured} from './member-settings.ts';
+import {TlsFiles} from './tls-files.ts';
+import {checkTlsListeners} from './tls-listeners.ts';
+import {UserDeployment} from './user-deployment.ts';
 
-import {writeCertificate} from '../../../cluster/real/certificate.ts';
-import {hostOf} from '../../../cluster/real/endpoint.ts';
-import {hasPeerTls} from '../../../cluster/setup/peer-tls.ts';
-import {hasFlagNamed} from '../../../server-core/release/flags.ts';
-import {minorOf} from '../../../server-core/release/release.ts';
-import {formsInUse, uncheckedFlags} from '../flags.ts';
-import type {Upgrade} from '../runs.ts';
-import type {BinaryWorld} from '../walk.ts';
+const DAY_MS = 86_400_000;
+const ETCDCTL_NOTE = 'etcdctl has read through the TLS listeners, with a client certificate that etcdsim made.';
 
-/** Histories and accidents use new machines, and each needs its name in the certificate. */
-const MACHINES_MAX = 16;
+export class BinaryWorld {
+  readonly configs: readonly MemberConfig[];
+  private readonly paths: readonly string[];
+  private readonly tls: TlsFiles;
+  private readonly date: string;
+  private readonly notes = new Set<string>();
+  private hasTls = false;
 
-/** Paths and addresses of the user's machines, TLS for clients, and what would end the cluster. */
-const NOT_GIVEN =
-  /-(?:file|dir|urls|address)$|^client-cert|auto-tls|^log-|^logger$|log-rotation|tracing|discovery|^proxy|^(?:host-whitelist|force-new-cluster)$/;
+  constructor(paths: readonly string[], configs: readonly MemberConfig[], nowMs: number) {
+    this.paths = paths;
+    this.configs = configs;
+    this.tls = new TlsFiles(configs);
+    // The earliest time of this day at which the same certificates are valid as now: a question then repeats its runs.
+    const changes = this.tls.originals.flatMap(({validFrom, validTo}) => [validFrom, validTo].map(Date.parse));
+    this.date = new Date(Math.max(nowMs - (nowMs % DAY_MS), ...changes.filter((ms) => ms <= nowMs))).toISOString();
+  }
 
-/** Feature gates share one flag with those that are simulated, and that is set for each release. */
-export const isGivenToBinaries = (name: string): boolean => !NOT_GIVEN.test(name) && name !== 'feature-gates';
+  /** Of all runs so far. */
+  get setup(): BinarySetup {
+    return {hasTls: this.hasTls, notes: [...this.tls.notes, ...this.notes], certificates: [...this.tls.used]};
+  }
 
-/** By minor, so that they stay when a step changes the flags of a release. */
-function unsimulatedFlags({route, flags}: Upgrade): Record<string, string> {
-  const releases = route.map(({release}) => release);
-  const entries = releases.flatMap((release) => {
-    const ofMinor = releases.filter((other) => minorOf(other) === minorOf(release));
-    return formsInUse(release, flags)
-      .filter(({name, text}) => isGivenToBinaries(name) && uncheckedFlags(release, {[name]: text}).length > 0)
-      .filter(({name}) => ofMinor.every((one) => hasFlagNamed(one, name)))
-      .map(({name, text}) => [`${minorOf(release)}:${name}`, text]);
-  });
-  return Object.fromEntries(entries);
-}
-
-/** `folder`: receives the certificate of the members. It is valid for a day from now. */
-export function binaryWorldOf(upgrade: Upgrade, paths: readonly string[], folder: string): BinaryWorld {
-  const {flags, data = []} = upgrade;
-  const urls = data.flatMap(({addresses}) => addresses.peerUrls).map((url) => new URL(url));
-  const hasTls = data.length === 0 ? hasPeerTls(flags) : urls.some(({protocol}) => protocol === 'https:');
-  const world = {binary: paths, directory: folder, date: new Date().toISOString(), flags: unsimulatedFlags(upgrade)};
-  if (!hasTls) return world;
-  const machines = Array.from({length: MACHINES_MAX}, (_, index) => `m${index + 1}`);
-  const [name = 'etcd'] = flags['peer-cert-allowed-cn']?.split(',') ?? [];
-  const hosts = [...machines, ...urls.map(hostOf), ...(flags['peer-cert-allowed-hostname']?.split(',') ?? [])];
-  const {cert, key} = writeCertificate(folder, 'peer', hosts, name);
-  return {
-    ...world,
-    flags: {...world.flags, 'peer-cert-file': cert, 'peer-key-file': key, 'peer-trusted-ca-file': cert},
-  };
+  async failureOf(
+    upgrade: Omit<Configured, 'configs'>,
+    setting: DataSetting,
+    seed = 1,
+  ): Promise<WalkFailure | undefined> {
+    const {configs, tls, notes, date} = this;
+    const deployment = new UserDeployment({...upgrade, configs}, tls, notes);
+    const afterSection = async (cluster: Cluster): Promise<void> => {
+      if ((await checkTlsListeners(cluster, deployment, tls)) > 0) notes.add(ETCDCTL_NOTE);
+    };
+    const binaries = {binary: this.paths, date, deployment};
+    const found = await failureOf({...upgrade, setting}, {seed, binaries, afterSection});
+    this.hasTls ||= deployment.hasPeerTls || deployment.tlsListeners.size > 0;
+    if (found === undefined) return undefined;
+    const failure = withOwnNames(found, upgrade.data);
+    const error = deployment.lastTlsError;
+    if (error === undefined || failure.message.includes(error)) return failure;
+    return {...failure, message: `${failure.message}; a member has logged "${error}"`};
+  }
 }

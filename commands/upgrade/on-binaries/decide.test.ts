@@ -33,6 +33,9 @@ test('a failure that only the model has is stated, and does not count unless it 
   expect([refuted.safety, refuted.recommended]).toEqual(['no-problem-found', ROUTE]);
   expect(refuted.binaries.disagreements).toEqual([expect.stringContaining('m1 exits')]);
   expect(decidedByBinaries(withProblem('kill'), runs).safety).toBe('not-safe-if');
+  const unlucky = withProblem('none');
+  unlucky.problems[0].needsBadLuck = true;
+  expect(decidedByBinaries(unlucky, runs).safety).toBe('not-safe-if');
 });
 
 test('a recommended route on which the binaries fail is withdrawn', () => {

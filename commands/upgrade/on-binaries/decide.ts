@@ -4,8 +4,8 @@ import {listed} from '../../../reports/format.ts';
 import type {Problem, UpgradeAnswer} from '../answer.ts';
 import {safetyOf} from '../answer.ts';
 import {stepsOf} from '../steps.ts';
-import type {BinaryRun} from './binary-run.ts';
-import {isGivenToBinaries} from './binary-world.ts';
+import {type BinaryRun, type BinarySetup, ONLY_BINARIES_FAIL} from './binary-run.ts';
+import {isGivenToBinaries} from './member-settings.ts';
 
 const hasFailed = ({failure}: BinaryRun): boolean => failure !== undefined && failure.isUndecided !== true;
 const hasPassed = ({failure, missing}: BinaryRun): boolean => failure === undefined && missing.length === 0;
@@ -14,12 +14,19 @@ const hasPassed = ({failure, missing}: BinaryRun): boolean => failure === undefi
 const needsAccident = ({cause, needsBadLuck}: Problem): boolean =>
   needsBadLuck === true || cause.ways[0].setting.trouble !== 'none';
 
+const KIND_TEXT: Readonly<Record<BinaryRun['kind'], string>> = {
+  requested: 'as requested',
+  recommended: 'as recommended',
+  problem: 'as in the model',
+  'unchanged-config': 'with the unchanged configuration',
+};
+
 function resultOf(run: BinaryRun, problems: readonly Problem[]): string {
   const {kind, releases, missing, failure, problemIndex = -1} = run;
   const problem = problems[problemIndex];
   const how =
     problem === undefined
-      ? `as ${kind}`
+      ? KIND_TEXT[kind]
       : problem.flags === undefined
         ? `if ${problem.condition ?? 'the cluster is as in the failure of the model'}`
         : 'with unchanged flags';
@@ -33,7 +40,11 @@ function resultOf(run: BinaryRun, problems: readonly Problem[]): string {
 }
 
 /** `answer`: that of the model, before anything that needs no run was added. */
-export function decidedByBinaries(answer: UpgradeAnswer, runs: readonly BinaryRun[]): UpgradeAnswer {
+export function decidedByBinaries(
+  answer: UpgradeAnswer,
+  runs: readonly BinaryRun[],
+  setup: BinarySetup = {hasTls: false, notes: [], certificates: []},
+): UpgradeAnswer {
   const {upgrade, problems: found} = answer;
   const isRefuted = (problem: Problem, index: number): boolean =>
     !needsAccident(problem) && runs.some((run) => run.problemIndex === index && hasPassed(run));
@@ -70,10 +81,18 @@ export function decidedByBinaries(answer: UpgradeAnswer, runs: readonly BinaryRu
     ...(unexpected === undefined ? {} : {restartProblems: [{condition: undefined, what, advice: what}]}),
     binaries: {
       runs,
+      ...setup,
+      certificates: last !== undefined && hasPassed(last) ? setup.certificates : [],
       results: runs.map((run) => resultOf(run, found)),
       disagreements: [
-        ...(unexpected === undefined ? [] : ['The model does not show that failure of the binaries. They decide.']),
+        ...(unexpected === undefined ? [] : [ONLY_BINARIES_FAIL]),
         ...refuted.map((problem) => `The model fails where the binaries pass, and they decide: ${problem.what}.`),
+        ...runs
+          .filter((run) => run.kind === 'unchanged-config' && hasPassed(run))
+          .map(
+            ({releases}) =>
+              `Unlike the model, your binary of ${releases.at(-1)} starts with the unchanged configuration. Change it anyway: the setting may have no effect.`,
+          ),
       ],
     },
   };

@@ -2,59 +2,110 @@
 
 import type {UpgradeAnswer} from '../answer.ts';
 import {wantedOfProblems} from '../check-on-real.ts';
+import type {MemberConfig} from '../config/member-config.ts';
+import {withConfigs} from '../config/on-route.ts';
 import type {WalkFailure} from '../failure.ts';
 import type {DataSetting} from '../on-data.ts';
-import type {Upgrade} from '../runs.ts';
-import {usualIn} from '../setting.ts';
-import type {BinaryWorld} from '../walk.ts';
-import {failureOf} from '../walk.ts';
+import {currentStage} from '../route.ts';
+import {usualIn, valuesIn} from '../setting.ts';
 import type {BinaryRun} from './binary-run.ts';
+import type {BinaryWorld} from './binary-world.ts';
+import type {Configured} from './member-settings.ts';
 
 /** A seed gives another schedule than on the model, so a failure of the model gets several chances. */
-const SEEDS_OF_PROBLEM = 3;
+const SEEDS_OF_PROBLEM = [1, 2, 3];
 
 export interface UserBinaries {
   readonly releases: readonly string[];
-  readonly worldOf: (upgrade: Upgrade) => BinaryWorld;
+  readonly world: Pick<BinaryWorld, 'configs' | 'failureOf'>;
   /** Before each route. */
   readonly onRun: (number: number, count: number) => void;
 }
 
+type Route = Omit<Configured, 'configs'>;
+
 interface Wanted extends Pick<BinaryRun, 'kind' | 'problemIndex'> {
-  readonly upgrade: Upgrade;
-  readonly setting: DataSetting;
+  readonly upgrade: Route;
+  /** It must pass with all of them. */
+  readonly settings: readonly DataSetting[];
 }
 
-function wantedRuns(answer: UpgradeAnswer): Wanted[] {
-  const {upgrade, recommended, allowed} = answer;
-  const setting = usualIn(allowed);
+/** Data is tried as it is, because a start can repair it, and in use, because only then do two releases meet. */
+export function settingsOfRoute({upgrade, allowed}: Pick<UpgradeAnswer, 'upgrade' | 'allowed'>): DataSetting[] {
+  const usual = usualIn(allowed);
+  if (upgrade.data === undefined) return [usual];
+  // As in the model, only data that is small enough for accidents is sent to a new member.
+  const isSmall = valuesIn(allowed, 'trouble').includes('kill');
+  return [
+    {...usual, skipsExamination: true},
+    {...usual, life: 'in-use', ...(!isSmall && {skipsNewMember: true})},
+  ];
+}
+
+/** Up to each release that, by the model's rules, exits with a configuration that the operator has not changed. */
+function unchangedRoutes(answer: UpgradeAnswer, configs: readonly MemberConfig[]): Route[] {
+  const {upgrade, recommended: route = upgrade.route} = answer;
+  const {configProblems = []} = withConfigs(answer, configs);
+  return route.flatMap(({release}, i) =>
+    configProblems.some((one) => one.effect === 'rejected' && one.release === release)
+      ? [{...upgrade, route: route.slice(0, i + 1), unchangedOn: release}]
+      : [],
+  );
+}
+
+function wantedRuns(answer: UpgradeAnswer, configs: readonly MemberConfig[]): Wanted[] {
+  const {upgrade, recommended} = answer;
+  const settings = settingsOfRoute(answer);
   const isOther = recommended !== undefined && JSON.stringify(recommended) !== JSON.stringify(upgrade.route);
   return [
-    {kind: 'requested', upgrade, setting},
-    ...(isOther ? [{kind: 'recommended', upgrade: {...upgrade, route: recommended}, setting} as const] : []),
-    ...wantedOfProblems(answer).map((one, problemIndex) => ({kind: 'problem', ...one, problemIndex}) as const),
+    {kind: 'requested', upgrade, settings},
+    ...(isOther ? [{kind: 'recommended', upgrade: {...upgrade, route: recommended}, settings} as const] : []),
+    ...wantedOfProblems(answer).map(
+      (one, problemIndex): Wanted => ({kind: 'problem', upgrade: one.upgrade, settings: [one.setting], problemIndex}),
+    ),
+    ...unchangedRoutes(answer, configs).map((one): Wanted => ({kind: 'unchanged-config', upgrade: one, settings})),
   ];
 }
 
 export async function runRoutes(answer: UpgradeAnswer, binaries: UserBinaries): Promise<BinaryRun[]> {
-  const wanted = wantedRuns(answer);
-  const runs: BinaryRun[] = [];
   const known = new Map<string, WalkFailure | undefined>();
-  const run = async ({upgrade, setting}: Wanted, seed: number): Promise<WalkFailure | undefined> => {
-    const key = JSON.stringify([upgrade.route, upgrade.keepsFlags, setting, seed]);
-    if (!known.has(key))
-      known.set(key, await failureOf({...upgrade, setting}, {seed, binaries: binaries.worldOf(upgrade)}));
+  const run = async (upgrade: Route, setting: DataSetting, seed = 1): Promise<WalkFailure | undefined> => {
+    const key = JSON.stringify([upgrade.route, upgrade.keepsFlags, upgrade.unchangedOn, setting, seed]);
+    if (!known.has(key)) known.set(key, await binaries.world.failureOf(upgrade, setting, seed));
     return known.get(key);
   };
+
+  /** If the present release fails as well, the cause may be something that etcdsim has replaced. */
+  const failureWithoutUpgrade = async (): Promise<WalkFailure | undefined> => {
+    const {upgrade, allowed} = answer;
+    const route = upgrade.route.slice(0, currentStage(upgrade.route, upgrade.now) + 1);
+    const failure = await run({...upgrade, route}, {...usualIn(allowed), life: 'in-use', skipsExamination: true});
+    return failure && {...failure, message: `without any upgrade, ${failure.message}`, isUndecided: true};
+  };
+
+  const firstFailure = async ({kind, upgrade, settings}: Wanted): Promise<WalkFailure | undefined> => {
+    for (const seed of kind === 'problem' ? SEEDS_OF_PROBLEM : [1])
+      for (const setting of settings) {
+        const failure = await run(upgrade, setting, seed);
+        if (failure !== undefined) return (await failureWithoutUpgrade()) ?? failure;
+      }
+    return undefined;
+  };
+
+  const wanted = wantedRuns(answer, binaries.world.configs);
+  const runs: BinaryRun[] = [];
   for (const one of wanted) {
     const {kind, problemIndex, upgrade} = one;
     const releases = upgrade.route.map(({release}) => release);
     const missing = releases.filter((release) => !binaries.releases.includes(release));
     binaries.onRun(runs.length + 1, wanted.length);
-    const seedCount = missing.length > 0 ? 0 : kind === 'problem' ? SEEDS_OF_PROBLEM : 1;
-    let failure: WalkFailure | undefined;
-    for (let seed = 1; seed <= seedCount && failure === undefined; seed++) failure = await run(one, seed);
-    runs.push({kind, problemIndex, releases, missing, failure});
+    runs.push({
+      kind,
+      problemIndex,
+      releases,
+      missing,
+      failure: missing.length > 0 ? undefined : await firstFailure(one),
+    });
   }
   return runs;
 }

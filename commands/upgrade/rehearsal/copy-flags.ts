@@ -3,11 +3,13 @@ import type {CertificateFiles} from '../../../cluster/real/certificate.ts';
 import {ALWAYS_GIVEN} from '../../../cluster/setup/environment.ts';
 import {hasFlagNamed} from '../../../server-core/release/flags.ts';
 import {flagsInScope} from '../../../server-core/server/qualify-flags.ts';
-import type {FlagStep, UserFlags} from '../flags.ts';
+import type {UserFlags} from '../flags.ts';
 
 /** Paths, addresses, and what decides whether the throw-away certificate is accepted. */
 const OF_THE_MACHINE =
-  /-(?:file|dir|urls|address)$|cert-a|auto-tls|cipher-suites|^tls-|log-output|log-rotation|tracing|discovery|^proxy-|^(?:host-whitelist|experimental-enable-v2v3)$/;
+  /-(?:file|dir|urls|address)$|cert-a|auto-tls|cipher-suites|^tls-|log-output|log-rotation|tracing|discovery|^proxy-|^(?:host-whitelist|force-new-cluster|experimental-enable-v2v3)$/;
+
+export const isReplacedOnCopies = (name: string): boolean => OF_THE_MACHINE.test(name) && !ALWAYS_GIVEN.includes(name);
 
 /** The user's flags for a member of that release. */
 export function flagsOfCopy(release: string, flags: UserFlags, {cert, key}: CertificateFiles): UserFlags {
@@ -20,14 +22,4 @@ export function flagsOfCopy(release: string, flags: UserFlags, {cert, key}: Cert
     return [[name, isSigned ? `jwt,pub-key=${cert},priv-key=${key},sign-method=RS256` : text]];
   });
   return Object.fromEntries(own);
-}
-
-/** The flags after the change that the plan prints. */
-export function changedFlags(flags: UserFlags, {removed, replaced, by}: FlagStep): UserFlags {
-  const entryOf = (typed: string): [string, string] => {
-    const [, name = '', text = 'true'] = /^--([^=]*)(?:=(.*))?$/s.exec(typed) ?? [];
-    return [name, text];
-  };
-  const gone = [...removed, ...replaced].map((typed) => entryOf(typed)[0]);
-  return Object.fromEntries([...Object.entries(flags).filter(([name]) => !gone.includes(name)), ...by.map(entryOf)]);
 }

@@ -1,32 +1,24 @@
 // commands/upgrade/rehearsal/job.ts: what the command and the process inside the network namespace send each other, as JSON.
+
+import type {MemberData} from '../../../cluster/model/simulated-options.ts';
 import type {Namespaces} from '../../../cluster/real/namespace.ts';
-import type {UserFlags} from '../flags.ts';
-import type {Section} from '../steps.ts';
+import type {Walk} from '../walk.ts';
 
 /** A member whose data directory was copied. */
-export interface Copy {
-  readonly name: string;
-  /** The path of the copy. */
-  readonly dataDir: string;
-  readonly peerUrls: readonly string[];
-  readonly clientUrls: readonly string[];
-}
+export type Copy = Omit<MemberData, 'files'>;
 
 export interface RehearsalJob {
   /** Those of the command, which the members must not share. */
   readonly outer: Namespaces;
-  /** For certificates, logs and new members. */
+  /** For data directories, certificates and logs. */
   readonly folder: string;
-  /** That with the longest log first. Without copies, only the namespace is tried. */
+  /** Their directories are m1, m2 and so on. Without copies, only the namespace is tried. */
   readonly copies: readonly Copy[];
   /** Paths by release. */
   readonly binaries: Readonly<Record<string, string>>;
-  readonly flags: UserFlags;
-  readonly sections: readonly Section[];
-  /** The first start of each copy is the first one of the plan. Otherwise all start on their present release before. */
-  readonly isDirect: boolean;
-  /** How long one step may take. */
-  readonly withinMs: number;
+  readonly walk: Omit<Walk, 'data' | 'onStep'>;
+  readonly hasAuth: boolean;
+  readonly patienceUs: number;
 }
 
 export interface RehearsalFailure {

@@ -1,9 +1,7 @@
 // The guards of a rehearsal, which need no real server.
 import {expect, test} from 'vitest';
 import {requireIsolated} from '../../../cluster/real/namespace.ts';
-import {stepsOf} from '../steps.ts';
-import {changedFlags, flagsOfCopy} from './copy-flags.ts';
-import {canStartDirectly} from './follow-plan.ts';
+import {flagsOfCopy} from './copy-flags.ts';
 import {requireIsolation} from './rehearse.ts';
 
 const outer = {net: 'net:[1]', mnt: 'mnt:[1]'};
@@ -44,17 +42,4 @@ test('a copy gets the settings of the member, but none of its paths and addresse
     'auth-token': 'jwt,pub-key=c,priv-key=k,sign-method=RS256',
     'snapshot-count': '7',
   });
-});
-
-test('flags change as the plan prints it', () => {
-  const change = {from: '', release: '', removed: ['--a'], replaced: ['--b=1'], by: ['--feature-gates=B=true']};
-  expect(changedFlags({a: '1', b: '1', c: '1'}, change)).toEqual({c: '1', 'feature-gates': 'B=true'});
-});
-
-test('copies start directly only if the plan begins with a restart', () => {
-  const can = (from: string, to: string, by: 'in-place' | 'replacing') =>
-    canStartDirectly(stepsOf([{release: from}, {release: to}], {by, flags: {}}));
-  expect(can('3.6.14', '3.7.1', 'in-place')).toBe(true);
-  expect(can('3.6.14', '3.7.1', 'replacing')).toBe(false);
-  expect(can('3.7.1', '3.6.14', 'in-place')).toBe(false);
 });

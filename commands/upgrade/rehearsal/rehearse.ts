@@ -12,18 +12,20 @@ import {childEnvironment} from '../../../cluster/real/direct.ts';
 import {NotIsolated, ownNamespaces, unshareArguments} from '../../../cluster/real/namespace.ts';
 import {folderOnDisk} from '../../../cluster/real/temporary-root.ts';
 import {writeDataFiles} from '../../etcd-files/data-dir-files.ts';
-import {canStartDirectly} from './follow-plan.ts';
+import type {DataLife} from '../on-data.ts';
+import {usualIn} from '../setting.ts';
 import type {Copy, RehearsalFailure, RehearsalJob, RehearsalResult} from './job.ts';
 
-export interface Rehearsal extends Pick<RehearsalJob, 'binaries' | 'flags' | 'sections'> {
+export interface Rehearsal extends Pick<RehearsalJob, 'binaries' | 'hasAuth'> {
+  readonly upgrade: Omit<RehearsalJob['walk'], 'setting'>;
   readonly data: readonly MemberData[];
   /** The program of rehearsal-worker.ts. */
   readonly worker: URL;
 }
 
-const WITHIN_MS = 60_000;
+const SETTING = usualIn({writes: ['few'], use: ['plain'], trouble: ['none']});
 /** A member reads its whole database at the start; a slow disk does so at this rate. */
-const BYTES_PER_MS = 20_000;
+const BYTES_PER_US = 20;
 
 /**
  * The first thing that goes wrong; undefined if nothing does. Throws InputError.
@@ -32,8 +34,8 @@ const BYTES_PER_MS = 20_000;
  * release fails on. So the plan is followed once more, with new copies that all begin with the first start that the plan contains.
  */
 export async function rehearse(rehearsal: Rehearsal): Promise<RehearsalFailure | undefined> {
-  const rolled = await inNamespace(rehearsal, false);
-  return rolled ?? (canStartDirectly(rehearsal.sections) ? inNamespace(rehearsal, true) : undefined);
+  const rolled = await inNamespace(rehearsal, 'in-use');
+  return rolled ?? inNamespace(rehearsal, 'as-it-is');
 }
 
 /** Throws InputError if this machine cannot isolate these members. It starts none. */
@@ -45,12 +47,15 @@ export async function requireIsolation(data: readonly MemberData[], worker: URL)
         `--check: ${name} has the peer URL ${other}, and a network namespace isolates only http and https; run without --check`,
       );
   }
-  await inNamespace({data: [], worker, binaries: {}, flags: {}, sections: []}, false);
+  await inNamespace(
+    {data: [], worker, binaries: {}, hasAuth: false, upgrade: {route: [], by: 'in-place', flags: {}}},
+    'in-use',
+  );
 }
 
-async function inNamespace(rehearsal: Rehearsal, isDirect: boolean): Promise<RehearsalFailure | undefined> {
+async function inNamespace(rehearsal: Rehearsal, life: DataLife): Promise<RehearsalFailure | undefined> {
   try {
-    const {notIsolated, failure} = await runWorker(unshareArguments(), rehearsal, isDirect);
+    const {notIsolated, failure} = await runWorker(unshareArguments(), rehearsal, life);
     if (notIsolated !== undefined) throw new NotIsolated(notIsolated);
     return failure;
   } catch (error) {
@@ -64,21 +69,22 @@ async function inNamespace(rehearsal: Rehearsal, isDirect: boolean): Promise<Reh
 
 async function runWorker(
   unshare: readonly string[],
-  {data, worker, ...rest}: Rehearsal,
-  isDirect: boolean,
+  {data, worker, upgrade, ...rest}: Rehearsal,
+  life: DataLife,
 ): Promise<RehearsalResult> {
   const folder = folderOnDisk('etcdsim-rehearsal-');
   const watchdog = startWatchdog(folder);
   try {
-    const newestFirst = [...data].sort((a, b) => (b.lastIndex ?? 0) - (a.lastIndex ?? 0));
-    const copies = newestFirst.map((member, i) => copyOf(member, join(folder, `copy-${i + 1}`)));
+    const copies = data.map((member, i) => copyOf(member, join(folder, `m${i + 1}`)));
     const sizeBytes = data.flatMap(({files}) => [...files.values()]).reduce((sum, {length}) => sum + length, 0);
-    const withinMs = WITHIN_MS + sizeBytes / BYTES_PER_MS;
-    const job: RehearsalJob = {...rest, outer: ownNamespaces(), folder, copies, isDirect, withinMs};
+    const patienceUs = sizeBytes / BYTES_PER_US;
+    const walk = {...upgrade, setting: {...SETTING, life, skipsNewMember: true}} as const;
+    const job: RehearsalJob = {...rest, outer: ownNamespaces(), folder, copies, walk, patienceUs};
     // In its own process group: Ctrl-C must not look like a failure of a member.
     const child = spawn('unshare', [...unshare, process.execPath, fileURLToPath(worker)], {
       detached: true,
-      env: childEnvironment(),
+      // Go's own resolver reads /etc/hosts. That of the C library can call a service of the machine.
+      env: {...childEnvironment(), GODEBUG: 'netdns=go', TMPDIR: folder},
     });
     watchdog.guardGroup(child);
     child.stdin.on('error', () => undefined).end(JSON.stringify(job)); // its exit code shows the failure
@@ -94,12 +100,14 @@ async function runWorker(
   }
 }
 
-function copyOf({name, addresses, files}: MemberData, dataDir: string): Copy {
+function copyOf({files, ...copy}: MemberData, dataDir: string): Copy {
   try {
     writeDataFiles(dataDir, files);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    throw new InputError(`--check cannot copy the data of ${name}: ${error.message}; set TMPDIR to a folder with room`);
+    throw new InputError(
+      `--check cannot copy the data of ${copy.name}: ${error.message}; set TMPDIR to a folder with room`,
+    );
   }
-  return {name, dataDir, ...addresses};
+  return copy;
 }

@@ -1,49 +1,29 @@
 // Certificates and TLS flags that a release rejects.
-import {generateKeyPairSync} from 'node:crypto';
+import {X509Certificate} from 'node:crypto';
 import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import forge from 'node-forge';
 import {afterAll, expect, test} from 'vitest';
 import {flagsOfConfigs, withConfigs} from '../config/on-route.ts';
 import {readConfigs} from '../config/read-config.ts';
 import {verdictOf} from '../document/verdict.ts';
 import {withTls} from './examine-tls.ts';
 import {goOfRelease} from './go-of-release.ts';
+import {authority, certificate, NOW, named} from './testing/certificates.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'tls-'));
 afterAll(() => rmSync(root, {recursive: true}));
 
-const NOW = Date.UTC(2026, 5, 1);
-const [CA, OTHER, LEAF] = [1, 2, 3].map(() => {
-  const {privateKey} = generateKeyPairSync('rsa', {modulusLength: 1024});
-  return forge.pki.privateKeyFromPem(privateKey.export({type: 'pkcs1', format: 'pem'}));
-});
-
-function certificate(key, {name = 'm1', signer = CA, until = 2030, extensions = [], digest = 'sha256', serial = '01'}) {
-  const made = forge.pki.createCertificate();
-  made.publicKey = forge.pki.setRsaPublicKey(key.n, key.e);
-  made.serialNumber = serial;
-  Object.assign(made.validity, {notBefore: new Date(Date.UTC(2020, 0)), notAfter: new Date(Date.UTC(until, 0))});
-  made.setSubject([{name: 'commonName', value: name}]);
-  made.setIssuer([{name: 'commonName', value: 'ca'}]);
-  made.setExtensions(extensions);
-  made.sign(signer, forge.md[digest].create());
-  return forge.pki.certificateToPem(made);
-}
-
-const named = (host) => ({name: 'subjectAltName', altNames: [{type: 2, value: host}]});
-const authority = (until) => certificate(CA, {name: 'ca', until, extensions: [{name: 'basicConstraints', cA: true}]});
-const peer = (options = {}) => certificate(LEAF, {extensions: [named('m1')], ...options});
+const peer = (options = {}) => certificate('leaf', {extensions: [named('m1')], ...options});
 const PEER_TLS =
   'ETCD_PEER_CERT_FILE=/pki/none/peer.crt\nETCD_PEER_TRUSTED_CA_FILE=/pki/none/ca.crt\nETCD_INITIAL_ADVERTISE_PEER_URLS=https://m1:2380\n';
 
-function headlineFor(releases, files) {
+function headlineFor(releases, files, binaries) {
   const folder = mkdtempSync(join(root, 'member-'));
   for (const [name, text] of Object.entries({'etcd.env': PEER_TLS, ...files})) writeFileSync(join(folder, name), text);
   const configs = readConfigs([join(folder, 'etcd.env')]);
   const upgrade = {route: releases.map((release) => ({release})), ...flagsOfConfigs(configs, releases)};
-  const passed = {safety: 'no-problem-found', problems: [], undecided: [], upgrade};
+  const passed = {safety: 'no-problem-found', problems: [], undecided: [], upgrade, binaries};
   return verdictOf(withTls(withConfigs(passed, configs), [], NOW), {}).headline;
 }
 
@@ -56,10 +36,17 @@ test.each([
   ['a negative serial number', {serial: '81'}, '3.6.14', /negative serial number/],
   ['another name', {extensions: [named('m2')]}, '3.4.0', /is not for m1/],
   ['an expired one', {until: 2026}, '3.4.0', /has expired on 2026-01-01/],
-  ['another CA of the same name', {signer: OTHER}, '3.4.0', /not signed by the trusted CA/],
+  ['another CA of the same name', {signer: 'other'}, '3.4.0', /not signed by the trusted CA/],
   ['only for servers', {extensions: [named('m1'), {name: 'extKeyUsage', serverAuth: true}]}, '3.4.0', /clientAuth/],
 ])('a peer certificate: %s', (_, options, to, expected) => {
   expect(headlineFor(['3.3.25', to], {'peer.crt': peer(options), 'ca.crt': authority(2030)})).toMatch(expected);
+});
+
+test('a rule of Go does not count for a certificate with which the binaries have passed', () => {
+  const files = {'peer.crt': peer({digest: 'sha1'}), 'ca.crt': authority()};
+  const after = (...certificates) => headlineFor(['3.4.23', '3.5.16'], files, {certificates, disagreements: []});
+  expect(after(new X509Certificate(files['peer.crt']).fingerprint256)).toMatch(/^NO PROBLEM FOUND/);
+  expect(after()).toMatch(/^NOT SAFE/);
 });
 
 test('an expired CA counts unless the file also has its renewal', () => {

@@ -1,19 +1,17 @@
 // commands/upgrade/tls/examine-tls.ts: reads the public certificates that the configurations name or the endpoints have
 // shown, and adds to an answer what is wrong with them. No private key is read.
-import {X509Certificate} from 'node:crypto';
-import {readFileSync, statSync} from 'node:fs';
-import {basename, dirname, join} from 'node:path';
 import {groupBy} from '../../../base/group-by.ts';
-import {LIMITS} from '../../../base/limits.ts';
 import {hostOf} from '../../../cluster/real/endpoint.ts';
 import {listed} from '../../../reports/format.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import type {MemberConfig} from '../config/member-config.ts';
 import type {RestartProblem} from '../config/restart-problems.ts';
 import {countingSettings, isOn} from '../config/rules.ts';
+import {ONLY_BINARIES_FAIL} from '../on-binaries/binary-run.ts';
 import {stagesFrom} from '../route.ts';
 import type {CertificateUse} from './certificate-faults.ts';
 import {certificateFaults, day} from './certificate-faults.ts';
+import {certificatesIn} from './certificate-files.ts';
 import type {ShownCertificate} from './examination.ts';
 
 interface NamedUse extends CertificateUse {
@@ -21,24 +19,9 @@ interface NamedUse extends CertificateUse {
 }
 
 const SOON_MS = 30 * 86_400_000;
-const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 const prefixOf = (side: string): string => (side === 'peer' ? 'peer-' : '');
 const isTls = (url: string): boolean => url.startsWith('https:');
-
-/** A copy next to the configuration comes first: this machine can have another etcd. Empty: there is none to read. */
-function certificatesIn(path: string, {path: config}: MemberConfig): X509Certificate[] {
-  for (const place of [join(dirname(config), path), join(dirname(config), basename(path)), path]) {
-    try {
-      const stats = statSync(place);
-      if (!stats.isFile() || stats.size > LIMITS.configSize.value) continue;
-      return (readFileSync(place, 'latin1').match(PEM) ?? []).map((pem) => new X509Certificate(pem));
-    } catch {
-      // It is missing, forbidden or damaged. The answer names it as not examined.
-    }
-  }
-  return [];
-}
 
 class Examiner {
   readonly uses: NamedUse[] = [];
@@ -80,7 +63,7 @@ function sidesWithTls({upgrade: {flags}, facts}: UpgradeAnswer): string[] {
 
 /** The answer with the faults of certificates as problems, and with what was examined. */
 export function withTls(answer: UpgradeAnswer, shown: readonly ShownCertificate[], nowMs: number): UpgradeAnswer {
-  const {configs = [], upgrade, recommended} = answer;
+  const {configs = [], upgrade, recommended, binaries} = answer;
   const examiner = new Examiner();
   for (const config of configs) for (const side of ['peer', 'client'] as const) examiner.add(config, side);
   const ofEndpoints = shown.map(
@@ -98,9 +81,21 @@ export function withTls(answer: UpgradeAnswer, shown: readonly ShownCertificate[
   if (uses.length + unexamined.length === 0) return answer;
 
   const releases = stagesFrom(recommended ?? upgrade.route, upgrade.now).map(({release}) => release);
-  const faults = uses.flatMap((use) =>
+  const foreseen = uses.flatMap((use) =>
     certificateFaults(use, releases.slice(1), nowMs).map((fault) => ({...fault, use})),
   );
+  // Binaries can have another Go than etcd's own builds, and GODEBUG changes its rules.
+  const refuted = foreseen.filter(
+    ({since, use}) => since !== undefined && binaries?.certificates.includes(use.certificate.fingerprint256),
+  );
+  const faults = foreseen.filter((fault) => !refuted.includes(fault));
+  const disagreements = new Set([
+    ...(binaries?.disagreements ?? []).filter((text) => faults.length === 0 || text !== ONLY_BINARIES_FAIL),
+    ...refuted.map(
+      ({since, what}) =>
+        `The model expects ${since} to reject a certificate that ${what}. Your binaries accept it, and they decide.`,
+    ),
+  ]);
   const problems = [...groupBy(faults, ({what}) => what).values()].flatMap((same): RestartProblem[] => {
     const {what, since} = same[0] ?? {};
     const names = listed([...new Set(same.map(({use}) => use.name))]);
@@ -117,6 +112,7 @@ export function withTls(answer: UpgradeAnswer, shown: readonly ShownCertificate[
     .map(({name, certificate}) => `The certificate ${name} expires on ${day(certificate.validTo)}.`);
   return {
     ...answer,
+    ...(binaries && {binaries: {...binaries, disagreements: [...disagreements]}}),
     safety: problems.length > 0 ? 'not-safe' : answer.safety,
     restartProblems: [...problems, ...(answer.restartProblems ?? [])],
     tls: {examined: [...new Set(uses.map(({name}) => name))], unexamined, notes: [...new Set(notes)]},

@@ -31,6 +31,9 @@ export const UPGRADE_RULES = {
     'unknown',
   ),
   'alarm-before-upgrade': rule('cluster-life', ({alarm}: {readonly alarm: string}) => `the alarm ${alarm} is set`),
+  'tls-listener-fails': noticed<Said & {readonly release: string}>(
+    ({member, release, error}) => `etcdctl ${release} cannot read from ${member} over TLS: ${error}`,
+  ),
   'v2-write-rejected': noticed<Said>(({member, error}) => `${member} rejects a write of the v2 API: ${error}`),
   'v2-api-not-served': noticed<unknown>(
     ({member}) => `${member} answers "404 page not found" for the keys of the v2 API that the data contains`,
