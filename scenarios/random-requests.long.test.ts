@@ -39,13 +39,12 @@ test.runIf(real.has('3.5.16'))('a plan sends the same requests with every seed, 
     const send = vi.spyOn(Endpoint.prototype, 'send');
     try {
       const plan = planOf('random-requests', {seed: seedOfPlan, overrides});
-      runPlan({...plan, faults: [], safetyUs: 4_000_000}, {seed, engine});
-      // The other clients of this scenario use neither leases nor users.
-      const methods = send.mock.calls
-        .map(([method]) => method)
-        .filter((method) => /Lease|Auth\/(User|Role)/.test(method));
+      const traffic = {...plan.traffic, randomCallTopic: 'leases'};
+      runPlan({...plan, traffic, faults: [], safetyUs: 4_000_000}, {seed, engine});
+      // Only the random requests grant leases in this scenario.
+      const ttls = send.mock.calls.filter(([method]) => method.endsWith('LeaseGrant')).map(([, {ttl}]) => ttl);
       // Several requests are sent at the same time, so their order varies a little.
-      return methods.slice(0, 8).sort();
+      return ttls.slice(0, 8).sort();
     } finally {
       send.mockRestore();
     }
