@@ -72,7 +72,7 @@ export class RecordedClient extends Client {
     const returned = recordCall(this.caller, call);
     const result = yield* super.call(call);
     returned(result);
-    if (result.kind === 'ok' && WITH_PASSWORD.includes(call.method)) this.seenPassword(call.request as User);
+    if (WITH_PASSWORD.includes(call.method)) this.seenPassword(call.request as User, result);
     return result;
   }
 
@@ -99,8 +99,11 @@ export class RecordedClient extends Client {
     return logCall(this.caller, method, request);
   }
 
-  private seenPassword({name, password}: User): void {
-    if (name === 'root' && password !== '') this.recorder.root = {name, password};
+  private seenPassword({name, password}: User, result: CallResult): void {
+    if (name !== 'root' || password === '') return;
+    if (result.kind === 'ok') this.recorder.root = {name, password};
+    // If only the response was lost, a second attempt fails with "already exists", and so no call ever succeeds.
+    else if (result.effect === 'unknown') this.recorder.root ??= {name, password};
   }
 
   override *openStream(method: Method, requiresLeader: boolean, context: CallContext): Fiber<ClientStream | RpcError> {

@@ -9,6 +9,7 @@ import type {MemberRole} from '../../history/timeline.ts';
 import {Client} from '../../server-core/client/client.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {statusRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
+import {ERR_INVALID_AUTH_TOKEN} from '../../server-core/rpctypes/errors.ts';
 import {v2StatusOf} from '../etcdctl/v2-commands.ts';
 import type {ClusterPort} from '../port.ts';
 
@@ -73,6 +74,10 @@ export class StatusWatch {
       const answer = yield* client.ask<StatusResponse>('/etcdserverpb.Maintenance/Status', statusRequest.make());
       if (answer.kind === 'ok') {
         if (isRunning()) this.note(member, atUs, answer.response);
+      } else if (answer.message === ERR_INVALID_AUTH_TOKEN.message) {
+        // Up to 3.4.27, a member also rejects the login of a client that still has the invalid token (#12165).
+        client.close();
+        client = connect();
       } else {
         // Before all members are 3.0, there is only the v2 API.
         const old = yield* v2StatusOf(env, member);
