@@ -109,9 +109,10 @@ export class Logins {
     for (const password of ['', right.slice(0, -1)])
       yield* auditor.call('Auth/Authenticate', {name: ROOT, password}, FAILED);
     yield* auditor.call('Auth/Authenticate', {name: 'nemo', password: right}, FAILED);
+    const indexBefore = settings.signsTokens ? undefined : yield* this.commitIndex();
     this.tokens.delete(ROOT);
     const {token} = yield* this.of(ROOT);
-    if (!settings.signsTokens) yield* this.checkIndex(token);
+    if (indexBefore !== undefined) yield* this.checkIndex(token, indexBefore);
     const [head = '', claims = '', signature = ''] = token.split('.');
     const ofJwt = [
       `${head}.${claims}.`,
@@ -167,18 +168,24 @@ export class Logins {
   }
 
   /** A simple token names the entry of its login, which a member awaits before it judges the token. etcd: applierV3backend.Authenticate. */
-  private *checkIndex(token: string): Fiber<void> {
+  private *checkIndex(token: string, indexBefore: number): Fiber<void> {
     const {auditor} = this;
     const {tokenNamesEarlierIndex} = switchesOf(TOKEN_CHANGES, auditor.cluster.release);
-    const {raftIndex} = yield* auditor.ask<{raftIndex: number}>('Maintenance/Status', {}, {token});
+    // Other clients can log in meanwhile, such as the one that follows the status of binaries.
+    const [first, last] = [indexBefore + 1, yield* this.commitIndex()];
     // The search for a cause also runs these releases without the earlier index.
     expectBetween(
       'token-index',
       'the index in a new token',
       Number(token.split('.')[1]),
-      raftIndex - (tokenNamesEarlierIndex ? 1 : 0),
-      raftIndex,
+      first - (tokenNamesEarlierIndex ? 1 : 0),
+      last,
     );
+  }
+
+  private *commitIndex(): Fiber<number> {
+    const {raftIndex} = yield* this.auditor.ask<{raftIndex: number}>('Maintenance/Status', {}, yield* this.of(ROOT));
+    return raftIndex;
   }
 
   /** Such a user logs in with a certificate only. */
