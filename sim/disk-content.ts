@@ -98,12 +98,21 @@ export class FileContent {
 
   /** Up to `length` bytes from the beginning, which later writes do not change. Only pages that were written are copied. */
   map(length: number): FileImage {
+    return this.image === undefined ? imageOf(this.read(0, length)) : this.mapPages(length);
+  }
+
+  /** The same for the whole file. bbolt grows its file by 16 MB, so a small database consists mostly of holes. */
+  mapWithoutHoles(): FileImage {
+    const {pages, sizeBytes} = this;
+    return 2 * pages.size * PAGE_SIZE < sizeBytes ? this.mapPages(sizeBytes) : this.map(sizeBytes);
+  }
+
+  private mapPages(length: number): FileImage {
     const {image, sizeBytes} = this;
-    if (image === undefined) return imageOf(this.read(0, length));
     const pages = new Map([...this.pages].map(([index, {bytes}]) => [index, {bytes: bytes.slice()}]));
     const mapped = {pages, image, length: Math.min(length, sizeBytes)};
     const read = (offset: number, size: number): Uint8Array => {
-      if (offset + size > image.length) return readPages(mapped, offset, size);
+      if (image === undefined || offset + size > image.length) return readPages(mapped, offset, size);
       const first = Math.floor(offset / PAGE_SIZE);
       const last = Math.floor((offset + size - 1) / PAGE_SIZE);
       for (let index = first; index <= last; index++) if (pages.has(index)) return readPages(mapped, offset, size);

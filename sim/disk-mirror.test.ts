@@ -42,3 +42,15 @@ test('a mirror always has what a read of its file returns', () => {
   };
   fc.assert(fc.property(fc.nat(), fc.array(change, {maxLength: 20, size: 'max'}), holds), {seed: 1, numRuns: 200});
 });
+
+test('the image of a file with holes copies only its pages, and later writes do not change it', () => {
+  const bench = new SimDiskBench(1);
+  bench.run(function* (view) {
+    const file = yield* view.open(PATH, {create: true});
+    yield* file.truncate(1 << 20);
+    yield* file.write(10_000, filled(5_000, 7));
+    const [image, bytes] = [bench.disk.image(PATH), bench.disk.peek(PATH)];
+    yield* file.write(0, filled(SIZE_MAX, 9));
+    expect([image.isInMemory, Buffer.compare(image.read(0, image.length), bytes)]).toEqual([false, 0]);
+  });
+});

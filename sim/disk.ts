@@ -150,7 +150,7 @@ export class SimDisk {
   /** The same; a large file that was imported stays where it is, and only its written pages are copied. */
   image(path: string): FileImage | undefined {
     const node = this.device.names.lookup(path, 'peek');
-    return node?.kind === 'file' ? node.content.map(node.content.sizeBytes) : undefined;
+    return node?.kind === 'file' ? node.content.mapWithoutHoles() : undefined;
   }
 
   /** Names in a directory that survive a power cut, in code-unit order; none if the directory does not. Takes no virtual time. */
