@@ -30,7 +30,6 @@ test('it has the downgrade and the cases that the release must pass; cheap runs 
   expect(printed.mock.calls.flat()).toEqual([
     expect.stringMatching(/because 3\.6\.14 has their bugs: .*txn-future-revision-18667/),
     expect.stringMatching(/because they cannot run on 3\.6\.14: .*created-on-0\.4/),
-    expect.stringMatching(/because they need the timing of their own seed: .*20547/),
   ]);
   const names = scenarioNames(['all'], on('3.6.14'), cases).map((name) => basename(name));
   const some = [

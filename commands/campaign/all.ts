@@ -84,14 +84,13 @@ export async function casesOfAll(release: string, isModel = true): Promise<Cases
   const names: string[] = [];
   const broken: string[] = [];
   const unfit: string[] = [];
-  const timed: string[] = [];
   for (const name of (await Promise.all(shippedCaseFiles().map(caseNames))).flat()) {
     const one = await namedCase(name);
-    const {brokenIn, seed} = one.options;
+    const {brokenIn} = one.options;
     if (!releasesFor(one).includes(release) || (isModel && whyNotSimulated(one, release) !== undefined))
       unfit.push(name);
     else if (brokenIn !== undefined && releasesIn(brokenIn, name).includes(release)) broken.push(name);
-    else (seed === undefined ? names : timed).push(name);
+    else names.push(name);
   }
   const note = (reason: string, leftOut: readonly string[]): string[] =>
     leftOut.length === 0
@@ -99,11 +98,7 @@ export async function casesOfAll(release: string, isModel = true): Promise<Cases
       : [`cases that are not part of 'all', because ${reason}: ${leftOut.map(shortName).join(', ')}`];
   return {
     names,
-    notes: [
-      ...note(`${release} has their bugs`, broken),
-      ...note(`they cannot run on ${release}`, unfit),
-      ...note('they need the timing of their own seed', timed),
-    ],
+    notes: [...note(`${release} has their bugs`, broken), ...note(`they cannot run on ${release}`, unfit)],
   };
 }
 
