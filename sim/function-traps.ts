@@ -31,6 +31,8 @@ export const DISK_MOMENTS = {
 export class FunctionTraps {
   /** Replaced at each change, so that a process notices one with a single comparison. */
   armed: readonly FunctionTrap[] = [];
+  /** For an observer: a stalled goroutine is about to continue. */
+  onStallEnd: (() => void) | undefined;
 
   arm(trap: FunctionTrap): void {
     this.armed = [...this.armed, trap];

@@ -10,6 +10,7 @@ import {snapFolder, walFolder} from '../../server-core/datadir/offline-log.ts';
 import type {SimDisk} from '../../sim/disk.ts';
 import {AwaitedStates} from '../evidence/awaited-states.ts';
 import {CommittedLog} from '../evidence/committed-log.ts';
+import {onDatabaseMoments} from '../evidence/database-moments.ts';
 import {promisesDurability} from '../evidence/durable-log.ts';
 import type {FinalState} from '../evidence/final-state.ts';
 import {LogLineages} from '../evidence/log-lineages.ts';
@@ -47,6 +48,8 @@ interface Data {
   process?: WatchedProcess;
   /** What clients have seen of that process. */
   seen?: SeenProcess;
+  /** Stops reading the database while that process runs. */
+  stopLooking?: () => void;
   /** Something has changed its database, and etcd cannot notice that. */
   isDamaged?: boolean;
 }
@@ -108,6 +111,7 @@ export class BinaryView extends OutsideView {
 
   /** The files of the machine belong to another member from now on. Terms and votes of the old one do not bind it. */
   emptied(member: string): void {
+    this.data.get(member)?.stopLooking?.();
     this.data.delete(member);
   }
 
@@ -140,6 +144,8 @@ export class BinaryView extends OutsideView {
     this.processes.set(member, data.process);
     if (this.areMessagesHidden) data.process.hidden();
     this.compareKeys(data);
+    const machine = this.place.sim.machine(member);
+    data.stopLooking = onDatabaseMoments(machine, snapFolder(DATA_DIR), () => this.keepDatabase(data));
     this.recordStart(member, data.process, disk);
     this.states.reached('started', member);
   }
@@ -173,6 +179,7 @@ export class BinaryView extends OutsideView {
   override ended(member: string, end: MemberEnd): MemberEnd {
     this.processes.get(member)?.ended();
     this.processes.delete(member);
+    this.data.get(member)?.stopLooking?.();
     this.data.get(member)?.lineage.specification.ended(member);
     return super.ended(member, end);
   }

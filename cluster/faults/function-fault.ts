@@ -1,7 +1,7 @@
 // cluster/faults/function-fault.ts: the fault that stalls or crashes a binary at one of its Go functions.
 import {hashText} from '../../base/digest.ts';
 import {noteOf} from '../../history/notes.ts';
-import {DISK_MOMENTS, type FunctionTrap} from '../../sim/function-traps.ts';
+import {DISK_MOMENTS, type FunctionTrap, type GoFrame} from '../../sim/function-traps.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ClusterPort} from '../port.ts';
 import type {Fault} from './fault-schema.ts';
@@ -32,25 +32,32 @@ const placeOf = ({name, oneIn}: FunctionFault): string => (oneIn === 1 ? name : 
 
 export const detailOf = (fault: FunctionFault): string => `${fault.how} at ${placeOf(fault)}, call ${fault.afterHits}`;
 
+/** While Go initializes its packages, nothing else runs and no file is open, so a random fault would be wasted there. */
+const isInitialization = ({name}: GoFrame): boolean => name.startsWith('runtime.doInit');
+
 /** The fault acts at most once on this machine. Returns what disarms it. */
 export function armFunctionFault(fault: FunctionFault, {name: member, traps}: Machine, port: ClusterPort): () => void {
   const {how, afterHits, delayUs} = fault;
   const hitsByName = new Map<string, number>();
   let hitCount = 0;
+  let hasActed = false;
   const trap: FunctionTrap = {
     matches: matcherOf(fault),
     reached: (name, stack) => {
       const hits = (hitsByName.get(name) ?? 0) + 1;
       hitsByName.set(name, hits);
       if (++hitCount < afterHits) return undefined;
+      const frames = stack();
+      if (fault.oneIn > 1 && frames.some(isInitialization)) return undefined;
+      hasActed = true;
       const note = noteOf(port.nowUs(), member, {kind: 'function-hit', name, hits, how, delayUs});
-      port.recorder.event({...note, stack: stack()});
+      port.recorder.event({...note, stack: frames});
       return {stallUs: delayUs, crash: how === 'stall' ? undefined : how};
     },
   };
   traps.arm(trap);
   return () => {
     traps.disarm(trap);
-    if (hitCount < afterHits) noteIdleFault(port, `${placeOf(fault)} was called too rarely`, member);
+    if (!hasActed) noteIdleFault(port, `${placeOf(fault)} was called too rarely`, member);
   };
 }

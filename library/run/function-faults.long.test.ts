@@ -1,7 +1,11 @@
 // Faults at functions of etcd, in each layout of Go's table that Debian's binaries have.
-import {describe, expect, test} from 'vitest';
+import {describe, expect, onTestFinished, test, vi} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {withCoverage} from '../../cluster/binary/etcd-functions.ts';
+import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {Specification} from '../../cluster/specification/specification.ts';
+import {onBuilds} from '../../history/engine.ts';
+import {runStored} from '../../scenarios/testing/plans.ts';
 import {recordOf} from '../journal/record.ts';
 import {replayCase} from '../journal/replay.ts';
 import {runCase} from './simulate.ts';
@@ -53,3 +57,48 @@ test.runIf(real.size > 0).each([
   });
   expect([run.failure, run.findings]).toEqual([undefined, []]);
 });
+
+test.runIf(real.size > 0)('a fault at a random function waits until Go has initialized its packages', () => {
+  const engine = onBuilds(findBuilds([{path: real.get('3.5.16'), place: 'the test'}]));
+  const during = {atUs: 1_500_000, target: {who: 'all'}};
+  const stall = {
+    kind: 'function',
+    name: '*',
+    oneIn: 2,
+    pick: 0,
+    afterHits: 1,
+    how: 'stall',
+    delayUs: 5_000,
+    durationUs: 1_000_000,
+  };
+  const faults = [
+    {kind: 'kill', durationUs: 100_000, ...during},
+    {...stall, ...during, atUs: 1_550_000},
+  ];
+  const plan = {cluster: {release: '3.5.16', memberCount: 1}, faults, safetyUs: 2_000_000};
+  const [{stack}] = hitsOf(runStored(plan, {seed: 1, engine}));
+  expect(stack.map(({name}) => name)).toContain('main.main');
+});
+
+test.runIf(real.size > 0)(
+  'the database is compared with the model after a stall and after a defragmentation',
+  async () => {
+    const stored = vi.spyOn(Specification.prototype, 'stored');
+    onTestFinished(() => stored.mockRestore());
+    const counts = [];
+    const run = await runCase({binary: real.get('3.5.16'), members: 1}, async ({cluster, client}) => {
+      const putAndCount = async () => {
+        await client.put('a', '1');
+        await cluster.sleep('300ms');
+        counts.push(stored.mock.calls.length);
+      };
+      await putAndCount();
+      await putAndCount();
+      await cluster.fault({kind: 'function', name: PUT, on: 'm1', delay: '120ms'});
+      await putAndCount();
+      await client.defragment();
+      await putAndCount();
+    });
+    expect([run.failure, counts.map((count) => count - counts[0])]).toEqual([undefined, [0, 0, 1, 2]]);
+  },
+);

@@ -12,7 +12,7 @@ export function* act({process}: Thread, name: string, {stallUs, crash}: TrapActi
   digest.text(name);
   const end = new Deadline(env.clock, clock.nowUs + stallUs);
   if (stallUs > 0) yield* monitor.during(until(end));
-  if (crash === undefined) return;
+  if (crash === undefined) return machine.traps.onStallEnd?.();
   if (crash === 'kill') machine.kill(`at ${name}`);
   else machine.powerOff();
   for (;;) yield NEVER;
