@@ -1,8 +1,12 @@
 // tools/bench/binaries.ts: a real binary on the virtual clock: against the same binary in real time, and by itself.
 import {readdirSync, readFileSync} from 'node:fs';
+import {mock} from 'node:test';
 import {SECOND_US} from '../../base/time-units.ts';
+import {BinaryView} from '../../cluster/binary/binary-view.ts';
+import {withCoverage} from '../../cluster/binary/etcd-functions.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import {Specification} from '../../cluster/specification/specification.ts';
 import {runPlanOnBinaries} from '../../commands/campaign/runs/run-on-binaries.ts';
 import {startMembers} from '../../commands/fidelity/wire/compared-cluster.ts';
 import {onBuilds, type VirtualEngine} from '../../history/engine.ts';
@@ -36,6 +40,33 @@ async function againstRealTime(engine: VirtualEngine, plan: Plan, path: string, 
     {name: 'runs per CPU second', value: real.seconds / virtual.seconds, unit: '×', goal: 1.5, better: 'higher'},
     {name: 'runs per second', value: real.wallSeconds / virtual.wallSeconds, unit: '×', goal: 4, better: 'higher'},
   ];
+}
+
+/** No option turns the comparison with the model off, so this replaces the methods that collect and compare. */
+function withoutModel<T>(run: () => T): T {
+  mock.method(BinaryView.prototype, 'tapOf', () => undefined);
+  mock.method(Specification.prototype, 'stored', () => undefined);
+  mock.method(Specification.prototype, 'differences', () => []);
+  try {
+    return run();
+  } finally {
+    mock.reset();
+  }
+}
+
+/** The same seeds take turns with and without coverage and the comparison with the model. */
+async function costOfObservers(engine: VirtualEngine, plan: Plan, roundCount: number): Promise<Figure> {
+  const [plain, observed] = [noRuns(), noRuns()];
+  const covered = (seed: number) => async () =>
+    (await withCoverage([], async () => runPlan(plan, {seed, engine}))).result;
+  // The table of functions is read only once.
+  await addRun(noRuns(), covered(1));
+  for (let seed = 1; seed <= roundCount; seed++) {
+    await addRun(plain, async () => withoutModel(() => runPlan(plan, {seed, engine})));
+    await addRun(observed, covered(seed));
+  }
+  const value = 100 * (observed.seconds / plain.seconds - 1);
+  return {name: 'coverage and the comparison with the model add', value, unit: '%', goal: 25, better: 'lower'};
 }
 
 /** CPU seconds for three members that start, and then idle without any client. The time of a process is known at its end. */
@@ -101,6 +132,7 @@ export async function binaryBenches(path: string, quick: boolean): Promise<Figur
   const idle = IDLE_SECONDS / (startAndIdle(engine, release, IDLE_SECONDS) - start);
   return [
     ...ratios,
+    await costOfObservers(engine, on(faultyPlan(), release), quick ? 2 : 8),
     {name: 'start of 3 members', value: start, unit: 'CPU s', goal: 0.6, better: 'lower'},
     {name: 'idle, 3 members', value: idle, unit: '× real time', goal: 60, better: 'higher'},
     ...resources(engine, release, quick ? 20 : 1_000),

@@ -1,5 +1,6 @@
 // tools/regressions/main.ts: `npm run regressions -- LIST`: which defects does a campaign find in builds of etcd, and how soon?
 // LIST is a JSON file outside the project: [{"name": "a01", "binary": "a01/etcd", "baseline": "base/etcd", "options": []}].
+// In place of a baseline, "finds" can give a regular expression for the name of the cause at which the search ends.
 // Finished searches are kept in etcdsim-out/regressions.json as long as the code is the same, so the same command continues.
 // Options: --jobs N (1), --cpu SECONDS (300), --id TEXT (1), --only NAME,NAME, --explain (a find gets its explanation), --out FOLDER.
 import {dirname, join, resolve} from 'node:path';
@@ -20,6 +21,7 @@ const listSchema = z.array(
     name: z.string().regex(/^\w[\w.-]*$/),
     binary: z.string(),
     baseline: z.string().optional(),
+    finds: z.string().optional(),
     options: z.array(z.string()).default([]),
   }),
 );
@@ -38,15 +40,17 @@ function readList(path: string): Search[] {
 
 const time = (seconds: number): string => `${Math.round(seconds)} s`;
 
-function linesOf({name, baseline}: Search, {foundAt, explainedAt, seconds, runCount, causes}: Searched): string[] {
+const hasGoal = ({baseline, finds}: Search): boolean => baseline !== undefined || finds !== undefined;
+
+function linesOf(wanted: Search, {foundAt, explainedAt, seconds, runCount, causes}: Searched): string[] {
   const find = foundAt === undefined ? 'nothing new' : `found after ${time(foundAt)}`;
   const parts = [
-    ...(baseline === undefined ? [] : [find]),
+    ...(hasGoal(wanted) ? [find] : []),
     ...(explainedAt === undefined ? [] : [`explained after ${time(explainedAt)}`]),
     `${runCount} runs in ${time(seconds)}`,
   ];
   return [
-    `${name}: ${parts.join(', ')}`,
+    `${wanted.name}: ${parts.join(', ')}`,
     ...causes.map((one) => `  ${time(one.seenAt).padStart(6)}  ${one.name} ${one.verdict ?? ''}`.trimEnd()),
   ];
 }
@@ -74,7 +78,7 @@ await runTool('regressions', async () => {
       const key = JSON.stringify([one, limits]);
       const searched = saved.answers[key] ?? (await search(one, {...limits, out: join(values.out, one.name)}));
       saved.add(key, searched);
-      if (one.baseline !== undefined) compared.push(searched);
+      if (hasGoal(one)) compared.push(searched);
       console.log(linesOf(one, searched).join('\n'));
     }
   };

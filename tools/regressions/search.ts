@@ -21,6 +21,8 @@ export interface Search {
   readonly binary: string;
   /** With it, the first new cause is the find. Without it, the search lists all causes, for a reader to compare with the known bugs. */
   readonly baseline?: string | undefined;
+  /** Without a baseline: a regular expression for the name of the cause that is the find. */
+  readonly finds?: string | undefined;
   /** More options of `campaign`. */
   readonly options: readonly string[];
 }
@@ -84,9 +86,9 @@ function start({binary, baseline, options}: Search, {id, cpuSeconds, out}: Searc
   return child;
 }
 
-const isNew = ({comparison}: Group): boolean => comparison?.verdict === 'new';
-
 export async function search(wanted: Search, limits: SearchLimits): Promise<Searched> {
+  const finds = wanted.finds === undefined ? undefined : new RegExp(wanted.finds);
+  const isNew = ({name, comparison}: Group): boolean => finds?.test(name) ?? comparison?.verdict === 'new';
   const child = start(wanted, limits);
   const exit = once(child, 'exit');
   const folder = join(limits.out, 'campaign');
