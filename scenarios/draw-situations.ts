@@ -273,7 +273,9 @@ const cutOffMember: Situation = (plan, random, {isFixed}) => {
   const durationUs = random.between(4 * SECOND_US, 7 * SECOND_US);
   const target = {who: 'followers', count: 1} as const;
   const cut: Fault = {kind: 'partition', atUs, durationUs, target, shape: 'isolate', clientsToo: false};
-  const others = faults.filter((fault) => fault.atUs > atUs + durationUs + SECOND_US);
+  // A stalled goroutine leaves the member its clients.
+  const isStall = (fault: Fault): boolean => fault.kind === 'function' && fault.how === 'stall';
+  const others = faults.filter((fault) => fault.atUs > atUs + durationUs + SECOND_US || isStall(fault));
   const changed = {...cluster, snapshotCount: 50, snapshotCatchUpEntries: 5};
   // So many writes that the others do not have all of them in their logs, and so many watches that most members have some.
   const busy = {...traffic, operationsPerSecond: 200, watcherCount: 2 * cluster.memberCount};

@@ -4,22 +4,37 @@ import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {between, planArbitrary} from '../draw.ts';
+import {between, faultArbitraries, planArbitrary} from '../draw.ts';
+import {withBusyWorkloads} from '../draw-workloads.ts';
 import {withFunctionFaults} from '../function-faults.ts';
 import type {Plan} from '../plan-schema.ts';
 import {scenario} from '../scenario.ts';
 
 const name = 'function-faults';
+const safetyUs = 8 * SECOND_US;
+
+const ofOneMember = faultArbitraries(safetyUs - SECOND_US, fc.constant({who: 'members', count: 1}));
+/** The member keeps its clients and its memory, but misses so much that it needs a snapshot. */
+const absence = fc
+  .tuple(
+    fc.oneof(
+      ofOneMember.pause,
+      ofOneMember.partition.map((fault) => ({...fault, shape: 'isolate' as const, clientsToo: false})),
+    ),
+    between(SECOND_US, 3 * SECOND_US),
+  )
+  .map(([fault, durationUs]) => ({...fault, durationUs}));
+
 const parts = {
   scenario: name,
   memberCounts: [1, 3, 3, 3],
-  safetyUs: 8 * SECOND_US,
-  faults: fc.constant<Plan['faults']>([]),
+  safetyUs,
+  faults: fc.array(absence, {maxLength: 2}),
 };
 
 const busy = (plan: Plan): Plan => ({
   ...plan,
-  cluster: {...plan.cluster, snapshotCount: Math.min(plan.cluster.snapshotCount, 50), snapshotCatchUpEntries: 5},
+  cluster: {...plan.cluster, snapshotCount: Math.min(plan.cluster.snapshotCount, 20), snapshotCatchUpEntries: 5},
   world: {...DEFAULTS.world},
   traffic: {...plan.traffic, clientCount: 6, operationsPerSecond: 100, requestTimeoutUs: SECOND_US},
 });
@@ -32,5 +47,7 @@ export const functionFaults = scenario({
   plansFor: (choice) =>
     fc
       .tuple(planArbitrary(parts, choice), between(0, 1_000_000_000))
-      .map(([plan, lot]) => withFunctionFaults(busy(plan), Random.fromSeed(lot))),
+      .map(([plan, lot]) =>
+        withFunctionFaults(withBusyWorkloads(busy(plan), Random.fromSeed(lot).stream('busy')), Random.fromSeed(lot)),
+      ),
 });

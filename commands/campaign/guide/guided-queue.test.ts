@@ -47,7 +47,12 @@ function campaign(spec, count, options = {}) {
       const {counted = []} = queue.jobOf(one.run);
       const called = counted.length > 0 && scenario in callCounts ? {[CHANGED]: callCounts[scenario]} : {};
       const functions = [...functionsOf(one.run), ...(more[scenario] ?? [])];
-      const fields = queue.fieldsOf(one.run, {functions, calls: called, eventCount: WORK[scenario]});
+      const fields = queue.fieldsOf(one.run, {
+        functions,
+        calls: called,
+        faulted: options.faultedIn?.(one.run),
+        eventCount: WORK[scenario],
+      });
       one.line = {run: `${scenario}/${seed}`, verdict: 'ok', seconds: 1, ...fields};
       queue.add(one.line);
     }
@@ -82,6 +87,26 @@ test('a scenario that alone reaches many functions keeps a larger share', () => 
   const more = {healthy: Array.from({length: 50}, (_, index) => `own.f${index}`)};
   const later = campaign(specOf(), 150, {more}).slice(100);
   expect(countOf(later, 'healthy')).toBeGreaterThan(3 * countOf(later, 'crash-restart'));
+});
+
+test('a scenario keeps a larger share as long as its faults act at new functions', () => {
+  const faultedIn = ({scenario, seed}) => [...'abcdefgh'].map((name) => (scenario === 'healthy' ? name + seed : name));
+  const later = campaign(specOf(), 100, {faultedIn}).slice(50);
+  expect(countOf(later, 'healthy')).toBeGreaterThan(3 * countOf(later, 'crash-restart'));
+});
+
+test.each([
+  ['crash-restart', [], true],
+  ['crash-restart', [{path: 'traffic.workloads', value: {}}], false],
+  ['random-requests', [], false],
+])('variations of %s with the settings %j get more workloads: %s', (scenario, settings, getsMore) => {
+  const overrides = [...specOf().overrides, ...settings];
+  const drawn = planOf(scenario, {seed: 1, overrides});
+  const kept = new KeptPlans();
+  kept.keep(scenario, {plan: {...drawn, traffic: {...drawn.traffic, workloads: {}}}, functions: []});
+  const varied = Array.from({length: 20}, (_, seed) => kept.vary({scenario, seed, overrides})).filter(Boolean);
+  expect(varied.length).toBeGreaterThan(0);
+  expect(varied.some(({traffic}) => traffic.workloads.maintainers > 0)).toBe(getsMore);
 });
 
 test('a scenario begins with the cheapest of its first plans', () => {

@@ -58,6 +58,7 @@ export class GuidedQueue {
   private readonly lines = new Map<number, ResultLine>();
   /** Each function that has run, with its place in the order in which they were learned. */
   private readonly known = new Map<string, number>();
+  private readonly faulted = new Set<string>();
   private readonly signatures = new Set<string>();
 
   constructor(options: GuidedOptions) {
@@ -120,7 +121,7 @@ export class GuidedQueue {
   }
 
   /** What the line of a run in progress needs in addition. */
-  fieldsOf(run: RunKey, {functions = [], calls = {}, eventCount}: JobResult): Partial<ResultLine> {
+  fieldsOf(run: RunKey, {functions = [], calls = {}, faulted = [], eventCount}: JobResult): Partial<ResultLine> {
     const {job, lane, knownCount, laneKnownCount} = must(this.chosenAs(run), 'only runs in progress have a result');
     const isNew = (name: string): boolean => (this.known.get(name) ?? knownCount) >= knownCount;
     const {known} = this.laneOf(lane);
@@ -130,6 +131,7 @@ export class GuidedQueue {
       eventCount,
       functions: functions.filter((name) => isNewInLane(name) || this.changed.has(name)),
       ...(Object.keys(calls).length > 0 ? {calls} : {}),
+      ...(faulted.length > 0 ? {faulted} : {}),
       ...(keepsPlan ? {plan: planOf(run.scenario, job)} : {}),
     };
   }
@@ -179,7 +181,10 @@ export class GuidedQueue {
     const signatureCount = this.signatures.size;
     if (verdict === 'violation') for (const finding of findings) this.signatures.add(signatureOf(finding));
     const hasNewFailure = this.signatures.size > signatureCount;
-    this.shares.learn(lane, {work: eventCount, functions, newFunctionCount: added.length, hasNewFailure, calls});
+    const firstFaulted = (line.faulted ?? []).filter((name) => !this.faulted.has(name));
+    for (const name of firstFaulted) this.faulted.add(name);
+    const news = {newFunctionCount: added.length, newFaultCount: firstFaulted.length};
+    this.shares.learn(lane, {work: eventCount, functions, ...news, hasNewFailure, calls});
     // Variations of a failed run would mostly fail in the same way.
     if (verdict !== 'ok' || isCasePath(run.scenario) || added.length + changed.length === 0) return;
     this.kept.keep(run.scenario, {

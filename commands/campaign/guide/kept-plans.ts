@@ -3,8 +3,10 @@
 import {Random} from '../../../base/random.ts';
 import {RANDOM_CALL_SEED_MAX} from '../../../cluster/traffic/traffic-schema.ts';
 import {engineOf, offers} from '../../../history/engine.ts';
-import {choiceOf, planFileOverride} from '../../../history/overrides.ts';
+import {choiceOf, planFileIn, planFileOverride} from '../../../history/overrides.ts';
+import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
 import {changedPlan} from '../../../scenarios/change-plan.ts';
+import {withBusyWorkloads} from '../../../scenarios/draw-workloads.ts';
 import {drawFunctionFault, withFaults} from '../../../scenarios/function-faults.ts';
 import {type Plan, parsePlan} from '../../../scenarios/plan.ts';
 import {validPlan} from '../../../scenarios/valid-plan.ts';
@@ -16,7 +18,7 @@ const KEPT_MAX = 200;
 const DRAWN_PARENT_COUNT = 3;
 /** One variation in so many keeps the random requests of its parent, which may be what has reached a function. */
 const SAME_REQUESTS_ONE_IN = 4;
-const STALL_COUNT = 6;
+const STALL_COUNT = 10;
 const CRASH_COUNT = 2;
 /** A few functions are enough to aim at, and to say why a plan was kept. */
 const FUNCTIONS_MAX = 200;
@@ -46,6 +48,13 @@ const ownerOf = (name: string): string => /^[^.]*\.(?:\([^)]*\)\.)?/.exec(name)?
 function withOtherRequests(plan: Plan, seed: number): Plan {
   if (plan.traffic.randomCallSeed === undefined) return plan;
   return {...plan, traffic: {...plan.traffic, randomCallSeed: seed % RANDOM_CALL_SEED_MAX}};
+}
+
+/** Otherwise the scenario or the user has chosen the clients. */
+function takesAnyWorkloads({scenario, overrides}: Job): boolean {
+  const isChosen =
+    planFileIn(overrides) !== undefined || overrides.some(({path}) => /^traffic($|\.workloads)/.test(path));
+  return !isChosen && ALL_SCENARIOS.some(({name, hasPlainTraffic}) => name === scenario && hasPlainTraffic !== true);
 }
 
 /** Always the busiest one would leave the situations of the others untried. */
@@ -91,7 +100,8 @@ export class KeptPlans {
     if (!offers(engineOf(job), 'functions')) return changedPlan(parent.plan, other, random);
     if (parent.plan.steps.some(({kind}) => NEED_EVERY_ANSWER.includes(kind))) return undefined;
     const plain = {...parent.plan, faults: parent.plan.faults.filter(({kind}) => kind !== 'function')};
-    const plan = (random.below(2) === 0 ? changedPlan(plain, other, random) : undefined) ?? plain;
+    const changed = (random.below(2) === 0 ? changedPlan(plain, other, random) : undefined) ?? plain;
+    const plan = changed.steps.length === 0 && takesAnyWorkloads(job) ? withBusyWorkloads(changed, random) : changed;
     const places = this.placesFor(parent);
     const faults = Array.from({length: STALL_COUNT + CRASH_COUNT}, (_, index) =>
       drawFunctionFault(plan, random, {crashes: index < CRASH_COUNT, name: random.pick(random.pick(places))}),

@@ -21,6 +21,8 @@ export interface RunYield {
   readonly functions: readonly string[];
   /** How many of them no earlier run has reached. */
   readonly newFunctionCount: number;
+  /** At how many of them a fault has acted for the first time. */
+  readonly newFaultCount: number;
   /** It failed in a way in which no earlier run has. */
   readonly hasNewFailure: boolean;
   /** How often it has called each changed function. */
@@ -76,14 +78,15 @@ export class Shares {
     return best?.name;
   }
 
-  learn(name: string, {work, functions, newFunctionCount, hasNewFailure, calls}: RunYield): void {
+  learn(name: string, {work, functions, newFunctionCount, newFaultCount, hasNewFailure, calls}: RunYield): void {
     const account = this.accounts.get(name);
     if (account === undefined) return;
     // To the first run, everything is new.
     const reached = this.reachCounts.size > 0 ? Math.log2(1 + newFunctionCount) : 0;
     account.endedCount++;
     account.work += Math.max(WORK_MIN, work);
-    account.gain = (account.gain + reached + (hasNewFailure ? FAILURE_GAIN : 0)) / 2;
+    // One request can reach dozens of new functions, but each new place of a fault is an experiment of its own.
+    account.gain = (account.gain + reached + newFaultCount + (hasNewFailure ? FAILURE_GAIN : 0)) / 2;
     for (const one of functions.filter((other) => !account.functions.has(other))) {
       account.functions.add(one);
       this.reachCounts.set(one, (this.reachCounts.get(one) ?? 0) + 1);

@@ -40,6 +40,8 @@ export interface ResultLine {
   readonly functions?: readonly string[];
   /** How often those that differ from the baseline were called, up to a limit. */
   readonly calls?: Readonly<Record<string, number>>;
+  /** Of a run of a guided campaign: the functions at which a fault has acted. */
+  readonly faulted?: readonly string[];
   /** Of a run that has reached new functions. */
   readonly plan?: Plan;
   /** Of a run of a campaign that is ok: one difference from the model for each signature. */

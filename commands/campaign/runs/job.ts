@@ -98,6 +98,8 @@ export interface JobResult extends Covered {
   readonly situations?: readonly string[] | undefined;
   /** Pairs of situations; absent if the run did not finish. */
   readonly pairs?: readonly string[] | undefined;
+  /** The Go functions at which a fault has acted. */
+  readonly faulted?: readonly string[] | undefined;
   /** What the verdict does not cover; absent if the run did not finish. */
   readonly leftOut?: readonly LeftOut[] | undefined;
   /** Faults of the plan that did nothing; absent: none. */
@@ -121,6 +123,14 @@ export const CANNOT_RUN = 'case-needs-simulation';
 
 /** A message can contain keys and values of any size. The record has all of it. */
 const MESSAGE_LENGTH_MAX = 2_000;
+
+const faultedFunctions = ({timeline}: Pick<RunRecord, 'timeline'>): string[] => [
+  ...new Set(
+    timeline.flatMap((event) =>
+      event.kind === 'note' && event.about?.kind === 'function-hit' ? event.about.name : [],
+    ),
+  ),
+];
 
 /** Runs the job in this thread. Rejects only with an InputError: then the plan of this seed cannot be changed as requested. */
 export async function runJob(job: Job): Promise<JobResult> {
@@ -147,6 +157,7 @@ export async function runJob(job: Job): Promise<JobResult> {
       availability,
       situations,
       pairs: pairsOf(run),
+      faulted: counted && faultedFunctions(run),
       leftOut: run.leftOut,
       differences: run.differences,
       idleFaults: idleFaults(run.timeline),
