@@ -2,10 +2,7 @@
 import {describe, expect, onTestFinished, test, vi} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {withCoverage} from '../../cluster/binary/etcd-functions.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {Specification} from '../../cluster/specification/specification.ts';
-import {onBuilds} from '../../history/engine.ts';
-import {runStored} from '../../scenarios/testing/plans.ts';
 import {recordOf} from '../journal/record.ts';
 import {replayCase} from '../journal/replay.ts';
 import {runCase} from './simulate.ts';
@@ -56,28 +53,6 @@ test.runIf(real.size > 0).each([
     expect((await client.range({key: 'a'})).kvs.map(({value}) => value)).toEqual(values);
   });
   expect([run.failure, run.findings]).toEqual([undefined, []]);
-});
-
-test.runIf(real.size > 0)('a fault at a random function waits until Go has initialized its packages', () => {
-  const engine = onBuilds(findBuilds([{path: real.get('3.5.16'), place: 'the test'}]));
-  const during = {atUs: 1_500_000, target: {who: 'all'}};
-  const stall = {
-    kind: 'function',
-    name: '*',
-    oneIn: 2,
-    pick: 0,
-    afterHits: 1,
-    how: 'stall',
-    delayUs: 5_000,
-    durationUs: 1_000_000,
-  };
-  const faults = [
-    {kind: 'kill', durationUs: 100_000, ...during},
-    {...stall, ...during, atUs: 1_550_000},
-  ];
-  const plan = {cluster: {release: '3.5.16', memberCount: 1}, faults, safetyUs: 2_000_000};
-  const [{stack}] = hitsOf(runStored(plan, {seed: 1, engine}));
-  expect(stack.map(({name}) => name)).toContain('main.main');
 });
 
 test.runIf(real.size > 0)(

@@ -5,6 +5,7 @@ import {findBuilds} from '../cluster/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../history/engine.ts';
 import {NO_EXEMPTIONS_OVERRIDE} from '../history/overrides.ts';
 import {runScenario} from './run-scenario.ts';
+import {runStored} from './testing/plans.ts';
 
 const real = findRealBinaries();
 const SEEDS_MAX = 150;
@@ -30,4 +31,26 @@ describe.runIf(real.size > 0)('without its case', () => {
     const {verdict} = firstWith(/event-after-progress/, '3.4.23', NO_EXEMPTIONS_OVERRIDE);
     expect(verdict).toBe('violation');
   });
+});
+
+test.runIf(real.size > 0)('a fault at a random function waits until Go has initialized its packages', () => {
+  const engine = onBuilds(findBuilds([{path: real.get('3.5.16'), place: 'the test'}]));
+  const during = {atUs: 1_500_000, target: {who: 'all'}};
+  const stall = {
+    kind: 'function',
+    name: '*',
+    oneIn: 2,
+    pick: 0,
+    afterHits: 1,
+    how: 'stall',
+    delayUs: 5_000,
+    durationUs: 1_000_000,
+  };
+  const faults = [
+    {kind: 'kill', durationUs: 100_000, ...during},
+    {...stall, ...during, atUs: 1_550_000},
+  ];
+  const plan = {cluster: {release: '3.5.16', memberCount: 1}, faults, safetyUs: 2_000_000};
+  const {stack} = runStored(plan, {seed: 1, engine}).timeline.find(({about}) => about?.kind === 'function-hit');
+  expect(stack.map(({name}) => name)).toContain('main.main');
 });
