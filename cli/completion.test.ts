@@ -24,7 +24,7 @@ test.each([
   ['run --plant = st', ['stale-read']],
   ['run --seed ', []],
   ['run --release 3.5.16', ['3.5.16']],
-  ['upgrade --by ', ['in-place', 'replacing']],
+  ['upgrade --by ', ['in-place', 'replacing', 'restoring']],
   ['compare --setting sm', ['small\\ quota']],
   ['data-dir export --crash ', ['kill', 'power']],
   ['completion ', ['bash', 'zsh', 'fish']],

@@ -6,6 +6,7 @@ import {BinaryWorld} from '../commands/upgrade/on-binaries/binary-world.ts';
 import {decidedByBinaries} from '../commands/upgrade/on-binaries/decide.ts';
 import {runRoutes} from '../commands/upgrade/on-binaries/run-routes.ts';
 import type {Upgrade} from '../commands/upgrade/runs.ts';
+import {stagesRun} from '../commands/upgrade/walk.ts';
 import type {Build} from '../history/overrides.ts';
 import {listed} from '../reports/format.ts';
 
@@ -13,12 +14,17 @@ import {listed} from '../reports/format.ts';
 export type Builds = readonly (readonly [release: string, build: Build])[];
 
 /** Throws InputError if the binaries cannot run the user's own route. */
-export function requireBuilds({route, data, facts}: Upgrade, builds: Builds): void {
-  const missing = route.map(({release}) => release).filter((one) => !builds.some(([release]) => release === one));
+export function requireBuilds(upgrade: Upgrade, builds: Builds): void {
+  const {data, facts, by} = upgrade;
+  const missing = stagesRun(upgrade)
+    .map(({release}) => release)
+    .filter((one) => !builds.some(([release]) => release === one));
   if (missing.length > 0)
     throw new InputError(`--binary: the upgrade also needs etcd ${listed(missing)}; add --binary PATH for each`);
-  if (data !== undefined && facts?.sources.includes('data-dir') !== true)
-    throw new InputError('--binary: a snapshot has no log, which decides whether a real member starts; use --data-dir');
+  if (data !== undefined && by !== 'restoring' && facts?.sources.includes('data-dir') !== true)
+    throw new InputError(
+      '--binary: a snapshot has no log, which decides whether a real member starts; use --data-dir or --by restoring',
+    );
   const urls = data?.flatMap(({addresses}) => [...addresses.peerUrls, ...addresses.clientUrls]) ?? [];
   const ipv6 = urls.find((url) => url.includes('['));
   if (ipv6 !== undefined)

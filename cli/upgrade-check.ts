@@ -19,7 +19,8 @@ export const binariesOf = (texts: readonly string[]): Binaries =>
 const optionsFor = (releases: readonly string[]): string => releases.map((one) => `--etcd ${one}=PATH`).join(' ');
 
 /** Throws InputError if a release of the route has no binary, or if copies of the data cannot be isolated. */
-export async function requireCheck({route, data, facts}: Upgrade, etcd: Binaries): Promise<void> {
+export async function requireCheck({route, data, facts, by}: Upgrade, etcd: Binaries): Promise<void> {
+  if (by === 'restoring') throw new InputError('--check cannot restore; use --binary with the etcd of the target');
   if (data !== undefined && facts?.sources.includes('data-dir') !== true)
     throw new InputError('--check: a snapshot has no log, which decides whether a real member starts; use --data-dir');
   const missing = releasesWithoutBinary(route, etcd);

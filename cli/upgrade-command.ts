@@ -98,7 +98,7 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
     isReleaseAssumed: from === undefined,
     hasPlan: plan,
     notes,
-    chosen: given.dataDir === undefined ? allowed : {},
+    chosen: given.dataDir === undefined && upgrade.by !== 'restoring' ? allowed : {},
   };
   const document = answerDocument(answer, circumstances);
   if (json) printJson(answer, {seeds, ...(real === undefined ? {} : {real}), ...(plan ? {plan: planOf(answer)} : {})});
@@ -118,6 +118,9 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
 }
 
 /** Without the contents of data directories. */
-function printJson({upgrade: {data: _data, facts: _facts, ...upgrade}, ...answer}: UpgradeAnswer, more: object): void {
+function printJson(
+  {upgrade: {data: _data, backup: _backup, facts: _facts, ...upgrade}, ...answer}: UpgradeAnswer,
+  more: object,
+): void {
   console.log(JSON.stringify({...answer, upgrade, ...more}, undefined, 2));
 }

@@ -45,7 +45,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .option('--wal-dir <dir,…>', 'logs that members keep outside their data directories, in the same order', appended)
     .option(
       '--snapshot <file>',
-      'a file of `etcdctl snapshot save`, also compressed; the answer is for the cluster that it came from',
+      'a file of `etcdctl snapshot save`, also compressed; the answer is for the cluster that it came from, or with --by restoring for a restore',
     )
     .option(
       '--was <a,b,…>',

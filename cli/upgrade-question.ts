@@ -1,5 +1,6 @@
 // cli/upgrade-question.ts: the upgrade that the options of `etcdsim upgrade` ask about, and the clusters to try it on.
 import {InputError} from '../base/input-error.ts';
+import {mergeFacts} from '../commands/upgrade/cluster-facts.ts';
 import type {MemberConfig} from '../commands/upgrade/config/member-config.ts';
 import {minorBefore} from '../commands/upgrade/earlier-releases.ts';
 import {possibleSettings} from '../commands/upgrade/explore.ts';
@@ -40,6 +41,7 @@ export async function questionOf(
   configs: readonly MemberConfig[],
   live?: Live,
 ): Promise<Question> {
+  if (given.by === 'restoring') return restoreQuestion(given, configs, live);
   const {from, to} = given;
   const was = releases(given.was === 'none' ? undefined : given.was, '--was');
   if (to === undefined || (from === undefined && (given.dataDir ?? given.snapshot) === undefined))
@@ -87,6 +89,32 @@ export async function questionOf(
   if (possibleSettings(upgrade, allowed).length === 0)
     throw new InputError(`--history ${given.history}: no cluster that was created on ${path[0]} can have it`);
   return {upgrade, allowed, data, routeNotes: addedNotes(ahead.slice(1).filter((release) => !next.includes(release)))};
+}
+
+/** A restore can skip minors, go back, or stay on its release. */
+async function restoreQuestion(given: QuestionGiven, configs: readonly MemberConfig[], live?: Live): Promise<Question> {
+  const {from, to, via, was, history, use, dataDir} = given;
+  const [unused] =
+    Object.entries({via, was, history, use, 'data-dir': dataDir}).find(([, value]) => value !== undefined) ?? [];
+  if (unused !== undefined)
+    throw new InputError(`--${unused} has no effect with --by restoring, which starts from --snapshot alone; omit it`);
+  if (to === undefined) throw new InputError('--by restoring: add --to with the release of the restored cluster');
+  const release = releaseNamed(to, '--to');
+  const saved = from === undefined ? undefined : releaseNamed(from, '--from');
+  const data = await readGivenData(given, {from: saved, next: [release], configuredWalDirs: [], known: live?.facts});
+  if (data?.snapshot === undefined)
+    throw new InputError('--by restoring: add --snapshot with the backup, or --endpoints and --fetch-snapshot');
+  const upgrade: Upgrade = {
+    route: [{release: data.release}, {release}],
+    now: data.release,
+    by: 'restoring',
+    ...flagsGiven(given, configs, [data.release, release]),
+    data: data.members.map((member) => ({...member, files: new Map()})),
+    backup: data.snapshot.file,
+    // The alarms and the size that count are those in the file.
+    facts: mergeFacts(data.facts, live?.facts),
+  };
+  return {upgrade, allowed: allowedWith(data), data, routeNotes: []};
 }
 
 const addedNotes = (added: readonly string[]): string[] =>

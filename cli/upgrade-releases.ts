@@ -8,6 +8,7 @@ import type {PathGiven} from './release-path.ts';
 
 export interface ReleasesGiven extends PathGiven {
   readonly was?: string;
+  readonly by?: string;
   readonly kubernetes?: string;
 }
 
@@ -29,7 +30,13 @@ export function withKnownReleases<Given extends ReleasesGiven>(
         .map((text) => modelled(text, option, notes))
         .join();
   }
-  if (from !== undefined && known['from'] === known['to'] && wanted.via === undefined && notes.length > 0)
+  if (
+    from !== undefined &&
+    known['from'] === known['to'] &&
+    wanted.via === undefined &&
+    notes.length > 0 &&
+    given.by !== 'restoring'
+  )
     throw new InputError(
       `upgrade: nothing to try, because start and target are both etcd ${known['to']}. ${notes.join(' ')}`,
     );

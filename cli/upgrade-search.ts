@@ -44,7 +44,7 @@ export async function searched(upgrade: Upgrade, search: Search): Promise<Upgrad
     return answerUpgrade({...asked, ...steps}, {...options, allowed: settings});
   };
   try {
-    return await (data?.snapshot === undefined
+    return await (data?.snapshot === undefined || upgrade.by === 'restoring'
       ? ask(upgrade, allowed)
       : answerFromSnapshot(upgrade, data, allowed, ask));
   } finally {

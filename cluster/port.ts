@@ -76,6 +76,7 @@ export interface RestoreSpec {
   /** --bump-revision; 0: absent. */
   readonly bumpRevision: number;
   readonly markCompacted: boolean;
+  readonly skipsHashCheck?: boolean;
   /** --initial-cluster-token. Absent: RESTORED_TOKEN. */
   readonly token?: string;
 }

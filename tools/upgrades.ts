@@ -25,7 +25,7 @@ interface Row {
 const ROWS: readonly Row[] = [
   {given: '--from 3.4.45 --to 3.5.33', knows: ['11943', 'tokens-of-two-releases']},
   {given: '--from 3.5.33 --to 3.6.14'},
-  {given: '--from 3.6.14 --to 3.7.1'},
+  {given: '--from 3.6.14 --to 3.7.1', knows: ['v2-entries-in-3.7']},
   {given: '--from 3.4.45 --to 3.6.14', knows: ['11943']},
   {given: '--from 3.5.33 --to 3.7.1', knows: ['v2-entries-in-3.7']},
   {given: '--from 3.7.1 --to 3.6.14'},
@@ -87,7 +87,10 @@ const idsIn = ({problems}: UpgradeAnswer): string[] => problems.flatMap(({cause}
 function linesOf({given}: Row, {answers}: State): string {
   const answer = answers[given];
   if (answer === undefined) return '';
-  const {upgrade, problems} = answer;
+  const {upgrade, outdatedLists: lists} = answer;
+  const what = 'members can list each other without names or client URLs';
+  const ofLists = lists === undefined ? [] : [{...lists, what, cause: {ids: ['19557'], isProven: true}}];
+  const problems = [...answer.problems, ...ofLists];
   const path = upgrade.route.map(({release}) => release).join(' → ');
   const name = `${path}${upgrade.by === 'replacing' ? ', new machines' : ''}<br>\`${given}\``;
   if (problems.length === 0) return `| ${name} | no problem found | | |\n`;

@@ -24,12 +24,20 @@ export interface ToolCommand {
 export type RestoreOptions = Pick<RestoreSpec, 'release' | 'initialCluster' | 'token'> & {
   readonly bumpRevision?: number | undefined;
   readonly markCompacted?: boolean | undefined;
+  readonly skipsHashCheck?: boolean | undefined;
 };
 
 export const restoreCommand = (
   {name, peerUrl}: ListedMember,
   {file, dataDir}: {readonly file: string; readonly dataDir: string},
-  {release, initialCluster, bumpRevision = 0, markCompacted = false, token = RESTORED_TOKEN}: RestoreOptions,
+  {
+    release,
+    initialCluster,
+    bumpRevision = 0,
+    markCompacted = false,
+    skipsHashCheck = false,
+    token = RESTORED_TOKEN,
+  }: RestoreOptions,
 ): ToolCommand => ({
   name: 'snapshot-restore',
   release,
@@ -47,6 +55,7 @@ export const restoreCommand = (
     `--initial-advertise-peer-urls=${peerUrl}`,
     ...(bumpRevision === 0 ? [] : [`--bump-revision=${bumpRevision}`]),
     ...(markCompacted ? ['--mark-compacted=true'] : []),
+    ...(skipsHashCheck ? ['--skip-hash-check'] : []),
   ],
 });
 

@@ -61,6 +61,7 @@ export class OfflineTools {
         initialCluster: initialCluster.map((one) => ({name: one.name, peerUrls: [one.peerUrl]})),
         bumpRevision,
         markCompacted,
+        skipHashCheck: spec.skipsHashCheck === true,
       });
       begins();
       return this.start(name, 'etcdutl', function* (env) {

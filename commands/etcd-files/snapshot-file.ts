@@ -17,6 +17,8 @@ import {readPackedDatabase} from './packed-data.ts';
 
 export interface SnapshotFile {
   readonly path: string;
+  /** As the restore tool gets it, after unpacking. */
+  readonly file: FileData;
   /** Without the checksum at the end. It is read where it is needed. */
   readonly database: FileData;
   readonly content: DbContent;
@@ -54,5 +56,5 @@ export async function readSnapshotFile(path: string): Promise<SnapshotFile> {
   if (db.content.members.length === 0)
     throw new InputError(`--snapshot ${path}: it has no members, so it is not from a running cluster of etcd`);
   const state = must(storedState(survey), 'the database was read');
-  return {path, database, content: db.content, revision: db.revision, state, release: releaseOfDir(survey)};
+  return {path, file: data, database, content: db.content, revision: db.revision, state, release: releaseOfDir(survey)};
 }

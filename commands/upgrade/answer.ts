@@ -116,7 +116,9 @@ async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> 
   const {allowed} = runs;
   const {data, facts, route} = upgrade;
   if (data !== undefined && facts !== undefined) requireRelease(facts, route[0]?.release ?? '');
-  const problems = await flagProblems({...upgrade, flags: upgrade.commandLine ?? upgrade.flags}, runs);
+  // A cluster that is full would never reach the release that rejects a flag.
+  const {'quota-backend-bytes': _quota, ...flags} = upgrade.commandLine ?? upgrade.flags;
+  const problems = await flagProblems({...upgrade, flags, commandLine: flags}, runs);
   const {settings, state, ...solution} = await (data === undefined ? searchInPasts : searchOnData)(upgrade, runs);
   const states = [...(state === undefined ? [] : [state]), ...statesOf(facts, upgrade.flags)];
   const undecided = [...(state === undefined ? [] : [state.what]), ...runs.undecided];

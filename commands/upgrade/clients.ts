@@ -4,6 +4,7 @@ import {finding} from '../../history/findings/finding.ts';
 import type {Client} from '../../library/api/client.ts';
 import type {Cluster} from '../../library/run/cluster.ts';
 import type {Member} from '../../library/run/member.ts';
+import type {AlarmType} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {UpgradeFailed} from './failure.ts';
@@ -107,6 +108,14 @@ export class Clients {
     const [first] = alarms;
     if (first !== undefined)
       throw new UpgradeFailed(finding('alarm-before-upgrade', {alarm: `${first.alarm}`.toUpperCase()}));
+  }
+
+  /** `etcdctl alarm disarm`. */
+  async disarmAlarms(): Promise<void> {
+    const client = this.of();
+    const {alarms} = await this.cluster.eventually(() => client.alarm({action: 'get'}));
+    for (const {memberId, alarm} of alarms)
+      await this.cluster.eventually(() => client.alarm({action: 'deactivate', memberId, alarm: alarm as AlarmType}));
   }
 
   private async writeV2(): Promise<void> {

@@ -12,6 +12,7 @@ import {luckOf} from './luck.ts';
 import type {DataSetting} from './on-data.ts';
 import {withOwnNames} from './own-names.ts';
 import {upgradeRepeatable} from './repeatable.ts';
+import {restoreAlternatives} from './restoring.ts';
 import type {Alternative, Stage} from './route.ts';
 import {alternativesFrom, stageIn} from './route.ts';
 import type {Failed, Runs, Upgrade} from './runs.ts';
@@ -59,6 +60,8 @@ class Search {
     this.settings = this.isSmall
       ? [usual, {...usual, life: 'in-use'}, {...later, first: 'leader', trouble: 'kill'}]
       : [usual, later].map((one) => ({...one, skipsExamination: true}));
+    // A backup does not change, and all members start together.
+    if (upgrade.by === 'restoring') this.settings = this.settings.slice(0, 1);
   }
 
   async result(): Promise<SearchResult> {
@@ -104,6 +107,7 @@ class Search {
   /** Does the cluster fail without any upgrade, too? */
   private async stateBehind(failure: WalkFailure): Promise<ClusterState | undefined> {
     const {upgrade, usual} = this;
+    if (upgrade.by === 'restoring') return undefined;
     const route = upgrade.route.slice(0, 1);
     const setting: DataSetting = {...usual, life: 'in-use', ...(failure.exit && {skipsExamination: true})};
     const before = failure.stage === 0 ? failure : await this.runs.failureOf({...upgrade, route}, setting);
@@ -168,7 +172,8 @@ class Search {
         stageOf(other) === failure.stage || (stageOf(other) < failure.stage && other.setting === setting);
       const left = await this.firstFailed(changed, settings, counts);
       if (left === undefined) return alternative;
-      const isOtherExit = left.failure.exit !== undefined && !isAlike(left.failure, failure);
+      const isOtherExit =
+        (left.failure.exit !== undefined || upgrade.by === 'restoring') && !isAlike(left.failure, failure);
       if (isOtherExit && stageOf(left) === failure.stage) second ??= alternative;
     }
     return second;
@@ -176,14 +181,15 @@ class Search {
 
   /** A workaround must not depend on the order of the members, which elections and the operator choose again in each move. */
   private otherOrders(): DataSetting[] {
-    const {data = []} = this.upgrade;
-    if (data.length === 1) return [];
+    const {data = [], by} = this.upgrade;
+    if (data.length === 1 || by === 'restoring') return [];
     const inUse: DataSetting = {...this.usual, life: 'in-use', ...(this.isSmall ? {} : {skipsExamination: true})};
     return data.map((_, firstMember) => ({...inUse, firstMember}));
   }
 
   private alternatives(route: readonly Stage[], {stage, rule}: WalkFailure): Alternative[] {
     const {now, by} = this.upgrade;
+    if (by === 'restoring') return restoreAlternatives(this.upgrade, route);
     if (rule === 'v2-api-not-served') return [servingV2(route, stage)];
     const advice = 'Keep the machines, and replace only their binaries (--by in-place)';
     // A restart of 3.6 helps only a member that has never taken a snapshot (ForceSnapshot in apply.go); one whose directory is not here can have.

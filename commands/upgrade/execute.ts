@@ -11,7 +11,8 @@ import type {Clients} from './clients.ts';
 import type {UserFlags} from './flags.ts';
 import {flagsOnRoute} from './flags.ts';
 import {checkMemberLists} from './member-lists.ts';
-import type {AddedFlag, ClusterStep, EachMember, MemberStep, UpgradeStep} from './steps.ts';
+import {untilServed} from './start-order.ts';
+import type {AddedFlag, ClusterStep, EachMember, MemberStep, Restore, UpgradeStep} from './steps.ts';
 
 const WITHIN_US = 60 * SECOND_US;
 const VERSION_LOOKS = 40;
@@ -68,6 +69,24 @@ export class Executor {
       if (this.firstStart !== undefined) await this.onStopped(step, this.firstStart, meanwhile);
       else await (step.kind === 'each-member' ? this.forEach(step, meanwhile) : this.onCluster(step));
     }
+  }
+
+  /** `snapshot`: the number that the driver has for the backup. */
+  async restore({release, bumpRevision, skipsHashCheck, configure, steps}: Restore, snapshot: number): Promise<void> {
+    const {cluster} = this;
+    const turns = cluster.members.map(turnOf);
+    const initialCluster = cluster.members.map(({name, peerUrl}) => ({name, peerUrl}));
+    const spec = {release, initialCluster, bumpRevision, markCompacted: bumpRevision > 0, skipsHashCheck};
+    for (const {member} of turns) if (member.isRunning) await member.stop();
+    for (const turn of turns) {
+      await turn.member.wipe();
+      await cluster.driver.perform({do: 'restore', member: turn.member.name, snapshot, spec});
+      for (const step of configure) await this.onMember(step, turn);
+    }
+    await cluster.expectLoss();
+    for (const turn of turns) this.start(turn);
+    await untilServed(cluster, cluster.members);
+    await this.execute(steps);
   }
 
   /**
@@ -201,6 +220,8 @@ export class Executor {
         return driver.perform({do: 'wait-serving', releases: cluster.releases, withinUs: WITHIN_US});
       case 'check-alarms':
         return clients.checkAlarms();
+      case 'disarm-alarms':
+        return clients.disarmAlarms();
       case 'check-members':
         return checkMemberLists(cluster, clients);
       case 'check-cluster-version':

@@ -19,6 +19,7 @@ import {clusterLines, listCheck, ON_ALL, OWN_ID, ownHealthLines, shellLines} fro
 import {byHand, prose, shell, until} from './plan/lines.ts';
 import {MachineLines} from './plan/machine.ts';
 import {linesOf} from './plan/manager.ts';
+import {restorePlan} from './plan/restore-plan.ts';
 import {canRollBack, hasPointOfNoReturn, limitLines, rollbackPart} from './plan/rollback.ts';
 import type {Site} from './plan/site.ts';
 import {UNKNOWN_SITE} from './plan/site.ts';
@@ -42,6 +43,8 @@ export function planParts(sections: readonly Section[], site: Site): PlanPart[] 
   const restore = sections.length + moves.filter(canRollBack).length;
   const rollbacks: PlanPart[] = [];
   const parts = sections.map((section, number) => {
+    if (section.purpose === 'restore')
+      return {title: titleOf(section), lines: [...introduction(sections, site), ...restorePlan(section, site)]};
     const needed = toolFor(section, tool);
     const isReplaced = replacesMachines(section);
     const rollback = sections.length + rollbacks.length;
@@ -104,9 +107,11 @@ function toolFor(section: Section, tool: string): string {
 function introduction(sections: readonly Section[], site: Site): PlanLine[] {
   const {manager, members, configs, states = [], restartProblems = []} = site;
   const names = members.map(({name, clientUrl}) => (clientUrl === undefined ? name : `${name} (${clientUrl})`));
-  const releases = sections.flatMap((section) => (section.purpose === 'move' ? [section.release] : []));
+  const releases = sections.flatMap((section) => ('from' in section ? [section.release] : []));
+  const [first] = sections;
+  const now = first?.purpose === 'restore' ? first.from : (first?.release ?? '');
   const [config] = configs;
-  const changes = config === undefined ? [] : changesOnRoute(config, [sections[0]?.release ?? '', ...releases]);
+  const changes = config === undefined ? [] : changesOnRoute(config, [now, ...releases]);
   // An image whose new tag is not known stays as it is.
   const images = changes.flatMap(({config: {image}, to}) => (image?.name.includes(to) === true ? image.name : []));
   return [
@@ -148,6 +153,8 @@ function titleOf(section: Section): string {
       const isRolling = section.steps.some((step) => step.kind === 'each-member' && step.order === 'leader-last');
       return `${section.from} -> ${release}, ${isRolling ? 'one member after the other, the leader last' : 'all members at once'}`;
     }
+    case 'restore':
+      return `Restore the snapshot on ${release}, all members at once`;
     case 'restart':
       return `On ${release}: restart every member once more`;
     case 'empty-v2':

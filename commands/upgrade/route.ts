@@ -22,6 +22,10 @@ export interface Stage {
   readonly servesV2?: boolean;
   /** Write the peer URLs of all members again. */
   readonly urls?: boolean;
+  /** The restore on this release has --skip-hash-check. */
+  readonly skipsHashCheck?: boolean;
+  /** The alarms of the snapshot are disarmed after the restore. */
+  readonly disarms?: boolean;
 }
 
 /** The index of the release that the members run now. */
@@ -173,6 +177,8 @@ function preparationsOn(stage: Stage, target: string): {readonly done: Partial<S
 
 /** The index in `route` of the move that is, or leads to, this stage of a changed route. */
 export function stageIn(route: readonly Stage[], changed: readonly Stage[], stage: number): number {
+  // A restore is one move, to any release.
+  if (route.length === 2 && changed.length === 2) return stage;
   const movesIn = (stages: readonly Stage[]): number[] =>
     stages.flatMap(({release}, i) =>
       i === 0 || minorOf(release) !== minorOf(stages[i - 1]?.release ?? '') ? [i] : [],

@@ -168,8 +168,11 @@ export class Runs {
     await this.pool?.close();
   }
 
-  private keyOf({route, by, keepsFlags, data}: Upgrade, {setting, fixes = [], seed = this.firstSeed}: Attempt): string {
-    return JSON.stringify([route, by, keepsFlags, data?.length, setting, fixes, seed]);
+  private keyOf(
+    {route, by, flags, keepsFlags, data}: Upgrade,
+    {setting, fixes = [], seed = this.firstSeed}: Attempt,
+  ): string {
+    return JSON.stringify([route, by, flags, keepsFlags, data?.length, setting, fixes, seed]);
   }
 
   private start(upgrade: Upgrade, {setting, fixes = [], seed = this.firstSeed}: Attempt) {

@@ -21,7 +21,11 @@ export const PROPERTIES = {
 } as const;
 
 /** How the members get a new release. */
-export const METHODS = {'in-place': 'new binaries on the old data', replacing: 'new machines'} as const;
+export const METHODS = {
+  'in-place': 'new binaries on the old data',
+  replacing: 'new machines',
+  restoring: 'a new cluster from --snapshot',
+} as const;
 
 export type Method = keyof typeof METHODS;
 export type Property = keyof typeof PROPERTIES;

@@ -27,7 +27,7 @@ export async function startNewestFirst(
 }
 
 /** A member that exits explains why the others have no quorum. */
-async function untilServed({time}: Cluster, members: readonly Member[]): Promise<void> {
+export async function untilServed({time}: Cluster, members: readonly Member[]): Promise<void> {
   const exited = (): Member[] => members.filter(({state}) => state.kind === 'exited');
   await time.until(() => exited().length > 0 || members.every(({isServing}) => isServing), START_US_MAX);
   for (const member of exited()) await member.served('1s');

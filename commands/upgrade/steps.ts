@@ -3,6 +3,8 @@
 
 import {clusterVersionWanted} from '../../cluster/members/expectations.ts';
 import {hopOf} from '../../scenarios/operations/paths.ts';
+import {isOn} from '../../server-core/release/ledger/change.ts';
+import {RESTORE_CHANGES} from '../../server-core/release/ledger/restore.ts';
 import {isOf0, isSince, minorOf} from '../../server-core/release/release.ts';
 import {isV2Only, newestOf} from '../../server-core/release/released.ts';
 import type {FlagStep, UserFlags} from './flags.ts';
@@ -24,7 +26,7 @@ export interface AddedFlag {
 export type ClusterStep =
   /** Waits until each member is healthy and reports the release that it was started with. */
   | {readonly kind: 'check-endpoints'; readonly api: Api}
-  | {readonly kind: 'check-alarms'}
+  | {readonly kind: 'check-alarms' | 'disarm-alarms'}
   /** Waits until each member lists all members, as started voters. */
   | {readonly kind: 'check-members'; readonly api: Api}
   /** Waits until the cluster is healthy as a whole, with this version. */
@@ -92,9 +94,21 @@ export interface Move extends OnStage {
   readonly precautions: readonly Precaution[];
 }
 
+/** All members stop, get the data of the backup and `configure`, and start as a new cluster. Then `steps` follow. */
+export interface Restore extends OnStage {
+  readonly purpose: 'restore';
+  readonly from: string;
+  /** With --mark-compacted; 0: the tool cannot do it. */
+  readonly bumpRevision: number;
+  readonly skipsHashCheck: boolean;
+  readonly configure: readonly Extract<MemberStep, {kind: 'replace-binary' | 'change-flags'}>[];
+  readonly steps: readonly ClusterStep[];
+}
+
 /** One numbered part of the plan. */
 export type Section =
   | Move
+  | Restore
   | (OnStage & {readonly purpose: 'before'; readonly precautions: readonly Precaution[]})
   | (OnStage & {readonly purpose: 'restart' | 'empty-v2' | 'snapshots' | 'peer-urls'});
 
@@ -117,6 +131,7 @@ const STORAGE_SECONDS = 2;
 
 /** The steps from the release that the members run now to the end of the route. */
 export function stepsOf(route: readonly Stage[], options: StepOptions): Section[] {
+  if (options.by === 'restoring') return [restore(route, options)];
   const current = currentStage(route, options.now);
   return route.flatMap((stage, index) => {
     if (index < current) return [];
@@ -190,6 +205,36 @@ function moveTo(route: readonly Stage[], stage: number, {by, flags, keepsFlags =
   };
 }
 
+/** Clients with a cache must never see an older revision than before. etcd: "Disaster recovery". */
+export const revisionBumpOf = (release: string): number =>
+  isOn(RESTORE_CHANGES.restoreRaisesRevision, release) ? 1_000_000_000 : 0;
+
+function restore(route: readonly Stage[], {flags, keepsFlags = false}: StepOptions): Restore {
+  const [from, release] = [releaseAt(route, 0), releaseAt(route, 1)];
+  const {skipsHashCheck = false, disarms = false} = route[1] ?? {};
+  const change = keepsFlags ? undefined : flagStep(from, release, flags);
+  const api = 'v3';
+  return {
+    purpose: 'restore',
+    stage: 1,
+    from,
+    release,
+    bumpRevision: revisionBumpOf(release),
+    skipsHashCheck,
+    configure: [
+      ...when(from !== release, {kind: 'replace-binary', release}),
+      ...(change === undefined ? [] : [{kind: 'change-flags', change} as const]),
+    ],
+    steps: [
+      ...when(disarms, {kind: 'disarm-alarms'}),
+      {kind: 'write', api, key: KEY, count: 1},
+      {kind: 'delete', api, key: KEY},
+      {kind: 'check-endpoints', api},
+      {kind: 'check-members', api},
+    ],
+  };
+}
+
 const downgradeJob = (target: string): ClusterStep[] => [
   {kind: 'downgrade', action: 'validate', target},
   {kind: 'downgrade', action: 'enable', target},
@@ -244,7 +289,10 @@ function preparations(
   const restart = [{kind: 'restart'}, {kind: 'check-endpoints', api}] as const;
   const servesV2 = {minor, name: 'enable-v2', value: 'true'};
   const soon = {minor, name: 'snapshot-count', value: `${SNAPSHOT_SOON.snapshotCount}`};
-  const section = (purpose: Exclude<Section['purpose'], 'move' | 'before'>, ...steps: UpgradeStep[]): Section => ({
+  const section = (
+    purpose: Exclude<Section['purpose'], 'move' | 'before' | 'restore'>,
+    ...steps: UpgradeStep[]
+  ): Section => ({
     purpose,
     stage,
     release,

@@ -2,6 +2,7 @@
 
 import {InputError} from '../../base/input-error.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {FileData} from '../../env/file-image.ts';
 import type {ImportedDir, ImportedMember} from '../../server-core/datadir/import-dir.ts';
 import {kindOf} from '../../server-core/datadir/inspect.ts';
 import {filesOfOtherMember} from '../../server-core/datadir/other-member.ts';
@@ -23,6 +24,7 @@ export interface UserData {
   readonly facts: ClusterFacts;
   /** Present if the members have only the database of a snapshot file; their logs are made up. */
   readonly snapshot?: {
+    readonly file: FileData;
     /** If voters are stored as learners: the same members with a raft snapshot after the promotions. `members` have none. */
     readonly withSavedPromotions?: readonly MemberData[];
   };

@@ -13,7 +13,7 @@ import type {UserData} from './user-data.ts';
 
 /** `known`: what other inputs show, such as the member list of the running cluster. Throws InputError. */
 export function dataOfSnapshot(snapshot: SnapshotFile, from: string | undefined, known?: ClusterFacts): UserData {
-  const {path, database, content} = snapshot;
+  const {path, file, database, content} = snapshot;
   const release = from ?? snapshot.release;
   if (release === undefined)
     throw new InputError(
@@ -39,7 +39,7 @@ export function dataOfSnapshot(snapshot: SnapshotFile, from: string | undefined,
     release,
     notes: [],
     facts: factsOfSnapshot(state),
-    snapshot: stale.length === 0 ? {} : {withSavedPromotions: membersWith([])},
+    snapshot: stale.length === 0 ? {file} : {file, withSavedPromotions: membersWith([])},
   };
 }
 

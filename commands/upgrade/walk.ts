@@ -3,6 +3,7 @@
 
 import {must} from '../../base/assert.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import {bytesOf, type FileData} from '../../env/file-image.ts';
 import {conditionAmong} from '../../explain/cause/own-condition.ts';
 import {finding} from '../../history/findings/finding.ts';
 import type {RuleName} from '../../history/findings/rules.ts';
@@ -34,6 +35,8 @@ export interface Walk extends StepOptions {
   readonly setting: DataSetting;
   /** The members start on these data directories instead of new ones. */
   readonly data?: readonly MemberData[];
+  /** For a restore with `data`, whose directories are then empty. Without `data`, the generated cluster saves one. */
+  readonly backup?: FileData;
   /** Receives each step, as text. With large data, one takes many seconds. */
   readonly onStep?: (text: string) => void;
 }
@@ -60,6 +63,15 @@ export interface WalkResult {
   readonly leftOut: readonly LeftOutName[];
 }
 
+/** The release that has saved the user's backup never runs, so it needs no binary. */
+export const stagesRun = ({route, by, data}: Omit<Walk, 'setting'>): readonly Stage[] =>
+  by === 'restoring' && data !== undefined ? route.slice(1) : route;
+
+const backupOf = async ({data, backup}: Walk, cluster: Cluster): Promise<number> =>
+  data === undefined
+    ? (await cluster.members[0].snapshot()).id
+    : cluster.driver.addSnapshot(bytesOf(must(backup, 'a restore of data has a backup')));
+
 /** As failureOf(), with what its checks omit. */
 export async function resultOf(walk: Walk, options: WalkOptions): Promise<WalkResult> {
   const leftOut: LeftOutName[] = [];
@@ -77,7 +89,7 @@ export async function failureOf(
   const flags = userFlagsIn(setting, walk.flags);
   const position = {stage: 0, done: 0};
   const current = currentStage(route, now);
-  const [first] = route;
+  const [first] = stagesRun(walk);
   const cluster = {
     ...binaries,
     members: data.length || Number(setting.members),
@@ -101,10 +113,17 @@ export async function failureOf(
     const onData = data.length === 0 ? undefined : new OnData(executor, clients, data, setting);
     const trial = new Trial(executor, clients, setting, onData?.life === 'as-it-is');
     const {length} = context.cluster.members;
-    await (onData === undefined ? makePast(context.cluster, clients, setting) : onData.begin());
-    if (executor.firstStart === undefined) onStep?.(`all members run ${cluster.release}`);
+    if (onData === undefined) await makePast(context.cluster, clients, setting);
+    else if (walk.by !== 'restoring') await onData.begin();
+    if (context.cluster.members[0].isRunning) onStep?.(`all members run ${cluster.release}`);
     for (const section of [...pastStepsOf(route, walk), ...stepsOf(route, walk)]) {
       const {stage, release} = section;
+      if (section.purpose === 'restore') {
+        position.stage = stage;
+        await executor.restore(section, await backupOf(walk, context.cluster));
+        await afterSection?.(context.cluster);
+        continue;
+      }
       if (section.purpose !== 'move') {
         await executor.execute(section.steps);
         isInPast = false;

@@ -177,6 +177,11 @@ export class Driver {
     return this.recipeCount++;
   }
 
+  /** Returns its number. Like the user's data directories, it stays out of the journal. */
+  addSnapshot(bytes: Uint8Array): number {
+    return this.snapshots.push(bytes) - 1;
+  }
+
   /** The bytes of a snapshot by its number. */
   snapshot(id: number): Uint8Array {
     const bytes = this.snapshots[id];
@@ -351,7 +356,7 @@ export class Driver {
         return saved;
       }).then(() => id);
     },
-    'load-snapshot': ({base64}) => this.snapshots.push(fromBase64(base64)) - 1,
+    'load-snapshot': ({base64}) => this.addSnapshot(fromBase64(base64)),
     restore: ({member, snapshot, spec}) => this.ended(this.port.restore(member, this.snapshot(snapshot), spec)),
     'add-machine': ({member, addresses}) => {
       if (addresses !== undefined) this.port.machines?.setAddresses(member, addresses);

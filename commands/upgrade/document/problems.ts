@@ -104,6 +104,8 @@ const DONE: Readonly<Record<Exclude<keyof Stage, 'release'>, string>> = {
   emptiesV2: 'without v2 keys',
   servesV2: '--enable-v2',
   urls: 'member update',
+  skipsHashCheck: '--skip-hash-check',
+  disarms: 'alarm disarm',
 };
 
 export const doneOn = (stage: Stage): string[] =>

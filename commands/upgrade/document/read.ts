@@ -42,6 +42,8 @@ export function readSection(answer: UpgradeAnswer, {isReleaseAssumed = false}: C
     ...(alarmTexts?.length === 0 ? ['no alarm'] : (alarmTexts ?? [])),
     ...(v2KeyCount === undefined ? [] : [v2KeyCount === 0 ? 'no v2 keys' : counted(v2KeyCount, 'v2 key')]),
   ];
+  // A restore needs nothing but the file, and writes a new member list.
+  const isRestore = upgrade.by === 'restoring';
   const texts = {
     members: members
       ?.map((member) => `${nameOf(member)}${member.isLearner ? ' (learner)' : ''}`)
@@ -51,8 +53,9 @@ export function readSection(answer: UpgradeAnswer, {isReleaseAssumed = false}: C
     database: databaseText(facts, upgrade.flags['quota-backend-bytes']),
     state: state.join(', '),
     log: logText(facts),
-    stored: storedText(answer, facts),
-    'not shown': unshown.length === 0 ? '' : `${listed(unshown)}. Add --data-dir with all members for that`,
+    stored: isRestore ? '' : storedText(answer, facts),
+    'not shown':
+      unshown.length === 0 || isRestore ? '' : `${listed(unshown)}. Add --data-dir with all members for that`,
   };
   const rows = Object.entries(texts).flatMap(([label, text]) => (text ? [{label, text}] : []));
   const title = `Read from your ${listed(facts.sources.map((source) => SOURCES[source]))}`;

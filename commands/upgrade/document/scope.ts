@@ -22,7 +22,7 @@ export function scopeSection(
   const {upgrade} = answer;
   const hasData = upgrade.data !== undefined;
   // A snapshot has no log, so clusters without the user's data stand for it, too.
-  const isSnapshot = hasData && answer.facts?.cannotShow.includes('log') === true;
+  const isSnapshot = hasData && upgrade.by !== 'restoring' && answer.facts?.cannotShow.includes('log') === true;
   const assumed = [
     ...(hasData && !isSnapshot ? [] : [originText(answer)]),
     ...(isReleaseAssumed === true ? [`your members run ${upgrade.now}. If they do not, add --from.`] : []),
@@ -70,7 +70,15 @@ function tried({settings, runCount, allowed, facts}: UpgradeAnswer): Block[] {
 }
 
 /** The user's own data: its past is known, and everything happened to copies. */
-function triedWithData({runCount, allowed, facts}: UpgradeAnswer): Block[] {
+function triedWithData({runCount, allowed, facts, upgrade}: UpgradeAnswer): Block[] {
+  if (upgrade.by === 'restoring') {
+    const then = valuesIn(allowed, 'first').length > 1 ? 'writes, restarts and a new member' : 'a write';
+    const text = `${counted(runCount, 'simulated restore')} of your snapshot on ${counted(upgrade.data?.length ?? 0, 'member')}, followed by ${then}.`;
+    return [
+      paragraph(`${text} The file was only read.`, 'Tried'),
+      paragraph('all writes after the snapshot, and all keys of the v2 API.', 'A restore loses'),
+    ];
+  }
   if (isOnlySnapshot(facts))
     return [
       paragraph(
@@ -120,8 +128,8 @@ function notTried({upgrade: {data, flags}, leftOut = [], binaries}: UpgradeAnswe
   ];
 }
 
-function nextStep({upgrade: {data, route}, safety, configs = []}: UpgradeAnswer, hasPlan: boolean): Block[] {
-  if (safety === 'no-problem-found' && hasPlan) return [];
+function nextStep({upgrade: {data, route, by}, safety, configs = []}: UpgradeAnswer, hasPlan: boolean): Block[] {
+  if (safety === 'no-problem-found' && (hasPlan || by === 'restoring')) return [];
   if (safety === 'no-problem-found')
     return [
       paragraph(

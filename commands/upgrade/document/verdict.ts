@@ -76,7 +76,11 @@ function headlineOf(
   if (reason === undefined) {
     const needs =
       need === undefined ? '' : `, ${safety === 'no-problem-found' ? 'but only with' : 'which needs'} ${need}`;
-    const headline = `${WORDS[safety]}  ${pathText(upgrade.route)}${needs}${isOpen ? '; TLS was not examined' : ''}`;
+    const restores =
+      upgrade.by === 'restoring' && safety === 'no-problem-found'
+        ? ': the backup restores, and the cluster accepts writes'
+        : '';
+    const headline = `${WORDS[safety]}  ${pathText(upgrade.route)}${needs}${restores}${isOpen ? '; TLS was not examined' : ''}`;
     return {headline, condition: undefined, summary: headline};
   }
   const {condition, text} = need === undefined ? reason : downgradeReason(reason, need);
@@ -166,7 +170,8 @@ function regressionWarning(answer: UpgradeAnswer): string[] {
 }
 
 /** Without it, members of the older minor do not start on the data. Undefined: the route has no such step. */
-function downgradeNeed({route, now}: Upgrade): string | undefined {
+function downgradeNeed({route, now, by}: Upgrade): string | undefined {
+  if (by === 'restoring') return undefined;
   const stages = stagesFrom(route, now).map(({release}) => release);
   const left = stages.filter((release, i) => hopOf(release, stages[i + 1] ?? release) === 'down');
   const needs = left.map((release) =>

@@ -58,7 +58,9 @@ export function decidedByBinaries(
   const recommended = isPlain ? upgrade.route : answer.recommended;
   const failed = last !== undefined && hasFailed(last) && recommended !== undefined ? last : undefined;
   const isUnexpected =
-    requested !== undefined && hasFailed(requested) && ofData.every(({condition}) => condition !== undefined);
+    requested !== undefined &&
+    hasFailed(requested) &&
+    ofData.every(({condition, needsBadLuck}) => condition !== undefined && !needsBadLuck);
   const unexpected = failed ?? (isUnexpected ? requested : undefined);
   const what = `Real binaries fail on ${unexpected?.releases.join(' -> ')}: ${unexpected?.failure?.message}`;
   const isTried = last !== undefined && (hasPassed(last) || hasFailed(last));

@@ -8,6 +8,7 @@ import type {WalkFailure} from '../failure.ts';
 import type {DataSetting} from '../on-data.ts';
 import {currentStage} from '../route.ts';
 import {usualIn, valuesIn} from '../setting.ts';
+import {stagesRun} from '../walk.ts';
 import type {BinaryRun} from './binary-run.ts';
 import type {BinaryWorld} from './binary-world.ts';
 import type {Configured} from './member-settings.ts';
@@ -36,10 +37,8 @@ export function settingsOfRoute({upgrade, allowed}: Pick<UpgradeAnswer, 'upgrade
   if (upgrade.data === undefined) return [usual];
   // As in the model, only data that is small enough for accidents is sent to a new member.
   const isSmall = valuesIn(allowed, 'trouble').includes('kill');
-  return [
-    {...usual, skipsExamination: true},
-    {...usual, life: 'in-use', ...(!isSmall && {skipsNewMember: true})},
-  ];
+  const inUse: DataSetting = {...usual, life: 'in-use', ...(!isSmall && {skipsNewMember: true})};
+  return upgrade.by === 'restoring' ? [inUse] : [{...usual, skipsExamination: true}, inUse];
 }
 
 /** Up to each release that, by the model's rules, exits with a configuration that the operator has not changed. */
@@ -78,6 +77,7 @@ export async function runRoutes(answer: UpgradeAnswer, binaries: UserBinaries): 
   /** If the present release fails as well, the cause may be something that etcdsim has replaced. */
   const failureWithoutUpgrade = async (): Promise<WalkFailure | undefined> => {
     const {upgrade, allowed} = answer;
+    if (upgrade.by === 'restoring') return undefined;
     const route = upgrade.route.slice(0, currentStage(upgrade.route, upgrade.now) + 1);
     const failure = await run({...upgrade, route}, {...usualIn(allowed), life: 'in-use', skipsExamination: true});
     return failure && {...failure, message: `without any upgrade, ${failure.message}`, isUndecided: true};
@@ -97,7 +97,9 @@ export async function runRoutes(answer: UpgradeAnswer, binaries: UserBinaries): 
   for (const one of wanted) {
     const {kind, problemIndex, upgrade} = one;
     const releases = upgrade.route.map(({release}) => release);
-    const missing = releases.filter((release) => !binaries.releases.includes(release));
+    const missing = stagesRun(upgrade)
+      .map(({release}) => release)
+      .filter((release) => !binaries.releases.includes(release));
     binaries.onRun(runs.length + 1, wanted.length);
     runs.push({
       kind,

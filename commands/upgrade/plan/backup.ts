@@ -1,16 +1,14 @@
 // commands/upgrade/plan/backup.ts: the backup before the first move, and the commands that restore it.
 // etcd: "Disaster recovery".
 import type {PlanLine, PlanPart} from '../../../reports/upgrade-page.ts';
-import {isOn} from '../../../server-core/release/ledger/change.ts';
-import {RESTORE_CHANGES} from '../../../server-core/release/ledger/restore.ts';
 import {isSince} from '../../../server-core/release/release.ts';
-import {apiOf} from '../steps.ts';
+import {apiOf, revisionBumpOf} from '../steps.ts';
 import {clusterLines, urlsOfSavedList} from './client.ts';
 import {byHand, prose, shell, wordOr} from './lines.ts';
 import {linesOf} from './manager.ts';
 import type {Site} from './site.ts';
 
-const fileTool = (release: string): string => (isSince(release, '3.5.0') ? 'etcdutl' : 'etcdctl');
+export const fileTool = (release: string): string => (isSince(release, '3.5.0') ? 'etcdutl' : 'etcdctl');
 
 export const dirOptions = ({dataDir, wal}: Site): string =>
   `--data-dir ${wordOr(dataDir, 'DATA-DIR')}${wal === undefined ? '' : ` --wal-dir ${wordOr(wal.dir, 'WAL-DIR')}`}`;
@@ -35,16 +33,20 @@ export function backupLines(release: string, site: Site): PlanLine[] {
 }
 
 /** Replaces the data of the stopped member on this machine by backup.db, with the tool of `release`. */
-function restoreLines(release: string, {dataDir, wal, members}: Site): PlanLine[] {
+export function restoreLines(release: string, {dataDir, wal, members}: Site, skipsHashCheck = false): PlanLine[] {
+  const bump = revisionBumpOf(release);
   const name = wordOr(members.length === 1 ? members[0]?.name : undefined, 'NAME');
   const options = [
     '--data-dir "$dir/restored" --name "$name" --initial-advertise-peer-urls "$peer"',
     '--initial-cluster "$cluster" --initial-cluster-token restored',
-    ...(isOn(RESTORE_CHANGES.restoreRaisesRevision, release) ? ['--bump-revision 1000000000 --mark-compacted'] : []),
+    ...(bump === 0 ? [] : [`--bump-revision ${bump} --mark-compacted`]),
+    ...(skipsHashCheck ? ['--skip-hash-check'] : []),
   ];
   // The data directory can be a mount point, so only its contents move. Nothing moves after a failed restore.
   const swap = [
     'chown -R --reference="$dir" "$dir/restored/member/wal" "$dir/restored"',
+    // A new machine has nothing to move away.
+    `mkdir -p "$dir/member"${wal === undefined ? '' : ' "$wal"'}`,
     'mv -T "$dir/member" "$dir/member.old"',
     'mv "$dir/restored/member" "$dir"',
     ...(wal === undefined ? [] : ['mv -T "$wal" "$wal.old"', 'mv "$dir/member/wal" "$wal"']),

@@ -92,6 +92,8 @@ export function clusterLines(step: ClusterStep, site: Site, release: string | un
     }
     case 'check-alarms':
       return [shell('etcdctl alarm list   # continue only if it prints nothing')];
+    case 'disarm-alarms':
+      return [shell(until('etcdctl alarm disarm'))];
     case 'check-members':
       return [listCheck(step.api, true)];
     case 'check-cluster-version':

@@ -1,0 +1,31 @@
+// commands/upgrade/restoring.ts: `--by restoring`: a new cluster on any release, from the user's snapshot file.
+import {hasTrailer} from '../../server-core/datadir/db-file.ts';
+import {minorOf} from '../../server-core/release/release.ts';
+import {newestOf} from '../../server-core/release/released.ts';
+import type {Alternative, Stage} from './route.ts';
+import type {Upgrade} from './runs.ts';
+
+/** What can make a restore work, in the order in which the obstacles appear. */
+export function restoreAlternatives({backup, facts}: Upgrade, [from, to]: readonly Stage[]): Alternative[] {
+  if (from === undefined || to === undefined) return [];
+  const newest = newestOf(minorOf(to.release));
+  const all: readonly (readonly [isPossible: boolean, change: Partial<Stage>, advice: string])[] = [
+    [
+      backup !== undefined && !hasTrailer(backup.length) && to.skipsHashCheck !== true,
+      {skipsHashCheck: true},
+      'Restore with --skip-hash-check: the file is a copy of a database, which can lack the last writes',
+    ],
+    [
+      (facts?.alarms?.length ?? 0) > 0 && to.disarms !== true,
+      {disarms: true},
+      'The backup contains an alarm: remove its cause, and run `etcdctl alarm disarm` after the restore',
+    ],
+    [newest !== to.release, {release: newest}, `Restore on ${newest} instead of ${to.release}`],
+    [
+      from.release !== to.release,
+      {release: from.release},
+      `Restore on ${from.release} instead, and then check the way from there to ${to.release} with --data-dir`,
+    ],
+  ];
+  return all.flatMap(([isPossible, change, advice]) => (isPossible ? {route: [from, {...to, ...change}], advice} : []));
+}
