@@ -60,6 +60,8 @@ class Search {
     this.settings = this.isSmall
       ? [usual, {...usual, life: 'in-use'}, {...later, first: 'leader', trouble: 'kill'}]
       : [usual, later].map((one) => ({...one, skipsExamination: true}));
+    // The user's own route must pass what a workaround with as many moves must.
+    if (upgrade.route.length > 2) this.settings = [...this.settings, ...this.otherOrders()];
     // A backup does not change, and all members start together.
     if (upgrade.by === 'restoring') this.settings = this.settings.slice(0, 1);
   }

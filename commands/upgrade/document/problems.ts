@@ -144,7 +144,7 @@ function resultOf(setting: Setting, property: Property, ways: readonly Occurrenc
 function otherConditions({cause: {ways}, condition: first, cameFrom}: Problem, upgrade: Upgrade): string[] {
   if (first === undefined || cameFrom !== undefined) return [];
   const texts = ways.slice(1).flatMap((way) => conditionOf(way, upgrade) ?? []);
-  return [...new Set(texts)].filter((text) => text !== first);
+  return [...new Set(texts)].filter((text) => !first.split(' or ').includes(text) && text !== first);
 }
 
 function explanation(problem: Problem, answer: UpgradeAnswer): Block[] {

@@ -113,6 +113,8 @@ function tlsBlocks({tls}: UpgradeAnswer): Block[] {
 /** Checks that most upgrades omit, in an operator's words. */
 const UNTRIED: Readonly<Partial<Record<LeftOutName, string>>> = {
   history: 'whether reads of your data are linearizable',
+  'space-of-old-data': 'the quota of a restored cluster',
+  'users-of-old-data': 'the permissions of a restored cluster',
   watches: 'watches',
   leases: 'leases',
 };

@@ -147,7 +147,8 @@ function passingRoute({problems, recommended, upgrade}: UpgradeAnswer): string[]
 const alsoItems = (reasons: readonly Reason[], headline?: Reason): string[] =>
   [...groupBy(reasons, ({text}) => text)].flatMap(([text, same]) => {
     const conditions = [...new Set(same.flatMap(({condition}) => condition ?? []))].join(', or if ');
-    if (text === headline?.text) return conditions === '' ? [] : `The same applies if ${conditions}.`;
+    if (text === headline?.text)
+      return conditions === '' ? [] : `The advice of the first line also applies if ${conditions}.`;
     return `${conditions === '' ? 'Also' : `Also if ${conditions}`}: ${text}.`;
   });
 
