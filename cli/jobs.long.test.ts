@@ -45,7 +45,7 @@ test('run --guided changes the same plans', () => {
 
 test('upgrade: the same problems, workarounds and number of runs, with a range of seeds', () => {
   const command =
-    'upgrade --path 3.5.9,3.6.14 --members 3 --use plain --history fresh,promoted-learner --seeds 5..5 --json';
+    'upgrade --path 3.5.9,3.6.14 --was none --members 3 --use plain --history fresh,promoted-learner --seeds 5..5 --json';
   const {problems, seeds} = JSON.parse(sameWithAnyJobs(command));
   expect([seeds, problems[0].cause.ids, problems[0].cause.ways[0].seed]).toEqual([{first: 5, last: 5}, ['19557'], 5]);
 });
