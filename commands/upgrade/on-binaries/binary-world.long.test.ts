@@ -120,6 +120,21 @@ client-transport-security:
     ]);
   });
 
+  test('the TLS listener is tested although the data does not show its URL, as after a restore', async () => {
+    const files = {
+      'etcd.env': `ETCD_NAME=m1\n${tlsOf('')}`,
+      'own.crt': certificate('leaf', {extensions: [named('a.test')]}),
+    };
+    const data = [
+      {name: 'm1', addresses: {peerUrls: ['http://a.test:2380'], clientUrls: ['http://m1:2379']}, files: new Map()},
+    ];
+    const {upgrade, world} = prepared(['3.5.16'], [files], {data});
+    expect(
+      await world.failureOf(upgrade, {...usualIn(allowed), life: 'in-use', skipsExamination: true}),
+    ).toBeUndefined();
+    expect(world.setup.notes.join(' ')).toContain('etcdctl has read');
+  });
+
   test('a failure without any upgrade is UNDECIDED', async () => {
     const {safety, undecided} = await answerFor(['3.4.23', '3.5.16'], {
       'etcd.env': `${tlsOf('')}ETCD_CIPHER_SUITES=NONE\n`,

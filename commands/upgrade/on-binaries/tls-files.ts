@@ -9,12 +9,13 @@ import {type Identity, LookAlikes} from '../tls/look-alikes.ts';
 export const TLS_FILE = /(?:cert|key|ca|crl)-file$/;
 const RSA_BITS = 2048;
 
+type Side = 'peer' | 'client';
+
 export interface TlsMachine {
   readonly config: MemberConfig | undefined;
-  /** False: the configuration is that of another machine. */
-  readonly isOwn: boolean;
-  readonly peerHosts: readonly string[];
-  readonly clientHosts: readonly string[];
+  /** False: the certificate of the configuration was not made for these hosts. */
+  readonly isOwn: Readonly<Record<Side, boolean>>;
+  readonly hosts: Readonly<Record<Side, readonly string[]>>;
   /** Its settings, whatever their source is. */
   readonly flags: UserFlags;
 }
@@ -82,9 +83,11 @@ export class TlsFiles {
   }
 
   /** `prefix`: of the flags for a certificate and its key. */
-  private identityOf(prefix: string, {config, isOwn, flags, peerHosts, clientHosts}: TlsMachine): Identity {
+  private identityOf(prefix: string, machine: TlsMachine): Identity {
     const {lookAlikes, notes} = this;
-    const hosts = prefix.startsWith('peer-') ? peerHosts : clientHosts;
+    const {config, flags} = machine;
+    const side = prefix.startsWith('peer-') ? 'peer' : 'client';
+    const hosts = machine.hosts[side];
     const [own, ...others] = readBy(`${prefix}cert-file`, config);
     if (own === undefined || config === undefined) {
       notes.add(ORIGINS.made);
@@ -93,7 +96,7 @@ export class TlsFiles {
       return lookAlikes.made(name, [...hosts, ...firstIn(flags['peer-cert-allowed-hostname'])], kind);
     }
     this.used.add(own.fingerprint256);
-    if (!isOwn) {
+    if (!machine.isOwn[side]) {
       notes.add(ORIGINS.similar);
       return lookAlikes.similar(own, others, hosts);
     }

@@ -25,7 +25,7 @@ export async function checkTlsListeners(cluster: Cluster, deployment: UserDeploy
   for (const {name: member, release, isServing} of cluster.members) {
     const machine = deployment.tlsListeners.get(member);
     if (machine === undefined || !isServing || isV2Only(release)) continue;
-    const addresses = machine.clientHosts.map((host) => `${host}:${ASKED_PORT}`);
+    const addresses = machine.hosts.client.map((host) => `${host}:${ASKED_PORT}`);
     for (const address of addresses) port.network.alias(address, `${member}:${TLS_PORT}`);
     const files = Object.entries(tls.ofClient(machine.flags));
     const args = [

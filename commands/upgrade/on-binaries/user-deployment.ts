@@ -12,7 +12,7 @@ import {flagsOnRoute, type UserFlags} from '../flags.ts';
 import {type Configured, goDebugOf, isGivenToBinaries, ownConfigOf, settingsOf} from './member-settings.ts';
 import {ROOT_NOTE, rootToken, rootTokenFlag} from './root-token.ts';
 import {TLS_FILE, type TlsFiles, type TlsMachine} from './tls-files.ts';
-import {launchWith, withValues} from './written-settings.ts';
+import {launchWith, type Written, withValues} from './written-settings.ts';
 
 /** Of the listener with the user's TLS. Our own clients have the usual port, without TLS. */
 export const TLS_PORT = 12_379;
@@ -28,6 +28,12 @@ export const tlsErrorIn = (text: string): string | undefined =>
     /\\+"/g,
     '',
   );
+
+interface UserMember {
+  readonly data: MemberData | undefined;
+  readonly settings: readonly Written[];
+  readonly machine: TlsMachine;
+}
 
 type Store = (name: string, bytes: Uint8Array) => string;
 
@@ -60,30 +66,17 @@ export class UserDeployment implements Deployment {
   launchOf(start: MemberStart): Launch {
     const {upgrade, tls} = this;
     const {machine: name, release} = start;
-    const index = Number(name.slice(1)) - 1;
-    const data = upgrade.data?.[index];
-    const own = data && ownConfigOf(data, upgrade.configs);
-    const config = own ?? upgrade.configs[index % upgrade.configs.length];
-    const settings = settingsOf(upgrade, config, release);
-    const given = Object.fromEntries(settings.filter(({value}) => value !== '').map((one) => [one.name, one.value]));
-    const peerHosts = (data?.addresses.peerUrls ?? [start.peerUrl]).map(hostIn);
-    const tlsUrls = data?.addresses.clientUrls.filter(isTls) ?? [];
-    const machine: TlsMachine = {
-      config,
-      isOwn: own !== undefined,
-      peerHosts: [...peerHosts, ...(peerHosts.some(isLoopback) ? [LOOPBACK] : [])],
-      clientHosts: tlsUrls.length > 0 ? tlsUrls.map(hostIn) : [name],
-      flags: {...missingTls('peer-', this.hasPeerTls, given), ...missingTls('', tlsUrls.length > 0, given), ...given},
-    };
-
+    const {data, settings, machine} = this.memberOf(start);
     const files = new Map([...KEY_FILES].map(([path, bytes]) => [`/${OWN_KEY}${path}`, bytes]));
     const store: Store = (file, bytes) => {
       files.set(`/etcdsim/${file}`, bytes);
       return `/etcdsim/${file}`;
     };
-    const values = {...this.ofRun(start), ...this.filesOf(machine, store), ...(data && ofData(data))};
-    const hasTls = 'cert-file' in machine.flags || isOn(given['auto-tls'] ?? '');
-    if (hasTls && (data === undefined || tlsUrls.length > 0)) {
+    const values = {...this.ofRun(start), ...this.filesOf(machine, store)};
+    // As in the model, the answer is for a cluster with room.
+    if (upgrade.data !== undefined) values['quota-backend-bytes'] = '-1';
+    if (data !== undefined) values['advertise-client-urls'] = data.addresses.clientUrls.join();
+    if (servesTls(machine)) {
       values['listen-client-urls'] += `,https://0.0.0.0:${TLS_PORT}`;
       this.tlsListeners.set(name, machine);
     }
@@ -94,11 +87,36 @@ export class UserDeployment implements Deployment {
       (one) => one.name in values || isGivenToBinaries(one.name) || !hasFlagNamed(release, one.name),
     );
     const launch = launchWith(withValues(kept, values, release));
-    const goDebug = goDebugOf(config);
+    const goDebug = goDebugOf(machine.config);
     if (goDebug !== '') this.notes.add(`Members had GODEBUG=${goDebug}.`);
     // Without a file of trusted CAs, members use those of their system.
     const ofGo = {GODEBUG: goDebug, SSL_CERT_FILE: store('system.crt', tls.trusting())};
     return {...launch, variables: {...launch.variables, ...ofGo}, files: new Map([...files, ...launch.files])};
+  }
+
+  private memberOf({machine: name, peerUrl, release}: MemberStart): UserMember {
+    const {upgrade} = this;
+    const index = Number(name.slice(1)) - 1;
+    const data = upgrade.data?.[index];
+    const own = data && ownConfigOf(data, upgrade.configs);
+    const config = own ?? upgrade.configs[index % upgrade.configs.length];
+    const settings = settingsOf(upgrade, config, release);
+    const given = Object.fromEntries(settings.filter(({value}) => value !== '').map((one) => [one.name, one.value]));
+    const peerHosts = (data?.addresses.peerUrls ?? [peerUrl]).map(hostIn);
+    // A snapshot can lack the client URLs.
+    const advertised = (own && given['advertise-client-urls']?.split(',')) ?? data?.addresses.clientUrls ?? [];
+    // The virtual network has no IPv6.
+    const tlsUrls = advertised.filter((url) => isTls(url) && !url.includes('['));
+    const machine: TlsMachine = {
+      config,
+      isOwn: {peer: own !== undefined, client: own !== undefined && tlsUrls.length > 0},
+      hosts: {
+        peer: [...peerHosts, ...(peerHosts.some(isLoopback) ? [LOOPBACK] : [])],
+        client: tlsUrls.length > 0 ? tlsUrls.map(hostIn) : [name],
+      },
+      flags: {...missingTls('peer-', this.hasPeerTls, given), ...missingTls('', tlsUrls.length > 0, given), ...given},
+    };
+    return {data, settings, machine};
   }
 
   /** The flags of the cluster and of the steps, without those that the model has from the first configuration. */
@@ -144,8 +162,9 @@ function missingTls(prefix: string, isNeeded: boolean, given: UserFlags): UserFl
   return Object.fromEntries(files.map((file) => [`${prefix}${file}-file`, '']));
 }
 
-/** As in the model, the answer is for a cluster with room. */
-const ofData = ({addresses}: MemberData): UserFlags => ({
-  'advertise-client-urls': addresses.clientUrls.join(),
-  'quota-backend-bytes': '-1',
-});
+/** A certificate has no effect without an https URL. */
+function servesTls({flags, config}: TlsMachine): boolean {
+  const urls = [...(config?.clientUrls ?? []), ...(flags['listen-client-urls']?.split(',') ?? [])];
+  const isPlain = urls.length > 0 && urls.every((url) => url.startsWith('http:'));
+  return !isPlain && ('cert-file' in flags || isOn(flags['auto-tls'] ?? ''));
+}
