@@ -35,7 +35,16 @@ import {Comparisons, decisive, isCompared} from './comparisons.ts';
 import {isOpen} from './entries.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
 import {runCountOf, writeFound} from './found.ts';
-import {countIn, findingNamesOf, isOfDifference, keepIn, keyOfRun, removeFrom, symptomsOf} from './groups.ts';
+import {
+  countIn,
+  findingNamesOf,
+  isOfDifference,
+  keepIn,
+  keyOfRun,
+  onlyDiffers,
+  removeFrom,
+  symptomsOf,
+} from './groups.ts';
 import {fixesOf, isNameOfFinding, nameOfCure, nameOfFinding} from './names.ts';
 import type {CauseAnswer, CauseTask, Explained, RunSource} from './tasks.ts';
 
@@ -232,7 +241,9 @@ export class CampaignCauses {
       const option = optionsFor({overrides: [differenceOverride(one.expectation ?? '')]});
       return {...line, verdict: 'violation', findings: [one], reproduce: [line.reproduce, ...option].join(' ')};
     });
-    return [line, ...ofDifferences].flatMap((one) => this.keptOf(one) ?? []);
+    const failed = this.keptOf(line);
+    if (failed === undefined) return ofDifferences.flatMap((one) => this.keptOf(one) ?? []);
+    return [isDifference(failed.finding) ? {...failed, failsOnDifference: true} : failed];
   }
 
   private keptOf(line: ResultLine): KeptRun | undefined {
@@ -257,7 +268,7 @@ export class CampaignCauses {
    */
   private place(run: KeptRun, {isQuiet = false} = {}): void {
     const {binaries, baseline} = this.options.spec;
-    const isNamed = run.isAccepted || binaries.length > 0 || baseline !== undefined || isDifference(run.finding);
+    const isNamed = run.isAccepted || binaries.length > 0 || baseline !== undefined || onlyDiffers(run);
     const decision = this.decided.get(keyOfRun(run));
     if (decision !== undefined) this.join(decision[0], {...run, hasOther: decision[1]}, {isQuiet: true});
     else if (isNamed) this.join(run.findingName, run, {isQuiet});

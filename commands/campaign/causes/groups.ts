@@ -14,7 +14,11 @@ export const keyOfRun = ({
   `${scenario} ${release} ${seed} ${replayOf}`.trimEnd();
 
 /** Its runs have passed, and only differ from the model. */
-export const isOfDifference = ({counts}: Group): boolean => counts.some(({like}) => isDifference(like.finding));
+export const isOfDifference = ({counts}: Group): boolean => counts.some(({like}) => onlyDiffers(like));
+
+/** The run has passed, and is kept for a difference from the model. */
+export const onlyDiffers = ({finding, failsOnDifference}: KeptRun): boolean =>
+  isDifference(finding) && failsOnDifference !== true;
 
 export const findingNamesOf = ({counts}: Group): string[] => [...new Set(counts.map(({like}) => like.findingName))];
 
