@@ -5,6 +5,7 @@ import {must} from '../../base/assert.ts';
 import type {StateAgreement} from '../../checkers/kv/state-agreement.ts';
 import type {Promised} from '../../env/sync.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import type {DatabaseMoment} from '../../history/findings/rules/model.ts';
 import type {KvStep} from '../../history/operation.ts';
 import {snapFolder, walFolder} from '../../server-core/datadir/offline-log.ts';
 import type {SimDisk} from '../../sim/disk.ts';
@@ -124,7 +125,7 @@ export class BinaryView extends OutsideView {
     super.starting(member, spec);
     if (!this.isObserved) return;
     const data = this.data.get(member) ?? this.newData(member, spec.release);
-    this.keepDatabase(data);
+    this.keepDatabase(data, 'start');
     if (spec.forceNewCluster) data.lineage = this.lineage;
     const {identity, disk, lineage} = data;
     data.release = spec.release;
@@ -145,7 +146,7 @@ export class BinaryView extends OutsideView {
     if (this.areMessagesHidden) data.process.hidden();
     this.compareKeys(data);
     const machine = this.place.sim.machine(member);
-    data.stopLooking = onDatabaseMoments(machine, snapFolder(DATA_DIR), () => this.keepDatabase(data));
+    data.stopLooking = onDatabaseMoments(machine, snapFolder(DATA_DIR), (moment) => this.keepDatabase(data, moment));
     this.recordStart(member, data.process, disk);
     this.states.reached('started', member);
   }
@@ -192,10 +193,10 @@ export class BinaryView extends OutsideView {
     lineage.agreement.observe(identity, stored.consistentIndex, stored.summary);
   }
 
-  private keepDatabase({disk, lineage, process, seen}: Data): void {
+  private keepDatabase({disk, lineage, process, seen}: Data, moment: DatabaseMoment): void {
     const file = disk.image(DATABASE);
     if (file !== undefined && seen !== undefined && process?.isForeign !== true)
-      lineage.specification.stored(seen, file, this.place.nowUs());
+      lineage.specification.stored(seen, file, this.place.nowUs(), moment);
   }
 
   /** For a new connection of a client to the member. */
@@ -240,7 +241,7 @@ export class BinaryView extends OutsideView {
     }
     for (const data of this.data.values()) {
       this.compareKeys(data);
-      this.keepDatabase(data);
+      this.keepDatabase(data, 'end');
     }
     return super.endOfRun(isIdle);
   }

@@ -8,10 +8,22 @@ export interface Mismatch {
   readonly expected: string;
 }
 
+const VALUE_LENGTH_MAX = 24;
+
+/** If a whole pair is missing or extra, its large value would only push the key and the revisions out of the message. */
+function withShortValues(shown: unknown): unknown {
+  if (!isObject(shown)) return shown;
+  return JSON.parse(JSON.stringify(shown), (name, one: unknown) =>
+    name === 'value' && typeof one === 'string' && one.length > VALUE_LENGTH_MAX
+      ? `${one.slice(0, VALUE_LENGTH_MAX)}…`
+      : one,
+  );
+}
+
 export const mismatch = (field: string, got: unknown, expected: unknown): Mismatch => ({
   field,
-  got: show(got),
-  expected: show(expected),
+  got: show(withShortValues(got)),
+  expected: show(withShortValues(expected)),
 });
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

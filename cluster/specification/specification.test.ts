@@ -122,14 +122,14 @@ describe('a database', () => {
 
   test('may be the initial state', () => {
     const {specification, process, found} = member(file);
-    specification.stored(process, file, 0);
+    specification.stored(process, file, 0, 'end');
     expect(found()).toEqual([]);
   });
 
   test('differs if the log has not written its contents', () => {
     const {specification, process, commit, found} = member();
     for (let left = storedState(file)?.consistentIndex ?? 0; left > 0; left--) commit();
-    specification.stored(process, file, 0);
+    specification.stored(process, file, 0, 'end');
     expect(found()).toEqual(
       expect.arrayContaining(['revisions', 'members'].map((part) => `stored-state-differs: database ${part}`)),
     );

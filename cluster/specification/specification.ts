@@ -6,6 +6,7 @@ import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {FileData} from '../../env/file-image.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
+import type {DatabaseMoment} from '../../history/findings/rules/model.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {VERSION_CHANGES} from '../../server-core/release/ledger/version.ts';
@@ -26,6 +27,7 @@ const NO_PROGRESS: Progress = {index: 0, revision: 0};
 interface SeenDatabase {
   readonly process: SeenProcess;
   readonly atUs: number;
+  readonly moment: DatabaseMoment;
   readonly stored: StoredState;
 }
 
@@ -92,9 +94,9 @@ export class Specification {
   }
 
   /** The database as this process has left it, or has it now. */
-  stored(process: SeenProcess, file: FileData, atUs: number): void {
+  stored(process: SeenProcess, file: FileData, atUs: number, moment: DatabaseMoment): void {
     const stored = storedState(file);
-    if (stored !== undefined && stored.consistentIndex > 0) this.databases.push({process, atUs, stored});
+    if (stored !== undefined && stored.consistentIndex > 0) this.databases.push({process, atUs, moment, stored});
   }
 
   /** A database keeps the members as an earlier release has stored them, so no single release explains them. */
@@ -150,7 +152,7 @@ export class Specification {
     return [...found, ...responses.differences, ...ofEvents];
   }
 
-  private compareDatabase({process: {member}, atUs, stored}: SeenDatabase, state: ModelState): Finding[] {
+  private compareDatabase({process: {member}, atUs, moment, stored}: SeenDatabase, state: ModelState): Finding[] {
     const {release} = state.config;
     const isExact = this.processes.every(({settings}) => hasExactIndex(settings.release));
     const counts = (part: StoredPart): boolean => isExact && (this.comparesMembers || part !== 'members');
@@ -166,6 +168,7 @@ export class Specification {
         got,
         expected,
         appliedIndex,
+        moment,
         atUs,
       });
     });

@@ -75,5 +75,6 @@ test.runIf(real.size > 0)(
       await putAndCount();
     });
     expect([run.failure, counts.map((count) => count - counts[0])]).toEqual([undefined, [0, 0, 1, 2]]);
+    expect(stored.mock.calls.map(([, , , moment]) => moment)).toEqual(['stall', 'defragmentation', 'end']);
   },
 );

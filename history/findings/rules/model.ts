@@ -12,11 +12,23 @@ const differs = <Facts>(what: (facts: Facts & Differing) => string) =>
       `${facts.member} behaves differently from the model of ${facts.release}: ${what(facts)} ${facts.got}, but the model has ${facts.expected}`,
   );
 
+/** When the database of a member was read. */
+const DATABASE_MOMENTS = {
+  start: 'before its restart',
+  stall: 'at the end of a stall',
+  defragmentation: 'after a defragmentation',
+  snapshot: 'after a received snapshot',
+  end: 'at the end of the run',
+} as const;
+
+export type DatabaseMoment = keyof typeof DATABASE_MOMENTS;
+
 export const MODEL_RULES = {
   /** `call`: the method with its request. `field`: where the responses differ. */
   'response-differs': differs<Names<'call' | 'field'>>(({call, field}) => `in the response to ${call}, ${field} is`),
   'events-differ': differs<Names<'call' | 'field'>>(({call, field}) => `in the events of ${call}, ${field} is`),
-  'stored-state-differs': differs<Names<'part'> & {readonly appliedIndex: number}>(
-    ({part, appliedIndex}) => `in its database at index ${appliedIndex}, ${part} is`,
+  'stored-state-differs': differs<Names<'part'> & {readonly appliedIndex: number; readonly moment: DatabaseMoment}>(
+    ({part, appliedIndex, moment}) =>
+      `${DATABASE_MOMENTS[moment]}, its database has the consistent index ${appliedIndex}, and ${part} is`,
   ),
 };
