@@ -75,6 +75,14 @@ test('systemd reads a changed unit before the start', () => {
   expect(text).toContain('etcdutl check v2store --data-dir /srv/data --wal-dir /srv/log');
 });
 
+test.each(['docker run -v log:/log example.com/etcd --wal-dir=/log/wal\n', 'etcd --wal-dir=$LOG\n'])(
+  'a log whose path is not known gets a placeholder: %j',
+  (text) => {
+    const lines = plan(['3.5.33', '3.6.14'], {files: [{path: 'file', form: 'command-line', text}]});
+    expect(lines).toMatch(/check v2store .* --wal-dir <WAL-DIR>.* wal=<WAL-DIR>/s);
+  },
+);
+
 test('names and URLs stay text', () => {
   const members = [{id: '1', name: 'a\n    reboot', clientUrls: ["https://h/$(id)'"]}];
   const text = plan(['3.5.33', '3.6.14'], {facts: {members, hasAuth: true}});

@@ -1,6 +1,7 @@
 // commands/upgrade/plan/site-of.ts: what the configuration and the facts of a cluster say about how its members are run and reached.
 import type {ClusterFacts} from '../cluster-facts.ts';
 import type {MemberConfig, TlsFiles} from '../config/member-config.ts';
+import {countingSettings} from '../config/rules.ts';
 import type {UserFlags} from '../flags.ts';
 import type {ClientTls, Manager, Site} from './site.ts';
 import {UNKNOWN_SITE} from './site.ts';
@@ -32,6 +33,12 @@ export function siteOf({upgrade: {flags}, facts, configs = [], states = [], rest
   const dirs = (name: 'dataDir' | 'walDir', flag: string) =>
     config === undefined ? [flags[flag] || undefined] : configs.map((one) => one[name]);
   const walDirs = dirs('walDir', 'wal-dir');
+  // On a volume, or behind a variable, the folder has no known path. The commands need it all the same.
+  const hasWalDir =
+    Boolean(flags['wal-dir']) ||
+    configs.some(({settings}) =>
+      countingSettings(settings).some(({name, value}) => name === 'wal-dir' && value !== ''),
+    );
   return {
     manager: managerOf(flags, configs),
     members,
@@ -43,7 +50,7 @@ export function siteOf({upgrade: {flags}, facts, configs = [], states = [], rest
     ),
     hasAuth: facts?.hasAuth,
     dataDir: commonPath(dirs('dataDir', 'data-dir'), names),
-    ...(walDirs.some((dir) => dir !== undefined) ? {wal: {dir: commonPath(walDirs, names)}} : {}),
+    ...(hasWalDir ? {wal: {dir: commonPath(walDirs, names)}} : {}),
     configs,
     states,
     restartProblems,
