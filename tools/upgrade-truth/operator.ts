@@ -79,10 +79,10 @@ export class Operator {
     if (action.kind === 'by-hand') return this.byHand(machine, action.text);
     if (action.text.includes('member remove')) cluster.forget(machine);
     await this.command(machine, action.text);
-    if (cluster.past.form !== 'static-pod' || !cluster.members.includes(machine)) return;
+    if (cluster.past.form !== 'static-pod') return;
     // What kubelet does.
-    if (existsSync(machine.configPath)) cluster.start(machine);
-    else await cluster.stop(machine);
+    if (!existsSync(machine.configPath)) await cluster.stop(machine);
+    else if (cluster.members.includes(machine)) cluster.start(machine);
   }
 
   private note(text: string): void {
