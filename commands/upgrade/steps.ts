@@ -258,6 +258,8 @@ function rolling(from: string, release: string, by: Method, configure: readonly 
       : [
           // As a voter: a promoted learner makes it another upgrade (#19557).
           {kind: 'add-member', release},
+          // The new member exits if the one that it asks has not applied the change yet.
+          {kind: 'wait', seconds: 1},
           ...configure,
           {kind: 'start-new-member'},
           check,
