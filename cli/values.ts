@@ -60,10 +60,10 @@ export function parseCount(text: string, option: string, min: number, max: numbe
 
 const UNIT_US: Readonly<Record<string, number>> = {us: 1, ms: 1_000, s: 1_000_000, m: 60_000_000, h: 3_600_000_000};
 
-/** `500ms`, `60s`, `10m` in microseconds. */
+/** `500ms`, `1.25s`, `10m` in microseconds. */
 export function parseDurationUs(text: string, option: string): number {
-  const match = /^(\d+)(us|ms|s|m|h)$/.exec(text);
-  const value = Number(match?.[1]) * (UNIT_US[match?.[2] ?? ''] ?? Number.NaN);
+  const match = /^(\d+(?:\.\d+)?)(us|ms|s|m|h)$/.exec(text);
+  const value = Math.round(Number(match?.[1]) * (UNIT_US[match?.[2] ?? ''] ?? Number.NaN));
   if (!Number.isSafeInteger(value) || value <= 0) {
     throw new InputError(`${option} ${text}: takes a duration such as 500ms, 60s or 10m`);
   }
