@@ -14,13 +14,18 @@ import {listed} from '../reports/format.ts';
 export type Builds = readonly (readonly [release: string, build: Build])[];
 
 /** Throws InputError if the binaries cannot run the user's own route. */
-export function requireBuilds(upgrade: Upgrade, builds: Builds): void {
+export function requireBuilds(upgrade: Upgrade, builds: Builds, isReleaseAssumed: boolean): void {
   const {data, facts, by} = upgrade;
   const missing = stagesRun(upgrade)
     .map(({release}) => release)
     .filter((one) => !builds.some(([release]) => release === one));
-  if (missing.length > 0)
-    throw new InputError(`--binary: the upgrade also needs etcd ${listed(missing)}; add --binary PATH for each`);
+  if (missing.length > 0) {
+    const otherwise =
+      isReleaseAssumed && by !== 'restoring' ? '. If your cluster runs another release, name it with --from' : '';
+    throw new InputError(
+      `--binary: the upgrade also needs etcd ${listed(missing)}; add --binary PATH for each${otherwise}`,
+    );
+  }
   if (data !== undefined && by !== 'restoring' && facts?.sources.includes('data-dir') !== true)
     throw new InputError(
       '--binary: a snapshot has no log, which decides whether a real member starts; use --data-dir or --by restoring',

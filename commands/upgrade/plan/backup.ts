@@ -33,9 +33,15 @@ export function backupLines(release: string, site: Site): PlanLine[] {
 }
 
 /** Replaces the data of the stopped member on this machine by backup.db, with the tool of `release`. */
-export function restoreLines(release: string, {dataDir, wal, members}: Site, skipsHashCheck = false): PlanLine[] {
+export function restoreLines(
+  release: string,
+  {dataDir, wal, members, configs}: Site,
+  skipsHashCheck = false,
+): PlanLine[] {
   const bump = revisionBumpOf(release);
-  const name = wordOr(members.length === 1 ? members[0]?.name : undefined, 'NAME');
+  // A backup can be restored into other members than those that it came from.
+  const [only, ...others] = new Set([...members, ...configs].flatMap(({name}) => name ?? []));
+  const name = wordOr(members.length === 1 && others.length === 0 ? only : undefined, 'NAME');
   const options = [
     '--data-dir "$dir/restored" --name "$name" --initial-advertise-peer-urls "$peer"',
     '--initial-cluster "$cluster" --initial-cluster-token restored',
@@ -47,9 +53,11 @@ export function restoreLines(release: string, {dataDir, wal, members}: Site, ski
     'chown -R --reference="$dir" "$dir/restored/member/wal" "$dir/restored"',
     // A new machine has nothing to move away.
     `mkdir -p "$dir/member"${wal === undefined ? '' : ' "$wal"'}`,
-    'mv -T "$dir/member" "$dir/member.old"',
+    // An earlier restore may have left its own old data.
+    'mv -T --backup=numbered "$dir/member" "$dir/member.old"',
     'mv "$dir/restored/member" "$dir"',
-    ...(wal === undefined ? [] : ['mv -T "$wal" "$wal.old"', 'mv "$dir/member/wal" "$wal"']),
+    'rmdir "$dir/restored"',
+    ...(wal === undefined ? [] : ['mv -T --backup=numbered "$wal" "$wal.old"', 'mv "$dir/member/wal" "$wal"']),
   ];
   const walDir = wal === undefined ? '' : ` wal=${wordOr(wal.dir?.replace(/\/+$/, ''), 'WAL-DIR')}`;
   return [

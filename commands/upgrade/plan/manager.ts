@@ -37,7 +37,7 @@ const replaceImage = (release: string): string => `replace the image by that of 
 
 function pulls(engine: string, images: readonly string[], releases: readonly string[]): string {
   const commands = images.map((image) => `${engine} pull ${word(image)}`).join('; ');
-  return `Pull the images on each machine first; if your registry lacks one, take etcd's own image of that release: ${commands || `${engine} pull, for etcd ${releases.join(', ')}`}`;
+  return `Pull the images on each machine first; if your registry lacks one, take etcd's own image of that release: ${commands || `${engine} pull <IMAGE>, with your image of etcd ${releases.join(', ')}`}`;
 }
 
 const systemd = ({unit, reloads, engine, tagVariable}: Of<'systemd'>): ManagerLines => ({
@@ -81,7 +81,8 @@ function compose({file, services}: Of<'compose'>): ManagerLines {
   const command = `docker compose -f ${word(file)}`;
   return {
     introduction: (images, releases) => [
-      `Each member is a service of ${file}: ${services.join(', ')}. Open one shell for each, in which its client URL can be reached.`,
+      `Each member is a service of ${file}: ${services.join(', ')}. Open one shell for each, in which the advertised client URLs of all can be reached.`,
+      'If those have the names of services, add the names to /etc/hosts with the addresses of the containers, or use a container in the same network.',
       'Always name the service: without it, `up` restarts all members that have changed at once.',
       'Make each change in the service whose turn it is. A line that the services share changes at the first one.',
       pulls('docker', images, releases),
