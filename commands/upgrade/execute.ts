@@ -166,6 +166,8 @@ export class Executor {
       case 'add-member':
         turn.member = newMachine(cluster);
         turn.release = step.release;
+        // The operator has prepared the machine, so it refuses the connections of its peers until etcd starts.
+        cluster.driver.perform({do: 'add-machine', member: turn.member.name, isOn: true});
         turn.others = await cluster.announce(turn.member, {learner: false});
         return;
       case 'start-new-member':

@@ -103,6 +103,12 @@ test('two upgrades in a row: 3.7 cannot read the log (#21263)', async () => {
   ]);
 });
 
+test('a new machine is on before its member is added, so nothing keeps the next one from being added', async () => {
+  const setting = {...usualIn({}), members: '3', writes: 'many-before'} as const;
+  const walk = {route: [{release: '3.5.16'}, {release: '3.5.33'}], setting, by: 'replacing', flags: {}} as const;
+  for (const seed of [1, 2, 3, 4]) expect(await failureOf(walk, {seed})).toBeUndefined();
+});
+
 test('new machines with 3.5.33 inherit old records: each needs a restart before 3.6', async () => {
   const only: Allowed = {...QUIET, members: ['3'], past: ['fresh']};
   const answer = await answerTo('3.5.16 3.5.33 3.6.14', {by: 'replacing', only});

@@ -358,9 +358,10 @@ export class Driver {
     },
     'load-snapshot': ({base64}) => this.addSnapshot(fromBase64(base64)),
     restore: ({member, snapshot, spec}) => this.ended(this.port.restore(member, this.snapshot(snapshot), spec)),
-    'add-machine': ({member, addresses}) => {
+    'add-machine': ({member, addresses, isOn}) => {
       if (addresses !== undefined) this.port.machines?.setAddresses(member, addresses);
       this.port.urls(member);
+      if (isOn) this.port.machines?.network.hostUp(member);
     },
     start: ({member, spec}) => {
       this.specs.set(member, spec);

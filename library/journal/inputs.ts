@@ -95,8 +95,8 @@ export type Input =
   | {readonly do: 'give-address'; readonly member: string; readonly peerUrl: string}
   | {readonly do: 'load-snapshot'; readonly base64: string}
   | {readonly do: 'restore'; readonly member: string; readonly snapshot: number; readonly spec: RestoreSpec}
-  /** `addresses`: the URLs of a served member. */
-  | {readonly do: 'add-machine'; readonly member: string; readonly addresses?: MemberAddresses}
+  /** `addresses`: the URLs of a served member. Without `isOn`, the machine is off until the member starts. */
+  | {readonly do: 'add-machine'; readonly member: string; readonly addresses?: MemberAddresses; readonly isOn?: true}
   | {readonly do: 'start'; readonly member: string; readonly spec: StartSpec}
   | {readonly do: 'signal'; readonly member: string; readonly signal: Signal}
   | {readonly do: 'power-off'; readonly member: string}
