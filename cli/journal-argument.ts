@@ -2,7 +2,7 @@
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import type {Command} from 'commander';
-import {isJournal, JOURNAL_FILE, RECORD_FILE} from '../commands/serve/session/journal-name.ts';
+import {isJournal, JOURNAL_FILE, RECORD_FILE} from '../library/journal/journal-name.ts';
 
 /** Their arguments are files of any kind. `serve` reads a journal itself. */
 const WITH_FILES: readonly string[] = ['run', 'check'];

@@ -1,13 +1,13 @@
-// commands/serve/session/journal-file.ts: the journal of a served cluster as a file of JSON lines (docs/formats.md).
+// library/journal/journal-file.ts: the journal of a served cluster as a file of JSON lines (docs/formats.md).
 // Guarantee: an input is in the file before a client can see its effect, so `kill -9` loses nothing that clients saw.
 // A file that lacks the rest of its run ends within a line.
 import {closeSync, fstatSync, ftruncateSync, openSync, readSync, writeFileSync} from 'node:fs';
 import {z} from 'zod';
-import {explained, reasonOf} from '../../../base/host/file-failure.ts';
-import {InputError} from '../../../base/input-error.ts';
-import type {Input, JournalEntry} from '../../../library/journal/inputs.ts';
-import {servedWorldSchema} from '../../../library/journal/record.ts';
+import {explained, reasonOf} from '../../base/host/file-failure.ts';
+import {InputError} from '../../base/input-error.ts';
+import type {Input, JournalEntry} from './inputs.ts';
 import {JOURNAL_FORMAT} from './journal-name.ts';
+import {servedWorldSchema} from './record.ts';
 
 const JOURNAL_VERSION = 1;
 const CHUNK_SIZE = 1 << 20;

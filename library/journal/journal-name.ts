@@ -1,4 +1,4 @@
-// commands/serve/session/journal-name.ts: how the journal of a served cluster is recognized. Every command needs this file, so it loads nothing else.
+// library/journal/journal-name.ts: how the journal of a served cluster is recognized. Every command needs this file, so it loads nothing else.
 import {closeSync, openSync, readSync, statSync} from 'node:fs';
 
 export const JOURNAL_FORMAT = 'etcdsim-journal';
