@@ -27,6 +27,12 @@ const TYPED = new WeakMap<object, ReadonlyMap<string, string>>();
 export const typedAs = (parent: unknown, name: PropertyKey): string | undefined =>
   typeof parent === 'object' && parent !== null ? TYPED.get(parent)?.get(String(name)) : undefined;
 
+const LINES = new WeakMap<object, number>();
+
+/** The line at which a parsed object begins. */
+export const lineOfObject = (value: unknown): number | undefined =>
+  typeof value === 'object' && value !== null ? LINES.get(value) : undefined;
+
 /** The documents of a file, without empty ones. `place` begins the message of an InputError. */
 export function parseYamlDocuments(text: string, place: string): unknown[] {
   if (text.length > LIMITS.yamlSize.value)
@@ -39,7 +45,7 @@ export function parseYamlDocuments(text: string, place: string): unknown[] {
   return documents.flatMap(({errors: [error], contents}) => {
     if (error?.code === 'RESOURCE_EXHAUSTION') throw refuse(error.pos[0], TOO_DEEP);
     if (error !== undefined) throw refuse(error.pos[0], `not YAML: ${error.message}`);
-    const {value} = new Values(refuse).of(contents, 0);
+    const {value} = new Values(refuse, lineCounter).of(contents, 0);
     return value === null ? [] : [value];
   });
 }
@@ -58,12 +64,14 @@ type Refuse = (offset: number, reason: string) => InputError;
 /** Makes the values of one document. The library's toJS() limits the number of aliases and not their size, and forgets what was typed. */
 class Values {
   private readonly refuse: Refuse;
+  private readonly lineCounter: LineCounter;
   /** Undefined: the value of the anchor is not complete. */
   private readonly anchors = new Map<string, Part | undefined>();
   private mergedCount = 0;
 
-  constructor(refuse: Refuse) {
+  constructor(refuse: Refuse, lineCounter: LineCounter) {
     this.refuse = refuse;
+    this.lineCounter = lineCounter;
   }
 
   of(node: ParsedNode | null, level: number): Part {
@@ -117,7 +125,9 @@ class Values {
       own.add(name);
       fields.set(name, this.of(pair.value, level + 1));
     }
-    return {...collection(Object.fromEntries([...fields].map(([name, {value}]) => [name, value])), fields), fields};
+    const object = Object.fromEntries([...fields].map(([name, {value}]) => [name, value]));
+    LINES.set(object, this.lineCounter.linePos(node.range[0]).line);
+    return {...collection(object, fields), fields};
   }
 
   /** The fields that `<<` brings; the first of a name counts (yaml.org/type/merge.html). */

@@ -17,7 +17,7 @@ import type {BisectRow} from '../library/file/bisect.ts';
 import {isAsExpected} from '../library/file/bisect.ts';
 import {describeReleases, releasesIn} from '../library/file/release-range.ts';
 import {useBinaries} from './binary-option.ts';
-import {EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
+import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
 
@@ -60,10 +60,11 @@ export async function bisectCases(
   return results;
 }
 
-/** 1 if a case disagrees with its `brokenIn`; 3 if it only has no result. */
+/** 1 if a case disagrees with its `brokenIn`; 2 if its code has a mistake; 3 if it only has no result. */
 export function exitCodeOfBisect(results: readonly BisectResult[]): number {
   const rows = results.flatMap((one) => one.rows);
   if (rows.some(({outcome}) => outcome.verdict === 'error')) return exitCodeOf('error');
+  if (rows.some(({isMistake}) => isMistake === true)) return EXIT_INPUT;
   const unexpected = rows.filter((row) => !isAsExpected(row));
   if (unexpected.length === 0) return EXIT_OK;
   return unexpected.every(({outcome}) => outcome.verdict === 'unknown') ? exitCodeOf('unknown') : EXIT_VIOLATION;

@@ -1,9 +1,18 @@
-// cli/case-program.ts: the commands for cases: `bisect` and `new`; `run` takes case files too.
-import type {Command} from 'commander';
+// cli/case-program.ts: the commands for cases: `init`, `new` and `bisect`; `run` takes case files too.
+import {type Command, Option} from 'commander';
 import type {Exits} from './data-dir-program.ts';
 import {binaryOption, jobsOption} from './options.ts';
 
 export function addCases(program: Command, exits: Exits): void {
+  program
+    .command('init')
+    .description('set up a project: a first case, lines for .gitignore and, with --ci, a nightly workflow')
+    .addOption(
+      new Option('--ci <system>', 'also write a workflow for a nightly campaign').choices(['github', 'gitlab']),
+    )
+    .option('--yaml', 'write the case in YAML instead of TypeScript')
+    .addHelpText('after', '\nExisting files are never overwritten.\n\nExample: etcdsim init --ci github')
+    .action(exits(async (given) => (await import('./init-command.ts')).initCommand(given)));
   program
     .command('bisect')
     .description('run a case on every release and print where it fails')
@@ -16,7 +25,7 @@ export function addCases(program: Command, exits: Exits): void {
     .action(exits(async (paths: string[], given) => (await import('./case-command.ts')).bisectCommand(paths, given)));
   program
     .command('new')
-    .description('write a first case to edit')
+    .description('write a new case that you can edit')
     .argument('<title>', 'what the case shows; the file is named after it')
     .option('--yaml', 'write a YAML file instead of TypeScript')
     .addHelpText('after', '\nExample: etcdsim new "a key survives a leader change"')

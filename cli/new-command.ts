@@ -15,11 +15,14 @@ export function newCommand(title: string, {yaml = false}: {readonly yaml?: boole
   if (name === '') throw new InputError('new: give the case a title, as in: new "a key survives a leader change"');
   const path = `${name}.case.${yaml ? 'yaml' : 'ts'}`;
   if (existsSync(path)) throw new InputError(`${path} already exists`);
-  writeText(path, yaml ? yamlCase(title) : typescriptCase(title));
+  writeText(path, caseText(title, yaml));
   console.log(`${path}\n\nRun it:                     ${programName()} run ${path}`);
   console.log(`Find the affected releases: ${programName()} bisect ${path}`);
   return 0;
 }
+
+/** A case that passes: it writes a key, kills the leader, and reads the key. */
+export const caseText = (title: string, isYaml: boolean): string => (isYaml ? yamlCase(title) : typescriptCase(title));
 
 const typescriptCase = (title: string): string => `import assert from 'node:assert/strict';
 import {defineCase} from 'etcdsim';

@@ -51,6 +51,7 @@ export function runLines(result: JobResult, job: Job, saved: SavedRun | undefine
   // The cluster of a small case has nothing to say here.
   if (availability !== undefined && availability.leaderChangeCount + availability.rejectedCount > 0)
     lines.push(availabilityText(availability));
+  if (verdict !== 'ok' && result.failureLines?.length) lines.unshift(...result.failureLines, '');
   if (verdict === 'ok') lines.push(...leftOutLines(result.leftOut));
   for (const {check, message, atUs} of result.findings.slice(0, FAILURES_SHOWN)) {
     lines.push(`${pc.bold(check)}${atUs === undefined ? '' : ` at ${seconds(atUs)}`}: ${message}`);

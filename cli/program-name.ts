@@ -11,6 +11,7 @@ const COMMANDS = [
   'serve',
   'bisect',
   'new',
+  'init',
   'scenarios',
   'replay',
   'logs',

@@ -96,6 +96,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
     'scenarios',
     'known-bugs',
     'bisect',
+    'init',
     'new',
     'disk-faults',
     'demo',

@@ -212,7 +212,7 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
   }
   if (given.exemptions === false)
     throw new InputError('--no-exemptions is for scenarios; a case sends its own requests');
-  const names = (await Promise.all(paths.map(caseNames))).flat();
+  const names = (await Promise.all(paths.map((path) => caseNames(path, console.error)))).flat();
   const overrides = [
     ...releaseOverride(given.release),
     ...viewOverride(given),

@@ -35,7 +35,8 @@ const TRIES_MAX = 300;
 const CAUSE_SHARE = 2 / 3;
 const SMALL_CASE = 'small.case.yaml';
 
-type Small = Pick<SmallCase, 'record' | 'file' | 'tries' | 'isEarly'>;
+/** `file` is absent if an assertion has failed: the user's own file remains the way to reproduce that. */
+type Small = Pick<SmallCase, 'record' | 'tries' | 'isEarly'> & Partial<Pick<SmallCase, 'file'>>;
 
 /** Writes `small.case.yaml`, `small.json` and `index.html` to the folder that `folderFor` chooses. */
 export async function explainCase(
@@ -75,8 +76,8 @@ export async function explainCase(
   const failure = known?.diagnosis ?? {plant: record.plant, cure: undefined, certainty: 'unknown', isUndecided: true};
   const folder = folderFor(failure);
   const file = join(folder, SMALL_CASE);
-  if (typeof small !== 'string' && small.file.text !== undefined) writeText(file, small.file.text);
-  const isVerified = typeof small !== 'string' && small.file.isVerified === true;
+  if (typeof small !== 'string' && small.file?.text !== undefined) writeText(file, small.file.text);
+  const isVerified = typeof small !== 'string' && small.file?.isVerified === true;
   const run =
     typeof small === 'string' ? record : isVerified ? await smallRunOf(file, record) : withCommit(small.record);
   const runPath = join(folder, 'small.json');
@@ -132,7 +133,7 @@ async function smallCase(record: RunRecord, path: string, limits: CaseShrinkLimi
       return await smallCaseOf(record, path, limits);
     if (isServedPlan(record.plan))
       return 'etcd has kept its guarantees, and the record does not have the code that failed';
-    return {...(await shrinkCode(record, limits)), file: {why: `the assertion is in the code of ${record.scenario}`}};
+    return await shrinkCode(record, limits);
   } catch (error) {
     if (error instanceof InputError) return error.message;
     throw error;
@@ -141,7 +142,8 @@ async function smallCase(record: RunRecord, path: string, limits: CaseShrinkLimi
 
 function noteOn(small: Small | string, file: string): string[] {
   if (typeof small === 'string') return [`There is no smaller case: ${small}`];
+  if (small.file === undefined) return [];
   const {text, isVerified, why} = small.file;
-  if (text === undefined) return [`There is no case file of it: ${why}`];
+  if (text === undefined) return [`No case file could be written for it: ${why}`];
   return isVerified ? [] : [`${file} has the same steps, but does not fail in the same way`];
 }

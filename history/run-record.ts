@@ -142,6 +142,7 @@ const finding = z.strictObject({
   error: optional(z.string()),
   linearizations: optional(z.array(z.array(count))),
   stack: optional(z.string()),
+  source: optional(z.string()),
 });
 
 const storeState = {revision: count, kvs: z.array(keyValue)};

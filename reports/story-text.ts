@@ -1,6 +1,6 @@
 // reports/story-text.ts: a story in lines for a terminal or a log. The order is that of every answer: what failed, the events that matter, what etcd
 // guarantees, what makes it pass, the cause, what to do, where to continue.
-import {causeLines, modelLines, REPORT_PRIVATELY, secondNote} from './cause-text.ts';
+import {causeLines, modelLines, REPORT_PRIVATELY, secondNote, unknownText} from './cause-text.ts';
 import {counted} from './format.ts';
 import type {RunSize, Story, StoryFrame, Variant} from './story.ts';
 import {isReduced, plain} from './story.ts';
@@ -68,9 +68,7 @@ export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs 
   const {guarantee, variants, cause, harmsClients, original, small, run} = story;
   const lines = [
     failedLine(story),
-    ...(story.binary !== undefined && cause.kind === 'new'
-      ? [...modelLines(story), ...(story.binary.changed === undefined ? [REPORT_PRIVATELY] : [])]
-      : causeLines(cause, variants)),
+    ...verdictLines(story),
     '',
     ...eventLines(story),
     '',
@@ -91,6 +89,16 @@ export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs 
   if (small.isUnfinished === true)
     lines.push(`A limit ended the search for a smaller case.${shrink === undefined ? '' : ` To continue: ${shrink}`}`);
   return lines;
+}
+
+/** The cause. Only a failure of one of our own checks is a reason to write to etcd. */
+function verdictLines(story: Story): string[] {
+  const {cause, variants, binary, guarantee} = story;
+  if (cause.kind !== 'new') return causeLines(cause, variants);
+  const isOwnAssertion = guarantee.check === 'expectation';
+  if (binary !== undefined)
+    return [...modelLines(story), ...(binary.changed === undefined && !isOwnAssertion ? [REPORT_PRIVATELY] : [])];
+  return isOwnAssertion ? [`${unknownText(cause)} Check what the case expects.`] : causeLines(cause, variants);
 }
 
 /** 'Same run, 20 seeds each: 14 fail unchanged, 0 with fsync first, …' */

@@ -63,6 +63,7 @@ const OWN: readonly Example[] = [
   passes('npx etcdsim run swarm --seeds 1..4 --jobs 2'),
   fails('npx etcdsim run healthy --seed 3 --plant stale-read --out defect'),
   passes("grep -l '</html>' defect/*/index.html && grep -l '</html>' defect/*/run.html"),
+  passes('npx etcdsim init --ci github && ! grep HOST .github/workflows/etcdsim-nightly.yml'),
   passes('npx etcdsim new "my first case"', 'my-first-case.case.ts'),
   passes('npx etcdsim run my-first-case.case.ts --seeds 1..2 --jobs 2'),
   passes('npx etcdsim new "my first case" --yaml && npx etcdsim run my-first-case.case.yaml'),

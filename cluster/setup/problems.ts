@@ -2,7 +2,7 @@
 // The allowed values come from the JSON Schema of the zod schema, so a message cannot differ from what is checked.
 
 import {z} from 'zod';
-import {nearestNames} from '../../base/nearest.ts';
+import {nameAdvice, nearestNames} from '../../base/nearest.ts';
 import {typedAs} from '../../base/parse-yaml.ts';
 import {printable} from '../../base/printable.ts';
 
@@ -67,14 +67,20 @@ function deepest(issue: z.core.$ZodIssue): readonly z.core.$ZodIssue[] {
 
 const placeOf = (path: Path): string => printable(path.map(String).join('.'));
 
-function unknownName(names: readonly string[], name: string): string {
-  const [nearest] = nearestNames(name, names);
-  return `there is no such setting${nearest === undefined ? '' : `; the nearest is ${nearest}`}`;
-}
+const unknownName = (names: readonly string[], name: string): string =>
+  `there is no such setting${nameAdvice(name, names)}`;
 
 function wrongValue(node: SchemaNode | undefined, value: unknown, typed: string | undefined): string {
   const use = node === undefined ? '' : `; use ${allowedBy(node, value, typed)}`;
-  return value === undefined ? `this setting is missing${use}` : `${typed ?? shown(value)} is not supported${use}`;
+  if (value === undefined) return `this setting is missing${use}`;
+  const text = typed ?? shown(value);
+  const types = (node?.anyOf ?? [node]).map((option) => option?.type);
+  if (typeof value === 'number' && types.includes('string') && !types.includes('integer') && !types.includes('number'))
+    return `${text} is read as a number; use quotes for a string: "${text}"`;
+  const [required, ...others] = node?.required ?? [];
+  if (typeof value !== 'object' && required !== undefined && others.length === 0)
+    return `${text} must be inside an object; write {${required}: ${text}}`;
+  return `${text} is not supported${use}`;
 }
 
 /** Long values are cut: the place says where they are. */

@@ -35,6 +35,7 @@ const KEPT = [
   'error',
   'linearizations',
   'stack',
+  'source',
 ] as const satisfies readonly (keyof (Subject & Evidence))[];
 
 /** The only way to make a finding. */

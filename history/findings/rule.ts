@@ -39,6 +39,8 @@ export interface Evidence {
   readonly linearizations?: readonly (readonly number[])[] | undefined;
   /** For kind 'error': the stack trace. */
   readonly stack?: string | undefined;
+  /** For a failure of a case: the name of its file and the line, as in `lease.case.ts:14`. */
+  readonly source?: string | undefined;
 }
 
 /** A broken guarantee, a check without a result, or a failure of the simulator or the tester itself. */

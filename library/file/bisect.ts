@@ -16,6 +16,8 @@ export interface BisectRow {
   /** Equal for releases that fail in the same way; absent if they pass. */
   readonly signature?: string;
   readonly isAnnounced: boolean;
+  /** The code of the case has crashed, for example with a TypeError. */
+  readonly isMistake?: boolean;
   /** Why the simulation is known to behave differently in these releases. */
   readonly notSimulated?: string;
   /** Of the known bugs that `known-bugs verify` looks for, those whose act has led to the failure in one of these releases. */
@@ -42,8 +44,9 @@ export async function bisect(
     const failure = first === undefined ? {} : {signature: signatureOf(first)};
     const acts = first === undefined || actedIn === undefined ? {} : {acted: actedIn(first, swept.run)};
     const gaps = verdict === 'ok' ? {leftOut: swept.run.leftOut} : {};
+    const mistake = first?.rule === 'case-mistake' ? {isMistake: true} : {};
     const outcome = {verdict, reason, accepted};
-    rows.push({releases: [release], outcome, isAnnounced, ...failure, ...known, ...acts, ...gaps});
+    rows.push({releases: [release], outcome, isAnnounced, ...failure, ...known, ...acts, ...gaps, ...mistake});
   }
   return joinRows(rows);
 }

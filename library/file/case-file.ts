@@ -5,7 +5,7 @@
 import {z} from 'zod';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
-import {nearestNames} from '../../base/nearest.ts';
+import {meantName} from '../../base/nearest.ts';
 import {printable} from '../../base/printable.ts';
 import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
 import {MEMBERS_MAX} from '../../cluster/setup/limits.ts';
@@ -25,13 +25,11 @@ const orReference = <T extends z.ZodType>(schema: T) => z.union([schema, referen
 
 const text = z.string();
 const count = orReference(z.int().min(0));
-const duration = z.union([
-  z.int().min(0),
-  z
-    .string()
-    .regex(/^\d+(\.\d+)?(us|ms|s|m|h)$/)
-    .meta({examples: ['250us', '20ms', '5s', '2m', '1h']}),
-]);
+const durationText = z
+  .string()
+  .regex(/^\d+(\.\d+)?(us|ms|s|m|h)$/)
+  .meta({examples: ['250us', '20ms', '5s', '2m', '1h']});
+const duration = z.union([z.int().min(0), durationText]);
 /** Forward or back. */
 const shift = z.union([
   duration,
@@ -253,6 +251,7 @@ const OWN_VERBS = {
 /** The schema of a request by its zero value: every field is optional and has the type of its zero. */
 function requestSchema(zero: object): z.ZodType {
   const fields = Object.entries(zero).map(([name, value]): [string, z.ZodType] => {
+    if (name === 'ttl') return [name, z.union([z.number(), durationText, reference]).optional()];
     if (typeof value === 'number') return [name, orReference(z.number()).optional()];
     if (typeof value === 'boolean') return [name, z.boolean().optional()];
     if (typeof value === 'string') return [name, z.string().optional()];
@@ -370,13 +369,13 @@ export function verbOf(one: Step, place: string): string {
 }
 
 /** Checks a parsed file. All mistakes are in the message of the InputError, each with its place. */
-export function checkCaseFile(json: unknown, place: string): CaseFile {
-  const problems = problemsIn(json, place);
+export function checkCaseFile(json: unknown, place: string, placeOfStep = (_step: unknown) => place): CaseFile {
+  const problems = problemsIn(json, place, placeOfStep);
   if (problems.length > 0) throw new InputError(problems.join('\n'));
   return json as CaseFile;
 }
 
-function problemsIn(json: unknown, place: string): string[] {
+function problemsIn(json: unknown, place: string, placeOfStep: (step: unknown) => string): string[] {
   if (typeof json !== 'object' || json === null || Array.isArray(json))
     return [`${place}: a case is an object with title and steps`];
   const {steps = []} = json as {steps?: unknown};
@@ -388,7 +387,7 @@ function problemsIn(json: unknown, place: string): string[] {
   for (const [index, one] of steps.entries()) {
     if (problems.length >= PROBLEMS_SHOWN)
       return [...problems, `${place}: steps from ${index + 1} on were not checked`];
-    problems.push(...stepProblems(one, `${place}: step ${index + 1}`));
+    problems.push(...stepProblems(one, `${placeOfStep(one)}: step ${index + 1}`));
     if (problems.length > 0) continue;
     callCount += callCountMinOf(one as Step);
     if (callCount > LIMITS.caseCalls.value)
@@ -428,13 +427,18 @@ function stepProblems(one: unknown, place: string): string[] {
     throw error;
   }
   const args = Object.hasOwn(VERBS, verb) ? VERBS[verb] : undefined;
-  if (args === undefined)
-    return [
-      `${place}: there is no verb '${printable(verb)}'; nearest: ${nearestNames(verb, Object.keys(VERBS)).join()}`,
-    ];
+  if (args === undefined) return [`${place}: there is no verb '${printable(verb)}'; ${adviceForVerb(verb)}`];
   const schema = STEPS.get(verb) ?? z.strictObject({[verb]: args, ...MODIFIERS});
   STEPS.set(verb, schema);
   return mistakesIn(schema, one, place);
+}
+
+function adviceForVerb(name: string): string {
+  const verb = meantName(name, Object.keys(VERBS));
+  const kind = meantName(name, Object.keys(FAULT_KINDS));
+  if (kind !== undefined && (verb === undefined || kind === name))
+    return `to inject this fault, write fault: {kind: ${kind}, on: leader}`;
+  return verb === undefined ? 'docs/cases.md lists the verbs' : `nearest: ${verb}`;
 }
 
 /** Every mistake in a part of the file, each with its place. */

@@ -49,9 +49,9 @@ test('all mistakes of a file are reported at once, each with its place', () => {
   } catch (error) {
     message = String(error);
   }
-  expect(message).toContain("my.yaml: step 1: there is no verb 'putt'; nearest: put");
-  expect(message).toContain('my.yaml: step 2: put');
-  expect(message).toContain('my.yaml: step 3: one verb for each step, not put and get');
-  expect(message).toContain('my.yaml: step 4: a step needs a verb');
+  expect(message).toContain("my.yaml:1: step 1: there is no verb 'putt'; nearest: put");
+  expect(message).toContain('my.yaml:1: step 2: put');
+  expect(message).toContain('my.yaml:1: step 3: one verb for each step, not put and get');
+  expect(message).toContain('my.yaml:1: step 4: a step needs a verb');
   expect(message).toContain('cluster.members');
 });

@@ -15,6 +15,7 @@ import {EtcdError} from '../run/etcd-error.ts';
 import {Member} from '../run/member.ts';
 import {RPC_VERBS} from '../run/rpcs.ts';
 import type {Context} from '../run/simulate.ts';
+import {placeOf, setPlace} from '../run/source-place.ts';
 import {verbOf} from './case-file.ts';
 
 /** A step did not return what it was expected to. */
@@ -32,7 +33,14 @@ export async function play(
   clients: Readonly<Record<string, api.ClientOptions>> = {},
 ): Promise<Record<string, unknown>> {
   const player = new Player(context as Context, clients);
-  for (const [index, step] of steps.entries()) await player.run(step, `step ${index + 1}`);
+  for (const [index, step] of steps.entries()) {
+    try {
+      await player.run(step, `step ${index + 1}`);
+    } catch (error) {
+      setPlace(error, placeOf(step));
+      throw error;
+    }
+  }
   (context as Context).cluster.driver.step = undefined;
   player.checkBackground();
   return Object.fromEntries(player.values);
@@ -68,6 +76,7 @@ class Player {
       const running = this.execute(step, verb, place);
       running.catch((error: unknown) => {
         // `await` reports what etcd answered.
+        setPlace(error, placeOf(step));
         if (error instanceof InputError) this.mistake ??= error;
       });
       this.background.set(String(step['as'] ?? verb), running);

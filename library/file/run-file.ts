@@ -28,8 +28,8 @@ export const isCasePath = (name: string): boolean =>
   /\.(ts|mts|js|mjs|ya?ml|json)(#\d+)?$/i.test(name) || /[/\\]/.test(name);
 
 /** The names of all cases in a file: its path, or `path#2` for the second of several. */
-export async function caseNames(path: string): Promise<string[]> {
-  const cases = await loadCases(path);
+export async function caseNames(path: string, warn?: (line: string) => void): Promise<string[]> {
+  const cases = await loadCases(path, warn);
   return cases.length === 1 ? [path] : cases.map((_, index) => `${path}#${index + 1}`);
 }
 
@@ -55,6 +55,8 @@ export interface CaseFileRun {
   readonly omissions?: Omissions;
   /** Receives the acts of known bugs, which a record does not have. */
   readonly onActs?: (acts: readonly BugAct[]) => void;
+  /** Receives what the code of the case has thrown. With it, a run with a wrong argument also gets a record. */
+  readonly onFailure?: (failure: unknown) => void;
   /** What differs from the file, for the command that repeats the run. */
   readonly overrides: RunRecord['overrides'];
 }
@@ -82,9 +84,10 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
       ...(plant === undefined ? {} : {defects: plant.defects}),
     },
     run,
-    given.omissions,
+    {omissions: given.omissions, keepsMistake: given.onFailure !== undefined},
   );
   given.onActs?.(done.acts);
+  if (done.failure !== undefined) given.onFailure?.(done.failure);
   const broken = options.brokenIn === undefined ? [] : releasesIn(options.brokenIn, `${title}: brokenIn`);
   const isBroken = typeof release === 'string' && broken.includes(release);
   const isSimulated = typeof release === 'string' && engine.program === 'model';

@@ -32,13 +32,14 @@ import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-message
 import {versionOf} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {CallLog} from '../run/call-log.ts';
-import {tooManyCalls, userLine} from '../run/case-limits.ts';
+import {tooManyCalls} from '../run/case-limits.ts';
 import {Connection} from '../run/connection.ts';
 import {EtcdError} from '../run/etcd-error.ts';
 import {CaseFaults} from '../run/faults.ts';
 import {currentProgram} from '../run/incarnation.ts';
 import type {Action, Omissions} from '../run/omissions.ts';
 import {HeldRecipe} from '../run/recipe.ts';
+import {userLine} from '../run/source-place.ts';
 import {errorOf} from '../run/step-failed.ts';
 import {CaseStream, openWatchStream} from '../run/streams.ts';
 import {fromBase64} from '../run/text.ts';
@@ -60,6 +61,7 @@ const TOOL_US_MAX = 60_000_000;
 const SETUP_COUNT = 100;
 /** As a flag or a variable, for whichever release. */
 const ENABLE_V2 = /enable[-_]v2$/i;
+const CLEANUPS = /^(cancel-|end-fault|set-traffic|signal-client)/;
 const NOTHING = new Uint8Array();
 
 /** What an offline tool returns: files of a copy, nothing, its message if it failed, or that it is missing. */
@@ -104,6 +106,8 @@ export class Driver {
   onLimit: ((error: InputError) => void) | undefined;
   /** The run has lacked a binary. Code that retries catches this error, and would then fail for no fault of etcd. */
   missing: MissingProgram | undefined;
+  /** The case has returned its result, so nothing will answer a call. */
+  hasEnded = false;
   private readonly write: (entry: JournalEntry) => void;
   private readonly prepare: DrivenStage['prepare'];
   private actionCount = 0;
@@ -124,6 +128,8 @@ export class Driver {
 
   /** Writes the input to the journal and executes it. */
   perform<K extends Kind>(given: Of<K> & {readonly do: K}): Results[K] {
+    // Cleanup code, such as afterEach() in a test, may still cancel what the case has started.
+    if (!CLEANUPS.test(given.do)) this.requireRunning();
     this.time.enter();
     const input = (this.prepare?.(given) ?? given) as typeof given;
     return this.unlessOmitted(input, () => {
@@ -140,6 +146,14 @@ export class Driver {
         throw error;
       }
     });
+  }
+
+  /** Throws InputError after the end of the case. Without this, the caller would wait forever. */
+  requireRunning(): void {
+    if (this.hasEnded)
+      throw new InputError(
+        'the simulation has ended; use its client and cluster only inside the function that you pass to simulate(), and await every call there',
+      );
   }
 
   /** Counts one action; true for the first one above the limit. */

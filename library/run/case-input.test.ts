@@ -41,7 +41,7 @@ test('UTF-16 with CR gives the run of the clean file; Windows-1252 is rejected',
 
 test.each(['1.10', '007', '0x1F', '1e3', 'True', '7587869470816745477'])('the hint quotes %s as typed', (typed) => {
   expect(() => loadData('f', yaml(`  - put: {key: a, value: ${typed}}`))).toThrow(
-    `put.value: ${typed} is not supported; use quotes for a string: "${typed}"`,
+    `put.value: ${typed} is ${/^true$/i.test(typed) ? 'not supported' : 'read as a number'}; use quotes for a string: "${typed}"`,
   );
   expect(() => loadData('f', `title: ${typed}\nsteps: [healthy: {}]`)).toThrow(`"${typed}"`);
 });

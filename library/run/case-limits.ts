@@ -1,29 +1,11 @@
 // library/run/case-limits.ts: the errors of a case that exceeds a limit, with the user's line.
-import {fileURLToPath} from 'node:url';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {isDeeper, TOO_DEEP} from '../../base/parse-json.ts';
+import {userLine} from './source-place.ts';
 
-/** The folder of the library: library/ in a checkout, the bundle in a package. */
-const OWN_FOLDER = fileURLToPath(new URL(import.meta.url.endsWith('.ts') ? '..' : '.', import.meta.url));
-const FRAME = /(?:\(|at (?:async )?)((?:file:|\/|[A-Z]:).*):(\d+):\d+\)?$/;
-/** Enough for the calls between the user's line and the driver. */
-const FRAME_COUNT = 40;
-
-/** `path:line` of the innermost caller that belongs neither to etcdsim nor to another package. */
-export function userLine(): string | undefined {
-  const {stackTraceLimit} = Error;
-  Error.stackTraceLimit = FRAME_COUNT;
-  const {stack = ''} = new Error();
-  Error.stackTraceLimit = stackTraceLimit;
-  for (const frame of stack.split('\n')) {
-    const [, name, line] = FRAME.exec(frame) ?? [];
-    if (name === undefined) continue;
-    const path = name.startsWith('file:') ? fileURLToPath(name) : name;
-    if (!(path.startsWith(OWN_FOLDER) || path.includes('node_modules'))) return `${path}:${line}`;
-  }
-  return undefined;
-}
+/** The case was stopped while its code was still running, so its run cannot be finished and recorded. */
+export class LimitExceeded extends InputError {}
 
 /** Levels of a run record around a request. */
 const RECORD_LEVELS = 16;
@@ -37,11 +19,11 @@ export function requireShallow(request: object): void {
 const at = (place: string | undefined): string => (place === undefined ? '' : `${place}: `);
 
 export const tooManyCalls = (place: string | undefined): InputError =>
-  new InputError(
+  new LimitExceeded(
     `${at(place)}more than the limit of ${limitText('caseCalls')} actions in a case; end the loop earlier, or give traffic a lower rate or less time`,
   );
 
 export const tooLong = (place: string | undefined): InputError =>
-  new InputError(
+  new LimitExceeded(
     `${at(place)}the case takes more than the limit of ${limitText('caseTime')} of virtual time; end the loop earlier, or wait less`,
   );

@@ -43,7 +43,7 @@ import type {Driver} from '../journal/driver.ts';
 import type {CallSettings, RecipeStep} from '../journal/inputs.ts';
 import {requireShallow} from './case-limits.ts';
 import type {ConnectionOptions} from './connection.ts';
-import {toUs} from './duration.ts';
+import {toUs, ttlSeconds} from './duration.ts';
 import {checkNames} from './names.ts';
 import {messageOf, RPC_VERBS} from './rpcs.ts';
 import {WATCH} from './streams.ts';
@@ -155,6 +155,18 @@ function createOf(given: Bytes, options: WatchOptions & WatchIdOptions, place: s
   return messageOf(watchCreateRequest, {...rest, key, rangeEnd}, place);
 }
 
+/** Throws InputError for a call such as leaseGrant(5), which would otherwise send an empty request. */
+function requireFields(given: unknown, method: Method, verb: string): void {
+  if (typeof given === 'object' && given !== null) return;
+  const names = Object.keys(RPCS[method].request.make());
+  const usage = names.length === 0 ? 'no argument' : `an object: ${verb}({${names.join(', ')}})`;
+  throw new InputError(`${verb}: the argument is ${String(given)}, but it takes ${usage}`);
+}
+
+function withTtlInSeconds<T extends object>(fields: T): T {
+  return 'ttl' in fields && typeof fields.ttl === 'string' ? {...fields, ttl: ttlSeconds(fields.ttl)} : fields;
+}
+
 /** What all clients of one connection share. */
 interface Line {
   readonly driver: Driver;
@@ -178,7 +190,8 @@ class CaseClient implements Omit<Client, keyof Rpcs> {
     for (const [verb, method] of RPC_VERBS) {
       Object.defineProperty(this, verb, {
         value: (fields: object = {}) => {
-          const given = {...line.defaults[verb], ...mapStrings(pick(fields), toByteString)};
+          requireFields(fields, method, verb);
+          const given = {...line.defaults[verb], ...mapStrings(pick(withTtlInSeconds(fields)), toByteString)};
           return this.call(method, messageOf(RPCS[method].request, given, verb));
         },
       });
@@ -289,7 +302,10 @@ class CaseClient implements Omit<Client, keyof Rpcs> {
 
   async lease(ttl: number, {id}: {readonly id?: string} = {}): Promise<Lease> {
     const grant: Method = '/etcdserverpb.Lease/LeaseGrant';
-    const granted = await this.call<LeaseGrantResponse>(grant, leaseGrantRequest.make({ttl, id: leaseOf(id)}));
+    const granted = await this.call<LeaseGrantResponse>(
+      grant,
+      leaseGrantRequest.make({ttl: ttlSeconds(ttl), id: leaseOf(id)}),
+    );
     const lease = granted.id;
     return {
       id: lease,
@@ -313,11 +329,11 @@ class CaseClient implements Omit<Client, keyof Rpcs> {
   }
 
   lock(name: string, options: {readonly ttl?: number} = {}): Promise<Lock> {
-    return this.acquire({step: 'lock', name: toByteString(name), ...options});
+    return this.acquire({step: 'lock', name: toByteString(name), ...withTtlInSeconds(options)});
   }
 
   tryLock(name: string, options: {readonly ttl?: number} = {}): Promise<Lock> {
-    return this.acquire({step: 'try-lock', name: toByteString(name), ...options});
+    return this.acquire({step: 'try-lock', name: toByteString(name), ...withTtlInSeconds(options)});
   }
 
   private async acquire(step: RecipeStep): Promise<Lock> {
@@ -339,7 +355,7 @@ class CaseClient implements Omit<Client, keyof Rpcs> {
       await run(step);
     };
     return {
-      campaign: (value) => act({step: 'campaign', name, value: toByteString(value), ...options}),
+      campaign: (value) => act({step: 'campaign', name, value: toByteString(value), ...withTtlInSeconds(options)}),
       proclaim: (value) => act({step: 'proclaim', value: toByteString(value)}),
       resign: () => act({step: 'resign'}),
       leader: async () => toText(await run({step: 'leader', name})),

@@ -159,6 +159,7 @@ export class Cluster implements api.Cluster {
 
   /** Lets that much time pass. */
   sleep(time: Duration): Promise<void> {
+    this.driver.requireRunning();
     return this.time.sleep(toUs(time, 'sleep'));
   }
 

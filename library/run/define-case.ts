@@ -6,7 +6,7 @@ import {MEMBERS_MAX} from '../../cluster/setup/limits.ts';
 import {ALL_RELEASES} from '../../server-core/release/released.ts';
 import type {Case, CaseBody, CaseOptions, ClusterOptions} from '../api/case.ts';
 import {releasesIn} from '../file/release-range.ts';
-import {checkNames} from './names.ts';
+import {checkName} from './names.ts';
 
 /** A case that a file exports by default, for `etcdsim run`, `bisect` and sweep(). Throws InputError for options that cannot be used. */
 export function defineCase(title: string, options: CaseOptions, run: CaseBody): Case {
@@ -25,10 +25,7 @@ export function defaultRelease({title, options}: Case): NonNullable<ClusterOptio
   return releasesIn(options.appliesTo ?? ALL_RELEASES, `${title}: appliesTo`).at(-1) ?? '';
 }
 
-/** Every option, and the deliberate defects of this project's own tests. */
-const OPTIONS: Readonly<
-  Record<keyof CaseOptions | 'engine' | 'defects' | 'fixes' | 'data' | 'deployment' | 'site', true>
-> = {
+const OPTIONS: Readonly<Record<keyof CaseOptions, true>> = {
   members: true,
   release: true,
   flags: true,
@@ -44,17 +41,15 @@ const OPTIONS: Readonly<
   notSimulated: true,
   accept: true,
   endsBroken: true,
-  engine: true,
-  defects: true,
-  fixes: true,
-  data: true,
-  deployment: true,
-  site: true,
 };
+
+/** Options that only etcdsim's own code passes. No message suggests them. */
+const INTERNAL_OPTIONS = ['engine', 'defects', 'fixes', 'data', 'deployment', 'site'];
 
 /** Rejects options that do not exist or that no cluster can have. */
 export function checkOptions(options: CaseOptions, place: string): void {
-  checkNames(options, Object.keys(OPTIONS), place);
+  for (const name of Object.keys(options))
+    if (!INTERNAL_OPTIONS.includes(name)) checkName(name, Object.keys(OPTIONS), `${place}: there is no option`);
   const {members = 3, appliesTo, brokenIn, endsBroken} = options;
   if (!Number.isInteger(members) || members < 1 || members > MEMBERS_MAX) {
     throw new InputError(`${place}: members: ${members} is not supported; use 1 to ${MEMBERS_MAX}`);

@@ -15,3 +15,11 @@ export function toUs(given: Duration, place: string): number {
   }
   return Math.round(us);
 }
+
+/** The TTL of a lease in seconds, from a number of seconds or from text with a unit. Throws InputError. */
+export function ttlSeconds(given: Duration): number {
+  if (typeof given === 'number') return given;
+  const seconds = /[a-z]$/.test(String(given)) ? toUs(given, 'ttl') / 1_000_000 : Number.NaN;
+  if (Number.isInteger(seconds)) return seconds;
+  throw new InputError(`ttl: ${JSON.stringify(given)} is not a whole number of seconds; write 5 or '5s'`);
+}

@@ -80,6 +80,11 @@ export function checkFault({kind, ...settings}: FaultKind): void {
 /** Faults of links, which may be limited to those between two groups of members. */
 export const LINK_FAULTS: readonly string[] = ['partition', 'bad-link', 'clog'];
 
+/** The settings of faults that are durations, as cases name them. */
+export const FAULT_DURATION_NAMES: readonly string[] = (Object.keys(FAULT_KINDS) as FaultKind['kind'][]).flatMap(
+  (kind) => settingsOf(kind).flatMap(([name]) => (isTime(name) ? [nameInCase(name)] : [])),
+);
+
 const FAR_US = 3_600_000_000;
 
 /** The fault in the form that plans have. Throws InputError for times that cannot be read. */

@@ -1,5 +1,7 @@
 // library/run/inbox.ts: what a stream has delivered to a case and the case has not read yet, as an asynchronous iterator.
+import {InputError} from '../../base/input-error.ts';
 import type {EtcdError} from './etcd-error.ts';
+import {withDeepStack} from './source-place.ts';
 import type {CaseTime, Deferred} from './time.ts';
 
 const DONE = {done: true, value: undefined} as const;
@@ -7,13 +9,16 @@ const DONE = {done: true, value: undefined} as const;
 /** In order; the end comes after everything that was delivered before it. */
 export class Inbox<T> implements AsyncIterableIterator<T, void, void> {
   private readonly time: CaseTime;
+  private readonly awaited: string | undefined;
   private readonly unread: T[] = [];
   private waiting: Deferred<IteratorResult<T, void>> | undefined;
   /** How it ended: with an error that the reader gets, or in order. */
   private end: EtcdError | 'closed' | undefined;
 
-  constructor(time: CaseTime) {
+  /** `awaited`: what a reader waits for, if a mistake in the case can make that wait endless. */
+  constructor(time: CaseTime, awaited?: string) {
     this.time = time;
+    this.awaited = awaited;
   }
 
   get hasEnded(): boolean {
@@ -25,7 +30,9 @@ export class Inbox<T> implements AsyncIterableIterator<T, void, void> {
     if (value !== undefined) return Promise.resolve({done: false, value});
     if (this.end === 'closed') return Promise.resolve(DONE);
     if (this.end !== undefined) return Promise.reject(this.end);
-    this.waiting = this.time.defer();
+    // The error is created now, because only now does the stack contain the line that waits.
+    const {awaited} = this;
+    this.waiting = this.time.defer(awaited === undefined ? undefined : withDeepStack(() => neverComes(awaited)));
     return this.waiting.promise;
   }
 
@@ -50,3 +57,8 @@ export class Inbox<T> implements AsyncIterableIterator<T, void, void> {
     else waiting?.reject(end);
   }
 }
+
+const neverComes = (awaited: string): InputError =>
+  new InputError(
+    `the case waits for ${awaited}, but nothing is left to cause one. A watch reports only changes after it was created: create it before the write, or pass startRevision`,
+  );

@@ -1,6 +1,6 @@
 // library/run/names.ts: misspelled names. TypeScript finds them; JavaScript would ignore them.
 import {InputError} from '../../base/input-error.ts';
-import {nearestNames} from '../../base/nearest.ts';
+import {nameAdvice} from '../../base/nearest.ts';
 
 /** Throws InputError if an object has another name than these. */
 export function checkNames(given: object, names: readonly string[], place: string): void {
@@ -10,8 +10,7 @@ export function checkNames(given: object, names: readonly string[], place: strin
 /** Throws InputError if the name is not one of these. */
 export function checkName(name: string, names: readonly string[], problem: string): void {
   if (names.includes(name)) return;
-  const [nearest] = nearestNames(name, names);
-  throw new InputError(`${problem} '${name}'${nearest === undefined ? '' : `; the nearest is ${nearest}`}`);
+  throw new InputError(`${problem} '${name}'${nameAdvice(name, names)}`);
 }
 
 /** Throws InputError for a field or a value that a message does not have. `received`: the message after it was encoded and decoded. */

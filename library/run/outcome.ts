@@ -1,6 +1,7 @@
 // library/run/outcome.ts: what one run of a case says, and whether that is what the case announces for its release.
 
 import {AssertionError} from 'node:assert';
+import {basename} from 'node:path';
 import {inspect, stripVTControlCharacters} from 'node:util';
 import {printable} from '../../base/printable.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
@@ -9,6 +10,8 @@ import {verdictOf, withoutAccepted} from '../../history/verdict.ts';
 import type {CaseOptions, CaseRun} from '../api/case.ts';
 import {ExitedAtStart, NeedsSimulation} from './errors.ts';
 import {EtcdError} from './etcd-error.ts';
+import {isMistake} from './mistake.ts';
+import {placeOf} from './source-place.ts';
 import {StepFailed, WaitedInVain} from './step-failed.ts';
 
 export interface CaseOutcome {
@@ -66,18 +69,26 @@ const EXPECTATION = 'expectation';
 function failureFinding(failure: unknown, atUs: number): Finding | undefined {
   if (failure === undefined) return undefined;
   if (failure instanceof Error && OWN_ERRORS.includes(failure.name)) return simulatorFailure(failure, atUs);
-  return finding(failure instanceof NeedsSimulation ? 'case-needs-simulation' : 'case-failed', {
+  const place = placeOf(failure);
+  return finding(ruleFor(failure), {
     thrown: lineOf(failure),
+    source: place && printable(`${basename(place.path)}:${place.line}`),
     ...(failure instanceof ExitedAtStart ? failure.exit : {}),
     atUs,
   });
+}
+
+function ruleFor(failure: unknown): 'case-needs-simulation' | 'case-mistake' | 'case-failed' {
+  if (failure instanceof NeedsSimulation) return 'case-needs-simulation';
+  return isMistake(failure) ? 'case-mistake' : 'case-failed';
 }
 
 /** The finding for an error of this project that was thrown at the code of a case. */
 export const simulatorFailure = (error: Error, atUs: number): Finding =>
   finding('simulator-failed', {thrown: lineOf(error), atUs, stack: error.stack});
 
-function lineOf(failure: unknown): string {
+/** What was thrown, on one line. */
+export function lineOf(failure: unknown): string {
   const text = failure instanceof AssertionError && failure.generatedMessage ? textOfAssertion(failure) : undefined;
   const said = stripVTControlCharacters(text ?? (failure instanceof Error ? failure.message : String(failure)));
   return printable(said.replaceAll(/\s+/g, ' ').trim());

@@ -41,7 +41,9 @@ export function messageOf<T extends object>(codec: Message<T>, given: object, pl
     const inner = NESTED[name];
     if (value === undefined || (value === null && inner !== undefined)) return [];
     const isMessage = inner !== undefined && typeof value === 'object';
-    const field = {[name]: isMessage ? messageOf(inner, value, `${place}: ${name}`) : value};
+    const field = {
+      [name]: isMessage ? messageOf(inner, value, `${place}: ${name}`) : inOwnSpelling(codec, name, value),
+    };
     const received = asReceived(codec, field);
     if (received === undefined)
       throw new InputError(`${place}: ${name}: ${JSON.stringify(value)} is not a value of this field`);
@@ -49,6 +51,14 @@ export function messageOf<T extends object>(codec: Message<T>, given: object, pl
     return Object.entries(field);
   });
   return codec.make(Object.fromEntries(fields) as Partial<T>);
+}
+
+/** etcd's protobuf files spell the values of enums as NOSPACE, and this library spells them as 'nospace'. */
+function inOwnSpelling<T extends object>(codec: Message<T>, name: string, value: unknown): unknown {
+  if (typeof value !== 'string' || !/^[A-Z_]+$/.test(value)) return value;
+  const arrives = (text: string): boolean => Reflect.get(asReceived(codec, {[name]: text}) ?? {}, name) === text;
+  const own = value.toLowerCase().replaceAll('_', '-');
+  return !arrives(value) && arrives(own) ? own : value;
 }
 
 /** As the server decodes them; undefined: they cannot be encoded. */

@@ -1,6 +1,6 @@
 // library/run/simulate.ts: runs a case once: starts the cluster, runs the case's code, judges everything that happened.
 
-import {InputError} from '../../base/input-error.ts';
+import {InputError, MissingProgram} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
 import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
@@ -22,16 +22,18 @@ import type * as apiCluster from '../api/cluster.ts';
 import type {DrivenStage} from '../journal/driver.ts';
 import type {JournalEntry} from '../journal/inputs.ts';
 import type {LoggedCall} from './call-log.ts';
-import {tooLong} from './case-limits.ts';
+import {LimitExceeded, tooLong} from './case-limits.ts';
 import {type CaseWorld, engineOfCase, keyFilesOf, worldOfCase} from './case-world.ts';
 import {Cluster} from './cluster.ts';
 import {checkOptions} from './define-case.ts';
 import {endless} from './endless-code.ts';
-import {MemberExited} from './errors.ts';
+import {ForeignCall, MemberExited} from './errors.ts';
 import {CaseEnd} from './judge-case.ts';
 import type {Omissions} from './omissions.ts';
 import {voidsFailure} from './outcome.ts';
+import {quietUsMax} from './quiet-time.ts';
 import {rejectionsReported, withRejections} from './rejections.ts';
+import {placeOf, setPlace} from './source-place.ts';
 import {RealTime} from './time.ts';
 import {Turns} from './turns.ts';
 import {reportUnsimulatedMetrics} from './unsimulated.ts';
@@ -102,13 +104,22 @@ export interface CaseRun extends api.CaseRun {
 
 type CaseBody = (context: Context) => Promise<void>;
 
-/** Runs the case once. Never throws for a failing case: the result says what failed. Throws InputError for mistakes in the case. */
-export async function runCase(options: ClusterOptions, body: CaseBody, omissions?: Omissions): Promise<CaseRun> {
-  checkOptions(options, 'cluster');
-  return options.etcd === undefined ? runSimulated(options, body, omissions) : runReal(options, options.etcd, body);
+/** How one run differs from an ordinary run of the case. */
+export interface RunMode {
+  /** Actions of the case that are not executed. */
+  readonly omissions?: Omissions | undefined;
+  /** A wrong argument becomes the `failure` of a finished run, so that the run can be recorded. */
+  readonly keepsMistake?: boolean | undefined;
 }
 
-async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?: Omissions): Promise<CaseRun> {
+/** Runs the case once. Never throws for a failing case: the result says what failed. Throws InputError for mistakes in the case. */
+export async function runCase(options: ClusterOptions, body: CaseBody, mode: RunMode = {}): Promise<CaseRun> {
+  checkOptions(options, 'cluster');
+  return options.etcd === undefined ? runSimulated(options, body, mode) : runReal(options, options.etcd, body, mode);
+}
+
+async function runSimulated(options: ClusterOptions, body: CaseBody, mode: RunMode): Promise<CaseRun> {
+  const {omissions} = mode;
   const engine = engineOfCase(options);
   const {deployment} = options;
   const keyFiles = keyFilesOf(deployment === undefined ? options : {}, engine);
@@ -134,7 +145,7 @@ async function runSimulated(options: ClusterOptions, body: CaseBody, omissions?:
   const random = port.random('case');
   return withVirtualTime({nowUs: port.nowUs, after: time.after, random: random.stream('globals')}, async () => {
     try {
-      const run = await runIn({port, time, omissions}, chosen, random, body);
+      const run = await runIn({port, time, omissions}, chosen, random, body, mode);
       return {...run, engine, world: ofCase, keyFiles, marks: port.trace.marks(), acts: port.acts, ...port.fingerprint};
     } finally {
       time.close();
@@ -147,6 +158,7 @@ async function runReal(
   options: ClusterOptions,
   etcd: Readonly<Record<string, string>>,
   body: CaseBody,
+  mode: RunMode,
 ): Promise<CaseRun> {
   // Simulated runs start sooner without it.
   const {RealCluster} = await import('../../cluster/real/real-cluster.ts');
@@ -154,7 +166,13 @@ async function runReal(
   const port = await RealCluster.open(etcd, {directory, seed, site, isBare: site !== undefined});
   const time = new RealTime(port, site?.patienceUs);
   try {
-    const run = await runIn({port, time}, {release: Object.keys(etcd)[0] ?? '', ...options}, port.random('case'), body);
+    const run = await runIn(
+      {port, time},
+      {release: Object.keys(etcd)[0] ?? '', ...options},
+      port.random('case'),
+      body,
+      mode,
+    );
     const traced = {marks: Object.fromEntries(port.marks), acts: []};
     return {...run, keyFiles: new Map(), ...traced, digest: NO_DIGEST, eventCount: 0};
   } finally {
@@ -171,6 +189,7 @@ async function runIn(
   {data = [], members = data.length || MEMBERS, release = newestOf(), flags = {}, ...options}: ClusterOptions,
   random: Random,
   body: CaseBody,
+  {keepsMistake = false}: RunMode,
 ): Promise<Omit<CaseRun, 'digest' | 'eventCount' | 'keyFiles' | 'marks' | 'acts'>> {
   const {port} = stage;
   const names = Array.from({length: members}, (_, index) => nameOf(index));
@@ -181,10 +200,12 @@ async function runIn(
     calm: () => cluster.calm(),
   });
   let failure: unknown;
+  let hasStarted = false;
   const rejected: unknown[] = [];
   try {
     if (data.length === 0) await bootstrap(cluster);
     else cluster.load(data);
+    hasStarted = true;
     const context = {cluster, client: cluster.client(), random};
     const run = () => runBody(cluster, () => body(context));
     await withRejections(
@@ -198,15 +219,22 @@ async function runIn(
   await stage.time.real(rejectionsReported);
   // A mistake in the case says nothing about etcd.
   const mistake = [cluster.driver.missing, failure, ...rejected].find((error) => error instanceof InputError);
-  if (mistake !== undefined) throw mistake;
+  if (mistake !== undefined) {
+    if (!(keepsMistake && hasStarted && canFinishAfter(mistake))) {
+      cluster.driver.hasEnded = true;
+      throw mistake;
+    }
+    failure = mistake;
+  }
   if (rejected.length > 0) failure ??= unhandled(rejected[0]);
   const failed = cluster.programs.find((program) => program.failure !== undefined);
-  if (failed !== undefined) failure ??= new Error(`program ${failed.name}: ${String(failed.failure)}`);
+  if (failed !== undefined) failure ??= failureOfProgram(failed);
   stage.time.thrown(failure);
   if (stage.time instanceof Turns) stage.time.removeLimit();
   const releases = Object.fromEntries(names.map((name) => [name, cluster.initialRelease(name)]));
   reportUnsimulatedMetrics(port, cluster.driver.journal, failure);
   const {findings, evidence, leftOut} = await end.judge(stage.time);
+  cluster.driver.hasEnded = true;
   return {
     verdict:
       failure === undefined || voidsFailure(findings) || verdictOf(findings) === 'error'
@@ -224,6 +252,9 @@ async function runIn(
     urls: Object.fromEntries(cluster.named.map((name) => [name, port.urls(name)])),
   };
 }
+
+const canFinishAfter = (mistake: InputError): boolean =>
+  !(mistake instanceof LimitExceeded || mistake instanceof ForeignCall || mistake instanceof MissingProgram);
 
 /** A flag that the release does not have is a mistake in the case. */
 async function bootstrap(cluster: Cluster): Promise<void> {
@@ -250,16 +281,26 @@ async function runBody(cluster: Cluster, body: () => Promise<void>): Promise<voi
       // A smaller run of the case has a shorter time, which is no mistake of the user.
       if (time instanceof Turns && driver.omissions?.untilUs === undefined)
         time.onLimit = (line) => fail(tooLong(driver.step ?? line));
+      if (time instanceof Turns) time.quietUsMax = () => quietUsMax(driver.journal);
       Promise.resolve(body()).then(done, fail);
     });
   } finally {
     driver.onLimit = undefined;
-    if (time instanceof Turns) time.onLimit = undefined;
+    if (time instanceof Turns) {
+      time.onLimit = undefined;
+      time.quietUsMax = () => Number.POSITIVE_INFINITY;
+    }
   }
   const isWaiting = port.nowUs() === startUs && driver.journal.slice(inputCount).some(({input}) => input.do === 'call');
   if (isWaiting) {
     throw new InputError('the case ended before its first call was answered; write await: await client.put(…)');
   }
+}
+
+function failureOfProgram({name, failure}: {readonly name: string; readonly failure: unknown}): Error {
+  const error = new Error(`program ${name}: ${String(failure)}`);
+  setPlace(error, placeOf(failure));
+  return error;
 }
 
 function unhandled(reason: unknown): Error {

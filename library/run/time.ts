@@ -20,7 +20,8 @@ export interface CaseTime {
   enter(): void;
   /** The moment of an input, for the journal. */
   moment(): {readonly event: number; readonly atUs: number};
-  defer<T>(): Deferred<T>;
+  /** `whenStuck`: the promise is for a message that may never come. See Turns.quietUsMax. */
+  defer<T>(whenStuck?: Error): Deferred<T>;
   sleep(us: number): Promise<void>;
   /** Resolves to true as soon as the condition holds, to false if it does not within `us` microseconds. */
   until(holds: () => boolean, us: number): Promise<boolean>;

@@ -10,10 +10,10 @@ import {setImmediate as realImmediate} from 'node:timers';
 import {InvariantError} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Kernel} from '../../sim/kernel.ts';
-import {userLine} from './case-limits.ts';
 import {beat} from './endless-code.ts';
 import {ForeignCall} from './errors.ts';
 import {asSeenByProgram, checkAlive, runAs} from './incarnation.ts';
+import {lineOfPlace, placeOf, userLine} from './source-place.ts';
 import type {CaseTime, Deferred} from './time.ts';
 
 /** The real one: inside a case, the name becomes a virtual timer. */
@@ -22,6 +22,9 @@ const queueTurn = realImmediate;
 const BATCH = 16;
 /** Kernel events in one turn before the event loop gets a chance to run (Ctrl-C, a test's timeout). */
 const EVENTS_MAX = 50_000;
+
+/** Enough for elections, reconnections and the keepalive probes of a dead connection. */
+export const QUIET_US_MIN = 300_000_000;
 
 /** The case waits for something that cannot happen any more, or for too long. */
 export class CaseStuck extends Error {
@@ -45,6 +48,11 @@ export class Turns implements CaseTime {
   private limitUs: number;
   /** What rejects each promise that the case may be waiting for. */
   private readonly open = new Set<(error: unknown) => void>();
+  /** Those of `open` that wait for a message of a stream, with the error that names the call. */
+  private readonly messageWaits = new Map<(error: unknown) => void, Error>();
+  private lastSettledUs = 0;
+  /** How long a case may wait for nothing but messages of streams. After that, the latest of these waits fails. */
+  quietUsMax: () => number = () => Number.POSITIVE_INFINITY;
   private readonly timers: Timer[] = [];
   private timerCount = 0;
   private readonly conditions = new Set<Condition>();
@@ -85,7 +93,7 @@ export class Turns implements CaseTime {
   }
 
   /** A promise that a fiber or an event of the world settles. Time passes until then. */
-  defer<T>(): Deferred<T> {
+  defer<T>(whenStuck?: Error): Deferred<T> {
     this.enter();
     let resolve: (value: T) => void = () => undefined;
     let reject: (error: unknown) => void = () => undefined;
@@ -95,11 +103,14 @@ export class Turns implements CaseTime {
     });
     const settle = (act: () => void): void => {
       if (!this.open.delete(fail)) return;
+      this.messageWaits.delete(fail);
+      this.lastSettledUs = this.kernel.nowUs;
       this.hasSettled = true;
       act();
     };
     const fail = (error: unknown): void => settle(() => reject(error));
     this.open.add(fail);
+    if (whenStuck !== undefined) this.messageWaits.set(fail, whenStuck);
     this.activate();
     return {promise: asSeenByProgram(promise), resolve: (value) => settle(() => resolve(value)), reject: fail};
   }
@@ -202,7 +213,14 @@ export class Turns implements CaseTime {
     }
     this.hasSettled = false;
     try {
-      for (let i = 0; i < EVENTS_MAX && !this.hasSettled; i++) this.step();
+      let quietUsMax: number | undefined;
+      for (let i = 0; i < EVENTS_MAX && !this.hasSettled; i++) {
+        this.step();
+        const quietUs = this.kernel.nowUs - this.lastSettledUs;
+        if (quietUs < QUIET_US_MIN || this.messageWaits.size < this.open.size) continue;
+        quietUsMax ??= this.quietUsMax();
+        if (quietUs >= quietUsMax) this.failLatestMessageWait();
+      }
     } catch (error) {
       // No code of the case runs in an event.
       if (error instanceof Error && !(error instanceof CaseStuck || error instanceof InputError))
@@ -211,6 +229,11 @@ export class Turns implements CaseTime {
     }
     if (this.hasSettled) this.isDoorOpen = true;
   };
+
+  private failLatestMessageWait(): void {
+    const [fail, error] = [...this.messageWaits].at(-1) ?? [];
+    fail?.(error);
+  }
 
   private readonly seal = (): void => {
     this.isDoorOpen = this.isIdle;
@@ -242,7 +265,7 @@ export class Turns implements CaseTime {
     if (nextUs === undefined) throw new CaseStuck('the case waits, but nothing is left to happen');
     if (nextUs > this.limitUs) {
       if (this.onLimit !== undefined) {
-        this.onLimit(this.lateLine);
+        this.onLimit(this.lateLine ?? lineOfPlace(placeOf([...this.messageWaits.values()].at(-1))));
         this.hasSettled = true;
         return;
       }

@@ -169,6 +169,7 @@ function install(): void {
   replace(process, {hrtime});
   for (const [owner, functions] of randomFunctions()) replace(owner, functions);
   if (!ours.has(Date)) installDate();
+  installForVitest();
   // `import {setTimeout} from 'node:timers'` sees the new functions, too.
   if (!isSynced) syncBuiltinESMExports();
   isSynced = true;
@@ -188,4 +189,23 @@ function installDate(): void {
   });
   ours.add(globalThis.Date);
   real.prototype.constructor = globalThis.Date;
+}
+
+/** The frames of vi.waitFor(), vi.waitUntil() and expect.poll(). */
+const POLLING_OF_VITEST = /\b(waitFor|waitUntil|promise) \(.*vitest/;
+
+/**
+ * vitest keeps its own copies of the real timers, and polls with them. Inside a case it would then wait in real time,
+ * while virtual time stands still. Its other uses of these copies, such as the timeout of a test, must stay real.
+ */
+function installForVitest(): void {
+  const key = Object.getOwnPropertySymbols(globalThis).find(({description}) => description === 'vitest:SAFE_TIMERS');
+  const copies: unknown = key && Reflect.get(globalThis, key);
+  if (typeof copies !== 'object' || copies === null || ours.has(copies)) return;
+  ours.add(copies);
+  for (const name of ['setTimeout', 'setInterval', 'clearTimeout', 'clearInterval']) {
+    const real: unknown = Reflect.get(copies, name);
+    const isPolling = (): boolean => scope.getStore() !== undefined && POLLING_OF_VITEST.test(new Error().stack ?? '');
+    Object.defineProperty(copies, name, {get: () => (isPolling() ? Reflect.get(timers, name) : real)});
+  }
 }

@@ -35,7 +35,7 @@ export class Watch implements AsyncIterableIterator<Event, void, void> {
   constructor(connection: Connection, stage: Stage, {request, requiresLeader}: WatchStart, onCancel: () => void) {
     this.stage = stage;
     this.onCancel = onCancel;
-    this.inbox = new Inbox(stage.time);
+    this.inbox = new Inbox(stage.time, `an event of the watch on ${JSON.stringify(toText(request.key))}`);
     this.progress = new Inbox(stage.time);
     this.creation = new Inbox(stage.time);
     const {watches} = stage.port.historyOf(connection.endpoints[0]);

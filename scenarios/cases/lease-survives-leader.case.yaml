@@ -7,9 +7,9 @@ steps:
   - put: { key: svc, value: x, lease: $lease.id }
   - { leader: {}, as: old }
   - kill: $old
-  - sleep: 2000
+  - sleep: 2s
   - { get: { key: svc }, expect: { count: 1 } }
-  - sleep: 13000
+  - sleep: 13s
   - { leaseTimeToLive: { id: $lease.id }, expect: { ttl: -1 } }
   - start: $old
   - { put: { key: svc, value: y, lease: $lease.id }, expect: { error: "etcdserver: requested lease not found" } }

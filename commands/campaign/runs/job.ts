@@ -2,6 +2,7 @@
 // Guarantee: every job has a result. An exception in the simulator or in a checker is a result too, with the verdict 'error'.
 
 import {join} from 'node:path';
+import {writeText} from '../../../base/host/files.ts';
 import {InputError, MissingProgram} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
 import {type Covered, withCoverage} from '../../../cluster/binary/etcd-functions.ts';
@@ -22,9 +23,11 @@ import {encodeRunRecord} from '../../../history/record-text.ts';
 import type {Repeated, RunRecord} from '../../../history/run-record.ts';
 import type {VerdictKind} from '../../../history/verdict.ts';
 import {verdictOf} from '../../../history/verdict.ts';
+import {failureLines as linesOfFailure, PlacedMistake} from '../../../library/file/failure-lines.ts';
 import {isCasePath, runCaseFile} from '../../../library/file/run-file.ts';
 import {readCasePlan} from '../../../library/journal/record.ts';
 import {renderRunPage} from '../../../reports/bundle.ts';
+import {reproduceLine} from '../../../reports/reproduce.ts';
 import type {Plan} from '../../../scenarios/plan.ts';
 import {runPlan} from '../../../scenarios/run-plan.ts';
 import {planOf, runScenario} from '../../../scenarios/run-scenario.ts';
@@ -106,6 +109,8 @@ export interface JobResult extends Covered {
   readonly idleFaults?: readonly string[] | undefined;
   /** Of a case: what it accepted, what was not judged, and whether it expected the failure. */
   readonly notes?: readonly string[] | undefined;
+  /** Of a case whose code has failed: the place, the message and a code frame. */
+  readonly failureLines?: readonly string[] | undefined;
   /** The run record as JSON text. */
   readonly record?: string | undefined;
   /** With `wantLogs`: by the names of their files. */
@@ -132,14 +137,16 @@ const faultedFunctions = ({timeline}: Pick<RunRecord, 'timeline'>): string[] => 
   ),
 ];
 
-/** Runs the job in this thread. Rejects only with an InputError: then the plan of this seed cannot be changed as requested. */
+/** Runs the job in this thread. Rejects only with an InputError: then the case has a mistake, or the plan of this seed cannot be changed as requested. */
 export async function runJob(job: Job): Promise<JobResult> {
   const startedMs = performance.now();
   const seconds = () => (performance.now() - startedMs) / 1000;
   try {
     const counted = job.measuresCoverage === true ? (job.counted ?? []) : undefined;
     const {result: made, ...covered} = await withCoverage(counted, () => runOnceOrTwice(job));
-    const {run, otherDigest} = made;
+    const {run, otherDigest, failureLines} = made;
+    if (run.verdict === 'unknown' && run.findings.some(({rule}) => rule === 'case-mistake'))
+      throw mistakeIn(run, job, failureLines);
     const {scenario, seed, verdict, findings, releases, digest} = run;
     const {simulatedUs, eventCount, operationCount, marks, situations, availability} = run.statistics;
     const result = {
@@ -161,6 +168,7 @@ export async function runJob(job: Job): Promise<JobResult> {
       leftOut: run.leftOut,
       differences: run.differences,
       idleFaults: idleFaults(run.timeline),
+      failureLines,
       notes: isCasePath(scenario) ? readCasePlan(run.plan, scenario).notes : [],
     };
     try {
@@ -221,7 +229,10 @@ export function decidingIdentity(result: Pick<JobResult, 'verdict' | 'findings'>
 }
 
 /** One run of a scenario or of a case. */
-async function runOnce({scenario, caseFile = scenario, seed, plant, overrides, plan}: Job): Promise<RunRecord> {
+async function runOnce(
+  {scenario, caseFile = scenario, seed, plant, overrides, plan}: Job,
+  onFailure: (failure: unknown) => void = () => undefined,
+): Promise<RunRecord> {
   const etcd = binariesIn(overrides);
   if (!isCasePath(scenario)) {
     const options = {seed, plant, overrides};
@@ -234,6 +245,7 @@ async function runOnce({scenario, caseFile = scenario, seed, plant, overrides, p
   const record = await runCaseFile(caseFile, {
     seed,
     overrides: [...overrides],
+    onFailure,
     ...(typeof release === 'string' ? {release} : {}),
     ...(etcd === undefined ? {} : {etcd}),
     ...(plant === undefined ? {} : {plant: findPlant(plant)}),
@@ -241,14 +253,40 @@ async function runOnce({scenario, caseFile = scenario, seed, plant, overrides, p
   return {...record, scenario};
 }
 
+interface MadeRun extends Pick<JobResult, 'otherDigest' | 'failureLines'> {
+  readonly run: RunRecord;
+}
+
 /** The run; if a second one was requested and differs, with a finding that says so. */
-async function runOnceOrTwice(job: Job): Promise<{readonly run: RunRecord; readonly otherDigest?: string}> {
-  const made = await runOnce(job);
+async function runOnceOrTwice(job: Job): Promise<MadeRun> {
+  let failureLines: string[] | undefined;
+  const made = await runOnce(job, (failure) => {
+    failureLines = linesOfFailure(failure);
+  });
   const run = job.repeated === undefined ? made : withRepeated(made, job.repeated);
   const otherDigest = job.twice ? (await runOnce(job)).digest : run.digest;
-  if (otherDigest === run.digest) return {run};
+  if (otherDigest === run.digest) return {run, failureLines};
   const findings = [...run.findings, finding('runs-differ', {digest: run.digest, otherDigest})];
-  return {run: {...run, findings, verdict: verdictOf(findings)}, otherDigest};
+  return {run: {...run, findings, verdict: verdictOf(findings)}, otherDigest, failureLines};
+}
+
+/**
+ * The error for a run that ended with a mistake in the case. The record is saved, because a TypeError can be the first
+ * sign of a response that the user did not expect.
+ */
+function mistakeIn(made: RunRecord, {commands}: Job, failureLines: readonly string[] = []): InputError {
+  const message = made.findings.find(({rule}) => rule === 'case-mistake')?.message;
+  const lines = failureLines.length > 0 ? [...failureLines] : [`${made.scenario}: ${message}`];
+  lines.push(`This is an error in the case (seed ${made.seed}). The checks of etcdsim found no violation.`);
+  if (commands !== undefined) {
+    const {run, folder} = placed(withCommit(made), commands.out);
+    if (folder !== undefined) {
+      writeText(join(folder, 'run.json'), encodeRunRecord(run));
+      lines.push(`record ${join(folder, 'run.json')}`);
+    }
+    lines.push(`reproduce: ${reproduceLine(made, commands.program)}`);
+  }
+  return new PlacedMistake(lines.join('\n'));
 }
 
 function failureOf(error: unknown): Finding {

@@ -2,6 +2,7 @@
 
 import {serve} from '../../../base/host/pool-worker.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {PlacedMistake} from '../../../library/file/failure-lines.ts';
 import type {Job} from './job.ts';
 import {runJob} from './job.ts';
 
@@ -9,6 +10,7 @@ serve(async (job: Job) => {
   try {
     return await runJob(job);
   } catch (error) {
-    throw error instanceof InputError ? new InputError(`${job.scenario} seed ${job.seed}: ${error.message}`) : error;
+    if (!(error instanceof InputError) || error instanceof PlacedMistake) throw error;
+    throw new InputError(`${job.scenario} seed ${job.seed}: ${error.message}`);
   }
 });

@@ -87,7 +87,10 @@ function foundEvent(seen: Seen, subject: Subject): Happening {
     );
   // The brief of a permission continues a sentence about its user.
   const said = cutInside(check === 'permission' ? message : (brief ?? message), MESSAGE_SIZE_MAX);
-  if (check === 'expectation') return event(atUs, lane, 'the case fails: ', strong(said));
+  if (check === 'expectation') {
+    const where = finding.source === undefined ? '' : ` at ${finding.source}`;
+    return event(atUs, lane, `the case fails${where}: `, strong(said));
+  }
   return event(atUs, lane, said);
 }
 

@@ -85,6 +85,7 @@ export const END_OF_RUN_RULES = {
       `${member} has started with the discovery token of a full cluster, but has not become a proxy`,
   ),
   'case-failed': rule('expectation', ({thrown}: Thrown) => thrown),
+  'case-mistake': rule('expectation', ({thrown}: Thrown) => thrown, 'unknown'),
   'case-needs-simulation': rule('expectation', ({thrown}: Thrown) => thrown, 'unknown'),
   'simulator-failed': rule('simulator', ({thrown}: Thrown) => thrown, 'error'),
   'runs-differ': rule(
