@@ -56,7 +56,7 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
     return isOwnPlan ? [name] : [findScenario(ALL_SCENARIOS, name).name];
   });
   const own = [...new Set(names.filter(isCasePath).map(fromHere))];
-  const cases = (await Promise.all(own.map(caseNames))).flat();
+  const cases = (await Promise.all(own.map((path) => caseNames(path, console.error)))).flat();
   const files = [...new Set([...own, ...shipped.fits.map(({scenario}) => scenario.replace(/#\d+$/, ''))])];
   const fits = [
     ...[...new Set(named)]

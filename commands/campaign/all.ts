@@ -84,7 +84,7 @@ export async function casesOfAll(release: string, isModel = true): Promise<Cases
   const names: string[] = [];
   const broken: string[] = [];
   const unfit: string[] = [];
-  for (const name of (await Promise.all(shippedCaseFiles().map(caseNames))).flat()) {
+  for (const name of (await Promise.all(shippedCaseFiles().map((path) => caseNames(path)))).flat()) {
     const one = await namedCase(name);
     const {brokenIn} = one.options;
     if (!releasesFor(one).includes(release) || (isModel && whyNotSimulated(one, release) !== undefined))

@@ -20,6 +20,9 @@ import type {Stage} from './time.ts';
  */
 const PROBES = {keepAlive: {timeUs: 15_000_000, timeoutUs: 135_000_000, permitWithoutStream: false}};
 
+/** Programs that run until the case cancels them. */
+const ENDLESS = ['watch', 'keep-alive'];
+
 export type ConnectionOptions = ClientOptions;
 
 export class Connection {
@@ -68,7 +71,7 @@ export class Connection {
 
   /** Runs a fiber on the client's machine; an error that it throws rejects the promise. */
   run<T>(name: string, program: (parts: RecipeClient, env: Env) => Fiber<T>): Promise<T> {
-    const {promise, resolve, reject} = this.stage.time.defer<T>();
+    const {promise, resolve, reject} = this.stage.time.defer<T>(ENDLESS.includes(name) ? 'background' : undefined);
     const {made} = this;
     const self = this;
     this.host.spawn(name, function* (env): Fiber<void> {

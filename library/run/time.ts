@@ -11,6 +11,12 @@ export interface Deferred<T> {
   reject(error: unknown): void;
 }
 
+/**
+ * A promise that may stay open for as long as the case runs (see Turns.quietUsMax). It is either the wait for a message,
+ * with the error to throw if none comes, or the 'background' work of a watch or a renewal.
+ */
+export type OpenEndedWait = Error | 'background';
+
 export interface CaseTime {
   /** The first failed assertion of this project that was thrown at the case. It decides the verdict, even if the case catches it. */
   readonly ownFailure: Error | undefined;
@@ -20,8 +26,7 @@ export interface CaseTime {
   enter(): void;
   /** The moment of an input, for the journal. */
   moment(): {readonly event: number; readonly atUs: number};
-  /** `whenStuck`: the promise is for a message that may never come. See Turns.quietUsMax. */
-  defer<T>(whenStuck?: Error): Deferred<T>;
+  defer<T>(wait?: OpenEndedWait): Deferred<T>;
   sleep(us: number): Promise<void>;
   /** Resolves to true as soon as the condition holds, to false if it does not within `us` microseconds. */
   until(holds: () => boolean, us: number): Promise<boolean>;

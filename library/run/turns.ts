@@ -14,7 +14,7 @@ import {beat} from './endless-code.ts';
 import {ForeignCall} from './errors.ts';
 import {asSeenByProgram, checkAlive, runAs} from './incarnation.ts';
 import {lineOfPlace, placeOf, userLine} from './source-place.ts';
-import type {CaseTime, Deferred} from './time.ts';
+import type {CaseTime, Deferred, OpenEndedWait} from './time.ts';
 
 /** The real one: inside a case, the name becomes a virtual timer. */
 const queueTurn = realImmediate;
@@ -48,8 +48,8 @@ export class Turns implements CaseTime {
   private limitUs: number;
   /** What rejects each promise that the case may be waiting for. */
   private readonly open = new Set<(error: unknown) => void>();
-  /** Those of `open` that wait for a message of a stream, with the error that names the call. */
-  private readonly messageWaits = new Map<(error: unknown) => void, Error>();
+  /** Those of `open` that need never settle. */
+  private readonly openEnded = new Map<(error: unknown) => void, OpenEndedWait>();
   private lastSettledUs = 0;
   /** How long a case may wait for nothing but messages of streams. After that, the latest of these waits fails. */
   quietUsMax: () => number = () => Number.POSITIVE_INFINITY;
@@ -93,7 +93,7 @@ export class Turns implements CaseTime {
   }
 
   /** A promise that a fiber or an event of the world settles. Time passes until then. */
-  defer<T>(whenStuck?: Error): Deferred<T> {
+  defer<T>(wait?: OpenEndedWait): Deferred<T> {
     this.enter();
     let resolve: (value: T) => void = () => undefined;
     let reject: (error: unknown) => void = () => undefined;
@@ -103,14 +103,14 @@ export class Turns implements CaseTime {
     });
     const settle = (act: () => void): void => {
       if (!this.open.delete(fail)) return;
-      this.messageWaits.delete(fail);
+      this.openEnded.delete(fail);
       this.lastSettledUs = this.kernel.nowUs;
       this.hasSettled = true;
       act();
     };
     const fail = (error: unknown): void => settle(() => reject(error));
     this.open.add(fail);
-    if (whenStuck !== undefined) this.messageWaits.set(fail, whenStuck);
+    if (wait !== undefined) this.openEnded.set(fail, wait);
     this.activate();
     return {promise: asSeenByProgram(promise), resolve: (value) => settle(() => resolve(value)), reject: fail};
   }
@@ -217,7 +217,7 @@ export class Turns implements CaseTime {
       for (let i = 0; i < EVENTS_MAX && !this.hasSettled; i++) {
         this.step();
         const quietUs = this.kernel.nowUs - this.lastSettledUs;
-        if (quietUs < QUIET_US_MIN || this.messageWaits.size < this.open.size) continue;
+        if (quietUs < QUIET_US_MIN || this.openEnded.size < this.open.size) continue;
         quietUsMax ??= this.quietUsMax();
         if (quietUs >= quietUsMax) this.failLatestMessageWait();
       }
@@ -230,8 +230,12 @@ export class Turns implements CaseTime {
     if (this.hasSettled) this.isDoorOpen = true;
   };
 
+  private get latestMessageWait() {
+    return [...this.openEnded].findLast(([, wait]) => wait instanceof Error);
+  }
+
   private failLatestMessageWait(): void {
-    const [fail, error] = [...this.messageWaits].at(-1) ?? [];
+    const [fail, error] = this.latestMessageWait ?? [];
     fail?.(error);
   }
 
@@ -265,7 +269,7 @@ export class Turns implements CaseTime {
     if (nextUs === undefined) throw new CaseStuck('the case waits, but nothing is left to happen');
     if (nextUs > this.limitUs) {
       if (this.onLimit !== undefined) {
-        this.onLimit(this.lateLine ?? lineOfPlace(placeOf([...this.messageWaits.values()].at(-1))));
+        this.onLimit(this.lateLine ?? lineOfPlace(placeOf(this.latestMessageWait?.[1])));
         this.hasSettled = true;
         return;
       }
