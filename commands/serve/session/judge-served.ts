@@ -13,13 +13,13 @@ import {type Finding, finding} from '../../../history/findings/finding.ts';
 import {encodeRunRecord} from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import type {Input} from '../../../library/journal/inputs.ts';
+import {type JournalHead, type JournalLine, openJournal} from '../../../library/journal/journal-file.ts';
+import {JOURNAL_FILE, RECORD_FILE} from '../../../library/journal/journal-name.ts';
 import {SteppedTime} from '../../../library/journal/judge-journal.ts';
 import {recordOf, worldOf} from '../../../library/journal/record.ts';
 import {JournalPlayer} from '../../../library/journal/replay.ts';
 import {CaseEnd} from '../../../library/run/judge-case.ts';
 import {exactSeconds} from '../../etcd-files/member-disk.ts';
-import {type JournalHead, type JournalLine, openJournal} from './journal-file.ts';
-import {JOURNAL_FILE, RECORD_FILE} from './journal-name.ts';
 
 const LINES_AT_ONCE = 1_000;
 /** The checks and the text of the record need the rest. */

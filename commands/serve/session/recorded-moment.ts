@@ -11,6 +11,8 @@ import {virtualEngineOf} from '../../../history/engine.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import type {JournalEntry} from '../../../library/journal/inputs.ts';
+import {type JournalMark, openJournal} from '../../../library/journal/journal-file.ts';
+import {isJournal} from '../../../library/journal/journal-name.ts';
 import {isCasePlan, readCasePlan, worldOf} from '../../../library/journal/record.ts';
 import {JournalPlayer, replayCase} from '../../../library/journal/replay.ts';
 import {parseRecordedPlan} from '../../../scenarios/plan.ts';
@@ -18,8 +20,6 @@ import {planUntil} from '../../../scenarios/run-plan.ts';
 import {isV2Only} from '../../../server-core/release/released.ts';
 import type {EtcdServer} from '../../../server-core/server/server.ts';
 import {exactSeconds} from '../../etcd-files/member-disk.ts';
-import {type JournalMark, openJournal} from './journal-file.ts';
-import {isJournal} from './journal-name.ts';
 import {judgeServed} from './judge-served.ts';
 
 /** Microseconds since the start of the run, or the moment of its first finding. */

@@ -1,8 +1,8 @@
 // commands/serve/session/served-events.ts: reports to the user's code what happens to a served cluster, between the events of the simulation.
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {ClusterPort} from '../../../cluster/port.ts';
+import type {JournalWriter} from '../../../library/journal/journal-file.ts';
 import type {ServedEvent} from '../api.ts';
-import type {JournalWriter} from './journal-file.ts';
 import type {PacedTime} from './paced-time.ts';
 
 /** The first warning about a slow machine; each later one comes after ten times as much. */
