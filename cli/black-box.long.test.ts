@@ -30,7 +30,17 @@ function expectSmallRun(folder: string) {
 
 test('scenarios with faults, restores and old releases pass, twice with the same digest', () => {
   const scenarios = ['swarm', 'disaster-recovery', 'upgrade-from-0.4'];
-  const {status, stdout} = etcdsim('run', ...scenarios, '--seed', '1', '--black-box', '--twice', '--out', 'all');
+  const {status, stdout} = etcdsim(
+    'run',
+    ...scenarios,
+    '--seed',
+    '1',
+    '--black-box',
+    '--twice',
+    '--out',
+    'all',
+    '--verbose',
+  );
   expect([status, stdout]).toEqual([0, expect.stringContaining('not checked: the rules of raft')]);
 });
 
@@ -47,7 +57,7 @@ test('a deliberate defect is found, proven, shrunk and told', () => {
     '--out',
     'o',
   );
-  expect([status, stdout]).toEqual([1, expect.stringContaining('Cause: the deliberate defect stale-read')]);
+  expect([status, stdout]).toEqual([1, expect.stringContaining('Root cause: the deliberate defect stale-read')]);
   expect(stdout).toMatch(/\n {2}\d+\.\d+ s {2}client \d+ /);
   expectSmallRun('o/healthy-12-stale-read');
 });

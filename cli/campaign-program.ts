@@ -16,7 +16,7 @@ Example: etcdsim campaign swarm power-loss --release 3.5 --time 20m --out out`;
 export function addCampaign(program: Command, exits: Exits): void {
   const campaign = program
     .command('campaign')
-    .description('search with new seeds for a given time, as in a nightly job, and report the causes of failures')
+    .description('search with new seeds for a given time, as in a nightly job, and report the root causes of failures')
     .argument('[scenario...]', 'names from `etcdsim scenarios`, case files, or `all` (default)')
     .addHelpText('after', AFTER)
     .action(
@@ -24,20 +24,20 @@ export function addCampaign(program: Command, exits: Exits): void {
     );
   addLimits(campaign.optionsGroup('Seeds and limits:'));
   addCluster(campaign.optionsGroup('Cluster and plan:'));
-  addNights(campaign.optionsGroup('Nights and output:'));
+  addNights(campaign.optionsGroup('Results:'));
   addMerge(campaign, exits);
 }
 
 function addMerge(campaign: Command, exits: Exits): void {
   const merge = campaign
     .command('merge')
-    .description('make one result and one report of the shards of a campaign, and add the night to the state')
+    .description('combine the shards of a campaign into one result and one report, and update the state')
     .argument('<folder...>', 'the --out folder of each shard')
     .option(
       '--min-runs <n>',
-      "fewer runs of all shards together are not a pass (default: the sum of the shards' values)",
+      "do not pass with fewer runs in all shards together (default: the sum of the shards' values)",
     )
-    .option('--require-all', 'no pass unless every scenario and case that is not skipped has run in some shard')
+    .option('--require-all', 'do not pass unless every scenario and case has run in some shard, or was skipped')
     .option('--time <duration>', 'time for the causes that no shard has explained', '2m')
     .addOption(jobsOption())
     .addHelpText(
@@ -57,20 +57,27 @@ function addMerge(campaign: Command, exits: Exits): void {
         return (await import('./campaign-merge.ts')).campaignMergeCommand(folders, merge.optsWithGlobals());
       }),
     );
-  addNights(merge);
+  addNights(merge.optionsGroup('Results:'));
 }
 
 function addNights(command: Command): void {
   command
     .option('--baseline <path>', 'the build before your change: only failures that are new in --binary fail the job')
-    .option('--state <folder>', 'what lasts from night to night: earlier causes and their small cases', '.etcdsim')
+    .option(
+      '--state <folder>',
+      'where the root causes of earlier campaigns and their minimal reproductions are kept',
+      '.etcdsim',
+    )
     .addOption(
       new Option(
         '--fail-on <causes>',
-        'new: causes of earlier nights, or of the baseline, do not fail the job; undecided: only those of the baseline do not (default: any, or new with --baseline)',
+        'which root causes fail the job. new: only those that neither an earlier campaign nor the baseline had. undecided: also those whose comparison with the baseline has no result (default: any, or new with --baseline)',
       ).choices(['any', 'new', 'undecided']),
     )
-    .option('--accept <file>', "causes that do not fail the job: in each line a bug's number or the name of a cause")
+    .option(
+      '--accept <file>',
+      'root causes that do not fail the job; each line is the number of a bug or the name of a cause',
+    )
     .option('--out <folder>', 'write results, causes and reports to this folder', 'etcdsim-campaign')
     .option('--json', 'print one JSON document');
 }
@@ -85,9 +92,9 @@ function addLimits(campaign: Command): void {
     .option('--id <text>', 'selects the seeds (default: GITHUB_RUN_ID or CI_PIPELINE_ID, else a new id)')
     .option('--shard <i/n>', "this machine's part of the seeds, as in 3/16")
     .option('--stop-after <n>', 'stop after this number of causes that fail the job', '10')
-    .option('--min-runs <n>', 'fewer runs are not a pass (default: each scenario once)')
-    .option('--require-all', 'no pass unless every scenario and case that is not skipped has run, also with --min-runs')
-    .addOption(queueOption('`etcdsim worker` makes the runs, on any number of machines, through this database'))
+    .option('--min-runs <n>', 'do not pass with fewer runs (default: one run of each scenario)')
+    .option('--require-all', 'even with --min-runs, do not pass unless every scenario and case has run, or was skipped')
+    .addOption(queueOption('hand the runs to `etcdsim worker` processes on other machines, through this database'))
     .addOption(jobsOption('all cores, or 1 with --etcd'));
 }
 
@@ -105,7 +112,7 @@ function addCluster(campaign: Command): void {
     .option('--members <n>', 'number of initial members, from 1 to 9')
     .option('--for <duration>', 'length of the phase with faults in each run, as in 30s')
     .option('--plan <file>', 'run the plan in this file with each seed')
-    .option('--no-exemptions', 'also send what shows known bugs of etcd, and let none of them pass')
+    .option('--no-exemptions', 'also send requests that trigger known bugs of etcd, and tolerate none of those bugs')
     .option('--set <path=value>', 'change a field of the plans; can be repeated', collect, [])
     .addOption(listedOption('--plant <name>', 'enable a deliberate defect', plants));
 }

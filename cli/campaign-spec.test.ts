@@ -71,7 +71,7 @@ test('a case is named from here, travels with its contents, and runs where it ma
     cases: [{name, text}],
   });
   expect(specFor('id').limits.timeMs).toBeUndefined();
-  expect(notes).toEqual([expect.stringMatching(/cannot run on 3\.4\.20 .*a\.case\.yaml$/)]);
+  expect(notes).toEqual([expect.stringMatching(/^Skipping 1 scenario .*--verbose/)]);
 });
 
 test('real binaries get no scenario whose faults they cannot have', async () => {
@@ -80,7 +80,7 @@ test('real binaries get no scenario whose faults they cannot have', async () => 
   const names = targets.map(({scenario}) => scenario);
   expect(['swarm', 'failpoints', 'power-loss'].map((name) => names.includes(name))).toEqual([true, false, false]);
   expect(names.join()).not.toMatch(/chain-overlaps|chain-losses/);
-  expect(notes.join()).toContain('power-loss');
+  expect(notes.join()).toMatch(/Skipping \d+ scenarios/);
   await expect(targetsOf(['swarm', 'failpoints'], {releases: [], overrides})).rejects.toThrow('needs the simulation');
 });
 

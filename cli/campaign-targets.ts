@@ -10,11 +10,14 @@ import {engineOf, releasesWithBinary} from '../history/engine.ts';
 import {type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {releasesIn} from '../library/file/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../library/file/run-file.ts';
+import {counted} from '../reports/format.ts';
 import {ALL_SCENARIOS} from '../scenarios/catalog.ts';
 import {requireRunnable} from '../scenarios/runnable.ts';
 import {findScenario} from '../scenarios/scenario.ts';
 import {ALL_RELEASES, newestOf, PLAYABLE_MINORS} from '../server-core/release/released.ts';
 import {releaseOverride} from './plan-options.ts';
+import {skippedCaseNotes} from './scenario-names.ts';
+import {isVerbose} from './verbose.ts';
 
 /** etcd maintains its current minor and the two before it. */
 const MAINTAINED_MINORS = 3;
@@ -75,7 +78,7 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
       hash: hashOfFile(name),
       ...(DATA_FILE.test(name) ? {text: readText(name)} : {}),
     })),
-    notes: [...notesOn(fits), ...shipped.notes],
+    notes: [...(isVerbose() ? notesOn(fits) : summaryOf(fits)), ...shipped.notes],
   };
 }
 
@@ -88,7 +91,7 @@ async function shippedFits(choice: TargetChoice): Promise<{readonly fits: Fit[];
     const passing = releases.filter((_, at) => all[at]?.names.includes(name));
     return {scenario: fromHere(name), releases: passing, refused: [], takesTurns: true};
   });
-  return {fits, notes: all.flatMap(({notes}) => notes)};
+  return {fits, notes: skippedCaseNotes(all)};
 }
 
 /** The same name on every machine that has the same checkout. */
@@ -147,6 +150,12 @@ function inTurns(fits: readonly Fit[]): Target[] {
       return [{scenario, ...(release === undefined ? {} : {release}), ...(takesTurns && {takesTurns})}];
     }),
   ).flat();
+}
+
+function summaryOf(fits: readonly Fit[]): string[] {
+  const count = fits.filter(({refused}) => refused.length > 0).length;
+  if (count === 0) return [];
+  return [`Skipping ${counted(count, 'scenario')} on releases or with options that do not fit (--verbose lists them).`];
 }
 
 function notesOn(fits: readonly Fit[]): string[] {

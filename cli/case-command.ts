@@ -10,16 +10,18 @@ import {
 } from '../commands/campaign/bisect/bisect-cases.ts';
 import {bisectResultOf, doubtsAbout} from '../commands/campaign/bisect/partly-examined.ts';
 import {withShippedCases} from '../commands/campaign/shipped-cases.ts';
-import {leftOutLines} from '../history/left-out.ts';
+import {type LeftOut, leftOutLines} from '../history/left-out.ts';
 import {buildsIn} from '../history/overrides.ts';
 import type {Case} from '../library/api/case.ts';
 import type {BisectRow} from '../library/file/bisect.ts';
 import {isAsExpected} from '../library/file/bisect.ts';
 import {describeReleases, releasesIn} from '../library/file/release-range.ts';
 import {useBinaries} from './binary-option.ts';
+import {coverageLines} from './coverage-lines.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {Progress} from './progress.ts';
+import {isVerbose} from './verbose.ts';
 
 export interface BisectGiven extends ReleaseChoice {
   readonly binary?: readonly string[];
@@ -70,6 +72,8 @@ export function exitCodeOfBisect(results: readonly BisectResult[]): number {
   return unexpected.every(({outcome}) => outcome.verdict === 'unknown') ? exitCodeOf('unknown') : EXIT_VIOLATION;
 }
 
+const isUnusual = ({name}: LeftOut): boolean => name !== 'watches' && name !== 'leases';
+
 /** `etcdsim run` prints all of it. */
 const REASON_MAX = 110;
 
@@ -82,7 +86,10 @@ export function bisectLines({title, options}: Case, rows: readonly BisectRow[]):
     const releases = describeReleases(row.releases);
     return [
       `  ${word.padEnd(7)} ${releases}${why === '' ? '' : `: ${why}`}${noteOn(row, options)}`,
-      ...leftOutLines(row.leftOut).map((line) => `${' '.repeat(10)}${line}`),
+      // A case that uses no watch or lease is ordinary, so only --verbose mentions that.
+      ...(isVerbose() ? leftOutLines(row.leftOut) : coverageLines(row.leftOut?.filter(isUnusual))).map(
+        (line) => `${' '.repeat(10)}${line}`,
+      ),
     ];
   });
   return [title, ...lines, ...suggestion(options, rows)];

@@ -25,7 +25,7 @@ test.each([
   ['run --seed ', []],
   ['run --release 3.5.16', ['3.5.16']],
   ['upgrade --by ', ['in-place', 'replacing', 'restoring']],
-  ['compare --setting sm', ['small\\ quota']],
+  ['upgrade --cluster-history prom', ['promoted-learner']],
   ['data-dir export --crash ', ['kill', 'power']],
   ['completion ', ['bash', 'zsh', 'fish']],
 ])('etcdsim %s<Tab>', (line, expected) => {

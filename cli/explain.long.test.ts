@@ -16,9 +16,9 @@ const DEFECT = ['run', 'healthy.json', '--plant', 'stale-read'];
 
 test('a failed run: cause, events, page, and a small case that fails again', () => {
   const {status, stdout} = etcdsim(...DEFECT, '--seed', '12', '--out', 'o', '--junit', 'one.xml');
-  expect(readFileSync(join(cwd, 'one.xml'), 'utf8')).toContain('Cause: the deliberate defect');
+  expect(readFileSync(join(cwd, 'one.xml'), 'utf8')).toContain('Root cause: the deliberate defect');
   expect(status).toBe(1);
-  expect(stdout).toMatch(/^FAILED {2}.*\nCause: the deliberate defect stale-read: /);
+  expect(stdout).toMatch(/^FAILED {2}.*\nRoot cause: the deliberate defect stale-read: /);
   expect(stdout).toMatch(/\n {2}\d+\.\d+ s {2}client \d+ /);
   expect(stdout).toMatch(/\n {2}etcd +3\.\d+\.\d+\n/);
   const folder = join(cwd, 'o/healthy-12-stale-read');
@@ -86,7 +86,7 @@ test('the record of a case is made smaller without its file', () => {
   writeFileSync(path, JSON.stringify({...JSON.parse(readFileSync(path, 'utf8')), scenario: 'other.case.ts'}));
   const {status, stdout} = etcdsim('explain', path);
   expect([status, stdout]).toEqual([1, expect.stringContaining('other.case.ts does not exist')]);
-  expect(stdout).toMatch(/Smallest case: 4 steps.*original run: 8 steps/);
+  expect(stdout).toMatch(/Minimal reproduction: 4 steps.*original run: 8 steps/);
 });
 
 test('a deliberate defect is not the cause of a case that fails without it too', () => {
@@ -96,5 +96,5 @@ test('a deliberate defect is not the cause of a case that fails without it too',
     JSON.stringify({title: 'a wrong expectation', cluster: {members: 1}, steps}),
   );
   const {status, stdout} = etcdsim('run', 'wrong.case.json', '--plant', 'vote-twice', '--out', 'wrong');
-  expect([status, stdout]).toEqual([1, expect.stringContaining('\nCause: unknown.')]);
+  expect([status, stdout]).toEqual([1, expect.stringContaining('\nRoot cause: unknown.')]);
 });

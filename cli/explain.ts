@@ -24,10 +24,9 @@ export const explainOutput = (): UserOutput => ({
 export function announceFailure({scenario, seed, findings}: RunRecord): void {
   const first = findings.find(({kind}) => kind === 'violation');
   if (first === undefined || !showsProgress()) return;
+  const title = first.check === 'expectation' ? 'The case failed' : guaranteeOf(first).title;
   // A record can come from anybody, and its texts must not control the terminal.
-  console.error(
-    `${scenario} seed ${seed}: ${guaranteeOf(first).title}. Looking for the cause…`.replaceAll(/\p{Cc}/gu, ' '),
-  );
+  console.error(`${scenario} seed ${seed}: ${title}. Looking for the root cause…`.replaceAll(/\p{Cc}/gu, ' '));
 }
 
 /** Returns the exit code: 1, because the run failed; 3 if its failure is not found again. */

@@ -8,7 +8,7 @@ export function addKnownBugs(program: Command, exits: Exits): void {
   const knownBugs = program
     .command('known-bugs')
     .alias('errata')
-    .description('known etcd bugs: list, explain, reproduce, verify')
+    .description('list, explain and reproduce the known bugs of etcd')
     .option('--release <x.y.z>', 'only those of this release')
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim known-bugs find 15271 --release 3.5.7')
@@ -50,18 +50,16 @@ export function addKnownBugs(program: Command, exits: Exits): void {
     );
   knownBugs
     .command('accept')
-    .description(
-      "print the line that makes `--accept FILE` accept the failure of a run: the bug's number, or the name of its cause",
-    )
+    .description('print the line for an --accept file that tolerates the failure of this run')
     .argument('<run.json>')
-    .option('--hash', 'print hashes, which show nothing: for a public repository')
+    .option('--hash', 'print hashes in place of names, so that a public repository reveals nothing')
     .action(
       exits(async (path: string, given) =>
         (await import('./known-bugs-accept.ts')).knownBugsAcceptCommand(path, given),
       ),
     );
   knownBugs
-    .command('verify')
+    .command('verify', {hidden: true})
     .description('run the cases on every release and check that each fails exactly where etcd has the bug')
     .argument('[id...]')
     .option('--all', 'verify every known bug')

@@ -47,7 +47,7 @@ export async function knownBugsVerifyCommand(texts: readonly string[], given: Kn
   }
   const missing = missingActs(results);
   for (const id of missing)
-    console.error(`etcdsim: the case of ${id} fails, but not because this bug took its wrong branch`);
+    console.error(`etcdsim: the case of ${id} fails, but not because the buggy code was executed`);
   const code = exitCodeOfBisect(results);
   return code === EXIT_OK && missing.length > 0 ? EXIT_VIOLATION : code;
 }

@@ -38,7 +38,7 @@ process.on('uncaughtException', (error) => {
 
 try {
   await makeProgram()
-    .hook('preAction', (_program, command) => showBusy(`etcdsim: ${command.name()} is at work`))
+    .hook('preAction', (_program, command) => showBusy(`etcdsim ${command.name()}: still running`))
     .parseAsync();
 } catch (error) {
   fail(error);

@@ -39,6 +39,28 @@ test.each([
   expect(command.parse([option], {from: 'user'}).opts()[meant]).toBe(true);
 });
 
+test.each([
+  ['upgrade', ['--steps'], ['--plan']],
+  ['upgrade', ['--rehearse'], ['--check']],
+  ['upgrade', ['--cluster-history', 'fresh'], ['--history', 'fresh']],
+  ['run', ['--cluster-history', 'fresh'], ['--history', 'fresh']],
+])('%s %j means the same as %j, which the help omits', (name, words, oldWords) => {
+  const optionsOf = (given) =>
+    named(name)
+      .action(() => {})
+      .parse(given, {from: 'user'})
+      .opts();
+  expect(optionsOf(words)).toEqual(optionsOf(oldWords));
+  expect(optionsOf(words)).not.toEqual(optionsOf([]));
+  expect(helpOf(named(name))).toContain(`  ${words[0]} `);
+  expect(helpOf(named(name))).not.toContain(`  ${oldWords[0]} `);
+});
+
+test('the help omits synonyms, tools for maintenance and empty defaults', () => {
+  const shown = ['run', 'campaign', 'known-bugs'].map((name) => helpOf(named(name)));
+  expect(helpOf(makeProgram()) + shown.join()).not.toMatch(/errata|disk-faults|verify|--twice|--shrink|default: \[\]/);
+});
+
 test('a minor is its newest patch, or that of the binary', () => {
   const newest = newestOf('3.5');
   expect(['3.5', 'v3.5', 'v3.5.16', '3.5+13766'].map((text) => parseRelease(text))).toEqual([

@@ -19,12 +19,24 @@ export function listedOption(flags: string, description: string, values: readonl
 /** The values that the help lists for an option; undefined: it has no list. */
 export const valuesOf = (option: Option): readonly string[] | undefined => VALUES.get(option) ?? option.argChoices;
 
+/**
+ * An option that has got a clearer name, followed by its old name, which is hidden and keeps working. Commands read
+ * the value of both under the old name.
+ */
+export function withOldName(option: Option, oldName: string): [Option, Option] {
+  const old = new Option(option.flags.replace(/^\S+/, oldName), `the same as ${option.long}`).hideHelp();
+  option.attributeName = () => old.attributeName();
+  return [option, old];
+}
+
+/** An option for old scripts, or for the maintenance of etcdsim. It works, but the help does not list it. */
+export const hiddenOption = (flags: string, description: string): Option => new Option(flags, description).hideHelp();
+
 /** `--jobs`; jobs.ts reads its value. `auto`: what that word means for the command. */
 export const jobsOption = (auto = 'all cores'): Option =>
-  new Option(
-    '--jobs <n>',
-    `runs at the same time: a number, a part of the cores such as 50%, or auto: ${auto}`,
-  ).default('auto');
+  new Option('--jobs <n>', `parallel runs: a number, a share of the cores such as 50%, or auto for ${auto}`).default(
+    'auto',
+  );
 
 /** `--queue`. It is read first, because a password with a space arrives as two arguments, and a message about the second would show it. */
 export const queueOption = (description: string): Option =>
@@ -33,13 +45,16 @@ export const queueOption = (description: string): Option =>
     `${description}, as in postgres://USER@HOST/DATABASE; the password can be in PGPASSWORD`,
   ).argParser(parseAddress);
 
-/** The releases through which a scenario takes its cluster, and its past; release-path.ts reads them. */
+/** The releases through which a scenario takes its cluster, and the cluster's history; release-path.ts reads them. */
 export const pathOptions = (): Option[] => [
   new Option('--path <a,b,…>', 'upgrade path: releases in order, as in 3.4.23,3.5.16,3.6'),
   new Option('--from <release>', 'with --to, in place of --path: its first release'),
   new Option('--via <a,b,…>', 'releases between them (default: the newest patch of each minor between)'),
   new Option('--to <release>', 'its last release'),
-  listedOption('--history <name>', 'what the cluster has been through before the path starts', HISTORY_NAMES),
+  ...withOldName(
+    listedOption('--cluster-history <name>', 'what happened to the cluster before the upgrade', HISTORY_NAMES),
+    '--history',
+  ),
 ];
 
 /** `purpose`: what the command does with it. */

@@ -30,7 +30,9 @@ export function overridesOf(given: PlanGiven): PlanOverride[] {
   const safetyUs = given.for === undefined ? undefined : parseDurationUs(given.for, '--for');
   if (safetyUs !== undefined && given.plan !== undefined) {
     const way = `to change the length of the phase alone, use --set safetyUs=${safetyUs}`;
-    throw new InputError(`--for draws faults for that length, but the faults of --plan are those of its file; ${way}`);
+    throw new InputError(
+      `--for generates faults for that length, but the faults of --plan are those of its file; ${way}`,
+    );
   }
   if (given.members !== undefined) {
     overrides.push({path: 'cluster.memberCount', value: parseCount(given.members, '--members', 1, MEMBERS_MAX)});

@@ -9,16 +9,17 @@ import type {Job, JobResult} from '../commands/campaign/runs/job.ts';
 import {decidingFinding} from '../commands/campaign/runs/job.ts';
 import type {RunsEnd} from '../commands/campaign/runs/store-runs.ts';
 import {isRepeatable} from '../history/engine.ts';
-import {leftOutLines} from '../history/left-out.ts';
 import type {VerdictKind} from '../history/verdict.ts';
 import {isCasePath} from '../library/file/run-file.ts';
 import type {Outcome} from '../reports/campaign-report.ts';
 import {availabilityText, counted, longDuration} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
+import {coverageLines} from './coverage-lines.ts';
 import {verdictOfOutcome} from './exit-code.ts';
 import {programName} from './program-name.ts';
 import {replayLine, reproduceLine} from './reproduce.ts';
 import {tableLines} from './table.ts';
+import {isVerbose} from './verbose.ts';
 
 /** Failures that are printed; the others are counted. */
 const FAILURES_SHOWN = 10;
@@ -48,12 +49,13 @@ export function runLines(result: JobResult, job: Job, saved: SavedRun | undefine
         `digest ${digest}${repeated}`,
       ];
   const {availability} = result;
-  // The cluster of a small case has nothing to say here.
-  if (availability !== undefined && availability.leaderChangeCount + availability.rejectedCount > 0)
+  if (isVerbose() && availability !== undefined && availability.leaderChangeCount + availability.rejectedCount > 0)
     lines.push(availabilityText(availability));
   if (verdict !== 'ok' && result.failureLines?.length) lines.unshift(...result.failureLines, '');
-  if (verdict === 'ok') lines.push(...leftOutLines(result.leftOut));
-  for (const {check, message, atUs} of result.findings.slice(0, FAILURES_SHOWN)) {
+  if (verdict === 'ok') lines.push(...coverageLines(result.leftOut));
+  for (const {check, message, atUs, source} of result.findings.slice(0, FAILURES_SHOWN)) {
+    // The code frame above already shows it.
+    if (source !== undefined && result.failureLines?.length) continue;
     lines.push(`${pc.bold(check)}${atUs === undefined ? '' : ` at ${seconds(atUs)}`}: ${message}`);
   }
   if (result.findings.length > FAILURES_SHOWN)
@@ -116,17 +118,12 @@ export function campaignLines(tally: Tally, end: RunsEnd, options: TableOptions)
   const time = `${seconds(tally.total('simulatedUs'))} of virtual time in ${end.seconds.toFixed(1)} s`;
   lines.push(`${counted(tally.total('runCount'), 'run')}, ${time}: ${verdictText(verdictOfOutcome(outcome))}`);
   if (outcome === 'interrupted' || outcome === 'not-enough')
-    lines.push(`no run failed, but that is no pass: ${partialText(tally, outcome)}`);
+    lines.push(`no run failed, but this is not a pass: ${partialText(tally, outcome)}`);
   lines.push(
-    availabilityText({
-      leaderChangeCount: tally.total('leaderChangeCount'),
-      leaderlessUs: tally.total('leaderlessUs'),
-      rejectedCount: tally.total('rejectedCount'),
-    }),
-    `${counted(tally.pairs.size, 'pair')} of situations reached`,
-    ...leftOutLines(tally.leftOut),
+    ...(isVerbose() ? statisticsLines(tally) : []),
+    ...coverageLines(tally.leftOut),
     ...tally.scenarios.flatMap(acceptedLines),
-    ...skippedLines(tally.skipped).map((line) => `skipped ${line}`),
+    ...skippedCaseLines(tally),
   );
   if (page !== undefined) lines.push(`page ${page}`);
   const mismatches = tally.total('mismatchCount');
@@ -144,11 +141,23 @@ export function campaignLines(tally: Tally, end: RunsEnd, options: TableOptions)
   return lines;
 }
 
+const statisticsLines = (tally: Tally): string[] => [
+  availabilityText({
+    leaderChangeCount: tally.total('leaderChangeCount'),
+    leaderlessUs: tally.total('leaderlessUs'),
+    rejectedCount: tally.total('rejectedCount'),
+  }),
+  `${counted(tally.pairs.size, 'pair')} of coverage points reached`,
+];
+
+function skippedCaseLines({skipped}: Tally): string[] {
+  if (isVerbose() || skipped.size === 0) return skippedLines(skipped).map((line) => `skipped ${line}`);
+  return [`${counted(skipped.size, 'case was', 'cases were')} skipped (--verbose says why).`];
+}
+
 function partialText({scenarios}: Tally, outcome: Outcome): string {
   const idleCount = scenarios.filter(({runCount}) => runCount === 0).length;
-  return outcome === 'interrupted'
-    ? 'the campaign was interrupted'
-    : `${counted(idleCount, 'scenario has', 'scenarios have')} no run`;
+  return outcome === 'interrupted' ? 'the campaign was interrupted' : `${counted(idleCount, 'scenario')} did not run`;
 }
 
 function acceptedLines({scenario, acceptedCount, acceptedSeeds}: ScenarioTotals): string[] {

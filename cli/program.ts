@@ -1,5 +1,5 @@
 // cli/program.ts: the tree of commands and options. Each command loads its code when it runs, so that `--help` is quick.
-import {Argument, Command, Option} from 'commander';
+import {Argument, Command, Help, Option} from 'commander';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {SETTING_NAMES} from '../cluster/generator/setting-names.ts';
 import {DISK_PARTS} from '../commands/fidelity/disk/places.ts';
@@ -10,16 +10,32 @@ import {addReal} from './compat/real-program.ts';
 import {addDataDir} from './data-dir-program.ts';
 import {recordsForJournals} from './journal-argument.ts';
 import {addKnownBugs} from './known-bugs-program.ts';
-import {binaryOption, jobsOption, listedOption, pathOptions} from './options.ts';
+import {binaryOption, hiddenOption, jobsOption, listedOption, pathOptions} from './options.ts';
 import {addPorts} from './ports-option.ts';
 import {withProgramName} from './program-name.ts';
 import {addRun} from './run-program.ts';
 import {addServe} from './serve-program.ts';
 import {addUpgrade} from './upgrade-program.ts';
+import {addVerbose} from './verbose.ts';
 import {addWorker} from './worker-program.ts';
 
 const EXIT_CODES = `
 Exit codes: 0 ok, 1 violation, 2 invalid usage or input, 3 unknown (a check has no result), 4 error (etcdsim itself failed)`;
+
+/** Aliases are only for old scripts, and the empty default of a repeatable option is not the real default. */
+const SHORTER_HELP: Partial<Help> = {
+  subcommandTerm(this: Help, command) {
+    return withoutAlias(Help.prototype.subcommandTerm.call(this, command));
+  },
+  commandUsage(this: Help, command) {
+    return withoutAlias(Help.prototype.commandUsage.call(this, command));
+  },
+  optionDescription(this: Help, option) {
+    return Help.prototype.optionDescription.call(this, option).replace(' (default: [])', '');
+  },
+};
+
+const withoutAlias = (usage: string): string => usage.replace('|errata', '');
 
 /** Sets the exit code from what a command returns. */
 const exits =
@@ -35,12 +51,14 @@ export function makeProgram(): Command {
     .version(CODE_VERSION)
     .addHelpText('after', EXIT_CODES)
     .showHelpAfterError('(see --help)')
+    .configureHelp(SHORTER_HELP)
     .exitOverride()
     .hook('preAction', (_program, command) => recordsForJournals(command))
     .configureOutput({
       writeOut: (text) => process.stdout.write(withProgramName(text)),
       writeErr: (text) => process.stderr.write(withProgramName(text)),
     });
+  addDemo(program);
   addRun(program, exits);
   addCampaign(program, exits);
   addWorker(program, exits);
@@ -58,15 +76,11 @@ export function makeProgram(): Command {
   addCases(program, exits);
   addDiskFaults(program);
   addReal(program, exits);
-  program
-    .command('demo')
-    .description('a first look: finds and explains a deliberate defect, then makes a few healthy runs')
-    .addOption(jobsOption())
-    .addHelpText('after', '\nExample: etcdsim demo --jobs 1')
-    .action(exits(async (given) => (await import('./demo-command.ts')).demoCommand(given)));
   addCompletion(program);
   addBinariesOfRecords(program);
   addPorts(program);
+  for (const command of program.commands.flatMap((one) => [one, ...one.commands]))
+    if (['run', 'campaign', 'merge', 'serve', 'bisect'].includes(command.name())) addVerbose(command);
   for (const command of program.commands) {
     const group = Object.keys(GROUPS).find((heading) => GROUPS[heading]?.includes(command.name()));
     if (group !== undefined) command.helpGroup(group);
@@ -88,23 +102,21 @@ function addBinariesOfRecords(program: Command): void {
 
 /** Headings of the help. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
-  'Test etcd:': [
-    'run',
-    'campaign',
-    'worker',
-    'upgrade',
-    'scenarios',
-    'known-bugs',
-    'bisect',
-    'init',
-    'new',
-    'disk-faults',
-    'demo',
-  ],
+  'Get started:': ['demo', 'init', 'new'],
+  'Test etcd:': ['run', 'campaign', 'worker', 'upgrade', 'scenarios', 'known-bugs', 'bisect'],
   'Test your program:': ['serve'],
   'Understand a run:': ['replay', 'explain', 'logs', 'report'],
-  'Real etcd:': ['check', 'compare', 'data-dir'],
+  'Real etcd:': ['check', 'data-dir'],
 };
+
+function addDemo(program: Command): void {
+  program
+    .command('demo')
+    .description('take a first look: find and explain a deliberate defect, then test a healthy cluster')
+    .addOption(jobsOption())
+    .addHelpText('after', '\nExample: etcdsim demo --jobs 1')
+    .action(exits(async (given) => (await import('./demo-command.ts')).demoCommand(given)));
+}
 
 function addCompletion(program: Command): void {
   program
@@ -117,13 +129,13 @@ function addCompletion(program: Command): void {
 
 function addDiskFaults(program: Command): void {
   program
-    .command('disk-faults')
+    .command('disk-faults', {hidden: true})
     .description('what a member does when its disk fails: a table of files, failures and phases (docs/disk-faults.md)')
     .option('--release <x.y.z>', 'etcd release to simulate (default: that of --etcd, or 3.5.16)')
     .addOption(listedOption('--only <text>', 'only parts with this text in their name, as in WAL', DISK_PARTS))
     .addOption(jobsOption('all cores, or 1 with --etcd'))
     .option('--etcd <release=path>', 'a real binary, which starts on the same damaged files')
-    .option('--write', 'write docs/disk-faults.md')
+    .addOption(hiddenOption('--write', 'write docs/disk-faults.md'))
     .addHelpText('after', '\nExample: etcdsim disk-faults --only snapshots')
     .action(exits(async (given) => (await import('./disk-faults.ts')).diskFaultsCommand(given)));
 }
@@ -137,7 +149,7 @@ function addScenarios(program: Command): void {
     .action(exits(async (given) => (await import('./scenarios-command.ts')).scenariosCommand(given)));
   const show = scenarios
     .command('show')
-    .description('show a scenario and the plan that a seed draws')
+    .description('show a scenario and the plan that it generates for a seed')
     .argument('<name>')
     .option('--seed <n>', 'seed of the plan', '1')
     .option('--json', 'print one JSON document')
@@ -170,9 +182,12 @@ function addReplay(program: Command): void {
 function addExplain(program: Command): void {
   program
     .command('explain')
-    .description('explain a failed run: its cause, a small case, what clients notice, and what makes it pass')
+    .description('find the root cause of a failed run, and shrink it to a minimal reproduction')
     .argument('<run.json>')
-    .option('--out <folder>', 'write the small case and the page to this folder (default: that of the record)')
+    .option(
+      '--out <folder>',
+      'write the minimal reproduction and the page to this folder (default: that of the record)',
+    )
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim explain etcdsim-out/swarm-7/run.json')
     .action(exits(async (path: string, given) => (await import('./explain.ts')).explainCommand(path, given)));
@@ -196,7 +211,7 @@ function addLogs(program: Command): void {
 function addCheck(program: Command): void {
   program
     .command('check')
-    .description('check recorded histories')
+    .description("check a recorded history, such as one from Jepsen or from etcd's robustness tests")
     .argument('<file...>', "files, folders with files, or reports of etcd's robustness tests")
     .addOption(listedOption('--format <name>', 'format of the files', FORMATS).default('auto'))
     .addOption(listedOption('--model <name>', 'model for the check', MODELS, 'default: that of the format'))
@@ -208,7 +223,7 @@ function addCheck(program: Command): void {
 
 function addCompare(program: Command): void {
   program
-    .command('compare')
+    .command('compare', {hidden: true})
     .description('send the same requests to a real etcd and a simulated cluster; report differences')
     .optionsGroup('Clusters:')
     .addOption(binaryOption('an etcd to run on the virtual clock, and that of the minor before for upgrades'))
@@ -222,7 +237,7 @@ function addCompare(program: Command): void {
     .option('--seeds <a..b>', 'run several sequences, as in 1..20; one number is that seed alone')
     .option('--ops <n>', 'number of operations in a sequence', '2000')
     .addOption(
-      listedOption('--setting <name>', 'flags and kind of the sequence', SETTING_NAMES, 'default: drawn from the seed'),
+      listedOption('--setting <name>', 'flags and kind of the sequence', SETTING_NAMES, 'default: chosen by the seed'),
     )
     .addOption(
       jobsOption('as many as leave a core for each real member. A sequence with a difference is repeated alone'),

@@ -163,7 +163,7 @@ async function runNamed(names: readonly string[], given: RunArguments): Promise<
   const own = given.plan === undefined ? undefined : readPlan(given.plan);
   if (own !== undefined && names.length > 0) throw new InputError('give a scenario or --plan, not both');
   if (own !== undefined && (given.path ?? given.history) !== undefined)
-    throw new InputError('--path and --history draw steps; the steps of --plan are those of its file');
+    throw new InputError('--path and --cluster-history generate steps, but the steps of --plan are those of its file');
   if (own === undefined && names.length === 0)
     throw new InputError('no scenario given: pass a name (see `etcdsim scenarios`), `all`, or `--plan FILE`');
   const binaries = (given.etcd ?? []).map(parseBinaryOverride);
@@ -208,7 +208,8 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
   for (const option of NOT_FOR_CASES) {
     const value = given[option];
     if (value === undefined || (Array.isArray(value) && value.length === 0)) continue;
-    throw new InputError(`--${option} is for scenarios; a case has its own cluster and steps`);
+    const name = option === 'history' ? 'cluster-history' : option;
+    throw new InputError(`--${name} is for scenarios; a case has its own cluster and steps`);
   }
   if (given.exemptions === false)
     throw new InputError('--no-exemptions is for scenarios; a case sends its own requests');

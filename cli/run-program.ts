@@ -1,15 +1,14 @@
 // cli/run-program.ts: the command `run` and its options.
 import type {Command} from 'commander';
-import {Option} from 'commander';
 import {PLANTS} from '../cluster/plants.ts';
 import type {Exits} from './data-dir-program.ts';
-import {binaryOption, jobsOption, listedOption, pathOptions} from './options.ts';
+import {binaryOption, hiddenOption, jobsOption, listedOption, pathOptions} from './options.ts';
 import {collect} from './values.ts';
 
 export function addRun(program: Command, exits: Exits): void {
   const run = program
     .command('run')
-    .description('run scenarios with one or many seeds')
+    .description('run scenarios or your own cases, with one seed or many')
     .argument('[scenario...]', 'names from `etcdsim scenarios`, `all`, or files: cases, plans, or a run.json')
     .addHelpText('after', '\nExample: etcdsim run swarm --seeds 1..500 --release 3.5')
     .action(
@@ -37,8 +36,8 @@ function addSeeds(run: Command): void {
     )
     .option('--max-failures <n>', 'stop after this number of failed runs (violation or error)')
     .addOption(jobsOption('all cores, or 1 with --etcd'))
-    .option('--guided', 'change the plans of runs that reached something new; shows when growth has stopped')
-    .option('--twice', 'run each seed twice and compare digests');
+    .option('--guided', 'coverage-guided search: mutate the plans of runs that reached new coverage points')
+    .addOption(hiddenOption('--twice', 'run each seed twice and compare digests'));
 }
 
 function addCluster(run: Command): void {
@@ -51,7 +50,7 @@ function addCluster(run: Command): void {
     .option('--members <n>', 'number of initial members, from 1 to 9')
     .option('--for <duration>', 'length of the phase with faults, as in 10m')
     .option('--plan <file>', 'run the plan in this file (from `scenarios show --json` or a run.json)')
-    .option('--no-exemptions', 'also send what shows known bugs of etcd, and let none of them pass')
+    .option('--no-exemptions', 'also send requests that trigger known bugs of etcd, and tolerate none of those bugs')
     .option('--set <path=value>', 'change a field of the plan; can be repeated', collect, [])
     .addOption(listedOption('--plant <name>', 'enable a deliberate defect', plants));
 }
@@ -64,9 +63,9 @@ function addFailures(run: Command): void {
     )
     .option('--fail-on-difference <what>', 'with --binary: this difference from the model is a violation')
     .option('--bisect', 'for `git bisect run`: stop at the first failure; exit with 125 if there is no result')
-    .option('--no-explain', 'list the findings of failed runs, without causes and small cases')
-    .option('--shrink', 'with a run.json: the same as `etcdsim explain run.json`')
-    .option('--as-case', 'with a run.json: print that case, for a bug report');
+    .option('--no-explain', 'only list the findings of failed runs; do not search for root causes or shrink')
+    .addOption(hiddenOption('--shrink', 'with a run.json: the same as `etcdsim explain run.json`'))
+    .option('--as-case', 'with a run.json: print the run as a YAML case, for a bug report');
 }
 
 function addOutput(run: Command): void {
@@ -74,7 +73,7 @@ function addOutput(run: Command): void {
     .option('--out <folder>', 'write results, records and pages to this folder (default: etcdsim-out)')
     .option('--junit <file>', 'write a JUnit report')
     .option('--json', 'print one JSON document')
-    .option('--digests', 'print the digest of every run')
+    .addOption(hiddenOption('--digests', 'print the digest of every run'))
     .option('--trace', 'print every event of the run')
     .option(
       '--robustness-report <folder>',
@@ -88,5 +87,5 @@ function addReal(run: Command): void {
     .option('--etcd <release=path>', 'run on this real binary in real time; may be repeated, oldest first', collect, [])
     .option('--black-box', 'observe the model only from outside, as real members are observed')
     .option('--compare', 'with --etcd: run the steps in the simulation too, and compare what the members report')
-    .addOption(new Option('--check', 'the same as --compare').implies({compare: true}));
+    .addOption(hiddenOption('--check', 'the same as --compare').implies({compare: true}));
 }

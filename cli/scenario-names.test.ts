@@ -1,6 +1,8 @@
 // What `all` means with options that not every scenario takes.
+
 import {basename} from 'node:path';
 import {expect, onTestFinished, test, vi} from 'vitest';
+import {casesOfAll} from '../commands/campaign/all.ts';
 import {binaryOverride, buildOverride} from '../history/overrides.ts';
 import {scenarioNames, shippedCasesIn} from './scenario-names.ts';
 
@@ -12,13 +14,13 @@ function printing() {
   return printed;
 }
 
-test('all with --release has the scenarios of that release and the upgrade to it, and names the others', () => {
+test('all with --release has the scenarios of that release and the upgrade to it, and counts the others', () => {
   const printed = printing();
   const names = scenarioNames(['all'], on('3.5.33'));
   expect(names).toEqual(expect.arrayContaining(['swarm', 'v2-clients', 'rolling-upgrade', 'chain-upgrade']));
   expect(names).not.toContain('rolling-downgrade');
   expect(printed).toHaveBeenLastCalledWith(
-    expect.stringMatching(/cannot run with these options.*: rolling-downgrade, /),
+    expect.stringMatching(/^Skipping \d+ scenarios that cannot run with these options/),
   );
   // It reports the mistake itself then.
   expect(scenarioNames(['all,rolling-downgrade'], on('3.5.33'))).toContain('rolling-downgrade');
@@ -27,7 +29,8 @@ test('all with --release has the scenarios of that release and the upgrade to it
 test('it has the downgrade and the cases that the release must pass; cheap runs come first', async () => {
   const printed = printing();
   const cases = await shippedCasesIn(['all'], on('3.6.14'));
-  expect(printed.mock.calls.flat()).toEqual([
+  expect(printed.mock.calls.flat()).toEqual([expect.stringMatching(/^Skipping \d+ shipped cases/)]);
+  expect((await casesOfAll('3.6.14')).notes).toEqual([
     expect.stringMatching(/because 3\.6\.14 has their bugs: .*txn-future-revision-18667/),
     expect.stringMatching(/because they cannot run on 3\.6\.14: .*created-on-0\.4/),
   ]);

@@ -1,12 +1,14 @@
 // cli/scenario-names.ts: the scenarios and cases that the arguments of `run` name.
 import {InputError} from '../base/input-error.ts';
-import {allInOrder, casesOfAll, NO_CASES_NOTE, releasesForCases} from '../commands/campaign/all.ts';
+import {allInOrder, type CasesOfAll, casesOfAll, NO_CASES_NOTE, releasesForCases} from '../commands/campaign/all.ts';
 import {engineOf} from '../history/engine.ts';
 import {namedCase, releaseOn} from '../library/file/run-file.ts';
+import {counted} from '../reports/format.ts';
 import {ALL_SCENARIOS, KNOWN_PROBLEMS, scenariosOfAll} from '../scenarios/catalog.ts';
 import type {RunScenarioOptions} from '../scenarios/run-scenario.ts';
 import {requireRunnable} from '../scenarios/runnable.ts';
 import {findScenario} from '../scenarios/scenario.ts';
+import {isVerbose} from './verbose.ts';
 
 export const namesAll = (names: readonly string[]): boolean => names.some((name) => name.split(',').includes('all'));
 
@@ -26,7 +28,7 @@ export async function shippedCasesIn(
   const found: string[] = [];
   for (const release of releases ?? []) {
     const cases = await casesOfAll(release, engine.program === 'model');
-    for (const note of cases.notes) console.error(note);
+    for (const note of skippedCaseNotes([cases])) console.error(note);
     // With several binaries, a case runs on only one of them.
     for (const name of cases.names)
       if (chosen.length > 0 || releaseOn(await namedCase(name), engine) === release) found.push(name);
@@ -57,15 +59,20 @@ function allWith(options: RunScenarioOptions, given: readonly string[]): string[
   const possible = all.filter((name) => takes(name, options));
   // Then the options are wrong, and the first scenario says why.
   if (possible.length === 0) return all;
+  const isSkipped = (name: string): boolean => !given.includes(name) && !possible.includes(name);
+  const problems = KNOWN_PROBLEMS.map(({name}) => name).filter(isSkipped);
+  const unfit = all.filter(isSkipped);
   const print = (reason: string, names: readonly string[]) => {
-    const leftOut = names.filter((name) => !given.includes(name) && !possible.includes(name));
-    if (leftOut.length > 0) console.error(`not part of 'all', because they ${reason}: ${leftOut.join(', ')}`);
+    if (names.length > 0) console.error(`skipped, because they ${reason}: ${names.join(', ')}`);
   };
-  print(
-    'show known problems of etcd',
-    KNOWN_PROBLEMS.map(({name}) => name),
-  );
-  print('cannot run with these options (run one alone to see why)', all);
+  if (isVerbose()) {
+    print('show known problems of etcd', problems);
+    print('cannot run with these options (run one alone to see why)', unfit);
+  } else if (unfit.length > 0) {
+    console.error(
+      `Skipping ${counted(unfit.length, 'scenario')} that cannot run with these options (--verbose lists them).`,
+    );
+  }
   return possible;
 }
 
@@ -77,4 +84,13 @@ function takes(scenario: string, {seed, overrides = []}: RunScenarioOptions): bo
     if (error instanceof InputError) return false;
     throw error;
   }
+}
+
+/** What the user is told about the shipped cases that `all` omits on these releases. */
+export function skippedCaseNotes(byRelease: readonly CasesOfAll[]): string[] {
+  if (isVerbose()) return byRelease.flatMap(({notes}) => notes);
+  const count = Math.max(0, ...byRelease.map(({skippedCount}) => skippedCount));
+  if (count === 0) return [];
+  const cases = `${byRelease.length > 1 ? 'up to ' : ''}${counted(count, 'shipped case')}`;
+  return [`Skipping ${cases} that test a known bug of the release, or need another release (--verbose lists them).`];
 }

@@ -67,7 +67,7 @@ export function scenarioShowCommand(name: string, given: ShowOptions): number {
   const {memberCount, release} = plan.cluster;
   const {clientCount, keyCount, operationsPerSecond} = plan.traffic;
   console.log(
-    `seed ${seed} draws ${memberCount} members of ${release}, ${clientCount} clients on ${keyCount} keys at ${operationsPerSecond} operations/s for ${plan.safetyUs / 1e6} s:`,
+    `seed ${seed} generates ${memberCount} members of ${release}, ${clientCount} clients on ${keyCount} keys at ${operationsPerSecond} operations/s for ${plan.safetyUs / 1e6} s:`,
   );
   const rows = plan.faults.map(({kind, atUs, durationUs, target, ...rest}) => [
     kind,

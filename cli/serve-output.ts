@@ -6,9 +6,10 @@ import type {Chaos, ChaosPlan} from '../commands/serve/control/chaos.ts';
 import type {Status} from '../commands/serve/control/control.ts';
 import {statusLines} from '../commands/serve/control/control.ts';
 import type {CommandEnd} from '../commands/serve/control/user-command.ts';
-import {type LeftOut, leftOutLines} from '../history/left-out.ts';
+import type {LeftOut} from '../history/left-out.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
+import {coverageLines} from './coverage-lines.ts';
 import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {programName, withProgramName} from './program-name.ts';
 
@@ -117,7 +118,7 @@ function resultLines(ending: Ending): string[] {
   const faults =
     chaos === undefined ? '' : `, ${counted(chaos.faultCount, 'fault')} of ${chaos.scenario} seed ${chaos.seed}`;
   const lines = [`${verdict}, ${counted(run.operationCount, 'operation')} in ${seconds(run.virtualUs)}${faults}`];
-  if (verdict === 'ok') lines.push(...leftOutLines(run.leftOut as readonly LeftOut[]));
+  if (verdict === 'ok') lines.push(...coverageLines(run.leftOut as readonly LeftOut[]));
   lines.push(`digest ${run.digest}`);
   for (const {check, message} of findings.slice(0, FINDINGS_SHOWN)) lines.push(`${pc.bold(check)}: ${message}`);
   if (findings.length > FINDINGS_SHOWN) lines.push(`… and ${findings.length - FINDINGS_SHOWN} more findings`);

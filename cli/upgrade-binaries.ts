@@ -34,7 +34,7 @@ export function requireBuilds(upgrade: Upgrade, builds: Builds, isReleaseAssumed
   const ipv6 = urls.find((url) => url.includes('['));
   if (ipv6 !== undefined)
     throw new InputError(
-      `--binary: a member has the URL ${ipv6}, and the virtual network has no IPv6; use --check --etcd`,
+      `--binary: a member has the URL ${ipv6}, and the virtual network has no IPv6; use --rehearse --etcd`,
     );
 }
 

@@ -1,4 +1,4 @@
-// `etcdsim upgrade --check` with the user's data: real servers on copies, in a network namespace.
+// `etcdsim upgrade --rehearse` with the user's data: real servers on copies, in a network namespace.
 import {spawn} from 'node:child_process';
 import {createHash} from 'node:crypto';
 import {once} from 'node:events';
@@ -24,7 +24,7 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
   const at = (name: string) => join(folder, name);
   const args = (etcd = next) => [
     ...['--from', '3.4.23', '--to', '3.5.16', '--data-dir', at('one'), '--wal-dir', at('wal')],
-    ...['--check', '--etcd', `3.4.23=${old}`, '--etcd', `3.5.16=${etcd}`],
+    ...['--rehearse', '--etcd', `3.4.23=${old}`, '--etcd', `3.5.16=${etcd}`],
   ];
   const script = (name: string, text: string): string => {
     writeFileSync(at(name), `#!/bin/sh\n${text}\n`, {mode: 0o755});
@@ -120,6 +120,6 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
     for (const name of ['bin/ip', 'bin/mount']) script(name, `: > ${at('changed')}; exit 1`);
     const {status, stdout, stderr} = await upgradeProcess(args(), {PATH: `${at('bin')}:${process.env['PATH']}`});
     expect([status, stdout, existsSync(at('changed'))]).toEqual([2, '', false]);
-    expect(stderr).toMatch(new RegExp(`^etcdsim: --check: .* only in a network namespace.*${reason}.*\n$`));
+    expect(stderr).toMatch(new RegExp(`^etcdsim: --rehearse: .* only in a network namespace.*${reason}.*\n$`));
   });
 });

@@ -1,4 +1,4 @@
-// cli/upgrade-check.ts: `etcdsim upgrade --check`: its options, and a line for each upgrade on real servers.
+// cli/upgrade-check.ts: `etcdsim upgrade --rehearse`: its options, and a line for each upgrade on real servers.
 import {InputError} from '../base/input-error.ts';
 import {printable} from '../base/printable.ts';
 import type {UpgradeAnswer} from '../commands/upgrade/answer.ts';
@@ -20,11 +20,14 @@ const optionsFor = (releases: readonly string[]): string => releases.map((one) =
 
 /** Throws InputError if a release of the route has no binary, or if copies of the data cannot be isolated. */
 export async function requireCheck({route, data, facts, by}: Upgrade, etcd: Binaries): Promise<void> {
-  if (by === 'restoring') throw new InputError('--check cannot restore; use --binary with the etcd of the target');
+  if (by === 'restoring') throw new InputError('--rehearse cannot restore; use --binary with the etcd of the target');
   if (data !== undefined && facts?.sources.includes('data-dir') !== true)
-    throw new InputError('--check: a snapshot has no log, which decides whether a real member starts; use --data-dir');
+    throw new InputError(
+      '--rehearse: a snapshot has no log, which decides whether a real member starts; use --data-dir',
+    );
   const missing = releasesWithoutBinary(route, etcd);
-  if (missing.length > 0) throw new InputError(`--check runs the upgrade on real servers: add ${optionsFor(missing)}`);
+  if (missing.length > 0)
+    throw new InputError(`--rehearse runs the upgrade on real servers: add ${optionsFor(missing)}`);
   if (data !== undefined) await requireRehearsal(data, etcd);
 }
 

@@ -70,7 +70,8 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
   const threadCount = parseJobs(given.jobs);
   const {upgrade, allowed, data, routeNotes} = await questionOf(given, configs, live);
   if (check) await requireCheck(upgrade, etcd);
-  else if (given.etcd.length > 0) throw new InputError('--etcd is for --check, which runs the upgrade on real servers');
+  else if (given.etcd.length > 0)
+    throw new InputError('--etcd is for --rehearse, which runs the upgrade on real servers');
   if (builds.length > 0) requireBuilds(upgrade, builds, from === undefined);
   const page = given.out === undefined ? undefined : pagePath(given.out);
   const withInputs = (found: UpgradeAnswer): UpgradeAnswer =>

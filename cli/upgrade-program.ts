@@ -3,16 +3,17 @@ import type {Command} from 'commander';
 import {Option} from 'commander';
 import {METHODS, PROPERTIES} from '../commands/upgrade/setting.ts';
 import type {Exits} from './data-dir-program.ts';
-import {binaryOption, jobsOption, listedOption} from './options.ts';
+import {binaryOption, hiddenOption, jobsOption, listedOption, withOldName} from './options.ts';
 import {collect} from './values.ts';
 
 const appended = (more: string, before?: string): string => (before === undefined ? more : `${before},${more}`);
 
 export function addUpgrade(program: Command, exits: Exits): void {
   const ways = Object.entries(METHODS).map(([way, what]) => `${way}: ${what}`);
+  const {clusterHistory, oldHistory, steps, oldPlan, rehearse, oldCheck} = renamedOptions();
   const command = program
     .command('upgrade')
-    .description('is this upgrade or downgrade safe? Tries it on many simulated clusters')
+    .description('check whether an upgrade or downgrade is safe, by trying it on many simulated clusters')
     .optionsGroup('The upgrade:')
     .option(
       '--from <x.y.z>',
@@ -52,14 +53,8 @@ export function addUpgrade(program: Command, exits: Exits): void {
       'earlier releases of the cluster, the oldest first, or none (default: try none and the minor before)',
     )
     .addOption(listedOption('--members <n,…>', 'sizes of the cluster', [...PROPERTIES.members].sort(), 'default: all'))
-    .addOption(
-      listedOption(
-        '--history <name,…>',
-        'what the cluster has been through',
-        PROPERTIES.past,
-        'default: all that are possible',
-      ),
-    )
+    .addOption(clusterHistory)
+    .addOption(oldHistory)
     .addOption(listedOption('--use <name,…>', 'what clients do', PROPERTIES.use, 'default: all'))
     .option('--flags <flags>', "flags of your members, as in '--quota-backend-bytes=8000000000 --pre-vote'");
   withEndpointOptions(command)
@@ -71,16 +66,40 @@ export function addUpgrade(program: Command, exits: Exits): void {
     )
     .addOption(jobsOption())
     .optionsGroup('Output:')
-    .option('--plan', 'also print the steps: commands, health checks, and the way back from each step')
+    .addOption(steps)
+    .addOption(oldPlan)
     .option('--out <file|dir>', 'also write a page with answer and steps (FILE.html, or DIR/upgrade.html)')
     .option('--json', 'print one JSON document')
     .optionsGroup('Real etcd:')
     .addOption(binaryOption('also run the routes on real binaries, which then decide; give the etcd of each release'))
-    .option('--check', 'also run the upgrade on real servers, with --data-dir on isolated copies; needs --etcd')
-    .addOption(new Option('--compare', 'the same as --check').implies({check: true}))
-    .option('--etcd <release=path>', 'a real binary for --check; repeat it for each release', collect, [])
+    .addOption(rehearse)
+    .addOption(oldCheck)
+    .addOption(hiddenOption('--compare', 'the same as --rehearse').implies({check: true}))
+    .option('--etcd <release=path>', 'a real binary for --rehearse; repeat it for each release', collect, [])
     .addHelpText('after', '\nExample: etcdsim upgrade --from 3.5.9 --to 3.6.14')
     .action(exits(async (given) => (await import('./upgrade-command.ts')).upgradeCommand(given)));
+}
+
+/** In `run`, the old names of these options mean something else. */
+function renamedOptions() {
+  const [clusterHistory, oldHistory] = withOldName(
+    listedOption(
+      '--cluster-history <name,…>',
+      'what has happened to the cluster',
+      PROPERTIES.past,
+      'default: all that are possible',
+    ),
+    '--history',
+  );
+  const [steps, oldPlan] = withOldName(
+    new Option('--steps', 'also print the steps: commands, health checks, and the rollback from each step'),
+    '--plan',
+  );
+  const [rehearse, oldCheck] = withOldName(
+    new Option('--rehearse', 'also run the upgrade on real servers, with --data-dir on isolated copies; needs --etcd'),
+    '--check',
+  );
+  return {clusterHistory, oldHistory, steps, oldPlan, rehearse, oldCheck};
 }
 
 const withEndpointOptions = (command: Command): Command =>

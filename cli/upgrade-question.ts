@@ -82,12 +82,12 @@ export async function questionOf(
     data === undefined || data.snapshot !== undefined
       ? {
           members: choice('members', given.members, '--members'),
-          past: choice('past', given.history, '--history'),
+          past: choice('past', given.history, '--cluster-history'),
           use: choice('use', given.use, '--use'),
         }
       : allowedWith(data);
   if (possibleSettings(upgrade, allowed).length === 0)
-    throw new InputError(`--history ${given.history}: no cluster that was created on ${path[0]} can have it`);
+    throw new InputError(`--cluster-history ${given.history}: no cluster that was created on ${path[0]} can have it`);
   return {upgrade, allowed, data, routeNotes: addedNotes(ahead.slice(1).filter((release) => !next.includes(release)))};
 }
 

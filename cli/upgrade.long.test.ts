@@ -13,7 +13,7 @@ import {etcdsim, unpackStored} from './testing/stored.ts';
 import {checkLines} from './upgrade-check.ts';
 
 const PROGRAM = join(import.meta.dirname, '../bin/etcdsim');
-const SMALL = ['--members', '1', '--history', 'fresh', '--use', 'plain'];
+const SMALL = ['--members', '1', '--cluster-history', 'fresh', '--use', 'plain'];
 
 function upgrade(...args: string[]) {
   const {status, stdout, stderr} = spawnSync(PROGRAM, ['upgrade', ...args], {encoding: 'utf8'});
@@ -26,14 +26,14 @@ test.each([
   [['--from', '3.5', '--to', '3.6'], '--from 3.5: add the patch that the cluster runs, as in 3.5.33'],
   [['--from', '3.5.9', '--to', '3.4.23'], '3.5.9 -> 3.4.23: no cluster can go this way'],
   [['--from', '3.5.9', '--to', '3.6.14', '--by', 'magic'], '--by magic: in-place'],
-  [['--from', '3.5.9', '--to', '3.6.14', '--history', 'old'], '--history old: use some of fresh, '],
+  [['--from', '3.5.9', '--to', '3.6.14', '--cluster-history', 'old'], '--cluster-history old: use some of fresh, '],
   [['--from', '3.5.9', '--to', '3.6.14', '--flags', 'pre-vote'], '--flags pre-vote: write each flag as --name=value'],
   [
-    ['--from', '3.3.25', '--to', '3.4.45', '--history', 'promoted-learner'],
-    '--history promoted-learner: no cluster that was created on 3.3.25 can have it',
+    ['--from', '3.3.25', '--to', '3.4.45', '--cluster-history', 'promoted-learner'],
+    '--cluster-history promoted-learner: no cluster that was created on 3.3.25 can have it',
   ],
-  [['--from', '3.5.9', '--to', '3.6.14', '--etcd', '3.5.9=/etcd'], '--etcd is for --check'],
-  [['--from', '3.5.9', '--to', '3.6.14', '--check'], 'add --etcd 3.5.9=PATH --etcd 3.6.14=PATH'],
+  [['--from', '3.5.9', '--to', '3.6.14', '--etcd', '3.5.9=/etcd'], '--etcd is for --rehearse'],
+  [['--from', '3.5.9', '--to', '3.6.14', '--rehearse'], 'add --etcd 3.5.9=PATH --etcd 3.6.14=PATH'],
 ])('bad input: upgrade %j', (args, message) => {
   const {status, stdout, stderr} = upgrade(...args);
   expect([status, stdout]).toEqual([2, '']);
@@ -48,7 +48,7 @@ test('the answer starts with the condition, and the exit code says the same', ()
   expect(good.status).toBe(0);
   expect(good.stdout).toMatch(/^NO PROBLEM FOUND {2}3\.4\.45 -> 3\.5\.33\n/);
   expect(good.stdout).toContain('Point of no return: the cluster version becomes 3.5');
-  expect(good.stdout).toContain('Only what you chose was tried: --members 1 --history fresh --use plain.');
+  expect(good.stdout).toContain('Only what you chose was tried: --members 1 --cluster-history fresh --use plain.');
 });
 
 // Real 3.7.1 exits on the data of a member that has just gone from 3.5.33 to 3.6.14.
@@ -65,7 +65,7 @@ test('the minor before is tried unless --was gives the history, and the verdict 
   expect(upgrade(...args, '--was', 'none').status).toBe(0);
 });
 
-test('--check expects nothing to pass if a problem remains on every route', async () => {
+test('--rehearse expects nothing to pass if a problem remains on every route', async () => {
   const upgrade = {route: [{release: '3.6.14'}, {release: '3.5.33'}], by: 'replacing', flags: {}} as const;
   const answer = {upgrade, problems: [], allowed: {}, recommended: undefined} as unknown as UpgradeAnswer;
   expect(await checkLines(answer, {})).toEqual({lines: ['Real servers:'], isAsSimulated: true});

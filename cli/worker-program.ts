@@ -13,7 +13,7 @@ Example: etcdsim worker --queue postgres://etcdsim@db/etcdsim`;
 export function addWorker(program: Command, exits: Exits): void {
   program
     .command('worker')
-    .description('make the runs of campaigns that were started with --queue, on this machine')
+    .description('execute runs for a campaign that was started with --queue')
     .argument('[case...]', 'the cases with code that the campaign has; they are matched by their contents')
     .addOption(queueOption('the database of the campaign').makeOptionMandatory())
     .addOption(binaryOption('an etcd that the campaign runs on the virtual clock'))

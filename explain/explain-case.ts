@@ -104,7 +104,7 @@ export async function explainCase(
   const {paths: logs, shown} = saveLogs(parts, folder);
   const page = join(folder, 'index.html');
   const replay = replayLine({program, record: runPath});
-  const places = isVerified ? [{label: 'small case', href: SMALL_CASE}] : [];
+  const places = isVerified ? [{label: 'minimal reproduction', href: SMALL_CASE}] : [];
   writeText(page, await renderStoryPage(story, {replay, places, trace: `${replay} --trace`, bisect, logs: shown}));
   const reproduce = isVerified ? [`${program} run ${shellWord(file)}`, ...optionsFor(run)].join(' ') : replay;
   return {
@@ -141,7 +141,7 @@ async function smallCase(record: RunRecord, path: string, limits: CaseShrinkLimi
 }
 
 function noteOn(small: Small | string, file: string): string[] {
-  if (typeof small === 'string') return [`There is no smaller case: ${small}`];
+  if (typeof small === 'string') return [`The run could not be shrunk: ${small}`];
   if (small.file === undefined) return [];
   const {text, isVerified, why} = small.file;
   if (text === undefined) return [`No case file could be written for it: ${why}`];

@@ -231,9 +231,9 @@ test('requests after the failure are removed, and a search that a limit ended sa
   expect(short.record.operations.length).toBeLessThan(run.record.operations.length / 2);
   const {story} = await explainRun(run, {command: '', limits: {...limits, budget: new Budget(0)}});
   const lines = storyLines(story, {reproduce: '', shrink: 'again'});
-  expect(lines.at(-1)).toBe('A limit ended the search for a smaller case. To continue: again');
+  expect(lines.at(-1)).toBe('Shrinking stopped at its limit. To continue: again');
   expect(lines.join('\n')).toContain('\nNot reduced: ');
-  expect(lines.join('\n')).not.toContain('Smallest case');
+  expect(lines.join('\n')).not.toContain('Minimal reproduction');
 });
 
 test('a read that misses a lost write is not added if it costs hundreds of requests', () => {

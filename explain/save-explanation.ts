@@ -89,7 +89,7 @@ async function explainPlanRun(
       const own = planFileOverride(record, small.plan);
       writeText(record, encodeRunRecord(withCommit({...small, overrides: [own, ...overridesFor(run.engine)]})));
       const places = [
-        {label: 'small case', href: 'small.json'},
+        {label: 'minimal reproduction', href: 'small.json'},
         {label: 'original run', href: 'run.html'},
       ];
       const bisect = bisectLine(program, ['--plan', record], binary);

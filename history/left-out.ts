@@ -136,12 +136,33 @@ const HEADS: readonly (readonly [Kind, string])[] = [
   ['check', 'not checked'],
   ['fault', 'not injected'],
   ['traffic', 'not sent, to avoid known bugs'],
-  ['excuse', 'passed as a known bug'],
+  ['excuse', 'tolerated as a known bug'],
 ];
 
-/** One line, or none if nothing was omitted. */
+/** A short clause about all parts; undefined if nothing was omitted. */
+export function leftOutSummary(parts: readonly LeftOut[]): string | undefined {
+  const namesOf = (kind: Kind): LeftOutName[] => parts.filter((part) => part.kind === kind).map(({name}) => name);
+  const clause = ({length}: readonly unknown[], one: string, many: string): string[] =>
+    length === 0 ? [] : [length === 1 ? `1 ${one}` : `${length} ${many}`];
+  const unused = namesOf('check').filter((name) => name === 'watches' || name === 'leases');
+  const checks = namesOf('check').filter((name) => name !== 'watches' && name !== 'leases');
+  const clauses = [
+    ...(unused.length === 0 ? [] : [`no ${unused.join(' or ')} were used`]),
+    ...clause(checks, 'check did not apply', 'checks did not apply'),
+    ...clause(namesOf('fault'), 'kind of fault was not possible', 'kinds of fault were not possible'),
+    ...clause(
+      namesOf('traffic'),
+      'kind of request was left out to avoid known bugs',
+      'kinds of request were left out to avoid known bugs',
+    ),
+    ...clause(namesOf('excuse'), 'known bug was tolerated', 'known bugs were tolerated'),
+  ];
+  return clauses.length === 0 ? undefined : clauses.join('; ');
+}
+
+/** One line for each kind of omission. */
 export function leftOutLines(parts: readonly (LeftOut & {readonly runCount?: number})[] = []): string[] {
-  const sections = HEADS.flatMap(([kind, head]) => {
+  return HEADS.flatMap(([kind, head]) => {
     const own = parts.filter((part) => part.kind === kind);
     const notes = own.map(({name, bugs = [], runCount}) => {
       const runs = runCount === undefined ? '' : `; ${runCount} ${runCount === 1 ? 'run' : 'runs'}`;
@@ -151,5 +172,4 @@ export function leftOutLines(parts: readonly (LeftOut & {readonly runCount?: num
     const texts = own.map(({name}, at) => ENTRIES[name].what + (notes[at] === notes[at + 1] ? '' : notes[at]));
     return own.length === 0 ? [] : [`${head}: ${texts.join(', ')}`];
   });
-  return sections.length === 0 ? [] : [sections.join(' | ')];
 }

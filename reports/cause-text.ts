@@ -12,15 +12,18 @@ export function causeLines(cause: Cause, variants: readonly Variant[]): string[]
   const isProven = cause.certainty === 'proven';
   switch (cause.kind) {
     case 'defect':
-      return [`Cause: ${isProven ? '' : 'possibly '}the deliberate defect ${cause.name}: ${cause.summary}.`];
+      return [`Root cause: ${isProven ? '' : 'possibly '}the deliberate defect ${cause.name}: ${cause.summary}.`];
     case 'undecided':
       return [
         cause.missingFile === undefined
-          ? 'Cause: unknown. It can be a known or a fixed bug, but too few runs fail, or the search reached its limit of work. `known-bugs cause` tries longer.'
-          : `Cause: unknown. The search needs the code of the case, and ${cause.missingFile} does not exist.`,
+          ? 'Root cause: unknown. Too few runs fail to tell, or the search reached its limit. `known-bugs cause` searches longer.'
+          : `Root cause: unknown. The search needs the code of the case, and ${cause.missingFile} does not exist.`,
       ];
     case 'new':
-      return [`Cause: unknown. ${unknownText(cause)}`, `Confirm it on a real server (--etcd). ${REPORT_PRIVATELY}`];
+      return [
+        `Root cause: unknown. ${unknownText(cause)}`,
+        `Confirm it on a real server (--etcd). ${REPORT_PRIVATELY}`,
+      ];
     case 'later-release': {
       const {release, change} = cause;
       const by = change === undefined ? '; no single change was found that is enough.' : ` by ${changeText(change)}`;
@@ -58,7 +61,7 @@ export function modelLines({binary, run}: Story): string[] {
 
 /** What was tried without success, in whole sentences. */
 export function unknownText({alsoIn = [], hiddenBy, isOpaque}: Extract<Cause, {kind: 'new'}>): string {
-  const also = alsoIn.length === 0 ? '' : `, and the small case also fails on ${listed(alsoIn)}`;
+  const also = alsoIn.length === 0 ? '' : `, and the minimal reproduction also fails on ${listed(alsoIn)}`;
   const hidden =
     hiddenBy === undefined
       ? ''

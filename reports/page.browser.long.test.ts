@@ -11,6 +11,12 @@ inChromium((browser) => {
   const openRun = async (name: string, record: RunRecord) => open(name, await renderRunPage(record));
   const axis = () => browser.page.locator('.axis .tick text').allTextContents();
 
+  /** Leaves the failure on which the page opens. */
+  async function showWholeRun(): Promise<void> {
+    await browser.page.keyboard.press('Escape');
+    await browser.page.keyboard.press('0');
+  }
+
   const violation = drawRecord({
     seed: 17,
     operationCount: 1_500,
@@ -22,10 +28,8 @@ inChromium((browser) => {
     withViolation: true,
   });
 
-  test('the first error: the view moves there, selects the operation, and shows the order', async () => {
+  test('the page opens on the first error, with its operation and the order', async () => {
     await openRun('violation', violation);
-    await expect.poll(axis).toContain('0.5 s');
-    await browser.page.locator('#jump').click();
     const [finding] = violation.findings;
     await expect
       .poll(() => browser.page.locator('.selected h2').textContent())
@@ -40,7 +44,6 @@ inChromium((browser) => {
 
   test('keys: e for the first error, n and p for the others, 0 for the whole run, j for the next operation', async () => {
     await openRun('keys', violation);
-    await browser.page.keyboard.press('n');
     await expect.poll(() => browser.page.locator('.counter').textContent()).toBe('1 / 3');
     await browser.page.keyboard.press('n');
     await expect.poll(() => browser.page.locator('.findings li.active').textContent()).toContain('durability');
@@ -60,13 +63,13 @@ inChromium((browser) => {
   test('the command that serves a moment follows the pointer, and returns to the selection', async () => {
     const {page} = browser;
     await open('serve', await renderRunPage(violation, {program: 'etcdsim', record: 'my runs/run.json'}));
+    await showWholeRun();
     const command = page.locator('.serve-command code');
     const seconds = async () => {
       const [, time] =
         /^etcdsim serve 'my runs\/run.json' --at (\d+\.\d{6})s$/.exec(`${await command.textContent()}`) ?? [];
       return Number(time);
     };
-    expect(await seconds()).toBe(violation.statistics.simulatedUs / 1e6);
     await page.locator('.axis .tick text', {hasText: /^0.5 s$/}).hover({force: true});
     await expect.poll(seconds).toBeCloseTo(0.5, 1);
     await page.locator('#jump').click();
@@ -83,6 +86,7 @@ inChromium((browser) => {
   const upgrade = async () => {
     const page = await renderRunPage(upgradeRecord(), undefined, upgradeSteps);
     await open('upgrade', linkExplanation(page, 'index.html'));
+    await showWholeRun();
   };
   const selected = () => browser.page.locator('.selected').textContent();
 
@@ -115,7 +119,7 @@ inChromium((browser) => {
     expect(complaints).toEqual([]);
   });
 
-  test('rare situations: kinds that occurred once come first', async () => {
+  test('coverage points: kinds that occurred once come first', async () => {
     await upgrade();
     const titles: string[] = [];
     for (let step = 0; step < 6; step++) {
@@ -181,6 +185,7 @@ inChromium((browser) => {
 
   test('wheel and drag move the picture, filters show how many operations pass', async () => {
     await openRun('move', violation);
+    await showWholeRun();
     await expect.poll(axis).toContain('0.5 s');
     const before = await axis();
     const box = await browser.page.locator('.chart').boundingBox();

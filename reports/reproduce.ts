@@ -20,7 +20,7 @@ const IS_WINDOWS = (globalThis as {readonly process?: {readonly platform: string
 const OWN_OPTIONS: Readonly<Record<string, string>> = {
   'cluster.release': '--release',
   path: '--path',
-  history: '--history',
+  history: '--cluster-history',
 };
 
 /** The command that reproduces the run from its seed. */

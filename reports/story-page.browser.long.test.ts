@@ -21,6 +21,14 @@ inChromium((browser) => {
       .nth(index - 1)
       .getAttribute('title');
 
+  test('on a phone, the story comes before the picture', async () => {
+    await browser.page.setViewportSize({width: 390, height: 800});
+    await open('phone', lostWrite);
+    const [story, picture] = [await find('.events').boundingBox(), await find('main > :first-child').boundingBox()];
+    await browser.page.setViewportSize({width: 1280, height: 900});
+    expect(story?.y).toBeLessThan(picture?.y ?? 0);
+  });
+
   test('the page starts with what failed, and shows the first event at which something is broken', async () => {
     await open('start', lostWrite);
     expect(await find('h1').textContent()).toBe('An acknowledged write was lost');

@@ -29,13 +29,13 @@ function secondsOf(times: readonly number[]): (us: number) => string {
 }
 
 /** In place of a guarantee of etcd. */
-export const OWN_ASSERTION = 'The expectation comes from the code of the case, not from a general check of etcdsim.';
+export const OWN_ASSERTION = "What failed is an expectation of the case itself, not one of etcdsim's checks.";
 
 /** The first line. `runs`: which runs of a campaign fail. */
 export const failedLine = ({title}: Pick<Story, 'title'>, runs?: string): string =>
   `FAILED  ${title}${runs === undefined ? '' : ` (${runs})`}.`;
 
-export const CHANGED_TITLE = 'Changed functions that the smallest case executes';
+export const CHANGED_TITLE = 'Changed functions that the minimal reproduction executes';
 const CHANGED_SHOWN = 10;
 
 function frameLines(frames: readonly StoryFrame[], indent: number): string[] {
@@ -81,13 +81,16 @@ export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs 
   if (cause.kind === 'known-bug') lines.push(`Affected: ${cause.affects}`, `What to do: ${cause.workaround}`);
   // A run from which nothing was removed is the smallest one only if the search has tried everything.
   const isSmall = isReduced(story) || (small.trials > 0 && small.isUnfinished !== true);
-  lines.push('', `${isSmall ? 'Smallest case' : 'Not reduced'}: ${sizeText(small)}${originalText(original, small)}`);
+  lines.push(
+    '',
+    `${isSmall ? 'Minimal reproduction' : 'Not reduced'}: ${sizeText(small)}${originalText(original, small)}`,
+  );
   if (page !== undefined) lines.push(`  open       ${page}`);
   lines.push(`  reproduce  ${reproduce}`, `  original   ${run.command}`, `  etcd       ${run.releases.join(', ')}`);
   if (logs.length > 0) lines.push(`  logs       ${logs.join(' ')}`);
   if (bisect !== undefined) lines.push(`  bisect     ${bisect}`);
   if (small.isUnfinished === true)
-    lines.push(`A limit ended the search for a smaller case.${shrink === undefined ? '' : ` To continue: ${shrink}`}`);
+    lines.push(`Shrinking stopped at its limit.${shrink === undefined ? '' : ` To continue: ${shrink}`}`);
   return lines;
 }
 
@@ -105,7 +108,7 @@ function verdictLines(story: Story): string[] {
 function variantsText(variants: readonly Variant[]): string {
   const [first] = variants;
   const rows = variants.map(({failed, change}, at) => (at === 0 ? `${failed} fail unchanged` : `${failed} ${change}`));
-  return `Same run, ${counted(first?.runs ?? 0, 'seed')} each: ${rows.join(', ')}.`;
+  return `Variations of this run, with ${counted(first?.runs ?? 0, 'seed')} each: ${rows.join(', ')}.`;
 }
 
 /** The progress of the search for a small case. */

@@ -75,7 +75,7 @@ test('what has an option of its own is written with it', () => {
     {path: 'cluster.memberCount', value: 5},
   ];
   expect(reproduceLine({scenario: 'rolling-upgrade', seed: 2, plant: undefined, overrides})).toBe(
-    'etcdsim run rolling-upgrade --seed 2 --path 3.5.19,3.6.14 --history promoted-learner --set cluster.memberCount=5',
+    'etcdsim run rolling-upgrade --seed 2 --path 3.5.19,3.6.14 --cluster-history promoted-learner --set cluster.memberCount=5',
   );
 });
 

@@ -228,7 +228,7 @@ export function planArbitrary(parts: PlanParts, choice: DrawChoice): fc.Arbitrar
   const {safetyUs = parts.safetyUs, memberCount, release = NEWEST_DRAWN} = choice;
   const {stepsUs} = parts;
   if (choice.path !== undefined || choice.history !== undefined) {
-    const option = choice.path === undefined ? '--history' : '--path';
+    const option = choice.path === undefined ? '--cluster-history' : '--path';
     throw new OptionError(
       option,
       (name) => `${name}: ${scenario} has no path of releases; rolling-upgrade has one (all: etcdsim scenarios)`,

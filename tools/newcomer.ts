@@ -71,7 +71,7 @@ const OWN: readonly Example[] = [
   passes("npx etcdsim bisect '#9339' 14931 --releases 3.3.1,3.5.7", '#9339: …'),
   passes('echo ETCD_SNAPSHOT_COUNT=10000 > etcd.env'),
   passes(
-    'npx etcdsim upgrade --from 3.6.13 --to 3.6.14 --config etcd.env --members 1 --history fresh --use plain --out change.html',
+    'npx etcdsim upgrade --from 3.6.13 --to 3.6.14 --config etcd.env --members 1 --cluster-history fresh --use plain --out change.html',
     'NO PROBLEM FOUND…',
   ),
   passes("grep -l '</html>' change.html"),

@@ -28,7 +28,7 @@ export function matcherOf({
     (oneIn === 1 || hashText(`${pick} ${candidate}`) % oneIn === 0);
 }
 
-const placeOf = ({name, oneIn}: FunctionFault): string => (oneIn === 1 ? name : 'a drawn function');
+const placeOf = ({name, oneIn}: FunctionFault): string => (oneIn === 1 ? name : 'a random function');
 
 export const detailOf = (fault: FunctionFault): string => `${fault.how} at ${placeOf(fault)}, call ${fault.afterHits}`;
 

@@ -75,7 +75,8 @@ export function allInOrder(cases: readonly string[] = [], engine: Engine = MODEL
 export interface CasesOfAll {
   /** The shipped cases that the release must pass. */
   readonly names: readonly string[];
-  /** Name the others, for the user. */
+  /** How many others there are, and lines that name them. */
+  readonly skippedCount: number;
   readonly notes: readonly string[];
 }
 
@@ -93,11 +94,10 @@ export async function casesOfAll(release: string, isModel = true): Promise<Cases
     else names.push(name);
   }
   const note = (reason: string, leftOut: readonly string[]): string[] =>
-    leftOut.length === 0
-      ? []
-      : [`cases that are not part of 'all', because ${reason}: ${leftOut.map(shortName).join(', ')}`];
+    leftOut.length === 0 ? [] : [`skipped cases, because ${reason}: ${leftOut.map(shortName).join(', ')}`];
   return {
     names,
+    skippedCount: broken.length + unfit.length,
     notes: [...note(`${release} has their bugs`, broken), ...note(`they cannot run on ${release}`, unfit)],
   };
 }

@@ -280,7 +280,7 @@ export class Coordinator {
       this.options.results.record(this.file);
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
-      this.options.warn(`warning: the state lacks this night: ${error.message}`);
+      this.options.warn(`warning: the state lacks this campaign: ${error.message}`);
     }
   }
 

@@ -162,7 +162,7 @@ function preparationsOn(stage: Stage, target: string): {readonly done: Partial<S
       'emptiesV2',
       // 3.6 does not start on keys of the v2 API.
       minorOf(release) === '3.5' && minorOf(target) === '3.6',
-      'copy the keys of the v2 API that you need to the v3 API, remove all of them, and take snapshots (see --plan), then continue',
+      'copy the keys of the v2 API that you need to the v3 API, remove all of them, and take snapshots (see --steps), then continue',
     ],
     [
       'urls',

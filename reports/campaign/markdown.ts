@@ -54,7 +54,7 @@ function causePart(cause: ReportedCause, report: CampaignReport): string {
     `Name: ${cause.name}.`,
     causeText(cause, report),
     share && `Failed runs: ${share}.`,
-    small && `Smallest case: ${small}.`,
+    small && `Minimal reproduction: ${small}.`,
   ];
   const {events = [], bisect} = cause.binary ?? {};
   const commands = [cause.command, bisect].filter((one) => one !== undefined);

@@ -83,7 +83,7 @@ test('the final text begins with what changed', () => {
             Not yet explained. First seen 4 December.
             etcdsim explain out/causes/exit-after-restart/run.json
   RESOLVED  A watch missed an event
-            Possibly a known bug: etcd #17529. First seen 4 December. Its small case passes, and no run has found it again.
+            Possibly a known bug: etcd #17529. First seen 4 December. Its minimal reproduction passes, and no run has found it again.
 
 swarm 2,585 runs, power-loss 803.  Report: out/index.html`);
 });
@@ -100,7 +100,7 @@ test('a failed campaign still says that it is incomplete', () => {
 
 test('a failure of real members is not called not yet explained', () => {
   expect(finalLines({...NIGHT, causes: [{...EXIT, isReal: true}]})[3]).toMatch(
-    /^ +Real members failed, so there is no/,
+    /^ +The run was in real time, so it cannot/,
   );
 });
 

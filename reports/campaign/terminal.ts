@@ -64,8 +64,11 @@ function causeLines(cause: ReportedCause, report: CampaignReport, margin: number
 function runsText({scenarios}: CampaignReport): string {
   const counts = scenarios.map(({runCount}) => runCount);
   if (scenarios.length === 0) return 'No runs';
-  if (scenarios.length > SCENARIOS_NAMED)
-    return `${scenarios.length} scenarios, ${grouped(Math.min(...counts))} to ${counted(Math.max(...counts), 'run')} each`;
+  if (scenarios.length > SCENARIOS_NAMED) {
+    const [least, most] = [Math.min(...counts), Math.max(...counts)];
+    if (most === 0) return 'No runs';
+    return `${scenarios.length} scenarios, ${least === most ? '' : `${grouped(least)} to `}${counted(most, 'run')} each`;
+  }
   return scenarios
     .map(({scenario, runCount}, at) => `${scenario} ${at === 0 ? counted(runCount, 'run') : grouped(runCount)}`)
     .join(', ');

@@ -184,9 +184,9 @@ export function causeText(cause: ReportedCause, {date}: CampaignReport): string 
     cause.binary?.model.join(' '),
     !isExplained &&
       ['new', 'open'].includes(tagOf(cause)) &&
-      (cause.isReal ? 'Real members failed, so there is no explanation' : 'Not yet explained'),
+      (cause.isReal ? 'The run was in real time, so it cannot be replayed and explained' : 'Not yet explained'),
     status !== 'new' && firstSeen !== undefined && `First seen ${dayText(firstSeen, date)}`,
-    isGone && 'Its small case passes, and no run has found it again',
+    isGone && 'Its minimal reproduction passes, and no run has found it again',
   ]
     .flatMap((sentence) => (sentence ? [sentence.endsWith('.') ? sentence : `${sentence}.`] : []))
     .join(' ');
@@ -267,8 +267,8 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     counts('errors of etcdsim itself', totalOf(report, 'errorCount'), 'bad'),
     counts('runs without a verdict', totalOf(report, 'unknownCount'), 'bad'),
     counts('accepted failed runs', totalOf(report, 'acceptedCount'), 'warn'),
-    rest > 0 && {label: 'failed runs in no cause', text: `${grouped(rest)}: see results.jsonl`, tone: 'bad'},
-    pairCount !== undefined && {label: 'pairs of situations reached', text: grouped(pairCount), tone: 'good'},
+    rest > 0 && {label: 'failed runs without a root cause', text: `${grouped(rest)}: see results.jsonl`, tone: 'bad'},
+    pairCount !== undefined && {label: 'pairs of coverage points reached', text: grouped(pairCount), tone: 'good'},
     changed !== undefined && {
       label: 'changed functions that were executed',
       text: changed,
@@ -277,7 +277,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     },
     coverage && {label: 'Go functions that were executed', tone: 'good', ...packageLines(coverage)},
     situations && {
-      label: 'situations never reached',
+      label: 'coverage points never reached',
       text: `${grouped(situations.neverReached.length)} of ${grouped(situations.count)}`,
       tone: situations.neverReached.length === 0 ? 'good' : 'warn',
       items: situations.neverReached,

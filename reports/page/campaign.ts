@@ -86,7 +86,7 @@ function causeRow(cause: ReportedCause): HTMLElement {
         'Name: ',
         h('code', {}, name),
         small && ' · ',
-        small && link(small.path, 'small case'),
+        small && link(small.path, 'minimal reproduction'),
         size && `: ${size}`,
       ),
     ),

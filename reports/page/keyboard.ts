@@ -8,7 +8,7 @@ import type {RunPage} from './run-page.ts';
 const HELP: readonly (readonly [string, string])[] = [
   ['e', 'first error'],
   ['n p', 'next, previous finding'],
-  ['r', 'next rare situation'],
+  ['r', 'next coverage point'],
   ['m', 'next member'],
   ['j k', 'next, previous operation of the client'],
   ['← →', 'move'],

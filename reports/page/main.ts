@@ -5,7 +5,7 @@ import {decodePageData, type PageData} from '../page-data.ts';
 import {unpackSteps} from '../page-steps.ts';
 import {Chart} from './chart.ts';
 import {appElement, h, readData} from './dom.ts';
-import {differenceList, findingList} from './findings.ts';
+import {differenceList, findingList, goToFinding} from './findings.ts';
 import {header} from './header.ts';
 import {keyHelp, listenToKeys} from './keyboard.ts';
 import {legend} from './legend.ts';
@@ -57,6 +57,11 @@ appElement().append(
 );
 listenToKeys(page);
 chart.start();
+// Whoever opens the page of a failed run wants to see the failure.
+goToFinding(
+  page,
+  head.findings.findIndex(({kind}) => kind === head.verdict),
+);
 if (head.valueSizeMax > 0) {
   appElement().append(
     h(

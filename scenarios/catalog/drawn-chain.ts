@@ -9,7 +9,7 @@ import {scenarioOf} from './chain.ts';
 
 const undrawn = scenarioOf({
   name: 'chain-drawn',
-  summary: 'a drawn sequence of absences, restarts, elections, compactions, alarms, changes of members and faults',
+  summary: 'a random sequence of absences, restarts, elections, compactions, alarms, changes of members and faults',
   promise: 'every member keeps and passes on the whole state, in any order of these events',
   // Otherwise etcd rejects changes while a member is down.
   flags: {'strict-reconfig-check': 'false'},

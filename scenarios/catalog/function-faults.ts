@@ -42,7 +42,7 @@ const busy = (plan: Plan): Plan => ({
 export const functionFaults = scenario({
   name,
   summary:
-    'goroutines of a binary stall at drawn Go functions, and members crash there or around a write, a sync or a rename',
+    'goroutines of a binary stall at random Go functions, and members crash there or around a write, a sync or a rename',
   promise: 'no moment of a stall or a crash violates a guarantee',
   plansFor: (choice) =>
     fc

@@ -26,7 +26,7 @@ export const mixedFaults = fc.oneof(
 
 export const swarm = faultScenario({
   name: 'swarm',
-  summary: 'a random subset of all kinds of faults, drawn separately for each seed',
+  summary: 'a random subset of all kinds of faults, chosen separately for each seed',
   promise: 'safety during all faults, and progress after them',
   memberCounts: [1, 3, 3, 3, 5],
   safetyUs,

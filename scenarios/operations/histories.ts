@@ -30,7 +30,7 @@ export const normalizeHistory = (history: string): string =>
   history.startsWith(CAME_FROM) ? `${CAME_FROM}${normalizeRelease(history.slice(CAME_FROM.length))}` : history;
 
 /** Rejects an unknown history, and one that a cluster of that release cannot have. `place` begins the message of the InputError. */
-export function checkPast(history: string, release: string, place = `--history ${history}`): void {
+export function checkPast(history: string, release: string, place = `--cluster-history ${history}`): void {
   if (history.startsWith(CAME_FROM)) {
     originPath(history, release, place);
     return;
@@ -168,7 +168,7 @@ function forcedNew(release: string, initial: readonly string[]): PastSteps {
 }
 
 /** From the origin to the release: the newest patch of each minor between. */
-function originPath(history: string, release: string, place = `--history ${history}`): string[] {
+function originPath(history: string, release: string, place = `--cluster-history ${history}`): string[] {
   const origin = releaseNamed(history.slice(CAME_FROM.length), place, 'v2-and-v3');
   if (compareReleases(releaseOf(origin), releaseOf(release)) >= 0) {
     throw new InputError(`${place}: the path starts at ${release}, which is not newer`);

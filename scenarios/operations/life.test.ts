@@ -43,7 +43,7 @@ describe('what cannot be', () => {
   test.each([
     ['nonsense', 'there is no such history; use fresh, promoted-learner'],
     ['came-from:3.6.0', 'which is not newer'],
-  ])('--history %s', (history, message) => {
+  ])('--cluster-history %s', (history, message) => {
     const {overrides} = lifeOf('rolling-upgrade', '3.4.23,3.5.16', {history});
     expect(() => planOf('rolling-upgrade', {seed: 1, overrides})).toThrow(message);
   });

@@ -101,7 +101,7 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
       past?.resolvedOn !== undefined &&
       `It is back: it was resolved on ${dayText(past.resolvedOn, date)}`,
     likes.some(({replayOf}) => replayOf !== undefined) &&
-      `The ${entry.earlier?.small?.isSmall === false ? 'failed run' : 'small case'} of an earlier night fails`,
+      `The ${entry.earlier?.small?.isSmall === false ? 'failed run' : 'minimal reproduction'} of an earlier campaign fails`,
     unsure > 0 && `No experiment has confirmed ${counted(unsure, 'run that looks', 'runs that look')} like it`,
     others > 0 && `Another failure remains with the fix in ${counted(others, 'run')}`,
   ]
@@ -113,7 +113,7 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
 function earlyEndOf(entry: Entry, {endedBy}: Found): string {
   const isWanted = isActive(entry) && !isDifferenceEntry(entry) && entry.own?.comparison?.verdict !== 'old';
   if (endedBy === undefined || !isWanted || explanationOf(entry) !== undefined) return '';
-  const search = entry.own === undefined ? 'the search for its cause' : 'the search for a smaller run and a proof';
+  const search = entry.own === undefined ? 'the search for its cause' : 'the shrinking and the proof';
   return `${endedBy === 'time' ? 'The time limit' : 'A signal'} ended ${search}`;
 }
 

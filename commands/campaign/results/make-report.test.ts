@@ -76,7 +76,7 @@ test('failures that the time limit leaves without a cause are no further causes,
   expect(report.says).toBe('failed, new 14370, new write-lost-by-leader');
   expect(reasonText(report)).toMatch(/^1 cause in \d+ runs, and 2 failed runs without a cause yet/);
   expect(report.causes.map((cause) => causeText(cause, report))).toEqual([
-    expect.stringContaining('The time limit ended the search for a smaller run and a proof.'),
+    expect.stringContaining('The time limit ended the shrinking and the proof.'),
     expect.stringContaining('The time limit ended the search for its cause.'),
   ]);
   expect(readState(state).causes.map(({name}) => name)).toEqual(['14370', 'write-lost-by-leader']);
@@ -104,7 +104,7 @@ test('a cause stays open if its small case is not replayed, or fails for another
   const state = newFolder();
   night(state, 1, {fails: [STALE]});
   expect(night(state, 2, {replay: 'not-run'}).trust.warnings).toEqual([
-    'The cause 14370 stays open: its small case has no result: no such flag.',
+    'The cause 14370 stays open: its minimal reproduction has no result: no such flag.',
   ]);
   expect(night(state, 3, {replay: 'fails', diagnosis: bug('13766')}).says).toBe('failed, new 13766');
   expect(night(state, 4).says).toBe('passed, resolved 13766, resolved 14370');

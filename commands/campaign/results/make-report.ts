@@ -179,8 +179,8 @@ function warningsOf(input: ReportInput, entries: readonly Entry[]): string[] {
   const warnings = unchecked(input, entries).map(({name, replay}) => {
     const why =
       replay?.result === 'fails'
-        ? 'its small case fails for another cause'
-        : `its small case has no result${replay?.why === undefined ? '' : `: ${replay.why}`}`;
+        ? 'its minimal reproduction fails for another reason'
+        : `its minimal reproduction has no result${replay?.why === undefined ? '' : `: ${replay.why}`}`;
     return `The cause ${name} stays open: ${why}.`;
   });
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);

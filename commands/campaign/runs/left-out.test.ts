@@ -3,7 +3,7 @@
 import {expect, test} from 'vitest';
 import {must} from '../../../base/assert.ts';
 import {checkHistory} from '../../../checkers/check-history.ts';
-import {leftOutLines, leftOutOf} from '../../../history/left-out.ts';
+import {leftOutLines, leftOutOf, leftOutSummary} from '../../../history/left-out.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 import {bisect} from '../../../library/file/bisect.ts';
 import {loadData} from '../../../library/file/load-case.ts';
@@ -56,9 +56,15 @@ test('bisect has it for the releases that pass, and check has that of the record
   expect(checkHistory(record, {place: 'run.json'}).leftOut).toEqual(leftOut);
 });
 
-test('all of it is one line', () => {
-  expect(leftOutLines([])).toEqual([]);
-  expect(leftOutLines(leftOutOf(['paused-leader', 'leases', 'watches', 'negative-lease-ids']))).toEqual([
-    'not checked: watches, leases (none in the run) | not sent, to avoid known bugs: negative lease ids (#12535) | passed as a known bug: a lease ended early after its leader was paused (#15247)',
+test('the summary is one clause for each kind, and the details are one line for each', () => {
+  expect([leftOutLines([]), leftOutSummary([])]).toEqual([[], undefined]);
+  const parts = leftOutOf(['paused-leader', 'leases', 'watches', 'negative-lease-ids']);
+  expect(leftOutSummary(parts)).toBe(
+    'no watches or leases were used; 1 kind of request was left out to avoid known bugs; 1 known bug was tolerated',
+  );
+  expect(leftOutLines(parts)).toEqual([
+    'not checked: watches, leases (none in the run)',
+    'not sent, to avoid known bugs: negative lease ids (#12535)',
+    'tolerated as a known bug: a lease ended early after its leader was paused (#15247)',
   ]);
 });

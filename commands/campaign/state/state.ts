@@ -70,7 +70,7 @@ export function readState(folder: string): State {
   if (isFolder(folder) === false) throw new InputError(`--state ${folder}: is not a folder`);
   const path = join(folder, FILE);
   if (!existsSync(path)) return NO_STATE;
-  return readVersioned(path, FORMAT, state, 'restore it, or remove it to begin again without earlier nights');
+  return readVersioned(path, FORMAT, state, 'restore it, or remove it to begin again without earlier campaigns');
 }
 
 /** Changes the state as it is now: another campaign can have ended since this one read it. Throws InputError. */

@@ -31,11 +31,11 @@ const textOf = (answer, circumstances = {}) =>
     .join('\n')
     .replace(/\n {4,}/g, ' ');
 
-test('the first line of a downgrade names the job, and --plan is suggested only without it', async () => {
+test('the first line of a downgrade names the job, and --steps is suggested only without it', async () => {
   const answer = await answerOf(['3.6.4', '3.5.21']);
   expect(textOf(answer).split('\n')[0]).toMatch(/^NO PROBLEM FOUND {2}3.6.4 -> 3.5.21, but only with a downgrade job/);
-  expect(textOf(answer)).toContain('Add --plan');
-  expect(textOf(answer, {hasPlan: true})).not.toContain('Add --plan');
+  expect(textOf(answer)).toContain('Add --steps');
+  expect(textOf(answer, {hasPlan: true})).not.toContain('Add --steps');
   expect(textOf(await answerOf(['3.5.33', '3.4.45'])).split('\n')[0]).toContain('--next-cluster-version-compatible');
 });
 

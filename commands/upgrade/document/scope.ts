@@ -34,7 +34,7 @@ export function scopeSection(
     ...tlsBlocks(answer),
     paragraph(`${listed(notTried(answer))}.`, 'Not tried'),
     ...leftOutLines(answer.leftOut?.filter(({name}) => UNTRIED[name] === undefined)).map((line) =>
-      paragraph(`${line}.`, 'Omitted'),
+      paragraph(`${line.charAt(0).toUpperCase()}${line.slice(1)}.`),
     ),
     ...flagNotes(answer),
     ...nextStep(answer, hasPlan),
@@ -135,7 +135,7 @@ function nextStep({upgrade: {data, route, by}, safety, configs = []}: UpgradeAns
   if (safety === 'no-problem-found')
     return [
       paragraph(
-        'etcdctl snapshot save backup.db. Then move one member at a time; --plan has the steps.',
+        'etcdctl snapshot save backup.db. Then move one member at a time; --steps has the steps.',
         'Before you start',
       ),
     ];
@@ -146,7 +146,7 @@ function nextStep({upgrade: {data, route, by}, safety, configs = []}: UpgradeAns
 
 /** What the user has excluded from the search, as options. */
 function limitsOf(allowed: Allowed): string[] {
-  const options = {members: '--members', past: '--history', use: '--use'} as const;
+  const options = {members: '--members', past: '--cluster-history', use: '--use'} as const;
   return chosenIn(allowed).map((name) => `${options[name]} ${valuesIn(allowed, name).join(',')}`);
 }
 

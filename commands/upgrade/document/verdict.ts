@@ -52,7 +52,7 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false, chosen = {}}:
   const items = [
     ...(need === undefined
       ? []
-      : [`Without that, members of the older release do not start.${hasPlan ? '' : ' Add --plan for the steps.'}`]),
+      : [`Without that, members of the older release do not start.${hasPlan ? '' : ' Add --steps for the steps.'}`]),
     ...states.filter(({preventsVerdict}) => preventsVerdict).map(stateText),
     // In the headline, the need of a downgrade has the place of the advice.
     ...(need === undefined || first === undefined ? alsoItems(others, first) : alsoItems([first, ...others])),

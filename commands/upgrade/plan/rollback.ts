@@ -37,7 +37,10 @@ export function limitLines(move: Move, isReplaced: boolean, {rollback, restore}:
       case 'upgrade-again':
         return [`Part ${rollback} rolls this back, until ${last}. Afterwards, returning is an ordinary upgrade.`];
       case 'downgrade-job':
-        return [noReturn, `Afterwards, downgrade (etcdsim upgrade --from ${to} --to ${from} --plan), or ${restoring}.`];
+        return [
+          noReturn,
+          `Afterwards, downgrade (etcdsim upgrade --from ${to} --to ${from} --steps), or ${restoring}.`,
+        ];
       case 'restore-backup': {
         const or =
           way.or === undefined ? '' : `, or use ${way.or} or a newer 3.4 with --next-cluster-version-compatible`;

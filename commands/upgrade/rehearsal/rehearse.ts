@@ -44,7 +44,7 @@ export async function requireIsolation(data: readonly MemberData[], worker: URL)
     const other = addresses.peerUrls.find((url) => !/^https?:\/\//.test(url) || !URL.canParse(url));
     if (other !== undefined)
       throw new InputError(
-        `--check: ${name} has the peer URL ${other}, and a network namespace isolates only http and https; run without --check`,
+        `--rehearse: ${name} has the peer URL ${other}, and a network namespace isolates only http and https; run without --rehearse`,
       );
   }
   await inNamespace(
@@ -61,8 +61,8 @@ async function inNamespace(rehearsal: Rehearsal, life: DataLife): Promise<Rehear
   } catch (error) {
     if (!(error instanceof NotIsolated)) throw error;
     throw new InputError(
-      `--check: copies of your data contain the addresses of your members, so they start only in a network namespace, and none can be made here (${error.message}). ` +
-        'Use Linux with util-linux and iproute2, as root or with user namespaces allowed; or run without --check',
+      `--rehearse: copies of your data contain the addresses of your members, so they start only in a network namespace, and none can be made here (${error.message}). ` +
+        'Use Linux with util-linux and iproute2, as root or with user namespaces allowed; or run without --rehearse',
     );
   }
 }
@@ -106,7 +106,7 @@ function copyOf({files, ...copy}: MemberData, dataDir: string): Copy {
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     throw new InputError(
-      `--check cannot copy the data of ${copy.name}: ${error.message}; set TMPDIR to a folder with room`,
+      `--rehearse cannot copy the data of ${copy.name}: ${error.message}; set TMPDIR to a folder with room`,
     );
   }
   return copy;

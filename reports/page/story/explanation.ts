@@ -23,7 +23,7 @@ export function guarantee(story: Story): HTMLElement {
   if (second !== undefined) notes.push(note(...secondNote(second)));
   const isProven = cause.certainty === 'proven';
   if (binary?.model !== undefined) notes.push(note('On the model', modelLines(story).join(' ')));
-  if (cause.kind === 'new' && binary === undefined) notes.push(note('Cause unknown', unknownText(cause)));
+  if (cause.kind === 'new' && binary === undefined) notes.push(note('Root cause unknown', unknownText(cause)));
   if (cause.kind === 'later-release' && cause.change !== undefined)
     notes.push(note(`${isProven ? 'Fixed' : 'Possibly fixed'} in ${cause.release}`, `by ${changeText(cause.change)}`));
   if (cause.kind === 'known-bug') {
@@ -100,7 +100,7 @@ export function storyFooter({run}: Story, {places, trace, bisect}: StoryLinks): 
     {},
     h('p', {}, ...places.flatMap(({label, href}, index) => [index === 0 ? '' : ' · ', h('a', {href}, label)])),
     h('div', {class: 'again'}, 'Original run:', commandLine(run.command)),
-    trace !== undefined && h('div', {class: 'again'}, 'Trace of the small case:', commandLine(trace)),
+    trace !== undefined && h('div', {class: 'again'}, 'Trace of the minimal reproduction:', commandLine(trace)),
     bisect !== undefined && h('div', {class: 'again'}, 'For git bisect run:', commandLine(bisect)),
     h('p', {}, 'etcdsim ', run.codeVersion, ' · digest ', h('code', {}, run.digest)),
   );
