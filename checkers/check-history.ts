@@ -22,6 +22,7 @@ import {SWEEP_STEPS_MAX_DEFAULT} from './kv/etcd-history.ts';
 import {keysOf, kvByKeyModel, kvWholeModel} from './models/kv.ts';
 import {registerModel, versionedRegisterModel} from './models/register.ts';
 import {checkCalls, STEPS_MAX_DEFAULT} from './porcupine/check.ts';
+import {checkProgram} from './program.ts';
 import {evidenceOf} from './run-evidence.ts';
 
 export type HistoryFormat = 'jepsen' | 'porcupine-kv' | 'etcdsim';
@@ -209,7 +210,7 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
       const found = isPartial
         ? []
         : checkRun(evidenceOf(record, record.plan['exemptions'] !== false), budget ?? SWEEP_STEPS_MAX_DEFAULT);
-      const {findings, accepted} = withoutAccepted(found, record.accept);
+      const {findings, accepted} = withoutAccepted([...found, ...checkProgram(record)], record.accept);
       const recorded = recordedOnly(record, findings);
       return {
         format: 'etcdsim',

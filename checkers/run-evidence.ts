@@ -8,6 +8,7 @@ import type {ClusterLog} from '../history/cluster-log.ts';
 import type {LeaseCheckpoints, LeaseLog} from '../history/lease-log.ts';
 import type {LeaseExcuse} from '../history/left-out.ts';
 import type {KvStep, Operation} from '../history/operation.ts';
+import type {ProgramLog} from '../history/program-log.ts';
 import type {Compaction, EarlierGeneration, RunRecord, StoreState} from '../history/run-record.ts';
 import type {AlarmChange, DatabaseRoom} from '../history/space-log.ts';
 import type {TimelineEvent} from '../history/timeline.ts';
@@ -52,6 +53,7 @@ export interface RunEvidence {
   /** Of members that had applied everything. */
   readonly finals?: readonly FinalState[] | undefined;
   readonly settled?: Settled | undefined;
+  readonly program?: ProgramLog | undefined;
   /** This known bug is not let pass, to see whether the run shows it; or none is. */
   readonly withoutExcuse?: LeaseExcuse | 'all' | undefined;
 }
@@ -76,6 +78,7 @@ export type JudgedRecord = Pick<
   | 'tokenTtlUs'
   | 'finalStates'
   | 'settled'
+  | 'program'
   | 'differences'
 >;
 

@@ -1,7 +1,7 @@
 // cli/scenarios-command.ts: `etcdsim scenarios [show <name>]`: what there is to run, and the plan that a seed draws.
 
 import {describeStep} from '../history/operator-step.ts';
-import {ALL_SCENARIOS, BINARY_SCENARIOS, KNOWN_PROBLEMS, SCENARIOS} from '../scenarios/catalog.ts';
+import {ALL_SCENARIOS, BINARY_SCENARIOS, KNOWN_PROBLEMS, PROGRAM_SCENARIOS, SCENARIOS} from '../scenarios/catalog.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import type {Scenario} from '../scenarios/scenario.ts';
 import {findScenario} from '../scenarios/scenario.ts';
@@ -31,6 +31,8 @@ export function scenariosCommand({json = false}: {readonly json?: boolean}): num
   for (const scenario of SCENARIOS) print(scenario);
   console.log('\nOnly with --binary:\n');
   for (const scenario of BINARY_SCENARIOS) print(scenario);
+  console.log('\nOnly with your program:\n');
+  for (const scenario of PROGRAM_SCENARIOS) print(scenario);
   console.log("\nKnown problems of etcd (not part of 'all'):\n");
   for (const scenario of KNOWN_PROBLEMS) print(scenario);
   return 0;

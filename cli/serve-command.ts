@@ -15,7 +15,7 @@ import {pauseBusy} from './busy.ts';
 import type {ServeGiven, ServeSetup} from './serve-options.ts';
 import {setupOf, withOptionNames} from './serve-options.ts';
 import type {Ending} from './serve-output.ts';
-import {exitCodeOfEnding, ServeOutput} from './serve-output.ts';
+import {aboutEtcd, exitCodeOfEnding, ServeOutput} from './serve-output.ts';
 
 /** Returns the exit code. */
 export async function serveCommand(given: ServeGiven): Promise<number> {
@@ -71,7 +71,7 @@ class Session {
       );
       if (setup.case !== undefined) void this.runCase(setup.case, control, say);
       const variables = {ETCDCTL_ENDPOINTS: cluster.endpoints.join(), ETCDSIM_API: api.url};
-      await (ended ?? this.around(command ?? [], variables));
+      await (ended ?? this.around(cluster, command ?? [], variables));
     } catch (error) {
       this.end(stopEvents);
       // A command that cannot be started has left nothing to check.
@@ -88,7 +88,7 @@ class Session {
     resumeBusy();
     output.line('Checking the run…');
     this.end(stopEvents);
-    return {...this.parts, chaos: ofChaos, run: await cluster.close()};
+    return {...this.parts, chaos: ofChaos, run: aboutEtcd(await cluster.close())};
   }
 
   private end(stopEvents: () => void): void {
@@ -120,10 +120,20 @@ class Session {
     stopReading();
   }
 
-  private async around(words: readonly string[], variables: Readonly<Record<string, string>>): Promise<void> {
-    const {ended, terminate} = runUserCommand(words, variables, this.output.isJson ? 2 : 1);
-    this.quit = terminate;
-    this.parts.command = {words, ...(await ended)};
+  private async around(
+    cluster: ServedCluster,
+    words: readonly string[],
+    variables: Readonly<Record<string, string>>,
+  ): Promise<void> {
+    const running = runUserCommand(words, variables, this.output.isJson ? 2 : 1);
+    cluster.command = running;
+    this.quit = running.terminate;
+    const {exitCode, signal, output} = await running.ended;
+    this.parts.command = {words, exitCode, signal};
+    // After a failure of etcdsim, the cluster takes no more inputs.
+    if (cluster.time.ownFailure !== undefined) return;
+    const end = exitCode === null ? {signal: signal ?? ''} : {exitCode};
+    cluster.driver.perform({do: 'end-program', program: {command: [...words], ...end, output}});
   }
 
   private async runCase({title, run}: Case, control: Control, say: (line: string) => void): Promise<void> {

@@ -1,4 +1,5 @@
 // cli/serve-output.ts: what `etcdsim serve` prints, and its exit code.
+
 import pc from 'picocolors';
 import {printable} from '../base/printable.ts';
 import type {ServedEvent, ServedRun} from '../commands/serve/api.ts';
@@ -7,6 +8,7 @@ import type {Status} from '../commands/serve/control/control.ts';
 import {statusLines} from '../commands/serve/control/control.ts';
 import type {CommandEnd} from '../commands/serve/control/user-command.ts';
 import type {LeftOut} from '../history/left-out.ts';
+import {verdictOf} from '../history/verdict.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {coverageLines} from './coverage-lines.ts';
@@ -33,6 +35,12 @@ interface Ready extends Status {
   readonly api: string;
   readonly seed: number;
   readonly journal: string;
+}
+
+/** The verdict and the findings that `serve` prints are about etcd. It reports the failure of the command next to them. */
+export function aboutEtcd(run: ServedRun): ServedRun {
+  const findings = run.findings.filter(({check}) => check !== 'program');
+  return findings.length === run.findings.length ? run : {...run, findings, verdict: verdictOf(findings)};
 }
 
 /** Who failed. */
@@ -77,7 +85,7 @@ export class ServeOutput {
   ready(ready: Ready, notes: readonly string[], chaos: ChaosPlan | undefined): void {
     for (const line of [...notes, ...statusLines(ready)]) this.line(line);
     if (chaos !== undefined)
-      this.line(`Faults: --chaos ${chaos.scenario} --seed ${chaos.seed}. ${chaos.notes.join(' ')}`);
+      this.line([`Faults: --chaos ${chaos.scenario} --seed ${chaos.seed}.`, ...chaos.notes].join(' '));
     if (!this.hasCommand) {
       this.line(`export ETCDCTL_ENDPOINTS=${shellWord(ready.endpoints.join())} ETCDSIM_API=${ready.api}`);
       this.line('Ready. Type a command such as `kill leader`, or `help`. Ctrl-C ends the run and checks it.');
@@ -127,7 +135,7 @@ function resultLines(ending: Ending): string[] {
   if (ending.case?.state === 'running') lines.push('The case had not ended.');
   if (record !== undefined) lines.push(`record ${record}`);
   if (journal !== undefined) lines.push(`journal ${journal}`);
-  if (record !== undefined && verdict === 'violation')
+  if (record !== undefined && failedIn(ending).some((who) => who !== 'case'))
     lines.push(`explain: ${programName()} explain ${shellWord(record)}`);
   return [...lines, conclusionOf(ending)];
 }

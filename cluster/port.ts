@@ -1,6 +1,7 @@
 // cluster/port.ts: the border between what is done to a cluster and the engine that runs it (history/engine.ts).
 // Everything above this file is written once. Clients, etcdctl and curl are fibers on a `Host`, and are the same code
 // for every engine.
+
 import type {InputError} from '../base/input-error.ts';
 import type {Random} from '../base/random.ts';
 import type {Env} from '../env/env.ts';
@@ -19,6 +20,7 @@ import type {AwaitedStates} from './evidence/awaited-states.ts';
 import type {ClusterRecording} from './evidence/cluster-recording.ts';
 import type {PendingWatches} from './evidence/late-watches.ts';
 import type {LogLineages} from './evidence/log-lineages.ts';
+import type {ProgramActivity} from './evidence/program-activity.ts';
 import type {WatchRecording} from './evidence/record-watch.ts';
 import type {Recorder} from './evidence/recorder.ts';
 import type {DiscoveryState, MemberState} from './setup/states.ts';
@@ -129,7 +131,11 @@ export type Signal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
 /** The machines of a cluster on the virtual clock, for faults that real machines do not allow. */
 export interface VirtualMachines {
   readonly network: SimNetwork;
+  /** The user's program, for the faults that are aimed at it. */
+  readonly clients: ProgramActivity;
   machine(member: string): Machine;
+  /** Where faults make calls of their own. It is added when it is first needed. */
+  faultHost(): Host;
   /** Gives a member the URLs of a real one, before it is first named. */
   setAddresses(member: string, addresses: MemberAddresses): void;
 }

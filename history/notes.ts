@@ -17,6 +17,8 @@ function textOf(about: NoteAbout): string {
       const crash = about.how === 'stall' ? [] : [about.how === 'kill' ? 'is killed' : 'loses power'];
       return `${[...stall, ...crash].join(' and then ') || 'continues'} at ${about.name}`;
     }
+    case 'mark':
+      return `mark: ${about.text}`;
     case 'idle-fault':
       return `fault without effect: ${about.reason}`;
   }

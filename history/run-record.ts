@@ -11,6 +11,7 @@ import type {Finding} from './findings/finding.ts';
 import {type LeaseLog, leaseCheckpointsSchema, leaseIdSchema as leaseId, leaseLogSchema} from './lease-log.ts';
 import {leftOutSchema} from './left-out.ts';
 import type {KeyValue, KvStep, Operation, StepResponse} from './operation.ts';
+import {programLogSchema} from './program-log.ts';
 import {type AlarmChange, alarmChangeSchema, type DatabaseRoom, databaseRoomSchema} from './space-log.ts';
 import type {TimelineEvent} from './timeline.ts';
 import {timelineEventSchema} from './timeline-schema.ts';
@@ -200,6 +201,8 @@ export const runRecordSchema = z.strictObject({
   accept: optional(z.array(z.strictObject({check: z.string(), why: z.string()}))),
   /** What the verdict does not cover: checks that did not apply, traffic that avoids known bugs, known bugs that passed. Absent in older records. */
   leftOut: optional(z.array(leftOutSchema)),
+  /** The user's program: `command`, `endedUs`, `exitCode` or `signal`, and its last `output`. Absent: none was started. */
+  program: optional(programLogSchema),
   /** The history: requests on keys, with their times and outcomes. */
   operations: z.array(operation),
   /** Starts, stops and roles of members, faults, the phases of the run, and notes: see below. */

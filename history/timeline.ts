@@ -27,6 +27,14 @@ const FAULT_FAMILIES = {
   'disk-error': 'disk',
   'ignored-directory-fsync': 'disk',
   clock: 'clock',
+  'pause-client': 'process',
+  'expire-leases': 'network',
+  'cut-connections': 'network',
+  'delay-request': 'network',
+  'lose-response': 'network',
+  compact: 'other',
+  'expire-tokens': 'other',
+  'fill-quota': 'other',
 } as const satisfies Readonly<Record<string, FaultFamily>>;
 
 const FAMILIES: ReadonlyMap<string, FaultFamily> = new Map(Object.entries(FAULT_FAMILIES));
@@ -61,6 +69,7 @@ export type TimelineEvent =
       readonly untilUs?: number | undefined;
       /** partition, clog, pause, slow-disk, … */
       readonly fault: string;
+      /** Empty: it hits the user's program. */
       readonly members: readonly string[];
     })
   /** A phase of the run begins: safety (faults on), heal, liveness. */
@@ -98,6 +107,8 @@ export type NoteAbout =
       readonly how: 'stall' | 'kill' | 'power-off';
       readonly delayUs: number;
     }
+  /** The user's program or test has marked this moment. */
+  | {readonly kind: 'mark'; readonly text: string}
   /** A fault of the plan did nothing. Only people read `reason`. */
   | {readonly kind: 'idle-fault'; readonly reason: string};
 

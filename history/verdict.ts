@@ -41,7 +41,7 @@ const OF_ONE_RUN = ['error', 'violation', 'unknown'] as const;
 const OF_SEVERAL_RUNS = ['violation', 'error', 'unknown'] as const;
 
 /** The verdict of one run. An error decides: what follows a failure of the tester proves nothing. */
-export function verdictOf(findings: readonly Finding[]): VerdictKind {
+export function verdictOf(findings: readonly Pick<Finding, 'kind'>[]): VerdictKind {
   return OF_ONE_RUN.find((verdict) => findings.some(({kind}) => kind === verdict)) ?? 'ok';
 }
 

@@ -13,7 +13,7 @@ import {RPCS} from '../server-core/etcdserverpb/rpc.ts';
 import {FAILPOINT_NAMES, FAILPOINTS_WITH_ERROR} from '../server-core/release/failpoints.ts';
 import {type FlagKind, flagNamed, flagsOf} from '../server-core/release/flags.ts';
 import {qualifyFlags} from '../server-core/server/qualify-flags.ts';
-import {BINARY_SCENARIOS, SCENARIOS} from './catalog.ts';
+import {BINARY_SCENARIOS, PROGRAM_SCENARIOS, SCENARIOS} from './catalog.ts';
 import type {Plan} from './plan.ts';
 import {planSchema, releasesOf} from './plan.ts';
 import {planOf} from './run-scenario.ts';
@@ -30,7 +30,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
 /** etcd sorts ranges with Go's sort.Sort: server-core/mvcc/pdq-sort.ts. */
 const SORTED_BY_INSERTION_MAX = 12;
 
-const plans = [...SCENARIOS, ...BINARY_SCENARIOS].flatMap(({name}) =>
+const plans = [...SCENARIOS, ...BINARY_SCENARIOS, ...PROGRAM_SCENARIOS].flatMap(({name}) =>
   SEEDS.slice(0, name === 'failpoints' ? SEEDS.length : 40).map((seed) => planOf(name, {seed})),
 );
 const faults: readonly Fault[] = plans.flatMap((plan) => plan.faults);

@@ -7,6 +7,7 @@ import {hashText} from '../base/digest.ts';
 import {InputError, OptionError} from '../base/input-error.ts';
 import {SECOND_US} from '../base/time-units.ts';
 import type {Fault, Target} from '../cluster/faults/fault-schema.ts';
+import type {ClientFaultKind} from '../cluster/faults/fault-settings.ts';
 import type {FailpointName} from '../server-core/release/failpoints.ts';
 import type {Plan} from './plan-schema.ts';
 import {PLAN_VERSION} from './plan-schema.ts';
@@ -141,8 +142,8 @@ const CRASH_POINTS: readonly FailpointName[] = [
   'afterCommit',
 ];
 
-/** `unknown-host` is for cases and for plans that users write. scenarios/function-faults.ts draws `function`. */
-export type DrawnKind = Exclude<FaultKind, 'unknown-host' | 'function'>;
+/** `unknown-host` is for cases and for plans that users write. scenarios/function-faults.ts draws `function`, and the scenario `clients` those of the user's program. */
+export type DrawnKind = Exclude<FaultKind, 'unknown-host' | 'function' | ClientFaultKind>;
 
 type FaultArbitraries = {readonly [Kind in DrawnKind]: fc.Arbitrary<Extract<Fault, {kind: Kind}>>};
 

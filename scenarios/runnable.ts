@@ -4,7 +4,7 @@ import {InputError, MissingProgram} from '../base/input-error.ts';
 import {obstacleTo} from '../cluster/faults/fault-needs.ts';
 import {type Engine, engineOf, MODEL, offers, optionForBinary} from '../history/engine.ts';
 import {type PlanOverride, planFileIn} from '../history/overrides.ts';
-import {BINARY_SCENARIOS} from './catalog.ts';
+import {BINARY_SCENARIOS, PROGRAM_SCENARIOS} from './catalog.ts';
 import {type Plan, releasesOf} from './plan.ts';
 import {planOf} from './run-scenario.ts';
 
@@ -27,6 +27,8 @@ export function requireBinaries(plan: Plan, engine: Engine): void {
 export function requireRunnable(scenario: string, overrides: readonly PlanOverride[], seed = 1): void {
   const engine = engineOf({overrides});
   const isOwnPlan = planFileIn(overrides) !== undefined;
+  if (!isOwnPlan && PROGRAM_SCENARIOS.some(({name}) => name === scenario))
+    throw new InputError(`${scenario} aims its faults at your program: use serve --chaos ${scenario} -- COMMAND`);
   if (!isOwnPlan && !offers(engine, 'functions') && BINARY_SCENARIOS.some(({name}) => name === scenario))
     throw new InputError(`${scenario} needs a real etcd on the virtual clock: add --binary PATH`);
   // The model has every fault and release, so one plan shows whether the options fit.

@@ -1,6 +1,8 @@
 // Plans are data: one seed always draws the same plan, and two runs of every scenario have the same digest.
+
 import {describe, expect, test} from 'vitest';
 import {InputError} from '../base/input-error.ts';
+import {isClientFaultKind} from '../cluster/faults/fault-settings.ts';
 import {findPlant} from '../cluster/plants.ts';
 import {decodeRunRecord, encodeRunRecord} from '../history/record-text.ts';
 import {firstDifference} from '../sim/trace.ts';
@@ -26,12 +28,12 @@ describe('plans', () => {
     expect(new Set(texts).size).toBeGreaterThan(name === 'rare-setups' ? 30 : 45);
   });
 
-  test('the swarm draws every kind of fault in some seed, except for those of files, names and functions, and leaves each out in some', () => {
+  test('the swarm draws every kind of fault in some seed, except for those of files, names, functions and programs, and leaves each out in some', () => {
     const {plans} = findScenario(SCENARIOS, 'swarm');
     const kinds = Array.from({length: 300}, (_, seed) => new Set(drawPlan(plans, seed).faults.map(({kind}) => kind)));
     const all = new Set(kinds.flatMap((set) => [...set]));
     const known = planSchema.shape.faults.unwrap().element.options.map(({shape}) => shape.kind.value);
-    const ofFiles = known.filter((kind) => !all.has(kind as never));
+    const ofFiles = known.filter((kind) => !all.has(kind as never) && !isClientFaultKind(kind));
     expect(ofFiles).toEqual([
       'power-off-before-fsync',
       'unknown-host',

@@ -9,8 +9,8 @@ import {sourceFiles} from './source-files.ts';
 test('each check that can find a violation names a guarantee of etcd', () => {
   const checks = new Set(Object.values(RULES).flatMap(({check, kind}) => (kind === 'violation' ? [check] : [])));
   expect(checks.size).toBeGreaterThan(40);
-  // A record without findings names no guarantee, and neither does a difference from the model.
-  expect([...checks].filter((check) => !(check in ETCD_CHECKS))).toEqual(['verdict', 'model']);
+  // A record without findings names no guarantee, and neither does the user's program or a difference from the model.
+  expect([...checks].filter((check) => !(check in ETCD_CHECKS))).toEqual(['program', 'verdict', 'model']);
 });
 
 test('no table of rules replaces a rule of another one', async () => {

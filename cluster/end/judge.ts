@@ -2,6 +2,7 @@
 
 import {checkRunWithGaps} from '../../checkers/check-run.ts';
 import {checkCluster} from '../../checkers/cluster/check-cluster.ts';
+import {checkProgram} from '../../checkers/program.ts';
 import {evidenceOf, type JudgedRecord} from '../../checkers/run-evidence.ts';
 import type {ClusterLog} from '../../history/cluster-log.ts';
 import {withDifference} from '../../history/counted-difference.ts';
@@ -82,11 +83,12 @@ function inDoubt(findings: readonly Finding[], calls: readonly string[]): readon
 
 function evidenceIn({port, end, history, leaseCheckpoints, tokenTtlUs}: FinishedRun): JudgedRecord {
   const {watches} = port;
-  const {operations, timeline, calls, leases} = port.recorder;
+  const {operations, timeline, calls, leases, program} = port.recorder;
   const {seen, settled} = end;
   return {
     operations,
     timeline,
+    ...(program === undefined ? {} : {program}),
     ...(watches.length === 0 ? {} : {watches}),
     ...(calls.length === 0 ? {} : {calls}),
     ...(leases.length === 0 ? {} : {leases}),
@@ -104,9 +106,11 @@ function allFindings(run: FinishedRun, evidence: JudgedRecord): Finding[] {
   const ofCluster = history === 'cut' || cluster === undefined ? [] : checkCluster(cluster);
   const {lostBefore = []} = run;
   const lost = lostBefore.length > 0 ? lostBefore : lostWrites(run);
-  return run.first === 'watched'
-    ? [...lost, ...watched, ...end.findings, ...ofHistory, ...ofCluster]
-    : [...ofHistory, ...watched, ...lost, ...end.findings, ...ofCluster];
+  const ofEtcd =
+    run.first === 'watched'
+      ? [...lost, ...watched, ...end.findings, ...ofHistory, ...ofCluster]
+      : [...ofHistory, ...watched, ...lost, ...end.findings, ...ofCluster];
+  return [...ofEtcd, ...checkProgram(evidence)];
 }
 
 /** Acknowledged writes that are lost, if a run with a finding has not become idle. */

@@ -5,6 +5,7 @@ import type {CallOutcome, LoggedCall} from '../../history/call-log.ts';
 import type {LeaseLog, LeaseRenewal} from '../../history/lease-log.ts';
 import type {LeftOutName} from '../../history/left-out.ts';
 import type {KvRequest, Operation, Outcome} from '../../history/operation.ts';
+import type {ProgramLog} from '../../history/program-log.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
@@ -44,6 +45,8 @@ export class Recorder {
   oldestRelease: string | undefined;
   /** The user root, once a call has shown its password. With authentication enabled, only root may do what an operator does. */
   root: User | undefined;
+  /** The user's program; undefined: none was started. */
+  program: ProgramLog | undefined;
   /** What the run has skipped. Code that skips something adds it; the record lists it. */
   readonly leftOut = new Set<LeftOutName>();
   /** False: nothing is omitted or excused because of a known bug of etcd. */

@@ -8,8 +8,9 @@ import type {FailpointAction} from '../../sim/failpoints.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ClusterPort} from '../port.ts';
 import {bytesPerSecondOf} from './bandwidth.ts';
+import {armClientFault} from './client-faults.ts';
 import {obstacleTo} from './fault-needs.ts';
-import type {Fault} from './fault-schema.ts';
+import {type Fault, isClientFault} from './fault-schema.ts';
 import {type FileRole, operationOf, roleOf, ruleOf} from './file-roles.ts';
 import {armFunctionFault, detailOf} from './function-fault.ts';
 import {noteIdleFault} from './idle-faults.ts';
@@ -55,6 +56,7 @@ const releaseAll = (releases: readonly Release[]): void => {
 /** Applies the fault to its targets. */
 export function applyFault(fault: Fault, targets: Targets, scene: FaultScene): Effect {
   const {port, members} = scene;
+  if (isClientFault(fault)) return {detail: 'waits for the program', lift: armClientFault(fault, targets, port)};
   switch (fault.kind) {
     case 'kill':
     case 'power-off': {

@@ -25,6 +25,14 @@ const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
   clock: 'machines',
   failpoint: 'failpoints',
   function: 'functions',
+  compact: 'machines',
+  'expire-leases': 'machines',
+  'pause-client': 'machines',
+  'cut-connections': 'machines',
+  'delay-request': 'machines',
+  'lose-response': 'machines',
+  'expire-tokens': 'machines',
+  'fill-quota': 'machines',
 };
 
 /** What must be visible to notice a state. Neither a message nor a file shows that an entry was just applied. */

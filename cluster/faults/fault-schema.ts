@@ -5,7 +5,7 @@ import {z} from 'zod';
 import {AWAITED_STATE_NAMES} from '../evidence/awaited-states.ts';
 import {TIME_US_MAX, whole} from '../setup/limits.ts';
 import {type CurrentStep, labelSchema, STEP_KINDS} from '../steps/steps.ts';
-import {type FaultSettings, planSettings} from './fault-settings.ts';
+import {type ClientFaultKind, type FaultSettings, isClientFaultKind, planSettings} from './fault-settings.ts';
 
 const us = whole(0, TIME_US_MAX);
 const targetCount = whole(1, 99);
@@ -72,9 +72,30 @@ export const faultSchema = z.discriminatedUnion('kind', [
   fault('function').describe(
     'once within durationUs, when a binary calls a Go function that matches name, the goroutine stalls for delayUs; with kill or power-off, the member then crashes',
   ),
+  fault('compact').describe(
+    'the watches of your program lose their connections, and resume only after holdUs and a compaction up to the current revision',
+  ),
+  fault('expire-leases').describe(
+    'the keep-alives of your program, and the request at which it begins, are held until its leases have expired; leases with a TTL above ttlMaxUs stay',
+  ),
+  fault('pause-client').describe('your program gets SIGSTOP, and SIGCONT after holdUs'),
+  fault('cut-connections').describe('one connection of your program to the target is reset, or all of them'),
+  fault('delay-request').describe(
+    'one request of your program arrives after holdUs, also if the program has given it up',
+  ),
+  fault('lose-response').describe('a write of your program succeeds, and its connection is reset before the response'),
+  fault('expire-tokens').describe(
+    'the tokens of your program become invalid, because root sets the same passwords again',
+  ),
+  fault('fill-quota').describe('the alarm NOSPACE is raised as by a full database, and disarmed after holdUs'),
 ]);
 
 export type Fault = z.infer<typeof faultSchema>;
+/** A fault that is aimed at the user's program. */
+export type ClientFault = Extract<Fault, {kind: ClientFaultKind}>;
+
+export const isClientFault = (fault: Fault): fault is ClientFault => isClientFaultKind(fault.kind);
+
 export type Target = Fault['target'];
 export type When = z.infer<typeof when>;
 

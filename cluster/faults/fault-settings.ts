@@ -1,7 +1,9 @@
 // cluster/faults/fault-settings.ts: the one table of the kinds of faults and their settings, with limits and defaults. A plan gives each setting under
 // its name here (fault-schema.ts). A case may omit those with a default, and writes times as durations, without `Us` (library/run/faults.ts).
+
 import {z} from 'zod';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
+import type {ProgramMoment} from '../evidence/program-activity.ts';
 import {DRAWN_US_MAX, HOUR_US, oneIn, whole} from '../setup/limits.ts';
 import {bandwidthSchema} from './bandwidth.ts';
 import {DATA_ROLES, DISK_CALLS, FILE_ROLES, SECTOR_DAMAGES} from './file-roles.ts';
@@ -22,6 +24,31 @@ const setting = <Values extends z.ZodType>(values: Values, byDefault: z.infer<Va
 const dataFile = setting(z.enum(DATA_ROLES), 'wal');
 const count = setting(whole(1, 1_000_000), 1);
 const odds = setting(whole(1, 1_000_000_000), 1);
+
+/** The moment of the program for which a fault waits, and how many such moments it counts. */
+const moment = <const Names extends readonly [ProgramMoment, ...ProgramMoment[]]>(...names: Names) => ({
+  at: {values: z.enum(names), byDefault: names[0]},
+  afterHits: count,
+});
+const anyMoment = moment('now', 'lock', 'locked-read', 'write', 'locked-write', 'watch', 'resume');
+/** How long the effect lasts from its moment on. Absent: until the fault ends. */
+const holdUs = setting(whole(0, HOUR_US).optional(), undefined);
+
+/** The faults that are aimed at the user's program. */
+const CLIENT_FAULT_SETTINGS = {
+  compact: {holdUs: setting(whole(0, HOUR_US), 1_000_000)},
+  'expire-leases': {...anyMoment, ttlMaxUs: setting(whole(0, YEAR_US).optional(), undefined)},
+  'pause-client': {...anyMoment, holdUs},
+  'cut-connections': {...anyMoment, which: setting(z.enum(['all', 'one']), 'all')},
+  'delay-request': {...moment('write', 'locked-write', 'watch', 'resume'), holdUs},
+  'lose-response': moment('write', 'locked-write'),
+  'expire-tokens': {},
+  'fill-quota': {holdUs},
+} as const;
+
+export type ClientFaultKind = keyof typeof CLIENT_FAULT_SETTINGS;
+
+export const isClientFaultKind = (kind: string): kind is ClientFaultKind => Object.hasOwn(CLIENT_FAULT_SETTINGS, kind);
 
 export const FAULT_SETTINGS = {
   kill: {},
@@ -66,6 +93,7 @@ export const FAULT_SETTINGS = {
     oneIn: odds,
     pick: setting(whole(0, 1_000_000_000), 0),
   },
+  ...CLIENT_FAULT_SETTINGS,
 } as const satisfies Record<string, Record<string, FaultSetting>>;
 
 export type FaultSettings = typeof FAULT_SETTINGS;

@@ -8,7 +8,8 @@ import type {FaultScene} from './fault-effects.ts';
 import {applyFault} from './fault-effects.ts';
 import {obstacleTo} from './fault-needs.ts';
 import {FaultSchedule} from './fault-schedule.ts';
-import type {Fault} from './fault-schema.ts';
+import {type Fault, isClientFault} from './fault-schema.ts';
+import {isClientFaultKind} from './fault-settings.ts';
 import {noteIdleFault} from './idle-faults.ts';
 import {interruptionOf, situationOf} from './situations.ts';
 
@@ -90,7 +91,8 @@ export class Nemesis {
       if (!this.active.delete(lift)) return;
       liftEffect();
       trace.event('nemesis', `${fault.kind} ${targets.join(',')} has ended`);
-      recorder.event({...event, untilUs: port.nowUs()});
+      // A fault of the program records itself, from the moment at which it has acted.
+      if (!isClientFault(fault)) recorder.event({...event, untilUs: port.nowUs()});
     };
     this.active.set(lift, event);
     port.at(atUs + fault.durationUs, lift);
@@ -98,6 +100,6 @@ export class Nemesis {
 
   /** Faults that have not ended, and so are not in the timeline yet. A finding can stop a run during them. */
   get unfinished(): TimelineEvent[] {
-    return [...this.active.values()];
+    return [...this.active.values()].filter((event) => event.kind !== 'fault' || !isClientFaultKind(event.fault));
   }
 }

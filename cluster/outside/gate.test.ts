@@ -97,7 +97,7 @@ test('a client that sends and never reads is first not read, and then loses its 
   // Field 2 is unknown here, and has 1 MiB.
   const data = Buffer.concat([Uint8Array.of(18, 128, 128, 64), Buffer.alloc(1 << 20)]).toString('base64');
   for (let count = 0; count < 70; count++) apply({t: 'message', id: 1, data});
-  expect(outputs.at(-1)).toEqual({kind: 'flow', c: 1, flow: 'frozen'});
+  expect(outputs.at(-1)).toEqual({kind: 'flow', c: 1, flow: 'full'});
   cluster.passTime(30_000_000);
   expect(payloads().at(-1)).toEqual({kind: 'closed', how: 'reset'});
   expect(cluster.stateOf('m1')).toEqual({kind: 'serving'});

@@ -16,6 +16,7 @@ import {undecodable, undecodableOnStream} from '../../server-core/rpctypes/grpc-
 import {LISTENER_PORTS, type ListenerName} from '../../server-core/server/listeners.ts';
 import {withUnknownBytes} from '../../server-core/server/unknown-bytes.ts';
 import type {SimNetwork} from '../../sim/network.ts';
+import type {CallId, FaultedProgram} from '../evidence/program-activity.ts';
 import type {ClusterPort, Host} from '../port.ts';
 import type {LineEnd, LineFlow, ListenerState, OutsideInput, OutsideOutput} from './inputs.ts';
 import {STREAM_WINDOW_BYTES} from './inputs.ts';
@@ -47,14 +48,25 @@ interface Line extends Connect {
   /** From the member's first frame. */
   rules: GrpcRules | undefined;
   isClosed: boolean;
+  /** By a fault. */
+  isCut?: true;
   flow: LineFlow;
   readonly backlog: Fifo<Frame>;
   backlogBytes: number;
   readonly streams: Map<number, Method>;
+  /** By id: the calls that a fault holds. */
+  readonly held: Map<number, HeldCall>;
 }
 
-export class Gate {
+interface HeldCall {
+  holdCount: number;
+  readonly frames: Frame[];
+}
+
+export class Gate implements FaultedProgram {
   tap: GateTap | undefined;
+  /** Sees each frame before it is forwarded, and may hold it or cut its connection. */
+  watcher: GateTap | undefined;
   private readonly host: Host;
   private readonly network: SimNetwork | undefined;
   private readonly lines = new Map<number, Line>();
@@ -81,6 +93,7 @@ export class Gate {
     if (line === undefined || line.isClosed) return;
     if (input.t === 'close') {
       line.isClosed = true;
+      line.held.clear();
       if (line.backlog.length === 0) line.connection?.close();
       return;
     }
@@ -96,17 +109,54 @@ export class Gate {
     }
   }
 
+  setPaused(isPaused: boolean): void {
+    this.output?.({kind: 'pause', isPaused});
+  }
+
+  /** Other calls of the connection pass, as they do through a proxy, or if a goroutine of the client is slow. */
+  hold({c, id}: CallId): () => void {
+    const line = this.lines.get(c);
+    if (line === undefined) return () => undefined;
+    const call = line.held.get(id) ?? {holdCount: 0, frames: []};
+    line.held.set(id, call);
+    call.holdCount++;
+    return () => {
+      if (--call.holdCount > 0 || !line.held.delete(id)) return;
+      for (const frame of call.frames) this.forward(line, frame);
+    };
+  }
+
+  cut(c: number): void {
+    const line = this.lines.get(c);
+    if (line === undefined) return;
+    line.isCut = true;
+    line.connection?.reset();
+  }
+
   private connect(input: Connect): void {
     const state = {connection: undefined, rules: undefined, isClosed: false, flow: 'flowing', backlogBytes: 0} as const;
-    const line: Line = {...input, ...state, backlog: new Fifo(), streams: new Map()};
+    const line: Line = {...input, ...state, backlog: new Fifo(), streams: new Map(), held: new Map()};
     this.lines.set(line.c, line);
     this.host.spawn('line', (env) => this.read(env, line));
   }
 
   private send(line: Line, frame: Frame): void {
+    if (line.connection?.ending !== undefined) return;
+    const payload = clientPayloadOf(frame);
+    this.tap?.sent(line.c, line.member, payload);
+    this.watcher?.sent(line.c, line.member, payload);
+    const held = 'id' in payload ? line.held.get(payload.id) : undefined;
+    if (held === undefined || !('id' in payload)) return this.forward(line, frame);
+    if (payload.kind !== 'cancel' && payload.kind !== 'expire') return void held.frames.push(frame);
+    // A single request is on its way, and takes effect although its client has given up. A stream just ends.
+    if (held.frames.some((one) => clientPayloadOf(one).kind === 'call')) return;
+    line.held.delete(payload.id);
+    this.forward(line, frame);
+  }
+
+  private forward(line: Line, frame: Frame): void {
     const {connection, backlog} = line;
     if (connection?.ending !== undefined) return;
-    this.tap?.sent(line.c, line.member, clientPayloadOf(frame));
     if (backlog.length === 0 && connection?.trySend(frame) === true) return;
     backlog.push(frame);
     line.backlogBytes += frame.sizeBytes;
@@ -144,7 +194,7 @@ export class Gate {
       for (;;) {
         while (!receive.ready()) yield receive;
         const frame = receive.take();
-        if (frame === undefined) break;
+        if (frame === undefined || line.isCut) break;
         this.emit(line, clientPayloadOf(frame));
       }
       how = connection.ending ?? 'closed';
@@ -157,6 +207,8 @@ export class Gate {
 
   private emit(line: Line, payload: ClientPayload | LineEnd): void {
     const {c, member, streams} = line;
+    this.watcher?.received(c, member, payload);
+    if (line.isCut && payload.kind !== 'closed') return;
     if (payload.kind === 'end') streams.delete(payload.id);
     if (payload.kind === 'settings') line.rules = payload.limit?.rules;
     this.tap?.received(c, member, payload);
@@ -183,7 +235,7 @@ export class Gate {
   private lookAt(line: Line): void {
     if (this.output === undefined) return;
     const given = (line.connection && this.network?.flowOf(line.connection)) ?? 'flowing';
-    const flow = given === 'flowing' && line.backlogBytes > BACKLOG_BYTES_MAX ? 'frozen' : given;
+    const flow = given !== 'forgotten' && line.backlogBytes > BACKLOG_BYTES_MAX ? 'full' : given;
     if (flow === line.flow) return;
     line.flow = flow;
     this.output({kind: 'flow', c: line.c, flow});

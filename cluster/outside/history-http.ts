@@ -28,8 +28,16 @@ export interface HttpSender {
 
 /** Undefined: the request is not recorded. */
 export function recordHttp(request: HttpRequest, sender: HttpSender): RecordedHttp | undefined {
-  const {member, release, caller, begin} = sender;
+  const {member, caller} = sender;
   if (/^\/v2\/keys(?=[/?]|$)/.test(request.target)) return whole(recordV2(caller(), member, request));
+  return followGateway(request, sender);
+}
+
+/** Undefined: it is no call through the JSON gateway. */
+export function followGateway(
+  request: HttpRequest,
+  {release, begin}: Pick<HttpSender, 'release' | 'begin'>,
+): RecordedHttp | undefined {
   const call = release === undefined ? undefined : gatewayCallOf(release, request);
   if (call === undefined) return undefined;
   const rpc = begin(call.method, call.metadata.token);

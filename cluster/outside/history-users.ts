@@ -1,12 +1,13 @@
 // cluster/outside/history-users.ts: who sent a call of a real client, by its token or its certificate. etcd: EtcdServer.AuthInfoFromCtx.
-// A client of the history is a login, because real clients use one token on several connections. Without a token, it is a connection.
+// A client of the history is a login, because real clients use one token on several connections. Without a token, it is a process,
+// or a connection if the process is not known.
+
 import {fromUtf8Text} from '../../base/byte-string.ts';
 import {TOKEN_OWNER} from '../../history/call-log.ts';
+import {FIRST_PROGRAM_CLIENT} from '../../history/program-log.ts';
 import {fromBase64Url} from '../../server-core/auth/passwords.ts';
 import type {Caller} from '../evidence/record-call.ts';
 
-/** Above the clients of a case and of its traffic. */
-const FIRST_CLIENT = 10_000;
 const JWT = /^[\w-]+\.([\w-]+)\.[\w-]+$/;
 
 type Sender = Omit<Caller, 'recorder'>;
@@ -17,7 +18,7 @@ export class Senders {
 
   /** A number for another client. */
   next(): number {
-    return FIRST_CLIENT + this.count++;
+    return FIRST_PROGRAM_CLIENT + this.count++;
   }
 
   /** A member has given this token to the login. */

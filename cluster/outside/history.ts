@@ -3,20 +3,19 @@ import {hostOf} from '../../base/address.ts';
 import {TOKEN_OWNER} from '../../history/call-log.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import {certificateNameOf} from '../../server-core/auth/certificate-token.ts';
-import {effectOf} from '../../server-core/client/effects.ts';
 import type {AuthenticateRequest, AuthenticateResponse} from '../../server-core/etcdserverpb/auth-messages.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
-import type {RpcError} from '../../server-core/rpctypes/error.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import type {HttpAnswer} from '../etcdctl/commands.ts';
 import type {Caller} from '../evidence/record-call.ts';
 import {recordV2Write} from '../evidence/v2-writes.ts';
 import type {ClusterPort} from '../port.ts';
 import type {GateTap} from './gate.ts';
-import {GIVEN_UP, type RecordedRpc, recordRpc} from './history-calls.ts';
+import {type RecordedRpc, recordRpc} from './history-calls.ts';
 import {type RecordedHttp, recordHttp} from './history-http.ts';
 import {Senders} from './history-users.ts';
 import type {LineEnd} from './inputs.ts';
+import {type CallPlace, RpcTap} from './rpc-tap.ts';
 
 /** An RPC of a real client. */
 export interface SeenRpc extends Omit<Caller, 'recorder'> {
@@ -25,88 +24,61 @@ export interface SeenRpc extends Omit<Caller, 'recorder'> {
   readonly token: string | undefined;
 }
 
-/** What follows the frames with one id. */
-type Exchange = {readonly rpc: RecordedRpc; readonly method: Method} | {readonly http: RecordedHttp};
+/** A process, or a connection whose process is not known. */
+interface Origin {
+  /** Its number in the history, from its first call without a token. */
+  client?: number;
+}
 
 interface Line {
   readonly member: string;
-  readonly open: Map<number, Exchange>;
-  /** Its number in the history, from its first call without a token. */
-  client?: number;
+  readonly origin: Origin;
 }
 
 export class OutsideHistory implements GateTap {
   /** Also follows each RPC. */
   listener: ((rpc: SeenRpc) => RecordedRpc) | undefined;
   private readonly port: Pick<ClusterPort, 'historyOf'>;
-  private readonly lines = new Map<number, Line>();
+  /** By connection. */
+  private readonly origins = new Map<number, Origin>();
+  private readonly processes = new Map<number, Origin>();
   private readonly senders = new Senders();
+  private readonly tap = new RpcTap({
+    rpc: (place, method, token) => this.begin(this.lineOf(place), method, token),
+    http: (place, request) => this.beginHttp(this.lineOf(place), request),
+    closed: (c) => void this.origins.delete(c),
+  });
 
   constructor(port: Pick<ClusterPort, 'historyOf'>) {
     this.port = port;
   }
 
-  sent(c: number, member: string, payload: ClientPayload): void {
-    if (!('id' in payload)) return;
-    const line = this.lines.get(c) ?? {member, open: new Map<number, Exchange>()};
-    this.lines.set(c, line);
-    const {id} = payload;
-    const exchange = line.open.get(id);
-    switch (payload.kind) {
-      case 'call':
-      case 'open': {
-        const {method, metadata} = payload;
-        const rpc = this.begin(line, method, metadata?.token);
-        line.open.set(id, {rpc, method});
-        if (payload.kind === 'call') rpc.sent(payload.request);
-        return;
-      }
-      case 'http': {
-        const {method, path: target, headers = {}, body = ''} = payload;
-        const http = this.beginHttp(line, {method, target, headers, body});
-        if (http !== undefined) line.open.set(id, {http});
-        return;
-      }
-      case 'message':
-        if (exchange !== undefined && 'rpc' in exchange) exchange.rpc.sent(payload.message);
-        return;
-      case 'cancel':
-      case 'expire':
-        return this.giveUp(line, id);
-      default:
-    }
+  /** The connection belongs to this process. All connections of a process are one client. */
+  joined(c: number, process: number): void {
+    const origin = this.processes.get(process) ?? {};
+    this.processes.set(process, origin);
+    this.origins.set(c, origin);
   }
 
-  received(c: number, _member: string, payload: ClientPayload | LineEnd): void {
-    const line = this.lines.get(c);
-    if (line === undefined) return;
-    if (payload.kind === 'closed') {
-      for (const id of line.open.keys()) this.giveUp(line, id);
-      this.lines.delete(c);
-    }
-    const exchange = 'id' in payload ? line.open.get(payload.id) : undefined;
-    if (exchange === undefined || !('id' in payload)) return;
-    const isLast = payload.kind === 'http-reply' ? payload.isOpen !== true : payload.kind !== 'message';
-    if (isLast) line.open.delete(payload.id);
-    if ('http' in exchange) {
-      const {http} = exchange;
-      if (payload.kind === 'http-reply') http.head({headers: {}, ...payload});
-      if (payload.kind === 'message') http.part((payload.message as {readonly body: string}).body);
-      if (isLast) http.ended(payload.kind !== 'failure');
-      return;
-    }
-    const {rpc, method} = exchange;
-    if (payload.kind === 'message') rpc.received(payload.message);
-    if (payload.kind === 'reply') rpc.received(payload.response);
-    const error: RpcError | undefined = 'error' in payload ? payload.error : undefined;
-    if (isLast) rpc.ended(error && {...error, effect: effectOf(error, method)});
+  sent(c: number, member: string, payload: ClientPayload): void {
+    this.tap.sent(c, member, payload);
+  }
+
+  received(c: number, member: string, payload: ClientPayload | LineEnd): void {
+    this.tap.received(c, member, payload);
+  }
+
+  private lineOf({c, member}: CallPlace): Line {
+    const origin = this.origins.get(c) ?? {};
+    this.origins.set(c, origin);
+    return {member, origin};
   }
 
   /** Records an HTTP request of a case. `address`: a member, also with a port. Returns what records its response, or that there was none. */
   requestOfCase(address: string, request: HttpRequest): (answer: HttpAnswer | undefined) => void {
     if (!request.target.startsWith('/v3'))
       return recordV2Write(this.port.historyOf(address).recorder, address, request);
-    const http = this.beginHttp({member: hostOf(address), open: new Map()}, request);
+    const http = this.beginHttp({member: hostOf(address), origin: {}}, request);
     return (answer) => {
       if (answer !== undefined) http?.head({headers: {}, ...answer});
       http?.ended(answer !== undefined);
@@ -124,20 +96,12 @@ export class OutsideHistory implements GateTap {
     });
   }
 
-  private giveUp({open}: Line, id: number): void {
-    const exchange = open.get(id);
-    open.delete(id);
-    if (exchange === undefined) return;
-    if ('http' in exchange) exchange.http.ended(false);
-    else exchange.rpc.ended(GIVEN_UP);
-  }
-
   private callerOn(line: Line, token?: string): Caller {
     const {recorder} = this.port.historyOf(line.member);
     const user = token === undefined ? undefined : certificateNameOf(token);
     if (token === undefined || user !== undefined) {
-      line.client ??= this.senders.next();
-      return {recorder, client: line.client, user: user === '' ? undefined : user};
+      line.origin.client ??= this.senders.next();
+      return {recorder, client: line.origin.client, user: user === '' ? undefined : user};
     }
     const owner = this.senders.ownerOf(token);
     if (owner.user === TOKEN_OWNER) recorder.leftOut.add('unknown-tokens');

@@ -13,6 +13,8 @@ export type OutsideInput = {readonly c: number} & (
       readonly listener: ListenerName;
       /** Of the verified certificate of the client, if the member runs with --client-cert-auth. */
       readonly commonName?: ByteString;
+      /** The process that has opened the connection. Absent: it is not known. */
+      readonly process?: number;
     }
   | {readonly t: 'close'}
   | {
@@ -48,11 +50,16 @@ export interface LineEnd {
 /** `silent`: the member is paused, powered off or cut off, so a new connection gets no answer at all. */
 export type ListenerState = 'open' | 'refused' | 'silent';
 
-/** `frozen`: nothing is read, not even a ping. `forgotten`: the machine is back from a power cut, and answers the next bytes with a reset. */
-export type LineFlow = 'flowing' | 'frozen' | 'forgotten';
+/**
+ * `frozen`: nothing is answered, not even a ping. `full`: nothing more can be sent either.
+ * `forgotten`: the machine is back from a power cut, and answers the next bytes with a reset.
+ */
+export type LineFlow = 'flowing' | 'frozen' | 'full' | 'forgotten';
 
 export type OutsideOutput =
   | {readonly kind: 'frame'; readonly c: number; readonly payload: ClientPayload | LineEnd}
+  /** A fault pauses the user's program, or lets it continue. */
+  | {readonly kind: 'pause'; readonly isPaused: boolean}
   | {readonly kind: 'flow'; readonly c: number; readonly flow: LineFlow}
   | {
       readonly kind: 'listener';

@@ -22,6 +22,7 @@ import {World} from '../../sim/world.ts';
 import {BinaryProgram} from '../binary/binary-program.ts';
 import {BinaryView} from '../binary/binary-view.ts';
 import type {ClientExchanges} from '../evidence/client-exchanges.ts';
+import {ProgramActivity} from '../evidence/program-activity.ts';
 import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
 import {type MembersView, ObservedCluster} from '../members/observed-cluster.ts';
 import {OutsideView} from '../members/outside-view.ts';
@@ -70,6 +71,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   private readonly members = new Map<string, Machine>();
   private readonly hosts: Machine[] = [];
   private readonly addresses: Map<string, MemberAddresses>;
+  private faultHost: Host | undefined;
   private endOfHistory: Fingerprint | undefined;
 
   constructor(options: SimulatedOptions) {
@@ -83,7 +85,9 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     if (options.steps !== undefined && this.engine.program === 'model') this.tapClients(options.steps.calls);
     this.machines = {
       network: this.network,
+      clients: new ProgramActivity(() => this.sim.nowUs),
       machine: (name) => this.machineOf(name),
+      faultHost: () => (this.faultHost ??= this.host('faults')),
       setAddresses: (name, addresses) => void this.addresses.set(name, addresses),
     };
     if (this.engine.program === 'model') {

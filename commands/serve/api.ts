@@ -78,6 +78,8 @@ export interface ServedCluster extends Cluster {
   readonly journal: string;
   /** The URLs of a member, also of one that was added. */
   urls(member: string): ServedUrls;
+  /** Marks this moment in the record, for example when your test notices a problem. `explain` begins at the last mark. */
+  mark(text: string): void;
   /** Calls `listener` for each event from now on. Returns what ends that. */
   onEvent(listener: (event: ServedEvent) => void): () => void;
   /** Closes the ports, ends all faults, checks everything that clients received, and writes the record. */

@@ -26,6 +26,15 @@ const CHECKS = {
     source: 'the model of that release',
     isBroad: true,
   },
+  program: {
+    ...NO_GUARANTEE,
+    title: 'Your program *failed*',
+    guarantee: 'your program exits with code 0',
+    source: 'its exit code',
+    harm: 'assertion',
+    group: 'case',
+    isBroad: true,
+  } satisfies Check,
   // These say why a run has no verdict about etcd, or repeat the verdict of another program.
   simulator: NO_GUARANTEE,
   determinism: NO_GUARANTEE,

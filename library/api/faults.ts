@@ -4,7 +4,7 @@ import type {Member} from './member.ts';
 
 /** A fault, the members that it hits, and how long it lasts. */
 export type FaultSpec = FaultKind & {
-  /** 'm2', 'leader', 'follower', 'follower 2', 'all', or members. Default: the leader. */
+  /** 'm2', 'leader', 'follower', 'follower 2', 'all', or members. Default: the leader; for the faults of your program, all. */
   readonly on?: Member | string | readonly (Member | string)[];
   /** For partition, bad-link and clog: only the links to these members, instead of those to all others. */
   readonly from?: Member | string | readonly (Member | string)[];
@@ -22,7 +22,15 @@ export type FaultKind =
   | PowerCutAtWriteFault
   | ClockFault
   | FailpointFault
-  | FunctionFault;
+  | FunctionFault
+  | CompactFault
+  | ExpireLeasesFault
+  | PauseClientFault
+  | CutConnectionsFault
+  | DelayRequestFault
+  | LoseResponseFault
+  | ExpireTokensFault
+  | FillQuotaFault;
 
 /** Faults without settings. Members that they stop start again when they end. */
 export interface SimpleFault {
@@ -179,6 +187,89 @@ export interface FunctionFault {
   readonly oneIn?: number;
   /** Another number chooses other functions for `oneIn`. Default: 0. */
   readonly pick?: number;
+}
+
+/**
+ * What your program is doing when a fault begins. A lock is any key with a lease.
+ * - `now`: the fault does not wait.
+ * - `lock`: it holds a lock.
+ * - `locked-read`: it receives the result of a read while it holds a lock, and so is probably about to write.
+ * - `write`, `locked-write`: it sends a write; it does so while it holds a lock.
+ * - `watch`: it creates a watch.
+ * - `resume`: it watches or reads from a given revision.
+ */
+export type ProgramMoment = 'now' | 'lock' | 'locked-read' | 'write' | 'locked-write' | 'watch' | 'resume';
+
+/** The watches of your program lose their connections, and the history is compacted before they can resume. */
+export interface CompactFault {
+  readonly kind: 'compact';
+  /** The time between the two, in which the watches must miss a write. Default: 1000 ms. */
+  readonly hold?: Duration;
+}
+
+/** The keep-alives of your program are held until its leases have expired, and so is the request at which this begins. */
+export interface ExpireLeasesFault {
+  readonly kind: 'expire-leases';
+  /** Default: now. */
+  readonly at?: ProgramMoment;
+  /** Which of these moments it takes. Default: 1, the next. */
+  readonly afterHits?: number;
+  /** Leases with a longer TTL stay. Default: no limit. */
+  readonly ttlMax?: Duration;
+}
+
+/** Your program gets SIGSTOP, and later SIGCONT. It must be one that etcdsim has started. */
+export interface PauseClientFault {
+  readonly kind: 'pause-client';
+  /** Default: now. */
+  readonly at?: ProgramMoment;
+  /** Which of these moments it takes. Default: 1, the next. */
+  readonly afterHits?: number;
+  /** How long it lasts from its moment on. Default: until the fault ends. */
+  readonly hold?: Duration;
+}
+
+/** Connections of your program are reset. */
+export interface CutConnectionsFault {
+  readonly kind: 'cut-connections';
+  /** Default: now. */
+  readonly at?: ProgramMoment;
+  /** Which of these moments it takes. Default: 1, the next. */
+  readonly afterHits?: number;
+  /** Default: all. */
+  readonly which?: 'all' | 'one';
+}
+
+/** One request of your program arrives late, also if the program has given it up by then. */
+export interface DelayRequestFault {
+  readonly kind: 'delay-request';
+  /** Default: write. */
+  readonly at?: 'write' | 'locked-write' | 'watch' | 'resume';
+  /** Which of these moments it takes. Default: 1, the next. */
+  readonly afterHits?: number;
+  /** How long it lasts from its moment on. Default: until the fault ends. */
+  readonly hold?: Duration;
+}
+
+/** A write of your program succeeds, and its connection is reset before the response. */
+export interface LoseResponseFault {
+  readonly kind: 'lose-response';
+  /** Default: write. */
+  readonly at?: 'write' | 'locked-write';
+  /** Which of these moments it takes. Default: 1, the next. */
+  readonly afterHits?: number;
+}
+
+/** The tokens of your program become invalid, because root sets the same passwords again. */
+export interface ExpireTokensFault {
+  readonly kind: 'expire-tokens';
+}
+
+/** The alarm NOSPACE is raised as by a full database, and disarmed at the end. */
+export interface FillQuotaFault {
+  readonly kind: 'fill-quota';
+  /** How long it lasts from its moment on. Default: until the fault ends. */
+  readonly hold?: Duration;
 }
 
 /** Failpoints of etcd. They work in every simulated release. */

@@ -18,6 +18,7 @@ import {waitDowngradeReady, waitHealthy, waitServing} from '../../cluster/operat
 import {Gate, OUTSIDE_HOST} from '../../cluster/outside/gate.ts';
 import {OutsideHistory} from '../../cluster/outside/history.ts';
 import {withRootPassword} from '../../cluster/outside/root-password.ts';
+import {watchProgram} from '../../cluster/outside/watch-program.ts';
 import type {ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
 import {ToolInterrupted} from '../../cluster/port.ts';
 import type {Env} from '../../env/env.ts';
@@ -28,6 +29,8 @@ import type {Promised} from '../../env/sync.ts';
 import {resolved} from '../../env/sync.ts';
 import {noteOfInput} from '../../history/case-steps.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
+import {noteOf} from '../../history/notes.ts';
+import {PROGRAM} from '../../history/program-log.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
@@ -417,7 +420,15 @@ export class Driver {
     },
     'new-lineage': ({isSame}) => this.port.startLineage(isSame),
     'open-gate': () => this.openGate(),
-    outside: ({input}) => this.openGate().apply(input),
+    outside: ({input}) => {
+      if (input.t === 'connect' && input.process !== undefined && this.isRecorded)
+        this.outside.joined(input.c, input.process);
+      this.openGate().apply(input);
+    },
+    mark: ({text}) => this.port.recorder.event(noteOf(this.port.nowUs(), PROGRAM, {kind: 'mark', text})),
+    'end-program': ({program}) => {
+      this.port.recorder.program = {...program, endedUs: this.port.nowUs()};
+    },
     probe: ({spec}) => new Probe(this.port, spec),
   };
 
@@ -425,8 +436,14 @@ export class Driver {
     if (this.gate !== undefined) return this.gate;
     const {port} = this;
     this.gate = new Gate(port);
-    this.gate.tap = withRootPassword(port.recorder, port.inside?.isObserved === true ? this.outside : undefined);
+    this.gate.tap = withRootPassword(port.recorder, this.isRecorded ? this.outside : undefined);
+    this.gate.watcher = watchProgram(port, this.gate);
     return this.gate;
+  }
+
+  /** Do the calls of real clients become a history? */
+  private get isRecorded(): boolean {
+    return this.port.inside?.isObserved === true;
   }
 
   /** Executes a step of the operator on a machine of its own. A result with a `kind` is its failure. */

@@ -66,5 +66,7 @@ export interface Results {
   'new-lineage': undefined;
   'open-gate': Gate;
   outside: undefined;
+  mark: undefined;
+  'end-program': undefined;
   probe: Probe;
 }

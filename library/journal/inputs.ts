@@ -6,6 +6,7 @@ import type {DowngradeRequest, MemberChange} from '../../cluster/operator/cluste
 import type {OutsideInput} from '../../cluster/outside/inputs.ts';
 import type {BackupSpec, MemberAddresses, MigrateSpec, RestoreSpec, Signal, StartSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
+import type {ProgramLog} from '../../history/program-log.ts';
 import type {WatchLogRequest} from '../../history/watch-log.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import type {WatchCreateRequest} from '../../server-core/etcdserverpb/watch-messages.ts';
@@ -121,6 +122,10 @@ export type Input =
   /** From now on, real clients can reach the members. */
   | {readonly do: 'open-gate'}
   | {readonly do: 'outside'; readonly input: OutsideInput}
+  /** The user's test marks this moment. */
+  | {readonly do: 'mark'; readonly text: string}
+  /** The command around which the cluster is served has ended. */
+  | {readonly do: 'end-program'; readonly program: Omit<ProgramLog, 'endedUs'>}
   /** The demand for progress at the end of the run. */
   | {readonly do: 'probe'; readonly spec: ProbeSpec};
 

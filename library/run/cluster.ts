@@ -5,6 +5,7 @@ import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Random} from '../../base/random.ts';
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
+import {isClientFaultKind} from '../../cluster/faults/fault-settings.ts';
 import {Exits} from '../../cluster/members/exits.ts';
 import {clusterVersionWanted, nextLookUs} from '../../cluster/members/expectations.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
@@ -243,12 +244,12 @@ export class Cluster implements api.Cluster {
    * Causes a fault: `{kind: 'partition', on: 'leader', for: '5s'}`. `on`: m2, leader, follower, 'follower 2', all, or members; default: the
    * leader. `from`: only the links to these members. Without `for` it lasts until stop() or the end of the case.
    */
-  async fault({on = 'leader', from, for: time, ...kind}: FaultSpec): Promise<api.Fault> {
+  async fault({on, from, for: time, ...kind}: FaultSpec): Promise<api.Fault> {
     checkFault(kind);
     if (from !== undefined && !LINK_FAULTS.includes(kind.kind)) {
       throw new InputError(`fault ${kind.kind}: 'from' is for ${LINK_FAULTS.join(', ')}`);
     }
-    const targets = await this.findAll(on);
+    const targets = await this.findAll(on ?? (isClientFaultKind(kind.kind) ? 'all' : 'leader'));
     const known = from === undefined ? this.members : [...targets, ...(await this.findAll(from))];
     const durationUs = time === undefined ? undefined : toUs(time, 'fault: for');
     return this.beginFault(kind, {targets, known, durationUs});

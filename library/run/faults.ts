@@ -9,7 +9,12 @@ import {applyFault} from '../../cluster/faults/fault-effects.ts';
 import {obstacleTo} from '../../cluster/faults/fault-needs.ts';
 import {failpointProblems} from '../../cluster/faults/fault-problems.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {FAULT_SETTINGS, type FaultSetting, type FaultSettings} from '../../cluster/faults/fault-settings.ts';
+import {
+  FAULT_SETTINGS,
+  type FaultSetting,
+  type FaultSettings,
+  isClientFaultKind,
+} from '../../cluster/faults/fault-settings.ts';
 import type {ClusterPort, StartSpec} from '../../cluster/port.ts';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import type {Duration} from '../api/duration.ts';
@@ -27,9 +32,9 @@ const nameInCase = (name: string): string => name.replace(/Us$/, '');
 const settingsOf = (kind: Kind) => Object.entries<FaultSetting>(FAULT_SETTINGS[kind]);
 
 function caseSettings(kind: Kind): z.ZodRawShape {
-  const fields = settingsOf(kind).map(([name, {values, byDefault}]) => {
-    const given = isTime(name) ? duration : values;
-    return [nameInCase(name), byDefault === undefined ? given : given.optional()];
+  const fields = settingsOf(kind).map(([name, setting]) => {
+    const given = isTime(name) ? duration : setting.values;
+    return [nameInCase(name), 'byDefault' in setting ? given.optional() : given];
   });
   return Object.fromEntries(fields);
 }
@@ -207,6 +212,8 @@ export class CaseFaults {
     this.active.set(id, () => {
       const {lift, ...settings} = effect;
       lift();
+      // A fault of the program records itself, from the moment at which it has acted.
+      if (isClientFaultKind(kind.kind)) return;
       const event = {atUs, untilUs: port.nowUs(), fault: kind.kind, members: [...targets], ...settings};
       port.recorder.event({kind: 'fault', ...event});
     });

@@ -9,7 +9,13 @@ import type {Case} from '../../library/api/case.ts';
 import {loadCases} from '../../library/file/load-case.ts';
 import {describeReleases, releasesIn} from '../../library/file/release-range.ts';
 import {releasesFor} from '../../library/run/define-case.ts';
-import {ALL_SCENARIOS, BINARY_SCENARIOS, KNOWN_PROBLEMS, SCENARIOS} from '../../scenarios/catalog.ts';
+import {
+  ALL_SCENARIOS,
+  BINARY_SCENARIOS,
+  KNOWN_PROBLEMS,
+  PROGRAM_SCENARIOS,
+  SCENARIOS,
+} from '../../scenarios/catalog.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
 import type {Scenario} from '../../scenarios/scenario.ts';
@@ -33,7 +39,7 @@ export async function catalogueSections(): Promise<Sections> {
   const shown = new Set(bugs.map((bug) => bug.case));
   const reports = cases.filter(({file, one}) => /#\d/.test(one.title) && !shown.has(stemOf(file)));
   return {
-    scenarios: scenarioTable([...SCENARIOS, ...BINARY_SCENARIOS]),
+    scenarios: scenarioTable([...SCENARIOS, ...BINARY_SCENARIOS, ...PROGRAM_SCENARIOS]),
     'known-problems': scenarioTable(KNOWN_PROBLEMS),
     'deliberate-defects': tableOf(
       ['name', 'what goes wrong', 'scenario that finds it'],

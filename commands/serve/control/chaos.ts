@@ -6,13 +6,13 @@ import {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import {FaultSchedule} from '../../../cluster/faults/fault-schedule.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
-import {isAwaited, waitsForStep} from '../../../cluster/faults/fault-schema.ts';
+import {isAwaited, isClientFault, waitsForStep} from '../../../cluster/faults/fault-schema.ts';
 import type {OperatingStep} from '../../../cluster/operator/execute-step.ts';
 import {describeStep} from '../../../history/operator-step.ts';
 import type {PlanOverride} from '../../../history/overrides.ts';
 import {kindOf} from '../../../library/run/faults.ts';
 import type {Member} from '../../../library/run/member.ts';
-import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
+import {ALL_SCENARIOS, PROGRAM_SCENARIOS} from '../../../scenarios/catalog.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {findScenario} from '../../../scenarios/scenario.ts';
 import {faultLine} from './language.ts';
@@ -88,7 +88,8 @@ export function drawChaos({scenario, seed, members, release, path, isFaultsOnly 
     throw new InputError(`${scenario} has no faults or steps for a served cluster with seed ${seed}; try swarm`);
   const damaging = DAMAGING.filter((kind) => first.faults.some((fault) => fault.kind === kind));
   const parts = ['its clients', 'its flags', ...damaging.map((kind) => `the fault ${kind}`), ...omitted];
-  const notes = [`Omitted from ${scenario}: ${parts.join('; ')}.`];
+  const isForProgram = PROGRAM_SCENARIOS.some(({name}) => name === scenario);
+  const notes = isForProgram ? [] : [`Omitted from ${scenario}: ${parts.join('; ')}.`];
   if (first.faults.some(({when}) => when?.state !== undefined))
     notes.push('Faults that would wait for a state of a member begin at their time.');
   const flags = Object.fromEntries(
@@ -124,6 +125,11 @@ export class Chaos {
     this.random = Random.fromSeed(plan.seed).stream('targets');
     this.schedule = this.beginRound(0);
     if (plan.steps.length > 0) void this.runSteps();
+  }
+
+  /** A fault of the program counts when it acts, which may be never. */
+  countFault(): void {
+    if (!this.isStopped) this.faultCount++;
   }
 
   /** No more faults and steps begin. */
@@ -205,7 +211,7 @@ export class Chaos {
     const {cluster} = this.machines;
     const {kind, durationUs} = fault;
     const on = this.candidates(fault).filter(({name}) => targets.includes(name));
-    if (on.length === 0) return;
+    if (on.length === 0 || (kind === 'pause-client' && cluster.command === undefined)) return;
     const spec = kindOf(fault);
     try {
       await cluster.fault({...spec, on, for: `${durationUs}us`});
@@ -214,6 +220,7 @@ export class Chaos {
       if (error instanceof InputError && kind === 'failpoint') return;
       throw error;
     }
+    if (isClientFault(fault)) return;
     this.faultCount++;
     this.say(faultLine(spec, on, durationUs));
     this.after(durationUs + SECOND_US, () => this.restart(on));

@@ -3,8 +3,10 @@
 import {unreachable} from '../../../base/assert.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {parseYamlDocuments} from '../../../base/parse-yaml.ts';
+import {printable} from '../../../base/printable.ts';
 import {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
+import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
 import {addMember, promoteMember, removeMember} from '../../../cluster/operator/procedures.ts';
 import {MEMBERS_MAX} from '../../../cluster/setup/limits.ts';
 import type {Context} from '../../../library/api/cluster.ts';
@@ -50,6 +52,8 @@ export interface ControlHooks {
 const ENDLESS_STEPS = ['chaos', 'traffic'];
 
 const HEALTHY_US_MAX = 60 * SECOND_US;
+/** Longer than the default TTL of clientv3's sessions. */
+const ACTING_US_MAX = 70 * SECOND_US;
 
 export class Control {
   /** The scenario that was started last. */
@@ -67,6 +71,12 @@ export class Control {
     this.machines = new ServedMachines(cluster);
     this.seed = seed;
     this.hooks = hooks;
+    const clients = cluster.port.machines?.clients;
+    if (clients === undefined) return;
+    clients.onFault = (text) => {
+      this.chaos?.countFault();
+      hooks.say(text);
+    };
   }
 
   /** What the code of a case receives. */
@@ -115,6 +125,9 @@ export class Control {
       case 'quit':
         this.hooks.quit();
         return 'the run ends';
+      case 'mark':
+        this.cluster.mark(first);
+        return `mark: ${printable(first)}`;
       case 'sleep':
         await this.cluster.time.sleep(durationUs(first));
         return `slept ${first}`;
@@ -180,6 +193,8 @@ export class Control {
     const {cluster, machines} = this;
     const {kind} = fault;
     const lastingUs = time === undefined ? (kind === 'reset-connections' ? 0 : undefined) : durationUs(time);
+    if (kind === 'pause-client' && cluster.command === undefined)
+      throw new InputError('etcdsim can pause only a program that it has started; use serve -- COMMAND');
     const others = from === undefined ? undefined : await machines.named(from);
     const members = await machines.named(on);
     // These end with start or resume, which the timeline then shows.
@@ -194,8 +209,17 @@ export class Control {
         ...(lastingUs === undefined ? {} : {for: `${lastingUs}us`}),
       });
     }
+    if (isClientFaultKind(kind)) await this.untilActed();
     const links = others === undefined ? '' : ` from ${others.map(({name}) => name).join()}`;
     return faultLine(fault, members, lastingUs) + links;
+  }
+
+  /** For the fault of the program that has just begun. One that still waits for its moment needs the caller to go on. */
+  private async untilActed(): Promise<void> {
+    const {port, time} = this.cluster;
+    const fault = port.machines?.clients.newestFault;
+    await time.until(() => fault?.state !== 'acting', ACTING_US_MAX);
+    if (fault?.state === 'idle') throw new Error(`the fault has no effect: ${fault.text}`);
   }
 
   private async heal(): Promise<string> {

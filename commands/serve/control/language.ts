@@ -1,7 +1,10 @@
 // commands/serve/control/language.ts: the commands of the terminal and of the HTTP API, as text: `partition m1 from m2 for 5s shape=one-way-in`.
+
 import {InputError} from '../../../base/input-error.ts';
 import {similarNames} from '../../../base/nearest.ts';
 import {printable} from '../../../base/printable.ts';
+import {PROGRAM_MOMENTS} from '../../../cluster/evidence/program-activity.ts';
+import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
 import type {FaultKind} from '../../../library/api/faults.ts';
 import {FAULT_KINDS, LINK_FAULTS} from '../../../library/run/faults.ts';
 import {checkName} from '../../../library/run/names.ts';
@@ -30,6 +33,7 @@ export const VERBS = {
     takes: ['PASSWORD'],
     does: "root's password, which upgrade, add and others need if authentication is enabled",
   },
+  mark: {takes: ['TEXT'], does: 'mark this moment in the record; explain begins at the last mark'},
   healthy: {takes: [], does: 'wait until the members that should run are healthy'},
   sleep: {takes: ['DURATION'], does: 'wait'},
   help: {takes: [], does: 'show this list'},
@@ -50,17 +54,28 @@ const isVerb = (word: string): word is keyof typeof VERBS => Object.hasOwn(VERBS
 
 function faultUsage(kind: FaultKind['kind']): string {
   const settings = Object.keys(FAULT_KINDS[kind]).map((name) => `${name}=…`);
-  return [kind, 'WHO', ...(LINK_FAULTS.includes(kind) ? ['[from WHO]'] : []), '[for DURATION]', ...settings].join(' ');
+  return [
+    kind,
+    isClientFaultKind(kind) ? '[WHO]' : 'WHO',
+    ...(LINK_FAULTS.includes(kind) ? ['[from WHO]'] : []),
+    '[for DURATION]',
+    ...settings,
+  ].join(' ');
 }
 
 /** Throws InputError. */
 export function parseCommand(line: string): Command {
+  const [, marked] = /^\s*mark\s+(\S.*)$/s.exec(line) ?? [];
+  if (marked !== undefined) return {verb: 'mark', words: [marked.trimEnd()]};
   const [verb = '', ...words] = printable(
     line
       .trim()
       .replace(/\s*,\s*/g, ',')
       .replace(/\s+/g, ' '),
   ).split(' ');
+  // People also write `pause client` and `expire leases`.
+  const joined = `${verb}-${words[0]}`;
+  if (isFault(joined)) return parseFault(joined, words.slice(1));
   if (isFault(verb)) return parseFault(verb, words);
   if (!isVerb(verb)) {
     const [near] = similarNames(verb, [...Object.keys(VERBS), ...Object.keys(FAULT_KINDS)]);
@@ -76,9 +91,13 @@ export function parseCommand(line: string): Command {
   return {verb, words};
 }
 
-function parseFault(kind: FaultKind['kind'], [on, ...words]: readonly string[]): FaultCommand {
+function parseFault(kind: FaultKind['kind'], given: readonly string[]): FaultCommand {
   const usage = () => new InputError(`write it as: ${faultUsage(kind)}`);
-  if (on === undefined || on === 'for' || on.includes('=')) throw usage();
+  const [first = 'for'] = given;
+  const lacksWho = first === 'for' || first.includes('=');
+  if (lacksWho && !isClientFaultKind(kind)) throw usage();
+  const on = lacksWho ? 'all' : first;
+  const words = given.slice(lacksWho ? 0 : 1);
   const named: Record<string, string> = {};
   const settings: Record<string, unknown> = {};
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
@@ -110,13 +129,15 @@ export function helpLines(): string[] {
   const verbs = Object.entries<Verb>(VERBS).map(
     ([verb, {takes, does}]) => `  ${[verb, ...takes].join(' ').padEnd(23)} ${does}`,
   );
+  const kinds = Object.keys(FAULT_KINDS).filter(isFault);
+  const usages = (some: typeof kinds) => some.map((kind) => `  ${faultUsage(kind)}`);
   return [
     'Commands. WHO is m2, m1,m2, leader, follower, followers or all.',
     ...verbs,
     `  ${'{put: {key: a}}'.padEnd(23)} any step of a case file`,
     'Faults. Without `for`, they last until heal. Settings have defaults.',
-    ...Object.keys(FAULT_KINDS)
-      .filter(isFault)
-      .map((kind) => `  ${faultUsage(kind)}`),
+    ...usages(kinds.filter((kind) => !isClientFaultKind(kind))),
+    `Faults of your program. \`at\` is one of ${Object.keys(PROGRAM_MOMENTS).join(', ')}.`,
+    ...usages(kinds.filter(isClientFaultKind)),
   ];
 }

@@ -3,6 +3,7 @@
 import {InputError} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
+import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
 import {isFailedJoin} from '../../../cluster/members/process-failure.ts';
 import type {MemberChange} from '../../../cluster/operator/cluster-changes.ts';
 import type {Hands} from '../../../cluster/operator/procedures.ts';
@@ -14,9 +15,11 @@ import type {Member} from '../../../library/run/member.ts';
 import {StepFailed} from '../../../library/run/step-failed.ts';
 import {flagsWith, formsIn, formsOf} from '../../../server-core/release/flag-forms.ts';
 import type {ServedCluster} from '../api.ts';
+import type {ServedProgram} from '../session/served-program.ts';
 
 /** A served cluster with what only this project needs. */
-export type Served = Cluster & Pick<ServedCluster, 'urls' | 'endpoints'>;
+export type Served = Cluster &
+  Pick<ServedCluster, 'urls' | 'endpoints' | 'mark'> & {readonly command: ServedProgram | undefined};
 
 const LEADER_US_MAX = 10 * SECOND_US;
 const SERVE_US_MAX = 30 * SECOND_US;
@@ -84,7 +87,8 @@ export class ServedMachines {
   /** The kinds of the faults that hit this member now. */
   faultsOn({name}: Member): string[] {
     const starts = [...this.cluster.driver.faults.starts.values()];
-    return starts.filter(({targets}) => targets.includes(name)).map(({kind}) => kind.kind);
+    const kinds = starts.filter(({targets}) => targets.includes(name)).map(({kind}) => kind.kind);
+    return kinds.filter((kind) => !isClientFaultKind(kind));
   }
 
   async takeDown(member: Member, how: 'stop' | 'kill' | 'powerOff'): Promise<void> {

@@ -23,6 +23,8 @@ export interface Listening {
 }
 
 export class Front {
+  /** Finds the process that has opened a connection. */
+  processOf: LineOwner['processOf'] = () => undefined;
   private readonly lines = new Map<number, Line>();
   private readonly ports = new Set<Port>();
   private readonly states = new Map<string, ListenerState>();
@@ -45,6 +47,7 @@ export class Front {
         if (!this.isInEvent && this.deferred.length === 0) send(input);
         else if (this.deferred.push(input) === 1) process.nextTick(flush);
       },
+      processOf: (socket) => this.processOf(socket),
       held: (bytes) => this.held(bytes),
       gone: (line) => {
         if (this.lines.delete(line.c)) this.heldBytes -= line.heldBytes;
@@ -57,7 +60,7 @@ export class Front {
     this.isInEvent = true;
     if (output.kind === 'frame') this.lines.get(output.c)?.take(output.payload);
     else if (output.kind === 'flow') this.lines.get(output.c)?.setFlow(output.flow);
-    else {
+    else if (output.kind === 'listener') {
       const {member, listener, state} = output;
       this.states.set(`${member} ${listener}`, state);
       for (const port of this.ports) if (port.member === member && port.listener === listener) port.setState(state);

@@ -45,6 +45,8 @@ export interface LineOwner {
   /** The bytes that wait in memory have changed by this number. */
   held(bytes: number): void;
   gone(line: Line): void;
+  /** The number of the client's process; undefined: it is not known. */
+  processOf(socket: Socket): number | undefined;
 }
 
 const ignore = (): void => undefined;
@@ -84,10 +86,12 @@ export class Line implements CallLine {
   /** Begins to read. */
   start(): void {
     const {member, listener, tls, isPlain} = this.place;
+    const process = this.owner.processOf(this.raw);
     const connect = (commonName: string | undefined) => {
       if (this.isDropped) return;
       this.isConnected = true;
-      this.send({t: 'connect', c: this.c, member, listener, ...(commonName === undefined ? {} : {commonName})});
+      const known = {...(commonName === undefined ? {} : {commonName}), ...(process === undefined ? {} : {process})};
+      this.send({t: 'connect', c: this.c, member, listener, ...known});
     };
     this.peek((head) => {
       if (head[0] !== TLS_HANDSHAKE || tls === undefined) return isPlain ? connect(undefined) : this.drop();
@@ -137,8 +141,11 @@ export class Line implements CallLine {
 
   setFlow(flow: LineFlow): void {
     this.flow = flow;
-    this.valve?.setOpen(flow === 'flowing');
-    if (flow === 'forgotten') this.socket.once('readable', () => this.drop('reset'));
+    this.valve?.setFlow(flow);
+    if (flow !== 'forgotten') return;
+    // TCP sends again what was not acknowledged.
+    if (this.valve?.hasUnanswered === true) this.drop('reset');
+    else this.socket.once('readable', () => this.drop('reset'));
   }
 
   /** Whatever a client makes Node's servers throw costs only its connection. */
@@ -154,7 +161,7 @@ export class Line implements CallLine {
   private serve(head: Buffer, limit: MessageLimit | undefined): void {
     const valve = new Valve(this.socket).on('error', ignore);
     this.valve = valve;
-    valve.setOpen(this.flow === 'flowing');
+    valve.setFlow(this.flow);
     const start = head.toString('latin1', 0, HTTP2_PREFACE.length);
     if (HTTP2_PREFACE.startsWith(start) && limit !== undefined) return this.serveHttp2(valve, limit);
     let count = 0;

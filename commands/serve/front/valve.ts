@@ -1,11 +1,23 @@
-// commands/serve/front/valve.ts: a stream in front of a socket that can stop reading. Node answers pings of HTTP/2 by itself, so a paused member would look alive.
+// commands/serve/front/valve.ts: a stream in front of a socket that can hold back what is written to it, and can stop reading.
+// Node answers pings of HTTP/2 by itself, so a paused member would look alive. Requests to such a member are still read, as
+// its kernel does, so the history has the time at which they were sent.
 import type {Socket} from 'node:net';
 import {Duplex} from 'node:stream';
+import type {LineFlow} from '../../../cluster/outside/inputs.ts';
+
+/** Above this, the writer waits. Node's HTTP/2 then stops reading. */
+const UNSENT_BYTES_MAX = 64 * 1024;
 
 export class Valve extends Duplex {
+  /** The client has sent something since the member fell silent. */
+  hasUnanswered = false;
   private readonly socket: Socket;
-  private isOpen = true;
+  private flow: LineFlow = 'flowing';
   private isWanted = false;
+  private unsent: Buffer[] = [];
+  private unsentBytes = 0;
+  /** Lets the writer continue. */
+  private written: (() => void) | undefined;
   /** May change what the client sends, or hold it back. */
   rewrite = (chunk: Buffer): Buffer => chunk;
 
@@ -13,6 +25,7 @@ export class Valve extends Duplex {
     super({allowHalfOpen: false});
     this.socket = socket;
     socket.on('data', (chunk: Buffer) => {
+      this.hasUnanswered ||= this.flow === 'frozen';
       this.isWanted = this.push(this.rewrite(chunk));
       if (!this.isWanted) socket.pause();
     });
@@ -21,19 +34,39 @@ export class Valve extends Duplex {
     socket.pause();
   }
 
-  setOpen(isOpen: boolean): void {
-    this.isOpen = isOpen;
-    if (!isOpen) this.socket.pause();
+  private get isReading(): boolean {
+    return this.flow === 'flowing' || this.flow === 'frozen';
+  }
+
+  setFlow(flow: LineFlow): void {
+    this.flow = flow;
+    if (flow === 'flowing') this.hasUnanswered = false;
+    if (!this.isReading) this.socket.pause();
     else if (this.isWanted) this.socket.resume();
+    if (flow === 'flowing' && this.unsent.length > 0) this.flush();
   }
 
   override _read(): void {
     this.isWanted = true;
-    if (this.isOpen) this.socket.resume();
+    if (this.isReading) this.socket.resume();
   }
 
   override _writev(chunks: {chunk: Buffer}[], done: (error?: Error | null) => void): void {
-    this.socket.write(Buffer.concat(chunks.map(({chunk}) => chunk)), () => done());
+    const bytes = Buffer.concat(chunks.map(({chunk}) => chunk));
+    // While the way to the member is full, its responses can still arrive.
+    if (this.flow === 'flowing' || (this.flow === 'full' && this.unsent.length === 0))
+      return void this.socket.write(bytes, () => done());
+    this.unsent.push(bytes);
+    this.unsentBytes += bytes.length;
+    if (this.unsentBytes > UNSENT_BYTES_MAX) this.written = done;
+    else setImmediate(done);
+  }
+
+  private flush(): void {
+    const {written} = this;
+    this.written = undefined;
+    this.unsentBytes = 0;
+    this.socket.write(Buffer.concat(this.unsent.splice(0)), () => written?.());
   }
 
   override _final(done: () => void): void {

@@ -1,5 +1,6 @@
 // commands/serve/session/served-cluster.ts: the cluster of a case whose time is the wall clock, on real ports. What real clients do is one more kind of input.
 // While it is served, nothing observes the members and the journal goes to a file; judge-served.ts makes the verdict and the record from that file.
+
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
@@ -35,6 +36,7 @@ import {type FirstState, firstStateOf} from './first-state.ts';
 import {MemberPorts, reachable} from './member-ports.ts';
 import {PacedTime} from './paced-time.ts';
 import {ServedEvents} from './served-events.ts';
+import type {ServedProgram} from './served-program.ts';
 import {SigningKeys} from './signing-keys.ts';
 
 const OPTIONS: Readonly<Record<keyof api.ServeOptions, true>> = {
@@ -60,6 +62,9 @@ const WORLD: Omit<ServedWorld, 'wallOffsetUs' | 'isObserved'> = {
   disk: {syncUsMin: 20, syncUsMax: 50, slowSyncOneIn: 0, bytesPerUs: 2_000},
   scheduling: {starvedOneIn: 0},
 };
+
+/** The rest of a longer text is left out. */
+const MARK_LENGTH_MAX = 500;
 
 /** How often the journal says how far the run has come. */
 const MARK_EVERY_US = SECOND_US;
@@ -144,6 +149,8 @@ function partsOf(
 export class ServedCluster extends Cluster implements api.ServedCluster {
   declare readonly port: SimulatedCluster;
   declare readonly time: PacedTime;
+  /** Undefined: etcdsim has started no command. */
+  command: ServedProgram | undefined;
   private readonly parts: Parts;
   private readonly events: ServedEvents;
   private isOpen = false;
@@ -159,17 +166,17 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     this.events = new ServedEvents(port, time, journal);
     this.exits.onAcknowledge = (member) => {
       // A replay must have come as far.
-      this.mark();
+      this.markProgress();
       journal.mark({expectedExit: member});
     };
     time.hooks = {
       beforeEvents: () => journal.flush(),
       afterEvents: () => {
-        if (port.nowUs() - this.markedUs >= MARK_EVERY_US) this.mark();
+        if (port.nowUs() - this.markedUs >= MARK_EVERY_US) this.markProgress();
         this.events.look();
       },
       failed: (error) => {
-        this.mark();
+        this.markProgress();
         void parts.ports.close();
         this.events.tell({kind: 'failure', atUs: port.nowUs(), message: error.stack ?? error.message});
       },
@@ -180,7 +187,11 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
   async begin(): Promise<void> {
     const {first, front, ports, keys} = this.parts;
     await first.start(this);
-    this.driver.perform({do: 'open-gate'}).onOutput((output) => front.take(keys.outward(output)));
+    this.driver.perform({do: 'open-gate'}).onOutput((output) => {
+      if (output.kind === 'pause') this.command?.setPaused(output.isPaused);
+      else front.take(keys.outward(output));
+    });
+    front.processOf = (socket) => this.command?.ownerOf(socket);
     for (const member of this.members) await ports.open(member.name, plainFlags(member));
     this.isOpen = true;
     this.parts.journal.flush();
@@ -217,7 +228,7 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     });
   }
 
-  private mark(): void {
+  private markProgress(): void {
     const {sim} = this.port;
     const failure = this.time.ownFailure?.message;
     this.markedUs = sim.nowUs;
@@ -237,6 +248,12 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     const {client = [], peer = [], http = []} = this.parts.ports.urlsOf(member, plainFlags(this.member(member)));
     const [clientUrl = '', peerUrl = '', httpUrl] = [client, peer, http].map(([url]) => url && reachable(url));
     return {clientUrl, peerUrl, ...(httpUrl === undefined ? {} : {httpUrl})};
+  }
+
+  mark(text: string): void {
+    if (typeof text !== 'string' || text.trim() === '')
+      throw new InputError('mark: give a text that says what has happened');
+    this.driver.perform({do: 'mark', text: text.slice(0, MARK_LENGTH_MAX)});
   }
 
   onEvent(listener: (event: api.ServedEvent) => void): () => void {
@@ -297,7 +314,7 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     const {time, port, parts} = this;
     if (time.ownFailure === undefined) {
       this.calm();
-      this.mark();
+      this.markProgress();
     }
     await this.stop();
     const {judgeServed, writeRecord} = await import('./judge-served.ts');

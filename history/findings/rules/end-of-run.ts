@@ -1,4 +1,5 @@
 // history/findings/rules/end-of-run.ts: the rules for progress at the end of a run, for what a case expects, and for runs that cannot be judged.
+import {printable} from '../../../base/printable.ts';
 import {rule} from '../rule.ts';
 
 /** The error that clients received most often; absent: they received no response. */
@@ -20,6 +21,19 @@ const sinceHealed = ({seconds, error, errorCount, errorTotal}: Standstill): stri
       ? 'these clients received no response'
       : `the most frequent error was "${error}" (${errorCount} of ${errorTotal})`
   }`;
+
+interface ProgramEnd {
+  readonly name: string;
+  readonly exitCode: number;
+  readonly signal: string | undefined;
+  /** The text of its last mark. */
+  readonly mark: string | undefined;
+}
+
+function describeProgramEnd({name, exitCode, signal, mark}: ProgramEnd): string {
+  const how = signal === undefined ? `failed with exit code ${exitCode}` : `was ended by ${signal}`;
+  return printable(`your program (${name}) ${how}${mark === undefined ? '' : `, after the mark "${mark}"`}`);
+}
 
 /** The text of an error that was thrown. */
 interface Thrown {
@@ -87,6 +101,7 @@ export const END_OF_RUN_RULES = {
   'case-failed': rule('expectation', ({thrown}: Thrown) => thrown),
   'case-mistake': rule('expectation', ({thrown}: Thrown) => thrown, 'unknown'),
   'case-needs-simulation': rule('expectation', ({thrown}: Thrown) => thrown, 'unknown'),
+  'user-program-failed': rule('program', describeProgramEnd),
   'simulator-failed': rule('simulator', ({thrown}: Thrown) => thrown, 'error'),
   'runs-differ': rule(
     'determinism',

@@ -1,0 +1,14 @@
+// checkers/program.ts: the user's program must exit with code 0. This judges the program, and says nothing about etcd.
+import {type Finding, finding} from '../history/findings/finding.ts';
+import {notesAbout} from '../history/notes.ts';
+import type {RunEvidence} from './run-evidence.ts';
+
+/** A program usually goes on for a while after it has noticed a problem, so the finding is at its last mark. */
+export function checkProgram({program, timeline = []}: Pick<RunEvidence, 'program' | 'timeline'>): Finding[] {
+  if (program === undefined) return [];
+  const {command, exitCode = 0, signal, endedUs} = program;
+  if (exitCode === 0 && signal === undefined) return [];
+  const mark = notesAbout(timeline, 'mark').at(-1);
+  const facts = {name: command[0] ?? '', exitCode, signal, mark: mark?.about.text};
+  return [finding('user-program-failed', {...facts, atUs: mark?.atUs ?? endedUs})];
+}
