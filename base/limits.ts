@@ -47,13 +47,23 @@ export const LIMITS = {
   caseBusyTime: {value: 10, unit: 'seconds', what: 'the CPU time for which the code of a case runs without waiting'},
   // One line of the journal has it, in base64.
   servedFile: {value: 256 * MIB, unit: 'bytes', what: 'each file of the first state of a served cluster'},
-  // The checks need the whole history in memory, and a record is one document.
+  servedPart: {
+    value: 64 * MIB,
+    unit: 'bytes',
+    what: 'the estimated memory of a served history that is recorded whole; a longer one is checked in parts of this size',
+  },
+  // The judge cannot forget these. `serve` warns when one of the three limits is reached, and continues to serve.
+  servedCalls: {
+    value: 1_000_000,
+    unit: 'count',
+    what: 'the calls outside the KV service that are checked in a served run',
+  },
   servedInputs: {
     value: 300_000,
     unit: 'count',
-    what: 'the inputs of a served run that are checked and recorded; the journal has all of them',
+    what: 'the inputs that are checked in a served run on binaries, or after a restore',
   },
-  servedBytes: {value: 100 * MIB, unit: 'bytes', what: 'the size of these inputs in the journal'},
+  servedBytes: {value: 100 * MIB, unit: 'bytes', what: 'the size of these inputs'},
 } as const satisfies Record<string, Limit>;
 
 export type LimitName = keyof typeof LIMITS;

@@ -204,6 +204,7 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
     finish() {
       const record = decodeRunRecord(chunks.join(''), place);
       const {operations, calls = []} = record;
+      if (record.excerpt !== undefined) return asRecorded(record);
       if (operations.length + calls.length === 0 && record.findings.length === 0)
         throw new InputError(`${place}: operations: the record has none, so there is nothing to check`);
       const isPartial = record.leftOut?.some(({name}) => name === 'history') === true;
@@ -224,6 +225,23 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
         ...(record.leftOut === undefined ? {} : {leftOut: record.leftOut}),
       };
     },
+  };
+}
+
+/** The checks would take what an excerpt lacks for violations. */
+function asRecorded(record: RunRecord): CheckedHistory {
+  const recorded = recordedOnly(record, []);
+  return {
+    format: 'etcdsim',
+    model: 'etcd',
+    operationCount: record.statistics.operationCount,
+    verdict: verdictOf(recorded),
+    findings: [],
+    recorded,
+    notes: [
+      'this is the recorded verdict: the record of a long run has only an excerpt. To judge the run again, check its journal',
+    ],
+    ...(record.leftOut === undefined ? {} : {leftOut: record.leftOut}),
   };
 }
 

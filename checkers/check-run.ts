@@ -28,7 +28,7 @@ import {checkLeases, hasEndlessTime} from './lease/check-leases.ts';
 import {checkLocks} from './lease/check-locks.ts';
 import {excusesInEffect} from './lease/lease-times.ts';
 import {checkRevisionReuse} from './revision-reuse.ts';
-import type {RunEvidence} from './run-evidence.ts';
+import {beganWithData, type RunEvidence} from './run-evidence.ts';
 import {checkMigrations} from './v2/check-migration.ts';
 import {checkV2} from './v2/check-v2.ts';
 import {RequestTimes} from './watch/causality.ts';
@@ -41,9 +41,16 @@ export function checkRun(evidence: RunEvidence, stepsMax: number = SWEEP_STEPS_M
   return checkGenerations(evidence, splitByGeneration(evidence), stepsMax, new Set());
 }
 
-/** The same, and adds to `leftOut` the checks that did not apply, and the known bugs without whose excuse the run would have failed. */
-export function checkRunWithGaps(evidence: RunEvidence, leftOut: Set<LeftOutName>): Finding[] {
-  const generations = splitByGeneration(evidence);
+/**
+ * The same, and adds to `leftOut` the checks that did not apply, and the known bugs without whose excuse the run would have failed.
+ * `withPast`: gives the first generation what it needs from the earlier parts of a long history.
+ */
+export function checkRunWithGaps(
+  evidence: RunEvidence,
+  leftOut: Set<LeftOutName>,
+  withPast = (first: RunEvidence): RunEvidence => first,
+): Finding[] {
+  const generations = splitByGeneration(evidence).map((one, at) => (at === 0 ? withPast(one) : one));
   const findings = checkGenerations(evidence, generations, SWEEP_STEPS_MAX_DEFAULT, leftOut);
   for (const generation of findings.length === 0 ? generations : []) {
     const {leases = []} = generation;
@@ -91,7 +98,7 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<L
     applied === undefined ? checkEtcdHistory(history, stepsMax) : checkEtcdHistoryWithLog(history, applied, stepsMax);
   if (applied === undefined) skip('applied-log');
   if (finals === undefined) skip('final-states');
-  if (initial !== undefined && hasUsers(evidence)) skip('users-of-old-data');
+  if (beganWithData(evidence) && hasUsers(evidence)) skip('users-of-old-data');
   if ((evidence.leases ?? []).length === 0) skip('leases');
   const findings = [
     ...checkLeases(evidence),

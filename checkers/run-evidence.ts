@@ -19,6 +19,16 @@ import type {Settled} from './watch/completeness.ts';
 /** A generation of the cluster that was followed by another one. */
 export type EarlierEvidence = Omit<EarlierGeneration, 'applied'> & {readonly applied?: readonly KvStep[] | undefined};
 
+/** What a later part of a long history must know of the parts before it (history-parts.ts). */
+export interface EarlierParts {
+  /** Operations and responses of watches from before this time may be missing. */
+  readonly sinceUs: number;
+  /** The first part had an initial state. */
+  readonly beganWithData: boolean;
+  /** The successful revocations of leases that are not among the operations any more. */
+  readonly revocations: readonly Operation[];
+}
+
 /** What is known of a run. Everything but the operations is optional: less evidence means weaker checks, never false findings. */
 export interface RunEvidence {
   /** In order of ids. */
@@ -37,6 +47,8 @@ export interface RunEvidence {
   readonly earlier?: readonly EarlierEvidence[] | undefined;
   /** The store before the first operation; absent: empty, at revision 1. */
   readonly initial?: StoreState | undefined;
+  /** Present: `initial` is not the first state of the cluster, but follows from earlier operations that were checked. */
+  readonly earlierParts?: EarlierParts | undefined;
   /** Every write request that changed the store, in log order. */
   readonly applied?: readonly KvStep[] | undefined;
   readonly compactions?: readonly Compaction[] | undefined;
@@ -57,6 +69,10 @@ export interface RunEvidence {
   /** This known bug is not let pass, to see whether the run shows it; or none is. */
   readonly withoutExcuse?: LeaseExcuse | 'all' | undefined;
 }
+
+/** Did the cluster begin with data, which can have users and leases that no history contains? */
+export const beganWithData = ({initial, earlierParts}: Pick<RunEvidence, 'initial' | 'earlierParts'>): boolean =>
+  earlierParts?.beganWithData ?? initial !== undefined;
 
 /** The parts of a run record that the checks use. */
 export type JudgedRecord = Pick<

@@ -2,6 +2,7 @@
 import {setFlagsFromString} from 'node:v8';
 import {InputError} from '../base/input-error.ts';
 import {printable} from '../base/printable.ts';
+import type {ServedRun} from '../commands/serve/api.ts';
 import {Control} from '../commands/serve/control/control.ts';
 import type {HttpApi} from '../commands/serve/control/http-api.ts';
 import {openHttpApi} from '../commands/serve/control/http-api.ts';
@@ -23,7 +24,7 @@ export async function serveCommand(given: ServeGiven): Promise<number> {
   setFlagsFromString('--heap-growing-percent=60');
   const setup = await setupOf(given);
   const output = new ServeOutput(given.json === true, given.command !== undefined);
-  const session = new Session(setup, output);
+  const session = new Session(setup, output, given.check !== false);
   // First, so that a port in use leaves no record.
   const api = await openHttpApi(() => session.control, setup.apiPort);
   try {
@@ -35,23 +36,36 @@ export async function serveCommand(given: ServeGiven): Promise<number> {
   }
 }
 
+/** Ends a cluster that was only served. */
+async function uncheckedRun(cluster: ServedCluster): Promise<ServedRun> {
+  const {port, time} = cluster;
+  const [digest, virtualUs] = [port.sim.digest(), port.nowUs()];
+  await cluster.discard();
+  const verdict = time.ownFailure === undefined ? 'unknown' : 'error';
+  const nothing = {findings: [], leftOut: [], operationCount: 0, record: undefined, journal: undefined, notes: []};
+  return {verdict, digest, virtualUs, slippedUs: time.slippedUs, ...nothing};
+}
+
 class Session {
   /** Undefined until the cluster is ready. */
   control: Control | undefined;
   private readonly setup: ServeSetup;
   private readonly output: ServeOutput;
+  private readonly isChecked: boolean;
   private readonly parts: {-readonly [Name in Exclude<keyof Ending, 'run'>]?: Ending[Name]} = {};
   /** Ends the run. */
   private quit = (): void => undefined;
   private hasEnded = false;
 
-  constructor(setup: ServeSetup, output: ServeOutput) {
+  constructor(setup: ServeSetup, output: ServeOutput, isChecked: boolean) {
+    this.isChecked = isChecked;
     this.setup = setup;
     this.output = output;
   }
 
   async run(cluster: ServedCluster, api: HttpApi, command: readonly string[] | undefined): Promise<Ending> {
-    const {setup, output} = this;
+    const {setup, output, isChecked} = this;
+    if (!isChecked) cluster.stopRecording();
     const say = (line: string): void => output.event(cluster.port.nowUs(), line);
     const control = new Control(cluster, setup.seed, {say, quit: () => this.quit()});
     this.control = control;
@@ -65,7 +79,7 @@ class Session {
       // Signals are handled from here on: a script may send one as soon as it reads that the cluster is ready.
       const ended = command === undefined ? this.untilQuit(control, say) : undefined;
       output.ready(
-        {...control.status(), api: api.url, seed: setup.seed, journal: cluster.journal},
+        {...control.status(), api: api.url, seed: setup.seed, journal: isChecked ? cluster.journal : undefined},
         [...setup.notes, ...cluster.notes],
         setup.chaos,
       );
@@ -75,7 +89,7 @@ class Session {
     } catch (error) {
       this.end(stopEvents);
       // A command that cannot be started has left nothing to check.
-      await (error instanceof InputError ? cluster.discard() : cluster.close());
+      await (error instanceof InputError || !isChecked ? cluster.discard() : cluster.close());
       throw error;
     }
     const {chaos} = control;
@@ -86,8 +100,9 @@ class Session {
       steps: chaos.steps,
     };
     resumeBusy();
-    output.line('Checking the run…');
     this.end(stopEvents);
+    if (!isChecked) return {...this.parts, chaos: ofChaos, isChecked, run: await uncheckedRun(cluster)};
+    output.line('Checking the run…');
     return {...this.parts, chaos: ofChaos, run: aboutEtcd(await cluster.close())};
   }
 

@@ -31,6 +31,8 @@ export interface ServeGiven {
   readonly at?: string;
   readonly out?: string;
   readonly json?: boolean;
+  /** False with --no-check. */
+  readonly check?: boolean;
   /** The arguments before `--` that are no options of etcdsim. */
   readonly words: readonly string[];
   /** Those after it. */

@@ -12,7 +12,7 @@ import {verdictOf} from '../history/verdict.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {coverageLines} from './coverage-lines.ts';
-import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
+import {EXIT_ERROR, EXIT_INPUT, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {programName, withProgramName} from './program-name.ts';
 
 const FINDINGS_SHOWN = 10;
@@ -20,6 +20,8 @@ const FINDINGS_SHOWN = 10;
 /** How a served run and all that ran next to it have ended. */
 export interface Ending {
   readonly run: ServedRun;
+  /** False with --no-check: the verdict is `unknown`, and does not decide the exit code. */
+  readonly isChecked?: boolean | undefined;
   readonly command?: (CommandEnd & {readonly words: readonly string[]}) | undefined;
   readonly case?:
     | {readonly title: string; readonly state: 'running' | 'done' | 'failed'; readonly failure?: string}
@@ -34,7 +36,8 @@ export interface Ending {
 interface Ready extends Status {
   readonly api: string;
   readonly seed: number;
-  readonly journal: string;
+  /** Undefined with --no-check. */
+  readonly journal: string | undefined;
 }
 
 /** The verdict and the findings that `serve` prints are about etcd. It reports the failure of the command next to them. */
@@ -57,7 +60,8 @@ export function exitCodeOfEnding(ending: Ending): number {
   if (run.verdict === 'error') return EXIT_ERROR;
   if (failedIn(ending).length > 0) return EXIT_VIOLATION;
   if (mistake !== undefined) return EXIT_INPUT;
-  return chaos?.steps === 'failed' || ending.undone !== undefined ? EXIT_UNKNOWN : exitCodeOf(run.verdict);
+  if (chaos?.steps === 'failed' || ending.undone !== undefined) return EXIT_UNKNOWN;
+  return ending.isChecked === false ? EXIT_OK : exitCodeOf(run.verdict);
 }
 
 const seconds = (us: number): string => `${(us / 1_000_000).toFixed(1)} s`;
@@ -88,7 +92,8 @@ export class ServeOutput {
       this.line([`Faults: --chaos ${chaos.scenario} --seed ${chaos.seed}.`, ...chaos.notes].join(' '));
     if (!this.hasCommand) {
       this.line(`export ETCDCTL_ENDPOINTS=${shellWord(ready.endpoints.join())} ETCDSIM_API=${ready.api}`);
-      this.line('Ready. Type a command such as `kill leader`, or `help`. Ctrl-C ends the run and checks it.');
+      const end = ready.journal === undefined ? 'ends the run' : 'ends the run and checks it';
+      this.line(`Ready. Type a command such as \`kill leader\`, or \`help\`. Ctrl-C ${end}.`);
     }
     if (this.isJson) console.log(JSON.stringify({kind: 'ready', ...ready}));
   }
@@ -122,6 +127,7 @@ function eventText(event: ServedEvent): string {
 
 function resultLines(ending: Ending): string[] {
   const {run, chaos} = ending;
+  if (ending.isChecked === false) return [conclusionOf(ending)];
   const {verdict, findings, record, journal} = run;
   const faults =
     chaos === undefined ? '' : `, ${counted(chaos.faultCount, 'fault')} of ${chaos.scenario} seed ${chaos.seed}`;
@@ -161,8 +167,10 @@ function conclusionOf(ending: Ending): string {
   else if (one?.state === 'failed') sentences.push(`Your case failed: ${one.failure}.`);
   if (chaos?.steps === 'failed') sentences.push('A step of the scenario did not succeed.');
   if (ending.undone !== undefined) sentences.push(`A command did not succeed: ${ending.undone}.`);
-  sentences.push(OF_ETCD[run.verdict]);
+  const isUnchecked = ending.isChecked === false && run.verdict !== 'error';
+  sentences.push(isUnchecked ? 'etcd was not checked (--no-check).' : OF_ETCD[run.verdict]);
   const code = exitCodeOfEnding(ending);
+  if (isUnchecked && code === EXIT_OK && command === undefined) return sentences.join(' ');
   const word = code === EXIT_VIOLATION ? pc.red('FAILED') : code === 0 ? pc.green('PASSED') : pc.yellow('NO RESULT');
   return `${word}  ${sentences.join(' ')}`;
 }

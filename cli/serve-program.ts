@@ -69,6 +69,7 @@ export function addServe(program: Command, exits: Exits): void {
     .option('--at <time>', 'with a run.json: serve its members as they were then, for reading: 12.4s, or failure')
     .optionsGroup('Output:')
     .option('--out <folder>', 'write the journal and the record to this folder (default: etcdsim-out)')
+    .option('--no-check', 'only serve: write no journal and no record, and do not check what etcd has answered')
     .option('--json', 'print one line of JSON when the cluster is ready, and one with the result')
     .addHelpText('after', AFTER)
     .action(

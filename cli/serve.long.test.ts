@@ -1,7 +1,7 @@
 // `etcdsim serve` as a process: around a command, with commands on standard input, with signals, and at a moment of its record.
 import {spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {mkdtempSync, writeFileSync} from 'node:fs';
+import {mkdtempSync, readdirSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {test, vi} from 'vitest';
@@ -45,6 +45,13 @@ test.concurrent('a command gets endpoints, the API and its own arguments, and it
   const {code, stdout, stderr} = await start(words, {files: {'uses.mjs': USES_API}}).ended;
   expect([code, stdout]).toEqual([1, `3.5.16 down undefined ${url}\n`]);
   expect(stderr).toMatch(/\nFAILED {2}Your command \(.*\) failed with exit code 7. etcd kept its guarantees.\n$/);
+});
+
+test.concurrent('--no-check writes nothing, and says that etcd was not checked', async ({expect}) => {
+  const {cwd, ended} = start(['--no-check', '--members', '1', '--', process.execPath, '-e', '']);
+  const {code, stderr} = await ended;
+  expect([code, readdirSync(join(cwd, 'etcdsim-out'))]).toEqual([0, []]);
+  expect(stderr).toMatch(/\nPASSED {2}Your command \(.*\) passed. etcd was not checked \(--no-check\).\n$/);
 });
 
 test.concurrent('piped commands run in order, the end of the input ends nothing, and Ctrl-C gives the result', async ({

@@ -160,6 +160,8 @@ export interface MemberInsides {
   readonly recording: ClusterRecording;
   /** The raft logs, and what was found in them. */
   readonly lineages: LogLineages;
+  /** What the members have applied until now, without their final states. */
+  appliedSoFar(): EndOfRun;
 }
 
 /** Files of a member's data directory while its process is down. Paths are relative to the directory. */

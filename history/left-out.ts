@@ -47,6 +47,7 @@ const CHECKS = {
   watches: check('watches', 'none in the run'),
   leases: check('leases', 'none in the run'),
   'users-of-old-data': check('users and permissions', 'the members began with data'),
+  'old-revisions': check('some old reads and events', 'a long run forgets revisions once they are compacted'),
   'unknown-tokens': check('the permissions of some calls', 'their tokens name no user'),
   'open-watches': check('the last events of watches', 'real clients can stop reading'),
   'reused-watch-ids': check('some watches', 'their ids were not unique on their stream'),

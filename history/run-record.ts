@@ -203,6 +203,11 @@ export const runRecordSchema = z.strictObject({
   leftOut: optional(z.array(leftOutSchema)),
   /** The user's program: `command`, `endedUs`, `exitCode` or `signal`, and its last `output`. Absent: none was started. */
   program: optional(programLogSchema),
+  /**
+   * Only of a long served run, which was judged in `partCount` parts. `operations`, `watches`, `calls` and `leases` have only what happened around
+   * the findings and at the end, with hashes for large values and with shortened lists. The first `inputCount` inputs are in the file `journal`.
+   */
+  excerpt: optional(z.strictObject({journal: z.string(), inputCount: count, partCount: count})),
   /** The history: requests on keys, with their times and outcomes. */
   operations: z.array(operation),
   /** Starts, stops and roles of members, faults, the phases of the run, and notes: see below. */

@@ -92,6 +92,8 @@ export interface WatchLog {
   /** When its user cancelled it or it ended; undefined: open when the run ended. */
   readonly closedUs?: number | undefined;
   readonly entries: readonly WatchLogEntry[];
+  /** Only while a long history is checked in parts: no event up to this revision is missing, and `entries` may lack them. */
+  readonly checkedThrough?: number | undefined;
 }
 
 const timeUs = z.int().min(0);

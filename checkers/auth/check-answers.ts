@@ -2,7 +2,7 @@
 // "user name not found". Written from etcd's documentation (Role-based access control, api_reference_v3) and its errors (api/v3rpc/rpctypes).
 import {type LoggedCall, type LoggedFields, TOKEN_OWNER} from '../../history/call-log.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
-import type {RunEvidence} from '../run-evidence.ts';
+import {beganWithData, type RunEvidence} from '../run-evidence.ts';
 import {type AuthState, ROOT} from './auth-state.ts';
 import {AuthTimeline, revisionOf} from './auth-timeline.ts';
 import {isEmptyRange, isSameRange} from './permissions.ts';
@@ -117,9 +117,10 @@ const ERRORS: readonly string[] = [
 ];
 
 /** At most one finding: the first answer that fits no state of users and roles during the call. */
-export function checkAuthAnswers({initial, authEntries, calls = []}: RunEvidence): Finding[] {
+export function checkAuthAnswers(evidence: RunEvidence): Finding[] {
+  const {authEntries, calls = []} = evidence;
   // The first data may contain users as well.
-  if (initial !== undefined) return [];
+  if (beganWithData(evidence)) return [];
   const timeline = AuthTimeline.of({authEntries, calls});
   for (const call of calls) {
     const rule = RULES[call.method];

@@ -29,7 +29,8 @@ export function checkIdleTokens(evidence: RunEvidence, timeline: AuthTimeline): 
   for (const uses of usesByClient(evidence).values()) {
     // Logins of other clients are not recorded.
     if (!uses.some(({by}) => isLogin(by))) continue;
-    let lastUs = 0;
+    // The client may have used its token in an earlier part of the history.
+    let lastUs = evidence.earlierParts?.sinceUs ?? 0;
     for (const use of uses) {
       const {callUs, returnUs, by} = use;
       const fromUs = lastUs;

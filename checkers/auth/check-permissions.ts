@@ -9,7 +9,7 @@ import type {Asked} from '../../history/findings/rules/auth.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
 import type {WatchLog} from '../../history/watch-log.ts';
 import {isEffective} from '../models/etcd-kv.ts';
-import type {RunEvidence} from '../run-evidence.ts';
+import {beganWithData, type RunEvidence} from '../run-evidence.ts';
 import {persistedFromSteps} from '../watch/persisted-writes.ts';
 import type {AuthState} from './auth-state.ts';
 import {AuthTimeline, type Moment} from './auth-timeline.ts';
@@ -28,12 +28,12 @@ type BreachRule = 'access-without-permission' | 'call-without-permission' | 'den
 export function checkPermissions(evidence: RunEvidence): Finding[] {
   const {initial, authEntries, calls = [], operations, watches = [], applied} = evidence;
   // The first data may contain users as well.
-  if (initial !== undefined) return [];
+  if (beganWithData(evidence)) return [];
   const timeline = AuthTimeline.of({authEntries, calls});
   if (!timeline.isUsed) return [];
   // Without the writes, the keys of leases are not judged.
-  const writes = applied && persistedFromSteps(applied);
-  const judge = new Judge(timeline, writes && new Attachments(writes), applied);
+  const writes = applied && persistedFromSteps(applied, {baseRevision: initial?.revision, initial: initial?.kvs});
+  const judge = new Judge(timeline, writes && new Attachments(writes), evidence);
   const isNamed = ({user}: {readonly user?: string | undefined}) => user !== TOKEN_OWNER;
   const breaches = [
     ...operations.filter(isNamed).flatMap((operation) => judge.operation(operation)),
@@ -54,12 +54,12 @@ export function checkPermissions(evidence: RunEvidence): Finding[] {
 class Judge {
   private readonly timeline: AuthTimeline;
   private readonly attachments: Attachments | undefined;
-  private readonly applied: readonly KvStep[] | undefined;
+  private readonly evidence: RunEvidence;
 
-  constructor(timeline: AuthTimeline, attachments: Attachments | undefined, applied: readonly KvStep[] | undefined) {
+  constructor(timeline: AuthTimeline, attachments: Attachments | undefined, evidence: RunEvidence) {
     this.timeline = timeline;
     this.attachments = attachments;
-    this.applied = applied;
+    this.evidence = evidence;
   }
 
   operation(operation: Operation): Breach[] {
@@ -119,8 +119,9 @@ class Judge {
 
   /** Is this revision the end of the lease, which deleted its keys? */
   private isEnd(request: KvStep, revision: number): boolean {
-    // The store begins at revision 1.
-    const step = this.applied?.[revision - 2];
+    const {applied, initial} = this.evidence;
+    // A new store begins at revision 1.
+    const step = applied?.[revision - (initial?.revision ?? 1) - 1];
     return request.kind === 'lease-revoke' && step?.kind === 'lease-revoke' && step.lease === request.lease;
   }
 

@@ -11,6 +11,7 @@ import type {KeyValue, KvStep, Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {LeaseTimes} from '../lease/lease-times.ts';
 import {forEachPut} from '../linearizable/evidence.ts';
+import type {EarlierParts} from '../run-evidence.ts';
 
 /** Client number of the operations that no client sent. */
 export const NOBODY = -1;
@@ -21,6 +22,7 @@ export interface LeaseEvidence {
   /** Undefined: not recorded. Then keys may disappear at any time. */
   readonly leases?: readonly LeaseLog[] | undefined;
   readonly initial?: {readonly revision?: number; readonly kvs: readonly KeyValue[]} | undefined;
+  readonly earlierParts?: EarlierParts | undefined;
   readonly applied?: readonly KvStep[] | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly calls?: readonly LoggedCall[] | undefined;
@@ -42,7 +44,7 @@ export function withLeaseEnds(evidence: LeaseEvidence): readonly Operation[] {
       kept.push({...operation, request: {...request, keys: keys.get(request.lease) ?? []}});
   }
   let id = operations.reduce((last, operation) => Math.max(last, operation.id), -1);
-  const inherited = new Set(initial?.kvs.map(({lease}) => lease));
+  const inherited = new Set(evidence.earlierParts?.beganWithData === false ? [] : initial?.kvs.map(({lease}) => lease));
   for (const [lease, attached] of keys) {
     const granted = times.logsOf(lease);
     const ends = granted.map((log) => times.earliestEndUs(log));

@@ -9,6 +9,7 @@ import type {LeaseExcuse} from '../../history/left-out.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {stepsMade} from '../models/steps-made.ts';
+import type {EarlierParts} from '../run-evidence.ts';
 import {type ClockStep, Leadership, type ResumedLeader, type Span} from './leadership.ts';
 
 /**
@@ -40,6 +41,7 @@ export interface LeaseEvents {
   readonly leases: readonly LeaseLog[];
   /** Of earlier generations of the cluster. */
   readonly earlierLeases?: readonly LeaseLog[] | undefined;
+  readonly earlierParts?: EarlierParts | undefined;
   /** Every write that changed the store since `initial`, in log order. */
   readonly applied?: readonly KvStep[] | undefined;
   readonly initial?: {readonly revision?: number} | undefined;
@@ -86,7 +88,7 @@ export class LeaseTimes {
     this.checkpoints = leaseCheckpoints;
     for (const log of leases) append(this.logs, log.lease, log);
     for (const log of earlierLeases) append(this.earlierLogs, log.lease, log);
-    for (const operation of operations) {
+    for (const operation of [...(events.earlierParts?.revocations ?? []), ...operations]) {
       if (operation.request.kind === 'lease-revoke') append(this.revocations, operation.request.lease, operation);
     }
   }

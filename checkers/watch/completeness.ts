@@ -48,7 +48,7 @@ export function requiredByAttempt(attempts: readonly WatchAttempt[]): (number | 
   for (const attempt of attempts) {
     // A client may resume at the revision at which the watch was created, although its events belong to the time before the watch.
     const from = next ?? requiredFrom(attempt);
-    required.push(from);
+    required.push(from && Math.max(from, (attempt.watch.checkedThrough ?? 0) + 1));
     next = requiredNext(from, attempt);
   }
   return required;

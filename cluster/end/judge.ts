@@ -3,7 +3,7 @@
 import {checkRunWithGaps} from '../../checkers/check-run.ts';
 import {checkCluster} from '../../checkers/cluster/check-cluster.ts';
 import {checkProgram} from '../../checkers/program.ts';
-import {evidenceOf, type JudgedRecord} from '../../checkers/run-evidence.ts';
+import {evidenceOf, type JudgedRecord, type RunEvidence} from '../../checkers/run-evidence.ts';
 import type {ClusterLog} from '../../history/cluster-log.ts';
 import {withDifference} from '../../history/counted-difference.ts';
 import {type Excuse, excused} from '../../history/findings/excuse.ts';
@@ -15,6 +15,7 @@ import {type RecordedMember, withNotes, withReason} from '../evidence/cluster-re
 import {findLostWrites} from '../evidence/lost-writes.ts';
 import type {Fault} from '../faults/fault-schema.ts';
 import type {ClusterPort} from '../port.ts';
+import type {JudgedParts} from './judged-parts.ts';
 import {notApplicable} from './not-applicable.ts';
 import type {RunEnd} from './run-end.ts';
 
@@ -39,6 +40,8 @@ export interface FinishedRun {
   readonly voters: readonly {readonly name: string; readonly isBroken: boolean}[];
   readonly leaseCheckpoints: LeaseCheckpoints | undefined;
   readonly tokenTtlUs: number | undefined;
+  /** Only if the history is checked in parts. */
+  readonly parts?: JudgedParts | undefined;
 }
 
 /** The findings, and what they were made from, as a run record has it. */
@@ -81,7 +84,12 @@ function inDoubt(findings: readonly Finding[], calls: readonly string[]): readon
   return [makeFinding('unsupported-call', {calls, failure: first.message, atUs: first.atUs}), ...others];
 }
 
-function evidenceIn({port, end, history, leaseCheckpoints, tokenTtlUs}: FinishedRun): JudgedRecord {
+/** What is needed of a run to collect its evidence. */
+type SeenRun = Pick<FinishedRun, 'port' | 'history' | 'leaseCheckpoints' | 'tokenTtlUs'> & {
+  readonly end: Pick<RunEnd, 'seen' | 'settled'>;
+};
+
+export function evidenceIn({port, end, history, leaseCheckpoints, tokenTtlUs}: SeenRun): JudgedRecord {
   const {watches} = port;
   const {operations, timeline, calls, leases, program} = port.recorder;
   const {seen, settled} = end;
@@ -102,7 +110,9 @@ function allFindings(run: FinishedRun, evidence: JudgedRecord): Finding[] {
   const {watched, end, history, cluster} = run;
   const {leftOut, hasExemptions} = run.port.recorder;
   if (history === 'partial') leftOut.add('history');
-  const ofHistory = history === 'whole' ? checkRunWithGaps(evidenceOf(evidence, hasExemptions), leftOut) : [];
+  const check = (last: RunEvidence): readonly Finding[] =>
+    run.parts?.checkLast(last) ?? checkRunWithGaps(last, leftOut);
+  const ofHistory = history === 'whole' ? check(evidenceOf(evidence, hasExemptions)) : (run.parts?.findings ?? []);
   const ofCluster = history === 'cut' || cluster === undefined ? [] : checkCluster(cluster);
   const {lostBefore = []} = run;
   const lost = lostBefore.length > 0 ? lostBefore : lostWrites(run);

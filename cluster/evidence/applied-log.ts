@@ -1,6 +1,7 @@
 // cluster/evidence/applied-log.ts: the entries that members applied, each as the first member did, and the compactions among them.
 // Other checks find out whether all members applied the same entries (log matching, state agreement).
 // A log belongs to one generation of the cluster. One that begins with data of another cluster first applies what that one has left to it.
+import {must} from '../../base/assert.ts';
 import type {AuthEntry} from '../../history/auth-log.ts';
 import type {KvStep} from '../../history/operation.ts';
 import type {Compaction, StoreState} from '../../history/run-record.ts';
@@ -31,6 +32,11 @@ function alarmChangeOf(body: RaftRequestBody): Omit<AlarmChange, 'atUs'> | undef
   return {memberId, isRaised: action === 'activate'};
 }
 
+interface ChangeWithoutRevision {
+  readonly call: ReturnType<typeof authCallOf>;
+  readonly alarm: ReturnType<typeof alarmChangeOf>;
+}
+
 export class AppliedLog {
   private readonly byIndex: (Uint8Array | undefined)[] = [];
   /** The store's revision after each entry. */
@@ -46,6 +52,8 @@ export class AppliedLog {
   /** The highest term in the files of the first member. */
   private inheritedTerm: number | undefined;
   private begin: {readonly index: number; readonly state: StoreState} | undefined;
+  /** The index at which the generation began, if `begin` has moved since. */
+  private firstIndex: number | undefined;
 
   /** A member has read its files. */
   restored(term: number): void {
@@ -80,6 +88,16 @@ export class AppliedLog {
     this.lastUs[index] = atUs;
   }
 
+  /** Forgets the requests for keys up to this state, which is `initial` from now on. */
+  beginWith(state: StoreState): void {
+    let {index} = must(this.begin, 'a cluster with a history has had a leader');
+    this.firstIndex ??= index;
+    for (; index < this.length && (this.revisionAt(index) ?? 0) <= state.revision; index++) {
+      if (this.changeAt(index) === undefined) this.byIndex[index] = NOTHING;
+    }
+    this.begin = {index, state};
+  }
+
   /** The data of an entry; undefined if no member applied one at this index. */
   at(index: number): Uint8Array | undefined {
     return this.byIndex[index];
@@ -111,20 +129,30 @@ export class AppliedLog {
   } {
     const authEntries: AuthEntry[] = [];
     const alarmChanges: AlarmChange[] = [];
-    for (let index = this.begin?.index ?? this.length; index < this.length; index++) {
-      const data = this.at(index);
-      const revision = this.revisionAt(index) ?? 0;
-      // Such a request leaves the revision as it is.
-      if (data === undefined || data.length === 0 || revision !== this.revisionAt(index - 1)) continue;
-      const entry = decodeEntryRequest(data, {takesV2: true, index});
-      if (entry.kind === 'v2') continue;
-      const [atUs = 0, everywhereUs = 0] = [this.firstUs[index], this.lastUs[index]];
-      const call = authCallOf(entry.request, this.releases[index]);
-      if (call !== undefined) authEntries.push({...call, revision, atUs, everywhereUs});
-      const change = alarmChangeOf(entry.request.body);
-      if (change !== undefined) alarmChanges.push({...change, atUs});
+    for (let index = this.firstIndex ?? this.begin?.index ?? this.length; index < this.length; index++) {
+      const change = this.changeAt(index);
+      if (change === undefined) continue;
+      const [atUs = 0, everywhereUs = 0, revision = 0] = [
+        this.firstUs[index],
+        this.lastUs[index],
+        this.revisions[index],
+      ];
+      if (change.call !== undefined) authEntries.push({...change.call, revision, atUs, everywhereUs});
+      if (change.alarm !== undefined) alarmChanges.push({...change.alarm, atUs});
     }
     return {authEntries, alarmChanges};
+  }
+
+  /** Undefined: the entry is none of these requests. */
+  private changeAt(index: number): ChangeWithoutRevision | undefined {
+    const data = this.at(index);
+    // Such a request leaves the revision as it is.
+    if (data === undefined || data.length === 0 || (this.revisionAt(index) ?? 0) !== this.revisionAt(index - 1))
+      return undefined;
+    const entry = decodeEntryRequest(data, {takesV2: true, index});
+    if (entry.kind === 'v2') return undefined;
+    const [call, alarm] = [authCallOf(entry.request, this.releases[index]), alarmChangeOf(entry.request.body)];
+    return call === undefined && alarm === undefined ? undefined : {call, alarm};
   }
 
   /**

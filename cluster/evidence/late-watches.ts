@@ -43,7 +43,7 @@ function isLate(watch: WatchLog, {revisions}: PersistedWrites): boolean {
   if (created?.kind !== 'created') return true;
   const {startRevision = 0} = watch.request;
   const from = startRevision > 0 ? startRevision : created.revision + 1;
-  const passed = Math.max(...attemptsOf(watch).map(({answers}) => passedThrough(answers)));
+  const passed = Math.max(watch.checkedThrough ?? 0, ...attemptsOf(watch).map(({answers}) => passedThrough(answers)));
   for (let place = revisions.length - 1; place >= 0; place--) {
     const {revision = 0, changes = []} = revisions[place] ?? {};
     if (revision < from || revision <= passed) return false;

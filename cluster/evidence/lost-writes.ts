@@ -65,6 +65,8 @@ function hasEntry({raft}: EtcdServer, log: AppliedLog, index: number): boolean {
   if (index < raft.node.firstIndex) return true;
   const data = raft.node.entryAt(index)?.data ?? new Uint8Array(0);
   const applied = log.at(index) ?? data;
+  // A long run has forgotten the entry.
+  if (applied.length === 0) return index <= raft.node.lastIndex;
   return (
     index <= raft.node.lastIndex && data.length === applied.length && data.every((byte, at) => byte === applied[at])
   );

@@ -11,6 +11,7 @@ export interface WatchRecording extends WatchLog {
   readonly entries: WatchLogEntry[];
   endpoint?: string | undefined;
   closedUs?: number;
+  checkedThrough?: number;
 }
 
 /** Starts the record of a watch. `client`: its number in the history; `user`: the name of its user. */
@@ -21,7 +22,7 @@ export function startRecording(
   request: WatchLogRequest,
 ): WatchRecording {
   const named = user === undefined ? {} : {user};
-  const recording = {id: watches.length, client, ...named, request, openedUs: nowUs(), entries: []};
+  const recording = {id: (watches.at(-1)?.id ?? -1) + 1, client, ...named, request, openedUs: nowUs(), entries: []};
   watches.push(recording);
   return recording;
 }

@@ -55,8 +55,11 @@ export class Recorder {
   lastReturnUs = 0;
   /** The peer URLs of members whose removal a case has asked the operator for. Such requests are not among the calls. */
   readonly removedPeerUrls = new Set<string>();
+  /** Receives each operation when its result is known. */
+  onReturn: ((operation: Operation) => void) | undefined;
   private readonly passwords: string[] = [];
-  private readonly made: OpenOperation[] = [];
+  private made: OpenOperation[] = [];
+  private forgottenCount = 0;
   private readonly events: TimelineEvent[] = [];
   private readonly listener: (event: TimelineEvent) => void;
 
@@ -68,18 +71,34 @@ export class Recorder {
 
   /** A client calls, now or at a time that is only known to matter later; returns the id of the operation. */
   call(client: number, request: KvRequest, callUs = this.now(), user?: string): number {
-    const id = this.made.length;
+    const id = this.forgottenCount + this.made.length;
     this.made.push({id, client, user, request, callUs, returnUs: undefined, outcome: OPEN});
     return id;
   }
 
   /** The result of an operation is known. `request`: as the member that responded reads it, if it may read it differently. */
   returned(id: number, outcome: Outcome, request?: KvRequest): void {
-    const operation = must(this.made[id], 'an operation returns that was never called', {id});
+    const {made} = this;
+    // One that was open when others were forgotten has moved by less.
+    const placed = made[id - this.forgottenCount];
+    const operation = must(
+      placed?.id === id ? placed : made.find((one) => one.id === id),
+      'an operation returns that was never called',
+      {id},
+    );
     if (request !== undefined) operation.request = request;
     this.lastReturnUs = this.now();
     operation.returnUs = this.now();
     operation.outcome = outcome;
+    this.onReturn?.(operation);
+  }
+
+  /** Removes operations that were checked, and returns them. All that are open must stay. */
+  forgetAllBut(kept: ReadonlySet<Operation>): readonly Operation[] {
+    const forgotten = this.made.filter((one) => !kept.has(one));
+    this.made = this.made.filter((one) => kept.has(one));
+    this.forgottenCount += forgotten.length;
+    return forgotten;
   }
 
   /** Distinguishes passwords without recording them. */

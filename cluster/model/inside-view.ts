@@ -10,7 +10,7 @@ import type {EtcdServer} from '../../server-core/server/server.ts';
 import {AwaitedStates} from '../evidence/awaited-states.ts';
 import {ClusterRecording} from '../evidence/cluster-recording.ts';
 import {restoredDatabase} from '../evidence/copied-database.ts';
-import {finalStatesOf} from '../evidence/final-state.ts';
+import {type FinalState, finalStatesOf} from '../evidence/final-state.ts';
 import {type PendingWatches, pendingWatches, writesOf} from '../evidence/late-watches.ts';
 import {LogLineages} from '../evidence/log-lineages.ts';
 import {judgeRebuilt} from '../evidence/rebuilt-state.ts';
@@ -118,7 +118,7 @@ export class InsideView implements MembersView, MemberInsides {
   }
 
   endOfRun(isIdle: boolean): Promised<EndOfRun> {
-    const {cluster, lineages, recording, running} = this;
+    const {cluster, running} = this;
     // Without a history nothing needs the keys, and they can be gigabytes.
     const readable = this.isObserved ? running : [];
     // The run does not wait for a member whose disk has made it exit: it may run again, and still lack entries.
@@ -126,12 +126,21 @@ export class InsideView implements MembersView, MemberInsides {
     const {finalStates, unreadable} = finalStatesOf({all});
     const atUs = cluster.nowUs();
     this.unreadable = unreadable.slice(0, 1).map((one) => finding('store-unreadable', {...one, atUs}));
+    return resolved(this.seen(finalStates, isIdle));
+  }
+
+  appliedSoFar(): EndOfRun {
+    return this.seen([], false);
+  }
+
+  private seen(finalStates: readonly FinalState[], isIdle: boolean): EndOfRun {
+    const {cluster, lineages, recording, running} = this;
     for (const {name, server} of running) {
       if (cluster.historyOf(name).recorder === cluster.recorder) recording.seeRoom(name, server);
     }
     const {operations} = cluster.recorder;
     const {generations} = lineages;
-    return resolved(recordEnd({operations, generations, finalStates, isIdle, databaseRooms: recording.databaseRooms}));
+    return recordEnd({operations, generations, finalStates, isIdle, databaseRooms: recording.databaseRooms});
   }
 
   pendingWatches(): PendingWatches | undefined {

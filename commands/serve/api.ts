@@ -42,7 +42,7 @@ export type ServedEvent = {readonly atUs: number} & (
       readonly how: 'stop' | 'kill' | 'power-off' | 'panic';
       readonly message: string | undefined;
     }
-  /** A port is in use, the journal cannot be written, or the machine is too slow. The cluster is still served. */
+  /** A port is in use, the journal cannot be written, the run is too long to be checked, or the machine is too slow. The cluster is still served. */
   | {readonly kind: 'warning'; readonly message: string}
   /** etcdsim itself has failed, and the cluster stands still. Call close(). */
   | {readonly kind: 'failure'; readonly message: string}

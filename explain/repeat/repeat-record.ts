@@ -70,7 +70,7 @@ export function playRecord(record: RunRecord, place: string, observers: Observer
     return {record, digest: sim.digest(), trace: sim.trace.lines};
   } catch (error) {
     // Inputs are tied to the numbers of events, which only the code that recorded them is sure to reach.
-    if (isOfThisCode(record)) throw error;
+    if (isOfThisCode(record) || (record.excerpt !== undefined && error instanceof InputError)) throw error;
     return {record, digest: undefined, trace: []};
   }
 }

@@ -21,7 +21,8 @@ const SHARE_BEFORE = 0.8;
  * binaries, or this version of etcdsim runs it in another way, which calls `onDifference`.
  */
 export function recordedSteps(record: RunRecord, onDifference?: () => void): RecordedSteps | undefined {
-  if (record.statistics.eventCount > EVENT_COUNT_MAX || !isRepeatable(record)) return undefined;
+  const isLong = record.statistics.eventCount > EVENT_COUNT_MAX || record.excerpt !== undefined;
+  if (isLong || !isRepeatable(record)) return undefined;
   const steps = new StepRecording();
   if (replayedDigest(record, steps) !== record.digest) {
     onDifference?.();

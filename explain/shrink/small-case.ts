@@ -19,6 +19,7 @@ import type {ClusterOptions} from '../../library/run/simulate.ts';
 import {type CaseRun, runCase} from '../../library/run/simulate.ts';
 import {runJournal} from '../repeat/experiments.ts';
 import {asCaseFile} from './as-case.ts';
+import {recentInputs} from './recent-inputs.ts';
 import type {CaseShrinkLimits, ShrunkJournal} from './shrink-journal.ts';
 import {shrinkJournal} from './shrink-journal.ts';
 import {beginningOf} from './shrink-served.ts';
@@ -53,17 +54,18 @@ export async function smallCaseOf(record: RunRecord, place: string, limits: Case
   const members = membersOf(record);
   const world = worldOf(record, plan);
   const first = record.findings.find(({kind}) => kind === 'violation');
+  const journal =
+    record.excerpt === undefined ? plan.journal : recentInputs(record, place, first?.atUs ?? statistics.simulatedUs);
   const recorded =
     plan.served === undefined || first === undefined
-      ? {entries: plan.journal, endUs: statistics.simulatedUs}
-      : await beginningOf(
-          world,
-          {record, journal: plan.journal, finding: first},
-          limits.budget.shareOfRest(BEGINNING_SHARE),
-        );
-  const shrunk = await shrinkJournal(world, recorded, limits);
+      ? {entries: journal, endUs: statistics.simulatedUs}
+      : await beginningOf(world, {record, journal, finding: first}, limits.budget.shareOfRest(BEGINNING_SHARE));
+  const shrunk = await shrinkJournal(world, recorded, limits).catch((error: unknown) => {
+    if (record.excerpt === undefined || !(error instanceof InputError)) throw error;
+    throw new InputError('the run is too long for experiments, and its last requests alone do not fail');
+  });
   const {finding, entries, tries, isEarly} = shrunk;
-  const inputCounts = [plan.journal.length, entries.length] as const;
+  const inputCounts = [plan.journal.length + (record.excerpt?.inputCount ?? 0), entries.length] as const;
   const file = await fileOf(shrunk, {plan, seed, place, members});
   return {record: journalRecord(record, plan, shrunk.judged), file, finding, inputCounts, tries, isEarly};
 }
@@ -93,6 +95,10 @@ export async function runInputsAgain(
   {fixes = [], move, isExact = false, onActs}: InputChanges = {},
 ): Promise<RunRecord | undefined> {
   const plan = readCasePlan(record.plan, place);
+  if (record.excerpt !== undefined)
+    throw new InputError(
+      `${place}: etcdsim ${record.codeVersion} has recorded this long run; give its journal in place of the record, to judge it with this version`,
+    );
   const entries = plan.journal.map(({event, atUs, input}, at) => ({
     event: isExact ? event : ANY_EVENT,
     atUs,

@@ -41,7 +41,8 @@ export function caseStory(given: CaseToExplain): Story | undefined {
   const finding = mainFinding(small);
   if (finding === undefined) return undefined;
   const steps = new StepRecording();
-  replayCase(small, place, {steps});
+  // The steps of a long run do not fit into memory, so its story has only what the record shows.
+  if (small.excerpt === undefined) replayCase(small, place, {steps});
   const unknown: Cause = {kind: 'undecided', certainty: 'unknown', missingFile};
   const unsearched = missingFile === undefined && !isServedPlan(original.plan) ? NEW : unknown;
   const cause = known === undefined ? unsearched : causeOf(known.diagnosis);
@@ -76,8 +77,12 @@ const caseTitle = (record: RunRecord): string => readCasePlan(record.plan, 'the 
 
 function sizeOf(record: RunRecord): RunSize {
   const {journal}: CasePlan = readCasePlan(record.plan, 'the record');
+  const faults =
+    record.excerpt === undefined
+      ? journal.filter(({input}) => input.do === 'begin-fault')
+      : record.timeline.filter(({kind}) => kind === 'fault');
   return {
-    faults: journal.filter(({input}) => input.do === 'begin-fault').length,
+    faults: faults.length,
     steps: stepCountOf(record),
     members: record.members.length,
     operations: record.statistics.operationCount,

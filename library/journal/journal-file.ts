@@ -37,21 +37,29 @@ export type JournalMark = Readonly<z.infer<typeof markSchema>>;
 
 export class JournalWriter {
   readonly path: string;
+  readonly head: Omit<JournalHead, 'format' | 'formatVersion'>;
   /** Why the file ends early; undefined: it has everything. */
   problem: string | undefined;
   private file: number | undefined;
   private text = '';
 
   /** Throws InputError. */
-  constructor(path: string, head: Omit<JournalHead, 'format' | 'formatVersion'>) {
+  constructor(path: string, head: JournalWriter['head']) {
     this.path = path;
+    this.head = head;
     const file = explained(path, 'write', () => openSync(path, 'wx+'));
     this.file = file;
     const line = JSON.stringify({format: JOURNAL_FORMAT, formatVersion: JOURNAL_VERSION, ...head});
     explained(path, 'write', () => writeFileSync(file, `${line}\n`));
   }
 
-  entry = ({event, atUs, input}: JournalEntry): void => this.add(`[${event},${atUs},${JSON.stringify(input)}]\n`);
+  get isClosed(): boolean {
+    return this.file === undefined;
+  }
+
+  entry({event, atUs, input}: JournalEntry): void {
+    if (!this.isClosed) this.add(`[${event},${atUs},${JSON.stringify(input)}]\n`);
+  }
 
   mark(mark: JournalMark): void {
     this.add(`${JSON.stringify(mark)}\n`);

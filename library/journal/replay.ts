@@ -9,6 +9,10 @@ import {Turns} from '../run/turns.ts';
 import {Driver} from './driver.ts';
 import type {Input, JournalEntry} from './inputs.ts';
 import {readCasePlan, worldOf} from './record.ts';
+import {inputsOf} from './recorded-inputs.ts';
+
+/** A trace is held in memory. */
+const TRACED_EVENTS_MAX = 5_000_000;
 
 /** When an input came: after so many kernel events, at that virtual time. */
 type Moment = Pick<JournalEntry, 'event' | 'atUs'>;
@@ -65,10 +69,10 @@ export class JournalPlayer {
 /** Runs the entries and stops after that kernel event; returns the world as it is then. */
 export function replayInputs(
   options: SimulatedOptions,
-  entries: readonly JournalEntry[],
+  entries: Iterable<JournalEntry>,
   lastEvent: number,
 ): SimulatedCluster {
-  const player = new JournalPlayer(options);
+  const player = new JournalPlayer(options, () => undefined);
   try {
     player.play(entries, lastEvent);
     const {kernel} = player.port.sim;
@@ -94,7 +98,17 @@ export interface ReplayOptions {
 export function replayCase(record: RunRecord, place: string, options: ReplayOptions): SimulatedCluster {
   const plan = readCasePlan(record.plan, place);
   const {traced = false, lastEvent = plan.eventCount, log, stacks, steps} = options;
-  return replayInputs({...worldOf(record, plan), traced, log, stacks, steps}, plan.journal, lastEvent);
+  if (traced && record.excerpt !== undefined && lastEvent > TRACED_EVENTS_MAX)
+    throw new InputError(
+      `--trace: this run is too long for it; add --until-event ${TRACED_EVENTS_MAX}, or use the command logs`,
+    );
+  // Observers change no event, and the history that they collect would fill the memory.
+  const observed = record.excerpt === undefined ? {} : {isObserved: false};
+  return replayInputs(
+    {...worldOf(record, plan), ...observed, traced, log, stacks, steps},
+    inputsOf(record, place),
+    lastEvent,
+  );
 }
 
 /** Nothing waits for the results of a replay. */

@@ -1,6 +1,7 @@
 // library/run/judge-case.ts: a case at the end of its run (cluster/end/), in both worlds. What the case has stopped, paused or removed itself
 // stays so, and nothing is demanded of it.
-import {type Judgement, judgeRun} from '../../cluster/end/judge.ts';
+import {evidenceIn, type Judgement, judgeRun} from '../../cluster/end/judge.ts';
+import type {JudgedParts} from '../../cluster/end/judged-parts.ts';
 import type {Phases} from '../../cluster/end/phases.ts';
 import type {Probe} from '../../cluster/end/probe.ts';
 import {type EndingRun, IDLE_US_MAX, RunEnd} from '../../cluster/end/run-end.ts';
@@ -30,6 +31,8 @@ export interface CaseEndOptions extends Pick<CaseOptions, 'accept' | 'endsBroken
   readonly hasHistory: boolean;
   /** Stops the traffic and the faults of the case. */
   readonly calm: () => void;
+  /** For a run that may be too long to keep its history. */
+  readonly parts?: JudgedParts;
 }
 
 /** Make it before the first member starts. */
@@ -65,7 +68,7 @@ export class CaseEnd implements EndingRun {
       await play(end.read(), port, time);
     }
     const {facts} = this;
-    if (this.probe !== undefined) end.findings.push(...facts.rejections(this.options.hasHistory));
+    if (this.probe !== undefined) end.findings.push(...this.rejections(facts));
     const failures = [driver.time.ownFailure ?? time.ownFailure].filter((error) => error !== undefined);
     const watched = [
       ...failures.map((error) => simulatorFailure(error, port.nowUs())),
@@ -89,7 +92,25 @@ export class CaseEnd implements EndingRun {
       running: this.running(),
       voters: names.map((name) => ({name, isBroken: isBroken(name)})),
       ...facts.promises(),
+      parts: this.options.parts,
     });
+  }
+
+  /** Judges the history until now, and lets the run forget it. Does nothing where the next part could not begin with a known store. */
+  endPart(): void {
+    const {port, facts, options} = this;
+    const {inside} = port;
+    if (inside === undefined || !options.hasHistory || facts.hasRegistrations) return;
+    const seen = inside.appliedSoFar();
+    if (seen.earlier !== undefined) return;
+    const evidence = evidenceIn({port, end: {seen, settled: undefined}, history: 'whole', ...facts.promises()});
+    options.parts?.endPart(evidence, this.rejections(facts));
+  }
+
+  /** The write that has raised an alarm may be in an earlier part of the history. */
+  private rejections(facts: CaseFacts): Finding[] {
+    const {hasHistory, parts} = this.options;
+    return facts.rejections(hasHistory && (parts?.count ?? 0) === 0);
   }
 
   private get facts(): CaseFacts {

@@ -12,6 +12,7 @@ import {Fleet} from '../../commands/campaign/queue/testing/fleet.ts';
 import {PostgresServer} from '../../commands/campaign/queue/testing/postgres-server.ts';
 import type {Figure} from './figure.ts';
 import {servedPuts} from './served-puts.ts';
+import {servedSizes} from './served-sizes.ts';
 
 /** Runs of about equal cost, so that a few seconds give a rate. */
 const EVEN_RUNS = ['healthy', '--release', '3.5.33', '--members', '3', '--for', '5s'];
@@ -20,12 +21,13 @@ const WARM_PART = 0.35;
 const JOB_COUNT = 2_000;
 
 /** By name. `seconds`: about how long it runs. */
-export const CAMPAIGN_BENCHES: Readonly<Record<string, (seconds: number) => Promise<Figure[]>>> = {
+export const CAMPAIGN_BENCHES: Readonly<Record<string, (seconds: number, isQuick: boolean) => Promise<Figure[]>>> = {
   threads: (seconds) => scaling('thread', (count) => rate(seconds / 2, count)),
   workers: (seconds) =>
     withServer((server) => scaling('worker', async (count) => rate(seconds / 2, count, await server.newDatabase()))),
   queue: () => withServer(async (server) => emptyJobs(await server.newDatabase())),
   'served-puts': servedPuts,
+  'served-sizes': (_, isQuick) => servedSizes(isQuick),
 };
 
 /** Throws InputError if PostgreSQL is not installed. */

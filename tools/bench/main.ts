@@ -176,7 +176,7 @@ async function main(): Promise<void> {
   const ratios =
     hasRatios && values.etcd !== undefined ? await againstReal(parseBinary(values.etcd), values.quick) : [];
   const others =
-    (await CAMPAIGN_BENCHES[values.only]?.(parseTimeLimitMs(values.time, '--time') / 1000)) ??
+    (await CAMPAIGN_BENCHES[values.only]?.(parseTimeLimitMs(values.time, '--time') / 1000, values.quick)) ??
     Object.entries(parts).flatMap(([name, run]) => (name.includes(values.only) ? run() : []));
   const ofBinary = values.binary === undefined ? [] : await binaryBenches(values.binary, values.quick);
   const ofUpgrade = await upgradeBenches(values.only, values.releases, values.quick);

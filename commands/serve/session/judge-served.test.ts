@@ -96,9 +96,9 @@ test('a damaged line is named', async () => {
   ).rejects.toThrow('format version 2');
 });
 
-test('of a run above the limit the beginning is checked and recorded; the journal shows each later moment', async () => {
-  const path = await journal();
-  const {record, isWhole, notes} = await judgeServed(path, {inputCountMax: 6});
+test('of a run above the limit after a restore, the beginning is checked and recorded; the journal shows each later moment', async () => {
+  const path = await journal((whole) => whole.replace('\n', '\n[0,0,{"do":"new-lineage"}]\n'));
+  const {record, isWhole, notes} = await judgeServed(path, {inputCountMax: 2});
   expect([isWhole, record.verdict, record.findings.map(({rule}) => rule)]).toEqual([
     false,
     'unknown',

@@ -1,7 +1,7 @@
 // commands/serve/session/judge-served.ts: the end of a served run. Its journal is replayed with the observers that were absent while it was served, then the run
 // ends and is judged as a case is. Guarantee: a replay that differs from the served run, or covers only a part of it, is never `ok`.
 
-import {basename, dirname, join} from 'node:path';
+import {basename, dirname, join, resolve} from 'node:path';
 import {setImmediate as turn} from 'node:timers/promises';
 import {getHeapStatistics} from 'node:v8';
 import {writeText} from '../../../base/host/files.ts';
@@ -20,6 +20,8 @@ import {recordOf, worldOf} from '../../../library/journal/record.ts';
 import {JournalPlayer} from '../../../library/journal/replay.ts';
 import {CaseEnd} from '../../../library/run/judge-case.ts';
 import {exactSeconds} from '../../etcd-files/member-disk.ts';
+import {KeptInputs} from './kept-inputs.ts';
+import {LongRun} from './long-run.ts';
 
 const LINES_AT_ONCE = 1_000;
 /** The checks and the text of the record need the rest. */
@@ -28,7 +30,7 @@ const CUT_OFF = 'its journal ends early, in the middle of a line, as on a full d
 
 export interface JudgedRun {
   readonly record: RunRecord;
-  /** False: the record has only the beginning of the run, or is of another run. */
+  /** False: the record has only the beginning of the run or an excerpt, or is of another run. */
   readonly isWhole: boolean;
   readonly notes: readonly string[];
 }
@@ -39,30 +41,36 @@ export interface JudgeOptions {
   /** Why the journal lacks the end of the run. */
   readonly endsEarly?: string | undefined;
   readonly inputCountMax?: number;
+  readonly partBytes?: number;
 }
 
 /** Throws InputError for a journal that cannot be read. */
 export async function judgeServed(path: string, options: JudgeOptions = {}): Promise<JudgedRun> {
   const journal = openJournal(path);
-  const replay = new Replay(journal.head, options.inputCountMax ?? LIMITS.servedInputs.value);
+  const replay = new Replay(journal.head, resolve(path), options);
   let cut: string | undefined;
   let count = 0;
   for (const line of journal.lines()) {
     const isPause = ++count % LINES_AT_ONCE === 0;
     if (isPause) await turn();
-    cut = replay.excess() ?? (isPause ? memoryExcess() : undefined);
+    cut = replay.kept.excess ?? (isPause ? memoryExcess() : undefined);
     if (cut !== undefined || !replay.take(line)) break;
   }
   const endsEarly = options.endsEarly ?? (journal.isCutOff ? CUT_OFF : undefined);
   const endUs = replay.port.nowUs();
   const record = await replay.end(cut ?? endsEarly, options.failure);
-  const isWhole = cut === undefined && endsEarly === undefined && replay.differsFrom === undefined;
+  const isWhole = [cut, endsEarly, replay.differsFrom, record.excerpt].every((one) => one === undefined);
   const {codeVersion} = journal.head;
   const isOther = replay.differsFrom !== undefined && codeVersion !== codeName();
   const notes = [
     ...(journal.head.served.isObserved
       ? []
       : ['What clients received was not checked: the members began with data that no history contains.']),
+    ...(record.excerpt === undefined
+      ? []
+      : [
+          'The run is long, so its record has only the operations around the findings and at the end. Keep the journal next to it.',
+        ]),
     ...(isOther
       ? [`etcdsim ${codeVersion} has served this run; this is the run of ${codeName()} with the same inputs.`]
       : []),
@@ -80,6 +88,10 @@ export async function judgeServed(path: string, options: JudgeOptions = {}): Pro
   return {record, isWhole, notes};
 }
 
+/** The first state has a limit of its own. */
+const sizeOf = (line: JournalLine): number =>
+  'input' in line && line.input.do !== 'load-snapshot' && line.input.do !== 'write-file' ? line.sizeBytes : 0;
+
 function memoryExcess(): string | undefined {
   const {used_heap_size: used, heap_size_limit: limit} = getHeapStatistics();
   if (used < limit * HEAP_SHARE_MAX) return undefined;
@@ -89,24 +101,29 @@ function memoryExcess(): string | undefined {
 class Replay extends JournalPlayer {
   /** The first digest of the journal that this run did not have. */
   differsFrom: string | undefined;
+  readonly kept: KeptInputs;
   private readonly head: JournalHead;
-  private readonly inputCountMax: number;
+  private readonly path: string;
+  private readonly long: LongRun;
   private readonly exits: Exits;
   private readonly caseEnd: CaseEnd;
   /** What ends the connections and the traffic that the run has left. */
   private readonly closers = new Map<string, Input>();
   private trafficCount = 0;
-  private sizeBytes = 0;
+  private inputCount = 0;
 
-  constructor(head: JournalHead, inputCountMax: number) {
+  constructor(head: JournalHead, path: string, {inputCountMax, partBytes = LIMITS.servedPart.value}: JudgeOptions) {
     super(worldOf(head, {keyFiles: {}, served: head.served}));
     this.head = head;
-    this.inputCountMax = inputCountMax;
+    this.path = path;
+    this.kept = new KeptInputs(head, inputCountMax);
     const {port, driver} = this;
     this.exits = new Exits(port);
+    this.long = new LongRun(port, partBytes, () => [...port.observed, ...this.exits.findings]);
     this.caseEnd = new CaseEnd(driver, this.exits, {
       ...this.accepted,
       hasHistory: head.served.isObserved,
+      parts: this.long.parts,
       calm: () => {
         for (const input of this.closers.values()) driver.perform(input);
         for (const id of driver.faults.ids) driver.perform({do: 'end-fault', id});
@@ -119,17 +136,6 @@ class Replay extends JournalPlayer {
     return accept === undefined ? {} : {accept};
   }
 
-  /** Why no more can be taken; undefined: there is room. */
-  excess(): string | undefined {
-    const limit =
-      this.driver.journal.length > this.inputCountMax
-        ? `${limitText('servedInputs')} inputs`
-        : this.sizeBytes > LIMITS.servedBytes.value
-          ? `${limitText('servedBytes')} of inputs`
-          : undefined;
-    return limit && `it has more than the limit of ${limit}`;
-  }
-
   /** False: the simulation has failed, and cannot continue. */
   take(line: JournalLine): boolean {
     const {sim} = this.port;
@@ -139,9 +145,10 @@ class Replay extends JournalPlayer {
         return true;
       }
       this.reach(line);
-      if ('input' in line) this.takeInput(line.input, line.sizeBytes);
+      if ('input' in line) this.takeInput(line.input);
       else if (line.failure !== undefined) throw new Error(line.failure);
       else if (line.digest !== sim.digest()) this.differsFrom ??= line.digest;
+      if (this.long.fills(sizeOf(line))) this.endPart();
       return true;
     } catch (error) {
       this.time.ownFailure ??= error instanceof Error ? error : new Error(String(error));
@@ -149,23 +156,34 @@ class Replay extends JournalPlayer {
     }
   }
 
-  private takeInput(input: Input, sizeBytes: number): void {
+  private takeInput(input: Input): void {
     this.perform(input);
+    this.inputCount++;
+    this.kept.add(input);
     if (input.do === 'start-traffic') {
       const id = this.trafficCount++;
       this.closers.set(`traffic ${id}`, {do: 'set-traffic', id, mode: 'stop'});
     }
-    // The first state has a limit of its own.
-    if (input.do !== 'load-snapshot' && input.do !== 'write-file') this.sizeBytes += sizeBytes;
     if (input.do !== 'outside') return;
     const {t, c} = input.input;
     if (t === 'connect') this.closers.set(`connection ${c}`, {do: 'outside', input: {t: 'close', c}});
     else if (t === 'close') this.closers.delete(`connection ${c}`);
   }
 
-  async end(why: string | undefined, failure: unknown): Promise<RunRecord> {
-    const {port, head, differsFrom} = this;
+  private endPart(): void {
+    this.caseEnd.endPart();
+    this.long.beginPart();
+    // The file has the inputs of real clients. The end of the run needs to know the others.
     const {journal} = this.driver;
+    const others = journal.filter(({input}) => input.do !== 'outside');
+    journal.length = 0;
+    for (const entry of others) journal.push(entry);
+  }
+
+  async end(why: string | undefined, failure: unknown): Promise<RunRecord> {
+    const {port, head, differsFrom, long, inputCount} = this;
+    const {journal} = this.driver;
+    const {length} = journal;
     const own: Finding[] = [];
     if (why !== undefined)
       own.push(finding('run-checked-in-part', {seconds: Math.floor(port.nowUs() / 1_000) / 1_000, why}));
@@ -182,16 +200,15 @@ class Replay extends JournalPlayer {
       releases: head.cluster,
       keyFiles: new Map(),
       marks: trace.marks(),
-      journal,
+      journal: long.isLong ? journal.slice(length) : journal,
       eventCount: kernel.eventCount,
       digest: port.sim.digest(),
       virtualUs: port.nowUs(),
     };
     const {seed, plant, served} = head;
     const title = 'real clients on a served cluster';
-    return withCommit(
-      recordOf(run, {title, name: 'serve', options: this.accepted, seed, plant, isBroken: false, served}),
-    );
+    const record = recordOf(run, {title, name: 'serve', options: this.accepted, seed, plant, isBroken: false, served});
+    return withCommit(long.isLong ? long.recordFrom(record, {journal: this.path, inputCount}) : record);
   }
 }
 

@@ -14,6 +14,7 @@ import type {JournalEntry} from '../../../library/journal/inputs.ts';
 import {type JournalMark, openJournal} from '../../../library/journal/journal-file.ts';
 import {isJournal} from '../../../library/journal/journal-name.ts';
 import {isCasePlan, readCasePlan, worldOf} from '../../../library/journal/record.ts';
+import {inputsOf} from '../../../library/journal/recorded-inputs.ts';
 import {JournalPlayer, replayCase} from '../../../library/journal/replay.ts';
 import {parseRecordedPlan} from '../../../scenarios/plan.ts';
 import {planUntil} from '../../../scenarios/run-plan.ts';
@@ -95,7 +96,7 @@ async function recordUntil(recorded: RunRecord, path: string, at: MomentWanted):
     };
   if (atEvent !== undefined) return {port: replayCase(record, path, {lastEvent: atEvent}), notes};
   const plan = readCasePlan(record.plan, path);
-  return {port: inputsUntil(worldOf(record, plan), plan.journal, atUs).port, notes};
+  return {port: inputsUntil({...worldOf(record, plan), isObserved: false}, inputsOf(record, path), atUs).port, notes};
 }
 
 /** In little memory, so also beyond the part of a long run that has a record. */
@@ -144,8 +145,8 @@ function failureOf({findings, verdict, operations, statistics}: RunRecord, path:
   const found = findings.find(({kind}) => kind === verdict);
   if (found === undefined) throw new InputError(`--at failure: ${path} has no finding; give a time, as in --at 12s`);
   const {atEvent, check, operations: [first = -1] = []} = found;
-  const shownUs =
-    atEvent === undefined && check === 'durability' ? undefined : (operations[first]?.returnUs ?? found.atUs);
+  const {returnUs = found.atUs} = operations.find(({id}) => id === first) ?? {};
+  const shownUs = atEvent === undefined && check === 'durability' ? undefined : returnUs;
   return {atEvent, atUs: atEvent === undefined ? (shownUs ?? statistics.simulatedUs) : statistics.simulatedUs};
 }
 

@@ -14,7 +14,7 @@ import {codeName} from '../../../explain/repeat/code-commit.ts';
 import type {Client} from '../../../library/api/client.ts';
 import type {LeaderOptions} from '../../../library/api/cluster.ts';
 import {releaseNamed} from '../../../library/file/release-range.ts';
-import type {Input} from '../../../library/journal/inputs.ts';
+import type {Input, JournalEntry} from '../../../library/journal/inputs.ts';
 import {JournalWriter} from '../../../library/journal/journal-file.ts';
 import {JOURNAL_FILE, RECORD_FILE} from '../../../library/journal/journal-name.ts';
 import {type ServedWorld, worldOf} from '../../../library/journal/record.ts';
@@ -33,6 +33,7 @@ import type * as api from '../api.ts';
 import {Front} from '../front/front.ts';
 import {addressesOf, plainFlags, simulatedStart} from './border.ts';
 import {type FirstState, firstStateOf} from './first-state.ts';
+import {KeptInputs} from './kept-inputs.ts';
 import {MemberPorts, reachable} from './member-ports.ts';
 import {PacedTime} from './paced-time.ts';
 import {ServedEvents} from './served-events.ts';
@@ -160,10 +161,15 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
   constructor(parts: Parts) {
     const {port, journal, names, release, flags} = parts;
     const time = new PacedTime(port.sim.kernel);
-    const stage = {port, time, write: journal.entry, prepare: (input: Input): Input => this.prepared(input)};
+    const kept = new KeptInputs(journal.head);
+    const write = (entry: JournalEntry): void => {
+      journal.entry(entry);
+      kept.add(entry.input);
+    };
+    const stage = {port, time, write, prepare: (input: Input): Input => this.prepared(input)};
     super({stage, names, release, flags, random: port.random('case')});
     this.parts = parts;
-    this.events = new ServedEvents(port, time, journal);
+    this.events = new ServedEvents(port, time, journal, kept);
     this.exits.onAcknowledge = (member) => {
       // A replay must have come as far.
       this.markProgress();
@@ -304,7 +310,13 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     await this.parts.ports.close();
   }
 
-  /** For a cluster that did not begin. */
+  /** From now on the cluster is only served: it has no journal, and so no verdict. End it with discard(). */
+  stopRecording(): void {
+    this.parts.journal.close();
+    rmSync(dirname(this.journal), {recursive: true, force: true});
+  }
+
+  /** For a cluster that did not begin, or is not checked. */
   async discard(): Promise<void> {
     await this.stop();
     rmSync(dirname(this.journal), {recursive: true, force: true});
@@ -317,6 +329,8 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
       this.markProgress();
     }
     await this.stop();
+    // The replay can use this memory.
+    for (const {disk} of port.sim.machines) disk.discard();
     const {judgeServed, writeRecord} = await import('./judge-served.ts');
     const failed = this.programs.find(({failure}) => failure !== undefined);
     const {problem} = parts.journal;
@@ -324,7 +338,7 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
       failure: failed && new Error(`program ${failed.name}: ${String(failed.failure)}`),
       endsEarly: problem && `its journal ends early, because it could not be written: ${problem}`,
     });
-    const {verdict, findings, leftOut = [], digest, operations} = record;
+    const {verdict, findings, leftOut = [], digest, statistics} = record;
     const result = {
       verdict,
       findings,
@@ -332,7 +346,7 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
       digest,
       virtualUs: port.nowUs(),
       slippedUs: time.slippedUs,
-      operationCount: operations.length,
+      operationCount: record.excerpt === undefined ? record.operations.length : statistics.operationCount,
     };
     const folder = dirname(this.journal);
     if (!parts.isKept && verdict === 'ok') {

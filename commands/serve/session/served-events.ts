@@ -3,6 +3,7 @@ import {SECOND_US} from '../../../base/time-units.ts';
 import type {ClusterPort} from '../../../cluster/port.ts';
 import type {JournalWriter} from '../../../library/journal/journal-file.ts';
 import type {ServedEvent} from '../api.ts';
+import type {KeptInputs} from './kept-inputs.ts';
 import type {PacedTime} from './paced-time.ts';
 
 /** The first warning about a slow machine; each later one comes after ten times as much. */
@@ -12,13 +13,16 @@ export class ServedEvents {
   private readonly port: ClusterPort;
   private readonly time: PacedTime;
   private readonly journal: JournalWriter;
+  private readonly kept: KeptInputs;
   private readonly listeners = new Set<(event: ServedEvent) => void>();
   private readonly serving = new Set<string>();
   private leader: string | undefined;
   private slipUsNext = SLIP_US_FIRST;
   private isJournalLost = false;
+  private isAboveLimit = false;
 
-  constructor(port: ClusterPort, time: PacedTime, journal: JournalWriter) {
+  constructor(port: ClusterPort, time: PacedTime, journal: JournalWriter, kept: KeptInputs) {
+    this.kept = kept;
     this.port = port;
     this.time = time;
     this.journal = journal;
@@ -61,6 +65,12 @@ export class ServedEvents {
     if (slippedUs >= this.slipUsNext) {
       this.slipUsNext = slippedUs * 10;
       const message = `this machine is too slow, so the cluster's time has slipped by ${Math.round(slippedUs / SECOND_US)} s; its leases and timeouts take that much longer`;
+      this.tell({kind: 'warning', atUs, message});
+    }
+    const {excess} = this.kept;
+    if (excess !== undefined && !this.isAboveLimit && !journal.isClosed) {
+      this.isAboveLimit = true;
+      const message = `the rest of this run will not be checked, so it cannot pass: ${excess}. --no-check only serves`;
       this.tell({kind: 'warning', atUs, message});
     }
     if (journal.problem === undefined || this.isJournalLost) return;
