@@ -45,6 +45,8 @@ export const LIMITS = {
   },
   caseTime: {value: 24 * HOUR, unit: 'seconds', what: 'the virtual time of a case'},
   caseBusyTime: {value: 10, unit: 'seconds', what: 'the CPU time for which the code of a case runs without waiting'},
+  // The record contains them.
+  programFiles: {value: 16 * MIB, unit: 'bytes', what: 'all files of a Go program that runs next to binaries'},
   // One line of the journal has it, in base64.
   servedFile: {value: 256 * MIB, unit: 'bytes', what: 'each file of the first state of a served cluster'},
   servedPart: {

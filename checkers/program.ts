@@ -10,5 +10,7 @@ export function checkProgram({program, timeline = []}: Pick<RunEvidence, 'progra
   if (exitCode === 0 && signal === undefined) return [];
   const mark = notesAbout(timeline, 'mark').at(-1);
   const facts = {name: command[0] ?? '', exitCode, signal, mark: mark?.about.text};
-  return [finding('user-program-failed', {...facts, atUs: mark?.atUs ?? endedUs})];
+  // A smaller run must fail in the same way, and not with a panic or a timeout that the change has caused.
+  const expectation = signal ?? `exit code ${exitCode}`;
+  return [finding('user-program-failed', {...facts, expectation, atUs: mark?.atUs ?? endedUs})];
 }

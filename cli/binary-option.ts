@@ -15,7 +15,7 @@ import {homedir} from 'node:os';
 import {basename, delimiter, join} from 'node:path';
 import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
-import {BINARIES_VARIABLE} from '../cluster/binary/build-file.ts';
+import {BINARIES_VARIABLE, otherPlaces} from '../cluster/binary/build-file.ts';
 import {findBuilds} from '../cluster/binary/find-builds.ts';
 import {unpack} from '../commands/etcd-files/archive.ts';
 import {formatOf} from '../commands/etcd-files/file-format.ts';
@@ -74,7 +74,8 @@ export async function useBinaries(paths: readonly string[]): Promise<PlanOverrid
   for (const [release, {version}] of builds)
     if (version !== release)
       console.error(`etcd ${version} is judged as ${release}, the nearest release that etcdsim knows.`);
-  if (builds.length > 0) process.env[BINARIES_VARIABLE] = builds.map(([, {file}]) => file).join(delimiter);
+  const places = new Set([...builds.map(([, {file}]) => file), ...otherPlaces()]);
+  if (builds.length > 0) process.env[BINARIES_VARIABLE] = [...places].join(delimiter);
   return builds.map(([release, build]) => buildOverride(release, build));
 }
 

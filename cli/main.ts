@@ -8,7 +8,7 @@ import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN} from './exit-code.ts';
 import {failureLines} from './failure.ts';
 import {makeProgram} from './program.ts';
 import {withProgramName} from './program-name.ts';
-import {withoutUserCommand} from './serve-program.ts';
+import {withoutUserCommand} from './user-words.ts';
 
 process.argv = withoutPasswords(withoutUserCommand(process.argv));
 

@@ -24,6 +24,8 @@ import {
   buildsIn,
   differenceOverride,
   planFileIn,
+  programIn,
+  programOverride,
 } from '../history/overrides.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
 import {releaseNamed} from '../library/file/release-range.ts';
@@ -38,6 +40,7 @@ import type {Search} from './compat/known-bug-fields.ts';
 import {explainCommand} from './explain.ts';
 import {parseJobs} from './jobs.ts';
 import {overridesOf, releaseOverride, viewOverride} from './plan-options.ts';
+import {type ProgramGiven, programOverrides, requireBinaryFor} from './program-option.ts';
 import {recordCommand} from './record-command.ts';
 import type {PathGiven} from './release-path.ts';
 import {withPath} from './release-path.ts';
@@ -51,7 +54,7 @@ import type {SeedRange} from './values.ts';
 import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeed, parseSeeds, parseTimeLimitMs} from './values.ts';
 
 /** The options as commander returns them. */
-export interface RunArguments extends PathGiven {
+export interface RunArguments extends PathGiven, ProgramGiven {
   readonly seed?: string;
   readonly seeds?: string;
   readonly jobs?: string;
@@ -63,6 +66,8 @@ export interface RunArguments extends PathGiven {
   readonly binary?: readonly string[];
   /** No option: what `--binary` has given. */
   readonly builds?: readonly PlanOverride[];
+  /** No option: what the words after `--` have given. */
+  readonly program?: readonly PlanOverride[];
   readonly failOnDifference?: string;
   readonly compare?: boolean;
   readonly shrink?: boolean;
@@ -93,10 +98,11 @@ const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan and one seed, w
 
 /** Runs and prints; returns the exit code. */
 export async function runCommand(names: readonly string[], typed: RunArguments): Promise<number> {
+  const program = programOverrides(typed);
   const builds = [...(await useBinaries(typed.binary ?? [])), ...countedDifference(typed)];
   const real = [...(typed.etcd ?? []).map((text) => parseBinary(text).release), ...Object.keys(buildsIn(builds) ?? {})];
   const release = typed.release === undefined ? {} : {release: parseRelease(typed.release, real, 'v2-and-v3')};
-  return runGiven(withShippedCases(names), {...withPath(typed), ...release, builds});
+  return runGiven(withShippedCases(names), {...withPath(typed), ...release, builds, program});
 }
 
 function countedDifference({failOnDifference, binary = []}: RunArguments): PlanOverride[] {
@@ -113,6 +119,8 @@ async function runGiven(names: readonly string[], given: RunArguments): Promise<
   const isOfCase = document?.kind === 'record' && isCasePlan(document.record.plan);
   if (given.robustnessReport !== undefined && (isOfCase || (given.compare ?? given.shrink ?? given.asCase) === true))
     throw new InputError(`--robustness-report ${ONE_SIMULATED_RUN}`);
+  if (given.command !== undefined && (isOfCase || (document === undefined && names.some(isCasePath))))
+    throw new InputError('a program after -- is for scenarios; a case starts its programs with cluster.exec()');
   if (given.shrink === true || given.asCase === true) {
     if (document?.kind !== 'record')
       throw new InputError(
@@ -147,10 +155,15 @@ function recordIn(file: string): RunRecord | undefined {
 /** Runs the plan of a record. With its seed and without changes, that repeats the recorded run. */
 async function runRecord(recorded: RunRecord, file: string, typed: RunArguments): Promise<number> {
   const {first, last} = rangeOf(typed);
-  const isUnchanged = typed.plant === recorded.plant && overridesOf(typed).length + (typed.etcd?.length ?? 0) === 0;
+  const changes = [...overridesOf(typed), ...(typed.etcd ?? []), ...(typed.program ?? [])];
+  const isUnchanged = typed.plant === recorded.plant && changes.length === 0;
   // Without other members, the plan runs on the binaries that it was recorded with.
   const hasMembers = viewOverride(typed).length + (typed.etcd?.length ?? 0) > 0 || typed.release !== undefined;
-  const given = hasMembers ? typed : {...typed, builds: buildOverridesIn(recorded.overrides ?? [])};
+  const {overrides = []} = recorded;
+  const ofRecord = programIn(overrides);
+  // The same holds for its program.
+  const program = typed.command === undefined && ofRecord !== undefined ? {program: [programOverride(ofRecord)]} : {};
+  const given = {...typed, ...program, ...(hasMembers ? {} : {builds: buildOverridesIn(overrides)})};
   if (!isUnchanged || first !== recorded.seed || last !== first) return runNamed([], {...given, plan: file});
   const {record, repeated} = await repeatAndTell(recorded, file);
   const {seeds: _, ...rest} = given;
@@ -167,11 +180,18 @@ async function runNamed(names: readonly string[], given: RunArguments): Promise<
   if (own === undefined && names.length === 0)
     throw new InputError('no scenario given: pass a name (see `etcdsim scenarios`), `all`, or `--plan FILE`');
   const binaries = (given.etcd ?? []).map(parseBinaryOverride);
-  const chosen = [...(own === undefined ? [] : [own.override]), ...overridesOf(given), ...binaries];
+  const chosen = [
+    ...(own === undefined ? [] : [own.override]),
+    ...overridesOf(given),
+    ...binaries,
+    ...(given.program ?? []),
+  ];
+  requireBinaryFor(chosen);
   if (given.plant !== undefined) findPlant(given.plant);
   const range = rangeOf(given);
   const options = {seed: range.first, overrides: chosen};
-  const cases = await shippedCasesIn(names, options);
+  // A case starts its own programs.
+  const cases = programIn(chosen) === undefined ? await shippedCasesIn(names, options) : [];
   const scenarios = own === undefined ? scenarioNames(names, options, cases) : [own.scenario];
   // A plan of the user stays as it is.
   const isForReport = given.robustnessReport !== undefined && own === undefined && scenarios.length === 1;

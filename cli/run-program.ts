@@ -3,20 +3,27 @@ import type {Command} from 'commander';
 import {PLANTS} from '../cluster/plants.ts';
 import type {Exits} from './data-dir-program.ts';
 import {binaryOption, hiddenOption, jobsOption, listedOption, pathOptions} from './options.ts';
+import {userCommand} from './user-words.ts';
 import {collect} from './values.ts';
 
 export function addRun(program: Command, exits: Exits): void {
   const run = program
     .command('run')
     .description('run scenarios or your own cases, with one seed or many')
+    .usage('[options] [scenario...] [-- program…]')
     .argument('[scenario...]', 'names from `etcdsim scenarios`, `all`, or files: cases, plans, or a run.json')
     .addHelpText('after', '\nExample: etcdsim run swarm --seeds 1..500 --release 3.5')
     .action(
-      exits(async (names: string[], given) =>
-        given.bisect === true
+      exits(async (words: string[], options) => {
+        const command = userCommand();
+        // Without a scenario or a binary, `--` only ends the options.
+        const isProgram = words.length > 0 || (options.plan ?? options.binary) !== undefined;
+        const names = isProgram ? words : (command ?? []);
+        const given = isProgram ? {...options, command} : options;
+        return given.bisect === true
           ? (await import('./run-bisect.ts')).runForBisect(names, given)
-          : (await import('./run-command.ts')).runCommand(names, given),
-      ),
+          : (await import('./run-command.ts')).runCommand(names, given);
+      }),
     );
   addSeeds(run.optionsGroup('Seeds and limits:'));
   addCluster(run.optionsGroup('Cluster and plan:'));
@@ -24,6 +31,7 @@ export function addRun(program: Command, exits: Exits): void {
   addFailures(run.optionsGroup('Failures:'));
   addOutput(run.optionsGroup('Output:'));
   addReal(run.optionsGroup('Real etcd:'));
+  addProgram(run.optionsGroup('With --binary, a Go program after -- is a client on the virtual clock:'));
 }
 
 function addSeeds(run: Command): void {
@@ -79,6 +87,12 @@ function addOutput(run: Command): void {
       '--robustness-report <folder>',
       "write the run as a report of etcd's robustness tests: for etcd's own checker, and `check` (3.1 or newer)",
     );
+}
+
+function addProgram(run: Command): void {
+  run
+    .option('--env <name=value>', 'an environment variable of the program; may be repeated', collect)
+    .option('--file <path>', 'a file or folder that the program can read; may be repeated', collect);
 }
 
 function addReal(run: Command): void {

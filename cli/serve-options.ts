@@ -5,7 +5,9 @@ import {nearestNames} from '../base/nearest.ts';
 import {printable} from '../base/printable.ts';
 import {MEMBERS_MAX} from '../cluster/setup/limits.ts';
 import type {ListenOptions, ServeOptions} from '../commands/serve/api.ts';
-import type {ChaosPlan} from '../commands/serve/control/chaos.ts';
+import type {ChaosChoice, ChaosPlan} from '../commands/serve/control/chaos.ts';
+import {onBuilds} from '../history/engine.ts';
+import {type Build, buildsIn} from '../history/overrides.ts';
 import type {Case} from '../library/api/case.ts';
 import {flagNamed, flagsOf} from '../server-core/release/flags.ts';
 import {newestOf} from '../server-core/release/released.ts';
@@ -15,6 +17,7 @@ import {parseCount, parseRelease, parseSeed} from './values.ts';
 /** Options as typed by the user. */
 export interface ServeGiven {
   readonly release?: string;
+  readonly binary?: readonly string[];
   readonly members?: string;
   readonly flags?: string;
   readonly config: readonly string[];
@@ -80,9 +83,16 @@ export async function setupOf(given: ServeGiven): Promise<ServeSetup> {
   const isRandom = given.chaos !== undefined && cluster.seed === undefined;
   const seed =
     given.seed === undefined ? (isRandom ? randomInt(RANDOM_SEEDS) : (cluster.seed ?? 1)) : parseSeed(given.seed);
-  const chosen = given.release === undefined ? undefined : parseRelease(given.release, [], 'v2-and-v3');
-  const chaos = await chaosOf(given, {seed, release: chosen, members: members ?? (dataDirs.length || MEMBERS)});
-  const wanted = chosen ?? chaos?.release ?? cluster.release;
+  const builds = await buildsOf(given);
+  const real = Object.keys(builds ?? {});
+  const chosen = given.release === undefined ? undefined : parseRelease(given.release, real, 'v2-and-v3');
+  const chaos = await chaosOf(given, {
+    seed,
+    release: chosen,
+    members: members ?? (dataDirs.length || MEMBERS),
+    engine: builds && onBuilds(builds),
+  });
+  const wanted = chosen ?? chaos?.release ?? real[0] ?? cluster.release;
   const own = flagsGiven(given);
   const configured =
     given.config.length === 0
@@ -97,6 +107,7 @@ export async function setupOf(given: ServeGiven): Promise<ServeSetup> {
     flags: {...chaos?.flags, ...ofCase, ...configured?.flags, ...own},
     ...definedOf({
       release,
+      binary: builds && Object.values(builds).map(({file}) => file),
       members,
       snapshot,
       plant,
@@ -113,6 +124,10 @@ const definedOf = <T extends object>(values: T) =>
     [Name in keyof T]?: Exclude<T[Name], undefined>;
   };
 
+async function buildsOf({binary}: ServeGiven): Promise<Readonly<Record<string, Build>> | undefined> {
+  return binary && buildsIn(await (await import('./binary-option.ts')).useBinaries(binary));
+}
+
 async function caseOf(name: string): Promise<Case> {
   const [{caseNames, namedCase}, {defaultRelease}] = await Promise.all([
     import('../library/file/run-file.ts'),
@@ -127,7 +142,7 @@ async function caseOf(name: string): Promise<Case> {
 
 async function chaosOf(
   {chaos: scenario, path}: ServeGiven,
-  cluster: {readonly seed: number; readonly release: string | undefined; readonly members: number},
+  cluster: Pick<ChaosChoice, 'seed' | 'release' | 'members' | 'engine'>,
 ): Promise<ChaosPlan | undefined> {
   if (scenario === undefined) {
     if (path === undefined) return undefined;

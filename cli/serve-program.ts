@@ -3,21 +3,9 @@ import type {Command} from 'commander';
 import {InputError} from '../base/input-error.ts';
 import {PLANTS} from '../cluster/plants.ts';
 import type {Exits} from './data-dir-program.ts';
-import {listedOption} from './options.ts';
+import {binaryOption, listedOption} from './options.ts';
+import {userCommand} from './user-words.ts';
 import {collect} from './values.ts';
-
-let command: readonly string[] | undefined;
-
-/**
- * The arguments of the process without the user's command of `serve`. That must stay as it is: commander would read its --help, and passwords in
- * arguments are hidden.
- */
-export function withoutUserCommand(argv: readonly string[]): readonly string[] {
-  const end = argv.indexOf('--');
-  if (argv[2] !== 'serve' || end < 0) return argv;
-  command = argv.slice(end + 1);
-  return argv.slice(0, end);
-}
 
 const AFTER = `
 Flags of etcd, such as --quota-backend-bytes=8000000 or --cert-file=server.crt, are for all members.
@@ -37,6 +25,7 @@ export function addServe(program: Command, exits: Exits): void {
     .allowExcessArguments()
     .optionsGroup('Cluster:')
     .option('--release <x.y.z>', 'etcd release to simulate; 3.5 is the newest patch of 3.5 (default: the newest)')
+    .addOption(binaryOption('serve this etcd in place of the model, from the virtual clock'))
     .option('--members <n>', 'number of initial members, from 1 to 9 (default: 3)')
     .option('--flags <flags>', "flags of etcd in one string, as in '--quota-backend-bytes=8000000 --pre-vote'")
     .option(
@@ -74,6 +63,7 @@ export function addServe(program: Command, exits: Exits): void {
     .addHelpText('after', AFTER)
     .action(
       exits(async (given, {args: words, options}: Command) => {
+        const command = userCommand();
         const all = {...given, words, command, optionNames: options.flatMap(({long}) => long ?? [])};
         if (command?.length === 0) throw new InputError('serve: write a command after --, as in -- go test ./...');
         if (given.at !== undefined) return (await import('./serve-moment.ts')).serveMomentCommand(all);

@@ -150,8 +150,6 @@ export interface ModelControls {
 
 /** The members of the model, seen from inside. */
 export interface MemberInsides {
-  /** False: nothing is recorded for the checks, because the members began with large data. */
-  readonly isObserved: boolean;
   /** The running server; undefined while it is down or still reads its files. */
   server(member: string): EtcdServer | undefined;
   /** False: its files belong to another cluster, or to the one before a restore. */
@@ -189,6 +187,8 @@ export interface ClusterHistory {
 
 export interface ClusterPort extends ClusterHistory, ClusterView {
   readonly engine: Engine;
+  /** False: nothing is recorded for the checks. Absent: it is. */
+  readonly isObserved?: boolean;
   /** Where a client of this member is recorded. The argument may be its address, such as 'm1:2379'. */
   readonly historyOf: (member: string | undefined) => ClusterHistory;
   readonly trace: {event(host: string, text: string): void; mark(name: string): void};

@@ -33,6 +33,8 @@ export interface Connection {
   readonly remoteAddress: string;
   /** The mean time there and back for a small frame, as of now, where it is known. TCP_INFO. */
   readonly roundTripUs?: number;
+  /** The connection that carries its bytes, if this one translates frames. */
+  readonly carrier?: Connection;
   /** Waits while the send buffer is full; throws NetworkError once the connection is closed or reset. */
   send(frame: Frame): Fiber<void>;
   /** Sends if the buffer has room; false if not; throws as send(). */

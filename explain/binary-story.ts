@@ -49,7 +49,12 @@ export async function withBinaryParts(story: Story, {original, small, changed}: 
   const places = Object.values(engine.binaries)
     .slice(-1)
     .flatMap((build) => changedPlaces(build, changed ?? [], ran));
-  const isTried = changed === undefined && story.cause.kind === 'new' && !small.findings.some(isDifference);
+  // The model cannot run the user's program.
+  const isTried =
+    changed === undefined &&
+    story.cause.kind === 'new' &&
+    small.program === undefined &&
+    !small.findings.some(isDifference);
   const {runCount = 0, diagnosis = undefined} = isTried ? await tryOnModel([small, original]) : {};
   const binary = {
     changed: changed && places.flatMap((place) => shownFrames([place], [])),
@@ -72,12 +77,15 @@ export function bisectLine(
   {small, sample}: BinaryFailure,
 ): string | undefined {
   const engine = virtualEngineOf(small);
-  if (engine.program === 'model') return undefined;
+  if (engine.program === 'model' || small.findings.some(({check}) => check === 'program')) return undefined;
   const words = [...what, ...(small.plant === undefined ? [] : ['--plant', small.plant])].map((word) =>
     shellWord(word),
   );
   const options = optionsFor({overrides: overridesFor(engine)});
-  return [program, 'run', ...words, ...options, `--seeds 1..${bisectSeedCount(sample)} --bisect`].join(' ');
+  const seeds = `--seeds 1..${bisectSeedCount(sample)} --bisect`;
+  // The user's program is the last option, and takes all words after it.
+  const placed = options.toSpliced(engine.client === undefined ? options.length : -1, 0, seeds);
+  return [program, 'run', ...words, ...placed].join(' ');
 }
 
 /** Writes small.m1.log and so on. Returns their paths, and what the page shows of them. */

@@ -9,8 +9,11 @@ import {
   buildsIn,
   differenceIn,
   differenceOverride,
+  type GoProgram,
   isBlackBox,
   type PlanOverride,
+  programIn,
+  programOverride,
 } from './overrides.ts';
 
 /** Plain data, so that it can be sent to another thread. */
@@ -24,6 +27,8 @@ export type Engine =
       readonly binaries: Readonly<Record<string, Build>>;
       /** A difference from the model that counts as a violation, so that it can be shrunk, replayed and bisected. */
       readonly difference?: string | undefined;
+      /** The user's program, which is a client in the runs of plans. */
+      readonly client?: GoProgram | undefined;
     }
   | {
       readonly clock: 'real';
@@ -43,12 +48,17 @@ export const MODEL: VirtualEngine = {clock: 'virtual', program: 'model', view: '
 export const BLACK_BOX: VirtualEngine = {...MODEL, view: 'outside'};
 
 /** Real processes in the virtual world. */
-export const onBuilds = (binaries: Readonly<Record<string, Build>>, difference?: string): VirtualEngine => ({
+export const onBuilds = (
+  binaries: Readonly<Record<string, Build>>,
+  difference?: string,
+  client?: GoProgram,
+): VirtualEngine => ({
   clock: 'virtual',
   program: 'binary',
   view: 'outside',
   binaries,
   ...(difference === undefined ? {} : {difference}),
+  ...(client === undefined ? {} : {client}),
 });
 
 /** Real processes in real time. */
@@ -72,7 +82,7 @@ export function engineOf({overrides = []}: WithOverrides): Engine {
 /** The engine that repeats a run. A run in real time cannot be repeated, so the model runs its plan instead. */
 export function virtualEngineOf({overrides = []}: WithOverrides): VirtualEngine {
   const builds = buildsIn(overrides);
-  if (builds !== undefined) return onBuilds(builds, differenceIn(overrides));
+  if (builds !== undefined) return onBuilds(builds, differenceIn(overrides), programIn(overrides));
   return isBlackBox(overrides) ? BLACK_BOX : MODEL;
 }
 
@@ -80,8 +90,16 @@ export function virtualEngineOf({overrides = []}: WithOverrides): VirtualEngine 
 export function overridesFor(engine: VirtualEngine): PlanOverride[] {
   if (engine.program === 'model') return engine.view === 'outside' ? [BLACK_BOX_OVERRIDE] : [];
   const builds = Object.entries(engine.binaries).map(([release, build]) => buildOverride(release, build));
-  return engine.difference === undefined ? builds : [...builds, differenceOverride(engine.difference)];
+  const {difference, client} = engine;
+  return [
+    ...builds,
+    ...(difference === undefined ? [] : [differenceOverride(difference)]),
+    ...(client === undefined ? [] : [programOverride(client)]),
+  ];
 }
+
+/** The user's program that the engine runs with each plan. */
+export const clientOf = (engine: Engine): GoProgram | undefined => ('client' in engine ? engine.client : undefined);
 
 /** The releases for which the user has given a binary; undefined: the members are the model, which has all. */
 export const releasesWithBinary = (engine: Engine): string[] | undefined =>

@@ -18,12 +18,27 @@ export interface Build {
   readonly hasFailpoints?: true;
 }
 
+/** A Go program of the user, which runs next to binaries. The hash identifies it, and the path is where it was. */
+export interface GoProgram {
+  readonly file: string;
+  readonly sha256: string;
+  readonly args: readonly string[];
+  /** Its environment, in addition to what etcdsim sets. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** In base64, by the paths under which the user knows them. */
+  readonly files: Readonly<Record<string, string>>;
+}
+
+/** The name of its file, without the folder, which is another one on each computer. */
+export const nameOfProgram = ({file}: GoProgram): string => file.slice(file.lastIndexOf('/') + 1);
+
 /** What an override means. */
 export type Choice =
   | ({readonly kind: 'setting'} & PlanOverride)
   | {readonly kind: 'plan-file'; readonly file: string; readonly plan: unknown}
   | {readonly kind: 'binary'; readonly release: string; readonly file: string}
   | {readonly kind: 'build'; readonly release: string; readonly build: Build}
+  | {readonly kind: 'program'; readonly program: GoProgram}
   | {readonly kind: 'difference'; readonly about: string}
   | {readonly kind: 'black-box'};
 
@@ -31,6 +46,7 @@ const PLAN_FILE = 'plan:';
 const ETCD_BINARY = 'etcd:';
 const BUILD = 'binary:';
 const DIFFERENCE = 'engine:difference';
+const PROGRAM = 'engine:program';
 
 /** Replaces the whole plan. */
 export const planFileOverride = (file: string, plan: unknown): PlanOverride => ({
@@ -57,6 +73,20 @@ function buildIn(value: unknown): Build {
   return hasFailpoints === true ? {...build, hasFailpoints} : build;
 }
 
+/** This program is a client of the members. */
+export const programOverride = (program: GoProgram): PlanOverride => ({path: PROGRAM, value: program});
+
+export const programIn = (overrides: readonly PlanOverride[]): GoProgram | undefined =>
+  overrides.map(choiceOf).find((choice) => choice.kind === 'program')?.program;
+
+function programOf(value: unknown): GoProgram {
+  const {file, sha256, args, variables, files} = Object(value) as Readonly<Record<string, unknown>>;
+  const texts = (given: unknown) =>
+    Object.fromEntries(Object.entries(Object(given) as object).map(([name, text]) => [name, String(text)]));
+  const words = Object.values(texts(args));
+  return {file: String(file), sha256: String(sha256), args: words, variables: texts(variables), files: texts(files)};
+}
+
 /** The model is observed only from outside. */
 export const BLACK_BOX_OVERRIDE: PlanOverride = {path: 'engine:view', value: 'outside'};
 
@@ -71,6 +101,7 @@ export const NO_EXEMPTIONS_OVERRIDE: PlanOverride = {path: 'exemptions', value: 
 
 export function choiceOf({path, value}: PlanOverride): Choice {
   if (path === DIFFERENCE) return {kind: 'difference', about: String(value)};
+  if (path === PROGRAM) return {kind: 'program', program: programOf(value)};
   if (path === BLACK_BOX_OVERRIDE.path) return {kind: 'black-box'};
   if (path.startsWith(PLAN_FILE)) return {kind: 'plan-file', file: path.slice(PLAN_FILE.length), plan: value};
   if (path.startsWith(ETCD_BINARY))

@@ -8,6 +8,7 @@ export type * from './api/client.ts';
 export type * from './api/cluster.ts';
 export type * from './api/duration.ts';
 export type * from './api/faults.ts';
+export type * from './api/go-process.ts';
 export type * from './api/kv.ts';
 export type * from './api/member.ts';
 export type * from './api/random.ts';

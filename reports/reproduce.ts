@@ -1,5 +1,5 @@
 // reports/reproduce.ts: commands that reproduce a run, quoted for a shell.
-import {type Choice, choiceOf, NO_EXEMPTIONS_OVERRIDE, planFileIn} from '../history/overrides.ts';
+import {type Choice, choiceOf, type GoProgram, NO_EXEMPTIONS_OVERRIDE, planFileIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 
 /** What the commands on a page depend on, as the user's shell takes it. */
@@ -35,14 +35,26 @@ export function reproduceLine(
   return [...parts, ...optionsFor({overrides})].join(' ');
 }
 
-/** The options of `run` that give these overrides. */
-export const optionsFor = ({overrides = []}: Pick<RunRecord, 'overrides'>): string[] =>
-  overrides.map(choiceOf).map(optionFor);
+/** The options of `run` that give these overrides. Nothing may follow them, because a program takes all words after it. */
+export function optionsFor({overrides = []}: Pick<RunRecord, 'overrides'>): string[] {
+  const choices = overrides.map(choiceOf);
+  const isProgram = ({kind}: Choice): boolean => kind === 'program';
+  return [...choices.filter((choice) => !isProgram(choice)), ...choices.filter(isProgram)].map(optionFor);
+}
+
+function programOptions({file, args, variables, files}: GoProgram): string {
+  const words = [
+    ...Object.entries(variables).flatMap(([name, text]) => ['--env', `${name}=${text}`]),
+    ...Object.keys(files).flatMap((path) => ['--file', path]),
+  ];
+  return [...words, '--', file, ...args].map((word) => shellWord(word)).join(' ');
+}
 
 function optionFor(choice: Choice): string {
   if (choice.kind === 'plan-file') return `--plan ${shellWord(choice.file)}`;
   if (choice.kind === 'binary') return `--etcd ${shellWord(`${choice.release}=${choice.file}`)}`;
   if (choice.kind === 'build') return `--binary ${shellWord(choice.build.file)}`;
+  if (choice.kind === 'program') return programOptions(choice.program);
   if (choice.kind === 'black-box') return '--black-box';
   if (choice.kind === 'difference') return `--fail-on-difference ${shellWord(choice.about)}`;
   const {path, value} = choice;

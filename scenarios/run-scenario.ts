@@ -94,7 +94,9 @@ function withBinaries(scenario: Scenario, choice: DrawChoice, engine: Engine): D
   const problem = problemOf(scenario, through);
   if (problem === undefined) return through;
   const stays = {...choice, release};
-  if (scenario.changesRelease !== true && problemOf(scenario, stays) === undefined) return stays;
+  // If it does not fit either, drawing it says why.
+  if (scenario.changesRelease !== true && (releases.length === 1 || problemOf(scenario, stays) === undefined))
+    return stays;
   const place = `${engine.clock === 'real' ? '--etcd' : '--binary'}: the path`;
   throw problem instanceof OptionError && problem.option === '--path' ? problem.named(place) : problem;
 }

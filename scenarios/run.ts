@@ -19,7 +19,9 @@ import {userOfClient} from '../cluster/traffic/users.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber} from '../env/fiber.ts';
 import {sleepUs} from '../env/fiber.ts';
+import {clientOf} from '../history/engine.ts';
 import type {Finding} from '../history/findings/finding.ts';
+import {PROGRAM} from '../history/program-log.ts';
 import type {TimelineEvent} from '../history/timeline.ts';
 import {Client} from '../server-core/client/client.ts';
 import {knownFieldsOf} from '../server-core/mvcc/known-fields.ts';
@@ -32,6 +34,7 @@ import {initialCheckUsMax} from './initial-check.ts';
 import {Liveness, revocationsUs} from './liveness.ts';
 import type {Plan} from './plan.ts';
 import {initialNames, oldestReleaseOf, releasesOf} from './plan.ts';
+import {PlanProgram} from './plan-program.ts';
 
 type Mode = 'draw' | 'probe' | 'stop';
 
@@ -46,6 +49,7 @@ export class Run implements EndingRun {
   readonly testers: TesterPrograms;
   readonly liveness: Liveness;
   readonly end: RunEnd;
+  readonly program: PlanProgram | undefined;
   mode: Mode = 'draw';
   /** The operator wants no traffic for a while. */
   private isPaused = false;
@@ -69,7 +73,10 @@ export class Run implements EndingRun {
       ended: ({name}, {how, message}, isExplained) => port.inside?.recording.ended(name, how, message, isExplained),
     });
     const clientHosts = Array.from({length: traffic.clientCount}, (_, i) => `c${i + 1}`);
-    this.nemesis = new Nemesis({port, members: this.members, clientHosts, random: port.random('nemesis')});
+    const program = clientOf(port.engine);
+    this.program = program && new PlanProgram(port, this.members, program);
+    const faulted = program === undefined ? clientHosts : [...clientHosts, PROGRAM];
+    this.nemesis = new Nemesis({port, members: this.members, clientHosts: faulted, random: port.random('nemesis')});
     this.testers = new TesterPrograms({port, mayEnd: () => this.mode === 'stop'});
     this.liveness = new Liveness({plan, port, members: this.members});
     this.end = new RunEnd(port, this);
@@ -207,7 +214,8 @@ export class Run implements EndingRun {
     members.startAll();
     nemesis.start(plan.faults);
     const operating = plan.steps.length === 0 ? undefined : this.startOperator();
-    if (!(yield {untilUs: plan.safetyUs})) return;
+    const {program} = this;
+    if (!(program === undefined ? yield {untilUs: plan.safetyUs} : yield* program.underFaults(plan.safetyUs))) return;
     while (operating?.isAlive === true) if (!(yield {untilUs: port.nowUs() + LOOK_EVERY_US})) return;
     yield* this.end.phases();
   }
@@ -229,6 +237,10 @@ export class Run implements EndingRun {
 
   stopClients(): void {
     this.mode = 'stop';
+  }
+
+  *awaitClients(): Phases<boolean> {
+    return this.program === undefined || (yield* this.program.finish());
   }
 
   isIdle = (): boolean => this.liveness.isIdle();

@@ -2,7 +2,7 @@
 // having tested what its name says, so it is refused before it runs.
 import {InputError, MissingProgram} from '../base/input-error.ts';
 import {obstacleTo} from '../cluster/faults/fault-needs.ts';
-import {type Engine, engineOf, MODEL, offers, optionForBinary} from '../history/engine.ts';
+import {clientOf, type Engine, engineOf, MODEL, offers, optionForBinary} from '../history/engine.ts';
 import {type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {BINARY_SCENARIOS, PROGRAM_SCENARIOS} from './catalog.ts';
 import {type Plan, releasesOf} from './plan.ts';
@@ -27,8 +27,11 @@ export function requireBinaries(plan: Plan, engine: Engine): void {
 export function requireRunnable(scenario: string, overrides: readonly PlanOverride[], seed = 1): void {
   const engine = engineOf({overrides});
   const isOwnPlan = planFileIn(overrides) !== undefined;
-  if (!isOwnPlan && PROGRAM_SCENARIOS.some(({name}) => name === scenario))
-    throw new InputError(`${scenario} aims its faults at your program: use serve --chaos ${scenario} -- COMMAND`);
+  if (clientOf(engine) === undefined && PROGRAM_SCENARIOS.some(({name}) => name === scenario))
+    throw new InputError(
+      `${scenario} aims its faults at your program: use serve --chaos ${scenario} -- COMMAND, ` +
+        'or add --binary PATH -- GO-PROGRAM',
+    );
   if (!isOwnPlan && !offers(engine, 'functions') && BINARY_SCENARIOS.some(({name}) => name === scenario))
     throw new InputError(`${scenario} needs a real etcd on the virtual clock: add --binary PATH`);
   // The model has every fault and release, so one plan shows whether the options fit.

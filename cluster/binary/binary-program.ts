@@ -28,6 +28,7 @@ import {lastWordsIn, reasonIn} from './last-words.ts';
 import {ProcessOutput} from './process-output.ts';
 import {argumentsOf, flagsOfStart} from './real-flags.ts';
 import {SupervisedTools} from './supervised-tools.ts';
+import {UserProcess, type UserProcessSpec} from './user-process.ts';
 
 interface RunningEtcd {
   readonly release: string;
@@ -55,6 +56,8 @@ export class BinaryProgram implements MemberProgram {
   private readonly files: ReadonlyMap<string, Uint8Array>;
   readonly tools: SupervisedTools;
   private readonly running = new Map<string, RunningEtcd>();
+  /** The user's programs, by machine. */
+  private readonly users = new Map<string, UserProcess>();
   private hasDumped = false;
   private founder: {readonly atUs: number; readonly servesPeers: Promised<void>} | undefined;
 
@@ -105,6 +108,7 @@ export class BinaryProgram implements MemberProgram {
       functions: () => functionSpecOf(path),
       coverage: coverageOf(path),
       beforeRun: options.stacks && (() => this.dumpIfDue()),
+      keepsAllCores: options.keepsAllCores,
       ignoresSyncs: options.defects?.acknowledgeBeforeFsync === true,
       output: (text) => {
         output.write(text);
@@ -161,6 +165,7 @@ export class BinaryProgram implements MemberProgram {
     return flagsOfStart({
       name,
       ...urls,
+      ...(spec.clientUrls === undefined ? {} : {clientUrl: spec.clientUrls.join()}),
       listenPeerUrl: listenUrl(PEER_PORT, urls.peerUrl.split(':')[0]),
       dataDir: DATA_DIR,
       spec,
@@ -177,7 +182,7 @@ export class BinaryProgram implements MemberProgram {
     const {stacks} = this.options;
     if (stacks === undefined || this.hasDumped || this.cluster.nowUs() <= stacks.atUs) return;
     this.hasDumped = true;
-    for (const [member, {process}] of this.running) {
+    for (const [member, {process}] of [...this.running, ...this.users]) {
       const text = process.dump();
       if (text !== undefined) stacks.receive(member, text);
     }
@@ -200,9 +205,33 @@ export class BinaryProgram implements MemberProgram {
     return this.running.get(name)?.accepting.has(CLIENT_PORT) === true;
   }
 
-  /** Must be called for the processes of all machines that are not members, too. True: it was a tool. */
-  toolEnded(machine: string, end: ProcessEnd): boolean {
-    return this.tools.ended(machine, end);
+  addUserMachine(name: string): void {
+    this.cluster.sim.addMachine(name).clock.stepWall(this.options.wallOffsetUs ?? 0);
+  }
+
+  /** Starts a Go program of the user on such a machine, which has no process. Throws InputError. */
+  startUser(name: string, spec: Omit<UserProcessSpec, 'beforeRun'>): UserProcess {
+    const {cluster, options} = this;
+    const {log, stacks} = options;
+    const machine = cluster.sim.machine(name);
+    const source = {member: name, release: '', flags: {}};
+    const process = new UserProcess(machine, {
+      ...spec,
+      printed: (line) => {
+        spec.printed(line);
+        log?.({...source, atUs: cluster.nowUs(), wallUs: machine.clock.wallUs(), line});
+      },
+      beforeRun: stacks && (() => this.dumpIfDue()),
+    });
+    this.users.set(name, process);
+    return process;
+  }
+
+  /** Must be called for the processes of all machines that are not members. True: it was a tool or a user's program. */
+  otherEnded(machine: string, end: ProcessEnd): boolean {
+    const user = this.users.get(machine);
+    this.users.delete(machine);
+    return user?.finish(end) ?? this.tools.ended(machine, end);
   }
 
   ended(member: string, end: ProcessEnd): MemberEnd | undefined {
@@ -247,7 +276,7 @@ export class BinaryProgram implements MemberProgram {
 
   /** Ends the real processes. The world must not continue afterwards. */
   close(): void {
-    for (const {process} of this.running.values()) process.release();
+    for (const {process} of [...this.running.values(), ...this.users.values()]) process.release();
     this.tools.close();
   }
 }

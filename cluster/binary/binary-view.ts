@@ -63,21 +63,22 @@ export class BinaryView extends OutsideView {
   private readonly data = new Map<string, Data>();
   private readonly dataCounts = new Map<string, number>();
   private readonly processes = new Map<string, WatchedProcess>();
-  /** False: the members began with large data, and nobody looks at them. */
+  /** False: nobody looks at the members, because they are being served, or began with large data. */
   private readonly isObserved: boolean;
   private readonly steps: StepRecording | undefined;
   private areMessagesHidden = false;
 
   constructor(
     cluster: SeenCluster & ProgramPlace,
-    options: OutsideViewOptions & {readonly steps?: StepRecording | undefined},
+    options: OutsideViewOptions & {readonly isObserved: boolean; readonly steps?: StepRecording | undefined},
   ) {
     super(cluster, options);
     this.steps = options.steps;
     this.place = cluster;
-    this.isObserved = options.asksForStatus;
+    this.isObserved = options.isObserved;
     this.lineages = new LogLineages(() => cluster.place());
     this.watchLineage();
+    if (!this.isObserved) return;
     tapPeers(cluster.sim.network, PEER_PORT, {
       isMember: (host) => this.processes.has(host),
       sent: (member, message) => {

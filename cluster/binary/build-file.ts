@@ -22,7 +22,7 @@ const OUTPUT_SIZE_MAX = 10_000;
 const hashes = new Map<string, string>();
 
 /** Undefined: there is no such file. A run asks for each start, so a file is read again only after it has changed. */
-function sha256Of(path: string): string | undefined {
+export function sha256Of(path: string): string | undefined {
   const stat = statSync(path, {throwIfNoEntry: false});
   if (stat?.isFile() !== true) return undefined;
   const key = `${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs} ${path}`;
@@ -31,11 +31,17 @@ function sha256Of(path: string): string | undefined {
   return hash;
 }
 
+export const otherPlaces = (): string[] => process.env[BINARIES_VARIABLE]?.split(delimiter) ?? [];
+
+/** The first of these paths, or of those in the variable, whose file has this hash. */
+export const fileWithHash = (paths: readonly string[], sha256: string): string | undefined =>
+  [...paths, ...otherPlaces()].find((path) => path !== '' && sha256Of(path) === sha256);
+
 /** The path of the file with this hash. Throws InputError: another file would give another run. */
 export function locateBuild({file, sha256, version}: Build): string {
-  const others = process.env[BINARIES_VARIABLE]?.split(delimiter) ?? [];
-  const found = [file, ...others].find((path) => path !== '' && sha256Of(path) === sha256);
+  const found = fileWithHash([file], sha256);
   if (found !== undefined) return found;
+  const others = otherPlaces();
   const problem = sha256Of(file) === undefined ? 'is missing' : 'is another file now';
   const given = others.length === 0 ? '' : `, and ${others.join(', ')} has another hash`;
   throw new InputError(

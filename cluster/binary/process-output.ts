@@ -1,4 +1,4 @@
-// cluster/binary/process-output.ts: what one real etcd process prints: split into lines, and its end kept to say why it
+// cluster/binary/process-output.ts: what one real process prints: split into lines, and its end kept to say why it
 // has exited.
 
 /** A panic with the stacks of all goroutines fits several times. */
@@ -23,6 +23,11 @@ export class ProcessOutput {
       this.receive?.(line);
     }
     if (this.lines.length > 2 * KEPT_LINES_MAX) this.lines = this.lines.slice(-KEPT_LINES_MAX);
+  }
+
+  /** The last line may lack its newline. */
+  end(): void {
+    if (this.partial !== '') this.write('\n');
   }
 
   get text(): string {

@@ -26,6 +26,8 @@ export interface EndingRun {
   heal(): ProgressDemand | undefined;
   /** Clients begin no further requests. */
   stopClients(): void;
+  /** Waits for what ends by itself, such as the user's program. False: the run has ended before. */
+  awaitClients?(): Phases<boolean>;
   /** No request is open, and the members have applied all committed entries. */
   isIdle(): boolean;
   /** Called when the cluster was not idle in time. False: the reason is one that the run itself wants. */
@@ -58,6 +60,7 @@ export class RunEnd {
     const demand = run.heal();
     if (demand !== undefined && !(yield* this.awaitProgress(demand))) return;
     run.stopClients();
+    if (run.awaitClients !== undefined && !(yield* run.awaitClients())) return;
     // Clients finish their work while watches catch up. Only an idle cluster has final states that can be checked.
     if (!(yield* this.awaitIdle()) || !(yield* this.awaitWatches())) return;
     if (!run.isIdle()) port.trace.mark('run: busy again after the wait for watches');

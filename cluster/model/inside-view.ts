@@ -22,7 +22,7 @@ import type {ModelMember} from './model-member.ts';
 import type {SimulatedOptions} from './simulated-options.ts';
 
 export class InsideView implements MembersView, MemberInsides {
-  readonly isObserved: boolean;
+  private readonly isObserved: boolean;
   readonly lineages: LogLineages;
   readonly recording: ClusterRecording;
   readonly states = new AwaitedStates();

@@ -37,6 +37,10 @@ export interface SimulatedOptions extends WorldOptions {
   readonly addresses?: ReadonlyMap<string, MemberAddresses>;
   /** False: what members do and store is not recorded for checks, because they start on large data. */
   readonly isObserved?: boolean;
+  /** For binaries: they are asked for their status, which changes the run. Default: if they are observed. */
+  readonly asksForStatus?: boolean;
+  /** For binaries: this thread is not bound to one core, because it starts processes that would inherit that. */
+  readonly keepsAllCores?: boolean;
   /** Records each step of the members. The run is the same with and without it. */
   readonly steps?: StepRecording | undefined;
   /** For binaries. It ends the members, so the rest of the run means nothing. */

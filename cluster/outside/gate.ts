@@ -8,7 +8,7 @@ import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {type Connection, type Frame, NetworkError} from '../../env/network.ts';
 import {readDamaged, Undecodable} from '../../server-core/api/damaged-request.ts';
-import type {GrpcRules} from '../../server-core/api/message-limit.ts';
+import {type GrpcRules, messageLimitOf} from '../../server-core/api/message-limit.ts';
 import {type CallMetadata, type ClientPayload, clientFrame, clientPayloadOf} from '../../server-core/api/payloads.ts';
 import {certificateToken} from '../../server-core/auth/certificate-token.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
@@ -18,6 +18,7 @@ import {withUnknownBytes} from '../../server-core/server/unknown-bytes.ts';
 import type {SimNetwork} from '../../sim/network.ts';
 import type {CallId, FaultedProgram} from '../evidence/program-activity.ts';
 import type {ClusterPort, Host} from '../port.ts';
+import {withOriginal} from '../wire/wire-bytes.ts';
 import type {LineEnd, LineFlow, ListenerState, OutsideInput, OutsideOutput} from './inputs.ts';
 import {STREAM_WINDOW_BYTES} from './inputs.ts';
 
@@ -28,6 +29,8 @@ export const OUTSIDE_HOST = 'outside';
 const DIAL_US = 20_000_000;
 /** While more than this waits for room in a connection, the client is not read. */
 const BACKLOG_BYTES_MAX = 4 << 20;
+/** Far above every --max-request-bytes that works. */
+const BINARY_REQUEST_BYTES_MAX = 64 << 20;
 /** A proposal adds less than this to a request. */
 const PROPOSAL_OVERHEAD_BYTES_MAX = 1024;
 
@@ -38,7 +41,7 @@ export interface GateTap {
 }
 
 /** Without `machines` there are no outputs about listeners, and no connection is frozen by a fault. */
-export type GatePort = Pick<ClusterPort, 'host' | 'machines'>;
+export type GatePort = Pick<ClusterPort, 'host' | 'machines'> & Partial<Pick<ClusterPort, 'engine' | 'historyOf'>>;
 
 type Connect = Extract<OutsideInput, {t: 'connect'}>;
 type CallInput = Extract<OutsideInput, {id: number}>;
@@ -47,6 +50,8 @@ interface Line extends Connect {
   connection: Connection | undefined;
   /** From the member's first frame. */
   rules: GrpcRules | undefined;
+  /** The member is a binary, which reads the client's own bytes. */
+  readonly isToBinary: boolean;
   isClosed: boolean;
   /** By a fault. */
   isCut?: true;
@@ -67,6 +72,7 @@ export class Gate implements FaultedProgram {
   tap: GateTap | undefined;
   /** Sees each frame before it is forwarded, and may hold it or cut its connection. */
   watcher: GateTap | undefined;
+  private readonly port: GatePort;
   private readonly host: Host;
   private readonly network: SimNetwork | undefined;
   private readonly lines = new Map<number, Line>();
@@ -74,6 +80,7 @@ export class Gate implements FaultedProgram {
   private output: ((output: OutsideOutput) => void) | undefined;
 
   constructor(port: GatePort) {
+    this.port = port;
     this.host = port.host(OUTSIDE_HOST);
     this.network = port.machines?.network;
   }
@@ -135,7 +142,8 @@ export class Gate implements FaultedProgram {
 
   private connect(input: Connect): void {
     const state = {connection: undefined, rules: undefined, isClosed: false, flow: 'flowing', backlogBytes: 0} as const;
-    const line: Line = {...input, ...state, backlog: new Fifo(), streams: new Map(), held: new Map()};
+    const isToBinary = this.port.engine?.program === 'binary';
+    const line: Line = {...input, ...state, isToBinary, backlog: new Fifo(), streams: new Map(), held: new Map()};
     this.lines.set(line.c, line);
     this.host.spawn('line', (env) => this.read(env, line));
   }
@@ -195,7 +203,8 @@ export class Gate implements FaultedProgram {
         while (!receive.ready()) yield receive;
         const frame = receive.take();
         if (frame === undefined || line.isCut) break;
-        this.emit(line, clientPayloadOf(frame));
+        const payload = clientPayloadOf(frame);
+        this.emit(line, payload.kind === 'settings' && line.isToBinary ? this.settingsOfBinary(line) : payload);
       }
       how = connection.ending ?? 'closed';
     } catch (error) {
@@ -203,6 +212,13 @@ export class Gate implements FaultedProgram {
     }
     this.lines.delete(line.c);
     this.emit(line, {kind: 'closed', how});
+  }
+
+  /** A binary rejects large messages itself. */
+  private settingsOfBinary({member, listener}: Line): ClientPayload {
+    const release = this.port.historyOf?.(member).recorder.releaseOf(member);
+    if (listener !== 'client' || release === undefined) return {kind: 'settings'};
+    return {kind: 'settings', limit: messageLimitOf(release, BINARY_REQUEST_BYTES_MAX)};
   }
 
   private emit(line: Line, payload: ClientPayload | LineEnd): void {
@@ -279,9 +295,10 @@ function frameOf(line: Line, input: CallInput): Frame | undefined {
   }
 }
 
-function requestOf({rules}: Line, method: Method, bytes: Uint8Array): object {
+function requestOf({rules, isToBinary}: Line, method: Method, bytes: Uint8Array): object {
   const codec = RPCS[method].request;
   const request = decoded(rules, method, bytes);
+  if (isToBinary) withOriginal(request, bytes);
   const isNearLimit = bytes.length + PROPOSAL_OVERHEAD_BYTES_MAX > (rules?.keptBytesMax ?? Infinity);
   return isNearLimit ? withUnknownBytes(request, bytes.length - codec.size(request)) : request;
 }
@@ -304,9 +321,9 @@ function bytesOf(data: string): Uint8Array {
   }
 }
 
-/** etcd: EtcdServer.AuthInfoFromCtx. */
-function metadataOf({commonName, rules}: Line, given: CallMetadata = {}): CallMetadata {
-  if (commonName === undefined || rules?.usesCertificate === 'never') return given;
+/** etcd: EtcdServer.AuthInfoFromCtx. A binary sees no certificate, because TLS ends at the real port. */
+function metadataOf({commonName, rules, isToBinary}: Line, given: CallMetadata = {}): CallMetadata {
+  if (commonName === undefined || isToBinary || rules?.usesCertificate === 'never') return given;
   if (given.token !== undefined && rules?.usesCertificate !== 'always') return given;
   return {...given, token: certificateToken(commonName)};
 }

@@ -9,6 +9,8 @@ import type {Caller} from '../evidence/record-call.ts';
 import {GIVEN_UP, type RecordedRpc} from './history-calls.ts';
 import {recordV2} from './history-v2.ts';
 
+const START_OF_MESSAGE = /^\s*\{"(?:result|error)":/;
+
 /** Follows the response to one request. */
 export interface RecordedHttp {
   head(head: HttpHead): void;
@@ -45,12 +47,19 @@ export function followGateway(
   return throughGateway(rpc, call.method);
 }
 
-/** Each part of the response has whole messages. */
+/** The model sends whole messages. A binary's large message comes in several parts. */
 function throughGateway(rpc: RecordedRpc, method: Method): RecordedHttp {
   let status = 0;
   let error: RpcError | undefined;
+  /** Since the last part that began with a message, and how many answers of it are known. */
+  let text = '';
+  let count = 0;
   const part = (body: string): void => {
-    for (const answer of gatewayAnswersOf(method, status, body)) {
+    if (body === '') return;
+    if (START_OF_MESSAGE.test(body)) [text, count] = ['', 0];
+    text += body;
+    for (const answer of gatewayAnswersOf(method, status, text).slice(count)) {
+      count++;
       if (answer.kind === 'ok') rpc.received(answer.response);
       else error = answer;
     }

@@ -44,7 +44,7 @@ import type {
 } from '../port.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
 import type {MemberState} from '../setup/states.ts';
-import {withWireProtocols} from '../wire/wire-network.ts';
+import {type PayloadTap, withWireProtocols} from '../wire/wire-network.ts';
 
 const MACHINE_ADDRESS = new RegExp(`^m\\d+:${CLIENT_PORT}$`);
 
@@ -58,6 +58,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   readonly engine: VirtualEngine;
   /** Virtual time does not depend on the computer. */
   readonly slowness: string | undefined = undefined;
+  readonly isObserved: boolean;
   readonly sim: World;
   readonly trace: World['trace'];
   readonly network: World['network'];
@@ -78,6 +79,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     super();
     this.options = options;
     this.engine = options.engine ?? MODEL;
+    this.isObserved = options.isObserved !== false;
     this.addresses = new Map(options.addresses);
     this.sim = new World(options);
     this.trace = this.sim.trace;
@@ -98,14 +100,12 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
       this.etcd = this.binaries;
     }
     this.inside = this.model?.inside;
-    const View = this.engine.program === 'model' ? OutsideView : BinaryView;
+    const {isObserved} = this;
+    const outside = {asksForStatus: options.asksForStatus ?? isObserved, stopHosts: () => this.stopHosts()};
     this.view =
-      this.inside ??
-      new View(this, {
-        asksForStatus: options.isObserved !== false,
-        stopHosts: () => this.stopHosts(),
-        steps: options.steps,
-      });
+      this.engine.program === 'model'
+        ? (this.inside ?? new OutsideView(this, outside))
+        : new BinaryView(this, {...outside, isObserved, steps: options.steps});
     this.sim.onProcessEnd((machine, _process, end) => this.processEnded(machine, end));
   }
 
@@ -151,9 +151,20 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     return withWireProtocols(
       env,
       (address) => !this.servesGrpc(address),
-      (address) => view.tapOf(hostOf(network.targetOf(address))),
+      (address) => this.tapOf(network.hostAt(address)),
       (address) => this.options.deployment?.tokenFor?.(databaseAt(address)),
     );
+  }
+
+  /** For a new connection of a client to a binary, whose responses are compared with the model. */
+  tapOf(member: string): PayloadTap | undefined {
+    return this.view instanceof BinaryView ? this.view.tapOf(member) : undefined;
+  }
+
+  /** The member that serves clients at this address, if any. */
+  memberAt(address: string): string | undefined {
+    const [member = '', port] = this.network.targetOf(address).split(':');
+    return this.members.has(member) && Number(port) !== PEER_PORT ? member : undefined;
   }
 
   private servesGrpc(address: string): boolean {
@@ -236,7 +247,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
 
   private processEnded({name}: Machine, end: ProcessEnd): void {
     if (!this.members.has(name)) {
-      if (this.binaries?.toolEnded(name, end) === true) return;
+      if (this.binaries?.otherEnded(name, end) === true) return;
       return this.programEnded(name, end.how === 'panic' ? testerFailure(name, end, this.place()) : undefined);
     }
     const told = this.etcd.ended(name, end);

@@ -9,12 +9,12 @@ import {ByteQueue, ProtocolError} from './byte-queue.ts';
 import {encodeHeader} from './header-block.ts';
 import type {Http2Client, StreamListener} from './http2-client.ts';
 import {numberAt, writeUint32} from './http2-frames.ts';
-import {bytesMessage, bytesOf} from './wire-bytes.ts';
+import {bytesMessage, bytesOf, originalOf, withOriginal} from './wire-bytes.ts';
 
 export type CallStart = Extract<ClientPayload, {kind: 'call' | 'open'}>;
 
 /** In front of each message: whether it is compressed, and its size. */
-const PREFIX_SIZE = 5;
+export const PREFIX_SIZE = 5;
 const UTF8 = new TextDecoder('utf-8', {ignoreBOM: true});
 
 /** `:method: POST` and `:scheme: http` from HPACK's static table. */
@@ -48,11 +48,17 @@ function percentDecoded(text: ByteString): string {
 }
 
 /** Undefined for success. */
-function errorOf(trailers: ReadonlyMap<ByteString, ByteString> | undefined): RpcError | undefined {
+export function errorOfTrailers(trailers: ReadonlyMap<ByteString, ByteString> | undefined): RpcError | undefined {
   const status = trailers?.get('grpc-status');
   if (status === undefined) return rpcError('Internal', 'server closed the stream without sending trailers');
   if (status === '0') return undefined;
   return rpcError(codeOf(Number(status)), percentDecoded(trailers?.get('grpc-message') ?? ''));
+}
+
+/** `code`: an error code of HTTP/2. */
+export function errorOfReset(code: number): RpcError {
+  const [name, status] = RESETS[code] ?? [String(code), 'Internal'];
+  return rpcError(status, `stream terminated by RST_STREAM with error code: ${name}`);
 }
 
 export class GrpcCall implements StreamListener {
@@ -70,6 +76,7 @@ export class GrpcCall implements StreamListener {
   private response: object | undefined;
   /** Who sends bytes gets bytes. */
   private isRaw = false;
+  private keepsOriginals = false;
   /** Bytes of messages that the client is willing to take; undefined if it takes everything. */
   private creditBytes: number | undefined;
   /** What the server may still send, if there is a limit. */
@@ -90,7 +97,9 @@ export class GrpcCall implements StreamListener {
   send(message: object): void {
     const raw = bytesOf(message);
     this.isRaw ||= raw !== undefined;
-    const bytes = raw ?? this.rpc.request.encode(message);
+    const original = originalOf(message);
+    this.keepsOriginals ||= original !== undefined;
+    const bytes = raw ?? original ?? this.rpc.request.encode(message);
     const prefix = writeUint32(pooledBytes(PREFIX_SIZE), 1, bytes.length);
     this.http2.write(this.stream, [prefix, bytes], this.isUnary || this.rpc.kind !== 'bidirectional');
   }
@@ -137,7 +146,7 @@ export class GrpcCall implements StreamListener {
 
   onEnd(): void {
     const {id, response} = this;
-    const error = errorOf(this.lastHeaders);
+    const error = errorOfTrailers(this.lastHeaders);
     if (error !== undefined) this.fail(error);
     else if (!this.isUnary) this.deliver({kind: 'end', id});
     else if (response === undefined) this.fail(rpcError('Internal', 'the server sent no response message'));
@@ -145,14 +154,13 @@ export class GrpcCall implements StreamListener {
   }
 
   onReset(code: number): void {
-    const [name, status] = RESETS[code] ?? [String(code), 'Internal'];
-    this.fail(rpcError(status, `stream terminated by RST_STREAM with error code: ${name}`));
+    this.fail(errorOfReset(code));
   }
 
   private takeMessage(encoded: Uint8Array): void {
     const {id} = this;
     const message = this.isRaw ? bytesMessage(encoded) : this.rpc.response.decode(encoded);
-    if (this.isUnary) this.response = message;
+    if (this.isUnary) this.response = this.keepsOriginals ? withOriginal(message, encoded) : message;
     else if (this.creditBytes === undefined) this.deliver({kind: 'message', id, message});
     else {
       this.creditBytes -= encoded.length;

@@ -6,11 +6,15 @@ import {ByteQueue, ProtocolError} from './byte-queue.ts';
 export type HttpCall = Extract<ClientPayload, {kind: 'http'}>;
 
 const LINE_FEED = 10;
+/** A real client's headers about its own connection. Both bodies are plain text here. */
+const OF_TRANSFER = ['transfer-encoding', 'accept-encoding', 'expect'];
 
 /** The only request of its connection. */
 export function encodeRequest({method, path, headers = {}, body = ''}: HttpCall, host: string): Uint8Array {
   const content = fromUtf8Text(body);
-  const given = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value] as const);
+  const given = Object.entries(headers)
+    .map(([name, value]) => [name.toLowerCase(), value] as const)
+    .filter(([name]) => !OF_TRANSFER.includes(name));
   const all = {host, ...Object.fromEntries(given), 'content-length': content.length, connection: 'close'};
   const lines = Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`);
   return toBytes(`${fromUtf8Text(`${method} ${path} HTTP/1.1\r\n${lines.join('')}`)}\r\n${content}`);

@@ -12,11 +12,11 @@ import {
   FRAME_SIZE_MAX,
   FrameReader,
   numberAt,
+  PREFACE,
   uint31At,
   writeUint32,
 } from './http2-frames.ts';
 
-const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 const INITIAL_WINDOW_SETTING = 4;
 const DEFAULT_WINDOW = 65_535;
 /** So large that hardly any connection ever needs an update. */

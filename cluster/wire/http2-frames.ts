@@ -3,6 +3,9 @@ import {pooledBytes} from '../../base/byte-pool.ts';
 import {concatBytes} from '../../base/byte-string.ts';
 import {ByteQueue, ProtocolError} from './byte-queue.ts';
 
+/** What a client sends before its first frame. */
+export const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
+
 export const FRAME = {
   data: 0,
   headers: 1,
@@ -17,7 +20,7 @@ export const FLAG = {endStream: 1, ack: 1, endHeaders: 4, padded: 8, priority: 3
 
 /** Every peer accepts frames of this size. */
 export const FRAME_SIZE_MAX = 16_384;
-const HEAD_SIZE = 9;
+export const HEAD_SIZE = 9;
 const PRIORITY_SIZE = 5;
 
 export interface Http2Frame {

@@ -10,5 +10,15 @@ export function bytesMessage(bytes: Uint8Array): object {
   return message;
 }
 
+const originals = new WeakMap<object, Uint8Array>();
+
+/** The message was decoded from these bytes. They are passed on in its place, with the fields that our codecs skip. */
+export function withOriginal(message: object, bytes: Uint8Array): object {
+  originals.set(message, bytes);
+  return message;
+}
+
+export const originalOf = (message: object): Uint8Array | undefined => originals.get(message);
+
 /** Undefined for a message with fields. */
 export const bytesOf = (message: object): Uint8Array | undefined => bytesOfMessage.get(message);

@@ -89,6 +89,10 @@ class WireConnection implements Connection {
     env.spawn('wire reader', this.guarded(this.read()));
   }
 
+  get carrier(): Connection {
+    return this.socket;
+  }
+
   *send(frame: Frame): Fiber<void> {
     while (!this.trySend(frame)) yield this.room;
   }

@@ -12,7 +12,11 @@ export interface ListenOptions {
 }
 
 /** The flags of etcd also name TLS files and listeners. */
-export interface ServeOptions extends Omit<ClusterOptions, 'etcd'>, Pick<CaseOptions, 'accept'>, ListenOptions {
+export interface ServeOptions
+  extends Omit<ClusterOptions, 'etcd'>,
+    Pick<CaseOptions, 'accept'>,
+    Pick<CaseOptions, 'binary'>,
+    ListenOptions {
   /** The first state: a file of `etcdctl snapshot save`. */
   readonly snapshot?: string;
   /** The first state: the data directory of each member. They are only read. */

@@ -17,7 +17,7 @@ export interface Subject {
   readonly step?: string | undefined;
   /** The release of the member. */
   readonly release?: string | undefined;
-  /** The id of the expectation of an audit. */
+  /** The id of the expectation of an audit, or how the user's program has ended. */
   readonly expectation?: string | undefined;
   /** What etcd itself said: the error of a request, or the last message of a member. */
   readonly error?: string | undefined;

@@ -3,6 +3,7 @@ import type {DiscoveryState} from '../../cluster/setup/states.ts';
 import type {Client} from './client.ts';
 import type {Duration} from './duration.ts';
 import type {FaultKind, FaultSpec} from './faults.ts';
+import type {ExecOptions, GoProcess} from './go-process.ts';
 import type {DataCopy, Flags, Member, Snapshot, StartOptions} from './member.ts';
 import type {Random} from './random.ts';
 
@@ -79,6 +80,11 @@ export interface Cluster {
   chaos(options?: ChaosOptions): Traffic;
   /** Runs code as a program of its own that can be killed, paused and restarted. If it fails, the case fails. */
   program(name: string, run: (context: Context) => Promise<void>): Program;
+  /**
+   * Starts a Go program on a machine of its own, with ETCDCTL_ENDPOINTS: `cluster.exec(['./controller', '-v'])`. It needs the option `binary`.
+   * Its requests are checked, and an exit code other than 0 fails the case.
+   */
+  exec(command: readonly string[], options?: ExecOptions): GoProcess;
   /** Real I/O in the middle of a case: `await cluster.real(() => readFile('input'))`. Virtual time stands still. */
   real<T>(io: () => Promise<T>): Promise<T>;
 }

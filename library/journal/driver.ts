@@ -16,15 +16,14 @@ import {flipBit} from '../../cluster/operator/damaged-data.ts';
 import type {Endpoint} from '../../cluster/operator/health.ts';
 import {waitDowngradeReady, waitHealthy, waitServing} from '../../cluster/operator/health.ts';
 import {Gate, OUTSIDE_HOST} from '../../cluster/outside/gate.ts';
+import {GoPrograms} from '../../cluster/outside/go-programs.ts';
 import {OutsideHistory} from '../../cluster/outside/history.ts';
 import {withRootPassword} from '../../cluster/outside/root-password.ts';
 import {watchProgram} from '../../cluster/outside/watch-program.ts';
 import type {ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
-import {ToolInterrupted} from '../../cluster/port.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {until} from '../../env/fiber.ts';
-import type {FileData} from '../../env/file-image.ts';
 import type {Promised} from '../../env/sync.ts';
 import {resolved} from '../../env/sync.ts';
 import {noteOfInput} from '../../history/case-steps.ts';
@@ -37,7 +36,6 @@ import {isV2Only} from '../../server-core/release/released.ts';
 import {CallLog} from '../run/call-log.ts';
 import {tooManyCalls} from '../run/case-limits.ts';
 import {Connection} from '../run/connection.ts';
-import {EtcdError} from '../run/etcd-error.ts';
 import {CaseFaults} from '../run/faults.ts';
 import {currentProgram} from '../run/incarnation.ts';
 import type {Action, Omissions} from '../run/omissions.ts';
@@ -53,22 +51,18 @@ import {peerRequest} from '../run/unsimulated.ts';
 import {Watch} from '../run/watch.ts';
 import type {Results} from './input-results.ts';
 import type {Input, JournalEntry, Releases} from './inputs.ts';
+import {type ToolResult, toolEnded} from './offline-tool.ts';
 
 /** How often the operator of a case looks again. */
 const LOOK_EVERY_US = 20_000;
 /** How long a change of the member list is repeated: a cluster that has just changed rejects the next one. */
 const CHANGE_US_MAX = 30_000_000;
-/** How long an offline tool may take. */
-const TOOL_US_MAX = 60_000_000;
 /** Room for the inputs that start the cluster and open clients: a case with as many requests as the limit says must run. */
 const SETUP_COUNT = 100;
 /** As a flag or a variable, for whichever release. */
 const ENABLE_V2 = /enable[-_]v2$/i;
 const CLEANUPS = /^(cancel-|end-fault|set-traffic|signal-client)/;
 const NOTHING = new Uint8Array();
-
-/** What an offline tool returns: files of a copy, nothing, its message if it failed, or that it is missing. */
-type ToolResult = ReadonlyMap<string, FileData> | string | InputError | ToolInterrupted | undefined;
 
 type Kind = Input['do'];
 type Of<K extends Kind> = Extract<Input, {do: K}>;
@@ -111,6 +105,8 @@ export class Driver {
   missing: MissingProgram | undefined;
   /** The case has returned its result, so nothing will answer a call. */
   hasEnded = false;
+  /** Undefined until a Go program starts. */
+  programs: GoPrograms | undefined;
   private readonly write: (entry: JournalEntry) => void;
   private readonly prepare: DrivenStage['prepare'];
   private actionCount = 0;
@@ -178,7 +174,13 @@ export class Driver {
   get clientHosts(): readonly string[] {
     const tools = this.tools === undefined ? [] : [this.tools.name];
     const outside = this.gate === undefined ? [] : [OUTSIDE_HOST];
-    return [...this.connections.map(({host}) => host.name), ...this.trafficHosts, ...tools, ...outside];
+    return [
+      ...this.connections.map(({host}) => host.name),
+      ...this.trafficHosts,
+      ...tools,
+      ...outside,
+      ...(this.programs?.hosts ?? []),
+    ];
   }
 
   /** The simulated members that have files of the cluster under test. */
@@ -355,9 +357,9 @@ export class Driver {
     backup: ({member, spec}) => {
       const done = this.port.backup(member, spec);
       const id = this.copies.push(done) - 1;
-      return this.ended(done).then(() => id);
+      return toolEnded(this.time, done).then(() => id);
     },
-    migrate: ({member, spec}) => this.ended(this.port.migrate(member, spec)),
+    migrate: ({member, spec}) => toolEnded(this.time, this.port.migrate(member, spec)),
     'give-address': ({member, peerUrl}) => {
       const changes = this.changesThrough(() => this.servingOf([member]));
       return this.operate<undefined>((env) => changes.giveAddress(env, peerUrl));
@@ -374,7 +376,8 @@ export class Driver {
       }).then(() => id);
     },
     'load-snapshot': ({base64}) => this.addSnapshot(fromBase64(base64)),
-    restore: ({member, snapshot, spec}) => this.ended(this.port.restore(member, this.snapshot(snapshot), spec)),
+    restore: ({member, snapshot, spec}) =>
+      toolEnded(this.time, this.port.restore(member, this.snapshot(snapshot), spec)),
     'add-machine': ({member, addresses, isOn}) => {
       if (addresses !== undefined) this.port.machines?.setAddresses(member, addresses);
       this.port.urls(member);
@@ -419,6 +422,11 @@ export class Driver {
       for (const [path, data] of copied) files.write(member, path, data);
     },
     'new-lineage': ({isSame}) => this.port.startLineage(isSame),
+    'start-program': (start) => {
+      this.programs ??= new GoPrograms(this.port, this.outside, start.name);
+      return this.programs.start(start);
+    },
+    'signal-program': ({name, signal}) => this.programs?.signal(name, signal),
     'open-gate': () => this.openGate(),
     outside: ({input}) => {
       if (input.t === 'connect' && input.process !== undefined && this.isRecorded)
@@ -443,7 +451,7 @@ export class Driver {
 
   /** Do the calls of real clients become a history? */
   private get isRecorded(): boolean {
-    return this.port.inside?.isObserved === true;
+    return this.port.isObserved !== false;
   }
 
   /** Executes a step of the operator on a machine of its own. A result with a `kind` is its failure. */
@@ -483,15 +491,6 @@ export class Driver {
 
   private servingOf(members: readonly string[]): readonly string[] {
     return members.filter((name) => this.port.stateOf(name).kind === 'serving');
-  }
-
-  /** Waits for an offline tool of etcd. Throws what it reports, or that it is missing. */
-  private async ended(done: Promised<ToolResult>): Promise<void> {
-    await this.time.until(() => done.ready(), TOOL_US_MAX);
-    const result = done.ready() ? done.take() : 'the tool did not end';
-    if (result instanceof InputError) throw result;
-    if (result instanceof ToolInterrupted) throw new EtcdError('Unknown', result.message, 'none');
-    if (typeof result === 'string') throw new EtcdError('Unknown', result, 'none');
   }
 
   private machine(member: string) {

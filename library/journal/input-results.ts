@@ -1,4 +1,5 @@
 // library/journal/input-results.ts: what the driver returns for each input of inputs.ts.
+import type {UserProcess} from '../../cluster/binary/user-process.ts';
 import type {Probe} from '../../cluster/end/probe.ts';
 import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
 import type {Gate} from '../../cluster/outside/gate.ts';
@@ -64,6 +65,8 @@ export interface Results {
   'copy-data': number;
   'put-data': undefined;
   'new-lineage': undefined;
+  'start-program': UserProcess;
+  'signal-program': undefined;
   'open-gate': Gate;
   outside: undefined;
   mark: undefined;

@@ -3,6 +3,7 @@
 
 import type {ProbeSpec} from '../../cluster/end/probe.ts';
 import type {DowngradeRequest, MemberChange} from '../../cluster/operator/cluster-changes.ts';
+import type {ProgramStart} from '../../cluster/outside/go-programs.ts';
 import type {OutsideInput} from '../../cluster/outside/inputs.ts';
 import type {BackupSpec, MemberAddresses, MigrateSpec, RestoreSpec, Signal, StartSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
@@ -119,6 +120,8 @@ export type Input =
   | {readonly do: 'copy-data'; readonly member: string}
   | {readonly do: 'put-data'; readonly member: string; readonly copy: number}
   | {readonly do: 'new-lineage'; readonly isSame?: boolean}
+  | ({readonly do: 'start-program'} & ProgramStart)
+  | {readonly do: 'signal-program'; readonly name: string; readonly signal: Signal}
   /** From now on, real clients can reach the members. */
   | {readonly do: 'open-gate'}
   | {readonly do: 'outside'; readonly input: OutsideInput}

@@ -23,6 +23,8 @@ const headSchema = z.strictObject({
   /** Releases of the initial members, by name. */
   cluster: z.record(z.string(), z.string()),
   served: servedWorldSchema,
+  /** Only if the members are binaries: they are named as in a record. */
+  overrides: z.array(z.strictObject({path: z.string(), value: z.unknown()})).optional(),
 });
 
 const markSchema = z.union([

@@ -84,6 +84,8 @@ export function worldOf(
   return {
     ...world,
     ...served,
+    // A served cluster must know its leader, and its replay must have the same requests.
+    ...(served === undefined ? {} : {asksForStatus: true}),
     seed,
     engine: virtualEngineOf({overrides}),
     keyFiles: files,

@@ -22,6 +22,7 @@ import type {Client} from '../api/client.ts';
 import type * as api from '../api/cluster.ts';
 import type {Duration} from '../api/duration.ts';
 import type {FaultKind, FaultSpec} from '../api/faults.ts';
+import type {ExecOptions} from '../api/go-process.ts';
 import type {DataCopy, Flags, Snapshot, StartOptions} from '../api/member.ts';
 import {releaseInCase} from '../file/release-range.ts';
 import {type DrivenStage, Driver} from '../journal/driver.ts';
@@ -32,11 +33,13 @@ import {toUs} from './duration.ts';
 import {NeedsSimulation} from './errors.ts';
 import {CHAOS_KINDS, checkFault, checkFaults, drawFault, LINK_FAULTS} from './faults.ts';
 import {flagsOf} from './flags.ts';
+import {GoProcess} from './go-process.ts';
 import {awaited, carryOut, handsOf} from './hands.ts';
 import {checkBump, Member, START_OPTIONS} from './member.ts';
 import {checkNames} from './names.ts';
 import type {ProgramBody} from './program.ts';
 import {Program} from './program.ts';
+import {atRandomTimes} from './random-times.ts';
 import {firstToReach} from './reached.ts';
 import {WaitedInVain} from './step-failed.ts';
 import type {CaseTime} from './time.ts';
@@ -58,6 +61,8 @@ export interface ClusterSetup {
   readonly release: string | Readonly<Record<string, string>>;
   readonly flags: Flags;
   readonly random: Random;
+  /** Of the relative paths of programs. Default: the current one. */
+  readonly directory?: string | undefined;
   /** The cluster under test, if this is another one. */
   readonly tested?: Cluster;
 }
@@ -292,20 +297,7 @@ export class Cluster implements api.Cluster {
     checkFaults(kinds, this.port);
     const random = this.setup.random.stream('chaos');
     const everyUs = toUs(every, 'chaos: every');
-    let mode: TrafficMode = 'draw';
-    let cancel = (): void => undefined;
-    const next = (): void => {
-      cancel = this.time.after(random.between(1, 2 * everyUs), () => {
-        if (mode === 'draw') this.drawFault(random, kinds);
-        if (mode !== 'stop') next();
-      });
-    };
-    next();
-    const set = (now: TrafficMode) => () => {
-      mode = now;
-      if (now === 'stop') cancel();
-    };
-    const running = {pause: set('pause'), resume: set('draw'), stop: set('stop')};
+    const running = atRandomTimes(this.time, random, everyUs, () => this.drawFault(random, kinds));
     this.running.push(running);
     return running;
   }
@@ -340,10 +332,17 @@ export class Cluster implements api.Cluster {
     return program;
   }
 
+  exec(command: readonly string[], options: ExecOptions = {}): GoProcess {
+    const {directory = '.'} = (this.setup.tested ?? this).setup;
+    return new GoProcess({driver: this.driver, members: this.listed, directory}, command, options);
+  }
+
   /** Stops all traffic and all faults; for the end of a case. */
   calm(): void {
     for (const one of this.running) one.stop();
     for (const program of this.programs) program.resume();
+    for (const name of this.driver.programs?.hosts ?? [])
+      this.driver.perform({do: 'signal-program', name, signal: 'SIGKILL'});
     for (const id of this.driver.faults.ids) this.driver.perform({do: 'end-fault', id});
   }
 

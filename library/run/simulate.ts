@@ -193,7 +193,7 @@ async function runIn(
 ): Promise<Omit<CaseRun, 'digest' | 'eventCount' | 'keyFiles' | 'marks' | 'acts'>> {
   const {port} = stage;
   const names = Array.from({length: members}, (_, index) => nameOf(index));
-  const cluster = new Cluster({stage, names, release, flags, random});
+  const cluster = new Cluster({stage, names, release, flags, random, directory: options.directory});
   const end = new CaseEnd(cluster.driver, cluster.exits, {
     ...options,
     hasHistory: data.length === 0,
@@ -218,7 +218,8 @@ async function runIn(
   }
   await stage.time.real(rejectionsReported);
   // A mistake in the case says nothing about etcd.
-  const mistake = [cluster.driver.missing, failure, ...rejected].find((error) => error instanceof InputError);
+  const {missing, programs} = cluster.driver;
+  const mistake = [missing, programs?.obstacle, failure, ...rejected].find((error) => error instanceof InputError);
   if (mistake !== undefined) {
     if (!(keepsMistake && hasStarted && canFinishAfter(mistake))) {
       cluster.driver.hasEnded = true;

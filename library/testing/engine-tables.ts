@@ -78,6 +78,7 @@ export const METHODS: Readonly<Record<Methods, Way | true>> = {
   tryLock: NEEDS_CODE,
   another: NEEDS_CODE,
   program: NEEDS_CODE,
+  exec: NEEDS_CODE,
   real: NEEDS_CODE,
   setEndpoints: true,
   put: true,

@@ -14,6 +14,7 @@ export const NR = {
   getppid: 110, sigaltstack: 131, statfs: 137, fstatfs: 138, mlock: 149, munlock: 150, prctl: 157, arch_prctl: 158,
   setrlimit: 160, sync: 162, gettid: 186, futex: 202, sched_setaffinity: 203, sched_getaffinity: 204, getdents64: 217,
   timer_create: 222, clock_gettime: 228, exit_group: 231, epoll_wait: 232, epoll_ctl: 233, tgkill: 234, waitid: 247,
+  inotify_add_watch: 254, inotify_rm_watch: 255,
   openat: 257, mkdirat: 258, newfstatat: 262, unlinkat: 263, renameat: 264, linkat: 265, symlinkat: 266,
   readlinkat: 267, fchmodat: 268, faccessat: 269, set_robust_list: 273, splice: 275, sync_file_range: 277,
   utimensat: 280, epoll_pwait: 281, fallocate: 285, accept4: 288, eventfd2: 290, epoll_create1: 291, dup3: 292,

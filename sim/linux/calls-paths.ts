@@ -5,10 +5,11 @@ import {hashText} from '../../base/digest.ts';
 import {DiskFault, type FileStat} from '../../env/disk.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {E, PAGE_BYTES, set64} from './abi.ts';
-import {answer, give, type Handlers, on, onDisk} from './call-support.ts';
+import {answer, give, type Handlers, on, onDisk, unsupported} from './call-support.ts';
 import {Descriptor, RandomDevice} from './descriptor.ts';
 import {GivenFile, O, OpenDirectory, OpenFile, Seekable} from './files.ts';
 import {RESOLVER_FILES} from './name-server.ts';
+import {PROGRAMS_FOLDER} from './supervision.ts';
 import type {Thread} from './thread.ts';
 
 const AT_FDCWD = -100;
@@ -17,7 +18,7 @@ const MODE = {PIPE: 0o10600, FILE: 0o100600, DIRECTORY: 0o40000} as const;
 const STAT = {bytes: 144, inode: 8, links: 16, mode: 24, size: 48, blockSize: 56} as const;
 const DIRENT = {length: 16, name: 19} as const;
 /** The operating system's own folders are not on the disk, so that its faults do not affect them. */
-const SYSTEM_PATH = /^\/(?:proc|sys|dev|etc|usr|run)(?:\/|$)/;
+export const SYSTEM_PATH = /^\/(?:proc|sys|dev|etc|usr|run)(?:\/|$)/;
 
 /** The working directory is the root. */
 function pathOf({process}: Thread, directoryFd: number, address: number): string {
@@ -33,6 +34,7 @@ function givenFile({process}: Thread, path: string): Uint8Array | undefined {
 function* lookUp(thread: Thread, path: string): Fiber<FileStat | undefined> {
   const given = givenFile(thread, path);
   if (given !== undefined) return {kind: 'file', sizeBytes: given.length};
+  if (posix.dirname(path) === PROGRAMS_FOLDER) unsupported(thread, `running ${posix.basename(path)}`);
   return SYSTEM_PATH.test(path) ? undefined : yield* thread.process.disk.stat(path);
 }
 

@@ -2,7 +2,7 @@
 import type {Fiber} from '../../env/fiber.ts';
 import {E, getWord, SIG, words} from './abi.ts';
 import {answer, give, type Handlers, unsupported} from './call-support.ts';
-import {type OtherThread, VIRTUAL_PID} from './supervision.ts';
+import {ANOTHER_PROCESS, type OtherThread, VIRTUAL_PID} from './supervision.ts';
 import {ENDED, type Handler, type Thread} from './thread.ts';
 import {TRANSFER_BYTES_MAX} from './tracee.ts';
 
@@ -10,6 +10,7 @@ const FUTEX = {WAIT: 0, WAKE: 1, WAIT_BITSET: 9, WAKE_BITSET: 10, COMMAND: 0x7f,
 const RLIMIT = {STACK: 3, NOFILE: 7} as const;
 const CLOCK_REALTIME = 0;
 const USER_ID = 1_000;
+const USUAL_UMASK = 0o22;
 const YIELD_US = 20;
 const UTS_FIELD_BYTES = 65;
 
@@ -74,7 +75,7 @@ export const PROCESS_CALLS: Handlers = {
   // Only the vDSO makes this call, when a thread has reached its limit.
   clock_gettime: (thread, [clockId, into]) => readClock(thread, clockId | 0, into),
   // The filter lets new threads pass, so this is a new process.
-  clone: (thread) => unsupported(thread, 'starting another process'),
+  clone: (thread) => unsupported(thread, ANOTHER_PROCESS),
   exit: (thread) => {
     const {threads, tracee} = thread.process;
     // The first thread stays stopped, because the kernel reports its end only with that of the process.
@@ -104,6 +105,8 @@ export const PROCESS_CALLS: Handlers = {
   getrlimit: (thread, [resource, into]) => answer(thread, into, limitsOf(resource | 0)),
   prlimit64: (thread, [, resource, , into]) => answer(thread, into, limitsOf(resource | 0)),
   setrlimit: () => 0,
+  // The virtual disk has no modes for files.
+  umask: () => USUAL_UMASK,
   mlock: () => 0,
   munlock: () => 0,
   // Go names its mappings with it, and stops trying after this error.

@@ -1,9 +1,10 @@
 // sim/linux/calls-sockets.ts: system calls on sockets, and polling. There is TCP over IPv4, and UDP to the name server.
 // Go falls back to those when it is refused IPv6, MPTCP and netlink.
+import {hashText} from '../../base/digest.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {E, int32s} from './abi.ts';
 import {answer, type Handlers, on} from './call-support.ts';
-import {Descriptor, EventFd, Pipe} from './descriptor.ts';
+import {Descriptor, EventFd, PipeEnd} from './descriptor.ts';
 import {Epoll, EVENT_BYTES} from './epoll.ts';
 import {UdpSocket} from './name-server.ts';
 import {Socket, type SocketAddress} from './socket.ts';
@@ -94,8 +95,9 @@ export const SOCKET_CALLS: Handlers = {
   epoll_wait: epollWait,
   epoll_pwait: epollWait,
   eventfd2: ({process}) => process.install(new EventFd()),
-  pipe2: (thread, [into]) => {
-    const pipe = new Pipe();
-    return answer(thread, into, int32s(thread.process.install(pipe), thread.process.install(pipe)));
-  },
+  pipe2: (thread, [into]) => answer(thread, into, int32s(...PipeEnd.pair().map((end) => thread.process.install(end)))),
+  // A machine has one process, so nobody else changes the files that it watches.
+  inotify_init1: ({process}) => process.install(new EventFd()),
+  inotify_add_watch: on(EventFd, (_, {process}, [, path]) => (hashText(process.tracee.peekString(path)) >>> 1) + 1),
+  inotify_rm_watch: () => 0,
 };

@@ -47,23 +47,41 @@ export class Descriptor {
   }
 }
 
-/** Both ends are one object: Go's runtime uses a pipe only to wake its poller. */
-export class Pipe extends Descriptor {
+/** One end of a pipe, whose buffer has no limit. */
+export class PipeEnd extends Descriptor {
+  private other: PipeEnd = this;
+  /** What the other end has written. */
   private readonly queue = new Fifo<number>();
+  private isClosed = false;
+
+  static pair(): [reading: PipeEnd, writing: PipeEnd] {
+    const [reading, writing] = [new PipeEnd(), new PipeEnd()];
+    reading.other = writing;
+    writing.other = reading;
+    return [reading, writing];
+  }
 
   override read(bytesMax: number): ReadResult {
-    if (this.queue.length === 0) return E.AGAIN;
+    if (this.queue.length === 0) return this.other.isClosed ? 0 : E.AGAIN;
     return Uint8Array.from({length: Math.min(bytesMax, this.queue.length)}, () => this.queue.shift() ?? 0);
   }
 
   override write(bytes: Uint8Array): number {
-    for (const byte of bytes) this.queue.push(byte);
-    this.notify();
+    const {other} = this;
+    if (other.isClosed) return E.PIPE;
+    for (const byte of bytes) other.queue.push(byte);
+    other.notify();
     return bytes.length;
   }
 
   override readiness(): number {
-    return POLL.OUT | (this.queue.length > 0 ? POLL.IN : 0);
+    return POLL.OUT | (this.queue.length > 0 ? POLL.IN : 0) | (this.other.isClosed ? POLL.HUP : 0);
+  }
+
+  override close(): void {
+    super.close();
+    this.isClosed = true;
+    this.other.notify();
   }
 }
 

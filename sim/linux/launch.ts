@@ -113,6 +113,14 @@ function prepare(tracee: Tracee, spec: LaunchSpec): void {
   inject(tracee, NR.seccomp, SECCOMP.SET_MODE_FILTER, SECCOMP.SPEC_ALLOW, STACK);
 }
 
+/** Adds a page of code to a process that has not begun. */
+export function mapCode(tracee: Tracee, address: number, code: Uint8Array): void {
+  const flags = MAP.FIXED_NOREPLACE | MAP.PRIVATE_ANONYMOUS;
+  inject(tracee, NR.mmap, address, PAGE_BYTES, PROT.READ_WRITE, flags, -1, 0);
+  tracee.poke(address, code);
+  inject(tracee, NR.mprotect, address, PAGE_BYTES, PROT.READ_EXECUTE);
+}
+
 /** Makes the stopped process execute one system call. */
 function inject(tracee: Tracee, call: number, ...args: readonly number[]): void {
   const {pid} = tracee;

@@ -6,7 +6,8 @@
 import type {Digest} from '../../base/digest.ts';
 import type {Disk} from '../../env/disk.ts';
 import type {Env} from '../../env/env.ts';
-import {Deadline, type Fiber, NEVER} from '../../env/fiber.ts';
+import {Deadline, type Fiber, NEVER, sleepUs} from '../../env/fiber.ts';
+import type {Connection} from '../../env/network.ts';
 import type {HostNames} from '../host-names.ts';
 import type {Machine} from '../machine.ts';
 import type {Process} from '../process.ts';
@@ -25,8 +26,16 @@ import {launch} from './launch.ts';
 import {scratch, sys} from './native.ts';
 import {shareCore} from './one-core.ts';
 import {ProcessClock} from './process-clock.ts';
+import {guardSelects} from './select-guard.ts';
 import {SharedMemory} from './shared-memory.ts';
-import {type ExitStatus, type LinuxSpec, type OtherThread, type Supervision, VIRTUAL_PID} from './supervision.ts';
+import {
+  type ExitStatus,
+  type LinuxSpec,
+  type OtherThread,
+  type Supervision,
+  type ThreadTraps,
+  VIRTUAL_PID,
+} from './supervision.ts';
 import {ENDED, type Handler, NATIVE, Thread} from './thread.ts';
 import type {Tracee} from './tracee.ts';
 import {trapsAtCall} from './trap-action.ts';
@@ -104,6 +113,7 @@ class SupervisedProcess implements Supervision {
   readonly futexes = new Map<number, OtherThread[]>();
   readonly bound = new Set<string>();
   breakpoints: Breakpoints | undefined;
+  readonly selectGuard: ThreadTraps | undefined;
   private readonly process: Process;
   private readonly leaveCore: () => void;
   private threadCount = 0;
@@ -127,7 +137,7 @@ class SupervisedProcess implements Supervision {
       return failpoint !== undefined && env.failpoints.armed ? env.failpoints.hit(failpoint) : undefined;
     });
     this.descriptors = [new Descriptor(), output, output];
-    this.leaveCore = shareCore();
+    this.leaveCore = spec.keepsAllCores === true ? () => undefined : shareCore();
     try {
       const variables = goEnvironment(withReportedFailpoints(spec.variables ?? {}, spec.failpoints ?? []));
       this.tracee = launch({...spec, variables, random: this.randomBytes(16), sharedFd: this.memory.fd});
@@ -139,6 +149,7 @@ class SupervisedProcess implements Supervision {
     // A soft limit without a hard one sends SIGXCPU after each second of CPU time, which shows a thread that spins.
     sys(NR.prlimit64, this.tracee.pid, RLIMIT_CPU, scratch(words(1, -1)).address);
     if (spec.coverage !== undefined) this.loadBreakpoints();
+    this.selectGuard = spec.guardsSelects === true ? guardSelects(this) : undefined;
     this.addThread(this.tracee.pid);
   }
 
@@ -159,6 +170,8 @@ class SupervisedProcess implements Supervision {
     const {clock, digest, env, spec} = this;
     const {traps} = this.machine;
     for (let result = NATIVE; result !== ENDED; ) {
+      // A fault can pause the process within one of its own calls, and that holds only fibers that wait.
+      if (this.process.isPaused) yield* sleepUs(env.clock, 1);
       spec.beforeRun?.();
       if (this.isReleased) return;
       const isArmed = traps.armed.length > 0;
@@ -207,6 +220,10 @@ class SupervisedProcess implements Supervision {
     this.spec.accepts?.(port);
   }
 
+  dialled(connection: Connection): Connection {
+    return this.spec.dialled?.(connection) ?? connection;
+  }
+
   /** The thread is stopped, so the signal arrives at a known instruction: where the thread continues. */
   signal(signal: number, thread: OtherThread | undefined = this.threads[0]): void {
     if (this.isReleased || thread === undefined) return;
@@ -215,6 +232,7 @@ class SupervisedProcess implements Supervision {
   }
 
   end(status: ExitStatus): void {
+    this.spec.exited?.(status);
     if ('code' in status ? status.code === 0 : status.signal === SIG.TERM) this.process.finish({how: 'stop'});
     else this.process.panic('main', new ProgramExited(status));
   }

@@ -9,6 +9,8 @@ import {CLOCK} from './vdso.ts';
 const UPTIME_US = 1_000_000;
 /** How long a thread may read the clock without a system call. */
 const QUANTUM_US = 1_000;
+/** How many `select` statements it may execute without one. */
+const QUANTUM_SELECTS = 10_000;
 
 export class ProcessClock {
   private readonly machine: Clock;
@@ -41,6 +43,7 @@ export class ProcessClock {
     const shownUs = Math.max(machineUs, this.ownUs + 1) + UPTIME_US;
     setWord(page.ints, CLOCK.now, shownUs * 1_000);
     setWord(page.ints, CLOCK.limit, (shownUs + (stopsAtReadings ? 0 : QUANTUM_US)) * 1_000);
+    setWord(page.ints, CLOCK.selects, QUANTUM_SELECTS);
     const wallOffsetUs = machine.wallUs() - machineUs - UPTIME_US;
     if (wallOffsetUs === this.wallOffsetUs) return;
     this.wallOffsetUs = wallOffsetUs;

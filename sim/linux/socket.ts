@@ -21,6 +21,8 @@ export interface SocketPlace {
   readonly bound: Set<string>;
   /** The process asks for a connection to this port. */
   accepts(port: number): void;
+  /** Returns what the process uses in place of a connection that it has dialled. */
+  dialled(connection: Connection): Connection;
 }
 
 const FRAME_BYTES_MAX = 256 << 10;
@@ -103,7 +105,7 @@ export class Socket extends Descriptor implements Task {
         const connection = yield* env.network.dial(address, SECOND_US);
         if (this.isClosed) return connection.close();
         this.error = 0;
-        this.open(connection, to);
+        this.open(this.place.dialled(connection), to);
       } catch (error) {
         if (!(error instanceof NetworkError)) throw error;
         if (error.code !== 'timeout') this.error = E.CONNREFUSED;

@@ -2,6 +2,7 @@
 import type {Digest} from '../../base/digest.ts';
 import type {Disk, DiskFaultCode} from '../../env/disk.ts';
 import type {Fiber} from '../../env/fiber.ts';
+import type {Connection} from '../../env/network.ts';
 import type {Machine} from '../machine.ts';
 import type {Coverage} from './coverage.ts';
 import type {Descriptor} from './descriptor.ts';
@@ -14,6 +15,12 @@ import type {Tracee} from './tracee.ts';
 
 /** The id of every process as it sees itself, and of its first thread. */
 export const VIRTUAL_PID = 100;
+
+/** What `unsupported` is told when a program forks. */
+export const ANOTHER_PROCESS = 'starting another process';
+
+/** The folder for PATH. It has no programs. */
+export const PROGRAMS_FOLDER = '/usr/bin';
 
 /** How a program ended on its own. */
 export type ExitStatus = {readonly code: number} | {readonly signal: number};
@@ -41,10 +48,18 @@ export interface LinuxSpec {
   functions?(): FunctionSpec | undefined;
   /** Present: it learns which of those functions run. */
   readonly coverage?: Coverage | undefined;
+  /** A goroutine that loops around a `select` is preempted. That needs the table of functions, which takes time. */
+  readonly guardsSelects?: boolean;
+  /** Returns what the program uses in place of a connection that it has dialled. */
+  dialled?(connection: Connection): Connection;
+  /** The supervisor does not bind itself and the process to one core. That is slower, but the same run. */
+  readonly keepsAllCores?: boolean | undefined;
   /** A deliberate defect: fsync and fdatasync do nothing. */
   readonly ignoresSyncs?: boolean;
   /** Receives standard output and standard error. */
   output(text: string): void;
+  /** It is about to end on its own. */
+  exited?(status: ExitStatus): void;
   /** A thread is about to run. */
   readonly beforeRun?: (() => void) | undefined;
   /** The program asks for a connection to this port. */
@@ -86,6 +101,7 @@ export interface Supervision extends SocketPlace {
   readonly futexes: Map<number, OtherThread[]>;
   /** Undefined: none has been needed yet, or the functions of the program are not known. */
   readonly breakpoints: ThreadTraps | undefined;
+  readonly selectGuard: ThreadTraps | undefined;
   addThread(tid: number): void;
   /** Returns the descriptor's number. */
   install(descriptor: Descriptor): number;

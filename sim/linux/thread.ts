@@ -2,7 +2,7 @@
 // its next system call, emulates the call, and waits on the virtual clock where the call does.
 import type {Fiber, Task, Wait} from '../../env/fiber.ts';
 import {E, getWord, SIG, setWord} from './abi.ts';
-import type {Supervision} from './supervision.ts';
+import type {Supervision, ThreadTraps} from './supervision.ts';
 import {ARGUMENT_REGS, EVENT, REG, REGS_INTS, stopEvent, stopSignal} from './tracee.ts';
 
 /** In place of a result: the kernel executes the call. */
@@ -108,7 +108,7 @@ export class Thread implements Wait {
       if (event === EVENT.SECCOMP) return 'call';
       if (event === EVENT.CLONE) process.addThread(tracee.newThread(tid));
       signal = event === EVENT.NONE ? stopSignal(status) : 0;
-      const trap = (signal === SIG.TRAP ? process.breakpoints?.trapped(this) : undefined) ?? 'foreign';
+      const trap = signal === SIG.TRAP ? this.trapped() : 'foreign';
       if (typeof trap !== 'string') return trap;
       if (trap === 'passed') {
         signal = 0;
@@ -125,6 +125,12 @@ export class Thread implements Wait {
         return undefined;
       }
     }
+  }
+
+  private trapped(): ReturnType<ThreadTraps['trapped']> {
+    const {breakpoints, selectGuard} = this.process;
+    const trap = breakpoints?.trapped(this) ?? 'foreign';
+    return trap === 'foreign' ? (selectGuard?.trapped(this) ?? trap) : trap;
   }
 
   /** Go keeps frame pointers. At its entry, a function has no frame yet. */

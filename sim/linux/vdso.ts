@@ -4,8 +4,8 @@
 // vDSO would also give Go random numbers that the supervisor cannot see.
 import {int32s, NR, PAGE_BYTES, words} from './abi.ts';
 
-/** Offsets in the clock page. All values are nanoseconds. */
-export const CLOCK = {now: 0, limit: 8, wallOffset: 16, step: 24} as const;
+/** Offsets in the clock page. Times are nanoseconds. `selects` is the counter of sim/linux/select-guard.ts. */
+export const CLOCK = {now: 0, limit: 8, wallOffset: 16, step: 24, selects: 32} as const;
 
 // biome-ignore format: one instruction per line
 const clockGettime = (page: number): Buffer => Buffer.from([

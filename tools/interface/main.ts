@@ -7,7 +7,7 @@ import {join, resolve} from 'node:path';
 import {parseArgs} from 'node:util';
 import {EXIT_ERROR, EXIT_INPUT} from '../../cli/exit-code.ts';
 import {makeProgram} from '../../cli/program.ts';
-import {withoutUserCommand} from '../../cli/serve-program.ts';
+import {withoutUserCommand} from '../../cli/user-words.ts';
 import {PLANTS} from '../../cluster/plants.ts';
 import {caseOf} from '../../commands/campaign/shipped-cases.ts';
 import {ROOT} from '../source-files.ts';

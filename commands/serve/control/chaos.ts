@@ -4,10 +4,12 @@ import {hashText} from '../../../base/digest.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
+import {obstacleTo} from '../../../cluster/faults/fault-needs.ts';
 import {FaultSchedule} from '../../../cluster/faults/fault-schedule.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import {isAwaited, isClientFault, waitsForStep} from '../../../cluster/faults/fault-schema.ts';
 import type {OperatingStep} from '../../../cluster/operator/execute-step.ts';
+import {MODEL, overridesFor, type VirtualEngine} from '../../../history/engine.ts';
 import {describeStep} from '../../../history/operator-step.ts';
 import type {PlanOverride} from '../../../history/overrides.ts';
 import {kindOf} from '../../../library/run/faults.ts';
@@ -31,6 +33,8 @@ export interface ChaosChoice {
   readonly release?: string | undefined;
   /** Releases, separated by commas. */
   readonly path?: string | undefined;
+  /** Default: the model. */
+  readonly engine?: VirtualEngine | undefined;
   /** The cluster runs already, so steps might not fit it. */
   readonly isFaultsOnly?: boolean;
 }
@@ -56,7 +60,8 @@ export interface ChaosPlan {
 }
 
 /** Throws InputError. */
-export function drawChaos({scenario, seed, members, release, path, isFaultsOnly = false}: ChaosChoice): ChaosPlan {
+export function drawChaos(choice: ChaosChoice): ChaosPlan {
+  const {scenario, seed, members, release, path, engine = MODEL, isFaultsOnly = false} = choice;
   // Here it is the release with which the cluster begins, and not the aim of an upgrade.
   if (release !== undefined && path === undefined && findScenario(ALL_SCENARIOS, scenario).changesRelease === true)
     throw new InputError(`--release: ${scenario} needs several; name them with --path`);
@@ -64,6 +69,7 @@ export function drawChaos({scenario, seed, members, release, path, isFaultsOnly 
     {path: 'cluster.memberCount', value: members},
     ...(release === undefined ? [] : [{path: 'cluster.release', value: release}]),
     ...(path === undefined ? [] : [{path: 'path', value: path}]),
+    ...overridesFor(engine),
   ];
   // The past of a cluster would take minutes of real time.
   if (planOf(scenario, {seed, overrides}).history !== 'fresh') overrides.push({path: 'history', value: 'fresh'});
@@ -73,21 +79,27 @@ export function drawChaos({scenario, seed, members, release, path, isFaultsOnly 
   const {steps, omitted} = isFaultsOnly
     ? {steps: [], omitted: first.steps.length === 0 ? [] : ['its steps']}
     : servableSteps(first.steps);
+  // Served faults wait for no state of a member.
+  const canAct = (fault: Fault): boolean => obstacleTo({...fault, when: undefined}, engine) === undefined;
   const round = (index: number): Round => {
     const plan = draw(index);
-    const faults = plan.faults.filter(
-      ({kind, when}) =>
-        !DAMAGING.includes(kind) &&
-        (!waitsForStep(when) || (index === 0 && steps.some((step) => isAwaited(when, step)))),
-    );
+    const faults = plan.faults
+      .filter(canAct)
+      .filter(
+        ({kind, when}) =>
+          !DAMAGING.includes(kind) &&
+          (!waitsForStep(when) || (index === 0 && steps.some((step) => isAwaited(when, step)))),
+      );
     return {faults, lengthUs: Math.max(plan.safetyUs, ...faults.map(({atUs}) => atUs + SECOND_US))};
   };
   const hasFaults = () => Array.from({length: PLANS_TRIED}).some((_, index) => round(index).faults.length > 0);
   const lacksSteps = !isFaultsOnly && first.steps.length > 0;
   if (steps.length === 0 && (lacksSteps ? round(0).faults.length === 0 : !hasFaults()))
     throw new InputError(`${scenario} has no faults or steps for a served cluster with seed ${seed}; try swarm`);
-  const damaging = DAMAGING.filter((kind) => first.faults.some((fault) => fault.kind === kind));
-  const parts = ['its clients', 'its flags', ...damaging.map((kind) => `the fault ${kind}`), ...omitted];
+  const unfit = new Set(
+    first.faults.filter((one) => DAMAGING.includes(one.kind) || !canAct(one)).map(({kind}) => kind),
+  );
+  const parts = ['its clients', 'its flags', ...[...unfit].sort().map((kind) => `the fault ${kind}`), ...omitted];
   const isForProgram = PROGRAM_SCENARIOS.some(({name}) => name === scenario);
   const notes = isForProgram ? [] : [`Omitted from ${scenario}: ${parts.join('; ')}.`];
   if (first.faults.some(({when}) => when?.state !== undefined))

@@ -275,7 +275,9 @@ export class Control {
     if (this.chaos?.steps === 'running') throw new InputError('the steps of a scenario are running; heal ends them');
     const seed = given === undefined ? this.seed : Number(given);
     const {drawChaos} = await import('./chaos.ts');
-    const plan = drawChaos({scenario, seed, members: this.cluster.members.length, isFaultsOnly: true});
+    const {members, port} = this.cluster;
+    const engine = port.engine.clock === 'virtual' ? port.engine : undefined;
+    const plan = drawChaos({scenario, seed, members: members.length, engine, isFaultsOnly: true});
     await this.beginChaos(plan);
     return [`chaos ${scenario} ${seed}`, ...plan.notes].join('\n');
   }

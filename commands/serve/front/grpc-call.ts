@@ -1,6 +1,7 @@
 // commands/serve/front/grpc-call.ts: one gRPC call or stream of a real client on its stream of HTTP/2. grpc-go: Server.handleStream, recvAndDecompress.
 import type {IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream} from 'node:http2';
 import {gunzipSync, gzipSync} from 'node:zlib';
+import {originalOf} from '../../../cluster/wire/wire-bytes.ts';
 import type {MessageLimit} from '../../../server-core/api/message-limit.ts';
 import type {CallMetadata, ClientPayload} from '../../../server-core/api/payloads.ts';
 import {isMethod, type Method, RPCS} from '../../../server-core/etcdserverpb/rpc.ts';
@@ -168,7 +169,10 @@ export class GrpcCall extends Call {
     const {stream} = this;
     if (this.isAnswered || stream.destroyed || stream.closed) return;
     if (payload.kind === 'reply')
-      this.finish(undefined, this.framed(RPCS[this.method].response.encode(payload.response)));
+      this.finish(
+        undefined,
+        this.framed(originalOf(payload.response) ?? RPCS[this.method].response.encode(payload.response)),
+      );
     else if (payload.kind === 'failure' || payload.kind === 'end') this.finish(payload.error);
     else if (payload.kind === 'message' && payload.encoded !== undefined) {
       if (!stream.headersSent) stream.respond(this.encoding === 'gzip' ? GZIP_HEAD : HEAD, WITH_TRAILERS);

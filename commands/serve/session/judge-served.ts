@@ -189,8 +189,8 @@ class Replay extends JournalPlayer {
       own.push(finding('run-checked-in-part', {seconds: Math.floor(port.nowUs() / 1_000) / 1_000, why}));
     if (differsFrom !== undefined && head.codeVersion === codeName())
       own.push(finding('run-differs-from-record', {recordedDigest: differsFrom}));
-    const {findings, evidence, leftOut} = await this.caseEnd.judge(new SteppedTime(port));
-    const {kernel, trace} = port.sim;
+    const {findings, evidence, leftOut} = await this.caseEnd.judge(new SteppedTime(port)).finally(() => port.close());
+    const {trace} = port.sim;
     const run = {
       findings: [...findings, ...own],
       evidence,
@@ -201,13 +201,13 @@ class Replay extends JournalPlayer {
       keyFiles: new Map(),
       marks: trace.marks(),
       journal: long.isLong ? journal.slice(length) : journal,
-      eventCount: kernel.eventCount,
-      digest: port.sim.digest(),
+      ...port.fingerprint,
       virtualUs: port.nowUs(),
     };
-    const {seed, plant, served} = head;
+    const {seed, plant, overrides, served} = head;
     const title = 'real clients on a served cluster';
-    const record = recordOf(run, {title, name: 'serve', options: this.accepted, seed, plant, isBroken: false, served});
+    const origin = {title, name: 'serve', options: this.accepted, seed, plant, overrides, isBroken: false, served};
+    const record = recordOf(run, origin);
     return withCommit(long.isLong ? long.recordFrom(record, {journal: this.path, inputCount}) : record);
   }
 }

@@ -74,9 +74,13 @@ export async function recordedMoment(path: string, at: MomentWanted): Promise<Re
   return {atUs, members, notes};
 }
 
-async function recordUntil(recorded: RunRecord, path: string, at: MomentWanted): Promise<Stopped> {
-  if (virtualEngineOf(recorded).program === 'binary')
+function requireModel(run: Pick<RunRecord, 'overrides'>, path: string): void {
+  if (virtualEngineOf(run).program === 'binary')
     throw new InputError(`${path}: --at reads members of the model, and these were binaries; try the command logs`);
+}
+
+async function recordUntil(recorded: RunRecord, path: string, at: MomentWanted): Promise<Stopped> {
+  requireModel(recorded, path);
   // Other code may make another run of it, and the user must know.
   const {record, repeated} =
     isOfThisCode(recorded) && recorded.statistics.eventCount > 0
@@ -102,6 +106,7 @@ async function recordUntil(recorded: RunRecord, path: string, at: MomentWanted):
 /** In little memory, so also beyond the part of a long run that has a record. */
 async function journalUntil(path: string, at: MomentWanted): Promise<Stopped> {
   const {head, lines, isCutOff} = openJournal(path);
+  requireModel(head, path);
   const atUs = at === 'failure' ? failureOf((await judgeServed(path)).record, path).atUs : at;
   const world = {...worldOf(head, {keyFiles: {}, served: head.served}), isObserved: false};
   const {port, lastUs, isSame} = inputsUntil(world, lines(), atUs);

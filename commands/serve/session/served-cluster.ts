@@ -11,13 +11,15 @@ import {SECOND_US} from '../../../base/time-units.ts';
 import type {StartSpec} from '../../../cluster/port.ts';
 import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
 import {codeName} from '../../../explain/repeat/code-commit.ts';
+import {overridesFor, releasesWithBinary, type VirtualEngine} from '../../../history/engine.ts';
 import type {Client} from '../../../library/api/client.ts';
 import type {LeaderOptions} from '../../../library/api/cluster.ts';
-import {releaseNamed} from '../../../library/file/release-range.ts';
+import {releaseInCase} from '../../../library/file/release-range.ts';
 import type {Input, JournalEntry} from '../../../library/journal/inputs.ts';
 import {JournalWriter} from '../../../library/journal/journal-file.ts';
 import {JOURNAL_FILE, RECORD_FILE} from '../../../library/journal/journal-name.ts';
 import {type ServedWorld, worldOf} from '../../../library/journal/record.ts';
+import {engineOfCase} from '../../../library/run/case-world.ts';
 import {Cluster, type ClusterSetup} from '../../../library/run/cluster.ts';
 import {checkOptions} from '../../../library/run/define-case.ts';
 import {toUs} from '../../../library/run/duration.ts';
@@ -47,6 +49,7 @@ const OPTIONS: Readonly<Record<keyof api.ServeOptions, true>> = {
   seed: true,
   directory: true,
   accept: true,
+  binary: true,
   port: true,
   host: true,
   snapshot: true,
@@ -67,6 +70,9 @@ const WORLD: Omit<ServedWorld, 'wallOffsetUs' | 'isObserved'> = {
 /** The rest of a longer text is left out. */
 const MARK_LENGTH_MAX = 500;
 
+const NO_CERTIFICATE_USERS =
+  'TLS ends before the binaries: certificates are checked, but their names are no users. With authentication, log in with a password.';
+
 /** How often the journal says how far the run has come. */
 const MARK_EVERY_US = SECOND_US;
 
@@ -78,12 +84,13 @@ export async function startServing(options: api.ServeOptions = {}): Promise<Serv
   if (!Number.isSafeInteger(seed) || seed < 0)
     throw new InputError(`serve: seed: ${seed} is no whole number from 0 on`);
   if (out !== undefined) requireFolder(out, '--out');
+  const engine = engineOfCase(options);
   const first = await firstStateOf(options);
   let cluster: ServedCluster | undefined;
   const front = new Front((input) => cluster?.receive(input));
   const ports = await MemberPorts.reserve(front, options, options.directory);
   try {
-    cluster = new ServedCluster(partsOf({...options, seed}, first, front, ports));
+    cluster = new ServedCluster(partsOf({...options, seed, engine}, first, front, ports));
     await cluster.begin();
     return cluster;
   } catch (error) {
@@ -106,14 +113,16 @@ interface Parts extends Pick<ClusterSetup, 'names' | 'release' | 'flags'> {
 }
 
 function partsOf(
-  options: api.ServeOptions & {seed: number},
+  options: api.ServeOptions & {seed: number; engine: VirtualEngine},
   first: FirstState,
   front: Front,
   ports: MemberPorts,
 ): Parts {
+  const {engine} = options;
+  const withBinary = releasesWithBinary(engine);
   const {
     members = first.data.length || 3,
-    release = first.release ?? newestOf(),
+    release = withBinary?.[0] ?? first.release ?? newestOf(),
     flags = {},
     seed,
     plant,
@@ -122,12 +131,12 @@ function partsOf(
   const names = Array.from({length: members}, (_, index) => `m${index + 1}`);
   const releaseOf = (name: string) =>
     typeof release === 'string' ? release : (release[name] ?? Object.values(release)[0] ?? '');
-  const cluster = Object.fromEntries(
-    names.map((name) => [name, releaseNamed(releaseOf(name), 'release', 'v2-and-v3')]),
-  );
+  const cluster = Object.fromEntries(names.map((name) => [name, releaseInCase(releaseOf(name), engine, 'v2-and-v3')]));
   // Clients compare the times in tokens and in the v2 API with their own clocks.
   const served = {...WORLD, wallOffsetUs: Date.now() * 1_000 - WALL_EPOCH_US, isObserved: first.hasHistory};
-  const port = new SimulatedCluster({...worldOf({seed, plant}, {keyFiles: {}, served}), isObserved: false});
+  const overrides = withBinary && overridesFor(engine);
+  const world = worldOf({seed, plant, overrides}, {keyFiles: {}, served});
+  const port = new SimulatedCluster({...world, isObserved: false, keepsAllCores: true});
   const stamp = new Date()
     .toISOString()
     .replaceAll(/[-:]|\..*/g, '')
@@ -142,6 +151,7 @@ function partsOf(
     accept,
     cluster,
     served,
+    overrides,
   });
   const keys = new SigningKeys(options.directory ?? '.');
   return {names, release, flags, port, journal, first, front, ports, keys, isKept: out !== undefined};
@@ -206,7 +216,11 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
 
   /** What the user should know about the first state. */
   get notes(): readonly string[] {
-    return this.parts.first.notes;
+    const {first, flags} = this.parts;
+    const hasCertificates = Object.keys(flags).some(
+      (flag) => /client[-_]cert[-_]auth$/i.test(flag) && !/peer/i.test(flag),
+    );
+    return hasCertificates && this.port.model === undefined ? [...first.notes, NO_CERTIFICATE_USERS] : first.notes;
   }
 
   /** For the front. */
@@ -224,7 +238,9 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     if (input.do !== 'start') return input;
     const spec = simulatedStart(input.member, input.spec, ports, keys);
     if (this.isOpen) this.follow(input.member, input.spec);
-    return {...input, spec};
+    // A binary speaks what its peer URL says, and the certificates of the user stay outside.
+    const needsPeerTls = this.port.model === undefined && this.port.urls(input.member).peerUrl.startsWith('https:');
+    return {...input, spec: needsPeerTls ? {...spec, flags: {...spec.flags, 'peer-auto-tls': 'true'}} : spec};
   }
 
   /** A start does not wait for ports, so one that is in use is only reported. */
@@ -276,6 +292,10 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     return leader;
   }
 
+  override exec(): never {
+    throw new InputError('exec: is for cases; a served cluster has real ports, so start your program as usual');
+  }
+
   /** A port in use is noticed before the cluster waits for the member. */
   override async addMember(...[name, options = {}]: Parameters<Cluster['addMember']>): Promise<Member> {
     const {release, flags} = this.member(name);
@@ -306,6 +326,7 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
 
   private async stop(): Promise<void> {
     this.time.close();
+    this.port.close();
     this.parts.journal.close();
     await this.parts.ports.close();
   }

@@ -102,6 +102,18 @@ export const END_OF_RUN_RULES = {
   'case-mistake': rule('expectation', ({thrown}: Thrown) => thrown, 'unknown'),
   'case-needs-simulation': rule('expectation', ({thrown}: Thrown) => thrown, 'unknown'),
   'user-program-failed': rule('program', describeProgramEnd),
+  'program-without-requests': rule(
+    'program',
+    ({name}: Pick<ProgramEnd, 'name'>) =>
+      printable(`your program (${name}) passed without a request to etcd; it finds the members in ETCDCTL_ENDPOINTS`),
+    'unknown',
+  ),
+  'program-without-faults': rule(
+    'program',
+    ({name}: Pick<ProgramEnd, 'name'>) =>
+      printable(`your program (${name}) passed before any fault acted; let it run longer, as with -test.count`),
+    'unknown',
+  ),
   'simulator-failed': rule('simulator', ({thrown}: Thrown) => thrown, 'error'),
   'runs-differ': rule(
     'determinism',

@@ -1,0 +1,69 @@
+// Does one thing that is unusual for etcd, and usual for other programs.
+package main
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+)
+
+func check(err error) {
+	if err != nil {
+		fmt.Println(err)
+		os.Exit(1)
+	}
+}
+
+func put(value string) {
+	url := strings.Split(os.Getenv("ETCDCTL_ENDPOINTS"), ",")[0] + "/v3/kv/put"
+	_, err := http.Post(url, "application/json", strings.NewReader(`{"key": "YQ==", "value": "`+value+`"}`))
+	check(err)
+}
+
+// It ends only if its goroutine is preempted.
+func selectLoop() {
+	done, never := make(chan bool), make(chan bool)
+	go close(done)
+	for {
+		select {
+		case <-done:
+			return
+		case <-never:
+		default:
+		}
+	}
+}
+
+func main() {
+	switch os.Args[1] {
+	case "works":
+		selectLoop()
+		reader, writer, err := os.Pipe()
+		check(err)
+		go func() {
+			value, err := os.ReadFile(os.Getenv("VALUE_FILE"))
+			check(err)
+			writer.Write(value)
+			writer.Close()
+		}()
+		value, err := io.ReadAll(reader)
+		check(err)
+		put(string(value))
+		time.Sleep(200 * time.Millisecond)
+		fmt.Print("12:00 etcdsim: mark stored\nno newline")
+		os.Exit(7)
+	case "fork":
+		exec.Command("/bin/true").Run()
+	case "lookup":
+		check(exec.Command("docker").Run())
+	case "quick":
+		put("MQ==")
+	case "hang":
+		put("MQ==")
+		check(http.ListenAndServe(":8080", nil))
+	}
+}

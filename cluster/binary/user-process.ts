@@ -1,0 +1,138 @@
+// cluster/binary/user-process.ts: one process of a user's Go program, on a machine of its own next to real members.
+import {constants} from 'node:os';
+import {posix} from 'node:path';
+import type {InputError} from '../../base/input-error.ts';
+import type {Connection} from '../../env/network.ts';
+import {Promised} from '../../env/sync.ts';
+import {type GoProgram, nameOfProgram} from '../../history/overrides.ts';
+import type {ProgramLog} from '../../history/program-log.ts';
+import {SIG} from '../../sim/linux/abi.ts';
+import {SYSTEM_PATH} from '../../sim/linux/calls-paths.ts';
+import {framesOf} from '../../sim/linux/go-table.ts';
+import {type LinuxProcess, startLinuxProcess} from '../../sim/linux/linux-process.ts';
+import {CannotSupervise} from '../../sim/linux/native.ts';
+import {ANOTHER_PROCESS, type ExitStatus, type LinuxSpec, PROGRAMS_FOLDER} from '../../sim/linux/supervision.ts';
+import {ThreadSpins} from '../../sim/linux/thread.ts';
+import type {Machine} from '../../sim/machine.ts';
+import type {ProcessEnd} from '../../sim/process.ts';
+import {ProcessOutput} from './process-output.ts';
+import {cannotRunProgram, locateProgram} from './program-file.ts';
+
+const USUAL_VARIABLES = {HOME: '/tmp', PATH: PROGRAMS_FOLDER};
+const TEMPORARY_FOLDER = {path: '/tmp', permissions: 0o777};
+
+export interface UserProcessSpec extends Pick<LinuxSpec, 'beforeRun'> {
+  readonly program: GoProgram;
+  /** The client URLs of the members. */
+  readonly endpoints: readonly string[];
+  printed(line: string): void;
+  /** Returns what the program uses in place of a connection that it has dialled. */
+  dialled(connection: Connection): Connection;
+  /** The last call, in the event in which it ends. */
+  ended(): void;
+}
+
+export class UserProcess {
+  readonly machine: Machine;
+  readonly program: GoProgram;
+  readonly process: LinuxProcess;
+  readonly output: ProcessOutput;
+  readonly ended = new Promised<void>();
+  /** Undefined: it runs, or etcdsim has killed it. */
+  status: ExitStatus | undefined;
+  /** It needs something that the virtual world lacks, so its run says nothing. */
+  obstacle: InputError | undefined;
+  /** What it has asked for, and got an error. */
+  readonly unsupported = new Set<string>();
+  private readonly spec: UserProcessSpec;
+  private readonly path: string;
+
+  /** Throws InputError if its file is missing. */
+  constructor(machine: Machine, spec: UserProcessSpec) {
+    const {program, endpoints, beforeRun, dialled} = spec;
+    this.machine = machine;
+    this.program = program;
+    this.spec = spec;
+    this.path = locateProgram(program);
+    this.output = new ProcessOutput(spec.printed);
+    const name = nameOfProgram(program);
+    this.process = startLinuxProcess(machine, name, {
+      path: this.path,
+      argv: [name, ...program.args],
+      variables: {...USUAL_VARIABLES, ETCDCTL_ENDPOINTS: endpoints.join(), ...program.variables},
+      files: installFiles(machine, program),
+      guardsSelects: true,
+      beforeRun,
+      dialled,
+      output: (text) => this.output.write(text),
+      exited: (status) => {
+        this.status = status;
+      },
+      unsupported: (what) => {
+        this.unsupported.add(what);
+        if (what === ANOTHER_PROCESS) this.refuse('it starts another process');
+      },
+    });
+  }
+
+  get hasFailed(): boolean {
+    return this.status !== undefined && !('code' in this.status && this.status.code === 0);
+  }
+
+  /** Its status as a record has it. */
+  get exit(): Pick<ProgramLog, 'exitCode' | 'signal'> {
+    const {status} = this;
+    if (status === undefined) return {};
+    if ('code' in status) return {exitCode: status.code};
+    const [name] = Object.entries(constants.signals).find(([, number]) => number === status.signal) ?? [];
+    return {signal: name ?? `signal ${status.signal}`};
+  }
+
+  /** Adds a line of etcdsim to its output. */
+  say(text: string): void {
+    this.output.end();
+    this.output.write(`etcdsim: ${text}\n`);
+  }
+
+  /** SIGKILL, as a failure of the program. */
+  failByKill(): void {
+    this.status = {signal: SIG.KILL};
+    this.machine.kill();
+  }
+
+  /** It is killed in an event of its own, because the caller may be one of its system calls. */
+  refuse(reason: string): void {
+    const {kernel, process} = this.machine;
+    this.obstacle ??= cannotRunProgram(nameOfProgram(this.program), reason);
+    kernel.at(kernel.nowUs, {traceId: kernel.nextTraceId(), fire: () => process?.finish({how: 'kill'})}, 0);
+  }
+
+  /** Must be called when the process of its machine has ended. False: the reason is a failure of etcdsim. */
+  finish(end: ProcessEnd): boolean {
+    const error = end.how === 'panic' && this.status === undefined ? end.error : undefined;
+    const [lacked] = this.unsupported;
+    if (error instanceof ThreadSpins) {
+      const [innermost] = framesOf(this.path, error.addresses);
+      this.refuse(`${innermost?.name} loops without a system call, so no other goroutine gets a turn`);
+    } else if (error instanceof CannotSupervise) this.refuse(error.message);
+    else if (this.hasFailed && lacked !== undefined) this.refuse(`it failed, and ${lacked} is not supported`);
+    this.output.end();
+    this.spec.ended();
+    this.ended.resolve();
+    return error === undefined || this.obstacle !== undefined;
+  }
+}
+
+/** Writes the program's files to its disk, and returns those for the folders of the system, which are on no disk. */
+function installFiles({disk}: Machine, {files}: GoProgram): Map<string, Uint8Array> {
+  const ofSystem = new Map<string, Uint8Array>();
+  disk.setPermissions(TEMPORARY_FOLDER.path, TEMPORARY_FOLDER.permissions);
+  for (const [given, base64] of Object.entries(files)) {
+    const path = posix.resolve('/', given);
+    const bytes = new Uint8Array(Buffer.from(base64, 'base64'));
+    if (SYSTEM_PATH.test(path)) ofSystem.set(path, bytes);
+    // After a restart, the program finds what it has made of the file.
+    else if (disk.peek(path) === undefined) disk.importFile(path, bytes);
+  }
+  return ofSystem;
+}

@@ -1,0 +1,183 @@
+// cluster/outside/go-programs.ts: the user's Go programs in the virtual world, as clients of the cluster. Their calls go
+// into the history, faults that are aimed at clients reach them, and the record says how they ended.
+import {InputError} from '../../base/input-error.ts';
+import type {Connection} from '../../env/network.ts';
+import {noteOf} from '../../history/notes.ts';
+import {type GoProgram, nameOfProgram} from '../../history/overrides.ts';
+import {PROGRAM, PROGRAM_OUTPUT_MAX} from '../../history/program-log.ts';
+import type {BinaryProgram} from '../binary/binary-program.ts';
+import {ProgramConnection} from '../binary/program-connection.ts';
+import {needsBinary} from '../binary/program-file.ts';
+import type {UserProcess} from '../binary/user-process.ts';
+import type {CallId, FaultedProgram} from '../evidence/program-activity.ts';
+import type {ClusterPort, Signal} from '../port.ts';
+import {SimulatedCluster} from '../simulated/simulated-cluster.ts';
+import type {GateTap} from './gate.ts';
+import type {OutsideHistory} from './history.ts';
+import {withRootPassword} from './root-password.ts';
+import {watchProgram} from './watch-program.ts';
+
+/** A line of output with this text marks its moment. Loggers put their own text in front of it. */
+const MARK = /etcdsim: mark (.+)/;
+const MARK_LENGTH_MAX = 200;
+/** Machines that a run may add later. */
+const RESERVED = /^(?:[bcm]\d+|(?:backup|etcdctl|t\d+)-\d+|end(?:-of-run)?|faults|localhost|outside|status|tools)$/;
+
+export interface ProgramStart {
+  /** Of its machine. */
+  readonly name: string;
+  readonly program: GoProgram;
+  /** Those in ETCDCTL_ENDPOINTS. */
+  readonly members: readonly string[];
+  /** Its exit code is no part of the verdict. */
+  readonly mayFail?: boolean;
+}
+
+export class GoPrograms implements FaultedProgram {
+  /** Why the run says nothing: a program needs what the virtual world lacks. */
+  obstacle: InputError | undefined;
+  /** Of all processes, to members. */
+  callCount = 0;
+  /** The machines of the programs. */
+  readonly hosts = new Set<string>();
+  private readonly port: SimulatedCluster;
+  private readonly binaries: BinaryProgram;
+  private readonly history: OutsideHistory;
+  private readonly recorded: GateTap;
+  private readonly watcher: GateTap;
+  /** The latest process of each machine. */
+  private readonly processes = new Map<string, UserProcess>();
+  /** The processes that have dialled a member, with their numbers. */
+  private readonly clients = new Map<UserProcess, number>();
+  private readonly connections = new Map<number, {readonly of: UserProcess; readonly to: ProgramConnection}>();
+  /** The processes that must not fail. */
+  private readonly judged = new Set<UserProcess>();
+  private connectionCount = 0;
+  /** The one in the record: the first that has failed, or else the last that has started. */
+  private shown: {readonly process: UserProcess; readonly endedUs?: number} | undefined;
+
+  /** Throws InputError if the members are no binaries on the virtual clock. `name`: of a program, for that message. */
+  constructor(port: ClusterPort, history: OutsideHistory, name: string) {
+    if (!(port instanceof SimulatedCluster) || port.binaries === undefined) throw needsBinary(name);
+    this.port = port;
+    this.binaries = port.binaries;
+    this.history = history;
+    this.recorded = withRootPassword(port.recorder, port.isObserved ? history : undefined);
+    this.watcher = watchProgram(port, this);
+  }
+
+  /** Does nothing if a program has this machine already. Throws InputError if something else has. */
+  addMachine(name: string): void {
+    if (this.hosts.has(name)) return;
+    if (RESERVED.test(name) || [...this.port.network.hostNames].includes(name))
+      throw new InputError(`etcdsim uses the host name ${name} itself; give the program another name`);
+    this.binaries.addUserMachine(name);
+    this.hosts.add(name);
+  }
+
+  /** Throws InputError. */
+  start({name, program, members, mayFail = false}: ProgramStart): UserProcess {
+    const {port} = this;
+    if (this.processes.get(name)?.ended.ready() === false)
+      throw new InputError(`a program with the name ${name} is running; give this one another name`);
+    this.addMachine(name);
+    const process: UserProcess = this.binaries.startUser(name, {
+      program,
+      endpoints: members.map((member) => port.urls(member).clientUrl),
+      printed: (line) => this.noteMark(line),
+      dialled: (connection) => this.dialled(process, connection),
+      ended: () => this.ended(process),
+    });
+    this.processes.set(name, process);
+    if (!mayFail) this.judged.add(process);
+    if (!mayFail && this.shown?.process.hasFailed !== true) this.shown = {process};
+    return process;
+  }
+
+  /** Does nothing if the program does not run. */
+  signal(name: string, signal: Signal): void {
+    const running = this.processes.get(name);
+    if (running === undefined || running.ended.ready()) return;
+    const {machine, process} = running;
+    if (signal === 'SIGTERM') process.terminate();
+    else if (signal === 'SIGSTOP') machine.pause();
+    else if (signal === 'SIGCONT') machine.resume();
+    else machine.kill();
+  }
+
+  setPaused(isPaused: boolean): void {
+    for (const {machine, ended} of this.clients.keys())
+      if (!ended.ready()) this.signal(machine.name, isPaused ? 'SIGSTOP' : 'SIGCONT');
+  }
+
+  hold({c, id}: CallId): () => void {
+    return this.connections.get(c)?.to.hold(id) ?? (() => undefined);
+  }
+
+  cut(c: number): void {
+    this.connections.get(c)?.to.reset();
+  }
+
+  /** Gives the recorder what the program has printed so far, and how it has ended. */
+  record(): void {
+    if (this.shown === undefined) return;
+    const {process, endedUs} = this.shown;
+    const {program, output, exit} = process;
+    this.port.recorder.program = {
+      command: [nameOfProgram(program), ...program.args],
+      ...(endedUs === undefined ? {} : {endedUs}),
+      ...exit,
+      output: output.text.slice(-PROGRAM_OUTPUT_MAX),
+    };
+  }
+
+  private noteMark(line: string): void {
+    const text = MARK.exec(line)?.[1]?.slice(0, MARK_LENGTH_MAX);
+    if (text !== undefined) this.port.recorder.event(noteOf(this.port.nowUs(), PROGRAM, {kind: 'mark', text}));
+  }
+
+  private dialled(process: UserProcess, socket: Connection): Connection {
+    const {port, recorded, watcher, clients, connections} = this;
+    const member = port.memberAt(socket.remoteAddress);
+    if (member === undefined) return socket;
+    const c = ++this.connectionCount;
+    const number = clients.get(process) ?? clients.size;
+    clients.set(process, number);
+    this.history.joined(c, number);
+    const compared = port.tapOf(member);
+    const connection: ProgramConnection = new ProgramConnection(socket, {
+      sent: (payload) => {
+        this.callCount++;
+        compared?.sent(payload);
+        recorded.sent(c, member, payload);
+        watcher.sent(c, member, payload);
+      },
+      received: (payload) => {
+        watcher.received(c, member, payload);
+        if (connection.isCut) return;
+        compared?.received(payload);
+        recorded.received(c, member, payload);
+      },
+      closed: (how) => {
+        connections.delete(c);
+        for (const tap of [watcher, recorded]) tap.received(c, member, {kind: 'closed', how});
+      },
+      unreadable: (reason) => process.refuse(`its requests to ${member} cannot be read, because ${reason}`),
+      spawn: (fiber) => void process.machine.process?.spawn('send', fiber),
+    });
+    connections.set(c, {of: process, to: connection});
+    return connection;
+  }
+
+  private ended(process: UserProcess): void {
+    const {recorder} = this.port;
+    const atUs = this.port.nowUs();
+    for (const {of, to} of this.connections.values()) if (of === process) to.forget('closed');
+    for (const what of process.unsupported)
+      recorder.event({kind: 'note', atUs, member: PROGRAM, text: `${what} is not supported, and gave an error`});
+    this.obstacle ??= process.obstacle;
+    const isFirstFailure = this.judged.has(process) && process.hasFailed && this.shown?.process.hasFailed !== true;
+    if (isFirstFailure || this.shown?.process === process) this.shown = {process, endedUs: atUs};
+    this.record();
+  }
+}

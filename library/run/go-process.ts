@@ -1,0 +1,101 @@
+// library/run/go-process.ts: a Go program that a case has started next to its binaries.
+import {basename} from 'node:path';
+import {InputError} from '../../base/input-error.ts';
+import {inspectProgram} from '../../cluster/binary/program-file.ts';
+import type {UserProcess} from '../../cluster/binary/user-process.ts';
+import type {ProgramStart} from '../../cluster/outside/go-programs.ts';
+import type {Signal} from '../../cluster/port.ts';
+import type * as api from '../api/go-process.ts';
+import type {Driver} from '../journal/driver.ts';
+import {toUs} from './duration.ts';
+import {checkNames} from './names.ts';
+import {WaitedInVain} from './step-failed.ts';
+
+const OPTIONS: Readonly<Record<keyof api.ExecOptions, true>> = {name: true, env: true, files: true, mayFail: true};
+const HOST_NAME = /^[a-z](?:[a-z\d-]*[a-z\d])?$/;
+/** A shell adds the number of the signal to this. */
+const EXIT_BY_SIGNAL = 128;
+const SIGKILL = 9;
+
+/** Where a case starts its programs. */
+interface ExecPlace {
+  readonly driver: Driver;
+  readonly members: readonly string[];
+  /** Of relative paths. */
+  readonly directory: string;
+}
+
+export class GoProcess implements api.GoProcess {
+  readonly name: string;
+  private readonly driver: Driver;
+  private readonly start: ProgramStart;
+  private process: UserProcess;
+
+  /** Throws InputError. */
+  constructor({driver, members, directory}: ExecPlace, command: readonly string[], options: api.ExecOptions) {
+    checkNames(options, Object.keys(OPTIONS), 'exec');
+    if (!Array.isArray(command) || command.length === 0 || command.some((word) => typeof word !== 'string'))
+      throw new InputError("exec: takes the program and its arguments as a list of texts: ['./controller', '-v']");
+    const {env: variables = {}, files = [], mayFail = false} = options;
+    const program = inspectProgram({command, variables, files, directory});
+    const {name = hostNameOf(program.file)} = options;
+    if (!HOST_NAME.test(name))
+      throw new InputError(`exec: name: '${name}' is no host name; use lower-case letters, digits and hyphens`);
+    this.name = name;
+    this.driver = driver;
+    this.start = {name, program, members, mayFail};
+    this.process = driver.perform({do: 'start-program', ...this.start});
+  }
+
+  get output(): string {
+    return this.process.output.text;
+  }
+
+  get isRunning(): boolean {
+    return !this.process.ended.ready();
+  }
+
+  async exited({within = '10m', ...rest}: Parameters<api.GoProcess['exited']>[0] = {}): Promise<number> {
+    checkNames(rest, ['within'], 'exited');
+    const {process} = this;
+    await this.driver.time.until(() => process.ended.ready(), toUs(within, 'within'));
+    if (!process.ended.ready()) throw new WaitedInVain(`the program ${this.name} did not exit within ${within}`);
+    if (process.obstacle !== undefined) throw process.obstacle;
+    const {status = {signal: SIGKILL}} = process;
+    return 'code' in status ? status.code : EXIT_BY_SIGNAL + status.signal;
+  }
+
+  stop(): Promise<number> {
+    this.resume();
+    this.signal('SIGTERM');
+    return this.exited();
+  }
+
+  kill(): void {
+    this.signal('SIGKILL');
+  }
+
+  pause(): void {
+    this.signal('SIGSTOP');
+  }
+
+  resume(): void {
+    this.signal('SIGCONT');
+  }
+
+  restart(): void {
+    this.kill();
+    this.process = this.driver.perform({do: 'start-program', ...this.start});
+  }
+
+  private signal(signal: Signal): void {
+    if (this.isRunning) this.driver.perform({do: 'signal-program', name: this.name, signal});
+  }
+}
+
+function hostNameOf(file: string): string {
+  const words = basename(file)
+    .toLowerCase()
+    .match(/[a-z][a-z\d]*/g);
+  return words?.join('-') ?? 'program';
+}
