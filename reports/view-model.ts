@@ -23,6 +23,7 @@ import type {ClientLane, Moment, NotedStep, OperationColumns, RunHead, RunView} 
 import {OUTCOMES} from './view-types.ts';
 import {watchBands} from './watch-view.ts';
 
+const ONLY_AN_EXCERPT = 'a long run: only the operations around its findings and at its end are shown';
 /** Maximum number of findings with all their evidence; the page says if the record has more. */
 const FINDING_COUNT_MAX = 200;
 
@@ -64,7 +65,7 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     reproduce: record.plan['served'] === undefined ? reproduceLine(record, place.program) : replayLine(place),
     replay: replayLine(place),
     serve: engineOf(record).view === 'inside' ? serveLine(place) : undefined,
-    planSummary: summarizePlan(record.plan),
+    planSummary: [...summarizePlan(record.plan), ...(record.excerpt === undefined ? [] : [ONLY_AN_EXCERPT])],
     plan: shownPlan(record.plan),
     endUs,
     simulatedUs: record.statistics.simulatedUs,

@@ -16,7 +16,7 @@ export class KeptInputs {
   private sizeBytes = 0;
 
   constructor(
-    {served, overrides}: Pick<JournalHead, 'served'> & {readonly overrides?: unknown},
+    {served, overrides}: Pick<JournalHead, 'served' | 'overrides'>,
     countMax: number = LIMITS.servedInputs.value,
   ) {
     this.isObserved = served.isObserved;

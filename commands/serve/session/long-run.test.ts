@@ -64,7 +64,7 @@ test('old revisions, watches and leases are judged across parts, and each comman
   expect(record.operations.length).toBeLessThan(100);
   expect(playRecord(record, path).digest).toBe(record.digest);
   expect(checkHistory(readFileSync(path, 'utf8'), {place: path})).toMatchObject({verdict: 'ok', operationCount: 183});
-  expect(runView(record).head.reproduce).toContain('replay');
+  expect(runView(record).head.planSummary.join()).toContain('only the operations around');
   const moment = await serveMoment(path, record.statistics.simulatedUs);
   expect(await get(moment.endpoints[0], 'k0').finally(moment.close)).toBe(`50${LARGE}`);
   rmSync(join(dirname(path), 'journal.jsonl'));

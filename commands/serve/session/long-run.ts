@@ -9,9 +9,7 @@ import {operationSize, watchEntrySize} from '../../../history/history-size.ts';
 import {notesAbout} from '../../../history/notes.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import type {WatchLog} from '../../../history/watch-log.ts';
-import {readCasePlan} from '../../../library/journal/record.ts';
 
-const EXCERPT_NOTE = 'the run is long, so only the operations around its findings and at its end are shown';
 /** A run may have thousands of watches, so they are not measured after each input. */
 const INPUTS_BETWEEN_LOOKS = 200;
 
@@ -90,7 +88,6 @@ export class LongRun {
     const {availability} = statistics;
     return {
       ...this.excerpt.within(record),
-      plan: {...record.plan, notes: [...readCasePlan(record.plan, 'the record').notes, EXCERPT_NOTE]},
       excerpt: {...journal, partCount: count + 1},
       statistics: {
         ...statistics,

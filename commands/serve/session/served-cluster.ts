@@ -343,6 +343,17 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     rmSync(dirname(this.journal), {recursive: true, force: true});
   }
 
+  /** The replay has members of its own, and needs the memory of these. */
+  private freeMembers(): void {
+    if (this.port.model === undefined) return;
+    this.events.close();
+    for (const name of this.named) {
+      const machine = this.port.machines.machine(name);
+      machine.kill();
+      machine.disk.discard();
+    }
+  }
+
   private async end(): Promise<api.ServedRun> {
     const {time, port, parts} = this;
     if (time.ownFailure === undefined) {
@@ -350,8 +361,7 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
       this.markProgress();
     }
     await this.stop();
-    // The replay can use this memory.
-    for (const {disk} of port.sim.machines) disk.discard();
+    this.freeMembers();
     const {judgeServed, writeRecord} = await import('./judge-served.ts');
     const failed = this.programs.find(({failure}) => failure !== undefined);
     const {problem} = parts.journal;

@@ -44,6 +44,11 @@ export class ServedEvents {
     return () => void this.listeners.delete(listener);
   }
 
+  /** Listeners hear nothing after this. */
+  close(): void {
+    this.listeners.clear();
+  }
+
   /** A listener may call the cluster, so it must not run inside an event. */
   tell(event: ServedEvent): void {
     for (const listener of this.listeners) void Promise.resolve(event).then(listener);
