@@ -1,14 +1,18 @@
-// checkers/program.ts: the user's program must exit with code 0. This judges the program, and says nothing about etcd.
+// checkers/program.ts: the user's program must exit with code 0, and report no failure. This says nothing about etcd.
 import {type Finding, finding} from '../history/findings/finding.ts';
 import {notesAbout} from '../history/notes.ts';
 import type {RunEvidence} from './run-evidence.ts';
 
-/** A program usually goes on for a while after it has noticed a problem, so the finding is at its last mark. */
+/** A program usually goes on for a while after it has noticed a problem, so the finding of its exit is at its last mark. */
 export function checkProgram({program, timeline = []}: Pick<RunEvidence, 'program' | 'timeline'>): Finding[] {
+  const marks = notesAbout(timeline, 'mark');
+  const reported = marks.find(({about}) => about.isFailure === true);
+  if (reported !== undefined)
+    return [finding('user-reported-failure', {text: reported.about.text, atUs: reported.atUs})];
   if (program === undefined) return [];
   const {command, exitCode = 0, signal, endedUs} = program;
   if (exitCode === 0 && signal === undefined) return [];
-  const mark = notesAbout(timeline, 'mark').at(-1);
+  const mark = marks.at(-1);
   const facts = {name: command[0] ?? '', exitCode, signal, mark: mark?.about.text};
   // A smaller run must fail in the same way, and not with a panic or a timeout that the change has caused.
   const expectation = signal ?? `exit code ${exitCode}`;

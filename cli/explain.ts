@@ -23,7 +23,7 @@ export const explainOutput = (): UserOutput => ({
 /** Says at once what failed, because its explanation takes seconds. It is progress, so it goes to standard error. */
 export function announceFailure({scenario, seed, findings}: RunRecord): void {
   const first = findings.find(({kind}) => kind === 'violation');
-  if (first === undefined || !showsProgress()) return;
+  if (first === undefined || first.check === 'program' || !showsProgress()) return;
   const title = first.check === 'expectation' ? 'The case failed' : guaranteeOf(first).title;
   // A record can come from anybody, and its texts must not control the terminal.
   console.error(`${scenario} seed ${seed}: ${title}. Looking for the root cause…`.replaceAll(/\p{Cc}/gu, ' '));

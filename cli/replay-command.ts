@@ -11,6 +11,7 @@ import type {RunRecord} from '../history/run-record.ts';
 import {isCasePath} from '../library/file/run-file.ts';
 import {isCasePlan, readCasePlan} from '../library/journal/record.ts';
 import {replayCase} from '../library/journal/replay.ts';
+import {verdictWords} from '../reports/program-view.ts';
 import {runPlan} from '../scenarios/run-plan.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {firstDifference} from '../sim/trace.ts';
@@ -94,6 +95,6 @@ export function differenceLines({scenario, seed, plant, overrides}: Job): string
 }
 
 function print({scenario, seed, verdict, findings, releases}: RunRecord): void {
-  console.log(`${scenario} seed ${seed}: ${verdict}, etcd ${releases.join(', ')}`);
+  console.log(`${scenario} seed ${seed}: ${verdictWords({verdict, findings})}, etcd ${releases.join(', ')}`);
   for (const {check, message} of findings) console.log(`${check}: ${message}`);
 }

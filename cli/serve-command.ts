@@ -103,7 +103,7 @@ class Session {
     this.end(stopEvents);
     if (!isChecked) return {...this.parts, chaos: ofChaos, isChecked, run: await uncheckedRun(cluster)};
     output.line('Checking the run…');
-    return {...this.parts, chaos: ofChaos, run: aboutEtcd(await cluster.close())};
+    return {...this.parts, chaos: ofChaos, ...aboutEtcd(await cluster.close())};
   }
 
   private end(stopEvents: () => void): void {

@@ -27,6 +27,8 @@ export interface Ending {
     | {readonly title: string; readonly state: 'running' | 'done' | 'failed'; readonly failure?: string}
     | undefined;
   readonly chaos?: (Pick<Chaos, 'faultCount' | 'steps'> & Pick<ChaosPlan, 'scenario' | 'seed'>) | undefined;
+  /** The failure that a test has reported with the command `fail`. */
+  readonly reported?: string | undefined;
   /** The first mistake in a script of commands, or in the case. */
   readonly mistake?: string | undefined;
   /** The first command of a script that the cluster did not execute. */
@@ -41,16 +43,18 @@ interface Ready extends Status {
 }
 
 /** The verdict and the findings that `serve` prints are about etcd. It reports the failure of the command next to them. */
-export function aboutEtcd(run: ServedRun): ServedRun {
+export function aboutEtcd(run: ServedRun): Pick<Ending, 'run' | 'reported'> {
   const findings = run.findings.filter(({check}) => check !== 'program');
-  return findings.length === run.findings.length ? run : {...run, findings, verdict: verdictOf(findings)};
+  if (findings.length === run.findings.length) return {run};
+  const reported = run.findings.find(({rule}) => rule === 'user-reported-failure')?.message;
+  return {run: {...run, findings, verdict: verdictOf(findings)}, reported};
 }
 
 /** Who failed. */
-function failedIn({run, command, case: one, mistake}: Ending): ('etcd' | 'command' | 'case')[] {
+function failedIn({run, command, case: one, mistake, reported}: Ending): ('etcd' | 'command' | 'case')[] {
   return [
     ...(run.verdict === 'violation' ? (['etcd'] as const) : []),
-    ...(command !== undefined && command.exitCode !== 0 ? (['command'] as const) : []),
+    ...((command !== undefined && command.exitCode !== 0) || reported !== undefined ? (['command'] as const) : []),
     ...(one?.state === 'failed' && mistake === undefined ? (['case'] as const) : []),
   ];
 }
@@ -163,6 +167,8 @@ function conclusionOf(ending: Ending): string {
       exitCode === 0 ? 'passed' : signal === null ? `failed with exit code ${exitCode}` : `was ended by ${signal}`;
     sentences.push(`Your command (${printable(words[0] ?? '')}) ${how}.`);
   }
+  if (ending.reported !== undefined)
+    sentences.push(`${ending.reported.charAt(0).toUpperCase()}${ending.reported.slice(1)}.`);
   if (mistake !== undefined) sentences.push(`Your input has a mistake: ${mistake}.`);
   else if (one?.state === 'failed') sentences.push(`Your case failed: ${one.failure}.`);
   if (chaos?.steps === 'failed') sentences.push('A step of the scenario did not succeed.');

@@ -1,7 +1,8 @@
 // `etcdsim serve` as a process: around a command, with commands on standard input, with signals, and at a moment of its record.
-import {spawn} from 'node:child_process';
+import {promisify} from 'node:util';
+import {execFile, spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {mkdtempSync, readdirSync, writeFileSync} from 'node:fs';
+import {mkdtempSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {test, vi} from 'vitest';
@@ -101,4 +102,36 @@ test.concurrent('a signal goes to the command, which can still use the cluster',
   await printed('waits');
   child.kill('SIGTERM');
   expect(await ended).toMatchObject({code: 0, stderr: expect.stringContaining('Omitted from swarm')});
+});
+
+const PAUSED = `
+const post = (url, body) => fetch(url, {method: 'POST', headers: {'content-type': 'application/json'}, body: JSON.stringify(body)});
+const command = (command) => post(process.env.ETCDSIM_API + '/command', {command});
+const urls = process.env.ETCDCTL_ENDPOINTS.split(',');
+await command('pause client at=write hold=2s');
+const before = Date.now();
+await post(urls[0] + '/v3/kv/put', {key: btoa('a')});
+await new Promise((done) => setTimeout(done, 100));
+console.log('paused: ' + (Date.now() - before > 1800));
+await command('lose-response');
+await post(urls[1] + '/v3/kv/put', {key: btoa('b')}).catch(() => command('mark b,  is lost'));
+process.exit(3);`;
+
+test.concurrent('a command is paused with its children, and its failure is explained', async ({expect}) => {
+  const words = ['--', 'sh', '-c', `${process.execPath} paused.mjs; exit $?`];
+  const {cwd, ended} = start(words, {files: {'paused.mjs': PAUSED}});
+  const {code, stdout, stderr} = await ended;
+  expect([code, stdout]).toEqual([1, 'paused: true\n']);
+  const path = join(cwd, /^record (.*)/m.exec(stderr)[1]);
+  const {program, operations, findings} = JSON.parse(readFileSync(path, 'utf8'));
+  expect(program).toMatchObject({command: words.slice(1), exitCode: 3, output: stdout});
+  expect(findings.map(({message}) => message)).toEqual([
+    'your program (sh) failed with exit code 3, after the mark "b,  is lost"',
+  ]);
+  if (process.platform === 'linux') expect(operations.slice(0, 2).map(({client}) => client)).toEqual([10_000, 10_000]);
+  const explained = await promisify(execFile)(PROGRAM, ['explain', path]).catch((error) => error);
+  expect([explained.code, explained.stdout]).toEqual([
+    1,
+    expect.stringMatching(/^FAILED {2}Your program failed.\netcd kept .*SIGSTOP.*unknown result, but it takes effect/s),
+  ]);
 });

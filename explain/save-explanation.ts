@@ -10,7 +10,7 @@ import {isRepeatable, overridesFor} from '../history/engine.ts';
 import {planFileOverride} from '../history/overrides.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import {isCasePlan} from '../library/journal/record.ts';
+import {isCasePlan, isServedPlan} from '../library/journal/record.ts';
 import {linkExplanation, renderRunPage} from '../reports/bundle.ts';
 import {replayLine, reproduceLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story.ts';
@@ -19,9 +19,10 @@ import {storyLines} from '../reports/story-text.ts';
 import {parseRecordedPlan} from '../scenarios/plan.ts';
 import {bisectLine, saveLogs, withBinaryParts} from './binary-story.ts';
 import type {Diagnosis, FailedRun} from './cause/failure.ts';
-import {failedRunIn} from './cause/failure.ts';
+import {failedRunIn, mainFinding} from './cause/failure.ts';
 import {type ExplainLimits, explainRun, TRIALS_MAX} from './explain.ts';
 import {explainCase} from './explain-case.ts';
+import {explainServedProgram} from './explain-served-program.ts';
 import {takeErrorWarning} from './repeat/broken-runs.ts';
 import {Budget, explanationEvents} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
@@ -147,6 +148,12 @@ export async function explainRecord(
     return run && explainPlanRun(run, folderFor, output, known);
   }
   const claim = (failure: Diagnosis): string => claimedFolder(folderFor(failure), record);
+  const finding = mainFinding(record);
+  if (finding?.check === 'program' && isServedPlan(record.plan)) {
+    const failure = {plant: record.plant, cure: undefined, certainty: 'unknown'} as const;
+    const place = {program: output.program, record: path};
+    return {...(await explainServedProgram(record, finding, claim(failure), place)), failure};
+  }
   return explainCase(record, path, claim, output, known.changed).finally(output.progress.clear);
 }
 

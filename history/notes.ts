@@ -18,7 +18,7 @@ function textOf(about: NoteAbout): string {
       return `${[...stall, ...crash].join(' and then ') || 'continues'} at ${about.name}`;
     }
     case 'mark':
-      return `mark: ${about.text}`;
+      return `${about.isFailure === true ? 'failure' : 'mark'}: ${about.text}`;
     case 'idle-fault':
       return `fault without effect: ${about.reason}`;
   }

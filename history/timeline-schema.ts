@@ -19,7 +19,7 @@ const noteAbout = z.discriminatedUnion('kind', [
     how: z.enum(['stall', 'kill', 'power-off']),
     delayUs: count,
   }),
-  z.strictObject({kind: z.literal('mark'), text: z.string()}),
+  z.strictObject({kind: z.literal('mark'), text: z.string(), isFailure: z.boolean().optional()}),
   z.strictObject({kind: z.literal('idle-fault'), reason: z.string()}),
 ]);
 

@@ -107,8 +107,8 @@ export type NoteAbout =
       readonly how: 'stall' | 'kill' | 'power-off';
       readonly delayUs: number;
     }
-  /** The user's program or test has marked this moment. */
-  | {readonly kind: 'mark'; readonly text: string}
+  /** The user's program or test has marked this moment. `isFailure`: it has failed there. */
+  | {readonly kind: 'mark'; readonly text: string; readonly isFailure?: boolean | undefined}
   /** A fault of the plan did nothing. Only people read `reason`. */
   | {readonly kind: 'idle-fault'; readonly reason: string};
 

@@ -11,6 +11,8 @@ export const REPORT_PRIVATELY = 'If it could harm a cluster, report it to etcd p
 export function causeLines(cause: Cause, variants: readonly Variant[]): string[] {
   const isProven = cause.certainty === 'proven';
   switch (cause.kind) {
+    case 'program':
+      return [];
     case 'defect':
       return [`Root cause: ${isProven ? '' : 'possibly '}the deliberate defect ${cause.name}: ${cause.summary}.`];
     case 'undecided':

@@ -1,8 +1,10 @@
 // reports/moments.ts: what is unusual in a run, so that a reader can go from one place to the next: leader changes, restarts, faults, …
+import {describeBytes} from '../base/byte-string.ts';
 import {isNoteAbout} from '../history/notes.ts';
 import type {Operation} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {TimelineEvent} from '../history/timeline.ts';
+import {expiredLeases} from './expired-leases.ts';
 import type {Moment, WatchBand} from './view-types.ts';
 
 /** Requests that are rejected for the same reason within this time are one moment. */
@@ -12,7 +14,7 @@ const MOMENT_COUNT_MAX = 500;
 
 /** The unusual moments of a run in order of time, at most 500 of each kind. `timeline` is in order of time. */
 export function momentsOf(
-  record: Pick<RunRecord, 'members' | 'operations' | 'cluster'>,
+  record: Pick<RunRecord, 'members' | 'operations' | 'cluster' | 'leases' | 'applied' | 'program'>,
   timeline: readonly TimelineEvent[],
   watches: readonly WatchBand[],
 ): Moment[] {
@@ -24,6 +26,14 @@ export function momentsOf(
     ...timelineMoments(timeline, positionOf),
     ...clusterMoments(record, positionOf),
     ...rejections(record.operations),
+    // Our own clients let leases expire all the time.
+    ...(record.program === undefined ? [] : expiredLeases(record)).map(
+      ({atUs, keys: [key = '']}): Moment => ({
+        kind: 'expired lease',
+        atUs,
+        text: `the lease of ${describeBytes(key)} expires`,
+      }),
+    ),
     ...watches.flatMap(({client, breaks}) =>
       breaks.map(
         ({atUs, text}): Moment => ({kind: 'interrupted watch', atUs, text: `the watch of client ${client} ${text}`}),
@@ -51,7 +61,8 @@ function timelineMoments(
     if (event.kind === 'fault') {
       if (isIdle(event, timeline)) continue;
       const [first = ''] = event.members;
-      moments.push({kind: 'fault', atUs, text: `${event.fault} of ${event.members.join(', ')}`, ...positionOf(first)});
+      const text = first === '' ? `${event.fault}: ${event.detail}` : `${event.fault} of ${event.members.join(', ')}`;
+      moments.push({kind: 'fault', atUs, text, ...positionOf(first)});
       continue;
     }
     const {member} = event;
@@ -68,7 +79,7 @@ function timelineMoments(
       add('unexpected exit', `${member} exits${event.message === undefined ? '' : `: ${event.message}`}`);
     } else if (isNoteAbout(event, 'snapshot-installed')) {
       add('snapshot installed', `${member} ${event.text}`);
-    }
+    } else if (isNoteAbout(event, 'mark')) add('mark', event.text);
   }
   return moments;
 }

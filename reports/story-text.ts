@@ -63,17 +63,32 @@ export function eventLines({events, binary}: Story): string[] {
   ];
 }
 
+export const OUTPUT_TITLE = 'The last output of your program';
+const OUTPUT_SHOWN = 10;
+
+/** What happened to the user's program, and what it printed last. */
+export function programLines(story: Story): string[] {
+  const output = (story.output ?? []).slice(-OUTPUT_SHOWN).map((line) => `  ${line}`);
+  const printed = output.length === 0 ? [] : ['', `${OUTPUT_TITLE}:`, ...output];
+  return [failedLine(story), plain(story.why), '', ...eventLines(story), ...printed];
+}
+
 /** The story in lines without line ends. */
 export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs = []}: StoryPlaces): string[] {
   const {guarantee, variants, cause, harmsClients, original, small, run} = story;
-  const lines = [
-    failedLine(story),
-    ...verdictLines(story),
-    '',
-    ...eventLines(story),
-    '',
-    guarantee.check === 'expectation' ? OWN_ASSERTION : `etcd guarantees: ${guarantee.text} (${guarantee.source}).`,
-  ];
+  const lines =
+    cause.kind === 'program'
+      ? programLines(story)
+      : [
+          failedLine(story),
+          ...verdictLines(story),
+          '',
+          ...eventLines(story),
+          '',
+          guarantee.check === 'expectation'
+            ? OWN_ASSERTION
+            : `etcd guarantees: ${guarantee.text} (${guarantee.source}).`,
+        ];
   if (story.second !== undefined) lines.push(secondNote(story.second).join(': '));
   if (!harmsClients) lines.push('No client was harmed in the runs that were tried.');
   // The unchanged run alone says nothing about what makes it pass.

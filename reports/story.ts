@@ -29,7 +29,7 @@ export interface FixingChange {
 
 /**
  * Why the run failed. `later-release`: it is in no list of known bugs, but a later release does not have it. `new`: neither a known bug nor a later release
- * explains it. `undecided`: the search has not ended.
+ * explains it. `undecided`: the search has not ended. `program`: only the user's program has failed, so etcd has no cause.
  */
 export type Cause = {readonly certainty: Certainty} & (
   | {
@@ -48,6 +48,7 @@ export type Cause = {readonly certainty: Certainty} & (
       /** etcd wants it so. */
       readonly isByDesign?: boolean;
     }
+  | {readonly kind: 'program'}
   | {readonly kind: 'defect'; readonly name: string; readonly summary: string}
   | {readonly kind: 'later-release'; readonly release: string; readonly change?: FixingChange | undefined}
   | {
@@ -150,6 +151,8 @@ export interface Story {
    */
   readonly small: RunSize & {readonly trials: number; readonly cpuSeconds: number; readonly isUnfinished?: boolean};
   readonly picture: Picture;
+  /** The last lines that the user's program has printed, if it is what failed. */
+  readonly output?: readonly string[] | undefined;
   /** Present if the members are binaries. */
   readonly binary?: {
     /** The functions that differ from the baseline, and that the small run executes. Absent: there is no baseline. */

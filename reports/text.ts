@@ -1,9 +1,11 @@
 // reports/text.ts: a run as short plain text for terminals: verdict, findings, a sketch of the operations around the
 // first error, and the command that reproduces it. No colours: the caller may add them.
+
 import type {Operation} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {describeOutcome, describeRequest, type TextLimits} from './describe.ts';
 import {counted, duration, exactSeconds} from './format.ts';
+import {verdictWords} from './program-view.ts';
 import type {CommandPlace} from './reproduce.ts';
 import {describeFault} from './timeline-view.ts';
 import {runView} from './view-model.ts';
@@ -19,7 +21,7 @@ export function runText(record: RunRecord, place?: CommandPlace): string[] {
   const {head} = runView(record, LIMITS, place);
   const plant = head.plant === undefined ? '' : `, with the deliberate defect ${head.plant}`;
   const lines = [
-    `${head.scenario} seed ${head.seed}: ${head.verdict}${plant}`,
+    `${head.scenario} seed ${head.seed}: ${verdictWords(record)}${plant}`,
     `etcd ${head.releases.join(', ') || '(none)'}; ${counted(record.statistics.operationCount, 'operation')} (${head.okCount} ok, ${head.errorCount} rejected, ${head.unknownCount} unknown), ${counted(head.eventCount, 'event')}, ${duration(head.simulatedUs)} of virtual time; digest ${head.digest}`,
   ];
   for (const finding of head.findings.slice(0, FINDINGS_SHOWN)) lines.push(findingLine(finding));

@@ -17,6 +17,7 @@ import {memberViews} from './member-view.ts';
 import {momentsOf} from './moments.ts';
 import {operatorSteps} from './operator-steps.ts';
 import {summarizePlan} from './plan-summary.ts';
+import {aboutEtcdText, hasOnlyProgramFailed, verdictWords, withPauses} from './program-view.ts';
 import {ANYWHERE, type CommandPlace, replayLine, reproduceLine, serveLine} from './reproduce.ts';
 import {faultBands, orderedTimeline, phaseBands} from './timeline-view.ts';
 import type {ClientLane, Moment, NotedStep, OperationColumns, RunHead, RunView} from './view-types.ts';
@@ -31,7 +32,7 @@ const FINDING_COUNT_MAX = 200;
 function shownPlan(plan: RunRecord['plan']): RunRecord['plan'] {
   const {served, journal} = plan;
   if (served === undefined || !Array.isArray(journal)) return plan;
-  return {...plan, journal: journal.filter((entry) => entry?.input?.do !== 'outside')};
+  return {...plan, journal: journal.filter((entry) => !['outside', 'end-program'].includes(entry?.input?.do))};
 }
 
 /** The view of a record. Texts are cut at `limits`, those of operations in a finding at FULL_TEXT. */
@@ -40,7 +41,7 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
   const endUs = endOf(record);
   const steps = operatorSteps(record);
   // The operator has a lane of its own.
-  const timeline = orderedTimeline(record.timeline).filter((event) => !isNoteAbout(event, 'step'));
+  const timeline = orderedTimeline(withPauses(record)).filter((event) => !isNoteAbout(event, 'step'));
   const {faults, rowCount: faultRowCount} = faultBands(timeline, record.members, endUs);
   const keyIndex = new KeyIndex(operations);
   const {clients, rows, rowCount, clientOf} = clientLanes(operations, endUs);
@@ -53,10 +54,12 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     eventsUs: eventTimes(moments, steps),
   });
   const head: RunHead = {
-    title: `${record.scenario} seed ${record.seed}: ${record.verdict}`,
+    title: `${record.scenario} seed ${record.seed}: ${verdictWords(record)}`,
     scenario: record.scenario,
     seed: record.seed,
     verdict: record.verdict,
+    aboutEtcd: hasOnlyProgramFailed(record) ? aboutEtcdText(record) : undefined,
+    output: record.program?.output,
     digest: record.digest,
     codeVersion: record.codeVersion,
     plant: record.plant,

@@ -122,7 +122,9 @@ export type MomentKind =
   | 'cluster version change'
   | 'fault'
   | 'rejected request'
-  | 'interrupted watch';
+  | 'interrupted watch'
+  | 'expired lease'
+  | 'mark';
 
 /** Something that does not happen all the time in a run. */
 export interface Moment {
@@ -212,6 +214,10 @@ export interface RunHead {
   readonly scenario: string;
   readonly seed: number;
   readonly verdict: VerdictKind;
+  /** Present if only the user's program has failed: what the checks say about etcd. */
+  readonly aboutEtcd?: string | undefined;
+  /** The last output of the user's program. */
+  readonly output?: string | undefined;
   readonly digest: string;
   readonly codeVersion: string;
   readonly plant: string | undefined;

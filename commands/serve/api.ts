@@ -82,8 +82,10 @@ export interface ServedCluster extends Cluster {
   readonly journal: string;
   /** The URLs of a member, also of one that was added. */
   urls(member: string): ServedUrls;
-  /** Marks this moment in the record, for example when your test notices a problem. `explain` begins at the last mark. */
+  /** Marks this moment in the record and on its pages. */
   mark(text: string): void;
+  /** Your test has failed at this moment. The record gets a finding of the check `program`, and `explain` begins here. */
+  fail(text: string): void;
   /** Calls `listener` for each event from now on. Returns what ends that. */
   onEvent(listener: (event: ServedEvent) => void): () => void;
   /** Closes the ports, ends all faults, checks everything that clients received, and writes the record. */

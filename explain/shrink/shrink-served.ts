@@ -81,7 +81,7 @@ interface Failure {
   readonly untilUs: number;
 }
 
-const OF_CLIENTS: readonly Input['do'][] = ['open-gate', 'outside', 'open-client'];
+const OF_CLIENTS: readonly Input['do'][] = ['open-gate', 'outside', 'open-client', 'mark', 'end-program'];
 
 /** The smallest first. */
 function* candidates(

@@ -78,7 +78,7 @@ export function pictureOf(seen: Seen, events: readonly StoryEvent[]): Picture {
   };
 }
 
-const around = (times: readonly number[]): Window => ({
+export const around = (times: readonly number[]): Window => ({
   fromUs: Math.max(0, Math.min(...times) - MARGIN_US),
   toUs: Math.max(...times) + MARGIN_US,
 });
@@ -107,7 +107,7 @@ function stepsIn({record, finding}: Seen, events: readonly StoryEvent[], window:
   return drawn.slice(-STEPS_MAX);
 }
 
-const faultsIn = ({timeline, statistics}: RunRecord, window: Window): DrawnFault[] =>
+export const faultsIn = ({timeline, statistics}: RunRecord, window: Window): DrawnFault[] =>
   timeline.flatMap((event) => {
     if (event.kind !== 'fault') return [];
     const {atUs, fault, members} = event;
@@ -115,7 +115,7 @@ const faultsIn = ({timeline, statistics}: RunRecord, window: Window): DrawnFault
     return overlaps(window, atUs, untilUs) ? [{fromUs: atUs, toUs: untilUs, members, text: faultWords(fault)}] : [];
   });
 
-function laneOf(
+export function laneOf(
   name: string,
   timeline: RunRecord['timeline'],
   {record, fromUs, toUs}: Window & {readonly record: RunRecord},

@@ -11,6 +11,7 @@ import {subjectOf} from './causality/subject.ts';
 import {eventsOf, startFailure} from './events.ts';
 import {isOutdated, lostWriteIn} from './lost-write.ts';
 import {pictureOf} from './picture.ts';
+import {programStory} from './program-story.ts';
 import {sayingOf} from './saying.ts';
 import type {Seen} from './seen.ts';
 
@@ -27,6 +28,8 @@ export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' 
 
 /** `seen`: the small run. */
 export function storyOf(found: Seen, {originalRun, command, title: given, needed, ...rest}: Told): Story {
+  if (found.finding.check === 'program')
+    return programStory(found.record, found.finding, {...rest, originalRun, command});
   const seen = {...found, finding: asLostWrite(found)};
   const {record, finding} = seen;
   const events = eventsOf({...found, bugIds: changesOf(rest.cause)});

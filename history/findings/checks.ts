@@ -63,5 +63,5 @@ const RANKS: Readonly<Record<Harm, number>> = {
   hidden: 5,
 };
 
-/** Users care most about the findings with the lowest rank. */
-export const rankOf = (name: string): number => RANKS[checkNamed(name).harm];
+/** Users care most about the findings with the lowest rank. Any violation by etcd may be why their program has failed. */
+export const rankOf = (name: string): number => (name === 'program' ? RANKS.hidden + 1 : RANKS[checkNamed(name).harm]);

@@ -433,7 +433,7 @@ export class Driver {
         this.outside.joined(input.c, input.process);
       this.openGate().apply(input);
     },
-    mark: ({text}) => this.port.recorder.event(noteOf(this.port.nowUs(), PROGRAM, {kind: 'mark', text})),
+    mark: ({do: kind, ...mark}) => this.port.recorder.event(noteOf(this.port.nowUs(), PROGRAM, {kind, ...mark})),
     'end-program': ({program}) => {
       this.port.recorder.program = {...program, endedUs: this.port.nowUs()};
     },

@@ -126,7 +126,7 @@ export type Input =
   | {readonly do: 'open-gate'}
   | {readonly do: 'outside'; readonly input: OutsideInput}
   /** The user's test marks this moment. */
-  | {readonly do: 'mark'; readonly text: string}
+  | {readonly do: 'mark'; readonly text: string; readonly isFailure?: true}
   /** The command around which the cluster is served has ended. */
   | {readonly do: 'end-program'; readonly program: Omit<ProgramLog, 'endedUs'>}
   /** The demand for progress at the end of the run. */

@@ -1,5 +1,7 @@
 // reports/page/header.ts: what was run, the verdict, and the command that reproduces it.
+
 import {duration, grouped} from '../format.ts';
+import {OUTPUT_TITLE} from '../story-text.ts';
 import type {RunHead} from '../view-types.ts';
 import {commandLine, h} from './dom.ts';
 import {releaseText} from './run-page.ts';
@@ -10,6 +12,7 @@ const VERDICT_WORDS = {ok: 'ok', violation: 'violation', unknown: 'no verdict', 
 export function header(head: RunHead, operationCount: number): HTMLElement {
   const fact = (name: string, ...value: (Node | string)[]) =>
     h('div', {class: 'fact'}, h('dt', {}, name), h('dd', {}, ...value));
+  const words = head.aboutEtcd === undefined ? VERDICT_WORDS[head.verdict] : 'your program failed';
   const outcome = [
     `${grouped(head.okCount)} ok`,
     `${grouped(head.errorCount)} rejected`,
@@ -21,7 +24,7 @@ export function header(head: RunHead, operationCount: number): HTMLElement {
     h(
       'div',
       {class: 'title-row'},
-      h('span', {class: `badge ${head.verdict}`}, `${VERDICT_SIGNS[head.verdict]} ${VERDICT_WORDS[head.verdict]}`),
+      h('span', {class: `badge ${head.verdict}`}, `${VERDICT_SIGNS[head.verdict]} ${words}`),
       h('h1', {}, head.scenario, ' ', h('span', {class: 'seed'}, `seed ${head.seed}`)),
       head.plant !== undefined &&
         h('span', {class: 'badge plant', title: 'A deliberate defect was enabled'}, `defect: ${head.plant}`),
@@ -40,6 +43,8 @@ export function header(head: RunHead, operationCount: number): HTMLElement {
       fact('etcdsim', head.codeVersion),
     ),
     plan(head),
+    head.aboutEtcd !== undefined && h('p', {class: 'no-findings'}, head.aboutEtcd),
+    output(head),
   );
 }
 
@@ -47,6 +52,17 @@ export function header(head: RunHead, operationCount: number): HTMLElement {
 function explanationLink(): Node[] {
   const href = document.querySelector<HTMLMetaElement>('meta[name="explanation"]')?.content ?? '';
   return href === '' ? [] : [h('a', {class: 'explanation', href}, 'Why it failed')];
+}
+
+function output({output: text = '', aboutEtcd}: RunHead): HTMLElement | undefined {
+  if (text === '') return undefined;
+  const summary = h('summary', {}, h('b', {}, OUTPUT_TITLE));
+  return h(
+    'details',
+    {class: 'plan', ...(aboutEtcd === undefined ? {} : {open: ''})},
+    summary,
+    h('pre', {class: 'mono', tabindex: 0}, text),
+  );
 }
 
 function plan({planSummary, plan: json}: RunHead): HTMLElement {

@@ -126,8 +126,9 @@ export class Control {
         this.hooks.quit();
         return 'the run ends';
       case 'mark':
-        this.cluster.mark(first);
-        return `mark: ${printable(first)}`;
+      case 'fail':
+        this.cluster[verb](first);
+        return `${verb}: ${printable(first)}`;
       case 'sleep':
         await this.cluster.time.sleep(durationUs(first));
         return `slept ${first}`;

@@ -33,7 +33,8 @@ export const VERBS = {
     takes: ['PASSWORD'],
     does: "root's password, which upgrade, add and others need if authentication is enabled",
   },
-  mark: {takes: ['TEXT'], does: 'mark this moment in the record; explain begins at the last mark'},
+  mark: {takes: ['TEXT'], does: 'mark this moment in the record'},
+  fail: {takes: ['TEXT'], does: 'your test has failed at this moment; explain begins here'},
   healthy: {takes: [], does: 'wait until the members that should run are healthy'},
   sleep: {takes: ['DURATION'], does: 'wait'},
   help: {takes: [], does: 'show this list'},
@@ -65,8 +66,8 @@ function faultUsage(kind: FaultKind['kind']): string {
 
 /** Throws InputError. */
 export function parseCommand(line: string): Command {
-  const [, marked] = /^\s*mark\s+(\S.*)$/s.exec(line) ?? [];
-  if (marked !== undefined) return {verb: 'mark', words: [marked.trimEnd()]};
+  const [, marking, marked] = /^\s*(mark|fail)\s+(\S.*)$/s.exec(line) ?? [];
+  if (marked !== undefined) return {verb: marking === 'fail' ? 'fail' : 'mark', words: [marked.trimEnd()]};
   const [verb = '', ...words] = printable(
     line
       .trim()

@@ -19,7 +19,7 @@ import type {ServedProgram} from '../session/served-program.ts';
 
 /** A served cluster with what only this project needs. */
 export type Served = Cluster &
-  Pick<ServedCluster, 'urls' | 'endpoints' | 'mark'> & {readonly command: ServedProgram | undefined};
+  Pick<ServedCluster, 'urls' | 'endpoints' | 'mark' | 'fail'> & {readonly command: ServedProgram | undefined};
 
 const LEADER_US_MAX = 10 * SECOND_US;
 const SERVE_US_MAX = 30 * SECOND_US;

@@ -273,9 +273,11 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
   }
 
   mark(text: string): void {
-    if (typeof text !== 'string' || text.trim() === '')
-      throw new InputError('mark: give a text that says what has happened');
-    this.driver.perform({do: 'mark', text: text.slice(0, MARK_LENGTH_MAX)});
+    this.driver.perform({do: 'mark', text: markText(text, 'mark')});
+  }
+
+  fail(text: string): void {
+    this.driver.perform({do: 'mark', text: markText(text, 'fail'), isFailure: true});
   }
 
   onEvent(listener: (event: api.ServedEvent) => void): () => void {
@@ -399,4 +401,10 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     if (isWhole) rmSync(this.journal);
     return {...result, record: path, journal: isWhole ? undefined : this.journal, notes};
   }
+}
+
+function markText(text: unknown, verb: string): string {
+  if (typeof text !== 'string' || text.trim() === '')
+    throw new InputError(`${verb}: give a text that says what has happened`);
+  return text.slice(0, MARK_LENGTH_MAX);
 }

@@ -114,6 +114,10 @@ export const END_OF_RUN_RULES = {
       printable(`your program (${name}) passed before any fault acted; let it run longer, as with -test.count`),
     'unknown',
   ),
+  'user-reported-failure': rule(
+    'program',
+    ({text}: {readonly text: string}) => `your program reports a failure: ${printable(text)}`,
+  ),
   'simulator-failed': rule('simulator', ({thrown}: Thrown) => thrown, 'error'),
   'runs-differ': rule(
     'determinism',

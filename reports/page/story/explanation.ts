@@ -3,14 +3,15 @@
 import {changeText, modelLines, secondNote, unknownText} from '../../cause-text.ts';
 import type {Story, Variant} from '../../story.ts';
 import type {StoryLinks} from '../../story-page.ts';
-import {OWN_ASSERTION} from '../../story-text.ts';
+import {OUTPUT_TITLE, OWN_ASSERTION} from '../../story-text.ts';
 import {commandLine, h} from '../dom.ts';
 import {issueLink} from './header.ts';
 import {quotedNodes} from './text.ts';
 
 /** What etcd guarantees, and what to do about a known bug. */
-export function guarantee(story: Story): HTMLElement {
+export function guarantee(story: Story): HTMLElement | undefined {
   const {guarantee: rule, cause, second, binary} = story;
+  if (cause.kind === 'program') return undefined;
   const notes = [
     rule.check === 'expectation'
       ? note('What was expected', OWN_ASSERTION)
@@ -53,6 +54,12 @@ function note(title: string, text: string, source?: Node): [HTMLElement, HTMLEle
       source,
     ),
   ];
+}
+
+export function programOutput({output = []}: Story): HTMLElement | undefined {
+  if (output.length === 0) return undefined;
+  const text = h('pre', {tabindex: 0}, output.join('\n'));
+  return h('section', {class: 'card logs'}, h('details', {open: ''}, h('summary', {}, OUTPUT_TITLE), text));
 }
 
 /** The same run with one change. */

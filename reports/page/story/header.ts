@@ -36,6 +36,7 @@ export function storyHeader(
 const strong = (text: string): Node => h('strong', {}, text);
 
 function causeFact(cause: Cause): Fact {
+  if (cause.kind === 'program') return ['no violation by etcd'];
   if (cause.kind === 'new') {
     const text = cause.isOpaque === true ? 'cause unknown' : 'cause unknown: no known bug explains it';
     return [h('span', {class: 'badge violation'}, text)];

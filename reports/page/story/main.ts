@@ -5,7 +5,7 @@ import {unpackStory} from '../../story-picture/packed-story.ts';
 import {appElement, h, readData} from '../dom.ts';
 import {changedList, logList} from './binary.ts';
 import {eventList} from './events.ts';
-import {guarantee, storyFooter, variantTable} from './explanation.ts';
+import {guarantee, programOutput, storyFooter, variantTable} from './explanation.ts';
 import {storyHeader} from './header.ts';
 import {listenToKeys, spokenLook} from './keyboard.ts';
 import {memberTable} from './members.ts';
@@ -23,6 +23,7 @@ appElement().append(
     {},
     picture.element,
     h('div', {class: 'side'}, eventList(view), changedList(story), guarantee(story)),
+    programOutput(story),
     memberTable(view),
     variantTable(story),
     logList(links),

@@ -1,0 +1,193 @@
+// explain/story/program-events.ts: what etcd and the faults did to the user's program: everything that a correct cluster
+// may do, and that programs often do not expect. It reads only the record.
+
+import {GIVEN_UP} from '../../cluster/outside/history-calls.ts';
+import {describeBytes} from '../../base/byte-string.ts';
+import {printable} from '../../base/printable.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import {isNoteAbout} from '../../history/notes.ts';
+import {isReadOnly, type KvStep, type Operation} from '../../history/operation.ts';
+import {FIRST_PROGRAM_CLIENT, PROGRAM} from '../../history/program-log.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {describeKeys} from '../../reports/describe.ts';
+import {executedSteps, expiredLeases} from '../../reports/expired-leases.ts';
+import {listed} from '../../reports/format.ts';
+import {withPauses} from '../../reports/program-view.ts';
+import {code, type DrawnOperation, type StoryEvent, strong, type Text} from '../../reports/story.ts';
+import {cut, errorText, outcomeText, stepText} from './causality/phrases.ts';
+import {faultText} from './words.ts';
+
+export const LEASES_LANE = 'leases';
+/** A request that takes this long has waited somewhere. */
+const LATE_US = SECOND_US;
+const REQUEST_LENGTH_MAX = 90;
+const KEYS_SHOWN = 2;
+
+export interface ProgramEvent extends StoryEvent {
+  readonly kind: 'fault' | 'mark' | 'lease' | 'watch' | 'unknown' | 'late' | 'stale' | 'rejected';
+  /** A fault matters until then. */
+  readonly untilUs?: number | undefined;
+  /** Its bar in the picture. */
+  readonly bar?: Omit<DrawnOperation, 'event'> | undefined;
+  /** Finds the details. That takes time, so it is done only for the events that are shown. */
+  readonly inFull?: () => readonly ProgramEvent[];
+}
+
+/** All such events up to that time, in no order. */
+export function programEvents(record: RunRecord, untilUs: number): ProgramEvent[] {
+  const own = record.operations.filter(({client, callUs}) => client >= FIRST_PROGRAM_CLIENT && callUs <= untilUs);
+  return [
+    ...ofTimeline(record, untilUs),
+    ...ofLeases(record),
+    ...ofWatches(record),
+    ...own.flatMap((operation) => ofWrite(operation, record)),
+    ...staleReads(own),
+    ...rejections(own),
+  ].filter(({atUs}) => atUs <= untilUs);
+}
+
+const seconds = (us: number): string => `${(us / SECOND_US).toFixed(1)} s`;
+
+function ofTimeline(record: RunRecord, endUs: number): ProgramEvent[] {
+  return withPauses(record).flatMap((event): ProgramEvent[] => {
+    const base = {kind: 'fault', atUs: event.atUs, isBad: false} as const;
+    if (isNoteAbout(event, 'mark') && event.atUs < endUs)
+      return [{...base, kind: 'mark', lane: PROGRAM, text: ['your program marks ', code(printable(event.about.text))]}];
+    if (event.kind === 'stop') return [{...base, lane: event.member, text: [`${event.member} is down`]}];
+    // The end of the process is an event already.
+    if (event.kind !== 'fault' || event.fault === 'kill' || event.fault === 'power-off') return [];
+    const {fault, members, detail, atUs, untilUs = endUs} = event;
+    const [lane = PROGRAM, ...otherLanes] = members;
+    const lasting = untilUs - atUs < SECOND_US / 10 ? '' : ` (${fault}, ${seconds(untilUs - atUs)})`;
+    const what = members.length === 0 ? printable(detail) : faultText(fault, members);
+    return [{...base, untilUs, lane, otherLanes, text: [`${what}${lasting || ` (${fault})`}`]}];
+  });
+}
+
+function ofLeases(record: RunRecord): ProgramEvent[] {
+  return expiredLeases(record).map(({lease, ttl, renewedUs, atUs, keys}) => {
+    const shown = keys.slice(0, KEYS_SHOWN).map(describeBytes);
+    const names = listed(keys.length > KEYS_SHOWN ? [...shown, `${keys.length - KEYS_SHOWN} more`] : shown);
+    return {
+      kind: 'lease',
+      atUs,
+      lane: LEASES_LANE,
+      isBad: true,
+      text: [
+        'the lease of ',
+        code(names),
+        ' ',
+        strong('expires'),
+        `: etcd has had no keep-alive for its TTL of ${ttl} s`,
+      ],
+      bar: {lane: LEASES_LANE, fromUs: renewedUs, toUs: atUs, text: `lease ${lease} expires`, outcome: 'rejected'},
+    };
+  });
+}
+
+function ofWatches({watches = []}: RunRecord): ProgramEvent[] {
+  return watches.flatMap(({client, request, openedUs, entries}): ProgramEvent[] => {
+    const last = entries.at(-1);
+    if (client < FIRST_PROGRAM_CLIENT || last?.kind !== 'compacted') return [];
+    const keys = describeKeys(request.key, request.rangeEnd);
+    const from = request.startRevision === undefined ? '' : ` from revision ${request.startRevision}`;
+    const rest = `: the history begins at revision ${last.compactRevision}, so it misses the events before that`;
+    return [
+      {
+        kind: 'watch',
+        atUs: last.atUs,
+        lane: PROGRAM,
+        isBad: true,
+        text: ['the watch of ', code(keys), `${from} ends as `, strong('compacted'), rest],
+        bar: {
+          lane: PROGRAM,
+          fromUs: openedUs,
+          toUs: last.atUs,
+          text: `watch ${keys} -> compacted`,
+          outcome: 'rejected',
+        },
+      },
+    ];
+  });
+}
+
+/** An event at the end of an operation. `rest` follows its request. */
+function about(kind: ProgramEvent['kind'], operation: Operation, rest: Text, isBad = true): ProgramEvent {
+  const {request, callUs, returnUs = callUs, outcome} = operation;
+  const text = cut(stepText(request), REQUEST_LENGTH_MAX);
+  const isUnknown = outcome.kind === 'open' || (outcome.kind === 'error' && outcome.effect === 'unknown');
+  const result = outcome.kind === 'ok' ? 'ok' : isUnknown ? 'unknown' : 'rejected';
+  const bar = {lane: PROGRAM, fromUs: callUs, toUs: returnUs, text, outcome: result} as const;
+  return {kind, atUs: returnUs, lane: PROGRAM, isBad, text: [code(text), ...rest], bar};
+}
+
+function ofWrite(operation: Operation, record: RunRecord): ProgramEvent[] {
+  const {request, outcome, callUs, returnUs} = operation;
+  if (returnUs === undefined || isReadOnly(request) || request.kind === 'lease-revoke') return [];
+  if (outcome.kind === 'error' && outcome.effect === 'unknown') {
+    const told = (fate: string) => about('unknown', operation, [' ends with an ', strong('unknown result'), fate]);
+    return [{...told(''), inFull: () => [told(fateOf(operation, record))]}];
+  }
+  if (outcome.kind !== 'ok' || returnUs - callUs < LATE_US) return [];
+  const sent = `, ${seconds(returnUs - callUs)} after it was sent: ${outcomeText(operation)}`;
+  const late = about('late', operation, [' is executed ', strong('late'), sent]);
+  return [{...late, inFull: () => [...overtaking(operation, record), late]}];
+}
+
+/** The log has requests, and not who sent them. So it says nothing about a request that was sent twice. */
+function fateOf({id, request}: Operation, {operations, applied}: RunRecord): string {
+  const text = JSON.stringify(request);
+  const same = operations.filter((one) => one.request.kind === request.kind && JSON.stringify(one.request) === text);
+  if (applied === undefined || same.length > 1) return '';
+  return applied.includes(id) ? ', but it takes effect' : ', and it changes nothing';
+}
+
+const writtenKeys = (steps: readonly KvStep[]): string[] =>
+  steps.flatMap((step) => (step.kind === 'put' || step.kind === 'delete-range' ? [step.key] : []));
+
+/** The first write of one of its keys that was sent after the late one, and came before it. */
+function overtaking(late: Operation, {operations}: RunRecord): ProgramEvent[] {
+  const keys = writtenKeys(executedSteps(late));
+  const first = operations.find(
+    (one) =>
+      one.callUs > late.callUs &&
+      revisionOf(one) < revisionOf(late) &&
+      writtenKeys(executedSteps(one)).some((key) => keys.includes(key)),
+  );
+  return first === undefined
+    ? []
+    : [about('late', first, [` overtakes a write that is on its way: ${outcomeText(first)}`], false)];
+}
+
+const revisionOf = ({outcome}: Operation): number => (outcome.kind === 'ok' ? outcome.response.revision : 0);
+
+/** Serializable reads of a store that lacks a write whose response the program had before. */
+function staleReads(own: readonly Operation[]): ProgramEvent[] {
+  const answered = own.filter(({outcome}) => outcome.kind === 'ok');
+  const returned = answered.toSorted((a, b) => (a.returnUs ?? 0) - (b.returnUs ?? 0));
+  let [next, known] = [0, 0];
+  return answered.flatMap((read) => {
+    for (let one = returned[next]; one !== undefined && (one.returnUs ?? 0) < read.callUs; one = returned[++next])
+      known = Math.max(known, revisionOf(one));
+    const {request, outcome} = read;
+    if (request.serializable !== true || outcome.kind !== 'ok' || revisionOf(read) >= known) return [];
+    const result = ` from ${outcome.response.member}: ${outcomeText(read)}; your program has seen revision ${known}`;
+    return [about('stale', read, [' gets ', strong('old data'), result])];
+  });
+}
+
+/** The first of each series with the same error. */
+function rejections(own: readonly Operation[]): ProgramEvent[] {
+  const lastUs = new Map<string, number>();
+  return own.flatMap((operation) => {
+    const {outcome, request, callUs} = operation;
+    if (outcome.kind !== 'error' || outcome.effect !== 'none' || request.kind === 'lease-revoke') return [];
+    const isSeries = callUs - (lastUs.get(outcome.error) ?? Number.NEGATIVE_INFINITY) < 5 * SECOND_US;
+    lastUs.set(outcome.error, callUs);
+    const isUnanswered = outcome.error.endsWith(GIVEN_UP.message);
+    const what = isUnanswered ? [' gets ', strong('no response')] : [' is ', strong('rejected'), `: ${errorText(outcome.error)}`];
+    return isSeries
+      ? []
+      : [about('rejected', operation, what)];
+  });
+}
