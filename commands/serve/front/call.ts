@@ -1,4 +1,5 @@
 // commands/serve/front/call.ts: what gRPC calls and HTTP requests of a real client have in common: their connection, and credit for what the client has taken.
+import type {HttpRequest, HttpResponse} from '../../../server-core/v2api/http.ts';
 import {type OutsideInput, STREAM_WINDOW_BYTES} from '../../../cluster/outside/inputs.ts';
 import type {ClientPayload} from '../../../server-core/api/payloads.ts';
 
@@ -9,6 +10,8 @@ const CALL_BYTES = 8192;
 export interface CallLine {
   readonly c: number;
   send(input: OutsideInput): void;
+  /** With TLS: the response of a JSON gateway that cannot connect to its member, if the request needs that. */
+  refusalOfGateway?: ((request: HttpRequest) => Promise<HttpResponse | undefined>) | undefined;
   /** Counts bytes that wait for the client; negative when they were sent. */
   hold(bytes: number): void;
   /** Nothing of this call waits for the client any more. */

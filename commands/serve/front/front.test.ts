@@ -218,6 +218,16 @@ describe('faults', () => {
     await until(() => seen.answer === 'pong' && isConnected);
   });
 
+  test('a request to a paused member is an input when it is sent, and is answered later', async () => {
+    const {cluster, inputs, url} = await started();
+    const session = await sessionTo(url);
+    const end = pause(cluster);
+    const answered = callOf(session, PUT, {key: 'a'});
+    await until(() => inputs.some(({t}) => t === 'call'));
+    end();
+    expect((await answered).status).toBe('0');
+  });
+
   test('after a power cut a connection is silent, and is reset when the machine is back', async () => {
     const served = await started();
     const session = await sessionTo(served.url);

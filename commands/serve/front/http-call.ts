@@ -2,7 +2,7 @@
 import type {IncomingHttpHeaders} from 'node:http';
 import type {Readable, Writable} from 'node:stream';
 import type {ClientPayload, HttpPart} from '../../../server-core/api/payloads.ts';
-import type {HttpHeaders} from '../../../server-core/v2api/http.ts';
+import type {HttpHeaders, HttpRequest} from '../../../server-core/v2api/http.ts';
 import {Call, type CallLine} from './call.ts';
 
 /** What node:http and the compatibility API of node:http2 have in common. */
@@ -37,11 +37,19 @@ export class HttpCall extends Call {
     request.on('end', () => {
       if (this.isAnswered || size > BODY_BYTES_MAX) return;
       this.hold(-size);
-      this.isSent = true;
-      const {method = 'GET', url: path = '/'} = request;
-      const data = Buffer.concat(chunks.splice(0)).toString('base64');
-      line.send({t: 'http', c: line.c, id, method, path, headers: headersOf(request.headers), data});
+      const {method = 'GET', url: target = '/'} = request;
+      void this.pass({method, target, headers: headersOf(request.headers)}, Buffer.concat(chunks.splice(0)));
     });
+  }
+
+  private async pass(head: Omit<HttpRequest, 'body'>, body: Buffer): Promise<void> {
+    const {line, id} = this;
+    const refusal = line.refusalOfGateway && (await line.refusalOfGateway({...head, body: body.toString()}));
+    if (this.isAnswered) return;
+    if (refusal !== undefined) return this.take({kind: 'http-reply', id, status: refusal.status, headers: refusal.headers, body: refusal.body});
+    this.isSent = true;
+    const {method, target: path, headers} = head;
+    line.send({t: 'http', c: line.c, id, method, path, headers, data: body.toString('base64')});
   }
 
   take(payload: ClientPayload): void {

@@ -1,5 +1,8 @@
 // commands/serve/front/line.ts: one connection of a real client, from its first byte to its end: TLS, HTTP/1 or HTTP/2, and the calls on it.
 
+import {gatewayCallOf} from '../../../server-core/gateway/exchange.ts';
+import {GatewayResponses} from '../../../server-core/gateway/responses.ts';
+import {rpcError} from '../../../server-core/rpctypes/error.ts';
 import {createServer} from 'node:http';
 import http2 from 'node:http2';
 import type {Socket} from 'node:net';
@@ -54,6 +57,7 @@ const ignore = (): void => undefined;
 export class Line implements CallLine {
   readonly c: number;
   heldBytes = 0;
+  refusalOfGateway: CallLine['refusalOfGateway'];
   private readonly owner: LineOwner;
   private readonly place: LinePlace;
   private readonly raw: Socket;
@@ -162,6 +166,14 @@ export class Line implements CallLine {
     const valve = new Valve(this.socket).on('error', ignore);
     this.valve = valve;
     valve.setFlow(this.flow);
+    const {tls} = this.place;
+    const release = limit?.rules?.release;
+    if (this.socket !== this.raw && tls !== undefined && release !== undefined)
+      this.refusalOfGateway = async (request) => {
+        const error = await tls.gatewayError();
+        if (error === undefined || gatewayCallOf(release, request) === undefined) return undefined;
+        return new GatewayResponses(release).error(rpcError('Unavailable', error));
+      };
     const start = head.toString('latin1', 0, HTTP2_PREFACE.length);
     if (HTTP2_PREFACE.startsWith(start) && limit !== undefined) return this.serveHttp2(valve, limit);
     let count = 0;

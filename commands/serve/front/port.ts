@@ -122,6 +122,8 @@ export class Port implements LinePlace {
   }
 
   setState(state: ListenerState): void {
+    // Only a new process listens again.
+    if (this.state === 'refused' && state === 'open') this.tls?.restart();
     this.state = state;
     this.follow();
   }

@@ -2,7 +2,8 @@
 import {X509Certificate} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {isIP, type Socket} from 'node:net';
-import {createSecureContext, createServer, type TLSSocket, type TlsOptions} from 'node:tls';
+import {duplexPair} from 'node:stream';
+import {connect, createSecureContext, createServer, type TLSSocket, type TlsOptions} from 'node:tls';
 import forge from 'node-forge';
 import {type ByteString, fromUtf8Text} from '../../../base/byte-string.ts';
 import {InputError} from '../../../base/input-error.ts';
@@ -12,9 +13,24 @@ import type {TlsSettings} from './tls.ts';
 /** Go cannot turn these off, and Node would do so if a list named none of them. */
 const SUITES_OF_1_3 = ['TLS_AES_128_GCM_SHA256', 'TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256'];
 
+/** Go's alerts, by the reason for which OpenSSL rejects a certificate. crypto/tls: processCertsFromClient. */
+const alertFor = (reason: string): string =>
+  /EXPIRED|NOT_YET_VALID/.test(reason)
+    ? 'expired certificate'
+    : /ISSUER|SELF_SIGNED|LEAF_SIGNATURE/.test(reason)
+      ? 'unknown certificate authority'
+      : 'bad certificate';
+
+const notConnected = (why: string): string => `connection error: desc = "${why}"`;
+const rejected = (alert: string): string => notConnected(`error reading server preface: remote error: tls: ${alert}`);
+
 export class TlsServer {
   private readonly settings: TlsSettings;
   private readonly identity: () => Pick<TlsOptions, 'cert' | 'key'>;
+  /** Unlike the certificate, it is read only when the member starts. etcd: TLSInfo.ServerConfig, NewCertPool. */
+  private ca: Buffer | undefined;
+  /** The result of the gateway's last attempt to connect. */
+  private gateway: Promise<string | undefined>;
 
   /** Throws InputError. */
   constructor(settings: TlsSettings) {
@@ -26,6 +42,7 @@ export class TlsServer {
       files === undefined
         ? made
         : {cert: read(`${prefix}cert-file`, files.cert), key: read(`${prefix}key-file`, files.key)};
+    this.ca = this.readCa();
     const options = this.options();
     try {
       createSecureContext(options);
@@ -37,13 +54,59 @@ export class TlsServer {
         `TLS cannot start (${(error as Error).message}): check that --${prefix}cert-file, --${prefix}key-file and --${prefix}trusted-ca-file are PEM files that belong together, and the other flags for TLS`,
       );
     }
+    this.gateway = this.dialAsGateway();
+  }
+
+  /** The member has started again. */
+  restart(): void {
+    try {
+      this.ca = this.readCa();
+    } catch (error) {
+      process.emitWarning(`${(error as Error).message}. The member keeps the CA of its last start; etcd would exit.`);
+    }
+    this.gateway = this.dialAsGateway();
+  }
+
+  /**
+   * The JSON gateway is a gRPC client of its own member. It connects when the member starts, and tries again until that
+   * succeeds. Gives its error; undefined: it is connected. etcd: serveCtx.registerGateway, configureClientListeners.
+   */
+  gatewayError(): Promise<string | undefined> {
+    this.gateway = this.gateway.then((error) => (error === undefined ? undefined : this.dialAsGateway()));
+    return this.gateway;
+  }
+
+  private async dialAsGateway(): Promise<string | undefined> {
+    const {gatewayFiles, crlFile} = this.settings;
+    if (gatewayFiles === undefined) return undefined;
+    try {
+      const options = this.options();
+      // The gateway has a copy of the listener's settings, so it applies the allowed names to the server's certificate.
+      if (!this.allows(new X509Certificate(options.cert as Buffer)))
+        return notConnected('transport: authentication handshake failed: client certificate authentication failed');
+      if (options.requestCert !== true) return undefined;
+      const own = {cert: read('client-cert-file', gatewayFiles.cert), key: read('client-key-file', gatewayFiles.key)};
+      const reason = await verify(options, own);
+      if (reason !== undefined) return rejected(alertFor(reason));
+      const certificate = new X509Certificate(own.cert);
+      if (!this.allows(certificate)) return rejected('bad certificate');
+      const isListed = crlFile !== undefined && isRevoked(certificate, this.revoked(crlFile));
+      return isListed ? notConnected('error reading server preface: EOF') : undefined;
+    } catch (error) {
+      return notConnected(`transport: authentication handshake failed: ${(error as Error).message}`);
+    }
+  }
+
+  private readCa(): Buffer | undefined {
+    const {prefix, trustedCaFile} = this.settings;
+    return trustedCaFile === undefined ? undefined : read(`${prefix}trusted-ca-file`, trustedCaFile);
   }
 
   private options(): TlsOptions {
-    const {prefix, trustedCaFile, clientCertAuth, cipherSuites, minVersion, maxVersion} = this.settings;
+    const {trustedCaFile, clientCertAuth, cipherSuites, minVersion, maxVersion} = this.settings;
     return {
       ...this.identity(),
-      ...(trustedCaFile === undefined ? {} : {ca: read(`${prefix}trusted-ca-file`, trustedCaFile)}),
+      ...(this.ca === undefined ? {} : {ca: this.ca}),
       ...(cipherSuites.length === 0 ? {} : {ciphers: [...SUITES_OF_1_3, ...cipherSuites.map(opensslName)].join(':')}),
       requestCert: clientCertAuth || trustedCaFile !== undefined,
       minVersion,
@@ -59,19 +122,17 @@ export class TlsServer {
     const server = createServer(this.options(), (secure) => {
       const certificate = secure.getPeerX509Certificate();
       if (certificate === undefined) return accepted(secure, undefined);
-      // Of several, Go takes the last.
-      const name = [certificate.toLegacyObject().subject?.CN ?? ''].flat().at(-1) ?? '';
-      if (isRevoked(certificate, revoked) || !this.allows(certificate, name)) secure.destroy();
-      else accepted(secure, clientCertAuth ? fromUtf8Text(name) : undefined);
+      if (isRevoked(certificate, revoked) || !this.allows(certificate)) secure.destroy();
+      else accepted(secure, clientCertAuth ? fromUtf8Text(commonNameOf(certificate)) : undefined);
     });
     server.on('tlsClientError', () => socket.destroy()).emit('connection', socket);
   }
 
-  private allows(certificate: X509Certificate, name: string): boolean {
+  private allows(certificate: X509Certificate): boolean {
     const {allowedNames, allowedHosts} = this.settings;
     const isFor = (host: string) =>
       (isIP(host) === 0 ? certificate.checkHost(host, {subject: 'never'}) : certificate.checkIP(host)) !== undefined;
-    if (allowedNames.length > 0 && !allowedNames.includes(name)) return false;
+    if (allowedNames.length > 0 && !allowedNames.includes(commonNameOf(certificate))) return false;
     return allowedHosts.length === 0 || allowedHosts.some(isFor);
   }
 
@@ -93,6 +154,27 @@ export class TlsServer {
       throw new InputError(`--${flag}: ${path} is no list of revoked certificates; give one in DER or PEM`);
     }
   }
+}
+
+/** Of several, Go takes the last. */
+const commonNameOf = (certificate: X509Certificate): string =>
+  [certificate.toLegacyObject().subject?.CN ?? ''].flat().at(-1) ?? '';
+
+/** A handshake in memory. Gives the reason for which the server rejects the client's certificate; undefined: it accepts it. */
+function verify(server: TlsOptions, client: Pick<TlsOptions, 'cert' | 'key'>): Promise<string | undefined> {
+  const [near, far] = duplexPair();
+  return new Promise<string | undefined>((resolve, reject) => {
+    createServer({...server, rejectUnauthorized: false}, (secure) => {
+      secure.on('error', reject);
+      resolve(secure.authorized ? undefined : String(secure.authorizationError));
+    })
+      .on('tlsClientError', reject)
+      .emit('connection', far);
+    connect({...client, socket: near, rejectUnauthorized: false}).on('error', reject);
+  }).finally(() => {
+    near.destroy();
+    far.destroy();
+  });
 }
 
 function isRevoked(certificate: X509Certificate | undefined, revoked: readonly bigint[]): boolean {

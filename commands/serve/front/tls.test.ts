@@ -1,4 +1,6 @@
 // commands/serve/front/tls.test.ts: etcd's flags for TLS, on a real port.
+import {once} from 'node:events';
+import {json} from 'node:stream/consumers';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
@@ -105,4 +107,67 @@ test.each([
   [{...SERVER, 'tls-max-version': '1.3'}, '--tls-max-version is "1.3": give TLS1.2 or TLS1.3'],
 ])('wrong flags %#', async (flags, message) => {
   await expect(started(flags)).rejects.toThrow(message);
+});
+
+test('the CA is read only when the member starts', async () => {
+  const ca = written('growing-ca', readFileSync(root.cert));
+  const {url, cluster, start} = await started({...SERVER, 'trusted-ca-file': ca});
+  written('growing-ca', readFileSync(CHECKING['trusted-ca-file']));
+  await expect(sessionAs(url, alice)).rejects.toThrow();
+  cluster.signal('m1', 'SIGKILL');
+  start();
+  const put = async () => (await callOf(await sessionAs(url, alice), PUT, {key: 'a'})).status;
+  await expect.poll(put, {timeout: 100_000}).toBe('0');
+});
+
+/** The status and the error of a request by alice. */
+async function overHttp(url, path = '/v3/kv/range') {
+  const session = await sessionAs(url, alice);
+  const stream = session.request({':method': path === '/health' ? 'GET' : 'POST', ':path': path});
+  if (path !== '/health') stream.end('{"key":"YQ=="}');
+  const [[headers], body] = await Promise.all([once(stream, 'response'), json(stream)]);
+  session.destroy();
+  return [headers[':status'], body.message];
+}
+
+/** The certificate of root, for servers only. */
+function serverOnly() {
+  const made = forge.pki.certificateFromPem(readFileSync(root.cert, 'utf8'));
+  made.setExtensions(
+    made.extensions.map((one) => (one.name === 'extKeyUsage' ? {name: 'extKeyUsage', serverAuth: true} : one)),
+  );
+  made.sign(forge.pki.privateKeyFromPem(readFileSync(root.key, 'utf8')), forge.md.sha256.create());
+  return forge.pki.certificateToPem(made);
+}
+
+// The errors are those of real 3.6.14.
+const alert = (text) => `connection error: desc = "error reading server preface: remote error: tls: ${text}"`;
+const ONLY_ALICE = {...SERVER, 'trusted-ca-file': alice.cert};
+test.each([
+  ['a certificate that the member trusts', CHECKING, [200, undefined]],
+  ['one of another CA', ONLY_ALICE, [503, alert('unknown certificate authority')]],
+  ['--client-cert-file', {...ONLY_ALICE, 'client-cert-file': alice.cert, 'client-key-file': alice.key}, [200, undefined]],
+  [
+    'a host that is not allowed',
+    {...CHECKING, 'client-cert-allowed-hostname': 'alice.example'},
+    [503, 'connection error: desc = "transport: authentication handshake failed: client certificate authentication failed"'],
+  ],
+])('the JSON gateway is a client of its member, with %s', async (_, flags, expected) => {
+  const {url} = await started(flags);
+  expect(await overHttp(url)).toEqual(expected);
+  expect(await overHttp(url, '/health')).toEqual([200, undefined]);
+});
+
+test('the gateway needs a certificate for clients until it has connected once', async () => {
+  const limited = serverOnly();
+  const files = {'client-cert-file': written('gateway', limited), 'client-key-file': root.key};
+  const trusted = written('with-limited', limited + readFileSync(alice.cert));
+  const {url} = await started({...SERVER, ...files, 'trusted-ca-file': trusted});
+  expect(await overHttp(url)).toEqual([503, alert('bad certificate')]);
+  const renewed = await started({...CHECKING, 'client-cert-file': written('renewed', readFileSync(stranger.cert)), 'client-key-file': written('renewed-key', readFileSync(stranger.key))});
+  for (const [user, status] of [[stranger, 503], [alice, 200], [stranger, 200]]) {
+    written('renewed', readFileSync(user.cert));
+    written('renewed-key', readFileSync(user.key));
+    expect((await overHttp(renewed.url))[0]).toBe(status);
+  }
 });

@@ -7,6 +7,8 @@ export interface TlsSettings {
   readonly prefix: string;
   /** Undefined: --auto-tls. */
   readonly files: {readonly cert: string; readonly key: string} | undefined;
+  /** What the JSON gateway shows to its member. Undefined: there is no gateway, or nobody asks for it. */
+  readonly gatewayFiles: TlsSettings['files'];
   readonly trustedCaFile: string | undefined;
   readonly clientCertAuth: boolean;
   readonly crlFile: string | undefined;
@@ -17,6 +19,8 @@ export interface TlsSettings {
   readonly minVersion: 'TLSv1.2' | 'TLSv1.3';
   readonly maxVersion: 'TLSv1.2' | 'TLSv1.3';
 }
+
+export const GATEWAY_FLAG = 'enable-grpc-gateway';
 
 const isOn = (text: string | undefined): boolean => /^(1|t|true)$/i.test(text ?? '');
 const listOf = (text: string | undefined): string[] => text?.split(',') ?? [];
@@ -37,6 +41,7 @@ export function tlsOfFlags(flags: Readonly<Record<string, string>>, listener: Li
   return {
     prefix,
     files,
+    gatewayFiles: listener === 'peer' || listener === 'metrics' ? undefined : gatewayFilesOf(flags, files),
     trustedCaFile: checked(own('trusted-ca-file') ?? own('ca-file')),
     clientCertAuth: isOn(checked(own('client-cert-auth'))),
     crlFile: checked(flag(`${side}-crl-file`)),
@@ -46,6 +51,12 @@ export function tlsOfFlags(flags: Readonly<Record<string, string>>, listener: Li
     minVersion: versionOf('tls-min-version', flag('tls-min-version') ?? 'TLS1.2'),
     maxVersion: versionOf('tls-max-version', flag('tls-max-version') ?? 'TLS1.3'),
   };
+}
+
+/** etcd: TLSInfo.baseConfig, GetClientCertificate. */
+function gatewayFilesOf(flags: Readonly<Record<string, string>>, files: TlsSettings['files']): TlsSettings['files'] {
+  if (files === undefined || !isOn(flags[GATEWAY_FLAG] ?? 'true')) return undefined;
+  return {cert: flags['client-cert-file'] || files.cert, key: flags['client-key-file'] || files.key};
 }
 
 function versionOf(name: string, text: string): TlsSettings['minVersion'] {

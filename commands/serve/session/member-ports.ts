@@ -8,7 +8,7 @@ import {LISTENER_FLAGS, type ListenerName} from '../../../server-core/server/lis
 import type {ListenOptions} from '../api.ts';
 import type {Front, Listening} from '../front/front.ts';
 import {limitsOfFlags} from '../front/http2-limits.ts';
-import {tlsOfFlags} from '../front/tls.ts';
+import {GATEWAY_FLAG, tlsOfFlags} from '../front/tls.ts';
 
 /** By name, as one release reads them. */
 export type PlainFlags = Readonly<Record<string, string>>;
@@ -122,7 +122,7 @@ export class MemberPorts {
   /** Listens as these flags say, unless that is so already. From then on the gate opens and closes the ports. Throws InputError. */
   async open(member: string, flags: PlainFlags, kinds: readonly ListenerName[] = KINDS): Promise<void> {
     const urls = this.urlsOf(member, flags);
-    const files = Object.entries(flags).filter(([name]) => isTlsFlag(name));
+    const files = Object.entries(flags).filter(([name]) => isTlsFlag(name) || name === GATEWAY_FLAG);
     const limits = limitsOfFlags(flags);
     const setting = JSON.stringify([urls, files, limits]);
     const before = this.opened.get(member);
