@@ -7,6 +7,7 @@ import type {CheckedHistory} from '../checkers/check-history.ts';
 import {checkHistoryFile, checkReport, inputsAt} from '../commands/etcd-files/history-files.ts';
 import {leftOutLines} from '../history/left-out.ts';
 import {verdictOfAll} from '../history/verdict.ts';
+import {verdictWords} from '../reports/program-view.ts';
 import {FORMATS, MODELS} from './check-names.ts';
 import {EXIT_INPUT, exitCodeOf} from './exit-code.ts';
 import {withProgramName} from './program-name.ts';
@@ -53,7 +54,9 @@ export function checkCommand(paths: readonly string[], given: CheckArguments): n
 
 function printResult({path, ...result}: {readonly path: string} & CheckedHistory): void {
   const {verdict, model, operationCount, findings, recorded = [], accepted = [], warnings = [], coverage} = result;
-  console.log(`${printable(path)}: ${verdict} (${model}, ${operationCount} operations)`);
+  console.log(
+    `${printable(path)}: ${verdictWords({verdict, findings: [...findings, ...recorded]})} (${model}, ${operationCount} operations)`,
+  );
   for (const {check, message} of findings) console.log(`  ${check}: ${printable(message)}`);
   for (const {check, message} of recorded) console.log(`  recorded: ${printable(`${check}: ${message}`)}`);
   for (const line of accepted) console.log(`  ${printable(line)}`);

@@ -101,9 +101,10 @@ class Session {
     };
     resumeBusy();
     this.end(stopEvents);
+    this.parts.reported = cluster.reportedFailure;
     if (!isChecked) return {...this.parts, chaos: ofChaos, isChecked, run: await uncheckedRun(cluster)};
     output.line('Checking the run…');
-    return {...this.parts, chaos: ofChaos, ...aboutEtcd(await cluster.close())};
+    return {...this.parts, chaos: ofChaos, run: aboutEtcd(await cluster.close())};
   }
 
   private end(stopEvents: () => void): void {

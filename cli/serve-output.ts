@@ -43,11 +43,9 @@ interface Ready extends Status {
 }
 
 /** The verdict and the findings that `serve` prints are about etcd. It reports the failure of the command next to them. */
-export function aboutEtcd(run: ServedRun): Pick<Ending, 'run' | 'reported'> {
+export function aboutEtcd(run: ServedRun): ServedRun {
   const findings = run.findings.filter(({check}) => check !== 'program');
-  if (findings.length === run.findings.length) return {run};
-  const reported = run.findings.find(({rule}) => rule === 'user-reported-failure')?.message;
-  return {run: {...run, findings, verdict: verdictOf(findings)}, reported};
+  return findings.length === run.findings.length ? run : {...run, findings, verdict: verdictOf(findings)};
 }
 
 /** Who failed. */
@@ -167,8 +165,7 @@ function conclusionOf(ending: Ending): string {
       exitCode === 0 ? 'passed' : signal === null ? `failed with exit code ${exitCode}` : `was ended by ${signal}`;
     sentences.push(`Your command (${printable(words[0] ?? '')}) ${how}.`);
   }
-  if (ending.reported !== undefined)
-    sentences.push(`${ending.reported.charAt(0).toUpperCase()}${ending.reported.slice(1)}.`);
+  if (ending.reported !== undefined) sentences.push(`Your test has reported a failure: ${printable(ending.reported)}.`);
   if (mistake !== undefined) sentences.push(`Your input has a mistake: ${mistake}.`);
   else if (one?.state === 'failed') sentences.push(`Your case failed: ${one.failure}.`);
   if (chaos?.steps === 'failed') sentences.push('A step of the scenario did not succeed.');

@@ -1,10 +1,11 @@
 // `etcdsim serve` as a process: around a command, with commands on standard input, with signals, and at a moment of its record.
-import {promisify} from 'node:util';
+
 import {execFile, spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {mkdtempSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
+import {promisify} from 'node:util';
 import {test, vi} from 'vitest';
 
 const PROGRAM = join(import.meta.dirname, '../bin/etcdsim');

@@ -1,10 +1,10 @@
 // explain/story/program-events.ts: what etcd and the faults did to the user's program: everything that a correct cluster
 // may do, and that programs often do not expect. It reads only the record.
 
-import {GIVEN_UP} from '../../cluster/outside/history-calls.ts';
 import {describeBytes} from '../../base/byte-string.ts';
 import {printable} from '../../base/printable.ts';
 import {SECOND_US} from '../../base/time-units.ts';
+import {GIVEN_UP} from '../../cluster/outside/history-calls.ts';
 import {isNoteAbout} from '../../history/notes.ts';
 import {isReadOnly, type KvStep, type Operation} from '../../history/operation.ts';
 import {FIRST_PROGRAM_CLIENT, PROGRAM} from '../../history/program-log.ts';
@@ -20,12 +20,13 @@ import {faultText} from './words.ts';
 export const LEASES_LANE = 'leases';
 /** A request that takes this long has waited somewhere. */
 const LATE_US = SECOND_US;
+const SERIES_GAP_US = 5 * SECOND_US;
 const REQUEST_LENGTH_MAX = 90;
 const KEYS_SHOWN = 2;
 
 export interface ProgramEvent extends StoryEvent {
   readonly kind: 'fault' | 'mark' | 'lease' | 'watch' | 'unknown' | 'late' | 'stale' | 'rejected';
-  /** A fault matters until then. */
+  /** A fault or a series of errors matters until then. */
   readonly untilUs?: number | undefined;
   /** Its bar in the picture. */
   readonly bar?: Omit<DrawnOperation, 'event'> | undefined;
@@ -145,18 +146,18 @@ function fateOf({id, request}: Operation, {operations, applied}: RunRecord): str
 const writtenKeys = (steps: readonly KvStep[]): string[] =>
   steps.flatMap((step) => (step.kind === 'put' || step.kind === 'delete-range' ? [step.key] : []));
 
-/** The first write of one of its keys that was sent after the late one, and came before it. */
+/** A request for one of its keys that was sent after the late write, and came before it. A write says more than a read. */
 function overtaking(late: Operation, {operations}: RunRecord): ProgramEvent[] {
   const keys = writtenKeys(executedSteps(late));
-  const first = operations.find(
+  const between = operations.filter(
     (one) =>
       one.callUs > late.callUs &&
       revisionOf(one) < revisionOf(late) &&
-      writtenKeys(executedSteps(one)).some((key) => keys.includes(key)),
+      executedSteps(one).some((step) => 'key' in step && keys.includes(step.key)),
   );
-  return first === undefined
-    ? []
-    : [about('late', first, [` overtakes a write that is on its way: ${outcomeText(first)}`], false)];
+  const shown = between.find(({request}) => !isReadOnly(request)) ?? between.at(-1);
+  if (shown === undefined) return [];
+  return [about('late', shown, [` overtakes a write that is on its way: ${outcomeText(shown)}`], false)];
 }
 
 const revisionOf = ({outcome}: Operation): number => (outcome.kind === 'ok' ? outcome.response.revision : 0);
@@ -176,18 +177,25 @@ function staleReads(own: readonly Operation[]): ProgramEvent[] {
   });
 }
 
-/** The first of each series with the same error. */
+/** The first of each series with the same error. It matters until the end of its series. */
 function rejections(own: readonly Operation[]): ProgramEvent[] {
-  const lastUs = new Map<string, number>();
-  return own.flatMap((operation) => {
-    const {outcome, request, callUs} = operation;
-    if (outcome.kind !== 'error' || outcome.effect !== 'none' || request.kind === 'lease-revoke') return [];
-    const isSeries = callUs - (lastUs.get(outcome.error) ?? Number.NEGATIVE_INFINITY) < 5 * SECOND_US;
-    lastUs.set(outcome.error, callUs);
-    const isUnanswered = outcome.error.endsWith(GIVEN_UP.message);
-    const what = isUnanswered ? [' gets ', strong('no response')] : [' is ', strong('rejected'), `: ${errorText(outcome.error)}`];
-    return isSeries
-      ? []
-      : [about('rejected', operation, what)];
+  const all: {readonly first: Operation; readonly error: string; untilUs: number}[] = [];
+  const last = new Map<string, (typeof all)[number]>();
+  for (const operation of own) {
+    const {outcome, request, callUs, returnUs = callUs} = operation;
+    if (outcome.kind !== 'error' || outcome.effect !== 'none' || request.kind === 'lease-revoke') continue;
+    const {error} = outcome;
+    const known = last.get(error);
+    const isSame = known !== undefined && callUs - known.untilUs < SERIES_GAP_US;
+    const series = isSame ? known : {first: operation, error, untilUs: returnUs};
+    series.untilUs = Math.max(series.untilUs, returnUs);
+    if (!isSame) all.push(series);
+    last.set(error, series);
+  }
+  return all.map(({first, error, untilUs}) => {
+    const what = error.endsWith(GIVEN_UP.message)
+      ? [' gets ', strong('no response')]
+      : [' is ', strong('rejected'), `: ${errorText(error)}`];
+    return {...about('rejected', first, what), untilUs};
   });
 }

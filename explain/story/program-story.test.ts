@@ -53,7 +53,7 @@ test('a lock without fencing: the expired lease, and the late write from the tim
     expect.stringMatching(/^etcd kept its guarantees/),
     ['one', '    two\\u001b'],
   ]);
-  const {head} = runView(record);
+  const {head} = runView({...record, plan: {...record.plan, served: {}}});
   expect(head.title).toBe('t seed 1: your program failed');
   expect(head.moments.map(({kind}) => kind)).toEqual(expect.arrayContaining(['expired lease', 'mark']));
   expect(JSON.stringify([head, story])).not.toContain('--password');

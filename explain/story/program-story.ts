@@ -13,8 +13,10 @@ import {orderedTimeline} from '../../reports/timeline-view.ts';
 import {around, faultsIn, laneOf} from './picture.ts';
 import {LEASES_LANE, type ProgramEvent, programEvents} from './program-events.ts';
 
-/** Events of this time before the failure are shown. Of older ones only the last of each kind, because a program may notice it much later. */
+/** Events of this time before the failure are shown. */
 const RECENT_US = 10 * SECOND_US;
+/** A program may notice their damage much later, so the last one of each kind is shown however old it is. */
+const LASTING: readonly ProgramEvent['kind'][] = ['lease', 'watch', 'unknown', 'late'];
 const SHOWN: Readonly<Record<ProgramEvent['kind'], number>> = {
   fault: 4,
   mark: 1,
@@ -75,7 +77,7 @@ function chosen(all: readonly ProgramEvent[], failedUs: number): ProgramEvent[] 
       ordered
         .filter((event) => event.kind === kind)
         .slice(-count)
-        .filter((event, index, last) => isRecent(event) || index === last.length - 1),
+        .filter((event, index, last) => isRecent(event) || (LASTING.includes(event.kind) && index === last.length - 1)),
     )
     .flatMap((event) => event.inFull?.() ?? [event])
     .toSorted((a, b) => a.atUs - b.atUs);

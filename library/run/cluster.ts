@@ -5,7 +5,6 @@ import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Random} from '../../base/random.ts';
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
-import {isClientFaultKind} from '../../cluster/faults/fault-settings.ts';
 import {Exits} from '../../cluster/members/exits.ts';
 import {clusterVersionWanted, nextLookUs} from '../../cluster/members/expectations.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
@@ -31,7 +30,7 @@ import {openClient} from './client.ts';
 import {connectionOf} from './client-options.ts';
 import {toUs} from './duration.ts';
 import {NeedsSimulation} from './errors.ts';
-import {CHAOS_KINDS, checkFault, checkFaults, drawFault, LINK_FAULTS} from './faults.ts';
+import {CHAOS_KINDS, checkFault, checkFaults, defaultTarget, drawFault, LINK_FAULTS} from './faults.ts';
 import {flagsOf} from './flags.ts';
 import {GoProcess} from './go-process.ts';
 import {awaited, carryOut, handsOf} from './hands.ts';
@@ -254,7 +253,7 @@ export class Cluster implements api.Cluster {
     if (from !== undefined && !LINK_FAULTS.includes(kind.kind)) {
       throw new InputError(`fault ${kind.kind}: 'from' is for ${LINK_FAULTS.join(', ')}`);
     }
-    const targets = await this.findAll(on ?? (isClientFaultKind(kind.kind) ? 'all' : 'leader'));
+    const targets = await this.findAll(on ?? defaultTarget(kind));
     const known = from === undefined ? this.members : [...targets, ...(await this.findAll(from))];
     const durationUs = time === undefined ? undefined : toUs(time, 'fault: for');
     return this.beginFault(kind, {targets, known, durationUs});

@@ -82,6 +82,9 @@ export function checkFault({kind, ...settings}: FaultKind): void {
   if (issue !== undefined) throw new InputError(`fault ${kind}: ${issue.path.join('.')}: ${issue.message}`);
 }
 
+/** What a fault hits if the case does not say it. */
+export const defaultTarget = ({kind}: FaultKind): string => (isClientFaultKind(kind) ? 'all' : 'leader');
+
 /** Faults of links, which may be limited to those between two groups of members. */
 export const LINK_FAULTS: readonly string[] = ['partition', 'bad-link', 'clog'];
 

@@ -1,7 +1,8 @@
 // commands/serve/front/call.ts: what gRPC calls and HTTP requests of a real client have in common: their connection, and credit for what the client has taken.
-import type {HttpRequest, HttpResponse} from '../../../server-core/v2api/http.ts';
+
 import {type OutsideInput, STREAM_WINDOW_BYTES} from '../../../cluster/outside/inputs.ts';
 import type {ClientPayload} from '../../../server-core/api/payloads.ts';
+import type {HttpRequest, HttpResponse} from '../../../server-core/v2api/http.ts';
 
 /** About what an open call costs, here and in its member. */
 const CALL_BYTES = 8192;

@@ -46,7 +46,8 @@ export class HttpCall extends Call {
     const {line, id} = this;
     const refusal = line.refusalOfGateway && (await line.refusalOfGateway({...head, body: body.toString()}));
     if (this.isAnswered) return;
-    if (refusal !== undefined) return this.take({kind: 'http-reply', id, status: refusal.status, headers: refusal.headers, body: refusal.body});
+    if (refusal !== undefined)
+      return this.take({kind: 'http-reply', id, status: refusal.status, headers: refusal.headers, body: refusal.body});
     this.isSent = true;
     const {method, target: path, headers} = head;
     line.send({t: 'http', c: line.c, id, method, path, headers, data: body.toString('base64')});

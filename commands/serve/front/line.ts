@@ -1,14 +1,14 @@
 // commands/serve/front/line.ts: one connection of a real client, from its first byte to its end: TLS, HTTP/1 or HTTP/2, and the calls on it.
 
-import {gatewayCallOf} from '../../../server-core/gateway/exchange.ts';
-import {GatewayResponses} from '../../../server-core/gateway/responses.ts';
-import {rpcError} from '../../../server-core/rpctypes/error.ts';
 import {createServer} from 'node:http';
 import http2 from 'node:http2';
 import type {Socket} from 'node:net';
 import type {LineEnd, LineFlow, OutsideInput} from '../../../cluster/outside/inputs.ts';
 import type {MessageLimit} from '../../../server-core/api/message-limit.ts';
 import type {ClientPayload} from '../../../server-core/api/payloads.ts';
+import {gatewayCallOf} from '../../../server-core/gateway/exchange.ts';
+import {GatewayResponses} from '../../../server-core/gateway/responses.ts';
+import {rpcError} from '../../../server-core/rpctypes/error.ts';
 import type {ListenerName} from '../../../server-core/server/listeners.ts';
 import {AuthorityFilter} from './authority.ts';
 import type {Call, CallLine} from './call.ts';

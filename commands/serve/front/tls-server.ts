@@ -1,4 +1,5 @@
 // commands/serve/front/tls-server.ts: the handshakes of one listener, and the checks of clients' certificates. etcd: TLSInfo.ServerConfig, tlsListener, checkCRL.
+
 import {X509Certificate} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {isIP, type Socket} from 'node:net';
@@ -8,6 +9,7 @@ import forge from 'node-forge';
 import {type ByteString, fromUtf8Text} from '../../../base/byte-string.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {makeCertificate} from '../../../cluster/real/certificate.ts';
+import {CONNECTION_ERROR} from '../../../server-core/rpctypes/grpc-errors.ts';
 import type {TlsSettings} from './tls.ts';
 
 /** Go cannot turn these off, and Node would do so if a list named none of them. */
@@ -21,7 +23,7 @@ const alertFor = (reason: string): string =>
       ? 'unknown certificate authority'
       : 'bad certificate';
 
-const notConnected = (why: string): string => `connection error: desc = "${why}"`;
+const notConnected = (why: string): string => `${CONNECTION_ERROR.message}: desc = "${why}"`;
 const rejected = (alert: string): string => notConnected(`error reading server preface: remote error: tls: ${alert}`);
 
 export class TlsServer {

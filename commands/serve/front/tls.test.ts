@@ -1,9 +1,9 @@
 // commands/serve/front/tls.test.ts: etcd's flags for TLS, on a real port.
 import {once} from 'node:events';
-import {json} from 'node:stream/consumers';
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
+import {json} from 'node:stream/consumers';
 import forge from 'node-forge';
 import {afterAll, expect, onTestFinished, test} from 'vitest';
 import {writeCertificate} from '../../../cluster/real/certificate.ts';
@@ -146,11 +146,18 @@ const ONLY_ALICE = {...SERVER, 'trusted-ca-file': alice.cert};
 test.each([
   ['a certificate that the member trusts', CHECKING, [200, undefined]],
   ['one of another CA', ONLY_ALICE, [503, alert('unknown certificate authority')]],
-  ['--client-cert-file', {...ONLY_ALICE, 'client-cert-file': alice.cert, 'client-key-file': alice.key}, [200, undefined]],
+  [
+    '--client-cert-file',
+    {...ONLY_ALICE, 'client-cert-file': alice.cert, 'client-key-file': alice.key},
+    [200, undefined],
+  ],
   [
     'a host that is not allowed',
     {...CHECKING, 'client-cert-allowed-hostname': 'alice.example'},
-    [503, 'connection error: desc = "transport: authentication handshake failed: client certificate authentication failed"'],
+    [
+      503,
+      'connection error: desc = "transport: authentication handshake failed: client certificate authentication failed"',
+    ],
   ],
 ])('the JSON gateway is a client of its member, with %s', async (_, flags, expected) => {
   const {url} = await started(flags);
@@ -164,8 +171,16 @@ test('the gateway needs a certificate for clients until it has connected once', 
   const trusted = written('with-limited', limited + readFileSync(alice.cert));
   const {url} = await started({...SERVER, ...files, 'trusted-ca-file': trusted});
   expect(await overHttp(url)).toEqual([503, alert('bad certificate')]);
-  const renewed = await started({...CHECKING, 'client-cert-file': written('renewed', readFileSync(stranger.cert)), 'client-key-file': written('renewed-key', readFileSync(stranger.key))});
-  for (const [user, status] of [[stranger, 503], [alice, 200], [stranger, 200]]) {
+  const renewed = await started({
+    ...CHECKING,
+    'client-cert-file': written('renewed', readFileSync(stranger.cert)),
+    'client-key-file': written('renewed-key', readFileSync(stranger.key)),
+  });
+  for (const [user, status] of [
+    [stranger, 503],
+    [alice, 200],
+    [stranger, 200],
+  ]) {
     written('renewed', readFileSync(user.cert));
     written('renewed-key', readFileSync(user.key));
     expect((await overHttp(renewed.url))[0]).toBe(status);

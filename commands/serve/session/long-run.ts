@@ -40,13 +40,13 @@ export class LongRun {
       if (!this.isLong) return;
       const seen = watched().filter((one) => !this.shown.has(one));
       for (const one of seen) this.shown.add(one);
-      // The failure of the user's program will be dated by its last mark.
+      // The failure of the user's program will be dated by the first failure that it reports, or by its last mark.
       const marks = notesAbout(port.recorder.timeline, 'mark').slice(this.markCount);
       this.markCount += marks.length;
       this.excerpt.add(
         evidence,
         [...found, ...seen],
-        marks.slice(-1).map(({atUs}) => atUs),
+        [...marks.filter(({about}) => about.isFailure === true).slice(0, 1), ...marks.slice(-1)].map(({atUs}) => atUs),
       );
       this.last = evidence;
     });

@@ -162,6 +162,8 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
   declare readonly time: PacedTime;
   /** Undefined: etcdsim has started no command. */
   command: ServedProgram | undefined;
+  /** The text of the first call of fail(). */
+  reportedFailure: string | undefined;
   private readonly parts: Parts;
   private readonly events: ServedEvents;
   private isOpen = false;
@@ -277,7 +279,9 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
   }
 
   fail(text: string): void {
-    this.driver.perform({do: 'mark', text: markText(text, 'fail'), isFailure: true});
+    const said = markText(text, 'fail');
+    this.driver.perform({do: 'mark', text: said, isFailure: true});
+    this.reportedFailure ??= said;
   }
 
   onEvent(listener: (event: api.ServedEvent) => void): () => void {

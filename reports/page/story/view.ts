@@ -24,7 +24,9 @@ export class View {
     this.momentsUs = [...new Set(all)].filter((us) => us >= picture.fromUs && us <= picture.toUs).sort((a, b) => a - b);
     // Faults are bad, too; the emphasized event is what the failure is about.
     const isEmphasized = ({text}: StoryEvent) => text.some((part) => typeof part !== 'string' && 'strong' in part);
-    const emphasized = events.findIndex((event) => event.isBad && isEmphasized(event));
+    // The story of a program names no cause, so it begins at the failure itself.
+    const emphasized =
+      story.cause.kind === 'program' ? -1 : events.findIndex((event) => event.isBad && isEmphasized(event));
     const failure = emphasized < 0 ? events.findLastIndex(({isBad}) => isBad) : emphasized;
     this.look = this.lookAt(Math.max(0, failure));
   }
