@@ -67,7 +67,7 @@ const OWN: readonly Example[] = [
   passes('npx etcdsim new "my first case"', 'my-first-case.case.ts'),
   passes('npx etcdsim run my-first-case.case.ts --seeds 1..2 --jobs 2'),
   passes('npx etcdsim new "my first case" --yaml && npx etcdsim run my-first-case.case.yaml'),
-  passes("npx etcdsim run wrong.case.ts --no-explain | grep -F 'received 0 (wrong.case.ts:8)'"),
+  passes("npx etcdsim run wrong.case.ts --no-explain | grep -F 'wrong.case.ts:8:10: expected 1, received 0'"),
   passes("npx etcdsim bisect '#9339' 14931 --releases 3.3.1,3.5.7", '#9339: …'),
   passes('echo ETCD_SNAPSHOT_COUNT=10000 > etcd.env'),
   passes(

@@ -89,7 +89,7 @@ function foundEvent(seen: Seen, subject: Subject): Happening {
   const said = cutInside(check === 'permission' ? message : (brief ?? message), MESSAGE_SIZE_MAX);
   if (check === 'expectation') {
     const where = finding.source === undefined ? '' : ` at ${finding.source}`;
-    return event(atUs, lane, `the case fails${where}: `, strong(said));
+    return event(atUs, lane, `the case fails${where}: `, strong(said.replace(` (${finding.source})`, '')));
   }
   return event(atUs, lane, said);
 }
