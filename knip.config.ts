@@ -14,6 +14,7 @@ const config: KnipConfig = {
     'library/file/case-hooks.ts!',
     'reports/page/**/*.ts!',
     'scenarios/cases/**/*.ts!',
+    'docs/examples/**/*.case.ts!',
     'tools/**/*.{ts,js}!',
     '**/*.test.ts',
     ...WITHOUT_TESTS,

@@ -21,6 +21,8 @@ test.concurrent('GitHub: a night that lacks a shard, its second attempt, and a p
   const file = 'github-nightly.yml';
   const {jobs} = exampleFile(file);
   expect(jobs.merge).toMatchObject({needs: 'shard', if: expect.stringContaining('!cancelled()')});
+  expect(jobs.shard.needs).toBe('package');
+  expect(await ci.github(file, 'package')).toEqual(ends(0, 'etcdsim-0.0.0.tgz'));
   const [late, ...others] = jobs.shard.strategy.matrix.shard;
   for (const shard of others) expect(await ci.github(file, 'shard', {shard})).toEqual(ends(0, 'PASSED  1 run'));
   const first = await ci.github(file, 'merge');
@@ -48,6 +50,7 @@ test.concurrent('GitLab: the merge reports missing shards, and the state outlast
   const file = 'gitlab-nightly.yml';
   const {rules, artifacts} = exampleFile(file)['etcdsim-merge'];
   expect(rules[0].when).toBe('always');
+  expect(await ci.gitlab(file, 'etcdsim-package')).toEqual(ends(0, 'etcdsim-0.0.0.tgz'));
   expect(await ci.gitlab(file, 'etcdsim-shard', 2)).toEqual(ends(0, 'shard 2 of 4'));
   const merge = await ci.gitlab(file, 'etcdsim-merge');
   expect(merge).toEqual(ends(3, 'shards 1, 3 and 4 are missing'));

@@ -15,7 +15,7 @@ const HEAD = [
   '# Releases',
   '',
   "What clients and operators can observe of etcd's changes from 3.0.0 on, and whether the simulated releases show it.",
-  'Made from `server-core/release/ledger/` by `npm run docs`; do not edit. How to add a change: [new-minor.md](new-minor.md).',
+  '<!-- Made from server-core/release/ledger/ by `npm run docs`; do not edit. See docs/contributors/new-minor.md. -->',
   '',
   'All simulated releases use the raft library of 3.6. Its known bugs in older releases have switches of their own.',
   '',

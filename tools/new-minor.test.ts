@@ -1,4 +1,4 @@
-// docs/new-minor.md as a test: it fails until everything that depends on the list of minors contains the newest one.
+// docs/contributors/new-minor.md as a test: it fails until everything that depends on the list of minors contains the newest one.
 
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';

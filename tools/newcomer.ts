@@ -1,5 +1,5 @@
 // tools/newcomer.ts: `npm run newcomer [-- --node 20,22,24]`: what a new user does. For each version of Node, it installs the package in an
-// empty project, and runs the commands of the README, a first case and the examples of docs/examples/. The git URL names the last commit.
+// empty project, and runs the commands of the README and the guides, and the examples of docs/examples/. The git URL names the last commit.
 import {exec} from 'node:child_process';
 import {chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -30,6 +30,9 @@ const SETTINGS: Readonly<Record<string, Setting>> = {
   24: {node: '24', npm: '11', from: 'tarball', type: 'module'},
 };
 const OLDEST_AND_NEWEST = '20,24';
+
+/** Their commands take about a minute, so only the installation from the tarball runs them. */
+const GUIDES = ['first-case', 'nightly', 'upgrade-guide'];
 
 const INSTALL = 'npm install --no-audit --no-fund';
 const TARBALL = `etcdsim-${CODE_VERSION}.tgz`;
@@ -78,6 +81,10 @@ const OWN: readonly Example[] = [
   // This folder has no socket of a server. On Node 20, pg-boss is not installed.
   passes(
     'npx etcdsim worker --queue "postgres:///none?host=$PWD" 2>&1 | grep -E \'needs Node 22.12|cannot be reached\'',
+  ),
+  // The README's `go test` needs a Go project, so Node stands in for it.
+  passes(
+    `npx etcdsim serve --release 3.6 --chaos clients --seed 1 -- node -e 'fetch(process.env.ETCDCTL_ENDPOINTS.split(",")[0] + "/version")'`,
   ),
   passes('node required.cjs', 'required'),
   passes('npx tsc'),
@@ -165,7 +172,26 @@ async function trySetting(
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
   cpSync(join(cwd, 'node_modules/etcdsim/docs/examples'), join(cwd, 'examples'), {recursive: true});
   let isOk = true;
-  for (const example of [...readme, ...OWN, ...withRealBinary()]) isOk = (await run(example, shell)) && isOk;
+  // The upgrade guide begins with the README's slowest command, so that runs only once.
+  const quick = readme.filter(({command}) => !guideExamples('upgrade-guide').some((one) => one.command === command));
+  for (const example of [...quick, ...OWN, ...withRealBinary()]) isOk = (await run(example, shell)) && isOk;
+  for (const guide of from === 'tarball' ? GUIDES : []) isOk = (await followGuide(guide, shell)) && isOk;
+  return isOk;
+}
+
+/** Without commands that need a binary: withRealBinary() runs the same command where there is one. */
+function guideExamples(name: string): Example[] {
+  const examples = examplesIn(readFileSync(join(ROOT, `docs/${name}.md`), 'utf8'));
+  if (examples.length === 0) throw new InputError(`docs/${name}.md has no line that begins with \`$ npx etcdsim\``);
+  return examples.filter(({command}) => !command.includes('--binary'));
+}
+
+/** Runs the commands of a guide in a new folder, which contains the files that the reader is told to save. */
+async function followGuide(name: string, shell: Shell): Promise<boolean> {
+  const cwd = join(shell.cwd, name);
+  cpSync(join(shell.cwd, 'examples/first-case'), cwd, {recursive: true});
+  let isOk = true;
+  for (const example of guideExamples(name)) isOk = (await run(example, {...shell, cwd})) && isOk;
   return isOk;
 }
 

@@ -18,5 +18,7 @@ test('the links of packed pages', () => {
     });
   expect(links.map(({page}) => page)).toContain('README.md');
   const isPacked = (target) => packed.some((path) => path === target || path.startsWith(`${target}/`));
-  expect(links.filter(({target}) => !isPacked(target))).toEqual([]);
+  // The pages for contributors are only in the repository, and the README says so.
+  expect(links.filter(({target}) => !isPacked(target))).toEqual([{page: 'README.md', target: 'CONTRIBUTING.md'}]);
+  expect(packed.filter((path) => /architecture|contributors|decisions/.test(path))).toEqual([]);
 });

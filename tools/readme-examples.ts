@@ -1,4 +1,4 @@
-// tools/readme-examples.ts: the commands that the README shows with their output, and whether a real result agrees with it.
+// tools/readme-examples.ts: the commands that the README and the guides show with their output, and whether a real result agrees with it.
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 
 /** A command, and what must be true of it. */

@@ -48,7 +48,8 @@ const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 
 const HEAD = `# Upgrades
 
-Made by \`npm run upgrades\`; do not edit. Each row is the answer of \`etcdsim upgrade\` with these options, which explores all histories, uses and orders that
+<!-- Made by \`npm run upgrades\`; do not edit. -->
+Each row is the answer of \`etcdsim upgrade\` with these options, which explores all histories, uses and orders that
 [upgrades.md](upgrades.md) lists. A row without a condition is no guarantee.
 
 | upgrade | not safe if | what happens | what helps (tried) |

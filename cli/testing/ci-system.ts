@@ -135,6 +135,8 @@ export class CiSystem {
     } else if (action === 'upload-artifact') {
       if (this.artifacts.has(name) && !given['overwrite']) throw new Error(`the artifact ${name} exists`);
       if (existsSync(path)) this.artifacts.set(name, this.keep(path));
+    } else if (action === 'download-artifact' && name !== '') {
+      copy(must(this.artifacts.get(name), `the artifact ${name}`), path);
     } else if (action === 'download-artifact') {
       for (const [one, from] of this.artifacts)
         if (one.startsWith(pattern.replace(/\*$/, ''))) copy(from, given['merge-multiple'] ? path : join(path, one));

@@ -1,4 +1,4 @@
-// scenarios/known-bugs/catalogue.ts: all known bugs of etcd. How to add one: docs/new-minor.md, part 2.
+// scenarios/known-bugs/catalogue.ts: all known bugs of etcd. How to add one: docs/contributors/new-minor.md, part 2.
 import {releasesIn} from '../../library/file/release-range.ts';
 import {isFixable} from '../../server-core/release/released.ts';
 import {AUTH_BUGS} from './auth.ts';

@@ -32,11 +32,12 @@ test('pages that the code names exist', () => {
   expect(found(code, (file) => named(file).filter(isMissing))).toEqual([]);
 });
 
-test('the README leads to every page', () => {
+test('the README or CONTRIBUTING.md leads to every page', () => {
   const readme = readFromRoot('README.md');
   const paths = pages.map(({path}) => path).filter((path) => /^docs\/[^/]+$/.test(path));
   expect(paths.length).toBeGreaterThan(10);
-  expect(paths.filter((path) => !readme.includes(`](${path})`))).toEqual([]);
+  const listed = readme + readFromRoot('CONTRIBUTING.md');
+  expect(paths.filter((path) => !listed.includes(`](${path})`))).toEqual([]);
 });
 
 test('pages, changelog and help have no date, commit or path outside the repository', () => {

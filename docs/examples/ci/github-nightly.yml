@@ -14,11 +14,27 @@ env:
   # Scenarios and case files, with options such as --release 3.6.
   SCENARIOS: all
   TIME: 20m
-  # Of all shards together. Take half of what the first night has made.
+  # Of all shards together. Use half of the runs of the first night.
   MIN_RUNS: "1000"
 
 jobs:
+  # Installing from a git URL builds etcdsim, so one job does that for all the others.
+  package:
+    runs-on: ubuntu-24.04
+    container: node:24
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v6
+      - run: mkdir etcdsim-package && npm pack --pack-destination etcdsim-package "$ETCDSIM_PACKAGE"
+      - uses: actions/upload-artifact@v6
+        with:
+          name: etcdsim-package
+          path: etcdsim-package
+          overwrite: true
+          retention-days: 7
+
   shard:
+    needs: package
     runs-on: ubuntu-24.04
     container: node:24
     timeout-minutes: 40
@@ -31,7 +47,11 @@ jobs:
       SHARDS: ${{ strategy.job-total }}
     steps:
       - uses: actions/checkout@v6
-      - run: npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
+      - uses: actions/download-artifact@v7
+        with:
+          name: etcdsim-package
+          path: etcdsim-package
+      - run: npm install --no-save --no-audit --no-fund ./etcdsim-package/*.tgz
       - uses: actions/cache/restore@v5
         with:
           path: .etcdsim
@@ -58,7 +78,11 @@ jobs:
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v6
-      - run: npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
+      - uses: actions/download-artifact@v7
+        with:
+          name: etcdsim-package
+          path: etcdsim-package
+      - run: npm install --no-save --no-audit --no-fund ./etcdsim-package/*.tgz
       - uses: actions/cache/restore@v5
         with:
           path: .etcdsim

@@ -7,21 +7,34 @@
     # Scenarios and case files, with options such as --release 3.6.
     SCENARIOS: all
     TIME: 20m
-    # Of all shards together. Take half of what the first night has made.
+    # Of all shards together. Use half of the runs of the first night.
     MIN_RUNS: "1000"
   before_script:
-    - npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
+    - npm install --no-save --no-audit --no-fund ./etcdsim-package/*.tgz
   # The state of the last night. Runners on several machines need a distributed cache.
   cache:
     key: etcdsim-state
     paths: [.etcdsim]
     policy: pull
 
-etcdsim-shard:
+# Installing from a git URL builds etcdsim, so one job does that for all the others.
+etcdsim-package:
   extends: .etcdsim
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   needs: []
+  before_script: []
+  script:
+    - mkdir etcdsim-package && npm pack --pack-destination etcdsim-package "$ETCDSIM_PACKAGE"
+  artifacts:
+    paths: [etcdsim-package]
+    expire_in: 7 days
+
+etcdsim-shard:
+  extends: .etcdsim
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  needs: [etcdsim-package]
   parallel: 4
   timeout: 40m
   # The id of the pipeline selects the seeds: nights differ, and a job that is run again repeats its own.
@@ -38,7 +51,7 @@ etcdsim-merge:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
       when: always
-  needs: [etcdsim-shard]
+  needs: [etcdsim-package, etcdsim-shard]
   resource_group: etcdsim-state
   timeout: 20m
   script:

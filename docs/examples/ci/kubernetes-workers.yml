@@ -33,7 +33,7 @@ spec:
               npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
               exec node_modules/.bin/etcdsim worker --queue "$QUEUE" --jobs 2
           env:
-            # The same as the campaign has: one commit, or the URL of a tarball from `npm pack`.
+            # The same version as the campaign. Prefer the URL of a tarball from `npm pack`: with a git URL, each pod builds etcdsim.
             - name: ETCDSIM_PACKAGE
               value: git+https://HOST/PATH/etcdsim.git#COMMIT
             - name: QUEUE

@@ -9,7 +9,7 @@ export interface PartlyExamined {
   readonly only: string;
 }
 
-/** Oldest first. Of all other releases, the changelog and the commits of the server were read: docs/new-minor.md. */
+/** Oldest first. Of all other releases, the changelog and the commits of the server were read: docs/contributors/new-minor.md. */
 export const PARTLY_EXAMINED: readonly PartlyExamined[] = [
   {releases: '0.4-2.3', only: 'selected bugs, and the differences between minors'},
   {
