@@ -30,6 +30,15 @@ prctl(38, 1, null, 0, 0);
 prctl(22, 2, new BigUint64Array([4n, koffi.address(memory)]), 0, 0);`;
 
 describe.runIf(real.size > 0)('--binary', () => {
+  test('bisect continues after a case that needs another binary', () => {
+    const old = join(import.meta.dirname, '../scenarios/cases/ttl-on-0.4.case.ts');
+    const {status, stdout} = etcdsim('bisect', old, '19557', '14370', '--binary', real.get('3.5.16'));
+    expect(stdout).toMatch(
+      /unknown none of the binaries.*\n.*\n {2}unknown 3.5.16: no binary of etcd 3.6.*\n.*\n {2}passes {2}3.5.16/,
+    );
+    expect(status).toBe(3);
+  });
+
   test('finds the lost write of 3.3.25, and replays it with the file of that hash, wherever it is', () => {
     cpSync(join(real.get('3.3.25'), 'etcd'), join(cwd, '3.3.25/etcd'));
     const search = ['power-loss', '--members', '1', '--binary', '3.3.25/etcd', '--seeds', '1..20'];

@@ -85,7 +85,7 @@ export function bisectLines({title, options}: Case, rows: readonly BisectRow[]):
     const why = reason.length <= REASON_MAX ? reason : `${reason.slice(0, REASON_MAX)}…`;
     const releases = describeReleases(row.releases);
     return [
-      `  ${word.padEnd(7)} ${releases}${why === '' ? '' : `: ${why}`}${noteOn(row, options)}`,
+      `  ${word.padEnd(7)} ${[releases, why].filter((part) => part !== '').join(': ')}${noteOn(row, options)}`,
       // A case that uses no watch or lease is ordinary, so only --verbose mentions that.
       ...(isVerbose() ? leftOutLines(row.leftOut) : coverageLines(row.leftOut?.filter(isUnusual))).map(
         (line) => `${' '.repeat(10)}${line}`,

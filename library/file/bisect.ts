@@ -51,6 +51,14 @@ export async function bisect(
   return joinRows(rows);
 }
 
+/** The row of releases on which the case could not run, for example because it needs another binary. */
+export const rowWithoutRun = (releases: readonly string[], reason: string): BisectRow => ({
+  releases,
+  outcome: {verdict: 'unknown', reason, accepted: []},
+  signature: reason,
+  isAnnounced: false,
+});
+
 /** Rows with the same outcome become one, in the place of the first. */
 export function joinRows(rows: readonly BisectRow[]): BisectRow[] {
   const joined = new Map<string, BisectRow>();

@@ -7,7 +7,7 @@ import {InputError} from '../../../base/input-error.ts';
 import type {Build} from '../../../history/overrides.ts';
 import type {Case} from '../../../library/api/case.ts';
 import type {BisectRow} from '../../../library/file/bisect.ts';
-import {joinRows} from '../../../library/file/bisect.ts';
+import {joinRows, rowWithoutRun} from '../../../library/file/bisect.ts';
 import {edgeReleases} from '../../../library/file/edge-releases.ts';
 import {loadCases} from '../../../library/file/load-case.ts';
 import {releasesFor} from '../../../library/run/define-case.ts';
@@ -30,6 +30,8 @@ export const bisectPool = (threadCount: number): Pool<BisectJob, BisectRow[]> =>
 
 /** Most runs of cases take milliseconds, and their rows are small. */
 const AHEAD_PER_THREAD = 64;
+
+const NO_BINARY = 'none of the binaries has a release that this case runs on; add --binary PATH';
 
 interface CaseToBisect {
   readonly one: Case;
@@ -56,13 +58,7 @@ export async function casesToBisect(paths: readonly string[], choice: ReleaseCho
   const {builds} = choice;
   const chosen = (one: Case): string[] => {
     const releases = releasesFor(one, choice.releases);
-    if (builds !== undefined) {
-      const given = releases.filter((release) => release in builds);
-      if (given.length > 0) return given;
-      throw new InputError(
-        `${one.title}: none of the binaries has a release that this case runs on; add --binary PATH`,
-      );
-    }
+    if (builds !== undefined) return releases.filter((release) => release in builds);
     return choice.edges === true ? edgeReleases(one, releases) : releases;
   };
   const loaded = await Promise.all(
@@ -70,7 +66,11 @@ export async function casesToBisect(paths: readonly string[], choice: ReleaseCho
       (await loadCases(path)).map((one, index) => ({path, one, index, builds, releases: chosen(one)})),
     ),
   );
-  return loaded.flat();
+  const cases = loaded.flat();
+  const [first] = cases;
+  if (builds !== undefined && first !== undefined && cases.every(({releases}) => releases.length === 0))
+    throw new InputError(`${first.one.title}: ${NO_BINARY}`);
+  return cases;
 }
 
 /** The cases in their order, each as soon as it has run on all its releases. */
@@ -89,7 +89,8 @@ export async function* bisectEach(
   try {
     const outputs = pool.inOrder(jobs, threadCount * AHEAD_PER_THREAD);
     for (const next of cases) {
-      const single: BisectRow[] = [];
+      const hasNoBinary = next.builds !== undefined && next.releases.length === 0;
+      const single: BisectRow[] = hasNoBinary ? [rowWithoutRun([], NO_BINARY)] : [];
       for (const _ of next.releases) {
         const {output} = must((await outputs.next()).value ?? undefined, 'an output for each job');
         single.push(...output);

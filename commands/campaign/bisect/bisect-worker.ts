@@ -3,11 +3,12 @@
 
 import {must} from '../../../base/assert.ts';
 import {serve} from '../../../base/host/pool-worker.ts';
+import {MissingProgram} from '../../../base/input-error.ts';
 import {ownCondition} from '../../../explain/cause/own-condition.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import type {Case} from '../../../library/api/case.ts';
 import type {BisectRow} from '../../../library/file/bisect.ts';
-import {bisect} from '../../../library/file/bisect.ts';
+import {bisect, rowWithoutRun} from '../../../library/file/bisect.ts';
 import {loadCases} from '../../../library/file/load-case.ts';
 import type {CaseRun} from '../../../library/run/simulate.ts';
 
@@ -33,5 +34,11 @@ serve(async ({path, index, release, seed, bugs = [], binary = []}: BisectJob): P
   const actedIn = (finding: Finding, {acts, evidence}: CaseRun): string[] =>
     bugs.filter((id) => ownCondition(id, finding, acts, evidence).kind === 'occurred');
   const options = {...one.options, ...(seed === undefined ? {} : {seed}), ...(binary.length === 0 ? {} : {binary})};
-  return bisect({...one, options}, release, bugs.length === 0 ? undefined : actedIn);
+  try {
+    return await bisect({...one, options}, release, bugs.length === 0 ? undefined : actedIn);
+  } catch (error) {
+    // The other releases and cases may have all that they need.
+    if (error instanceof MissingProgram) return [rowWithoutRun([release], error.message)];
+    throw error;
+  }
 });
