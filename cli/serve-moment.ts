@@ -14,8 +14,8 @@ import type {ServeGiven} from './serve-options.ts';
 import {listenOptionsOf, withOptionNames} from './serve-options.ts';
 import {ServeOutput} from './serve-output.ts';
 
-/** What may be given with --at. The record says everything else. */
-const TAKEN = ['at', 'port', 'host', 'json', 'words', 'command', 'optionNames'];
+/** What may be given with --at. The record says everything else. `check` is always set, and nothing is checked. */
+const TAKEN = ['at', 'port', 'host', 'json', 'words', 'command', 'optionNames', 'check'];
 
 /** Returns the exit code. */
 export async function serveMomentCommand(given: ServeGiven): Promise<number> {
