@@ -139,6 +139,7 @@ function resultLines(ending: Ending): string[] {
   for (const {check, message} of findings.slice(0, FINDINGS_SHOWN)) lines.push(`${pc.bold(check)}: ${message}`);
   if (findings.length > FINDINGS_SHOWN) lines.push(`… and ${findings.length - FINDINGS_SHOWN} more findings`);
   lines.push(...run.notes.map(withProgramName));
+  if (chaos?.faultCount === 0 && chaos.steps === 'none') lines.push('No fault has acted yet; let the run last longer.');
   if (chaos?.steps === 'running') lines.push('The steps of the scenario had not ended.');
   if (ending.case?.state === 'running') lines.push('The case had not ended.');
   if (record !== undefined) lines.push(`record ${record}`);

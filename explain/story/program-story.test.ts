@@ -79,6 +79,24 @@ test('a reported failure counts although the program exits with 0, and what foll
   ]);
 });
 
+test('of what happened long before, only lasting damage is told, with its fault', async () => {
+  const record = await recorded(async (clients, cluster) => {
+    const line = clients.connect('m1');
+    await line.call('KV/Put', {key: ''});
+    await cluster.fault({kind: 'lose-response'});
+    await line.call('KV/Put', {key: 'a', value: '1'});
+    await cluster.sleep('1s');
+    await cluster.fault({kind: 'fill-quota', hold: '1s'});
+    await cluster.sleep('20s');
+    exit(cluster, 2);
+  });
+  expect(told(record).texts).toEqual([
+    expect.stringContaining('(lose-response)'),
+    'put a = 1 ends with an unknown result, but it takes effect',
+    'your program (app) failed with exit code 2',
+  ]);
+});
+
 test('a mark alone is no failure', async () => {
   const record = await recorded(async (_clients, cluster) => {
     cluster.driver.perform({do: 'mark', text: 'phase 2'});

@@ -15,6 +15,8 @@ import {LEASES_LANE, type ProgramEvent, programEvents} from './program-events.ts
 
 /** Events of this time before the failure are shown. */
 const RECENT_US = 10 * SECOND_US;
+/** What a fault has held arrives within this time after its end. */
+const AFTER_FAULT_US = SECOND_US / 10;
 /** A program may notice their damage much later, so the last one of each kind is shown however old it is. */
 const LASTING: readonly ProgramEvent['kind'][] = ['lease', 'watch', 'unknown', 'late'];
 const SHOWN: Readonly<Record<ProgramEvent['kind'], number>> = {
@@ -72,16 +74,23 @@ const lineText = (line: string): string => printable(line.replaceAll('\t', '    
 function chosen(all: readonly ProgramEvent[], failedUs: number): ProgramEvent[] {
   const ordered = all.toSorted((a, b) => a.atUs - b.atUs);
   const isRecent = ({atUs, untilUs = atUs}: ProgramEvent): boolean => untilUs >= failedUs - RECENT_US;
-  return Object.entries(SHOWN)
-    .flatMap(([kind, count]) =>
-      ordered
-        .filter((event) => event.kind === kind)
-        .slice(-count)
-        .filter((event, index, last) => isRecent(event) || (LASTING.includes(event.kind) && index === last.length - 1)),
-    )
+  const shown = Object.entries(SHOWN).flatMap(([kind, count]) =>
+    ordered
+      .filter((event) => event.kind === kind)
+      .slice(-count)
+      .filter((event, index, last) => isRecent(event) || (LASTING.includes(event.kind) && index === last.length - 1)),
+  );
+  // An old event comes with the last fault that was active then.
+  const faults = shown.flatMap((event) =>
+    isRecent(event) ? [] : (ordered.findLast((fault) => isFaultAt(fault, event.atUs)) ?? []),
+  );
+  return [...new Set([...faults, ...shown])]
     .flatMap((event) => event.inFull?.() ?? [event])
     .toSorted((a, b) => a.atUs - b.atUs);
 }
+
+const isFaultAt = ({kind, atUs, untilUs = atUs}: ProgramEvent, us: number): boolean =>
+  kind === 'fault' && atUs <= us && us <= untilUs + AFTER_FAULT_US;
 
 function pictureOf(record: RunRecord, events: readonly ProgramEvent[]): Picture {
   const operations = events.flatMap(({bar}, event) => (bar === undefined ? [] : [{...bar, event}]));

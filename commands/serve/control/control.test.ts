@@ -1,7 +1,9 @@
 // Commands and scenarios on the cluster of a case: a served one has the same code, but would need minutes of real time.
+
 import {expect, test} from 'vitest';
 import {InputError} from '../../../base/input-error.ts';
-import {faultOf, kindOf} from '../../../library/run/faults.ts';
+import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
+import {FAULT_KINDS, faultOf, kindOf} from '../../../library/run/faults.ts';
 import {runCase} from '../../../library/run/simulate.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {newestOf} from '../../../server-core/release/released.ts';
@@ -179,4 +181,31 @@ test('what is omitted is said, and a scenario without anything to serve is a mis
     omitted: ['steps that etcd must reject', 'the step compact', 'all steps from force-new-cluster on'],
   });
   expect(() => drawChaos({scenario: 'healthy', seed: 1, members: 3})).toThrow('has no faults or steps');
+});
+
+test.each([
+  ['expire leases', {fault: {kind: 'expire-leases'}, on: 'all'}],
+  ['pause client at=lock hold=2s', {fault: {kind: 'pause-client', at: 'lock', hold: '2s'}, on: 'all'}],
+  ['cut-connections m2 which=one', {fault: {kind: 'cut-connections', which: 'one'}, on: 'm2'}],
+  ['fill-quota for 2s', {fault: {kind: 'fill-quota'}, on: 'all', for: '2s'}],
+  ['fail two  leaders, a=b', {verb: 'fail', words: ['two  leaders, a=b']}],
+])('a command about the program: %s', (line, command) => {
+  expect(parseCommand(line)).toMatchObject(command);
+});
+
+test('a fault of the program returns when it has taken effect, fails if it has none, and is no fault of a member', async () => {
+  await controlled({}, async ({cluster, client, control, run}) => {
+    cluster.driver.perform({do: 'open-gate'});
+    await expect(run('expire-leases')).rejects.toThrow('the fault has no effect: the program has no lease');
+    await run('fill-quota');
+    await expect(client.put('a', '1')).rejects.toThrow('database space exceeded');
+    expect(control.status().members.flatMap(({faults}) => faults)).toEqual([]);
+  });
+});
+
+test('each plan of clients has every fault of the program, and nothing of it is omitted', () => {
+  const {round, notes} = drawChaos({scenario: 'clients', seed: 5, members: 3});
+  const kinds = Object.keys(FAULT_KINDS).filter(isClientFaultKind);
+  for (const index of [0, 1]) expect(round(index).faults.map(({kind}) => kind)).toEqual(expect.arrayContaining(kinds));
+  expect([kinds.length, notes]).toEqual([8, []]);
 });

@@ -194,8 +194,6 @@ export class Control {
     const {cluster, machines} = this;
     const {kind} = fault;
     const lastingUs = time === undefined ? (kind === 'reset-connections' ? 0 : undefined) : durationUs(time);
-    if (kind === 'pause-client' && cluster.command === undefined)
-      throw new InputError('etcdsim can pause only a program that it has started; use serve -- COMMAND');
     const others = from === undefined ? undefined : await machines.named(from);
     const members = await machines.named(on);
     // These end with start or resume, which the timeline then shows.

@@ -187,3 +187,12 @@ test('a snapshot file or data directories are the first state, and the record ne
     expect(playRecord(record, 'it').digest).toBe(run.digest);
   }
 });
+
+test('a failure that the test reports is a finding of its own, and only a command can be paused', async () => {
+  const cluster = await served({members: 1});
+  await expect(cluster.fault({kind: 'pause-client'})).rejects.toThrow('only a program that it has started');
+  expect(() => cluster.mark(' ')).toThrow('mark: give a text');
+  cluster.fail('two leaders');
+  const {findings} = await cluster.close();
+  expect(findings).toMatchObject([{check: 'program', message: 'your program reports a failure: two leaders'}]);
+});

@@ -237,6 +237,8 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
       const start = {release: this.initialRelease(member), flags: flagsOf(flags, member)};
       return {...input, addresses: addressesOf(ports, member, start, first.data[names.indexOf(member)])};
     }
+    if (input.do === 'begin-fault' && input.kind.kind === 'pause-client' && this.command === undefined)
+      throw new InputError('pause-client: etcdsim can pause only a program that it has started; use serve -- COMMAND');
     if (input.do !== 'start') return input;
     const spec = simulatedStart(input.member, input.spec, ports, keys);
     if (this.isOpen) this.follow(input.member, input.spec);
