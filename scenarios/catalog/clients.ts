@@ -58,7 +58,7 @@ function faultsOf(lot: number): Fault[] {
   return [{kind: 'delay-request', at: 'watch', ...first}, ...later];
 }
 
-const parts = {scenario: name, memberCounts: [3], safetyUs, faults: between(0, 1_000_000_000).map(faultsOf)};
+const parts = {scenario: name, safetyUs, faults: between(0, 1_000_000_000).map(faultsOf)};
 
 /** One client of ours shows at the end that the cluster makes progress. Until then the keys are the program's. */
 const quiet = (plan: Plan): Plan => ({
@@ -80,5 +80,5 @@ export const clients = scenario({
   promise: 'a correct program passes',
   hasPlainTraffic: true,
   isComplete: true,
-  plansFor: (choice) => planArbitrary(parts, choice).map(quiet),
+  plansFor: (choice) => planArbitrary({...parts, memberCounts: [choice.memberCount ?? 3]}, choice).map(quiet),
 });

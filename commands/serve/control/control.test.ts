@@ -203,8 +203,8 @@ test('a fault of the program returns when it has taken effect, fails if it has n
   });
 });
 
-test('each plan of clients has every fault of the program, and nothing of it is omitted', () => {
-  const {round, notes} = drawChaos({scenario: 'clients', seed: 5, members: 3});
+test.each([1, 3])('each plan of clients for %i members has every fault of the program', (members) => {
+  const {round, notes} = drawChaos({scenario: 'clients', seed: 5, members});
   const kinds = Object.keys(FAULT_KINDS).filter(isClientFaultKind);
   for (const index of [0, 1]) expect(round(index).faults.map(({kind}) => kind)).toEqual(expect.arrayContaining(kinds));
   expect([kinds.length, notes]).toEqual([8, []]);
