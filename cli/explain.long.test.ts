@@ -69,7 +69,7 @@ test('failed runs of a case are grouped by their known bug', () => {
 test('a single failed case is explained after its own result, without a second command', () => {
   const {status, stdout} = etcdsim('known-bugs', 'find', '9399');
   expect(status).toBe(1);
-  expect(stdout).toMatch(/^\S+ seed 1: violation[\s\S]*\n\nFAILED {2}.*\nKnown bug: etcd #9399: /);
+  expect(stdout).toMatch(/^\S+\.case\.\w+:\d+[\s\S]*\n\S+ seed 1: violation[\s\S]*\n\nFAILED {2}.*\nKnown bug: etcd #9399: /);
 });
 
 test('the record of a case is made smaller without its file', () => {
@@ -96,5 +96,6 @@ test('a deliberate defect is not the cause of a case that fails without it too',
     JSON.stringify({title: 'a wrong expectation', cluster: {members: 1}, steps}),
   );
   const {status, stdout} = etcdsim('run', 'wrong.case.json', '--plant', 'vote-twice', '--out', 'wrong');
-  expect([status, stdout]).toEqual([1, expect.stringContaining('\nRoot cause: unknown.')]);
+  expect([status, stdout]).toEqual([1, expect.stringContaining('\nNo known bug explains it')]);
+  expect(stdout).not.toContain('security policy');
 });
