@@ -69,7 +69,9 @@ test('failed runs of a case are grouped by their known bug', () => {
 test('a single failed case is explained after its own result, without a second command', () => {
   const {status, stdout} = etcdsim('known-bugs', 'find', '9399');
   expect(status).toBe(1);
-  expect(stdout).toMatch(/^\S+\.case\.\w+:\d+[\s\S]*\n\S+ seed 1: violation[\s\S]*\n\nFAILED {2}.*\nKnown bug: etcd #9399: /);
+  expect(stdout).toMatch(
+    /^\S+\.case\.\w+:\d+[\s\S]*\n\S+ seed 1: violation[\s\S]*\n\nFAILED {2}.*\nKnown bug: etcd #9399: /,
+  );
 });
 
 test('the record of a case is made smaller without its file', () => {
