@@ -3,6 +3,8 @@ import {type Finding, finding} from '../history/findings/finding.ts';
 import {notesAbout} from '../history/notes.ts';
 import type {RunEvidence} from './run-evidence.ts';
 
+const FAILED_GO_TEST = /^--- FAIL: (\w+)/m;
+
 /** A program usually goes on for a while after it has noticed a problem, so the finding of its exit is at its last mark. */
 export function checkProgram({program, timeline = []}: Pick<RunEvidence, 'program' | 'timeline'>): Finding[] {
   const marks = notesAbout(timeline, 'mark');
@@ -10,11 +12,12 @@ export function checkProgram({program, timeline = []}: Pick<RunEvidence, 'progra
   if (reported !== undefined)
     return [finding('user-reported-failure', {text: reported.about.text, atUs: reported.atUs})];
   if (program === undefined) return [];
-  const {command, exitCode = 0, signal, endedUs} = program;
+  const {command, exitCode = 0, signal, endedUs, output} = program;
   if (exitCode === 0 && signal === undefined) return [];
   const mark = marks.at(-1);
   const facts = {name: command[0] ?? '', exitCode, signal, mark: mark?.about.text};
   // A smaller run must fail in the same way, and not with a panic or a timeout that the change has caused.
-  const expectation = signal ?? `exit code ${exitCode}`;
+  const test = FAILED_GO_TEST.exec(output)?.[1];
+  const expectation = `${signal ?? `exit code ${exitCode}`}${test === undefined ? '' : ` in ${test}`}`;
   return [finding('user-program-failed', {...facts, expectation, atUs: mark?.atUs ?? endedUs})];
 }

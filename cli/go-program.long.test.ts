@@ -1,21 +1,28 @@
 // Go programs on the virtual clock, as a user meets them: the example of docs/programs.md, and programs with other needs.
 import {spawnSync} from 'node:child_process';
-import {readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs';
+import {cpSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest';
 import {buildGo} from '../base/testing/go-build.ts';
-import {findGo, findRealBinaries} from '../base/testing/outside.ts';
+import {findGo, findKubernetes, findRealBinaries} from '../base/testing/outside.ts';
 import {findBuilds} from '../cluster/binary/find-builds.ts';
 import {inspectProgram} from '../cluster/binary/program-file.ts';
-import {onBuilds} from '../history/engine.ts';
+import {playRecord} from '../explain/repeat/repeat-record.ts';
+import {onBuilds, overridesFor} from '../history/engine.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
+import {runCaseFile} from '../library/file/run-file.ts';
+import {replayCase} from '../library/journal/replay.ts';
 import {runCase} from '../library/run/simulate.ts';
+import {allMembers} from '../scenarios/draw.ts';
+import {planOf, runScenario} from '../scenarios/run-scenario.ts';
 import {planText, runStored} from '../scenarios/testing/plans.ts';
-import {newFolder, resultsIn} from './testing/campaigns.ts';
+import {programOverrides, requireBinaryFor} from './program-option.ts';
+import {newFolder} from './testing/campaigns.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const go = findGo();
 const binary = findRealBinaries().get('3.5.16');
+const kubernetes = findKubernetes();
 const cwd = newFolder();
 /** For a very busy machine. */
 vi.setConfig({testTimeout: 600_000, hookTimeout: 600_000});
@@ -33,16 +40,28 @@ const PLAN = {
   faults: [{kind: 'pause', atUs: 3_000_000, durationUs: 100_000, target: {who: 'leader'}}],
 };
 
+const LATE_WRITE = {
+  kind: 'expire-leases',
+  at: 'locked-write',
+  afterHits: 1,
+  atUs: 0,
+  durationUs: 9e6,
+  target: allMembers,
+};
+
 describe.runIf(go !== undefined && binary !== undefined)('a Go program next to binaries', () => {
   const REAL = ['--binary', binary, '--no-explain'];
   const QUIET = ['--plan', 'plan.json', ...REAL, '--seed', '1'];
 
-  /** In this process, which is cheaper than the command line. */
-  function run(...command: string[]) {
+  const builds = () => findBuilds([{path: binary, place: 'the test'}]);
+
+  function engineWith(...command: string[]) {
     const program = inspectProgram({command, variables: {}, files: [], directory: cwd});
-    const engine = onBuilds(findBuilds([{path: binary, place: 'the test'}]), undefined, program);
-    return runStored(PLAN, {seed: 1, engine});
+    return onBuilds(builds(), undefined, program);
   }
+
+  /** In this process, which is cheaper than the command line. */
+  const run = (...command: string[]) => runStored(PLAN, {seed: 1, engine: engineWith(...command)});
 
   beforeAll(() => {
     buildGo(go, join(ROOT, 'docs/examples/programs'), ['test', '-c', '-vet=off', '-o', join(cwd, 'tickets.test')]);
@@ -51,33 +70,37 @@ describe.runIf(go !== undefined && binary !== undefined)('a Go program next to b
     writeFileSync(join(cwd, 'value.txt'), btoa('from a file'));
   });
 
-  test('a lock without fencing fails from a seed, replays with the file of its hash, and passes with fencing', () => {
-    const search = ['clients', ...REAL, '--seeds', '1..20', '--jobs', '1', '--max-failures', '1'];
-    expect(etcdsim('run', ...search, '--out', 'lock', '--', './tickets.test').status).toBe(1);
-    const {folder, digest} = resultsIn(join(cwd, 'lock')).find(({verdict}) => verdict === 'violation');
-    const path = join('lock', folder, 'run.json');
-    const {findings, program, operations, timeline} = recordAt(path);
-    expect(findings.map(({check}) => check)).toEqual(['program']);
-    expect(program).toMatchObject({command: ['tickets.test'], exitCode: 1});
-    expect(readFileSync(join(cwd, 'lock', folder, 'program.log'), 'utf8')).toContain('was given out twice');
-    // One of its writes has been on its way for longer than a lease lasts, or the program was paused as long.
-    const isLong = (fromUs: number, untilUs = 0): boolean => untilUs - fromUs >= 2_000_000;
-    const writes = operations.filter(({client, request}) => client === 10_000 && request.kind === 'txn');
-    expect(writes.length).toBeGreaterThan(2);
-    const pauses = timeline.filter(({fault}) => fault === 'pause-client');
-    expect([
-      ...writes.map(({callUs, returnUs}) => isLong(callUs, returnUs)),
-      ...pauses.map(({atUs, untilUs}) => isLong(atUs, untilUs)),
-    ]).toContain(true);
+  test('the scenario clients finds the lock without fencing', () => {
+    const overrides = overridesFor(engineWith('./tickets.test'));
+    const seeds = Array.from({length: 20}, (_, index) => index + 1);
+    const fails = (seed: number): boolean => {
+      const {findings, program} = runScenario('clients', {seed, overrides});
+      expect(findings.filter(({check}) => check !== 'program')).toEqual([]);
+      return program.output.includes('was given out twice');
+    };
+    expect(seeds.some(fails)).toBe(true);
+  });
+
+  test('its late write replays with the file of its hash, and passes with fencing', () => {
+    const plan = {...PLAN, safetyUs: 10_000_000, faults: [LATE_WRITE]};
+    writeFileSync(join(cwd, 'late.json'), planText(plan));
+    const first = etcdsim('run', 'late.json', ...REAL, '--seed', '1', '--out', 'lock', '--', './tickets.test');
+    expect(first.status).toBe(1);
+    const path = 'lock/quiet-1/run.json';
+    const {findings, operations, calls, digest} = recordAt(path);
+    expect(findings).toMatchObject([{check: 'program', expectation: 'exit code 1 in TestTicketsAreUnique'}]);
+    expect(readFileSync(join(cwd, 'lock/quiet-1/program.log'), 'utf8')).toContain('was given out twice');
+    const late = operations.filter(({request, callUs, returnUs}) => request.kind === 'txn' && returnUs - callUs > 2e6);
+    expect(late).toMatchObject([{client: 10_000, outcome: {kind: 'ok'}}]);
+    expect(calls.map(({method}) => method)).toContain('Lease/LeaseGrant');
 
     renameSync(join(cwd, 'tickets.test'), join(cwd, 'moved'));
-    const missing = etcdsim('replay', path);
-    expect([missing.status, missing.stderr]).toEqual([2, expect.stringContaining('tickets.test is missing')]);
+    expect(() => playRecord(recordAt(path), path, {})).toThrow('tickets.test is missing');
     renameSync(join(cwd, 'moved'), join(cwd, 'tickets.test'));
     expect(etcdsim('replay', path).stdout).toContain(`digest ${digest}, as recorded`);
 
-    const fenced = etcdsim('run', path, '--', './tickets.test', '-fence', `-duration=${program.endedUs}us`);
-    expect([fenced.status, fenced.stdout]).toEqual([0, expect.stringContaining(': ok')]);
+    const fenced = runStored(plan, {seed: 1, engine: engineWith('./tickets.test', '-fence', '-duration=8s')});
+    expect([fenced.verdict, fenced.program.exitCode]).toEqual(['ok', 0]);
   });
 
   test('it gets its files and variables, its HTTP requests are in the history, it can mark a moment, and has stacks', () => {
@@ -116,8 +139,28 @@ describe.runIf(go !== undefined && binary !== undefined)('a Go program next to b
   });
 
   test('without --binary it is pointed to serve', () => {
-    const {status, stderr} = etcdsim('run', 'swarm', '--', './needs');
-    expect([status, stderr]).toEqual([2, expect.stringMatching(/add --binary PATH.* serve --chaos clients/)]);
+    const overrides = programOverrides({command: [join(cwd, 'needs')]});
+    expect(() => requireBinaryFor(overrides)).toThrow(/add --binary PATH.* serve --chaos clients/);
+  });
+
+  test('random plans get no clients or flags that would disturb it', () => {
+    const overrides = overridesFor(engineWith('./needs'));
+    for (let seed = 1; seed <= 20; seed++) {
+      const {traffic, cluster} = planOf('swarm', {seed, overrides});
+      expect([traffic.workloads, traffic.weights.deleteRange, cluster.flags]).toEqual([{}, 0, {}]);
+    }
+  });
+
+  test.runIf(kubernetes !== undefined)('the controller of docs/kubernetes.md fails, and replays', async () => {
+    cpSync(join(ROOT, 'docs/examples/kubernetes'), cwd, {recursive: true});
+    buildGo(go, join(cwd, 'controller'), ['build', '-o', 'controller', 'main.go']);
+    symlinkSync(join(kubernetes, 'kube-apiserver'), join(cwd, 'kube-apiserver'));
+    const overrides = overridesFor(onBuilds(builds()));
+    const record = await runCaseFile(join(cwd, 'controller.case.mjs'), {seed: 1, overrides});
+    expect(record.findings.map(({check}) => check)).toEqual(['program']);
+    expect(record.program.output).toMatch(/order \d+ has 2 ConfigMaps/);
+    expect(record.operations.filter(({client}) => client === 10_000).length).toBeGreaterThan(100);
+    expect(replayCase(record, 'the record', {}).fingerprint.digest).toBe(record.digest);
   });
 
   test('a case starts, restarts and stops programs, and only an unexpected exit code fails it', async () => {

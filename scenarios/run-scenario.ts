@@ -4,7 +4,7 @@ import type * as fc from 'fast-check';
 import {hashText} from '../base/digest.ts';
 import {InputError, OptionError} from '../base/input-error.ts';
 import {hasUsers} from '../cluster/traffic/users.ts';
-import {type Engine, engineOf, releasesWithBinary} from '../history/engine.ts';
+import {clientOf, type Engine, engineOf, releasesWithBinary} from '../history/engine.ts';
 import type {PlanOverride} from '../history/overrides.ts';
 import {planFileIn, settingsIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
@@ -51,6 +51,7 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
       arbitraryOf(scenario, scenario.isComplete === true ? {...from, turn: seed} : from),
       seedOfPlan,
     );
+    if (clientOf(engine) !== undefined) return applyOverrides(besideProgram(withOwnClients(drawn)), rest);
     const busy = scenario.hasPlainTraffic === true ? withOwnClients(drawn) : withWorkloads(drawn, seedOfPlan);
     const used = hasUsers(drawn.traffic) ? busy : withoutSlowLogins(busy, engine);
     const changed = applyOverrides(used, rest, isRateFixed ? undefined : withinMemory);
@@ -80,6 +81,15 @@ function withoutSlowLogins(plan: Plan, {clock, program}: Engine): Plan {
   const {users: _, ...workloads} = plan.traffic.workloads;
   return {...plan, traffic: {...plan.traffic, workloads}};
 }
+
+/**
+ * The user's program must not fail because of our clients. So its plans get no random workloads and flags, which enable
+ * authentication, fill the quota or lower limits, and our clients delete only their own keys.
+ */
+const besideProgram = ({traffic, ...plan}: Plan): Plan => ({
+  ...plan,
+  traffic: {...traffic, weights: {...traffic.weights, get: Math.max(1, traffic.weights.get), deleteRange: 0}},
+});
 
 function arbitraryOf(scenario: Scenario, choice: DrawChoice): fc.Arbitrary<Plan> {
   return Object.keys(choice).length === 0 ? scenario.plans : scenario.plansFor(choice);

@@ -13,6 +13,7 @@ import {framesOf} from '../../sim/linux/go-table.ts';
 import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import type {LinuxSpec} from '../../sim/linux/supervision.ts';
 import {ThreadSpins} from '../../sim/linux/thread.ts';
+import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {withDiscovery} from '../members/discovery-flag.ts';
 import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
@@ -50,6 +51,7 @@ const listenUrl = (port: number, scheme = 'http'): string => `${scheme}://0.0.0.
 export class BinaryProgram implements MemberProgram {
   /** What the members asked for and the supervisor does not emulate. */
   readonly unsupported = new Set<string>();
+  readonly userMachines: Machine[] = [];
   private readonly cluster: ProgramPlace;
   private readonly builds: Readonly<Record<string, Build>>;
   private readonly options: SimulatedOptions;
@@ -206,7 +208,9 @@ export class BinaryProgram implements MemberProgram {
   }
 
   addUserMachine(name: string): void {
-    this.cluster.sim.addMachine(name).clock.stepWall(this.options.wallOffsetUs ?? 0);
+    const machine = this.cluster.sim.addMachine(name);
+    machine.clock.stepWall(this.options.wallOffsetUs ?? 0);
+    this.userMachines.push(machine);
   }
 
   /** Starts a Go program of the user on such a machine, which has no process. Throws InputError. */

@@ -197,7 +197,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   }
 
   private stopHosts(): void {
-    for (const {process} of this.hosts) process?.pause();
+    for (const {process} of [...this.hosts, ...(this.binaries?.userMachines ?? [])]) process?.pause();
   }
 
   urls(member: string): MemberUrls {

@@ -68,6 +68,8 @@ export class FailureTrials {
   private readonly exits: ReadonlySet<string>;
   /** Plans whose cause was checked: their other seeds need no second run. */
   private readonly checked = new Set<string>();
+  /** By the number of members. */
+  private readonly tooFewMembers = new Map<number, boolean>();
   private isSlowDiskSafe: boolean | undefined;
 
   /** Without `failure`, the cause is not known yet. It must then be checked with the original run later. */
@@ -158,8 +160,22 @@ export class FailureTrials {
     return this.isSlowDiskSafe;
   }
 
+  /** The user's program may count on three endpoints. With fewer it then fails alike, but also without any fault. */
+  private lacksMembers(run: FailedRun): boolean {
+    const {plan, finding} = run;
+    const {memberCount} = plan.cluster;
+    const isFewer = memberCount < this.original.plan.cluster.memberCount;
+    if (finding.check !== 'program' || !isFewer || plan.faults.length === 0) return false;
+    const lacks =
+      this.tooFewMembers.get(memberCount) ??
+      findingLike(finding, findingsOf({...run, plan: {...plan, faults: []}})) !== undefined;
+    this.tooFewMembers.set(memberCount, lacks);
+    return lacks;
+  }
+
   private needsCause(run: FailedRun): boolean {
     const {failure, original, demands} = this;
+    if (this.lacksMembers(run)) return false;
     if (failure?.cure === undefined) return true;
     if (!isExplainedBy(run, failure)) return false;
     if (demands.mustPass === true) return isRegressionTest(run, failure);
