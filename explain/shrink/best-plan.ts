@@ -82,6 +82,8 @@ const TINY_EVENT_COUNT = 2_000;
 /** How much longer a run may become by one change. */
 const GROWTH_MAX = 1.5;
 const GROWTH_OF_FIRMER = 2.5;
+/** The user's program chooses its own requests, and sends more of them with each fault that no longer holds it up. */
+const GROWTH_OF_PROGRAM = 5;
 /** A change that did not work is tried again when a run costs this share, or has fewer faults and steps. */
 const RETRY_SHARE = 0.5;
 /** A smaller plan never has more operations than the original one, or than this. */
@@ -105,6 +107,7 @@ export class BestPlan {
   private readonly rejected = new Map<string, {readonly cost: number; readonly parts: number}>();
   private readonly operationsMax: number;
   private readonly scale: number;
+  private readonly hasProgram: boolean;
   private readonly trial: Trial;
   private readonly limits: ShrinkLimits;
 
@@ -114,7 +117,8 @@ export class BestPlan {
     this.trial = trial;
     this.limits = limits;
     this.scale = limits.isBinary === true ? SCALE_OF_BINARIES : 1;
-    this.operationsMax = Math.max(FEW_OPERATIONS, operationsOf(first));
+    this.hasProgram = first.record.program !== undefined;
+    this.operationsMax = this.hasProgram ? Number.POSITIVE_INFINITY : Math.max(FEW_OPERATIONS, operationsOf(first));
   }
 
   /** Runs the changed plan. True: it is the best one now. */
@@ -243,10 +247,8 @@ export class BestPlan {
   /** A simpler plan can give a longer run: with fewer requests per second, clients need more time to prove that the cluster recovered. */
   private eventCountMax(effort: Effort): number {
     const longest = Math.max(...this.witnesses.map(({record}) => record.statistics.eventCount));
-    return Math.max(
-      this.scale * TINY_EVENT_COUNT,
-      Math.ceil(longest * (effort === 'firmer' ? GROWTH_OF_FIRMER : GROWTH_MAX)),
-    );
+    const usual = effort === 'firmer' ? GROWTH_OF_FIRMER : GROWTH_MAX;
+    return Math.max(this.scale * TINY_EVENT_COUNT, Math.ceil(longest * (this.hasProgram ? GROWTH_OF_PROGRAM : usual)));
   }
 
   /** Undefined: it passes, or is no better. */
