@@ -188,9 +188,9 @@ export const runRecordSchema = z.strictObject({
   releases: z.array(z.string()),
   /** The enabled deliberate defect, if any. */
   plant: optional(z.string()),
-  /** Changes to the drawn plan, by path, as passed with --set. `binary:RELEASE` has the file, sha256 and version of a --binary. Absent if there are none. */
+  /** Changes to the generated plan, by path, as passed with --set. `binary:RELEASE` has the file, sha256 and version of a --binary. Absent if there are none. */
   overrides: optional(z.array(z.strictObject({path: z.string(), value: z.unknown()}))),
-  /** The complete plan as drawn from the seed and changed; its schema is in scenarios/plan.ts, which checks it on replay. */
+  /** The complete plan as generated from the seed and changed; its schema is in scenarios/plan.ts, which checks it on replay. */
   plan: z.record(z.string(), z.unknown()),
   verdict: z.enum(['ok', 'violation', 'unknown', 'error']),
   /** What the checks found, each with `check`, `rule`, `kind`, `message`, and what it is about: `member`, `key`, `watch`, `lease`, `revision`, `step` and so on. */
@@ -246,7 +246,7 @@ export const runRecordSchema = z.strictObject({
   tokenTtlUs: optional(timeUs),
   /** State changes of the members, and what each held from time to time; absent: not recorded. */
   cluster: optional(clusterLogSchema),
-  /** Virtual time, and counts of events, operations and rare situations. */
+  /** Virtual time, and counts of events, operations and coverage points. */
   statistics: z.strictObject({
     simulatedUs: timeUs,
     eventCount: count,
