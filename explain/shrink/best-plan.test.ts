@@ -51,6 +51,16 @@ test('a failure of every seed needs one run to reject a change, and that change 
   expect([search.attempt(keys(1)), seeds.length]).toEqual([false, 0]);
 });
 
+test("a plan with more requests replaces the best one only if they are those of the user's program", () => {
+  const isTaken = (own: object): boolean => {
+    const first = {...record, ...own};
+    const busy = {...first, digest: 'busy', statistics: {...record.statistics, operationCount: 1_000}};
+    const limits = {trialsMax: 100, budget: UNLIMITED};
+    return new BestPlan({plan, seed: 1, record: first}, () => busy, limits).attempt(keys(1));
+  };
+  expect([isTaken({}), isTaken({program: {command: ['app'], output: ''}})]).toEqual([false, true]);
+});
+
 test('a setting without an effect on the run needs one run', () => {
   const {search, seeds} = searchOf((_, seed) => seed % 2 === 1, {}, true);
   expect([search.attempt(keys(1)), seeds]).toEqual([true, [1]]);

@@ -42,6 +42,7 @@ export function programEvents(record: RunRecord, untilUs: number): ProgramEvent[
     ...ofLeases(record),
     ...ofWatches(record),
     ...own.flatMap((operation) => ofWrite(operation, record)),
+    ...writesAfterPauses(own, record),
     ...staleReads(own),
     ...rejections(own),
   ].filter(({atUs}) => atUs <= untilUs);
@@ -133,6 +134,23 @@ function ofWrite(operation: Operation, record: RunRecord): ProgramEvent[] {
   const sent = `, ${seconds(returnUs - callUs)} after it was sent: ${outcomeText(operation)}`;
   const late = about('late', operation, [' is executed ', strong('late'), sent]);
   return [{...late, inFull: () => [...overtaking(operation, record), late]}];
+}
+
+/** The first write after each pause in which a lease has expired. The program may still believe in its lock. */
+function writesAfterPauses(own: readonly Operation[], record: RunRecord): ProgramEvent[] {
+  const expired = expiredLeases(record);
+  const isWork = (step: KvStep): boolean => step.kind === 'put' && step.lease === undefined;
+  return record.timeline.flatMap((pause) => {
+    if (pause.kind !== 'fault' || pause.fault !== 'pause-client') return [];
+    const {atUs, untilUs = atUs} = pause;
+    const lease = expired.find((one) => one.atUs >= atUs && one.atUs <= untilUs);
+    const write = own.find(
+      (one) => one.callUs >= untilUs && one.callUs < untilUs + LATE_US && executedSteps(one).some(isWork),
+    );
+    if (lease === undefined || write === undefined) return [];
+    const sent = `, ${seconds(write.callUs - lease.atUs)} after a lease has expired: ${outcomeText(write)}`;
+    return [about('late', write, [' is sent ', strong('after the pause'), sent])];
+  });
 }
 
 /** The log has requests, and not who sent them. So it says nothing about a request that was sent twice. */

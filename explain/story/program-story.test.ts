@@ -59,6 +59,23 @@ test('a lock without fencing: the expired lease, and the late write from the tim
   expect(JSON.stringify([head, story])).not.toContain('--password');
 });
 
+test('a pause beyond the lease: the write that follows it', async () => {
+  const record = await recorded(async (clients, cluster) => {
+    const holder = clients.connect('m1');
+    const {id} = await holder.call('Lease/LeaseGrant', {ttl: 2});
+    await holder.call('KV/Put', {key: 'lock', lease: id});
+    await cluster.fault({kind: 'pause-client', hold: '4s'});
+    await cluster.sleep('4100ms');
+    await holder.call('KV/Put', {key: 'counter', value: 'old'});
+    exit(cluster, 1);
+  });
+  expect(told(record).texts.slice(0, -1)).toEqual([
+    expect.stringContaining('(pause-client'),
+    expect.stringContaining('the lease of lock expires'),
+    expect.stringMatching(/^put counter = old is sent after the pause, .* s after a lease has expired: ok/),
+  ]);
+});
+
 test('a reported failure counts although the program exits with 0, and what follows it is not told', async () => {
   const record = await recorded(async (clients, cluster) => {
     const [follower] = await cluster.followers();
