@@ -119,7 +119,7 @@ inChromium((browser) => {
     expect(complaints).toEqual([]);
   });
 
-  test('coverage points: kinds that occurred once come first', async () => {
+  test('unusual events: kinds that occurred once come first', async () => {
     await upgrade();
     const titles: string[] = [];
     for (let step = 0; step < 6; step++) {

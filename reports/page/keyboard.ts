@@ -8,7 +8,7 @@ import type {RunPage} from './run-page.ts';
 const HELP: readonly (readonly [string, string])[] = [
   ['e', 'first error'],
   ['n p', 'next, previous finding'],
-  ['r', 'next coverage point'],
+  ['r', 'next unusual event'],
   ['m', 'next member'],
   ['j k', 'next, previous operation of the client'],
   ['← →', 'move'],

@@ -54,7 +54,7 @@ export function toolbar(page: RunPage, shownCount: () => number): HTMLElement {
         title: 'Go to the next unusual place, rare kinds first (r; back with R)',
         click: () => stepMoment(page, 1),
       },
-      'Next coverage point ',
+      'Next unusual event ',
       h('kbd', {}, 'r'),
     ),
     h(
