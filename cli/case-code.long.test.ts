@@ -20,7 +20,13 @@ export default defineCase('a', {members: 1}, async () => {
 
 test.each([
   ['a.case.ts', "import {one} from './one';", 'assert.equal(one, 2)', 1, 'a.case.ts:5:10: expected 2, received 1\n'],
-  ['b.case.ts', "import {one} from './one.js';\nenum E {A, B}", 'assert.equal(E.A, one)', 1, 'b.case.ts:6:10: expected 1, received 0'],
+  [
+    'b.case.ts',
+    "import {one} from './one.js';\nenum E {A, B}",
+    'assert.equal(E.A, one)',
+    1,
+    'b.case.ts:6:10: expected 1, received 0',
+  ],
   ['f.case.ts', '', 'assert.ok(Number(0))', 1, 'f.case.ts:5:10: '],
   ['g.case.ts', '', 'Promise.resolve().kill()', 2, 'etcdsim: g.case.ts:5:21: TypeError'],
   ['h.case.ts', '', 'undefinedName()', 2, 'record etcdsim-out/h-1/run.json'],
