@@ -202,5 +202,6 @@ test.each([
 test('commands in messages get the name of the program, other mentions of etcdsim do not', () => {
   const text = 'run.txt: not an etcdsim run record';
   expect(withProgramName(text)).toBe(text);
+  expect(withProgramName('reproduce: npx etcdsim run a.case.ts')).toBe('reproduce: npx etcdsim run a.case.ts');
   expect(withProgramName('try: etcdsim run healthy')).not.toContain(' etcdsim run');
 });

@@ -26,9 +26,9 @@ const COMMANDS = [
   'completion',
   'demo',
 ];
-/** `etcdsim COMMAND` in a message, not as a part of a path or a longer name, and not in 'an etcdsim run record'. */
+/** `etcdsim COMMAND` in a message, not as a part of a path or a longer name, not after `npx`, and not in 'an etcdsim run record'. */
 const MENTION = new RegExp(
-  `(?<![\\w./\\\\-]|\\b(?:an|this|the) )etcdsim (?=(?:${COMMANDS.join('|')}|\\[options\\])(?![\\w-]))`,
+  `(?<![\\w./\\\\-]|\\b(?:an|this|the|npx) )etcdsim (?=(?:${COMMANDS.join('|')}|\\[options\\])(?![\\w-]))`,
   'g',
 );
 

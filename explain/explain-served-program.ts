@@ -4,12 +4,16 @@
 import {join} from 'node:path';
 import {writeText} from '../base/host/files.ts';
 import type {Finding} from '../history/findings/finding.ts';
+import {notesAbout} from '../history/notes.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {replayLine, serveLine} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story.ts';
 import {renderStoryPage} from '../reports/story-page.ts';
 import {programLines} from '../reports/story-text.ts';
 import {programStory} from './story/program-story.ts';
+
+const WITHOUT_MARK =
+  'These are the last events before your program exited. If it notices the problem earlier, let it send the command `fail TEXT` at that moment.';
 
 /** Writes `index.html` to the folder. `place`: the command of etcdsim, and the path of the record. */
 export async function explainServedProgram(
@@ -26,5 +30,6 @@ export async function explainServedProgram(
   const page = join(folder, 'index.html');
   writeText(page, await renderStoryPage(story, {places: []}));
   const next = [`  open       ${page}`, `  its data   ${serveLine(place)} failure`];
-  return {story, page, lines: [...programLines(story), '', ...next]};
+  const hint = notesAbout(timeline, 'mark').length === 0 ? [WITHOUT_MARK] : [];
+  return {story, page, lines: [...programLines(story), '', ...hint, ...next]};
 }

@@ -249,7 +249,7 @@ export class Cluster implements api.Cluster {
    * leader. `from`: only the links to these members. Without `for` it lasts until stop() or the end of the case.
    */
   async fault({on, from, for: time, ...kind}: FaultSpec): Promise<api.Fault> {
-    checkFault(kind);
+    checkFault(kind, ['on', 'from', 'for']);
     if (from !== undefined && !LINK_FAULTS.includes(kind.kind)) {
       throw new InputError(`fault ${kind.kind}: 'from' is for ${LINK_FAULTS.join(', ')}`);
     }

@@ -73,10 +73,10 @@ type Same<A, B> = [A, B] extends [B, A] ? true : false;
 // The published types are written by hand, for their comments. This compiles only if they have the kinds, settings and values of the table.
 true satisfies Same<Published, FromTable>;
 
-/** Throws InputError for a fault or a setting that does not exist. */
-export function checkFault({kind, ...settings}: FaultKind): void {
+/** Throws InputError for a fault or a setting that does not exist. `others`: options that the caller has taken out, for the message. */
+export function checkFault({kind, ...settings}: FaultKind, others: readonly string[]): void {
   checkName(kind, Object.keys(FAULT_KINDS), 'there is no fault');
-  checkNames(settings, Object.keys(FAULT_KINDS[kind]), `fault ${kind}`);
+  checkNames(settings, [...Object.keys(FAULT_KINDS[kind]), ...others], `fault ${kind}`);
   if (kind === 'failpoint' && 'name' in settings) checkName(settings.name, FAILPOINT_NAMES, 'there is no failpoint');
   const [issue] = z.object(FAULT_KINDS[kind]).safeParse(settings).error?.issues ?? [];
   if (issue !== undefined) throw new InputError(`fault ${kind}: ${issue.path.join('.')}: ${issue.message}`);

@@ -90,7 +90,8 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
     (isDifferenceEntry(entry) ? finding.message : (assertionOf(finding) ?? finding.error));
   const lengthMax = isDifferenceEntry(entry) ? DIFFERENCE_LENGTH_MAX : ERROR_LENGTH_MAX;
   const unsure = runCountOf(resembling.filter((one) => one.name !== name).flatMap(({counts}) => counts));
-  const others = runCountOf(own?.counts.filter(({like}) => like.hasOther === true) ?? []);
+  const withOther = own?.counts.filter(({like}) => like.hasOther === true) ?? [];
+  const example = withOther[0]?.like;
   const shown = releases.length > RELEASES_SHOWN ? `${releases[0]} to ${releases.at(-1)}` : listed(releases);
   return [
     releases.length > 0 && `${status === 'resolved' ? 'Found on' : 'On'} etcd ${shown}`,
@@ -103,7 +104,9 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
     likes.some(({replayOf}) => replayOf !== undefined) &&
       `The ${entry.earlier?.small?.isSmall === false ? 'failed run' : 'minimal reproduction'} of an earlier campaign fails`,
     unsure > 0 && `No experiment has confirmed ${counted(unsure, 'run that looks', 'runs that look')} like it`,
-    others > 0 && `Another failure remains with the fix in ${counted(others, 'run')}`,
+    example !== undefined &&
+      `A second bug makes ${counted(runCountOf(withOther), 'run')} fail even if this one is fixed or accepted, such as ${example.scenario} seed ${example.seed}. ` +
+        'To see that bug alone, run the seed on a release that has this fix',
   ]
     .filter(Boolean)
     .join('. ');
