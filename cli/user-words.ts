@@ -8,6 +8,8 @@ let command: readonly string[] | undefined;
  */
 export function withoutUserCommand(argv: readonly string[]): readonly string[] {
   const end = argv.indexOf('--');
+  // Tools run several command lines in one process.
+  command = undefined;
   if (end < 0 || (argv[2] !== 'serve' && argv[2] !== 'run')) return argv;
   command = argv.slice(end + 1);
   return argv.slice(0, end);
