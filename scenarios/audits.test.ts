@@ -89,3 +89,8 @@ test('an audit of a cluster with a stopped member says that it was not executed'
   const {verdict, findings} = runPlan(planWith('keys', {memberCount: 3}, {steps}), {seed: 1}).record;
   expect([verdict, findings[0]?.message]).toEqual(['unknown', expect.stringContaining('not executed')]);
 });
+
+test('the audit of clients takes the quorum away only after a lease was first renewed', () => {
+  const overrides = [{path: 'cluster.release', value: '3.5.33'}];
+  expect(runScenario('audit-clients', {seed: 6385168928000009, overrides}).findings).toEqual([]);
+});

@@ -208,11 +208,15 @@ export class ClientAudit implements Audit {
     const member = auditor.random.pick(running());
     const session = yield* sessionOf(auditor.program(0, [member]));
     const {watcher, leases, client} = session.recipe;
+    const {receive} = leases.keepAlive(session.lease, true);
+    // Until the first response, clientv3 does not know the TTL, and gives up after five seconds. etcd: firstKeepAliveTimeout.
+    const renewal = 'the first response to a keep-alive';
+    const first = yield* auditor.within(receive, 'first-keep-alive', renewal, SECOND_US);
+    expectEqual('first-keep-alive', renewal, first.kind, 'alive');
     yield* this.put(ALL.key);
     yield* auditor.sync();
     const {handle} = yield* this.follow(watcher, {key: 'ac/busy', requiresLeader: true});
     this.followed = [yield* this.follow(watcher, {key: 'ac/busy'})];
-    const {receive} = leases.keepAlive(session.lease, true);
     const us = ELECTIONS_WITHOUT_LEADER * settings.electionUs;
     const next = () => this.next(handle, us);
     yield* withoutQuorum(
