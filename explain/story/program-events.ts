@@ -128,7 +128,7 @@ function ofWrite(operation: Operation, record: RunRecord): ProgramEvent[] {
   if (returnUs === undefined || isReadOnly(request) || request.kind === 'lease-revoke') return [];
   if (outcome.kind === 'error' && outcome.effect === 'unknown') {
     const told = (fate: string) => about('unknown', operation, [' ends with an ', strong('unknown result'), fate]);
-    return [{...told(''), inFull: () => [told(fateOf(operation, record))]}];
+    return [{...told(''), inFull: () => [told(fateOf(operation, record)), ...retryOf(operation, record)]}];
   }
   if (outcome.kind !== 'ok' || returnUs - callUs < LATE_US) return [];
   const sent = `, ${seconds(returnUs - callUs)} after it was sent: ${outcomeText(operation)}`;
@@ -153,12 +153,25 @@ function writesAfterPauses(own: readonly Operation[], record: RunRecord): Progra
   });
 }
 
-/** The log has requests, and not who sent them. So it says nothing about a request that was sent twice. */
-function fateOf({id, request}: Operation, {operations, applied}: RunRecord): string {
+function withSameRequest({request}: Operation, {operations}: RunRecord): Operation[] {
   const text = JSON.stringify(request);
-  const same = operations.filter((one) => one.request.kind === request.kind && JSON.stringify(one.request) === text);
-  if (applied === undefined || same.length > 1) return '';
-  return applied.includes(id) ? ', but it takes effect' : ', and it changes nothing';
+  return operations.filter((one) => one.request.kind === request.kind && JSON.stringify(one.request) === text);
+}
+
+/** The log has requests, and not who sent them. So it says nothing about a request that was sent twice. */
+function fateOf(operation: Operation, record: RunRecord): string {
+  if (record.applied === undefined || withSameRequest(operation, record).length > 1) return '';
+  return record.applied.includes(operation.id) ? ', but it takes effect' : ', and it changes nothing';
+}
+
+/** A retry may write a second time, or fail its comparison because the first attempt has succeeded. */
+function retryOf(first: Operation, record: RunRecord): ProgramEvent[] {
+  const {returnUs = first.callUs} = first;
+  const retry = withSameRequest(first, record).find(
+    ({callUs, outcome}) => outcome.kind === 'ok' && callUs >= returnUs && callUs < returnUs + SERIES_GAP_US,
+  );
+  if (retry === undefined) return [];
+  return [about('unknown', retry, [' is ', strong('sent again'), `: ${outcomeText(retry)}`], false)];
 }
 
 const writtenKeys = (steps: readonly KvStep[]): string[] =>

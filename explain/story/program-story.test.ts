@@ -114,6 +114,22 @@ test('of what happened long before, only lasting damage is told, with its fault'
   ]);
 });
 
+test('the retry of a write with an unknown result is told, with its own result', async () => {
+  const record = await recorded(async (clients, cluster) => {
+    const put = () => clients.connect('m1').call('KV/Put', {key: 'a', value: '1'});
+    await cluster.fault({kind: 'lose-response'});
+    await put();
+    await cluster.sleep('100ms');
+    await put();
+    await cluster.sleep('1ms');
+    exit(cluster, 1);
+  });
+  expect(told(record).texts.slice(1, -1)).toEqual([
+    'put a = 1 ends with an unknown result',
+    'put a = 1 is sent again: ok, revision 3',
+  ]);
+});
+
 test('a mark alone is no failure', async () => {
   const record = await recorded(async (_clients, cluster) => {
     cluster.driver.perform({do: 'mark', text: 'phase 2'});

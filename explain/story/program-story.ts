@@ -8,7 +8,7 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {PROGRAM} from '../../history/program-log.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {aboutEtcdText, withPauses} from '../../reports/program-view.ts';
-import type {Lane, Picture, Story} from '../../reports/story.ts';
+import {type Lane, type Picture, plain, type Story} from '../../reports/story.ts';
 import {orderedTimeline} from '../../reports/timeline-view.ts';
 import {around, faultsIn, laneOf} from './picture.ts';
 import {LEASES_LANE, type ProgramEvent, programEvents} from './program-events.ts';
@@ -84,9 +84,10 @@ function chosen(all: readonly ProgramEvent[], failedUs: number): ProgramEvent[] 
   const faults = shown.flatMap((event) =>
     isRecent(event) ? [] : (ordered.findLast((fault) => isFaultAt(fault, event.atUs)) ?? []),
   );
-  return [...new Set([...faults, ...shown])]
-    .flatMap((event) => event.inFull?.() ?? [event])
-    .toSorted((a, b) => a.atUs - b.atUs);
+  const inFull = [...new Set([...faults, ...shown])].flatMap((event) => event.inFull?.() ?? [event]);
+  // Several attempts of one write lead to the same retry.
+  const once = new Map(inFull.map((event) => [`${event.atUs} ${plain(event.text)}`, event]));
+  return [...once.values()].filter(({atUs}) => atUs <= failedUs).toSorted((a, b) => a.atUs - b.atUs);
 }
 
 const isFaultAt = ({kind, atUs, untilUs = atUs}: ProgramEvent, us: number): boolean =>
