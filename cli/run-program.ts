@@ -78,7 +78,10 @@ function addFailures(run: Command): void {
 
 function addOutput(run: Command): void {
   run
-    .option('--out <folder>', 'write results, records and pages to this folder (default: etcdsim-out)')
+    .option(
+      '--out <folder>',
+      'write results, and the records and pages of failed runs, to this folder; with --seed, also those of a run that passes (default: etcdsim-out, only for failures)',
+    )
     .option('--junit <file>', 'write a JUnit report')
     .option('--json', 'print one JSON document')
     .addOption(hiddenOption('--digests', 'print the digest of every run'))
