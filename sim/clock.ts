@@ -15,7 +15,7 @@ export const WALL_EPOCH_US = 1_577_836_800_000_000;
 export class MachineClock implements Clock {
   private readonly kernel: Kernel;
   private driftPpm = 0;
-  private wallOffsetUs = 0;
+  private wallOffsetUs: number;
   // The monotonic clock read baseUs when the kernel's read baseVirtualUs.
   private baseUs = 0;
   private baseVirtualUs: number;
@@ -23,6 +23,8 @@ export class MachineClock implements Clock {
   constructor(kernel: Kernel) {
     this.kernel = kernel;
     this.baseVirtualUs = kernel.nowUs;
+    // A machine that is added later shows the same time of day as the others.
+    this.wallOffsetUs = kernel.nowUs;
   }
 
   monotonicUs(): number {

@@ -93,6 +93,14 @@ describe('clock', () => {
     clock.reboot();
     expect([clock.monotonicUs(), clock.wallUs()]).toEqual([0, wall]);
   });
+
+  test('a machine that is added later has the same time of day as the others', () => {
+    const kernel = new Kernel(Random.fromSeed(1));
+    const first = new MachineClock(kernel);
+    kernel.advanceTo(5_000_000);
+    const later = new MachineClock(kernel);
+    expect([later.monotonicUs(), later.wallUs()]).toEqual([0, first.wallUs()]);
+  });
 });
 
 describe('failpoints', () => {
