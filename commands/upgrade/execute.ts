@@ -56,6 +56,8 @@ export class Executor {
   firstStart: StartAll | undefined;
   /** See DataSetting. */
   firstMember: number | undefined;
+  /** A step has enabled a downgrade job. */
+  hasDowngraded = false;
   private roundCount = 0;
 
   constructor(cluster: Cluster, clients: Clients, flags: UserFlags) {
@@ -230,6 +232,7 @@ export class Executor {
         await this.awaitVersion(step.version);
         return cluster.healthy();
       case 'downgrade':
+        this.hasDowngraded ||= step.action === 'enable';
         return driver.perform({do: 'downgrade', members, request: {action: step.action, to: step.target}});
       case 'check-storage-version':
         return driver.perform({do: 'wait-downgrade-ready', members, target: step.target, withinUs: WITHIN_US});

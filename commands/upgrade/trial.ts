@@ -12,6 +12,12 @@ import {checkMemberLists} from './member-lists.ts';
 import type {DataSetting} from './on-data.ts';
 import type {Move} from './steps.ts';
 
+/**
+ * Every five seconds, the leader ends a downgrade job if all members run the older release. Until then no member can
+ * join, and a member that was added but has not started keeps the job open. etcd: monitorDowngrade.
+ */
+const DOWNGRADE_ENDS_WITHIN = '10s';
+
 export class Trial {
   private readonly executor: Executor;
   private readonly cluster: Cluster;
@@ -59,6 +65,7 @@ export class Trial {
     await checkMemberLists(cluster, this.clients, true);
     await cluster.healthy();
     if (this.setting.skipsNewMember === true) return;
+    if (this.executor.hasDowngraded) await cluster.sleep(DOWNGRADE_ENDS_WITHIN);
     const joining = newMachine(cluster);
     const [{release}] = cluster.members;
     const others = await cluster.announce(joining, {learner: false});

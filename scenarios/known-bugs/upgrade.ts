@@ -179,7 +179,8 @@ export const UPGRADE_BUGS = {
     releases: '3.6-3.7',
     affects:
       'Downgrades that replace machines instead of binaries, or lose a machine on the way: `incompatible with current running cluster`.',
-    workaround: 'Replace binaries, not machines. New members can join after all members run the older release.',
+    workaround:
+      'Replace binaries, not machines. Add new members only when all members have run the older release for ten seconds.',
     story:
       'While the downgrade runs, a new member expects a cluster version that is one minor above its own. But the cluster version is lowered at the beginning.',
     sources:
