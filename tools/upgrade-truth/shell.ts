@@ -54,7 +54,7 @@ export class Shell {
     const ended = this.served();
     const attempt = async (): Promise<number> => {
       const code = await Promise.race([ended, sleep(1000, undefined, {ref: false})]);
-      if (code === undefined) throw new Error(output().split('\n').at(-1));
+      if (code === undefined) throw new Error(output().split('\n').slice(-3).join(' | '));
       return code;
     };
     return {code: await this.cluster.until(`\`${line}\` does not end`, attempt, LINE_SECONDS), output: output()};
