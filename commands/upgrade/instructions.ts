@@ -15,7 +15,7 @@ import {isSince} from '../../server-core/release/release.ts';
 import type {MemberConfig} from './config/member-config.ts';
 import {changesOnRoute} from './config/on-route.ts';
 import {backupLines, dirOptions, restorePart} from './plan/backup.ts';
-import {clusterLines, listCheck, ON_ALL, OWN_ID, ownHealthLines, shellLines} from './plan/client.ts';
+import {clusterLines, listCheck, OWN_ID, ownHealthLines, shellLines} from './plan/client.ts';
 import {byHand, prose, shell, until} from './plan/lines.ts';
 import {MachineLines} from './plan/machine.ts';
 import {linesOf} from './plan/manager.ts';
@@ -207,10 +207,12 @@ function memberLines(step: MemberStep | ClusterStep, {site, machine, tool, relea
         byHand('start etcd there with --initial-cluster-state=existing and the printed --initial-cluster'),
         shell('export ETCDCTL_ENDPOINTS=<NEW-CLIENT-URL>'),
       ];
+    case 'check-members':
+      return [listCheck(step.api, false)];
     case 'move-leader':
       return [
         shell(
-          `if ETCDCTL_ENDPOINTS=$old_url etcdctl endpoint status -w fields | grep -qx "\\"Leader\\" : $(printf %u "0x$old")"; then ${ON_ALL} move-leader "${OWN_ID}"; fi`,
+          `if ETCDCTL_ENDPOINTS=$old_url etcdctl endpoint status -w fields | grep -qx "\\"Leader\\" : $(printf %u "0x$old")"; then new=${OWN_ID}; ETCDCTL_ENDPOINTS=$old_url etcdctl move-leader "$new"; fi`,
         ),
       ];
     case 'remove-member':

@@ -1,4 +1,5 @@
 // The steps of an upgrade: what is printed is what is executed.
+import {execFileSync} from 'node:child_process';
 import {expect, test} from 'vitest';
 import {runCase} from '../../library/run/simulate.ts';
 import {Clients} from './clients.ts';
@@ -165,6 +166,15 @@ test('the plan contains what was found to help', () => {
   );
   expect(text).toContain('etcdctl member add <NEW-NAME> --peer-urls');
   expect(text.indexOf('move-leader')).toBeLessThan(text.indexOf('member remove'));
+});
+
+test('with new machines, no line needs a client URL that the list of a new member can lack', () => {
+  const lines = linesOf([{release: '3.5.16'}, {release: '3.6.14'}], {by: 'replacing', flags: {}});
+  const list = 'a, started, m1, http://m1:2380, , false\nb, started, m2, http://m2:2380, http://m2:2379, false';
+  const script = `etcdctl() { echo '${list}'; }; ${lines.find((line) => line.includes('urls() {'))}; urls`;
+  expect(execFileSync('bash', ['-c', script], {encoding: 'utf8'})).toBe('http://m2:2379\n');
+  expect(lines.find((line) => line.includes('move-leader'))).not.toContain('urls');
+  expect(lines.join('\n').split('You are done')[0]).not.toContain('with client URLs');
 });
 
 test('the plan has no step that was not simulated, and no way back of another release', () => {

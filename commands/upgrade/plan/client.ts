@@ -10,11 +10,12 @@ import type {Site} from './site.ts';
 /** Not `--cluster`: it omits members that have not started, and most releases of etcdctl send no user when they request the list. */
 const LIST = until('list=$(etcdctl member list) && ! echo "$list" | grep -F ", unstarted," >&2');
 const URLS_IN_LIST = `echo "$list" | awk -F', ' '{print $5}' | cut -d, -f1`;
-const URLS = `urls() { ${LIST}; ${URLS_IN_LIST}; }`;
+/** A new machine of 3.6 can list the old members without client URLs (#19557), and etcdctl would wait for an empty endpoint. */
+const URLS = `urls() { ${LIST}; ${URLS_IN_LIST} | grep .; }`;
 /** During a move to 3.6, a member can list the others without names and client URLs (#19557). So the list is read once, unless machines change. */
 const FIXED_URLS = `${LIST}; urls() { ${URLS_IN_LIST}; }`;
 const URLS_OF_V2 = `urls() { ${until('list=$(etcdctl member list) && ! echo "$list" | grep -F "[unstarted]" >&2')}; echo "$list" | sed 's/.*clientURLs=//; s/[ ,].*//'; }`;
-export const ON_ALL = 'ETCDCTL_ENDPOINTS=$(urls | paste -sd, -) etcdctl';
+const ON_ALL = 'ETCDCTL_ENDPOINTS=$(urls | paste -sd, -) etcdctl';
 /** The ID of the member on this machine. */
 export const OWN_ID = `$(etcdctl endpoint status | awk -F', ' '{print $2}')`;
 
